@@ -16,7 +16,7 @@ test('creates, shows, changes and deletes a group', async () => {
     '3 without an owner: the group has no active member.',
     '',
     expect.stringMatching(/^SHARD +OWNER +TOKEN +PAYLOAD$/),
-    ...['0', '1', '2'].map((id) =>
+    ...['0', '1', '2'].map((id): unknown =>
       expect.stringMatching(new RegExp(`^${id} +- \\(the group has no active member\\) +- +-$`)),
     ),
   ])

@@ -87,7 +87,8 @@ export class GroupCoordinator implements Actor {
         continue
       }
       // A copy, since the view may change meanwhile.
-      for (const [name, group] of [...catalog.groups.from('')]) await this.#look(name, group)
+      const groups = [...catalog.groups.from('')]
+      for (const [name, group] of groups) await this.#look(name, group)
     }
   }
 
