@@ -123,6 +123,14 @@ export class LeaseKeeper implements Actor {
   }
 
   /**
+   * Aborts `lost` now if its time has come. Call it before work begins: after a suspension of the
+   * process, an old answer may be handled before the timer fires.
+   */
+  check(): void {
+    if (this.#clock.monotonicMs() >= this.#lostAtMs) this.#lose(UNCONFIRMED)
+  }
+
+  /**
    * Renews until `signal` aborts or the lease is lost. After an abort it revokes the lease, unless
    * `atEnd` is `leave`, which takes up to 3 s. Rejects only on a bug. Call it once.
    */

@@ -90,6 +90,7 @@ export async function whileFirst<T>(
   const me = ownName(parts.random)
   try {
     const token = await untilFirst(parts, queue, { me, lease: keeper.id, waitMs, signal })
+    keeper.check()
     if (signal.aborted) throw reasonOf(signal)
     const checks = checkToken(parts, { queue, token, everyMs: keeper.ttlMs / 3, held, done })
     const place = {

@@ -156,3 +156,14 @@ test('the signal of the caller ends the wait, or the work with its result', asyn
   expect(await refused).toMatchObject({ message: 'enough' })
   expect(revoked).toEqual([7, 7])
 })
+
+test('does not begin the work if the grant arrives after a suspension longer than the lease', async () => {
+  const { clock, far, run } = setUp()
+  far.acquire = async () => {
+    clock.stall(TTL_MS)
+    return HELD
+  }
+  let hasBegun = false
+  expect(await errorOf(run(() => (hasBegun = true)))).toMatchObject({ code: 'lease_lost' })
+  expect(hasBegun).toBe(false)
+})

@@ -208,6 +208,8 @@ class Worker {
       const startedMs = clock.monotonicMs()
       try {
         const checkpoint = await client.groups.checkpoint(group, id, { minRevision: token, signal })
+        keeper.check()
+        if (signal.aborted) return
         const own: OwnShard = {
           signal,
           token,
