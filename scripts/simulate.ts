@@ -18,20 +18,22 @@ import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { systemClock } from '@rollcall/runtime'
 import {
-  describeFailure,
+  resultOf,
   runScenario,
   scenarioNamed,
   SCENARIOS,
-  summarizeFailure,
 } from '../packages/server/test/cluster/scenarios/scenarios.ts'
 import type { Scenario } from '../packages/server/test/cluster/scenarios/scenario.ts'
+import { runGroup } from '../packages/server/test/groups/world.ts'
 import {
-  addOutcome,
+  addResult,
   addTotals,
   noTotals,
   overused,
+  type Failure,
+  type RunResult,
   type Totals,
-} from '../packages/server/test/cluster/world/totals.ts'
+} from '../packages/server/test/totals.ts'
 
 /** The intermediate result of a worker. */
 interface Report {
@@ -39,18 +41,16 @@ interface Report {
   readonly failures: readonly Failure[]
 }
 
-/** A failed run, summarized in a line and with the events that led to it. */
-interface Failure {
-  readonly seed: number
-  readonly line: string
-  readonly story: string
-}
+type Run = (seed: number) => RunResult | Promise<RunResult>
 
 interface Work {
-  readonly scenarios: readonly Scenario[]
+  readonly scenarios: readonly Run[]
   readonly fromSeed: number
   readonly seeds: number
 }
+
+/** The scenarios that do not simulate a single cluster. */
+const OTHER_WORLDS = new Map<string, Run>([['groups', runGroup]])
 
 const REPORT_EVERY = 20
 /** Only the first failures are printed with their events. */
@@ -79,7 +79,7 @@ async function main(): Promise<void> {
   if (typeof work === 'string') {
     console.error(work)
     process.exitCode = 2
-  } else if (values.share !== undefined) doShare(work, values.share)
+  } else if (values.share !== undefined) await doShare(work, values.share)
   else process.exitCode = await leadAll(work, Number(values.workers ?? availableParallelism()))
 }
 
@@ -90,13 +90,22 @@ function workOf(values: Readonly<Record<string, string | undefined>>): Work | st
   const count = Number(seeds)
   if (!(fromSeed >= 0 && count >= 1)) return '--seed and --seeds must be whole numbers.'
   if (scenario === undefined && nodes === undefined) {
-    return { scenarios: SCENARIOS.filter(({ isLong }) => isLong !== true), fromSeed, seeds: count }
+    return {
+      scenarios: SCENARIOS.filter(({ isLong }) => isLong !== true).map(runOf),
+      fromSeed,
+      seeds: count,
+    }
   }
   const name = scenario ?? `chaos${nodes}`
-  const known = scenarioNamed(name)
+  const ofCluster = scenarioNamed(name)
+  const known = ofCluster ? runOf(ofCluster) : OTHER_WORLDS.get(name)
   if (known) return { scenarios: [known], fromSeed, seeds: count }
-  const names = SCENARIOS.map((each) => each.name).join(', ')
+  const names = [...SCENARIOS.map((each) => each.name), ...OTHER_WORLDS.keys()].join(', ')
   return `There is no scenario "${name}". There are: ${names}; --nodes must be from 2 to 9.`
+}
+
+function runOf(scenario: Scenario): Run {
+  return (seed) => resultOf(runScenario(scenario, seed))
 }
 
 /** Runs the tests of the simulator; `SEED=7 npm run simulate` runs each with this seed. */
@@ -113,27 +122,24 @@ async function runTests(): Promise<void> {
 }
 
 /** Runs the share of this worker and reports to the main process. */
-function doShare({ scenarios, fromSeed, seeds }: Work, share: string): void {
+async function doShare({ scenarios, fromSeed, seeds }: Work, share: string): Promise<void> {
   const [mine = 0, of = 1] = share.split('/').map(Number)
   let totals = noTotals()
   let failures: Failure[] = []
-  const report = () => {
-    process.send?.({ totals, failures } satisfies Report)
+  const report = async () => {
+    await new Promise((sent) => process.send?.({ totals, failures } satisfies Report, sent))
     totals = noTotals()
     failures = []
   }
   for (let at = mine; at < seeds; at += of) {
     const scenario = scenarios[at % scenarios.length]
     if (!scenario) break
-    const outcome = runScenario(scenario, fromSeed + at)
-    addOutcome(totals, outcome)
-    if (outcome.violations.length > 0) {
-      const { seed } = outcome
-      failures.push({ seed, line: summarizeFailure(outcome), story: describeFailure(outcome) })
-    }
-    if (totals.runs === REPORT_EVERY || failures.length > 0) report()
+    const result = await scenario(fromSeed + at)
+    addResult(totals, result)
+    if (result.failure) failures.push(result.failure)
+    if (totals.runs === REPORT_EVERY || failures.length > 0) await report()
   }
-  report()
+  await report()
 }
 
 /** Starts the workers, prints progress and results, and returns the exit code. */

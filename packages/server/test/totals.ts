@@ -4,9 +4,6 @@
  * @module
  */
 
-import type { History } from './history.ts'
-import type { Outcome } from '../scenarios/scenarios.ts'
-
 export type Counts = Record<string, number>
 
 /** Plain data, so that it can be sent between processes. */
@@ -22,11 +19,26 @@ export function noTotals(): Totals {
   return { runs: 0, failed: 0, exceptions: {}, counts: {} }
 }
 
-export function addOutcome(totals: Totals, { history, violations, exceptions }: Outcome): void {
+/** The result of one run of any scenario. */
+export interface RunResult {
+  readonly counts: Counts
+  /** Names of the exceptions that applied. */
+  readonly exceptions: readonly string[]
+  readonly failure?: Failure
+}
+
+/** A failed run, summarized in a line and with the events that led to it. */
+export interface Failure {
+  readonly seed: number
+  readonly line: string
+  readonly story: string
+}
+
+export function addResult(totals: Totals, { counts, exceptions, failure }: RunResult): void {
   totals.runs += 1
-  totals.failed += Number(violations.length > 0)
+  totals.failed += Number(failure !== undefined)
   for (const name of exceptions) add(totals.exceptions, name, 1)
-  for (const [name, count] of Object.entries(countsOf(history))) add(totals.counts, name, count)
+  for (const [name, count] of Object.entries(counts)) add(totals.counts, name, count)
 }
 
 export function addTotals(into: Totals, other: Totals): void {
@@ -36,22 +48,7 @@ export function addTotals(into: Totals, other: Totals): void {
   for (const [name, count] of Object.entries(other.counts)) add(into.counts, name, count)
 }
 
-function countsOf(history: History): Counts {
-  const counts: Counts = { faults: history.faults.length }
-  for (const { clientEvents, overrides } of history.keys.values()) {
-    add(counts, 'overrides', overrides.length)
-    for (const event of clientEvents) {
-      if (event.kind === 'accepted') add(counts, `${event.op} accepted`, 1)
-      else if (event.kind !== 'answered') add(counts, `client ${event.kind}`, 1)
-    }
-  }
-  for (const second of history.seconds) {
-    for (const [name, count] of Object.entries(second)) add(counts, name, Number(count))
-  }
-  return counts
-}
-
-function add(counts: Counts, name: string, by: number): void {
+export function add(counts: Counts, name: string, by: number): void {
   counts[name] = (counts[name] ?? 0) + by
 }
 

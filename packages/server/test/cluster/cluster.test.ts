@@ -1,6 +1,12 @@
 import { expect, test } from 'vitest'
-import { describeFailure, runScenario, SCENARIOS, type Outcome } from './scenarios/scenarios.ts'
-import { addOutcome, noTotals, overused } from './world/totals.ts'
+import {
+  describeFailure,
+  resultOf,
+  runScenario,
+  SCENARIOS,
+  type Outcome,
+} from './scenarios/scenarios.ts'
+import { addResult, noTotals, overused } from '../totals.ts'
 
 /** `SEED=7` replays one seed of every scenario, `SEED=7 RUNS=100` runs 100 seeds from there. */
 function seeds({ usual }: { readonly usual: number }): number[] {
@@ -18,7 +24,7 @@ function usualRuns({ name, isLong = false }: (typeof SCENARIOS)[number]): number
 }
 
 function mustHold(outcome: Outcome): void {
-  addOutcome(totals, outcome)
+  addResult(totals, resultOf(outcome))
   if (outcome.violations.length > 0) throw new Error(describeFailure(outcome))
 }
 

@@ -18,6 +18,7 @@ import {
   encodeRecord,
   LEFT,
   type Ack,
+  type Assignment,
   type Checkpoint,
   type MemberRecord,
 } from './group-records.ts'
@@ -45,6 +46,8 @@ export interface CheckpointRequest extends Membership {
   readonly token: number
   readonly data: Uint8Array
 }
+
+const NONE = new Map<string, never>()
 
 export class GroupMembers {
   readonly #parts: GroupWriteParts
@@ -123,6 +126,14 @@ export class GroupMembers {
     const known = groupOf(this.#core, group).members.get(member)
     if (known?.inc === inc) return known
     throw membershipLost({ group, member })
+  }
+
+  /** Returns the shards of a membership if they are later than a generation. Throws `lease_lost`. */
+  assignmentAfter(membership: Membership, generation: number): Assignment | undefined {
+    const { inc } = this.get(membership)
+    const own = groupOf(this.#core, membership.group).assignments.get(membership.member)
+    const assignment = own?.inc === inc ? own : { inc, generation: 0, shards: NONE, revoking: NONE }
+    return assignment.generation > generation ? assignment : undefined
   }
 
   /**

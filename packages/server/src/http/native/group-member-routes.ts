@@ -194,26 +194,18 @@ async function nextAssignment(
   membership: Membership,
   { after, ...poll }: AssignmentPoll,
 ): Promise<Assignment | undefined> {
-  const { group, member, inc } = membership
-  const look = (): Assignment | undefined => {
-    groups.members.get(membership)
-    const own = groups.get(group).assignments.get(member)
-    const assignment = own?.inc === inc ? own : { inc, generation: 0, shards: NONE, revoking: NONE }
-    return assignment.generation > after ? assignment : undefined
-  }
+  const look = (): Assignment | undefined => groups.members.assignmentAfter(membership, after)
   const first = look()
   if (first || poll.waitMs === 0) return first
   await waits.wait<true>({
     ...poll,
     listen: (tell) =>
-      groups.subscribe(group, () => {
+      groups.subscribe(membership.group, () => {
         if (isOver(look)) tell(true)
       }),
   })
   return look()
 }
-
-const NONE = new Map<string, never>()
 
 /** Whether there is something to answer: an assignment, or the error that `look` throws. */
 function isOver(look: () => Assignment | undefined): boolean {

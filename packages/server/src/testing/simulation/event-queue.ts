@@ -34,6 +34,11 @@ export class EventQueue {
 
   /** Runs all events up to a time, and advances the time to it. */
   runUntil(untilMs: number): void {
+    while (this.runNext(untilMs));
+  }
+
+  /** Runs one event. If there is none up to a time, advances the time to it and returns false. */
+  runNext(untilMs: number): boolean {
     for (let next = this.#heap[0]; next && next.atMs <= untilMs; next = this.#heap[0]) {
       this.#pop()
       const { act } = next
@@ -41,8 +46,10 @@ export class EventQueue {
       next.act = undefined
       this.#nowMs = next.atMs
       act()
+      return true
     }
     this.#nowMs = Math.max(this.#nowMs, untilMs)
+    return false
   }
 
   #push(event: Event): void {

@@ -19,6 +19,8 @@ export interface SimProcessOptions {
   readonly random: Random
   /** The wall clock of its machine, epoch milliseconds. */
   readonly wallMs: () => number
+  /** The speed of its monotonic clock, default 1. */
+  readonly rate?: number
   /** Called after each of its events. */
   readonly onDone?: () => void
 }
@@ -91,14 +93,15 @@ export class SimProcess {
   }
 
   #createClock(): Clock {
-    const { queue, wallMs } = this.#options
+    const { queue, wallMs, rate = 1 } = this.#options
     const clock: Clock = {
       wallMs: () => Math.floor(wallMs()),
-      monotonicMs: () => queue.nowMs - this.#startedAtMs,
+      monotonicMs: () => (queue.nowMs - this.#startedAtMs) * rate,
       sleep: (ms, signal) => sleepOn(clock, ms, signal),
       after: (ms, act) => {
         let isCancelled = false
-        const cancel = queue.after(ms, () => {
+        // Rounds up, or a timer could fire before its clock has reached its time.
+        const cancel = queue.after(rate === 1 ? ms : Math.ceil(ms / rate), () => {
           this.#run({
             kind: 'timer',
             act: () => {

@@ -6,6 +6,7 @@
 
 import { encodeMessage, MessageDecoder } from '../../../src/instances/replication/message-codec.ts'
 import type { PeerMessage } from '../../../src/instances/replication/messages.ts'
+import { add, type Counts, type RunResult } from '../../totals.ts'
 import { violationsOf } from '../checks/checks.ts'
 import { explanationOf } from './exceptions.ts'
 import type { History } from '../world/history.ts'
@@ -99,10 +100,35 @@ export function describeFailure({ scenario, seed, history, violations }: Outcome
   )
 }
 
-/** Describes a failed run and its first violation in one line. */
-export function summarizeFailure({ scenario, seed, violations }: Outcome): string {
-  const [first] = violations
-  return first ? `${scenario} ${seed}: ${textOf(first)}` : ''
+export function resultOf(outcome: Outcome): RunResult {
+  const {
+    scenario,
+    seed,
+    history,
+    exceptions,
+    violations: [first],
+  } = outcome
+  const failure = first && {
+    seed,
+    line: `${scenario} ${seed}: ${textOf(first)}`,
+    story: describeFailure(outcome),
+  }
+  return { counts: countsOf(history), exceptions, ...(failure && { failure }) }
+}
+
+function countsOf(history: History): Counts {
+  const counts: Counts = { faults: history.faults.length }
+  for (const { clientEvents, overrides } of history.keys.values()) {
+    add(counts, 'overrides', overrides.length)
+    for (const event of clientEvents) {
+      if (event.kind === 'accepted') add(counts, `${event.op} accepted`, 1)
+      else if (event.kind !== 'answered') add(counts, `client ${event.kind}`, 1)
+    }
+  }
+  for (const second of history.seconds) {
+    for (const [name, count] of Object.entries(second)) add(counts, name, Number(count))
+  }
+  return counts
 }
 
 function textOf({ invariant, atMs, node, key, what }: Violation): string {

@@ -1,0 +1,80 @@
+/**
+ * A simulated node: the catalog plane and the coordinator of production, with the engine in another
+ * process.
+ *
+ * @module
+ */
+
+import { silentLog, together } from '@rollcall/runtime'
+import { GroupCoordinator } from '../../src/bridges/groups/coordinator.ts'
+import { noCatalogMetrics } from '../../src/catalog/catalog-metrics.ts'
+import type { Engine } from '../../src/catalog/engine.ts'
+import { Catalog } from '../../src/catalog/index.ts'
+import { createMemoryEngine } from '../../src/engines/memory/index.ts'
+import { setUpPlane } from '../../src/testing/plane-harness.ts'
+import { createDirectory } from '../../src/testing/sentinel-harness.ts'
+import type { SimProcess } from '../../src/testing/simulation/sim-process.ts'
+import type { Network } from './network.ts'
+
+export interface Store {
+  readonly process: SimProcess
+  readonly engine: Engine
+}
+
+export interface GroupNode {
+  readonly process: SimProcess
+  readonly catalog: Catalog
+}
+
+/** The groups of the simulator have numbered shards, so all nodes can share an empty plane. */
+const { plane: instances } = setUpPlane()
+
+export function startStore(network: Network): Store {
+  const process = network.spawn()
+  const engine = createMemoryEngine({
+    clock: process.clock,
+    random: network.random,
+    log: silentLog,
+  })
+  void engine.run(new AbortController().signal)
+  return { process, engine }
+}
+
+export function startNode(node: string, network: Network, store: Store): GroupNode {
+  const process = network.spawn()
+  const parts = { node, clock: process.clock, random: network.random, log: silentLog }
+  const engine = remote(store, network, process)
+  const catalog = new Catalog({ ...parts, engine, metrics: noCatalogMetrics, spoolFolder: '' })
+  const sentinel = createDirectory({ ...parts, instances, catalog })
+  const coordinator = new GroupCoordinator({ ...parts, catalog, instances, sentinel })
+  void together(catalog, coordinator).run(new AbortController().signal)
+  return { process, catalog }
+}
+
+/** The engine as a node sees it through the network. */
+function remote({ engine, process: to }: Store, network: Network, from: SimProcess): Engine {
+  const call = <Answer>(serve: () => Promise<Answer>) => network.call({ from, to }, serve)
+  return {
+    run: (signal) => engine.run(signal),
+    status: () => engine.status(),
+    onStatus: (listener) => engine.onStatus(listener),
+    commit: (commit) => call(() => engine.commit(commit)),
+    range: (query) => call(() => engine.range(query)),
+    revision: () => call(() => engine.revision()),
+    snapshot: () => call(() => engine.snapshot()),
+    checkRoom: (size) => call(() => engine.checkRoom(size)),
+    restore: (source, signal) => call(() => engine.restore(source, signal)),
+    leases: {
+      grant: (request) => call(() => engine.leases.grant(request)),
+      keepAlive: (ids) => call(() => engine.leases.keepAlive(ids)),
+      revoke: (id) => call(() => engine.leases.revoke(id)),
+      timeToLive: (id) => call(() => engine.leases.timeToLive(id)),
+    },
+    async *watch(revision, signal) {
+      for await (const batches of engine.watch(revision, signal)) {
+        await network.stream({ from: to, to: from })
+        yield batches
+      }
+    },
+  }
+}

@@ -1,0 +1,168 @@
+/**
+ * One run of a worker group: members, two nodes and an engine under random faults. No shard may have
+ * two owners, and after the faults each shard must get one.
+ *
+ * @module
+ */
+
+import { silentLog } from '@rollcall/runtime'
+import { work, type OwnShard, type WorkShard } from '../../../client/src/work/work.ts'
+import type { SimProcess } from '../../src/testing/simulation/sim-process.ts'
+import type { RunResult } from '../totals.ts'
+import { connect } from './client.ts'
+import { Network } from './network.ts'
+import { startNode, startStore, type GroupNode, type Store } from './node.ts'
+import { Owners } from './owners.ts'
+
+const GROUP = 'g'
+const MEMBERS = ['a', 'b', 'c']
+const FAULTS = 6
+/** The longest time that work takes to end after its signal. */
+const STOP_MS = 800
+const SETTLED_WITHIN_S = 90
+
+interface Member {
+  readonly process: SimProcess
+  readonly stop: AbortController
+}
+
+/** `fastestRate`: the rate of the fastest clock, if that of the slowest is 1. */
+export async function runGroup(seed: number, fastestRate = 1.15): Promise<RunResult> {
+  const world = new GroupWorld(new Network(seed, fastestRate))
+  await world.run()
+  const { violations, events, owners } = world
+  const counts = { faults: FAULTS, 'shards begun': owners.begun }
+  if (violations.length === 0) return { counts, exceptions: [] }
+  const replay = `groups fails at seed ${seed}: npm run simulate -- --scenario groups --seed ${seed}`
+  const story = [replay, ...events].join('\n')
+  return {
+    counts,
+    exceptions: [],
+    failure: { seed, line: `groups ${seed}: ${violations[0]}`, story },
+  }
+}
+
+class GroupWorld {
+  readonly owners = new Owners()
+  readonly violations: string[] = []
+  readonly events: string[] = []
+  readonly #network: Network
+  readonly #store: Store
+  readonly #nodes: GroupNode[]
+  readonly #members = new Map<string, Member>()
+  readonly #ttlMs: number
+  #faultsEndAtMs = 0
+
+  constructor(network: Network) {
+    this.#network = network
+    this.#ttlMs = network.pick([5_000, 5_000, 5_000, 15_000])
+    this.#store = startStore(network)
+    this.#nodes = ['n0', 'n1'].map((node) => startNode(node, network, this.#store))
+  }
+
+  async run(): Promise<void> {
+    const network = this.#network
+    const count = network.pick([2, 4, 6])
+    const spec = {
+      source: { count },
+      debounceMs: network.pick([0, 1_000]),
+      graceMs: network.pick([0, 0, 3_000]),
+    }
+    await network.pass(100)
+    void this.#nodes[0]?.catalog.groups.put(GROUP, spec)
+    await network.pass(100)
+    network.isCalm = false
+    for (const name of MEMBERS) this.#startMember(name)
+    for (let fault = 0; fault < FAULTS; fault += 1) {
+      await network.pass(network.between(0, 4_000))
+      this.#injectFault()
+    }
+    network.isCalm = true
+    await network.pass(this.#faultsEndAtMs - network.queue.nowMs)
+    const shards = Array.from({ length: count }, (_, at) => String(at))
+    for (let second = 0; second < SETTLED_WITHIN_S; second += 1) {
+      await network.pass(1_000)
+      if (shards.every((shard) => this.owners.of(shard).some(({ own }) => own.isOwned))) return
+    }
+    this.#violate('no owner: a shard has no owner after the faults have ended')
+  }
+
+  #injectFault(): void {
+    const network = this.#network
+    const name = network.pick([...MEMBERS, ...MEMBERS, 'n0', 'n1', 'engine'])
+    const member = this.#members.get(name)
+    const nodeAt = ['n0', 'n1'].indexOf(name)
+    const { process } = member ?? this.#nodes[nodeAt] ?? this.#store
+    const lastsMs = network.between(0, 1.8 * this.#ttlMs)
+    const later = (end: () => void) => network.queue.after(lastsMs, end)
+    const isolate = (...sets: Set<SimProcess>[]) => {
+      for (const set of sets) {
+        set.add(process)
+        later(() => set.delete(process))
+      }
+    }
+    const faults: Record<string, () => void> = {
+      mute: () => isolate(network.mute),
+      deaf: () => isolate(network.deaf),
+      cut: () => isolate(network.mute, network.deaf),
+      pause: () => {
+        this.owners.pause(process)
+        process.stall()
+        later(() => process.resume())
+      },
+      ...(name !== 'engine' && {
+        crash: () => {
+          process.kill()
+          if (member) later(() => this.#startMember(name))
+          else later(() => (this.#nodes[nodeAt] = startNode(name, network, this.#store)))
+        },
+      }),
+      ...(member && {
+        leave: () => {
+          process.arrive(() => member.stop.abort())
+          later(() => this.#startMember(name))
+        },
+      }),
+    }
+    const [kind, inject] = network.pick(Object.entries(faults))
+    this.#note(`${kind} of ${name} for ${Math.round(lastsMs)} ms`)
+    this.#faultsEndAtMs = Math.max(this.#faultsEndAtMs, network.queue.nowMs + lastsMs)
+    inject()
+  }
+
+  #startMember(member: string): void {
+    const network = this.#network
+    const [process, stop] = [network.spawn(), new AbortController()]
+    this.#members.set(member, { process, stop })
+    const { clock } = process
+    const run = async ({ id: shard }: WorkShard, own: OwnShard) => {
+      const begun = { member, shard, process, own }
+      this.#note(`${member} begins ${shard} with token ${own.token}`)
+      for (const violation of this.owners.begin(begun)) this.#violate(violation)
+      await clock.sleep(Infinity, own.signal)
+      await new Promise<void>((stopped) => clock.after(network.between(0, STOP_MS), stopped))
+      this.owners.end(begun)
+      this.#note(`${member} ends ${shard}`)
+    }
+    const client = connect(process, network, this.#nodes)
+    work(
+      { client, clock, random: network.random, log: silentLog },
+      {
+        group: GROUP,
+        member: { name: member, weight: network.pick([1, 2]) },
+        ttlMs: this.#ttlMs,
+        signal: stop.signal,
+        run,
+      },
+    ).catch((error: unknown) => this.#violate(`gave up: ${member} ends with ${String(error)}`))
+  }
+
+  #violate(what: string): void {
+    this.violations.push(what)
+    this.#note(`VIOLATION ${what}`)
+  }
+
+  #note(what: string): void {
+    this.events.push(`${(this.#network.queue.nowMs / 1_000).toFixed(3).padStart(8)} ${what}`)
+  }
+}
