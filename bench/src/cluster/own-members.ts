@@ -9,21 +9,17 @@ import { readFileSync } from 'node:fs'
 import { fillCatalog } from '../catalog/our-catalog.ts'
 import { FILLING, gettingLua, KEYS, puttingLua, VALUE_BYTES } from '../catalog/workload.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
-import { linearizable, putCall, rangeCall } from '../suite/peer-calls.ts'
-import {
-  against,
-  cpuDetails,
-  perSecond,
-  type Bench,
-  type Row,
-  type Scenario,
-} from '../suite/scenario.ts'
+import { linearizable, rangeCall } from '../suite/peer-calls.ts'
+import type { Bench, Row, Scenario } from '../suite/scenario.ts'
 import { freePort } from '../tools/free-port.ts'
 import { SHAPES } from '../tools/h2load.ts'
 import { Leftovers } from '../tools/leftovers.ts'
 import { startOurNode, type OurNode } from '../tools/our-node.ts'
 import { loadLeader, loadNodes, writeByNode } from './loads.ts'
 import { CORES, startMembers } from './pair.ts'
+import { medianRound } from './rounds.ts'
+
+const WRITERS = [64, 512]
 
 export const ownMembers: Scenario = {
   name: 'own-members',
@@ -42,45 +38,33 @@ async function measure(bench: Bench): Promise<Row[]> {
   const range = rangeCall(VALUE_BYTES, 1)
   await range.prepare?.({ url: members.leader })
 
-  const writing = { connections: CONNECTIONS, script: puttingLua(KEYS, VALUE_BYTES) }
-  const puts = await loadNodes(bench, ours, writing)
-  const client = await writeByNode(bench, members, CONNECTIONS)
-  const bestPuts = await loadLeader(bench, members, { call: putCall(VALUE_BYTES), shapes: SHAPES })
+  const scenario = 'own-members'
   const reading = {
     connections: CONNECTIONS,
     script: gettingLua(KEYS, '?consistency=linearizable'),
   }
-  const gets = await loadNodes(bench, ours, reading)
-  const bestGets = await loadLeader(bench, members, { call: linearizable(range), shapes: SHAPES })
-
-  const what = `${VALUE_BYTES} bytes, ${CONNECTIONS}`
   const rows = [
-    {
-      measure: `durable put of ${what} writers, against a client on Node`,
-      ours: puts,
-      theirs: client,
-    },
-    { measure: `durable put of ${what} writers, against h2load`, ours: puts, theirs: bestPuts },
-    {
-      measure: `linearizable get of ${what} readers, against h2load`,
-      ours: gets,
-      theirs: bestGets,
-    },
-  ]
-  return rows.map((row) =>
-    against({
-      scenario: 'own-members',
-      measure: row.measure,
-      ours: perSecond(row.ours.perSecond),
-      theirs: perSecond(row.theirs.perSecond),
-      details: {
-        ourP50Ms: row.ours.p50Ms,
-        ourP99Ms: row.ours.p99Ms,
-        ...cpuDetails('our', row.ours.cpu),
-        ...cpuDetails('etcd', row.theirs.cpu),
-      },
+    await medianRound(bench, {
+      scenario,
+      measure: `linearizable get of ${VALUE_BYTES} bytes, ${CONNECTIONS} readers, against h2load`,
+      ours: () => loadNodes(bench, ours, reading),
+      theirs: () => loadLeader(bench, members, { call: linearizable(range), shapes: SHAPES }),
     }),
-  )
+  ]
+  const script = puttingLua(KEYS, VALUE_BYTES)
+  for (const writers of WRITERS) {
+    const row = await medianRound(bench, {
+      scenario,
+      measure: `durable put of ${VALUE_BYTES} bytes, ${writers} writers, against a client on Node`,
+      ours: () => loadNodes(bench, ours, { connections: writers, script }),
+      theirs: async () => ({
+        ...(await writeByNode(bench, members, writers)),
+        how: '@grpc/grpc-js to the leader',
+      }),
+    })
+    rows.push(row)
+  }
+  return rows
 }
 
 /** Starts the nodes one after the other, since etcd adds one member at a time. */
