@@ -55,9 +55,9 @@ test('after a large group, the next one waits for nearly as many requests, plus 
   expect(size()).toBe(24)
 })
 
-test('waits for missing requests as long as the last group took, but at most 10 ms', async () => {
+test('waits for missing requests twice as long as the last group took, but at most 10 ms', async () => {
   for (const [tookMs, waitedMs] of [
-    [2, 2],
+    [2, 4],
     [100, 10],
   ] as const) {
     const { clock, gathering, come, begin } = setUp()
@@ -71,17 +71,17 @@ test('waits for missing requests as long as the last group took, but at most 10 
   }
 })
 
-test('after a wait in vain, sixteen groups start without waiting', async () => {
+test('after three waits in vain, sixteen groups start without waiting', async () => {
   const { clock, gathering, come, begin } = setUp()
   const hasWaited: boolean[] = []
-  for (let group = 0; group < 18; group += 1) {
+  for (let group = 0; group < 20; group += 1) {
     gathering.ended(32, 2)
     come(1)
     const size = begin()
     await clock.advance(0)
     hasWaited.push(size() === undefined)
-    await clock.advance(2)
+    await clock.advance(4)
   }
   const skipped = Array.from({ length: 15 }, () => false)
-  expect(hasWaited).toEqual([true, ...skipped, true, false])
+  expect(hasWaited).toEqual([true, true, true, ...skipped, true, false])
 })

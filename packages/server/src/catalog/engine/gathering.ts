@@ -8,11 +8,13 @@ import type { Clock } from '@rollcall/runtime'
 import { turn } from './slices.ts'
 
 /**
- * Wait for this share of the previous group, for as long as that group took, but not longer than
- * `mostMs`.
+ * Wait for this share of the previous group, for a multiple of the time that it took, but not longer
+ * than `mostMs`. Answering a group of reads takes about as long as the engine did.
  */
-const RETURNING = { share: 0.9, mostMs: 10 }
-/** After a wait in vain, so many groups start without waiting. */
+const RETURNING = { share: 0.9, factor: 2, mostMs: 10 }
+/** So many waits in a row must be in vain, since a busy machine often delays a single one. */
+const MISSES = 3
+/** Then so many groups start without waiting. */
 const SKIPPED = 16
 
 /**
@@ -29,6 +31,7 @@ export class Gathering {
   readonly #waiting: () => number
   #expected = 0
   #mostMs = 0
+  #misses = 0
   #skips = 0
   #go: (() => void) | undefined
 
@@ -51,10 +54,12 @@ export class Gathering {
     const ms = this.#mostMs
     await new Promise<void>((resolve) => {
       const stop = this.#clock.after(ms, () => {
-        this.#skips = SKIPPED
+        this.#misses += 1
+        if (this.#misses >= MISSES) this.#skips = SKIPPED
         resolve()
       })
       this.#go = () => {
+        this.#misses = 0
         stop()
         resolve()
       }
@@ -71,6 +76,6 @@ export class Gathering {
   ended(answered: number, tookMs: number): void {
     this.#expected = answered * RETURNING.share + this.#waiting()
     this.#skips = Math.max(0, this.#skips - 1)
-    this.#mostMs = this.#skips > 0 ? 0 : Math.min(tookMs, RETURNING.mostMs)
+    this.#mostMs = this.#skips > 0 ? 0 : Math.min(RETURNING.factor * tookMs, RETURNING.mostMs)
   }
 }
