@@ -58,7 +58,8 @@ async function drive(
   target: Pick<Locking, 'server' | 'url' | 'locks'>,
   pids: readonly number[],
 ): Promise<Locked> {
-  const size = bench.quick ? { warmUpSeconds: 1, seconds: 2 } : { warmUpSeconds: 3, seconds: 8 }
+  // V8 compiles for about six seconds, in the node and in the client of etcd.
+  const size = bench.quick ? { warmUpSeconds: 1, seconds: 2 } : { warmUpSeconds: 8, seconds: 8 }
   const input: Locking = { ...target, ...size, clients: CONNECTIONS }
   await using driver = new Driver('lockers', CORES, input)
   await driver.report('warm', WITHIN_MS)

@@ -121,12 +121,18 @@ export const lockRoutes: FastifyPluginAsync<LockRoutesOptions> = async (app, opt
     const waitMs = parseWait(query.wait, limits.waitMaxMs)
     const keepsPlace = query.queue === 'keep'
     if (waitMs > 0) waitOnPurpose(reply.raw)
-    const wanted = { name, candidate: owner, lease, value: NO_VALUE }
-    const entry = { ...wanted, idempotency: idempotencyOf(request) }
+    const entry = {
+      name,
+      candidate: owner,
+      lease,
+      value: NO_VALUE,
+      idempotency: idempotencyOf(request),
+    }
     const isPatient = waitMs > 0 || keepsPlace
     const { token } = await (isPatient ? locks.enter(entry) : locks.enterIfFree(entry))
     const gone = (then: () => void) => whenGone(raw, reply.raw, then)
-    const position = await waits.position({ ...wanted, token }, { waitMs, keepsPlace, gone })
+    const place = { name, candidate: owner, lease, token }
+    const position = await waits.position(place, { waitMs, keepsPlace, gone })
     if (position === 0) return { name, owner, held: true, token }
     if (!keepsPlace) throw locks.held(name)
     return reply.code(202).send({ held: false, token, position })
@@ -137,8 +143,13 @@ export const lockRoutes: FastifyPluginAsync<LockRoutesOptions> = async (app, opt
     { schema: SCHEMAS.release },
     async (request, reply) => {
       const { owner: candidate, token } = request.body
-      const place = { ...request.params, candidate, token }
-      tellWritten(reply, await locks.leave({ ...place, idempotency: idempotencyOf(request) }))
+      const place = {
+        name: request.params.name,
+        candidate,
+        token,
+        idempotency: idempotencyOf(request),
+      }
+      tellWritten(reply, await locks.leave(place))
       return reply.code(204).send()
     },
   )
