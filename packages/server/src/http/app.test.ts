@@ -10,7 +10,7 @@ describe('an unknown route', () => {
     await using t = await setUpApp()
     for (const line of [
       'GET /',
-      'GET /registry/v1/elections/a',
+      'GET /registry/v1/nothing/a',
       'PUT /v1/kv/a',
       'POST /registry/v1',
     ]) {
