@@ -29,6 +29,7 @@ const SKIPPED = 16
 export class Gathering {
   readonly #clock: Pick<Clock, 'after'>
   readonly #waiting: () => number
+  readonly #share: number
   #expected = 0
   #mostMs = 0
   #misses = 0
@@ -36,9 +37,10 @@ export class Gathering {
   #go: (() => void) | undefined
 
   /** `waiting` returns the size of the next group. */
-  constructor(clock: Pick<Clock, 'after'>, waiting: () => number) {
+  constructor(clock: Pick<Clock, 'after'>, waiting: () => number, share = RETURNING.share) {
     this.#clock = clock
     this.#waiting = waiting
+    this.#share = share
   }
 
   /** Whether the next group is likely to have more than one request. */
@@ -74,7 +76,7 @@ export class Gathering {
 
   /** Call this at the end of each group. */
   ended(answered: number, tookMs: number): void {
-    this.#expected = answered * RETURNING.share + this.#waiting()
+    this.#expected = answered * this.#share + this.#waiting()
     this.#skips = Math.max(0, this.#skips - 1)
     this.#mostMs = this.#skips > 0 ? 0 : Math.min(RETURNING.factor * tookMs, RETURNING.mostMs)
   }

@@ -28,7 +28,8 @@ export class SharedQuestion<Answer> {
   constructor(ask: () => Promise<Answer>, clock: Pick<Clock, 'after' | 'monotonicMs'>) {
     this.#ask = ask
     this.#clock = clock
-    this.#gathering = new Gathering(clock, () => this.#waiting.length)
+    // Waits for all callers, since a further one adds nothing to the cost of the question.
+    this.#gathering = new Gathering(clock, () => this.#waiting.length, 1)
   }
 
   /** Rejects if the question fails, also for the callers that wait for the next one. */
