@@ -101,14 +101,17 @@ export class SimProcess {
       after: (ms, act) => {
         let isCancelled = false
         // Rounds up, or a timer could fire before its clock has reached its time.
-        const cancel = queue.after(rate === 1 ? ms : Math.ceil(ms / rate), () => {
-          this.#run({
-            kind: 'timer',
-            act: () => {
-              if (!isCancelled) act()
-            },
-          })
-        })
+        const cancel = queue.after(
+          this.#options.rate === undefined ? ms : Math.ceil(ms / rate),
+          () => {
+            this.#run({
+              kind: 'timer',
+              act: () => {
+                if (!isCancelled) act()
+              },
+            })
+          },
+        )
         return () => {
           isCancelled = true
           cancel()
