@@ -121,13 +121,8 @@ export const lockRoutes: FastifyPluginAsync<LockRoutesOptions> = async (app, opt
     const waitMs = parseWait(query.wait, limits.waitMaxMs)
     const keepsPlace = query.queue === 'keep'
     if (waitMs > 0) waitOnPurpose(reply.raw)
-    const entry = {
-      name,
-      candidate: owner,
-      lease,
-      value: NO_VALUE,
-      idempotency: idempotencyOf(request),
-    }
+    const idempotency = idempotencyOf(request)
+    const entry = { name, candidate: owner, lease, value: NO_VALUE, idempotency }
     const isPatient = waitMs > 0 || keepsPlace
     const { token } = await (isPatient ? locks.enter(entry) : locks.enterIfFree(entry))
     const gone = (then: () => void) => whenGone(raw, reply.raw, then)
@@ -143,13 +138,8 @@ export const lockRoutes: FastifyPluginAsync<LockRoutesOptions> = async (app, opt
     { schema: SCHEMAS.release },
     async (request, reply) => {
       const { owner: candidate, token } = request.body
-      const place = {
-        name: request.params.name,
-        candidate,
-        token,
-        idempotency: idempotencyOf(request),
-      }
-      tellWritten(reply, await locks.leave(place))
+      const [{ name }, idempotency] = [request.params, idempotencyOf(request)]
+      tellWritten(reply, await locks.leave({ name, candidate, token, idempotency }))
       return reply.code(204).send()
     },
   )
