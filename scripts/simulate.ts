@@ -34,6 +34,7 @@ import {
   type RunResult,
   type Totals,
 } from '../packages/server/test/totals.ts'
+import { runZones } from '../packages/server/test/zones/world.ts'
 
 /** The intermediate result of a worker. */
 interface Report {
@@ -50,7 +51,10 @@ interface Work {
 }
 
 /** The scenarios that do not simulate a single cluster. */
-const OTHER_WORLDS = new Map<string, Run>([['groups', runGroup]])
+const OTHER_WORLDS = new Map<string, Run>([
+  ['groups', runGroup],
+  ['zones', runZones],
+])
 
 const REPORT_EVERY = 20
 /** Only the first failures are printed with their events. */

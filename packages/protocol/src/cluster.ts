@@ -6,6 +6,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { ZoneView } from './zone.ts'
 
 export const CATALOG_ENGINES = ['memory', 'lmdb', 'etcd'] as const
 export type CatalogEngine = (typeof CATALOG_ENGINES)[number]
@@ -80,6 +81,10 @@ export type CatalogMember = Static<typeof CatalogMember>
 const unlessUnknown = (description: string) =>
   Type.Union([Type.Integer(), Type.Null()], { description })
 
+const zones = Type.Optional(
+  Type.Array(ZoneView, { description: 'The other zones; absent if there are none.' }),
+)
+
 export const Cluster = Type.Object({
   node: Type.String({ description: 'The node that answers.' }),
   version: Type.String(),
@@ -117,6 +122,7 @@ export const Cluster = Type.Object({
   catalog: Type.Union([CatalogView, Type.Null()], {
     description: 'Null on a node without a catalog.',
   }),
+  zones,
 })
 export type Cluster = Static<typeof Cluster>
 
@@ -164,6 +170,7 @@ export type Member = Static<typeof Member>
 
 export const MemberList = Type.Object({
   members: Type.Array(Member),
+  zones,
   sharedCatalog: Type.Optional(
     Type.Boolean({
       description:

@@ -180,3 +180,4 @@ export {
   type ResyncReason,
   type WatchPart,
 } from './watch.ts'
+export { ZoneView } from './zone.ts'

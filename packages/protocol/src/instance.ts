@@ -110,6 +110,17 @@ export const Instance = Type.Object({
       description: 'When its deadline passed. Protection keeps the instance; prefer others.',
     }),
   ),
+  homeZone: Type.Optional(
+    Type.String({
+      description: 'The zone of its home, if that is not the zone of the node that answers.',
+    }),
+  ),
+  unreachableSince: Type.Optional(
+    Type.Integer({
+      description:
+        'Since when `homeZone` is unreachable. The instance may have ended; prefer others.',
+    }),
+  ),
   lastRenewedAt: Type.Optional(
     Type.Integer({
       description: 'Epoch milliseconds; absent if the node that answers does not know it.',

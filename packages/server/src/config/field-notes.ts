@@ -27,7 +27,7 @@ export interface OptionNotes extends CommonNotes {
 }
 
 /** Notes of a quantity. */
-export interface LimitNotes extends CommonNotes {
+export interface LimitNotes extends CommonNotes, Pick<OptionNotes, 'placeholder'> {
   readonly unit: string
   /** What a greater value costs. */
   readonly raising: string

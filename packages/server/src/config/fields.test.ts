@@ -26,7 +26,7 @@ test('gives limits a variable and no flag', () => {
 test('has every option in the order of the reference', () => {
   const flags = FIELDS.flatMap(({ flagName }) => flagName ?? [])
   const contract =
-    '--id --http --data --env --zone --peers --advertise --engine --raft --join --etcd-bin --etcd --etcd-prefix --etcd-user --etcd-ca --etcd-cert --etcd-key --root-name --cluster-secret --token --origins --insecure --log-level'
+    '--id --http --data --env --zone --peers --zone-services --zone-hide-after-ms --advertise --engine --raft --join --etcd-bin --etcd --etcd-prefix --etcd-user --etcd-ca --etcd-cert --etcd-key --root-name --cluster-secret --token --origins --insecure --log-level'
   expect(flags).toEqual(contract.split(' '))
 })
 
@@ -60,7 +60,9 @@ test.each(FIELDS)('describes $key and the cost of changing it', (field) => {
   const isQuantity = field.kind === 'integer'
   expect(Object.keys(field.costs)).toEqual(isQuantity ? ['raising', 'lowering'] : ['changing'])
   expect(field.unit !== undefined).toBe(isQuantity)
-  expect(field.placeholder === undefined).toBe(field.kind === 'boolean' || isQuantity)
+  expect(field.placeholder === undefined).toBe(
+    field.kind === 'boolean' || field.flagName === undefined,
+  )
 })
 
 test('has a different variable for each field', () => {

@@ -40,6 +40,8 @@ test('starts with the defaults and the name of the machine', () => {
     env: 'default',
     zone: 'default',
     peers: [],
+    zoneServices: [],
+    zoneHideAfterMs: 7_200_000,
     insecure: false,
     logLevel: 'info',
   })

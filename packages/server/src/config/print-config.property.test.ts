@@ -51,6 +51,7 @@ function valueOf(field: ConfigField): fc.Arbitrary<string | number | boolean> {
   if (key === 'peers' || key === 'join') return peers
   if (key === 'advertise' || key === 'raft') return advertise
   if (key === 'etcd') return etcd
+  if (key === 'zoneServices') return name.map((text) => `*=,${text}=${text}*`)
   if (key === 'origins') return origins
   if (key === 'etcdPrefix') return fc.stringMatching(/^(\/[A-Za-z0-9._-]{1,20}){1,5}$/)
   if (key === 'etcdUser') return fc.stringMatching(/^[!-9;-~]{1,9}:[!-~]{1,9}$/)

@@ -13,13 +13,15 @@ test('prints every value with its origin', () => {
     ROLLCALL_PEERS: 'a:1,[::1]:2',
   }
   const text = printConfig(load({ http: '[::1]:0' }, env))
-  expect(text.split('\n').slice(0, 23)).toEqual([
+  expect(text.split('\n').slice(0, 25)).toEqual([
     'id: "web-1" # default',
     'http: "[::1]:0" # flag',
     'data: "./.rollcall" # default',
     'env: "default" # default',
     'zone: "default" # default',
     'peers: ["a:1","[::1]:2"] # env',
+    'zoneServices: [] # default',
+    'zoneHideAfterMs: 7200000 # default',
     '# advertise: not set (default)',
     'engine: "lmdb" # default',
     '# raft: not set (default)',

@@ -10,6 +10,7 @@ import { SECRET_MASK, type ConfigField } from './fields.ts'
 import { shown, type RawSetting } from './layer.ts'
 import { parseListenAddress, parsePeerAddress } from './listen-address.ts'
 import { parseOrigin } from './origin.ts'
+import { parseZoneRule } from './zone-schema.ts'
 
 export type ConfigValue = string | number | boolean | readonly string[]
 
@@ -26,6 +27,7 @@ const ITEMS: Readonly<Record<string, (text: string) => string | undefined>> = {
   join: parsePeerAddress,
   etcd: parseEtcdUrl,
   origins: parseOrigin,
+  zoneServices: parseZoneRule,
 }
 
 /** Hints for fields whose addresses must not contain a user and password. */

@@ -15,6 +15,7 @@ import { MEMBER_FIELDS } from './member-schema.ts'
 import { LISTEN_ADDRESS_FORM, PEER_ADDRESS_FORM, type ListenAddress } from './listen-address.ts'
 import { ORIGIN_FORM } from './origin.ts'
 import { SentinelSchema } from './sentinel-schema.ts'
+import { ZONE_FIELDS } from './zone-schema.ts'
 
 /** The storage engines of a catalog that belongs to one node. */
 export const ENGINES = ['lmdb', 'memory'] as const
@@ -35,7 +36,7 @@ const NAME_FORM = 'a name: 1 to 128 of A-Z a-z 0-9 . _ - : / without ".." or a s
 export const ConfigSchema = Type.Object(
   {
     id: text(NAME, {
-      description: 'Name of this node, different from that of every other node.',
+      description: 'Name of this node, different from that of every other node of its zone.',
       placeholder: 'NAME',
       form: NAME_FORM,
       defaultText: 'the name of the machine',
@@ -87,7 +88,7 @@ export const ConfigSchema = Type.Object(
       maxItems: PEERS_MAX,
       ...notes({
         description:
-          'Addresses (`http`) of other nodes of the zone. The node finds further members through them. The list may include the node itself, so that all nodes can use the same list. A node with peers first copies their instances, and starts alone when no peer has answered within 5 seconds.',
+          'Addresses (`http`) of other nodes. The node finds further members through them. A node of another zone links both zones. The list may include the node itself, so that all nodes can use the same list. A node with peers first copies their instances, and starts alone when no peer has answered within 5 seconds.',
         placeholder: 'HOST:PORT,…',
         form: `a list, or a text separated by commas, of at most ${PEERS_MAX} addresses, each ${PEER_ADDRESS_FORM}`,
         defaultText: 'none',
@@ -95,6 +96,7 @@ export const ConfigSchema = Type.Object(
           'Only decides which nodes it contacts when it starts. It keeps the members that it has met until they leave or are removed.',
       }),
     }),
+    ...ZONE_FIELDS,
     advertise: Type.Optional(
       text(
         {},
@@ -200,7 +202,15 @@ export type ConfigSentinel = Readonly<Settings['sentinel']>
 export interface Config extends Readonly<
   Omit<
     Settings,
-    'http' | 'peers' | 'join' | 'etcd' | 'origins' | 'machines' | 'sentinel' | 'limits'
+    | 'http'
+    | 'peers'
+    | 'join'
+    | 'etcd'
+    | 'origins'
+    | 'zoneServices'
+    | 'machines'
+    | 'sentinel'
+    | 'limits'
   >
 > {
   readonly http: ListenAddress
@@ -212,6 +222,7 @@ export interface Config extends Readonly<
   readonly etcd: readonly string[]
   /** Without duplicates, as browsers send them in the `Origin` header. */
   readonly origins: readonly string[]
+  readonly zoneServices: readonly string[]
   readonly machines: ConfigMachines
   readonly sentinel: ConfigSentinel
   readonly limits: ConfigLimits

@@ -31,7 +31,7 @@ test('docs/reference/http.md has exactly the routes of openapi.json', async () =
 
 test('it has every parameter and every field of a body', async () => {
   await using t = await setUpApp()
-  const shared = new Set(['zone', 'status', 'tag', 'version'])
+  const shared = new Set(['zone', 'near', 'status', 'tag', 'version'])
   for (const { name, parameters = [], requestBody } of await operationsOf(t.app)) {
     const body = sections.find(({ operation }) => operation === name)?.body ?? ''
     const schema = requestBody?.content['application/json']?.schema as

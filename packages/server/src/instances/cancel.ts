@@ -65,7 +65,18 @@ function end(
   entry: Entry,
   { life, generation, nowMs, local, detail }: Ending,
 ): void {
-  const tomb: Life = {
+  const tomb = tombOf(core, life, generation)
+  core.write(entry, { life: tomb, local }, { event: 'cancelled', detail, reason: 'cancelled' })
+  core.neighbours.forget(entry)
+  entry.hidden = false
+  entry.hideAtMs = UNKNOWN
+  core.bury(entry, nowMs)
+  core.options.metrics.cancelled()
+}
+
+/** Returns the life that cancels a generation. */
+export function tombOf(core: PlaneCore, life: Life | null, generation: Stamp): Life {
+  return {
     generation,
     cancelled: true,
     lifeVersion: core.stamps.next(life?.lifeVersion),
@@ -73,10 +84,4 @@ function end(
     home: life?.home ?? core.stamps.origin,
     tombAtMs: core.options.clock.wallMs(),
   }
-  core.write(entry, { life: tomb, local }, { event: 'cancelled', detail, reason: 'cancelled' })
-  core.neighbours.forget(entry)
-  entry.hidden = false
-  entry.hideAtMs = UNKNOWN
-  core.bury(entry, nowMs)
-  core.options.metrics.cancelled()
 }

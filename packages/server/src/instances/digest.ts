@@ -174,7 +174,7 @@ function hashOf(entry: Entry): readonly [bucket: number, sum: Sum] {
   return hashRecord(keyOf(entry), entry.record)
 }
 
-function hashRecord(
+export function hashRecord(
   { env, service, zone, id }: InstanceKey,
   { life, content, override }: InstanceRecord,
 ): readonly [bucket: number, sum: Sum] {

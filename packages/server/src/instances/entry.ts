@@ -9,6 +9,7 @@ import { NO_HISTORY, type History } from './history.ts'
 import { EMPTY_RECORD, isLive, type InstanceRecord, type LiveRecord } from './record/record.ts'
 import type { ServiceTable } from './service-table.ts'
 import { NOT_DUE, type Timed } from './timing-wheel.ts'
+import type { HomeZone } from './zones/guest.ts'
 
 /** The part of a visible entry that readers of the plane use. */
 export interface ShownInstance {
@@ -20,6 +21,8 @@ export interface ShownInstance {
   readonly revision: number
   /** Epoch milliseconds at which protection began to hold it, or 0. */
   readonly heldSinceMs: number
+  /** Only for an instance that the nodes of another zone hold. */
+  readonly homeZone?: HomeZone
 }
 
 /** An unknown plane time. */
@@ -58,6 +61,8 @@ export class Entry implements Timed<Entry> {
   heldSinceMs = 0
   revision = 0
   history: History = NO_HISTORY
+  /** Only a `Guest` has it. */
+  declare readonly homeZone?: HomeZone
 
   constructor(service: ServiceTable, zone: string, id: string) {
     this.service = service

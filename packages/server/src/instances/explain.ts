@@ -5,15 +5,23 @@
  */
 
 import type { ServiceKey } from './record/instance-key.ts'
-import type { SimilarName, Verdict } from '@rollcall/protocol'
+import type { SimilarName, Verdict, ZoneView } from '@rollcall/protocol'
 import { gapOf, type Gap } from './completeness.ts'
 import type { Entry, ShownInstance } from './entry.ts'
 import type { History } from './history.ts'
 import { lastRenewedWallMs } from './lapse.ts'
 import { whyHidden } from './orphans.ts'
 import type { PlaneCore } from './plane-core.ts'
-import { effectiveStatus, POLICY_ID, statusOverride, type InstanceRecord } from './record/record.ts'
+import {
+  effectiveStatus,
+  isLive,
+  POLICY_ID,
+  statusOverride,
+  type InstanceRecord,
+} from './record/record.ts'
 import { similarNames } from './similar.ts'
+import { whyAbsent } from './zones/guest.ts'
+import { whereToAsk } from './zones/selection.ts'
 
 export interface ExplainQuery extends ServiceKey {
   readonly zone?: string | undefined
@@ -45,9 +53,10 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   const elsewhere = placesElsewhere(core, query)
   const entry = bestEntry(core, query)
   const similar = entry || elsewhere.length > 0 ? [] : similarNames(core, query)
+  const zones = core.zones?.views(query) ?? []
   const { verdict, because } = entry
     ? judge(core, entry)
-    : judgeAbsence(query, { elsewhere, similar, gap: gapOf(core) })
+    : judgeAbsence(query, { elsewhere, similar, zones, gap: gapOf(core) })
   return {
     verdict,
     sentence: `${subject(query)} ${because}`,
@@ -72,8 +81,14 @@ function judge(core: PlaneCore, entry: Entry): Judgement {
     return { verdict: 'cancelled', because }
   }
   if (record.life?.evicted === true) {
-    const because = `was evicted at ${when}, because its client sent no renewal within the ttl of ${ttlOf(record)} ms (${lastDetail(entry)}). Its client must register it again.`
+    const because = `was evicted at ${when}, because its client sent no renewal within ${ttlText(record)} (${lastDetail(entry)}). Its client must register it again.`
     return { verdict: 'evicted', because }
+  }
+  if (entry.homeZone) {
+    return {
+      verdict: 'hidden',
+      because: `is hidden: ${whyAbsent(entry.homeZone)}. "rollcall members" shows the state of the zones.`,
+    }
   }
   if (entry.hidden) {
     const because = `is hidden: ${whyHidden(entry)}. A renewal at any node shows it again.`
@@ -83,13 +98,21 @@ function judge(core: PlaneCore, entry: Entry): Judgement {
 }
 
 function judgeShown(core: PlaneCore, entry: ShownInstance & Entry): Judgement {
+  const { homeZone } = entry
+  if (homeZone?.state === 'unreachable') {
+    const since = new Date(homeZone.unreachableSinceMs).toISOString()
+    const because = `is visible, but may have ended: zone "${homeZone.zone}" has been unreachable since ${since}. Prefer other instances.`
+    return { verdict: 'protected', because }
+  }
   if (entry.service.isolated?.has(entry) === true) {
     const because =
       'is visible although this node received no renewal in time: it reaches fewer than half of the members, and the client may use another node. Prefer other instances, or ask another node.'
     return { verdict: 'protected', because }
   }
   if (entry.heldSinceMs > 0) {
-    const reason = core.protection.stateOf(entry.service, core.time.nowMs())?.reason
+    const reason = homeZone
+      ? `in zone "${homeZone.zone}"`
+      : core.protection.stateOf(entry.service, core.time.nowMs())?.reason
     const since = new Date(entry.heldSinceMs).toISOString()
     const because = `is visible although its client did not renew it in time: protection (${reason ?? 'ending'}) holds it since ${since}, because many instances lapsed at once. Prefer other instances, or end the protection of the service.`
     return { verdict: 'protected', because }
@@ -99,7 +122,8 @@ function judgeShown(core: PlaneCore, entry: ShownInstance & Entry): Judgement {
   if (status === 'up') {
     const seen =
       renewedMs === undefined ? '' : `, last renewal ${new Date(renewedMs).toISOString()}`
-    return { verdict: 'visible', because: `is registered and up${seen}.` }
+    const where = homeZone ? ` in zone "${homeZone.zone}"` : ''
+    return { verdict: 'visible', because: `is registered and up${where}${seen}.` }
   }
   const by =
     statusOverride(entry.record) === undefined
@@ -112,13 +136,17 @@ function judgeShown(core: PlaneCore, entry: ShownInstance & Entry): Judgement {
 interface Surroundings {
   readonly elsewhere: readonly Place[]
   readonly similar: readonly SimilarName[]
+  /** The zones that have the service, if this node does not copy it. */
+  readonly zones: readonly ZoneView[]
   readonly gap: Gap | undefined
 }
 
 function judgeAbsence(
   { env, zone }: ExplainQuery,
-  { elsewhere, similar, gap }: Surroundings,
+  { elsewhere, similar, zones, gap }: Surroundings,
 ): Judgement {
+  if (zones.length > 0)
+    return { verdict: 'other_zone', because: `is not known on this node; ${whereToAsk(zones)}.` }
   const places = elsewhere.map((at) => `env "${at.env}", zone "${at.zone}"`)
   const where = [...new Set(places)].slice(0, 3).join('; ')
   if (elsewhere.some((place) => place.env === env)) {
@@ -158,8 +186,7 @@ function whyUnknown(gap: Gap): string {
 function bestEntry(core: PlaneCore, query: ExplainQuery): Entry | undefined {
   const service = core.table.service(query)
   if (!service) return undefined
-  const entries = query.id === undefined ? [...service.entries()] : service.withId(query.id)
-  return entries
+  return [...service.withGuests(query.id)]
     .filter(({ id, zone }) => id !== POLICY_ID && (query.zone ?? zone) === zone)
     .reduce<Entry | undefined>(
       (best, entry) => (rank(entry) > rank(best) ? entry : best),
@@ -171,17 +198,16 @@ function rank(entry: Entry | undefined): number {
   if (!entry) return 0
   if (entry.isShown())
     return effectiveStatus(entry.record) === 'up' && entry.heldSinceMs === 0 ? 5 : 4
-  if (entry.hidden) return 3
+  if (entry.hidden && isLive(entry.record)) return 3
   return entry.record.life ? 2 : 1
 }
 
 function placesElsewhere(core: PlaneCore, query: ExplainQuery): Place[] {
   const places: Place[] = []
   for (const service of core.table.named(query.service)) {
-    const candidates = query.id === undefined ? service.shown() : service.withId(query.id)
-    for (const entry of candidates) {
+    for (const entry of service.withGuests(query.id)) {
       const asked = service.env === query.env && (query.zone ?? entry.zone) === entry.zone
-      if (asked || !('isShown' in entry) || !entry.isShown()) continue
+      if (asked || !entry.isShown()) continue
       places.push({ env: service.env, zone: entry.zone, id: entry.id })
       if (places.length === ELSEWHERE_MAX) return places
     }
@@ -193,8 +219,8 @@ function subject({ service, id }: ExplainQuery): string {
   return id === undefined ? `Service "${service}"` : `Instance "${id}" of "${service}"`
 }
 
-function ttlOf({ content }: InstanceRecord): number {
-  return content?.ttlMs ?? 0
+function ttlText({ content }: InstanceRecord): string {
+  return content ? `the ttl of ${content.ttlMs} ms` : 'its ttl'
 }
 
 function lastDetail({ history }: Entry): string {

@@ -9,6 +9,7 @@ import type { InstanceKey, InstanceRef } from './record/instance-key.ts'
 import type { Entry } from './entry.ts'
 import type { PlaneCore } from './plane-core.ts'
 import { isLive } from './record/record.ts'
+import type { Guest } from './zones/guest.ts'
 
 /**
  * Adds the zone to a reference without one: the zone in which the instance is live, or else the
@@ -34,6 +35,21 @@ export function find(core: PlaneCore, ref: InstanceRef): Entry | undefined {
   const live = service.withId(id).filter(({ record }) => isLive(record))
   if (live.length > 1) throw ambiguousZone(ref, live.map((entry) => entry.zone).sort())
   return live[0] ?? service.get(core.options.zone, id)
+}
+
+/** Finds the instance that a reader sees: of this site, or else of another one. Throws `ambiguous_zone`. */
+export function findShown(core: PlaneCore, ref: InstanceRef): Entry | undefined {
+  const own = find(core, ref)
+  if (own?.isShown()) return own
+  const shown = findGuests(core, ref).filter(({ hidden }) => !hidden)
+  if (shown.length > 1) throw ambiguousZone(ref, shown.map(({ zone }) => zone).sort())
+  return shown[0]
+}
+
+/** Finds the instances that other sites list under a reference. */
+export function findGuests(core: PlaneCore, ref: InstanceRef): Guest[] {
+  const guests = core.table.service(ref)?.guests?.get(ref.id) ?? []
+  return guests.filter(({ zone, copy }) => copy.isListed && (ref.zone ?? zone) === zone)
 }
 
 export function instanceNotFound({ service, env, zone, id }: InstanceRef): RegistryError {

@@ -27,10 +27,15 @@ export type { BootEnd } from './replication/boot.ts'
 export { encodeMessage, MessageDecoder } from './replication/message-codec.ts'
 export { commonVersion, PEER_VERSION } from './replication/peer-version.ts'
 export type { PeerMessage } from './replication/messages.ts'
-export type { PeerIdentity, PeerListener, PeerTransport } from './replication/peer-transport.ts'
+export {
+  peerName,
+  type PeerIdentity,
+  type PeerListener,
+  type PeerTransport,
+} from './replication/peer-transport.ts'
 export { noReplicationMetrics, type ReplicationMetrics } from './replication/replication-metrics.ts'
 export type { ReplicationState } from './replication/replication-state.ts'
-export { Replicator, type ReplicatorOptions } from './replication/replicator.ts'
+export { Replicator } from './replication/replicator.ts'
 export type { Resumption } from './resume.ts'
 export type { Patch } from './set.ts'
 export type { ListQuery, ServiceSnapshot, ServiceSummary } from './views.ts'
@@ -42,3 +47,5 @@ export {
   type InstanceRef,
   type ServiceKey,
 } from './record/instance-key.ts'
+export { whereToAsk } from './zones/selection.ts'
+export { ZoneFile } from './zones/zone-file.ts'

@@ -21,7 +21,7 @@ import { Completeness } from './completeness.ts'
 import { HORIZON_MS, MEMBER_HORIZON_MS, QUIET_MS } from './constants.ts'
 import { Digest } from './digest.ts'
 import { UNKNOWN, type Entry } from './entry.ts'
-import { isSameFacts } from './record/facts.ts'
+import { hasSameFacts, sameToClients } from './record/likeness.ts'
 import { remember } from './history.ts'
 import { Homes, type Standing } from './homes.ts'
 import { HybridClock } from './record/hybrid-clock.ts'
@@ -36,12 +36,12 @@ import {
   isLive,
   POLICY_ID,
   vouched,
-  type Content,
   type InstanceRecord,
 } from './record/record.ts'
 import { wallMsOf, type Origin } from './record/stamp.ts'
 import { Table } from './table.ts'
 import { TimingWheel } from './timing-wheel.ts'
+import type { Zones } from './zones/zones.ts'
 
 export interface PlaneLimits {
   /** Live instances on this node. */
@@ -90,6 +90,8 @@ export class PlaneCore {
   readonly lapseLog: LapseLog
   /** Set once in a cluster, before the plane is used. */
   neighbours: Neighbours = NOBODY
+  /** Set together with `neighbours`. */
+  zones: Pick<Zones, 'changed' | 'views' | 'writes'> | undefined
   /** Called when an instance appears or disappears, or gets other content or another override. */
   onChange: (entry: Entry) => void = () => {}
   /**
@@ -338,16 +340,21 @@ export class PlaneCore {
     return this.ageLeftMs(entry) <= QUIET_MS
   }
 
-  #alter(entry: Entry, note: ChangeNote | undefined, change: () => void): void {
-    const before = { record: entry.record, shown: entry.isShown(), heldMs: entry.heldSinceMs }
-    const statusBefore = shownStatus(entry)
-    const wasLive = isLive(entry.record)
+  /** Changes an entry, and updates the counts of its service. */
+  recount(entry: Entry, change: () => void): void {
     const { service } = entry
     const shownBefore = service.shownCount
     service.count(entry, -1)
     change()
     service.count(entry, 1)
     this.shownServices += Number(service.shownCount > 0) - Number(shownBefore > 0)
+  }
+
+  #alter(entry: Entry, note: ChangeNote | undefined, change: () => void): void {
+    const before = { record: entry.record, shown: entry.isShown(), heldMs: entry.heldSinceMs }
+    const statusBefore = shownStatus(entry)
+    const wasLive = isLive(entry.record)
+    this.recount(entry, change)
     const live = isLive(entry.record)
     const shown = entry.isShown()
     this.#follow(entry, before.record)
@@ -363,6 +370,7 @@ export class PlaneCore {
     if (shown === before.shown && (!shown || looksSame)) return
     this.feed.append(entry, shown ? undefined : note?.reason)
     this.options.metrics.changed()
+    this.zones?.changed(entry)
   }
 }
 
@@ -374,26 +382,4 @@ export interface PlaneReactions {
 /** The status that clients see; undefined for an instance that they do not see. */
 export function shownStatus(entry: Entry): InstanceStatus | undefined {
   return entry.isShown() ? effectiveStatus(entry.record) : undefined
-}
-
-/** Ignores the life, which claims and refreshes change. */
-function hasSameFacts(before: InstanceRecord, after: InstanceRecord): boolean {
-  return before.content === after.content && before.override === after.override
-}
-
-/** Ignores the life, which clients do not see. Claims and refreshes only change the life. */
-function sameToClients(before: InstanceRecord, after: InstanceRecord): boolean {
-  return (
-    sameContent(before.content, after.content) &&
-    (before.override?.value ?? null) === (after.override?.value ?? null)
-  )
-}
-
-/** Ignores the node that wrote the content, since two nodes may accept the same registration at once. */
-function sameContent(before: Content | null, after: Content | null): boolean {
-  if (before === after) return true
-  if (before === null || after?.contentVersion.at !== before.contentVersion.at) return false
-  const { registeredAtMs, upSinceMs } = before
-  const sameTimes = registeredAtMs === after.registeredAtMs && upSinceMs === after.upSinceMs
-  return sameTimes && isSameFacts(before, after)
 }

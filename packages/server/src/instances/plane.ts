@@ -7,7 +7,7 @@
 
 import type { Actor } from '@rollcall/runtime'
 import type { InstanceKey, InstanceRef, ServiceKey } from './record/instance-key.ts'
-import type { ProtectionAction } from '@rollcall/protocol'
+import type { ProtectionAction, ZoneView } from '@rollcall/protocol'
 import { cancel } from './cancel.ts'
 import { gapOf, type Gap } from './completeness.ts'
 import type { ChangeListener } from './change-feed.ts'
@@ -15,14 +15,14 @@ import { SHIP_WAIT_MS, TICK_MS } from './constants.ts'
 import type { ShownInstance } from './entry.ts'
 import { explain, type Explanation, type ExplainQuery } from './explain.ts'
 import type { FactsRequest } from './record/facts.ts'
-import { find, instanceNotFound, resolve } from './find.ts'
+import { find, findGuests, findShown, instanceNotFound, resolve } from './find.ts'
 import { superseded } from './record/generation.ts'
 import { lastRenewedWallMs, leave, onStall, sweep } from './lapse.ts'
 import { NOBODY, type Neighbours } from './neighbours.ts'
 import { load, type LoadTally, type StoredInstance } from './load.ts'
 import { PlaneCore, type PlaneOptions, type Spreading } from './plane-core.ts'
 import { forbidsProtection, policyOf, type ProtectionState } from './protection/protection.ts'
-import { register, registerSelf, type RegisterRequest } from './register.ts'
+import { checkName, register, registerSelf, type RegisterRequest } from './register.ts'
 import { renew, renewLive, renewMany, type Evidence } from './renew.ts'
 import { resume, tokenOf, type Resumption } from './resume.ts'
 import { protect, set, type Patch } from './set.ts'
@@ -188,6 +188,48 @@ export class InstancePlane implements Actor {
     return shown(set(this.#core, ref, { ...patch, local }), ref)
   }
 
+  /** Like `set`, but a reference with a zone may also mean an instance of another site. */
+  async setAnywhere(
+    ref: InstanceRef,
+    patch: Patch,
+    spreading: Spreading = {},
+  ): Promise<ShownInstance> {
+    const guest = this.#guestsOf(ref, spreading).find(({ hidden }) => !hidden)
+    if (!guest) return this.set(ref, patch, spreading)
+    await this.#core.zones?.writes.set(guest, patch)
+    return shown(guest, ref)
+  }
+
+  /** Like `cancel` and then `shipped`, but a reference with a zone also means the instances of other sites. */
+  async cancelAnywhere(
+    ref: InstanceRef,
+    session?: number,
+    spreading: Spreading = {},
+  ): Promise<void> {
+    const guests = this.#guestsOf(ref, spreading)
+    const there = () =>
+      Promise.all(guests.map(async (guest) => this.#core.zones?.writes.cancel(guest, session)))
+    if (guests.some(({ hidden }) => !hidden)) {
+      await there()
+      return
+    }
+    // First, since the zone is unknown once the instance is cancelled.
+    const key = this.resolve(ref)
+    this.cancel(key, session, spreading)
+    // A site that the client has left may be unreachable. The instance lapses there by itself.
+    if (spreading.local !== true) await Promise.allSettled([this.shipped(key), there()])
+  }
+
+  #guestsOf(ref: InstanceRef, { local }: Spreading): ReturnType<typeof findGuests> {
+    checkName(ref)
+    return ref.zone === undefined || local === true ? [] : findGuests(this.#core, ref)
+  }
+
+  /** The other zones with instances of a service that this node does not copy. */
+  zonesWith(key: ServiceKey): readonly ZoneView[] {
+    return this.#core.zones?.views(key) ?? []
+  }
+
   /** Ends, forbids or allows protection of a service. Throws `service_not_found`. */
   protect(
     key: ServiceKey,
@@ -227,7 +269,7 @@ export class InstancePlane implements Actor {
 
   /** Throws `instance_not_found`, `ambiguous_zone`. */
   instance(ref: InstanceRef): { instance: ShownInstance; lastRenewedAtMs: number | undefined } {
-    const entry = find(this.#core, ref)
+    const entry = findShown(this.#core, ref)
     if (entry?.isShown() !== true) throw instanceNotFound(ref)
     return { instance: entry, lastRenewedAtMs: lastRenewedWallMs(this.#core, entry) }
   }

@@ -8,6 +8,7 @@ import type { ServiceKey } from './record/instance-key.ts'
 import { Entry, type ShownInstance } from './entry.ts'
 import type { LossSet } from './protection/loss-set.ts'
 import { effectiveStatus } from './record/record.ts'
+import type { Guest } from './zones/guest.ts'
 
 /** The entries of a zone share one string for its name, which saves memory with a million instances. */
 interface Zone {
@@ -30,6 +31,10 @@ export class ServiceTable {
   records = 0
   shownCount = 0
   upCount = 0
+  /** Visible instances that the nodes of this zone hold. */
+  ownCount = 0
+  /** The instances of other zones, by id. Only readers use them. Undefined while there are none. */
+  guests: Map<string, readonly Guest[]> | undefined
   /** The state of protection. Created at the first registration. */
   losses: LossSet | undefined
   /** Entries that are visible only because this node is cut off, the oldest first. Created when that happens. */
@@ -95,8 +100,27 @@ export class ServiceTable {
     for (const { entries } of this.#zones.values()) yield* entries.values()
   }
 
-  *shown(): Iterable<ShownInstance> {
-    for (const entry of this.entries()) if (entry.isShown()) yield entry
+  addGuest(guest: Guest): void {
+    this.guests ??= new Map()
+    this.guests.set(guest.id, [...(this.guests.get(guest.id) ?? []), guest])
+  }
+
+  dropGuest(guest: Guest): void {
+    const left = this.guests?.get(guest.id)?.filter((other) => other !== guest) ?? []
+    if (left.length > 0) this.guests?.set(guest.id, left)
+    else this.guests?.delete(guest.id)
+    if (this.guests?.size === 0) this.guests = undefined
+  }
+
+  /** The entries of this zone and then the guests: all, or those with an id. */
+  *withGuests(id?: string): Iterable<Entry> {
+    yield* id === undefined ? this.entries() : this.withId(id)
+    if (id !== undefined) yield* this.guests?.get(id) ?? []
+    else for (const guests of this.guests?.values() ?? []) yield* guests
+  }
+
+  *shown(entries = this.withGuests()): Iterable<ShownInstance> {
+    for (const entry of entries) if (entry.isShown()) yield entry
   }
 
   /** The number of visible instances in each zone. */
@@ -117,6 +141,7 @@ export class ServiceTable {
   count(entry: Entry, by: 1 | -1): void {
     if (!entry.isShown()) return
     this.shownCount += by
+    if (!entry.homeZone) this.ownCount += by
     if (effectiveStatus(entry.record) === 'up') this.upCount += by
     const inZone = (this.#shownByZone.get(entry.zone) ?? 0) + by
     if (inZone === 0) this.#shownByZone.delete(entry.zone)

@@ -35,14 +35,25 @@ export function set(core: PlaneCore, ref: InstanceRef, patch: Patch & Spreading)
   const entry = find(core, ref)
   // To clients, a hidden instance does not exist.
   if (entry?.isShown() !== true) throw instanceNotFound(ref)
-  const content = patchedContent(core, entry.record, patch)
-  const override = patchedOverride(core, entry.record, patch.statusOverride)
+  const { content, override } = patchedParts(core, entry.record, patch)
   if (!content && !override) return entry
   const { local } = patch
   if (content && override) core.remember(entry, PATCHED)
   const note = override ? overrideNote(override) : PATCHED
-  core.write(entry, { ...(content && { content }), ...(override && { override }), local }, note)
+  core.write(entry, { content, override, local }, note)
   return entry
+}
+
+/** Returns the parts that a patch changes; the others are null. Throws `limit_exceeded`. */
+export function patchedParts(
+  core: PlaneCore,
+  record: LiveRecord,
+  patch: Patch,
+): Omit<InstanceRecord, 'life'> {
+  return {
+    content: patchedContent(core, record, patch) ?? null,
+    override: patchedOverride(core, record, patch.statusOverride) ?? null,
+  }
 }
 
 const PATCHED: ChangeNote = { event: 'content_set', detail: 'by an operator' }

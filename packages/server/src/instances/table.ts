@@ -30,6 +30,10 @@ export class Table {
 
   /** Returns the entry of a key, or creates an empty one. `revision` is the current revision of the node. */
   take(key: InstanceKey, revision: number): Entry {
+    return this.takeService(key, revision).take(key.zone, key.id)
+  }
+
+  takeService(key: ServiceKey, revision: number): ServiceTable {
     let service = this.service(key)
     if (!service) {
       service = new ServiceTable(key, revision)
@@ -37,14 +41,17 @@ export class Table {
       this.#namesakes(key.service).add(service)
       this.#sorted = undefined
     }
-    return service.take(key.zone, key.id)
+    return service
   }
 
   /** Removes an entry, and its service with the last entry. */
   drop(entry: Entry): void {
-    const { service } = entry
-    service.drop(entry)
-    if (service.records > 0) return
+    entry.service.drop(entry)
+    this.dropIfEmpty(entry.service)
+  }
+
+  dropIfEmpty(service: ServiceTable): void {
+    if (service.records > 0 || service.guests) return
     this.#env(service.env).delete(service.name)
     if (this.#env(service.env).size === 0) this.#envs.delete(service.env)
     const namesakes = this.#namesakes(service.name)

@@ -24,6 +24,8 @@ export interface ServiceSnapshot extends ServiceKey {
   readonly token: string
   readonly protected: ProtectionState | null
   readonly instances: Iterable<ShownInstance>
+  /** Only those that the nodes of this zone hold. Use them for the catalog, which belongs to one zone. */
+  readonly own: Iterable<ShownInstance>
 }
 
 /** One line of a list of services. */
@@ -57,6 +59,7 @@ export function snapshot(core: PlaneCore, key: ServiceKey): ServiceSnapshot {
     ),
     protected: service ? core.protection.stateOf(service, nowMs) : null,
     instances: service?.shown() ?? [],
+    own: service?.shown(service.entries()) ?? [],
   }
 }
 
@@ -64,6 +67,8 @@ export interface ListQuery {
   /** Omit it for all envs. */
   readonly env?: string | undefined
   readonly prefix?: string | undefined
+  /** True: omits services that only other zones have. */
+  readonly isOwn?: boolean
   /** Starts after this service. */
   readonly after?: ServiceKey | undefined
 }
@@ -76,7 +81,8 @@ export function* list(core: PlaneCore, query: ListQuery): Iterable<ServiceSummar
     if (env !== undefined && service.env !== env) break
     if (env !== undefined && isPast(service, prefix)) break
     const isAfter = after === undefined || isLater(service, after)
-    if (!isAfter || !service.name.startsWith(prefix) || service.shownCount === 0) continue
+    const count = query.isOwn ? service.ownCount : service.shownCount
+    if (!isAfter || !service.name.startsWith(prefix) || count === 0) continue
     yield summarize(core, service, nowMs)
   }
 }

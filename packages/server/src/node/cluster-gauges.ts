@@ -10,7 +10,15 @@ import type { Metrics } from '../telemetry/index.ts'
 
 type UsedMetrics = Pick<
   Metrics,
-  'members' | 'membersAlive' | 'minority' | 'peerOutbox' | 'peerLag' | 'peerSilence'
+  | 'members'
+  | 'membersAlive'
+  | 'minority'
+  | 'peerOutbox'
+  | 'peerLag'
+  | 'peerSilence'
+  | 'zoneReachable'
+  | 'zoneLag'
+  | 'zoneInstances'
 >
 
 export function gaugeCluster(metrics: UsedMetrics, cluster: ClusterView): void {
@@ -21,6 +29,17 @@ export function gaugeCluster(metrics: UsedMetrics, cluster: ClusterView): void {
   metrics.peerLag.collect(() => ofPeers(cluster, ({ lag }) => lag / 1_000))
   metrics.peerSilence.collect(() =>
     ofPeers(cluster, ({ lastHeardMs }) => lastHeardMs && lastHeardMs / 1_000),
+  )
+  metrics.zoneReachable.collect(() =>
+    cluster.zones().map(({ zone, reachable }) => [zone, Number(reachable)]),
+  )
+  metrics.zoneInstances.collect(() =>
+    cluster.zones().map(({ zone, instances }) => [zone, instances]),
+  )
+  metrics.zoneLag.collect(() =>
+    cluster
+      .zones()
+      .flatMap(({ zone, lagMs }) => (lagMs === null ? [] : [[zone, lagMs / 1_000] as const])),
   )
 }
 

@@ -5,8 +5,15 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol'
-import { start, untilAborted, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import {
+  start,
+  together,
+  untilAborted,
+  type Clock,
+  type Logger,
+  type Random,
+} from '@rollcall/runtime'
 import { gaugeCluster } from './cluster-gauges.ts'
 import type { Config } from '../config/index.ts'
 import type { ClusterView } from '../http/shared/cluster-view.ts'
@@ -16,6 +23,7 @@ import type { Readiness } from '../http/server/readiness.ts'
 import {
   ClusterStatusView,
   Replicator,
+  ZoneFile,
   type BootEnd,
   type InstancePlane,
   type PeerListener,
@@ -25,6 +33,7 @@ import { replicationMetrics, type Metrics } from '../telemetry/index.ts'
 
 export interface NodeClusterOptions {
   readonly config: Config
+  readonly folder: string
   readonly plane: InstancePlane
   readonly clock: Clock
   readonly random: Random
@@ -46,6 +55,7 @@ export class NodeCluster {
   readonly #options: NodeClusterOptions
   readonly #replicator: Replicator
   readonly #transport: WsPeerTransport
+  readonly #zoneFile: ZoneFile
   #address = ''
   #booted: (end: BootEnd) => void = () => {}
   #clash: (error: unknown) => void = () => {}
@@ -58,6 +68,7 @@ export class NodeCluster {
       plane,
       transport: (listener) => (transport = this.#createTransport(listener)),
       seeds: options.seeds,
+      zones: config,
       address: () => this.#address,
       metrics: replicationMetrics(metrics),
       log,
@@ -71,9 +82,13 @@ export class NodeCluster {
       onClash: (address) => {
         this.#clash(clash(config.id, address))
       },
+      onOtherZone: (address, zone) => {
+        if (config.join.includes(address)) this.#clash(otherZone(address, zone))
+      },
     })
     if (!transport) throw new Error('The replicator did not create a transport.')
     this.#transport = transport
+    this.#zoneFile = new ZoneFile({ ...options, zones: this.#replicator.zones })
     this.view = new ClusterStatusView(this.#replicator)
     gaugeCluster(metrics, this.view)
     readiness.block(PART, this.#replicator.state.reasons.join('; '))
@@ -91,6 +106,7 @@ export class NodeCluster {
    */
   async boot(url: string, signal: AbortSignal): Promise<BootEnd | undefined> {
     this.#address = this.#options.config.advertise ?? new URL(url).host
+    await this.#zoneFile.read()
     const end = await new Promise<BootEnd | undefined>((resolve, reject) => {
       this.#booted = resolve
       this.#clash = reject
@@ -100,6 +116,11 @@ export class NodeCluster {
       this.#replicator.start()
     })
     return end
+  }
+
+  /** Resolves when the node also has the instances of other zones, or cannot get them now. */
+  hasZones(signal: AbortSignal): Promise<void> {
+    return this.#replicator.zones.caughtUp(signal)
   }
 
   /** Whether the node was started without the address of any other node. */
@@ -119,7 +140,7 @@ export class NodeCluster {
 
   /** Keeps the channels open until `signal` aborts. Rejects when another node with this id appears. */
   async run(signal: AbortSignal): Promise<void> {
-    await using channels = start(this.#transport)
+    await using channels = start(together(this.#transport, this.#zoneFile))
     await new Promise<void>((resolve, reject) => {
       this.#clash = reject
       void untilAborted(signal).then(resolve)
@@ -141,7 +162,6 @@ export class NodeCluster {
 
   #createTransport(listener: PeerListener): WsPeerTransport {
     const { config, certificate, clock, random, log, metrics } = this.#options
-    const reports = replicationMetrics(metrics)
     return createPeerTransport({
       listener,
       secret: config.clusterSecret,
@@ -150,11 +170,7 @@ export class NodeCluster {
       clock,
       random,
       log,
-      metrics: {
-        refused: (reason) => {
-          reports.refused(reason)
-        },
-      },
+      metrics: replicationMetrics(metrics),
     })
   }
 }
@@ -162,4 +178,9 @@ export class NodeCluster {
 function clash(id: string, address: string): RegistryError {
   const message = `Another node named "${id}" already runs at ${address}; choose another id for this node with --id.`
   return new RegistryError('unavailable', message, { details: { id, address } })
+}
+
+function otherZone(address: string, zone: string): RegistryError {
+  const message = `The node at ${address} is in zone "${zone}", and each zone has its own catalog. To join it, start with --zone ${zone}; to link both zones, use --peers instead of --join.`
+  return invalidArgument(message, { address, zone })
 }

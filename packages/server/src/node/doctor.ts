@@ -17,7 +17,7 @@ import { certificateRisks, readCertificates } from './checks/certificates.ts'
 import { diskRisks, readDisk } from './checks/disk.ts'
 import { checkedOf, type Findings } from './checks/findings.ts'
 import { memberRisks } from './checks/members.ts'
-import { clockRisks, peerRisks, versionRisks } from './checks/peers.ts'
+import { clockRisks, peerRisks, versionRisks, zoneRisks } from './checks/peers.ts'
 import type { MemberCatalog } from './members/index.ts'
 import { fileRisks, openFilesMax } from './open-files.ts'
 
@@ -70,6 +70,7 @@ function findInCluster(
 ): Findings {
   const members = cluster.members()
   const { hasOthers } = cluster
+  const zones = cluster.zones()
   const status = catalog.status()
   return {
     catalog: catalogRisks({ status, hasOthers }),
@@ -81,7 +82,9 @@ function findInCluster(
           : quotaRisks(status)),
       ],
     }),
-    ...((hasOthers || peers.length > 0) && { peers: peerRisks({ members, peers }) }),
+    ...((hasOthers || peers.length + zones.length > 0) && {
+      peers: [...peerRisks({ members, peers: zones.length > 0 ? [] : peers }), ...zoneRisks(zones)],
+    }),
     ...(hasOthers && {
       clocks: clockRisks(members),
       versions: versionRisks(versionsOf(instances)),
@@ -91,6 +94,6 @@ function findInCluster(
 
 /** Each node registers itself with its version. */
 function versionsOf(plane: ClusterParts['instances']): Map<string, string> {
-  const { instances } = plane.snapshot({ env: plane.place.env, service: DISCOVERY_SERVICE })
-  return new Map(Array.from(instances, ({ id, record }) => [id, record.content.version]))
+  const { own } = plane.snapshot({ env: plane.place.env, service: DISCOVERY_SERVICE })
+  return new Map(Array.from(own, ({ id, record }) => [id, record.content.version]))
 }

@@ -17,8 +17,8 @@
  * 2. Open the port, so that a port conflict is reported before instances are loaded. Probes and
  *    peers get answers from now on.
  * 3. Copy the instances of the peers, or load the warm-start file if there are no peers.
- * 4. Register the node itself, and become ready. Leases expire and machines become absent only
- *    from now on, since clients could not renew them before.
+ * 4. Register the node itself, copy other zones, and become ready. Leases expire and machines
+ *    become absent only from now on, since clients could not renew them before.
  *
  * Stop, within ten seconds:
  * 1. Fail readiness, so that load balancers choose other nodes. End long polls and watch streams.
@@ -112,7 +112,7 @@ export class RegistryNode implements Actor {
     await using catalog = await this.#openCatalog({ folder: folder.path, metrics, members })
     if (members) gaugeMember(metrics, members)
     const instances = this.#createPlane(metrics)
-    const cluster = this.#createCluster({ plane: instances, metrics, members })
+    const cluster = this.#createCluster({ folder: folder.path, plane: instances, metrics, members })
     const planFile = this.#createPlanFile(folder.path)
     const bridges = createBridges({
       config,
@@ -162,7 +162,7 @@ export class RegistryNode implements Actor {
     if (!(await Promise.race([caughtUp, failed]))) return
     // Declared last, so that it ends first: the table must not change while it is written.
     await using _serving = atEnd(() => this.#leave(app, cluster))
-    this.#serve(instances, { url, known: cluster.url })
+    await this.#serve({ instances, cluster, url }, signal)
     catalog.serve()
     await using following = start(bridges.all)
     await Promise.race([untilAborted(signal), failed, following.ended])
@@ -196,10 +196,15 @@ export class RegistryNode implements Actor {
     return NodeCatalog.open({ ...parts, config, clock, random, log, readiness: this.#readiness })
   }
 
-  #serve(instances: InstancePlane, { url, known }: { url: string; known: string }): void {
+  async #serve(
+    { instances, cluster, url }: Pick<CatchingUp, 'instances' | 'cluster' | 'url'>,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { config, clock, log, onReady } = this.#options
     const version = serverVersion()
-    instances.registerSelf({ addresses: [known], version })
+    instances.registerSelf({ addresses: [cluster.url], version })
+    await cluster.hasZones(signal)
+    if (signal.aborted) return
     this.#readiness.allow('instances')
     const tookMs = Math.round(clock.monotonicMs() - this.#startedMs)
     log.info({ url, node: config.id, version, tookMs }, 'ready')
@@ -315,6 +320,7 @@ interface CatchingUp {
 }
 
 interface ClusterParts {
+  readonly folder: string
   readonly plane: InstancePlane
   readonly metrics: Metrics
   readonly members: MemberCatalog | undefined

@@ -170,6 +170,12 @@ test('knows every kind of message between nodes', () => {
     buckets: true,
     'buckets-answer': true,
     relay: true,
+    'zone-follow': true,
+    'zone-page': true,
+    'zone-next': true,
+    'zone-end': true,
+    'zone-notes': true,
+    'zone-write': true,
   }
   expect(PEER_MESSAGES).toEqual(Object.keys(kinds))
 })

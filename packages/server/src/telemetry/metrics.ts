@@ -19,7 +19,7 @@ export interface MetricDefinition {
 
 /** A gauge whose label names a peer or a worker group. */
 export interface LabelledDefinition extends MetricDefinition {
-  readonly label: 'peer' | 'group'
+  readonly label: 'peer' | 'group' | 'zone'
 }
 
 /** A counter with one child for each value of one label. */
@@ -59,6 +59,12 @@ export const PEER_MESSAGES = [
   'buckets',
   'buckets-answer',
   'relay',
+  'zone-follow',
+  'zone-page',
+  'zone-next',
+  'zone-end',
+  'zone-notes',
+  'zone-write',
 ] as const
 export type PeerMessageName = (typeof PEER_MESSAGES)[number]
 
@@ -170,6 +176,24 @@ export const LABELLED_GAUGES = {
     label: 'peer',
     help: 'Age of the oldest record that is queued for the peer. For a lost peer, the time since its last heartbeat.',
   },
+  zoneReachable: {
+    name: 'rollcall_zone_reachable',
+    unit: 'zones',
+    label: 'zone',
+    help: '1 while this node receives the changes of the other zone, otherwise 0.',
+  },
+  zoneLag: {
+    name: 'rollcall_zone_lag_seconds',
+    unit: 'seconds',
+    label: 'zone',
+    help: 'This node has all changes of the other zone that are older than this. Up to 3 is normal.',
+  },
+  zoneInstances: {
+    name: 'rollcall_zone_instances',
+    unit: 'instances',
+    label: 'zone',
+    help: 'Instances of the other zone that this node shows.',
+  },
   peerSilence: {
     name: 'rollcall_peer_silence_seconds',
     unit: 'seconds',
@@ -256,6 +280,16 @@ export const COUNTERS = {
     name: 'rollcall_peer_outbox_overflows_total',
     unit: 'outboxes',
     help: 'Outboxes that were full and were dropped. The node synchronizes with the peer instead.',
+  },
+  zoneMessagesSent: {
+    name: 'rollcall_zone_messages_sent_total',
+    unit: 'messages',
+    help: 'Messages to nodes of other zones.',
+  },
+  zoneBytesSent: {
+    name: 'rollcall_zone_sent_bytes_total',
+    unit: 'bytes',
+    help: 'Size of the messages to nodes of other zones.',
   },
   ...CATALOG_COUNTERS,
 } as const satisfies Record<string, MetricDefinition>

@@ -19,6 +19,7 @@ export interface ReplicationReports {
   delivered(count: number): void
   synced(outcome: SyncEnd): void
   overflowed(): void
+  crossed(bytes: number): void
 }
 
 type UsedMetrics = Pick<
@@ -33,6 +34,8 @@ type UsedMetrics = Pick<
   | 'peerRenewalsDelivered'
   | 'peerSyncs'
   | 'peerOutboxOverflows'
+  | 'zoneMessagesSent'
+  | 'zoneBytesSent'
 >
 
 export function replicationMetrics(metrics: UsedMetrics): ReplicationReports {
@@ -47,5 +50,9 @@ export function replicationMetrics(metrics: UsedMetrics): ReplicationReports {
     delivered: (count) => metrics.peerRenewalsDelivered.inc(count),
     synced: (outcome) => metrics.peerSyncs[outcome].inc(),
     overflowed: () => metrics.peerOutboxOverflows.inc(),
+    crossed(bytes) {
+      metrics.zoneMessagesSent.inc()
+      metrics.zoneBytesSent.inc(bytes)
+    },
   }
 }

@@ -68,6 +68,7 @@ export const SOUND: Readonly<Record<string, SoundCall>> = {
   [`GET ${BASE}/doctor`]: {},
   [`GET ${BASE}/cluster/members`]: {},
   [`DELETE ${BASE}/cluster/members/{id}`]: { path: { id: 'n3' } },
+  [`DELETE ${BASE}/cluster/zones/{zone}`]: { path: { zone: 'west' } },
   ...CATALOG_SOUND,
 }
 
@@ -382,6 +383,9 @@ export const ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`GET ${BASE}/cluster`]: [],
   [`GET ${BASE}/doctor`]: [],
   [`GET ${BASE}/cluster/members`]: [],
+  [`DELETE ${BASE}/cluster/zones/{zone}`]: [
+    bad('an unknown zone', `DELETE ${BASE}/cluster/zones/north`, 'member_not_found'),
+  ],
   [`DELETE ${BASE}/cluster/members/{id}`]: [
     bad('an unknown member', `DELETE ${BASE}/cluster/members/unknown`, 'member_not_found'),
   ],

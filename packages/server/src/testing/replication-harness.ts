@@ -19,6 +19,7 @@ import { noReplicationMetrics } from '../instances/replication/replication-metri
 import { Replicator } from '../instances/replication/replicator.ts'
 import { ServiceTable } from '../instances/service-table.ts'
 import { stampAt, type Origin, type Stamp } from '../instances/record/stamp.ts'
+import type { ZoneSettings } from '../instances/zones/zones.ts'
 import { recordingLog } from './recording-log.ts'
 import { EventQueue } from './simulation/event-queue.ts'
 import { CALM, Links } from './simulation/links.ts'
@@ -174,7 +175,10 @@ export interface TestNode {
   readonly ids: () => string[]
 }
 
-export interface Machine {
+export interface Machine extends Partial<Omit<ZoneSettings, 'peers'>> {
+  readonly zone?: string
+  /** The version of messages that it can read. */
+  readonly version?: number
   readonly skewMs?: number
   /** The name of an earlier node at the same address; by default, each node has its own address. */
   readonly at?: string
@@ -183,6 +187,7 @@ export interface Machine {
 export interface TestNodes {
   readonly queue: EventQueue
   readonly links: Links
+  readonly sent: { readonly from: string; readonly to: string; readonly message: PeerMessage }[]
   readonly run: (ms: number) => void
   /** Starts a node. `seeds` are names of other nodes. */
   readonly start: (name: string, seeds: readonly string[], machine?: Machine) => TestNode
@@ -195,23 +200,29 @@ const SERVES_AFTER_MS = 500
 export function testNodes(): TestNodes {
   const queue = new EventQueue()
   const links = new Links(seededRandom(1), CALM)
-  const network = new SimNetwork({ queue, links })
+  const sent: TestNodes['sent'] = []
+  const network = new SimNetwork({
+    queue,
+    links,
+    onSent: (from, to, message) => sent.push({ from, to, message }),
+  })
   return {
+    sent,
     queue,
     links,
     run: (ms) => {
       queue.runUntil(queue.nowMs + ms)
     },
-    start(name, seeds, { skewMs = 0, at = name } = {}) {
+    start(name, seeds, { skewMs = 0, at = name, ...machine } = {}) {
       const random = seededRandom(name.length)
       const wallMs = () => WALL_MS + queue.nowMs + skewMs
       const process = new SimProcess({ queue, random, wallMs })
-      return startNode({ name, address: addressOf(at), seeds, process, network })
+      return startNode({ ...machine, name, address: addressOf(at), seeds, process, network })
     },
   }
 }
 
-interface NodeSetUp {
+interface NodeSetUp extends Machine {
   readonly name: string
   readonly address: string
   readonly seeds: readonly string[]
@@ -219,12 +230,20 @@ interface NodeSetUp {
   readonly network: SimNetwork
 }
 
-function startNode({ name, address, seeds, process, network }: NodeSetUp): TestNode {
+function startNode({
+  name,
+  address,
+  seeds,
+  process,
+  network,
+  zone = 'z1',
+  ...machine
+}: NodeSetUp): TestNode {
   const { clock } = process
   const plane = new InstancePlane({
     node: name,
     env: 'default',
-    zone: 'z1',
+    zone,
     clock,
     random: seededRandom(1),
     log: silentLog,
@@ -240,8 +259,9 @@ function startNode({ name, address, seeds, process, network }: NodeSetUp): TestN
   const { log, lines } = recordingLog()
   const replicator = new Replicator({
     plane,
-    transport: (listener) => network.attach({ node: name, address, process }, listener),
+    transport: (listener) => network.attach({ ...machine, node: name, address, process }, listener),
     seeds: seeds.map(addressOf),
+    zones: { zoneServices: [], zoneHideAfterMs: Infinity, ...machine, peers: seeds.map(addressOf) },
     address: () => address,
     metrics: noReplicationMetrics,
     log,

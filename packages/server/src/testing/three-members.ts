@@ -81,6 +81,11 @@ export function threeMembers(): ThreeMembers {
       left.delete(id)
       return member.state === 'alive' ? 'left' : 'dead'
     },
+    zones: () => [],
+    removeZone(zone) {
+      if (zone !== 'west')
+        throw new RegistryError('member_not_found', `There is no other zone "${zone}".`)
+    },
     ids: () => [...left.keys()],
   }
 }

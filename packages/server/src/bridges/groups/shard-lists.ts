@@ -72,7 +72,7 @@ export class ShardLists {
       return { version: this.#sentinelChanges, isComplete: sentinel.isCertain, shards }
     }
     const { service, env = instances.place.env } = source
-    const { revision, instances: shown } = instances.snapshot({ env, service })
+    const { revision, own: shown } = instances.snapshot({ env, service })
     const shards = instanceShards(shown, affinity)
     return { version: revision, isComplete: instances.gap === undefined, shards }
   }

@@ -1,5 +1,5 @@
 /**
- * Tracks which machines have instances, in any env and zone.
+ * Tracks which machines have instances at this site, in any env.
  *
  * @module
  */
@@ -53,7 +53,7 @@ export class Sightings {
       let count = 0
       // The subscription reports concurrent changes, and the snapshot reads each instance at its
       // turn.
-      for (const shown of plane.snapshot(key).instances) {
+      for (const shown of plane.snapshot(key).own) {
         this.#put(shown)
         count += 1
         if (count % SLICE === 0) await yieldTurn()
@@ -92,7 +92,7 @@ export class Sightings {
 
   #change({ changed }: ServiceChanges): void {
     for (const [entry, reason] of changed) {
-      if (reason === undefined && entry.isShown()) this.#put(entry)
+      if (reason === undefined && !entry.homeZone && entry.isShown()) this.#put(entry)
       else this.#take(entry)
     }
   }

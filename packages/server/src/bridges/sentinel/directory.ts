@@ -230,7 +230,7 @@ export class SentinelDirectory implements Actor {
   }
 
   #shown(app: string) {
-    return this.#options.instances.snapshot({ env: SENTINEL_ENV, service: app }).instances
+    return this.#options.instances.snapshot({ env: SENTINEL_ENV, service: app }).own
   }
 }
 

@@ -40,7 +40,7 @@ export class Keeper {
   ): Promise<void> {
     const { instances, stored, clock } = this.#options
     for (const app of apps) {
-      const { instances: shown } = instances.snapshot({ env: SENTINEL_ENV, service: app })
+      const { own: shown } = instances.snapshot({ env: SENTINEL_ENV, service: app })
       const changes = review(shown, stored.apps.get(app) ?? new Map(), options())
       if (!(await this.#write(app, changes)) || !(await clock.sleep(0, signal))) return
     }

@@ -37,7 +37,7 @@ export class Listing {
   apps(): readonly string[] {
     const { instances, stored } = this.#options
     const apps = new Set(stored.apps.keys())
-    for (const { service } of instances.list({ env: SENTINEL_ENV })) apps.add(service)
+    for (const { service } of instances.list({ env: SENTINEL_ENV, isOwn: true })) apps.add(service)
     return Array.from(apps).sort()
   }
 
@@ -52,7 +52,7 @@ export class Listing {
       if (address) machines.set(id, { app, ...address, ...state })
     }
     for (const [id, machine] of records ?? []) add(id, this.#missing(machine, health))
-    for (const shown of instances.snapshot({ env: SENTINEL_ENV, service: app }).instances) {
+    for (const shown of instances.snapshot({ env: SENTINEL_ENV, service: app }).own) {
       add(shown.id, this.#present(shown, records?.get(shown.id), health))
     }
     return Array.from(machines.values()).sort(byAddress)

@@ -138,11 +138,11 @@ interface Placed {
   readonly as: ShownAs
 }
 
-/** Returns the instances in the requested zones. For the registry itself, a zone without a node gets all nodes. */
-function placed({ env, service, zone }: AppQuery, { instances }: ServiceSnapshot): Placed[] {
+/** Returns the instances in the requested zones. For the registry itself, a zone without a node gets the nodes of this zone. */
+function placed({ env, service, zone }: AppQuery, { instances, own }: ServiceSnapshot): Placed[] {
   const all = [...instances]
   const there = zone === undefined ? all : all.filter((shown) => shown.zone === zone)
   if (service !== DISCOVERY_SERVICE) return there.map((shown) => ({ shown, as: {} }))
   const as = there.length > 0 ? { env } : { env, zone }
-  return (there.length > 0 ? there : all).map((shown) => ({ shown, as }))
+  return (there.length > 0 ? there : [...own]).map((shown) => ({ shown, as }))
 }

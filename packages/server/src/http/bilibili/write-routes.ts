@@ -86,14 +86,12 @@ async function cancel(instances: InstancePlane, parameters: Parameters): Promise
   const key = keyIn(parameters)
   const newer = newerThan(instances, key, peerTime(parameters, 'latest_timestamp'))
   if (newer) return newer
-  const spreading = spreadingOf(parameters)
-  instances.cancel(key, undefined, spreading)
-  if (spreading.local !== true) await instances.shipped(key)
+  await instances.cancelAnywhere(key, undefined, spreadingOf(parameters))
   return { code: OK }
 }
 
 /** Sets all instances or none, so it checks everything before the first change. */
-function set(instances: InstancePlane, parameters: Parameters): Outcome {
+async function set(instances: InstancePlane, parameters: Parameters): Promise<Outcome> {
   const { env, zone, service } = placeIn(parameters)
   const ids = parameters.names('hostname', SET_MAX)
   const patches = readPatches(parameters, ids.length)
@@ -106,10 +104,11 @@ function set(instances: InstancePlane, parameters: Parameters): Outcome {
   })
   const newer = known.find((shown) => time !== undefined && time < contentTimeOf(shown))
   if (newer) return { code: CONFLICT, shown: newer }
-  known.forEach((shown, at) => {
+  const writes = known.map((shown, at) => {
     const ref = { env, zone, service, id: shown.id }
-    instances.set(ref, overridden(shown, patches[at] ?? {}), spreadingOf(parameters))
+    return instances.setAnywhere(ref, overridden(shown, patches[at] ?? {}), spreadingOf(parameters))
   })
+  await Promise.all(writes)
   return { code: OK }
 }
 

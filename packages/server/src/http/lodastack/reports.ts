@@ -61,7 +61,7 @@ export class Reports {
     const { env } = instances.place
     // Collect first, since the table may change while the answer is sent.
     const newest = new Map<string, ShownInstance>()
-    for (const shown of instances.snapshot({ env, service: MACHINE_SERVICE }).instances) {
+    for (const shown of instances.snapshot({ env, service: MACHINE_SERVICE }).own) {
       const known = newest.get(shown.id)
       if (!known || utimeOf(known) < utimeOf(shown)) newest.set(shown.id, shown)
     }
@@ -119,7 +119,8 @@ export class Reports {
 
   #find(key: InstanceKey): ShownInstance | undefined {
     try {
-      return this.#options.instances.instance(key).instance
+      const { instance } = this.#options.instances.instance(key)
+      return instance.homeZone ? undefined : instance
     } catch (error) {
       if (hasCode(error, 'instance_not_found')) return undefined
       throw error

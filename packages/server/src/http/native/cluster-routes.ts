@@ -30,6 +30,7 @@ import type { Readiness } from '../server/readiness.ts'
 import { requesterOf } from '../shared/requester.ts'
 import { areSeparate } from '../shared/separate-catalogs.ts'
 import { catalogClusterRoutes } from './catalog-cluster-routes.ts'
+import { zoneRoutes } from './zone-routes.ts'
 
 const MemberParams = Type.Object({ id: Name })
 const NoQuery = Type.Object({}, { additionalProperties: false })
@@ -88,6 +89,7 @@ export const clusterRoutes: FastifyPluginAsync<ClusterRoutesOptions> = async (ap
   app.get('/cluster/members', { schema: SCHEMAS.members }, () => ({
     members: cluster.members().map((member) => presentMember(member, options)),
     sharedCatalog: !areSeparate(options),
+    ...zonesOf(cluster),
   }))
 
   app.delete<{ Params: Static<typeof MemberParams> }>(
@@ -115,6 +117,7 @@ export const clusterRoutes: FastifyPluginAsync<ClusterRoutesOptions> = async (ap
 
   const { node } = instances.place
   await app.register(catalogClusterRoutes, { ...options, node })
+  await app.register(zoneRoutes, { cluster, readiness, log })
 }
 
 /** A node that has been silent for a day is a member of the catalog only. */
@@ -153,7 +156,13 @@ function presentCluster(options: ClusterRoutesOptions, startedAt: number): Clust
       root,
     },
     catalog: presentCatalog(options, node),
+    ...zonesOf(cluster),
   }
+}
+
+function zonesOf(cluster: ClusterView): Pick<Cluster, 'zones'> {
+  const zones = [...cluster.zones()]
+  return zones.length > 0 ? { zones } : {}
 }
 
 function presentCatalog(

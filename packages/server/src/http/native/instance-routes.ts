@@ -127,18 +127,15 @@ export const instanceRoutes: FastifyPluginAsync<InstanceRoutesOptions> = async (
     return presentInstance(instance, lastRenewedAtMs)
   })
 
-  app.patch<About<PlaceQuery, PatchBody>>(PATH, { schema: SCHEMAS.set }, (request) =>
-    presentInstance(instances.set(at(request), request.body)),
+  app.patch<About<PlaceQuery, PatchBody>>(PATH, { schema: SCHEMAS.set }, async (request) =>
+    presentInstance(await instances.setAnywhere(at(request), request.body)),
   )
 
   app.delete<About<Static<typeof SessionQuery>>>(
     PATH,
     { schema: SCHEMAS.cancel },
     async (request, reply) => {
-      // Resolve the zone first: it is unknown once the instance is cancelled.
-      const key = instances.resolve(at(request))
-      instances.cancel(key, request.query.session)
-      await instances.shipped(key)
+      await instances.cancelAnywhere(at(request), request.query.session)
       return reply.code(204).send()
     },
   )

@@ -6,11 +6,11 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import { SENTINEL_ENV } from '../../bridges/index.ts'
-import type { InstancePlane, ServiceKey } from '../../instances/index.ts'
+import { whereToAsk, type InstancePlane, type ServiceKey } from '../../instances/index.ts'
 
 /**
- * `details` contain a token to wait with, the other envs that have a service of this name, and
- * `incomplete` if the service may not have arrived yet.
+ * `details` contain a token to wait with, the other envs that have a service of this name, the zones
+ * from which it is not copied, and `incomplete` if the service may not have arrived yet.
  */
 export function serviceNotFound(
   instances: InstancePlane,
@@ -23,8 +23,14 @@ export function serviceNotFound(
     elsewhere.length > 0
       ? `it is in env "${elsewhere.map(({ env }) => env).join('", "')}"`
       : 'register an instance, or wait for one with "wait"'
-  const message = `Service "${key.service}" is not known in env "${key.env}"; ${hint}.`
+  const zones = instances.zonesWith(key)
+  const message = `Service "${key.service}" is not known in env "${key.env}"; ${zones.length > 0 ? whereToAsk(zones) : hint}.`
   const { gap } = instances
-  const details = { token, elsewhere, ...(gap && { incomplete: gap }) }
+  const details = {
+    token,
+    elsewhere,
+    ...(zones.length > 0 && { zones: zones.map(({ zone, nodes }) => ({ zone, nodes })) }),
+    ...(gap && { incomplete: gap }),
+  }
   return new RegistryError('service_not_found', message, { details })
 }

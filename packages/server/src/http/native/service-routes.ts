@@ -98,7 +98,7 @@ async function readService(
 ): Promise<FastifyReply> {
   const { query } = request
   const key = { env: query.env ?? instances.place.env, service: request.params.service }
-  const filter = instanceFilter(query)
+  const filter = instanceFilter(query, request.headers)
   const waitMs = parseWait(query.wait, limits.waitMaxMs)
   const seen = tagsIn(request.headers['if-none-match'])
   const after = query.after ?? (query.wait === undefined ? undefined : seen[0])

@@ -6,7 +6,12 @@
 
 import { Backoff, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import { WebSocket, type ClientOptions } from 'ws'
-import type { PeerIdentity, PeerListener, PeerMessage } from '../../instances/index.ts'
+import {
+  peerName,
+  type PeerIdentity,
+  type PeerListener,
+  type PeerMessage,
+} from '../../instances/index.ts'
 import { tlsBetweenNodes, type NodeCertificate } from '../../security/index.ts'
 import { Channel, type ChannelEnd } from './channel.ts'
 import { encodeMessage } from './codec.ts'
@@ -32,7 +37,7 @@ export interface DialOptions extends SecretRule {
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
-  readonly metrics: { refused(reason: PeerRefusal): void }
+  readonly metrics: { refused(reason: PeerRefusal): void; crossed?(bytes: number): void }
 }
 
 /** `host:port`; a host in brackets may contain colons. */
@@ -44,7 +49,8 @@ const MAY_PASS: ReadonlySet<PeerRefusal> = new Set(['silent', 'id_taken'])
 export class Dial implements Actor {
   readonly #address: string
   readonly #options: DialOptions
-  #open: { readonly peer: PeerIdentity; readonly channel: Channel } | undefined
+  #open:
+    { readonly name: string; readonly peer: PeerIdentity; readonly channel: Channel } | undefined
   /** The last refusal that was reported, to report each only once. */
   #reported: string | undefined
   /** Since when the other node reports that the id of this node is taken. */
@@ -55,15 +61,15 @@ export class Dial implements Actor {
     this.#options = options
   }
 
-  /** The node at the other end, while the channel is open. */
+  /** The `peerName` of the other end, while the channel is open. */
   get node(): string | undefined {
-    return this.#open?.peer.node
+    return this.#open?.name
   }
 
   /** Sends a message. Returns false if the channel is full or the message is too large. */
   send(message: PeerMessage): boolean {
     if (!this.#open || this.#open.channel.waitingBytes > FULL_AT_BYTES) return false
-    const { channel, peer } = this.#open
+    const { channel, peer, name } = this.#open
     const text = encodeMessage(message, peer.version)
     const bytes = Buffer.byteLength(text)
     if (bytes > MESSAGE_MAX_BYTES) {
@@ -74,6 +80,7 @@ export class Dial implements Actor {
       return false
     }
     channel.send(text)
+    if (name !== peer.node) this.#options.metrics.crossed?.(bytes)
     return true
   }
 
@@ -158,7 +165,8 @@ export class Dial implements Actor {
     if (step.kind === 'send') channel.send(step.text)
     else if (step.kind === 'refuse') channel.refuse(step.reason)
     else {
-      this.#open = { peer: step.peer, channel }
+      const name = peerName(step.peer, this.#options.listener.identity().zone)
+      this.#open = { name, peer: step.peer, channel }
       this.#reported = undefined
       this.#takenSinceMs = undefined
       channel.opened()

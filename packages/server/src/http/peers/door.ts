@@ -8,7 +8,7 @@ import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import { WebSocketServer, type WebSocket } from 'ws'
-import type { PeerIdentity, PeerListener } from '../../instances/index.ts'
+import { peerName, type PeerIdentity, type PeerListener } from '../../instances/index.ts'
 import type { PeerAcceptor } from '../server/upgrades.ts'
 import { PROBLEM_TYPE, problemOf, refusal } from '../shared/problem.ts'
 import { requesterOf, type Requester } from '../shared/requester.ts'
@@ -127,12 +127,12 @@ export class Door implements PeerAcceptor {
     channel.opened()
     const self = listener.identity()
     // Ignore messages with our own identity: an attacker could relay our proofs back to us.
-    if (peer.node === self.node && peer.inc === self.inc) return () => {}
+    if (peerName(peer, self.zone) === self.node && peer.inc === self.inc) return () => {}
     const decoder = new MessageDecoder()
     listener.accepted(peer, from)
     return (text) => {
       const message = decoder.decode(text)
-      if (message) listener.received(peer.node, message)
+      if (message) listener.received(peer, message)
       else channel.refuse('garbage')
     }
   }

@@ -24,6 +24,8 @@ export interface PeerTransportOptions extends SecretRule {
   readonly metrics: {
     /** This node refused another, as dialler or as accepter. */
     refused(reason: PeerRefusal): void
+    /** This node sent a message to another zone. */
+    crossed?(bytes: number): void
   }
 }
 

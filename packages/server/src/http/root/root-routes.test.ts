@@ -47,7 +47,7 @@ describe('a node that is not ready', () => {
     const native = (await operationsOf(t.app)).filter(
       ({ name, path }) => path.startsWith('/registry/v1') && !LOOKS.has(name),
     )
-    expect(native).toHaveLength(74)
+    expect(native).toHaveLength(75)
     for (const { method, path } of native) {
       const line = `${method} ${path.replaceAll(/[{}]/g, '')}?service=web`
       const answer = await t.ask(line, method === 'PUT' ? { body: { addresses: [] } } : {})
@@ -117,6 +117,7 @@ describe('openapi.json', () => {
     'GET /registry/v1/cluster': ['200 4XX', false],
     'GET /registry/v1/doctor': ['200 4XX', false],
     'GET /registry/v1/cluster/members': ['200 4XX', false],
+    'DELETE /registry/v1/cluster/zones/{zone}': ['204 4XX', false],
     'DELETE /registry/v1/cluster/members/{id}': ['202 204 4XX', false],
     'GET /registry/v1/cluster/leader': ['200 4XX', false],
     'POST /registry/v1/cluster/leader/transfer': ['200 4XX', true],

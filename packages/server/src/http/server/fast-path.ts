@@ -59,7 +59,7 @@ const READ = /^[A-Za-z0-9._:-]+$/
 const RENEW = /^([A-Za-z0-9._:-]+)\/instances\/([A-Za-z0-9._:-]+)\/heartbeat$/
 const EVERYTHING = instanceFilter({})
 /** Headers that change how a request must be answered. */
-const SPECIAL = ['if-match', 'if-none-match', 'expect', HEADERS.minRevision] as const
+const SPECIAL = ['if-match', 'if-none-match', 'expect', HEADERS.minRevision, HEADERS.zone] as const
 /** Clients repeat the same requests byte for byte, so parsed heads are cached. */
 const HEADS_REMEMBERED = 1_000
 const HEAD_MAX_BYTES = 1_024

@@ -54,7 +54,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
     connected: (_, peer) => events.push(`connected ${peer.node}`),
     disconnected: (_, peer) => events.push(`disconnected ${peer}`),
     accepted: (peer) => events.push(`accepted ${peer.node}`),
-    received: (from, { kind }) => events.push(`${kind} of ${from}`),
+    received: (from, { kind }) => events.push(`${kind} of ${from.node}`),
     refused: (_, reason) => events.push(reason),
     reached() {},
     takenAt: () => undefined,

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { ZoneView } from '@rollcall/protocol'
 import type { ClusterStatus, MemberStatus } from '../../instances/index.ts'
 
 export interface ClusterView {
@@ -17,4 +18,8 @@ export interface ClusterView {
    * `dead`: the member was not reachable. Throws `member_not_found`.
    */
   removeMember(node: string): 'left' | 'dead'
+  /** The other zones. */
+  zones(): readonly ZoneView[]
+  /** Throws `member_not_found`, or `not_empty` while nodes of the zone run. */
+  removeZone(zone: string): void
 }

@@ -1,15 +1,23 @@
 /**
- * Filters for the instances of a service: `zone, status, tag, version, metadata.K`.
+ * Filters for the instances of a service: `zone, status, tag, version, metadata.K`, and their order.
  *
  * @module
  */
 
-import { InstanceStatus, LIMITS, Name } from '@rollcall/protocol'
+import type { IncomingHttpHeaders } from 'node:http'
+import { HEADERS, InstanceStatus, LIMITS, Name } from '@rollcall/protocol'
 import { Type, type Static, type TProperties } from 'typebox'
 import { effectiveStatus, type ShownInstance } from '../../instances/index.ts'
 
 const FILTER_PROPERTIES = {
   zone: Type.Optional(Name),
+  near: Type.Optional(
+    Type.String({
+      ...Name,
+      description:
+        'Lists the instances of this zone first. Default: the header X-Rollcall-Zone, or else the site of the node.',
+    }),
+  ),
   status: Type.Optional(InstanceStatus),
   tag: Type.Optional(Type.String({ minLength: 1, maxLength: LIMITS.tagMaxLength })),
   version: Type.Optional(Type.String({ maxLength: LIMITS.versionMaxLength })),
@@ -38,22 +46,28 @@ export type FilterQuery = Static<typeof FilterQuery> & { readonly [metadata: str
 export interface InstanceFilter {
   /** Identifies the filter in caches; empty for the filter that matches every instance. */
   readonly key: string
+  /** The zone whose instances come first. */
+  readonly near?: string | undefined
   fits(instance: ShownInstance): boolean
 }
 
 const EVERYTHING: InstanceFilter = { key: '', fits: () => true }
 
 /** Reads the filter from a validated query. */
-export function instanceFilter(query: FilterQuery): InstanceFilter {
-  const { zone, status, tag, version } = query
+export function instanceFilter(
+  query: FilterQuery,
+  headers: IncomingHttpHeaders = {},
+): InstanceFilter {
+  const { zone, status, tag, version, near = headers[HEADERS.zone]?.toString() } = query
   const pairs = Object.entries(query)
     .filter(([name]) => name.startsWith(METADATA_PREFIX))
     .map(([name, value]): [string, string] => [name.slice(METADATA_PREFIX.length), String(value)])
     .sort(([left], [right]) => (left < right ? -1 : 1))
-  const wanted = [zone, status, tag, version]
+  const wanted = [zone, status, tag, version, near]
   if (pairs.length === 0 && wanted.every((value) => value === undefined)) return EVERYTHING
   return {
     key: JSON.stringify([wanted.map((value) => value ?? null), pairs]),
+    near,
     fits: ({ zone: own, record }) => {
       const { content } = record
       return (

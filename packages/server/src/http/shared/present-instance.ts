@@ -14,7 +14,7 @@ import {
 
 /** Presents an instance for the native API. `lastRenewedAtMs` is known only to its home node. */
 export function presentInstance(shown: ShownInstance, lastRenewedAtMs?: number): Instance {
-  const { service, zone, id, record, revision, heldSinceMs } = shown
+  const { service, zone, id, record, revision, heldSinceMs, homeZone } = shown
   const { content, life } = record
   const override = statusOverride(record)
   return {
@@ -37,6 +37,8 @@ export function presentInstance(shown: ShownInstance, lastRenewedAtMs?: number):
     contentVersion: content.contentVersion.at,
     revision,
     ...(heldSinceMs > 0 && { heldSince: heldSinceMs }),
+    ...(homeZone && { homeZone: homeZone.zone }),
+    ...(homeZone?.state === 'unreachable' && { unreachableSince: homeZone.unreachableSinceMs }),
     ...(lastRenewedAtMs !== undefined && { lastRenewedAt: lastRenewedAtMs }),
   }
 }

@@ -49,9 +49,10 @@ export class ServiceBodies {
     }
     const snapshot = this.#plane.snapshot(key)
     const { env, service, known, revision, token } = snapshot
-    const instances: string[] = []
+    const [near, far]: [string[], string[]] = [[], []]
     for (const shown of snapshot.instances) {
-      if (filter.fits(shown)) instances.push(JSON.stringify(presentInstance(shown)))
+      const list = shown.zone === filter.near ? near : far
+      if (filter.fits(shown)) list.push(JSON.stringify(presentInstance(shown)))
     }
     const fields = {
       service,
@@ -61,7 +62,7 @@ export class ServiceBodies {
       protected: presentProtection(snapshot.protected),
     }
     const head = JSON.stringify(fields).slice(1, -1)
-    const body = encode({ known, revision, token, head, instances })
+    const body = encode({ known, revision, token, head, instances: near.concat(far) })
     if (known) this.#cache.set(text, body)
     return body
   }

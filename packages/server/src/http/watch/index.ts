@@ -98,7 +98,7 @@ interface Watched {
 async function watch(options: WatchOptions, hub: WatchHub, exchange: Exchange): Promise<void> {
   const { instances, catalog } = options
   const { query, headers } = exchange.request
-  const services = hub.topics(keysOf(query, instances.place.env), instanceFilter(query))
+  const services = hub.topics(keysOf(query, instances.place.env), instanceFilter(query, headers))
   const prefixes = prefixesOf(query)
   const paths = pathsOf(query)
   checkFrom(query)

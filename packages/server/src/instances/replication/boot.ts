@@ -95,10 +95,10 @@ export class Boot {
   }
 }
 
-/** True when an instance is visible here, other than the nodes of the registry. */
+/** True when an instance of this zone is visible here, other than the nodes of the registry. */
 export function showsInstances({ table }: Pick<PlaneCore, 'table'>): boolean {
-  for (const { name, shownCount } of table.services()) {
-    if (name !== DISCOVERY_SERVICE && shownCount > 0) return true
+  for (const { name, ownCount } of table.services()) {
+    if (name !== DISCOVERY_SERVICE && ownCount > 0) return true
   }
   return false
 }

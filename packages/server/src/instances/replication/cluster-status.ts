@@ -4,7 +4,7 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol/errors'
+import { RegistryError, type ZoneView } from '@rollcall/protocol'
 import { UNKNOWN } from '../entry.ts'
 import { isLive } from '../record/record.ts'
 import { HEX, LANE_DIGITS } from './constants.ts'
@@ -109,6 +109,14 @@ export class ClusterStatusView {
       }
     })
     return seen.toSorted((left, right) => (left.id < right.id ? -1 : 1))
+  }
+
+  zones(): readonly ZoneView[] {
+    return this.#replicator.zones.views()
+  }
+
+  removeZone(zone: string): void {
+    this.#replicator.zones.remove(zone)
   }
 
   /** Removes a member from the cluster. Throws `member_not_found`. */

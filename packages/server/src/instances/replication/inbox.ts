@@ -9,7 +9,7 @@ import type { PlaneCore } from '../plane-core.ts'
 import type { Batches } from './batches.ts'
 import type { Forwarding } from './forwarding.ts'
 import type { Members } from './members.ts'
-import type { BatchMessage, Beat, DirectMessage, PeerMessage, ShippedRecord } from './messages.ts'
+import type { BatchMessage, Beat, DirectMessage, MemberMessage, ShippedRecord } from './messages.ts'
 import type { PeerLink } from './peer-link.ts'
 import { receive, type Reception } from './receive.ts'
 import type { Reunions } from './reunions.ts'
@@ -38,7 +38,7 @@ export class Inbox {
   }
 
   /** Handles a message of an authenticated peer, for this node or for relaying. */
-  take(node: string, message: PeerMessage, syncs: Syncs): void {
+  take(node: string, message: MemberMessage, syncs: Syncs): void {
     const { core, ways, metrics } = this.#options
     // First, since this call detects a stall, which must be handled before the message.
     const nowMs = core.time.nowMs()

@@ -6,9 +6,10 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
+import { tombOf } from '../cancel.ts'
 import type { Entry } from '../entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { isLive, type Life } from '../record/record.ts'
+import { isLive } from '../record/record.ts'
 
 export interface KnownMember {
   readonly node: string
@@ -44,7 +45,7 @@ export function memberEntry(core: PlaneCore, node: string): Entry | undefined {
 }
 
 /** `http://host:port` → `host:port` */
-function addressOf(url: string): string {
+export function addressOf(url: string): string {
   return url.replace(/^[a-z]+:\/\//, '').replace(/\/.*$/, '')
 }
 
@@ -52,14 +53,7 @@ function addressOf(url: string): string {
 export function endMember(core: PlaneCore, entry: Entry): void {
   const { life } = entry.record
   if (!life) return
-  const tomb: Life = {
-    generation: life.generation,
-    cancelled: true,
-    lifeVersion: core.stamps.next(life.lifeVersion),
-    evicted: false,
-    home: life.home,
-    tombAtMs: core.options.clock.wallMs(),
-  }
+  const tomb = tombOf(core, life, life.generation)
   core.write(entry, { life: tomb }, { event: 'cancelled', reason: 'cancelled' })
   core.bury(entry, core.time.lastMs)
 }

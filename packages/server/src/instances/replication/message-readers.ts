@@ -5,6 +5,7 @@
  */
 
 import { BUCKETS } from '../digest.ts'
+import { ZONE_READERS } from '../zones/codec.ts'
 import { HOPS_MAX } from './constants.ts'
 import type { Beat, DirectMessage, PeerMessage } from './messages.ts'
 import type { PartReader } from '../record/part-reader.ts'
@@ -18,7 +19,11 @@ const NODES_MAX = 2_000
 
 /** Reads the body of a message. The result is only valid while the reader is sound. */
 export function readMessage(part: unknown, message: MessageParts): PeerMessage | undefined {
-  if (!Array.isArray(part) || part[0] !== 'relay') return readDirect(part, message)
+  const kind: unknown = Array.isArray(part) ? part[0] : undefined
+  if (typeof kind === 'string' && Object.hasOwn(ZONE_READERS, kind)) {
+    return ZONE_READERS[kind as keyof typeof ZONE_READERS](part as unknown[], message)
+  }
+  if (kind !== 'relay') return readDirect(part, message)
   const { reader } = message
   const fields = reader.fields(part, 4)
   const from = reader.name(fields[1])

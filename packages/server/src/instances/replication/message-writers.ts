@@ -4,6 +4,7 @@
  * @module
  */
 
+import { ZONE_WRITERS } from '../zones/codec.ts'
 import type { Beat, DirectMessage, PeerMessage } from './messages.ts'
 import type { NameWriter } from './name-lists.ts'
 import { shippedParts } from './shipped-codec.ts'
@@ -12,7 +13,7 @@ import { runsOf } from './sum-runs.ts'
 export function bodyOf(message: PeerMessage, names: NameWriter): unknown[] {
   const { kind } = message
   if (kind === 'relay') return [kind, message.from, message.to, bodyOf(message.message, names)]
-  const write = WRITERS[kind] as (message: DirectMessage, names: NameWriter) => unknown[]
+  const write = WRITERS[kind] as (message: PeerMessage, names: NameWriter) => unknown[]
   return [kind, ...write(message, names)]
 }
 
@@ -23,7 +24,8 @@ type Writers = {
   ) => unknown[]
 }
 
-const WRITERS: Writers = {
+const WRITERS: Writers & typeof ZONE_WRITERS = {
+  ...ZONE_WRITERS,
   batch({ seq, inc, wallMs, beats, direct, root, records }, names) {
     const shipped = records.map((record) => shippedParts(record, names))
     return [seq, inc, wallMs, beats.map(beatParts), direct, root, shipped]

@@ -6,6 +6,7 @@
 
 import type { InstanceKey } from '../record/instance-key.ts'
 import type { InstanceRecord } from '../record/record.ts'
+import type { ZoneMessage } from '../zones/messages.ts'
 
 /** A heartbeat of a node, possibly relayed by another node. */
 export interface Beat {
@@ -140,4 +141,6 @@ export type DirectMessage =
   | BucketsMessage
   | BucketsAnswerMessage
 
-export type PeerMessage = DirectMessage | RelayMessage
+export type MemberMessage = DirectMessage | RelayMessage
+
+export type PeerMessage = MemberMessage | ZoneMessage

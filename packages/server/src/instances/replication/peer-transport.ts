@@ -25,6 +25,14 @@ export interface PeerIdentity {
   readonly version: number
 }
 
+/** The name of a peer in `send` and `disconnected`. Ids are unique only within a zone. */
+export function peerName(
+  { zone, node }: Pick<PeerIdentity, 'zone' | 'node'>,
+  ownZone: string,
+): string {
+  return zone === ownZone ? node : `${zone} ${node}`
+}
+
 export interface PeerTransport {
   /** Opens a channel to an address (`host:port`), and dials again whenever it breaks. */
   connect(address: string): void
@@ -60,7 +68,7 @@ export interface PeerListener {
   /** An authenticated node has opened a channel to this node. `from` is its IP address. */
   accepted(peer: PeerIdentity, from: string | undefined): void
   /** An authenticated node has sent a message. */
-  received(node: string, message: PeerMessage): void
+  received(peer: PeerIdentity, message: PeerMessage): void
   /**
    * The node at an address is not a peer, or was rejected. `reason` is for operators. `isBusy`: it
    * did not answer in time, and may still be a peer.

@@ -4,12 +4,14 @@
  *
  * - 2: the first release. A record has exactly the fields of that release.
  * - 3: content may have facts that were added later, known to the reader or not.
+ * - 4: the messages of `../zones/`.
  *
  * @module
  */
 
 export const FIRST_PEER_VERSION = 2
-export const PEER_VERSION = 3
+export const ZONES_PEER_VERSION = 4
+export const PEER_VERSION = 4
 
 /**
  * Returns the version for a channel. `theirs` is the latest version of the peer, from its greeting.

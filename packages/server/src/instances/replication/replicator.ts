@@ -12,16 +12,16 @@
  * @module
  */
 
-import type { Logger } from '@rollcall/runtime'
 import type { Entry } from '../entry.ts'
 import type { Standing } from '../homes.ts'
 import type { Neighbours } from '../neighbours.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import type { InstancePlane } from '../plane.ts'
 import { isLive } from '../record/record.ts'
 import type { Origin } from '../record/stamp.ts'
+import { shareChannels } from '../zones/shared-channels.ts'
+import { Zones } from '../zones/zones.ts'
 import { Batches } from './batches.ts'
-import { Boot, showsInstances, type BootEnd } from './boot.ts'
+import { Boot, showsInstances } from './boot.ts'
 import { clockAlarm } from './clock-alarm.ts'
 import { BEAT_MS } from './constants.ts'
 import { MembershipLog } from './membership-log.ts'
@@ -33,36 +33,18 @@ import { Inbox } from './inbox.ts'
 import { Isolation } from './isolation.ts'
 import { LaterFacts } from './later-facts.ts'
 import { Members } from './members.ts'
-import type { PeerMessage } from './messages.ts'
+import type { MemberMessage } from './messages.ts'
 import type { PeerIdentity, PeerListener, PeerTransport } from './peer-transport.ts'
 import { PEER_VERSION } from './peer-version.ts'
 import { Replacements } from './replacements.ts'
 import { Reunions } from './reunions.ts'
-import type { ReplicationMetrics } from './replication-metrics.ts'
+import type { ReplicatorOptions } from './replicator-options.ts'
 import { BEGINNING, isSameState, stateOf, type ReplicationState } from './replication-state.ts'
 import { beginSyncs } from './sync-plan.ts'
 import { Syncs, type EndedSync } from './syncs.ts'
 import { Ways } from './ways.ts'
 
-export interface ReplicatorOptions {
-  readonly plane: InstancePlane
-  /** Creates the transport for a listener. */
-  readonly transport: (listener: PeerListener) => PeerTransport
-  /** Configured addresses (`host:port`) of other nodes. */
-  readonly seeds: readonly string[]
-  /** `host:port` at which peers reach this node. Known after the node listens. */
-  readonly address: () => string
-  readonly metrics: ReplicationMetrics
-  readonly log: Logger
-  /** Called after a boot: at the start, or after a long stall. */
-  readonly onBooted: (end: BootEnd) => void
-  /** Called when the state has changed. */
-  readonly onState: (state: ReplicationState) => void
-  /** Called when an older process uses the id of this node, which must then stop. */
-  readonly onClash: (address: string) => void
-}
-
-export class Replicator implements Neighbours, PeerListener {
+export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   readonly members: Members
   readonly replacements: Replacements
   readonly isolation: Isolation
@@ -70,6 +52,7 @@ export class Replicator implements Neighbours, PeerListener {
   readonly batches: Batches
   readonly forwarding: Forwarding
   readonly syncs: Syncs
+  readonly zones: Zones
   readonly core: PlaneCore
   readonly #options: ReplicatorOptions
   readonly #transport: PeerTransport
@@ -91,7 +74,15 @@ export class Replicator implements Neighbours, PeerListener {
     const { core } = plane
     this.#options = options
     this.core = core
-    this.#transport = options.transport(this)
+    this.#transport = shareChannels(this, options.transport)
+    const isReady = (): boolean => core.isServing && this.#state.ready && !this.#isLeaving
+    this.zones = new Zones({
+      core,
+      settings: options.zones,
+      transport: this.#transport,
+      metrics,
+      isReady,
+    })
     this.members = new Members(core.time.nowMs())
     this.ways = new Ways({ node: core.options.node, transport: this.#transport, metrics })
     const { members, ways } = this
@@ -131,6 +122,7 @@ export class Replicator implements Neighbours, PeerListener {
       },
     })
     plane.useNeighbours(this)
+    core.zones = this.zones
   }
 
   /** Begins to boot: dials the seeds and copies their instances. */
@@ -146,6 +138,10 @@ export class Replicator implements Neighbours, PeerListener {
   /** `host:port` at which peers reach this node. */
   get address(): string {
     return this.#options.address()
+  }
+
+  get isStarted(): boolean {
+    return this.#isStarted
   }
 
   get state(): ReplicationState {
@@ -244,6 +240,7 @@ export class Replicator implements Neighbours, PeerListener {
     this.#beginSyncs(nowMs)
     this.#endBoot(nowMs)
     this.#review()
+    this.zones.tick(nowMs)
   }
 
   // PeerListener
@@ -276,15 +273,13 @@ export class Replicator implements Neighbours, PeerListener {
   connected(address: string, peer: PeerIdentity): void {
     const nowMs = this.core.time.nowMs()
     const { node, zone } = this.core.options
-    if (peer.node === node || peer.zone !== zone) {
-      this.#boot?.answered(address, undefined)
+    const isMember = peer.zone === zone && peer.node !== node
+    this.#boot?.answered(address, isMember ? peer.node : undefined)
+    if (isMember) this.#link(address, peer, nowMs)
+    else if (peer.zone === zone) {
       this.#transport.disconnect(address)
-      if (peer.node !== node) this.refused(address, `it is in zone "${peer.zone}"`)
-      else if (peer.inc < this.core.feedOrigin.inc) this.#options.onClash(address)
-      return
-    }
-    this.#boot?.answered(address, peer.node)
-    this.#link(address, peer, nowMs)
+      if (peer.inc < this.core.feedOrigin.inc) this.#options.onClash(address)
+    } else if (this.#boot) this.#options.onOtherZone?.(address, peer.zone)
   }
 
   disconnected(address: string, node: string): void {
@@ -300,9 +295,8 @@ export class Replicator implements Neighbours, PeerListener {
     this.#options.log.warn({ address, reason }, 'cannot connect to a peer')
   }
 
-  received(node: string, message: PeerMessage): void {
-    // The plane must not change before the start. The peer sends the message again.
-    if (this.#isStarted) this.#inbox.take(node, message, this.syncs)
+  received(node: string, message: MemberMessage): void {
+    this.#inbox.take(node, message, this.syncs)
   }
 
   // Events of the parts

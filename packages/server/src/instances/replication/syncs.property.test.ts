@@ -12,6 +12,7 @@ import { keyOf } from '../digest.ts'
 import type { Entry } from '../entry.ts'
 import type { InstanceRecord } from '../record/record.ts'
 import { SYNC_RETRY_MS } from './constants.ts'
+import { isZoneMessage } from '../zones/messages.ts'
 import { encodeMessage, MessageDecoder } from './message-codec.ts'
 import type { DirectMessage } from './messages.ts'
 import { receive } from './receive.ts'
@@ -65,7 +66,8 @@ function setUp(loses: (nth: number) => boolean = () => false) {
   const deliver = () => {
     for (let next = wire.shift(); next; next = wire.shift()) {
       const message = decoder.decode(next.text)
-      if (!message || message.kind === 'relay') throw new Error('the message cannot be read')
+      if (!message || message.kind === 'relay' || isZoneMessage(message))
+        throw new Error('the message cannot be read')
       handle(next.from === 'n1' ? other : one, next.from, message)
     }
   }

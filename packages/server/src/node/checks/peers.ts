@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { ZoneView } from '@rollcall/protocol'
 import type { MemberStatus } from '../../instances/index.ts'
 
 /** Usual delays are far below. */
@@ -32,6 +33,16 @@ export function peerRisks({ members, peers }: PeerFacts): string[] {
     }
     if (lag <= LAG_MAX_MS) return []
     return `Changes have been waiting for ${spanText(lag)} to be sent to ${id}; check the network to ${id}, and its load.`
+  })
+}
+
+export function zoneRisks(zones: readonly ZoneView[]): string[] {
+  return zones.flatMap(({ zone, state, lagMs }) => {
+    if (state === 'reachable') return []
+    if (state === 'waiting_for_upgrade')
+      return `Zone ${zone} is not copied yet; upgrade all nodes of this zone.`
+    const silence = lagMs === null ? '' : ` for ${spanText(lagMs)}`
+    return `This node has received nothing from zone ${zone}${silence}; check the network in both directions, or remove the zone with "rollcall members remove-zone ${zone}".`
   })
 }
 

@@ -7,10 +7,11 @@
  */
 
 import type { PeerMessage } from '../../instances/replication/messages.ts'
-import type {
-  PeerIdentity,
-  PeerListener,
-  PeerTransport,
+import {
+  peerName,
+  type PeerIdentity,
+  type PeerListener,
+  type PeerTransport,
 } from '../../instances/replication/peer-transport.ts'
 import type { EventQueue } from './event-queue.ts'
 import type { Links } from './links.ts'
@@ -64,7 +65,7 @@ export class SimNetwork {
 interface Channel {
   readonly address: string
   /** The connected process, while the channel is open. */
-  open: { readonly end: End; readonly peer: PeerIdentity } | undefined
+  open: { readonly end: End; readonly peer: PeerIdentity; readonly name: string } | undefined
   isWanted: boolean
   /** Since when the other node refuses the id of this node. */
   takenSinceMs: number | undefined
@@ -95,20 +96,21 @@ class End implements PeerTransport {
     if (!channel) return
     channel.isWanted = false
     this.#channels.delete(address)
-    if (channel.open) this.#forget(channel, channel.open.peer.node)
+    if (channel.open) this.#forget(channel, channel.open.name)
   }
 
-  send(node: string, message: PeerMessage): boolean {
+  send(name: string, message: PeerMessage): boolean {
     const { queue, links, carry, onSent } = this.#network.options
-    const open = this.#byNode.get(node)?.open
-    const { node: from } = this.peer
-    if (!open || links.isFull(from, node)) return false
+    const open = this.#byNode.get(name)?.open
+    if (!open) return false
+    const [from, node, ours] = [this.peer.node, open.peer.node, this.listener.identity()]
+    if (links.isFull(from, node)) return false
     onSent?.(from, node, message)
     for (const delayMs of links.deliveries(from, node)) {
       const carried = carry ? carry(message, open.peer.version) : message
       queue.after(delayMs, () => {
         open.end.peer.process.arrive(() => {
-          open.end.listener.received(from, carried)
+          open.end.listener.received(ours, carried)
         })
       })
     }
@@ -158,9 +160,10 @@ class End implements PeerTransport {
 
   #opened(channel: Channel, end: End, peer: PeerIdentity): void {
     if (!channel.isWanted || channel.open || end.peer.process.isDead) return
-    channel.open = { end, peer }
+    const name = peerName(peer, this.listener.identity().zone)
+    channel.open = { end, peer, name }
     channel.takenSinceMs = undefined
-    this.#byNode.set(peer.node, channel)
+    this.#byNode.set(name, channel)
     this.listener.connected(channel.address, peer)
     this.#watch(channel, end, 0)
   }
@@ -179,9 +182,9 @@ class End implements PeerTransport {
 
   #broke(channel: Channel, end: End): void {
     if (channel.open?.end !== end) return
-    const { node } = channel.open.peer
-    this.#forget(channel, node)
-    this.listener.disconnected(channel.address, node)
+    const { name } = channel.open
+    this.#forget(channel, name)
+    this.listener.disconnected(channel.address, name)
     this.#dial(channel)
   }
 

@@ -124,6 +124,25 @@ function hasLearnedOfClaim(violation: Violation, history: History): boolean {
   )
 }
 
+/** True when a cancelled instance appears because a new process has just registered it. */
+function isRegisteredAgain(
+  { invariant, key = '', node, request, atMs }: Violation,
+  history: History,
+): boolean {
+  if (invariant !== 'I2 resurrection' || !request || node === request.node) return false
+  const events = history.keys.get(key)?.clientEvents ?? []
+  const isNew = (process: number) =>
+    events.every((event) => event.process !== process || event.atMs > request.atMs)
+  return events.some(
+    (event) =>
+      event.kind === 'accepted' &&
+      event.op === 'register' &&
+      event.node === node &&
+      event.atMs === atMs &&
+      isNew(event.process),
+  )
+}
+
 /** The homes are recorded at this interval. */
 const SAMPLED_MS = 500
 
@@ -179,6 +198,12 @@ export const EXCEPTIONS: readonly Exception[] = [
     reason:
       'The content with the greater (gen, cver) wins, and clocks may differ by minutes. A client with a session has to register again when an earlier registration has won. Without a session, it may be another process.',
     explains: hasTwoClocks,
+  },
+  {
+    name: 'registered again with an earlier clock',
+    reason:
+      'A new process whose clock is behind has an older session than its cancelled predecessor. A node without the tombstone accepts it.',
+    explains: isRegisteredAgain,
   },
 ]
 

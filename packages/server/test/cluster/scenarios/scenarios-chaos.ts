@@ -10,7 +10,7 @@ import type { ClusterWorld } from '../world/world.ts'
 const FROM_S = 14
 const FAULTS_S = 36
 
-function chaos(
+export function chaos(
   name: string,
   nodes: readonly string[],
   wanted: { faults: number; skew: boolean },
@@ -75,7 +75,7 @@ function strikeLinks(
   })
 }
 
-function bounce(world: ClusterWorld, node: string): void {
+export function bounce(world: ClusterWorld, node: string): void {
   if (!world.isUp(node)) return
   const withDisk = world.chance(0.5)
   if (withDisk) world.save(node)

@@ -60,22 +60,28 @@ function throughCodec(): (message: PeerMessage, version: number) => PeerMessage 
 }
 
 /** Every fourth seed uses the real codec. */
-const CODEC_EVERY = 4
+export function carrierFor(seed: number): ReturnType<typeof throughCodec> | undefined {
+  return seed % 4 === 0 ? throughCodec() : undefined
+}
 
 /** Runs one seed of a scenario, and checks it. */
 export function runScenario(scenario: Scenario, seed: number): Outcome {
-  const { name, nodes, endS, heartbeatMs = 3_000, ttlMs = 9_000, weather, isMixed } = scenario
+  const { nodes, endS, heartbeatMs = 3_000, ttlMs = 9_000, weather, isMixed } = scenario
   const world = new ClusterWorld({
     seed,
     nodes,
     heartbeatMs,
     ttlMs,
-    ...((isMixed || seed % CODEC_EVERY === 0) && { carry: throughCodec() }),
+    carry: isMixed ? throughCodec() : carrierFor(seed),
     ...(weather && { weather }),
   })
   scenario.plan(world)
-  const history = world.finish(endS * 1_000)
-  const { flapsMax, mayHold, check } = scenario
+  return judge(scenario, seed, world.finish(endS * 1_000))
+}
+
+/** Checks the history of a run. */
+export function judge(scenario: Scenario, seed: number, history: History): Outcome {
+  const { name, heartbeatMs = 3_000, ttlMs = 9_000, flapsMax, mayHold, check } = scenario
   const all = [
     ...violationsOf(history, { heartbeatMs, ttlMs, flapsMax, mayHold }),
     ...(check?.(history) ?? []),

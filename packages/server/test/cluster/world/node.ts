@@ -7,7 +7,7 @@
 
 import { hasCode } from '@rollcall/protocol/errors'
 import { seededRandom, silentLog } from '@rollcall/runtime'
-import { TICK_MS } from '../../../src/instances/constants.ts'
+import { HORIZON_MS, TICK_MS } from '../../../src/instances/constants.ts'
 import { keyOf } from '../../../src/instances/digest.ts'
 import { InstancePlane } from '../../../src/instances/index.ts'
 import { noMetrics, type InstanceMetrics } from '../../../src/instances/instance-metrics.ts'
@@ -42,6 +42,7 @@ export interface NodeOptions {
   readonly name: string
   /** Its `--id`, which another node may have too. */
   readonly id: string
+  readonly zone: string
   /** `host:port` */
   readonly address: string
   readonly queue: EventQueue
@@ -143,7 +144,7 @@ export class NodeProcess {
     this.plane = new InstancePlane({
       node: node.options.id,
       env: 'default',
-      zone: 'z1',
+      zone: node.options.zone,
       clock: this.sim.clock,
       random,
       log: silentLog,
@@ -164,6 +165,7 @@ export class NodeProcess {
         return network.attach({ node: id, address, version, process: sim }, listener)
       },
       seeds,
+      zones: { peers: seeds, zoneServices: [], zoneHideAfterMs: HORIZON_MS },
       address: () => address,
       metrics,
       log: silentLog,

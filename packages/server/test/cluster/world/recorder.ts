@@ -9,6 +9,7 @@ import type { InstanceMetrics } from '../../../src/instances/instance-metrics.ts
 import { effectiveStatus, isLive } from '../../../src/instances/record/record.ts'
 import type { PeerMessage } from '../../../src/instances/replication/messages.ts'
 import type { ReplicationMetrics } from '../../../src/instances/replication/replication-metrics.ts'
+import { isZoneMessage } from '../../../src/instances/zones/messages.ts'
 import type { EventQueue } from '../../../src/testing/simulation/event-queue.ts'
 import type { Links } from '../../../src/testing/simulation/links.ts'
 import { History, type Traffic } from './history.ts'
@@ -97,6 +98,7 @@ export class ClusterRecorder {
 
   /** Counts a sent message. */
   count(message: PeerMessage): void {
+    if (isZoneMessage(message)) return
     const inner = message.kind === 'relay' ? message.message : message
     if (inner.kind === 'batch') {
       this.#traffic.batches += 1
@@ -114,7 +116,7 @@ export class ClusterRecorder {
   entry(node: string, key: string) {
     const [service = '', id = ''] = key.split(' ')
     const core = this.#process(node)?.plane.core
-    return core?.table.find({ env: 'default', service, zone: 'z1', id })
+    return core?.table.find({ env: 'default', service, zone: core.options.zone, id })
   }
 
   get #traffic(): Traffic {

@@ -5,6 +5,8 @@
  * @module
  */
 
+import { COALESCE_MS } from '../../../src/instances/constants.ts'
+import type { Entry } from '../../../src/instances/entry.ts'
 import {
   effectiveStatus,
   type InstancePlane,
@@ -13,15 +15,21 @@ import {
 } from '../../../src/instances/index.ts'
 
 /** The properties of an instance that clients can see. */
-function look({ record, heldSinceMs }: ShownInstance): string {
+function look({ record, heldSinceMs, homeZone }: ShownInstance): string {
   const { content } = record
   const { version, weight, registeredAtMs, upSinceMs, contentVersion } = content
-  const times = `${heldSinceMs} ${registeredAtMs} ${upSinceMs} ${contentVersion.at}`
+  const times = `${homeZone?.unreachableSinceMs} ${heldSinceMs} ${registeredAtMs} ${upSinceMs} ${contentVersion.at}`
   return `${version} ${weight} ${effectiveStatus(record)} ${times}`
 }
 
 function viewOf(instances: Iterable<ShownInstance>): Map<string, string> {
   return new Map([...instances].map((each) => [`${each.zone} ${each.id}`, look(each)]))
+}
+
+/** The recorder does not follow the instances of other zones, so their own history decides. */
+function hasFlickeredElsewhere({ homeZone, history }: Entry): boolean {
+  const [before, last] = history.slice(-2)
+  return Boolean(homeZone && before && last && last.atMs - before.atMs <= COALESCE_MS)
 }
 
 export interface WatcherReactions {
@@ -100,7 +108,7 @@ export class ClusterWatcher {
       const seen = entry.isShown() ? look(entry) : undefined
       if (seen === undefined && reason === undefined)
         this.#reactions.fail(`${place} was removed without a reason`)
-      isNews ||= seen !== this.#view.get(place)
+      isNews ||= seen !== this.#view.get(place) || hasFlickeredElsewhere(entry)
       if (seen === undefined) this.#view.delete(place)
       else this.#view.set(place, seen)
     }

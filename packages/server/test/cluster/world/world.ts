@@ -22,6 +22,11 @@ import { ClusterWatchers } from './watchers.ts'
 export interface WorldOptions {
   readonly seed: number
   readonly nodes: readonly string[]
+  readonly zone?: string
+  /** Another zone, with which this one shares the time and the network. */
+  readonly beside?: ClusterWorld | undefined
+  /** Addresses of nodes in other zones. */
+  readonly otherSeeds?: readonly string[]
   readonly heartbeatMs?: number
   readonly ttlMs?: number
   readonly weather?: Weather
@@ -43,7 +48,8 @@ const FINAL_MS = 2_000
 const FINAL_EVERY_MS = 100
 
 export class ClusterWorld {
-  readonly queue = new EventQueue()
+  readonly zone: string
+  readonly queue: EventQueue
   readonly random: Random
   readonly links: Links
   readonly nodes = new Map<string, ClusterNode>()
@@ -54,25 +60,32 @@ export class ClusterWorld {
   readonly #options: WorldOptions
   readonly watchers = new ClusterWatchers(this)
   readonly #recorder: ClusterRecorder
+  /** The recorders of all zones, by the ids of their nodes. */
+  readonly #recorders: Map<string, ClusterRecorder>
   #processes = 0
 
   constructor(options: WorldOptions) {
-    const { seed, weather = ROUGH, heartbeatMs = 3_000, ttlMs = 9_000, carry } = options
+    const { seed, weather = ROUGH, heartbeatMs = 3_000, ttlMs = 9_000, carry, beside } = options
+    this.zone = options.zone ?? 'z1'
+    this.queue = beside?.queue ?? new EventQueue()
+    this.#recorders = beside ? beside.#recorders : new Map()
     this.#options = options
     this.random = seededRandom(seed)
     this.heartbeatMs = heartbeatMs
     this.ttlMs = ttlMs
     const { queue } = this
-    this.links = new Links(seededRandom(seed + 1), weather)
+    this.links = beside?.links ?? new Links(seededRandom(seed + 1), weather)
     this.#recorder = new ClusterRecorder(queue, this.links, this.nodes)
-    this.#network = new SimNetwork({
-      queue,
-      links: this.links,
-      ...(carry && { carry }),
-      onSent: (_from, _to, message) => {
-        this.#recorder.count(message)
-      },
-    })
+    this.#network = beside
+      ? beside.#network
+      : new SimNetwork({
+          queue,
+          links: this.links,
+          ...(carry && { carry }),
+          onSent: (from, _to, message) => {
+            this.#recorders.get(from)?.count(message)
+          },
+        })
     for (const name of options.nodes) this.addNode(name)
   }
 
@@ -95,13 +108,7 @@ export class ClusterWorld {
 
   /** Runs to the end, and records the final states. */
   finish(endMs: number): History {
-    this.runUntil(endMs - FINAL_MS)
-    for (let atMs = endMs - FINAL_MS; atMs <= endMs; atMs += FINAL_EVERY_MS) {
-      this.runUntil(atMs)
-      this.history.finals.push(takeFinal(this))
-    }
-    this.watchers.checkAll()
-    this.history.endMs = endMs
+    finishAll([this], endMs)
     return this.history
   }
 
@@ -124,9 +131,11 @@ export class ClusterWorld {
   addNode(name: string, { at = name, id = name }: { at?: string; id?: string } = {}): void {
     const { queue, ttlMs } = this
     this.history.addNode(name)
+    this.#recorders.set(id, this.#recorder)
     const node = new ClusterNode({
       name,
       id,
+      zone: this.zone,
       address: addressOf(at),
       queue,
       network: this.#network,
@@ -411,7 +420,22 @@ export class ClusterWorld {
 
   #seedsOf(name: string): string[] {
     const others = [...this.nodes.values()].filter((other) => other.name !== name)
-    return [...new Set(others.map(({ options }) => options.address))]
+    return [
+      ...new Set(others.map(({ options }) => options.address)),
+      ...(this.#options.otherSeeds ?? []),
+    ]
+  }
+}
+
+/** Runs zones that share their time to the end, and records their final states. */
+export function finishAll(worlds: readonly ClusterWorld[], endMs: number): void {
+  for (let atMs = endMs - FINAL_MS; atMs <= endMs; atMs += FINAL_EVERY_MS) {
+    worlds[0]?.runUntil(atMs)
+    for (const world of worlds) world.history.finals.push(takeFinal(world))
+  }
+  for (const { watchers, history } of worlds) {
+    watchers.checkAll()
+    history.endMs = endMs
   }
 }
 
@@ -424,5 +448,5 @@ interface Sending {
 }
 
 function refOf({ service, id }: { readonly service: string; readonly id: string }) {
-  return { env: 'default', service, id, zone: 'z1' }
+  return { env: 'default', service, id }
 }

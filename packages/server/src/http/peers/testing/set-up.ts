@@ -96,7 +96,7 @@ export async function startNode(setUp: NodeSetUp) {
     connected: (...what) => events.connected.push(what),
     disconnected: (...what) => events.disconnected.push(what),
     accepted: (peer) => events.accepted.push(peer),
-    received: (...what) => events.received.push(what),
+    received: (peer, message) => events.received.push([peer.node, message]),
     refused: (at, reason) => events.refused.push([at, reason]),
     takenAt: () => takenAt,
     idTaken: (at) => events.idTaken.push(at),

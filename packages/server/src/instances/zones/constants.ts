@@ -1,0 +1,29 @@
+/**
+ * The times and limits of replication between zones.
+ *
+ * @module
+ */
+
+/** A request without an answer is repeated after this time. Sources answer within a second. */
+export const REPEAT_MS = 1_500
+
+/** A follower tries the next source after this silence. */
+export const SOURCE_SILENT_MS = 3_500
+
+/** The same during a sync, whose large pages take long on a slow link. */
+export const SYNC_SILENT_MS = 10_000
+
+/** A zone is unreachable after this time without news, which is enough to change the source. */
+export const UNREACHABLE_MS = 8_000
+
+/** By how much a new source must be ahead of the last change, since the nodes of its zone may lag. */
+export const OVERLAP_MS = 1_000
+
+/** A follower stays with an isolated source if all others have failed within this time. */
+export const RETRY_SOURCE_MS = 15_000
+
+/** Maximum number of other zones. */
+export const ZONES_MAX = 64
+
+/** Maximum number of items in a selection of services. */
+export const SELECTED_MAX = 1_024

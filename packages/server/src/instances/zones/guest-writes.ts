@@ -1,0 +1,81 @@
+/**
+ * Patches and cancels of guests. The zone that holds the instance merges the write like one of a peer,
+ * so it can be repeated until the mirror contains it.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol'
+import { tombOf } from '../cancel.ts'
+import { keyOf } from '../digest.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import { checkSession, seniority } from '../record/generation.ts'
+import { merge } from '../record/merge.ts'
+import { EMPTY_RECORD, isLive, type InstanceRecord } from '../record/record.ts'
+import { receive } from '../replication/receive.ts'
+import { patchedParts, type Patch } from '../set.ts'
+import type { Contacts } from './contacts.ts'
+import type { Guest } from './guest.ts'
+import type { Send, WriteMessage } from './messages.ts'
+
+const ATTEMPTS = 6
+const ATTEMPT_MS = 500
+const LOOK_EVERY_MS = 10
+
+export interface GuestWritesOptions {
+  readonly core: PlaneCore
+  readonly contacts: Pick<Contacts, 'nodesOf'>
+  readonly send: Send
+}
+
+/** Both writes reject with `unavailable` or `outcome_unknown` if the zone does not answer. */
+export class GuestWrites {
+  readonly #options: GuestWritesOptions
+
+  constructor(options: GuestWritesOptions) {
+    this.#options = options
+  }
+
+  async set(guest: Guest, patch: Patch): Promise<void> {
+    const { record } = guest.copy
+    if (isLive(record)) await this.#write(guest, patchedParts(this.#options.core, record, patch))
+  }
+
+  /** Has no effect for the session of another process. */
+  async cancel(guest: Guest, session: number | undefined): Promise<void> {
+    checkSession(session)
+    const { life } = guest.copy.record
+    if (!life || (session !== undefined && seniority(session, life) !== 'same')) return
+    await this.#write(guest, { life: tombOf(this.#options.core, life, life.generation) })
+  }
+
+  async #write(guest: Guest, parts: Partial<InstanceRecord>): Promise<void> {
+    const { core, contacts, send } = this.#options
+    const { zone, state } = guest.homeZone
+    const record = { ...EMPTY_RECORD, ...parts }
+    const isDone = (): boolean =>
+      !guest.copy.isListed || merge(guest.copy.record, record) === guest.copy.record
+    const nodes = state === 'reachable' ? contacts.nodesOf(zone) : []
+    for (let attempt = 0; !isDone(); attempt += 1) {
+      const node = nodes[attempt % nodes.length]
+      if (node === undefined || attempt === ATTEMPTS) {
+        const message = `Zone "${zone}" holds instance "${guest.id}" and does not answer; send the request to a node of that zone, or try again later.`
+        throw new RegistryError(attempt === 0 ? 'unavailable' : 'outcome_unknown', message, {
+          details: { zone },
+        })
+      }
+      send(node, { kind: 'zone-write', key: keyOf(guest), record })
+      for (let waitedMs = 0; waitedMs < ATTEMPT_MS && !isDone(); waitedMs += LOOK_EVERY_MS) {
+        await new Promise<void>((resolve) => core.options.clock.after(LOOK_EVERY_MS, resolve))
+      }
+    }
+  }
+}
+
+/** Applies the write of another zone, and replicates it. Such a write can end a life, but not begin one. */
+export function receiveWrite(core: PlaneCore, message: WriteMessage): void {
+  const entry = core.table.find(message.key)
+  if (!entry || !core.isJudged(entry) || message.record.life?.cancelled === false) return
+  const way = { isNews: true, isBooting: false, handOver: () => {} }
+  if (receive(core, message, way) === 'merged') core.neighbours.wrote(entry, false)
+}

@@ -1,0 +1,155 @@
+/**
+ * One other zone: its mirror, the follower that fills it, and whether the zone is reachable.
+ *
+ * @module
+ */
+
+import { DISCOVERY_SERVICE, type ZoneView } from '@rollcall/protocol'
+import { addressOf } from '../replication/membership.ts'
+import { UNREACHABLE_MS } from './constants.ts'
+import type { Contact, Contacts } from './contacts.ts'
+import { Follower } from './follower.ts'
+import type { Guest, HomeZone } from './guest.ts'
+import type { Send, ZoneNote } from './messages.ts'
+import { Mirror, type MirrorOptions } from './mirror.ts'
+import { Sources } from './sources.ts'
+
+export interface OtherZoneOptions extends MirrorOptions {
+  readonly selection: readonly string[]
+  readonly hideAfterMs: number
+  readonly contacts: Contacts
+  readonly send: Send
+}
+
+export class OtherZone {
+  readonly zone: string
+  readonly selection: readonly string[]
+  readonly mirror: Mirror
+  readonly sources: Sources
+  readonly follower: Follower
+  /** See `ZoneNote`. */
+  epoch = 0
+  readonly #options: OtherZoneOptions
+
+  constructor(options: OtherZoneOptions) {
+    const self = options.core.options
+    const { clock } = self
+    this.#options = options
+    this.zone = options.zone
+    this.selection = options.selection
+    this.mirror = new Mirror(options)
+    this.sources = new Sources({ ...options, self, clock })
+    this.follower = new Follower({ ...options, clock, mirror: this.mirror, sources: this.sources })
+  }
+
+  get isRemoved(): boolean {
+    return this.epoch % 2 === 1
+  }
+
+  /** Whether the mirror was ever filled. */
+  get hasCopy(): boolean {
+    return this.follower.currentAtMs > -Infinity
+  }
+
+  /** Removes the zone, or accepts it again, if the epoch is later than the known one. */
+  advance(epoch: number): void {
+    if (epoch <= this.epoch) return
+    this.epoch = epoch
+    if (!this.isRemoved) return
+    this.follower.stop()
+    this.follower.currentAtMs = -Infinity
+    this.mirror.gap = 'starting'
+    this.review()
+  }
+
+  tick(): void {
+    // Otherwise the answers of this zone would depend on the node that a client asks.
+    const isWaiting = !this.hasCopy && this.#options.contacts.hasOlderPeer
+    if (this.isRemoved || isWaiting) this.follower.stop()
+    else this.follower.tick()
+    this.review()
+    this.mirror.tick()
+  }
+
+  /** Updates the state of the zone, and with it the marks of its instances. */
+  review(): void {
+    const { zone, mirror } = this
+    const { clock, log } = this.#options.core.options
+    const silentMs = clock.monotonicMs() - mirror.heardAtMs
+    const state = this.#stateAfter(silentMs)
+    if (state === mirror.homeZone.state) return
+    const isSilent = state === 'unreachable' || state === 'expired'
+    const facts = { zone, instances: mirror.shownCount }
+    mirror.enter({
+      zone,
+      state,
+      unreachableSinceMs: isSilent ? Math.round(clock.wallMs() - silentMs) : 0,
+    })
+    if (state === 'unreachable') log.warn(facts, 'a zone is unreachable; its instances stay listed')
+    else if (state === 'expired')
+      log.warn(facts, 'a zone is unreachable for too long; hid its instances')
+    else if (state === 'removed') log.info(facts, 'a zone was removed')
+    else log.info({ zone }, 'a zone is reachable again')
+  }
+
+  note(): ZoneNote {
+    const { zone, epoch, follower, sources } = this
+    const isRelay = follower.phase === 'synced' && sources.isDirect(follower.source)
+    const ageMs = this.#options.core.options.clock.monotonicMs() - follower.currentAtMs
+    return {
+      zone,
+      epoch,
+      isRelay,
+      ageMs: this.hasCopy ? Math.max(0, Math.round(ageMs)) : undefined,
+    }
+  }
+
+  view(): ZoneView {
+    const { zone, mirror, follower, selection, hasCopy } = this
+    const { state } = mirror.homeZone
+    const waits = this.#options.contacts.hasOlderPeer ? 'waiting_for_upgrade' : 'connecting'
+    const nodes = this.contacts().filter(({ isListed }) => isListed)
+    return {
+      zone,
+      state: hasCopy && state !== 'removed' ? state : waits,
+      reachable: hasCopy && state === 'reachable',
+      lagMs: this.note().ageMs ?? null,
+      instances: mirror.shownCount - this.#nodes().filter((node) => node.isShown()).length,
+      services: [...selection],
+      via: follower.phase === 'opening' ? null : (follower.source?.replace(' ', '/') ?? null),
+      nodes: nodes.map(({ node, address }) => ({ id: node, http: `http://${address}` })),
+    }
+  }
+
+  /** The nodes of the zone, including those that have recently stopped. */
+  contacts(): (Contact & { readonly isListed: boolean })[] {
+    return this.#nodes().map(({ id: node, copy: { record, isListed } }) => {
+      return {
+        zone: this.zone,
+        node,
+        address: addressOf(record.content?.addresses[0] ?? ''),
+        isListed,
+      }
+    })
+  }
+
+  #nodes(): Guest[] {
+    const nodes: Guest[] = []
+    for (const { guests } of this.#options.core.table.named(DISCOVERY_SERVICE)) {
+      for (const namesakes of guests?.values() ?? []) {
+        for (const guest of namesakes)
+          if (guest.mirror === this.mirror && guest.copy.record.content) nodes.push(guest)
+      }
+    }
+    return nodes
+  }
+
+  #stateAfter(silentMs: number): HomeZone['state'] {
+    const { state } = this.mirror.homeZone
+    if (this.isRemoved) return 'removed'
+    // Before the end of a sync, the mirror may contain instances that have ended.
+    if (silentMs < UNREACHABLE_MS) return this.follower.phase === 'synced' ? 'reachable' : state
+    if (silentMs === Infinity || (state === 'removed' && !this.hasCopy)) return state
+    return silentMs < this.#options.hideAfterMs ? 'unreachable' : 'expired'
+  }
+}

@@ -1,0 +1,130 @@
+/**
+ * The content of the pages for one follower: first the differences to its digest, then changes.
+ *
+ * @module
+ */
+
+import { VISITS_PER_TICK } from '../constants.ts'
+import { Entry } from '../entry.ts'
+import { serviceKeyText, type ServiceKey } from '../record/instance-key.ts'
+import { BATCH_BYTES, BATCH_RECORDS_MAX } from '../replication/constants.ts'
+import { roughBytes } from '../replication/shipped-codec.ts'
+import { copyOf, type Listing } from './listing.ts'
+import type { FollowMessage, KeyedCopy, PageMessage, ServiceName } from './messages.ts'
+import { selector } from './selection.ts'
+import { bucketOf, count, differingBuckets, noSums } from './sums.ts'
+
+export type PageContent = Pick<
+  PageMessage,
+  'copies' | 'names' | 'sweep' | 'isSynced' | 'isLast' | 'isIsolated'
+>
+
+/** An instance, or the name of a service that is not selected. */
+export type Item = Entry | ServiceKey
+
+export class Stream {
+  readonly listing: Listing
+  readonly #selects: (service: string) => boolean
+  /** A set, since only the newest state is sent. Names are keyed by their text. */
+  readonly #changed = new Map<Entry | string, Item>()
+  /** The names that the follower has. */
+  readonly #named = new Set<string>()
+  /** Undefined when the sync has ended. */
+  #sync: Iterator<Item | undefined, void> | undefined
+  #sweep: readonly number[] | undefined
+
+  constructor(listing: Listing, { selection, sums }: Pick<FollowMessage, 'selection' | 'sums'>) {
+    this.listing = listing
+    this.#selects = selector(selection)
+    this.#sync = this.#differences(sums)
+  }
+
+  /** The number of changes that wait for a page. */
+  get backlog(): number {
+    return this.#changed.size
+  }
+
+  get hasNews(): boolean {
+    return this.#sync !== undefined || this.backlog > 0
+  }
+
+  changed(item: Item): void {
+    if (!(item instanceof Entry)) {
+      const text = serviceKeyText(item)
+      if (this.listing.has(item) !== this.#named.has(text)) this.#changed.set(text, item)
+    } else if (this.#selects(item.service.name)) this.#changed.set(item, item)
+    else this.changed({ env: item.service.env, service: item.service.name })
+  }
+
+  /** Returns the next page, after a limited amount of work. */
+  take(): PageContent {
+    const [copies, names]: [KeyedCopy[], ServiceName[]] = [[], []]
+    let bytes = 0
+    for (const item of this.#items()) {
+      if (item instanceof Entry) {
+        const copy = copyOf(item)
+        copies.push(copy)
+        bytes += roughBytes(copy)
+      } else names.push(this.#name(item))
+      if (copies.length + names.length === BATCH_RECORDS_MAX || bytes >= BATCH_BYTES) break
+    }
+    const { gap } = this.listing
+    const isLast = !this.hasNews
+    const sweep = isLast && gap === undefined ? this.#sweep : undefined
+    if (sweep) this.#sweep = undefined
+    return { copies, names, sweep, isSynced: !this.#sync, isLast, isIsolated: gap === 'isolated' }
+  }
+
+  *#items(): Iterable<Item> {
+    for (const [key, item] of this.#changed) {
+      this.#changed.delete(key)
+      yield item
+    }
+    for (let visits = 0; this.#sync && visits < VISITS_PER_TICK; visits += 1) {
+      const { done, value } = this.#sync.next()
+      if (done) this.#sync = undefined
+      else if (value) yield value
+    }
+  }
+
+  #name(key: ServiceKey): ServiceName {
+    const isListed = this.listing.has(key)
+    if (isListed) this.#named.add(serviceKeyText(key))
+    else this.#named.delete(serviceKeyText(key))
+    return { env: key.env, service: key.service, isListed }
+  }
+
+  /**
+   * Yields once for each visited entry, so that the caller can pause. An entry that changes during a
+   * pause is sent as a change.
+   */
+  *#differences(theirs: Uint32Array): Generator<Item | undefined, void> {
+    const { listing } = this
+    const selected = (entry: Entry): KeyedCopy | undefined =>
+      entry.record.life && this.#selects(entry.service.name) ? copyOf(entry) : undefined
+    const ours = noSums()
+    for (const entry of listing.entries()) {
+      const copy = selected(entry)
+      if (copy) count(ours, [copy.key, copy], 1)
+      yield undefined
+    }
+    const differing = differingBuckets(ours, theirs)
+    const filled = differingBuckets(noSums(), theirs)
+    // While absence proves nothing, the follower needs every end, also to pass it on to its peers.
+    const needsEnds = listing.gap !== undefined
+    const isNeeded = ({ key, isListed }: KeyedCopy): boolean => {
+      const bucket = bucketOf(key)
+      return isListed
+        ? differing.has(bucket)
+        : needsEnds || (differing.has(bucket) && filled.has(bucket))
+    }
+    for (const entry of listing.entries()) {
+      const copy = selected(entry)
+      yield copy && isNeeded(copy) ? entry : undefined
+    }
+    for (const key of listing.services()) {
+      yield !this.#selects(key.service) && listing.has(key) ? key : undefined
+    }
+    this.#sweep = [...differing].filter((bucket) => filled.has(bucket))
+  }
+}

@@ -1,0 +1,10 @@
+import { expect, test } from 'vitest'
+import { runZones, TEN_ZONES_EVERY } from './world.ts'
+
+test('zones agree after faults between and inside them, and watchers see each change once', () => {
+  for (const seed of [...Array.from({ length: 24 }, (_, at) => at + 1), TEN_ZONES_EVERY]) {
+    const { failure, counts } = runZones(seed)
+    expect(failure?.story).toBeUndefined()
+    expect(counts['changes seen in other zones']).toBeGreaterThan(20)
+  }
+})
