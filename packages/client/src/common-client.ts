@@ -84,6 +84,8 @@ export interface CommonOptions {
 
 export interface ServiceQuery extends Filters {
   readonly env?: string
+  /** Lists the instances of this zone first. Default: those at the site of the node. */
+  readonly near?: string
   /** The token of an earlier view. The call resolves to undefined if nothing has changed since. */
   readonly after?: string
   /** How long the server may hold the request until a change, up to 5 min. */
@@ -217,8 +219,8 @@ export class CommonClient implements AsyncDisposable {
    * answer, as of a node that has just started, is completed with the instances of the last one.
    */
   async service(name: string, query: ServiceQuery = {}): Promise<ServiceView | undefined> {
-    const { after, waitMs, signal } = query
-    const filters = { ...filterQuery(query), ...this.#where(query) }
+    const { near, after, waitMs, signal } = query
+    const filters = { ...filterQuery(query), ...this.#where(query), near }
     const wait = waitMs === undefined ? undefined : `${waitMs}ms`
     const path = withQuery(servicePath(name), { ...filters, after, wait })
     const plain = withQuery(servicePath(name), filters)
@@ -314,6 +316,11 @@ export class CommonClient implements AsyncDisposable {
   async removeMember(id: string): Promise<MemberRemoval> {
     const answer = await this.#call('DELETE', memberPath(id))
     return answer.status === 202 ? (answer.body as MemberRemoval) : { planes: [] }
+  }
+
+  /** Removes a zone that was shut down, with its instances. Throws `not_empty` while its nodes run. */
+  async removeZone(zone: string): Promise<void> {
+    await this.#call('DELETE', `${API_BASE}/cluster/zones/${encodeURIComponent(zone)}`)
   }
 
   /** Transfers the leadership of the catalog, to any node by default. Returns the new leader. */

@@ -13,7 +13,7 @@ import { filtersOf, withFilters, type FilterFlags } from '../filters.ts'
 import { jsonLine, tableLines, timeText } from '../output.ts'
 import { protectedText } from '../protected-text.ts'
 
-type Flags = ClientFlags & FilterFlags
+type Flags = ClientFlags & FilterFlags & { readonly near?: string }
 
 const HEADINGS = ['ID', 'ENV', 'ZONE', 'STATUS', 'ADDRESSES', 'VERSION', 'WEIGHT', 'TAGS', 'HELD']
 
@@ -22,9 +22,14 @@ export function addInstances(program: Command, context: CommandContext): void {
     .command('instances')
     .description('list the instances of a service')
     .argument('<service>')
+    .option('--near <ZONE>', 'list the instances of ZONE first')
   withClientOptions(withFilters(command)).action(async (service: string, flags: Flags) => {
     await using connection = await connect(flags, context)
-    const view = await connection.client.service(service, filtersOf(flags))
+    const { near } = flags
+    const view = await connection.client.service(service, {
+      ...filtersOf(flags),
+      ...(near !== undefined && { near }),
+    })
     invariant(view !== undefined, 'a read that does not wait for a change returns a view')
     const { out } = context.io
     if (connection.json) {
@@ -38,7 +43,7 @@ export function addInstances(program: Command, context: CommandContext): void {
 }
 
 function rowOf(instance: Instance): string[] {
-  const { id, env, zone, status, addresses, version, weight, tags, heldSince } = instance
+  const { id, env, zone, status, addresses, version, weight, tags } = instance
   return [
     id,
     env,
@@ -48,6 +53,11 @@ function rowOf(instance: Instance): string[] {
     version || '-',
     String(weight),
     tags.join(',') || '-',
-    heldSince === undefined ? '-' : `since ${timeText(heldSince)}`,
+    heldText(instance),
   ]
+}
+
+function heldText({ heldSince, unreachableSince }: Instance): string {
+  if (unreachableSince !== undefined) return `zone unreachable since ${timeText(unreachableSince)}`
+  return heldSince === undefined ? '-' : `since ${timeText(heldSince)}`
 }

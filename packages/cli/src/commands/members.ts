@@ -5,13 +5,15 @@
  */
 
 import type { Command } from 'commander'
-import { RegistryError, type Member } from '@rollcall/protocol'
+import { RegistryError, type Member, type ZoneView } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { formatDuration } from '../durations.ts'
 import { jsonLine, tableLines } from '../output.ts'
 
 const HEADINGS = ['ID', 'ADDRESS', 'ZONE', 'STATE', 'HEARD', 'OUTBOX', 'LAG', 'DIGEST', 'CLOCK']
+
+const ZONE_HEADINGS = ['ZONE', 'STATE', 'LAG', 'INSTANCES', 'SERVICES', 'VIA', 'NODES']
 
 const SEPARATE =
   'Each node has its own keys and leases. Start the nodes with --raft and --join to share one catalog.'
@@ -29,9 +31,9 @@ export function addMembers(program: Command, context: CommandContext): void {
     .description('list the nodes of the cluster, as the node that answers sees them')
   withClientOptions(list).action(async (flags: ClientFlags) => {
     await using connection = await connect(flags, context)
-    const { members, sharedCatalog } = await connection.client.members()
-    if (connection.json) out(jsonLine({ members, sharedCatalog }))
-    else for (const line of tableLines(...tableOf(members))) out(line)
+    const { members, zones, sharedCatalog } = await connection.client.members()
+    if (connection.json) out(jsonLine({ members, zones, sharedCatalog }))
+    else for (const line of [...tableLines(...tableOf(members)), ...zoneLines(zones)]) out(line)
     if (sharedCatalog === false)
       connection.log.warn({ reason: SEPARATE }, 'the nodes do not share a catalog')
   })
@@ -47,8 +49,21 @@ export function addMembers(program: Command, context: CommandContext): void {
     if (connection.json) out(jsonLine({ removed: id, leaving: isLeaving }))
     else out(isLeaving ? `${id} is alive and was told to leave.` : `Removed ${id}.`)
   })
+  addRemoveZone(list, context)
   addTransfer(list, context)
   addRecover(list, context)
+}
+
+function addRemoveZone(list: Command, context: CommandContext): void {
+  const remove = list
+    .command('remove-zone')
+    .description('remove a zone that was shut down for good, with its instances')
+    .argument('<zone>')
+  withClientOptions(remove).action(async (zone: string, _flags: ClientFlags, command: Command) => {
+    await using connection = await connect(command.optsWithGlobals<ClientFlags>(), context)
+    await connection.client.removeZone(zone)
+    context.io.out(connection.json ? jsonLine({ removed: zone }) : `Removed zone ${zone}.`)
+  })
 }
 
 function addTransfer(list: Command, context: CommandContext): void {
@@ -78,6 +93,19 @@ function addRecover(list: Command, context: CommandContext): void {
     const done = 'The node restarts its member of the catalog, and accepts writes in a few seconds.'
     context.io.out(connection.json ? jsonLine({ recovering: true }) : done)
   })
+}
+
+function zoneLines(zones: readonly ZoneView[] = []): string[] {
+  const rows = zones.map(({ zone, state, lagMs, instances, services, via, nodes }) => [
+    zone,
+    state,
+    lagMs === null ? '-' : formatDuration(lagMs),
+    String(instances),
+    services.join(',') || '-',
+    via ?? '-',
+    nodes.map(({ http }) => http.replace('http://', '')).join(',') || '-',
+  ])
+  return rows.length > 0 ? ['', ...tableLines(ZONE_HEADINGS, rows)] : []
 }
 
 /** Only nodes with members of the catalog have a value in the last column. */

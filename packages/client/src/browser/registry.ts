@@ -52,7 +52,14 @@ export class Registry implements AsyncDisposable {
 /** Returns at once; the first call connects. */
 export function connect(options: ConnectOptions = {}): Registry {
   checkConnectOptions(options)
-  const { server, zone, timeoutMs = DEFAULT_TIMEOUT_MS, log = consoleLog, ...rest } = options
+  const {
+    server,
+    zone,
+    spillBelow,
+    timeoutMs = DEFAULT_TIMEOUT_MS,
+    log = consoleLog,
+    ...rest
+  } = options
   const servers = server === undefined ? {} : { servers: [server].flat() }
   return new Registry({
     client: new RollcallClient({ ...rest, ...servers, timeoutMs, log }),
@@ -60,6 +67,7 @@ export function connect(options: ConnectOptions = {}): Registry {
     random: systemRandom,
     log,
     timeoutMs,
+    spillBelow,
     ...(zone !== undefined && { zone }),
   })
 }

@@ -70,3 +70,16 @@ test('uses all instances if all have failed', () => {
   balancer.failed(b, 0)
   expect(Object.keys(shares([a, b])).sort()).toEqual(['a', 'b'])
 })
+
+test('stays at the own site while half of it is up, and then also uses reachable zones', () => {
+  const { shares } = setUp()
+  const far = instanceOf({ id: 'far', zone: 'west', homeZone: 'west' })
+  const cutOff = { ...far, id: 'cut-off', unreachableSince: 1 }
+  const down = [b, c].map((instance) => ({ ...instance, status: 'down' as const }))
+  expect(shares([a, ...down.slice(1), far])).toEqual({ a: 1_000 })
+  expect(Object.keys(shares([a, ...down, far, cutOff])).sort()).toEqual(['a', 'far'])
+  expect(shares([...down, cutOff])).toEqual({ 'cut-off': 1_000 })
+  expect(setUp('west').shares([a, cutOff])).toEqual({ 'cut-off': 1_000 })
+  const strict = new Balancer({ random: () => 0.99, spillBelow: 0 })
+  expect(strict.choose([a, ...down, far], 0)).toBe(a)
+})

@@ -9,6 +9,7 @@ import type { Instance } from '@rollcall/protocol'
 import type { Random } from '@rollcall/runtime'
 import { placeOf } from '../missing-instances.ts'
 
+const SPILL_BELOW = 0.5
 const SKIP_FIRST_MS = 1_000
 const SKIP_MAX_MS = 60_000
 /** After this time without a failure, the next one counts as the first again. */
@@ -21,8 +22,10 @@ interface Failures {
 
 export interface BalancerOptions {
   readonly random: Random
-  /** Instances in this zone are preferred. */
-  readonly zone: string | undefined
+  /** Instances in this zone are preferred; by default, those at the site of the registry node. */
+  readonly zone?: string | undefined
+  /** Other zones are used too while a smaller share of the preferred instances is usable. */
+  readonly spillBelow?: number | undefined
 }
 
 export class Balancer {
@@ -35,12 +38,21 @@ export class Balancer {
 
   /** Returns undefined if no instance is up. */
   choose(instances: Iterable<Instance>, nowMs: number): Instance | undefined {
-    let usable = [...instances].filter(({ status }) => status === 'up')
+    const all = [...instances]
+    let usable = all.filter(({ status }) => status === 'up')
     // If all have failed, all are used: the fault may be at the caller.
     usable = preferred(usable, (instance) => !this.#isSkipped(instance, nowMs))
+    const { zone, spillBelow = SPILL_BELOW } = this.#options
+    const isNear = (instance: Instance): boolean =>
+      zone === undefined ? instance.homeZone === undefined : instance.zone === zone
+    // The caller may reach its own zone although the registry does not.
+    usable = preferred(
+      usable,
+      (instance) => isNear(instance) || instance.unreachableSince === undefined,
+    )
     usable = preferred(usable, ({ heldSince }) => heldSince === undefined)
-    usable = preferred(usable, ({ zone }) => zone === this.#options.zone)
-    return this.#byWeight(usable)
+    const spills = usable.filter(isNear).length < spillBelow * all.filter(isNear).length
+    return this.#byWeight(spills ? usable : preferred(usable, isNear))
   }
 
   /** Skips the instance for a while: longer with each failure. */

@@ -15,6 +15,8 @@ export interface CommonConnectOptions extends Where {
   readonly token?: string
   /** How long a call waits for an answer, default 10 s. */
   readonly timeoutMs?: number
+  /** `pick()` also uses other zones while less than this share of the own zone is usable, default 0.5. */
+  readonly spillBelow?: number
   /** Default: warnings and errors on stderr, or in the console of the browser. */
   readonly log?: Logger
 }
@@ -24,14 +26,20 @@ const OPTIONS = [
   'token',
   'env',
   'zone',
+  'spillBelow',
   'timeoutMs',
   'log',
 ] as const satisfies readonly (keyof CommonConnectOptions)[]
 
-/** Throws `invalid_argument` for an unknown option or a wrong time. */
+/** Throws `invalid_argument` for an unknown option or a wrong number. */
 export function checkConnectOptions(options: CommonConnectOptions): void {
   checkOptions('connect()', options, OPTIONS)
-  const { timeoutMs } = options
+  const { timeoutMs, spillBelow = 0 } = options
+  if (!(spillBelow >= 0 && spillBelow <= 1)) {
+    throw invalidArgument(
+      `"spillBelow" must be a share from 0 to 1, not ${JSON.stringify(spillBelow)}.`,
+    )
+  }
   if (timeoutMs === undefined || (Number.isFinite(timeoutMs) && timeoutMs > 0)) return
   throw invalidArgument(`"timeoutMs" must be a positive number, not ${JSON.stringify(timeoutMs)}.`)
 }

@@ -45,6 +45,7 @@ export function connect(options: ConnectOptions = {}): Registry {
     random: systemRandom,
     log,
     timeoutMs,
+    spillBelow: options.spillBelow,
     ...(env !== undefined && { env }),
     ...(zone !== undefined && { zone }),
     host: async () => ({ hostname: hostname(), address: await ownAddress(servers[0]) }),

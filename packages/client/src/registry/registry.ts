@@ -21,6 +21,7 @@ import type { Service } from './service.ts'
 import { Services } from './services.ts'
 
 export interface RegistryParts extends Where, RegistrationsOptions {
+  readonly spillBelow?: number | undefined
   /** Called with the first registration or work in a group; disposed with the registry. */
   readonly signOffWith: (signOff: () => Promise<void>) => Disposable
 }

@@ -16,6 +16,7 @@ export interface ServicesOptions extends Omit<ServiceOptions, 'watches' | 'balan
   readonly random: Random
   /** Instances in this zone are preferred. */
   readonly zone?: string
+  readonly spillBelow?: number | undefined
 }
 
 const FILTERS = [
@@ -48,8 +49,8 @@ export class Services {
     const key = JSON.stringify([name, filters])
     const known = this.#known.get(key)
     if (known) return known
-    const { client, zone, random } = this.#options
-    const balancer = new Balancer({ random, zone })
+    const { client } = this.#options
+    const balancer = new Balancer(this.#options)
     const closing = this.#closing.signal
     const shared = JSON.stringify(filters)
     const watches = this.#watches.get(shared) ?? new SharedWatches({ client, filters })
