@@ -24,6 +24,7 @@ import { commitOf, machineOf } from './tools/machine.ts'
 import { CACHE, RESULTS, ROOT } from './tools/paths.ts'
 import { writeResult } from './tools/result-file.ts'
 import { lineOf, tableOf } from './tools/table.ts'
+import { zoneScenarios } from './zones/index.ts'
 
 const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   instances: instanceScenarios,
@@ -32,6 +33,7 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   cluster: clusterScenarios,
   groups: groupScenarios,
   resources: resourceScenarios,
+  zones: zoneScenarios,
 }
 const PEER_SECONDS = { quick: 2, full: 8 }
 
