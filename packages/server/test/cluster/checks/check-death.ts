@@ -211,16 +211,17 @@ function longestStallMs(where: Case, fromMs: number, toMs: number): number {
 /**
  * The longest stall of another node that may have kept the deadline or the hide time and forwarded it
  * later. After a long stall, a home has no deadlines. So its stall does not count for nodes that
- * already had the instance, since they count from its last beat.
+ * already had the instance, since they count from its last beat, unless they have restarted.
  */
-function keptMs({ history, one, views }: Case, fromMs: number, toMs: number): number {
+function keptMs({ history, one, node: self, views }: Case, fromMs: number, toMs: number): number {
   let longest = 0
   for (const node of history.nodes) {
     for (const stall of stallsOf(history, node)) {
       const lastedMs = Math.min(stall.toMs, toMs) - Math.max(stall.fromMs, fromMs)
       const wasHome = one.homes.get(node)?.at(stall.fromMs)?.startsWith(`${node}#`) === true
       const isFenced = stall.toMs - stall.fromMs >= FENCED_MS
-      const wasKnown = views.at(stall.fromMs) !== undefined
+      const hasRun = history.condition(self).always(stall.fromMs, toMs - 0.001, ({ isUp }) => isUp)
+      const wasKnown = hasRun && views.at(stall.fromMs) !== undefined
       if (!(wasHome && isFenced && wasKnown)) longest = Math.max(longest, lastedMs)
     }
   }
