@@ -5,7 +5,7 @@
  */
 
 import type { FastifyRequest } from 'fastify'
-import { refusal } from '../shared/problem.ts'
+import { refusal } from './problem.ts'
 
 const JSON_ONLY = ['application/json']
 
