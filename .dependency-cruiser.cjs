@@ -45,6 +45,10 @@ const rows = [
     pkg('protocol'),
   ]),
   mayImport('client', pkg('client'), [pkg('protocol'), pkg('runtime')]),
+  mayImport('dashboard', pkg('dashboard'), [
+    '^packages/client/(src|dist)/browser/index\\.',
+    pkg('protocol'),
+  ]),
   mayImport('agent', pkg('agent'), [pkg('client'), pkg('protocol'), pkg('runtime')]),
   mayImport('cli', pkg('cli'), [
     pkg('agent'),
@@ -121,7 +125,7 @@ module.exports = {
     enhancedResolveOptions: {
       exportsFields: ['exports'],
       conditionNames: ['rollcall-source', 'import', 'node', 'default', 'types'],
-      extensions: ['.ts', '.js', '.mjs', '.cjs', '.json'],
+      extensions: ['.ts', '.tsx', '.js', '.mjs', '.cjs', '.json'],
     },
     doNotFollow: { path: 'node_modules' },
     exclude: { path: '(^|/)dist/' },
