@@ -19,15 +19,14 @@ import type { Network } from './network.ts'
 export interface Store {
   readonly process: SimProcess
   readonly engine: Engine
+  /** Stops all nodes after the run. Node.js never collects a combined signal that has listeners. */
+  readonly end: AbortController
 }
 
 export interface GroupNode {
   readonly process: SimProcess
   readonly catalog: Catalog
 }
-
-/** The groups of the simulator have numbered shards, so all nodes can share an empty plane. */
-const { plane: instances } = setUpPlane()
 
 export function startStore(network: Network): Store {
   const process = network.spawn()
@@ -37,7 +36,7 @@ export function startStore(network: Network): Store {
     log: silentLog,
   })
   void engine.run(new AbortController().signal)
-  return { process, engine }
+  return { process, engine, end: new AbortController() }
 }
 
 export function startNode(node: string, network: Network, store: Store): GroupNode {
@@ -45,9 +44,10 @@ export function startNode(node: string, network: Network, store: Store): GroupNo
   const parts = { node, clock: process.clock, random: network.random, log: silentLog }
   const engine = remote(store, network, process)
   const catalog = new Catalog({ ...parts, engine, metrics: noCatalogMetrics, spoolFolder: '' })
+  const { plane: instances } = setUpPlane()
   const sentinel = createDirectory({ ...parts, instances, catalog })
   const coordinator = new GroupCoordinator({ ...parts, catalog, instances, sentinel })
-  void together(catalog, coordinator).run(new AbortController().signal)
+  void together(catalog, coordinator).run(store.end.signal)
   return { process, catalog }
 }
 

@@ -30,6 +30,7 @@ interface Member {
 export async function runGroup(seed: number, fastestRate = 1.15): Promise<RunResult> {
   const world = new GroupWorld(new Network(seed, fastestRate))
   await world.run()
+  world.end()
   const { violations, events, owners } = world
   const counts = { faults: FAULTS, 'shards begun': owners.begun }
   if (violations.length === 0) return { counts, exceptions: [] }
@@ -85,6 +86,10 @@ class GroupWorld {
       if (shards.every((shard) => this.owners.of(shard).some(({ own }) => own.isOwned))) return
     }
     this.#violate('no owner: a shard has no owner after the faults have ended')
+  }
+
+  end(): void {
+    this.#store.end.abort()
   }
 
   #injectFault(): void {
