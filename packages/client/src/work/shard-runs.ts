@@ -6,7 +6,6 @@
  */
 
 import type { AssignmentView } from '@rollcall/protocol'
-import { LinkedSignal } from '../linked-signal.ts'
 
 export type AssignedShard = AssignmentView['shards'][number]
 
@@ -19,7 +18,7 @@ export interface ShardRunsOptions {
 
 interface Run {
   readonly shard: AssignedShard
-  readonly stopping: LinkedSignal
+  readonly stopping: AbortController
   readonly ended: Promise<void>
 }
 
@@ -31,6 +30,10 @@ export class ShardRuns {
 
   constructor(options: ShardRunsOptions) {
     this.#options = options
+    // One listener for all runs, since Node.js warns of more than ten.
+    options.signal.addEventListener('abort', () => {
+      for (const { stopping } of this.#current.values()) stopping.abort(options.signal.reason)
+    })
   }
 
   /** Starts and stops runs. Resolves when all runs that are not in the assignment have ended. */
@@ -51,12 +54,11 @@ export class ShardRuns {
 
   #start(shard: AssignedShard): void {
     const { signal, run } = this.#options
-    const stopping = new LinkedSignal(signal)
+    const stopping = new AbortController()
     const before = this.#ending.get(shard.id)
     const work = async () => {
       await before
-      if (!stopping.signal.aborted) await run(shard, stopping.signal)
-      stopping.release()
+      if (!signal.aborted && !stopping.signal.aborted) await run(shard, stopping.signal)
     }
     this.#current.set(shard.id, { shard, stopping, ended: work() })
   }
