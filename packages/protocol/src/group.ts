@@ -237,6 +237,8 @@ export const ShardView = Type.Object({
   owner: Type.Union([Type.String(), Type.Null()]),
   token: Type.Optional(Token),
   reason: Type.Optional(Type.Enum([...IDLE_REASONS])),
+  from: Type.Optional(Type.String({ description: 'The member that still has to stop it.' })),
+  to: Type.Optional(Type.String({ description: 'The member that waits for it.' })),
   payload: Type.Optional(Type.String()),
 })
 export type ShardView = Static<typeof ShardView>

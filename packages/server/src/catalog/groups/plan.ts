@@ -65,6 +65,8 @@ export interface Plan {
   readonly total: number
   /** Shards on which nobody works after this change. */
   readonly unassigned: ReadonlyMap<string, Unassigned>
+  /** The member that waits for each shard that is `awaiting_release`. */
+  readonly awaitedBy: ReadonlyMap<string, string>
   /** When the plan changes without another event; undefined if it does not. */
   readonly againInMs: number | undefined
 }
@@ -82,20 +84,30 @@ export function plan(request: PlanRequest): Plan {
   const shards = existing(request)
   const { owners, idle } = assignAll(state, shards, holders)
   const unassigned = new Map<string, Unassigned>(idle)
+  const awaitedBy = new Map<string, string>()
   const changed = new Map<string, Assignment | undefined>()
   for (const id of holders.over) changed.set(id, undefined)
   for (const [id, member] of state.members) {
     const wanted = owners.get(id) ?? []
     const next = nextOf({ id, member, wanted }, state, holders)
     for (const shard of wanted) {
-      if (!next?.assignment.shards.has(shard.id)) unassigned.set(shard.id, 'awaiting_release')
+      if (next?.assignment.shards.has(shard.id)) continue
+      unassigned.set(shard.id, 'awaiting_release')
+      awaitedBy.set(shard.id, id)
     }
     if (next?.isChanged) changed.set(id, next.assignment)
   }
   const forgotten = request.isComplete
     ? [...state.checkpoints.keys()].filter((shard) => !shards.has(shard))
     : []
-  return { changed, forgotten, total: shards.size, unassigned, againInMs: holders.againInMs }
+  return {
+    changed,
+    forgotten,
+    total: shards.size,
+    unassigned,
+    awaitedBy,
+    againInMs: holders.againInMs,
+  }
 }
 
 /** Who may still work on which shard. */

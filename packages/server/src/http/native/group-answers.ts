@@ -69,13 +69,27 @@ export function groupView(name: string, group: GroupEntry, coordinator: Coordina
 
 function memberView(group: GroupEntry, id: string, member: MemberEntry): GroupMember {
   const { inc, lease, state, weight, capacity, labels } = member
-  const { acks, assignments } = group
-  const own = assignments.get(id)
-  const ack = acks.get(id)
-  const done = ack?.inc === inc ? ack.generation : 0
-  const [shards, stopping] = own?.inc === inc ? [own.shards.size, own.revoking.values()] : [0, []]
-  const revoking = Array.from(stopping).filter((since) => since > done).length
-  return { id, inc, lease, state, weight, capacity, labels, shards, revoking }
+  const own = group.assignments.get(id)
+  const shards = own?.inc === inc ? own.shards.size : 0
+  return {
+    id,
+    inc,
+    lease,
+    state,
+    weight,
+    capacity,
+    labels,
+    shards,
+    revoking: stoppingOf(group, id).length,
+  }
+}
+
+/** The shards that a member still has to stop. */
+function stoppingOf({ members, acks, assignments }: GroupEntry, member: string): string[] {
+  const [own, ack] = [assignments.get(member), acks.get(member)]
+  if (!own || own.inc !== members.get(member)?.inc) return []
+  const done = ack?.inc === own.inc ? ack.generation : 0
+  return [...own.revoking].filter(([, since]) => since > done).map(([shard]) => shard)
 }
 
 export interface ShardPageQuery extends PageQuery {
@@ -91,7 +105,16 @@ export function shardPageOf(
   const list = ['shards', name, query.unassigned]
   const { limit, after } = pageOf(query, list, pageMax)
   const shards = new Map<string, ShardView>()
-  for (const [id, reason] of plan.unassigned) shards.set(id, { id, owner: null, reason })
+  for (const [id, reason] of plan.unassigned) {
+    const to = plan.awaitedBy.get(id)
+    shards.set(id, { id, owner: null, reason, ...(to !== undefined && { to }) })
+  }
+  for (const from of group.members.keys()) {
+    for (const id of stoppingOf(group, from)) {
+      const shard = shards.get(id)
+      if (shard) shard.from = from
+    }
+  }
   if (query.unassigned === undefined) {
     for (const [owner, { inc, shards: own }] of group.assignments) {
       if (group.members.get(owner)?.inc !== inc) continue
