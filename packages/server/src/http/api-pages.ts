@@ -4,12 +4,15 @@
  * @module
  */
 
+import { existsSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
 import swagger from '@fastify/swagger'
 import swaggerUi from '@fastify/swagger-ui'
 import { fastify, type FastifyInstance, type FastifySchema, type RouteOptions } from 'fastify'
+import { FIRST_TAGS, INTRODUCTION, STYLE } from './api-look.ts'
 
-const DESCRIPTION = `A registry for services and resources. Errors are problem documents (RFC 9457)
-with a stable \`code\`.`
+/** Where the bundle has the files of the pages. Without a bundle, the plugin finds its own. */
+const BUNDLED = fileURLToPath(new URL('static', import.meta.url))
 
 export interface ApiPagesOptions {
   readonly version: string
@@ -31,9 +34,10 @@ export async function createApiPages({
       info: {
         title: 'Rollcall',
         version,
-        description: DESCRIPTION,
+        description: INTRODUCTION,
         license: { name: 'Apache-2.0' },
       },
+      tags: FIRST_TAGS,
       components: { securitySchemes: { token: { type: 'http', scheme: 'bearer' } } },
       security: [{ token: [] }, {}],
     },
@@ -42,7 +46,12 @@ export async function createApiPages({
       return { schema: withRest(schema, name), url: url.replace(/\*$/, `:${name}`) }
     },
   })
-  await app.register(swaggerUi, { routePrefix: '/docs' })
+  await app.register(swaggerUi, {
+    routePrefix: '/docs',
+    ...(existsSync(BUNDLED) && { baseDir: BUNDLED }),
+    uiConfig: { layout: 'BaseLayout' },
+    theme: { title: 'Rollcall API', css: [{ filename: 'rollcall.css', content: STYLE }] },
+  })
   app.get('/openapi.json', { schema: { hide: true } }, () => app.swagger())
   for (const { method, url, schema } of routes) {
     app.route({ method, url, ...(schema && { schema }), handler: () => {} })
