@@ -181,3 +181,15 @@ export {
   type WatchPart,
 } from './watch.ts'
 export { ZoneView } from './zone.ts'
+export {
+  FoundInstances,
+  type CatalogEvent,
+  type CatalogPart,
+  type GoneInstance,
+  type KeyChange,
+  type NodeStatus,
+  type RollEvent,
+  type RollGroup,
+  type RollState,
+  type ServiceRoll,
+} from './overview.ts'

@@ -8,6 +8,7 @@ import type { EngineCluster } from './engine.ts'
 import { Groups } from './groups/groups.ts'
 import { Holds } from './holds.ts'
 import { IdempotentWrites, type WriteOptions } from './idempotency.ts'
+import { FAMILY } from './key-schema.ts'
 import { Kv } from './kv.ts'
 import { KeyedLeases } from './leases/keyed-leases.ts'
 import { NativeLeases } from './leases/native-leases.ts'
@@ -24,6 +25,16 @@ import { SentinelMachines } from './sentinel/sentinel-machines.ts'
 import { TxnRunner, type Txn, type TxnAnswer } from './txn.ts'
 import { ViewFollower } from './view/follower.ts'
 import { WriteQueue } from './write-queue.ts'
+
+const PARTS = [
+  [FAMILY.kv, 'keys'],
+  [FAMILY.lease, 'leases'],
+  [FAMILY.election, 'elections'],
+  [FAMILY.group, 'groups'],
+  [FAMILY.namespace, 'namespaces'],
+  [FAMILY.resource, 'namespaces'],
+  [FAMILY.template, 'namespaces'],
+] as const
 
 export interface CatalogStatus {
   readonly engine: 'memory' | 'lmdb' | 'etcd'
@@ -122,6 +133,17 @@ export class Catalog implements Actor {
   /** Checks several conditions on the users' keys and applies several operations, as one commit. */
   txn(txn: Txn, options?: WriteOptions): Promise<TxnAnswer> {
     return this.#txns.run(txn, options)
+  }
+
+  /** Calls `listener` with the part of the view that has changed. */
+  subscribe(listener: (part: (typeof PARTS)[number][1]) => void): () => void {
+    const { keyFeed } = this.#core.view
+    const ends = PARTS.map(([family, part]) =>
+      keyFeed.subscribe(`${family}/`, () => listener(part)),
+    )
+    return () => {
+      for (const end of ends) end()
+    }
   }
 
   /** Returns the state of the view; undefined before the first view exists. */

@@ -47,6 +47,8 @@ import { validateStrictly } from './shared/validation.ts'
 import type { Waiters } from './server/waiters.ts'
 import { sentinelRoutes } from './sentinel/index.ts'
 import { answerWireErrors } from './server/wire-errors.ts'
+import { overviewRoutes } from './overview/index.ts'
+import { uiRoutes } from './ui/index.ts'
 import { watchRoutes } from './watch/index.ts'
 
 export interface HttpLimits {
@@ -160,6 +162,8 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   await app.register(rootRoutes, options)
   await app.register(nativeRoutes, { ...options, bodies })
   await app.register(watchRoutes, { ...options, bodies })
+  await app.register(overviewRoutes, options)
+  await app.register(uiRoutes)
   await app.register(bilibiliRoutes, options)
   await app.register(articleRoutes, options)
   await app.register(raftdRoutes, options)

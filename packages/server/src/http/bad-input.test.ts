@@ -12,6 +12,7 @@ import { NOT_A_CLUSTER } from '../testing/bad-catalog-rows.ts'
 import { BAD_NAMES, ROWS, SOUND, type SoundCall } from '../testing/bad-input-rows.ts'
 import { STATUS_OF } from './shared/problem.ts'
 
+const STREAM = /\/(watch|overview)$/
 /** All rows share one app, since rejected requests must not change anything. */
 const BODY_MAX_BYTES = 96 * 1_024
 const t = await setUpApp({
@@ -76,7 +77,7 @@ test('the valid calls succeed, so that each row fails only for its own error', a
   let token: unknown
   let inc: unknown
   for (const [name, sound] of Object.entries(SOUND)) {
-    if (name.endsWith('/watch') || NOT_A_CLUSTER.has(name)) continue
+    if (STREAM.test(name) || NOT_A_CLUSTER.has(name)) continue
     other.register()
     await other.catalog.catalog.kv.put('a', Buffer.from('v'))
     const { id } = await other.catalog.catalog.leases.grant({ ttlMs: 5_000 })
@@ -137,7 +138,7 @@ interface RowOfAny extends Call {
 function commonRows(operation: Operation): RowOfAny[] {
   const rows = [wrongMethod(operation)]
   if (!operation.path.startsWith('/registry/')) return rows
-  const isWatch = operation.path.endsWith('/watch')
+  const isWatch = STREAM.test(operation.path)
   const sound = soundOf(operation)
   rows.push(
     ...nameRows(operation),

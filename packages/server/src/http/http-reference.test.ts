@@ -3,6 +3,7 @@ import { RESYNC_REASONS, REMOVAL_REASONS, VERDICTS } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { NOT_A_CLUSTER } from '../testing/bad-catalog-rows.ts'
 import { grantShards, openWatch, operationsOf, setUpApp } from '../testing/index.ts'
+import { openEvents } from '../testing/watch-reader.ts'
 
 const text = readFileSync(new URL('../../../../docs/reference/http.md', import.meta.url), 'utf8')
 
@@ -74,6 +75,11 @@ test('its examples work', async () => {
     if (operation.endsWith('/watch')) {
       await using watch = await openWatch(port, url.split('?')[1] ?? '')
       expect((await watch.next()).event).toBe('snapshot')
+      continue
+    }
+    if (operation.endsWith('/overview')) {
+      await using overview = await openEvents(port, '/overview')
+      expect((await overview.next()).event).toBe('status')
       continue
     }
     const answer = await t.ask(`${method} ${url}`, {

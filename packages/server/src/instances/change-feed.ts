@@ -54,6 +54,7 @@ export class ChangeFeed {
   readonly #ring: (Change | undefined)[] = []
   readonly #ringSize: number
   readonly #topics = new Map<string, Topic>()
+  readonly #ofAll = new Set<(key: ServiceKey) => void>()
   #revision = 0
 
   constructor({ clock, ringSize }: ChangeFeedOptions) {
@@ -73,7 +74,9 @@ export class ChangeFeed {
     this.#ring[this.#revision % this.#ringSize] = { entry, reason, previous: service.revision }
     entry.revision = this.#revision
     service.changed(this.#revision, this.#clock.wallMs())
-    const topic = this.#topics.get(serviceKeyText({ env: service.env, service: service.name }))
+    const key = { env: service.env, service: service.name }
+    for (const listener of this.#ofAll) listener(key)
+    const topic = this.#topics.get(serviceKeyText(key))
     if (!topic) return
     if (!topic.pending) topic.first = this.#revision
     topic.pending ??= new ChangeSet()
@@ -108,6 +111,12 @@ export class ChangeFeed {
       topic.cancel?.()
       this.#topics.delete(text)
     }
+  }
+
+  /** Calls `listener` during each change of any service. It must not read the plane yet. */
+  subscribeAll(listener: (key: ServiceKey) => void): () => void {
+    this.#ofAll.add(listener)
+    return () => this.#ofAll.delete(listener)
   }
 
   /** Delivers the pending changes of a service now. */

@@ -25,6 +25,7 @@ import { forbidsProtection, policyOf, type ProtectionState } from './protection/
 import { checkName, register, registerSelf, type RegisterRequest } from './register.ts'
 import { renew, renewLive, renewMany, type Evidence } from './renew.ts'
 import { resume, tokenOf, type Resumption } from './resume.ts'
+import { rollOf, type Roll } from './roll.ts'
 import { protect, set, type Patch } from './set.ts'
 import { lookBack, type TimelineQuery } from './timeline/look-back.ts'
 import { Timeline } from './timeline/timeline.ts'
@@ -262,6 +263,15 @@ export class InstancePlane implements Actor {
     return list(this.#core, query)
   }
 
+  /** All services with a record, including those without a visible instance. */
+  serviceKeys(): Iterable<ServiceKey> {
+    return this.#core.table.serviceKeys()
+  }
+
+  roll(key: ServiceKey): Roll {
+    return rollOf(this.#core.table.service(key), this.#core.options.clock.wallMs())
+  }
+
   /** Other envs with visible instances of this service. */
   elsewhere(key: ServiceKey) {
     return elsewhere(this.#core, key)
@@ -286,6 +296,11 @@ export class InstancePlane implements Actor {
   /** Calls `listener` with every later change of a service. Read the snapshot right after this call. */
   subscribe(key: ServiceKey, listener: ChangeListener): () => void {
     return this.#core.feed.subscribe(key, listener)
+  }
+
+  /** See `ChangeFeed.subscribeAll`. */
+  subscribeAll(listener: (key: ServiceKey) => void): () => void {
+    return this.#core.feed.subscribeAll(listener)
   }
 
   /** Delivers the pending changes of a service now. */

@@ -69,6 +69,10 @@ export class Table {
     for (const services of this.#envs.values()) yield* services.values()
   }
 
+  *serviceKeys(): Iterable<ServiceKey> {
+    for (const { env, name } of this.services()) yield { env, service: name }
+  }
+
   *entries(): Iterable<Entry> {
     for (const service of this.services()) yield* service.entries()
   }

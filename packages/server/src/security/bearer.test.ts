@@ -49,11 +49,11 @@ test('needs no token to read the start page and the files under /ui/', () => {
       return false
     }
   }
-  for (const path of ['/', '/ui/', '/ui/app.js']) {
+  for (const path of ['/', '/ui', '/ui/', '/ui/app.js']) {
     expect([open('GET', path), open('HEAD', path)]).toEqual([true, true])
     expect([open('POST', path), open('OPTIONS', path)]).toEqual([false, false])
   }
-  for (const path of ['/ui', '//', '/UI/', '/uix', '/x/ui/', 'ui/', '/registry/v1/kv/ui/']) {
+  for (const path of ['//', '/UI/', '/uix', '/x/ui/', 'ui/', '/registry/v1/kv/ui/']) {
     expect([path, open('GET', path)]).toEqual([path, false])
   }
 })

@@ -11,7 +11,7 @@ import { RegistryError } from '@rollcall/protocol'
 /** Routes that need no token, since they only show whether the node is alive and ready. */
 const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz'])
 /** Static files without data of the registry. The sign-in page has to load without a token. */
-const FILES = /^\/($|ui\/)/
+const FILES = /^\/($|ui$|ui\/)/
 
 export interface Credentials {
   /** Only GET and HEAD read files. Omitted when the path is not a file. */

@@ -64,6 +64,8 @@ export const SOUND: Readonly<Record<string, SoundCall>> = {
   [`GET ${BASE}/explain`]: { query: 'service=web' },
   [`GET ${BASE}/services/{service}/timeline`]: {},
   [`GET ${BASE}/watch`]: { query: 'service=web' },
+  [`GET ${BASE}/overview`]: {},
+  [`GET ${BASE}/instances`]: { query: 'q=a' },
   [`GET ${BASE}/cluster`]: {},
   [`GET ${BASE}/doctor`]: {},
   [`GET ${BASE}/cluster/members`]: {},
@@ -383,6 +385,8 @@ export const ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`GET ${BASE}/cluster`]: [],
   [`GET ${BASE}/doctor`]: [],
   [`GET ${BASE}/cluster/members`]: [],
+  [`GET ${BASE}/overview`]: [],
+  [`GET ${BASE}/instances`]: [bad('no text', `GET ${BASE}/instances?q=`)],
   [`DELETE ${BASE}/cluster/zones/{zone}`]: [
     bad('an unknown zone', `DELETE ${BASE}/cluster/zones/north`, 'member_not_found'),
   ],

@@ -47,7 +47,7 @@ describe('a node that is not ready', () => {
     const native = (await operationsOf(t.app)).filter(
       ({ name, path }) => path.startsWith('/registry/v1') && !LOOKS.has(name),
     )
-    expect(native).toHaveLength(75)
+    expect(native).toHaveLength(77)
     for (const { method, path } of native) {
       const line = `${method} ${path.replaceAll(/[{}]/g, '')}?service=web`
       const answer = await t.ask(line, method === 'PUT' ? { body: { addresses: [] } } : {})
@@ -113,6 +113,8 @@ describe('openapi.json', () => {
     'POST /registry/v1/services/{service}/protection': ['200 4XX', true],
     'GET /registry/v1/explain': ['200 4XX', false],
     'GET /registry/v1/services/{service}/timeline': ['200 4XX', false],
+    'GET /registry/v1/overview': ['200 4XX', false],
+    'GET /registry/v1/instances': ['200 4XX', false],
     'GET /registry/v1/watch': ['200 4XX', false],
     'GET /registry/v1/cluster': ['200 4XX', false],
     'GET /registry/v1/doctor': ['200 4XX', false],

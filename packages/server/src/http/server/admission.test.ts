@@ -8,6 +8,7 @@ const BEARER = { authorization: `Bearer ${TOKEN}` }
 const PAGE = 'https://page.example'
 /** Paths that no route answers: reserved for files, unknown, and not encoded correctly. */
 const NOWHERE = ['GET /', 'GET /ui/app.js', 'POST /nothing/here', 'GET /key/%zz']
+const FILES = /^(GET|HEAD) \/($|ui\b)/
 const HEALTH = /^\w+ \/(healthz|readyz)$/
 const A = '/registry/v1/services/web/instances/a'
 
@@ -30,6 +31,9 @@ const FOREIGN_PAGES = {
   },
 }
 
+/** An admitted stream never ends, unless it is refused for its query. */
+const ending = (line: string) => line.replace(/overview$/, 'overview?unknown')
+
 function stateOf({ plane, catalog }: AppHarness): string {
   return JSON.stringify([plane.stats(), plane.core.writes, catalog.catalog.status()])
 }
@@ -43,7 +47,7 @@ async function setUpWire(setUp: AppSetUp) {
   const send = (lines: readonly string[], headers: Readonly<Record<string, string>> = {}) =>
     Promise.all(
       lines.map(async (line) => {
-        const [method, path = ''] = line.split(' ') as [Dispatcher.HttpMethod, string?]
+        const [method, path = ''] = ending(line).split(' ') as [Dispatcher.HttpMethod, string?]
         const answer = await request(url + path, { method, headers })
         const { statusCode: status, body } = answer
         return { line, status, headers: answer.headers, text: await body.text() }
@@ -71,7 +75,7 @@ test('requires the token on every route of every protocol', async () => {
     expect(t.routes.some((line) => line.includes(` ${start}/`))).toBe(true)
   }
   const before = stateOf(t)
-  const lines = t.routes.filter((line) => !HEALTH.test(line))
+  const lines = t.routes.filter((line) => !HEALTH.test(line) && !FILES.test(line))
   for (const { line, status, headers } of await t.send(lines)) {
     expect([line, status, headers['www-authenticate']]).toEqual([
       line,
@@ -105,7 +109,7 @@ test('accepts links from other sites to reads, and rejects their forms', async (
   }
   for (const line of t.routes) {
     const isLink = line.startsWith('GET ')
-    const { status } = await t.ask(line, { headers })
+    const { status } = await t.ask(ending(line), { headers })
     expect([line, status === 403]).toEqual([line, !isLink])
   }
 })
@@ -114,7 +118,7 @@ test('accepts requests of the pages of the node itself on every route', async ()
   await using t = await setUpApp()
   const headers = { host: 'n1.test:9000', origin: 'http://n1.test:9000' }
   for (const line of t.routes) {
-    const answer = await t.ask(line, { headers })
+    const answer = await t.ask(ending(line), { headers })
     expect(`${line} ${answer.text}`).not.toContain('--origins')
   }
   expect((await t.ask(`PUT ${A}`, { headers, body: { addresses: [] } })).status).toBe(201)

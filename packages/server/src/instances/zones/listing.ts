@@ -31,9 +31,7 @@ export function ownListing(core: PlaneCore): Listing {
   const { table, time, options } = core
   return {
     entries: () => table.entries(),
-    *services() {
-      for (const { env, name } of table.services()) yield { env, service: name }
-    },
+    services: () => table.serviceKeys(),
     has: (service) => (table.service(service)?.ownCount ?? 0) > 0,
     get gap() {
       return core.neighbours.isolation.isCutOff ? 'isolated' : gapOf(core)?.reason

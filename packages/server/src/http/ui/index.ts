@@ -1,0 +1,65 @@
+/**
+ * Serves the files of the dashboard and the manual. Redirects are relative, so that they also work
+ * behind a proxy with a path prefix.
+ *
+ * @module
+ */
+
+import { readFile } from 'node:fs/promises'
+import { extname } from 'node:path'
+import { isSystemError } from '@rollcall/runtime'
+import type { FastifyPluginAsync } from 'fastify'
+
+/** The bundle contains them beside this module. */
+const FILES = new URL('ui/', import.meta.url)
+/** No part of such a path can leave the folder. */
+const PATH = /^(?:[\w-]{1,100}\/){0,3}[\w-]{1,100}\.\w{1,5}$/
+const TYPES: Readonly<Record<string, string>> = {
+  '.html': 'text/html; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.css': 'text/css; charset=utf-8',
+  '.json': 'application/json; charset=utf-8',
+  '.svg': 'image/svg+xml',
+  '.png': 'image/png',
+  '.woff2': 'font/woff2',
+}
+const SAFETY = {
+  'content-security-policy':
+    "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'self'",
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'same-origin',
+}
+const schema = { hide: true }
+
+export const uiRoutes: FastifyPluginAsync = async (app) => {
+  app.get('/', { schema }, ({ headers }, reply) => {
+    if (headers.accept?.includes('text/html')) void reply.redirect('ui/')
+    else reply.callNotFound()
+  })
+
+  app.get('/ui', { schema }, (_request, reply) => reply.redirect('ui/'))
+
+  app.get<{ Params: { '*': string } }>('/ui/*', { schema }, async ({ params }, reply) => {
+    const path = params['*'] || 'index.html'
+    const type = TYPES[extname(path)]
+    const content = type !== undefined && PATH.test(path) ? await read(path) : undefined
+    if (type === undefined || !content) {
+      reply.callNotFound()
+      return reply
+    }
+    // The names of assets contain a hash of their content.
+    const cache = path.startsWith('assets/') ? 'public, max-age=31536000, immutable' : 'no-cache'
+    void reply.type(type).headers({ ...SAFETY, 'cache-control': cache })
+    // Only text is compressed.
+    return type.startsWith('text/') ? content.toString() : content
+  })
+}
+
+async function read(path: string): Promise<Buffer | undefined> {
+  try {
+    return await readFile(new URL(path, FILES))
+  } catch (error) {
+    if (isSystemError(error) && error.code === 'ENOENT') return undefined
+    throw error
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * The roll call of a service: its instances by zone and state, and those that have just disappeared.
+ *
+ * @module
+ */
+
+import type { GoneInstance, RollState, ServiceRoll } from '@rollcall/protocol'
+import type { Entry, ShownInstance } from './entry.ts'
+import { effectiveStatus } from './record/record.ts'
+import type { ServiceTable } from './service-table.ts'
+
+const GONE_FOR_MS = 15 * 60_000
+const IDS_MAX = 100
+const VERSIONS_MAX = 3
+
+export interface Roll extends Pick<ServiceRoll, 'versions' | 'groups' | 'gone'> {
+  /** The wall time at which it changes without an event. */
+  readonly expiresAtMs: number
+}
+
+export function rollOf(service: ServiceTable | undefined, wallMs: number): Roll {
+  const groups = new Map<string, { zone: string; state: RollState; count: number; ids: string[] }>()
+  const add = ({ zone, id }: Pick<Entry, 'zone' | 'id'>, state: RollState): void => {
+    const key = `${zone} ${state}`
+    const group = groups.get(key) ?? { zone, state, count: 0, ids: [] }
+    if (group.count === 0) groups.set(key, group)
+    group.count += 1
+    if (group.count <= IDS_MAX) group.ids.push(id)
+  }
+  const [shown, absent]: [ShownInstance[], Entry[]] = [[], []]
+  for (const entry of service?.withGuests() ?? []) {
+    if (entry.isShown()) shown.push(entry)
+    else absent.push(entry)
+  }
+  const versions = versionsOf(shown)
+  for (const instance of shown) add(instance, stateOf(instance, versions[0]))
+  const gone = goneSince(absent, wallMs - GONE_FOR_MS)
+  for (const instance of gone) add(instance, 'gone')
+  return {
+    versions: versions.filter((version) => version !== '').slice(0, VERSIONS_MAX),
+    groups: [...groups.values()],
+    gone: gone.slice(0, IDS_MAX),
+    expiresAtMs: (gone.at(-1)?.at ?? Infinity) + GONE_FOR_MS,
+  }
+}
+
+/** Versions may be any text, so the one whose first instance appeared last counts as the newest. */
+function versionsOf(shown: readonly ShownInstance[]): string[] {
+  const firstAt = new Map<string, number>()
+  for (const { record } of shown) {
+    const { version, clientVersion } = record.content
+    if (clientVersion.at < (firstAt.get(version) ?? Infinity))
+      firstAt.set(version, clientVersion.at)
+  }
+  return [...firstAt].sort(([, left], [, right]) => right - left).map(([version]) => version)
+}
+
+function stateOf(
+  { record, heldSinceMs, homeZone }: ShownInstance,
+  newest: string | undefined,
+): RollState {
+  if (homeZone?.state === 'unreachable') return 'unreachable'
+  if (heldSinceMs > 0) return 'held'
+  const status = effectiveStatus(record)
+  return status === 'up' && record.content.version !== newest ? 'older' : status
+}
+
+/** Newest first. An instance that has moved to another site is not gone. */
+function goneSince(absent: readonly Entry[], sinceMs: number): GoneInstance[] {
+  const gone = new Map<string, GoneInstance>()
+  for (const {
+    service,
+    zone,
+    id,
+    record: { life },
+    history,
+  } of absent) {
+    const at = life?.tombAtMs || (history.at(-1)?.atMs ?? 0)
+    if (!life || at <= sinceMs) continue
+    if (
+      service.guests &&
+      [...service.shown(service.withGuests(id))].some((other) => other.zone === zone)
+    )
+      continue
+    const reason = life.cancelled ? 'cancelled' : life.evicted ? 'evicted' : 'hidden'
+    gone.set(`${zone} ${id}`, { zone, id, at, reason })
+  }
+  return [...gone.values()].sort((left, right) => right.at - left.at)
+}
