@@ -15,11 +15,10 @@ import {
   type RestoreStatus,
 } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
+import { restoreStatus, sendRestore, type RestoreOptions } from './backup-calls.ts'
 import type { HttpTransport, OpenStream } from './http-transport.ts'
-import { withQuery } from './paths.ts'
 import { BackupCheck, type WholeBackup } from './whole-backup.ts'
 
-const PATH = `${API_BASE}/restore`
 /** A download fails after this time without data. */
 const IDLE_MAX_MS = 60_000
 
@@ -43,13 +42,6 @@ export interface RestoreFile {
   readonly bytes?: number
   /** Whether the file is compressed. */
   readonly gzip?: boolean
-}
-
-export interface RestoreOptions {
-  /** Only check the file, without a change. */
-  readonly dryRun?: boolean
-  /** Aborts the call. A restore continues once the server has received the whole file. */
-  readonly signal?: AbortSignal
 }
 
 export interface BackupsOptions {
@@ -99,36 +91,17 @@ export class Backups {
    */
   async restore(file: RestoreFile, options: RestoreOptions = {}): Promise<RestoreAnswer> {
     const { open, bytes, gzip = false } = file
-    const upload = this.#options.transport.upload({
-      method: 'POST',
-      path: withQuery(PATH, { dryRun: options.dryRun === true ? '1' : undefined }),
-      upload: open,
-      headers: {
-        'content-type': BACKUP_TYPE,
-        ...(bytes !== undefined && { 'content-length': String(bytes) }),
-        ...(gzip && { 'content-encoding': 'gzip' }),
-      },
-      timeoutMs: Number.POSITIVE_INFINITY,
-      signal: options.signal,
-    })
-    const answer = await upload.catch((error: unknown) => {
-      throw lostAnswer(error) ?? error
-    })
-    return answer.body as RestoreAnswer
+    const headers = {
+      ...(bytes !== undefined && { 'content-length': String(bytes) }),
+      ...(gzip && { 'content-encoding': 'gzip' }),
+    }
+    return sendRestore(this.#options.transport, { upload: open, headers }, options)
   }
 
   /** Returns the progress of a restore and the generation of the content. */
-  async status(): Promise<RestoreStatus> {
-    const answer = await this.#options.transport.call({ method: 'GET', path: PATH })
-    return answer.body as RestoreStatus
+  status(): Promise<RestoreStatus> {
+    return restoreStatus(this.#options.transport)
   }
-}
-
-/** Unlike a write, a restore cannot be repeated, so the error says how to check its outcome. */
-function lostAnswer(error: unknown): RegistryError | undefined {
-  if (!(error instanceof RegistryError) || error.code !== 'outcome_unknown') return undefined
-  const message = `${error.message} Check GET ${PATH}: a higher generation means that the restore is complete.`
-  return new RegistryError(error.code, message, { cause: error, details: error.details })
 }
 
 async function* unpacked(stream: OpenStream, clock: Clock): AsyncGenerator<Uint8Array> {

@@ -10,6 +10,7 @@ import {
   type Cluster,
   type Diagnosis,
   type Explanation,
+  type FoundInstances,
   type HeartbeatItem,
   type HeartbeatsAnswer,
   type Instance,
@@ -55,7 +56,8 @@ import {
   type Query,
   type Where,
 } from './paths.ts'
-import type { WatchOptions } from './reconnecting.ts'
+import { OVERVIEW, type OverviewEvent } from './overview.ts'
+import { follow, type WatchOptions } from './reconnecting.ts'
 import { ResourceTypes } from './resource-types.ts'
 import { Resources } from './resources.ts'
 import { everyHit, search, type SearchQuery } from './search.ts'
@@ -234,6 +236,12 @@ export class CommonClient implements AsyncDisposable {
     return answer.body as Instance
   }
 
+  /** Finds up to 20 instances of any service by a part of their id, hostname or address. */
+  async findInstances(text: string): Promise<Instance[]> {
+    const answer = await this.#call('GET', withQuery(`${API_BASE}/instances`, { q: text }))
+    return (answer.body as FoundInstances).instances
+  }
+
   /** Explains why a service or an instance is listed or missing. */
   async explain(query: {
     service: string
@@ -349,6 +357,11 @@ export class CommonClient implements AsyncDisposable {
    */
   watch(query: WatchQuery): AsyncIterable<WatchEvent> {
     return watch(this.#watchOptions, { ...query, ...defined(this.#where(query)) })
+  }
+
+  /** Like `watch`, for all services in brief and for what changes in the catalog. */
+  overview({ signal }: { readonly signal: AbortSignal }): AsyncIterable<OverviewEvent> {
+    return follow(this.#watchOptions, OVERVIEW, signal)
   }
 
   /** Aborts pending calls and watches and closes all connections. Safe to repeat. */

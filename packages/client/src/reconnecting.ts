@@ -29,6 +29,8 @@ export interface Feed<Event> {
   connected(isComplete: boolean): void
   /** True when the delivered state may be outdated, and another connection may correct it. */
   readonly isOutdated?: boolean
+  /** Delivered after each connection that has ended or failed. */
+  readonly disconnected?: Event
   /** Discards the point to resume from. */
   restart(): void
   /** The known events. Others, as from newer servers, are ignored. */
@@ -76,6 +78,7 @@ export async function* follow<Event>(
         const reason = error instanceof Error ? error.message : String(error)
         log.warn({ reason }, 'lost the connection of a watch, reconnecting')
       }
+      if (feed.disconnected) yield feed.disconnected
     } while (await clock.sleep(backoff.nextMs(), stop.signal))
   } finally {
     stop.release()

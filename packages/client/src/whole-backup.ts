@@ -7,6 +7,7 @@
 
 import { createHash } from 'node:crypto'
 import { RegistryError } from '@rollcall/protocol'
+import { endOf } from './backup-calls.ts'
 
 const NEWLINE = 10
 /** Longer than any line of a backup. */
@@ -44,12 +45,7 @@ export class BackupCheck {
 
   /** Throws `invalid_backup` if the backup is incomplete or damaged. */
   finish(): WholeBackup {
-    const end = endOf(Buffer.concat(this.#held).toString())
-    if (!end) {
-      const message = 'The backup is incomplete, its last line is missing. Take it again.'
-      throw new RegistryError('invalid_backup', message, { details: { reason: 'truncated' } })
-    }
-    const { count, revision, sha256 } = end
+    const { count, revision, sha256 } = endOf(Buffer.concat(this.#held).toString())
     if (this.#hash.digest('hex') === sha256) return { count, revision, bytes: this.#bytes }
     const message =
       'The backup was damaged during the download, its checksum differs. Take it again.'
@@ -68,22 +64,5 @@ export class BackupCheck {
     for (const bytes of this.#held) this.#hash.update(bytes)
     this.#held = []
     this.#heldBytes = 0
-  }
-}
-
-interface End {
-  readonly end: true
-  readonly count: number
-  readonly sha256: string
-  readonly revision: number
-}
-
-function endOf(line: string): End | undefined {
-  if (!line.endsWith('\n')) return undefined
-  try {
-    const end = JSON.parse(line) as Partial<End> | null
-    return end?.end === true ? (end as End) : undefined
-  } catch {
-    return undefined
   }
 }

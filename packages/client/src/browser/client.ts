@@ -5,6 +5,7 @@
  */
 
 import { CommonClient, partsOf, type CommonOptions } from '../common-client.ts'
+import { Backups } from './backups.ts'
 import { browserClock } from './clock.ts'
 import { fetchSender } from './fetch-sender.ts'
 
@@ -22,6 +23,8 @@ export interface ClientOptions extends CommonOptions {
  * if no server answered. In the latter case the request may have been applied.
  */
 export class RollcallClient extends CommonClient {
+  readonly backups: Backups
+
   /** Does not connect yet. Throws `invalid_argument` for a malformed server or token. */
   constructor(options: ClientOptions = {}) {
     const { servers = ['/'] } = options
@@ -30,7 +33,9 @@ export class RollcallClient extends CommonClient {
       clock: browserClock,
       createSender: () => fetchSender,
     }
-    super(options, partsOf(options, platform))
+    const parts = partsOf(options, platform)
+    super(options, parts)
+    this.backups = new Backups(parts.transport)
   }
 }
 

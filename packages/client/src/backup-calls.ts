@@ -1,0 +1,79 @@
+/**
+ * The parts of backups and restores that are the same in Node.js and in browsers.
+ *
+ * @module
+ */
+
+import {
+  API_BASE,
+  BACKUP_TYPE,
+  RegistryError,
+  type RestoreAnswer,
+  type RestoreStatus,
+} from '@rollcall/protocol'
+import type { Call, HttpTransport } from './http-transport.ts'
+import { withQuery } from './paths.ts'
+
+const PATH = `${API_BASE}/restore`
+
+export interface RestoreOptions {
+  /** Only check the file, without a change. */
+  readonly dryRun?: boolean
+  /** Aborts the call. A restore continues once the server has received the whole file. */
+  readonly signal?: AbortSignal
+}
+
+export async function sendRestore(
+  transport: HttpTransport,
+  file: Pick<Call, 'upload' | 'bytes' | 'headers'>,
+  { dryRun, signal }: RestoreOptions,
+): Promise<RestoreAnswer> {
+  const upload = transport.upload({
+    ...file,
+    method: 'POST',
+    path: withQuery(PATH, { dryRun: dryRun === true ? '1' : undefined }),
+    headers: { 'content-type': BACKUP_TYPE, ...file.headers },
+    timeoutMs: Number.POSITIVE_INFINITY,
+    signal,
+  })
+  const answer = await upload.catch((error: unknown) => {
+    throw lostAnswer(error) ?? error
+  })
+  return answer.body as RestoreAnswer
+}
+
+export async function restoreStatus(transport: HttpTransport): Promise<RestoreStatus> {
+  return (await transport.call({ method: 'GET', path: PATH })).body as RestoreStatus
+}
+
+/** Unlike a write, a restore cannot be repeated, so the error says how to check its outcome. */
+function lostAnswer(error: unknown): RegistryError | undefined {
+  if (!(error instanceof RegistryError) || error.code !== 'outcome_unknown') return undefined
+  const message = `${error.message} Check GET ${PATH}: a higher generation means that the restore is complete.`
+  return new RegistryError(error.code, message, { cause: error, details: error.details })
+}
+
+interface End {
+  readonly end: true
+  readonly count: number
+  readonly sha256: string
+  readonly revision: number
+}
+
+/** Reads the last line of a backup. Throws `invalid_backup` for any other line. */
+export function endOf(line: string): End {
+  const end = parseEnd(line)
+  if (end) return end
+  const message = 'The backup is incomplete, its last line is missing. Take it again.'
+  throw new RegistryError('invalid_backup', message, { details: { reason: 'truncated' } })
+}
+
+function parseEnd(line: string): End | undefined {
+  if (!line.endsWith('\n')) return undefined
+  try {
+    const end = JSON.parse(line) as Partial<End> | null
+    return end?.end === true ? (end as End) : undefined
+  } catch {
+    return undefined
+  }
+}

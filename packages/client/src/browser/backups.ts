@@ -1,0 +1,58 @@
+/**
+ * Backups of the catalog in browsers, which keep a whole file at a time.
+ *
+ * @module
+ */
+
+import { API_BASE, BACKUP_TYPE, type RestoreAnswer, type RestoreStatus } from '@rollcall/protocol'
+import { endOf, restoreStatus, sendRestore, type RestoreOptions } from '../backup-calls.ts'
+import type { HttpTransport } from '../http-transport.ts'
+
+/** More than the last line of a backup. */
+const END_BYTES = 1_024
+const GZIP_FIRST_BYTE = 0x1f
+
+export class Backups {
+  readonly #transport: HttpTransport
+
+  constructor(transport: HttpTransport) {
+    this.#transport = transport
+  }
+
+  /** Downloads a backup with `count` keys. Throws `invalid_backup` if its last line is missing. */
+  async download(
+    onBytes?: (received: number) => void,
+  ): Promise<{ readonly file: Blob; readonly revision: number; readonly count: number }> {
+    const stream = await this.#transport.open({
+      method: 'GET',
+      path: `${API_BASE}/backup`,
+      streams: BACKUP_TYPE,
+    })
+    const chunks: Uint8Array[] = []
+    let received = 0
+    try {
+      for await (const chunk of stream.chunks) {
+        chunks.push(chunk)
+        onBytes?.((received += chunk.length))
+      }
+    } finally {
+      stream.end()
+    }
+    const file = new Blob(chunks, { type: BACKUP_TYPE })
+    const tail = await file.slice(-END_BYTES).text()
+    const { revision, count } = endOf(tail.slice(tail.lastIndexOf('\n', tail.length - 2) + 1))
+    return { file, revision, count }
+  }
+
+  /** Replaces the whole catalog with a backup, which may be compressed with gzip. */
+  async restore(file: Blob, options: RestoreOptions = {}): Promise<RestoreAnswer> {
+    const bytes = new Uint8Array(await file.arrayBuffer())
+    const headers = bytes[0] === GZIP_FIRST_BYTE ? { 'content-encoding': 'gzip' } : {}
+    return sendRestore(this.#transport, { bytes, headers }, options)
+  }
+
+  /** Returns the progress of a restore and the generation of the content. */
+  status(): Promise<RestoreStatus> {
+    return restoreStatus(this.#transport)
+  }
+}
