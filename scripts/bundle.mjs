@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * Bundles the command and the SDK into `dist/`, the content of the package `rollcall`.
+ * Bundles the command, the SDK and the dashboard into `dist/`, the content of the package `rollcall`.
  *
  * Users install only this package and its native dependencies. A bundle also starts in less than
  * half of the time, since Node.js opens a few files instead of a thousand.
@@ -72,13 +72,15 @@ async function bundle() {
     }),
   ])
   await bundleTypes()
-  // The pages of the API description. The bundled plugin looks for them beside itself.
+  // The pages of the API description: see `http/api-pages.ts`.
   cpSync(join(ROOT, 'node_modules/@fastify/swagger-ui/static'), join(OUT, 'static'), {
     recursive: true,
     // The same script again, in parts.
     filter: (path) => !path.endsWith('/swagger-ui.js'),
   })
   const files = builds.flatMap(({ metafile }) => Object.keys(metafile.inputs))
+  const { bundleDashboard } = await import('./bundle-dashboard.mjs')
+  files.push(...(await bundleDashboard(join(OUT, 'ui'), manual())))
   writeFileSync(LICENSES, licensesOf(files))
 }
 
@@ -131,16 +133,27 @@ function isUpToDate() {
     'package-lock.json',
     'scripts/bundle.mjs',
     'scripts/plain-types.mjs',
-    ...readdirSync(join(ROOT, 'packages')).flatMap(sourcesOf),
+    'scripts/bundle-dashboard.mjs',
+    'packages/dashboard/index.html',
+    ...manual(),
+    ...readdirSync(join(ROOT, 'packages')).flatMap((name) =>
+      filesIn(`packages/${name}/src`, /(?<!\.test)\.(tsx?|css)$/),
+    ),
   ]
   const builtMs = statSync(LICENSES).mtimeMs
   return sources.every((path) => statSync(join(ROOT, path)).mtimeMs <= builtMs)
 }
 
-/** @param {string} name The folder of a package. */
-function sourcesOf(name) {
-  const folder = `packages/${name}/src`
+function manual() {
+  return ['README.md', 'CHANGELOG.md', ...filesIn('docs', /\.\w+$/)]
+}
+
+/**
+ * @param {string} folder
+ * @param {RegExp} pattern
+ */
+function filesIn(folder, pattern) {
   return readdirSync(join(ROOT, folder), { encoding: 'utf8', recursive: true })
-    .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts'))
+    .filter((path) => pattern.test(path))
     .map((path) => join(folder, path))
 }

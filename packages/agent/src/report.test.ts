@@ -40,6 +40,7 @@ test('reports omitted sockets', () => {
 test('shows the addresses of the registry, with one slash', () => {
   expect(lookAtLines('http://127.0.0.1:7070/')).toEqual([
     'Look at:',
+    '  http://127.0.0.1:7070/ui/',
     '  http://127.0.0.1:7070/registry/v1/services',
     '  http://127.0.0.1:7070/docs',
     '  http://127.0.0.1:7070/metrics',

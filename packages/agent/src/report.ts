@@ -35,7 +35,7 @@ export function lookAtLines(server: string): string[] {
   const base = server.replace(/\/+$/, '')
   return [
     'Look at:',
-    ...['/registry/v1/services', '/docs', '/metrics'].map((path) => `  ${base}${path}`),
+    ...['/ui/', '/registry/v1/services', '/docs', '/metrics'].map((path) => `  ${base}${path}`),
   ]
 }
 

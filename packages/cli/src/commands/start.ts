@@ -56,8 +56,9 @@ async function runBoth({ server, flags, context, signal }: Both): Promise<number
     flags,
     env: quietUnlessSet(flags, environmentOf(context)),
     stdout: (line) => {
-      context.io.out(line)
       const [, url] = LISTENING.exec(line) ?? []
+      if (url !== undefined) context.io.out(`dashboard: ${reachable(url)}/ui/`)
+      context.io.out(line)
       if (url !== undefined) announce(url)
     },
     signal: stopping.signal,

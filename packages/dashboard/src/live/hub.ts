@@ -1,0 +1,109 @@
+/**
+ * Shares the overview of a node among tabs, with one stream for each token.
+ *
+ * @module
+ */
+
+import {
+  hasCode,
+  RollcallClient,
+  type ClientOptions,
+  type OverviewEvent,
+} from '@rollcall/client/browser'
+import type { ServiceRoll } from '@rollcall/protocol'
+
+export type HubEvent =
+  | Exclude<OverviewEvent, { kind: 'services' }>
+  /** `isAll`: the services replace all known ones. */
+  | {
+      readonly kind: 'services'
+      readonly services: readonly ServiceRoll[]
+      readonly isAll: boolean
+    }
+  | { readonly kind: 'refused'; readonly needsToken: boolean; readonly message: string }
+
+const streams = new Map<string | undefined, SharedStream>()
+
+/** Serves a tab. It sends its access to join, and null to leave. */
+export function serve(port: MessagePort): void {
+  let joined: SharedStream | undefined
+  port.addEventListener('message', ({ data: access }: MessageEvent<ClientOptions | null>) => {
+    joined?.leave(port)
+    joined = access ? (streams.get(access.token) ?? new SharedStream(access)) : undefined
+    joined?.join(port)
+  })
+  port.start()
+}
+
+export function keyOf({ env, service }: Pick<ServiceRoll, 'env' | 'service'>): string {
+  return `${env} ${service}`
+}
+
+export function merge(known: Map<string, ServiceRoll>, changed: readonly ServiceRoll[]): void {
+  for (const roll of changed) {
+    if (roll.groups.length > 0) known.set(keyOf(roll), roll)
+    else known.delete(keyOf(roll))
+  }
+}
+
+class SharedStream {
+  readonly #ports = new Set<MessagePort>()
+  readonly #stop = new AbortController()
+  readonly #services = new Map<string, ServiceRoll>()
+  #hasAll = false
+  /** The last status, or the loss of the connection. */
+  #condition: HubEvent | undefined
+
+  constructor(access: ClientOptions) {
+    streams.set(access.token, this)
+    this.#stop.signal.addEventListener('abort', () => streams.delete(access.token))
+    this.#follow(access).catch((error: unknown) => {
+      this.#stop.abort()
+      this.#send({
+        kind: 'refused',
+        needsToken: hasCode(error, 'unauthenticated'),
+        message: (error as Error).message,
+      })
+    })
+  }
+
+  join(port: MessagePort): void {
+    this.#ports.add(port)
+    if (this.#condition) this.#send(this.#condition, [port])
+    if (this.#hasAll) this.#send(this.#all(), [port])
+  }
+
+  leave(port: MessagePort): void {
+    this.#ports.delete(port)
+    if (this.#ports.size === 0) this.#stop.abort()
+  }
+
+  async #follow(access: ClientOptions): Promise<void> {
+    for await (const event of new RollcallClient(access).overview({ signal: this.#stop.signal })) {
+      if (event.kind === 'services') {
+        const { services, more } = event.data
+        merge(this.#services, services)
+        if (!more)
+          this.#send(this.#hasAll ? { kind: 'services', services, isAll: false } : this.#all())
+        this.#hasAll = !more
+        continue
+      }
+      if (event.kind === 'disconnected') {
+        this.#services.clear()
+        this.#hasAll = false
+      }
+      if (event.kind !== 'catalog') this.#condition = event
+      this.#send(event)
+    }
+  }
+
+  #all(): HubEvent {
+    return { kind: 'services', services: [...this.#services.values()], isAll: true }
+  }
+
+  /** Sends JSON, which browsers copy faster than many small objects. */
+  #send(event: HubEvent, ports: Iterable<MessagePort> = this.#ports): void {
+    const json = JSON.stringify(event)
+    for (const port of ports) port.postMessage(json)
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * What this tab knows from the stream of the node.
+ *
+ * @module
+ */
+
+import type { CatalogPart, KeyChange, NodeStatus, ServiceRoll } from '@rollcall/protocol'
+import { keyOf, merge, serve, type HubEvent } from './hub.ts'
+import { ACCESS } from './session.ts'
+import { Store } from './store.ts'
+
+const KEY_CHANGES_MAX = 1_000
+
+/** The services by `keyOf`. Undefined before the first list. */
+export const roll = new Store<ReadonlyMap<string, ServiceRoll> | undefined>(undefined)
+export const status = new Store<NodeStatus | undefined>(undefined)
+export const trouble = new Store<
+  Extract<HubEvent, { kind: 'refused' | 'disconnected' }> | undefined
+>(undefined)
+/** Counts connections, since anything may have changed in between. */
+export const connections = new Store(0)
+/** Newest first. */
+export const keyChanges = new Store<{
+  readonly changes: readonly KeyChange[]
+  readonly omitted: number
+}>({ changes: [], omitted: 0 })
+const versions = new Store<Readonly<Partial<Record<CatalogPart, number>>>>({})
+
+/** Returns a number that grows when a part of the catalog changes. */
+export function useVersion(part: CatalogPart): number {
+  return versions.useOnly((all) => all[part] ?? 0)
+}
+
+export function useRollOf(key: Pick<ServiceRoll, 'env' | 'service'>): ServiceRoll | undefined {
+  return roll.useOnly((all) => all?.get(keyOf(key)))
+}
+
+export function followNode(): void {
+  const port = openHub()
+  port.addEventListener('message', ({ data }: MessageEvent<string>) =>
+    take(JSON.parse(data) as HubEvent),
+  )
+  port.start()
+  port.postMessage(ACCESS)
+  addEventListener('pagehide', () => port.postMessage(null))
+  addEventListener('pageshow', ({ persisted }) => {
+    if (persisted) location.reload()
+  })
+}
+
+function openHub(): MessagePort {
+  if (typeof SharedWorker === 'function') {
+    return new SharedWorker(new URL('./worker.ts', import.meta.url), { type: 'module' }).port
+  }
+  const { port1, port2 } = new MessageChannel()
+  serve(port2)
+  return port1
+}
+
+function take(event: HubEvent): void {
+  if (event.kind === 'status') status.set(event.data)
+  else if (event.kind === 'services') {
+    const next = new Map(event.isAll ? [] : roll.value)
+    merge(next, event.services)
+    roll.set(next)
+    trouble.set(undefined)
+    if (event.isAll) connections.set(connections.value + 1)
+  } else if (event.kind === 'catalog') {
+    const { parts, keys, omitted } = event.data
+    for (const part of parts)
+      versions.set({ ...versions.value, [part]: (versions.value[part] ?? 0) + 1 })
+    const changes = [...keys.toReversed(), ...keyChanges.value.changes].slice(0, KEY_CHANGES_MAX)
+    keyChanges.set({ changes, omitted: keyChanges.value.omitted + omitted })
+  } else trouble.set(event)
+}

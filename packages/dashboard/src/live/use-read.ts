@@ -1,0 +1,89 @@
+/**
+ * Reads that repeat when their data has changed.
+ *
+ * @module
+ */
+
+import { useEffect, useRef, useState } from 'react'
+import { connections, status } from './roll.ts'
+import { Store } from './store.ts'
+
+const PAUSE_MS = 50
+const REST_FACTOR = 3
+const PAGE = 500
+
+/** Has neither before the first answer. */
+export interface Read<Value> {
+  readonly value?: Value | undefined
+  readonly error?: Error | undefined
+}
+
+export interface ListRead<Item> extends Read<readonly Item[]> {
+  /** Reads more items; undefined if there are none. */
+  readonly more?: (() => void) | undefined
+}
+
+/** The wall time, once a second. */
+export const now = new Store(Date.now())
+setInterval(() => now.set(Date.now()), 1_000)
+
+const hidden = new Store(document.hidden)
+document.addEventListener('visibilitychange', () => hidden.set(document.hidden))
+
+/** Returns a version for data that changes without events. */
+export function useEvery(ms: number): number {
+  return now.useOnly((nowMs) => Math.floor(nowMs / ms))
+}
+
+/** Reads again when one of `versions` changes, one read at a time. Keeps the last answer meanwhile. */
+export function useRead<Value>(
+  load: () => Promise<Value>,
+  versions: readonly unknown[],
+): Read<Value> {
+  const [read, setRead] = useState<Read<Value>>({})
+  const queue = useRef(Promise.resolve())
+  const isHidden = hidden.use()
+  useEffect(() => {
+    let isWanted = !isHidden
+    queue.current = queue.current.then(async () => {
+      if (!isWanted) return
+      const sinceMs = performance.now()
+      setRead(
+        await load().then(
+          (value) => ({ value }),
+          (error: Error) => ({ error }),
+        ),
+      )
+      const pauseMs = Math.min(
+        Math.max(PAUSE_MS, REST_FACTOR * (performance.now() - sinceMs)),
+        2_000,
+      )
+      await new Promise((resolve) => setTimeout(resolve, pauseMs))
+    })
+    return () => {
+      isWanted = false
+    }
+  }, [...versions, isHidden, connections.use(), status.useOnly((node) => node?.catalog)])
+  return read
+}
+
+/** Reads the first items of a list of any length. */
+export function useList<Item>(
+  every: () => AsyncIterable<Item> | Iterable<Item>,
+  versions: readonly unknown[],
+): ListRead<Item> {
+  const [limit, setLimit] = useState(PAGE)
+  const { value, error } = useRead(async () => {
+    const items: Item[] = []
+    for await (const item of every()) {
+      if (items.length === limit) return { items, hasMore: true }
+      items.push(item)
+    }
+    return { items, hasMore: false }
+  }, [...versions, limit])
+  return {
+    value: value?.items,
+    error,
+    more: value?.hasMore ? () => setLimit(4 * limit) : undefined,
+  }
+}

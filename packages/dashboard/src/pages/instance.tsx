@@ -1,0 +1,163 @@
+/**
+ * One instance: why it is listed or missing, its history, and what an operator can do with it.
+ *
+ * @module
+ */
+
+import type { Explanation, Instance } from '@rollcall/protocol'
+import type { ReactNode } from 'react'
+import { useRollOf } from '../live/roll.ts'
+import { api } from '../live/session.ts'
+import { useEvery, useRead } from '../live/use-read.ts'
+import { Action } from '../parts/action.tsx'
+import { Card, Facts, Page } from '../parts/page.tsx'
+import { to, type Params } from '../parts/route.ts'
+import { State, total } from '../parts/squares.tsx'
+import { Ago, Command, count, span, words } from '../parts/text.tsx'
+
+/** Heartbeats are no changes, so the time of the last one is read at this interval. */
+const RENEWALS_MS = 10_000
+
+export function InstancePage({ env = '', service = '', zone, id = '' }: Params): ReactNode {
+  const roll = useRollOf({ env, service })
+  const { value, error } = useRead(
+    () => api().explain({ env, service, id, ...(zone && { zone }) }),
+    [roll?.revision, useEvery(RENEWALS_MS)],
+  )
+  const instance = value?.instance
+  return (
+    <Page
+      title={id}
+      above={
+        <>
+          <a href={to('services', { env })}>Services</a> /{' '}
+          <a href={to('service', { env, service })}>{service}</a>
+        </>
+      }
+      lead={value?.sentence}
+      error={error}
+      actions={
+        instance &&
+        service !== 'infra.discovery' && (
+          <Actions instance={instance} upCount={total(roll?.groups ?? [], 'up', 'older')} />
+        )
+      }
+      aside={
+        <Card title="On the command line">
+          <Command verb="explain" args={[service, id]} env={env} />
+        </Card>
+      }
+    >
+      {instance && <Details instance={instance} />}
+      {value && value.history.length > 0 && (
+        <>
+          <h2>History at node {value.node}</h2>
+          <History events={value.history} />
+        </>
+      )}
+    </Page>
+  )
+}
+
+export function InstanceState({
+  instance: { status, heldSince, unreachableSince },
+}: {
+  readonly instance: Instance
+}): ReactNode {
+  return <State state={unreachableSince ? 'unreachable' : heldSince ? 'held' : status} />
+}
+
+export function History({ events }: { readonly events: Explanation['history'] }): ReactNode {
+  return (
+    <ol className="events">
+      {events
+        .map(({ at, event, detail }, index) => (
+          <li key={index}>
+            <Ago at={at} />
+            <div>
+              {words(event)}
+              <small>{detail}</small>
+            </div>
+          </li>
+        ))
+        .reverse()}
+    </ol>
+  )
+}
+
+function Details({ instance }: { readonly instance: Instance }): ReactNode {
+  const { addresses, hostname, version, zone, weight, tags, ttlMs, home, homeZone, metadata } =
+    instance
+  return (
+    <>
+      <Facts
+        of={{
+          Status: <InstanceState instance={instance} />,
+          Addresses: <code>{addresses.join(' ')}</code>,
+          Machine: hostname ? <a href={to('machines', { q: hostname })}>{hostname}</a> : undefined,
+          Version: version || undefined,
+          Zone: zone,
+          Weight: weight,
+          Tags: tags.join(', ') || undefined,
+          Registered: <Ago at={instance.registeredAt} />,
+          Heartbeats: `due within ${span(ttlMs)}, tracked by ${homeZone ? `zone ${homeZone}` : `node ${home}`}`,
+        }}
+      />
+      {Object.keys(metadata).length > 0 && (
+        <>
+          <h2>Metadata</h2>
+          <Facts of={metadata} />
+        </>
+      )}
+    </>
+  )
+}
+
+function Actions({
+  instance,
+  upCount,
+}: {
+  readonly instance: Instance
+  readonly upCount: number
+}): ReactNode {
+  const { id, service, status, statusOverride, weight, heldSince, unreachableSince } = instance
+  const isCounted = status === 'up' && !heldSince && !unreachableSince
+  const left = `${service} then has ${count(upCount - Number(isCounted), 'instance')} up.`
+  const override = async (value: 'out_of_service' | null): Promise<string> => {
+    const patched = await api().patch(instance, { statusOverride: value })
+    return `${id} is now ${words(patched.status)}.`
+  }
+  return (
+    <>
+      {statusOverride ? (
+        <Action
+          label="Put back in service"
+          effect={`${id} gets the status that its client reports. If that is up, it receives requests again.`}
+          run={() => override(null)}
+        />
+      ) : (
+        <Action
+          label="Take out of service"
+          effect={`Clients stop sending requests to ${id} until you put it back. ${left}`}
+          run={() => override('out_of_service')}
+        />
+      )}
+      <Action
+        label="Change weight"
+        effect={`Clients divide their requests by weight. ${id} keeps the new one until its client registers again.`}
+        fields={[{ label: 'Weight', kind: 'number', value: weight }]}
+        run={async (text) =>
+          `${id} now has the weight ${(await api().patch(instance, { weight: Number(text) })).weight}.`
+        }
+      />
+      <Action
+        label="Delete"
+        effect={`This cancels ${id}. ${left} If its client still runs, it may register again.`}
+        run={async () => {
+          await api().cancel(instance)
+          return `Cancelled ${id}.`
+        }}
+      />
+    </>
+  )
+}

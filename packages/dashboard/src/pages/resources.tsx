@@ -1,0 +1,178 @@
+/**
+ * Resources and templates: their table, and the page of one.
+ *
+ * @module
+ */
+
+import type { Resource } from '@rollcall/protocol'
+import type { ReactNode } from 'react'
+import { useVersion } from '../live/roll.ts'
+import { api } from '../live/session.ts'
+import { useRead, type ListRead } from '../live/use-read.ts'
+import { Action, type Field } from '../parts/action.tsx'
+import { Card, Facts, Page } from '../parts/page.tsx'
+import { to, type Params } from '../parts/route.ts'
+import { Table, type Column } from '../parts/table.tsx'
+import { quoted } from '../parts/text.tsx'
+
+type Placed = Resource & { readonly template?: boolean }
+
+export function nameOf({ id, properties: { hostname, name } }: Resource): string {
+  return hostname || name || id
+}
+
+export function toResource({ type, ns, id, template }: Placed): string {
+  return to('resource', { type, ns, id, template: template ? '1' : '' })
+}
+
+export function Resources({
+  rows,
+  template = false,
+}: {
+  readonly rows: ListRead<Resource>
+  readonly template?: boolean
+}): ReactNode {
+  const columns: readonly Column<Resource>[] = [
+    {
+      title: 'Name',
+      width: '35%',
+      cell: (row) => (
+        <>
+          <a href={toResource({ ...row, template })}>{nameOf(row)}</a>
+          <small>
+            {row.type} in {row.ns || 'the root'}
+          </small>
+        </>
+      ),
+    },
+    {
+      title: 'Properties',
+      cell: ({ properties }) => (
+        <code className="clipped">
+          {Object.entries(properties)
+            .map((pair) => pair.join('='))
+            .join('  ')}
+        </code>
+      ),
+    },
+  ]
+  return (
+    <Table
+      label="Resources"
+      rows={rows}
+      columns={columns}
+      keyOf={toResource}
+      empty="No resource matches."
+    />
+  )
+}
+
+export function ResourcePage({ type = '', ns = '', id = '', ...params }: Params): ReactNode {
+  const template = params.template !== undefined
+  const { value, error } = useRead(
+    () => api().resources.rows({ type, ns, id, template }),
+    [useVersion('namespaces')],
+  )
+  const resource = value?.[0]
+  return (
+    <Page
+      title={resource ? nameOf(resource) : id}
+      above={<a href={to('namespaces', { ns, type })}>{ns || 'Namespaces'}</a>}
+      lead={
+        value &&
+        (resource
+          ? `A ${template ? 'template' : 'resource'} of the type ${type}.`
+          : 'This resource does not exist here.')
+      }
+      error={error}
+      actions={resource && <Actions {...resource} template={template} />}
+      aside={
+        resource && (
+          <Card title="In the catalog">
+            <Facts of={{ Id: id, Revision: resource.revision }} />
+          </Card>
+        )
+      }
+    >
+      {resource && <Facts of={resource.properties} />}
+    </Page>
+  )
+}
+
+export function AddResource({
+  ns,
+  template,
+}: {
+  readonly ns: string
+  readonly template: boolean
+}): ReactNode {
+  return (
+    <Action
+      label={template ? 'Add template' : 'Add resource'}
+      effect={
+        template
+          ? 'Namespaces that are created here from now on get a copy.'
+          : `This adds one resource to ${ns}.`
+      }
+      fields={[{ label: 'Type' }, fieldOf({ name: '' })]}
+      run={async (type, text) =>
+        `Added ${quoted(nameOf(await api().resources.add({ type, ns, template }, { properties: parse(text) })))}.`
+      }
+    />
+  )
+}
+
+function Actions(resource: Placed): ReactNode {
+  const { type, ns, id, properties, revision: ifRevision, template } = resource
+  const name = quoted(nameOf(resource))
+  return (
+    <>
+      <Action
+        label="Edit"
+        effect={`This replaces the properties of ${name}, if it still has the revision ${ifRevision}.`}
+        fields={[fieldOf(properties)]}
+        run={async (text) => {
+          const removed = Object.fromEntries(Object.keys(properties).map((key) => [key, null]))
+          await api().resources.merge(resource, { ...removed, ...parse(text) }, { ifRevision })
+          return `Saved ${name}.`
+        }}
+      />
+      {!template && (
+        <Action
+          label="Move"
+          effect={`This moves ${name} from ${ns} to another leaf. It keeps its id.`}
+          fields={[{ label: 'Namespace', value: ns }]}
+          run={async (target) => {
+            await api().resources.move(type, { from: ns, to: target, ids: [id] })
+            location.assign(toResource({ ...resource, ns: target }))
+            return `Moved ${name} to ${target}.`
+          }}
+        />
+      )}
+      <Action
+        label="Delete"
+        effect={`This deletes ${name} from ${ns || 'the root'}. Other namespaces keep theirs.`}
+        run={async () => {
+          await api().resources.delete(resource)
+          location.assign(to('namespaces', { ns }))
+          return `Deleted ${name}.`
+        }}
+      />
+    </>
+  )
+}
+
+function fieldOf(properties: Resource['properties']): Field {
+  return {
+    label: 'Properties as JSON',
+    kind: 'lines',
+    value: JSON.stringify(properties, undefined, 2),
+  }
+}
+
+/** The node checks the values. */
+function parse(text: string): Resource['properties'] {
+  if (!text.trimStart().startsWith('{'))
+    throw new Error('Write the properties as a JSON object, such as {"name": "a"}.')
+  return JSON.parse(text) as Resource['properties']
+}

@@ -1,0 +1,111 @@
+/**
+ * An action of an operator. It says what will happen, asks once, and says what has happened.
+ *
+ * @module
+ */
+
+import { hasCode } from '@rollcall/client/browser'
+import { useState, type ReactNode } from 'react'
+import { Store } from '../live/store.ts'
+import { closeDialog, openDialog } from './dialog.tsx'
+import { Failure } from './page.tsx'
+
+export interface Field {
+  readonly label: string
+  readonly value?: string | number
+  /** Default: one line of text. A list gives the choices. */
+  readonly kind?: 'number' | 'lines' | readonly string[]
+}
+
+export interface Plan {
+  readonly label: string
+  readonly effect: string
+  readonly fields?: readonly Field[]
+  /** Receives the values of the fields. Resolves with what has happened. */
+  readonly run: (...values: string[]) => Promise<string>
+  readonly progress?: ReactNode
+}
+
+const CONFLICT =
+  'Another client has changed it meanwhile, so nothing was saved. Copy your text, cancel, and begin again with the current version.'
+
+/** The result of the last action. */
+export const outcome = new Store('')
+
+export function ask(plan: Plan): void {
+  outcome.set('')
+  openDialog(plan.label, <Form {...plan} />)
+}
+
+export function Action(plan: Plan): ReactNode {
+  return <button onClick={() => ask(plan)}>{plan.label}</button>
+}
+
+export function Outcome(): ReactNode {
+  const text = outcome.use()
+  return (
+    <div role="status">
+      {text && (
+        <p className="outcome">
+          {text} <button onClick={() => outcome.set('')}>Close</button>
+        </p>
+      )}
+    </div>
+  )
+}
+
+function Form({ label, effect, fields = [], run, progress }: Plan): ReactNode {
+  const [isRunning, setRunning] = useState(false)
+  const [error, setError] = useState<Error>()
+  const submit = async (form: HTMLFormElement): Promise<void> => {
+    const inputs = form.querySelectorAll<HTMLInputElement>('input, textarea, select')
+    setRunning(true)
+    try {
+      outcome.set(await run(...Array.from(inputs, ({ value }) => value)))
+      if (form.isConnected) closeDialog()
+    } catch (thrown) {
+      const failure = hasCode(thrown, 'revision_conflict') ? new Error(CONFLICT) : (thrown as Error)
+      if (form.isConnected) setError(failure)
+      else outcome.set(`${label} failed: ${failure.message}`)
+    }
+    setRunning(false)
+  }
+  return (
+    <form
+      onSubmit={(event) => {
+        event.preventDefault()
+        if (!isRunning) void submit(event.currentTarget)
+      }}
+    >
+      <p>{effect}</p>
+      {fields.map((field) => (
+        <label key={field.label}>
+          {field.label}
+          <Input {...field} />
+        </label>
+      ))}
+      {isRunning ? progress : <Failure error={error} />}
+      <div className="actions">
+        <button type="button" onClick={closeDialog}>
+          {isRunning ? 'Close' : 'Cancel'}
+        </button>
+        <button className="primary" aria-disabled={isRunning}>
+          {label}
+        </button>
+      </div>
+    </form>
+  )
+}
+
+function Input({ value, kind }: Field): ReactNode {
+  if (kind === 'lines') return <textarea rows={10} spellCheck={false} defaultValue={value} />
+  if (kind === 'number') return <input type="number" min={0} required defaultValue={value} />
+  if (kind === undefined) return <input spellCheck={false} defaultValue={value} />
+  return (
+    <select>
+      {kind.map((choice) => (
+        <option key={choice}>{choice}</option>
+      ))}
+    </select>
+  )
+}

@@ -1,0 +1,148 @@
+/**
+ * The building blocks of a page.
+ *
+ * @module
+ */
+
+import { Fragment, useEffect, useRef, type ReactNode } from 'react'
+import { refine, route, type Params } from './route.ts'
+
+interface PageProps {
+  readonly title: string
+  /** Links to the pages above. */
+  readonly above?: ReactNode
+  /** The state in a sentence. */
+  readonly lead?: ReactNode
+  readonly error?: Error | undefined
+  readonly actions?: ReactNode
+  readonly aside?: ReactNode
+  readonly children?: ReactNode
+}
+
+export function Page({
+  title,
+  above,
+  lead,
+  error,
+  actions,
+  aside,
+  children,
+}: PageProps): ReactNode {
+  const heading = useRef<HTMLHeadingElement>(null)
+  useEffect(() => {
+    if (route.value.visit === 0) return
+    scrollTo(0, 0)
+    heading.current?.focus({ preventScroll: true })
+  }, [])
+  useEffect(() => {
+    document.title = `${title} · Rollcall`
+  }, [title])
+  return (
+    <>
+      <div className="head">
+        <div>
+          {above && <p className="above">{above}</p>}
+          <h1 ref={heading} tabIndex={-1}>
+            <bdi>{title}</bdi>
+          </h1>
+          <p className="lead">{lead}</p>
+        </div>
+        <div className="actions">{actions}</div>
+      </div>
+      <Failure error={error} />
+      <div className="columns">
+        <div className="content">{children}</div>
+        {aside && <div className="aside">{aside}</div>}
+      </div>
+    </>
+  )
+}
+
+export function Failure({
+  error,
+}: {
+  readonly error: Pick<Error, 'message'> | undefined
+}): ReactNode {
+  return (
+    error && (
+      <p className="notice" role="alert">
+        {error.message}
+      </p>
+    )
+  )
+}
+
+export function Card({
+  title,
+  children,
+}: {
+  readonly title: string
+  readonly children: ReactNode
+}): ReactNode {
+  return (
+    <section className="card">
+      <h2>{title}</h2>
+      {children}
+    </section>
+  )
+}
+
+/** Names with values. Omits those without a value. */
+export function Facts({ of }: { readonly of: Readonly<Record<string, ReactNode>> }): ReactNode {
+  const facts = Object.entries(of).filter(([, value]) => value !== undefined && value !== null)
+  return (
+    <dl>
+      {facts.map(([name, value]) => (
+        <Fragment key={name}>
+          <dt>
+            <bdi>{name}</bdi>
+          </dt>
+          <dd>
+            <bdi>{value}</bdi>
+          </dd>
+        </Fragment>
+      ))}
+    </dl>
+  )
+}
+
+/** A field for the parameter `q` of the page. */
+export function Filter({ label }: { readonly label: string }): ReactNode {
+  const { q = '' } = route.use().params
+  return (
+    <input
+      type="search"
+      aria-label={label}
+      placeholder={label}
+      value={q}
+      onChange={({ target }) => refine({ q: target.value })}
+    />
+  )
+}
+
+interface ChoiceProps {
+  readonly label: string
+  readonly param: keyof Params
+  readonly value: string
+  readonly options: Iterable<string>
+  /** The text for no choice, if that is possible. */
+  readonly all?: string
+}
+
+/** A menu for a parameter of the page. */
+export function Choice({ label, param, value, options, all }: ChoiceProps): ReactNode {
+  const values = [...new Set([value, ...options, ...(all ? [''] : [])])].sort()
+  return (
+    <select
+      aria-label={label}
+      value={value}
+      onChange={({ target }) => refine({ [param]: target.value })}
+    >
+      {values.map((option) => (
+        <option key={option} value={option}>
+          {option || all}
+        </option>
+      ))}
+    </select>
+  )
+}

@@ -1,0 +1,113 @@
+/**
+ * Instances as small squares. Each state has its own shape besides its colour.
+ *
+ * @module
+ */
+
+import type { RollGroup, RollState, ServiceRoll } from '@rollcall/protocol'
+import type { ReactNode } from 'react'
+import { to, toInstance } from './route.ts'
+import { number } from './text.tsx'
+
+/** In the order of the squares. */
+const NAMES: Readonly<Record<RollState, string>> = {
+  up: 'up',
+  older: 'up, older version',
+  starting: 'starting',
+  held: 'kept by protection',
+  unreachable: 'zone unreachable',
+  out_of_service: 'out of service',
+  down: 'down',
+  gone: 'gone lately',
+}
+const STATES = Object.keys(NAMES) as readonly RollState[]
+const SQUARES_MAX = 100
+
+export function total(groups: readonly RollGroup[], ...states: readonly RollState[]): number {
+  return groups.reduce((sum, { state, count }) => sum + (states.includes(state) ? count : 0), 0)
+}
+
+export function listed(groups: readonly RollGroup[]): number {
+  return groups.reduce((sum, { state, count }) => sum + (state === 'gone' ? 0 : count), 0)
+}
+
+/** A click on a square is a shortcut. With the keyboard, the page of the service leads to the same places. */
+export function Squares({
+  roll: { env, service, groups },
+}: {
+  readonly roll: ServiceRoll
+}): ReactNode {
+  const states = STATES.filter((state) => total(groups, state) > 0)
+  const squaresOf = (state: RollState): ReactNode[] => {
+    const known = groups.flatMap(({ zone, ids, ...group }) =>
+      group.state === state ? ids.map((id) => ({ zone, id })) : [],
+    )
+    const squares = known
+      .slice(0, SQUARES_MAX)
+      .map(({ zone, id }) => (
+        <i
+          key={`${zone} ${id}`}
+          className={`square ${state}`}
+          title={`${id} in ${zone}: ${NAMES[state]}`}
+          onClick={() => location.assign(toInstance({ env, service, zone, id }))}
+        />
+      ))
+    const more = total(groups, state) - squares.length
+    return more === 0
+      ? squares
+      : [
+          ...squares,
+          <small key={state} onClick={() => location.assign(to('service', { env, service }))}>
+            +{number(more)}
+          </small>,
+        ]
+  }
+  return (
+    <div
+      className="squares"
+      role="img"
+      aria-label={states.map((state) => `${total(groups, state)} ${NAMES[state]}`).join('; ')}
+    >
+      {states.flatMap(squaresOf)}
+    </div>
+  )
+}
+
+export function State({
+  state,
+  children = NAMES[state],
+}: {
+  readonly state: RollState
+  readonly children?: ReactNode
+}): ReactNode {
+  return (
+    <span className="state">
+      <i className={`square ${state}`} />
+      {children}
+    </span>
+  )
+}
+
+/** Explains the states that occur, each with a link to its services. */
+export function Legend({
+  groups,
+  href,
+}: {
+  readonly groups: readonly RollGroup[]
+  readonly href: (state: RollState) => string
+}): ReactNode {
+  const totals = STATES.map((state) => [state, total(groups, state)] as const).filter(
+    ([, sum]) => sum > 0,
+  )
+  return (
+    <p className="legend">
+      {totals.map(([state, sum]) => (
+        <a key={state} href={href(state)}>
+          <State state={state}>
+            {number(sum)} {NAMES[state]}
+          </State>
+        </a>
+      ))}
+    </p>
+  )
+}

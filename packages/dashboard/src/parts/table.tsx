@@ -1,0 +1,111 @@
+/**
+ * A table of any length. Only the rows near the screen are in the page.
+ *
+ * @module
+ */
+
+import { useWindowVirtualizer } from '@tanstack/react-virtual'
+import { memo, useLayoutEffect, useRef, useState, type ReactNode } from 'react'
+import type { ListRead } from '../live/use-read.ts'
+import { Failure } from './page.tsx'
+
+export interface Column<Row> {
+  readonly title: string
+  readonly cell: (row: Row) => ReactNode
+  readonly width?: string
+  /** `end`: aligned to the right. `wide`: omitted on narrow screens. */
+  readonly look?: 'end' | 'wide' | 'end wide'
+}
+
+interface TableProps<Row> {
+  readonly label: string
+  readonly rows: ListRead<Row>
+  readonly columns: readonly Column<Row>[]
+  readonly keyOf: (row: Row) => string | number
+  /** Shown if there are no rows. */
+  readonly empty: ReactNode
+}
+
+const ROW_PX = 44
+
+export function Table<Row>(props: TableProps<Row>): ReactNode {
+  const { value, error, more } = props.rows
+  if (!value) return <Failure error={error} />
+  if (value.length === 0) return <p className="empty">{props.empty}</p>
+  return (
+    <>
+      <table aria-label={props.label} aria-rowcount={value.length + 1}>
+        <thead>
+          <tr aria-rowindex={1}>
+            {props.columns.map(({ title, width, look }) => (
+              <th key={title} className={look} style={{ width }}>
+                {title}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <Body {...props} all={value} />
+      </table>
+      {more && <button onClick={more}>Show more</button>}
+    </>
+  )
+}
+
+function Body<Row>({
+  all,
+  columns,
+  keyOf,
+}: TableProps<Row> & { readonly all: readonly Row[] }): ReactNode {
+  const body = useRef<HTMLTableSectionElement>(null)
+  const [top, setTop] = useState(0)
+  // Anything above the table may change its height.
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(() =>
+      setTop(Math.round((body.current?.getBoundingClientRect().top ?? 0) + scrollY)),
+    )
+    observer.observe(document.body)
+    return () => observer.disconnect()
+  }, [])
+  const list = useWindowVirtualizer({
+    count: all.length,
+    estimateSize: () => ROW_PX,
+    overscan: 8,
+    scrollMargin: top,
+  })
+  const items = list.getVirtualItems()
+  return (
+    <tbody ref={body}>
+      <tr aria-hidden style={{ height: (items[0]?.start ?? top) - top }} />
+      {items.map(({ index }) => {
+        const row = all[index] as Row
+        return (
+          <tr
+            key={keyOf(row)}
+            ref={list.measureElement}
+            data-index={index}
+            aria-rowindex={index + 2}
+          >
+            <KeptCells row={row} columns={columns} />
+          </tr>
+        )
+      })}
+      <tr aria-hidden style={{ height: list.getTotalSize() + top - (items.at(-1)?.end ?? top) }} />
+    </tbody>
+  )
+}
+
+function Cells<Row>({
+  row,
+  columns,
+}: {
+  readonly row: Row
+  readonly columns: readonly Column<Row>[]
+}): ReactNode {
+  return columns.map(({ title, cell, look }) => (
+    <td key={title} className={look}>
+      {cell(row)}
+    </td>
+  ))
+}
+
+const KeptCells = memo(Cells) as typeof Cells

@@ -1,0 +1,145 @@
+/**
+ * The frame of all pages: navigation, the state of the node, and the current page.
+ *
+ * @module
+ */
+
+import { Fragment, type ReactNode } from 'react'
+import { roll, status, trouble } from '../live/roll.ts'
+import { ACCESS, setToken } from '../live/session.ts'
+import { BackupPage } from '../pages/backup.tsx'
+import { ClusterPage } from '../pages/cluster.tsx'
+import { GroupPage, GroupsPage } from '../pages/groups.tsx'
+import { InstancePage } from '../pages/instance.tsx'
+import { KeyPage, KeysPage } from '../pages/keys.tsx'
+import { LeadersPage } from '../pages/leaders.tsx'
+import { LeasePage, LeasesPage } from '../pages/leases.tsx'
+import { MachinesPage } from '../pages/machines.tsx'
+import { NamespacesPage } from '../pages/namespaces.tsx'
+import { ResourcePage } from '../pages/resources.tsx'
+import { ServicePage } from '../pages/service.tsx'
+import { ServicesPage } from '../pages/services.tsx'
+import { Outcome } from '../parts/action.tsx'
+import { Dialog } from '../parts/dialog.tsx'
+import { Failure, Page } from '../parts/page.tsx'
+import { route, to, type PageName, type Params } from '../parts/route.ts'
+import { State } from '../parts/squares.tsx'
+import { count, number } from '../parts/text.tsx'
+import { openSearch } from './search.tsx'
+import { SignIn } from './sign-in.tsx'
+
+/** Each page, and the entry of the navigation to which it belongs. */
+const PAGES: Readonly<Record<PageName, readonly [(params: Params) => ReactNode, PageName]>> = {
+  services: [ServicesPage, 'services'],
+  service: [ServicePage, 'services'],
+  instance: [InstancePage, 'services'],
+  machines: [MachinesPage, 'machines'],
+  namespaces: [NamespacesPage, 'namespaces'],
+  resource: [ResourcePage, 'namespaces'],
+  keys: [KeysPage, 'keys'],
+  key: [KeyPage, 'keys'],
+  leases: [LeasesPage, 'leases'],
+  lease: [LeasePage, 'leases'],
+  leaders: [LeadersPage, 'leaders'],
+  groups: [GroupsPage, 'groups'],
+  group: [GroupPage, 'groups'],
+  cluster: [ClusterPage, 'cluster'],
+  backup: [BackupPage, 'backup'],
+}
+
+const ENTRIES: readonly (readonly [page: PageName, text: string, heading?: string])[] = [
+  ['services', 'Services'],
+  ['machines', 'Machines'],
+  ['namespaces', 'Namespaces', 'Catalog'],
+  ['keys', 'Keys'],
+  ['leases', 'Leases'],
+  ['leaders', 'Leaders and locks', 'Coordination'],
+  ['groups', 'Worker groups'],
+  ['cluster', 'Cluster', 'Registry'],
+  ['backup', 'Backup'],
+]
+
+export function App(): ReactNode {
+  const { page, params, visit } = route.use()
+  const problem = trouble.use()
+  const env = status.useOnly((node) => node?.env ?? 'default')
+  const hasAnswered = roll.useOnly((all) => all !== undefined) || problem !== undefined
+  if (problem?.kind === 'refused' && problem.needsToken) return <SignIn />
+  const [Current, entry] = Object.hasOwn(PAGES, page) ? PAGES[page as PageName] : [UnknownPage]
+  return (
+    <div className="shell">
+      <Navigation current={entry} />
+      <main>
+        <button className="find" onClick={openSearch}>
+          Find a service, instance, machine or key <kbd>/</kbd>
+        </button>
+        <Warning />
+        {hasAnswered && <Current env={env} {...params} key={visit} />}
+        <Outcome />
+      </main>
+      <Dialog />
+    </div>
+  )
+}
+
+function Navigation({ current }: { readonly current: PageName | undefined }): ReactNode {
+  const node = status.use()
+  const isLive = trouble.use() === undefined
+  const counts: Partial<Record<PageName, number>> = node
+    ? { keys: node.keys, leases: node.leases, cluster: node.members }
+    : {}
+  return (
+    <header>
+      <a className="brand" href={to('services')}>
+        <img src="icon.svg" alt="" width={20} height={20} />
+        Rollcall
+      </a>
+      <nav>
+        {ENTRIES.map(([page, text, heading]) => (
+          <Fragment key={page}>
+            {heading && <small>{heading}</small>}
+            <a href={to(page)} aria-current={page === current && 'page'}>
+              {text} {counts[page] !== undefined && <span>{number(counts[page])}</span>}
+            </a>
+          </Fragment>
+        ))}
+        <a href="manual/README.html">Manual</a>
+      </nav>
+      <div className="health">
+        {node && isLive && (
+          <a href={to('cluster')}>
+            <State state={node.alive === node.members ? 'up' : 'held'}>
+              {node.alive} of {count(node.members, 'node')} alive
+            </State>
+            <small>
+              {node.node} in {node.zone}
+            </small>
+          </a>
+        )}
+        {ACCESS.token !== undefined && <button onClick={() => setToken()}>Sign out</button>}
+      </div>
+    </header>
+  )
+}
+
+/** Says why the page may be outdated. */
+function Warning(): ReactNode {
+  const [problem, node] = [trouble.use(), status.use()]
+  const message = [
+    problem?.kind === 'refused' && problem.message,
+    problem &&
+      'The node does not answer. This page shows its last state, and reconnects by itself.',
+    node?.isolated && 'This node is cut off from most members, so its lists may be outdated.',
+    node &&
+      node.catalog !== 'ok' &&
+      `The catalog is ${node.catalog}, and accepts no writes. Service discovery keeps working.`,
+    node?.unreachableZones.map((zone) => `No changes arrive from zone ${zone}.`).join(' '),
+  ].find(Boolean)
+  return message && <Failure error={{ message }} />
+}
+
+function UnknownPage(): ReactNode {
+  return (
+    <Page title="Unknown page" lead="Check the address, or choose a page from the navigation." />
+  )
+}

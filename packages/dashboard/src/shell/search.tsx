@@ -1,0 +1,132 @@
+/**
+ * Finds services, instances, resources, keys and namespaces at once.
+ *
+ * @module
+ */
+
+import { useState, type ReactNode } from 'react'
+import { roll } from '../live/roll.ts'
+import { api } from '../live/session.ts'
+import { useRead } from '../live/use-read.ts'
+import { readSubtree } from '../pages/namespace-actions.tsx'
+import { nameOf, toResource } from '../pages/resources.tsx'
+import { closeDialog, openDialog } from '../parts/dialog.tsx'
+import { Failure } from '../parts/page.tsx'
+import { to, toInstance } from '../parts/route.ts'
+
+interface Hit {
+  readonly name: string
+  readonly kind: string
+  readonly href: string
+}
+
+/** Hits of each kind. */
+const limit = 6
+
+export function openSearch(): void {
+  openDialog('Find', <Search />)
+}
+
+function Search(): ReactNode {
+  const [typed, setTyped] = useState('')
+  const text = typed.trim()
+  const { value: namespaces = [] } = useRead(() => readSubtree(''), [])
+  const { value: asked } = useRead(() => askNode(text), [text])
+  const answer = asked?.text === text ? asked : undefined
+  const best = (hits: readonly Hit[]): Hit[] =>
+    hits
+      .filter(({ name }) => text && name.toLowerCase().includes(text.toLowerCase()))
+      .sort((left, right) => left.name.length - right.name.length)
+      .slice(0, limit)
+  const hits = [
+    ...best(
+      Array.from(roll.value?.values() ?? [], ({ env, service }) => ({
+        name: service,
+        kind: `service in ${env}`,
+        href: to('service', { env, service }),
+      })),
+    ),
+    ...best(
+      namespaces.map(({ path }) => ({
+        name: path,
+        kind: 'namespace',
+        href: to('namespaces', { ns: path }),
+      })),
+    ),
+    ...(answer?.hits ?? []),
+  ]
+  return (
+    <>
+      <form
+        data-index
+        onSubmit={(event) => {
+          event.preventDefault()
+          if (!hits[0]) return
+          closeDialog()
+          location.assign(hits[0].href)
+        }}
+      >
+        <input
+          aria-label="Find"
+          placeholder="A name, an address, or the start of a key"
+          maxLength={128}
+          value={typed}
+          onChange={({ target }) => setTyped(target.value)}
+        />
+      </form>
+      <ul className="hits">
+        {hits.map(({ name, kind, href }) => (
+          <li key={href} data-index>
+            <a href={href} onClick={closeDialog}>
+              <bdi>{name}</bdi> <small>{kind}</small>
+            </a>
+          </li>
+        ))}
+      </ul>
+      {text && answer && hits.length === 0 && <p>Nothing matches.</p>}
+      <Failure error={answer?.error} />
+      <button onClick={closeDialog}>Close</button>
+    </>
+  )
+}
+
+/** Instances are found even if the catalog is unavailable. */
+async function askNode(
+  text: string,
+): Promise<{ text: string; hits: Hit[]; error?: Error | undefined }> {
+  if (text === '') return { text, hits: [] }
+  const answers = await Promise.allSettled([
+    findInstances(text),
+    findResources(text),
+    findKeys(text),
+  ])
+  const hits = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []))
+  return {
+    text,
+    hits,
+    error: answers.find((answer) => answer.status === 'rejected')?.reason as Error | undefined,
+  }
+}
+
+async function findInstances(text: string): Promise<Hit[]> {
+  const found = (await api().findInstances(text)).slice(0, limit)
+  return found.map((instance) => ({
+    name: instance.id,
+    kind: `instance of ${instance.service}`,
+    href: toInstance(instance),
+  }))
+}
+
+async function findResources(value: string): Promise<Hit[]> {
+  const { hits } = await api().search({ value, mode: 'contains', limit })
+  return hits.map((hit) => ({
+    name: nameOf(hit),
+    kind: `${hit.type} in ${hit.ns}`,
+    href: toResource(hit),
+  }))
+}
+
+async function findKeys(prefix: string): Promise<Hit[]> {
+  const { entries } = await api().kv.list({ prefix, limit, keysOnly: true })
+  return entries.map(({ key: name }) => ({ name, kind: 'key', href: to('key', { name }) }))
+}
