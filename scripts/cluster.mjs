@@ -7,7 +7,7 @@
  */
 import { Child, stopRequests } from './child.mjs'
 import { StepFailure } from './run-step.mjs'
-import { fetchEtcd, setUp } from './setup.mjs'
+import { fetchProgram, setUp } from './setup.mjs'
 
 const COMMAND = 'packages/cli/bin/rollcall.js'
 /** The Node options in the first lines of the command. */
@@ -20,7 +20,7 @@ process.exitCode = await runCluster()
 async function runCluster() {
   try {
     setUp()
-    fetchEtcd()
+    fetchProgram('etcd')
   } catch (error) {
     if (error instanceof StepFailure) return 1
     throw error

@@ -7,7 +7,7 @@
  * @module
  */
 import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import {
   INSTALLED_NOTE,
@@ -18,7 +18,11 @@ import {
 } from './installed-packages.mjs'
 import { ROOT, StepFailure, runStep } from './run-step.mjs'
 
-const ETCD_RELEASES = ['bookworm', 'trixie']
+/** The files that each program has after its download. */
+const PROGRAMS = {
+  etcd: ['bookworm/usr/bin/etcd', 'trixie/usr/bin/etcd'],
+  chromium: [process.env['CHROMIUM'] ?? 'chromium'],
+}
 const NODE_MIN = { major: 20, minor: 11 }
 
 /** Throws `StepFailure` after it has printed the error. */
@@ -46,26 +50,24 @@ export function setUp() {
 /** The name that the test runner looks for. */
 export { setUp as setup }
 
-/** Downloads etcd for the tests. A failure is only printed; the tests that need etcd then fail. */
-export function fetchEtcd() {
-  if (ETCD_RELEASES.every((release) => existsSync(join(ROOT, etcdOf(release))))) return
+/**
+ * Downloads a program for the tests. A failure is only printed; the tests that need it then fail.
+ *
+ * @param {keyof typeof PROGRAMS} name
+ */
+export function fetchProgram(name) {
+  if (PROGRAMS[name].every((file) => existsSync(resolve(ROOT, '.cache/debian', name, file)))) return
   try {
     runStep({
-      name: 'etcd',
-      doing: 'downloading the packages of two releases with apt (nothing is installed)',
+      name,
+      doing: 'downloading its packages with apt (nothing is installed)',
       command: process.execPath,
-      args: ['node_modules/tsx/dist/cli.mjs', 'scripts/debian/etcd.ts'],
-      advice:
-        'This step needs Debian with working package sources. The tests that need etcd will fail.',
+      args: ['node_modules/tsx/dist/cli.mjs', `scripts/debian/${name}.ts`],
+      advice: `This step needs Debian with working package sources. The tests that need ${name} will fail.`,
     })
   } catch (error) {
     if (!(error instanceof StepFailure)) throw error
   }
-}
-
-/** @param {string} release */
-function etcdOf(release) {
-  return `.cache/debian/etcd/${release}/usr/bin/etcd`
 }
 
 function checkNode() {

@@ -12,7 +12,7 @@ import { dirname, join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { Child, describeEnd, stopRequests } from './child.mjs'
 import { ROOT, StepFailure, formatSeconds } from './run-step.mjs'
-import { fetchEtcd, setUp } from './setup.mjs'
+import { fetchProgram, setUp } from './setup.mjs'
 import { formatTable, sumUp, tallyCheck, tallyTests } from './tally.mjs'
 import { THEMES, reportOf, selectThemes } from './themes.mjs'
 
@@ -58,7 +58,8 @@ function runSetup(selected) {
   const row = (tally) => ({ theme: 'setup', durationMs: performance.now() - sinceMs, ...tally })
   try {
     setUp()
-    if (selected.some(({ needsEtcd }) => needsEtcd)) fetchEtcd()
+    for (const program of new Set(selected.flatMap(({ needs = [] }) => needs)))
+      fetchProgram(program)
     return row(tallyCheck('success', true))
   } catch (error) {
     if (error instanceof StepFailure) return row(tallyCheck(`"${error.message}"`, false))

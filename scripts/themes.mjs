@@ -14,7 +14,7 @@ import { availableParallelism } from 'node:os'
  * @property {string} group A name that selects several themes at once.
  * @property {'check' | 'tests'} kind A check counts as one, tests count one by one.
  * @property {readonly string[]} args What Node runs.
- * @property {boolean} [needsEtcd] Whether its tests start etcd.
+ * @property {readonly ('etcd' | 'chromium')[]} [needs] The programs that its tests start.
  */
 
 /**
@@ -63,7 +63,11 @@ export function reportOf(name) {
  */
 const workers = (perCore) => `--maxWorkers=${Math.ceil(availableParallelism() * perCore)}`
 
-/** The checks run the same commands as the scripts in `package.json`. */
+/**
+ * The checks run the same commands as the scripts in `package.json`.
+ *
+ * @type {readonly Theme[]}
+ */
 export const THEMES = [
   check('format', 'node_modules/prettier/bin/prettier.cjs', '--check', '--log-level=warn', '.'),
   check('lint', 'node_modules/oxlint/bin/oxlint', '--type-aware', '--deny-warnings'),
@@ -81,8 +85,8 @@ export const THEMES = [
   check('types', 'node_modules/typescript/bin/tsc', '-p', 'tsconfig.json'),
   tests('unit', 'check', workers(1.5)),
   tests('simulator', 'simulator'),
-  { ...tests('etcd', 'etcd', workers(2)), needsEtcd: true },
-  { ...tests('process', 'process', workers(2)), needsEtcd: true },
+  { ...tests('etcd', 'etcd', workers(2)), needs: ['etcd'] },
+  { ...tests('process', 'process', workers(2)), needs: ['etcd', 'chromium'] },
   tests('alone', 'process'),
 ]
 

@@ -1,0 +1,126 @@
+/**
+ * How a browser reaches the dashboard: tokens, proxies, many tabs, and nodes that fail.
+ *
+ * @module
+ */
+
+import { once } from 'node:events'
+import { readdirSync, readFileSync } from 'node:fs'
+import { createServer, request } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
+import { pipeline } from 'node:stream'
+import { gzipSync } from 'node:zlib'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
+import { launchChromium } from '../../scripts/debian/launch-chromium.ts'
+import { ROOT } from './support/child.ts'
+import { freePort } from './support/free-port.ts'
+import { call, callJson, instanceUrl, registration } from './support/http.ts'
+import { startServer } from './support/spawn-server.ts'
+import { act, openTab, press, sees } from './support/tab.ts'
+
+const TOKEN = 'secret-of-the-test'
+const browser = await launchChromium()
+afterAll(() => browser.close())
+
+const register = (url: string, service: string) =>
+  callJson(instanceUrl(url, service, 'a'), {
+    method: 'PUT',
+    body: registration(),
+    headers: { authorization: `Bearer ${TOKEN}` },
+  })
+
+/** Serves a node below `/tools/rollcall`, and records the requested paths. */
+async function proxyTo(target: string) {
+  const paths: string[] = []
+  const proxy = createServer((incoming, outgoing) => {
+    const { url = '', method, headers } = incoming
+    paths.push(url)
+    const forwarded = request(
+      target + url.replace('/tools/rollcall', ''),
+      { method, headers },
+      (answer) => {
+        pipeline(answer, outgoing.writeHead(answer.statusCode ?? 502, answer.headers), () => {})
+      },
+    )
+    incoming.pipe(forwarded).on('error', () => outgoing.destroy())
+  }).listen(0, '127.0.0.1')
+  await once(proxy, 'listening')
+  onTestFinished(() => proxy.close().closeAllConnections())
+  return { paths, url: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}/tools/rollcall/` }
+}
+
+test('behind a token and a path prefix, the token stays in its tab and out of all addresses', async () => {
+  await using server = await startServer({ args: ['--token', TOKEN] })
+  await register(server.url, 'billing')
+  const [context, { url, paths }] = await Promise.all([browser.newContext(), proxyTo(server.url)])
+  const tab = await openTab(context, url)
+  for (const [token, shown] of [
+    ['wrong', 'refused this token'],
+    [TOKEN, 'billing'],
+  ] as const) {
+    await tab.getByLabel('Token').fill(token)
+    await press(tab, 'Sign in')
+    await sees(tab, shown)
+  }
+  await tab.getByRole('link', { name: 'billing' }).click()
+  await sees(tab, 'http://127.0.0.1:8080')
+  await sees(await openTab(context, url), 'This node needs its token')
+  expect(JSON.stringify([paths, tab.url(), await context.storageState()])).not.toContain(TOKEN)
+  expect(paths.filter((path) => !path.startsWith('/tools/rollcall/'))).toEqual([])
+  await press(tab, 'Sign out')
+  await sees(tab, 'This node needs its token')
+  for (const path of ['..%2Fmain.js', '%2Fetc/a.js', 'nothing.js']) {
+    expect((await call(`${server.url}/ui/${path}`)).status).toBe(404)
+  }
+})
+
+test('seven tabs share one stream, which outlives the first tab and a restart of the node', async () => {
+  await using server = await startServer({ http: `127.0.0.1:${await freePort()}` })
+  const [context, { url, paths }] = await Promise.all([browser.newContext(), proxyTo(server.url)])
+  const first = await openTab(context, url)
+  const tabs = await Promise.all(Array.from({ length: 6 }, () => openTab(context, url)))
+  await register(server.url, 'before')
+  for (const tab of [first, ...tabs]) await sees(tab, 'before')
+  expect(paths.filter((path) => path.endsWith('/overview'))).toHaveLength(1)
+  await first.close()
+  await server.kill9()
+  for (const tab of tabs) await sees(tab, 'reconnects by itself')
+  await using again = await startServer({ http: server.http })
+  await register(again.url, 'after')
+  for (const tab of tabs) {
+    await sees(tab, 'after')
+    expect(await tab.getByText(/before|reconnects/).count()).toBe(0)
+  }
+})
+
+test('a browser without shared workers removes a lost member, and /docs leads to the manual', async () => {
+  await using server = await startServer({ args: ['--id', 'n1'] })
+  await using other = await startServer({ args: ['--id', 'n2', '--peers', server.http] })
+  const context = await browser.newContext()
+  await context.addInitScript('delete window.SharedWorker')
+  const tab = await openTab(context, `${server.url}/ui#cluster`)
+  await sees(tab, '2 of 2 nodes alive')
+  await other.kill9()
+  expect(await act(tab, 'Remove')).toMatch(/n2 no longer counts.* → Removed n2/)
+  await sees(tab, '1 of 1 node alive')
+
+  await tab.goto(`${server.url}/docs`)
+  expect(await tab.locator('.opblock-summary').first().innerText()).toMatch(/^PUT.*Register/s)
+  for (const link of await tab.locator('.info a[href*="ui/"]').all()) {
+    expect(
+      (await call(new URL((await link.getAttribute('href')) ?? '', tab.url()).href)).status,
+    ).toBe(200)
+  }
+  await tab.goto(`${server.url}/ui/manual/docs/zones.html`)
+  await tab.getByRole('link', { name: '--cluster-secret' }).click()
+  expect(await tab.locator(':target').innerText()).toBe('Secure a cluster')
+})
+
+test('all scripts together have less than 200 KB when compressed', () => {
+  const assets = join(ROOT, 'dist/ui/assets')
+  const sizes = readdirSync(assets)
+    .filter((name) => name.endsWith('.js'))
+    .map((name) => gzipSync(readFileSync(join(assets, name)), { level: 3 }).length)
+  expect(sizes.reduce((left, right) => left + right)).toBeLessThan(200_000)
+})

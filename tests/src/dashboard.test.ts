@@ -1,0 +1,246 @@
+/**
+ * The pages of the dashboard in Chromium, against a real node with the data of the demo.
+ *
+ * @module
+ */
+
+import { RollcallClient } from '@rollcall/client'
+import { untilAborted } from '@rollcall/runtime'
+import axe from 'axe-core'
+import { afterAll, expect, test } from 'vitest'
+import { launchChromium } from '../../scripts/debian/launch-chromium.ts'
+import { fillSample } from './demo/sample.ts'
+import { registration } from './support/http.ts'
+import { startCli } from './support/run-cli.ts'
+import { startServer } from './support/spawn-server.ts'
+import { act, openTab, press, sees } from './support/tab.ts'
+
+const [server, browser] = await Promise.all([startServer(), launchChromium()])
+const context = await browser.newContext()
+const client = new RollcallClient({ servers: [server.url] })
+await fillSample(client)
+const { id: lease } = await client.leases.grant({ ttlMs: 3_600_000, name: 'holder' })
+await client.locks.acquire('reindex', { owner: 'job-1', lease })
+afterAll(async () => {
+  for (const part of [client, browser, server]) await part[Symbol.asyncDispose]()
+})
+
+const open = (page = '') => openTab(context, `${server.url}/ui/#${page}`)
+const valueOf = async (key: string) => new TextDecoder().decode((await client.kv.get(key))?.value)
+
+test('a registered instance appears, and a killed one becomes an outline that says why', async () => {
+  const tab = await openTab(context, server.url)
+  await sees(tab, 'checkout-web')
+  await using program = startCli(
+    `register cart c-1 --port 1 --ttl 9s --server ${server.url}`.split(' '),
+  )
+  const row = tab.getByRole('row').filter({ hasText: 'cart' })
+  await row.locator('.square.up').waitFor()
+  await program.kill9()
+  await row.locator('.square.gone').click()
+  await sees(tab, /"c-1" of "cart" was evicted .* no renewal within the ttl/)
+})
+
+test('a shard is shown at both workers while it moves', async () => {
+  const tab = await open('group?name=metric-fetchers')
+  const mayStop = new AbortController()
+  const work = (name: string) =>
+    void client.work('metric-fetchers', {
+      member: { name },
+      ttlMs: 300_000,
+      run: (_shard, { signal }) => untilAborted(signal).then(() => untilAborted(mayStop.signal)),
+    })
+  const shards = (name: string, kind: string) =>
+    tab.getByRole('row').filter({ hasText: name }).locator(kind)
+  work('first')
+  await shards('first', '.shard[title]').nth(9).waitFor()
+  work('second')
+  await shards('first', '.leaving').nth(4).waitFor()
+  expect(await shards('second', '.coming bdi').allInnerTexts()).toEqual(
+    await shards('first', '.leaving bdi').allInnerTexts(),
+  )
+  mayStop.abort()
+  await shards('second', '.shard[title]').nth(4).waitFor()
+  await sees(tab, 'Each has an owner')
+  expect(await act(tab, 'Drain')).toMatch(/hands over 5 shards.* → .*is now draining/)
+  await shards('first', '.shard[title]').nth(9).waitFor()
+})
+
+test('axe finds nothing, and nothing is wider than the screen: narrow and dark, wide and light', async () => {
+  const [machine] = (await client.resources.list({ type: 'machine' })).resources
+  const pages = {
+    services: 'Let them go',
+    'service?service=orders': 'not here?',
+    'instance?service=orders&id=o-1': 'Metadata',
+    machines: 'db-1',
+    'namespaces?ns=shop': 'warnAt',
+    [`resource?type=machine&ns=${machine?.ns}&id=${machine?.id}`]: 'Revision',
+    keys: 'flags/',
+    leases: 'holder',
+    [`lease?id=${lease}`]: 'It has no keys',
+    leaders: 'job-1',
+    groups: 'metric-fetchers',
+    'group?name=metric-fetchers': 'Generation',
+    cluster: 'Engine',
+    backup: 'Backup file',
+    'key?name=config/orders': 'retries',
+  }
+  const tab = await open()
+  await tab.evaluate(axe.source)
+  const found: unknown[] = []
+  const examine = async (page: string) => {
+    for (const [width, colorScheme] of [
+      [375, 'dark'],
+      [1_440, 'light'],
+    ] as const) {
+      await tab.setViewportSize({ width, height: 800 })
+      await tab.emulateMedia({ colorScheme })
+      const violations = await tab.evaluate<axe.Result[]>(
+        'axe.run({ resultTypes: ["violations"] }).then((all) => all.violations)',
+      )
+      found.push(...violations.map(({ id, nodes }) => [page, width, id, nodes[0]?.html]))
+      if (await tab.evaluate('document.documentElement.scrollWidth > innerWidth'))
+        found.push([page, width, 'too wide'])
+    }
+  }
+  for (const [page, text] of Object.entries(pages)) {
+    await tab.goto(`${server.url}/ui/#${page}`)
+    await sees(tab, text)
+    await examine(page)
+  }
+  await press(tab, 'Edit')
+  await examine('dialog')
+  expect(found).toEqual([])
+})
+
+test('the keyboard alone finds an instance and takes it out of service', async () => {
+  const tab = await open()
+  const type = async (keys: string, shown: string | RegExp) => {
+    for (const key of keys.split(' ')) await tab.keyboard.press(key)
+    await sees(tab, shown)
+  }
+  await sees(tab, 'mailer')
+  await type('?', 'Show this list')
+  await type('Escape / m a i l', 'service in default')
+  await type('Enter', 'm-4')
+  await type(
+    'ArrowDown ArrowDown ArrowDown ArrowUp Enter',
+    /"m-2" of "mailer" is registered and up/,
+  )
+  await type('Tab Enter', 'mailer then has 3 instances up')
+  await type('Tab Enter', 'm-2 is now out of service')
+  expect((await client.instance({ service: 'mailer', id: 'm-2' })).status).toBe('out_of_service')
+  await type('/ d b', 'machine in shop/db')
+  await type('ArrowDown Enter', 'Takes hostnames')
+  await type('/ f l a', 'flags/new-checkout')
+  await type('Escape / m - 3', 'instance of mailer')
+})
+
+test('an operator changes and deletes an instance, and ends a protection', async () => {
+  const at = { service: 'search-index', id: 's-7' }
+  const tab = await open('instance?service=search-index&id=s-7')
+  expect(await act(tab, 'Put back in service')).toContain('→ s-7 is now up')
+  expect(await act(tab, 'Change weight', { Weight: '5' })).toContain('now has the weight 5')
+  expect(await client.instance(at)).toMatchObject({ status: 'up', weight: 5 })
+  await act(tab, 'Delete')
+  await sees(tab, 'was cancelled at')
+  for (let id = 0; id < 12; id += 1)
+    await client.register({ service: 'silent', id: `s${id}` }, registration({ ttlMs: 9_000 }))
+  await tab.goto(`${server.url}/ui/#service?service=silent`)
+  expect(await act(tab, 'Let them go')).toMatch(/removes \d+ instances.* → Ended/)
+  await sees(tab, 'No instance is listed')
+})
+
+test('an edit of a key keeps its lease and its line ends, and never overwrites a newer value', async () => {
+  await client.kv.put('motd', 'old')
+  const tab = await open('key?name=motd')
+  await press(tab, 'Edit')
+  await client.kv.put('motd', 'of\r\nothers', { lease })
+  await tab.locator('pre', { hasText: 'others' }).waitFor()
+  await press(tab, 'Edit')
+  await sees(tab, 'Another client has changed it')
+  expect(await valueOf('motd')).toBe('of\r\nothers')
+  await press(tab, 'Cancel')
+  await act(tab, 'Edit', { Value: 'my\nown' })
+  expect([await valueOf('motd'), (await client.kv.get('motd'))?.lease]).toEqual([
+    'my\r\nown',
+    lease,
+  ])
+  await tab.locator('pre', { hasText: 'own' }).waitFor()
+  await act(tab, 'Delete')
+  await sees(tab, 'This key does not exist')
+  expect(await tab.locator('.events :is(code, small)').allInnerTexts()).toEqual([
+    'deleted',
+    'my own',
+    'of others',
+  ])
+})
+
+test('an operator moves a subtree, and finds, edits and deletes a resource in it', async () => {
+  const tab = await open('namespaces?ns=shop')
+  await client.namespaces.create('', { name: 'eu', kind: 'inner' })
+  expect(await act(tab, 'Move', { Parent: 'eu' })).toMatch(
+    /with 2 namespaces below.* → Moved shop to eu\/shop/,
+  )
+  await tab.getByRole('link', { name: 'eu', exact: true }).waitFor()
+  await tab.getByLabel('Search resources').fill('10.5.1.3')
+  await tab.getByRole('link', { name: 'db-3' }).click()
+  await act(tab, 'Edit', { Properties: '{"hostname":"db-3","rack":"r9"}' })
+  const { hits } = await client.search({ value: 'r9' })
+  expect(hits.map(({ ns, properties }) => [ns, properties['ip']])).toEqual([
+    ['eu/shop/db', undefined],
+  ])
+  await act(tab, 'Delete')
+  expect((await client.search({ value: 'r9' })).hits).toEqual([])
+})
+
+test('markup, right-to-left text and emoji stay text', async () => {
+  const text = `<img src=x onerror="alert(1)"></td>'$(id)' #?&% \u202Eمرحبا 🎉`
+  await client.register(
+    { service: 'a-odd', id: 'a/b' },
+    registration({ version: '<img src=x>🎉', metadata: { [text]: text } }),
+  )
+  await client.kv.put(text, text)
+  const tab = await open()
+  await sees(tab, '<img src=x>🎉')
+  await tab.locator('[title^="a/b"]').click()
+  await sees(tab, 'Metadata')
+  expect(await tab.locator('dl').last().textContent()).toBe(text + text)
+  await tab.getByRole('link', { name: 'Keys' }).click()
+  await tab.getByRole('link', { name: 'onerror' }).click()
+  expect([await tab.locator('pre').textContent(), await tab.locator('h1').textContent()]).toEqual([
+    text,
+    text,
+  ])
+  expect(await tab.locator('.command').textContent()).toContain(String.raw`</td>'\''$(id)'\'' `)
+  expect(await tab.locator('main img').count()).toBe(0)
+})
+
+test('a long table has only the rows near the screen, and reaches its end', async () => {
+  await Promise.all(Array.from({ length: 520 }, (_, at) => client.kv.put(`many/${1_000 + at}`, '')))
+  const tab = await open('keys?q=many/')
+  await press(tab, 'Show more')
+  await tab.locator('[aria-rowcount="521"]').waitFor()
+  await tab.evaluate('scrollBy(0, 1e6)')
+  await sees(tab, 'many/1519')
+  expect(await tab.getByRole('row').count()).toBeLessThan(50)
+})
+
+test('a downloaded backup restores the catalog, and a wrong file changes nothing', async () => {
+  const tab = await open('backup')
+  const [download] = await Promise.all([
+    tab.waitForEvent('download'),
+    press(tab, 'Download a backup'),
+  ])
+  await client.kv.put('flags/new-checkout', 'off')
+  await tab
+    .getByLabel('Backup file')
+    .setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer: Buffer.from('a\n') })
+  await tab.getByRole('alert').waitFor()
+  await tab.getByLabel('Backup file').setInputFiles(await download.path())
+  await sees(tab, 'This replaces the whole catalog')
+  expect(await valueOf('flags/new-checkout')).toBe('off')
+  await press(tab, 'Restore')
+  await sees(tab, /Restored \d+ records/)
+  expect(await valueOf('flags/new-checkout')).toBe('on')
+})

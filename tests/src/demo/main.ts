@@ -1,0 +1,34 @@
+/**
+ * `npm run demo`: two zones with sample data in temporary folders, until Ctrl-C.
+ * With `-- --screenshots`, it writes the pictures of the manual and ends.
+ *
+ * @module
+ */
+
+import { RollcallClient } from '@rollcall/client'
+import { stopRequests } from '../../../scripts/child.mjs'
+import { startServer } from '../support/spawn-server.ts'
+import { fillSample, workOnSample } from './sample.ts'
+
+const done = new AbortController()
+stopRequests().addEventListener('abort', () => done.abort())
+await using east = await startServer({ args: ['--id', 'n1', '--zone', 'east'] })
+await using west = await startServer({
+  args: ['--id', 'n2', '--zone', 'west', '--peers', east.http],
+})
+await using client = new RollcallClient({ servers: [east.url] })
+await using ofWest = new RollcallClient({ servers: [west.url] })
+await fillSample(client)
+for (const at of [1, 2, 3, 4]) {
+  await ofWest.register(
+    { service: 'orders', id: `w-${at}` },
+    { addresses: [`http://10.9.2.${at}:8080`], version: '5.1.0', ttlMs: 86_400_000 },
+  )
+}
+const working = workOnSample(client, done.signal)
+process.stdout.write(`dashboard: ${east.url}/ui/\nCtrl-C stops the demo and deletes its data.\n`)
+if (process.argv.includes('--screenshots')) {
+  const { takeScreenshots } = await import('./screenshots.ts')
+  await takeScreenshots(east.url).finally(() => done.abort())
+}
+await working

@@ -1,0 +1,25 @@
+import { join } from 'node:path'
+import { launchChromium } from '../../../scripts/debian/launch-chromium.ts'
+import { ROOT } from '../support/child.ts'
+
+const PICTURES = [
+  { name: 'services', page: 'services', shows: '.notice' },
+  { name: 'service', page: 'service?service=orders', shows: 'text=not here?' },
+  { name: 'group', page: 'group?name=metric-fetchers', shows: 'td .leaving' },
+  { name: 'namespaces', page: 'namespaces?ns=shop', shows: 'text=warnAt' },
+  { name: 'cluster', page: 'cluster', shows: 'text=Risks', isDark: true },
+]
+
+/** Writes `docs/images/` from a node with the sample data. */
+export async function takeScreenshots(url: string): Promise<void> {
+  await using browser = await launchChromium()
+  for (const { name, page, shows, isDark } of PICTURES) {
+    await using tab = await browser.newPage({
+      viewport: { width: 1_360, height: 720 },
+      colorScheme: isDark ? 'dark' : 'light',
+    })
+    await tab.goto(`${url}/ui/#${page}`)
+    for (const selector of ['td', shows]) await tab.waitForSelector(selector, { timeout: 100_000 })
+    await tab.screenshot({ path: join(ROOT, 'docs/images', `${name}.png`) })
+  }
+}

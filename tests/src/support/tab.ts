@@ -1,0 +1,53 @@
+/**
+ * A tab of a real browser with the dashboard.
+ *
+ * @module
+ */
+
+import type { BrowserContext, Page } from 'playwright-core'
+import { expect, onTestFinished } from 'vitest'
+
+/** Opens a tab for one test, which fails for an exception, a violated policy, or a request to another origin. */
+export async function openTab(context: BrowserContext, url: string): Promise<Page> {
+  const tab = await context.newPage()
+  const problems: string[] = []
+  tab.setDefaultTimeout(100_000)
+  tab.on('pageerror', ({ message }) => problems.push(message))
+  tab.on(
+    'console',
+    (line) => line.text().includes('Content Security Policy') && problems.push(line.text()),
+  )
+  tab.on(
+    'request',
+    (request) =>
+      new URL(request.url()).origin === new URL(url).origin || problems.push(request.url()),
+  )
+  onTestFinished(async () => {
+    await tab.close()
+    expect(problems).toEqual([])
+  })
+  await tab.goto(url)
+  return tab
+}
+
+export async function sees(tab: Page, text: string | RegExp): Promise<void> {
+  await tab.getByText(text).first().waitFor()
+}
+
+export async function press(tab: Page, name: string): Promise<void> {
+  await tab.getByRole('button', { name, exact: true }).last().click()
+}
+
+/** Runs an action, and returns what the page said before and after it. */
+export async function act(
+  tab: Page,
+  label: string,
+  fields: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  await press(tab, label)
+  const dialog = tab.getByRole('dialog')
+  const before = await dialog.locator('p').first().innerText()
+  for (const [name, value] of Object.entries(fields)) await dialog.getByLabel(name).fill(value)
+  await press(tab, label)
+  return `${before} → ${await tab.locator('.outcome, dialog .notice').innerText()}`
+}
