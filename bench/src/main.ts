@@ -11,6 +11,7 @@ import { join, relative } from 'node:path'
 import { systemClock } from '@rollcall/runtime'
 import { catalogScenarios } from './catalog/index.ts'
 import { clusterScenarios } from './cluster/index.ts'
+import { dashboardScenarios } from './dashboard/index.ts'
 import { groupScenarios } from './groups/index.ts'
 import { instanceScenarios } from './instances/index.ts'
 import { Peers } from './suite/peers.ts'
@@ -33,6 +34,7 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   cluster: clusterScenarios,
   groups: groupScenarios,
   resources: resourceScenarios,
+  dashboard: dashboardScenarios,
   zones: zoneScenarios,
 }
 const PEER_SECONDS = { quick: 2, full: 8 }

@@ -18,7 +18,7 @@ export interface Options {
 
 export const USAGE = `Usage: npm run bench -- SUITE [--only NAME,…] [--quick] [--profile] [--no-build]
 
-  SUITE       instances, catalog, groups, resources: one node; replication: three;
+  SUITE       instances, catalog, groups, resources, dashboard: one node; replication: three;
               cluster: two on an etcd; zones: 2 to 10 zones
   --only      run these scenarios only
   --quick     short and small, to see that it works; results go to .cache/bench-results
