@@ -11,7 +11,8 @@ const fromSource = {
 const ALONE = ['tests/src/*pressure.test.ts']
 
 /** Short files whose tests take long. */
-const LONG = /tests\/src\/(catalog-crash|cluster-join|members|members-apart|robustness)\.test\.ts$/
+const LONG =
+  /tests\/src\/(catalog-crash|cluster-join|etcd-restore|groups|package|members|members-apart|robustness)\.test\.ts$/
 
 /** Starts the long files first, so that the last ones are short and all workers end together. */
 class LongFirst extends BaseSequencer {
@@ -26,6 +27,8 @@ const COMMON = {
   // Detects tests that hang. A busy machine may take ten times as long as an idle one.
   testTimeout: 300_000,
   hookTimeout: 300_000,
+  // Modules have no state of their own, so that files may share them: each would load them anew.
+  isolate: false,
   // CommonJS packages are imported as Node imports them.
   deps: { interopDefault: false },
 }
@@ -48,8 +51,6 @@ export default defineConfig({
             'tests/src/{robustness/validation,soak}/**/*.test.ts',
           ],
           exclude: ['**/*.etcd.test.ts', '**/node_modules/**'],
-          // Modules have no state of their own, so that files may share them: each would load them anew.
-          isolate: false,
         },
       },
       {

@@ -90,7 +90,7 @@ test('has types for each kind of module resolution, and can be required', async 
     `import { connect } from 'rollcall/browser'\nconnect().service('billing').on('change', ([first]) => first?.id)\n`,
   )
   const compiler = join(ROOT, 'node_modules/typescript/bin/tsc')
-  const options = ['--strict', '--noEmit', '--target', 'es2022']
+  const options = ['--strict', '--noEmit', '--skipDefaultLibCheck', '--target', 'es2022']
   for (const [resolution, module] of [
     ['nodenext', 'nodenext'],
     ['node16', 'node16'],
