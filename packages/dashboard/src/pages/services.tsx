@@ -19,7 +19,7 @@ const NOTICES_MAX = 3
 const COLUMNS: readonly Column<ServiceRoll>[] = [
   {
     title: 'Service',
-    width: '32%',
+    width: 'clamp(10rem, 18vw, 24rem)',
     cell: ({ env, service, groups }) => (
       <a href={to('service', { env, service })}>
         {service} <span className="soft">{number(listed(groups))}</span>
