@@ -41,7 +41,7 @@ test('two nodes on one etcd share a catalog, also after it lost and regained its
     const back = done(await other.put('k', `of the second, ${round}`))
     expect(await readAt(one, 'k', back.revision)).toBe(`of the second, ${round}`)
   }
-  await expectLeader(one)
+  for (const client of [one, other]) await expectLeader(client)
   for (const node of [first, second]) await expectLevels(node, 200)
 
   const bystander = new Bystander(first.url)
@@ -165,7 +165,10 @@ async function readAt(client: CatalogClient, key: string, revision: number): Pro
 
 /** A node reports no catalog member of its own, but all members of etcd, one of them as leader. */
 async function expectLeader(client: CatalogClient): Promise<void> {
-  const { catalog } = await client.read<Cluster>('/cluster')
+  const { catalog } = await until('the node has read the status of etcd', async () => {
+    const cluster = await client.read<Cluster>('/cluster')
+    return cluster.catalog?.voters && cluster.catalog.etcdVersion ? cluster : undefined
+  })
   expect(catalog).toMatchObject({
     engine: 'etcd',
     state: 'ok',

@@ -112,7 +112,7 @@ export class Health {
       client.glance(METHODS.status, LOOK_MS),
       client.glance(METHODS.memberList, LOOK_MS),
     ])
-    this.#seen = { members: list?.members ?? [], term, ...shownBy(status) }
+    this.#seen = { members: list?.members ?? this.#seen?.members ?? [], term, ...shownBy(status) }
     const { version } = this.#seen
     if (this.#warned || version === '' || isSoundVersion(version)) return status
     this.#warned = true

@@ -144,6 +144,20 @@ test('the catalog works if the user may not read the status or the members', asy
   })
 })
 
+test('keeps the known members if etcd stops listing them', async () => {
+  const member = await startMember()
+  const { engine } = await run([member.url], { user })
+  await soon('it knows the members', () => engine.status().cluster?.members.length === 1)
+  let refusals = 0
+  member.script = ({ method }) => {
+    if (method !== 'MemberList') return undefined
+    refusals += 1
+    return DENIED
+  }
+  await soon('a whole check lacked the list', () => refusals > 2)
+  expect(engine.status().cluster?.members).toHaveLength(1)
+})
+
 test('ignores the configured user while authentication is disabled, and uses it once it is enabled', async () => {
   const member = await startMember()
   let isEnabled = false
