@@ -16,9 +16,9 @@ import { fetchProgram, setUp } from './setup.mjs'
 import { formatTable, sumUp, tallyCheck, tallyTests } from './tally.mjs'
 import { THEMES, reportOf, selectThemes } from './themes.mjs'
 
-// Stops a hanging theme, so that the summary is printed. A normal run takes about 15 minutes; the
+// Stops a hanging theme, so that the summary is printed. A normal run takes about 16 minutes; the
 // rest is for slow machines.
-const BUDGET_MS = 25 * 60_000
+const BUDGET_MS = 35 * 60_000
 const STOP_WITHIN_MS = 10_000
 
 process.exitCode = await main()
