@@ -7,6 +7,7 @@
 import { API_BASE, FoundInstances, HEADERS, Problem, type Instance } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
+import { Slices } from '../../catalog/index.ts'
 import { BYE, openEventStream, PREAMBLE } from '../server/event-stream.ts'
 import type { Readiness } from '../server/readiness.ts'
 import type { Waiters } from '../server/waiters.ts'
@@ -22,8 +23,6 @@ export interface OverviewRoutesOptions extends OverviewOptions {
 }
 
 const FOUND_MAX = 20
-/** Instances that a search visits before it lets other requests run. */
-const SLICE = 5_000
 
 const closed = { additionalProperties: false } as const
 const FindQuery = Type.Object(
@@ -91,15 +90,14 @@ export const overviewRoutes: FastifyPluginAsync<OverviewRoutesOptions> = async (
 async function find({ instances, clock }: OverviewOptions, sought: string): Promise<Instance[]> {
   const matches = (text: string): boolean => text.toLowerCase().includes(sought)
   const found: Instance[] = []
-  let visits = 0
+  const slices = new Slices(clock)
   for (const key of instances.serviceKeys()) {
     for (const shown of instances.snapshot(key).instances) {
       const { hostname, addresses } = shown.record.content
       if (matches(shown.id) || matches(hostname) || addresses.some(matches))
         found.push(presentInstance(shown))
       if (found.length === FOUND_MAX) return found
-      visits += 1
-      if (visits % SLICE === 0) await new Promise<void>((resolve) => clock.after(0, resolve))
+      if (slices.isOver()) await slices.pause()
     }
   }
   return found
