@@ -165,10 +165,12 @@ async function readAt(client: CatalogClient, key: string, revision: number): Pro
 
 /** A node reports no catalog member of its own, but all members of etcd, one of them as leader. */
 async function expectLeader(client: CatalogClient): Promise<void> {
-  const { catalog } = await until('the node has read the status of etcd', async () => {
-    const cluster = await client.read<Cluster>('/cluster')
-    return cluster.catalog?.voters && cluster.catalog.etcdVersion ? cluster : undefined
-  })
+  // The node asks for the leader and for each member separately, once a second.
+  await until('the node reports all of etcd', () => expectLeaderNow(client).then(() => true))
+}
+
+async function expectLeaderNow(client: CatalogClient): Promise<void> {
+  const { catalog } = await client.read<Cluster>('/cluster')
   expect(catalog).toMatchObject({
     engine: 'etcd',
     state: 'ok',
