@@ -99,13 +99,16 @@ export class NodeCluster {
     return this.#transport.acceptor
   }
 
-  /**
-   * Connects to the peers and copies their instances. `url` is the address at which this node
-   * listens. Returns undefined when `signal` aborts; rejects when another node with this id runs.
-   * The plane must be running.
-   */
-  async boot(url: string, signal: AbortSignal): Promise<BootEnd | undefined> {
+  /** Call it as soon as the port is open: peers may connect at once, and the greeting has the address. */
+  listensAt(url: string): void {
     this.#address = this.#options.config.advertise ?? new URL(url).host
+  }
+
+  /**
+   * Connects to the peers and copies their instances. Returns undefined when `signal` aborts; rejects
+   * when another node with this id runs. The plane must be running.
+   */
+  async boot(signal: AbortSignal): Promise<BootEnd | undefined> {
     await this.#zoneFile.read()
     const end = await new Promise<BootEnd | undefined>((resolve, reject) => {
       this.#booted = resolve

@@ -1,16 +1,20 @@
+import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { seededRandom, silentLog } from '@rollcall/runtime'
 import { FakeClock, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { loadConfig } from '../config/index.ts'
+import { startNode } from '../http/peers/testing/set-up.ts'
 import { RegistryNode } from './node.ts'
 import { freePorts, openWatch } from '../testing/index.ts'
 
 /** Runs a node that never becomes ready: it waits for peers on a stopped clock. */
-async function startForever() {
+async function startForever(prepare = (_data: string) => {}) {
   const data = mkdtempSync(join(tmpdir(), 'rollcall-node-'))
+  prepare(data)
   const [port = 0] = await freePorts(1)
   const http = `127.0.0.1:${port}`
   const { config } = loadConfig({
@@ -30,7 +34,7 @@ async function startForever() {
     await ended
     rmSync(data, { recursive: true, force: true })
   }
-  return { port, stop, [Symbol.asyncDispose]: stop }
+  return { port, data, stop, [Symbol.asyncDispose]: stop }
 }
 
 test('a node that stops before it was ready ends the streams of waiting browsers', async () => {
@@ -40,4 +44,18 @@ test('a node that stops before it was ready ends the streams of waiting browsers
   expect(watch.status).toBe(200)
   await node.stop()
   expect(await watch.next()).toEqual({ event: 'bye', data: { reason: 'shutting_down' } })
+})
+
+test('a node that still reads its files tells peers its address', async () => {
+  // A read of a named pipe lasts until its writer closes it.
+  await using node = await startForever((data) => {
+    execFileSync('mkfifo', [join(data, 'scheduler.json')])
+  })
+  await using _writer = await open(join(node.data, 'scheduler.json'), 'w')
+  rmSync(join(node.data, 'scheduler.json'))
+  await using peer = await startNode({ node: 'n2' })
+  const address = `127.0.0.1:${node.port}`
+  await peer.connect(address)
+  const [, greeting] = await until('the peer is connected', () => peer.events.connected[0])
+  expect(greeting).toMatchObject({ node: 'n1', address })
 })

@@ -147,6 +147,7 @@ export class RegistryNode implements Actor {
       return unlisten(app, clock, CLOSE_WITHIN_MS)
     })
     const url = await listen(app, config.http)
+    cluster.listensAt(url)
     const warmStart = this.#createWarmStart({ folder: folder.path, instances, metrics })
     await warmStart.read(signal)
     await planFile.look()
@@ -158,11 +159,11 @@ export class RegistryNode implements Actor {
     members?.follow(cluster.view)
     const parts = [planning, keeping, ticking, channels, catalog].map(({ ended }) => ended)
     const failed = Promise.race([...parts, ...(joiningEnded ? [joiningEnded] : [])])
-    const caughtUp = this.#catchUp({ instances, cluster, warmStart, catalog, url }, signal)
+    const caughtUp = this.#catchUp({ instances, cluster, warmStart, catalog }, signal)
     if (!(await Promise.race([caughtUp, failed]))) return
     // Declared last, so that it ends first: the table must not change while it is written.
     await using _serving = atEnd(() => this.#leave(app, cluster))
-    await this.#serve({ instances, cluster, url }, signal)
+    await this.#serve({ instances, cluster }, url, signal)
     catalog.serve()
     await using following = start(bridges.all)
     await Promise.race([untilAborted(signal), failed, following.ended])
@@ -170,10 +171,10 @@ export class RegistryNode implements Actor {
 
   /** Copies the instances of the peers, or loads them from disk. Returns false when the node has to stop. */
   async #catchUp(
-    { instances, cluster, warmStart, catalog, url }: CatchingUp,
+    { instances, cluster, warmStart, catalog }: CatchingUp,
     signal: AbortSignal,
   ): Promise<boolean> {
-    const end = await cluster.boot(url, signal)
+    const end = await cluster.boot(signal)
     if (end === 'peers') warmStart.discard()
     else if (end === 'alone') {
       const { loaded } = await warmStart.fill(signal)
@@ -197,7 +198,8 @@ export class RegistryNode implements Actor {
   }
 
   async #serve(
-    { instances, cluster, url }: Pick<CatchingUp, 'instances' | 'cluster' | 'url'>,
+    { instances, cluster }: Pick<CatchingUp, 'instances' | 'cluster'>,
+    url: string,
     signal: AbortSignal,
   ): Promise<void> {
     const { config, clock, log, onReady } = this.#options
@@ -316,7 +318,6 @@ interface CatchingUp {
   readonly cluster: NodeCluster
   readonly warmStart: WarmStart
   readonly catalog: NodeCatalog
-  readonly url: string
 }
 
 interface ClusterParts {
