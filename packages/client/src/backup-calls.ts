@@ -68,6 +68,11 @@ export function endOf(line: string): End {
   throw new RegistryError('invalid_backup', message, { details: { reason: 'truncated' } })
 }
 
+export function damagedBackup(): RegistryError {
+  const message = 'The backup was damaged during the download, its checksum differs. Take it again.'
+  return new RegistryError('invalid_backup', message, { details: { reason: 'checksum' } })
+}
+
 function parseEnd(line: string): End | undefined {
   if (!line.endsWith('\n')) return undefined
   try {

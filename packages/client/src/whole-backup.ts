@@ -7,7 +7,7 @@
 
 import { createHash } from 'node:crypto'
 import { RegistryError } from '@rollcall/protocol'
-import { endOf } from './backup-calls.ts'
+import { damagedBackup, endOf } from './backup-calls.ts'
 
 const NEWLINE = 10
 /** Longer than any line of a backup. */
@@ -47,9 +47,7 @@ export class BackupCheck {
   finish(): WholeBackup {
     const { count, revision, sha256 } = endOf(Buffer.concat(this.#held).toString())
     if (this.#hash.digest('hex') === sha256) return { count, revision, bytes: this.#bytes }
-    const message =
-      'The backup was damaged during the download, its checksum differs. Take it again.'
-    throw new RegistryError('invalid_backup', message, { details: { reason: 'checksum' } })
+    throw damagedBackup()
   }
 
   #hold(bytes: Uint8Array): void {

@@ -5,7 +5,13 @@
  */
 
 import { API_BASE, BACKUP_TYPE, type RestoreAnswer, type RestoreStatus } from '@rollcall/protocol'
-import { endOf, restoreStatus, sendRestore, type RestoreOptions } from '../backup-calls.ts'
+import {
+  damagedBackup,
+  endOf,
+  restoreStatus,
+  sendRestore,
+  type RestoreOptions,
+} from '../backup-calls.ts'
 import type { HttpTransport } from '../http-transport.ts'
 
 /** More than the last line of a backup. */
@@ -19,7 +25,7 @@ export class Backups {
     this.#transport = transport
   }
 
-  /** Downloads a backup with `count` keys. Throws `invalid_backup` if its last line is missing. */
+  /** Downloads a backup with `count` keys. Throws `invalid_backup` if it is incomplete or damaged. */
   async download(
     onBytes?: (received: number) => void,
   ): Promise<{ readonly file: Blob; readonly revision: number; readonly count: number }> {
@@ -40,7 +46,12 @@ export class Backups {
     }
     const file = new Blob(chunks, { type: BACKUP_TYPE })
     const tail = await file.slice(-END_BYTES).text()
-    const { revision, count } = endOf(tail.slice(tail.lastIndexOf('\n', tail.length - 2) + 1))
+    const lastLine = tail.slice(tail.lastIndexOf('\n', tail.length - 2) + 1)
+    const { revision, count, sha256 } = endOf(lastLine)
+    // Browsers offer hashes only to pages from HTTPS or localhost.
+    if ('subtle' in crypto && (await sha256Of(file.slice(0, -lastLine.length))) !== sha256) {
+      throw damagedBackup()
+    }
     return { file, revision, count }
   }
 
@@ -55,4 +66,9 @@ export class Backups {
   status(): Promise<RestoreStatus> {
     return restoreStatus(this.#transport)
   }
+}
+
+async function sha256Of(file: Blob): Promise<string> {
+  const hash = new Uint8Array(await crypto.subtle.digest('SHA-256', await file.arrayBuffer()))
+  return Array.from(hash, (byte) => byte.toString(16).padStart(2, '0')).join('')
 }
