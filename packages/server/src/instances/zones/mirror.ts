@@ -52,6 +52,11 @@ export class Mirror implements Listing {
     return this.#guests
   }
 
+  /** Whether it has neither instances nor their tombstones. */
+  get isEmpty(): boolean {
+    return this.#guests.size === 0
+  }
+
   services(): Iterable<ServiceKey> {
     return this.#names.values()
   }

@@ -43,7 +43,7 @@ export class OtherZone {
   }
 
   get isRemoved(): boolean {
-    return this.epoch % 2 === 1
+    return isRemoval(this.epoch)
   }
 
   /** Whether the mirror was ever filled. */
@@ -152,4 +152,8 @@ export class OtherZone {
     if (silentMs === Infinity || (state === 'removed' && !this.hasCopy)) return state
     return silentMs < this.#options.hideAfterMs ? 'unreachable' : 'expired'
   }
+}
+
+export function isRemoval(epoch: number): boolean {
+  return epoch % 2 === 1
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { silentLog } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
 import { testNodes, type Machine, type TestNode } from '../../testing/replication-harness.ts'
+import { ZONES_MAX } from './constants.ts'
 import { ZoneFile } from './zone-file.ts'
 
 const WEB = { env: 'default', service: 'web' }
@@ -210,6 +211,18 @@ test('a zone is removed on all nodes once it has stopped, and returns when it st
   put(start('w1', [], WEST), 'b')
   run(8_000)
   for (const node of [e1, e2]) expect(shown(node)).toEqual(['west/b reachable'])
+})
+
+test('at the limit of zones, a new zone takes the place of a removed one', () => {
+  const { e1, e2, run, start } = setUp()
+  for (let at = 1; at < ZONES_MAX; at += 1) e1.replicator.zones.learn({ zone: `z${at}`, epoch: 0 })
+  run(2_000)
+  put(start('n1', ['e1'], { zone: 'north' }), 'a')
+  run(10_000)
+  expect(shown(e1)).toEqual([])
+  e2.replicator.zones.remove('z7')
+  run(10_000)
+  for (const node of [e1, e2]) expect(shown(node)).toEqual(['north/a reachable'])
 })
 
 test('only selected services cross, and of the others a node knows where they are', () => {

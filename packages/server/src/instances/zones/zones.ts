@@ -21,7 +21,7 @@ import { GuestWrites, receiveWrite } from './guest-writes.ts'
 import { showGuests } from './guest.ts'
 import { ownListing, type Listing } from './listing.ts'
 import type { FollowMessage, Send, ZoneMessage, ZoneNote } from './messages.ts'
-import { OtherZone } from './other-zone.ts'
+import { isRemoval, OtherZone } from './other-zone.ts'
 import { selectionFor } from './selection.ts'
 import { Source } from './source.ts'
 
@@ -173,7 +173,7 @@ export class Zones {
 
   /** Returns a zone that a peer or the disk knows of; undefined if this node cannot have it. */
   learn({ zone, epoch }: Pick<ZoneNote, 'zone' | 'epoch'>): OtherZone | undefined {
-    const other = this.others.get(zone) ?? this.#add(zone)
+    const other = this.others.get(zone) ?? this.#add(zone, epoch)
     other?.advance(epoch)
     return other
   }
@@ -185,13 +185,11 @@ export class Zones {
     return other !== undefined
   }
 
-  #add(zone: string): OtherZone | undefined {
+  #add(zone: string, epoch: number): OtherZone | undefined {
     const { core, settings, metrics } = this.#options
     if (zone === core.options.zone) return undefined
-    if (this.others.size >= ZONES_MAX) {
-      this.#log.warn({ zone, limit: ZONES_MAX }, 'ignored a zone beyond the limit of zones')
-      return undefined
-    }
+    const isFull = this.others.size >= ZONES_MAX
+    if (isFull && (isRemoval(epoch) || !this.#makeRoomFor(zone))) return undefined
     const other = new OtherZone({
       zone,
       core,
@@ -208,6 +206,15 @@ export class Zones {
     this.others.set(zone, other)
     core.options.log.info({ zone }, 'learned of a zone')
     return other
+  }
+
+  /** Forgets one removed zone. Returns false if there is none. */
+  #makeRoomFor(zone: string): boolean {
+    for (const other of this.others.values()) {
+      if (other.isRemoved && other.mirror.isEmpty) return this.others.delete(other.zone)
+    }
+    this.#log.warn({ zone, limit: ZONES_MAX }, 'ignored a zone beyond the limit of zones')
+    return false
   }
 
   #listingFor({ zone, selection }: FollowMessage): Listing | undefined {
