@@ -8,3 +8,10 @@ test('zones agree after faults between and inside them, and watchers see each ch
     expect(counts['changes seen in other zones']).toBeGreaterThan(20)
   }
 })
+
+test.each([
+  [3_435, 'a node claims an instance after two lost beats in a row'],
+  [8_220, 'a restarted node copies, over a slow link, a dead instance that its peer still shows'],
+])('the checks accept seed %d, where %s', (seed) => {
+  expect(runZones(seed).failure?.story).toBeUndefined()
+})

@@ -30,6 +30,8 @@ export interface SimNetworkOptions {
   readonly carry?: (message: PeerMessage, version: number) => PeerMessage
   /** Called for every sent message. */
   readonly onSent?: (from: string, to: string, message: PeerMessage) => void
+  /** Called for every message that an intact link loses. */
+  readonly onLost?: (from: string, to: string, message: PeerMessage) => void
 }
 
 /** The process of a node at its address. */
@@ -100,13 +102,15 @@ class End implements PeerTransport {
   }
 
   send(name: string, message: PeerMessage): boolean {
-    const { queue, links, carry, onSent } = this.#network.options
+    const { queue, links, carry, onSent, onLost } = this.#network.options
     const open = this.#byNode.get(name)?.open
     if (!open) return false
     const [from, node, ours] = [this.peer.node, open.peer.node, this.listener.identity()]
     if (links.isFull(from, node)) return false
     onSent?.(from, node, message)
-    for (const delayMs of links.deliveries(from, node)) {
+    const delaysMs = links.deliveries(from, node)
+    if (delaysMs.length === 0 && !links.isCut(from, node)) onLost?.(from, node, message)
+    for (const delayMs of delaysMs) {
       const carried = carry ? carry(message, open.peer.version) : message
       queue.after(delayMs, () => {
         open.end.peer.process.arrive(() => {

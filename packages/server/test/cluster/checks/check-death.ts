@@ -149,7 +149,8 @@ function isLearnt({ history, one, node, views }: Case, atMs: number): boolean {
   return history.nodes.some(
     (other) =>
       other !== node &&
-      history.path(other, node).at(atMs) !== 'none' &&
+      // A slow link is no path, but it delivers records.
+      isRunning(history.condition(other).at(atMs)) &&
       one.views.get(other)?.at(atMs)?.generation === generation,
   )
 }

@@ -5,6 +5,7 @@
  */
 
 import { REFRESH_MS } from '../../../src/instances/constants.ts'
+import { ACK_FRESH_MS } from '../../../src/instances/replication/constants.ts'
 import { changeTimes } from '../world/timeline.ts'
 import {
   isServing,
@@ -78,7 +79,7 @@ export function checkQuiet(history: History, options: CheckOptions): Violation[]
   )
   const faults = history.faults.map(({ atMs }) => atMs)
   const conditions = history.nodes.flatMap((node) => history.condition(node).times)
-  const times = changeTimes(clients, faults, conditions, [history.endMs])
+  const times = changeTimes(clients, faults, outages(history), conditions, [history.endMs])
   const found: Violation[] = []
   times.forEach((atMs, index) => {
     const fromMs = atMs + quietAfterMs(options)
@@ -102,6 +103,17 @@ export function checkQuiet(history: History, options: CheckOptions): Violation[]
     }
   })
   return found.slice(0, 1)
+}
+
+/** The times at which two nodes, without a third one to relay, lose so many beats that their link seems cut. */
+function outages({ nodes, lostBeats }: History): number[] {
+  if (nodes.length > 2) return []
+  const repeated = lostBeats.filter(({ atMs, way }, at) =>
+    lostBeats
+      .slice(0, at)
+      .some((before) => before.way === way && atMs - before.atMs < ACK_FRESH_MS / 2),
+  )
+  return repeated.map(({ atMs }) => atMs)
 }
 
 /** True when any node holds an instance. */

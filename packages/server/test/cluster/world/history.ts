@@ -111,6 +111,8 @@ export class History {
   readonly paths = new Map<string, Timeline<Path>>()
   readonly keys = new Map<string, KeyHistory>()
   readonly faults: Fault[] = []
+  /** Batches that stayed without an acknowledgement by chance, with their sender and receiver. */
+  readonly lostBeats: { readonly atMs: number; readonly way: string }[] = []
   readonly seconds: Traffic[] = []
   readonly watcherFaults: { readonly atMs: number; readonly what: string }[] = []
   /** The states in the last seconds. The cluster must agree in one of them. */

@@ -108,6 +108,12 @@ export class ClusterRecorder {
     }
   }
 
+  lost(from: string, to: string, { kind }: PeerMessage): void {
+    if (kind !== 'batch' && kind !== 'ack') return
+    const way = kind === 'batch' ? `${from} ${to}` : `${to} ${from}`
+    this.history.lostBeats.push({ atMs: this.#queue.nowMs, way })
+  }
+
   fault(what: string): void {
     this.history.faults.push({ atMs: this.#queue.nowMs, what })
   }

@@ -82,9 +82,8 @@ export class ClusterWorld {
           queue,
           links: this.links,
           ...(carry && { carry }),
-          onSent: (from, _to, message) => {
-            this.#recorders.get(from)?.count(message)
-          },
+          onSent: (from, _to, message) => this.#recorders.get(from)?.count(message),
+          onLost: (from, to, message) => this.#recorders.get(from)?.lost(from, to, message),
         })
     for (const name of options.nodes) this.addNode(name)
   }
