@@ -6,12 +6,11 @@
  */
 
 import { API_BASE, type Explanation } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { clusterOf } from './support/cluster-status.ts'
 import { complaintsIn } from './support/complaints.ts'
 import { registerAt } from './support/fleet.ts'
-import { freePort } from './support/free-port.ts'
 import { call, callJson, TTL_MS } from './support/http.ts'
 import { startServer, type Server } from './support/spawn-server.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'

@@ -6,9 +6,8 @@
  */
 
 import { API_BASE, type MemberList } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { freePort } from './support/free-port.ts'
 import { callJson } from './support/http.ts'
 import { runCli } from './support/run-cli.ts'
 import { startServer, type Server } from './support/spawn-server.ts'

@@ -5,12 +5,11 @@
  */
 
 import { API_BASE, type Explanation, type MemberList } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { Cluster } from './support/cluster.ts'
 import { clusterOf, statesOf } from './support/cluster-status.ts'
 import { namesOf, registerAt } from './support/fleet.ts'
-import { freePort } from './support/free-port.ts'
 import { call, callJson, instanceUrl } from './support/http.ts'
 import { metric } from './support/metrics.ts'
 import { runCli, runCliJson } from './support/run-cli.ts'

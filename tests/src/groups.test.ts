@@ -6,10 +6,9 @@
 
 import { connect, type Registry } from '@rollcall/client'
 import { silentLog } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { EtcdMembers } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
-import { freePort } from './support/free-port.ts'
 import { ShardWorkers } from './support/shard-workers.ts'
 import { startServer } from './support/spawn-server.ts'
 import { TcpProxy } from './support/tcp-proxy.ts'

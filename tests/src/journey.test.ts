@@ -6,9 +6,8 @@
 
 import { API_BASE, type Explanation, type Instance, type Problem } from '@rollcall/protocol'
 import type { ServiceList, ServiceView } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { freePort } from './support/free-port.ts'
 import { call, callJson, instanceUrl, registration, serviceUrl, TTL_MS } from './support/http.ts'
 import { runCli, runCliJson, startCli } from './support/run-cli.ts'
 import { startServer } from './support/spawn-server.ts'

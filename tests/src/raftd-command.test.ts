@@ -4,9 +4,9 @@
  * @module
  */
 
+import { freePort } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { curl } from './support/curl.ts'
-import { freePort } from './support/free-port.ts'
 import { startCli } from './support/run-cli.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'
 

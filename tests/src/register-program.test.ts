@@ -5,9 +5,8 @@
  */
 
 import type { ServiceView } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { freePort } from './support/free-port.ts'
 import { callJson, serviceUrl } from './support/http.ts'
 import { runCli, startCli } from './support/run-cli.ts'
 import { startServer } from './support/spawn-server.ts'

@@ -6,12 +6,12 @@
  */
 
 import { readFileSync } from 'node:fs'
+import { freePort } from '@rollcall/runtime/testing'
 import { fillCatalog } from '../catalog/our-catalog.ts'
 import { FILLING, gettingLua, KEYS, puttingLua, VALUE_BYTES } from '../catalog/workload.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
 import { linearizable, rangeCall } from '../suite/peer-calls.ts'
 import type { Bench, Row, Scenario } from '../suite/scenario.ts'
-import { freePort } from '../tools/free-port.ts'
 import { SHAPES } from '../tools/h2load.ts'
 import { Leftovers } from '../tools/leftovers.ts'
 import { startOurNode, type OurNode } from '../tools/our-node.ts'

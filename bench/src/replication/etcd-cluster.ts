@@ -5,11 +5,11 @@
  * @module
  */
 
+import { freePort } from '@rollcall/runtime/testing'
 import { MEASURED_CORE } from '../suite/scenario.ts'
 import { Child, type Core } from '../tools/child.ts'
 import type { Tools } from '../tools/debian-packages.ts'
 import { untilEtcdAnswers } from '../tools/etcd.ts'
-import { freePort } from '../tools/free-port.ts'
 import { Leftovers } from '../tools/leftovers.ts'
 import { temporaryFolder } from '../tools/temporary-folder.ts'
 

@@ -5,8 +5,8 @@
  */
 
 import { systemClock } from '@rollcall/runtime'
+import { freePort } from '@rollcall/runtime/testing'
 import { MEASURED_CORE } from '../suite/scenario.ts'
-import { freePort } from '../tools/free-port.ts'
 import { Leftovers } from '../tools/leftovers.ts'
 import { startOurNode, type OurNode } from '../tools/our-node.ts'
 

@@ -5,9 +5,9 @@
  */
 
 import { systemClock } from '@rollcall/runtime'
+import { freePort } from '@rollcall/runtime/testing'
 import { Child, type Core } from './child.ts'
 import type { Tools } from './debian-packages.ts'
-import { freePort } from './free-port.ts'
 import { grpcCall } from './grpc-call.ts'
 import { METHODS, serializableRange } from './grpc-frame.ts'
 import { Leftovers } from './leftovers.ts'

@@ -9,9 +9,8 @@
  * @module
  */
 
-import { until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { rootsOf } from './cluster-status.ts'
-import { freePort } from './free-port.ts'
 import { startServer, type Server, type ServerOptions } from './spawn-server.ts'
 import { TcpProxy } from './tcp-proxy.ts'
 import { temporaryFolder, type TemporaryFolder } from './temporary-folder.ts'

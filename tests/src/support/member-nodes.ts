@@ -5,8 +5,7 @@
  */
 
 import { API_BASE, type Cluster as ClusterView } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
-import { freePort } from './free-port.ts'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { call, callJson } from './http.ts'
 import { startServer, type Server } from './spawn-server.ts'
 import { temporaryFolder, type TemporaryFolder } from './temporary-folder.ts'

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import type { Child, ChildEnd } from './child.ts'
 import { call } from './http.ts'
 import { startCli } from './run-cli.ts'
@@ -13,7 +13,7 @@ import { temporaryFolder, type TemporaryFolder } from './temporary-folder.ts'
 export interface ServerOptions {
   /** The data folder. Default: a temporary one. */
   readonly data?: string
-  /** Default: port 0, which selects a free port. */
+  /** Default: a free port, which stays reserved for a restart. */
   readonly http?: string
   /** Further options of `rollcall server`. */
   readonly args?: readonly string[]
@@ -67,7 +67,7 @@ export class Server implements AsyncDisposable {
 
 /** Starts a node on loopback and waits until it is ready. */
 export async function startServer(options: ServerOptions = {}): Promise<Server> {
-  const { http = '127.0.0.1:0', args = [], env = {} } = options
+  const { http = `127.0.0.1:${await freePort()}`, args = [], env = {} } = options
   const folder = options.data === undefined ? await temporaryFolder() : undefined
   const data = options.data ?? folder?.path ?? ''
   const child = startCli(['server', '--http', http, '--data', data, ...args], env, options)

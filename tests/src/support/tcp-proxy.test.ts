@@ -1,9 +1,8 @@
 import { once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { systemClock } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { freePort } from './free-port.ts'
 import { TcpProxy } from './tcp-proxy.ts'
 
 /** Much longer than data takes on loopback. */

@@ -12,6 +12,7 @@ import {
 } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Instance } from '@rollcall/protocol'
+import { freePort } from '@rollcall/runtime/testing'
 
 /** A received request. */
 export interface Seen {
@@ -49,7 +50,9 @@ export class FarSide implements AsyncDisposable {
     })
   }
 
-  static async open(script: Script, port = 0): Promise<FarSide> {
+  /** The port stays reserved, so a test can use it as a dead address, or open it again. */
+  static async open(script: Script, at?: number): Promise<FarSide> {
+    const port = at ?? (await freePort())
     const server = createServer()
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject)

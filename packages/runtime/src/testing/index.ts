@@ -5,4 +5,5 @@
  */
 
 export { FakeClock } from './fake-clock.ts'
+export { freePort } from './free-port.ts'
 export { until } from './until.ts'

@@ -4,18 +4,18 @@ import { open } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { seededRandom, silentLog } from '@rollcall/runtime'
-import { FakeClock, until } from '@rollcall/runtime/testing'
+import { FakeClock, freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { loadConfig } from '../config/index.ts'
 import { startNode } from '../http/peers/testing/set-up.ts'
 import { RegistryNode } from './node.ts'
-import { freePorts, openWatch } from '../testing/index.ts'
+import { openWatch } from '../testing/index.ts'
 
 /** Runs a node that never becomes ready: it waits for peers on a stopped clock. */
 async function startForever(prepare = (_data: string) => {}) {
   const data = mkdtempSync(join(tmpdir(), 'rollcall-node-'))
   prepare(data)
-  const [port = 0] = await freePorts(1)
+  const port = await freePort()
   const http = `127.0.0.1:${port}`
   const { config } = loadConfig({
     flags: { data, http, peers: http, engine: 'memory' },

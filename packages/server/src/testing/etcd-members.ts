@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { systemClock } from '@rollcall/runtime'
-import { freePorts } from './free-ports.ts'
+import { freePort } from '@rollcall/runtime/testing'
 
 /** The Debian releases whose etcd is downloaded, with its version. */
 export const ETCD_VERSIONS = { bookworm: '3.4.23', trixie: '3.5.16' } as const
@@ -137,7 +137,7 @@ export class EtcdMembers implements AsyncDisposable {
   }: EtcdMembersOptions): Promise<EtcdMembers> {
     const program = etcdProgram(release)
     const folder = mkdtempSync(join(tmpdir(), 'rollcall-etcd-'))
-    const ports = await freePorts(3 * members)
+    const ports = await Promise.all(Array.from({ length: 3 * members }, freePort))
     const url = (at: number) => `http://127.0.0.1:${ports[at] ?? 0}`
     const peers = await Promise.all(
       Array.from({ length: members }, (_, at) => peersVia(url(members + at), at)),

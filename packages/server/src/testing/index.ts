@@ -7,7 +7,6 @@
 export { operationsOf, type Operation } from './api-operations.ts'
 export { setUpApp, type Answer, type AppHarness, type AppSetUp, type Call } from './app-harness.ts'
 export { grantShards } from './grant-shards.ts'
-export { freePorts } from './free-ports.ts'
 export { recordingLog } from './recording-log.ts'
 export { soon } from './soon.ts'
 export { dial, type Wire } from './wire.ts'

@@ -5,7 +5,7 @@
  */
 
 import { rm } from 'node:fs/promises'
-import { freePort } from '../../support/free-port.ts'
+import { freePort } from '@rollcall/runtime/testing'
 import { descendantsOf, sendSignal } from '../../support/processes.ts'
 import { startCli } from '../../support/run-cli.ts'
 import { startServer, type Server } from '../../support/spawn-server.ts'

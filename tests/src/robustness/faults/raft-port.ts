@@ -9,8 +9,8 @@
 
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { freePort } from '@rollcall/runtime/testing'
 import { ROOT } from '../../support/child.ts'
-import { freePort } from '../../support/free-port.ts'
 import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { PeerProxy } from './peer-proxy.ts'
 

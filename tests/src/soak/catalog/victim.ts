@@ -5,7 +5,7 @@
  */
 
 import { systemClock } from '@rollcall/runtime'
-import { freePort } from '../../../../bench/src/tools/free-port.ts'
+import { freePort } from '@rollcall/runtime/testing'
 import { spawnOurNode, startOurNode, type OurNode } from '../../../../bench/src/tools/our-node.ts'
 import {
   temporaryFolder,

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { hasCode } from '@rollcall/protocol/errors'
 import { silentLog, start, systemClock, systemRandom } from '@rollcall/runtime'
+import { freePort } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Batch } from '../../catalog/engine.ts'
 import { TunnelDoor } from '../../http/members/tunnel-door.ts'
@@ -10,7 +11,7 @@ import { Tunnel } from '../../http/members/tunnel.ts'
 import { issueCertificate } from '../../security/index.ts'
 import { doAll, inShort, put } from '../../testing/engine-contract/home.ts'
 import { etcdProgram, ETCD_VERSIONS } from '../../testing/etcd-members.ts'
-import { freePorts, setUpApp } from '../../testing/index.ts'
+import { setUpApp } from '../../testing/index.ts'
 import { openEtcdEngine } from './index.ts'
 import { OwnMember } from './member/own-member.ts'
 
@@ -21,7 +22,7 @@ const pause = (ms: number) => systemClock.sleep(ms, never)
 
 async function startMember() {
   const root = mkdtempSync(join(tmpdir(), 'rollcall-tunnel-'))
-  const [port = 0] = await freePorts(1)
+  const port = await freePort()
   const raft = `127.0.0.1:${port}`
   const member = new OwnMember({
     name: 'far',

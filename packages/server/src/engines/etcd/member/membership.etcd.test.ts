@@ -1,8 +1,7 @@
 import { start, systemClock } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { EtcdMembers } from '../../../testing/etcd-members.ts'
-import { freePorts } from '../../../testing/free-ports.ts'
 import { Endpoint } from '../endpoint.ts'
 import { spanOf } from '../keyspace.ts'
 import { METHODS } from '../methods.ts'
@@ -36,7 +35,7 @@ async function setUp(count = 1) {
 }
 
 async function freeAddress() {
-  return `127.0.0.1:${(await freePorts(1))[0] ?? 0}`
+  return `127.0.0.1:${await freePort()}`
 }
 
 const refused = (code: string) => expect.objectContaining({ code }) as unknown

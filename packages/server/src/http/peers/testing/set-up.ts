@@ -9,7 +9,7 @@ import { createServer, type IncomingMessage } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { seededRandom, silentLog, start, type Logger } from '@rollcall/runtime'
-import { FakeClock } from '@rollcall/runtime/testing'
+import { FakeClock, freePort } from '@rollcall/runtime/testing'
 import { WebSocket, WebSocketServer, type RawData } from 'ws'
 import {
   PEER_VERSION,
@@ -26,7 +26,7 @@ export interface NodeSetUp {
   readonly secret?: string
   readonly isSecretRequired?: boolean
   readonly inc?: number
-  /** 0 for any free port. */
+  /** Default: a free port, which stays reserved for a restart. */
   readonly port?: number
   /** The version of the messages that it reads. */
   readonly version?: number
@@ -67,7 +67,7 @@ export async function startNode(setUp: NodeSetUp) {
     secret,
     isSecretRequired = false,
     inc = 1,
-    port = 0,
+    port = await freePort(),
     log = silentLog,
     version = PEER_VERSION,
     takenAt,
@@ -88,8 +88,7 @@ export async function startNode(setUp: NodeSetUp) {
   server.on('connection', (socket) => sockets.push(socket))
   server.listen(port, '127.0.0.1')
   await once(server, 'listening')
-  const bound = (server.address() as AddressInfo).port
-  const address = `127.0.0.1:${bound}`
+  const address = `127.0.0.1:${port}`
   const identity = { node, zone: 'z1', inc, address, version }
   const listener: PeerListener = {
     identity: () => identity,
@@ -117,7 +116,7 @@ export async function startNode(setUp: NodeSetUp) {
   const running = start(transport)
   return {
     address,
-    port: bound,
+    port,
     clock,
     transport,
     events,

@@ -8,10 +8,9 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { seededRandom, systemClock } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { onTestFinished } from 'vitest'
 import { etcdProgram, ETCD_VERSIONS, type EtcdRelease } from '../../../../testing/etcd-members.ts'
-import { freePorts } from '../../../../testing/free-ports.ts'
 import { recordingLog } from '../../../../testing/recording-log.ts'
 import { Endpoint } from '../../endpoint.ts'
 import { METHODS, type Method } from '../../methods.ts'
@@ -35,7 +34,7 @@ export async function memberHome({
   onTestFinished(() => {
     rmSync(root, { recursive: true, force: true })
   })
-  const [port = 0] = await freePorts(1)
+  const port = await freePort()
   const raft = `${host}:${port}`
   const { log, lines } = recordingLog()
   const all = {
