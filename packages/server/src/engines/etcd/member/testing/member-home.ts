@@ -7,7 +7,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { seededRandom, systemClock } from '@rollcall/runtime'
+import { seededRandom, start, systemClock, type Running } from '@rollcall/runtime'
 import { freePort, until } from '@rollcall/runtime/testing'
 import { onTestFinished } from 'vitest'
 import { etcdProgram, ETCD_VERSIONS, type EtcdRelease } from '../../../../testing/etcd-members.ts'
@@ -96,4 +96,25 @@ interface Founder {
   readonly name: string
   readonly raft: string
   readonly scheme?: string
+}
+
+const KEY = { key: Buffer.from('key') }
+
+export async function put(url: string, value: string): Promise<void> {
+  await ask(url, METHODS.txn, {
+    compare: [],
+    success: [{ request_put: { ...KEY, value: Buffer.from(value) } }],
+  })
+}
+
+export async function valueAt(url: string): Promise<string | undefined> {
+  const { kvs } = await ask(url, METHODS.range, KEY)
+  return kvs[0]?.value.toString()
+}
+
+/** Runs the member until the end of the test. */
+export function run(member: OwnMember): Running {
+  const running = start(member)
+  running.ended.catch(() => {})
+  return running
 }

@@ -1,0 +1,103 @@
+import { execFileSync } from 'node:child_process'
+import { statSync } from 'node:fs'
+import { join } from 'node:path'
+import { until } from '@rollcall/runtime/testing'
+import { expect, test } from 'vitest'
+import { METHODS } from '../methods.ts'
+import type { OwnMemberOptions } from './own-member.ts'
+import {
+  ask,
+  FOUND,
+  joinCluster,
+  memberHome,
+  put,
+  RELEASES,
+  run,
+  valueAt,
+} from './testing/member-home.ts'
+
+test.each(RELEASES)('%s: stops when the cluster has removed the member', async (release) => {
+  const first = await memberHome({ release })
+  const founder = first.open()
+  await founder.begin(FOUND)
+  const second = await memberHome({ release, name: 'n2' })
+  const member = second.open()
+  const ID = await joinCluster(member, second.raft, {
+    url: founder.url,
+    name: 'n1',
+    raft: first.raft,
+  })
+  await put(founder.url, 'shared')
+  expect(await valueAt(member.url)).toBe('shared')
+
+  const running = run(member)
+  await until('the cluster removes it', () => ask(founder.url, METHODS.memberRemove, { ID }))
+  await until('it has stopped', () => member.status().state === 'removed' || undefined)
+  expect(member.status().restarts).toBe(0)
+  await running[Symbol.asyncDispose]()
+
+  const again = second.open()
+  await expect(again.begin({ kind: 'restart' })).rejects.toMatchObject({
+    details: { reason: 'member_removed' },
+  })
+  expect(again.status().state).toBe('removed')
+})
+
+test('a restart without a majority resolves, and the member answers when the others run', async () => {
+  const first = await memberHome()
+  const founder = first.open()
+  await founder.begin(FOUND)
+  const second = await memberHome({ name: 'n2' })
+  const member = second.open()
+  await joinCluster(member, second.raft, { url: founder.url, name: 'n1', raft: first.raft })
+  await Promise.all([founder.close(), member.close()])
+
+  const alone = first.open()
+  await alone.begin({ kind: 'restart' })
+  expect(alone.status().state).toBe('starting')
+  run(alone)
+  await second.open().begin({ kind: 'restart' })
+  await until('the first one answers', () => alone.status().state === 'running' || undefined)
+  await put(alone.url, 'together')
+})
+
+test.each(RELEASES)('%s: members accept only certificates of their authority', async (release) => {
+  // The members connect from another address than that of the certificate, as behind a NAT.
+  const host = '127.0.0.2'
+  const [tls, foreign] = [certificate(host), certificate(host)]
+  const first = await memberHome({ release, host, tls })
+  const founder = first.open()
+  await founder.begin(FOUND)
+  const key = join(first.options.folder, 'peer-key.pem')
+  expect(statSync(key).mode & 0o777).toBe(0o600)
+
+  const { url } = founder
+  const peer = { url, name: 'n1', raft: first.raft, scheme: 'https' }
+  const second = await memberHome({ release, host, name: 'n2', tls })
+  await joinCluster(second.open(), second.raft, peer)
+  await put(url, 'shared')
+
+  const third = await memberHome({ release, host, name: 'n3', tls: foreign })
+  const initialCluster = [
+    { name: 'n1', raft: first.raft },
+    { name: 'n2', raft: second.raft },
+    { name: 'n3', raft: third.raft },
+  ]
+  const peerURLs = [`https://${third.raft}`]
+  await until('the cluster accepts a learner', () =>
+    ask(url, METHODS.memberAdd, { peerURLs, isLearner: true }),
+  )
+  const stranger = third.open()
+  await expect(
+    stranger.begin({ kind: 'join', token: FOUND.token, initialCluster }),
+  ).rejects.toMatchObject({ details: { reason: 'member_failed' } })
+})
+
+/** Creates a certificate that is its own authority. */
+function certificate(host: string): NonNullable<OwnMemberOptions['tls']> {
+  const options = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=rollcall -keyout - -addext subjectAltName=IP:${host}`
+  const pem = execFileSync('openssl', options.split(' '), { encoding: 'utf8', stdio: 'pipe' })
+  const at = pem.indexOf('-----BEGIN CERTIFICATE')
+  const [key, cert] = [pem.slice(0, at), pem.slice(at)]
+  return { ca: cert, cert, key }
+}
