@@ -35,7 +35,7 @@ export function setUp() {
     doing: 'compiling what changed',
     command: process.execPath,
     // The bundle needs only the types of the SDK.
-    args: ['node_modules/typescript/bin/tsc', '-b', 'packages/client/tsconfig.build.json'],
+    args: ['node_modules/typescript-native/bin/tsc', '-b', 'packages/client/tsconfig.build.json'],
     advice: 'Correct the errors above, then run it again.',
   })
   runStep({

@@ -47,7 +47,8 @@ test.each([
 ])('the theme "%s" runs the same command as "npm run %s"', (name, script) => {
   const [, ...options] = THEMES.find((theme) => theme.name === name)?.args ?? []
   // `typecheck` also builds, which is a theme of its own.
-  const [, ...byHand] = scriptsOfRoot[script]?.split('&& ').at(-1)?.split(/[ =]/) ?? []
+  const command = scriptsOfRoot[script]?.split('&& ').at(-1) ?? ''
+  const [, ...byHand] = command.replace(/^node /, '').split(/[ =]/)
 
   expect(options.flatMap((option) => option.split('='))).toEqual(byHand)
 })

@@ -112,7 +112,7 @@ function readOptions(): Options | undefined {
 function build(note: (line: string) => void): void {
   note('compiling what changed')
   const steps = [
-    ['node_modules/typescript/bin/tsc', '-b', 'tsconfig.build.json'],
+    ['node_modules/typescript-native/bin/tsc', '-b', 'tsconfig.build.json'],
     ['scripts/bundle.mjs'],
   ]
   for (const args of steps) execFileSync(process.execPath, args, { cwd: ROOT, stdio: 'inherit' })

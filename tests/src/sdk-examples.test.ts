@@ -141,7 +141,7 @@ async function compiled(folder: string, examples: readonly string[]): Promise<re
   for (const [at, file] of files.entries()) await writeFile(file, examples[at] ?? '')
   const options = ['--strict', '--target', 'es2022', '--module', 'nodenext', '--skipLibCheck']
   const types = ['--types', 'node', '--typeRoots', join(ROOT, 'node_modules/@types')]
-  const compiler = join(ROOT, 'node_modules/typescript/bin/tsc')
+  const compiler = join(ROOT, 'node_modules/typescript-native/bin/tsc')
   await run(process.execPath, [compiler, ...options, ...types, ...files], { cwd: folder }).catch(
     (error: { stdout: string }) => expect.fail(error.stdout),
   )
