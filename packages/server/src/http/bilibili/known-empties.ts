@@ -25,7 +25,11 @@ export interface PollerState {
 }
 
 export class KnownEmpties {
-  readonly #latest = new LRUCache<string, bigint>({ max: REMEMBERED_MAX })
+  // With `max`, the cache would allocate all its entries at the start of the node.
+  readonly #latest = new LRUCache<string, bigint>({
+    maxSize: REMEMBERED_MAX,
+    sizeCalculation: () => 1,
+  })
 
   /** Whether the client knows that the app is empty as of `latest`. */
   has(poller: PollerState, latest: bigint): boolean {
