@@ -16,7 +16,7 @@ import { fetchProgram, setUp } from './setup.mjs'
 import { formatTable, sumUp, tallyCheck, tallyTests } from './tally.mjs'
 import { THEMES, reportOf, selectThemes } from './themes.mjs'
 
-// Stops a hanging theme, so that the summary is printed. A normal run takes about 16 minutes; the
+// Stops a hanging theme, so that the summary is printed. A normal run takes less than 15 minutes; the
 // rest is for slow machines.
 const BUDGET_MS = 35 * 60_000
 const STOP_WITHIN_MS = 10_000
@@ -35,16 +35,11 @@ async function main() {
     const leftMs = Math.max(0, BUDGET_MS - Math.ceil(performance.now()))
     const stop = AbortSignal.any([stopRequests(), AbortSignal.timeout(leftMs)])
     const run = (/** @type {import('./themes.mjs').Theme} */ theme) => runTheme(theme, stop)
-    // Most checks use one core, and print only what is wrong.
-    rows.push(...(await Promise.all(selected.filter(isCheck).map(run))))
-    for (const theme of selected) if (!isCheck(theme)) rows.push(await run(theme))
+    for (const stage of new Set(selected.map((theme) => theme.stage))) {
+      rows.push(...(await Promise.all(selected.filter((theme) => theme.stage === stage).map(run))))
+    }
   }
   return close(rows)
-}
-
-/** @param {import('./themes.mjs').Theme} theme */
-function isCheck({ kind }) {
-  return kind === 'check'
 }
 
 /**

@@ -12,6 +12,7 @@ import { availableParallelism } from 'node:os'
  * @typedef {object} Theme
  * @property {string} name
  * @property {string} group A name that selects several themes at once.
+ * @property {string} stage The themes of one stage run at the same time.
  * @property {'check' | 'tests'} kind A check counts as one, tests count one by one.
  * @property {readonly string[]} args What Node runs.
  * @property {readonly ('etcd' | 'chromium')[]} [needs] The programs that its tests start.
@@ -22,7 +23,7 @@ import { availableParallelism } from 'node:os'
  * @param {...string} args
  * @returns {Theme}
  */
-const check = (name, ...args) => ({ name, group: 'check', kind: 'check', args })
+const check = (name, ...args) => ({ name, group: 'check', stage: 'checks', kind: 'check', args })
 
 /**
  * @param {string} name
@@ -33,6 +34,7 @@ const check = (name, ...args) => ({ name, group: 'check', kind: 'check', args })
 const tests = (name, group, ...options) => ({
   name,
   group,
+  stage: name,
   kind: 'tests',
   // No retries: a test that passes only at the second attempt has failed.
   args: [
@@ -85,7 +87,8 @@ export const THEMES = [
   check('types', 'node_modules/typescript-native/bin/tsc', '-p', 'tsconfig.json'),
   tests('unit', 'check', workers(1.5)),
   tests('simulator', 'simulator'),
-  { ...tests('etcd', 'etcd', workers(2)), needs: ['etcd'] },
+  // These tests mostly wait, while the simulator only computes.
+  { ...tests('etcd', 'etcd', workers(2)), stage: 'simulator', needs: ['etcd'] },
   { ...tests('process', 'process', workers(2)), needs: ['etcd', 'chromium'] },
   tests('alone', 'process'),
 ]
