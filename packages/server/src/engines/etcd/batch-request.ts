@@ -43,8 +43,8 @@ export function batchRequest(
   const isAt = { result: RESULT.equal, target: TARGET.mod } as const
   const request: TxnRequest = {
     compare: [
-      { ...isAt, key: session.keyspace.generation, mod_revision: session.generation.modRevision },
-      { ...isAt, key: session.laneKey, mod_revision: session.laneRevision },
+      { key: session.keyspace.generation, mod_revision: session.generation.modRevision, ...isAt },
+      { key: session.laneKey, mod_revision: session.laneRevision, ...isAt },
     ],
     success: putsLane ? [lane, ...commits] : commits,
     failure: session.stateReads(),

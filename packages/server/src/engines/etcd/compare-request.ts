@@ -2,6 +2,8 @@
  * Translates compares of the engine interface to those of etcd. In both, a missing key has the
  * revisions 0.
  *
+ * Spreads come last: otherwise V8 gives each compare its own hidden class, which slows its encoding.
+ *
  * @module
  */
 
@@ -33,11 +35,11 @@ function requestsOf(place: Place, compare: Compare): readonly CompareRequest[] {
     return [createdAt(span, compare.exists ? RESULT.greater : RESULT.equal, 0)]
   }
   if (compare.kind === 'value') {
-    return [{ ...span, result: RESULT.equal, target: TARGET.value, value: compare.value }]
+    return [{ result: RESULT.equal, target: TARGET.value, value: compare.value, ...span }]
   }
   if (compare.kind === 'lease') {
     const lease = compare.lease === 0 ? 0 : etcdLease(generation.number, compare.lease)
-    const isOnIt = { ...span, result: RESULT.equal, target: TARGET.lease, lease } as const
+    const isOnIt = { result: RESULT.equal, target: TARGET.lease, lease, ...span } as const
     // For etcd, a missing key has lease 0, too.
     return compare.lease === 0 ? [isOnIt, createdAt(span, RESULT.greater, 0)] : [isOnIt]
   }
@@ -61,7 +63,7 @@ function createdAt(
   result: CompareRequest['result'],
   revision: number,
 ): CompareRequest {
-  return { ...span, result, target: TARGET.create, create_revision: revision }
+  return { result, target: TARGET.create, create_revision: revision, ...span }
 }
 
 function modifiedAt(
@@ -69,5 +71,5 @@ function modifiedAt(
   result: CompareRequest['result'],
   revision: number,
 ): CompareRequest {
-  return { ...span, result, target: TARGET.mod, mod_revision: revision }
+  return { result, target: TARGET.mod, mod_revision: revision, ...span }
 }

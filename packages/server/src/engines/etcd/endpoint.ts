@@ -47,6 +47,8 @@ const CHANNEL = {
   'grpc.max_reconnect_backoff_ms': 1_000,
   // The caller decides what may be sent twice.
   'grpc.enable_retries': 0,
+  // Statistics of each call, which nothing reads.
+  'grpc.enable_channelz': 0,
 } as const
 
 export class Endpoint {
