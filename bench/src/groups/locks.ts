@@ -8,6 +8,7 @@
 import type { RepeatedReport } from '../drivers/repeated.ts'
 import type { Locking } from '../drivers/lockers.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
+import { medianRow, roundsOf } from '../suite/median-row.ts'
 import {
   against,
   cpuDetails,
@@ -36,14 +37,18 @@ async function measure(bench: Bench): Promise<Row[]> {
   await using alone = await startOurNode({ core: CORES })
   const rows: Row[] = []
   for (const count of [CONNECTIONS, 1]) {
-    const theirs = await drive(bench, { server: 'etcd', url: etcd.url, locks: count }, [etcd.pid])
     const shared = { server: 'ours', url: node.url, locks: count } as const
     const own = { server: 'ours', url: alone.url, locks: count } as const
     const label = `${CONNECTIONS} clients on ${count === 1 ? 'one lock' : `${count} locks`}`
-    rows.push(
-      rowOf(`${label}, in the same etcd`, await drive(bench, shared, [node.pid, etcd.pid]), theirs),
-      rowOf(`${label}, on one machine`, await drive(bench, own, [alone.pid]), theirs),
-    )
+    const onEtcd: Row[] = []
+    const onLmdb: Row[] = []
+    while (onEtcd.length < roundsOf(bench)) {
+      const theirs = await drive(bench, { server: 'etcd', url: etcd.url, locks: count }, [etcd.pid])
+      const ours = await drive(bench, shared, [node.pid, etcd.pid])
+      onEtcd.push(rowOf(`${label}, in the same etcd`, ours, theirs))
+      onLmdb.push(rowOf(`${label}, on one machine`, await drive(bench, own, [alone.pid]), theirs))
+    }
+    rows.push(medianRow(onEtcd), medianRow(onLmdb))
   }
   return rows
 }
