@@ -23,7 +23,7 @@ const PROGRAMS = {
   etcd: ['bookworm/usr/bin/etcd', 'trixie/usr/bin/etcd'],
   chromium: [process.env['CHROMIUM'] ?? 'chromium'],
 }
-const NODE_MIN = { major: 20, minor: 11 }
+const NODE_MIN = { major: 20, minor: 19 }
 
 /** Throws `StepFailure` after it has printed the error. */
 export function setUp() {
