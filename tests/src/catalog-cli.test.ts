@@ -27,8 +27,8 @@ const TTL_MS = 3_000
 /** Prints its lease, exits with 7 at SIGTERM, and ends with its parent. */
 const JOB = `
   const parent = process.ppid
-  console.log('runs under ' + process.env.ROLLCALL_LEASE)
   process.on('SIGTERM', () => { console.log('got SIGTERM'); process.exit(7) })
+  console.log('runs under ' + process.env.ROLLCALL_LEASE)
   setInterval(() => { if (process.ppid !== parent) process.exit(9) }, 50)`
 
 test.concurrent('puts, reads, lists, watches and deletes keys', async () => {

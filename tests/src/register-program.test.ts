@@ -63,10 +63,11 @@ test('registers a program without a port at once, and signs it off at its end', 
     '--',
     process.execPath,
     '-e',
-    'process.on("SIGUSR2", () => process.exit(3)); setInterval(() => {}, 1000)',
+    'process.on("SIGUSR2", () => process.exit(3)); console.log("ready"); setInterval(() => {}, 1000)',
   ]
   await using running = s.start(['w-1', '--address', 'tcp://127.0.0.1:1', ...program])
   await s.untilIs('up')
+  await running.line('that it handles the signal', (line) => line === 'ready' || undefined)
   running.signal('SIGUSR2')
   expect(await running.waitForEnd()).toMatchObject({ code: 3 })
   expect(await s.status()).toBe('missing')

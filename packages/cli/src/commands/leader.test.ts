@@ -52,7 +52,7 @@ test('runs the command on one machine, and on the next one after it has stopped'
 
 test('stops the command when the lead is lost, and campaigns again', async () => {
   await using s = await setUp()
-  const body = `say('up'); process.on('SIGTERM', () => { say('stopped'); process.exit(0) }); ${STAY}`
+  const body = `process.on('SIGTERM', () => { say('stopped'); process.exit(0) }); say('up'); ${STAY}`
   const running = s.lead(body, '--ttl', '4s')
   await s.untilOutput('up')
   const [election] = await s.leaders()

@@ -20,7 +20,7 @@ test('runs a command under a lease with keys, and revokes the lease when the com
   const running = s.begin([
     ...'lease run --ttl 15s --name job --put who=me=1 --put b=2'.split(' '),
     ...s.script(
-      `say('lease ' + process.env.ROLLCALL_LEASE); process.on('SIGTERM', () => process.exit(7)); ${STAY}`,
+      `process.on('SIGTERM', () => process.exit(7)); say('lease ' + process.env.ROLLCALL_LEASE); ${STAY}`,
     ),
   ])
   await s.untilOutput('lease')
@@ -77,7 +77,7 @@ test('sends SIGTERM to the command when the lease is lost', async () => {
   const running = s.begin([
     ...'lease run --ttl 4s'.split(' '),
     ...s.script(
-      `say('up'); process.on('SIGTERM', () => { say('SIGTERM'); process.exit(0) }); ${STAY}`,
+      `process.on('SIGTERM', () => { say('SIGTERM'); process.exit(0) }); say('up'); ${STAY}`,
     ),
   ])
   await s.untilOutput('up')

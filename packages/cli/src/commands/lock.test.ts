@@ -71,7 +71,7 @@ test('a signal ends the wait', async () => {
 
 test('stops the command when the lock is lost', async () => {
   await using s = await setUp()
-  const body = `say('up'); process.on('SIGTERM', () => { say('SIGTERM'); process.exit(0) }); ${STAY}`
+  const body = `process.on('SIGTERM', () => { say('SIGTERM'); process.exit(0) }); say('up'); ${STAY}`
   const running = s.begin(['lock', 'job', '--ttl', '4s', ...s.script(body)])
   await s.untilOutput('up')
   const [lock] = await s.locks()
