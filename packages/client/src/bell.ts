@@ -4,8 +4,7 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
-import { LinkedSignal } from './linked-signal.ts'
+import { LinkedSignal, type Clock } from '@rollcall/runtime'
 
 /** Wakes a single waiter. A ring without a waiter ends the next wait at once. */
 export class Bell {

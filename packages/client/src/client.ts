@@ -5,11 +5,10 @@
  */
 
 import { setMaxListeners } from 'node:events'
-import { systemClock } from '@rollcall/runtime'
+import { LinkedSignal, systemClock } from '@rollcall/runtime'
 import { Backups } from './backups.ts'
 import { CommonClient, partsOf, type CommonOptions } from './common-client.ts'
 import { lead, type LeadOptions, type OwnLead } from './lead.ts'
-import { LinkedSignal } from './linked-signal.ts'
 import type { WatchOptions } from './reconnecting.ts'
 import { UndiciSender } from './undici-sender.ts'
 import { withLock, type OwnLock, type WithLockOptions } from './with-lock.ts'

@@ -9,9 +9,8 @@
  */
 
 import { RegistryError, invalidArgument } from '@rollcall/protocol'
-import type { Clock, Logger, Random } from '@rollcall/runtime'
+import { LinkedSignal, reasonOf, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import { BYTES_TYPE, answerOf, unexpectedResponse, type Answer } from './answers.ts'
-import { LinkedSignal, reasonOf } from './linked-signal.ts'
 import { askAgain } from './lost-answers.ts'
 import { isRegistryError, mayBeDone, worthAnotherServer } from './problems.ts'
 import type { HttpRequest, HttpResponse, Sender } from './sender.ts'

@@ -5,9 +5,8 @@
  */
 
 import { hasCode } from '@rollcall/protocol'
-import { Backoff } from '@rollcall/runtime'
+import { Backoff, reasonOf } from '@rollcall/runtime'
 import type { RollcallClient } from './client.ts'
-import { reasonOf } from './linked-signal.ts'
 import { worthAnotherTime } from './problems.ts'
 import type { Value } from './values.ts'
 import { whileFirst, type Outcome, type Queue, type WhileFirstParts } from './while-first.ts'

@@ -13,6 +13,7 @@
 import { RegistryError } from '@rollcall/protocol'
 import {
   Backoff,
+  LinkedSignal,
   silentLog,
   systemClock,
   systemRandom,
@@ -23,7 +24,6 @@ import {
   type Random,
 } from '@rollcall/runtime'
 import type { RollcallClient } from './client.ts'
-import { LinkedSignal } from './linked-signal.ts'
 import { isRegistryError } from './problems.ts'
 
 /** The margin at the end of the ttl. */

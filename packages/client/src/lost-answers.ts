@@ -8,8 +8,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { Backoff, type Clock, type Random } from '@rollcall/runtime'
-import { reasonOf } from './linked-signal.ts'
+import { Backoff, reasonOf, type Clock, type Random } from '@rollcall/runtime'
 import { worthAnotherServer } from './problems.ts'
 
 const FIRST_MS = 50

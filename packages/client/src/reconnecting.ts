@@ -6,10 +6,9 @@
 
 import type { EventSourceMessage } from 'eventsource-parser'
 import { HEADERS, RegistryError, hasCode } from '@rollcall/protocol'
-import { Backoff, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { Backoff, LinkedSignal, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import { readEvents } from './event-stream.ts'
 import type { HttpTransport, OpenStream } from './http-transport.ts'
-import { LinkedSignal } from './linked-signal.ts'
 import { worthAnotherTime } from './problems.ts'
 
 export interface WatchOptions {

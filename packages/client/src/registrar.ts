@@ -15,6 +15,7 @@ import {
 } from '@rollcall/protocol'
 import {
   Backoff,
+  LinkedSignal,
   silentLog,
   systemClock,
   systemRandom,
@@ -28,7 +29,6 @@ import {
 import { Bell } from './bell.ts'
 import type { RollcallClient } from './client.ts'
 import { eachOf } from './each-of.ts'
-import { LinkedSignal } from './linked-signal.ts'
 import type { InstanceAt } from './paths.ts'
 import { isRegistryError, worthAnotherServer, worthAnotherTime } from './problems.ts'
 import { Settling } from './settling.ts'

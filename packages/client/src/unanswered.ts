@@ -5,7 +5,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { reasonOf } from './linked-signal.ts'
+import { reasonOf } from '@rollcall/runtime'
 import { isRegistryError } from './problems.ts'
 import type { Server } from './servers.ts'
 

@@ -9,10 +9,17 @@
  */
 
 import { RegistryError, hasCode } from '@rollcall/protocol'
-import { Backoff, start, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import {
+  Backoff,
+  LinkedSignal,
+  reasonOf,
+  start,
+  type Clock,
+  type Logger,
+  type Random,
+} from '@rollcall/runtime'
 import type { RollcallClient } from './client.ts'
 import { LeaseKeeper } from './lease-keeper.ts'
-import { LinkedSignal, reasonOf } from './linked-signal.ts'
 import { ownName } from './own-name.ts'
 import { isRegistryError, worthAnotherTime } from './problems.ts'
 

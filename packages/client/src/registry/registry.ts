@@ -5,8 +5,8 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
+import { LinkedSignal } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
-import { LinkedSignal } from '../linked-signal.ts'
 import type { Filters, Where } from '../paths.ts'
 import type { LeadOptions, OwnLead } from '../lead.ts'
 import type { OwnLock, WithLockOptions } from '../with-lock.ts'

@@ -6,8 +6,7 @@
  */
 
 import { RegistryError, type Instance } from '@rollcall/protocol'
-import type { Clock, Logger } from '@rollcall/runtime'
-import { LinkedSignal } from '../linked-signal.ts'
+import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
 import { placeOf } from '../missing-instances.ts'
 import type { Balancer } from './balancer.ts'
 import type { ServiceEvent, SharedWatches } from './shared-watches.ts'

@@ -8,7 +8,8 @@
 import { once } from 'node:events'
 import { Agent as PlainAgent, get as getPlain, type IncomingMessage } from 'node:http'
 import { Agent as SecureAgent, get as getSecure } from 'node:https'
-import type { Actor, Clock } from '@rollcall/runtime'
+import { finished } from 'node:stream/promises'
+import { LinkedSignal, type Actor, type Clock } from '@rollcall/runtime'
 import type { EngineMember } from '../../../catalog/engine.ts'
 import { presentMember } from '../member-probes.ts'
 import type { EtcdMember } from '../messages.ts'
@@ -81,14 +82,18 @@ export class RaftProbes implements Actor {
 
   async #answers({ peerURLs }: EtcdMember, stop: AbortSignal): Promise<boolean> {
     const get = this.#options.tls ? getSecure : getPlain
-    const signal = AbortSignal.any([stop, AbortSignal.timeout(ANSWER_WITHIN_MS)])
+    const limited = new LinkedSignal(stop)
+    limited.limit(this.#options.clock, ANSWER_WITHIN_MS, new Error('The member did not answer.'))
+    const { signal } = limited
     try {
       const request = get(`${peerURLs[0] ?? ''}${PATH}`, { agent: this.#agent, signal })
       const [answer] = (await once(request, 'response')) as [IncomingMessage]
-      answer.resume()
+      await finished(answer.resume())
       return answer.statusCode === 200
     } catch {
       return false
+    } finally {
+      limited.release()
     }
   }
 }

@@ -1,13 +1,20 @@
 /**
  * Combines several abort signals and a timeout.
  *
- * `AbortSignal.any` would leak, because its results stay attached to a long-lived source and a
- * client creates one per request.
+ * `AbortSignal.any` has two faults in Node 20. It holds its sources weakly, so a source from
+ * `AbortSignal.timeout` is collected and never fires. And each result leaves an entry in its
+ * sources, so a long-lived source grows with every request.
  *
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
+import type { Clock } from './clock.ts'
+
+/**
+ * The links of each source. They share one listener: Node warns at the eleventh listener of a
+ * signal, and searches all of them when one is added.
+ */
+const LINKS = new WeakMap<AbortSignal, Set<LinkedSignal>>()
 
 /** Aborts with the first of its sources, until released. The creator must release it. */
 export class LinkedSignal {
@@ -19,7 +26,7 @@ export class LinkedSignal {
     this.#sources = sources.filter((source) => source !== undefined)
     for (const source of this.#sources) {
       if (source.aborted) this.abort(source.reason)
-      else source.addEventListener('abort', this.#onAbort)
+      else link(source, this)
     }
   }
 
@@ -60,12 +67,25 @@ export class LinkedSignal {
   /** Removes the listeners and the timer. */
   release(): void {
     this.lift()
-    for (const source of this.#sources) source.removeEventListener('abort', this.#onAbort)
+    for (const source of this.#sources) unlink(source, this)
   }
+}
 
-  readonly #onAbort = (event: Event): void => {
-    this.abort((event.target as AbortSignal).reason)
-  }
+function link(source: AbortSignal, linked: LinkedSignal): void {
+  const links = LINKS.get(source) ?? new Set()
+  if (links.size === 0) source.addEventListener('abort', abortLinks)
+  LINKS.set(source, links.add(linked))
+}
+
+function unlink(source: AbortSignal, linked: LinkedSignal): void {
+  const links = LINKS.get(source)
+  links?.delete(linked)
+  if (links?.size === 0) source.removeEventListener('abort', abortLinks)
+}
+
+function abortLinks(event: Event): void {
+  const source = event.target as AbortSignal
+  for (const linked of LINKS.get(source) ?? []) linked.abort(source.reason)
 }
 
 /** Returns the reason of an abort as an error. */
