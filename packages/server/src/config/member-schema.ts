@@ -43,7 +43,7 @@ export const MEMBER_FIELDS = {
       maxLength: 4_096,
       pattern: '^[^\\u0000-\\u001f\\u007f-\\u009f]+$',
       ...notes({
-        description: 'The program `etcd` that a node with `raft` runs, of version 3.4 to 3.6.',
+        description: 'The program `etcd` that a node with `raft` runs, of version 3.4 or later.',
         placeholder: 'FILE',
         form: 'a path of at most 4096 characters, none of them a control character',
         defaultText: '`etcd` in the `PATH`',

@@ -5,10 +5,12 @@
  * @module
  */
 
+import { join } from 'node:path'
 import { DISCOVERY_SERVICE, type Diagnosis } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
+import { needsRepair } from '../engines/etcd/member/version-check.ts'
 import type { ClusterView } from '../http/shared/cluster-view.ts'
 import type { InstancePlane } from '../instances/index.ts'
 import { accessRisks, addressRisks } from './checks/access.ts'
@@ -16,9 +18,10 @@ import { catalogRisks, etcdRisks, quotaRisks } from './checks/catalog.ts'
 import { certificateRisks, readCertificates } from './checks/certificates.ts'
 import { diskRisks, readDisk } from './checks/disk.ts'
 import { checkedOf, type Findings } from './checks/findings.ts'
-import { memberRisks } from './checks/members.ts'
+import { memberRisks, releaseRisks } from './checks/members.ts'
 import { clockRisks, peerRisks, versionRisks, zoneRisks } from './checks/peers.ts'
 import type { MemberCatalog } from './members/index.ts'
+import { MEMBER_FOLDER } from './members/member-folder.ts'
 import { fileRisks, openFilesMax } from './open-files.ts'
 
 export interface DoctorOptions {
@@ -33,7 +36,7 @@ export interface ClusterParts {
   readonly cluster: ClusterView
   readonly catalog: Pick<Catalog, 'status'>
   /** Set if the catalog is in a cluster of members. */
-  readonly members: Pick<MemberCatalog, 'own'> | undefined
+  readonly members: Pick<MemberCatalog, 'own' | 'tls'> | undefined
 }
 
 /** Logs the risks of the configuration and the machine. */
@@ -45,7 +48,8 @@ export async function logRisks(options: DoctorOptions, log: Logger): Promise<voi
 /** Checks the node and its cluster. */
 export async function diagnose(options: DoctorOptions, parts: ClusterParts): Promise<Diagnosis> {
   const own = await findOwn(options)
-  const checked = checkedOf({ ...own, ...findInCluster(options.config, parts) })
+  const ofRelease = await findInRelease(options.folder, parts)
+  const checked = checkedOf({ ...own, ...findInCluster(options.config, parts, ofRelease) })
   return { node: options.config.id, nowMs: Math.round(options.clock.wallMs()), ...checked }
 }
 
@@ -64,9 +68,17 @@ export async function findOwn({ config, folder, clock }: DoctorOptions): Promise
   }
 }
 
+async function findInRelease(folder: string, { members }: ClusterParts): Promise<string[]> {
+  if (!members?.own) return []
+  const { version } = members.own
+  const place = { folder: join(folder, MEMBER_FOLDER), tls: members.tls }
+  return releaseRisks({ version, needsRepair: await needsRepair(place) })
+}
+
 function findInCluster(
   { peers }: Config,
   { instances, cluster, catalog, members: ofCatalog }: ClusterParts,
+  ofRelease: readonly string[],
 ): Findings {
   const members = cluster.members()
   const { hasOthers } = cluster
@@ -77,6 +89,7 @@ function findInCluster(
     ...(status.engine === 'etcd' && {
       etcd: [
         ...etcdRisks(status),
+        ...ofRelease,
         ...(ofCatalog
           ? memberRisks({ members: status.cluster?.members ?? [], own: ofCatalog.own })
           : quotaRisks(status)),

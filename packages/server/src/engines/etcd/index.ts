@@ -12,6 +12,8 @@ export { markCluster, type ClusterMark } from './member/cluster-mark.ts'
 export { Membership, type Admission, type Candidate } from './member/membership.ts'
 export { EtcdFailure } from './etcd-failure.ts'
 export { findEtcd } from './member/find-etcd.ts'
+export { assertMayJoin, assertMayLaunch, launchProblem } from './member/version-check.ts'
+export { isUntested } from './member/releases.ts'
 export { moveCatalog } from './member/move-catalog.ts'
 export {
   OwnMember,

@@ -5,7 +5,7 @@ import { accessRisks, addressRisks } from './access.ts'
 import { catalogRisks, etcdRisks, quotaRisks } from './catalog.ts'
 import { certificateRisks } from './certificates.ts'
 import { diskRisks, readDisk } from './disk.ts'
-import { memberRisks } from './members.ts'
+import { memberRisks, releaseRisks } from './members.ts'
 import { clockRisks, peerRisks, versionRisks } from './peers.ts'
 
 const GIB = 1_024 ** 3
@@ -78,6 +78,7 @@ test.each([
   [quotaRisks(SOUND)],
   [memberRisks({ members: MEMBERS, own: ownMember({}) })],
   [memberRisks({ members: MEMBERS.slice(0, 1), own: undefined })],
+  [releaseRisks({ version: '3.7.12', needsRepair: false })],
   // The user of etcd may not read its status.
   [etcdRisks(etcdOf('', 0))],
 ])('finds no risk (%#)', (risks) => {
@@ -121,6 +122,8 @@ test.each([
     catalogRisks({ status: { engine: 'etcd', state: 'stale', reason: 'Why.' }, hasOthers: true }),
     ['The catalog is stale: Why.'],
   ],
+  [releaseRisks({ version: '3.10.0', needsRepair: false }), ['tested with etcd up to 3.7']],
+  [releaseRisks({ version: '3.5.16', needsRepair: true }), ['cannot be updated to 3.6']],
   [etcdRisks(etcdOf('3.4.23', 0)), ['etcd 3.4.23 can end leases early']],
   [
     etcdRisks({ ...SOUND, cluster: { ...SOUND.cluster, members: MEMBERS } }),

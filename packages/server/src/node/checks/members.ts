@@ -6,6 +6,8 @@
 
 import type { EngineMember } from '../../catalog/index.ts'
 import type { OwnMemberStatus } from '../../engines/etcd/index.ts'
+import { isUntested, NEWEST_TESTED } from '../../engines/etcd/member/releases.ts'
+import { REPAIR } from '../../engines/etcd/member/version-step.ts'
 import { mebibytes } from './mebibytes.ts'
 
 const QUOTA_SHARE = 0.8
@@ -35,6 +37,28 @@ export function memberRisks({ members, own }: MembersFacts): string[] {
     )
   }
   return [...risks, ...databaseRisks(own?.database)]
+}
+
+export interface ReleaseFacts {
+  /** The version of the etcd of this node. */
+  readonly version: string
+  /** Whether its database has an outdated list of members. */
+  readonly needsRepair: boolean
+}
+
+export function releaseRisks({ version, needsRepair }: ReleaseFacts): string[] {
+  const risks: string[] = []
+  if (isUntested(version)) {
+    risks.push(
+      `This version of Rollcall is tested with etcd up to ${NEWEST_TESTED}, and this node runs etcd ${version}; update Rollcall, or try this etcd in a test cluster first.`,
+    )
+  }
+  if (needsRepair) {
+    risks.push(
+      `The etcd of this node works, but cannot be updated to 3.6, because an early 3.5 has left an outdated list of members; before that update, ${REPAIR}.`,
+    )
+  }
+  return risks
 }
 
 function databaseRisks(database: OwnMemberStatus['database']): string[] {

@@ -6,12 +6,20 @@
 
 import { lookup } from 'node:dns/promises'
 import { readFile } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { invalidArgument } from '@rollcall/protocol'
 import { isSystemError, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
-import { findEtcd, type OwnMemberOptions } from '../../engines/etcd/index.ts'
+import {
+  findEtcd,
+  isUntested,
+  launchProblem,
+  type OwnMemberOptions,
+} from '../../engines/etcd/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
+import { downloadFolders } from './downloaded-etcd.ts'
+import { MEMBER_FOLDER } from './member-folder.ts'
 
 export interface MemberSettingsOptions {
   readonly config: Pick<Config, 'id' | 'raft' | 'advertise' | 'etcdBin'>
@@ -23,10 +31,8 @@ export interface MemberSettingsOptions {
   readonly log: Logger
 }
 
-/** The folder of the member in the data folder of the node. */
-export const MEMBER_FOLDER = 'member'
-/** The folders that `npm run etcd` fills in a checkout, the newest release first. */
-const DOWNLOADED = ['trixie', 'bookworm']
+export { MEMBER_FOLDER }
+
 const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '[::]'])
 
 /** Returns undefined for a node without `--raft`. */
@@ -36,15 +42,21 @@ export async function memberSettings(
   const { config, folder, certificate: tls, clock, random, log } = options
   const { id: name, raft, etcdBin: configured } = config
   if (raft === undefined) return undefined
+  const member = join(folder, MEMBER_FOLDER)
   const program = await findEtcd({
     configured,
     path: process.env['PATH'] ?? '',
-    folders: DOWNLOADED.map((release) => resolve('.cache/debian/etcd', release, 'usr/bin')),
+    folders: downloadFolders(fileURLToPath(import.meta.url)),
+    fits: async (found) =>
+      (await launchProblem({ folder: member, program: found, tls })) === undefined,
     system: { platform: process.platform, osRelease: await textOf('/etc/os-release') },
   })
+  if (isUntested(program.version)) {
+    log.warn({ version: program.version }, 'this release of etcd is newer than the tested ones')
+  }
   return {
     name,
-    folder: join(folder, MEMBER_FOLDER),
+    folder: member,
     listen: await listenAddress(raft),
     advertise: advertisedRaft(config),
     program,

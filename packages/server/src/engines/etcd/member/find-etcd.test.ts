@@ -1,6 +1,6 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { findEtcd } from './find-etcd.ts'
 
@@ -22,7 +22,8 @@ function setUp() {
   }
   const find = (options: Partial<Parameters<typeof findEtcd>[0]>) => {
     const system = { platform: 'linux', osRelease: DEBIAN }
-    return findEtcd({ configured: undefined, path: '', folders: [], system, ...options })
+    const fits = () => Promise.resolve(true)
+    return findEtcd({ configured: undefined, path: '', folders: [], fits, system, ...options })
   }
   return { root, install, find }
 }
@@ -40,16 +41,39 @@ test('prefers the configured program, then PATH, then the other folders', async 
   expect(await find({ folders })).toMatchObject({ version: '3.4.23' })
 })
 
-test('skips releases that are too old or too new, and names them if there is no other', async () => {
+test('skips releases that are too old, and names them if there is no other', async () => {
   const { install, find } = setUp()
-  const [old, future, good] = ['3.3.25', '3.7.0', '3.5.16'].map((version) =>
-    install(version, version),
-  )
-  expect(await find({ path: `${old}:${future}:${good}` })).toMatchObject({ version: '3.5.16' })
-  await expect(find({ path: `${old}:${future}` })).rejects.toMatchObject({
+  const [old, good] = ['3.3.25', '3.7.0'].map((version) => install(version, version))
+  expect(await find({ path: `${old}:${good}` })).toMatchObject({ version: '3.7.0' })
+  await expect(find({ path: `${old}` })).rejects.toMatchObject({
     code: 'unavailable',
-    message: `No supported release of etcd was found (${old}/etcd is 3.3.25, ${future}/etcd is 3.7.0). Install it with "apt install etcd-server", or set --etcd-bin to the path of etcd 3.4 to 3.6.`,
+    message: `No supported release of etcd was found (${old}/etcd is 3.3.25). Install it with "apt install etcd-server", or set --etcd-bin to the path of etcd 3.4 or later.`,
   })
+})
+
+test('prefers a program that fits the data, and then a tested release', async () => {
+  const { install, find } = setUp()
+  const path = ['3.8.0', '3.6.4', '3.4.23'].map((version) => install(version, version)).join(':')
+  const chosen = async (...fitting: readonly string[]) =>
+    (await find({ path, fits: ({ version }) => Promise.resolve(fitting.includes(version)) }))
+      .version
+  expect(await chosen('3.8.0', '3.6.4', '3.4.23')).toBe('3.6.4')
+  expect(await chosen('3.4.23')).toBe('3.4.23')
+  expect(await chosen('3.8.0')).toBe('3.8.0')
+})
+
+test('returns a program that does not fit if it is configured, or if none fits', async () => {
+  const { install, find } = setUp()
+  const [path = '', own] = ['3.6.4', '3.8.0'].map((version) => install(version, version))
+  const fits = () => Promise.resolve(false)
+  expect(await find({ path, fits })).toMatchObject({ version: '3.6.4' })
+  expect(await find({ path, fits, configured: `${own}/etcd` })).toMatchObject({ version: '3.8.0' })
+})
+
+test('ignores relative entries of PATH', async () => {
+  const { install, find } = setUp()
+  const path = relative(process.cwd(), install('near', '3.5.16'))
+  await expect(find({ path })).rejects.toThrow('The program etcd was not found')
 })
 
 test('rejects a configured path without a usable program, even if PATH has one', async () => {

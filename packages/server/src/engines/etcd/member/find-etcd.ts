@@ -6,13 +6,14 @@
 
 import { execFile } from 'node:child_process'
 import { access, constants } from 'node:fs/promises'
-import { delimiter, join, resolve } from 'node:path'
+import { delimiter, isAbsolute, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
 import { installHint, type System } from './install-hint.ts'
+import { isFrom, isUntested, OLDEST_RELEASE } from './releases.ts'
 
-const OLDEST = '3.4'
-const NEWEST = '3.6'
+export { isFrom }
+
 const ANSWERS_WITHIN_MS = 10_000
 
 export interface FindEtcdOptions {
@@ -22,6 +23,8 @@ export interface FindEtcdOptions {
   readonly path: string
   /** Further folders that may contain the program, in order. */
   readonly folders: readonly string[]
+  /** Whether a program may run with the data of the member. */
+  readonly fits: (program: EtcdProgram) => Promise<boolean>
   readonly system: System
 }
 
@@ -33,27 +36,35 @@ export interface EtcdProgram {
 }
 
 /**
- * Returns the first program with a supported release. Throws an error with the command that installs one.
- * The health check of the engine warns of releases with a known defect.
+ * Returns the first program that fits the data, and prefers tested releases. If none fits, it still
+ * returns one, whose launch is then refused with the reason. Without a supported release, it throws
+ * an error with the command that installs one.
  */
 export async function findEtcd(options: FindEtcdOptions): Promise<EtcdProgram> {
-  const { configured, path, folders, system } = options
+  const { configured, path, folders, fits, system } = options
   if (configured !== undefined) return await configuredEtcd(configured)
-  const unusable: EtcdProgram[] = []
-  for (const folder of [...path.split(delimiter), ...folders]) {
-    // An empty entry of PATH means the current folder, which is no place for a server.
-    const program = folder === '' ? undefined : await programAt(join(folder, 'etcd'))
-    if (program && isSupported(program)) return program
-    if (program) unusable.push(program)
+  const programs: EtcdProgram[] = []
+  // Other entries of PATH lead to the working folder, in which any user may have put a program.
+  for (const folder of new Set([...path.split(delimiter).filter(isAbsolute), ...folders])) {
+    const program = await programAt(join(folder, 'etcd'))
+    if (!program) continue
+    if (isSupported(program) && !isUntested(program.version) && (await fits(program)))
+      return program
+    programs.push(program)
   }
-  const found = unusable.map((program) => `${program.path} is ${program.version}`).join(', ')
+  for (const program of programs.filter(({ version }) => isUntested(version))) {
+    if (await fits(program)) return program
+  }
+  const unfit = programs.find(isSupported)
+  if (unfit) return unfit
+  const found = programs.map((program) => `${program.path} is ${program.version}`).join(', ')
   const problem =
     found === ''
       ? 'The program etcd was not found'
       : `No supported release of etcd was found (${found})`
   throw new RegistryError(
     'unavailable',
-    `${problem}. ${installHint(system)}, or set --etcd-bin to the path of etcd ${OLDEST} to ${NEWEST}.`,
+    `${problem}. ${installHint(system)}, or set --etcd-bin to the path of etcd ${OLDEST_RELEASE} or later.`,
     { details: { reason: 'etcd_missing' } },
   )
 }
@@ -67,7 +78,7 @@ async function configuredEtcd(configured: string): Promise<EtcdProgram> {
   }
   if (isSupported(program)) return program
   throw invalidArgument(
-    `--etcd-bin is etcd ${program.version}; use a release from ${OLDEST} to ${NEWEST}.`,
+    `--etcd-bin is etcd ${program.version}; use etcd ${OLDEST_RELEASE} or later.`,
   )
 }
 
@@ -86,11 +97,5 @@ async function programAt(file: string): Promise<EtcdProgram | undefined> {
 }
 
 function isSupported({ version }: EtcdProgram): boolean {
-  const release = version.split('.', 2).join('.')
-  return isFrom(release, OLDEST) && isFrom(NEWEST, release)
-}
-
-/** Whether a version is at least another one. */
-export function isFrom(version: string, oldest: string): boolean {
-  return version.localeCompare(oldest, 'en', { numeric: true }) >= 0
+  return isFrom(version, OLDEST_RELEASE)
 }

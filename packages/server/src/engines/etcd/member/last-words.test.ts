@@ -38,3 +38,25 @@ test('reports a full disk, whatever failed because of it', () => {
   words.add(JSON.stringify({ level: 'fatal', msg: 'failed to create WAL' }))
   expect(words.reason).toBe('no space left on device')
 })
+
+test.each([
+  [
+    { level: 'fatal', error: 'membership: too many learner members in cluster' },
+    'run etcd 3.5.32 or a later 3.5 on all nodes, and then restart each node once more',
+  ],
+  ['panic: not implemented', 'run etcd 3.5 on all nodes'],
+  [
+    {
+      level: 'fatal',
+      msg: 'invalid downgrade; server version is lower than determined cluster version',
+    },
+    'use the release of etcd that the other members run',
+  ],
+])('names the way out of a failed change of the version (%#)', (line, way) => {
+  expect(wordsOf(lost, line).reason).toContain(way)
+})
+
+test('does not blame the version for a second node that wants to join', () => {
+  const error = 'membership: too many learner members in cluster'
+  expect(wordsOf({ level: 'warn', error }).reason).toBe(error)
+})

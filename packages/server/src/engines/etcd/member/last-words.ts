@@ -4,10 +4,21 @@
  * @module
  */
 
+import { REPAIR } from './version-step.ts'
+
 const FATAL: ReadonlySet<unknown> = new Set(['fatal', 'panic'])
 const REMOVED = 'the member has been permanently removed from the cluster'
 const FULL = 'no space left on device'
 const CRASH = /^(?:panic|fatal error): (.+)/
+/** What to do after the failures that a change of the version causes, by their text. */
+const WAYS_OUT: readonly (readonly [RegExp, string])[] = [
+  [/too many learner members/, `before etcd 3.6, ${REPAIR}`],
+  [
+    /^not implemented$/,
+    'etcd 3.4 ends like this after a member has run 3.6; run etcd 3.5 on all nodes',
+  ],
+  [/^invalid downgrade/, 'use the release of etcd that the other members run'],
+]
 
 interface Problem {
   readonly isFatal: boolean
@@ -27,10 +38,14 @@ export class LastWords {
     return this.#isRemoved
   }
 
-  /** The last fatal line, or otherwise the last line with an error. */
+  /** The last fatal line, or otherwise the last line with an error; with the way out, if known. */
   get reason(): string | undefined {
     // The fatal line only names the file that could not be written.
-    return this.#isDiskFull ? FULL : this.#problem?.text
+    if (this.#isDiskFull) return FULL
+    if (!this.#problem) return undefined
+    const { isFatal, text } = this.#problem
+    const way = WAYS_OUT.find(([pattern]) => isFatal && pattern.test(text))?.[1]
+    return way === undefined ? text : `${text} (${way})`
   }
 
   add(line: string): void {

@@ -1,0 +1,122 @@
+/**
+ * Reads small buckets of a database of etcd, which is a file in the format of bbolt: a B+tree of
+ * pages, whose root contains the buckets. It takes no lock and reads only the pages that it needs.
+ *
+ * @module
+ */
+
+import { open, type FileHandle } from 'node:fs/promises'
+import { isSystemError } from '@rollcall/runtime'
+
+const MAGIC = 0xed0cdaed
+/** Offsets in a page. Its elements follow the header. */
+const PAGE = { flags: 8, count: 10, overflow: 12, elements: 16 }
+/** Offsets in the first two pages. Commits write them in turns. */
+const META = { magic: 16, pageBytes: 24, root: 32, commit: 64, checksum: 72, end: 80 }
+const BRANCH = 1
+const LEAF = 2
+const ELEMENT_BYTES = 16
+/** A bucket starts with its root page. If that is 0, its only page follows in place. */
+const BUCKET_BYTES = 16
+/** Ends the reading of a damaged file, whose pages may form a circle. */
+const READ_MAX_BYTES = 4 * 1_024 ** 2
+
+type Entry = readonly [key: string, value: Buffer]
+export type Bucket = ReadonlyMap<string, Buffer>
+
+/** Returns the buckets in the order of their names, or undefined if the file is missing or damaged. */
+export async function readBuckets(
+  path: string,
+  names: readonly string[],
+): Promise<readonly Bucket[] | undefined> {
+  let file: FileHandle | undefined
+  try {
+    file = await open(path)
+    return await new BoltFile(file).buckets(names)
+  } catch (error) {
+    // A buffer throws a RangeError for an offset beyond its end.
+    if (error instanceof RangeError || isSystemError(error)) return undefined
+    throw error
+  } finally {
+    await file?.close()
+  }
+}
+
+class BoltFile {
+  readonly #file: FileHandle
+  #pageBytes = 0
+  #readBytes = 0
+
+  constructor(file: FileHandle) {
+    this.#file = file
+  }
+
+  async buckets(names: readonly string[]): Promise<readonly Bucket[]> {
+    const root = new Map(await this.#entries(await this.#root()))
+    return await Promise.all(names.map((name) => this.#bucket(root.get(name))))
+  }
+
+  /** The root page of the last complete commit. */
+  async #root(): Promise<Buffer> {
+    const first = await this.#read(0, META.end)
+    this.#pageBytes = first.readUInt32LE(META.pageBytes)
+    const [meta] = [first, await this.#read(this.#pageBytes, META.end)]
+      .filter(isComplete)
+      .sort((left, right) => numberAt(right, META.commit) - numberAt(left, META.commit))
+    if (!meta) throw new RangeError('The file has no complete commit.')
+    return await this.#page(numberAt(meta, META.root))
+  }
+
+  async #bucket(value: Buffer | undefined): Promise<Bucket> {
+    if (!value) return new Map()
+    const root = numberAt(value, 0)
+    const page = root === 0 ? value.subarray(BUCKET_BYTES) : await this.#page(root)
+    return new Map(await this.#entries(page))
+  }
+
+  async #entries(page: Buffer): Promise<readonly Entry[]> {
+    const flags = page.readUInt16LE(PAGE.flags)
+    if (flags !== LEAF && flags !== BRANCH) throw new RangeError('The page is not in a tree.')
+    const entries: Entry[] = []
+    for (let at = 0; at < page.readUInt16LE(PAGE.count); at += 1) {
+      const element = page.subarray(PAGE.elements + at * ELEMENT_BYTES)
+      if (flags === LEAF) entries.push(entryOf(element))
+      else entries.push(...(await this.#entries(await this.#page(numberAt(element, 8)))))
+    }
+    return entries
+  }
+
+  async #page(id: number): Promise<Buffer> {
+    const position = id * this.#pageBytes
+    const header = await this.#read(position, PAGE.elements)
+    return await this.#read(position, (1 + header.readUInt32LE(PAGE.overflow)) * this.#pageBytes)
+  }
+
+  async #read(position: number, bytes: number): Promise<Buffer> {
+    this.#readBytes += bytes
+    if (this.#readBytes > READ_MAX_BYTES) throw new RangeError('The buckets are too large.')
+    const { buffer, bytesRead } = await this.#file.read(Buffer.alloc(bytes), { position })
+    return buffer.subarray(0, bytesRead)
+  }
+}
+
+/** An element of a leaf has four numbers: flags, the offset of its key, and two lengths. */
+function entryOf(element: Buffer): Entry {
+  const keyAt = element.readUInt32LE(4)
+  const valueAt = keyAt + element.readUInt32LE(8)
+  const value = element.subarray(valueAt, valueAt + element.readUInt32LE(12))
+  return [element.toString('utf8', keyAt, valueAt), value]
+}
+
+/** The checksum is FNV-1a with 64 bits. */
+function isComplete(meta: Buffer): boolean {
+  let hash = 0xcbf29ce484222325n
+  for (const byte of meta.subarray(META.magic, META.checksum)) {
+    hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n)
+  }
+  return meta.readUInt32LE(META.magic) === MAGIC && meta.readBigUInt64LE(META.checksum) === hash
+}
+
+function numberAt(bytes: Buffer, offset: number): number {
+  return Number(bytes.readBigUInt64LE(offset))
+}

@@ -1,0 +1,22 @@
+/**
+ * The releases of etcd that a node runs. A release is the first two numbers of a version.
+ *
+ * @module
+ */
+
+export const OLDEST_RELEASE = '3.4'
+/** Later releases run with a warning. */
+export const NEWEST_TESTED = '3.7'
+
+/** Whether a version is at least another one. */
+export function isFrom(version: string, oldest: string): boolean {
+  return version.localeCompare(oldest, 'en', { numeric: true }) >= 0
+}
+
+export function releaseOf(version: string): string {
+  return version.split('.', 2).join('.')
+}
+
+export function isUntested(version: string): boolean {
+  return !isFrom(NEWEST_TESTED, releaseOf(version))
+}

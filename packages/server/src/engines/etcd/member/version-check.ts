@@ -1,0 +1,90 @@
+/**
+ * Refuses a program of etcd that would harm its cluster, before it starts. Changes nothing.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol/errors'
+import type { EtcdProgram } from './find-etcd.ts'
+import type { RaftTls } from './raft-probes.ts'
+import { releaseOf } from './releases.ts'
+import { askRunning, readStored, type ClusterFacts } from './version-facts.ts'
+import { isForgetful, isOutdated, stepProblem, type Step } from './version-step.ts'
+
+export interface MemberPlace {
+  /** The folder of the member. */
+  readonly folder: string
+  /** The certificate of this node, if the cluster has a secret. */
+  readonly tls?: RaftTls | undefined
+}
+
+export interface LaunchOptions extends MemberPlace {
+  readonly program: EtcdProgram
+}
+
+/** Rejects with `unavailable` if the program must not run with the data in the folder. */
+export async function assertMayLaunch(options: LaunchOptions): Promise<void> {
+  refuse(await launchProblem(options))
+}
+
+/** Returns why the program must not run with the data in the folder; undefined without data. */
+export async function launchProblem(options: LaunchOptions): Promise<string | undefined> {
+  const { folder, program, tls } = options
+  const stored = await readStored(folder)
+  // An ordinary restart does not wait for other members.
+  if (!stored || releaseOf(stored.clusterVersion) === releaseOf(program.version)) return undefined
+  return stepProblem({ program, ...(await compared(stored, tls)) })
+}
+
+/**
+ * Rejects with `unavailable` if the program must not join the members with these peer URLs, or if
+ * none of them answers.
+ */
+export async function assertMayJoin(
+  { program, tls }: Omit<LaunchOptions, 'folder'>,
+  urls: readonly string[],
+): Promise<void> {
+  const running = await askRunning(urls, tls)
+  if (running.length === 0) throw unreachable(urls)
+  refuse(
+    stepProblem({
+      program,
+      clusterVersions: running.map(({ clusterVersion }) => clusterVersion),
+      // A new member may get a copy of the database of any other one.
+      isListOutdated: running.some(({ version }) => isForgetful(version)),
+    }),
+  )
+}
+
+/** Whether a member at etcd 3.5 needs a repair before etcd 3.6. The member may run. */
+export async function needsRepair({ folder, tls }: MemberPlace): Promise<boolean> {
+  const stored = await readStored(folder)
+  if (!stored || releaseOf(stored.clusterVersion) !== '3.5') return false
+  return (await compared(stored, tls)).isListOutdated
+}
+
+async function compared(
+  { clusterVersion, members }: ClusterFacts,
+  tls: RaftTls | undefined,
+): Promise<Omit<Step, 'program'>> {
+  const running = await askRunning(
+    members.map(({ url }) => url),
+    tls,
+  )
+  const lists = [[], ...running.map((facts) => facts.members)]
+  return {
+    clusterVersions: [clusterVersion, ...running.map((facts) => facts.clusterVersion)],
+    isListOutdated: lists.some((current) => isOutdated(members, current)),
+  }
+}
+
+function refuse(problem: string | undefined): void {
+  if (problem === undefined) return
+  throw new RegistryError('unavailable', problem, { details: { reason: 'etcd_version' } })
+}
+
+function unreachable(urls: readonly string[]): RegistryError {
+  const tried = urls.filter((url) => url.startsWith('http')).join(', ')
+  const message = `No member of the catalog answers at its raft port (${tried}); check that this node can reach these ports.`
+  return new RegistryError('unavailable', message, { details: { reason: 'raft_unreachable' } })
+}

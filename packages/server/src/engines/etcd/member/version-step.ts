@@ -1,0 +1,90 @@
+/**
+ * Decides whether a program of etcd may run in a cluster. See "Versions" in `DESIGN.md`.
+ *
+ * @module
+ */
+
+import { isFrom, OLDEST_RELEASE, releaseOf } from './releases.ts'
+
+/** From this release on, etcd reads the list of members from its database. */
+const READS_DATABASE = '3.6'
+/** These versions add members to the database, but never update them. */
+const FORGETFUL = { from: '3.5.1', before: '3.5.20' }
+
+/** Each member saves its record in the databases of the others when it starts. */
+export const REPAIR =
+  'run etcd 3.5.32 or a later 3.5 on all nodes, and then restart each node once more'
+
+/** A member, as the database or a running member lists it. */
+export interface ListedMember {
+  readonly id: number
+  /** Its first URL for other members. */
+  readonly url: string
+  readonly isLearner: boolean
+  /** Whether the record was updated after the first start of the member. */
+  readonly hasStarted: boolean
+}
+
+export interface Step {
+  readonly program: { readonly path: string; readonly version: string }
+  /** The versions of the cluster that the database and other members report. They only grow. */
+  readonly clusterVersions: readonly string[]
+  /** Whether the program would get an outdated list of members from the database. */
+  readonly isListOutdated: boolean
+}
+
+/** Returns why the program must not run, and the step that works; undefined if it may run. */
+export function stepProblem(step: Step): string | undefined {
+  const { program, clusterVersions, isListOutdated } = step
+  const cluster = clusterRelease(clusterVersions)
+  const release = releaseOf(program.version)
+  if (cluster === undefined || release === cluster) return undefined
+  const facts = `${program.path} is etcd ${program.version}, and the catalog is at etcd ${cluster}`
+  const use = (wanted: string) => `Install etcd ${wanted}, or set --etcd-bin to it`
+  if (!isFrom(release, cluster)) {
+    return `${facts}; etcd cannot return to an earlier release. ${use(cluster)}.`
+  }
+  const next = nextRelease(cluster)
+  if (release !== next) {
+    return `${facts}; skipping a release can crash the other members. ${use(`${cluster} or ${next}`)}, and go beyond ${next} only when all members have run ${next} together for ten seconds.`
+  }
+  if (release === READS_DATABASE && isListOutdated) {
+    return `${facts}; an early etcd 3.5 has left an outdated list of members, which etcd ${release} would use. First ${REPAIR}.`
+  }
+  return undefined
+}
+
+/** Undefined for a new cluster, which reports `not_decided` or 3.0 at first. */
+function clusterRelease(versions: readonly string[]): string | undefined {
+  return versions
+    .filter((version) => /^\d+\.\d+\./.test(version) && isFrom(version, OLDEST_RELEASE))
+    .map(releaseOf)
+    .toSorted((left, right) => (isFrom(left, right) ? -1 : 1))[0]
+}
+
+/** Whether the database of a member with this version may have an outdated list of members. */
+export function isForgetful(version: string): boolean {
+  return isFrom(version, FORGETFUL.from) && !isFrom(version, FORGETFUL.before)
+}
+
+/**
+ * Whether the database lists a voter as a learner, or a member at an earlier address.
+ * `current` is empty if no member runs.
+ */
+export function isOutdated(
+  stored: readonly ListedMember[],
+  current: readonly ListedMember[],
+): boolean {
+  const unchanged = stored.filter(({ hasStarted }) => !hasStarted)
+  // A single learner beside other members may really be about to start.
+  const mayBeNew = unchanged.length === 1 && stored.length > 1
+  if (!mayBeNew && unchanged.some(({ isLearner }) => isLearner)) return true
+  return stored.some(({ id, url, isLearner, hasStarted }) => {
+    const now = current.find((member) => member.id === id)
+    return now !== undefined && (now.url !== url || (isLearner && !hasStarted && !now.isLearner))
+  })
+}
+
+function nextRelease(release: string): string {
+  return release.replace(/\d+$/, (minor) => String(Number(minor) + 1))
+}
