@@ -13,7 +13,7 @@ test('prints every value with its origin', () => {
     ROLLCALL_PEERS: 'a:1,[::1]:2',
   }
   const text = printConfig(load({ http: '[::1]:0' }, env))
-  expect(text.split('\n').slice(0, 25)).toEqual([
+  expect(text.split('\n').slice(0, 26)).toEqual([
     'id: "web-1" # default',
     'http: "[::1]:0" # flag',
     'data: "./.rollcall" # default',
@@ -35,6 +35,7 @@ test('prints every value with its origin', () => {
     '# etcdKey: not set (default)',
     'rootName: "root" # default',
     '# clusterSecret: not set (default)',
+    '# oldClusterSecret: not set (default)',
     '# token: not set (default)',
     'origins: [] # default',
     'insecure: false # default',
@@ -53,4 +54,14 @@ test('masks secrets, in the text and in the entries', () => {
   const token = { key: 'token', value: '****', origin: 'env' }
   expect(configEntries(loaded)).toContainEqual(token)
   expect(JSON.stringify(configEntries(loaded))).not.toContain('hunter2')
+})
+
+test.each([
+  ['flag', { flags: { oldClusterSecret: 'hunter2' } }],
+  ['env', { env: { ROLLCALL_OLD_CLUSTER_SECRET: 'hunter2' } }],
+  ['file', { flags: { config: 'a.yaml' }, readFile: () => 'oldClusterSecret: hunter2' }],
+])('masks the old cluster secret from the source %s', (origin, sources) => {
+  const loaded = loadConfig({ flags: {}, env: {}, readFile: () => '', hostname: 'a', ...sources })
+  expect(printConfig(loaded)).toContain(`# oldClusterSecret: "****" (${origin})`)
+  expect(printConfig(loaded) + JSON.stringify(configEntries(loaded))).not.toContain('hunter2')
 })

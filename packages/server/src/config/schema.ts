@@ -138,7 +138,19 @@ export const ConfigSchema = Type.Object(
         placeholder: 'SECRET',
         form: SECRET_FORM,
         defaultText: 'none',
-        changing: 'Nodes with the old secret and nodes with the new one reject each other.',
+        changing:
+          'Nodes with the old secret and nodes with the new one reject each other, unless the old one is in `oldClusterSecret`.',
+        secret: true,
+      }),
+    ),
+    oldClusterSecret: Type.Optional(
+      text(SECRET, {
+        description:
+          'The previous `clusterSecret`, which the node still accepts while the secret is changed. Restart one node after the other with the new secret in `clusterSecret` and the previous one here, then restart each without this option.',
+        placeholder: 'SECRET',
+        form: SECRET_FORM,
+        defaultText: 'none',
+        changing: 'Without it, the node rejects nodes that have only the previous secret.',
         secret: true,
       }),
     ),

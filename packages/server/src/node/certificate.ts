@@ -12,14 +12,14 @@ import { hostOf, issueCertificate, type NodeCertificate } from '../security/inde
  * that takes some tenths of a second. Returns undefined if the node has no cluster secret.
  */
 export function certificateSource(
-  config: Pick<Config, 'http' | 'advertise' | 'raft' | 'clusterSecret'>,
+  config: Pick<Config, 'http' | 'advertise' | 'raft' | 'clusterSecret' | 'oldClusterSecret'>,
 ): (() => Promise<NodeCertificate>) | undefined {
-  const { http, advertise, raft, clusterSecret } = config
+  const { http, advertise, raft, clusterSecret, oldClusterSecret } = config
   if (clusterSecret === undefined) return undefined
   const others = [advertise, raft].flatMap((address) =>
     address === undefined ? [] : hostOf(address),
   )
   const hosts = new Set([http.host, ...others])
   let certificate: Promise<NodeCertificate> | undefined
-  return () => (certificate ??= issueCertificate(clusterSecret, [...hosts]))
+  return () => (certificate ??= issueCertificate(clusterSecret, [...hosts], oldClusterSecret))
 }

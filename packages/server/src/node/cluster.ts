@@ -168,6 +168,7 @@ export class NodeCluster {
     return createPeerTransport({
       listener,
       secret: config.clusterSecret,
+      oldSecret: config.oldClusterSecret,
       isSecretRequired: !mayAdmitPeers(config),
       certificate: usesTls(config) ? certificate : undefined,
       clock,

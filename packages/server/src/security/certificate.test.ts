@@ -39,3 +39,20 @@ test('refuses a short secret, and says how to create one', async () => {
     message: expect.stringContaining('openssl rand -hex 32') as string,
   })
 })
+
+test('the new authority never signs the old one, which would keep the old secret valid', async () => {
+  const keyOf = async (secret: string) =>
+    new X509Certificate((await issueCertificate(secret, ['10.0.0.1'])).ca).publicKey
+  const [newKey, oldKey] = await Promise.all([keyOf(SECRET), keyOf(`${SECRET}!`)])
+  const { ca, cert } = await issueCertificate(SECRET, ['10.0.0.1'], `${SECRET}!`)
+  const signedByNew = `${ca}\n${cert}`
+    .split(/(?=-----BEGIN)/)
+    .map((pem) => new X509Certificate(pem))
+    .filter((certificate) => certificate.verify(newKey))
+  expect(signedByNew.map(({ publicKey }) => publicKey.equals(oldKey))).toEqual([false, false])
+})
+
+test('a short old secret has no authority', async () => {
+  const { ca, cert } = await issueCertificate(SECRET, ['10.0.0.1'], 'fifteen letters')
+  expect(`${ca}${cert}`.match(/BEGIN CERTIFICATE/g)).toHaveLength(2)
+})

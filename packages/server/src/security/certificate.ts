@@ -4,6 +4,10 @@
  * Each node derives the same authority from the cluster secret, and issues its own certificate. So a
  * certificate of this authority proves the secret, and no node has to distribute certificates.
  *
+ * A node with an old secret trusts both authorities, and its chain contains the new authority signed
+ * by the old one. So two nodes accept each other if they share any secret. The new authority never
+ * signs the old one: chains are public, and that certificate would keep the old secret valid forever.
+ *
  * @module
  */
 
@@ -11,12 +15,13 @@ import { createECDH, randomBytes, scrypt, webcrypto } from 'node:crypto'
 import { isIP } from 'node:net'
 import { promisify } from 'node:util'
 import { invalidArgument } from '@rollcall/protocol'
-import type { JsonGeneralName } from '@peculiar/x509'
+import type * as X509 from '@peculiar/x509'
 
 /** The certificate of a node, as PEM. */
 export interface NodeCertificate {
-  /** The certificate of the authority. */
+  /** The certificates of the authorities that the node trusts. */
   readonly ca: string
+  /** The certificate of the node, followed by the rest of its chain. */
   readonly cert: string
   readonly key: string
 }
@@ -43,60 +48,28 @@ const VALIDITY = { notBefore: new Date('2020-01-01'), notAfter: new Date('2120-0
 /**
  * Issues a certificate for a node, which is valid for both ends of a connection. `hosts` are its IP
  * addresses and names. Takes some tenths of a second. Throws `invalid_argument` for a short secret.
+ * Ignores a short `oldSecret`, since no node has a certificate of it.
  */
 export async function issueCertificate(
   secret: string,
   hosts: readonly string[],
+  oldSecret = '',
 ): Promise<NodeCertificate> {
   assertLongSecret(secret)
-  // The library needs this polyfill.
-  await import('reflect-metadata')
-  const x509 = await import('@peculiar/x509')
+  const x509 = await loadLibrary()
   const authority = await deriveKeys(secret)
   const keys = await webcrypto.subtle.generateKey(ECDSA, true, ['sign', 'verify'])
-  const { KeyUsageFlags } = x509
-  const ca = await x509.X509CertificateGenerator.createSelfSigned(
-    {
-      serialNumber: '01',
-      name: NAME,
-      ...VALIDITY,
-      keys: authority,
-      signingAlgorithm: ECDSA,
-      extensions: [
-        new x509.BasicConstraintsExtension(true, 0, true),
-        new x509.KeyUsagesExtension(KeyUsageFlags.keyCertSign, true),
-        await x509.SubjectKeyIdentifierExtension.create(authority.publicKey, false, webcrypto),
-      ],
-    },
-    webcrypto,
-  )
-  const cert = await x509.X509CertificateGenerator.create(
-    {
-      // The first byte must not be zero or negative.
-      serialNumber: `01${randomBytes(15).toString('hex')}`,
-      subject: 'CN=Rollcall node',
-      issuer: NAME,
-      ...VALIDITY,
-      publicKey: keys.publicKey,
-      signingKey: authority.privateKey,
-      signingAlgorithm: ECDSA,
-      extensions: [
-        new x509.BasicConstraintsExtension(false, undefined, true),
-        new x509.KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
-        new x509.ExtendedKeyUsageExtension([
-          x509.ExtendedKeyUsage.serverAuth,
-          x509.ExtendedKeyUsage.clientAuth,
-        ]),
-        new x509.SubjectAlternativeNameExtension(hosts.map(alternativeName)),
-        await x509.AuthorityKeyIdentifierExtension.create(authority.publicKey, false, webcrypto),
-      ],
-    },
-    webcrypto,
-  )
+  const trusted = [await certifyAuthority(authority.publicKey, authority)]
+  const chain = [await certifyNode(keys.publicKey, authority, hosts)]
+  if (oldSecret.length >= SECRET_MIN_LENGTH) {
+    const old = await deriveKeys(oldSecret)
+    trusted.push(await certifyAuthority(old.publicKey, old))
+    chain.push(await certifyAuthority(authority.publicKey, old))
+  }
   const key = await webcrypto.subtle.exportKey('pkcs8', keys.privateKey)
   return {
-    ca: ca.toString('pem'),
-    cert: cert.toString('pem'),
+    ca: trusted.join('\n'),
+    cert: chain.join('\n'),
     key: x509.PemConverter.encode(key, 'PRIVATE KEY'),
   }
 }
@@ -108,7 +81,70 @@ export function assertLongSecret(secret: string): void {
   throw invalidArgument(message)
 }
 
-function alternativeName(host: string): JsonGeneralName {
+async function certifyAuthority(
+  publicKey: webcrypto.CryptoKey,
+  issuer: webcrypto.CryptoKeyPair,
+): Promise<string> {
+  const x509 = await loadLibrary()
+  return await sign({ subject: NAME, publicKey }, issuer, [
+    // Go counts the certificate of the new authority against this length; OpenSSL does not.
+    new x509.BasicConstraintsExtension(true, 1, true),
+    new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign, true),
+    await x509.SubjectKeyIdentifierExtension.create(publicKey, false, webcrypto),
+  ])
+}
+
+async function certifyNode(
+  publicKey: webcrypto.CryptoKey,
+  issuer: webcrypto.CryptoKeyPair,
+  hosts: readonly string[],
+): Promise<string> {
+  const x509 = await loadLibrary()
+  const { serverAuth, clientAuth } = x509.ExtendedKeyUsage
+  return await sign({ subject: 'CN=Rollcall node', publicKey }, issuer, [
+    new x509.BasicConstraintsExtension(false, undefined, true),
+    new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+    new x509.ExtendedKeyUsageExtension([serverAuth, clientAuth]),
+    new x509.SubjectAlternativeNameExtension(hosts.map(alternativeName)),
+  ])
+}
+
+/** Returns a certificate as PEM. */
+async function sign(
+  holder: { readonly subject: string; readonly publicKey: webcrypto.CryptoKey },
+  issuer: webcrypto.CryptoKeyPair,
+  extensions: readonly X509.Extension[],
+): Promise<string> {
+  const x509 = await loadLibrary()
+  // All authorities have the same name, so only this identifies the issuer.
+  const issuerId = await x509.AuthorityKeyIdentifierExtension.create(
+    issuer.publicKey,
+    false,
+    webcrypto,
+  )
+  const certificate = await x509.X509CertificateGenerator.create(
+    {
+      // The first byte must not be zero or negative.
+      serialNumber: `01${randomBytes(15).toString('hex')}`,
+      ...holder,
+      issuer: NAME,
+      ...VALIDITY,
+      signingKey: issuer.privateKey,
+      signingAlgorithm: ECDSA,
+      extensions: [...extensions, issuerId],
+    },
+    webcrypto,
+  )
+  return certificate.toString('pem')
+}
+
+async function loadLibrary(): Promise<typeof X509> {
+  // The library needs this polyfill.
+  await import('reflect-metadata')
+  return await import('@peculiar/x509')
+}
+
+function alternativeName(host: string): X509.JsonGeneralName {
   return { type: isIP(host) === 0 ? 'dns' : 'ip', value: host }
 }
 

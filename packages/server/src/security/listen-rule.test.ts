@@ -119,3 +119,13 @@ test('only nodes with a member or an address to join connect with TLS', () => {
   expect(usesTls({ ...choice, join: ['10.0.0.1:7070'] })).toBe(true)
   expect(usesTls({ ...choice, join: ['10.0.0.1:7070'], clusterSecret: undefined })).toBe(false)
 })
+
+test('refuses an old cluster secret unless another secret replaces it', () => {
+  const listen = (secrets: Partial<ListenChoice>) => () => {
+    assertSafeToListen({ http: { host: '127.0.0.1', port: 1 }, insecure: false, ...secrets })
+  }
+  const advice = 'Set the new secret with --cluster-secret'
+  expect(listen({ oldClusterSecret: 'old' })).toThrow(advice)
+  expect(listen({ oldClusterSecret: 'old', clusterSecret: 'old' })).toThrow(advice)
+  expect(listen({ oldClusterSecret: 'old', clusterSecret: 'new' })).not.toThrow()
+})

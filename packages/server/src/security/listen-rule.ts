@@ -20,6 +20,7 @@ export interface ListenChoice {
   /** Addresses of nodes of the cluster to join. */
   readonly join?: readonly string[]
   readonly clusterSecret?: string | undefined
+  readonly oldClusterSecret?: string | undefined
   readonly insecure: boolean
 }
 
@@ -36,6 +37,7 @@ export function isLoopback(host: string): boolean {
 
 /**
  * Throws a `RegistryError` `invalid_argument` for a node
+ * - with an old cluster secret, but no other one that replaces it;
  * - that belongs to a cluster and has a token, but no cluster secret;
  * - on a reachable address with neither a token nor `insecure`;
  * - with a member of etcd on a reachable address, with neither a cluster secret nor `insecure`;
@@ -44,6 +46,11 @@ export function isLoopback(host: string): boolean {
 export function assertSafeToListen(choice: ListenChoice): void {
   const { http, raft, clusterSecret = '', insecure } = choice
   const details = { host: http.host, port: http.port }
+  const { oldClusterSecret } = choice
+  if (!isMissing(oldClusterSecret) && [oldClusterSecret, ''].includes(clusterSecret)) {
+    const message = `Refusing to start with --old-cluster-secret but without a different --cluster-secret. Set the new secret with --cluster-secret, or omit --old-cluster-secret.`
+    throw invalidArgument(message, details)
+  }
   const [option] = clusterOptions(choice)
   if (option !== undefined && !mayAdmitPeers(choice)) {
     const message = `Refusing to start with --token and ${option} but without --cluster-secret: nodes do not accept the token from each other. Set the same --cluster-secret on every node.`

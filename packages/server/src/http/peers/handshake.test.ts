@@ -10,6 +10,8 @@ const OPEN = { secret: undefined, isSecretRequired: false }
 interface SetUp {
   readonly ours?: string | undefined
   readonly theirs?: string | undefined
+  readonly ourOld?: string | undefined
+  readonly theirOld?: string | undefined
   /** The ends that require a secret. */
   readonly requiredBy?: readonly Role[]
   /** Changes a message in transit, by its number. */
@@ -17,13 +19,16 @@ interface SetUp {
 }
 
 /** Runs a handshake, and returns the result of each end. */
-function talk({ ours, theirs, requiredBy = [], tamper = (frame) => frame }: SetUp) {
+function talk(setUp: SetUp) {
+  const { ours, theirs, ourOld, theirOld, requiredBy = [], tamper = (frame) => frame } = setUp
   const dialler = new Handshake('dialler', A, {
     secret: ours,
+    oldSecret: ourOld,
     isSecretRequired: requiredBy.includes('dialler'),
   })
   const accepter = new Handshake('accepter', B, {
     secret: theirs,
+    oldSecret: theirOld,
     isSecretRequired: requiredBy.includes('accepter'),
   })
   const ends: Record<string, HandshakeStep> = {}
@@ -58,6 +63,34 @@ test('refuses a dialler with another secret without sending a proof', () => {
   const { frames, ...ends } = talk({ ours: 'one', theirs: 'other' })
   expect(ends).toEqual({ accepter: refused('wrong_secret') })
   expect(frames).toHaveLength(3)
+})
+
+test('two nodes with old secrets connect exactly if they share a secret', () => {
+  const nodes = ['a', 'b', 'ab', 'ba', 'cb', 'bc', 'cd'].map((letters) => letters.split(''))
+  for (const [ours, ourOld] of nodes) {
+    for (const [theirs, theirOld] of nodes) {
+      const isShared = [ours, ourOld].some((one) => one && [theirs, theirOld].includes(one))
+      const { frames, ...ends } = talk({ ours, ourOld, theirs, theirOld })
+      expect(ends, `${ours}/${ourOld} dials ${theirs}/${theirOld}`).toMatchObject(
+        isShared
+          ? { dialler: { kind: 'open' }, accepter: { kind: 'open' } }
+          : { accepter: refused('wrong_secret') },
+      )
+      expect(frames).toHaveLength(isShared ? 4 : 3)
+    }
+  }
+})
+
+test('a dialler with an old secret asks for an upgrade only if the other release ignores that secret', () => {
+  const explain = (oldSecret: string | undefined, edit: (greeting: string) => string) => {
+    const dialler = new Handshake('dialler', A, { ...OPEN, secret: 'new', oldSecret })
+    dialler.take(edit(new Handshake('accepter', B, { ...OPEN, secret: 'other' }).greeting()))
+    return dialler.explain('wrong_secret')
+  }
+  const ofOlderRelease = (greeting: string) => greeting.replace(',"readsOldProof":true', '')
+  expect(explain('old', ofOlderRelease)).toContain('upgrade all nodes')
+  expect(explain('old', (greeting) => greeting)).toContain('different values')
+  expect(explain(undefined, ofOlderRelease)).toContain('different values')
 })
 
 test('refuses a secret on one side only', () => {
@@ -171,6 +204,7 @@ test.each([
   ['{"protocol":"rollcall-peer/2"}', 0],
   ['{}', 2],
   ['{"proof":1}', 2],
+  ['{"proof":"","oldProof":1}', 2],
   ['nothing', 2],
 ])('refuses %j as message %d', (text, at) => {
   const tamper = (frame: string, number: number) => (number === at ? text : frame)

@@ -7,7 +7,10 @@
  *             ◀─── proof ────
  *
  * Without a secret on either side, the proofs are empty, and a node that requires a secret refuses
- * them. The handshake is pure: it takes messages and returns the next step.
+ * them. A dialler with an old secret sends a proof of each secret, and the accepter answers with a
+ * proof of the secret that both have.
+ *
+ * The handshake is pure: it takes messages and returns the next step.
  *
  * @module
  */
@@ -16,7 +19,7 @@ import { isName } from '@rollcall/protocol'
 import { commonVersion, type PeerIdentity } from '../../instances/index.ts'
 import { PROTOCOL } from './constants.ts'
 import { freshNonce, isProof, NONCE, proofOf, type Party, type Role } from './proof.ts'
-import { refusalSentence, type Lacking, type PeerRefusal } from './refusals.ts'
+import { CANNOT_ROTATE, refusalSentence, type Lacking, type PeerRefusal } from './refusals.ts'
 
 /** The step after a message. `open`: the other end is a peer; send `text` first, if any. */
 export type HandshakeStep =
@@ -28,6 +31,8 @@ export type HandshakeStep =
 export interface SecretRule {
   /** The secret that all nodes of the cluster share. */
   readonly secret: string | undefined
+  /** The previous secret, which is as good as `secret` while the cluster changes it. */
+  readonly oldSecret?: string | undefined
   /** If true and `secret` is undefined, this node neither accepts nor joins others. */
   readonly isSecretRequired: boolean
 }
@@ -37,15 +42,19 @@ const ADDRESS_MAX_LENGTH = 300
 /** One end of one handshake. */
 export class Handshake {
   readonly #role: Role
-  readonly #secret: string | undefined
+  /** The secret, then the old one if there is one. */
+  readonly #secrets: readonly (string | undefined)[]
   readonly #isBarred: boolean
   readonly #self: Party
   /** Set once its greeting was accepted, which means that both ends have a secret or neither has. */
   #other: Party | undefined
+  /** Whether the other end is a release that ignores the proof of an old secret. */
+  #isOldProofIgnored = false
 
-  constructor(role: Role, identity: PeerIdentity, { secret, isSecretRequired }: SecretRule) {
+  constructor(role: Role, identity: PeerIdentity, rule: SecretRule) {
+    const { secret, oldSecret, isSecretRequired } = rule
     this.#role = role
-    this.#secret = secret
+    this.#secrets = secret === undefined || oldSecret === undefined ? [secret] : [secret, oldSecret]
     this.#isBarred = isSecretRequired && secret === undefined
     this.#self = { identity, nonce: freshNonce(), proves: secret !== undefined }
   }
@@ -53,7 +62,7 @@ export class Handshake {
   /** Returns the greeting, which the dialler sends first. */
   greeting(): string {
     const { identity, nonce, proves } = this.#self
-    return JSON.stringify({ protocol: PROTOCOL, ...identity, nonce, proves })
+    return JSON.stringify({ protocol: PROTOCOL, ...identity, nonce, proves, readsOldProof: true })
   }
 
   /** Handles the next message of the other end. */
@@ -64,6 +73,7 @@ export class Handshake {
 
   /** Returns the reason for the end of the handshake and its remedy, for the log of this node. */
   explain(reason: PeerRefusal): string {
+    if (reason === 'wrong_secret' && this.#isOldProofIgnored) return CANNOT_ROTATE
     const onlyOne: Lacking = this.#self.proves ? 'other' : 'self'
     return refusalSentence(reason, this.#other ? 'both' : onlyOne)
   }
@@ -78,21 +88,29 @@ export class Handshake {
     this.#other = party
     // Also when barred: the greeting lets the dialler know that this end has no secret either.
     if (this.#role === 'accepter') return { kind: 'send', text: this.greeting() }
-    return this.#isBarred ? refuse('secret_missing') : { kind: 'send', text: this.#proof(party) }
+    if (this.#isBarred) return refuse('secret_missing')
+    const [proof, oldProof] = this.#secrets.map((secret) => this.#proof(secret, party))
+    this.#isOldProofIgnored = oldProof !== undefined && frame['readsOldProof'] !== true
+    return { kind: 'send', text: JSON.stringify({ proof, oldProof }) }
   }
 
-  #takeProof({ proof }: Readonly<Record<string, unknown>>, other: Party): HandshakeStep {
-    if (typeof proof !== 'string') return GARBAGE
+  #takeProof(frame: Readonly<Record<string, unknown>>, other: Party): HandshakeStep {
+    const { proof, oldProof = proof } = frame
+    if (typeof proof !== 'string' || typeof oldProof !== 'string') return GARBAGE
     if (this.#isBarred) return refuse('secret_missing')
     const role = this.#role === 'dialler' ? 'accepter' : 'dialler'
-    const isValid = isProof(proof, this.#secret, { role, parties: this.#parties(other) })
-    if (!isValid) return refuse('wrong_secret')
+    const claim = { role, parties: this.#parties(other) } as const
+    const shared = this.#secrets.findIndex(
+      (secret) => isProof(proof, secret, claim) || isProof(oldProof, secret, claim),
+    )
+    if (shared === -1) return refuse('wrong_secret')
     const open = { kind: 'open', peer: other.identity } as const
-    return this.#role === 'dialler' ? open : { ...open, text: this.#proof(other) }
+    if (this.#role === 'dialler') return open
+    return { ...open, text: JSON.stringify({ proof: this.#proof(this.#secrets[shared], other) }) }
   }
 
-  #proof(other: Party): string {
-    return JSON.stringify({ proof: proofOf(this.#secret, this.#role, this.#parties(other)) })
+  #proof(secret: string | undefined, other: Party): string {
+    return proofOf(secret, this.#role, this.#parties(other))
   }
 
   #parties(other: Party): Readonly<Record<Role, Party>> {

@@ -63,6 +63,10 @@ const SENTENCES: Readonly<Record<Exclude<PeerRefusal, 'secret_missing'>, string>
   browser: 'the request has a header that only browsers send (Origin or Sec-Fetch-Site)',
 }
 
+/** Replaces the sentence of `wrong_secret` if the other node has not read the proof of the old secret. */
+export const CANNOT_ROTATE =
+  'the other node has another --cluster-secret, and its release does not support --old-cluster-secret; start this node with the previous secret as --cluster-secret, and upgrade all nodes before you change the secret'
+
 /** Returns the reason of a close code; undefined for a regular close. */
 export function refusalOf(code: number): PeerRefusal | undefined {
   // Codes that the WebSocket library sends for a malformed frame or invalid text.

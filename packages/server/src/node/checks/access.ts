@@ -9,11 +9,20 @@ import { isLoopback } from '../../security/index.ts'
 
 const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 
-export function accessRisks({
+type Access = Pick<Config, 'http' | 'token' | 'clusterSecret' | 'oldClusterSecret'>
+
+const OLD_SECRET =
+  'The node still accepts the old cluster secret; when all nodes have the new one, restart them one after the other without --old-cluster-secret.'
+
+export function accessRisks(config: Access): string[] {
+  return [...exposureRisks(config), ...(config.oldClusterSecret === undefined ? [] : [OLD_SECRET])]
+}
+
+function exposureRisks({
   http,
   token,
   clusterSecret,
-}: Pick<Config, 'http' | 'token' | 'clusterSecret'>): string[] {
+}: Access): string[] {
   if (isLoopback(http.host) || token !== undefined) return []
   const risks = [
     `The node listens on ${http.host} without a token, so every client that reaches it can change the registry; set --token.`,

@@ -156,3 +156,10 @@ test('reads the disk of a folder', async () => {
   expect(await readDisk('/')).toMatchObject({ folder: '/', sizeBytes: expect.any(Number) })
   expect(await readDisk('/none/such')).toEqual({ folder: '/none/such', problem: 'ENOENT' })
 })
+
+test('reminds of an old cluster secret, also on loopback and with a token', () => {
+  const secrets = { token: 't', clusterSecret: 'new', oldClusterSecret: 'old' }
+  expect(accessRisks({ ...LOCAL, ...secrets })).toEqual([
+    expect.stringContaining('without --old-cluster-secret'),
+  ])
+})
