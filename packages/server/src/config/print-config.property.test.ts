@@ -84,7 +84,12 @@ test('the printed text loads again to the same configuration, except for secrets
       const again = loadConfig({ ...sources, env: { ROLLCALL_CONFIG: 'x' }, readFile: () => text })
       const { token, clusterSecret, oldClusterSecret, etcdUser, ...open } = first.config
       expect(again.config).toEqual(open)
-      for (const [name, secret] of Object.entries({ token, clusterSecret, oldClusterSecret, etcdUser })) {
+      for (const [name, secret] of Object.entries({
+        token,
+        clusterSecret,
+        oldClusterSecret,
+        etcdUser,
+      })) {
         expect(text).toContain(`# ${name}: ${secret === undefined ? 'not set' : '"****"'}`)
       }
     }),

@@ -40,7 +40,8 @@ const FAILURES: Readonly<Record<TlsFailure, RegExp>> = {
   // An older release answers in plain HTTP.
   no_tls: /wrong.version.number|packet.length.too.long/i,
   no_secret: /alert.access.denied/i,
-  other_secret: /alert.unknown.ca|SELF_SIGNED_CERT_IN_CHAIN|UNABLE_TO_VERIFY_LEAF_SIGNATURE|UNABLE_TO_GET_ISSUER_CERT/i,
+  other_secret:
+    /alert.unknown.ca|SELF_SIGNED_CERT_IN_CHAIN|UNABLE_TO_VERIFY_LEAF_SIGNATURE|UNABLE_TO_GET_ISSUER_CERT/i,
 }
 
 /** Classifies the error of an outgoing connection. Returns undefined if TLS is not the cause. */

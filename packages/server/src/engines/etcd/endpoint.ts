@@ -8,26 +8,21 @@ import {
   Client,
   credentials,
   Metadata,
-  type ChannelCredentials,
   type ClientDuplexStream,
   type ServiceError,
 } from '@grpc/grpc-js'
 import type { Clock } from '@rollcall/runtime'
 import { failureOf } from './etcd-failure.ts'
 import type { Method } from './methods.ts'
+import { tlsCredentials, type EtcdTls } from './tls-credentials.ts'
 
-/** The TLS files, as PEM. */
-export interface EtcdTls {
-  readonly ca?: Buffer
-  readonly cert?: Buffer
-  readonly key?: Buffer
-}
+export type { EtcdTls }
 
 export interface EndpointOptions {
   /** `http://host:port`, `https://host:port` or `unix:/path`. */
   readonly url: string
   readonly tls: EtcdTls
-  readonly clock: Pick<Clock, 'wallMs'>
+  readonly clock: Pick<Clock, 'wallMs' | 'after'>
 }
 
 /** Options of one call. */
@@ -59,7 +54,10 @@ export class Endpoint {
   constructor({ url, tls, clock }: EndpointOptions) {
     this.url = url
     this.#clock = clock
-    this.#client = new Client(targetOf(url), credentialsOf(url, tls), CHANNEL)
+    const access = url.startsWith('https:')
+      ? tlsCredentials(tls, clock)
+      : credentials.createInsecure()
+    this.#client = new Client(targetOf(url), access, CHANNEL)
   }
 
   /** Rejects with an `EtcdFailure`. */
@@ -110,9 +108,4 @@ function metadataOf(token: string | undefined): Metadata {
 
 function targetOf(url: string): string {
   return url.startsWith('unix:') ? url : new URL(url).host
-}
-
-function credentialsOf(url: string, { ca, cert, key }: EtcdTls): ChannelCredentials {
-  if (!url.startsWith('https:')) return credentials.createInsecure()
-  return credentials.createSsl(ca ?? null, key ?? null, cert ?? null)
 }

@@ -16,6 +16,8 @@ import { TLS_REASONS, tlsBetweenNodes, type NodeCertificate } from '../../securi
 export interface NodeConnectionsOptions {
   /** Returns the certificate of this node. Undefined: the node has no cluster secret. */
   readonly certificate?: (() => Promise<NodeCertificate>) | undefined
+  /** The limit for the whole handshake. Default: 15 s. */
+  readonly handshakeWithinMs?: number
   readonly log: Logger
 }
 
@@ -32,6 +34,7 @@ const NO_CERTIFICATE =
 /** Usually because it does not trust the certificate of this node, which the other end reports. */
 const ENDED =
   'the other end closed the connection during the TLS handshake; if it is a node, start both with the same --cluster-secret; if it is a client, use http:// instead of https://'
+const STALLED = 'the TLS handshake was not complete in time; check the network between the nodes'
 
 export function startsTls(bytes: Buffer): boolean {
   return bytes[0] === HANDSHAKE
@@ -90,7 +93,7 @@ export class NodeConnections {
       {
         ...tlsBetweenNodes(certificate),
         requestCert: true,
-        handshakeTimeout: HANDSHAKE_WITHIN_MS,
+        handshakeTimeout: this.#options.handshakeWithinMs ?? HANDSHAKE_WITHIN_MS,
       },
       (socket) => {
         socket.allowHalfOpen = true
@@ -99,6 +102,8 @@ export class NodeConnections {
     )
     server.on('tlsClientError', (error, socket) => {
       this.#report(socket, reasonOf(error, socket))
+      // Node.js only reports a handshake that has timed out.
+      socket.destroy()
     })
     return server
   }
@@ -117,6 +122,7 @@ export class NodeConnections {
 
 function reasonOf(error: NodeJS.ErrnoException, socket: TLSSocket): string {
   if (error.code === 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE') return NO_CERTIFICATE
+  if (error.code === 'ERR_TLS_HANDSHAKE_TIMEOUT') return STALLED
   // Node.js sets this property when it rejects the certificate of the other end.
   return socket.authorizationError ? TLS_REASONS.other_secret : ENDED
 }

@@ -18,11 +18,7 @@ export function accessRisks(config: Access): string[] {
   return [...exposureRisks(config), ...(config.oldClusterSecret === undefined ? [] : [OLD_SECRET])]
 }
 
-function exposureRisks({
-  http,
-  token,
-  clusterSecret,
-}: Access): string[] {
+function exposureRisks({ http, token, clusterSecret }: Access): string[] {
   if (isLoopback(http.host) || token !== undefined) return []
   const risks = [
     `The node listens on ${http.host} without a token, so every client that reaches it can change the registry; set --token.`,

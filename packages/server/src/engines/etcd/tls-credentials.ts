@@ -1,0 +1,51 @@
+/**
+ * The TLS credentials of gRPC, with a time limit for the handshake. The library has none, and makes
+ * no other connection to a member while one stalls.
+ *
+ * @module
+ */
+
+import type { Socket } from 'node:net'
+import { credentials, type ChannelCredentials } from '@grpc/grpc-js'
+import type { Clock } from '@rollcall/runtime'
+
+/** The TLS files, as PEM. */
+export interface EtcdTls {
+  readonly ca?: Buffer
+  readonly cert?: Buffer
+  readonly key?: Buffer
+}
+
+const HANDSHAKE_WITHIN_MS = 5_000
+
+type Connector = ReturnType<ChannelCredentials['_createSecureConnector']>
+
+export function tlsCredentials(
+  { ca, cert, key }: EtcdTls,
+  clock: Pick<Clock, 'after'>,
+): ChannelCredentials {
+  const secure = credentials.createSsl(ca ?? null, key ?? null, cert ?? null)
+  const createConnector = secure._createSecureConnector.bind(secure)
+  secure._createSecureConnector = (...options) => {
+    const connector = createConnector(...options)
+    const connect = connector.connect.bind(connector)
+    connector.connect = (socket) => inTime(connect(socket), socket, clock)
+    return connector
+  }
+  return secure
+}
+
+function inTime(
+  handshake: ReturnType<Connector['connect']>,
+  socket: Socket,
+  clock: Pick<Clock, 'after'>,
+): ReturnType<Connector['connect']> {
+  return new Promise((resolve, reject) => {
+    const giveUp = () => {
+      socket.destroy()
+      reject(new Error(`the TLS handshake was not complete within ${HANDSHAKE_WITHIN_MS} ms`))
+    }
+    const cancel = clock.after(HANDSHAKE_WITHIN_MS, giveUp, 'background')
+    handshake.finally(cancel).then(resolve, reject)
+  })
+}
