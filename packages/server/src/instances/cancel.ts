@@ -8,6 +8,7 @@ import type { InstanceRef } from './record/instance-key.ts'
 import { UNKNOWN, type Entry } from './entry.ts'
 import { instanceNotFound, resolve } from './find.ts'
 import { checkNewSession, checkSession, seniority } from './record/generation.ts'
+import { isLatest } from './memory.ts'
 import type { PlaneCore, Spreading } from './plane-core.ts'
 import type { Life } from './record/record.ts'
 import { checkName } from './register.ts'
@@ -46,7 +47,10 @@ export function cancel(
   }
   if (!entry || !life || life.cancelled) throw instanceNotFound(key)
   const detail = session === undefined ? BY_OTHERS : BY_CLIENT
-  end(core, entry, { life, generation: life.generation, nowMs, local, detail })
+  // A later generation may be on the disk of another node. Without a session, the cancel means that one too.
+  const isOpen = session === undefined && !isLatest(core, life.generation)
+  const generation = isOpen ? core.stamps.next(life.generation) : life.generation
+  end(core, entry, { life, generation, nowMs, local, detail })
 }
 
 const BY_CLIENT = 'by its client'

@@ -26,7 +26,7 @@ export class Completeness {
     this.#isComplete = false
   }
 
-  /** Call this when the node has the instances of a ready peer, or its own if it has no peers. */
+  /** Call this when the node has the instances of its peers, or its own if it has no peers. */
   complete(): void {
     this.#isComplete = true
   }

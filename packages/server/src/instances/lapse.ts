@@ -43,7 +43,7 @@ function deadlineDue(core: PlaneCore, entry: Entry, nowMs: number): void {
 function tombstoneDue(core: PlaneCore, entry: Entry, nowMs: number): void {
   if (entry.record.life === null || !entry.inDigest) core.drop(entry)
   else {
-    core.digest.remove(entry, nowMs)
+    core.fade(entry)
     // The wheel has slots of one second, so the tombstone is already up to a second late.
     core.wheel.schedule(entry, nowMs + QUIET_MS - 1_000 - TICK_MS)
   }

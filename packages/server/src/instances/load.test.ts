@@ -125,7 +125,7 @@ test('rejects only records with a stamp more than a day ahead', () => {
   expect(ids()).toEqual(['near'])
 })
 
-test('loads only live instances and policies, and no nodes of the registry', () => {
+test('loads instances, tombstones and policies, and no nodes of the registry', () => {
   const { load, plane } = setUp()
   const { key, record } = stored('a')
   const tomb = record.life && { ...record.life, cancelled: true, tombAtMs: START_MS }
@@ -141,8 +141,8 @@ test('loads only live instances and policies, and no nodes of the registry', () 
     stored('n1', { service: 'infra.discovery' }),
     policy,
   )
-  expect(tally).toEqual({ loaded: 1, refused: 3, leftOut: 0 })
-  expect([...plane.core.table.entries()].map(({ id }) => id)).toEqual([POLICY_ID])
+  expect(tally).toEqual({ loaded: 2, refused: 2, leftOut: 0 })
+  expect([...plane.core.table.entries()].map(({ id }) => id)).toEqual(['a', POLICY_ID])
   expect(plane.protect({ env: 'default', service: 'web' }, 'forbid').forbidden).toBe(true)
 })
 
@@ -154,7 +154,7 @@ test('loads policies and known instances even when the node is full', () => {
     key: { ...stored('a').key, id: POLICY_ID },
     record: { life: null, content: null, override },
   }
-  expect(load(stored('b'), stored('c'), stored('a'), policy)).toEqual({
+  expect(load(stored('b'), stored('c'), stored('a', { stampedMs: START_MS + 1 }), policy)).toEqual({
     loaded: 3,
     refused: 0,
     leftOut: 1,
@@ -176,12 +176,12 @@ test('a newer registration wins over the record from disk, and keeps its deadlin
   expect(plane.stats()).toMatchObject({ live: 0, shown: 0, held: 0 })
 })
 
-test('loading a record twice only changes its hide time, and counts it once', () => {
+test('loading a record twice keeps its hide time, and counts it once', () => {
   const { load, run, ids, entry } = setUp()
   load(stored('a'))
   run(60_000)
   load(stored('a'))
   expect(entry()?.service.losses?.size).toBe(1)
-  run(60_000)
-  expect(ids()).toEqual(['a'])
+  run(32_000)
+  expect(ids()).toEqual([])
 })

@@ -1,26 +1,33 @@
 /**
- * Loads records from disk. Their homes are earlier incarnations, so every instance stays visible
- * for one full ttl, in which a renewal at any node claims it.
+ * Merges the records on disk into the table, which may already have the records of the peers.
+ *
+ * The home of a loaded instance is an earlier incarnation. The instance stays visible for one ttl,
+ * in which a renewal at any node claims it. The time for which peers have served without this node
+ * counts towards this ttl.
  *
  * @module
  */
 
 import type { InstanceKey } from './record/instance-key.ts'
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import { REFUSE_MS } from './constants.ts'
+import { HORIZON_MS, REFUSE_MS } from './constants.ts'
 import { attend } from './orphans.ts'
-import { UNKNOWN } from './entry.ts'
+import { UNKNOWN, type Entry } from './entry.ts'
 import type { PlaneCore } from './plane-core.ts'
-import { isLive, POLICY_ID, type InstanceRecord } from './record/record.ts'
-import { stampAt } from './record/stamp.ts'
+import { merge } from './record/merge.ts'
+import { EMPTY_RECORD, isLive, POLICY_ID, type InstanceRecord } from './record/record.ts'
+import { compareStamps, stampAt, wallMsOf } from './record/stamp.ts'
 
 /** A record with its key. */
 export interface StoredInstance {
   readonly key: InstanceKey
   readonly record: InstanceRecord
+  /** True for a live record that its node did not show. */
+  readonly hidden?: boolean
 }
 
 export interface LoadTally {
+  /** Records that the table lacked, or had in an earlier version. */
   readonly loaded: number
   /** Records with a stamp too far ahead of the wall clock, and records that are never loaded. */
   readonly refused: number
@@ -28,43 +35,99 @@ export interface LoadTally {
   readonly leftOut: number
 }
 
-/** Merges records into the table, by the same rules as for records of peers. */
-export function load(core: PlaneCore, instances: Iterable<StoredInstance>): LoadTally {
+/** Merges records into the table, and sends the new ones to the peers. `downMs`: the age of the disk. */
+export function load(core: PlaneCore, instances: Iterable<StoredInstance>, downMs = 0): LoadTally {
   const nowMs = core.time.nowMs()
   const lastStamp = stampAt(core.options.clock.wallMs() + REFUSE_MS)
+  const silentMs = Math.min(downMs, core.memory.peersServedMs)
   const tally = { loaded: 0, refused: 0, leftOut: 0 }
   for (const instance of instances) {
+    const known = core.table.find(instance.key)
+    const before = known?.record ?? EMPTY_RECORD
+    const record = merge(before, currentParts(core, instance.record, before))
+    if (record === before) continue
     if (!isWelcome(instance, lastStamp)) tally.refused += 1
-    else if (!hasRoom(core, instance)) tally.leftOut += 1
+    else if (!hasRoom(core, record, before)) tally.leftOut += 1
     else {
-      admit(core, instance, nowMs)
+      const entry = known ?? core.table.take(instance.key, core.feed.revision)
+      admit(core, entry, {
+        record,
+        nowMs,
+        silentMs: instance.hidden === true ? Infinity : silentMs,
+      })
       tally.loaded += 1
     }
   }
   return tally
 }
 
-/** True for live records and policies. Excludes the nodes of the registry, which register themselves again. */
+/** True for instances, tombstones and policies. Excludes the nodes of the registry, which register themselves again. */
 function isWelcome({ key, record }: StoredInstance, lastStamp: number): boolean {
   if (key.service === DISCOVERY_SERVICE) return false
-  if (!isLive(record) && !(key.id === POLICY_ID && record.override)) return false
+  const { life, override } = record
+  const isEnded = life !== null && (life.cancelled || life.evicted)
+  if (!isLive(record) && !isEnded && !(key.id === POLICY_ID && override)) return false
   return stampsOf(record).every((at) => at <= lastStamp)
 }
 
-function hasRoom(core: PlaneCore, { key, record }: StoredInstance): boolean {
-  if (!isLive(record) || core.liveCount < core.options.limits.instancesMax) return true
-  const known = core.table.find(key)
-  return known !== undefined && isLive(known.record)
+function hasRoom(core: PlaneCore, record: InstanceRecord, before: InstanceRecord): boolean {
+  return !isLive(record) || isLive(before) || core.liveCount < core.options.limits.instancesMax
 }
 
-function admit(core: PlaneCore, { key, record }: StoredInstance, nowMs: number): void {
+/** Omits the parts of a record whose end the peers may have forgotten. `known`: their record. */
+function currentParts(
+  core: PlaneCore,
+  stored: InstanceRecord,
+  known: InstanceRecord,
+): InstanceRecord {
+  const { memory, homes } = core
+  // A home that still runs knows all its live instances.
+  if (!known.life && isLive(stored) && homes.standingOf(stored.life.home) === 'trusted') {
+    return EMPTY_RECORD
+  }
+  if (!memory.mayBeForgotten(stored) || isSameLife(stored, known)) return stored
+  const decision = { ...EMPTY_RECORD, override: stored.override }
+  return known.life && !memory.mayBeForgotten(decision) ? decision : EMPTY_RECORD
+}
+
+/** A client may use its session again after the tombstone was dropped. That is another life. */
+function isSameLife({ life }: InstanceRecord, known: InstanceRecord): boolean {
+  if (!life || !known.life || compareStamps(life.generation, known.life.generation) !== 0)
+    return false
+  return (known.content?.registeredAtMs ?? 0) <= wallMsOf(life.lifeVersion)
+}
+
+interface Admission {
+  readonly record: InstanceRecord
+  readonly nowMs: number
+  /** For how long the client could have renewed the instance at another node. */
+  readonly silentMs: number
+}
+
+function admit(core: PlaneCore, entry: Entry, { record, nowMs, silentMs }: Admission): void {
   for (const at of stampsOf(record)) core.stamps.observe(at)
-  const entry = core.table.take(key, core.feed.revision)
-  entry.bornAtMs = UNKNOWN
-  core.write(entry, record, { event: 'loaded' })
-  if (!entry.home || entry.home.standing === 'own') return
-  entry.hideAtMs = UNKNOWN
-  attend(core, entry, nowMs)
+  const isNewLife = record.life !== entry.record.life
+  // The peers know better for how long an instance that they show stays visible.
+  if (isNewLife && isLive(record) && !entry.isShown()) {
+    const leftMs = Math.max(0, record.content.ttlMs - silentMs)
+    const isHidden = leftMs === 0
+    entry.bornAtMs = UNKNOWN
+    entry.hideAtMs = silentMs > 0 ? nowMs + leftMs : UNKNOWN
+    if (isLive(entry.record)) core.setHidden(entry, isHidden, { event: 'loaded' })
+    else entry.hidden = isHidden
+  }
+  const reason = record.life?.cancelled === true ? 'cancelled' : 'evicted'
+  core.admit(entry, record, { event: 'loaded', reason })
+  const isAged = core.isFading(entry)
+  if (isAged) core.memory.aged.add(entry)
+  else core.neighbours.wrote(entry, false)
+  if (isLive(record)) attend(core, entry, nowMs)
+  else if (record.life && isNewLife) {
+    entry.hidden = false
+    entry.hideAtMs = UNKNOWN
+    core.neighbours.forget(entry)
+    core.bury(entry, nowMs, isAged ? HORIZON_MS : Math.min(HORIZON_MS, core.ageLeftMs(entry)))
+  }
 }
 
 /** Returns every stamp of a record, and the incarnation of its home. */

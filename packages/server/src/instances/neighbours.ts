@@ -34,6 +34,8 @@ export interface Neighbours {
   whenShipped(entry: Entry, done: () => void): () => void
   /** Drops the waiting renewal of an entry. */
   forget(entry: Entry): void
+  /** Called when the records on disk are in the table. */
+  loaded(): void
   /** Called when this node has taken a new incarnation. */
   fenced(): void
   /** Called at each tick, before the plane handles due entries. */
@@ -53,6 +55,7 @@ export const NOBODY: Neighbours = {
     return () => {}
   },
   forget() {},
+  loaded() {},
   fenced() {},
   tick() {},
 }

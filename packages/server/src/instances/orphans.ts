@@ -38,8 +38,9 @@ export function attend(core: PlaneCore, entry: Entry, nowMs: number): void {
 export function watch(core: PlaneCore, entry: Entry, nowMs: number): void {
   const isWaiting = entry.hideAtMs !== UNKNOWN && !entry.hidden
   const agedAtMs = nowMs + untilAgedMs(core, entry)
-  // Ignores the age of entries that this node judges: a record from disk gets its full ttl, however old it is.
-  if (isWaiting && core.judges(entry)) core.wheel.schedule(entry, entry.hideAtMs)
+  // A record from disk gets its full ttl, however old it is.
+  const isAgeless = core.judges(entry) || core.memory.aged.has(entry)
+  if (isWaiting && isAgeless) core.wheel.schedule(entry, entry.hideAtMs)
   else core.wheel.schedule(entry, isWaiting ? Math.min(entry.hideAtMs, agedAtMs) : agedAtMs)
 }
 
@@ -55,7 +56,7 @@ export function orphanDue(core: PlaneCore, entry: Entry, nowMs: number): void {
     // While this node is isolated, no other node can refresh the record.
     if (hidden || !core.neighbours.isolation.isHolding) core.drop(entry)
   } else if (entry.inDigest && core.isFading(entry)) {
-    core.digest.remove(entry, nowMs)
+    core.fade(entry)
     watch(core, entry, nowMs)
   } else if (isOver) hide(core, entry)
   else watch(core, entry, nowMs)

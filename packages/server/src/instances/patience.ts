@@ -34,6 +34,6 @@ export function isExcused(
 /** Removes an old record from the digest, as the other nodes do. The end of the isolation schedules its next step. */
 function fade(core: PlaneCore, entry: Entry, nowMs: number): void {
   if (!entry.inDigest) return
-  if (core.isFading(entry)) core.digest.remove(entry, nowMs)
+  if (core.isFading(entry)) core.fade(entry)
   else core.wheel.schedule(entry, nowMs + core.ageLeftMs(entry) - QUIET_MS)
 }

@@ -27,6 +27,7 @@ import { Homes, type Standing } from './homes.ts'
 import { HybridClock } from './record/hybrid-clock.ts'
 import type { InstanceMetrics } from './instance-metrics.ts'
 import { LapseLog } from './lapse-log.ts'
+import { Memory } from './memory.ts'
 import { merge } from './record/merge.ts'
 import { NOBODY, type Neighbours } from './neighbours.ts'
 import { PlaneTime } from './plane-time.ts'
@@ -87,12 +88,13 @@ export class PlaneCore {
   readonly homes: Homes
   readonly digest = new Digest()
   readonly completeness: Completeness
+  readonly memory = new Memory()
   readonly lapseLog: LapseLog
   /** Set once in a cluster, before the plane is used. */
   neighbours: Neighbours = NOBODY
   /** Set together with `neighbours`. */
   zones: Pick<Zones, 'changed' | 'views' | 'writes'> | undefined
-  /** Called when an instance appears or disappears, or gets other content or another override. */
+  /** Called when an instance appears or disappears, ends, or gets other content or another override. */
   onChange: (entry: Entry) => void = () => {}
   /**
    * Called when clients see an instance with another status, when it appears (`before` is undefined)
@@ -265,7 +267,8 @@ export class PlaneCore {
     if (isLive(entry.record)) this.liveCount -= 1
     this.neighbours.forget(entry)
     this.homes.place(entry, undefined)
-    this.digest.remove(entry, this.time.lastMs)
+    this.fade(entry)
+    this.memory.aged.delete(entry)
     this.wheel.cancel(entry)
     this.tombstones.delete(entry)
     this.table.drop(entry)
@@ -277,6 +280,12 @@ export class PlaneCore {
         this.table.drop(policy)
       }
     }
+  }
+
+  /** Removes an entry from the digest, so that peers no longer learn of it. */
+  fade(entry: Entry): void {
+    this.digest.remove(entry, this.time.lastMs)
+    if (this.isJudged(entry)) this.memory.forget(entry.record)
   }
 
   remember(entry: Entry, { event, detail }: ChangeNote): void {
@@ -362,7 +371,10 @@ export class PlaneCore {
     this.shownCount += Number(shown) - Number(before.shown)
     if (live) this.tombstones.delete(entry)
     else if (wasLive) entry.evidenceAtMs = UNKNOWN
-    if (shown !== before.shown || !hasSameFacts(before.record, entry.record)) this.onChange(entry)
+    const hasEnded = !live && entry.record.life !== before.record.life
+    if (shown !== before.shown || hasEnded || !hasSameFacts(before.record, entry.record)) {
+      this.onChange(entry)
+    }
     const isSameHold = entry.heldSinceMs > 0 === before.heldMs > 0
     if (!isSameHold || shownStatus(entry) !== statusBefore) this.onStatus(entry, statusBefore, note)
     const looksSame =

@@ -110,9 +110,9 @@ export class InstancePlane implements Actor {
     this.#core.neighbours = neighbours
   }
 
-  /** Loads records from disk, in one or more calls. Must be done before the node serves clients. */
-  load(instances: Iterable<StoredInstance>): LoadTally {
-    return load(this.#core, instances)
+  /** Merges records from a disk that is `downMs` old, in one or more calls. Must be done before the node serves clients. */
+  load(instances: Iterable<StoredInstance>, downMs = 0): LoadTally {
+    return load(this.#core, instances, downMs)
   }
 
   /** Throws `superseded`, `invalid_argument`, `limit_exceeded`, `ambiguous_zone`, `forbidden`. */

@@ -12,6 +12,7 @@ import { UNKNOWN, type Entry } from './entry.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from './record/facts.ts'
 import { find, keyOf } from './find.ts'
 import { checkNewSession, checkSession, seniority, superseded } from './record/generation.ts'
+import { isLatest } from './memory.ts'
 import type { PlaneCore, Spreading } from './plane-core.ts'
 import {
   contentOf,
@@ -23,7 +24,7 @@ import {
   type LiveRecord,
 } from './record/record.ts'
 import { renewEntry } from './renew.ts'
-import { compareStamps, generationOf, type Stamp } from './record/stamp.ts'
+import { CLIENT, compareStamps, generationOf, type Stamp } from './record/stamp.ts'
 
 export interface RegisterRequest extends Spreading {
   readonly ref: InstanceRef
@@ -101,7 +102,8 @@ function admit(core: PlaneCore, admission: Admission): RegisterOutcome {
     return 'created'
   }
   // Patched content that equals the request is still new: it becomes the client's own content.
-  if (!newer && !isPatched(record.content) && isSameFacts(record.content, facts)) {
+  const isSame = !isPatched(record.content) && isSameFacts(record.content, facts)
+  if (!newer && isSame && isLatest(core, record.content.contentVersion)) {
     renewEntry(core, entry, nowMs)
     return 'renewed'
   }
@@ -150,8 +152,12 @@ function generationAfter(core: PlaneCore, stamp: Stamp, earlier: Life | null): S
 function replaceContent(core: PlaneCore, admission: Admission, record: LiveRecord): void {
   const { entry, facts, newer, nowMs, local } = admission
   const { life, content } = record
-  const generation = (newer ? admission.generation : undefined) ?? life.generation
   const stamp = core.stamps.next(life.lifeVersion, content.contentVersion)
+  const given = newer ? admission.generation : undefined
+  // The cancel of this generation may be on the disk of another node. It must not end a later registration.
+  const isDoubtful = life.generation.by.node !== CLIENT.node && !isLatest(core, life.generation)
+  const isNewLife = isDoubtful && admission.generation === undefined
+  const generation = given ?? (isNewLife ? generationAfter(core, stamp, life) : life.generation)
   const wasHidden = entry.hidden
   const wallMs = core.options.clock.wallMs()
   core.write(

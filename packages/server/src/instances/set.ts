@@ -8,6 +8,7 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import type { InstanceRef, ServiceKey } from './record/instance-key.ts'
 import type { InstanceStatus, ProtectionAction } from '@rollcall/protocol'
 import type { Entry } from './entry.ts'
+import { isLatest } from './memory.ts'
 import { checkMetadata, isSameFacts } from './record/facts.ts'
 import { find, instanceNotFound } from './find.ts'
 import type { ChangeNote, PlaneCore, Spreading } from './plane-core.ts'
@@ -87,7 +88,9 @@ function patchedOverride(
 ): Override | undefined {
   if (value === undefined) return undefined
   const isSame = (override?.value ?? null) === value && value !== 'protection_ended'
-  return isSame ? undefined : { over: core.stamps.next(override?.over), value }
+  return isSame && isLatest(core, override?.over)
+    ? undefined
+    : { over: core.stamps.next(override?.over), value }
 }
 
 function overrideNote({ value }: Override): ChangeNote {
@@ -104,7 +107,9 @@ function patchedContent(
   checkMetadata(metadata)
   const weight = patch.weight === undefined ? content.weight : (patch.weight ?? 1)
   const facts = { ...content, metadata, weight }
-  if (isSameFacts(facts, content)) return undefined
+  const isOmitted = patch.weight === undefined && patch.metadata === undefined
+  const isSame = isSameFacts(facts, content) && isLatest(core, content.contentVersion)
+  if (isOmitted || isSame) return undefined
   return contentOf(facts, { ...content, contentVersion: core.stamps.next(content.contentVersion) })
 }
 

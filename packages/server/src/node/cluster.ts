@@ -126,11 +126,6 @@ export class NodeCluster {
     return this.#replicator.zones.caughtUp(signal)
   }
 
-  /** Whether the node was started without the address of any other node. */
-  get isSingle(): boolean {
-    return this.#options.seeds.length === 0
-  }
-
   /** True while this node hears fewer than half of the members. */
   get isIsolated(): boolean {
     return this.#replicator.isolation.isCutOff

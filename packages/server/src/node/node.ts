@@ -16,7 +16,7 @@
  *    read in the background.
  * 2. Open the port, so that a port conflict is reported before instances are loaded. Probes and
  *    peers get answers from now on.
- * 3. Copy the instances of the peers, or load the warm-start file if there are no peers.
+ * 3. Copy the instances of the peers, and merge the warm-start files with them.
  * 4. Register the node itself, copy other zones, and become ready. Leases expire and machines
  *    become absent only from now on, since clients could not renew them before.
  *
@@ -159,7 +159,7 @@ export class RegistryNode implements Actor {
     members?.follow(cluster.view)
     const parts = [planning, keeping, ticking, channels, catalog].map(({ ended }) => ended)
     const failed = Promise.race([...parts, ...(joiningEnded ? [joiningEnded] : [])])
-    const caughtUp = this.#catchUp({ instances, cluster, warmStart, catalog }, signal)
+    const caughtUp = this.#catchUp({ cluster, warmStart, catalog }, signal)
     if (!(await Promise.race([caughtUp, failed]))) return
     // Declared last, so that it ends first: the table must not change while it is written.
     await using _serving = atEnd(() => this.#leave(app, cluster))
@@ -169,17 +169,13 @@ export class RegistryNode implements Actor {
     await Promise.race([untilAborted(signal), failed, following.ended])
   }
 
-  /** Copies the instances of the peers, or loads them from disk. Returns false when the node has to stop. */
+  /** Copies the instances of the peers, and merges those on disk. Returns false when the node has to stop. */
   async #catchUp(
-    { instances, cluster, warmStart, catalog }: CatchingUp,
+    { cluster, warmStart, catalog }: Omit<CatchingUp, 'instances'>,
     signal: AbortSignal,
   ): Promise<boolean> {
     const end = await cluster.boot(signal)
-    if (end === 'peers') warmStart.discard()
-    else if (end === 'alone') {
-      const { loaded } = await warmStart.fill(signal)
-      if (cluster.isSingle && loaded > 0) instances.core.completeness.complete()
-    }
+    if (end !== undefined) await warmStart.fill(signal)
     await catalog.looked(signal)
     return end !== undefined && !signal.aborted
   }

@@ -25,7 +25,7 @@ export const CLIENT: Origin = { node: '', inc: 0 }
 const COUNTERS_PER_MS = 2_048
 
 /** The wall time in a stamp, epoch milliseconds. */
-export function wallMsOf(stamp: Stamp): number {
+export function wallMsOf(stamp: Pick<Stamp, 'at'>): number {
   return Math.floor(stamp.at / COUNTERS_PER_MS)
 }
 

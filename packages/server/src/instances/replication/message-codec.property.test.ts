@@ -153,6 +153,12 @@ const message: fc.Arbitrary<DirectMessage> = fc.oneof(
       buckets: fc.constant(count),
       differing: someOf(count),
       direct,
+      memory: plain({
+        forgottenMs: fc.nat(),
+        servedMs: fc.nat(),
+        hasMetAll: fc.boolean(),
+        isComplete: fc.boolean(),
+      }),
       beats,
     }),
   ),

@@ -22,7 +22,7 @@ const ORIGINS_MAX = 4_096
 /** Writes a message for a reader of `version`. */
 export function encodeMessage(message: PeerMessage, version: number = PEER_VERSION): string {
   const names = new NameWriter(version > FIRST_PEER_VERSION)
-  const body = bodyOf(message, names)
+  const body = bodyOf(message, names, version)
   return JSON.stringify([body, names.places, names.origins])
 }
 

@@ -7,7 +7,7 @@
 import { BUCKETS } from '../digest.ts'
 import { ZONE_READERS } from '../zones/codec.ts'
 import { HOPS_MAX } from './constants.ts'
-import type { Beat, DirectMessage, PeerMessage } from './messages.ts'
+import type { Beat, DirectMessage, PeerMemory, PeerMessage } from './messages.ts'
 import type { PartReader } from '../record/part-reader.ts'
 import { LAST_WALL_MS } from '../record/record-check.ts'
 import { readKey, readShipped, type MessageParts } from './shipped-codec.ts'
@@ -99,7 +99,7 @@ const READERS: Readers = {
     return { kind: 'digest', sync: reader.count(fields[1]), sums, resting: reader.flag(fields[3]) }
   },
   'digest-answer'(part, { reader }) {
-    const fields = reader.fields(part, 7)
+    const fields = reader.fields(part, 7, 8)
     const buckets = readBucketCount(fields[2], reader)
     return {
       kind: 'digest-answer',
@@ -109,6 +109,7 @@ const READERS: Readers = {
       booting: reader.flag(fields[4]),
       direct: readNodes(fields[5], reader),
       beats: readBeats(fields[6], reader),
+      ...(fields.length > 7 && { memory: readMemory(fields[7], reader) }),
     }
   },
   buckets(part, message) {
@@ -146,6 +147,16 @@ const READERS: Readers = {
       left: readIndexes(fields[5], BUCKETS, reader),
     }
   },
+}
+
+function readMemory(part: unknown, reader: PartReader): PeerMemory {
+  const fields = reader.fields(part, 4)
+  return {
+    forgottenMs: reader.count(fields[0], LAST_WALL_MS),
+    servedMs: reader.duration(fields[1]),
+    hasMetAll: reader.flag(fields[2]),
+    isComplete: reader.flag(fields[3]),
+  }
 }
 
 function readBeats(part: unknown, reader: PartReader): Beat[] {

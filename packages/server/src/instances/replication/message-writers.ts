@@ -5,16 +5,21 @@
  */
 
 import { ZONE_WRITERS } from '../zones/codec.ts'
-import type { Beat, DirectMessage, PeerMessage } from './messages.ts'
+import type { Beat, DirectMessage, PeerMemory, PeerMessage } from './messages.ts'
 import type { NameWriter } from './name-lists.ts'
+import { MEMORY_PEER_VERSION } from './peer-version.ts'
 import { shippedParts } from './shipped-codec.ts'
 import { runsOf } from './sum-runs.ts'
 
-export function bodyOf(message: PeerMessage, names: NameWriter): unknown[] {
+export function bodyOf(message: PeerMessage, names: NameWriter, version: number): unknown[] {
   const { kind } = message
-  if (kind === 'relay') return [kind, message.from, message.to, bodyOf(message.message, names)]
+  if (kind === 'relay')
+    return [kind, message.from, message.to, bodyOf(message.message, names, version)]
   const write = WRITERS[kind] as (message: PeerMessage, names: NameWriter) => unknown[]
-  return [kind, ...write(message, names)]
+  const body = [kind, ...write(message, names)]
+  const hasMemory = kind === 'digest-answer' && version >= MEMORY_PEER_VERSION
+  if (hasMemory && message.memory) body.push(memoryParts(message.memory))
+  return body
 }
 
 type Writers = {
@@ -47,6 +52,10 @@ const WRITERS: Writers & typeof ZONE_WRITERS = {
     const shipped = records.map((record) => shippedParts(record, names))
     return [sync, page, shipped, lacking.map((key) => [names.place(key), key.id]), left]
   },
+}
+
+function memoryParts({ forgottenMs, servedMs, hasMetAll, isComplete }: PeerMemory): unknown[] {
+  return [forgottenMs, servedMs, Number(hasMetAll), Number(isComplete)]
 }
 
 function beatParts({ node, inc, counter, ageMs }: Beat): unknown[] {

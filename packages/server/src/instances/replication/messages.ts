@@ -95,6 +95,20 @@ export interface DigestAnswerMessage {
   /** Nodes that the responder reaches directly, and whose changes it has completely. */
   readonly direct: readonly string[]
   readonly beats: readonly Beat[]
+  /** Absent on a channel of an earlier version. */
+  readonly memory?: PeerMemory
+}
+
+/** What the records of a node are worth to a node that starts. */
+export interface PeerMemory {
+  /** Epoch milliseconds of the latest record that it has dropped. */
+  readonly forgottenMs: number
+  /** For how long it has accepted renewals. */
+  readonly servedMs: number
+  /** True when it has the records of all its peers. */
+  readonly hasMetAll: boolean
+  /** True when it does not mark its lists as those of a starting node. */
+  readonly isComplete: boolean
 }
 
 /** Asks for the differences in some buckets, and lists the records of the requester in them. */

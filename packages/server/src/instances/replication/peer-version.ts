@@ -5,13 +5,15 @@
  * - 2: the first release. A record has exactly the fields of that release.
  * - 3: content may have facts that were added later, known to the reader or not.
  * - 4: the messages of `../zones/`.
+ * - 5: the answer to a digest has the memory of its node.
  *
  * @module
  */
 
 export const FIRST_PEER_VERSION = 2
 export const ZONES_PEER_VERSION = 4
-export const PEER_VERSION = 4
+export const MEMORY_PEER_VERSION = 5
+export const PEER_VERSION = 5
 
 /**
  * Returns the version for a channel. `theirs` is the latest version of the peer, from its greeting.

@@ -21,7 +21,7 @@ import type { Origin } from '../record/stamp.ts'
 import { shareChannels } from '../zones/shared-channels.ts'
 import { Zones } from '../zones/zones.ts'
 import { Batches } from './batches.ts'
-import { Boot, showsInstances } from './boot.ts'
+import { Boot } from './boot.ts'
 import { clockAlarm } from './clock-alarm.ts'
 import { BEAT_MS } from './constants.ts'
 import { MembershipLog } from './membership-log.ts'
@@ -32,6 +32,7 @@ import { Heartbeats } from './heartbeats.ts'
 import { Inbox } from './inbox.ts'
 import { Isolation } from './isolation.ts'
 import { LaterFacts } from './later-facts.ts'
+import { Meetings } from './meetings.ts'
 import { Members } from './members.ts'
 import type { MemberMessage } from './messages.ts'
 import type { PeerIdentity, PeerListener, PeerTransport } from './peer-transport.ts'
@@ -60,6 +61,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   readonly #heartbeats: Heartbeats
   readonly #inbox: Inbox
   readonly #laterFacts: LaterFacts
+  readonly #meetings: Meetings
   readonly #membershipLog: MembershipLog
   readonly #reunions: Reunions
   #boot: Boot | undefined
@@ -99,6 +101,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     const { batches, forwarding } = this
     this.#heartbeats = new Heartbeats({ core, members, ways, batches })
     this.#laterFacts = new LaterFacts({ core, ways, batches })
+    this.#meetings = new Meetings(core, options)
     const isBooting = () => this.#boot !== undefined
     const parts = { core, members, ways, batches, forwarding, reunions, metrics }
     this.#inbox = new Inbox({ ...parts, beats, isBooting })
@@ -115,7 +118,8 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
         const link = ways.links.get(node)
         if (link) batches.tell(link, entry)
       },
-      isBooting,
+      isBooting: () => isBooting() || core.memory.isLoading,
+      memory: () => this.#meetings.report(),
       direct: () => this.members.known(this.ways.direct(core.time.lastMs), core.time.lastMs),
       ended: (sync) => {
         this.#synced(sync)
@@ -130,6 +134,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     const nowMs = this.core.time.nowMs()
     this.#isStarted = true
     this.members.startOver(nowMs)
+    this.#meetings.start()
     this.#boot = new Boot(this.#options.seeds, nowMs)
     for (const seed of this.#options.seeds) this.#transport.connect(seed)
     this.#endBoot(nowMs)
@@ -207,6 +212,10 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.forwarding.forget(entry)
   }
 
+  loaded(): void {
+    this.#meetings.loaded()
+  }
+
   fenced(): void {
     const nowMs = this.core.time.lastMs
     this.members.startOver(nowMs)
@@ -215,6 +224,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     const links = [...this.ways.links.values()]
     if (!this.#isStarted || links.length === 0) return
     this.core.completeness.startOver(nowMs)
+    this.#meetings.startOver()
     this.#boot = new Boot(
       links.map(({ node }) => node),
       nowMs,
@@ -239,6 +249,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.syncs.tick(nowMs)
     this.#beginSyncs(nowMs)
     this.#endBoot(nowMs)
+    this.#meetings.tick(nowMs, this.#boot !== undefined)
     this.#review()
     this.zones.tick(nowMs)
   }
@@ -275,6 +286,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     const { node, zone } = this.core.options
     const isMember = peer.zone === zone && peer.node !== node
     this.#boot?.answered(address, isMember ? peer.node : undefined)
+    this.#meetings.answered(address, isMember ? peer.node : undefined)
     if (isMember) this.#link(address, peer, nowMs)
     else if (peer.zone === zone) {
       this.#transport.disconnect(address)
@@ -301,7 +313,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
 
   // Events of the parts
 
-  #synced({ node, outcome, startedAtMs, whole, direct }: EndedSync): void {
+  #synced({ node, outcome, startedAtMs, whole, direct, memory }: EndedSync): void {
     const link = this.ways.links.get(node)
     this.#options.metrics.synced(outcome)
     if (outcome === 'failed' || outcome === 'unready') {
@@ -313,8 +325,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     }
     if (!whole) return
     this.#boot?.synced(node)
-    // A peer that has just started without instances knows no more than this node.
-    if (showsInstances(this.core)) this.core.completeness.complete()
+    this.#meetings.synced(node, memory)
     for (const covered of [node, ...direct]) this.members.synced(covered, startedAtMs)
     this.core.homes.review()
   }
@@ -334,8 +345,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     const end = this.#boot?.end(nowMs)
     if (end === undefined || this.#dialling.isProbing(nowMs)) return
     this.#boot = undefined
-    // Peers that have just started without instances do not replace the instances on disk.
-    this.#options.onBooted(showsInstances(this.core) ? end : 'alone')
+    this.#options.onBooted(end)
     this.#review()
   }
 

@@ -29,6 +29,7 @@ function setUp() {
     differed() {},
     tell() {},
     isBooting: () => false,
+    memory: () => ({ forgottenMs: 0, servedMs: 0, hasMetAll: true, isComplete: true }),
     direct: () => [],
     ended() {},
   })

@@ -48,6 +48,7 @@ function setUp(loses: (nth: number) => boolean = () => false) {
       differed: () => {},
       tell: (_node, entry) => void told.add(entry),
       isBooting: () => false,
+      memory: () => ({ forgottenMs: 0, servedMs: 0, hasMetAll: true, isComplete: true }),
       direct: () => ['n9'],
       ended: (sync) => void ended.push(sync),
     })
@@ -151,6 +152,7 @@ test('any two tables are equal after a complete sync, and the next sync confirms
         outcome: 'equal',
         startedAtMs: it.one.harness.plane.core.time.lastMs - SYNC_RETRY_MS,
         whole: true,
+        memory: { forgottenMs: 0, servedMs: 0, hasMetAll: true, isComplete: true },
         direct: ['n9'],
       })
     }),

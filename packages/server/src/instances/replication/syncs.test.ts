@@ -23,6 +23,7 @@ function setUp({ isBooting = false } = {}) {
     differed: () => {},
     tell: (_node, { id }) => void told.push(id),
     isBooting: () => isBooting,
+    memory: () => ({ forgottenMs: 0, servedMs: 0, hasMetAll: true, isComplete: true }),
     direct: () => ['n3'],
     ended: (sync) => void ended.push(sync),
   })

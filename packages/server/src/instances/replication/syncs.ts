@@ -26,6 +26,7 @@ import type {
   DigestAnswerMessage,
   DigestMessage,
   DirectMessage,
+  PeerMemory,
   ShippedRecord,
 } from './messages.ts'
 import { roughBytes } from './shipped-codec.ts'
@@ -42,7 +43,9 @@ export interface SyncPort {
   differed(node: string, entries: Iterable<Entry>): void
   /** Queues an entry for a peer with an older version of it. */
   tell(node: string, entry: Entry): void
+  /** True while the table lacks the records of the peers or of the disk. */
   isBooting(): boolean
+  memory(): PeerMemory
   /** Nodes that this node reaches directly, and whose changes it has completely. */
   direct(): readonly string[]
   ended(sync: EndedSync): void
@@ -57,6 +60,7 @@ export interface EndedSync {
   readonly whole: boolean
   /** Nodes that the peer reached directly. */
   readonly direct: readonly string[]
+  readonly memory: PeerMemory | undefined
 }
 
 interface Session {
@@ -73,6 +77,7 @@ interface Session {
   asked: readonly number[]
   differed: boolean
   direct: readonly string[]
+  memory: PeerMemory | undefined
   askedAtMs: number
   heardAtMs: number
 }
@@ -120,6 +125,7 @@ export class Syncs {
       asked: [],
       differed: false,
       direct: [],
+      memory: undefined,
       askedAtMs: nowMs,
       heardAtMs: nowMs,
     }
@@ -151,6 +157,7 @@ export class Syncs {
       digest.hasRested(bucket, { buckets, restingMs: RESTING_MS, nowMs: time.lastMs })
     session.buckets = buckets
     session.direct = direct
+    session.memory = answer.memory
     session.todo = differing.filter(rested)
     session.differed = session.todo.length > 0
     if (session.marks) session.todo = [...new Set([...session.todo, ...this.#orphaned(buckets)])]
@@ -242,8 +249,8 @@ export class Syncs {
 
   #end(session: Session, outcome: SyncOutcome): void {
     this.#sessions.delete(session.node)
-    const { node, startedAtMs, whole, direct } = session
-    this.#port.ended({ node, outcome, startedAtMs, whole, direct })
+    const { node, startedAtMs, whole, direct, memory } = session
+    this.#port.ended({ node, outcome, startedAtMs, whole, direct, memory })
   }
 
   // Responder
@@ -268,6 +275,7 @@ export class Syncs {
       booting,
       direct,
       beats,
+      memory: this.#port.memory(),
     })
   }
 

@@ -6,10 +6,11 @@
  */
 
 import type { StoredInstance } from '../load.ts'
+import { NO_MEMORY, type KeptMemory } from '../memory.ts'
 import type { InstanceKey } from '../record/instance-key.ts'
 import { OriginPool, type OriginWriter } from '../record/origins.ts'
 import { parseJson, PartReader } from '../record/part-reader.ts'
-import { RecordCheck } from '../record/record-check.ts'
+import { LAST_WALL_MS, RecordCheck } from '../record/record-check.ts'
 import {
   contentParts,
   lifeParts,
@@ -33,10 +34,26 @@ export interface Header {
   readonly writtenAt: number
   /** The last stamp number of the node. */
   readonly clock: number
+  /** Absent in the files of earlier releases, which ignore it. */
+  readonly memory?: KeptMemory
 }
 
-export function encodeHeader({ node, writtenAt, clock }: Header): string {
-  return JSON.stringify({ format: FORMAT, version: VERSION, node, writtenAt, clock })
+export function encodeHeader({ node, writtenAt, clock, memory }: Header): string {
+  return JSON.stringify({ format: FORMAT, version: VERSION, node, writtenAt, clock, memory })
+}
+
+/** Writes the line of a journal with the memory of the node. */
+export function encodeMemory({ forgottenMs, peerCount }: KeptMemory): string {
+  return JSON.stringify({ memory: { forgottenMs, peerCount } })
+}
+
+/** Returns the memory in a parsed header or line; undefined without a valid one. */
+export function memoryIn(line: unknown): KeptMemory | undefined {
+  const { memory } = (line ?? {}) as { memory?: Record<string, unknown> | null }
+  const reader = new PartReader()
+  const forgottenMs = reader.count(memory?.['forgottenMs'], LAST_WALL_MS)
+  const peerCount = reader.count(memory?.['peerCount'])
+  return reader.isSound ? { forgottenMs, peerCount } : undefined
 }
 
 /** Returns undefined when the line is not a header of this version. */
@@ -47,11 +64,12 @@ export function decodeHeader(line: string): Header | undefined {
   if (format !== FORMAT || version !== VERSION || typeof node !== 'string') return undefined
   const reader = new PartReader()
   const times = { writtenAt: reader.count(writtenAt), clock: reader.count(clock) }
-  return reader.isSound ? { node, ...times } : undefined
+  const memory = memoryIn(header)
+  return reader.isSound ? { node, ...times, ...(memory && { memory }) } : undefined
 }
 
 /** The header of a snapshot that does not exist: a journal can begin before the first one. */
-export const NO_SNAPSHOT: Header = { node: '', writtenAt: 0, clock: 0 }
+export const NO_SNAPSHOT: Header = { node: '', writtenAt: 0, clock: 0, memory: NO_MEMORY }
 
 /** Writes the line that begins a journal. It names the snapshot to which the journal belongs. */
 export function encodeJournalHeader({ node, writtenAt, clock }: Header): string {
@@ -68,8 +86,14 @@ export function encodeInstance(stored: StoredInstance): string {
   return encode(stored, { life: liveParts, content: contentParts })
 }
 
-/** Writes a record with all its facts, live or not. */
-export function encodeChange(stored: StoredInstance): string {
+/**
+ * Writes a record with all its facts, live or not. A hidden instance is written as evicted at no
+ * time, so that earlier releases do not show it either.
+ */
+export function encodeChange({ key, record, hidden = false }: StoredInstance): string {
+  const life = record.life && hidden ? { ...record.life, evicted: true } : record.life
+  const content = life?.cancelled === true ? null : record.content
+  const stored = { key, record: { life, content, override: record.override } }
   return encode(stored, { life: lifeParts, content: wholeContentParts })
 }
 
@@ -120,7 +144,10 @@ export class InstanceDecoder {
   /** Like `decode`, for a line of `encodeChange`. */
   decodeChange(line: string): StoredInstance | undefined {
     const stored = this.#read(line)
-    return stored && this.#check.isValid(stored) ? stored : undefined
+    if (!stored || !this.#check.isValid(stored)) return undefined
+    const { key, record } = stored
+    if (record.life?.evicted !== true || record.life.tombAtMs > 0) return stored
+    return { key, record: { ...record, life: { ...record.life, evicted: false } }, hidden: true }
   }
 
   /** The greatest incarnation of a node in the lines so far, or 0. */

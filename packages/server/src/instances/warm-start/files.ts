@@ -4,16 +4,18 @@
  * @module
  */
 
-import { open, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { systemDisk, type Disk } from './disk.ts'
 
 const FILE = 'instances.ndjson'
 const LATER_FACTS_FILE = 'instances-later-facts.ndjson'
 const DAMAGED = `${FILE}.damaged-`
 const DAMAGED_MAX = 3
 const JOURNAL = 'instances-journal-'
+const UNLISTED = 'instances-unlisted-'
 
 export interface WarmStartFiles {
+  readonly disk: Disk
   readonly folder: string
   readonly file: string
   /** The file that is being written. It replaces `file` when it is complete. */
@@ -22,10 +24,10 @@ export interface WarmStartFiles {
   readonly laterFacts: string
 }
 
-export function warmStartFiles(folder: string): WarmStartFiles {
+export function warmStartFiles(folder: string, disk: Disk = systemDisk): WarmStartFiles {
   const file = join(folder, FILE)
   const laterFacts = join(folder, LATER_FACTS_FILE)
-  return { folder, file, unfinished: `${file}.tmp`, laterFacts }
+  return { disk, folder, file, unfinished: `${file}.tmp`, laterFacts }
 }
 
 /** The journal of the changes since a snapshot, which is identified by the clock in its header. */
@@ -33,18 +35,24 @@ export function journalFile({ folder }: WarmStartFiles, clock: number): string {
   return join(folder, `${JOURNAL}${clock}.ndjson`)
 }
 
-/** Removes the journals of all snapshots but one. */
-export async function removeOtherJournals(files: WarmStartFiles, clock: number): Promise<void> {
-  const kept = journalFile(files, clock)
-  for (const name of await readdir(files.folder)) {
+/** The tombstones and hidden instances of a snapshot, which earlier releases would reject in it. */
+export function unlistedFile({ folder }: WarmStartFiles, clock: number): string {
+  return join(folder, `${UNLISTED}${clock}.ndjson`)
+}
+
+/** Removes the files that belong to other snapshots than one. */
+export async function removeOthers(files: WarmStartFiles, clock: number): Promise<void> {
+  const kept = [journalFile(files, clock), unlistedFile(files, clock)]
+  for (const name of await files.disk.list(files.folder)) {
     const path = join(files.folder, name)
-    if (name.startsWith(JOURNAL) && path !== kept) await rm(path, { force: true })
+    const isOfSnapshot = name.startsWith(JOURNAL) || name.startsWith(UNLISTED)
+    if (isOfSnapshot && !kept.includes(path)) await files.disk.remove(path)
   }
 }
 
 /** Makes a rename in a folder survive a power failure. */
-export async function syncFolder(folder: string): Promise<void> {
-  const handle = await open(folder, 'r')
+export async function syncFolder({ disk, folder }: WarmStartFiles): Promise<void> {
+  const handle = await disk.open(folder, 'r')
   try {
     await handle.sync()
   } finally {
@@ -58,11 +66,11 @@ export async function syncFolder(folder: string): Promise<void> {
  */
 export async function setAside(files: WarmStartFiles, wallMs: number): Promise<string> {
   const name = `${DAMAGED}${wallMs}`
-  await rename(files.file, join(files.folder, name))
-  const others = (await readdir(files.folder))
+  await files.disk.rename(files.file, join(files.folder, name))
+  const others = (await files.disk.list(files.folder))
     .filter((other) => other.startsWith(DAMAGED) && other !== name)
     .sort((left, right) => timeOf(right) - timeOf(left))
-  for (const old of others.slice(DAMAGED_MAX - 1)) await rm(join(files.folder, old))
+  for (const old of others.slice(DAMAGED_MAX - 1)) await files.disk.remove(join(files.folder, old))
   return join(files.folder, name)
 }
 

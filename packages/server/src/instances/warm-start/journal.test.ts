@@ -87,6 +87,7 @@ test('appends changes after 50 ms, and no renewals, claims or refreshes', async 
   expect(journals()).toEqual([])
 
   node.register('new')
+  await clock.advance(0)
   await clock.advance(49)
   expect(journals()).toEqual([])
   await clock.advance(1)

@@ -11,15 +11,13 @@
  * @module
  */
 
-import { appendFile } from 'node:fs/promises'
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import { isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import type { Entry } from '../entry.ts'
-import type { StoredInstance } from '../load.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { encodeChange, encodeJournalHeader, type Header } from './codec.ts'
-import { journalFile, removeOtherJournals, type WarmStartFiles } from './files.ts'
-import { isKept, storedOf } from './table-lines.ts'
+import { encodeChange, encodeJournalHeader, encodeMemory, type Header } from './codec.ts'
+import { journalFile, removeOthers, type WarmStartFiles } from './files.ts'
+import { storedOf } from './table-lines.ts'
 
 export interface JournalOptions {
   readonly files: WarmStartFiles
@@ -67,6 +65,9 @@ export class Journal implements Actor {
   #current: Part | undefined
   /** The journal of the snapshot that is being written. */
   #next: Part | undefined
+  /** Ends the wait for a change. */
+  #wake: (() => void) | undefined
+  #hasNewMemory = false
   #isLongReported = false
   #isFailureReported = false
 
@@ -78,8 +79,13 @@ export class Journal implements Actor {
   /** Starts to append changes. `bytes`: the size of the journal that an earlier process has left. */
   open(snapshot: Header, bytes: number): void {
     this.#current = partOf(snapshot, bytes)
+    this.#options.core.memory.onChange = () => {
+      this.#hasNewMemory = true
+      this.#wake?.()
+    }
     this.#options.core.onChange = (entry) => {
       this.#changed.add(entry)
+      this.#wake?.()
       if (this.#changed.size > this.#limits.waitingMax) this.#giveUp()
     }
   }
@@ -96,26 +102,46 @@ export class Journal implements Actor {
     this.#isLongReported = false
   }
 
-  /** Removes the journals of other snapshots. Call it after every attempt to write one. */
+  /** Removes the files of other snapshots. Call it after every attempt to write one. */
   async tidy(): Promise<void> {
     this.#next = undefined
     if (!this.#current) return
     try {
-      await removeOtherJournals(this.#options.files, this.#current.snapshot.clock)
+      await removeOthers(this.#options.files, this.#current.snapshot.clock)
     } catch (error) {
       // The next call tries again, and a reader ignores the files.
       if (!isSystemError(error)) throw error
     }
   }
 
-  /** Appends the changes every 50 ms, and the last ones when `signal` aborts. */
+  /** Appends the changes 50 ms after the first one, and the last ones when `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    while (await this.#options.clock.sleep(EVERY_MS, signal)) await this.#write()
-    await this.#write()
+    const wake = () => this.#wake?.()
+    signal.addEventListener('abort', wake)
+    try {
+      do {
+        if (!this.#isBehind && !signal.aborted) await this.#untilChange()
+        await this.#options.clock.sleep(EVERY_MS, signal)
+        await this.#write()
+      } while (!signal.aborted)
+    } finally {
+      signal.removeEventListener('abort', wake)
+    }
+  }
+
+  get #isBehind(): boolean {
+    return this.#changed.size > 0 || this.#hasNewMemory
+  }
+
+  async #untilChange(): Promise<void> {
+    await new Promise<void>((resolve) => {
+      this.#wake = resolve
+    })
+    this.#wake = undefined
   }
 
   async #write(): Promise<void> {
-    while (this.#changed.size > 0) {
+    while (this.#isBehind) {
       // Chosen together with the lines: a snapshot that begins later contains their state.
       const parts = this.#parts().filter(({ ended }) => !ended)
       if (parts.length === 0) this.#changed.clear()
@@ -131,10 +157,12 @@ export class Journal implements Actor {
   #takeLines(): Buffer {
     // The next process must start after this stamp. Since a starting node registers itself, every
     // process writes one.
-    let lines = `${this.#options.core.stamps.last}\n`
+    const { stamps, memory } = this.#options.core
+    this.#hasNewMemory = false
+    let lines = `${stamps.last}\n${encodeMemory(memory)}\n`
     for (const entry of this.#changed) {
       this.#changed.delete(entry)
-      if (entry.service.name !== DISCOVERY_SERVICE) lines += `${encodeChange(changeOf(entry))}\n`
+      if (entry.service.name !== DISCOVERY_SERVICE) lines += `${encodeChange(storedOf(entry))}\n`
       if (lines.length > STEP_LENGTH) break
     }
     return Buffer.from(lines)
@@ -152,11 +180,11 @@ export class Journal implements Actor {
         // An earlier process may have died in the middle of a line.
         const start = part.bytes > 0 ? '\n' : ''
         const header = `${start}${encodeJournalHeader(part.snapshot)}\n`
-        await appendFile(path, header, { mode: 0o600 })
+        await files.disk.append(path, Buffer.from(header))
         part.begun = true
         part.bytes += header.length
       }
-      await appendFile(path, lines)
+      await files.disk.append(path, lines)
       part.bytes += lines.length
       this.#isFailureReported = false
     } catch (error) {
@@ -186,18 +214,4 @@ export class Journal implements Actor {
 
 function partOf(snapshot: Header, bytes: number): Part {
   return { snapshot, bytes, begun: false, ended: false }
-}
-
-/**
- * The whole record of an instance that a snapshot would contain, or else only its life. A hidden
- * instance counts as evicted: any later version shows it again, as on this node.
- */
-function changeOf(entry: Entry): StoredInstance {
-  const stored = storedOf(entry)
-  const { life } = stored.record
-  if (isKept(entry) || !life) return stored
-  return {
-    key: stored.key,
-    record: { life: { ...life, evicted: true }, content: null, override: null },
-  }
 }

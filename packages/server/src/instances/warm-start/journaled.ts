@@ -7,26 +7,32 @@
  * @module
  */
 
-import { createReadStream } from 'node:fs'
 import { isSystemError } from '@rollcall/runtime'
 import type { InstanceKey } from '../record/instance-key.ts'
 import type { StoredInstance } from '../load.ts'
+import type { KeptMemory } from '../memory.ts'
 import { merge } from '../record/merge.ts'
 import { parseJson } from '../record/part-reader.ts'
-import { isLive, POLICY_ID } from '../record/record.ts'
-import { encodeJournalHeader, InstanceDecoder, type Header } from './codec.ts'
+import { isLive } from '../record/record.ts'
+import { encodeJournalHeader, InstanceDecoder, memoryIn, type Header } from './codec.ts'
+import { chunksOf } from './disk.ts'
+import { journalFile, type WarmStartFiles } from './files.ts'
 import { LineSplitter } from './line-splitter.ts'
 
 /** The last state of each changed instance. */
 export class Journaled {
   readonly #decoder = new InstanceDecoder()
   readonly #last = new Map<string, StoredInstance>()
+  /** An instance that was registered again during the write of a snapshot may be in both of its files. */
+  readonly #used = new Set<StoredInstance>()
   readonly #header: string
   #isOurs = false
   /** The greatest stamp number of the node in the journal. */
   clock = 0
   /** The size of the file. */
   bytes = 0
+  /** The last memory of the node in the journal. */
+  memory: KeptMemory | undefined
 
   /** Accepts only changes that follow the header of this snapshot. */
   constructor(snapshot: Header) {
@@ -42,44 +48,50 @@ export class Journaled {
     if (!this.#isOurs) return
     const change = this.#decoder.decodeChange(line)
     if (change) this.#last.set(textOf(change.key), change)
-    else this.#takeClock(parseJson(line))
+    else this.#takeOther(parseJson(line))
   }
 
-  /** Returns an instance of the snapshot with its later change; undefined if it is gone. */
-  update(stored: StoredInstance): StoredInstance | undefined {
+  /** Returns an instance of the snapshot with its later change. */
+  update(stored: StoredInstance): StoredInstance {
     if (this.#last.size === 0) return stored
     const text = textOf(stored.key)
     const change = this.#last.get(text)
     if (!change) return stored
-    this.#last.delete(text)
-    return whole({ key: stored.key, record: merge(stored.record, change.record) })
+    this.#used.add(change)
+    return { ...change, record: merge(stored.record, change.record) }
   }
 
   /** The instances that the snapshot does not contain. Call it after `update` for those that it contains. */
   *added(): Iterable<StoredInstance> {
-    for (const change of this.#last.values()) if (whole(change)) yield change
+    for (const change of this.#last.values())
+      if (!this.#used.has(change) && isWhole(change)) yield change
   }
 
-  #takeClock(part: unknown): void {
+  #takeOther(part: unknown): void {
     if (Number.isSafeInteger(part)) this.clock = Math.max(this.clock, part as number)
+    else this.memory = memoryIn(part) ?? this.memory
   }
 }
 
 /** Reads the journal of a snapshot, if there is one. Stops early when `signal` aborts. */
 export async function readJournal(
-  path: string,
+  files: WarmStartFiles,
   snapshot: Header,
   signal: AbortSignal,
 ): Promise<Journaled> {
   const journaled = new Journaled(snapshot)
   const splitter = new LineSplitter()
   try {
-    for await (const chunk of createReadStream(path)) {
-      if (signal.aborted) break
-      const bytes = chunk as Buffer
-      journaled.bytes += bytes.length
-      for (const line of splitter.take(bytes)) journaled.take(line)
-      if (splitter.isTooLong) splitter.end()
+    const file = await files.disk.open(journalFile(files, snapshot.clock), 'r')
+    try {
+      for await (const bytes of chunksOf(file, 0, (await file.stat()).size)) {
+        if (signal.aborted) break
+        journaled.bytes += bytes.length
+        for (const line of splitter.take(bytes)) journaled.take(line)
+        if (splitter.isTooLong) splitter.end()
+      }
+    } finally {
+      await file.close()
     }
     // Only its newline may be missing, which the next process adds.
     journaled.take(splitter.end())
@@ -89,8 +101,9 @@ export async function readJournal(
   return journaled
 }
 
-function whole(stored: StoredInstance): StoredInstance | undefined {
-  return isLive(stored.record) || stored.key.id === POLICY_ID ? stored : undefined
+/** Earlier releases wrote a hidden instance without its content. */
+function isWhole({ record, hidden }: StoredInstance): boolean {
+  return hidden !== true || isLive(record)
 }
 
 /** Unique, since names contain no spaces. */

@@ -4,24 +4,19 @@
  * @module
  */
 
-import { rm } from 'node:fs/promises'
 import { isSystemError, type Clock, type Logger } from '@rollcall/runtime'
 import type { StoredInstance } from '../load.ts'
-import { NO_SNAPSHOT, type Header } from './codec.ts'
-import {
-  journalFile,
-  removeOtherJournals,
-  setAside,
-  warmStartFiles,
-  type WarmStartFiles,
-} from './files.ts'
+import { HORIZON_MS, QUIET_MS } from '../constants.ts'
+import type { KeptMemory } from '../memory.ts'
+import { InstanceDecoder, NO_SNAPSHOT, type Header } from './codec.ts'
+import { removeOthers, setAside, unlistedFile, type WarmStartFiles } from './files.ts'
 import { Journaled, readJournal } from './journaled.ts'
 import { addLaterFacts, decodeLaterFacts } from './later-facts.ts'
 import { DamagedFileError, readLines, readTable, type StoredTable } from './reader.ts'
 
 export interface ReadOptions {
-  /** The data folder; must exist. */
-  readonly folder: string
+  /** Their folder must exist. */
+  readonly files: WarmStartFiles
   /** The node's id. */
   readonly node: string
   readonly clock: Pick<Clock, 'wallMs'>
@@ -34,6 +29,8 @@ export interface StoredState {
   readonly snapshot: Header
   /** The stamp number after which the next process of the node must start. */
   readonly clock: number
+  readonly memory: KeptMemory
+  /** Includes tombstones and hidden instances. */
   readonly instances: readonly StoredInstance[]
   readonly journaled: Journaled
 }
@@ -47,15 +44,28 @@ export async function readWarmStart(
   options: ReadOptions,
   signal: AbortSignal,
 ): Promise<StoredState | undefined> {
-  const files = warmStartFiles(options.folder)
-  await rm(files.unfinished, { force: true })
+  const { files, log } = options
+  await files.disk.remove(files.unfinished)
   const table = await readSnapshot(files, options, signal)
   const snapshot = table?.header ?? NO_SNAPSHOT
-  const journaled = await readChanges(files, { snapshot, log: options.log }, signal)
+  const unlisted = table ? await readUnlisted(files, { snapshot, log }, signal) : []
+  const journaled = await readChanges(files, { snapshot, log }, signal)
   if (signal.aborted) return undefined
-  await removeOtherJournals(files, snapshot.clock)
+  await removeOthers(files, snapshot.clock)
   const clock = Math.max(table?.clock ?? 0, journaled.clock)
-  return { snapshot, clock, instances: table?.instances ?? [], journaled }
+  // An earlier release has dropped every record at its horizon.
+  const assumed = {
+    forgottenMs: Math.max(0, snapshot.writtenAt - HORIZON_MS + QUIET_MS),
+    peerCount: 0,
+  }
+  const memory = journaled.memory ?? snapshot.memory ?? assumed
+  return {
+    snapshot,
+    clock,
+    memory,
+    instances: [...(table?.instances ?? []), ...unlisted],
+    journaled,
+  }
 }
 
 async function readSnapshot(
@@ -64,7 +74,7 @@ async function readSnapshot(
   signal: AbortSignal,
 ): Promise<StoredTable | undefined> {
   try {
-    const stored = await readTable(files.file, signal)
+    const stored = await readTable(files.file, signal, files.disk)
     if (!stored) return undefined
     const { header, instances } = stored
     if (header.node !== node) {
@@ -83,13 +93,35 @@ async function readSnapshot(
   }
 }
 
+async function readUnlisted(
+  files: WarmStartFiles,
+  { snapshot, log }: { readonly snapshot: Header; readonly log: Logger },
+  signal: AbortSignal,
+): Promise<readonly StoredInstance[]> {
+  const decoder = new InstanceDecoder()
+  const path = unlistedFile(files, snapshot.clock)
+  try {
+    const stored = await readLines(path, (line) => decoder.decodeChange(line), {
+      disk: files.disk,
+      signal,
+    })
+    return stored?.lines ?? []
+  } catch (error) {
+    if (!(error instanceof DamagedFileError) && !isSystemError(error)) throw error
+    const isMissing = isSystemError(error) && error.code === 'ENOENT'
+    if (!isMissing)
+      log.warn({ reason: error.message }, 'cannot read the ended instances; ignored them')
+    return []
+  }
+}
+
 async function readChanges(
   files: WarmStartFiles,
   { snapshot, log }: { readonly snapshot: Header; readonly log: Logger },
   signal: AbortSignal,
 ): Promise<Journaled> {
   try {
-    const journaled = await readJournal(journalFile(files, snapshot.clock), snapshot, signal)
+    const journaled = await readJournal(files, snapshot, signal)
     const { size } = journaled
     if (size > 0) log.info({ changed: size }, 'read the changes since the warm-start file')
     return journaled
@@ -103,11 +135,11 @@ async function readChanges(
 /** Adds the facts of the second file, if it exists and is not damaged. */
 async function withLaterFacts(
   instances: readonly StoredInstance[],
-  { laterFacts }: WarmStartFiles,
+  { disk, laterFacts }: WarmStartFiles,
   { log, signal }: { readonly log: Logger; readonly signal: AbortSignal },
 ): Promise<readonly StoredInstance[]> {
   try {
-    const stored = await readLines(laterFacts, decodeLaterFacts, signal)
+    const stored = await readLines(laterFacts, decodeLaterFacts, { disk, signal })
     return stored ? addLaterFacts(instances, stored.lines) : instances
   } catch (error) {
     if (!(error instanceof DamagedFileError) && !isSystemError(error)) throw error

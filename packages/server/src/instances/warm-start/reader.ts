@@ -6,9 +6,9 @@
  */
 
 import { createHash, type Hash } from 'node:crypto'
-import { open, type FileHandle } from 'node:fs/promises'
 import type { StoredInstance } from '../load.ts'
 import { decodeHeader, encodeEnd, InstanceDecoder, type Header } from './codec.ts'
+import { chunksOf, systemDisk, type Disk, type DiskFile } from './disk.ts'
 import { LineSplitter, NEWLINE } from './line-splitter.ts'
 
 /** The content of a warm-start file. */
@@ -27,7 +27,6 @@ export class DamagedFileError extends Error {
   override readonly name = 'DamagedFileError'
 }
 
-const CHUNK_BYTES = 262_144
 /** An end line has about 100 bytes. */
 const END_MAX_BYTES = 256
 
@@ -38,9 +37,10 @@ const END_MAX_BYTES = 256
 export async function readTable(
   path: string,
   signal: AbortSignal,
+  disk: Disk = systemDisk,
 ): Promise<StoredTable | undefined> {
   const decoder = new InstanceDecoder()
-  const body = await readLines(path, (line) => decoder.decode(line), signal)
+  const body = await readLines(path, (line) => decoder.decode(line), { disk, signal })
   if (!body) return undefined
   const { header, lines: instances } = body
   const clock = Math.max(header.clock, decoder.lastIncarnationOf(header.node))
@@ -51,21 +51,15 @@ export async function readTable(
 export async function readLines<T>(
   path: string,
   decode: (line: string) => T | undefined,
-  signal: AbortSignal,
+  { disk, signal }: { readonly disk: Disk; readonly signal: AbortSignal },
 ): Promise<Lines<T> | undefined> {
-  const handle = await open(path, 'r')
+  const handle = await disk.open(path, 'r')
   try {
     const end = await findEnd(handle)
     const body = new Body(decode)
-    const stream = handle.createReadStream({
-      start: 0,
-      end: end.at - 1,
-      highWaterMark: CHUNK_BYTES,
-      autoClose: false,
-    })
-    for await (const chunk of stream) {
+    for await (const chunk of chunksOf(handle, 0, end.at)) {
       if (signal.aborted) return undefined
-      body.take(chunk as Buffer)
+      body.take(chunk)
     }
     return body.finish(end.line)
   } finally {
@@ -85,10 +79,11 @@ interface End {
 }
 
 /** Reads the last line first, since most damaged files are truncated. */
-async function findEnd(handle: FileHandle): Promise<End> {
+async function findEnd(handle: DiskFile): Promise<End> {
   const { size } = await handle.stat()
   const length = Math.min(size, END_MAX_BYTES)
-  const { buffer } = await handle.read(Buffer.alloc(length), 0, length, size - length)
+  const buffer = Buffer.alloc(length)
+  await handle.read({ buffer, position: size - length })
   const start = length < 2 ? 0 : buffer.lastIndexOf(NEWLINE, length - 2) + 1
   if (start === 0 || buffer[length - 1] !== NEWLINE)
     throw new DamagedFileError('the end line is missing')

@@ -12,12 +12,16 @@ import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import type { Entry } from '../entry.ts'
 import type { StoredInstance } from '../load.ts'
 import { RecordCheck } from '../record/record-check.ts'
-import { POLICY_ID } from '../record/record.ts'
+import { isLive, POLICY_ID } from '../record/record.ts'
 import { encodeEnd, encodeHeader, LINE_MAX_BYTES, type Header } from './codec.ts'
+
+export type Kind = 'listed' | 'unlisted'
 
 export interface TableLinesOptions {
   readonly header: Header
   readonly entries: Iterable<Entry>
+  /** `listed`: visible instances and policies. `unlisted`: tombstones and hidden instances. */
+  readonly kind: Kind
   /** Returns undefined for an instance that the file omits. */
   readonly encode: (stored: StoredInstance) => string | undefined
 }
@@ -33,6 +37,7 @@ const BUFFER_BYTES = 2 * LINE_MAX_BYTES
 
 export class TableLines {
   readonly #entries: Iterator<Entry>
+  readonly #kind: Kind
   readonly #encode: TableLinesOptions['encode']
   readonly #check = new RecordCheck()
   readonly #hash: Hash = createHash('sha256')
@@ -45,7 +50,8 @@ export class TableLines {
   #unsound = 0
   #ended = false
 
-  constructor({ header, entries, encode }: TableLinesOptions) {
+  constructor({ header, entries, kind, encode }: TableLinesOptions) {
+    this.#kind = kind
     this.#entries = entries[Symbol.iterator]()
     this.#encode = encode
     this.#add(encodeHeader(header))
@@ -78,9 +84,11 @@ export class TableLines {
   }
 
   #addEntry(entry: Entry): void {
-    if (!isKept(entry)) return
+    if (kindOf(entry) !== this.#kind) return
     const stored = storedOf(entry)
-    const line = this.#check.isStorable(stored) ? this.#encode(stored) : ''
+    const isSound =
+      this.#kind === 'listed' ? this.#check.isStorable(stored) : this.#check.isValid(stored)
+    const line = isSound ? this.#encode(stored) : ''
     if (line === undefined) return
     if (line !== '' && this.#add(line)) this.#count += 1
     else this.#unsound += 1
@@ -110,12 +118,14 @@ export class TableLines {
 
 const NEWLINE = 0x0a
 
-/** True for visible instances and for policies. Excludes the nodes of the registry. */
-export function isKept(entry: Entry): boolean {
-  if (entry.service.name === DISCOVERY_SERVICE) return false
-  return entry.isShown() || (entry.id === POLICY_ID && entry.record.override !== null)
+/** Undefined for the nodes of the registry, which register themselves again. */
+export function kindOf(entry: Entry): Kind | undefined {
+  if (entry.service.name === DISCOVERY_SERVICE) return undefined
+  if (entry.isShown() || (entry.id === POLICY_ID && entry.record.override !== null)) return 'listed'
+  return entry.record.life ? 'unlisted' : undefined
 }
 
-export function storedOf({ service, zone, id, record }: Entry): StoredInstance {
-  return { key: { env: service.env, service: service.name, zone, id }, record }
+export function storedOf({ service, zone, id, record, hidden }: Entry): StoredInstance {
+  const key = { env: service.env, service: service.name, zone, id }
+  return hidden && isLive(record) ? { key, record, hidden } : { key, record }
 }

@@ -31,7 +31,7 @@ test('a restart of the whole cluster keeps the instances, each with a full ttl',
   expect(after.ids()).toEqual(['a'])
 })
 
-test('loads overrides and policies, but no ended or hidden instances and no nodes of the registry', async () => {
+test('loads overrides, policies, tombstones and hidden instances, but no nodes of the registry', async () => {
   const { node, bytes } = setUp()
   const before = node()
   for (const id of ['a', 'gone', 'lapsed', 'hidden']) before.register(id)
@@ -57,7 +57,9 @@ test('loads overrides and policies, but no ended or hidden instances and no node
   const after = node()
   await after.load()
   const all = [...after.plane.core.table.entries()].map(({ id }) => id).sort()
-  expect(all).toEqual([POLICY_ID, 'a', 'b'])
+  expect(all).toEqual([POLICY_ID, 'a', 'b', 'gone', 'hidden', 'lapsed'])
+  expect(after.ids()).toEqual(['a'])
+  expect(after.plane.stats()).toMatchObject({ live: 2, tombstones: 3 })
   const a = after.entry()?.record
   expect(a?.override?.value).toBe('out_of_service')
   expect(a?.content?.weight).toBe(7)

@@ -1,6 +1,6 @@
 /**
- * Preserves the instances across a restart of the whole cluster: writes the table to disk after
- * changes, and loads it at the start, unless other nodes have the instances.
+ * Preserves the instances across a restart: writes the table to disk after changes, and merges it
+ * with the records of the peers at the start.
  *
  * @module
  */
@@ -16,8 +16,10 @@ import {
 } from '@rollcall/runtime'
 import type { LoadTally, StoredInstance } from '../load.ts'
 import type { InstancePlane } from '../plane.ts'
+import { wallMsOf } from '../record/stamp.ts'
 import { Segments, type SegmentLimits } from '../timeline/segments.ts'
 import { TIMELINE_LIMITS } from '../timeline/timeline.ts'
+import type { Disk } from './disk.ts'
 import { warmStartFiles, type WarmStartFiles } from './files.ts'
 import { Journal, type JournalLimits } from './journal.ts'
 import { readWarmStart, type StoredState } from './read-warm-start.ts'
@@ -27,6 +29,8 @@ import { writeTable } from './writer.ts'
 export interface WarmStartOptions {
   /** The data folder; must exist. */
   readonly folder: string
+  /** Replaces the file system. The node then records no timeline. */
+  readonly disk?: Disk
   readonly plane: InstancePlane
   readonly clock: Clock
   readonly random: Random
@@ -59,8 +63,6 @@ export class WarmStart implements Actor {
   readonly #files: WarmStartFiles
   /** The value of `core.writes` at the start of the last write to disk. */
   #kept = 0
-  /** True while the table is incomplete and must not replace the file. */
-  #halfLoaded = false
   #read: StoredState | undefined
   #timeline: Segments | undefined
   /** Aborted when the next write should begin at once. */
@@ -69,7 +71,7 @@ export class WarmStart implements Actor {
   constructor(options: WarmStartOptions) {
     const { plane, journalLimits } = options
     this.#options = options
-    this.#files = warmStartFiles(options.folder)
+    this.#files = warmStartFiles(options.folder, options.disk)
     this.journal = new Journal({
       ...options,
       core: plane.core,
@@ -86,27 +88,34 @@ export class WarmStart implements Actor {
    * the plane is used. Stops early when `signal` aborts. Rejects only when the folder cannot be used.
    */
   async read(signal: AbortSignal): Promise<void> {
-    const { folder, plane, clock, log, timelineLimits = TIMELINE_LIMITS } = this.#options
-    this.#halfLoaded = true
+    const { folder, disk, plane, clock, log, timelineLimits = TIMELINE_LIMITS } = this.#options
+    plane.core.memory.isLoading = true
     // The plane must tick during the read. Otherwise it would count this time as a stall.
     await using _ = start(plane)
-    const stored = await readWarmStart({ folder, node: plane.place.node, clock, log }, signal)
+    const stored = await readWarmStart(
+      { files: this.#files, node: plane.place.node, clock, log },
+      signal,
+    )
     if (stored && stored.clock > 0) plane.core.startAfter(stored.clock)
+    Object.assign(plane.core.memory, stored?.memory)
     this.#read = stored
-    this.#timeline = await Segments.inFolder(folder, timelineLimits)
+    if (!disk) this.#timeline = await Segments.inFolder(folder, timelineLimits)
   }
 
-  /** Loads the instances from `read` into the plane. Stops early when `signal` aborts. */
+  /** Merges the records from `read` into the plane, after those of the peers. Stops early when `signal` aborts. */
   async fill(signal: AbortSignal): Promise<LoadTally> {
     const { plane, log } = this.#options
     const stored = this.#read
     if (!stored) return NOTHING_LOADED
-    const isChanged = stored.journaled.size > 0
+    const hasCopies = plane.core.writes > 0
+    const isChanged = hasCopies || stored.journaled.size > 0
     await using _ = start(plane)
     const tally = await this.#fill(stored, signal)
     if (signal.aborted) return tally
     this.#kept = isChanged ? NOTHING_KEPT : plane.core.writes
-    this.#open()
+    this.#open(stored)
+    // The files do not contain the records of the peers.
+    if (hasCopies) this.#due.abort()
     const { refused, leftOut } = tally
     if (tally.loaded > 0) log.info({ ...tally }, 'loaded instances from disk')
     if (refused > 0)
@@ -115,22 +124,14 @@ export class WarmStart implements Actor {
     return tally
   }
 
-  /**
-   * Drops the instances from `read`, since other nodes have sent theirs, and writes those soon: the
-   * files do not contain them.
-   */
-  discard(): void {
-    this.#open()
-    this.#due.abort()
-  }
-
   /** Starts the journal and the timeline, since the table is complete. */
-  #open(): void {
-    const { plane } = this.#options
-    plane.timeline.begin(plane.core, this.#timeline)
-    if (this.#read) this.journal.open(this.#read.snapshot, this.#read.journaled.bytes)
+  #open({ snapshot, journaled }: StoredState): void {
+    const { core, timeline } = this.#options.plane
+    if (this.#timeline) timeline.begin(core, this.#timeline)
+    this.journal.open(snapshot, journaled.bytes)
     this.#read = undefined
-    this.#halfLoaded = false
+    core.memory.isLoading = false
+    core.neighbours.loaded()
   }
 
   async load(signal: AbortSignal): Promise<LoadTally> {
@@ -141,8 +142,9 @@ export class WarmStart implements Actor {
   async #fill(stored: StoredState, signal: AbortSignal): Promise<LoadTally> {
     const { plane, clock } = this.#options
     const tally = { loaded: 0, refused: 0, leftOut: 0 }
+    const downMs = Math.max(0, clock.wallMs() - wallMsOf({ at: stored.clock }))
     for (const instances of inSteps(restored(stored))) {
-      const { loaded, refused, leftOut } = plane.load(instances)
+      const { loaded, refused, leftOut } = plane.load(instances, downMs)
       tally.loaded += loaded
       tally.refused += refused
       tally.leftOut += leftOut
@@ -155,7 +157,8 @@ export class WarmStart implements Actor {
   async run(signal: AbortSignal): Promise<void> {
     const { timeline } = this.#options.plane
     const writing = { run: (stopped: AbortSignal) => this.#writeRegularly(stopped) }
-    await together(this.journal, timeline, writing).run(signal)
+    const actors = this.#options.disk ? [writing] : [timeline, writing]
+    await together(this.journal, ...actors).run(signal)
     await this.#writeLast()
   }
 
@@ -196,12 +199,15 @@ export class WarmStart implements Actor {
     const { plane, clock } = this.#options
     const { core } = plane
     const { writes } = core
-    if (writes === this.#kept || this.#halfLoaded) return true
+    const { forgottenMs, peerCount, isLoading } = core.memory
+    // An incomplete table must not replace the file.
+    if (writes === this.#kept || isLoading) return true
     const header = {
       node: plane.place.node,
       writtenAt: clock.wallMs(),
       // A new stamp, since the journal of each snapshot is named after its clock.
       clock: core.stamps.next().at,
+      memory: { forgottenMs, peerCount },
     }
     const entries = () => core.table.entries()
     const onReplaced = () => {
@@ -209,7 +215,16 @@ export class WarmStart implements Actor {
     }
     this.journal.begin(header)
     try {
-      const job = { files: this.#files, header, entries, clock, restFactor, onReplaced }
+      const hasUnlisted = core.tombstones.size > 0 || core.liveCount > core.shownCount
+      const job = {
+        files: this.#files,
+        header,
+        entries,
+        hasUnlisted,
+        clock,
+        restFactor,
+        onReplaced,
+      }
       const written = await writeTable(job, signal)
       if (!written) return false
       this.#kept = writes
@@ -241,10 +256,7 @@ export class WarmStart implements Actor {
 
 /** The instances of the snapshot with their later changes, then those that it does not contain. */
 function* restored({ instances, journaled }: StoredState): Iterable<StoredInstance> {
-  for (const instance of instances) {
-    const latest = journaled.update(instance)
-    if (latest) yield latest
-  }
+  for (const instance of instances) yield journaled.update(instance)
   yield* journaled.added()
 }
 

@@ -9,13 +9,13 @@
  * @module
  */
 
-import { open, rename, rm, type FileHandle } from 'node:fs/promises'
 import type { Clock } from '@rollcall/runtime'
 import type { Entry } from '../entry.ts'
 import type { StoredInstance } from '../load.ts'
 import { hasLaterFacts } from '../record/record-codec.ts'
-import { encodeInstance, type Header } from './codec.ts'
-import { syncFolder, type WarmStartFiles } from './files.ts'
+import { encodeChange, encodeInstance, type Header } from './codec.ts'
+import type { DiskFile } from './disk.ts'
+import { syncFolder, unlistedFile, type WarmStartFiles } from './files.ts'
 import { encodeLaterFacts } from './later-facts.ts'
 import { TableLines, type TableLinesOptions, type Written } from './table-lines.ts'
 
@@ -23,6 +23,8 @@ export interface WriteJob {
   readonly files: WarmStartFiles
   readonly header: Header
   readonly entries: () => Iterable<Entry>
+  /** False when the table has no tombstones and no hidden instances. */
+  readonly hasUnlisted?: boolean
   readonly clock: Pick<Clock, 'monotonicMs' | 'sleep'>
   /** The pause after a slice, as a multiple of its duration. */
   readonly restFactor: number
@@ -38,43 +40,50 @@ const SLICE_MS = 4
  * rejects on an error of the disk. In both cases the old file is unchanged.
  */
 export async function writeTable(job: WriteJob, signal: AbortSignal): Promise<Written | undefined> {
-  const { file, laterFacts } = job.files
+  const { disk, file, laterFacts } = job.files
+  // First, so that the snapshot never exists without it.
+  if (job.hasUnlisted === true && !(await writeUnlisted(job, signal))) return undefined
   let hasMore = false
   const encode = (stored: StoredInstance) => {
     hasMore ||= stored.record.content !== null && hasLaterFacts(stored.record.content)
     return encodeInstance(stored)
   }
-  const written = await writeFile({ ...job, file, encode }, signal)
+  const written = await writeFile({ ...job, file, kind: 'listed', encode }, signal)
   if (!written) return undefined
   const laterJob = { ...job, file: laterFacts, encode: encodeLaterFacts, onReplaced: () => {} }
-  if (hasMore) await writeFile(laterJob, signal)
-  else await rm(laterFacts, { force: true })
+  if (hasMore) await writeFile({ ...laterJob, kind: 'listed' }, signal)
+  else await disk.remove(laterFacts)
   return written
 }
 
-interface FileJob extends WriteJob {
+function writeUnlisted(job: WriteJob, signal: AbortSignal): Promise<Written | undefined> {
+  const file = unlistedFile(job.files, job.header.clock)
+  const onReplaced = () => {}
+  return writeFile({ ...job, file, kind: 'unlisted', encode: encodeChange, onReplaced }, signal)
+}
+
+interface FileJob extends WriteJob, Pick<TableLinesOptions, 'kind' | 'encode'> {
   readonly file: string
-  readonly encode: TableLinesOptions['encode']
 }
 
 async function writeFile(job: FileJob, signal: AbortSignal): Promise<Written | undefined> {
-  const { folder, unfinished } = job.files
+  const { disk, unfinished } = job.files
   let placed = false
   try {
     const written = await writeUnfinished(job, signal)
     if (!written) return undefined
-    await rename(unfinished, job.file)
+    await disk.rename(unfinished, job.file)
     placed = true
     job.onReplaced?.()
-    await syncFolder(folder)
+    await syncFolder(job.files)
     return written
   } finally {
-    if (!placed) await rm(unfinished, { force: true })
+    if (!placed) await disk.remove(unfinished)
   }
 }
 
 async function writeUnfinished(job: FileJob, signal: AbortSignal): Promise<Written | undefined> {
-  const handle = await open(job.files.unfinished, 'w', 0o600)
+  const handle = await job.files.disk.open(job.files.unfinished, 'w')
   try {
     const written = await writeLines(job, { handle, signal })
     if (written) await handle.sync()
@@ -85,10 +94,10 @@ async function writeUnfinished(job: FileJob, signal: AbortSignal): Promise<Writt
 }
 
 async function writeLines(
-  { header, entries, encode, clock, restFactor }: FileJob,
-  { handle, signal }: { readonly handle: FileHandle; readonly signal: AbortSignal },
+  { header, entries, kind, encode, clock, restFactor }: FileJob,
+  { handle, signal }: { readonly handle: DiskFile; readonly signal: AbortSignal },
 ): Promise<Written | undefined> {
-  const lines = new TableLines({ header, entries: entries(), encode })
+  const lines = new TableLines({ header, entries: entries(), kind, encode })
   for (;;) {
     const fromMs = clock.monotonicMs()
     while (lines.addNext()) if (clock.monotonicMs() - fromMs >= SLICE_MS) break

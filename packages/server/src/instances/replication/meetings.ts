@@ -1,0 +1,148 @@
+/**
+ * Tracks whether a process has met its peers. Until then, a node that was down at another time may
+ * have later records on its disk, so this node marks its lists as incomplete.
+ *
+ * It has met them when it has synchronized with all of them, or with one that has met them.
+ *
+ * @module
+ */
+
+import { reviewAged } from '../aged.ts'
+import { HORIZON_MS, QUIET_MS, VISITS_PER_TICK } from '../constants.ts'
+import type { Entry } from '../entry.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import { showsInstances } from './boot.ts'
+import { BEAT_MS } from './constants.ts'
+import { membersSeen } from './membership.ts'
+import type { PeerMemory } from './messages.ts'
+import type { ReplicatorOptions } from './replicator-options.ts'
+
+export class Meetings {
+  readonly #core: PlaneCore
+  readonly #address: () => string
+  readonly #seedCount: number
+  /** Seeds that have not answered yet. */
+  readonly #unanswered: Set<string>
+  /** The node at each seed that leads to a peer. */
+  readonly #seedNodes = new Map<string, string>()
+  readonly #met = new Set<string>()
+  /** The number of peers of the earlier process. */
+  #expected = 0
+  #hasSurePeer = false
+  #hasCompletePeer = false
+  /** True when a sync or the disk has brought records since the last review. */
+  #hasNews = false
+  #servingSinceMs: number | undefined
+  #countedAtMs = 0
+  #aged: Iterator<Entry> | undefined
+
+  constructor(core: PlaneCore, { seeds, address }: Pick<ReplicatorOptions, 'seeds' | 'address'>) {
+    this.#core = core
+    this.#address = address
+    this.#seedCount = seeds.length
+    this.#unanswered = new Set(seeds)
+  }
+
+  /** Call it when the memory from disk is known, before the first sync. */
+  start(): void {
+    this.#expected = this.#core.memory.peerCount
+    this.#core.memory.isUnsure = !this.#hasMetAll()
+  }
+
+  /** Records the node at an address, or `undefined` when the address is not a peer. */
+  answered(address: string, node: string | undefined): void {
+    if (!this.#unanswered.delete(address) && !this.#seedNodes.has(address)) return
+    if (node === undefined) this.#seedNodes.delete(address)
+    else this.#seedNodes.set(address, node)
+    this.#hasNews ||= this.#met.size > 0
+  }
+
+  /** Records a sync of all records. A peer of an earlier release reports no memory. */
+  synced(node: string, theirs: PeerMemory = this.#assumed()): void {
+    const { memory } = this.#core
+    memory.peersForgottenMs = Math.max(memory.peersForgottenMs, theirs.forgottenMs)
+    memory.peersServedMs = Math.max(memory.peersServedMs, theirs.servedMs)
+    memory.forgottenMs = Math.max(memory.forgottenMs, theirs.forgottenMs)
+    this.#met.add(node)
+    this.#hasSurePeer ||= theirs.hasMetAll
+    this.#hasCompletePeer = theirs.isComplete
+    this.#hasNews = true
+    this.#countPeers()
+    this.#review()
+  }
+
+  /** Call it when the records on disk are in the table. */
+  loaded(): void {
+    this.#hasNews ||= this.#seedCount === 0
+    this.#review()
+  }
+
+  /** Call it after a long stall, in which this node has missed changes. */
+  startOver(): void {
+    this.#hasNews = false
+    this.#servingSinceMs = undefined
+  }
+
+  /** The memory of this node, for the answer to a sync. */
+  report(): PeerMemory {
+    const { memory, completeness, time } = this.#core
+    return {
+      forgottenMs: memory.forgottenMs,
+      servedMs: time.lastMs - (this.#servingSinceMs ?? time.lastMs),
+      hasMetAll: !memory.isUnsure,
+      isComplete: completeness.startingForMs(time.lastMs) === undefined,
+    }
+  }
+
+  tick(nowMs: number, isBooting: boolean): void {
+    if (this.#core.isServing && !isBooting) this.#servingSinceMs ??= nowMs
+    if (nowMs - this.#countedAtMs >= BEAT_MS) this.#countPeers()
+    this.#review()
+  }
+
+  #review(): void {
+    const core = this.#core
+    const { memory } = core
+    if (memory.isLoading) return
+    if (this.#hasNews) {
+      this.#hasNews = false
+      memory.isUnsure &&= !this.#hasMetAll()
+      // Peers that have just started without instances know no more than this node.
+      const isComplete = (!memory.isUnsure || this.#hasCompletePeer) && showsInstances(core)
+      if (isComplete) core.completeness.complete()
+      if (this.#met.size > 0) this.#aged = memory.aged.values()
+    }
+    for (let left = VISITS_PER_TICK; this.#aged && left > 0; left -= 1) {
+      const next = this.#aged.next()
+      if (next.done === true) this.#aged = undefined
+      else reviewAged(core, next.value)
+    }
+  }
+
+  #hasMetAll(): boolean {
+    if (this.#hasSurePeer) return true
+    if (this.#unanswered.size > 0 || this.#met.size < this.#expected) return false
+    return [...this.#seedNodes.values()].every((node) => this.#met.has(node))
+  }
+
+  /** Counts addresses, since a node may have had several ids. Includes nodes that have left, since they may return. */
+  #countPeers(): void {
+    const { memory, completeness, time } = this.#core
+    const addresses = new Set(Array.from(membersSeen(this.#core), ({ address }) => address))
+    addresses.delete(this.#address())
+    // A tombstone from a peer may lack the address.
+    addresses.delete('')
+    const isComplete = completeness.startingForMs(time.lastMs) === undefined
+    const count = Math.max(addresses.size, isComplete ? 0 : memory.peerCount)
+    this.#countedAtMs = time.lastMs
+    if (count === memory.peerCount) return
+    memory.peerCount = count
+    memory.onChange()
+  }
+
+  /** Such a peer may have run all the time. */
+  #assumed(): PeerMemory {
+    const forgottenMs = this.#core.options.clock.wallMs() - HORIZON_MS + QUIET_MS
+    return { forgottenMs, servedMs: HORIZON_MS, hasMetAll: false, isComplete: true }
+  }
+}
