@@ -186,6 +186,7 @@ export const IDLE_REASONS = [
   'capacity',
   'awaiting_release',
   'pending',
+  'limit',
 ] as const
 
 const Summary = {
@@ -218,7 +219,7 @@ export const GroupView = Type.Object({
   members: Type.Array(GroupMember),
   idle: Type.Record(Type.String(), Type.Integer(), {
     description:
-      'Unassigned shards by reason: `no_member`, `affinity` (no member has the label), `capacity` (all members are full), `awaiting_release` (the last owner has not stopped yet), `pending` (a node is about to assign them).',
+      'Unassigned shards by reason: `no_member`, `affinity` (no member has the label), `capacity` (all members are full), `awaiting_release` (the last owner has not stopped yet), `pending` (a node is about to assign them), `limit` (all groups together have too many shards).',
   }),
   recent: Type.Array(
     Type.Object({

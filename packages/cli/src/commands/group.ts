@@ -42,6 +42,7 @@ const REASONS: Readonly<Record<string, string>> = {
   capacity: 'all members are full',
   awaiting_release: 'the last owner has not stopped yet',
   pending: 'a node is about to assign them',
+  limit: 'all groups together have too many shards; delete or shrink a group',
 }
 
 export function addGroup(program: Command, context: CommandContext): void {

@@ -24,6 +24,7 @@ const REASONS: Readonly<Record<NonNullable<ShardView['reason']>, string>> = {
   capacity: 'all workers are full',
   awaiting_release: 'its last owner has not stopped yet',
   pending: 'it is about to be assigned',
+  limit: 'all groups together have too many shards',
 }
 
 const GROUPS: readonly Column<GroupSummary>[] = [

@@ -4,7 +4,7 @@
  * @module
  */
 
-export { GroupCoordinator } from './groups/coordinator.ts'
+export { GroupCoordinator, type ShardCounts } from './groups/coordinator.ts'
 export {
   MachinePresence,
   type MachinePresenceOptions,

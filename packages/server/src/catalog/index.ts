@@ -34,6 +34,7 @@ export type {
 } from './groups/group-records.ts'
 export type { GroupEntry, MemberEntry } from './groups/group-table.ts'
 export type { Groups } from './groups/groups.ts'
+export { fixedCount } from './groups/group-records.ts'
 export { desiredMembers } from './groups/desired-members.ts'
 export { plan, type Plan, type PlanRequest, type Unassigned } from './groups/plan.ts'
 export { unassignedUntil } from './groups/unassigned.ts'

@@ -40,6 +40,8 @@ export const GROUP_LIMITS = {
   /** UTF-8 bytes of the name of a group or a member, and of a label. */
   nameBytes: 128,
   shards: 20_000,
+  /** In all groups together, from all sources. */
+  totalShards: 500_000,
   /** UTF-8 bytes in JSON, as stored. */
   shardIdBytes: 256,
   payloadBytes: 256,

@@ -71,7 +71,7 @@ export interface AppOptions {
   readonly catalog: Catalog
   readonly sentinel: SentinelDirectory
   /** Explains which member of a worker group has which shard. */
-  readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf'>
+  readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>
   /** Changes the members of the catalog if the nodes run them. */
   readonly catalogMembers?: CatalogMembers | undefined
   /** Accept connections of other nodes, which prove the cluster secret instead of sending a token. */

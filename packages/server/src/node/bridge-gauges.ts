@@ -30,7 +30,7 @@ export function gaugeBridges(
   )
   metrics.groupUnassigned.collect(() =>
     Array.from(groups.from(''), ([name, group]) => {
-      return [name, coordinator.planOf(group).unassigned.size] as const
+      return [name, coordinator.countsOf(group).unassigned] as const
     }),
   )
 }

@@ -1,7 +1,10 @@
 import { silentLog, start } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { collectGarbage, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import type { GroupSpec, MemberRecord } from '../../catalog/index.ts'
+import { encodeRecord } from '../../catalog/groups/group-records.ts'
+import { publicationOf } from '../../catalog/groups/publication.ts'
+import { groupGenerationKey, groupSpecKey } from '../../catalog/key-schema.ts'
 import { backupOf, inPieces } from '../../testing/backup-files.ts'
 import { setUpCatalog } from '../../testing/catalog-harness.ts'
 import { setUpPlane } from '../../testing/plane-harness.ts'
@@ -51,6 +54,7 @@ async function setUp(spec: Partial<GroupSpec> = {}) {
     instances,
     sentinel,
     coordinator,
+    observer: new GroupCoordinator({ ...options, node: 'observer', catalog }),
     join,
     pass,
     loads,
@@ -184,4 +188,182 @@ test('each live machine of the Sentinel applications is a shard', async () => {
     ['cart/10.0.0.1:8719', { payload: 'http://10.0.0.1:8719' }],
     ['shop/10.0.0.1:8719', {}],
   ])
+})
+
+type SetUp = Awaited<ReturnType<typeof setUp>>
+
+const counted = (count: number): GroupSpec => ({
+  source: { count },
+  debounceMs: 60_000,
+  graceMs: 0,
+})
+const TOO_MANY = {
+  code: 'limit_exceeded',
+  details: { what: 'shards in all groups', limit: 500_000 },
+}
+
+/** Stores a group without any check, as a release without the limit did. */
+async function store({ harness, clock }: SetUp, name: string, spec: GroupSpec): Promise<void> {
+  const first = { generation: 0, recent: [] }
+  await harness.engine.commit({
+    compares: [],
+    then: [
+      { kind: 'put', key: groupSpecKey(name), value: encodeRecord(spec) },
+      { kind: 'put', key: groupGenerationKey(name), value: encodeRecord(first) },
+    ],
+  })
+  await clock.advance(0)
+}
+
+/** Adds groups with so many shards in all. They are not planned within a minute. */
+async function fill(t: SetUp, shards: number): Promise<void> {
+  for (let at = 0; at < shards; at += 20_000) {
+    await store(t, `big${at}`, counted(Math.min(20_000, shards - at)))
+  }
+}
+
+test('refuses counts, lists and new groups beyond the limit for all groups', async () => {
+  const t = await setUp()
+  await using _harness = t.harness
+  await fill(t, 499_992)
+  const shards = ['a', 'b', 'c'].map((id) => ({ id }))
+  const refusal = { ...TOO_MANY, details: { actual: 500_001 } }
+  await expect(t.groups.put('g', counted(9))).rejects.toMatchObject(refusal)
+  await expect(t.groups.put('h', { ...counted(0), source: { shards } })).rejects.toMatchObject(
+    refusal,
+  )
+  await t.groups.put('g', counted(8))
+  const ofService = { ...counted(0), source: { service: 'web' } }
+  await expect(t.groups.put('h', ofService)).rejects.toMatchObject(TOO_MANY)
+  await t.groups.delete('g')
+  await expect(t.groups.put('h', counted(8))).resolves.toMatchObject({ created: true })
+})
+
+test('simultaneous writes stay within the limit, and those of one group count once', async () => {
+  const t = await setUp({ source: { count: 0 } })
+  await using _harness = t.harness
+  const names = Array.from({ length: 83 }, (_, at) => `big${Math.max(0, at - 1)}`)
+  const ends = await Promise.allSettled(names.map((name) => t.groups.put(name, counted(20_000))))
+  expect(ends.filter(({ status }) => status === 'fulfilled')).toHaveLength(26)
+  expect([...t.groups.from('big')].filter(([name]) => name !== 'g')).toHaveLength(25)
+})
+
+test('stored groups beyond the limit keep running, and may change without growing', async () => {
+  const t = await setUp()
+  await using _harness = t.harness
+  await fill(t, 600_000)
+  await store(t, 'g', { source: { service: 'web' }, debounceMs: 0, graceMs: 0 })
+  const { instances } = t
+  const { completeness, time } = instances.plane.core
+  completeness.startOver(time.lastMs)
+  await using _coordinator = t.coordinator('n1')
+  const a = await t.join('a')
+  await t.pass(3_000, a)
+  for (const id of ['1', '2']) instances.register({ id })
+  completeness.complete()
+  await t.pass(1_000, a)
+  expect(t.loads(a)).toEqual([2])
+  for (const id of ['1', '2']) instances.plane.cancel(instances.ref({ id }))
+  await t.pass(1_000, a)
+  expect(t.loads(a)).toEqual([0])
+  for (const id of ['3', '4', '5']) instances.register({ id })
+  await t.pass(1_000, a)
+  expect(t.loads(a)).toEqual([2])
+
+  await t.groups.put('big0', { ...counted(20_000), graceMs: 1 })
+  await t.groups.put('big0', counted(19_000))
+  await expect(t.groups.put('big0', counted(19_001))).rejects.toMatchObject(TOO_MANY)
+})
+
+async function addMachine({ catalog }: SetUp, hostname: string, site = 'x'): Promise<void> {
+  await catalog.namespaces.create('', { name: 'shop', kind: 'leaf' }).catch(() => {})
+  await catalog.resources.add({ type: 'machine', ns: 'shop' }, { properties: { hostname, site } })
+}
+
+test.each<[GroupSpec['source'], (t: SetUp, at: number) => unknown]>([
+  [{ service: 'web' }, (t, at) => t.instances.register({ id: `i${at}` })],
+  [{ machines: 'shop' }, (t, at) => addMachine(t, `m${at}`)],
+  [
+    { sentinel: '*' },
+    (t, at) => {
+      t.sentinel.beat({
+        app: `a${at}`,
+        ip: '10.0.0.1',
+        port: 1,
+        hostname: 'h',
+        appType: 0,
+        version: '1',
+      })
+    },
+  ],
+])('new shards of %j wait for room, and take it from other groups', async (source, add) => {
+  const t = await setUp({ source, debounceMs: 0 })
+  await using _harness = t.harness
+  await fill(t, 499_998)
+  await using _sentinel = start(t.sentinel)
+  await using _coordinator = t.coordinator('n1')
+  const a = await t.join('a')
+  for (const at of [8, 9]) await add(t, at)
+  await t.pass(3_000, a)
+  const before = [...(t.assignmentOf(a)?.shards.keys() ?? [])]
+  expect(before).toHaveLength(2)
+  await expect(t.groups.put('h', counted(1))).rejects.toMatchObject(TOO_MANY)
+
+  await add(t, 1)
+  await t.instances.clock.advance(1_000)
+  await t.pass(2_000, a)
+  expect([...(t.assignmentOf(a)?.shards.keys() ?? [])]).toEqual(before)
+  const counts = () => t.observer.countsOf(t.groups.get('g'))
+  expect(counts()).toEqual({ total: 3, unassigned: 1, idle: { limit: 1 } })
+
+  await t.groups.delete('big0')
+  expect(counts().idle).toEqual({ pending: 1 })
+  await t.pass(1_500, a)
+  expect(t.loads(a)).toEqual([3])
+})
+
+test('groups of the same machines label them by their own affinity', async () => {
+  const t = await setUp({ source: { machines: 'shop' }, affinity: 'site' })
+  await using _harness = t.harness
+  await addMachine(t, 'm1', 'east')
+  await t.groups.put('h', { ...counted(0), source: { machines: 'shop' } })
+  await t.join('a', { labels: { site: 'west' } })
+  expect(t.observer.countsOf(t.groups.get('h')).total).toBe(1)
+  expect(t.observer.countsOf(t.groups.get('g')).idle).toEqual({ affinity: 1 })
+})
+
+test('keeps the numbers of all groups that were shown, but only the last plan', async () => {
+  const t = await setUp()
+  await using _harness = t.harness
+  await t.groups.put('h', counted(2))
+  const plan = new WeakRef(t.observer.planOf(t.groups.get('g')).unassigned)
+  const counts = t.observer.countsOf(t.groups.get('g'))
+  t.observer.countsOf(t.groups.get('h'))
+  await collectGarbage()
+  expect(plan.deref()).toBeUndefined()
+  expect(t.observer.countsOf(t.groups.get('g'))).toBe(counts)
+})
+
+test('a node with an old view refuses the checkpoint of a member that has lost the shard', async () => {
+  const t = await setUp({ source: { count: 1 } })
+  await using _harness = t.harness
+  const a = await t.join('a')
+  const group = t.groups.get('g')
+  const publication = { ...t.observer.planOf(group), atMs: 0, desired: undefined }
+  await t.groups.publish('g', publication)
+  const token = t.assignmentOf(a)?.shards.get('0')?.token ?? 0
+  const save = (text: string) =>
+    t.groups.members.saveCheckpoint({ ...a, shard: '0', token, data: Buffer.from(text) })
+  await save('in time')
+
+  t.harness.engine.pauseWatches()
+  const taken = { ...publication, changed: new Map([['a', undefined]]) }
+  await t.harness.engine.commit(publicationOf('g', group, taken))
+  const late = save('too late')
+  await t.clock.advance(0)
+  expect(t.loads(a)).toEqual([1])
+  t.harness.engine.resumeWatches()
+
+  await expect(late).rejects.toMatchObject({ code: 'not_holder' })
+  expect(group.checkpoints.get('0')).toEqual({ token, dataBase64: btoa('in time') })
 })

@@ -15,12 +15,14 @@ import { hasCode, RegistryError } from '@rollcall/protocol'
 import { together, withoutRepeats, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import {
   desiredMembers,
+  fixedCount,
   unassignedUntil,
   type Catalog,
   type GroupEntry,
   type Plan,
+  type Unassigned,
 } from '../../catalog/index.ts'
-import { GroupSchedule, planGroup, specOf } from './schedule.ts'
+import { GroupSchedule, planGroup, specOf, type LimitedList } from './schedule.ts'
 import { Seat, type SeatOptions } from './seat.ts'
 import { ShardLists, type ShardListsOptions } from './shard-lists.ts'
 
@@ -33,7 +35,26 @@ export interface GroupCoordinatorOptions {
   readonly log: Logger
 }
 
+/** The numbers of a plan. */
+export interface ShardCounts {
+  readonly total: number
+  readonly unassigned: number
+  readonly idle: Readonly<Partial<Record<Unassigned, number>>>
+}
+
+interface Shown {
+  /** The state of the group and of its shards. */
+  readonly state: string
+  /** The part of its room that the plan has used. */
+  readonly usedRoom: number
+  readonly counts: ShardCounts
+}
+
 const LOOK_EVERY_MS = 100
+/** After a plan with more shards, other work gets a turn. */
+const LARGE_PLAN = 1_000
+const NO_ROOM =
+  'All worker groups together have reached the limit for shards; delete or shrink a group.'
 
 export class GroupCoordinator implements Actor {
   readonly #options: GroupCoordinatorOptions
@@ -42,8 +63,9 @@ export class GroupCoordinator implements Actor {
   readonly #log: Logger
   /** Begins anew when another node has coordinated, or when the view was built anew. */
   #schedules = new WeakMap<GroupEntry, GroupSchedule>()
-  /** The last plan that was shown, with the state that it is for. */
-  readonly #shown = new WeakMap<GroupEntry, { readonly state: string; readonly plan: Plan }>()
+  readonly #shown = new WeakMap<GroupEntry, Shown>()
+  /** A plan has an entry for each shard without an owner, so only the last one is kept. */
+  #last: { readonly shown: Shown; readonly plan: Plan } | undefined
 
   constructor(options: GroupCoordinatorOptions) {
     const { instances, catalog, clock, log } = options
@@ -69,14 +91,32 @@ export class GroupCoordinator implements Actor {
 
   /** Returns what this node would plan now, and the shards that have no owner until then. */
   planOf(group: GroupEntry): Plan {
-    const list = this.#lists.of(specOf(group))
-    const state = `${group.changes} ${list.version}`
-    const shown = this.#shown.get(group)
-    if (shown?.state === state) return shown.plan
+    const list = this.#listOf(group)
+    const known = this.#shownOf(group, list)
+    if (this.#last && this.#last.shown === known) return this.#last.plan
     const planned = planGroup(group, list, () => 0)
-    const next = { ...planned, unassigned: unassignedUntil(planned, group) }
-    this.#shown.set(group, { state, plan: next })
-    return next
+    const plan = { ...planned, unassigned: unassignedUntil(planned, group) }
+    const usedRoom = Math.min(list.room, plan.total)
+    const shown = { state: stateOf(group, list), usedRoom, counts: count(plan) }
+    this.#shown.set(group, shown)
+    this.#last = { shown, plan }
+    return plan
+  }
+
+  /** Returns the numbers of `planOf`, and plans only if the group has changed. */
+  countsOf(group: GroupEntry): ShardCounts {
+    return this.#shownOf(group, this.#listOf(group))?.counts ?? count(this.planOf(group))
+  }
+
+  #shownOf(group: GroupEntry, list: LimitedList): Shown | undefined {
+    const shown = this.#shown.get(group)
+    if (shown?.state !== stateOf(group, list)) return undefined
+    return shown.usedRoom === Math.min(list.room, shown.counts.total) ? shown : undefined
+  }
+
+  #listOf(group: GroupEntry): LimitedList {
+    const room = this.#options.catalog.groups.budget.roomOf(group)
+    return { ...this.#lists.of(specOf(group)), room }
   }
 
   async #coordinate(signal: AbortSignal): Promise<void> {
@@ -88,38 +128,66 @@ export class GroupCoordinator implements Actor {
       }
       // A copy, since the view may change meanwhile.
       const groups = [...catalog.groups.from('')]
-      for (const [name, group] of groups) await this.#look(name, group)
+      for (const [name, group] of groups) {
+        const planned = await this.#look(name, group)
+        if (planned > LARGE_PLAN && !(await clock.sleep(0, signal))) return
+      }
     }
   }
 
-  async #look(name: string, group: GroupEntry): Promise<void> {
+  /** Returns the number of shards that were planned. */
+  async #look(name: string, group: GroupEntry): Promise<number> {
     const { clock } = this.#options
     // It may have been deleted meanwhile.
-    if (!group.spec) return
+    if (!group.spec) return 0
     const schedule = this.#schedules.get(group) ?? new GroupSchedule()
     this.#schedules.set(group, schedule)
     try {
-      const next = schedule.next(group, this.#lists.of(group.spec), clock.monotonicMs())
-      if (next) await this.#publish(name, group, next)
+      const list = this.#listOf(group)
+      const next = schedule.next(group, list, clock.monotonicMs())
+      if (next) await this.#publish(name, group, { ...next, isComplete: list.isComplete })
+      return next?.total ?? 0
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
-      if (hasCode(error, 'group_not_found')) return
+      if (hasCode(error, 'group_not_found')) return 0
       schedule.retry(clock.monotonicMs())
       const { code, message } = error
       this.#log.warn({ group: name, code, reason: message }, 'could not assign shards, retrying')
+      return 0
     }
   }
 
-  async #publish(name: string, group: GroupEntry, next: Plan): Promise<void> {
+  async #publish(
+    name: string,
+    group: GroupEntry,
+    next: Plan & Pick<LimitedList, 'isComplete'>,
+  ): Promise<void> {
     const { clock, catalog } = this.#options
-    const { changed, forgotten, total } = next
+    const { changed, forgotten } = next
+    const { source, elastic } = specOf(group)
     const atMs = clock.wallMs()
     const last = group.generation?.desired
-    const elastic = group.spec?.elastic
-    const desired = elastic && desiredMembers(elastic, { shards: total, last, nowMs: atMs })
-    if (changed.size + forgotten.length === 0 && desired === last) return
-    await catalog.groups.publish(name, { changed, forgotten, desired, atMs })
+    const desired = elastic && desiredMembers(elastic, { shards: next.admitted, last, nowMs: atMs })
+    const isFixed = fixedCount(source) !== undefined
+    const admitted = isFixed
+      ? 0
+      : catalog.groups.budget.admittedBy(group, next.admitted, next.isComplete)
+    if (next.admitted < next.total)
+      this.#log.warn({ group: name, reason: NO_ROOM }, 'left shards without an owner')
+    const isCounted = isFixed || admitted === group.generation?.admitted
+    if (changed.size + forgotten.length === 0 && desired === last && isCounted) return
+    await catalog.groups.publish(name, { changed, forgotten, desired, admitted, atMs })
   }
+}
+
+function stateOf({ changes }: GroupEntry, { version }: LimitedList): string {
+  return `${changes} ${version}`
+}
+
+function count({ total, unassigned }: Plan): ShardCounts {
+  const idle: Partial<Record<Unassigned, number>> = {}
+  for (const reason of unassigned.values()) idle[reason] = (idle[reason] ?? 0) + 1
+  return { total, unassigned: unassigned.size, idle }
 }
 
 function isEmpty(items: Iterable<unknown>): boolean {

@@ -17,6 +17,9 @@ import type { ShardList } from './shard-lists.ts'
 const RECONCILE_MS = 60_000
 const RETRY_MS = 1_000
 
+/** The shards of a group, and how many of them may get an owner. */
+export type LimitedList = ShardList & { readonly room: number }
+
 /** What a node remembers of a group while it coordinates. */
 export class GroupSchedule {
   /** The versions of settings, members and shards at the last look. */
@@ -27,6 +30,8 @@ export class GroupSchedule {
   #planAtMs: number | undefined
   /** When the group is planned again without a change. */
   #againAtMs = 0
+  /** The room of the last plan, if it was too small. */
+  #tightRoom = Infinity
   /** When this node first saw that a membership had ended. */
   readonly #endedAtMs = new Map<number, number>()
 
@@ -34,19 +39,21 @@ export class GroupSchedule {
    * Returns a plan if one is due. Changes of settings, members and shards are collected for a while.
    * Acknowledgements are not delayed.
    */
-  next(group: GroupEntry, list: ShardList, nowMs: number): Plan | undefined {
+  next(group: GroupEntry, list: LimitedList, nowMs: number): Plan | undefined {
     this.#noteEnded(group, nowMs)
     const seen = `${group.inputs} ${list.version} ${list.isComplete}`
     if (seen !== this.#inputs) {
       this.#inputs = seen
       this.#planAtMs ??= nowMs + specOf(group).debounceMs
     }
+    if (list.room > this.#tightRoom) this.#planAtMs ??= nowMs
     const hasNews = group.changes !== this.#planned || nowMs >= this.#againAtMs
     if (this.#planAtMs === undefined ? !hasNews : nowMs < this.#planAtMs) return undefined
     this.#planAtMs = undefined
     this.#planned = group.changes
     const next = planGroup(group, list, (inc) => nowMs - (this.#endedAtMs.get(inc) ?? nowMs))
     this.#againAtMs = nowMs + Math.min(next.againInMs ?? RECONCILE_MS, RECONCILE_MS)
+    this.#tightRoom = next.admitted < next.total ? list.room : Infinity
     return next
   }
 
@@ -66,13 +73,13 @@ export class GroupSchedule {
 /** Plans the shards of a group in the view. */
 export function planGroup(
   group: GroupEntry,
-  { shards, isComplete }: ShardList,
+  { shards, isComplete, room }: LimitedList,
   endedForMs: PlanRequest['endedForMs'],
 ): Plan {
   const { members, assignments, acks, checkpoints } = group
   const generation = group.generation?.generation ?? 0
   const state = { spec: specOf(group), generation, members, assignments, acks, checkpoints }
-  return plan({ state, shards, isComplete, endedForMs })
+  return plan({ state, shards, isComplete, room, endedForMs })
 }
 
 export function specOf({ spec }: GroupEntry): GroupSpec {

@@ -33,17 +33,13 @@ export interface ShardList {
   readonly version: number
   /** False if this node may lack instances that are alive. */
   readonly isComplete: boolean
-  /** Can be read once. */
+  /** Can be read once, and only before the next `await`. */
   readonly shards: Iterable<Shard>
-}
-
-interface MachineList extends ShardList {
-  readonly readAtMs: number
 }
 
 type Affinity = GroupSpec['affinity']
 
-/** Shortest interval between two reads of the machines of a namespace. */
+/** Shortest interval between two versions of the lists of machines. */
 const READ_EVERY_MS = 1_000
 const PAGE = 1_000
 const EVERY_APP = '*'
@@ -52,7 +48,10 @@ const ABSENT: ReadonlySet<string | undefined> = new Set(['dead', 'offline'])
 
 export class ShardLists {
   readonly #options: ShardListsOptions
-  readonly #machines = new Map<string, MachineList>()
+  /** The revision of the catalog that is the version of all lists of machines. */
+  #machines = { version: 0, sinceMs: -Infinity }
+  /** Whether a namespace exists, at one revision. */
+  #namespaces = { revision: 0, exists: new Map<string, boolean>() }
   #sentinelChanges = 0
 
   constructor(options: ShardListsOptions) {
@@ -81,33 +80,40 @@ export class ShardLists {
   #machinesOf(ns: string, affinity: Affinity): ShardList {
     const { catalog, clock } = this.#options
     const nowMs = clock.monotonicMs()
-    const version = catalog.readNow()?.revision ?? 0
-    const known = this.#machines.get(ns)
-    if (known && (known.version === version || nowMs < known.readAtMs + READ_EVERY_MS)) return known
-    const list = { version, readAtMs: nowMs, ...this.#readMachines(ns, affinity) }
-    this.#machines.set(ns, list)
-    return list
+    const revision = catalog.readNow()?.revision ?? 0
+    const { version, sinceMs } = this.#machines
+    if (version !== revision && nowMs >= sinceMs + READ_EVERY_MS) {
+      this.#machines = { version: revision, sinceMs: nowMs }
+    }
+    if (this.#namespaces.revision !== revision) this.#namespaces = { revision, exists: new Map() }
+    const isComplete = this.#namespaces.exists.get(ns) ?? this.#exists(ns)
+    this.#namespaces.exists.set(ns, isComplete)
+    const shards = isComplete ? this.#machineShards(ns, affinity) : []
+    return { version: this.#machines.version, isComplete, shards }
   }
 
-  #readMachines(ns: string, affinity: Affinity): Pick<ShardList, 'isComplete' | 'shards'> {
-    const shards: Shard[] = []
+  #exists(ns: string): boolean {
     try {
-      let after: string | undefined
-      do {
-        const page = this.#options.catalog.resources.list({ type: MACHINE, ns, after, limit: PAGE })
-        for (const { properties } of page.resources) {
-          if (ABSENT.has(properties['status'])) continue
-          const label = affinity === undefined ? undefined : properties[affinity]
-          shards.push({ id: properties[HOSTNAME] ?? '', payload: properties['ip'], label })
-        }
-        after = page.next
-      } while (after !== undefined)
-      return { isComplete: true, shards }
+      this.#options.catalog.resources.list({ type: MACHINE, ns, limit: 1 })
+      return true
     } catch (error) {
       // It may be in the middle of a move.
-      if (hasCode(error, 'namespace_not_found')) return { isComplete: false, shards: [] }
+      if (hasCode(error, 'namespace_not_found')) return false
       throw error
     }
+  }
+
+  *#machineShards(ns: string, affinity: Affinity): Generator<Shard, void, undefined> {
+    let after: string | undefined
+    do {
+      const page = this.#options.catalog.resources.list({ type: MACHINE, ns, after, limit: PAGE })
+      for (const { properties } of page.resources) {
+        if (ABSENT.has(properties['status'])) continue
+        const label = affinity === undefined ? undefined : properties[affinity]
+        yield { id: properties[HOSTNAME] ?? '', payload: properties['ip'], label }
+      }
+      after = page.next
+    } while (after !== undefined)
   }
 }
 

@@ -99,6 +99,11 @@ export interface GenerationRecord {
   /** The latest changes, newest first. */
   readonly recent: readonly RecentChange[]
   readonly desired?: DesiredMembers | undefined
+  /**
+   * The instances or machines that count as shards against the limit for all groups. Undefined in
+   * records of older releases, which had no such limit.
+   */
+  readonly admitted?: number | undefined
 }
 
 export interface DesiredMembers {
@@ -119,6 +124,12 @@ interface StoredAssignment {
 
 /** The token of a grant that has not been written yet. */
 export const NEW = 0
+
+/** Returns the number of shards that a source names; undefined if they are instances or machines. */
+export function fixedCount(source: ShardSource): number | undefined {
+  if ('count' in source) return source.count
+  return 'shards' in source ? source.shards.length : undefined
+}
 
 export function encodeRecord(record: object): Uint8Array {
   return Buffer.from(JSON.stringify(record))

@@ -13,6 +13,7 @@ import type { Reducer } from '../view/reducer.ts'
 import {
   decodeAssignment,
   decodeRecord,
+  fixedCount,
   type Ack,
   type Assignment,
   type Checkpoint,
@@ -81,6 +82,11 @@ export class GroupEntry {
     else if (this.members.delete(id)) this.inputs += 1
   }
 
+  /** The shards that count against the limit for all groups. */
+  get size(): number {
+    return this.spec ? (fixedCount(this.spec.source) ?? this.generation?.admitted ?? 0) : 0
+  }
+
   get isEmpty(): boolean {
     const { spec, generation, members, assignments, acks, checkpoints } = this
     const records = members.size + assignments.size + acks.size + checkpoints.size
@@ -92,6 +98,12 @@ export class GroupEntry {
 export class GroupTable implements Reducer {
   readonly family = FAMILY.group
   readonly #groups = new OrderedMap<string, GroupEntry>(undefined, compareKeys)
+  #shards = 0
+
+  /** The sum of the sizes of all groups. */
+  get shards(): number {
+    return this.#shards
+  }
 
   get size(): number {
     return this.#groups.size
@@ -101,14 +113,19 @@ export class GroupTable implements Reducer {
     const key = parseGroupKey(entry.key)
     const group = this.#groups.get(key.group) ?? new GroupEntry()
     if (group.isEmpty) this.#groups.set(key.group, group)
+    this.#shards -= group.size
     group.put(key, entry)
+    this.#shards += group.size
   }
 
   delete(stored: string): void {
     const key = parseGroupKey(stored)
     const group = this.#groups.get(key.group)
-    group?.delete(key)
-    if (group?.isEmpty) this.#groups.delete(key.group)
+    if (!group) return
+    this.#shards -= group.size
+    group.delete(key)
+    this.#shards += group.size
+    if (group.isEmpty) this.#groups.delete(key.group)
   }
 
   /** Returns undefined for a group without settings, which has been deleted. */

@@ -19,12 +19,14 @@ import { encodeRecord, type GenerationRecord, type GroupSpec } from './group-rec
 import type { GroupEntry } from './group-table.ts'
 import { groupOf, put, unchanged, writeGroup, type GroupWriteParts } from './group-writes.ts'
 import { publicationOf, type Publication } from './publication.ts'
+import { ShardBudget } from './shard-budget.ts'
 
 /** Checkpoints that one commit deletes. */
 const SLICE = 4_000
 
 export class Groups {
   readonly members: GroupMembers
+  readonly budget: ShardBudget
   readonly #parts: GroupWriteParts
   readonly #core: CatalogCore
 
@@ -32,6 +34,7 @@ export class Groups {
     this.#core = core
     this.#parts = { core, idempotent }
     this.members = new GroupMembers(this.#parts)
+    this.budget = new ShardBudget(() => core.tables.groups)
   }
 
   /** Throws `group_not_found`. */
@@ -49,7 +52,7 @@ export class Groups {
     return this.#core.view.keyFeed.subscribe(groupPrefix(name), listener)
   }
 
-  /** Creates a group or replaces its settings. Rejects with `revision_conflict`. */
+  /** Creates a group or replaces its settings. Rejects with `revision_conflict` or `limit_exceeded`. */
   put(
     name: string,
     spec: GroupSpec,
@@ -57,6 +60,7 @@ export class Groups {
   ): Promise<Written & { readonly created: boolean }> {
     checkName('group name', name)
     const value = encodeSpec(spec)
+    const claims: Disposable[] = []
     const attempt = async (marks: readonly Operation[]) => {
       const { groups } = this.#core.tables
       const actual = groups.get(name)?.specRevision ?? 0
@@ -67,7 +71,8 @@ export class Groups {
       if (created && groups.size >= GROUP_LIMITS.groups) {
         throw limitExceeded('worker groups', GROUP_LIMITS.groups, groups.size + 1)
       }
-      const first: GenerationRecord = { generation: 0, recent: [] }
+      claims.push(this.budget.claim(name, spec.source))
+      const first: GenerationRecord = { generation: 0, recent: [], admitted: 0 }
       const key = groupSpecKey(name)
       const revision = await commitOrLose(this.#core, {
         compares: [unchanged(key, actual)],
@@ -79,7 +84,9 @@ export class Groups {
       })
       return revision instanceof Lost ? revision : { revision, created }
     }
-    return writeGroup(this.#parts, { group: name, idempotency, attempt })
+    return writeGroup(this.#parts, { group: name, idempotency, attempt }).finally(() => {
+      for (const claim of claims) claim[Symbol.dispose]()
+    })
   }
 
   /** Deletes a group. Rejects with `not_empty` if it has members, unless `force` is set. */

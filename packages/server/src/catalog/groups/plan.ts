@@ -46,15 +46,17 @@ export interface PlanRequest {
   readonly shards: Iterable<Shard>
   /** False if the list may lack shards. None is removed then. */
   readonly isComplete: boolean
+  /** How many of the shards may get an owner. Default: all. */
+  readonly room?: number
   /** Returns for how long the coordinator has seen that a membership is over. */
   readonly endedForMs: (inc: number) => number
 }
 
 /**
  * `awaiting_release`: the previous owner has not confirmed yet that it stopped. `pending`: a plan
- * that has not been published gives the shard to a member.
+ * that has not been published gives the shard to a member. `limit`: the group has no room for it.
  */
-export type Unassigned = Idle | 'awaiting_release' | 'pending'
+export type Unassigned = Idle | 'awaiting_release' | 'pending' | 'limit'
 
 export interface Plan {
   /** Changed assignments by member. Undefined: the assignment is deleted. */
@@ -63,6 +65,8 @@ export interface Plan {
   readonly forgotten: readonly string[]
   /** The number of shards that exist. */
   readonly total: number
+  /** The number of shards that have room. */
+  readonly admitted: number
   /** Shards on which nobody works after this change. */
   readonly unassigned: ReadonlyMap<string, Unassigned>
   /** The member that waits for each shard that is `awaiting_release`. */
@@ -82,8 +86,10 @@ export function plan(request: PlanRequest): Plan {
   const { state } = request
   const holders = findHolders(request)
   const shards = existing(request)
-  const { owners, idle } = assignAll(state, shards, holders)
+  const admitted = withinRoom(shards, request)
+  const { owners, idle } = assignAll(state, admitted, holders)
   const unassigned = new Map<string, Unassigned>(idle)
+  for (const shard of shards.keys()) if (!admitted.has(shard)) unassigned.set(shard, 'limit')
   const awaitedBy = new Map<string, string>()
   const changed = new Map<string, Assignment | undefined>()
   for (const id of holders.over) changed.set(id, undefined)
@@ -104,6 +110,7 @@ export function plan(request: PlanRequest): Plan {
     changed,
     forgotten,
     total: shards.size,
+    admitted: admitted.size,
     unassigned,
     awaitedBy,
     againInMs: holders.againInMs,
@@ -161,6 +168,26 @@ function existing({ state, shards, isComplete }: PlanRequest): ReadonlyMap<strin
   }
   for (const shard of shards) found.set(shard.id, shard)
   return found
+}
+
+/** Returns the shards that members have or hand over, and as many others as have room. */
+function withinRoom(
+  shards: ReadonlyMap<string, Shard>,
+  { state, room = Infinity }: PlanRequest,
+): ReadonlyMap<string, Shard> {
+  if (shards.size <= room) return shards
+  const admitted = new Map<string, Shard>()
+  for (const assignment of state.assignments.values()) {
+    for (const id of [...assignment.shards.keys(), ...assignment.revoking.keys()]) {
+      const shard = shards.get(id)
+      if (shard) admitted.set(id, shard)
+    }
+  }
+  for (const [id, shard] of shards) {
+    if (admitted.size >= room) break
+    admitted.set(id, shard)
+  }
+  return admitted
 }
 
 function labelOf({ spec }: GroupState, member: Member | undefined): string | undefined {

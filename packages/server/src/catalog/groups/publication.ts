@@ -21,6 +21,7 @@ import type { Plan } from './plan.ts'
 export interface Publication extends Pick<Plan, 'changed' | 'forgotten'> {
   readonly atMs: number
   readonly desired: GenerationRecord['desired']
+  readonly admitted: GenerationRecord['admitted']
 }
 
 /** A commit may contain more, for the keys and the record of the generation. */
@@ -35,7 +36,7 @@ const FORGOTTEN_AT_ONCE = 1_000
 export function publicationOf(
   name: string,
   { assignments, acks, generation: last }: GroupEntry,
-  { changed, forgotten, atMs, desired }: Publication,
+  { changed, forgotten, atMs, desired, admitted }: Publication,
 ): Commit {
   const operations: Operation[] = forgotten
     .slice(0, FORGOTTEN_AT_ONCE)
@@ -62,7 +63,7 @@ export function publicationOf(
   const generation = (last?.generation ?? 0) + 1
   const change = { generation, atMs, ...tally(written, generation) }
   const recent = [change, ...(last?.recent ?? [])].slice(0, GROUP_LIMITS.recent)
-  const record: GenerationRecord = { generation, recent, desired }
+  const record: GenerationRecord = { generation, recent, desired, admitted }
   const key = groupGenerationKey(name)
   return {
     compares: [unchanged(key, last?.revision ?? 0)],

@@ -14,7 +14,7 @@ import type {
   ShardList,
   ShardView,
 } from '@rollcall/protocol'
-import type { GroupCoordinator } from '../../bridges/index.ts'
+import type { GroupCoordinator, ShardCounts } from '../../bridges/index.ts'
 import type {
   Assignment,
   Grant,
@@ -25,7 +25,7 @@ import type {
 } from '../../catalog/index.ts'
 import { nextOf, pageOf, type PageQuery } from './cursors.ts'
 
-type Coordinator = Pick<GroupCoordinator, 'node' | 'planOf'>
+type Coordinator = Pick<GroupCoordinator, 'node' | 'countsOf'>
 
 export interface GroupPageQuery extends PageQuery {
   readonly prefix?: string | undefined
@@ -45,24 +45,22 @@ export function groupPageOf(
     if (!name.startsWith(prefix)) break
     if (name === after) continue
     if (page.length === limit) return { groups: page, next: nextOf(page.at(-1)?.name, list) }
-    page.push(summaryOf(name, group, coordinator.planOf(group)))
+    page.push(summaryOf(name, group, coordinator.countsOf(group)))
   }
   return { groups: page, next: null }
 }
 
 export function groupView(name: string, group: GroupEntry, coordinator: Coordinator): GroupView {
-  const plan = coordinator.planOf(group)
-  const idle: Record<string, number> = {}
-  for (const reason of plan.unassigned.values()) idle[reason] = (idle[reason] ?? 0) + 1
+  const counts = coordinator.countsOf(group)
   return {
-    ...summaryOf(name, group, plan),
+    ...summaryOf(name, group, counts),
     settings: group.spec as GroupSettings,
     revision: group.specRevision,
     coordinator: coordinator.node ?? null,
     members: [...group.members]
       .sort(([left], [right]) => (left < right ? -1 : 1))
       .map(([id, member]) => memberView(group, id, member)),
-    idle,
+    idle: counts.idle,
     recent: (group.generation?.recent ?? []).map(({ atMs: at, ...change }) => ({ ...change, at })),
   }
 }
@@ -135,13 +133,13 @@ export function assignmentView({ inc, generation, shards, revoking }: Assignment
   }
 }
 
-function summaryOf(name: string, group: GroupEntry, plan: Plan): GroupSummary {
+function summaryOf(name: string, group: GroupEntry, counts: ShardCounts): GroupSummary {
   return {
     name,
     generation: group.generation?.generation ?? 0,
     members: group.members.size,
-    shards: plan.total,
-    unassigned: plan.unassigned.size,
+    shards: counts.total,
+    unassigned: counts.unassigned,
     desiredMembers: group.generation?.desired?.members ?? null,
   }
 }

@@ -51,7 +51,7 @@ const FreshnessQuery = Type.Object(FRESHNESS, closed)
 
 export interface GroupRoutesOptions {
   readonly catalog: Catalog
-  readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf'>
+  readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>
   readonly cluster: ClusterView
   readonly waits: PollWaits
   readonly limits: { readonly pageMax: number; readonly waitMaxMs: number }

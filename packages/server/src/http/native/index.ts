@@ -35,7 +35,7 @@ export interface NativeOptions {
   readonly instances: InstancePlane
   readonly cluster: ClusterView
   readonly catalog: Catalog
-  readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf'>
+  readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>
   readonly catalogMembers?: CatalogMembers | undefined
   readonly bodies: ServiceBodies
   readonly readiness: Readiness

@@ -77,7 +77,11 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
     cluster: threeMembers(),
     catalog: catalog.catalog,
     sentinel: createDirectory({ instances: plane, catalog: catalog.catalog, clock }),
-    coordinator: { node: undefined, planOf: () => expect.unreachable() },
+    coordinator: {
+      node: undefined,
+      planOf: () => expect.unreachable(),
+      countsOf: () => expect.unreachable(),
+    },
     peers: [transport.acceptor],
     certificate,
     admitBrowser: createBrowserRule({ hosts: [], origins: [], hasToken: true }),

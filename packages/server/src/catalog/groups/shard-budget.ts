@@ -1,0 +1,74 @@
+/**
+ * The limit for the shards of all groups together. It stops only growth: a group keeps the size that
+ * it has, also if the total exceeds the limit.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol/errors'
+import { GROUP_LIMITS } from '../limits.ts'
+import { fixedCount, type ShardSource } from './group-records.ts'
+import type { GroupEntry, GroupTable } from './group-table.ts'
+
+type Table = Pick<GroupTable, 'get' | 'shards'>
+
+interface Claim {
+  readonly name: string
+  readonly size: number
+}
+
+export class ShardBudget {
+  readonly #table: () => Table
+  /** Writes of this node that the view may not contain yet. */
+  readonly #claims = new Set<Claim>()
+
+  constructor(table: () => Table) {
+    this.#table = table
+  }
+
+  /** Reserves the shards of new settings until the result is disposed. Throws `limit_exceeded`. */
+  claim(name: string, source: ShardSource): Disposable {
+    const group = this.#table().get(name)
+    // A new group of instances or machines needs room for at least one.
+    const size = fixedCount(source) ?? (group ? (group.generation?.admitted ?? 0) : 1)
+    const growth = size - (group?.size ?? 0)
+    const total = growth > 0 ? this.#total(name) + growth : 0
+    if (total > GROUP_LIMITS.totalShards) throw tooManyShards(name, total)
+    const claim = { name, size }
+    this.#claims.add(claim)
+    return { [Symbol.dispose]: () => void this.#claims.delete(claim) }
+  }
+
+  /** Returns how many shards a plan of the group may contain. */
+  roomOf(group: GroupEntry): number {
+    const isFixed = group.spec && fixedCount(group.spec.source) !== undefined
+    if (isFixed || group.generation?.admitted === undefined) return Infinity
+    return group.size + Math.max(0, GROUP_LIMITS.totalShards - this.#total())
+  }
+
+  /** Returns the number that the publication of a plan stores as `admitted`. */
+  admittedBy(group: GroupEntry, planned: number, isComplete: boolean): number | undefined {
+    const last = group.generation?.admitted
+    if (last === undefined) return isComplete ? planned : undefined
+    // Above the limit, a group could not get back what it returns while its instances restart.
+    const mayShrink = isComplete && this.#table().shards <= GROUP_LIMITS.totalShards
+    return mayShrink ? planned : Math.max(planned, last)
+  }
+
+  /** Returns the shards in the view, and those that running writes add to groups except one. */
+  #total(except?: string): number {
+    const table = this.#table()
+    const growths = new Map<string, number>()
+    for (const { name, size } of this.#claims) {
+      const growth = size - (table.get(name)?.size ?? 0)
+      if (name !== except && growth > (growths.get(name) ?? 0)) growths.set(name, growth)
+    }
+    return [...growths.values()].reduce((total, growth) => total + growth, table.shards)
+  }
+}
+
+function tooManyShards(name: string, actual: number): RegistryError {
+  const [what, limit] = ['shards in all groups', GROUP_LIMITS.totalShards]
+  const message = `The limit for ${what} is ${limit}, and with "${name}" they would have ${actual}. Use fewer shards, or delete or shrink another group.`
+  return new RegistryError('limit_exceeded', message, { details: { what, limit, actual } })
+}
