@@ -24,10 +24,10 @@ import {
   unavailable,
 } from './etcd-failure.ts'
 import { footprintOf, type Footprint } from './footprint.ts'
-import { decodeGeneration, generationChanged } from './generation.ts'
-import type { EtcdKeyValue, ResponseOp, TxnResponse } from './messages.ts'
+import { generationChanged } from './generation.ts'
+import type { ResponseOp, TxnResponse } from './messages.ts'
 import { METHODS } from './methods.ts'
-import { contentGone, decodeState, type Session } from './session.ts'
+import { decodeState, type Session, type State } from './session.ts'
 import { done, settleAnswered, settleUnanswered, type Job } from './settling.ts'
 
 /** Limits of the queue. */
@@ -109,7 +109,7 @@ export class Committer {
   #submit(job: Omit<Job, 'resolve' | 'reject' | 'generation'>): Promise<CommitResult> {
     this.checkOpen()
     if (this.#queue.length >= QUEUE.jobs || this.#bytes + job.bytes > QUEUE.bytes) throw tooBusy()
-    const generation = this.#options.session.generation.number
+    const { generation } = this.#options.session
     return new Promise((resolve, reject) => {
       // Keep the spread last. If it comes first, V8 gives each job its own hidden class, and every
       // access to a job is slow.
@@ -151,9 +151,9 @@ export class Committer {
     try {
       // The previous batch, or the other half of this one, may have left the lane in doubt.
       await session.ensure()
-      const { number } = session.generation
-      const current = jobs.filter((job) => job.generation === number)
-      for (const job of jobs) if (job.generation !== number) job.reject(generationChanged())
+      const { generation } = session
+      const current = jobs.filter((job) => job.generation === generation)
+      for (const job of jobs) if (job.generation !== generation) job.reject(generationChanged())
       if (session.isLaneOld) await this.#sendDeletes(current)
       else if (current.length > 0) await this.#send(current)
     } catch (error) {
@@ -205,9 +205,10 @@ export class Committer {
       await this.#rejudge(jobs, batch)
       return
     }
-    if (Number(lane?.mod_revision ?? 0) !== session.laneRevision) throw this.#laneMoved(lane, sent)
-    if (!generation) throw contentGone()
-    session.adopt(decodeGeneration(generation))
+    if (Number(lane?.mod_revision ?? 0) !== session.laneRevision) {
+      throw this.#laneMoved({ generation, lane }, sent)
+    }
+    session.found(generation, batch.place.generation)
     throw generationChanged()
   }
 
@@ -218,15 +219,17 @@ export class Committer {
   }
 
   /** Returns the error for a lane that another write has changed. */
-  #laneMoved(lane: EtcdKeyValue | undefined, { mayBeDone }: Sent): RegistryError {
+  #laneMoved({ generation, lane }: State, { mayBeDone }: Sent): RegistryError {
     const { session } = this.#options
+    session.doubtLane()
     if (session.isOurs(lane)) {
-      session.doubtLane()
       return unavailable('A delayed earlier write overtook this commit; try again.', 'late_commit')
     }
-    const taken = session.laneIsTaken()
-    // The batch may have been executed before the other process took the lane.
-    return mayBeDone ? outcomeUnknown() : taken
+    const error = session.isTaken({ generation, lane })
+      ? session.laneIsTaken()
+      : generationChanged()
+    // The batch may have been executed before the lane changed.
+    return mayBeDone ? outcomeUnknown() : error
   }
 
   async #refused(jobs: readonly Job[], sent: Sent, failure: EtcdFailure): Promise<void> {

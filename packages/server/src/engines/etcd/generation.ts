@@ -45,6 +45,14 @@ export function decodeGeneration({ value, mod_revision }: EtcdKeyValue): Generat
   )
 }
 
+/**
+ * Whether a generation became active after another one. The base decides first: after a recovery,
+ * etcd uses the revisions of the lost writes again, and a lost restore may have had the same number.
+ */
+export function isAfter(one: Generation, other: Generation): boolean {
+  return one.base === other.base ? one.modRevision > other.modRevision : one.base > other.base
+}
+
 export function toLogical({ base }: Generation, etcdRevision: number | string): number {
   return base + Number(etcdRevision)
 }

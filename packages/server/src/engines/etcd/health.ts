@@ -12,7 +12,7 @@ import { asRefusal, engineFull, EtcdFailure } from './etcd-failure.ts'
 import type { EtcdMember, MemberStatus } from './messages.ts'
 import { nameOf } from './member-name.ts'
 import { METHODS } from './methods.ts'
-import { contentGone, type Session } from './session.ts'
+import type { Session } from './session.ts'
 import { isSoundVersion } from './sound-version.ts'
 
 const LOOK_EVERY_MS = 1_000
@@ -81,11 +81,12 @@ export class Health {
   async #look(): Promise<void> {
     const { client, session, refusal: refuse, obstacle } = this.#options
     try {
-      const wasOpen = session.isOpen
+      const known = session.isOpen ? session.generation : undefined
       // This read needs a majority. The status of a member does not.
       const key = session.keyspace.generation
       const { header, kvs } = await client.call(METHODS.range, { key }, LOOK_MS)
-      if (wasOpen && kvs.length === 0) throw contentGone()
+      // A watch misses the generation of a recovery if it waits for a later revision.
+      if (known) session.found(kvs[0], known)
       await session.ensure()
       const status = await this.#see(Number(header?.raft_term))
       this.#fails = 0
@@ -98,7 +99,7 @@ export class Health {
       if (isPassing && this.#fails < FAILS) return
       session.refreshLane()
       if (this.#seen) this.#seen = { ...this.#seen, leader: undefined }
-      this.#set((isPassing ? obstacle?.() : undefined) ?? refusal.message)
+      this.#set(refuse?.() ?? (isPassing ? obstacle?.() : undefined) ?? refusal.message)
     }
   }
 

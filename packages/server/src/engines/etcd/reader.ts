@@ -8,7 +8,7 @@ import { checkRange, snapshotPages, takePage } from '../../catalog/engine/page.t
 import { RANGE_BYTES } from '../../catalog/engine/limits.ts'
 import type { KeyValue, Lease, Range, RangeQuery, Snapshot } from '../../catalog/engine.ts'
 import type { EtcdClient } from './etcd-client.ts'
-import { decodeGeneration, toEntry, toLogical, type Generation, type Place } from './generation.ts'
+import { toEntry, toLogical, type Generation, type Place } from './generation.ts'
 import {
   RESULT,
   TARGET,
@@ -18,7 +18,7 @@ import {
   type RangeResponse,
 } from './messages.ts'
 import { METHODS } from './methods.ts'
-import { contentGone, type Session } from './session.ts'
+import type { Session } from './session.ts'
 
 /** Size of the first chunk, before the size of the entries is known. */
 const FIRST_CHUNK = 32
@@ -71,9 +71,7 @@ export class Reader {
       )
       const response = responses[0]?.response_range
       if (succeeded && response) return { response, place, revision: Number(header?.revision) }
-      const [stored] = response?.kvs ?? []
-      if (!stored) throw contentGone()
-      session.adopt(decodeGeneration(stored))
+      session.found(response?.kvs[0], place.generation)
     }
   }
 

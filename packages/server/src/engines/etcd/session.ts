@@ -11,8 +11,14 @@
 import type { RegistryError } from '@rollcall/protocol/errors'
 import { invariant, type Clock, type Logger } from '@rollcall/runtime'
 import type { EtcdClient } from './etcd-client.ts'
-import { asRefusal, EtcdFailure, unavailable } from './etcd-failure.ts'
-import { decodeGeneration, encodeGeneration, type Generation, type Place } from './generation.ts'
+import { asRefusal, EtcdFailure, outcomeUnknown, unavailable } from './etcd-failure.ts'
+import {
+  decodeGeneration,
+  encodeGeneration,
+  isAfter,
+  type Generation,
+  type Place,
+} from './generation.ts'
 import type { Keyspace } from './keyspace.ts'
 import { RESULT, TARGET, type EtcdKeyValue, type TxnResponse } from './messages.ts'
 import { METHODS } from './methods.ts'
@@ -135,19 +141,21 @@ export class Session {
     const key = this.laneKey
     const closing = this.nextBatchId()
     const isAt = { key, result: RESULT.equal, target: TARGET.mod } as const
-    const { header, succeeded, responses } = await this.#options.client.read(METHODS.txn, {
+    const response = await this.#options.client.read(METHODS.txn, {
       compare: [{ ...isAt, mod_revision: this.laneRevision }],
       success: [{ request_put: { key, value: Buffer.from(closing) } }],
-      failure: [{ request_range: { key } }],
+      failure: this.stateReads(),
     })
-    if (succeeded) {
-      this.laneIsAt(Number(header?.revision))
+    if (response.succeeded) {
+      this.laneIsAt(Number(response.header?.revision))
       return undefined
     }
-    const lane = responses[0]?.response_range?.kvs[0]
+    const { generation, lane } = decodeState(response)
     const last = lane?.value.toString()
     // An earlier attempt to close it may have succeeded without an answer.
-    if (!lane || (last !== id && last !== closing)) throw this.laneIsTaken()
+    if (!lane || (last !== id && last !== closing)) {
+      throw this.isTaken({ generation, lane }) ? this.laneIsTaken() : outcomeUnknown()
+    }
     this.laneIsAt(Number(lane.mod_revision))
     return last === id ? this.laneRevision : undefined
   }
@@ -174,12 +182,23 @@ export class Session {
 
   /** Stores a generation, unless a newer one is known. */
   adopt(generation: Generation): void {
-    if (this.#generation && generation.modRevision <= this.#generation.modRevision) return
-    const isNew = this.#generation !== undefined && this.#generation.number !== generation.number
+    const known = this.#generation
+    if (known && !isAfter(generation, known)) return
     this.#generation = generation
-    if (!isNew) return
+    if (!known) return
     this.#options.log.info({ generation: generation.number }, 'the content of etcd was replaced')
     for (const listener of this.#listeners) listener()
+  }
+
+  /**
+   * Adopts the generation that a linearizable read has found. `known` was active before that read.
+   * Throws `unavailable` if etcd has lost the generation, or has gone back to an earlier one.
+   */
+  found(stored: EtcdKeyValue | undefined, known: Generation): void {
+    if (!stored) throw contentGone()
+    const generation = decodeGeneration(stored)
+    if (isAfter(known, generation)) throw contentOlder()
+    this.adopt(generation)
   }
 
   /** Another process uses this lane: two nodes have the same id. */
@@ -231,7 +250,7 @@ export class Session {
       if (this.#generation) throw contentGone()
       return await this.#begin()
     }
-    if (this.#hadLane && !this.isOurs(lane)) throw this.laneIsTaken()
+    if (this.#hadLane && this.isTaken({ generation, lane })) throw this.laneIsTaken()
     const before = Number(lane?.mod_revision ?? 0)
     const put = await this.#putLane(before)
     if (put === 'overtaken') return false
@@ -259,10 +278,7 @@ export class Session {
     }
   }
 
-  async #readState(): Promise<{
-    readonly generation: EtcdKeyValue | undefined
-    readonly lane: EtcdKeyValue | undefined
-  }> {
+  async #readState(): Promise<State> {
     const { client } = this.#options
     const response = await client.read(METHODS.txn, { compare: [], success: this.stateReads() })
     return decodeState(response)
@@ -298,15 +314,33 @@ export class Session {
   isOurs(lane: EtcdKeyValue | undefined): boolean {
     return lane?.value.toString().startsWith(`${this.#options.incarnation}:`) === true
   }
+
+  /**
+   * Whether another process has taken the lane. A lane from before the active generation does not
+   * show that: a recovery may have lost the writes of this process.
+   */
+  isTaken({ generation, lane }: State): boolean {
+    const isOld = Number(lane?.mod_revision ?? 0) < Number(generation?.mod_revision ?? 0)
+    return !isOld && !this.isOurs(lane)
+  }
+}
+
+/** The keys of the active generation and of the lane; undefined if missing. */
+export interface State {
+  readonly generation: EtcdKeyValue | undefined
+  readonly lane: EtcdKeyValue | undefined
 }
 
 /** Decodes the response to `stateReads`. */
-export function decodeState({ responses }: TxnResponse): {
-  readonly generation: EtcdKeyValue | undefined
-  readonly lane: EtcdKeyValue | undefined
-} {
+export function decodeState({ responses }: TxnResponse): State {
   const [generation, lane] = responses.map(({ response_range: range }) => range?.kvs[0])
   return { generation, lane }
+}
+
+function contentOlder(): RegistryError {
+  const message =
+    'etcd has older content than this node has read before; if that content is the right one, restart the node.'
+  return unavailable(message, 'content_older')
 }
 
 export function contentGone(): RegistryError {

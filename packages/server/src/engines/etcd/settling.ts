@@ -10,14 +10,14 @@ import type { CommitRequest } from './commit-request.ts'
 import type { BatchPart, Waiting } from './cut-batch.ts'
 import type { EtcdClient } from './etcd-client.ts'
 import { outcomeUnknown } from './etcd-failure.ts'
-import { toLogical, type Place } from './generation.ts'
+import { toLogical, type Generation, type Place } from './generation.ts'
 import type { ResponseOp } from './messages.ts'
 import { PastContent } from './rejudge.ts'
 
 /** A commit in the queue, and the promise of its caller. */
 export interface Job extends Waiting, Omit<CommitRequest, keyof BatchPart> {
   /** The active generation when the commit was submitted. */
-  readonly generation: number
+  readonly generation: Generation
   /** Absent for the engine's own writes, which have no conditions. */
   readonly commit: Commit | undefined
   readonly resolve: (result: CommitResult) => void

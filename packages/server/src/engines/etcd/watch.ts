@@ -68,7 +68,7 @@ export class Watcher {
     let failures = 0
     while (!signal.aborted) {
       if (closing.aborted) throw shuttingDown()
-      if (session.generation.number !== generation.number) throw generationChanged()
+      if (session.generation !== generation) throw generationChanged()
       try {
         for await (const response of this.#stream(next, signal)) {
           failures = 0
@@ -77,7 +77,7 @@ export class Watcher {
           if (!last) continue
           next = last.revision - generation.base + 1
           yield batches
-          if (session.generation.number !== generation.number) throw generationChanged()
+          if (session.generation !== generation) throw generationChanged()
         }
       } catch (error) {
         if (!(error instanceof EtcdFailure)) throw error
