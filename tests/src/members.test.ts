@@ -37,7 +37,7 @@ async function expectAll(nodes: MemberNodes, id: string, keys: readonly string[]
   expect(found).toEqual(keys)
 }
 
-/** The tests use one cluster, one after the other. All but the last leave three members that run. */
+/** The tests use one cluster, one after the other. Each leaves three members that run. */
 describe('three nodes', () => {
   let nodes: MemberNodes
   let failed: string | undefined
@@ -91,23 +91,6 @@ describe('three nodes', () => {
     await nodes.start('n1', { join: nodes.httpOf('n2') })
     await nodes.untilVoters('n2', 3)
   })
-
-  test('one command continues the catalog without its majority', async () => {
-    const written = await writeSome(nodes, 'n1', 'kept')
-    await Promise.all(['n2', 'n3'].map((id) => nodes.server(id).kill9()))
-    const recover = ['members', 'recover', '--server', nodes.server('n1').url]
-    const asked = await runCli(recover)
-    expect([asked.code, asked.stderr]).toEqual([2, expect.stringContaining('add --force')])
-    expect((await runCli([...recover, '--force'])).code).toBe(0)
-    await nodes.untilVoters('n1', 1)
-    await expectAll(nodes, 'n1', written)
-    expect(await nodes.put('n1', 'after', 'after')).toBe(200)
-
-    await rm(nodes.dataOf('n2'), { recursive: true })
-    await nodes.start('n2')
-    await nodes.untilVoters('n1', 2)
-    await expectAll(nodes, 'n2', [...written, 'after'])
-  })
 })
 
 test('a node that ran alone becomes the first of a cluster, with its catalog', async () => {
@@ -140,6 +123,7 @@ test('a node with a catalog of its own does not join, and one without a member d
   await nodes.put('n2', 'own', 'own')
   await other.stop()
   await expect(nodes.start('n2')).rejects.toThrow('rollcall backup')
+  await expect(nodes.start('n2', { hasMember: false })).rejects.toThrow('rollcall backup')
 
   await nodes.start('n3', { hasMember: false })
   await expectAll(nodes, 'n3', ['shared'])

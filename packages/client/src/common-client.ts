@@ -339,8 +339,8 @@ export class CommonClient implements AsyncDisposable {
   }
 
   /**
-   * Makes the member of the node that answers the only one of the catalog. The others can join again
-   * with empty data folders.
+   * Begins to make the member of the node that answers the only one of the catalog. Throws
+   * `precondition_failed` while the catalog has a majority, or another node has newer writes.
    */
   async recoverCatalog(): Promise<void> {
     await this.#call('POST', `${API_BASE}/cluster/members/recover`, { body: { force: true } })

@@ -35,6 +35,39 @@ export const EtcdMemberView = Type.Object({
 })
 export type EtcdMemberView = Static<typeof EtcdMemberView>
 
+export const OWN_MEMBER_STATES = ['empty', 'starting', 'running', 'failed', 'removed'] as const
+export const FOUNDING_STATES = ['undecided', 'never', 'possible', 'claimed'] as const
+
+/** The etcd member of the node that answers. Nodes read it of each other, too. */
+export const OwnMemberView = Type.Object({
+  state: Type.Enum([...OWN_MEMBER_STATES], {
+    description:
+      'empty: it has no data, and waits to join or found a cluster. starting: it does not answer yet, for example without a majority.',
+  }),
+  reason: Type.Optional(Type.String({ description: 'Why it does not run, and what to do.' })),
+  url: Type.String({ description: 'At which other members reach it.' }),
+  memberId: Type.Optional(Type.String({ description: 'Hexadecimal, as in etcdctl.' })),
+  revision: Type.Optional(
+    Type.Integer({
+      description: 'The revision up to which it has all writes. Also known without a majority.',
+    }),
+  ),
+  recoveredAt: Type.Optional(
+    Type.Integer({ description: 'Epoch milliseconds; the last recovery that its data includes.' }),
+  ),
+  founding: Type.Optional(
+    Type.Enum([...FOUNDING_STATES], {
+      description: 'Only while it is empty: whether its node may found a cluster, or is about to.',
+    }),
+  ),
+  hasOwnCatalog: Type.Optional(
+    Type.Boolean({
+      description: 'Only while it is empty: its node has a catalog from running alone.',
+    }),
+  ),
+})
+export type OwnMemberView = Static<typeof OwnMemberView>
+
 export const CatalogView = Type.Object({
   engine: Type.Enum([...CATALOG_ENGINES]),
   state: Type.Enum([...CATALOG_STATES], {
@@ -62,6 +95,7 @@ export const CatalogView = Type.Object({
   foundedAt: Type.Optional(
     Type.Integer({ description: 'Epoch milliseconds; when that cluster was founded.' }),
   ),
+  member: Type.Optional(OwnMemberView),
   etcdVersion: Type.Optional(Type.String({ description: 'Version of the queried etcd member.' })),
   etcdMembers: Type.Optional(Type.Array(EtcdMemberView, { description: 'All members of etcd.' })),
 })

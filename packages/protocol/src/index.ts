@@ -21,6 +21,7 @@ export {
   MemberList,
   MemberRemoval,
   NewLeader,
+  OwnMemberView,
   type CatalogEngine,
   type CatalogState,
   type EtcdRole,

@@ -51,18 +51,21 @@ export async function runServer(options: RunServerOptions): Promise<number> {
   const { config } = load(options)
   const log = createLog({ level: config.logLevel })
   using _ = logLibraryOutput(log)
-  const node = new RegistryNode({
-    config,
-    clock: systemClock,
-    random: systemRandom,
-    log,
-    onReady: (url) => {
-      options.stdout(`listening on ${url}`)
-    },
-  })
+  let isAnnounced = false
+  const onReady = (url: string) => {
+    if (!isAnnounced) options.stdout(`listening on ${url}`)
+    isAnnounced = true
+  }
+  const run = async (): Promise<void> => {
+    let node: RegistryNode
+    do {
+      node = new RegistryNode({ config, clock: systemClock, random: systemRandom, log, onReady })
+      await node.run(signal)
+    } while (node.hasChangedCluster && !signal.aborted)
+  }
   const limit = { signal, withinMs: STOP_WITHIN_MS, clock: systemClock }
   try {
-    if (await endsInTime(node.run(signal), limit)) return 0
+    if (await endsInTime(run(), limit)) return 0
     log.error({ withinMs: STOP_WITHIN_MS }, 'the node did not stop in time')
   } catch (error) {
     if (isExpected(error)) throw error

@@ -11,8 +11,8 @@ import { startServer, type Server } from './spawn-server.ts'
 import { temporaryFolder, type TemporaryFolder } from './temporary-folder.ts'
 
 interface Place {
-  readonly http: string
-  readonly raft: string
+  http: string
+  raft: string
   readonly folder: TemporaryFolder
   server: Server | undefined
 }
@@ -22,6 +22,8 @@ export interface StartOptions {
   readonly join?: string | null
   /** Whether the node runs a member. Default: true. */
   readonly hasMember?: boolean
+  /** Further options of `rollcall server`, which replace those above. */
+  readonly args?: readonly string[]
   readonly env?: Readonly<Record<string, string>>
 }
 
@@ -43,8 +45,69 @@ export class MemberNodes implements AsyncDisposable {
     if (hasMember) args.push('--raft', place.raft)
     if (typeof join === 'string') args.push('--join', join)
     const env = { ...this.#env, ...options.env }
-    place.server = await startServer({ http: place.http, data: place.folder.path, args, env })
+    place.server = await startServer({
+      http: place.http,
+      data: place.folder.path,
+      args: [...args, ...(options.args ?? [])],
+      env,
+    })
     return place.server
+  }
+
+  /** Returns the addresses of these nodes, as `--join` and `--peers` take them. */
+  async listOf(ids: readonly string[]): Promise<string> {
+    for (const id of ids) if (!this.#places.has(id)) await this.#choose(id)
+    return ids.map((id) => this.httpOf(id)).join(',')
+  }
+
+  /** Starts nodes at once, with one line for all. */
+  async startAll(ids: readonly string[], options: StartOptions = {}): Promise<void> {
+    const join = await this.listOf(ids)
+    await Promise.all(ids.map((id) => this.start(id, { join, ...options })))
+  }
+
+  async stopAll(ids: readonly string[]): Promise<void> {
+    await Promise.all(ids.map((id) => this.server(id).stop()))
+  }
+
+  /** Gives a stopped node a new HTTP address, and this raft address or a new one. */
+  async move(id: string, raft?: string): Promise<void> {
+    const place = this.#place(id)
+    place.http = `127.0.0.1:${await freePort()}`
+    place.raft = raft ?? `127.0.0.1:${await freePort()}`
+  }
+
+  raftOf(id: string): string {
+    return this.#place(id).raft
+  }
+
+  /** Writes a key as soon as the node accepts it. */
+  async putSoon(id: string, key: string, body = key): Promise<void> {
+    await until(
+      `${id} accepts a write`,
+      async () => (await this.put(id, key, body)) === 200 || undefined,
+    )
+  }
+
+  /** Waits until a node answers a read of the key with this value. */
+  async untilRead(id: string, key: string, value = key): Promise<void> {
+    await until(
+      `${id} returns ${key}`,
+      async () => (await this.read(id, key)) === value || undefined,
+    )
+  }
+
+  /** Returns the status of a read from the view of a node. */
+  async statusOf(id: string, key: string): Promise<number> {
+    return (await call(`${this.server(id).url}${API_BASE}/kv/${key}`)).status
+  }
+
+  /** Waits until a node has logged a message, and returns that line. */
+  logged(id: string, message: string): Promise<Record<string, unknown>> {
+    return until(`${id} logs "${message}"`, () => {
+      const line = this.server(id).stderr.find((text) => text.includes(message))
+      return line === undefined ? undefined : (JSON.parse(line) as Record<string, unknown>)
+    })
   }
 
   server(id: string): Server {

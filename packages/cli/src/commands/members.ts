@@ -5,11 +5,12 @@
  */
 
 import type { Command } from 'commander'
-import { RegistryError, type Member, type ZoneView } from '@rollcall/protocol'
+import type { Member, ZoneView } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { formatDuration } from '../durations.ts'
 import { jsonLine, tableLines } from '../output.ts'
+import { addRecover } from './members-recover.ts'
 
 const HEADINGS = ['ID', 'ADDRESS', 'ZONE', 'STATE', 'HEARD', 'OUTBOX', 'LAG', 'DIGEST', 'CLOCK']
 
@@ -17,12 +18,6 @@ const ZONE_HEADINGS = ['ZONE', 'STATE', 'LAG', 'INSTANCES', 'SERVICES', 'VIA', '
 
 const SEPARATE =
   'Each node has its own keys and leases. Start the nodes with --raft and --join to share one catalog.'
-
-const CONSEQUENCES = [
-  'This makes the node that answers the only member of the catalog. Use it only if a majority of the members is lost for good.',
-  'Writes that only the lost members have received are gone. Do not start those members again: delete the folder "member" in their data folders, and start them with --join.',
-  'To continue, add --force.',
-]
 
 export function addMembers(program: Command, context: CommandContext): void {
   const { out } = context.io
@@ -78,21 +73,6 @@ function addTransfer(list: Command, context: CommandContext): void {
       context.io.out(connection.json ? jsonLine({ leader }) : `${leader} leads the catalog.`)
     },
   )
-}
-
-function addRecover(list: Command, context: CommandContext): void {
-  const recover = list
-    .command('recover')
-    .description('continue the catalog with one node after a majority of its members is lost')
-    .option('--force', 'do it; without this option, the command only prints the consequences')
-  withClientOptions(recover).action(async (_flags: ClientFlags, command: Command) => {
-    const flags = command.optsWithGlobals<ClientFlags & { readonly force?: boolean }>()
-    if (flags.force !== true) throw new RegistryError('invalid_argument', CONSEQUENCES.join('\n'))
-    await using connection = await connect(flags, context)
-    await connection.client.recoverCatalog()
-    const done = 'The node restarts its member of the catalog, and accepts writes in a few seconds.'
-    context.io.out(connection.json ? jsonLine({ recovering: true }) : done)
-  })
 }
 
 function zoneLines(zones: readonly ZoneView[] = []): string[] {

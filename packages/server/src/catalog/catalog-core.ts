@@ -59,6 +59,8 @@ export class CatalogCore {
   /** Aborted when the plane stops. */
   readonly stopping = new AbortController()
   readonly #newestOfEngine: SharedQuestion<number>
+  /** Why clients must not read the view, although it exists. */
+  refusal: string | undefined
   #newest = 0
 
   constructor(options: CatalogOptions) {
@@ -86,8 +88,7 @@ export class CatalogCore {
   async commit(commit: Commit): Promise<CommitResult> {
     const { engine, clock, metrics } = this.options
     const startedMs = clock.monotonicMs()
-    if (!this.view.isBuilt)
-      throw unavailable('The catalog is still loading; try again in a moment.')
+    this.#checkBuilt()
     try {
       const result = await engine.commit(commit)
       this.learn(result.revision)
@@ -114,7 +115,7 @@ export class CatalogCore {
 
   /** See `Catalog.readNow`. */
   readNow(): ReadPoint | undefined {
-    if (!this.view.isBuilt) return undefined
+    if (!this.view.isBuilt || this.refusal !== undefined) return undefined
     return { revision: this.view.revision, staleMs: this.freshness.staleMs() }
   }
 
@@ -123,12 +124,19 @@ export class CatalogCore {
     checkRevision('minRevision', minRevision)
     let revision = minRevision
     const isLinearizable = consistency === 'linearizable'
-    if (!this.view.isBuilt)
-      throw unavailable('The catalog is still loading; try again in a moment.')
+    if (this.refusal !== undefined) throw unavailable(this.refusal)
+    this.#checkBuilt()
     if (isLinearizable) revision = Math.max(revision, await this.#engineRevision())
     if (this.view.revision < revision) await this.#reach(revision)
     const staleMs = isLinearizable ? undefined : this.freshness.staleMs()
     return { revision: this.view.revision, staleMs }
+  }
+
+  #checkBuilt(): void {
+    if (this.view.isBuilt) return
+    const { broken = 'The catalog is still loading; try again in a moment.' } =
+      this.options.engine.status()
+    throw unavailable(broken)
   }
 
   async #engineRevision(): Promise<number> {

@@ -113,7 +113,8 @@ export class Catalog implements Actor {
     const { view, freshness, waiters, options } = this.#core
     const { engine } = options
     const look = () => {
-      const { broken } = engine.status()
+      const { broken, isUnreadable = false } = engine.status()
+      this.#core.refusal = isUnreadable ? broken : undefined
       if (broken === undefined) freshness.clear('engine')
       else freshness.report('engine', broken)
     }
@@ -165,7 +166,7 @@ export class Catalog implements Actor {
     const staleMs = freshness.staleMs()
     return {
       engine: name,
-      state: view.isBuilt ? (staleMs === undefined ? 'ok' : 'stale') : 'unavailable',
+      state: this.readNow() ? (staleMs === undefined ? 'ok' : 'stale') : 'unavailable',
       reason: freshness.reason(),
       staleMs,
       revision: newestRevision,

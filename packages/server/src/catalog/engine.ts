@@ -238,6 +238,8 @@ export interface EngineStatus {
   readonly name: 'memory' | 'lmdb' | 'etcd'
   /** Why the engine rejects writes; undefined if it accepts them. */
   readonly broken: string | undefined
+  /** Whether clients must not read the content either, for the reason in `broken`. */
+  readonly isUnreadable?: boolean
   /** Bytes on disk, as far as known. */
   readonly sizeBytes: number
   /** The size that the engine may grow to; undefined: limited by the disk only. */

@@ -7,13 +7,22 @@
 export type { ReadPoint, ReadQuery, Written } from './catalog-core.ts'
 export type { CatalogMetrics } from './catalog-metrics.ts'
 export { Catalog } from './catalog.ts'
-export type { Engine, EngineCluster, EngineMember, KeyValue } from './engine.ts'
+export type {
+  Engine,
+  EngineCluster,
+  EngineMember,
+  KeyValue,
+  Restorable,
+  Snapshot,
+} from './engine.ts'
 export type { Idempotency } from './idempotency.ts'
 export type { KvChanges } from './kv-feed.ts'
 export type { Kv, KvCondition, KvPutAnswer } from './kv.ts'
 export { keyNotFound, leaseNotFound } from './refusals.ts'
 export type { Txn, TxnCompare, TxnOperation, TxnResult } from './txn.ts'
 export type { RestoreAnswer } from './backup/backups.ts'
+export { lastingContent } from './backup/lasting-content.ts'
+export { writeBackup } from './backup/write-backup.ts'
 export type { Candidacy } from './elections/election-table.ts'
 export type { CampaignRequest } from './elections/elections.ts'
 export type { Leaders } from './elections/leaders.ts'

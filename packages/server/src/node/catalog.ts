@@ -149,16 +149,7 @@ async function openEngine(options: NodeCatalogOptions) {
     const { id: node, etcdPrefix: prefix } = config
     const { EtcdEngine, openEtcdEngine } = await import('../engines/etcd/index.ts')
     const etcd = { ...parts, node, prefix }
-    if (members) {
-      const { endpoints, names, tls } = members
-      const refusal = () => members.refusal
-      const obstacle = () => members.obstacle
-      return new EtcdEngine({
-        ...etcd,
-        access: { endpoints, names },
-        own: { tls, refusal, obstacle },
-      })
-    }
+    if (members) return new EtcdEngine({ ...etcd, ...members.engineOptions })
     return await openEtcdEngine({ ...etcd, access: etcdAccess(config) })
   }
   if (config.engine === 'memory') {

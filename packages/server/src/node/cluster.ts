@@ -52,17 +52,24 @@ const PART = 'cluster'
 
 export class NodeCluster {
   readonly view: ClusterView
+  /** Resolves when the node has met its peers or has waited for them, and none has its id. */
+  readonly booted: Promise<void>
   readonly #options: NodeClusterOptions
   readonly #replicator: Replicator
   readonly #transport: WsPeerTransport
   readonly #zoneFile: ZoneFile
   #address = ''
+  #hasClashed = false
   #booted: (end: BootEnd) => void = () => {}
   #clash: (error: unknown) => void = () => {}
 
   constructor(options: NodeClusterOptions) {
     const { config, plane, log, metrics, readiness } = options
     this.#options = options
+    let booted = () => {}
+    this.booted = new Promise((resolve) => {
+      booted = resolve
+    })
     let transport: WsPeerTransport | undefined
     this.#replicator = new Replicator({
       plane,
@@ -74,12 +81,14 @@ export class NodeCluster {
       log,
       onBooted: (end) => {
         this.#booted(end)
+        if (!this.#hasClashed) booted()
       },
       onState: ({ ready, reasons }) => {
         if (ready) readiness.allow(PART)
         else readiness.block(PART, reasons.join('; '))
       },
       onClash: (address) => {
+        this.#hasClashed = true
         this.#clash(clash(config.id, address))
       },
       onOtherZone: (address, zone) => {

@@ -83,6 +83,7 @@ export class RegistryNode implements Actor {
   readonly #waiters: Waiters
   readonly #startedMs: number
   readonly #certificate: ReturnType<typeof certificateSource>
+  #members: MemberCatalog | undefined
 
   /** Throws `invalid_argument` when the configuration is not safe for its address. */
   constructor(options: NodeOptions) {
@@ -93,6 +94,14 @@ export class RegistryNode implements Actor {
     this.#startedMs = options.clock.monotonicMs()
     this.#certificate = certificateSource(options.config)
     this.#readiness.block('instances', 'loading instances')
+  }
+
+  /**
+   * Whether `run` has ended because the node has changed to another cluster. The revisions of that
+   * catalog may be lower, which no part expects, so the caller starts a new node.
+   */
+  get hasChangedCluster(): boolean {
+    return this.#members?.hasChangedCluster === true
   }
 
   /** Runs until `signal` aborts. Rejects when it cannot start, or when a part of it fails. */
@@ -156,7 +165,7 @@ export class RegistryNode implements Actor {
     await using keeping = start(warmStart)
     await using ticking = start(instances)
     await using channels = start(cluster)
-    members?.follow(cluster.view)
+    members?.follow(cluster)
     const parts = [planning, keeping, ticking, channels, catalog].map(({ ended }) => ended)
     const failed = Promise.race([...parts, ...(joiningEnded ? [joiningEnded] : [])])
     const caughtUp = this.#catchUp({ cluster, warmStart, catalog }, signal)
@@ -180,10 +189,11 @@ export class RegistryNode implements Actor {
     return end !== undefined && !signal.aborted
   }
 
-  #openMembers(folder: string): Promise<MemberCatalog | undefined> {
+  async #openMembers(folder: string): Promise<MemberCatalog | undefined> {
     const { config, clock, random, log } = this.#options
     const certify = this.#certificate
-    return openMemberCatalog({ config, folder, certify, clock, random, log })
+    this.#members = await openMemberCatalog({ config, folder, certify, clock, random, log })
+    return this.#members
   }
 
   #openCatalog(
@@ -223,7 +233,7 @@ export class RegistryNode implements Actor {
     return new NodeCluster({
       ...parts,
       config,
-      seeds: [...config.peers, ...(members?.seeds ?? [])],
+      seeds: [...config.peers, ...(members?.neighbours.seeds ?? [])],
       certificate: this.#certificate,
       readiness: this.#readiness,
       clock,

@@ -18,6 +18,7 @@ export { EtcdDoor } from './etcd-door.ts'
 export {
   askEtcd,
   EtcdMembers,
+  etcdProgram,
   ETCD_VERSIONS,
   type EtcdMember,
   type EtcdRelease,

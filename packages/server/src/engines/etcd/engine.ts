@@ -39,8 +39,10 @@ import { Health } from './health.ts'
 import { Keyspace } from './keyspace.ts'
 import { EtcdLeases } from './leases.ts'
 import { LeaseRoom } from './lease-room.ts'
-import { RaftProbes, type RaftTls } from './member/raft-probes.ts'
+import type { RaftTls } from './member/raft-api.ts'
+import { RaftProbes } from './member/raft-probes.ts'
 import { MemberProbes } from './member-probes.ts'
+import type { EtcdMember } from './messages.ts'
 import { Reader } from './reader.ts'
 import { restoreInto } from './restore.ts'
 import { RestoreLock, restoring } from './restore-lock.ts'
@@ -59,6 +61,10 @@ export interface EtcdEngineOptions {
     readonly tls: RaftTls | undefined
     /** Returns why the catalog must not change, if there is a reason. */
     readonly refusal: () => string | undefined
+    /** Whether the refusal includes reads, because other nodes have the right content. */
+    readonly isDisplaced: () => boolean
+    /** The members that the node remembers, which stand until etcd reports them. */
+    readonly remembered: () => readonly EtcdMember[]
     /** Returns why this node does not reach the catalog, if the reason is known. */
     readonly obstacle: () => string | undefined
   }
@@ -138,7 +144,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     this.#delivered = new Delivered(clock)
     this.#watcher = new Watcher({ client, session, delivered: this.#delivered, clock, closing })
     this.#health = new Health({ client, session, ...own, clock, log })
-    const members = () => this.#health.seen?.members ?? []
+    const members = () => this.#health.seen?.members ?? own?.remembered() ?? []
     this.#probes = own
       ? new RaftProbes({ ...own, clock, members })
       : new MemberProbes({ ...access, clock, members })
@@ -248,7 +254,9 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     const generation = this.#session.isOpen ? this.#session.generation.number : 0
     const { isPending: isCleaning } = this.#sweeper
     const cluster = { version, members: this.#probes.view(), term, leader }
-    return { name: 'etcd', broken, sizeBytes, quotaBytes, generation, isCleaning, cluster }
+    const isUnreadable = this.#options.own?.isDisplaced() === true
+    const size = { sizeBytes, quotaBytes }
+    return { name: 'etcd', broken, isUnreadable, ...size, generation, isCleaning, cluster }
   }
 
   onStatus(listener: () => void): () => void {

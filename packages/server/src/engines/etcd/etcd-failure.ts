@@ -116,6 +116,16 @@ export function asRefusal(error: unknown): unknown {
   return error instanceof EtcdFailure ? error.refusal() : error
 }
 
+/** Resolves to undefined if the call rejects with an `EtcdFailure`. */
+export async function unlessFailed<T>(call: Promise<T>): Promise<T | undefined> {
+  try {
+    return await call
+  } catch (error) {
+    if (error instanceof EtcdFailure) return undefined
+    throw error
+  }
+}
+
 function denied(details: string): RegistryError {
   return unavailable(
     `etcd denied access (${details}); check the configured user and its role.`,

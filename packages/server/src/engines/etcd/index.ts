@@ -7,10 +7,19 @@
 export { EtcdEngine, openEtcdEngine, type EtcdEngineOptions } from './engine.ts'
 export type { EtcdAccess } from './etcd-client.ts'
 export { AnyMember } from './member/any-member.ts'
-export { LeaderLook } from './member/leader-look.ts'
-export { markCluster, type ClusterMark } from './member/cluster-mark.ts'
-export { Membership, type Admission, type Candidate } from './member/membership.ts'
-export { EtcdFailure } from './etcd-failure.ts'
+export { MemberLook, type MemberFacts } from './member/member-look.ts'
+export { isRunningAt } from './member/raft-api.ts'
+export { recoverCatalog } from './member/recover-catalog.ts'
+export { nameOf } from './member-name.ts'
+export type { EtcdMember } from './messages.ts'
+export {
+  readCluster,
+  readHistory,
+  type ClusterMark,
+  type MemberHistory,
+} from './member/cluster-mark.ts'
+export { hasStableName, Membership, stableName, type Candidate } from './member/membership.ts'
+export { EtcdFailure, unlessFailed } from './etcd-failure.ts'
 export { findEtcd } from './member/find-etcd.ts'
 export { assertMayJoin, assertMayLaunch, launchProblem } from './member/version-check.ts'
 export { isUntested } from './member/releases.ts'

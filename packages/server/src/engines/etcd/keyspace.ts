@@ -5,6 +5,7 @@
  * <prefix>/!gen                 the active generation, and the base of its revisions
  * <prefix>/!lane/<node>         the last batch of a node
  * <prefix>/!lease/<gen>/<id>    the record of a lease with its granted ttl; attached to the lease
+ * <prefix>/!recovered           the time of the last recovery from a lost majority
  * <prefix>/!restore             the lock for restores and cleanups; leased
  * <prefix>/<gen>/<key>          the content
  * ```
@@ -23,6 +24,7 @@ export class Keyspace {
   /** All keys of the catalog. */
   readonly whole: KeySpan
   readonly generation: Buffer
+  readonly recovered: Buffer
   readonly restore: Buffer
   /** The active generation, then the lanes of all nodes. */
   readonly state: KeySpan
@@ -33,6 +35,7 @@ export class Keyspace {
     this.#root = `${prefix}/`
     this.whole = spanOf(this.#root)
     this.generation = Buffer.from(`${this.#root}!gen`)
+    this.recovered = Buffer.from(`${this.#root}!recovered`)
     this.restore = Buffer.from(`${this.#root}!restore`)
     this.state = { ...spanOf(`${this.#root}!lane/`), key: this.generation }
   }

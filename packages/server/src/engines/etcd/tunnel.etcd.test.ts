@@ -30,7 +30,7 @@ async function startMember() {
     sockets: root,
     listen: raft,
     advertise: raft,
-    program: { path: etcdProgram('trixie'), version: ETCD_VERSIONS.trixie },
+    program: () => Promise.resolve({ path: etcdProgram('trixie'), version: ETCD_VERSIONS.trixie }),
     ...parts,
   })
   onTestFinished(async () => {

@@ -184,6 +184,7 @@ function presentCatalog(
     dbBytes: sizeBytes,
     quotaBytes,
     ...(mark && { clusterToken: mark.token, foundedAt: mark.foundedAtMs }),
+    ...(catalogMembers?.own && { member: catalogMembers.own }),
     ...(cluster && presentEtcd(cluster)),
   }
 }

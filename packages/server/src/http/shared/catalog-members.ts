@@ -5,16 +5,18 @@
  * @module
  */
 
-import type { CatalogAdmission } from '@rollcall/protocol'
+import type { CatalogAdmission, OwnMemberView } from '@rollcall/protocol'
 
 export interface CatalogMembers {
   /** The cluster that stores the catalog. Undefined before this node has joined one. */
   readonly mark: { readonly token: string; readonly foundedAtMs: number } | undefined
+  /** The member of this node; undefined without `--raft`. */
+  readonly own: OwnMemberView | undefined
   /** Whether only a node with the cluster secret may add members. */
   readonly isSecretRequired: boolean
   /**
    * Adds a member for a node without data, which starts it next. Replaces an earlier member of the
-   * node. Rejects with `join_in_progress`, `limit_exceeded` or `unavailable`.
+   * node. Rejects with `already_exists`, `join_in_progress`, `limit_exceeded` or `unavailable`.
    */
   add(node: { readonly id: string; readonly raft: string }): Promise<CatalogAdmission>
   /** Gives a new member a vote. Rejects with `not_in_sync` or `member_not_found`. */
@@ -23,6 +25,9 @@ export interface CatalogMembers {
   remove(id: string): Promise<boolean>
   /** Transfers the leadership, to any voter by default, and returns the new leader. */
   transfer(to: string | undefined): Promise<string>
-  /** Makes the member of this node the only one, without asking the others. */
+  /**
+   * Begins to make the member of this node the only one. Rejects with `precondition_failed` if that
+   * would lose writes that running members have.
+   */
   recover(): Promise<void>
 }

@@ -16,7 +16,9 @@ export interface MembersFacts {
   /** All members, as etcd reports them. */
   readonly members: readonly Pick<EngineMember, 'hasVote'>[]
   /** The member of this node; undefined without `--raft`. */
-  readonly own: Pick<OwnMemberStatus, 'state' | 'database'> | undefined
+  readonly own:
+    | (Pick<OwnMemberStatus, 'state' | 'database'> & { readonly problem?: string | undefined })
+    | undefined
 }
 
 export function memberRisks({ members, own }: MembersFacts): string[] {
@@ -32,9 +34,7 @@ export function memberRisks({ members, own }: MembersFacts): string[] {
     )
   }
   if (own?.state === 'failed') {
-    risks.push(
-      'The etcd of this node does not run; the log of the node has the reason at "the etcd of this node ended".',
-    )
+    risks.push(`The etcd of this node does not run: ${own.problem ?? 'the node starts it again.'}`)
   }
   return [...risks, ...databaseRisks(own?.database)]
 }

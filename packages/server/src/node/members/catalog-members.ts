@@ -41,16 +41,25 @@ export function catalogMembersOf(catalog: MemberCatalog, clock: Clock): CatalogM
     get mark() {
       return catalog.mark
     },
+    get own() {
+      return catalog.local?.view
+    },
     add: async (node): Promise<CatalogAdmission> => {
       const { memberId, initialCluster } = await membership.add(node)
-      return { memberId, clusterToken: catalog.token, initialCluster: [...initialCluster] }
+      const addresses = initialCluster.flatMap(({ name, url }) => {
+        const raft = /^https?:\/\/(.+)/.exec(url)?.[1]
+        return raft === undefined ? [] : [{ name, raft }]
+      })
+      return { memberId, clusterToken: catalog.mark?.token ?? '', initialCluster: addresses }
     },
     promote: (id) => membership.promote(id),
     remove: (id) => patiently(() => membership.remove(id)),
     // Only the member that leads can transfer the leadership.
     transfer: async (to) => {
-      const other = await catalog.otherLeader()
-      return other ? await transferAt(other, to) : await membership.transfer(to)
+      const leader = await membership.leader()
+      const address = catalog.neighbours.others.find(({ id }) => id === leader)?.address
+      if (address === undefined) return await membership.transfer(to)
+      return await transferAt({ address, certificate: catalog.tls }, to)
     },
     recover: () => catalog.recover(),
   }

@@ -10,12 +10,13 @@ import { join } from 'node:path'
 import { invalidArgument } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
-import { ClusterFile } from './cluster-file.ts'
 import type { MemberCatalog, MemberCatalogOptions } from './member-catalog.ts'
+import { MEMBER_FOLDER } from './member-folder.ts'
+import { clusterFile } from './records.ts'
 
 export type { MemberCatalog } from './member-catalog.ts'
 
-export interface MembersOptions extends Omit<MemberCatalogOptions, 'record' | 'certificate'> {
+export interface MembersOptions extends Omit<MemberCatalogOptions, 'cluster' | 'certificate'> {
   readonly config: MemberCatalogOptions['config'] & Pick<Config, 'engine' | 'etcd'>
   /** Issues the certificate of this node. Undefined without a cluster secret. */
   readonly certify: (() => Promise<NodeCertificate>) | undefined
@@ -26,9 +27,10 @@ export async function openMemberCatalog(
   options: MembersOptions,
 ): Promise<MemberCatalog | undefined> {
   const { config, folder } = options
-  const record = await new ClusterFile(folder).read()
+  const cluster = clusterFile(folder)
+  await cluster.read()
   if (config.raft === undefined && config.join.length === 0) {
-    if (record && config.etcd.length === 0) throw leftBehind(folder)
+    if (cluster.value && config.etcd.length === 0) throw leftBehind(folder)
     return undefined
   }
   if (config.etcd.length > 0) {
@@ -43,11 +45,11 @@ export async function openMemberCatalog(
   }
   // The drivers of etcd are large.
   const { MemberCatalog: Members } = await import('./member-catalog.ts')
-  return await Members.open({ ...options, record, certificate: await options.certify?.() })
+  return await Members.open({ ...options, cluster, certificate: await options.certify?.() })
 }
 
 function leftBehind(folder: string): Error {
-  const options = existsSync(join(folder, 'member')) ? '--raft HOST:PORT' : '--join HOST:PORT'
+  const options = existsSync(join(folder, MEMBER_FOLDER)) ? '--raft HOST:PORT' : '--join HOST:PORT'
   return invalidArgument(
     `The catalog of this node is in its cluster, and "${folder}" has at most an old copy; start the node with ${options} as before. To leave the cluster for good, choose another folder with --data.`,
   )

@@ -1,6 +1,7 @@
 /**
  * The catalog of a node in a cluster of members (`--raft`, `--join`): runs the member of this node,
- * and connects the engine to it and to the members of other nodes.
+ * connects the engine to it and to the members of other nodes, and compares the cluster with those
+ * that other nodes report. See `DESIGN.md`.
  *
  * ```
  * engine ─┬─▶ own socket ──▶ etcd of this node ⇄ raft ⇄ etcd of other nodes
@@ -10,14 +11,10 @@
  * @module
  */
 
-import { randomUUID } from 'node:crypto'
-import { existsSync } from 'node:fs'
-import { rm } from 'node:fs/promises'
-import { join } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import {
   together,
   untilAborted,
+  withoutRepeats,
   type Actor,
   type Clock,
   type Logger,
@@ -26,151 +23,167 @@ import {
 import type { Config } from '../../config/index.ts'
 import {
   AnyMember,
-  type ClusterMark,
-  EtcdFailure,
-  LeaderLook,
-  markCluster,
+  isRunningAt,
   Membership,
-  moveCatalog,
+  nameOf,
+  readHistory,
   OwnMember,
+  type EtcdEngineOptions,
+  type EtcdMember,
+  type OwnMemberOptions,
   type OwnMemberStatus,
-  type Prepare,
 } from '../../engines/etcd/index.ts'
-import { openLmdbEngine } from '../../engines/lmdb/index.ts'
-import type { OtherNode } from '../../http/members/open-request.ts'
 import type { TunnelPlace } from '../../http/members/dial-tunnel.ts'
 import { TunnelDoor } from '../../http/members/tunnel-door.ts'
 import { Tunnel } from '../../http/members/tunnel.ts'
 import type { ClusterView } from '../../http/shared/cluster-view.ts'
 import type { NodeCertificate } from '../../security/index.ts'
-import { ClusterFile, type ClusterRecord } from './cluster-file.ts'
-import { Entry } from './entry.ts'
-import { assertNoCatalog, type OldCatalogOptions } from './old-catalog.ts'
-import { advertisedRaft, MEMBER_FOLDER, memberSettings } from './member-settings.ts'
-import { OtherClusters } from './other-clusters.ts'
+import { ClusterMemory } from './cluster-memory.ts'
+import { LocalMember } from './local-member.ts'
+import { MemberContent } from './member-content.ts'
+import { problemOf } from './member-keeper.ts'
+import { memberSettings, type MemberSettingsOptions } from './member-settings.ts'
+import { Neighbours } from './neighbours.ts'
+import type { ClusterRecord, RecordFile } from './records.ts'
+import { assertMayRecover } from './recovery.ts'
+import { isRival, judgeRivals, type Ruling } from './rivals.ts'
 import { SocketFolder } from './socket-folder.ts'
 
 export interface MemberCatalogOptions {
-  readonly config: Pick<
-    Config,
-    | 'id'
-    | 'zone'
-    | 'http'
-    | 'advertise'
-    | 'raft'
-    | 'join'
-    | 'etcdBin'
-    | 'etcdPrefix'
-    | 'token'
-    | 'clusterSecret'
-  >
+  readonly config: MemberSettingsOptions['config'] &
+    Pick<Config, 'zone' | 'join' | 'peers' | 'etcdPrefix' | 'token' | 'clusterSecret'>
   /** The data folder of the node. */
   readonly folder: string
-  /** What the node remembers of its cluster; undefined before it has joined one. */
-  readonly record: ClusterRecord | undefined
+  /** What the node remembers of its cluster. Has no value before the node has joined one. */
+  readonly cluster: RecordFile<ClusterRecord>
   readonly certificate: NodeCertificate | undefined
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
 }
 
-/** The catalog from the time before the node had a cluster. */
-const OLD_FOLDER = 'catalog'
-const REMEMBER_EVERY_MS = 5_000
+/** The instance plane, from which the catalog learns the other nodes. */
+export interface InstanceCluster {
+  readonly view: ClusterView
+  /** Resolves when the node has met its peers, and none of them has its id. */
+  readonly booted: Promise<void>
+}
+
+const LOOK_EVERY_MS = 1_000
+const HURRY_EVERY_MS = 250
 /** How long a start waits for the catalog. Service discovery does not need it. */
-const BEGINS_WITHIN_MS = 15_000
+const BEGINS_WITHIN_MS = { withMember: 15_000, without: 5_000 }
+const NO_MAJORITY =
+  'The catalog has no majority. Start its other members; if they are lost for good, run "rollcall members recover" against a remaining one.'
 
 export class MemberCatalog implements Actor, AsyncDisposable {
   readonly membership: Membership
+  readonly neighbours: Neighbours
   /** Connects other nodes to the member of this node. */
   readonly door: TunnelDoor
-  readonly #options: MemberCatalogOptions
-  readonly #file: ClusterFile
   /** Undefined on a node without `--raft`. */
-  readonly #member: OwnMember | undefined
-  readonly #look: LeaderLook | undefined
+  readonly local: LocalMember | undefined
+  /** Resolves when the engine can reach the catalog, or after a limit. */
+  readonly begun: Promise<void>
+  readonly #options: MemberCatalogOptions
   readonly #tunnel: Tunnel
   readonly #sockets: SocketFolder
   readonly #any: AnyMember
-  readonly #others: OtherClusters
-  /** Undefined without `--raft`, and before the start. */
-  #entry: Entry | undefined
-  #record: ClusterRecord | undefined
-  #view: ClusterView | undefined
-  #followed: () => void = () => {}
-  readonly #isFollowing = new Promise<void>((resolve) => {
-    this.#followed = resolve
-  })
-  #begun: () => void = () => {}
-  /** Resolves when the engine can reach the catalog, or after a limit. */
-  readonly begun = new Promise<void>((resolve) => {
-    this.#begun = resolve
-  })
+  readonly #memory: ClusterMemory
+  readonly #content: MemberContent
+  readonly #followed = deferred<InstanceCluster>()
+  readonly #entered = deferred<void>()
+  readonly #warned = new Set<string>()
+  #ruling: Ruling | undefined
+  #hasMajority = false
 
-  private constructor(options: MemberCatalogOptions, parts: Parts) {
-    const { config, folder, record, certificate, clock } = options
+  private constructor(options: MemberCatalogOptions, { settings, neighbours, ...parts }: Parts) {
+    const { config, certificate, clock } = options
+    const process = settings && new OwnMember(settings)
     this.#options = options
-    this.#file = new ClusterFile(folder)
-    this.#record = record
-    this.#member = parts.member
-    this.#look = parts.member && new LeaderLook(parts.member.url, clock)
+    this.neighbours = neighbours
     this.#tunnel = parts.tunnel
     this.#sockets = parts.sockets
-    this.door = new TunnelDoor({
-      ...options,
-      place: () => this.place,
-      node: config.id,
-      member: () => this.#socket,
-      isCertificateRequired: this.isSecretRequired,
-    })
-    this.#any = new AnyMember(this.endpoints, clock)
-    this.#others = new OtherClusters({
-      ...options,
-      own: () => this.mark,
-      members: () => this.#view?.members() ?? [],
-    })
+    this.#any = new AnyMember([...(process ? [process.url] : []), parts.tunnel.url], clock)
+    this.#memory = new ClusterMemory({ ...options, neighbours, prefix: config.etcdPrefix })
     this.membership = new Membership({
       ask: this.#any.ask,
       prefix: config.etcdPrefix,
       scheme: certificate ? 'https' : 'http',
+      isRunning: (member) => this.#isRunning(member),
     })
+    this.#content = new MemberContent(options)
+    this.local =
+      process &&
+      new LocalMember(
+        {
+          ...options,
+          settings,
+          neighbours,
+          membership: this.membership,
+          memory: this.#memory,
+          content: this.#content,
+          history: () => readHistory(this.#any.ask, config.etcdPrefix),
+          onEntered: this.#entered.resolve,
+        },
+        process,
+      )
+    this.door = new TunnelDoor({
+      ...options,
+      place: () => placeOf(options),
+      node: config.id,
+      member: () => (this.local?.hasLeader === true ? this.local.process.url : undefined),
+      isCertificateRequired: this.isSecretRequired,
+    })
+    this.begun = this.#followed.promise
+      .then(({ booted }) => booted)
+      .then(() => this.#entered.promise)
   }
 
-  /** Throws if the node cannot run a member. Starts nothing. */
+  /** Throws if the options or the folder do not allow a member. Starts nothing. */
   static async open(options: MemberCatalogOptions): Promise<MemberCatalog> {
-    const settings = await memberSettings(options)
+    const given = await memberSettings(options)
     const sockets = await SocketFolder.open(options.folder, options.clock)
-    const folder = sockets.path
-    const member = settings && new OwnMember({ ...settings, sockets: folder })
-    // Connections only arrive when the catalog exists.
-    const parts: { catalog?: MemberCatalog } = {}
+    const neighbours = new Neighbours(options)
     const tunnel = await Tunnel.open({
       ...options,
-      folder,
-      addresses: () => parts.catalog?.others ?? [],
-      place: () => parts.catalog?.place ?? { zone: options.config.zone, cluster: '' },
+      folder: sockets.path,
+      addresses: () => neighbours.doors,
+      place: () => placeOf(options),
     })
-    parts.catalog = new MemberCatalog(options, { member, tunnel, sockets })
-    return parts.catalog
+    const settings = given && { ...given, sockets: sockets.path }
+    const catalog = new MemberCatalog(options, { settings, neighbours, tunnel, sockets })
+    try {
+      await catalog.#open()
+      return catalog
+    } catch (error) {
+      await catalog[Symbol.asyncDispose]()
+      throw error
+    }
   }
 
-  /** For the engine, in the order of preference. */
-  get endpoints(): readonly string[] {
-    return [...(this.#member ? [this.#member.url] : []), this.#tunnel.url]
-  }
-
-  /** What the log calls the endpoints, whose paths mean nothing to an operator. */
-  get names(): ReadonlyMap<string, string> {
-    const own = this.#member?.url
-    return new Map([
-      ...(own === undefined ? [] : [[own, 'this node'] as const]),
+  /** How the engine reaches the members, and what it has to know about this node. */
+  get engineOptions(): Pick<EtcdEngineOptions, 'access' | 'own'> {
+    // The paths mean nothing to an operator who reads the log.
+    const names = new Map([
+      ...(this.local ? [[this.local.process.url, 'this node'] as const] : []),
       [this.#tunnel.url, 'other nodes'],
     ])
+    return {
+      access: { endpoints: [...names.keys()], names },
+      own: {
+        tls: this.#options.certificate,
+        refusal: () => (this.#ruling && 'reason' in this.#ruling ? this.#ruling.reason : undefined),
+        isDisplaced: () => this.#ruling?.kind === 'displaced',
+        obstacle: () => this.#obstacle,
+        remembered: () => this.#members,
+      },
+    }
   }
 
   /** The member of this node; undefined without `--raft`. */
-  get own(): OwnMemberStatus | undefined {
-    return this.#member?.status()
+  get own(): (OwnMemberStatus & { readonly problem: string | undefined }) | undefined {
+    return this.local && { ...this.local.process.status(), problem: this.local.keeper.problem }
   }
 
   /** The certificate of this node; undefined if the cluster has no secret. */
@@ -178,17 +191,9 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     return this.#options.certificate
   }
 
-  /** The addresses of nodes from which this node learns the others. */
-  get seeds(): readonly string[] {
-    return [...new Set([...this.#options.config.join, ...(this.#record?.nodes ?? [])])]
-  }
-
-  /** The addresses of the other nodes, in the order in which to try them. */
-  get others(): readonly string[] {
-    const alive = (this.#view?.members() ?? []).filter(
-      ({ self, state }) => !self && state === 'alive',
-    )
-    return [...new Set([...alive.map(({ address }) => address), ...this.seeds])]
+  /** The ids of the nodes with a vote, also while they have no majority. */
+  get voters(): readonly string[] {
+    return this.#members.filter(({ isLearner }) => !isLearner).map(({ name }) => name)
   }
 
   /** A token of clients never admits a node. */
@@ -197,164 +202,182 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     return token !== undefined || clusterSecret !== undefined
   }
 
-  /** Returns the node whose member leads, unless it is this one or unknown. */
-  async otherLeader(): Promise<OtherNode | undefined> {
-    const { config, certificate } = this.#options
-    const leader = await this.membership.leader()
-    const member = this.#view?.members().find(({ id }) => id === leader)
-    if (!member || leader === config.id) return undefined
-    return { address: member.address, certificate }
-  }
-
   /** The cluster of this node; undefined until this node has joined it. */
-  get mark(): ClusterMark | undefined {
-    return this.#record
+  get mark(): ClusterRecord | undefined {
+    return this.#options.cluster.value
   }
 
-  /** Why the catalog must not change: the node is connected to an older cluster. */
-  get refusal(): string | undefined {
-    return this.#others.refusal
+  /** Whether the node has changed to another cluster, and has to start again for its catalog. */
+  get hasChangedCluster(): boolean {
+    return this.#ruling?.kind === 'follow'
   }
 
-  /** Why this node does not reach the catalog, if it is known. */
-  get obstacle(): string | undefined {
-    if (this.#entry) return this.#entry.waitsFor
-    const { problem } = this.#tunnel
-    return problem && `No other node connects this one to the catalog (${problem}).`
-  }
-
-  get place(): TunnelPlace {
-    return { zone: this.#options.config.zone, cluster: this.token }
-  }
-
-  /** Identifies the cluster; empty until this node has joined it. */
-  get token(): string {
-    return this.#record?.token ?? ''
-  }
-
-  /** Makes the member of this node the only one of its cluster. */
+  /** Makes the member of this node the only one of its cluster. Rejects as `assertMayRecover`. */
   async recover(): Promise<void> {
-    await this.#member?.recover()
+    const [hasMajority, round] = await Promise.all([this.#refresh(), this.neighbours.ask()])
+    const reports = round.reports.filter(({ mark }) => mark?.token === this.mark?.token)
+    const { id } = this.#options.config
+    assertMayRecover({ id, own: this.local?.view, hasMajority, voters: this.voters, reports })
+    await this.local?.keeper.recover()
   }
 
-  /** Uses the nodes of the instance plane from now on. A node without data needs them. */
-  follow(view: ClusterView): void {
-    this.#view = view
-    this.#followed()
+  /** Uses the nodes of the instance plane from now on. Nothing starts before. */
+  follow(cluster: InstanceCluster): void {
+    this.neighbours.view = cluster.view
+    this.#followed.resolve(cluster)
   }
 
-  /** Finds or founds the cluster, and runs the member of this node. */
+  /** Runs the member of this node. Also resolves when the node has changed to another cluster. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options
-    const cancel = clock.after(BEGINS_WITHIN_MS, this.#begun)
-    const entry = this.#member && this.#createEntry(this.#member)
-    this.#entry = entry
-    if ((await this.#member?.hasData()) !== true) {
-      await Promise.race([this.#isFollowing, untilAborted(signal)])
-    }
+    const stopped = untilAborted(signal)
+    const cluster = await Promise.race([this.#followed.promise, stopped])
+    const sinceMs = clock.monotonicMs()
+    // A second process with the id or the folder of a running node must not touch the catalog.
+    await Promise.race([cluster?.booted, stopped])
+    if (signal.aborted) return
+    const { local } = this
+    const withinMs = local ? BEGINS_WITHIN_MS.withMember : BEGINS_WITHIN_MS.without
+    const cancel = clock.after(sinceMs + withinMs - clock.monotonicMs(), this.#entered.resolve)
     try {
-      await entry?.begin(signal)
+      // If the others have recovered the catalog, the old members must not continue theirs.
+      if (local?.keeper.hasData === true) await this.#look()
+      if (this.hasChangedCluster) return
+      await together(
+        { run: (stop) => this.#remember(stop) },
+        { run: (stop) => this.#compare(stop) },
+        this.#sockets,
+        ...(local ? [{ run: (stop: AbortSignal) => local.run(sinceMs, stop) }] : []),
+      ).run(signal)
     } finally {
-      // After a failed start, the timer would keep the process alive.
       cancel()
     }
-    this.#begun()
-    if (signal.aborted) return
-    const keeper: Actor = {
-      run: async (stop) => {
-        await entry?.settle(stop)
-        await this.#remember(stop)
-      },
-    }
-    await together(
-      keeper,
-      this.#sockets,
-      this.#others,
-      ...(this.#member && this.#look ? [this.#look, this.#member] : []),
-    ).run(signal)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#any[Symbol.dispose]()
-    await this.#member?.close()
+    await this.local?.process.close()
     await this.#tunnel[Symbol.asyncDispose]()
     await this.#sockets[Symbol.asyncDispose]()
   }
 
-  get #socket(): string | undefined {
-    return this.#look?.hasLeader === true ? this.#member?.url : undefined
+  async #open(): Promise<void> {
+    await this.#content.open()
+    if (!this.local && this.#content.hasOwnCatalog) throw this.#content.ownCatalogRefusal()
+    await this.local?.open()
   }
 
-  #createEntry(member: OwnMember): Entry {
-    const { config, folder, clock, log } = this.#options
-    const raft = advertisedRaft(config)
-    return new Entry({
-      candidate: { id: config.id, raft },
-      mustJoin: this.seeds.length > 0,
-      member: {
-        hasData: () => member.hasData(),
-        begin: (how) => member.begin(how, this.#moveOld()),
-        discard: () => rm(join(folder, MEMBER_FOLDER), { recursive: true, force: true }),
-      },
-      assertNoCatalog: () => assertNoCatalog(this.#oldCatalog),
-      membership: this.membership,
-      hasReachedOthers: () => this.#tunnel.hasConnected,
-      problem: () => this.#tunnel.problem,
-      clock,
-      log,
-    })
+  get #members(): readonly EtcdMember[] {
+    const { members } = this.#memory
+    return members.length === 0 && this.local?.keeper.hasData === true
+      ? this.local.members
+      : members
   }
 
-  get #oldCatalog(): OldCatalogOptions {
-    const { folder, clock, random, log } = this.#options
-    return { folder: join(folder, OLD_FOLDER), clock, random, log }
+  /** Why this node does not reach the catalog. */
+  get #obstacle(): string {
+    const { problem } = this.#tunnel
+    if (this.local)
+      return (
+        this.local.keeper.problem ??
+        (this.mark
+          ? NO_MAJORITY
+          : 'The nodes are founding their catalog; try again in a few seconds.')
+      )
+    const details = problem === undefined ? '' : ` (${problem})`
+    return `No other node connects this one to the catalog${details}. Start the nodes with --raft, or correct --join.`
   }
 
-  /** Returns how the catalog of this node moves into the cluster that it founds. */
-  #moveOld(): Prepare | undefined {
-    const old = this.#oldCatalog
-    if (this.#record || !existsSync(old.folder)) return undefined
-    const { config } = this.#options
-    return async (url) => {
-      const place = { url, prefix: config.etcdPrefix, node: config.id }
-      await moveCatalog({ ...old, ...place, openOld: () => openLmdbEngine(old) })
+  async #remember(signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#options
+    const warnings = withoutRepeats(log, clock)
+    const stopped = untilAborted(signal)
+    const refresh = () =>
+      this.#refresh().catch((error: unknown) => {
+        warnings.warn({ reason: problemOf(error) }, 'cannot save the state of the cluster')
+      })
+    do await Promise.race([refresh(), stopped])
+    while (await clock.sleep(this.#hasMajority ? LOOK_EVERY_MS : HURRY_EVERY_MS, signal))
+  }
+
+  /** Returns whether the catalog has a majority. */
+  async #refresh(): Promise<boolean> {
+    // The file would hide that catalog.
+    if (this.#content.hasOwnCatalog) return false
+    this.#hasMajority = await this.#memory.refresh(this.#any)
+    if (this.#hasMajority && !this.local) this.#entered.resolve()
+    return this.#hasMajority
+  }
+
+  async #compare(signal: AbortSignal): Promise<void> {
+    do await this.#look()
+    while (!this.hasChangedCluster && (await this.#options.clock.sleep(LOOK_EVERY_MS, signal)))
+  }
+
+  async #look(): Promise<void> {
+    const isCalm = this.#hasMajority && this.local?.hasLeader !== false && !this.#ruling
+    if (!isCalm || this.neighbours.isOutdated) await this.neighbours.ask()
+    await this.#obey(this.#judge())
+  }
+
+  #judge(): Ruling | undefined {
+    const { mark, local, neighbours } = this
+    if (!mark || mark.hasStrayMember === true) return undefined
+    const hasData = local?.keeper.hasData === true
+    const data = hasData ? { recoveredAtMs: local.view.recoveredAt ?? 0 } : undefined
+    const members = this.#memory.members.map(({ name }) => name).filter((name) => name !== '')
+    return judgeRivals({ id: this.#options.config.id, mark, members, data }, neighbours.reports)
+  }
+
+  async #obey(ruling: Ruling | undefined): Promise<void> {
+    const { log } = this.#options
+    if (ruling?.kind === 'superseded') await this.local?.keeper.supersede()
+    if (ruling?.kind === 'follow') {
+      await this.#memory.adopt(ruling.by, this.local?.keeper.hasData === true)
+      log.warn({ node: ruling.by.node }, 'this node starts again to join the catalog of the others')
+    }
+    this.#ruling = ruling
+    if (!ruling) this.#warnOfRivals()
+  }
+
+  /** The other cluster reports the problem itself, when it refuses writes. */
+  #warnOfRivals(): void {
+    const { mark } = this
+    for (const other of this.neighbours.reports) {
+      if (!mark || !isRival(other, { mark }) || this.#warned.has(other.mark.token)) continue
+      this.#warned.add(other.mark.token)
+      const { node, address } = other
+      const reason = `The node "${node}" has founded a cluster of its own, which accepts no writes while it is connected to this one. If it does not join this cluster by itself, its log says what to do.`
+      this.#options.log.warn({ node, address, reason }, 'a peer is in another cluster')
     }
   }
 
-  /** The addresses of the other members, also of lost ones. At its start, a node has not met any. */
-  #known(): string[] {
-    const others = (this.#view?.members() ?? []).filter(
-      ({ self, state }) => !self && state !== 'removed',
+  /** The node of a member that has moved answers before the others know the new address. */
+  async #isRunning(member: EtcdMember): Promise<boolean> {
+    const { certificate: tls } = this.#options
+    const { reports } = await this.neighbours.ask()
+    const isReported = reports.some(
+      ({ member: other }) => other?.memberId === nameOf(member.ID) && other.state !== 'removed',
     )
-    if (others.length === 0) return [...(this.#record?.nodes ?? [])]
-    return others.map(({ address }) => address)
-  }
-
-  /** Keeps the file with the other nodes up to date. */
-  async #remember(signal: AbortSignal): Promise<void> {
-    const { clock, config } = this.#options
-    let mark: ClusterMark | undefined
-    do {
-      const { token, foundedAtMs } = this.#record ?? {
-        token: randomUUID(),
-        foundedAtMs: clock.wallMs(),
-      }
-      try {
-        // The other nodes read the mark in etcd, so it is valid even if the file has another.
-        mark ??= await markCluster(this.#any.ask, config.etcdPrefix, { token, foundedAtMs })
-        const record = { ...mark, nodes: this.#known() }
-        if (isDeepStrictEqual(record, this.#record)) continue
-        await this.#file.write(record)
-        this.#record = record
-      } catch (error) {
-        if (!(error instanceof EtcdFailure)) throw error
-      }
-    } while (await clock.sleep(REMEMBER_EVERY_MS, signal))
+    return isReported || (await isRunningAt(member, { tls }))
   }
 }
 
 interface Parts {
-  readonly member: OwnMember | undefined
+  readonly settings: OwnMemberOptions | undefined
+  readonly neighbours: Neighbours
   readonly tunnel: Tunnel
   readonly sockets: SocketFolder
+}
+
+function placeOf({ config, cluster }: MemberCatalogOptions): TunnelPlace {
+  return { zone: config.zone, cluster: cluster.value?.token ?? '' }
+}
+
+function deferred<T>(): { readonly promise: Promise<T>; readonly resolve: (value: T) => void } {
+  let resolve: (value: T) => void = () => {}
+  const promise = new Promise<T>((settle) => {
+    resolve = settle
+  })
+  return { promise, resolve }
 }

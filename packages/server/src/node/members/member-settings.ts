@@ -4,14 +4,15 @@
  * @module
  */
 
-import { lookup } from 'node:dns/promises'
+import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { invalidArgument } from '@rollcall/protocol'
-import { isSystemError, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { isSystemError, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import {
+  assertMayLaunch,
   findEtcd,
   isUntested,
   launchProblem,
@@ -27,42 +28,47 @@ export interface MemberSettingsOptions {
   readonly folder: string
   readonly certificate: NodeCertificate | undefined
   readonly clock: Clock
-  readonly random: Random
   readonly log: Logger
 }
 
-export { MEMBER_FOLDER }
-
 const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '[::]'])
 
-/** Returns undefined for a node without `--raft`. */
+/**
+ * Returns undefined for a node without `--raft`. Throws if a node that has never had a member lacks the
+ * program. For any other node, that is a failure of its member, which does not end the node.
+ */
 export async function memberSettings(
   options: MemberSettingsOptions,
 ): Promise<Omit<OwnMemberOptions, 'sockets'> | undefined> {
-  const { config, folder, certificate: tls, clock, random, log } = options
+  const { config, folder, certificate: tls, clock, log } = options
   const { id: name, raft, etcdBin: configured } = config
   if (raft === undefined) return undefined
   const member = join(folder, MEMBER_FOLDER)
-  const program = await findEtcd({
-    configured,
-    path: process.env['PATH'] ?? '',
-    folders: downloadFolders(fileURLToPath(import.meta.url)),
-    fits: async (found) =>
-      (await launchProblem({ folder: member, program: found, tls })) === undefined,
-    system: { platform: process.platform, osRelease: await textOf('/etc/os-release') },
-  })
-  if (isUntested(program.version)) {
-    log.warn({ version: program.version }, 'this release of etcd is newer than the tested ones')
+  const warnings = withoutRepeats(log, clock)
+  const program: OwnMemberOptions['program'] = async () => {
+    const found = await findEtcd({
+      configured,
+      path: process.env['PATH'] ?? '',
+      folders: downloadFolders(fileURLToPath(import.meta.url)),
+      fits: async (one) =>
+        (await launchProblem({ folder: member, program: one, tls })) === undefined,
+      system: { platform: process.platform, osRelease: await textOf('/etc/os-release') },
+    })
+    const { version } = found
+    if (isUntested(version))
+      warnings.warn({ version }, 'this release of etcd is newer than the tested ones')
+    await assertMayLaunch({ folder: member, program: found, tls })
+    return found
   }
+  if (!existsSync(member)) await program()
   return {
     name,
     folder: member,
-    listen: await listenAddress(raft),
+    listen: raft,
     advertise: advertisedRaft(config),
     program,
     ...(tls && { tls }),
     clock,
-    random,
     log,
   }
 }
@@ -76,15 +82,8 @@ async function textOf(file: string): Promise<string> {
   }
 }
 
-/** etcd listens only at IP addresses. */
-async function listenAddress(raft: string): Promise<string> {
-  const { hostname, port } = new URL(`http://${raft}`)
-  const { address, family } = await lookup(hostname.replace(/^\[|\]$/g, ''))
-  return family === 6 ? `[${address}]:${port}` : `${address}:${port}`
-}
-
 /** The address at which other members reach this one. */
-export function advertisedRaft({ raft = '', advertise }: MemberSettingsOptions['config']): string {
+function advertisedRaft({ raft = '', advertise }: MemberSettingsOptions['config']): string {
   const { hostname, port } = new URL(`http://${raft}`)
   if (!ALL_INTERFACES.has(hostname)) return raft
   if (advertise !== undefined) return `${new URL(`http://${advertise}`).hostname}:${port}`

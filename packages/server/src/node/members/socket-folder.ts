@@ -1,5 +1,5 @@
 /**
- * The folder with the unix sockets of a node: that of its member, and that of the tunnel.
+ * The folder with the unix sockets of a node: those of its member, its tunnel and its relays.
  *
  * It is below the temporary folder of the system, because systems limit the path of a socket to
  * about 100 bytes. Only the user of the node can open it, so the sockets need no other protection.
@@ -19,7 +19,9 @@ import { isSystemError, type Actor, type Clock } from '@rollcall/runtime'
 const FILE = 'sockets'
 const PATTERN = /^\/.*\/rollcall-\w{6}$/
 const PATH_MAX_BYTES = 100
-const LONGEST_NAME = 'tunnel.sock'
+const TUNNEL = 'tunnel.sock'
+/** The stable name of a member. */
+const LONGEST_NAME = '0123456789abcdef:1'
 const TOUCH_EVERY_MS = 3_600_000
 
 export class SocketFolder implements Actor, AsyncDisposable {
@@ -79,7 +81,7 @@ async function removeOld(file: string): Promise<void> {
 }
 
 async function isServed(path: string): Promise<boolean> {
-  const connection = connect(join(path, LONGEST_NAME))
+  const connection = connect(join(path, TUNNEL))
   try {
     await once(connection, 'connect')
     return true

@@ -1,12 +1,14 @@
 /**
- * The identity of a cluster whose nodes run its members. It is stored in etcd, so all nodes of the
- * cluster have the same one.
+ * The identity and the history of a cluster whose nodes run its members. They are stored in etcd, so
+ * all nodes of the cluster have the same ones.
  *
  * @module
  */
 
 import { invariant } from '@rollcall/runtime'
-import { RESULT, TARGET } from '../messages.ts'
+import { decodeGeneration } from '../generation.ts'
+import { Keyspace } from '../keyspace.ts'
+import { RESULT, TARGET, type EtcdMember } from '../messages.ts'
 import { METHODS } from '../methods.ts'
 import type { Ask } from './membership.ts'
 
@@ -17,13 +19,46 @@ export interface ClusterMark {
   readonly foundedAtMs: number
 }
 
-/** Returns the mark of the cluster. A new cluster gets `fresh`. Rejects with an `EtcdFailure`. */
-export async function markCluster(
+/** What members only report with a majority, so that their nodes have to remember it. */
+export interface ClusterState {
+  readonly mark: ClusterMark
+  readonly members: readonly EtcdMember[]
+}
+
+/** The same about the data of one member. */
+export interface MemberHistory {
+  /** Added to the revisions of etcd. */
+  readonly base: number
+  /** The time of the last recovery; 0 if there was none. */
+  readonly recoveredAtMs: number
+}
+
+/** A new cluster gets the mark `fresh`. Needs a majority, and rejects with an `EtcdFailure`. */
+export async function readCluster(
   ask: Ask,
   prefix: string,
   fresh: ClusterMark,
-): Promise<ClusterMark> {
+): Promise<ClusterState> {
+  const mark = await markCluster(ask, prefix, fresh)
+  return { mark, members: (await ask(METHODS.memberList, {})).members }
+}
+
+/** Needs a majority, and rejects with an `EtcdFailure`. */
+export async function readHistory(ask: Ask, prefix: string): Promise<MemberHistory> {
+  const { generation, recovered } = new Keyspace(prefix)
+  const success = [generation, recovered].map((key) => ({ request_range: { key } }))
+  const { responses } = await ask(METHODS.txn, { compare: [], success })
+  const [active, last] = responses.map(({ response_range: range }) => range?.kvs[0])
+  return {
+    base: active ? decodeGeneration(active).base : 0,
+    recoveredAtMs: Number(last?.value.toString() ?? 0),
+  }
+}
+
+async function markCluster(ask: Ask, prefix: string, fresh: ClusterMark): Promise<ClusterMark> {
   const key = Buffer.from(`${prefix}/!cluster`)
+  const [known] = (await ask(METHODS.range, { key })).kvs
+  if (known) return JSON.parse(known.value.toString()) as ClusterMark
   const value = Buffer.from(JSON.stringify(fresh))
   const { succeeded, responses } = await ask(METHODS.txn, {
     compare: [{ key, result: RESULT.equal, target: TARGET.create, create_revision: 0 }],

@@ -5,8 +5,8 @@
  */
 
 import { join } from 'node:path'
-import { PRIVATE_NAME } from './client-socket.ts'
-import { isFrom } from './find-etcd.ts'
+import { METRICS_NAME, PEER_NAME, PRIVATE_NAME } from './client-socket.ts'
+import { isFrom } from './releases.ts'
 
 /** How a member starts. etcd ignores the cluster if its folder contains data. */
 export type MemberStart =
@@ -25,8 +25,8 @@ export type MemberStart =
 
 export interface InitialMember {
   readonly name: string
-  /** `HOST:PORT` of its raft port. */
-  readonly raft: string
+  /** One of its URLs. A member with several is listed once for each. */
+  readonly url: string
 }
 
 export interface EtcdSettings {
@@ -52,13 +52,14 @@ export const FILES = {
 export function etcdArguments(settings: EtcdSettings, start: MemberStart): readonly string[] {
   const { name, folder, listen, advertise, hasTls, quotaBytes } = settings
   const url = (raft: string) => `${hasTls ? 'https' : 'http'}://${raft}`
-  const members = start.kind === 'join' ? start.initialCluster : [{ name, raft: advertise }]
+  const members = start.kind === 'join' ? start.initialCluster : [{ name, url: url(advertise) }]
   const options = {
     name,
     'data-dir': join(folder, FILES.data),
-    'listen-peer-urls': url(listen),
+    'listen-peer-urls': `${url(listen)},unix://${PEER_NAME}`,
+    'listen-metrics-urls': `unix://${METRICS_NAME}`,
     'initial-advertise-peer-urls': url(advertise),
-    'initial-cluster': members.map((member) => `${member.name}=${url(member.raft)}`).join(','),
+    'initial-cluster': members.map((member) => `${member.name}=${member.url}`).join(','),
     'initial-cluster-state': start.kind === 'join' ? 'existing' : 'new',
     ...('token' in start && { 'initial-cluster-token': start.token }),
     ...(start.kind === 'recover' && { 'force-new-cluster': 'true' }),
@@ -70,6 +71,8 @@ export function etcdArguments(settings: EtcdSettings, start: MemberStart): reado
     'auto-compaction-retention': '1h',
     'quota-backend-bytes': String(quotaBytes),
     'snapshot-count': '10000',
+    // The default of later releases. Without it, a member that returns deposes the leader.
+    ...(!isFrom(settings.version, '3.5') && { 'pre-vote': 'true' }),
     logger: 'zap',
     'log-outputs': 'stderr',
     'log-level': 'warn',

@@ -9,13 +9,12 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
 import type { Clock, Logger } from '@rollcall/runtime'
-import { PRIVATE_NAME } from './client-socket.ts'
 import { LastWords } from './last-words.ts'
 
 /**
  * Runs when this process has ended without stopping etcd. The working folder is that of the sockets.
  */
-const CLEANUP = `kill -9 $$; rm -f *.sock ${PRIVATE_NAME}; rmdir "$PWD"`
+const CLEANUP = `kill -9 $$; rm -f *.sock *:1; rmdir "$PWD"`
 /**
  * The shell becomes etcd, so signals and the exit code need no translation. A second shell reads a
  * pipe that only this process holds, and cleans up when the pipe closes. A line in the pipe ends

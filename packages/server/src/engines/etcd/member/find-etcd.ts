@@ -12,8 +12,6 @@ import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
 import { installHint, type System } from './install-hint.ts'
 import { isFrom, isUntested, OLDEST_RELEASE } from './releases.ts'
 
-export { isFrom }
-
 const ANSWERS_WITHIN_MS = 10_000
 
 export interface FindEtcdOptions {

@@ -1,10 +1,12 @@
 import { execFileSync } from 'node:child_process'
 import { statSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import { systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { METHODS } from '../methods.ts'
-import type { OwnMemberOptions } from './own-member.ts'
+import { MemberLook, type MemberFacts } from './member-look.ts'
+import type { OwnMember, OwnMemberOptions } from './own-member.ts'
 import {
   ask,
   FOUND,
@@ -33,7 +35,7 @@ test.each(RELEASES)('%s: stops when the cluster has removed the member', async (
   const running = run(member)
   await until('the cluster removes it', () => ask(founder.url, METHODS.memberRemove, { ID }))
   await until('it has stopped', () => member.status().state === 'removed' || undefined)
-  expect(member.status().restarts).toBe(0)
+  expect(await member.ended()).toMatchObject({ details: { reason: 'member_removed' } })
   await running[Symbol.asyncDispose]()
 
   const again = second.open()
@@ -43,23 +45,37 @@ test.each(RELEASES)('%s: stops when the cluster has removed the member', async (
   expect(again.status().state).toBe('removed')
 })
 
-test('a restart without a majority resolves, and the member answers when the others run', async () => {
-  const first = await memberHome()
-  const founder = first.open()
-  await founder.begin(FOUND)
-  const second = await memberHome({ name: 'n2' })
-  const member = second.open()
-  await joinCluster(member, second.raft, { url: founder.url, name: 'n1', raft: first.raft })
-  await Promise.all([founder.close(), member.close()])
+test.each(RELEASES)(
+  '%s: without a majority, a member starts and says how current it is',
+  async (release) => {
+    const first = await memberHome({ release })
+    const founder = first.open()
+    await founder.begin(FOUND)
+    const second = await memberHome({ release, name: 'n2' })
+    const member = second.open()
+    await joinCluster(member, second.raft, { url: founder.url, name: 'n1', raft: first.raft })
+    await put(founder.url, 'last')
+    const before = await factsOf(founder)
+    expect(before).toMatchObject({ hasLeader: true, revision: 2 })
+    await Promise.all([founder.close(), member.close()])
 
-  const alone = first.open()
-  await alone.begin({ kind: 'restart' })
-  expect(alone.status().state).toBe('starting')
-  run(alone)
-  await second.open().begin({ kind: 'restart' })
-  await until('the first one answers', () => alone.status().state === 'running' || undefined)
-  await put(alone.url, 'together')
-})
+    const alone = first.open()
+    await alone.begin({ kind: 'restart' })
+    expect(alone.status().state).toBe('starting')
+    const ids = ({ members }: MemberFacts) => members.map(({ ID }) => ID)
+    const after = await until('it has read its log', async () => {
+      const facts = await factsOf(alone)
+      return facts.revision === before.revision ? facts : undefined
+    })
+    expect(after.hasLeader).toBe(false)
+    expect(ids(after)).toEqual(ids(before))
+    expect(ids(after)).toContain(before.id)
+    run(alone)
+    await second.open().begin({ kind: 'restart' })
+    await until('the first one answers', () => alone.status().state === 'running' || undefined)
+    await put(alone.url, 'together')
+  },
+)
 
 test.each(RELEASES)('%s: members accept only certificates of their authority', async (release) => {
   // The members connect from another address than that of the certificate, as behind a NAT.
@@ -79,9 +95,9 @@ test.each(RELEASES)('%s: members accept only certificates of their authority', a
 
   const third = await memberHome({ release, host, name: 'n3', tls: foreign })
   const initialCluster = [
-    { name: 'n1', raft: first.raft },
-    { name: 'n2', raft: second.raft },
-    { name: 'n3', raft: third.raft },
+    { name: 'n1', url: `https://${first.raft}` },
+    { name: 'n2', url: `https://${second.raft}` },
+    { name: 'n3', url: `https://${third.raft}` },
   ]
   const peerURLs = [`https://${third.raft}`]
   await until('the cluster accepts a learner', () =>
@@ -92,6 +108,15 @@ test.each(RELEASES)('%s: members accept only certificates of their authority', a
     stranger.begin({ kind: 'join', token: FOUND.token, initialCluster }),
   ).rejects.toMatchObject({ details: { reason: 'member_failed' } })
 })
+
+async function factsOf({ url }: OwnMember): Promise<MemberFacts> {
+  using look = new MemberLook({
+    url,
+    sockets: dirname(url.slice('unix:'.length)),
+    clock: systemClock,
+  })
+  return await look.facts()
+}
 
 /** Creates a certificate that is its own authority. */
 function certificate(host: string): NonNullable<OwnMemberOptions['tls']> {

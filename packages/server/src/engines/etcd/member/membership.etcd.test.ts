@@ -1,12 +1,12 @@
-import { start, systemClock } from '@rollcall/runtime'
+import { systemClock } from '@rollcall/runtime'
 import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { EtcdMembers } from '../../../testing/etcd-members.ts'
 import { Endpoint } from '../endpoint.ts'
 import { spanOf } from '../keyspace.ts'
 import { METHODS } from '../methods.ts'
-import { LeaderLook } from './leader-look.ts'
 import { Membership, type Ask } from './membership.ts'
+import { isRunningAt } from './raft-api.ts'
 
 async function setUp(count = 1) {
   const etcd = await EtcdMembers.start({ members: count })
@@ -17,7 +17,13 @@ async function setUp(count = 1) {
         endpoint.call(method, request, { timeoutMs: 3_000, token: undefined }),
   )
   const memberships = asks.map(
-    (ask) => new Membership({ ask, prefix: '/rollcall', scheme: 'http' }),
+    (ask) =>
+      new Membership({
+        ask,
+        prefix: '/rollcall',
+        scheme: 'http',
+        isRunning: (member) => isRunningAt(member, {}),
+      }),
   )
   const [first] = memberships
   const [ask] = asks
@@ -45,7 +51,7 @@ test('adds one member for a node, however often it asks', async () => {
   const candidate = { id: 'n2', raft: await freeAddress() }
   const first = await t.membership.add(candidate)
   expect(first.initialCluster.map(({ name }) => name).toSorted()).toEqual(['m0', 'n2'])
-  expect(first.initialCluster).toContainEqual({ name: 'n2', raft: candidate.raft })
+  expect(first.initialCluster).toContainEqual({ name: 'n2', url: `http://${candidate.raft}` })
   expect(await t.membership.add(candidate)).toEqual(first)
 })
 
@@ -68,10 +74,12 @@ test('rejects changes that would leave no voter, and unknown nodes', async () =>
   expect(await t.membership.remove('n9')).toBe(false)
 })
 
-test('replaces the member of a node that has lost its data', async () => {
+test('replaces the member of a node that has lost its data, but not one that runs', async () => {
   await using t = await setUp(3)
   const lost = (await t.membership.list()).find(({ name }) => name === 'm2')
   const url = lost?.peerURLs[0] ?? ''
+  const twin = { id: 'm2', raft: await freeAddress() }
+  await expect(t.membership.add(twin)).rejects.toEqual(refused('already_exists'))
   await t.etcd.members[2]?.kill()
   const candidate = { id: 'm2', raft: url.replace('http://', '') }
   await until('the others accept the change', () => t.membership.add(candidate))
@@ -98,12 +106,23 @@ test('hands the leadership over through the member that leads', async () => {
   })
 })
 
-test('a member without a majority has no leader', async () => {
-  await using t = await setUp(2)
-  const [url = ''] = t.etcd.endpoints
-  const look = new LeaderLook(url, systemClock)
-  await using _running = start(look)
-  await until('the member has a leader', () => look.hasLeader || undefined)
-  await t.etcd.members[1]?.kill()
-  await until('the leader is lost', () => !look.hasLeader || undefined)
+test('a member that takes the address of another one leaves it only its stable name', async () => {
+  await using t = await setUp(3)
+  const [mover, other] = await t.membership.list()
+  if (!mover || !other) throw new Error('there are three members')
+  const [url = ''] = other.peerURLs
+  await t.membership.move({ ID: mover.ID, raft: url.replace('http://', ''), isNamed: true })
+  const nameOf = ({ ID }: typeof mover) => `unix://${BigInt(ID).toString(16)}:1`
+  const [first, second] = await t.membership.list()
+  expect([first?.peerURLs, second?.peerURLs]).toEqual([[url, nameOf(mover)], [nameOf(other)]])
+})
+
+test('a learner keeps its address, since etcd would lose its state with a change', async () => {
+  await using t = await setUp()
+  await t.membership.add({ id: 'n2', raft: await freeAddress() })
+  const learner = async () => (await t.membership.list()).find(({ isLearner }) => isLearner)
+  const before = await learner()
+  await t.membership.move({ ID: before?.ID ?? '', raft: await freeAddress(), isNamed: true })
+  expect(before).toBeDefined()
+  expect(await learner()).toEqual(before)
 })

@@ -2,6 +2,9 @@
  * Changes the members of an etcd whose members are nodes of this cluster. The name of each member
  * is the id of its node.
  *
+ * A member has two URLs: its address, and a name that never changes. The name is a unix socket, at
+ * which the nodes of the others relay to the member while they know an outdated address of it.
+ *
  * etcd refuses changes for about five seconds after a member has connected, and allows one new
  * member at a time. So every call is a single attempt, and the caller repeats it.
  *
@@ -13,6 +16,7 @@ import { EtcdFailure, unavailable } from '../etcd-failure.ts'
 import type { EtcdMember, RequestOp } from '../messages.ts'
 import { nameOf } from '../member-name.ts'
 import { METHODS, type Method } from '../methods.ts'
+import type { InitialMember } from './etcd-arguments.ts'
 
 /** More voters make writes slower, and do not make the cluster safer. */
 export const MEMBERS_MAX = 5
@@ -31,6 +35,8 @@ export interface MembershipOptions {
   readonly prefix: string
   /** `https` if the members use certificates. */
   readonly scheme: 'http' | 'https'
+  /** Whether a member runs, at any address. */
+  readonly isRunning: (member: EtcdMember) => Promise<boolean>
 }
 
 /** A node that wants a member: its id, and the address at which the other members reach it. */
@@ -43,7 +49,29 @@ export interface Candidate {
 export interface Admission {
   /** Hexadecimal. */
   readonly memberId: string
-  readonly initialCluster: readonly { readonly name: string; readonly raft: string }[]
+  readonly initialCluster: readonly InitialMember[]
+}
+
+/** Where the other members shall reach a member. */
+export interface MemberPlace {
+  /** Its id in etcd. */
+  readonly ID: string
+  readonly raft: string
+  /** Whether it gets its stable name. A node of release 0.2.0 cannot join members with such names. */
+  readonly isNamed: boolean
+}
+
+/** The file name of the socket that stands for a member, which has this hexadecimal id. */
+export function stableName(memberId: string): string {
+  return `${memberId}:1`
+}
+
+export function hasStableName({ ID, peerURLs }: EtcdMember): boolean {
+  return peerURLs.includes(stableUrl(ID))
+}
+
+function stableUrl(ID: string): string {
+  return `unix://${stableName(nameOf(ID))}`
 }
 
 export class Membership {
@@ -59,15 +87,19 @@ export class Membership {
 
   /**
    * Adds a learner for a node without data. An earlier member with the same name or address is
-   * removed first: its data is lost, so it cannot return. Rejects with `join_in_progress` while
-   * another node joins.
+   * removed first: its data is lost, so it cannot return. Rejects with `already_exists` if that member
+   * runs, and with `join_in_progress` while another node joins.
    */
   async add({ id, raft }: Candidate): Promise<Admission> {
-    const url = this.#urlOf(raft)
+    const url = this.urlOf(raft)
     await this.#send(METHODS.txn, { compare: [], success: [await this.#mark(url)] })
     const isEarlier = (member: EtcdMember) =>
       member.name === id || (isStarted(member) && member.peerURLs.includes(url))
-    const members = await this.#without(await this.list(), isEarlier)
+    const listed = await this.list()
+    for (const earlier of listed.filter(isEarlier)) {
+      if (await this.#options.isRunning(earlier)) throw stillRuns(earlier)
+    }
+    const members = await this.#without(listed, isEarlier)
     const own = members.find(({ peerURLs }) => peerURLs.includes(url))
     if (own) return admissionOf(own, { id, members })
     const abandoned = await Promise.all(members.map((member) => this.#isAbandoned(member)))
@@ -93,11 +125,25 @@ export class Membership {
     return true
   }
 
-  /** Reports the new address of a member to the others. */
-  async move({ id, raft }: Candidate): Promise<void> {
-    const url = this.#urlOf(raft)
-    const { ID, peerURLs } = memberOf(id, await this.list())
-    if (!peerURLs.includes(url)) await this.#send(METHODS.memberUpdate, { ID, peerURLs: [url] })
+  /**
+   * Reports the address of a member to the others. Another member that had this address keeps only
+   * its stable name, until it reports its own.
+   *
+   * Changes no learner: etcd would list it as a voter from then on, and never give it a vote.
+   */
+  async move({ ID, raft, isNamed }: MemberPlace): Promise<void> {
+    const url = this.urlOf(raft)
+    const members = await this.list()
+    const own = members.find((member) => member.ID === ID)
+    if (!own || own.isLearner) return
+    const peerURLs = isNamed || hasStableName(own) ? [url, stableUrl(ID)] : [url]
+    if (peerURLs.every((wanted) => own.peerURLs.includes(wanted))) return
+    const earlier = members.find((member) => member !== own && member.peerURLs.includes(url))
+    if (earlier?.isLearner === true) return
+    if (earlier) {
+      await this.#send(METHODS.memberUpdate, { ID: earlier.ID, peerURLs: [stableUrl(earlier.ID)] })
+    }
+    await this.#send(METHODS.memberUpdate, { ID, peerURLs })
   }
 
   /** Returns the node whose member leads; undefined if there is none. */
@@ -116,7 +162,7 @@ export class Membership {
     return next.name
   }
 
-  #urlOf(raft: string): string {
+  urlOf(raft: string): string {
     return `${this.#options.scheme}://${raft}`
   }
 
@@ -179,12 +225,14 @@ function admissionOf(
   return {
     memberId: nameOf(ID),
     initialCluster: members.flatMap((member) =>
-      member.peerURLs.map((url) => ({
-        name: member.ID === ID ? id : member.name,
-        raft: url.replace(/^https?:\/\//, ''),
-      })),
+      member.peerURLs.map((url) => ({ name: member.ID === ID ? id : member.name, url })),
     ),
   }
+}
+
+function stillRuns({ name }: EtcdMember): RegistryError {
+  const message = `The member "${name}" of the catalog runs, and has the id or the raft address of the new one; choose another --id and --raft.`
+  return new RegistryError('already_exists', message, { details: { id: name } })
 }
 
 function tooMany(): RegistryError {

@@ -25,7 +25,7 @@ function setUp(file?: Buffer) {
   const openOld = () => openLmdbEngine({ ...parts, folder: join(folder, 'catalog') })
   const place = { url: etcd.url, prefix: etcd.newPrefix(), node: 'n1' }
   const move = (open: () => Promise<MovableCatalog> = openOld) =>
-    moveCatalog({ ...parts, ...place, openOld: open })
+    moveCatalog({ ...parts, ...place, openOld: open, select: (snapshot) => snapshot })
   return { openOld, move, openNew: () => runEtcdEngine(place) }
 }
 

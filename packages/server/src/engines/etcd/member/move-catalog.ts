@@ -10,7 +10,7 @@
 
 import type { Clock, Logger, Random } from '@rollcall/runtime'
 import { firstRevision } from '../../../catalog/engine/first-revision.ts'
-import type { Engine } from '../../../catalog/engine.ts'
+import type { Engine, Restorable, Snapshot } from '../../../catalog/engine.ts'
 import { openEtcdEngine } from '../engine.ts'
 
 const FIRST_GENERATION = 1
@@ -25,6 +25,8 @@ export interface MoveCatalogOptions {
   readonly node: string
   /** Opens the old catalog, which remains unchanged. Only called if there is something to move. */
   readonly openOld: () => Promise<MovableCatalog>
+  /** Selects the content that stays valid when all keys get new revisions. */
+  readonly select: (snapshot: Snapshot) => Restorable
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
@@ -35,7 +37,7 @@ export interface MoveCatalogOptions {
  * called at each start. Leases keep their ids and ttls, and revisions continue above the old ones.
  */
 export async function moveCatalog(options: MoveCatalogOptions): Promise<boolean> {
-  const { url, openOld, clock, log } = options
+  const { url, openOld, select, clock, log } = options
   const startRevision = firstRevision(clock.wallMs())
   await using engine = await openEtcdEngine({
     ...options,
@@ -46,7 +48,7 @@ export async function moveCatalog(options: MoveCatalogOptions): Promise<boolean>
   if (entries.length > 0 || engine.status().generation > FIRST_GENERATION) return false
   await using old = await openOld()
   await using snapshot = await old.snapshot()
-  const { revision } = await engine.restore(snapshot, new AbortController().signal)
+  const { revision } = await engine.restore(select(snapshot), new AbortController().signal)
   log.info({ revision }, 'moved the catalog of this node into its cluster')
   return true
 }

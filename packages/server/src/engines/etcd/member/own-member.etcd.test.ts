@@ -45,23 +45,20 @@ test.each(RELEASES)(
 )
 
 test.each(RELEASES)(
-  '%s: restarts the process after kill -9, at the same socket',
+  '%s: reports a kill -9, and starts again at the same socket',
   async (release) => {
-    const { open, options, lines } = await memberHome({ release })
+    const { open, options } = await memberHome({ release })
     const member = open()
     await member.begin(FOUND)
     run(member)
     await put(member.url, 'kept')
     for (const pid of processesOf(options.folder)) process.kill(pid, 'SIGKILL')
-    await until('the member runs again', () => {
-      const { state, restarts } = member.status()
-      return (state === 'running' && restarts === 1) || undefined
-    })
-    expect(await valueAt(member.url)).toBe('kept')
+    expect((await member.ended()).message).toContain('ended: SIGKILL')
+    expect(member.status().state).toBe('failed')
+    await member.begin({ kind: 'restart' })
+    expect(member.status().restarts).toBe(1)
+    expect(await until('the member answers', () => valueAt(member.url))).toBe('kept')
     expect(processesOf(options.folder, 'sh')).toHaveLength(1)
-    expect(lines.filter((line) => !line.startsWith('debug'))).toEqual([
-      expect.stringMatching(/^warn: the etcd of this node ended and is restarted .*SIGKILL/),
-    ])
   },
 )
 
@@ -69,7 +66,7 @@ test.each(RELEASES)(
   '%s: ends with a node that is killed, and starts again with it',
   async (release) => {
     const { options, raft } = await memberHome({ release })
-    const { path, version } = options.program
+    const { path, version } = await options.program()
     const startNode = async () => {
       const args = ['--conditions=rollcall-source', '--import', 'tsx', NODE]
       const node = spawn(process.execPath, [...args, path, version, options.folder, raft], {
@@ -107,7 +104,7 @@ test('works in a data folder with a long path', async () => {
   expect(await open().hasData()).toBe(false)
 })
 
-test('waits for a raft port that is free after a moment, and names it otherwise', async () => {
+test('names a raft port that is in use, and starts when it is free', async () => {
   const { raft, open } = await memberHome()
   const [host, port] = raft.split(':')
   const other = createServer().listen(Number(port), host)
@@ -118,9 +115,8 @@ test('waits for a raft port that is free after a moment, and names it otherwise'
     message: expect.stringContaining(`The raft address ${raft} is in use`),
   })
   expect(member.status().state).toBe('failed')
-  const begun = member.begin(FOUND)
-  other.close()
-  await begun
+  await once(other.close(), 'close')
+  await member.begin(FOUND)
   expect(member.status().state).toBe('running')
 })
 

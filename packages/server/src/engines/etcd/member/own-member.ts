@@ -4,62 +4,54 @@
  * @module
  */
 
+import { lookup } from 'node:dns/promises'
+import { once } from 'node:events'
 import { chmod, mkdir, readdir, writeFile } from 'node:fs/promises'
+import { createServer } from 'node:net'
 import { join } from 'node:path'
 import type { RegistryError } from '@rollcall/protocol/errors'
-import {
-  Backoff,
-  invariant,
-  together,
-  untilAborted,
-  type Actor,
-  type Clock,
-  type Logger,
-  type Random,
-} from '@rollcall/runtime'
+import { invariant, isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import { shuttingDown, unavailable } from '../etcd-failure.ts'
-import { pause } from '../pause.ts'
 import { ClientSocket } from './client-socket.ts'
 import { etcdArguments, FILES, type EtcdSettings, type MemberStart } from './etcd-arguments.ts'
 import { EtcdProcess, type EtcdExit } from './etcd-process.ts'
 import type { EtcdProgram } from './find-etcd.ts'
 import { Maintenance, type DatabaseStatus } from './maintenance.ts'
+import type { RaftTls } from './raft-api.ts'
 import { untilAnswers } from './until-answers.ts'
 
 const QUOTA_BYTES = 8 * 1_024 ** 3
 const ANSWERS_WITHIN_MS = 60_000
 /** How long the start of a member with data waits for the majority that the member needs. */
 const MAJORITY_WITHIN_MS = 5_000
-/** How long the process of a killed node may still have the port and the data. */
-const HELD_FOR_MS = 5_000
-const HELD = /address already in use|file already locked/
 const STOPS_WITHIN_MS = 5_000
-const RESTART = { firstMs: 200, maxMs: 10_000 }
 
-export interface OwnMemberOptions extends Pick<
-  EtcdSettings,
-  'name' | 'folder' | 'listen' | 'advertise'
-> {
-  readonly program: EtcdProgram
+export interface OwnMemberOptions extends Pick<EtcdSettings, 'name' | 'folder' | 'advertise'> {
+  /** `HOST:PORT` of the raft port. */
+  readonly listen: string
+  /**
+   * Finds the program for each start, since a package manager may replace it at any time. Rejects
+   * with a `RegistryError` if none may run.
+   */
+  readonly program: () => Promise<EtcdProgram>
   /** An existing folder with a short path, for the socket. Only the user of the node can open it. */
   readonly sockets: string
-  /** PEM texts. The members then accept only certificates of this authority. */
-  readonly tls?: { readonly ca: string; readonly cert: string; readonly key: string }
+  /** The members then accept only certificates of this authority. */
+  readonly tls?: RaftTls
   /** The maximum size of the database; 8 GiB by default. */
   readonly quotaBytes?: number
   readonly clock: Clock
-  readonly random: Random
   readonly log: Logger
 }
 
 export interface OwnMemberStatus {
   /**
-   * `starting`: the process runs, but the member does not answer; it may wait for a majority.
-   * `removed`: the cluster has removed the member. `failed`: the process has ended with a problem,
-   * and is restarted unless `begin` has rejected.
+   * `starting`: the member does not answer yet; it may wait for a majority. `removed`: the cluster has
+   * removed the member. `failed`: the process could not start, or has ended.
    */
   readonly state: 'starting' | 'running' | 'removed' | 'failed'
   readonly restarts: number
+  /** Empty until a program was found. */
   readonly version: string
   /** Undefined until the member has answered. */
   readonly database: DatabaseStatus | undefined
@@ -74,17 +66,16 @@ interface Launched {
   readonly answered: Promise<boolean>
 }
 
+/** Runs one process at a time. The caller decides whether and how it starts again. */
 export class OwnMember implements Actor, AsyncDisposable {
   readonly #options: OwnMemberOptions
   readonly #socket: ClientSocket
   readonly #maintenance: Maintenance
   #process: EtcdProcess | undefined
   #state: OwnMemberStatus['state'] = 'starting'
-  #restarts = 0
-  /** How the process starts after its end. */
-  #next: MemberStart = { kind: 'restart' }
-  readonly #closing = new AbortController()
-  #closed: Promise<void> | undefined
+  #launches = 0
+  #version = ''
+  #isClosed = false
 
   /** Starts nothing. */
   constructor(options: OwnMemberOptions) {
@@ -101,9 +92,9 @@ export class OwnMember implements Actor, AsyncDisposable {
   }
 
   status(): OwnMemberStatus {
-    const { version } = this.#options.program
+    const restarts = Math.max(0, this.#launches - 1)
     const database = this.#maintenance.status()
-    return { state: this.#state, restarts: this.#restarts, version, database }
+    return { state: this.#state, restarts, version: this.#version, database }
   }
 
   /** Whether the folder contains a member, which can only be restarted. */
@@ -116,6 +107,18 @@ export class OwnMember implements Actor, AsyncDisposable {
     }
   }
 
+  /** Returns the program and the address for a start. Rejects with a `RegistryError` if it would fail. */
+  async check(): Promise<{ readonly program: EtcdProgram; readonly listen: string }> {
+    try {
+      const program = await this.#options.program()
+      this.#version = program.version
+      return { program, listen: await freeAddress(this.#options.listen) }
+    } catch (error) {
+      this.#state = 'failed'
+      throw error
+    }
+  }
+
   /**
    * Starts the process, and resolves when the member answers and `prepare` has finished. Only then
    * does `url` accept connections. Rejects with `unavailable` if the process ends first.
@@ -124,113 +127,86 @@ export class OwnMember implements Actor, AsyncDisposable {
    * method therefore resolves after five seconds at the latest, so that the node can start.
    */
   async begin(start: MemberStart, prepare?: Prepare): Promise<void> {
-    const { clock } = this.#options
-    const heldUntilMs = clock.monotonicMs() + HELD_FOR_MS
-    await this.#createFolder()
-    for (;;) {
-      if (this.#closing.signal.aborted) throw shuttingDown()
-      const exit = await this.#begin(start, prepare)
-      if (!exit) return
-      const isHeld = HELD.test(exit.reason) && clock.monotonicMs() < heldUntilMs
-      if (!isHeld) throw this.#failed(exit)
-      await pause(clock, RESTART.firstMs)
+    const launched = await this.#launch(start)
+    if (
+      start.kind === 'restart' &&
+      !prepare &&
+      (await this.#isLate(launched, MAJORITY_WITHIN_MS))
+    ) {
+      this.#options.log.info({}, 'the member of etcd waits for a majority of its cluster')
+      void this.#publishLater(launched)
+      return
     }
+    await this.#use(launched, async (url) => {
+      await prepare?.(url)
+      await this.#publish(launched.process)
+    })
   }
 
-  /** Restarts the process when it ends, maintains its database, and stops it when `signal` aborts. */
+  /** Runs a member with data only for `read`; no engine can connect to it. */
+  async inspect(read: Prepare): Promise<void> {
+    await this.#use(await this.#launch({ kind: 'restart' }), read)
+    await this.stop()
+  }
+
+  /** Resolves when the process of the last start has ended, with the reason and its remedy. */
+  async ended(): Promise<RegistryError> {
+    invariant(this.#process !== undefined, 'a member begins before it ends')
+    return this.#problemOf(await this.#process.ended)
+  }
+
+  /** Maintains the database, and stops the process when `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    const supervisor: Actor = { run: (stop) => this.#supervise(stop) }
     try {
-      const either = AbortSignal.any([signal, this.#closing.signal])
-      await together(supervisor, this.#maintenance).run(either)
+      await this.#maintenance.run(signal)
     } finally {
       await this.close()
     }
   }
 
-  /**
-   * Restarts the member as the only one of its cluster. It keeps its data, and loses writes that it
-   * has not received.
-   */
-  async recover(): Promise<void> {
-    this.#next = { kind: 'recover' }
+  /** Stops the process, if one runs. */
+  async stop(): Promise<void> {
     await this.#process?.stop(this.#options.clock, STOPS_WITHIN_MS)
   }
 
-  /** Stops the process. Idempotent. */
-  close(): Promise<void> {
-    this.#closed ??= this.#close()
-    return this.#closed
+  /** Stops the process, and refuses further starts. Idempotent. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.stop()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
   }
 
-  async #close(): Promise<void> {
-    this.#closing.abort()
-    await this.#process?.stop(this.#options.clock, STOPS_WITHIN_MS)
-  }
-
-  /** Returns how the process ended if it ended before it answered. */
-  async #begin(start: MemberStart, prepare: Prepare | undefined): Promise<EtcdExit | undefined> {
-    const { clock, log } = this.#options
-    const launched = this.#launch(start)
+  /** Calls `act` when the member answers. Stops the process if either fails. */
+  async #use(launched: Launched, act: Prepare): Promise<void> {
     const { process, answered } = launched
-    const mayContinue = start.kind === 'restart' && !prepare
-    const timer = new AbortController()
-    const late = clock.sleep(mayContinue ? MAJORITY_WITHIN_MS : ANSWERS_WITHIN_MS, timer.signal)
-    const isLate = await Promise.race([late, answered.then(() => false)])
-    timer.abort()
-    if (isLate && mayContinue) {
-      log.info({}, 'the member of etcd waits for a majority of its cluster')
-      void this.#publishLater(launched)
-      return undefined
-    }
     try {
-      if (isLate) throw noCluster()
-      if (!(await answered)) return await process.ended
-      await prepare?.(this.#socket.privateUrl)
-      await this.#publish(process)
-      return undefined
+      if (await this.#isLate(launched, ANSWERS_WITHIN_MS)) throw noCluster()
+      if (!(await answered)) throw this.#problemOf(await process.ended)
+      await act(this.#socket.privateUrl)
     } catch (error) {
-      await process.stop(clock, STOPS_WITHIN_MS)
-      this.#state = 'failed'
+      await this.stop()
       throw error
     }
   }
 
-  async #supervise(signal: AbortSignal): Promise<void> {
-    const { clock, random, log } = this.#options
-    const backoff = new Backoff({ ...RESTART, random })
-    const stopped = untilAborted(signal)
-    for (;;) {
-      invariant(this.#process !== undefined, 'a member begins before it runs')
-      const startedMs = clock.monotonicMs()
-      const exit = await Promise.race([this.#process.ended, stopped])
-      if (!exit || signal.aborted) return
-      if (clock.monotonicMs() - startedMs > RESTART.maxMs) backoff.reset()
-      const { reason } = exit
-      if (exit.isRemoved) {
-        this.#state = 'removed'
-        log.error({}, 'the cluster has removed the member of this node')
-        await stopped
-        return
-      }
-      this.#state = 'failed'
-      const afterMs = Math.round(backoff.nextMs())
-      log.warn({ reason, afterMs }, 'the etcd of this node ended and is restarted')
-      if (!(await clock.sleep(afterMs, signal))) return
-      this.#restarts += 1
-      void this.#publishLater(this.#launch(this.#next))
-      this.#next = { kind: 'restart' }
-    }
+  async #isLate({ answered }: Launched, withinMs: number): Promise<boolean> {
+    const timer = new AbortController()
+    const late = this.#options.clock.sleep(withinMs, timer.signal)
+    const isLate = await Promise.race([late, answered.then(() => false)])
+    timer.abort()
+    return isLate
   }
 
-  #launch(start: MemberStart): Launched {
-    const { tls, program, quotaBytes = QUOTA_BYTES, clock, log } = this.#options
+  async #launch(start: MemberStart): Promise<Launched> {
+    const { tls, quotaBytes = QUOTA_BYTES, clock, log } = this.#options
+    const { program, listen } = await this.check()
+    await this.#createFolder()
+    if (this.#isClosed) throw shuttingDown()
     const { version, path } = program
-    const settings = { ...this.#options, hasTls: tls !== undefined, quotaBytes, version }
+    const settings = { ...this.#options, listen, hasTls: tls !== undefined, quotaBytes, version }
     const process = EtcdProcess.start({
       program: path,
       args: etcdArguments(settings, start),
@@ -239,8 +215,10 @@ export class OwnMember implements Actor, AsyncDisposable {
     })
     this.#process = process
     this.#state = 'starting'
+    this.#launches += 1
     const ended = new AbortController()
-    void process.ended.then(() => {
+    void process.ended.then(({ isRemoved }) => {
+      this.#state = isRemoved ? 'removed' : 'failed'
       this.#socket.clear()
       ended.abort()
     })
@@ -259,7 +237,7 @@ export class OwnMember implements Actor, AsyncDisposable {
 
   async #publish(process: EtcdProcess): Promise<void> {
     await this.#socket.publish()
-    if (this.#process === process) this.#state = 'running'
+    if (this.#process === process && this.#state === 'starting') this.#state = 'running'
   }
 
   async #createFolder(): Promise<void> {
@@ -273,20 +251,36 @@ export class OwnMember implements Actor, AsyncDisposable {
     }
   }
 
-  #failed(exit: EtcdExit): RegistryError {
-    const { folder, listen } = this.#options
-    if (exit.isRemoved) {
-      this.#state = 'removed'
+  #problemOf({ reason, isRemoved }: EtcdExit): RegistryError {
+    const { folder } = this.#options
+    if (isRemoved) {
       return unavailable(
-        `This node was removed from its cluster; delete the folder ${folder} to join again.`,
+        `The member of this node was removed from its cluster; to add it again, stop the node, delete the folder ${folder}, and start the node.`,
         'member_removed',
       )
     }
-    this.#state = 'failed'
     return unavailable(
-      HELD.test(exit.reason)
-        ? `The raft address ${listen} is in use; stop the other process, or choose another port.`
-        : `The etcd of this node ended: ${exit.reason}. Remove the cause and start the node again. If its data is damaged and other members run, delete ${folder} to join again.`,
+      `The etcd of this node ended: ${reason}. If its data is damaged and the other members run, stop the node, delete the folder ${folder}, and start the node.`,
+      'member_failed',
+    )
+  }
+}
+
+/** Returns the address with an IP address, which etcd needs. Rejects if etcd cannot listen there. */
+async function freeAddress(raft: string): Promise<string> {
+  const { hostname, port } = new URL(`tcp://${raft}`)
+  try {
+    const { address, family } = await lookup(hostname.replace(/^\[|\]$/g, ''))
+    const server = createServer((socket) => socket.destroy()).listen(Number(port), address)
+    await once(server, 'listening')
+    await once(server.close(), 'close')
+    return family === 6 ? `[${address}]:${port}` : `${address}:${port}`
+  } catch (error) {
+    if (!isSystemError(error)) throw error
+    throw unavailable(
+      error.code === 'EADDRINUSE'
+        ? `The raft address ${raft} is in use; stop the other process, or choose another port.`
+        : `This machine cannot listen at the raft address ${raft} (${error.code}); correct --raft.`,
       'member_failed',
     )
   }

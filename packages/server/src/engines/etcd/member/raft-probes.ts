@@ -5,28 +5,18 @@
  * @module
  */
 
-import { once } from 'node:events'
-import { Agent as PlainAgent, get as getPlain, type IncomingMessage } from 'node:http'
-import { Agent as SecureAgent, get as getSecure } from 'node:https'
-import { finished } from 'node:stream/promises'
+import { Agent as PlainAgent } from 'node:http'
+import { Agent as SecureAgent } from 'node:https'
 import { LinkedSignal, type Actor, type Clock } from '@rollcall/runtime'
 import type { EngineMember } from '../../../catalog/engine.ts'
 import { presentMember } from '../member-probes.ts'
 import type { EtcdMember } from '../messages.ts'
+import { isRunningAt, type RaftTls } from './raft-api.ts'
 
 const ASK_EVERY_MS = 1_000
 const ANSWER_WITHIN_MS = 1_000
 /** One missing answer can be a short stall. */
 const FAILS = 2
-/** Every member answers this without a majority. */
-const PATH = '/version'
-
-/** The certificate of this node, as PEM. */
-export interface RaftTls {
-  readonly ca: string
-  readonly cert: string
-  readonly key: string
-}
 
 export interface RaftProbesOptions {
   /** Undefined if the members do not use TLS. */
@@ -44,12 +34,7 @@ export class RaftProbes implements Actor {
 
   constructor(options: RaftProbesOptions) {
     this.#options = options
-    const { tls } = options
-    // Only the authority matters: every node has the secret from which it is derived.
-    const secure = { ...tls, checkServerIdentity: () => undefined }
-    this.#agent = tls
-      ? new SecureAgent({ ...secure, keepAlive: true })
-      : new PlainAgent({ keepAlive: true })
+    this.#agent = new (options.tls ? SecureAgent : PlainAgent)({ keepAlive: true })
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -74,26 +59,20 @@ export class RaftProbes implements Actor {
     return this.#options.members().map((member) => presentMember(member, this.#stateOf(member)))
   }
 
+  async #answers(member: EtcdMember, stop: AbortSignal): Promise<boolean> {
+    const { tls, clock } = this.#options
+    const limited = new LinkedSignal(stop)
+    limited.limit(clock, ANSWER_WITHIN_MS, new Error('The member did not answer.'))
+    try {
+      return await isRunningAt(member, { tls, agent: this.#agent, signal: limited.signal })
+    } finally {
+      limited.release()
+    }
+  }
+
   #stateOf({ ID }: EtcdMember): EngineMember['state'] {
     const fails = this.#fails.get(ID)
     if (fails === undefined) return 'unknown'
     return fails < FAILS ? 'running' : 'failed'
-  }
-
-  async #answers({ peerURLs }: EtcdMember, stop: AbortSignal): Promise<boolean> {
-    const get = this.#options.tls ? getSecure : getPlain
-    const limited = new LinkedSignal(stop)
-    limited.limit(this.#options.clock, ANSWER_WITHIN_MS, new Error('The member did not answer.'))
-    const { signal } = limited
-    try {
-      const request = get(`${peerURLs[0] ?? ''}${PATH}`, { agent: this.#agent, signal })
-      const [answer] = (await once(request, 'response')) as [IncomingMessage]
-      await finished(answer.resume())
-      return answer.statusCode === 200
-    } catch {
-      return false
-    } finally {
-      limited.release()
-    }
   }
 }

@@ -6,7 +6,7 @@
 
 import type { Clock } from '@rollcall/runtime'
 import { Endpoint } from '../endpoint.ts'
-import { EtcdFailure } from '../etcd-failure.ts'
+import { unlessFailed } from '../etcd-failure.ts'
 import { METHODS } from '../methods.ts'
 
 const ASK_EVERY_MS = 50
@@ -21,20 +21,11 @@ export async function untilAnswers(
   const endpoint = new Endpoint({ url, tls: {}, clock })
   try {
     while (await clock.sleep(ASK_EVERY_MS, signal)) {
-      if (await isAnswering(endpoint)) return true
+      const options = { timeoutMs: ANSWER_WITHIN_MS, token: undefined }
+      if (await unlessFailed(endpoint.call(METHODS.status, {}, options))) return true
     }
     return false
   } finally {
     endpoint.close()
-  }
-}
-
-async function isAnswering(endpoint: Endpoint): Promise<boolean> {
-  try {
-    await endpoint.call(METHODS.status, {}, { timeoutMs: ANSWER_WITHIN_MS, token: undefined })
-    return true
-  } catch (error) {
-    if (error instanceof EtcdFailure) return false
-    throw error
   }
 }

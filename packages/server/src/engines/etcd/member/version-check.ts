@@ -6,7 +6,7 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { EtcdProgram } from './find-etcd.ts'
-import type { RaftTls } from './raft-probes.ts'
+import type { RaftTls } from './raft-api.ts'
 import { releaseOf } from './releases.ts'
 import { askRunning, readStored, type ClusterFacts } from './version-facts.ts'
 import { isForgetful, isOutdated, stepProblem, type Step } from './version-step.ts'

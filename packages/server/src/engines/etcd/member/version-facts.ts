@@ -5,18 +5,13 @@
  * @module
  */
 
-import { once } from 'node:events'
-import { get as getPlain, type IncomingMessage } from 'node:http'
-import { get as getSecure } from 'node:https'
 import { join } from 'node:path'
-import { text } from 'node:stream/consumers'
 import { readBuckets } from './bolt-file.ts'
 import { FILES } from './etcd-arguments.ts'
-import type { RaftTls } from './raft-probes.ts'
+import { bodyOf, type RaftTls } from './raft-api.ts'
 import type { ListedMember } from './version-step.ts'
 
 const DATABASE = join(FILES.data, 'member', 'snap', 'db')
-const ANSWER_WITHIN_MS = 2_000
 
 export interface ClusterFacts {
   /** For example `3.5.0`: the earliest release among the members, when all of them last ran. */
@@ -50,29 +45,12 @@ export async function askRunning(
 }
 
 async function askOne(url: string, tls: RaftTls | undefined): Promise<readonly RunningFacts[]> {
-  const [versions, members] = await Promise.all([
-    getJson(`${url}/version`, tls),
-    getJson(`${url}/members`, tls),
-  ])
+  const [versions, members] = await Promise.all(
+    ['/version', '/members'].map(async (path) => parse((await bodyOf({ url, tls }, path)) ?? '')),
+  )
   const { etcdserver: version, etcdcluster: clusterVersion } = fieldsOf(versions)
   if (typeof version !== 'string' || typeof clusterVersion !== 'string') return []
   return [{ version, clusterVersion, members: Array.isArray(members) ? members.map(listed) : [] }]
-}
-
-async function getJson(url: string, tls: RaftTls | undefined): Promise<unknown> {
-  const options = { agent: false, signal: AbortSignal.timeout(ANSWER_WITHIN_MS) }
-  try {
-    // Only the authority matters: every node has the secret from which it is derived.
-    const request = url.startsWith('https:')
-      ? getSecure(url, { ...options, ...tls, checkServerIdentity: () => undefined })
-      : getPlain(url, options)
-    // A failure after the headers also ends the answer.
-    request.on('error', () => {})
-    const [answer] = (await once(request, 'response')) as [IncomingMessage]
-    return parse(await text(answer))
-  } catch {
-    return undefined
-  }
 }
 
 function listed(record: unknown): ListedMember {

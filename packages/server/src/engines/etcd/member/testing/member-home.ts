@@ -7,7 +7,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { seededRandom, start, systemClock, type Running } from '@rollcall/runtime'
+import { start, systemClock, type Running } from '@rollcall/runtime'
 import { freePort, until } from '@rollcall/runtime/testing'
 import { onTestFinished } from 'vitest'
 import { etcdProgram, ETCD_VERSIONS, type EtcdRelease } from '../../../../testing/etcd-members.ts'
@@ -42,9 +42,8 @@ export async function memberHome({
     folder: join(root, 'member'),
     listen: raft,
     advertise: raft,
-    program: { path: etcdProgram(release), version: ETCD_VERSIONS[release] },
+    program: () => Promise.resolve({ path: etcdProgram(release), version: ETCD_VERSIONS[release] }),
     clock: systemClock,
-    random: seededRandom(1),
     log,
     ...options,
   }
@@ -83,8 +82,8 @@ export async function joinCluster(
     ask(url, METHODS.memberAdd, { peerURLs, isLearner: true }),
   )
   const initialCluster = [
-    { name, raft: founderRaft },
-    { name: 'n2', raft },
+    { name, url: `${scheme}://${founderRaft}` },
+    { name: 'n2', url: `${scheme}://${raft}` },
   ]
   await member.begin({ kind: 'join', token: FOUND.token, initialCluster })
   await until('the learner is promoted', () => ask(url, METHODS.memberPromote, { ID: added.ID }))

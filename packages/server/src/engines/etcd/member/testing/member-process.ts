@@ -8,7 +8,8 @@
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { silentLog, start, systemClock, systemRandom } from '@rollcall/runtime'
+import { silentLog, start, systemClock } from '@rollcall/runtime'
+import { until } from '@rollcall/runtime/testing'
 import { OwnMember } from '../own-member.ts'
 
 const [, , path = '', version = '', folder = '', raft = ''] = process.argv
@@ -19,11 +20,11 @@ const member = new OwnMember({
   sockets: mkdtempSync(join(tmpdir(), 'rollcall-')),
   listen: raft,
   advertise: raft,
-  program: { path, version },
+  program: () => Promise.resolve({ path, version }),
   clock: systemClock,
-  random: systemRandom,
   log: silentLog,
 })
+await until('the process of the last node has ended', () => member.check())
 await member.begin((await member.hasData()) ? { kind: 'restart' } : { kind: 'found', token: 'one' })
 start(member)
 process.stdout.write(`${member.url}\n`)

@@ -1,0 +1,67 @@
+/**
+ * What a node knows about its own member, also while the member has no majority.
+ *
+ * @module
+ */
+
+import { join } from 'node:path'
+import type { Clock } from '@rollcall/runtime'
+import { unlessFailed } from '../etcd-failure.ts'
+import type { EtcdMember } from '../messages.ts'
+import { METHODS } from '../methods.ts'
+import { AnyMember } from './any-member.ts'
+import { METRICS_NAME, PEER_NAME } from './client-socket.ts'
+import { readHistory, type MemberHistory } from './cluster-mark.ts'
+import { membersAt, revisionAt } from './raft-api.ts'
+
+const NO_LEADER = '0'
+
+export interface MemberLookOptions {
+  /** The endpoint of the member. */
+  readonly url: string
+  /** The folder of its sockets. */
+  readonly sockets: string
+  readonly clock: Clock
+}
+
+/** A value is undefined if the member does not report it now. */
+export interface MemberFacts {
+  readonly id: string | undefined
+  /** Without a leader, a member accepts connections, and answers nothing that other nodes need. */
+  readonly hasLeader: boolean
+  /** The revision of etcd up to which it has applied the writes. */
+  readonly revision: number | undefined
+  /** The members that it knows. Incomplete for a moment after its start. */
+  readonly members: readonly EtcdMember[]
+}
+
+export class MemberLook implements Disposable {
+  readonly #options: MemberLookOptions
+  readonly #member: AnyMember
+
+  constructor(options: MemberLookOptions) {
+    this.#options = options
+    this.#member = new AnyMember([options.url], options.clock)
+  }
+
+  async facts(): Promise<MemberFacts> {
+    const { sockets } = this.#options
+    const at = (name: string) => ({ url: `unix:${join(sockets, name)}` })
+    const status = await unlessFailed(this.#member.ask(METHODS.status, {}))
+    return {
+      id: status?.header?.member_id,
+      hasLeader: status !== undefined && status.leader !== NO_LEADER,
+      revision: status ? Number(status.header?.revision) : await revisionAt(at(METRICS_NAME)),
+      members: (await membersAt(at(PEER_NAME))) ?? [],
+    }
+  }
+
+  /** Returns undefined without a majority, and for a learner. */
+  history(prefix: string): Promise<MemberHistory | undefined> {
+    return unlessFailed(readHistory(this.#member.ask, prefix))
+  }
+
+  [Symbol.dispose](): void {
+    this.#member[Symbol.dispose]()
+  }
+}

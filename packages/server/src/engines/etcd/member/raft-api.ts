@@ -1,0 +1,85 @@
+/**
+ * The HTTP requests that a member answers without a majority. Before 3.6, it answers no client then.
+ *
+ * @module
+ */
+
+import { once } from 'node:events'
+import { get as getPlain, type Agent, type IncomingMessage } from 'node:http'
+import { get as getSecure } from 'node:https'
+import { text } from 'node:stream/consumers'
+import type { EtcdMember } from '../messages.ts'
+
+const ANSWER_WITHIN_MS = 2_000
+
+/** The certificate of this node, as PEM. */
+export interface RaftTls {
+  readonly ca: string
+  readonly cert: string
+  readonly key: string
+}
+
+export interface RaftRequest {
+  /** `http://host:port`, `https://host:port` or `unix:/path`. */
+  readonly url: string
+  /** Undefined if the members do not use TLS. */
+  readonly tls?: RaftTls | undefined
+  /** Without one, the request has a connection of its own. */
+  readonly agent?: Agent
+  /** Ends the request. Default: after two seconds. */
+  readonly signal?: AbortSignal
+}
+
+/** etcd omits empty fields. */
+type Listed = Pick<EtcdMember, 'ID'> & Partial<EtcdMember>
+
+/** Returns the members that the etcd at a raft port knows; undefined if it does not answer. */
+export async function membersAt(request: RaftRequest): Promise<EtcdMember[] | undefined> {
+  const body = await bodyOf(request, '/members')
+  try {
+    // The ids have 64 bits.
+    const listed = JSON.parse((body ?? '').replaceAll(/"id":(\d+)/g, '"ID":"$1"')) as Listed[]
+    return listed.map(({ ID, name = '', peerURLs = [], isLearner = false }) => {
+      return { ID, name, peerURLs, clientURLs: [], isLearner }
+    })
+  } catch {
+    return undefined
+  }
+}
+
+/** Whether the cluster of this member answers at its raft port. Another etcd may have the port. */
+export async function isRunningAt(
+  { ID, peerURLs: [url = ''] }: EtcdMember,
+  request: Omit<RaftRequest, 'url'>,
+): Promise<boolean> {
+  const members = url.startsWith('http') ? await membersAt({ ...request, url }) : undefined
+  return members?.some((member) => member.ID === ID) === true
+}
+
+/** Returns the revision of etcd from the metrics of a member; undefined if it does not answer. */
+export async function revisionAt(request: RaftRequest): Promise<number | undefined> {
+  const metrics = (await bodyOf(request, '/metrics')) ?? ''
+  const revision = /^etcd_debugging_mvcc_current_revision (\S+)$/m.exec(metrics)?.[1]
+  return revision === undefined ? undefined : Number(revision)
+}
+
+/** Returns undefined if the member does not answer. */
+export async function bodyOf(request: RaftRequest, path: string): Promise<string | undefined> {
+  const { url, tls, agent = false, signal = AbortSignal.timeout(ANSWER_WITHIN_MS) } = request
+  try {
+    // Only the authority matters: every node has the secret from which it is derived.
+    const secure = { agent, signal, ...tls, checkServerIdentity: () => undefined }
+    const sent = url.startsWith('unix:')
+      ? getPlain({ agent, signal, socketPath: url.slice('unix:'.length), path })
+      : url.startsWith('https:')
+        ? getSecure(url + path, secure)
+        : getPlain(url + path, { agent, signal })
+    // A failure after the headers also ends the answer.
+    sent.on('error', () => {})
+    const [answer] = (await once(sent, 'response')) as [IncomingMessage]
+    const body = await text(answer)
+    return answer.statusCode === 200 ? body : undefined
+  } catch {
+    return undefined
+  }
+}

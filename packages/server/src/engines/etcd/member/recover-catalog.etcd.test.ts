@@ -1,0 +1,70 @@
+import { cpSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { silentLog, systemClock, systemRandom } from '@rollcall/runtime'
+import { until } from '@rollcall/runtime/testing'
+import { expect, test } from 'vitest'
+import { contentOf, doAll, put } from '../../../testing/engine-contract/home.ts'
+import { runEtcdEngine } from '../../../testing/etcd-engines.ts'
+import { recoverCatalog } from './recover-catalog.ts'
+import { FOUND, memberHome } from './testing/member-home.ts'
+
+const never = new AbortController().signal
+
+/** An engine that has written more than its member has, after the member has gone back to a copy. */
+async function setUp() {
+  const { root, options, open } = await memberHome()
+  const member = open()
+  const place = { url: member.url, prefix: '/rollcall', node: 'n4' }
+  const copy = join(root, 'copy')
+  await member.begin(FOUND)
+  const earlier = await runEtcdEngine(place)
+  await doAll(earlier, put('kept'))
+  await earlier.close()
+  await member.stop()
+  cpSync(options.folder, copy, { recursive: true })
+
+  // This process takes its lane and restores, and the copy knows of neither.
+  await member.begin({ kind: 'restart' })
+  const engine = await runEtcdEngine(place)
+  await until('etcd answers', () => engine.revision())
+  await using snapshot = await engine.snapshot()
+  await engine.restore(snapshot, never)
+  for (let at = 0; at < 30; at += 1) await doAll(engine, put(`lost/${at}`))
+  const lostRevision = await engine.revision()
+  await member.stop()
+  rmSync(options.folder, { recursive: true })
+  cpSync(copy, options.folder, { recursive: true })
+  return { member, engine, lostRevision }
+}
+
+test('an engine that has seen the lost writes, and a lost restore, continues above them', async () => {
+  const t = await setUp()
+  const watched = (async () => {
+    for (;;) {
+      try {
+        for await (const _ of t.engine.watch(t.lostRevision + 1, never));
+      } catch (error) {
+        const { code } = error as { code: string }
+        if (code !== 'unavailable') return code
+      }
+    }
+  })()
+  const parts = { clock: systemClock, random: systemRandom, log: silentLog }
+  const place = { prefix: '/rollcall', node: 'n1', recoveredAtMs: 1 }
+  await t.member.begin({ kind: 'recover' }, (url) =>
+    recoverCatalog({ ...parts, ...place, url, select: (snapshot) => snapshot }),
+  )
+  expect(['generation_changed', 'compacted']).toContain(await watched)
+  await until('the engine writes', () => doAll(t.engine, put('new')).then(() => true))
+  expect(Object.keys(await contentOf(t.engine))).toEqual(['kept', 'new'])
+  expect(await t.engine.revision()).toBeGreaterThan(t.lostRevision)
+})
+
+test('an engine refuses a member that has gone back without a recovery', async () => {
+  const t = await setUp()
+  await t.member.begin({ kind: 'restart' })
+  await until('the engine names the cause', () => {
+    return t.engine.status().broken?.includes('older content') === true || undefined
+  })
+  await expect(t.engine.snapshot()).rejects.toMatchObject({ details: { reason: 'content_older' } })
+})

@@ -1,0 +1,49 @@
+/**
+ * Prepares the content of a member that continues without the others.
+ *
+ * The member may lack the last writes, and etcd would use their revisions again. So its content is
+ * restored onto itself, with revisions above all that the old cluster can have reached. For other
+ * nodes and for clients, a recovery is then the same as the restore of a backup.
+ *
+ * @module
+ */
+
+import { firstRevision } from '../../../catalog/engine/first-revision.ts'
+import { openEtcdEngine } from '../engine.ts'
+import { asRefusal } from '../etcd-failure.ts'
+import { Keyspace } from '../keyspace.ts'
+import type { RequestOp } from '../messages.ts'
+import { METHODS } from '../methods.ts'
+import { AnyMember } from './any-member.ts'
+import type { MoveCatalogOptions } from './move-catalog.ts'
+
+export interface RecoverCatalogOptions extends Omit<MoveCatalogOptions, 'openOld'> {
+  /** Epoch milliseconds. Of two recoveries of one cluster, the later one is valid. */
+  readonly recoveredAtMs: number
+}
+
+/** Can be repeated after an interruption. Rejects with a `RegistryError`. */
+export async function recoverCatalog(options: RecoverCatalogOptions): Promise<void> {
+  const { url, prefix, select, recoveredAtMs, clock, log } = options
+  const keyspace = new Keyspace(prefix)
+  await using engine = await openEtcdEngine({ ...options, access: { endpoints: [url] } })
+  await write(options, [
+    // A lost node may hold the lock for restores.
+    { request_delete_range: { key: keyspace.restore } },
+    { request_put: { key: keyspace.recovered, value: Buffer.from(String(recoveredAtMs)) } },
+  ])
+  await using snapshot = await engine.snapshot()
+  const above = Math.max(snapshot.revision, firstRevision(clock.wallMs()))
+  const source = { ...select(snapshot), revision: above }
+  const { revision } = await engine.restore(source, new AbortController().signal)
+  log.warn({ keptRevision: snapshot.revision, revision }, 'recovered the catalog from this node')
+}
+
+async function write({ url, clock }: RecoverCatalogOptions, success: RequestOp[]): Promise<void> {
+  using member = new AnyMember([url], clock)
+  try {
+    await member.ask(METHODS.txn, { compare: [], success })
+  } catch (error) {
+    throw asRefusal(error)
+  }
+}

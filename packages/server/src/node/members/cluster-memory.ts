@@ -1,0 +1,97 @@
+/**
+ * Keeps `cluster.json` up to date, so that a node finds its cluster again, and knows its members while
+ * they have no majority.
+ *
+ * @module
+ */
+
+import { randomUUID } from 'node:crypto'
+import { RegistryError } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import {
+  AnyMember,
+  readCluster,
+  unlessFailed,
+  type ClusterMark,
+  type EtcdMember,
+} from '../../engines/etcd/index.ts'
+import type { Neighbours } from './neighbours.ts'
+import type { ClusterRecord, RecordFile } from './records.ts'
+import type { Report } from './reports.ts'
+
+export interface ClusterMemoryOptions {
+  readonly cluster: RecordFile<ClusterRecord>
+  readonly neighbours: Neighbours
+  /** The prefix of the catalog. */
+  readonly prefix: string
+  readonly clock: Clock
+}
+
+export class ClusterMemory {
+  readonly #options: ClusterMemoryOptions
+
+  constructor(options: ClusterMemoryOptions) {
+    this.#options = options
+  }
+
+  /** Empty if the node has never read them. */
+  get members(): readonly EtcdMember[] {
+    const { members = [] } = this.#options.cluster.value ?? {}
+    return members.map((member) => ({ ...member, clientURLs: [] }))
+  }
+
+  /** Reads the cluster from its members, and marks a new one. Returns false without a majority. */
+  async refresh(from: AnyMember): Promise<boolean> {
+    const { cluster, prefix, clock } = this.#options
+    const token = cluster.value?.token
+    const fresh = { token: randomUUID(), foundedAtMs: clock.wallMs() }
+    const state = await unlessFailed(readCluster(from.ask, prefix, fresh))
+    if (!state) return false
+    await cluster.update((before) => {
+      // The node has changed to another cluster meanwhile.
+      if (before && before.token !== token) return before
+      // The other nodes read the mark in etcd, so it is valid even if the file has another.
+      return { ...before, ...state.mark, ...this.#placesOf(state.members, before) }
+    })
+    return true
+  }
+
+  /** The same from a member that no other node can use yet. Rejects if it does not answer. */
+  async refreshAt(url: string): Promise<void> {
+    using member = new AnyMember([url], this.#options.clock)
+    if (await this.refresh(member)) return
+    throw new RegistryError('unavailable', 'The etcd of this node does not answer.')
+  }
+
+  /** Makes the cluster of another node that of this one. */
+  async adopt(
+    other: Report & { readonly mark: ClusterMark },
+    hasStrayMember: boolean,
+  ): Promise<void> {
+    await this.#options.cluster.update((before) => {
+      const nodes = [...new Set([other.address, ...(before?.nodes ?? [])])]
+      return { ...other.mark, nodes, hasStrayMember }
+    })
+  }
+
+  /** A stopped node leaves the instance plane. The address of one with a member is kept nevertheless. */
+  #placesOf(
+    listed: readonly EtcdMember[],
+    before: ClusterRecord | undefined,
+  ): Pick<ClusterRecord, 'nodes' | 'members'> {
+    const { others } = this.#options.neighbours
+    const members = listed.map(({ ID, name, peerURLs, isLearner }) => {
+      const http =
+        others.find(({ id }) => id === name)?.address ??
+        before?.members?.find((member) => member.ID === ID)?.http
+      return { ID, name, peerURLs: [...peerURLs], isLearner, ...(http !== undefined && { http }) }
+    })
+    const present = others.filter(({ state }) => state !== 'removed').map(({ address }) => address)
+    // At its start, a node has not met any.
+    const known = present.length > 0 ? present : (before?.nodes ?? [])
+    return {
+      nodes: [...new Set([...known, ...members.flatMap(({ http }) => http ?? [])])],
+      members,
+    }
+  }
+}

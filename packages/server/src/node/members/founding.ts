@@ -1,0 +1,85 @@
+/**
+ * Decides whether a node without a member founds a cluster. Pure.
+ *
+ * A node founds only if no catalog can exist that it would hide, and only if it has the best rank of
+ * all nodes that may found. It then claims that step in its report, asks the others again, and founds
+ * if the verdict stands. Of two nodes that claim at the same time, at least one sees the other.
+ *
+ * @module
+ */
+
+import type { ClusterRecord } from './records.ts'
+import { mayHaveData, type Report, type Round } from './reports.ts'
+
+/** Other nodes dial a lost node at least every two seconds. */
+const REPORTS_WITHIN_MS = 5_000
+
+export interface FoundingFacts {
+  readonly id: string
+  readonly join: readonly string[]
+  readonly peers: readonly string[]
+  /** Whether this node has a catalog from the time when it ran alone. */
+  readonly hasOwnCatalog: boolean
+  /** The cluster in which this node was before, and the file that says so. */
+  readonly record: ClusterRecord | undefined
+  readonly file: string
+  readonly round: Round
+  /** How long other nodes have been able to connect to this one. */
+  readonly waitedMs: number
+}
+
+export type Verdict =
+  | { readonly kind: 'found' }
+  /** The reason is missing if the wait ends by itself within seconds. */
+  | { readonly kind: 'wait'; readonly reason?: string }
+
+/** A node with `--join` founds only if the list names the node itself. */
+export function mayFound({ join, round }: Pick<FoundingFacts, 'join' | 'round'>): boolean {
+  return join.length === 0 || join.some((address) => round.own.includes(address))
+}
+
+export function judgeFounding(facts: FoundingFacts): Verdict {
+  const reason = obstacle(facts)
+  if (reason !== undefined) return { kind: 'wait', reason }
+  const voters = facts.round.reports.filter(({ member }) => member !== undefined)
+  const isUnseen = voters.length === 0 && facts.waitedMs < REPORTS_WITHIN_MS
+  return { kind: isUnseen || voters.some((other) => goesFirst(other, facts)) ? 'wait' : 'found' }
+}
+
+function obstacle(facts: FoundingFacts): string | undefined {
+  const { join, peers, hasOwnCatalog, record, file, round } = facts
+  const holder = round.reports.find(mayHaveData)
+  if (holder) {
+    return `The node "${holder.node}" has a catalog, which this node joins when most of its members run. Start them; if they are lost for good, run "rollcall members recover" against a remaining one.`
+  }
+  const listed = join.length > 0 ? join : hasOwnCatalog ? [] : peers
+  const silent = listed.flatMap((address) => round.silent.get(address) ?? [])
+  if (!mayFound(facts)) {
+    return `No node in --join has a catalog yet. Start one with --raft, correct --join, or list all nodes in it, including this one. ${silent.join(' ')}`.trim()
+  }
+  if (silent.length > 0) {
+    return `A new catalog is founded when all nodes in ${join.length > 0 ? '--join' : '--peers'} have reported that they have none. Start them, or remove them from the list. ${silent.join(' ')}`
+  }
+  // A file without members has only the addresses of the other nodes.
+  const unheard = record && !record.members ? record.nodes.filter((at) => round.silent.has(at)) : []
+  const missing = [...missingMembers(facts), ...unheard]
+  if (missing.length === 0) return undefined
+  return `The catalog may still exist on ${missing.join(', ')}. Start these nodes. To begin with an empty catalog instead, stop all nodes, and delete ${file} on each.`
+}
+
+/** The members that any node remembers, and whose nodes have not answered. */
+function missingMembers({ id, record, round: { reports } }: FoundingFacts): string[] {
+  const remembered = new Set([
+    ...(record?.members ?? []).map(({ name }) => name),
+    ...reports.flatMap(({ members }) => members),
+  ])
+  const heard = ['', id, ...reports.map(({ node }) => node)]
+  return [...remembered].filter((name) => !heard.includes(name))
+}
+
+/** A node with a catalog of its own has the best rank, and then the node with the lowest id. */
+function goesFirst({ node, member }: Report, { id, hasOwnCatalog }: FoundingFacts): boolean {
+  if (member?.founding === 'never') return false
+  if (member?.founding !== 'possible') return true
+  return member.hasOwnCatalog === hasOwnCatalog ? node < id : !hasOwnCatalog
+}

@@ -1,0 +1,212 @@
+/**
+ * The member of this node in its cluster: reports how current it is, keeps its address and its vote
+ * registered with the others, and relays to members that have moved. `member-keeper.ts` starts it.
+ *
+ * @module
+ */
+
+import { hasCode, invalidArgument, type OwnMemberView } from '@rollcall/protocol'
+import { together, withoutRepeats, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import type { Config } from '../../config/index.ts'
+import {
+  hasStableName,
+  MemberLook,
+  nameOf,
+  type OwnMember,
+  type MemberHistory,
+  stableName,
+  type EtcdMember,
+  type MemberFacts,
+  type Membership,
+  type OwnMemberOptions,
+} from '../../engines/etcd/index.ts'
+import { RaftRelays } from '../../http/members/raft-relays.ts'
+import type { NodeCertificate } from '../../security/index.ts'
+import type { ClusterMemory } from './cluster-memory.ts'
+import { Entry } from './entry.ts'
+import type { MemberContent } from './member-content.ts'
+import { MemberKeeper, problemOf } from './member-keeper.ts'
+import type { Neighbours } from './neighbours.ts'
+import { memberFile, type ClusterRecord, type MemberRecord, type RecordFile } from './records.ts'
+
+const LOOK_EVERY_MS = 1_000
+/** While a member that answers has no leader or no vote, its node waits for it. */
+const HURRY_EVERY_MS = 200
+
+export interface LocalMemberOptions {
+  readonly config: Pick<Config, 'id' | 'join' | 'peers' | 'etcdPrefix'>
+  /** The data folder of the node. */
+  readonly folder: string
+  readonly settings: OwnMemberOptions
+  readonly membership: Membership
+  /** Reads the history of the cluster that this node joins. */
+  readonly history: () => Promise<MemberHistory>
+  readonly content: MemberContent
+  readonly neighbours: Neighbours
+  readonly memory: ClusterMemory
+  readonly cluster: RecordFile<ClusterRecord>
+  readonly certificate: NodeCertificate | undefined
+  /** Called when the engine need not wait any longer for this member. */
+  readonly onEntered: () => void
+  readonly clock: Clock
+  readonly random: Random
+  readonly log: Logger
+}
+
+export class LocalMember {
+  readonly process: OwnMember
+  readonly keeper: MemberKeeper
+  readonly #options: LocalMemberOptions
+  readonly #own: RecordFile<MemberRecord>
+  readonly #entry: Entry
+  readonly #log: Logger
+  #facts: MemberFacts | undefined
+
+  constructor(options: LocalMemberOptions, process: OwnMember) {
+    const { config, folder, settings, content, clock, log } = options
+    this.process = process
+    this.#options = options
+    this.#own = memberFile(folder)
+    this.#log = withoutRepeats(log, clock)
+    this.#entry = new Entry({
+      ...options,
+      candidate: { id: config.id, raft: settings.advertise },
+      hasOwnCatalog: () => content.hasOwnCatalog,
+      member: process,
+    })
+    this.keeper = new MemberKeeper({
+      ...options,
+      member: process,
+      entry: this.#entry,
+      own: this.#own,
+      announce: () => this.#try(() => this.#announce()),
+      onTried: () => {
+        if (!this.keeper.isLearner || this.keeper.state !== 'running') options.onEntered()
+      },
+    })
+  }
+
+  /** Reads the folder. Throws `invalid_argument` if it belongs to another member than the node. */
+  async open(): Promise<void> {
+    const { config, folder, memory } = this.#options
+    await this.keeper.open()
+    const { ID, node = config.id } = this.#own.value ?? {}
+    const isTaken = memory.members.some((other) => other.name === config.id && other.ID !== ID)
+    if (node === config.id || !isTaken) return
+    throw invalidArgument(
+      `The data folder "${folder}" belongs to the node "${node}", and "${config.id}" is another member of its cluster; start this node with --id ${node}, or with the folder of "${config.id}".`,
+    )
+  }
+
+  get hasLeader(): boolean {
+    return this.keeper.state === 'running' && this.#facts?.hasLeader === true
+  }
+
+  /** The members as this one knows them, also without a majority. */
+  get members(): readonly EtcdMember[] {
+    return this.#facts?.members ?? []
+  }
+
+  get view(): OwnMemberView {
+    const { membership, settings } = this.#options
+    const { state, problem: reason } = this.keeper
+    const view = { state, url: membership.urlOf(settings.advertise), ...(reason && { reason }) }
+    if (state === 'empty') return { ...view, ...this.#entry.intent }
+    const { ID, base = 0, recoveredAtMs = 0 } = this.#own.value ?? {}
+    const { revision } = this.#facts ?? {}
+    return {
+      ...view,
+      ...(ID !== undefined && { memberId: nameOf(ID) }),
+      ...(revision !== undefined && { revision: base + revision }),
+      ...(recoveredAtMs > 0 && { recoveredAt: recoveredAtMs }),
+    }
+  }
+
+  /** `sinceMs`: since when other nodes can connect. */
+  async run(sinceMs: number, signal: AbortSignal): Promise<void> {
+    await together(
+      this.process,
+      { run: (stop) => this.keeper.run(sinceMs, stop) },
+      { run: (stop) => this.#watch(stop) },
+    ).run(signal)
+  }
+
+  async #watch(signal: AbortSignal): Promise<void> {
+    const { settings, certificate, clock, log } = this.#options
+    const { sockets } = settings
+    using look = new MemberLook({ url: this.process.url, sockets, clock })
+    using relays = new RaftRelays({ folder: sockets, certificate, log })
+    do {
+      const facts = await look.facts()
+      this.#facts = facts
+      relays.set(this.#moved(facts.members))
+      if (this.hasLeader) await this.#try(() => this.#settle(facts, look))
+    } while (await clock.sleep(this.#isCalm ? LOOK_EVERY_MS : HURRY_EVERY_MS, signal))
+  }
+
+  get #isCalm(): boolean {
+    return this.hasLeader ? !this.keeper.isLearner : this.keeper.state !== 'running'
+  }
+
+  /** Returns the current addresses of the members that this one knows at another address. */
+  #moved(members: readonly EtcdMember[]): Map<string, string> {
+    const moved = this.#options.neighbours.reports.flatMap(({ member: other }) => {
+      const known = members.find(({ ID }) => nameOf(ID) === other?.memberId)
+      if (!other || !known || known.peerURLs.includes(other.url)) return []
+      return [[stableName(nameOf(known.ID)), other.url.replace(/^https?:\/\//, '')] as const]
+    })
+    return new Map(moved)
+  }
+
+  async #settle({ id: ID, members }: MemberFacts, look: MemberLook): Promise<void> {
+    const { config, membership, onEntered } = this.#options
+    const own = members.find((member) => member.ID === ID)
+    if (!own) return
+    // Other nodes need this id before the member has a name that is derived from it.
+    await this.#own.update((before) => ({ ...before, ID: own.ID, node: config.id }))
+    if (own.isLearner) await membership.promote(config.id)
+    const isNamed = this.#mayBeNamed(members)
+    const isKnown = own.peerURLs.includes(this.view.url) && (hasStableName(own) || !isNamed)
+    if (!isKnown) await this.#announce(isNamed)
+    this.keeper.isLearner = false
+    onEntered()
+    const history = await look.history(config.etcdPrefix)
+    await this.#own.update((before) => ({ ...before, ...history }))
+  }
+
+  /** Whether the nodes of all members support stable names. */
+  #mayBeNamed(members: readonly EtcdMember[]): boolean {
+    const { config, neighbours } = this.#options
+    const supports = ({ name }: EtcdMember): boolean =>
+      name === config.id || neighbours.reports.some(({ node, member }) => node === name && member)
+    return members.some(hasStableName) || members.every(supports)
+  }
+
+  /**
+   * Before a start, this also takes the address from a member that had it. The leader would otherwise
+   * send this member what is meant for that one, and etcd 3.4 does not notice.
+   */
+  async #announce(isNamed = false): Promise<void> {
+    const { membership, neighbours, settings } = this.#options
+    const { ID } = this.#own.value ?? {}
+    const { url } = this.view
+    const twin = neighbours.reports.find(({ member }) => member?.url === url)
+    const isAlive = neighbours.alive.some(({ id }) => id === twin?.node)
+    if (twin && isAlive) {
+      throw invalidArgument(
+        `The node "${twin.node}" has the raft address ${settings.advertise} too; give each node its own.`,
+      )
+    }
+    if (ID !== undefined) await membership.move({ ID, raft: settings.advertise, isNamed })
+  }
+
+  /** Each step is tried again at the next look. */
+  async #try(act: () => Promise<void>): Promise<void> {
+    try {
+      await act()
+    } catch (error) {
+      const level = hasCode(error, 'invalid_argument') ? 'warn' : 'debug'
+      this.#log[level]({ reason: problemOf(error) }, 'the other members do not know this one yet')
+    }
+  }
+}

@@ -1,0 +1,234 @@
+/**
+ * Keeps the member of this node running. No failure of the member ends the node.
+ *
+ * ```
+ * no data ─────────────────────▶ join or found a cluster (`entry.ts`)
+ * data ────────────────────────▶ restart it
+ * a recovery was requested ────▶ restart it as the only member, with greater revisions
+ * the others have recovered ───▶ set the data aside, and join
+ * data of a cluster that was left ▶ save it as a backup, and join
+ * removed ─────────────────────▶ stay without a member
+ * ```
+ *
+ * @module
+ */
+
+import { rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { RegistryError, type OwnMemberView } from '@rollcall/protocol'
+import {
+  Backoff,
+  isSystemError,
+  withoutRepeats,
+  type Clock,
+  type Logger,
+  type Random,
+} from '@rollcall/runtime'
+import {
+  EtcdFailure,
+  type MemberHistory,
+  type MemberStart,
+  type OwnMember,
+} from '../../engines/etcd/index.ts'
+import type { ClusterMemory } from './cluster-memory.ts'
+import type { Entry } from './entry.ts'
+import type { MemberContent } from './member-content.ts'
+import { MEMBER_FOLDER } from './member-folder.ts'
+import type { ClusterRecord, MemberRecord, RecordFile } from './records.ts'
+
+const RESTART = { firstMs: 200, maxMs: 5_000 }
+
+export interface MemberKeeperOptions {
+  /** The data folder of the node. */
+  readonly folder: string
+  readonly member: OwnMember
+  readonly entry: Entry
+  readonly content: MemberContent
+  readonly memory: ClusterMemory
+  readonly cluster: RecordFile<ClusterRecord>
+  readonly own: RecordFile<MemberRecord>
+  /** Tells the other members the address of this one, if they have a majority. */
+  readonly announce: () => Promise<void>
+  /** Reads the history of the cluster that this node joins. */
+  readonly history: () => Promise<MemberHistory>
+  /** Called after each start, also a failed one. */
+  readonly onTried: () => void
+  readonly clock: Clock
+  readonly random: Random
+  readonly log: Logger
+}
+
+export class MemberKeeper {
+  readonly #options: MemberKeeperOptions
+  readonly #log: Logger
+  #hasData = true
+  #problem: string | undefined
+  #isSuperseded = false
+  /** Whether the member has joined and has no vote yet, so that it cannot serve the engine. */
+  isLearner = false
+  /** Whether the process was stopped on purpose. */
+  #isInterrupted = false
+
+  constructor(options: MemberKeeperOptions) {
+    this.#options = options
+    this.#log = withoutRepeats(options.log, options.clock)
+  }
+
+  /** The data of a cluster that this node has left does not count. */
+  get hasData(): boolean {
+    return this.#hasData && this.#options.cluster.value?.hasStrayMember !== true
+  }
+
+  get state(): OwnMemberView['state'] {
+    return this.hasData ? this.#options.member.status().state : 'empty'
+  }
+
+  /** Why the member does not run, if the reason is known. */
+  get problem(): string | undefined {
+    return this.state === 'running' ? undefined : (this.#options.entry.waitsFor ?? this.#problem)
+  }
+
+  /** Reads what the folder contains. Call it before the node answers other nodes. */
+  async open(): Promise<void> {
+    this.#hasData = await this.#options.member.hasData()
+    if (this.#hasData) await this.#options.own.read()
+  }
+
+  /** Makes the member the only one of its cluster. It loses the writes that it has not received. */
+  async recover(): Promise<void> {
+    await this.#options.own.update((own) => ({ ...own, isRecovering: true }))
+    await this.#interrupt()
+  }
+
+  /** Replaces the member, whose cluster was recovered without it. */
+  async supersede(): Promise<void> {
+    this.#isSuperseded = true
+    await this.#interrupt()
+  }
+
+  /** `sinceMs`: since when other nodes can connect. Rejects if the node must not join. */
+  async run(sinceMs: number, signal: AbortSignal): Promise<void> {
+    const { member, onTried, clock, random } = this.#options
+    const backoff = new Backoff({ ...RESTART, random })
+    do {
+      if (this.state === 'removed' && !this.#isSuperseded) continue
+      const startedMs = clock.monotonicMs()
+      this.#isInterrupted = false
+      const end = await this.#runOnce(sinceMs, signal).catch(problemOf)
+      if (signal.aborted) return
+      if (end === 'refused') throw this.#options.content.ownCatalogRefusal()
+      this.#hasData = await member.hasData()
+      if (this.#isInterrupted || clock.monotonicMs() - startedMs > RESTART.maxMs) backoff.reset()
+      if (!this.#isInterrupted) this.#report(end)
+      onTried()
+    } while (
+      await clock.sleep(this.state === 'removed' ? RESTART.firstMs : backoff.nextMs(), signal)
+    )
+  }
+
+  /** Starts the member, and returns why it has ended. */
+  async #runOnce(sinceMs: number, signal: AbortSignal): Promise<string | undefined> {
+    const { member, entry, onTried } = this.#options
+    await this.#dropObsolete()
+    if (this.#hasData) await this.#restart()
+    else {
+      const start = await entry.find(sinceMs, signal)
+      if (start === undefined || start === 'refused') return start
+      await this.#enter(start)
+    }
+    this.#problem = undefined
+    onTried()
+    // The request came while the process was about to start.
+    if (this.#isInterrupted) await member.stop()
+    return (await member.ended()).message
+  }
+
+  async #enter(start: MemberStart): Promise<void> {
+    const { member, own, history } = this.#options
+    await this.#deleteData()
+    this.isLearner = start.kind === 'join'
+    if (start.kind === 'found') await member.begin(start, this.#prepare)
+    else {
+      try {
+        const joined = await history()
+        await own.update(() => joined)
+        await member.begin(start)
+      } catch (error) {
+        // The others may have changed their members meanwhile. The next attempt starts without data.
+        await this.#deleteData()
+        throw error
+      }
+    }
+    this.#hasData = true
+  }
+
+  async #restart(): Promise<void> {
+    const { member, content, memory, cluster, own, announce } = this.#options
+    if (own.value?.isRecovering !== true) {
+      await announce()
+      // Without the file, the start of the founder was interrupted.
+      await member.begin({ kind: 'restart' }, cluster.value ? undefined : this.#prepare)
+      return
+    }
+    await member.begin({ kind: 'recover' }, async (url) => {
+      const recoveredAtMs = await content.recover(url, own.value?.recoveredAtMs ?? 0)
+      await memory.refreshAt(url)
+      await own.update((before) => ({ ...before, recoveredAtMs, isRecovering: false }))
+    })
+  }
+
+  /** A new cluster has its content and its mark before any node can write to it. */
+  readonly #prepare = async (url: string): Promise<void> => {
+    await this.#options.content.moveOwn(url)
+    await this.#options.memory.refreshAt(url)
+  }
+
+  /** Deletes nothing without a copy, since the data may contain acknowledged writes. */
+  async #dropObsolete(): Promise<void> {
+    const { folder, member, content, cluster, clock, log } = this.#options
+    const time = new Date(clock.wallMs()).toISOString().replaceAll(/[-:]|\.\d+/g, '')
+    const record = cluster.value
+    if (record?.hasStrayMember === true) {
+      if (this.#hasData) {
+        const file = join(folder, `catalog-${time}.backup`)
+        await member.inspect((url) => content.save(url, file))
+        log.warn({ file }, 'saved the catalog that this node had apart from its cluster')
+      }
+      await this.#deleteData()
+      await cluster.update((before) => ({ ...record, ...before, hasStrayMember: false }))
+    } else if (this.#isSuperseded && this.#hasData) {
+      const kept = join(folder, `${MEMBER_FOLDER}-${time}`)
+      await rename(join(folder, MEMBER_FOLDER), kept)
+      await this.#deleteData()
+      log.warn({ folder: kept }, 'the catalog was recovered without this node, which joins it anew')
+    }
+    this.#isSuperseded = false
+  }
+
+  async #deleteData(): Promise<void> {
+    const { folder, own } = this.#options
+    this.#hasData = false
+    await rm(join(folder, MEMBER_FOLDER), { recursive: true, force: true })
+    await own.read()
+  }
+
+  async #interrupt(): Promise<void> {
+    this.#isInterrupted = true
+    await this.#options.member.stop()
+  }
+
+  #report(reason: string | undefined): void {
+    this.#problem = reason
+    const isRemoved = this.state === 'removed'
+    if (isRemoved) this.#log.error({ reason }, 'the cluster has removed the member of this node')
+    else this.#log.error({ reason }, 'the etcd of this node does not run, and is started again')
+  }
+}
+
+/** Throws errors that are bugs. */
+export function problemOf(error: unknown): string {
+  const isExpected =
+    error instanceof RegistryError || error instanceof EtcdFailure || isSystemError(error)
+  if (isExpected) return error.message
+  throw error
+}

@@ -1,0 +1,101 @@
+/**
+ * The other nodes, as the catalog of this node needs them: their addresses, and their last reports.
+ *
+ * @module
+ */
+
+import type { Clock } from '@rollcall/runtime'
+import type { Config } from '../../config/index.ts'
+import type { ClusterView } from '../../http/shared/cluster-view.ts'
+import type { MemberStatus } from '../../instances/index.ts'
+import type { NodeCertificate } from '../../security/index.ts'
+import type { ClusterRecord, RecordFile } from './records.ts'
+import { askNodes, type Report, type Round } from './reports.ts'
+
+/** While nothing is wrong, reports change with the start of a node, and rarely otherwise. */
+const ASK_AGAIN_AFTER_MS = 30_000
+
+export interface NeighboursOptions {
+  readonly config: Pick<Config, 'id' | 'zone' | 'join' | 'peers'>
+  readonly cluster: RecordFile<ClusterRecord>
+  readonly certificate: NodeCertificate | undefined
+  readonly clock: Clock
+}
+
+export class Neighbours {
+  /** The nodes of the instance plane; undefined until that runs. */
+  view: Pick<ClusterView, 'members'> | undefined
+  readonly #options: NeighboursOptions
+  /** By the id of the node. A report stays while its node is silent, and is a member. */
+  readonly #reports = new Map<string, Report>()
+  /** Which processes were alive at the last round, if that has left no question open. */
+  #settled: { readonly alive: string; readonly atMs: number } | undefined
+
+  constructor(options: NeighboursOptions) {
+    this.#options = options
+  }
+
+  /** The addresses of nodes from which this node learns the others. */
+  get seeds(): readonly string[] {
+    const { config, cluster } = this.#options
+    return [...new Set([...config.join, ...(cluster.value?.nodes ?? [])])]
+  }
+
+  /** The other nodes of the instance plane, also lost and removed ones. */
+  get others(): readonly MemberStatus[] {
+    return (this.view?.members() ?? []).filter(({ self }) => !self)
+  }
+
+  get alive(): readonly MemberStatus[] {
+    return this.others.filter(({ state }) => state === 'alive')
+  }
+
+  /**
+   * The addresses at which to reach the catalog, in the order in which to try them. Empty until a
+   * node has accepted this one as a peer: if its id is taken, its writes would stop the other node.
+   */
+  get doors(): readonly string[] {
+    const alive = this.alive.map(({ address }) => address)
+    return alive.length === 0 ? [] : [...new Set([...alive, ...this.seeds])]
+  }
+
+  get reports(): readonly Report[] {
+    return [...this.#reports.values()]
+  }
+
+  /** Whether a node has started or stopped since the last round, or its report may have changed. */
+  get isOutdated(): boolean {
+    const { alive, atMs = 0 } = this.#settled ?? {}
+    const isOld = this.#options.clock.monotonicMs() - atMs > ASK_AGAIN_AFTER_MS
+    return isOld || alive !== this.#aliveText()
+  }
+
+  /** Asks all nodes that this node knows of. */
+  async ask(): Promise<Round> {
+    const { config, certificate, clock } = this.#options
+    const [alive, before] = [this.alive, this.#aliveText()]
+    const addresses = new Set([...this.seeds, ...config.peers, ...alive.map((one) => one.address)])
+    const round = await askNodes([...addresses], { ...config, certificate })
+    this.#forgetRemoved()
+    for (const report of round.reports) this.#reports.set(report.node, report)
+    const isOpen =
+      round.reports.some(({ mark, member }) => member !== undefined && mark === undefined) ||
+      alive.some(({ id }) => !round.reports.some(({ node }) => node === id))
+    this.#settled = isOpen ? undefined : { alive: before, atMs: clock.monotonicMs() }
+    return round
+  }
+
+  /** Keeps the report of another cluster with a member for this node: its catalog still exists. */
+  #forgetRemoved(): void {
+    const { config, cluster } = this.#options
+    const present = this.others.filter(({ state }) => state !== 'removed')
+    for (const { node, mark, members } of this.reports) {
+      const isClaim = mark?.token !== cluster.value?.token && members.includes(config.id)
+      if (!isClaim && !present.some(({ id }) => id === node)) this.#reports.delete(node)
+    }
+  }
+
+  #aliveText(): string {
+    return JSON.stringify(this.alive.map(({ id, incarnation }) => [id, incarnation]))
+  }
+}

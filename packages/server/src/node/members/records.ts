@@ -1,0 +1,122 @@
+/**
+ * What a node remembers about its cluster and its member.
+ *
+ * - `<data>/cluster.json`: a node with this file has its catalog in a cluster, and not in its folder.
+ * - `<data>/member/member.json` describes the data beside it, and is deleted together with that.
+ *
+ * All optional fields may be missing in files of release 0.2.0, which also ignores them.
+ *
+ * @module
+ */
+
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { RegistryError } from '@rollcall/protocol'
+import { isSystemError } from '@rollcall/runtime'
+import { Type, type Static, type TSchema } from 'typebox'
+import { Value } from 'typebox/value'
+import { MEMBER_FOLDER } from './member-folder.ts'
+
+const ClusterRecord = Type.Object({
+  /** Identifies the cluster; random. */
+  token: Type.String(),
+  foundedAtMs: Type.Integer(),
+  /** The HTTP addresses of its other nodes, `HOST:PORT`. */
+  nodes: Type.Array(Type.String()),
+  /** The members of etcd, each with the HTTP address of its node if that is known. */
+  members: Type.Optional(
+    Type.Array(
+      Type.Object({
+        ID: Type.String(),
+        name: Type.String(),
+        peerURLs: Type.Array(Type.String()),
+        isLearner: Type.Boolean(),
+        http: Type.Optional(Type.String()),
+      }),
+    ),
+  ),
+  /** Whether the member of this node still has the data of another cluster, which the node has left. */
+  hasStrayMember: Type.Optional(Type.Boolean()),
+})
+export type ClusterRecord = Readonly<Static<typeof ClusterRecord>>
+
+const MemberRecord = Type.Partial(
+  Type.Object({
+    /** The id of the member in etcd, and that of its node. */
+    ID: Type.String(),
+    node: Type.String(),
+    /** See `MemberHistory`. */
+    base: Type.Integer(),
+    recoveredAtMs: Type.Integer(),
+    /** Whether a recovery has begun and not ended. */
+    isRecovering: Type.Boolean(),
+  }),
+)
+export type MemberRecord = Readonly<Static<typeof MemberRecord>>
+
+export function clusterFile(folder: string): RecordFile<ClusterRecord> {
+  const remedy = 'delete it, and start the node with --join and the address of another node'
+  return new RecordFile(join(folder, 'cluster.json'), ClusterRecord, remedy)
+}
+
+export function memberFile(folder: string): RecordFile<MemberRecord> {
+  return new RecordFile(join(folder, MEMBER_FOLDER, 'member.json'), MemberRecord, 'delete it')
+}
+
+/** A JSON file that is replaced as a whole, and its content in memory. */
+export class RecordFile<T> {
+  readonly path: string
+  readonly #schema: TSchema
+  readonly #remedy: string
+  #value: T | undefined
+  #writing: Promise<unknown> = Promise.resolve()
+
+  constructor(path: string, schema: TSchema, remedy: string) {
+    this.path = path
+    this.#schema = schema
+    this.#remedy = remedy
+  }
+
+  /** The content of the last read or write; undefined if the file does not exist. */
+  get value(): T | undefined {
+    return this.#value
+  }
+
+  /** Throws `unavailable` for a damaged file. */
+  async read(): Promise<void> {
+    try {
+      this.#value = this.#parse(await readFile(this.path, 'utf8'))
+    } catch (error) {
+      if (!isSystemError(error) || error.code !== 'ENOENT') throw error
+      this.#value = undefined
+    }
+  }
+
+  /** Writes what `change` returns, if it differs. Changes happen one after the other. */
+  update(change: (value: T | undefined) => T): Promise<void> {
+    const written = this.#writing.then(() => this.#write(change(this.#value)))
+    this.#writing = written.catch(() => {})
+    return written
+  }
+
+  async #write(value: T): Promise<void> {
+    if (isDeepStrictEqual(value, this.#value)) return
+    const unfinished = `${this.path}.new`
+    await mkdir(dirname(this.path), { recursive: true, mode: 0o700 })
+    await writeFile(unfinished, `${JSON.stringify(value)}\n`, { flush: true, mode: 0o600 })
+    await rename(unfinished, this.path)
+    this.#value = value
+  }
+
+  #parse(text: string): T {
+    try {
+      const value: unknown = JSON.parse(text)
+      if (Value.Check(this.#schema, value)) return value as T
+    } catch {
+      // Reported below.
+    }
+    const message = `The file "${this.path}" is damaged; ${this.#remedy}.`
+    throw new RegistryError('unavailable', message, { details: { file: this.path } })
+  }
+}

@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest'
+import { assertMayRecover, type RecoveryFacts } from './recovery.ts'
+import { member, report } from './testing/reports.ts'
+
+const waiting = (node: string, revision: number) =>
+  report(node, { member: member('starting', { revision }) })
+
+const ALONE: RecoveryFacts = {
+  id: 'n1',
+  own: member('starting', { revision: 50 }),
+  hasMajority: false,
+  voters: ['n1', 'n2', 'n3', 'n4', 'n5'],
+  reports: [],
+}
+
+test.each<[string, Partial<RecoveryFacts>]>([
+  ['has a majority', { hasMajority: true }],
+  ['no running member', { own: undefined }],
+  ['no running member', { own: member('removed') }],
+  [
+    'Most members of the catalog run (n1, n2, n3)',
+    { reports: [waiting('n2', 1), waiting('n3', 1)] },
+  ],
+  ['recover there, with --server http://n2:1', { reports: [waiting('n2', 51)] }],
+])('refuses a recovery: %s', (text, facts) => {
+  expect(() => assertMayRecover({ ...ALONE, ...facts })).toThrow(
+    expect.objectContaining({
+      code: 'precondition_failed',
+      message: expect.stringContaining(text),
+    }),
+  )
+})
+
+test('allows a recovery on the most current survivor, beside nodes that have lost their data', () => {
+  const emptied = ['n3', 'n4'].map((node) => report(node, { member: member('empty') }))
+  const reports = [waiting('n2', 50), ...emptied]
+  expect(() => assertMayRecover({ ...ALONE, reports })).not.toThrow()
+})

@@ -1,0 +1,49 @@
+/**
+ * Decides whether a node may continue the catalog without the other members. Pure.
+ *
+ * @module
+ */
+
+import { RegistryError, type OwnMemberView } from '@rollcall/protocol'
+import type { Report } from './reports.ts'
+
+export interface RecoveryFacts {
+  readonly id: string
+  /** The member of this node; undefined without `--raft`. */
+  readonly own: OwnMemberView | undefined
+  /** Whether the catalog has just answered a read that needs a majority. */
+  readonly hasMajority: boolean
+  /** The nodes whose members have a vote. */
+  readonly voters: readonly string[]
+  /** Of the other nodes of this cluster. */
+  readonly reports: readonly Report[]
+}
+
+/** Throws `precondition_failed` if a recovery cannot work, or would lose writes that still exist. */
+export function assertMayRecover(facts: RecoveryFacts): void {
+  const problem = problemOf(facts)
+  if (problem !== undefined) throw new RegistryError('precondition_failed', problem)
+}
+
+function problemOf({ id, own, hasMajority, voters, reports }: RecoveryFacts): string | undefined {
+  if (hasMajority) {
+    return 'The catalog has a majority and needs no recovery, which would lose writes. To get rid of a lost member, use "rollcall members remove".'
+  }
+  if (!own || !isUp(own)) {
+    const reason = own?.reason === undefined ? '' : ` ${own.reason}`
+    return `The node "${id}" has no running member with a copy of the catalog; send the request to a node that has one.${reason}`
+  }
+  const up = reports.filter(({ member }) => member && isUp(member))
+  const running = voters.filter((name) => name === id || up.some(({ node }) => node === name))
+  if (running.length > voters.length / 2) {
+    return `Most members of the catalog run (${running.join(', ')}), so it needs no recovery. Wait for their election, and check that they can reach each other's raft ports. To recover nevertheless, stop the others first.`
+  }
+  const revisionOf = ({ member }: Pick<Report, 'member'>): number => member?.revision ?? 0
+  const [best] = up.toSorted((one, other) => revisionOf(other) - revisionOf(one))
+  if (!best || revisionOf(best) <= revisionOf({ member: own })) return undefined
+  return `The node "${best.node}" has newer writes (revision ${revisionOf(best)}, against ${own.revision ?? 0} here); recover there, with --server http://${best.address}.`
+}
+
+function isUp({ state }: OwnMemberView): boolean {
+  return state === 'starting' || state === 'running'
+}

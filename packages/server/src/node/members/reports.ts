@@ -1,0 +1,84 @@
+/**
+ * What other nodes say about their catalog, from their `GET /cluster`. Every release answers it, also
+ * before it is ready and without a majority.
+ *
+ * @module
+ */
+
+import { API_BASE, hasCode, type Cluster, type OwnMemberView } from '@rollcall/protocol'
+import type { ClusterMark } from '../../engines/etcd/index.ts'
+import { requestNode } from '../../http/members/request-node.ts'
+import type { NodeCertificate } from '../../security/index.ts'
+
+const ANSWER_WITHIN_MS = 2_000
+
+export interface Report {
+  readonly node: string
+  /** The HTTP address at which it has answered. */
+  readonly address: string
+  /** Its cluster; undefined if it is in none. */
+  readonly mark: ClusterMark | undefined
+  /** The nodes with a member in that cluster. Empty if it does not know them. */
+  readonly members: readonly string[]
+  readonly hasLeader: boolean
+  /** Undefined without `--raft`, and for release 0.2.0. */
+  readonly member: OwnMemberView | undefined
+}
+
+/** The result of asking several addresses once. */
+export interface Round {
+  /** Of the other nodes of this zone, one for each. */
+  readonly reports: readonly Report[]
+  /** The addresses that lead to this node. */
+  readonly own: readonly string[]
+  /** The addresses at which no node has answered, with the reason. */
+  readonly silent: ReadonlyMap<string, string>
+}
+
+export interface Asker {
+  readonly id: string
+  readonly zone: string
+  readonly certificate: NodeCertificate | undefined
+}
+
+export async function askNodes(addresses: readonly string[], asker: Asker): Promise<Round> {
+  const reports = new Map<string, Report>()
+  const own: string[] = []
+  const silent = new Map<string, string>()
+  const answers = await Promise.all(addresses.map((address) => clusterAt(address, asker)))
+  for (const [at, answer] of answers.entries()) {
+    const address = addresses[at] ?? ''
+    if (typeof answer === 'string') silent.set(address, answer)
+    else if (answer.zone !== asker.zone) continue
+    else if (answer.node === asker.id) own.push(address)
+    else reports.set(answer.node, reportOf(address, answer))
+  }
+  return { reports: [...reports.values()], own, silent }
+}
+
+/** Whether a node stores a catalog in a member. A node of release 0.2.0 does not say so, but may. */
+export function mayHaveData({ node, mark, members, member }: Report): boolean {
+  if (member) return member.state !== 'empty'
+  return mark !== undefined && (members.length === 0 || members.includes(node))
+}
+
+/** Returns the reason if there is no answer. */
+async function clusterAt(address: string, { certificate }: Asker): Promise<Cluster | string> {
+  try {
+    const request = { path: `${API_BASE}/cluster`, timeoutMs: ANSWER_WITHIN_MS } as const
+    const answer = await requestNode({ address, certificate }, { method: 'GET', ...request })
+    const cluster = answer.body as Partial<Cluster> | null | undefined
+    if (answer.status === 200 && typeof cluster?.node === 'string') return cluster as Cluster
+    return `The server at ${address} answered with HTTP status ${answer.status}, and not as a node of this cluster.`
+  } catch (error) {
+    if (hasCode(error, 'unavailable')) return error.message
+    throw error
+  }
+}
+
+function reportOf(address: string, { node, catalog }: Cluster): Report {
+  const { clusterToken: token, foundedAt: foundedAtMs, etcdMembers = [], member } = catalog ?? {}
+  const mark = token === undefined || foundedAtMs === undefined ? undefined : { token, foundedAtMs }
+  const members = mark ? etcdMembers.map(({ name }) => name).filter((name) => name !== '') : []
+  return { node, address, mark, members, hasLeader: typeof catalog?.leader === 'string', member }
+}

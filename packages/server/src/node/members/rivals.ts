@@ -1,0 +1,95 @@
+/**
+ * Decides what a node does when other nodes have another catalog than its own. Pure.
+ *
+ * That happens after a recovery, when a first node has lost its disk and founded a cluster again
+ * before it met the others, and when `--peers` connects two clusters.
+ *
+ * @module
+ */
+
+import type { ClusterMark } from '../../engines/etcd/index.ts'
+import { mayHaveData, type Report } from './reports.ts'
+
+export interface Standing {
+  readonly id: string
+  readonly mark: ClusterMark
+  /** The nodes with a member in its cluster. Empty if it does not know them. */
+  readonly members: readonly string[]
+  /** Undefined if it has no member with data. */
+  readonly data: { readonly recoveredAtMs: number } | undefined
+}
+
+export type Ruling =
+  /** The cluster was recovered without the member of this node, which has to join anew. */
+  | { readonly kind: 'superseded'; readonly by: Report }
+  /** The node leaves its cluster for that of the other node. No node stays behind with a member. */
+  | { readonly kind: 'follow'; readonly by: Report & { readonly mark: ClusterMark } }
+  /** The node refuses writes, and if it is displaced also reads, until an operator has decided. */
+  | { readonly kind: 'separate' | 'displaced'; readonly by: Report; readonly reason: string }
+
+/** Returns undefined if the catalog of this node is the valid one. */
+export function judgeRivals(own: Standing, reports: readonly Report[]): Ruling | undefined {
+  const recovered = reports.find((other) => supersedes(other, own))
+  if (recovered) return { kind: 'superseded', by: recovered }
+  const rivals = reports.filter((other) => isRival(other, own))
+  const successor = rivals.find((other) => other.hasLeader && mayFollow(own, { other, reports }))
+  if (successor) return { kind: 'follow', by: successor }
+  const by = rivals.find((other) => yieldsTo(own, other))
+  if (!by) return undefined
+  return isClaimed(own, by)
+    ? { kind: 'displaced', by, reason: displaced(by) }
+    : { kind: 'separate', by, reason: separate(by) }
+}
+
+type Rival = Report & { readonly mark: ClusterMark }
+
+export function isRival(other: Report, own: Pick<Standing, 'mark'>): other is Rival {
+  return other.mark !== undefined && other.mark.token !== own.mark.token
+}
+
+/** Whether the other cluster has a member for this node, or for another member of its cluster. */
+function isClaimed(own: Standing, other: Report): boolean {
+  const isFirst = !own.members.includes(other.node)
+  return isFirst && [own.id, ...own.members].some((name) => other.members.includes(name))
+}
+
+/** Both nodes come to the same result, also if both clusters were founded in the same millisecond. */
+function yieldsTo(own: Standing, other: Rival): boolean {
+  // A node without data of its own only repeats what it remembers.
+  if (!mayHaveData(other)) return false
+  if (own.members.includes(other.node) && !other.members.includes(own.id)) return false
+  if (isClaimed(own, other)) return true
+  const { token, foundedAtMs } = own.mark
+  const { mark } = other
+  return mark.foundedAtMs === foundedAtMs ? mark.token < token : mark.foundedAtMs < foundedAtMs
+}
+
+function supersedes(other: Report, { id, mark, data }: Standing): boolean {
+  const isLater = data !== undefined && (other.member?.recoveredAt ?? 0) > data.recoveredAtMs
+  const isWithout = other.members.length > 0 && !other.members.includes(id)
+  return isLater && isWithout && other.mark?.token === mark.token
+}
+
+function mayFollow(
+  own: Standing,
+  { other, reports }: { readonly other: Rival; readonly reports: readonly Report[] },
+): boolean {
+  if (own.members.length === 0) return false
+  const others = own.members.filter((name) => name !== own.id)
+  if (own.data) return others.length === 0 && other.members.includes(own.id)
+  const hasLeft = (name: string): boolean =>
+    reports.some((one) => one.node === name && (isRival(one, own) || one.member?.state === 'empty'))
+  return others.every(hasLeft)
+}
+
+function displaced({ node, address }: Report): string {
+  return `This node has another catalog than "${node}", whose cluster it belongs to, so it answers no reads or writes. Start the other members of that cluster; if this node is the only member of its own, it then joins them by itself. Otherwise ${toJoin(address)} If the catalog of "${node}" is the obsolete one, stop that node, and restart this one.`
+}
+
+function separate({ node, address }: Report): string {
+  return `This node and "${node}" have founded separate clusters, and the younger one, that of this node, accepts no writes. To join the other cluster, ${toJoin(address)} To keep both, start the nodes without --peers, and remove "${node}" with "rollcall members remove".`
+}
+
+function toJoin(address: string): string {
+  return `save what you need with "rollcall backup", stop this node, delete its data folder, and start it with --join ${address}.`
+}

@@ -1,0 +1,18 @@
+/**
+ * Reports of other nodes, for tests.
+ *
+ * @module
+ */
+
+import type { OwnMemberView } from '@rollcall/protocol'
+import type { Report } from '../reports.ts'
+
+/** By default a node without `--raft` and without a cluster. Its address is `<node>:1`. */
+export function report(node: string, more: Partial<Report> = {}): Report {
+  const none = { mark: undefined, members: [], hasLeader: false, member: undefined }
+  return { node, address: `${node}:1`, ...none, ...more }
+}
+
+export function member(state: OwnMemberView['state'], more: Partial<OwnMemberView> = {}) {
+  return { state, url: 'http://raft:1', ...more }
+}
