@@ -12,7 +12,7 @@
  * @module
  */
 import { spawn } from 'node:child_process'
-import { setInterval } from 'node:timers'
+import { setInterval, setTimeout } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ROOT } from './run-step.mjs'
 
@@ -134,9 +134,16 @@ export function describeEnd({ code, signal }) {
 /**
  * Returns a signal that aborts at the first SIGINT, SIGTERM or SIGHUP, or when the npm that started
  * the script has ended.
+ *
+ * @param {{ afterMs: number, reason: string }} [limit] Also aborts after this time.
  */
-export function stopRequests() {
+export function stopRequests(limit) {
   const stopping = new AbortController()
+  if (limit) {
+    setTimeout(() => {
+      stopping.abort(limit.reason)
+    }, limit.afterMs).unref()
+  }
   for (const name of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) {
     // Never removed, because npm forwards a Ctrl-C that the terminal has already sent to us.
     process.on(name, () => {

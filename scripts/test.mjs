@@ -33,7 +33,10 @@ async function main() {
   const rows = [runSetup(selected)]
   if (rows.every((row) => row.failed === 0)) {
     const leftMs = Math.max(0, BUDGET_MS - Math.ceil(performance.now()))
-    const stop = AbortSignal.any([stopRequests(), AbortSignal.timeout(leftMs)])
+    const stop = stopRequests({
+      afterMs: leftMs,
+      reason: `the end of the ${BUDGET_MS / 60_000} minutes`,
+    })
     const run = (/** @type {import('./themes.mjs').Theme} */ theme) => runTheme(theme, stop)
     for (const stage of new Set(selected.map((theme) => theme.stage))) {
       rows.push(...(await Promise.all(selected.filter((theme) => theme.stage === stage).map(run))))
@@ -74,7 +77,7 @@ async function runTheme(theme, stop) {
   rmSync(join(ROOT, reportOf(theme.name)), { force: true })
   mkdirSync(dirname(join(ROOT, reportOf(theme.name))), { recursive: true })
   const { how, isPassed } = stop.aborted
-    ? { how: `no start: ${reasonOf(stop)}`, isPassed: false }
+    ? { how: `no start: ${String(stop.reason)}`, isPassed: false }
     : await runToEnd(theme, stop)
   const tally =
     theme.kind === 'check'
@@ -104,14 +107,8 @@ async function runToEnd(theme, stop) {
   const end = await runner.ended
   stop.removeEventListener('abort', halt)
   runner.killGroup() // processes that a test left running would disturb the next theme
-  const how = stop.aborted ? reasonOf(stop) : describeEnd(end)
+  const how = stop.aborted ? String(stop.reason) : describeEnd(end)
   return { how, isPassed: end.code === 0 && !stop.aborted }
-}
-
-/** @param {AbortSignal} stop */
-function reasonOf(stop) {
-  const isLate = stop.reason instanceof Error && stop.reason.name === 'TimeoutError'
-  return isLate ? `the end of the ${BUDGET_MS / 60_000} minutes` : String(stop.reason)
 }
 
 /** @param {string} name */

@@ -4,6 +4,8 @@
  * @module
  */
 
+import { LinkedSignal } from './linked-signal.ts'
+
 /** A background task such as a sweep, a watch or a listener. */
 export interface Actor {
   /** Resolves once `signal` has aborted and nothing is left running. Rejects on failure. */
@@ -14,14 +16,14 @@ export interface Actor {
 export function together(...actors: readonly Actor[]): Actor {
   return {
     async run(signal) {
-      const stopping = new AbortController()
-      const either = AbortSignal.any([signal, stopping.signal])
+      const stopping = new LinkedSignal(signal)
       const runs = actors.map((actor) =>
-        actor.run(either).finally(() => {
+        actor.run(stopping.signal).finally(() => {
           stopping.abort()
         }),
       )
       const ends = await Promise.allSettled(runs)
+      stopping.release()
       const failures = ends.flatMap((end): unknown[] =>
         end.status === 'rejected' ? [end.reason] : [],
       )

@@ -17,7 +17,7 @@ import type { Clock } from './clock.ts'
 const LINKS = new WeakMap<AbortSignal, Set<LinkedSignal>>()
 
 /** Aborts with the first of its sources, until released. The creator must release it. */
-export class LinkedSignal {
+export class LinkedSignal implements Disposable {
   readonly #controller = new AbortController()
   readonly #sources: readonly AbortSignal[]
   #stopTimer = () => {}
@@ -68,6 +68,10 @@ export class LinkedSignal {
   release(): void {
     this.lift()
     for (const source of this.#sources) unlink(source, this)
+  }
+
+  [Symbol.dispose](): void {
+    this.release()
   }
 }
 

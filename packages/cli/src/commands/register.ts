@@ -13,6 +13,7 @@ import {
   type InstanceStatus,
   type RegistryError,
 } from '@rollcall/protocol'
+import { LinkedSignal } from '@rollcall/runtime'
 import {
   connect,
   registrySettings,
@@ -128,7 +129,8 @@ async function keepRegistered(
   }
   using lifetime = context.openLifetime()
   registrar.put(registration)
-  await registrar.run(AbortSignal.any([lifetime.signal, lost.signal]))
+  using either = new LinkedSignal(lifetime.signal, lost.signal)
+  await registrar.run(either.signal)
   if (rejection) throw rejection
 }
 

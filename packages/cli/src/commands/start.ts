@@ -5,7 +5,7 @@
  */
 
 import type { Command } from 'commander'
-import { invariant, systemClock, untilAborted } from '@rollcall/runtime'
+import { invariant, LinkedSignal, systemClock, untilAborted } from '@rollcall/runtime'
 import { isOn, registrySettings } from '../client-options.ts'
 import type { CommandContext, Environment } from '../context.ts'
 import { lineLog } from '../line-log.ts'
@@ -63,16 +63,15 @@ async function runBoth({ server, flags, context, signal }: Both): Promise<number
     },
     signal: stopping.signal,
   })
-  const ended = new AbortController()
+  using ended = new LinkedSignal(signal)
   const end = () => {
     ended.abort()
   }
   node.then(end, end)
-  const either = AbortSignal.any([signal, ended.signal])
   try {
-    const url = await Promise.race([listening, untilAborted(either)])
+    const url = await Promise.race([listening, untilAborted(ended.signal)])
     if (url !== undefined)
-      await runAgentAt(reachable(url), { flags, context, sinceMs, signal: either })
+      await runAgentAt(reachable(url), { flags, context, sinceMs, signal: ended.signal })
   } finally {
     stopping.abort()
   }

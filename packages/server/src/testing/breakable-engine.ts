@@ -5,7 +5,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { untilAborted } from '@rollcall/runtime'
+import { LinkedSignal, untilAborted } from '@rollcall/runtime'
 import type {
   Batch,
   Commit,
@@ -140,8 +140,8 @@ export class BreakableEngine implements Engine {
     const refused = this.#nextWatch
     this.#nextWatch = undefined
     if (refused) throw refused
-    const ending = new AbortController()
-    const either = AbortSignal.any([signal, ending.signal])
+    using ending = new LinkedSignal(signal)
+    const either = ending.signal
     const failures: RegistryError[] = []
     const end = (error: RegistryError) => {
       failures.push(error)

@@ -11,7 +11,7 @@ import {
   type KvSnapshotEvent,
   type ResyncEvent,
 } from '@rollcall/protocol'
-import { systemClock, untilAborted, type Random } from '@rollcall/runtime'
+import { LinkedSignal, systemClock, untilAborted, type Random } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { textOf } from '../../support/catalog-client.ts'
 import { EventStream, startsOver, type SseEvent } from '../../support/sse.ts'
@@ -115,12 +115,13 @@ class Watcher implements Watched {
 
   async run(signal: AbortSignal): Promise<void> {
     do {
-      const leaving = new AbortController()
-      const cancel = systemClock.after(this.#options.random() * STAYS_MAX_MS, () => {
-        leaving.abort()
-      })
-      await this.#watchOnce(AbortSignal.any([signal, leaving.signal]))
-      cancel()
+      using leaving = new LinkedSignal(signal)
+      leaving.limit(
+        systemClock,
+        this.#options.random() * STAYS_MAX_MS,
+        new Error('The watcher leaves.'),
+      )
+      await this.#watchOnce(leaving.signal)
     } while (await systemClock.sleep(RETRY_MS, signal))
   }
 

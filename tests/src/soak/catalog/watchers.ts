@@ -5,7 +5,7 @@
  */
 
 import { API_BASE, type KvEvent, type KvList, type KvSnapshotEvent } from '@rollcall/protocol'
-import { systemClock } from '@rollcall/runtime'
+import { LinkedSignal, systemClock } from '@rollcall/runtime'
 import { PREFIX, type Part, type Soaked } from './part.ts'
 import { SeenKeys } from './seen-keys.ts'
 import { readEvents, type SseEvent } from './sse-events.ts'
@@ -103,11 +103,11 @@ class Watcher {
   async run(signal: AbortSignal): Promise<void> {
     do {
       this.#line = new AbortController()
-      const line = AbortSignal.any([signal, this.#line.signal])
+      using line = new LinkedSignal(signal, this.#line.signal)
       if (this.#lastId === undefined) this.seen.startOver()
       const path = `${API_BASE}/watch?kv=${encodeURIComponent(PREFIX)}`
       try {
-        for await (const event of readEvents(this.#soaked.url + path, this.#lastId, line)) {
+        for await (const event of readEvents(this.#soaked.url + path, this.#lastId, line.signal)) {
           this.#take(event)
         }
       } catch {

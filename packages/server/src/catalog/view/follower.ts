@@ -7,7 +7,14 @@
  */
 
 import { hasCode, RegistryError } from '@rollcall/protocol/errors'
-import { Backoff, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import {
+  Backoff,
+  LinkedSignal,
+  type Actor,
+  type Clock,
+  type Logger,
+  type Random,
+} from '@rollcall/runtime'
 import type { CatalogMetrics } from '../catalog-metrics.ts'
 import type { Batch, Engine } from '../engine.ts'
 import { Slices } from '../engine/slices.ts'
@@ -105,14 +112,13 @@ export class ViewFollower implements Actor {
 
   /** Resolves or rejects with the end of the watch. */
   async #follow(signal: AbortSignal): Promise<void> {
-    const ending = new AbortController()
+    using ending = new LinkedSignal(signal)
     const end = () => {
       ending.abort()
     }
-    const either = AbortSignal.any([signal, ending.signal])
     const ends = await Promise.allSettled([
-      this.#drain(either).finally(end),
-      this.#confirm(either).catch((error: unknown) => {
+      this.#drain(ending.signal).finally(end),
+      this.#confirm(ending.signal).catch((error: unknown) => {
         end()
         throw error
       }),

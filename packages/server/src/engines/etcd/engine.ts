@@ -6,6 +6,7 @@
 
 import { hasCode, limitExceeded, RegistryError } from '@rollcall/protocol/errors'
 import {
+  LinkedSignal,
   together,
   untilAborted,
   withoutRepeats,
@@ -310,6 +311,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     await using lock = await RestoreLock.take(this.#lock, 'restore')
     const number = await this.#sweeper.nextNumber()
     const { place } = this.#session
+    using either = new LinkedSignal(signal, this.#closing.signal)
     const { generation, begunAt } = await restoreInto({
       client: this.#client,
       session: this.#session,
@@ -318,7 +320,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
       number,
       source,
       clock,
-      signal: AbortSignal.any([signal, this.#closing.signal]),
+      signal: either.signal,
       renew: (lease) => this.leases.renew(lease),
     })
     this.#session.adopt(generation)

@@ -5,7 +5,6 @@
  * @module
  */
 
-import type { Socket } from 'node:net'
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js'
 import type { Clock } from '@rollcall/runtime'
 
@@ -29,20 +28,19 @@ export function tlsCredentials(
   secure._createSecureConnector = (...options) => {
     const connector = createConnector(...options)
     const connect = connector.connect.bind(connector)
-    connector.connect = (socket) => inTime(connect(socket), socket, clock)
+    connector.connect = (socket) => inTime(connect(socket), clock)
     return connector
   }
   return secure
 }
 
+/** The library closes the connection of a handshake that rejects. */
 function inTime(
   handshake: ReturnType<Connector['connect']>,
-  socket: Socket,
   clock: Pick<Clock, 'after'>,
 ): ReturnType<Connector['connect']> {
   return new Promise((resolve, reject) => {
     const giveUp = () => {
-      socket.destroy()
       reject(new Error(`the TLS handshake was not complete within ${HANDSHAKE_WITHIN_MS} ms`))
     }
     const cancel = clock.after(HANDSHAKE_WITHIN_MS, giveUp, 'background')

@@ -7,6 +7,7 @@
 
 import {
   isSystemError,
+  LinkedSignal,
   start,
   together,
   type Actor,
@@ -172,7 +173,8 @@ export class WarmStart implements Actor {
 
   /** Waits for `waitMs`, or less when a write is due earlier. Returns false when `signal` aborts. */
   async #untilDue(waitMs: number, signal: AbortSignal): Promise<boolean> {
-    await this.#options.clock.sleep(waitMs, AbortSignal.any([signal, this.#due.signal]))
+    using either = new LinkedSignal(signal, this.#due.signal)
+    await this.#options.clock.sleep(waitMs, either.signal)
     if (this.#due.signal.aborted) this.#due = new AbortController()
     return !signal.aborted
   }
