@@ -48,7 +48,7 @@ export default defineConfig({
             'packages/*/src/**/*.test.ts',
             'scripts/**/*.test.ts',
             'bench/src/**/*.test.ts',
-            'tests/src/{robustness/validation,soak}/**/*.test.ts',
+            'tests/src/{robustness/validation,robustness/operator,soak}/**/*.test.ts',
           ],
           exclude: ['**/*.etcd.test.ts', '**/node_modules/**'],
         },
@@ -77,7 +77,7 @@ export default defineConfig({
           name: 'process',
           globalSetup: 'scripts/setup.mjs',
           include: ['tests/src/**/*.test.ts'],
-          exclude: [...ALONE, 'tests/src/{robustness/validation,soak}/**'],
+          exclude: [...ALONE, 'tests/src/{robustness/validation,robustness/operator,soak}/**'],
         },
       },
       {

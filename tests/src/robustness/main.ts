@@ -5,16 +5,22 @@
  *     npm run robustness -- --minutes 10            random seed, printed at the start
  *     npm run robustness -- --minutes 10 --seed 7   the same faults and requests again
  *     npm run robustness -- --own-members           nodes that run the members of etcd
+ *     npm run robustness -- --operator              the steps of an operator in place of faults
  *
  * @module
  */
 
 import { parseArgs } from 'node:util'
 import { systemRandom } from '@rollcall/runtime'
+import { operate } from './operator/operate.ts'
+import { STEP_NAMES } from './operator/plan.ts'
 import { describeRun } from './report/lines.ts'
-import { run } from './run.ts'
+import { run, type RunOptions } from './run.ts'
 
-const USAGE = 'Usage: npm run robustness -- [--minutes N] [--seed S] [--own-members]'
+const USAGE = `Usage: npm run robustness -- [--minutes N] [--seed S] [--own-members]
+       npm run robustness -- [--minutes N] [--seed S] --operator [--secret yes|no] [--only STEP,…]
+
+Steps: ${STEP_NAMES.join(', ')}`
 
 // The child processes are killed on `exit`, which a signal alone does not trigger.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
@@ -26,19 +32,25 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
 process.exitCode = await main()
 
 async function main(): Promise<number> {
-  const options = optionsOf(process.argv.slice(2))
+  const args = process.argv.slice(2)
+  const options = optionsOf(args)
   if (!options) {
     say(USAGE)
     return 2
   }
-  const { minutes, seed, hasOwnMembers } = options
+  const { minutes, seed, hasOperator } = options
   say(`seed ${seed}, ${minutes} min`)
-  const report = await run({ seed, lastsMs: minutes * 60_000, hasOwnMembers, note: say })
-  for (const line of describeRun(report)) say(line)
-  const isWell = report.findings.every(({ problems }) => problems.length === 0)
-  const again = `--minutes ${minutes} --seed ${seed}${hasOwnMembers ? ' --own-members' : ''}`
+  const running = { ...options, lastsMs: minutes * 60_000, note: say }
+  const isWell = await (hasOperator ? operate(running) : runFaults(running))
+  const again = [...args, ...(options.isSeeded ? [] : ['--seed', seed])].join(' ')
   say(isWell ? 'passed' : `FAILED; to repeat it: npm run robustness -- ${again}`)
   return isWell ? 0 : 1
+}
+
+async function runFaults(options: RunOptions): Promise<boolean> {
+  const report = await run(options)
+  for (const line of describeRun(report)) say(line)
+  return report.findings.every(({ problems }) => problems.length === 0)
 }
 
 function optionsOf(args: readonly string[]) {
@@ -49,13 +61,24 @@ function optionsOf(args: readonly string[]) {
         minutes: { type: 'string', default: '3' },
         seed: { type: 'string' },
         'own-members': { type: 'boolean', default: false },
+        operator: { type: 'boolean', default: false },
+        secret: { type: 'string' },
+        only: { type: 'string' },
       },
     })
+    const { secret, operator: hasOperator, 'own-members': hasOwnMembers } = values
     const minutes = Number(values.minutes)
     const seed = Number(values.seed ?? Math.floor(systemRandom() * 2 ** 31))
-    return minutes > 0 && Number.isSafeInteger(seed)
-      ? { minutes, seed, hasOwnMembers: values['own-members'] }
-      : undefined
+    const only = values.only?.split(',') ?? []
+    const fits = hasOperator
+      ? !hasOwnMembers &&
+        ['yes', 'no', undefined].includes(secret) &&
+        only.every((name) => STEP_NAMES.includes(name))
+      : secret === undefined && only.length === 0
+    if (!(fits && minutes > 0 && Number.isSafeInteger(seed))) return undefined
+    const hasSecret = secret === undefined ? undefined : secret === 'yes'
+    const isSeeded = values.seed !== undefined
+    return { minutes, seed, isSeeded, hasOwnMembers, hasOperator, hasSecret, only }
   } catch {
     return undefined
   }

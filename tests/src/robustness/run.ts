@@ -4,7 +4,6 @@
  * @module
  */
 
-import { setMaxListeners } from 'node:events'
 import { seededRandom, systemClock, type Random } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { CatalogClient } from '../support/catalog-client.ts'
@@ -13,21 +12,15 @@ import { injectAll } from './faults/schedule.ts'
 import type { Site } from './faults/site.ts'
 import { startWithEtcd } from './faults/with-etcd.ts'
 import { startWithOwnMembers } from './faults/with-own-members.ts'
+import { branchOf } from './dice.ts'
 import { describePlan } from './report/lines.ts'
-import { Halves } from './traffic/halves.ts'
-import { Leases } from './traffic/leases.ts'
-import { Lists } from './traffic/lists.ts'
-import { Recorder } from './traffic/recorder.ts'
-import { Registers } from './traffic/registers.ts'
-import type { Traffic } from './traffic/traffic.ts'
-import { ViewReads } from './traffic/view-reads.ts'
-import { Watchers } from './traffic/watchers.ts'
+import { CatalogLoad } from './traffic/catalog-load.ts'
+import { InstanceLoad } from './traffic/instance-load.ts'
 import { judge, type Finding } from './validation/verdict.ts'
 
 /** Time for elections, reconnects and pending writes, which may take ten seconds. */
 const WELL_WITHIN_MS = 60_000
-/** Each client adds a listener. */
-const LISTENERS_MAX = 100
+const PAUSE_MAX_MS = 30
 const never = new AbortController().signal
 
 export interface RunOptions {
@@ -48,32 +41,21 @@ export interface RunReport {
 export async function run(options: RunOptions): Promise<RunReport> {
   const { seed, lastsMs, hasOwnMembers = false, note } = options
   const random = seededRandom(seed)
-  const child = () => seededRandom(Math.floor(random() * 2 ** 32))
   await using site = await (hasOwnMembers ? startWithOwnMembers() : startWithEtcd())
-  const { urls } = site
+  const { urls, losses } = site
   const clients = urls.map((url) => new CatalogClient(url))
-  const recorder = new Recorder()
-  const loaded = () => ({ clients, recorder, random: child() })
-  // Closed in this order, so that the watchers receive the last changes of the others.
-  const traffic: readonly Traffic[] = [
-    new Registers(loaded()),
-    new Lists(loaded()),
-    new Halves(loaded()),
-    new ViewReads(loaded()),
-    new Leases(loaded()),
-    new Watchers({ ...loaded(), urls }),
-  ]
-  const stopping = new AbortController()
-  setMaxListeners(LISTENERS_MAX, stopping.signal)
-  const loading = Promise.all(traffic.map((one) => one.run(stopping.signal)))
-  const faults = await injectFor(lastsMs, { site, random: child(), note })
+  const nodes = [...urls.keys()]
+  using instances = losses && new InstanceLoad(clients, branchOf(random))
+  await instances?.keepAlive(nodes)
+  instances?.change()
+  const load = new CatalogLoad({ clients, urls, random, scope: '1', pauseMaxMs: PAUSE_MAX_MS })
+  const faults = await injectFor(lastsMs, { site, random: branchOf(random), note })
   await untilWell(clients)
-  stopping.abort()
-  await loading
   note('all faults are repaired; reading the final state')
-  for (const one of traffic) await one.close()
+  const recorder = await load.finish()
+  const ofInstances = (await instances?.settle(nodes, losses ?? [])) ?? []
   for (const client of clients) await client[Symbol.asyncDispose]()
-  return { findings: judge(recorder, faults), faults, counts: recorder.counts }
+  return { findings: [...judge(recorder, faults), ...ofInstances], faults, counts: recorder.counts }
 }
 
 interface Injecting {

@@ -6,22 +6,18 @@
 
 import { exitClean } from '../../../bench/src/tools/clean-exit.ts'
 import { soakCatalog } from './catalog/soak.ts'
-import { soakCluster } from './cluster.ts'
 import { soakEtcd } from './etcd.ts'
 import { soakInstances } from './instances.ts'
 import { parseOptions, USAGE, type Options, type Suite } from './options.ts'
 import { soakPressure } from './pressure.ts'
-import { soakUpgrade } from './upgrade.ts'
 
 type Soak = (options: Options, note: (line: string) => void) => Promise<boolean>
 
 const SOAKS: Readonly<Record<Suite, Soak>> = {
   instances: soakInstances,
   pressure: soakPressure,
-  cluster: soakCluster,
   catalog: soakCatalog,
   etcd: soakEtcd,
-  upgrade: soakUpgrade,
 }
 
 exitClean()

@@ -13,7 +13,7 @@ test('each suite has defaults', () => {
     minutes: 2,
     instances: 2_000,
   })
-  expect(parseOptions(['cluster']).minutes).toBe(30)
+  expect(parseOptions(['catalog']).minutes).toBe(30)
   expect(parseOptions(['catalog', '--rounds', '10', '--seed', '7'])).toMatchObject({
     rounds: 10,
     seed: 7,
@@ -22,7 +22,7 @@ test('each suite has defaults', () => {
 })
 
 test.each([
-  [[], /Name one suite: instances, pressure, cluster/],
+  [[], /Name one suite: instances, pressure, catalog/],
   [['members'], /Name one suite/],
   [['catalog', '--rounds', '0'], /--rounds must be a number of at least 1/],
   [['instances', 'pressure'], /Name one suite/],

@@ -6,7 +6,7 @@
 
 import { parseArgs } from 'node:util'
 
-export const SUITES = ['instances', 'pressure', 'cluster', 'catalog', 'etcd', 'upgrade'] as const
+export const SUITES = ['instances', 'pressure', 'catalog', 'etcd'] as const
 export type Suite = (typeof SUITES)[number]
 
 export interface Options {
@@ -25,13 +25,11 @@ export const USAGE = `Usage: npm run soak -- SUITE [--minutes N] [--instances N]
 
   instances   one node with all kinds of requests; writes docs/soak-instances.csv and .svg
   pressure    one node with very many concurrent long polls
-  cluster     three nodes that are disconnected, killed, paused and restarted in turn
   catalog     one node under load that is killed at random times, and then runs without a kill
   etcd        the contract of engines on two versions of etcd, with one and three members
-  upgrade     three nodes of the first release that are upgraded in turn, and one that is downgraded
 
-  --minutes   length of all suites except pressure and upgrade, by default 30; shorter runs write to .cache
-  --instances number of instances for instances, cluster and upgrade, by default 10,000
+  --minutes   length of all suites except pressure, by default 30; shorter runs write to .cache
+  --instances number of instances for instances, by default 10,000
   --polls     number of long polls for pressure, by default 50,000
   --rounds    number of kills for catalog, by default 200
   --seed      determines the times of the kills for catalog; by default random, and printed

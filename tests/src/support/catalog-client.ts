@@ -100,7 +100,7 @@ export class CatalogClient implements AsyncDisposable {
   ): Promise<Outcome<KvPutAnswer>> {
     const { idempotencyKey, ifRevision, lease } = options
     const query = queryOf({ ifRevision, lease })
-    return this.#write(`${pathOf(key)}${query}`, {
+    return this.write(`${pathOf(key)}${query}`, {
       method: 'PUT',
       bytes: Buffer.from(value),
       headers: idempotencyKey === undefined ? {} : { [HEADERS.idempotencyKey]: idempotencyKey },
@@ -108,24 +108,24 @@ export class CatalogClient implements AsyncDisposable {
   }
 
   delete(key: string, ifRevision?: number): Promise<Outcome<unknown>> {
-    return this.#write(`${pathOf(key)}${queryOf({ ifRevision })}`, { method: 'DELETE' })
+    return this.write(`${pathOf(key)}${queryOf({ ifRevision })}`, { method: 'DELETE' })
   }
 
   deletePrefix(prefix: string): Promise<Outcome<{ readonly deleted: number }>> {
-    return this.#write(`/kv${queryOf({ prefix })}`, { method: 'DELETE' })
+    return this.write(`/kv${queryOf({ prefix })}`, { method: 'DELETE' })
   }
 
   txn(json: TxnBody, idempotencyKey?: string): Promise<Outcome<TxnAnswer>> {
     const headers = idempotencyKey === undefined ? {} : { [HEADERS.idempotencyKey]: idempotencyKey }
-    return this.#write('/txn', { method: 'POST', json, headers })
+    return this.write('/txn', { method: 'POST', json, headers })
   }
 
   grant(ttlMs: number, name: string): Promise<Outcome<GrantAnswer>> {
-    return this.#write('/leases', { method: 'POST', json: { ttlMs, name } })
+    return this.write('/leases', { method: 'POST', json: { ttlMs, name } })
   }
 
   keepAlive(lease: number): Promise<Outcome<unknown>> {
-    return this.#write(`/leases/${lease}/keepalive`, { method: 'POST' })
+    return this.write(`/leases/${lease}/keepalive`, { method: 'POST' })
   }
 
   /** Reads a key with its value; undefined if it does not exist. */
@@ -171,7 +171,8 @@ export class CatalogClient implements AsyncDisposable {
     await this.#pool.destroy()
   }
 
-  async #write<T>(path: string, request: CatalogRequest): Promise<Outcome<T>> {
+  /** Sends a request that changes the catalog. */
+  async write<T>(path: string, request: CatalogRequest): Promise<Outcome<T>> {
     const answer = await this.ask(path, request).catch(() => undefined)
     if (!answer) return { kind: 'doubt' }
     if (answer.status < 300) {

@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { Loss } from '../model/instance.ts'
+
 /** The members of etcd, which are numbered from 0. */
 export const MEMBERS = 3
 
@@ -19,6 +21,8 @@ export interface Site extends AsyncDisposable {
    * their processes.
    */
   readonly faults: Readonly<Record<string, Begin>>
+  /** When nodes may have lost changes of instances. Absent if the nodes do not share instances. */
+  readonly losses?: readonly Loss[]
   /** The member that leads; undefined if none is known. */
   readonly leader: () => Promise<number | undefined>
 }

@@ -4,6 +4,8 @@
  * @module
  */
 
+import { systemClock } from '@rollcall/runtime'
+import { JOURNAL_WITHIN_MS, SENT_WITHIN_MS, type Loss } from '../model/instance.ts'
 import { HANG_UP } from './fault.ts'
 import { hangUpOften } from './hang-up.ts'
 import { MemberNodes } from './member-nodes.ts'
@@ -12,9 +14,15 @@ import { each, MEMBERS, type Begin, type Site } from './site.ts'
 /** Starts three nodes, each with a member. */
 export async function startWithOwnMembers(): Promise<Site> {
   const nodes = await MemberNodes.start()
+  const losses: Loss[] = []
 
+  const killLosing = async (node: number, lostMs: number): Promise<void> => {
+    const fromMs = systemClock.monotonicMs() - lostMs
+    await nodes.node(node).kill()
+    losses.push({ node, fromMs, untilMs: systemClock.monotonicMs() })
+  }
   const kill: Begin = async (members) => {
-    await Promise.all(members.map((at) => nodes.node(at).kill()))
+    await Promise.all(members.map((at) => killLosing(at, JOURNAL_WITHIN_MS)))
     // Each node may need the others to become ready.
     return () => Promise.all(members.map((at) => nodes.node(at).start()))
   }
@@ -38,7 +46,7 @@ export async function startWithOwnMembers(): Promise<Site> {
   const wipe: Begin = async (members) => {
     // With two lost disks, the catalog would be lost.
     await nodes.untilComplete()
-    await each(members, (at) => nodes.node(at).kill())
+    await each(members, (at) => killLosing(at, SENT_WITHIN_MS))
     await each(members, (at) => nodes.node(at).wipe())
     return async () => {
       await each(members, (at) => nodes.node(at).start())
@@ -48,6 +56,7 @@ export async function startWithOwnMembers(): Promise<Site> {
 
   return {
     urls: nodes.urls,
+    losses,
     leader: () => nodes.leader(),
     faults: {
       'kill member': kill,
@@ -71,7 +80,7 @@ export async function startWithOwnMembers(): Promise<Site> {
         const rejoin = await wipe(members)
         await each(members, (at) => nodes.node(at).launch())
         return async () => {
-          await each(members, (at) => nodes.node(at).kill())
+          await each(members, (at) => killLosing(at, JOURNAL_WITHIN_MS))
           await rejoin()
         }
       },

@@ -6,6 +6,7 @@
 
 import type { Plan } from '../faults/fault.ts'
 import type { RunReport } from '../run.ts'
+import type { Finding } from '../validation/verdict.ts'
 
 const PROBLEMS_TOLD = 5
 
@@ -20,10 +21,15 @@ export function describeRun({ findings, faults, counts }: RunReport): readonly s
     ({ leader, nextLeader }) => nextLeader !== undefined && nextLeader !== leader,
   )
   const figures = Object.entries(counts).map(([name, count]) => `${name} ${count}`)
-  const lines = [
+  return [
     `faults: ${faults.length}, with another leader after ${elected.length} of them`,
     `clients: ${figures.join(', ')}`,
+    ...describeFindings(findings),
   ]
+}
+
+export function describeFindings(findings: readonly Finding[]): readonly string[] {
+  const lines: string[] = []
   for (const { check, judged, problems } of findings) {
     lines.push(`${problems.length === 0 ? 'ok    ' : 'FAILED'} ${check} (${judged})`)
     for (const problem of problems.slice(0, PROBLEMS_TOLD)) lines.push(`  ${problem}`)

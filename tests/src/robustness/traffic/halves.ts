@@ -56,7 +56,9 @@ export class Halves implements Traffic {
     this.#named += 1
     const set = setOf(this.#named)
     const element = `e${this.#named}`
-    const step = new Map(HALVES.map((half) => [`s/${set}/${half}/${element}`, element]))
+    const step = new Map(
+      HALVES.map((half) => [`${this.#prefixOf(set)}${half}/${element}`, element]),
+    )
     const then = [...step.keys()].map((key) => ({ put: { key, valueBase64: base64(element) } }))
     const { answer, ...times } = await timed(() => anyOf(this.#loaded).txn({ then }))
     recorder.write(step, answer, times)
@@ -70,20 +72,24 @@ export class Halves implements Traffic {
   /** Undefined if the read failed. */
   async #read(set: number, client: string): Promise<true | undefined> {
     const { recorder } = this.#loaded
-    const path = `/kv?prefix=s/${set}/&keysOnly=1&limit=${PAGE}&${LINEARIZABLE}`
+    const path = `/kv?prefix=${this.#prefixOf(set)}&keysOnly=1&limit=${PAGE}&${LINEARIZABLE}`
     const { answer, ...times } = await timed(() => served(anyOf(this.#loaded).ask(path), recorder))
     if (!answer) return undefined
     const { entries, revision, next } = jsonOf(answer) as KvList
     if (next !== null) throw new Error('a set fits on one page')
     recorder.read(revision, times)
     const [left, right] = HALVES.map((half) => {
-      const prefix = `s/${set}/${half}/`
+      const prefix = `${this.#prefixOf(set)}${half}/`
       const keys = entries.map(({ key }) => key).filter((key) => key.startsWith(prefix))
       return new Set(keys.map((key) => key.slice(prefix.length)))
     })
     const operation = { kind: 'read', left: left ?? NONE, right: right ?? NONE } as const
     recorder.half(String(set), { client, operation, ...times })
     return true
+  }
+
+  #prefixOf(set: number): string {
+    return `s/${this.#loaded.scope}/${set}/`
   }
 }
 

@@ -42,11 +42,10 @@ export class Leases implements Traffic {
   }
 
   async close(): Promise<void> {
-    const [client] = this.#loaded.clients
-    const path = `/kv?prefix=l/&keysOnly=1&${LINEARIZABLE}`
+    const path = `/kv?prefix=l/${this.#loaded.scope}/&keysOnly=1&${LINEARIZABLE}`
     const isEmpty = async () => {
-      const page = await client?.read<{ readonly entries: readonly unknown[] }>(path)
-      return page?.entries.length === 0 || undefined
+      const page = await anyOf(this.#loaded).read<{ readonly entries: readonly unknown[] }>(path)
+      return page.entries.length === 0 || undefined
     }
     await until('all leases have ended', isEmpty, { withinMs: GONE_WITHIN_MS }).catch(
       (error: unknown) => this.#loaded.recorder.problems.push(String(error)),
@@ -61,7 +60,7 @@ export class Leases implements Traffic {
     if (granted.answer.kind !== 'done') return undefined
     const { id, ttlMs } = granted.answer.answer
     this.#named += 1
-    const name = `l/${this.#named}`
+    const name = `l/${this.#loaded.scope}/${this.#named}`
     const keys = Array.from({ length: KEYS }, (_, at) => `${name}/${at}`)
     const then = keys.map((key) => ({ put: { key, valueBase64: base64(name), lease: id } }))
     const { answer, ...times } = await timed(() => anyOf(this.#loaded).txn({ then }))

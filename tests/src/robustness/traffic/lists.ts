@@ -57,7 +57,7 @@ export class Lists implements Traffic {
   async #read(group: number, client: string): Promise<ReadonlyMap<string, Held> | undefined> {
     const { recorder } = this.#loaded
     const { answer, ...times } = await timed(() =>
-      anyOf(this.#loaded).txn({ then: readsOf(group) }),
+      anyOf(this.#loaded).txn({ then: readsOf(this.#prefixOf(group)) }),
     )
     if (answer.kind !== 'done') {
       recorder.refusal('a transaction of reads', answer)
@@ -76,13 +76,13 @@ export class Lists implements Traffic {
     const element = `e${this.#named}`
     const step = new Map(
       [...lists].map(([list, held]) => [
-        keyOf(group, list),
+        this.#prefixOf(group) + list,
         [...(held?.elements ?? []), element].join(' '),
       ]),
     )
     const body: TxnBody = {
       compares: [...lists].map(([list, held]) => ({
-        key: keyOf(group, list),
+        key: this.#prefixOf(group) + list,
         modRevision: held?.revision ?? 0,
       })),
       then: [...step].map(([key, text]) => ({ put: { key, valueBase64: base64(text) } })),
@@ -98,10 +98,14 @@ export class Lists implements Traffic {
     this.#appended += 1
     if (this.#appended % APPENDS_PER_GROUP === 0) this.#group += 1
   }
+
+  #prefixOf(group: number): string {
+    return `a/${this.#loaded.scope}/${group}/`
+  }
 }
 
-function readsOf(group: number): TxnOperation[] {
-  return LISTS.map((list) => ({ get: { key: keyOf(group, list) } }))
+function readsOf(prefix: string): TxnOperation[] {
+  return LISTS.map((list) => ({ get: { key: prefix + list } }))
 }
 
 function heldIn({ results }: TxnAnswer): ReadonlyMap<string, Held> {
@@ -116,8 +120,4 @@ function heldIn({ results }: TxnAnswer): ReadonlyMap<string, Held> {
       ]
     }),
   )
-}
-
-function keyOf(group: number, list: string): string {
-  return `a/${group}/${list}`
 }

@@ -6,6 +6,7 @@
 
 import { systemClock } from '@rollcall/runtime'
 import type { Call } from '../model/call.ts'
+import type { Grant } from '../model/grant.ts'
 import type { HalvesOperation } from '../model/halves.ts'
 import type { Lease } from '../model/lease.ts'
 import type { RegisterOperation } from '../model/register.ts'
@@ -31,6 +32,7 @@ export class Recorder {
   readonly reads: Read[] = []
   readonly viewReads: ViewRead[] = []
   readonly leases: Lease[] = []
+  readonly grants: Grant[] = []
   readonly watched: Watched[] = []
   /** Unexpected errors. */
   readonly problems: string[] = []

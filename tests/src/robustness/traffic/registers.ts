@@ -142,7 +142,7 @@ export class Registers implements Traffic {
   }
 
   #newKey(): Key {
-    const name = `r/${this.#named.length + 1}`
+    const name = `r/${this.#loaded.scope}/${this.#named.length + 1}`
     const key = { name, calls: 0, seen: { value: null, revision: 0 } }
     this.#named.push(key)
     return key

@@ -11,7 +11,6 @@ import { jsonOf, type CatalogAnswer, type CatalogClient } from '../../support/ca
 import type { Recorder } from './recorder.ts'
 
 export const LINEARIZABLE = 'consistency=linearizable'
-const PAUSE_MAX_MS = 30
 const LOOKED_WITHIN_MS = 30_000
 
 export interface Loaded {
@@ -19,6 +18,10 @@ export interface Loaded {
   readonly clients: readonly CatalogClient[]
   readonly recorder: Recorder
   readonly random: Random
+  /** Follows the first part of each key, so that several loads can use one catalog in turn. */
+  readonly scope: string
+  /** The longest pause of a client between two requests. */
+  readonly pauseMaxMs: number
 }
 
 /** One kind of traffic. */
@@ -37,8 +40,8 @@ export function anyOf({ clients, random }: Loaded): CatalogClient {
 }
 
 /** Waits for a random time. Returns whether to continue. */
-export function pause({ random }: Loaded, signal: AbortSignal): Promise<boolean> {
-  return systemClock.sleep(1 + random() * PAUSE_MAX_MS, signal)
+export function pause({ random, pauseMaxMs }: Loaded, signal: AbortSignal): Promise<boolean> {
+  return systemClock.sleep(1 + random() * pauseMaxMs, signal)
 }
 
 /** Returns the revision of a read. */

@@ -9,8 +9,6 @@ import { jsonOf } from '../../support/catalog-client.ts'
 import { timed } from './recorder.ts'
 import { pause, served, type Loaded, type Traffic } from './traffic.ts'
 
-const PATH = '/kv?prefix=r/&keysOnly=1&limit=50'
-
 export class ViewReads implements Traffic {
   readonly #loaded: Loaded
 
@@ -19,10 +17,11 @@ export class ViewReads implements Traffic {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { clients, recorder } = this.#loaded
+    const { clients, recorder, scope } = this.#loaded
+    const path = `/kv?prefix=r/${scope}/&keysOnly=1&limit=50`
     const readers = clients.map(async (client, node) => {
       while (await pause(this.#loaded, signal)) {
-        const { answer, ...times } = await timed(() => served(client.ask(PATH), recorder))
+        const { answer, ...times } = await timed(() => served(client.ask(path), recorder))
         if (!answer) continue
         const { entries, revision } = jsonOf(answer) as KvList
         const found = new Map(entries.map(({ key, modRevision }) => [key, modRevision]))

@@ -16,7 +16,7 @@ import { until } from '@rollcall/runtime/testing'
 import { textOf } from '../../support/catalog-client.ts'
 import { EventStream, startsOver, type SseEvent } from '../../support/sse.ts'
 import type { Change, Life, Page, Watched } from '../model/watched.ts'
-import { LINEARIZABLE, type Loaded, type Traffic } from './traffic.ts'
+import { anyOf, LINEARIZABLE, type Loaded, type Traffic } from './traffic.ts'
 
 const WATCHED: readonly (readonly string[])[] = [
   ['r/', 'a/', 's/', 'l/'],
@@ -42,8 +42,9 @@ export class Watchers implements Traffic {
 
   constructor(options: WatchersOptions) {
     this.#options = options
-    const { urls, random, recorder } = options
-    this.#watchers = WATCHED.map((prefixes, at) => {
+    const { urls, random, recorder, scope } = options
+    this.#watchers = WATCHED.map((kinds, at) => {
+      const prefixes = kinds.map((kind) => `${kind}${scope}/`)
       const watcher = new Watcher(`watcher ${at}`, { prefixes, urls, random })
       recorder.watched.push(watcher)
       return watcher
@@ -59,13 +60,13 @@ export class Watchers implements Traffic {
 
   /** Waits until the copy of each watcher equals the final state. */
   async close(): Promise<void> {
-    const { clients, recorder } = this.#options
-    const [client] = clients
+    const { recorder } = this.#options
     for (const { watcher, prefixes, content } of this.#watchers) {
       const agrees = async () => {
+        const client = anyOf(this.#options)
         const held: string[] = []
         for (const prefix of prefixes) {
-          for await (const page of pagesOf(prefix, (path) => client?.read<KvList>(path))) {
+          for await (const page of pagesOf(prefix, (path) => client.read<KvList>(path))) {
             held.push(...page.entries.map(({ key, modRevision }) => `${key}@${modRevision}`))
           }
         }
@@ -76,13 +77,17 @@ export class Watchers implements Traffic {
         () => recorder.problems.push(`${watcher} did not reach the final state`),
       )
     }
-    this.#stopping.abort()
+    this.abort()
     await this.#running
     for (const { resyncs, connections, events } of this.#watchers) {
       recorder.count('connections of watchers', connections)
       recorder.count('watch events', events)
       for (const reason of resyncs) recorder.count(`watchers that started over (${reason})`)
     }
+  }
+
+  abort(): void {
+    this.#stopping.abort()
   }
 }
 
@@ -188,12 +193,11 @@ class Watcher implements Watched {
   }
 }
 
-async function* pagesOf(prefix: string, read: (path: string) => Promise<KvList> | undefined) {
+async function* pagesOf(prefix: string, read: (path: string) => Promise<KvList>) {
   let cursor = ''
   for (;;) {
     const query = `prefix=${prefix}&keysOnly=1&limit=1000&${LINEARIZABLE}${cursor}`
     const page = await read(`/kv?${query}`)
-    if (!page) return
     yield page
     if (page.next === null) return
     cursor = `&cursor=${encodeURIComponent(page.next)}`

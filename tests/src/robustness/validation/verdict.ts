@@ -71,7 +71,7 @@ export function judge(recorder: Recorder, faults: readonly Fault[]): readonly Fi
 
 function leaseFinding({ leases, watched }: Recorder, faults: readonly Fault[]): Finding {
   const changes = watched
-    .filter(({ prefixes }) => prefixes.includes(ON_LEASES))
+    .filter(({ prefixes }) => prefixes.some((prefix) => prefix.startsWith(ON_LEASES)))
     .flatMap(({ lives }) => lives.flatMap((life) => life.changes))
     .filter(({ step }) => [...step.keys()].some((key) => key.startsWith(ON_LEASES)))
   const { problems, excused } = judgeLeases(leases, changes, faults)

@@ -1,0 +1,137 @@
+/**
+ * One node as its operator sees it: a command line, a data folder, and a process with a log.
+ *
+ * @module
+ */
+
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { systemClock } from '@rollcall/runtime'
+import { freePort, until } from '@rollcall/runtime/testing'
+import type { Child } from '../../support/child.ts'
+import { descendantsOf, runs } from '../../support/processes.ts'
+import { COMMAND, startCli } from '../../support/run-cli.ts'
+import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
+import { etcdOf, type EtcdVersion } from './releases.ts'
+
+/** The options of the next start. */
+export interface Line {
+  readonly id: string
+  readonly http: string
+  /** Undefined: the node has no member. */
+  readonly raft: string | undefined
+  /** `--join` or `--peers` with its value; empty for a first node. */
+  readonly others: readonly string[]
+  /** The cluster secret, and the old one during a rotation. */
+  readonly secrets: readonly string[]
+  readonly etcd: EtcdVersion
+  /** The path of the `rollcall` command. */
+  readonly command: string
+}
+
+export async function freeAddress(): Promise<string> {
+  return `127.0.0.1:${await freePort()}`
+}
+
+/** Disposing kills the node and removes its data. */
+export class OperatedNode implements AsyncDisposable {
+  /** When the node got its last signal to end; Infinity while it is meant to run. */
+  endedMs = -Infinity
+  #line: Line
+  readonly #folder: TemporaryFolder
+  readonly #starts: { readonly heading: string; readonly child: Child }[] = []
+  /** The processes of etcd, which end shortly after a killed node. */
+  #orphans: readonly number[] = []
+
+  private constructor(line: Line, folder: TemporaryFolder) {
+    this.#line = line
+    this.#folder = folder
+  }
+
+  /** Creates a node of this release with an empty folder, and does not start it. */
+  static async lay(line: Omit<Line, 'http' | 'command'>): Promise<OperatedNode> {
+    const http = await freeAddress()
+    return new OperatedNode({ ...line, http, command: COMMAND }, await temporaryFolder())
+  }
+
+  get line(): Line {
+    return this.#line
+  }
+
+  get url(): string {
+    return `http://${this.#line.http}`
+  }
+
+  get isStarted(): boolean {
+    return this.endedMs === Infinity
+  }
+
+  /** The process of the last start. */
+  get child(): Child {
+    const last = this.#starts.at(-1)
+    if (!last) throw new Error(`${this.#line.id} was never started.`)
+    return last.child
+  }
+
+  /** The output of all starts. */
+  get log(): readonly string[] {
+    return this.#starts.flatMap(({ heading, child }) => [heading, ...child.stderr])
+  }
+
+  set(changes: Partial<Line>): void {
+    this.#line = { ...this.#line, ...changes }
+  }
+
+  /** Returns without waiting, since a node may need others to become ready. */
+  start(): void {
+    const args = this.#args()
+    const child = startCli(['server', ...args], {}, { command: this.#line.command })
+    const when = `${Math.round(systemClock.monotonicMs())} ms`
+    this.#starts.push({ heading: `--- ${when}: ${this.#line.command} ${args.join(' ')}`, child })
+    this.endedMs = Infinity
+  }
+
+  /** Throws if the node has ended by itself. */
+  assertRuns(): void {
+    if (!this.isStarted || !this.child.hasEnded) return
+    throw new Error(`${this.#line.id} has ended by itself: ${this.child.stderr.at(-1)}`)
+  }
+
+  async stop(): Promise<void> {
+    this.assertRuns()
+    this.endedMs = systemClock.monotonicMs()
+    const { code, signal } = await this.child.stop()
+    if (code !== 0) throw new Error(`${this.#line.id} has stopped with ${code ?? signal}.`)
+  }
+
+  async kill(): Promise<void> {
+    this.assertRuns()
+    this.#orphans = descendantsOf(this.child.pid)
+    this.endedMs = systemClock.monotonicMs()
+    await this.child.kill9()
+  }
+
+  /** Deletes the data folder, or one of its parts. */
+  async delete(part = ''): Promise<void> {
+    await until('the etcd of a killed node has ended', () => !this.#orphans.some(runs) || undefined)
+    await rm(join(this.#folder.path, part), { recursive: true, force: true })
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (this.isStarted && !this.child.hasEnded) await this.kill()
+    await this.delete()
+  }
+
+  #args(): readonly string[] {
+    const { id, http, raft, others, secrets, etcd } = this.#line
+    const [secret, old] = secrets
+    const place = ['--id', id, '--http', http, '--data', this.#folder.path]
+    return [
+      ...place,
+      ...(raft === undefined ? [] : ['--raft', raft, '--etcd-bin', etcdOf(etcd)]),
+      ...others,
+      ...(secret === undefined ? [] : ['--cluster-secret', secret]),
+      ...(old === undefined ? [] : ['--old-cluster-secret', old]),
+    ]
+  }
+}

@@ -1,0 +1,126 @@
+/**
+ * The clusters of a run and their steps, as the seed determines them. Origins and steps each come
+ * once in random order, then again.
+ *
+ * @module
+ */
+
+import { seededRandom, type Random } from '@rollcall/runtime'
+import { branchOf, shuffled } from '../dice.ts'
+import type { Outfit } from './operated-cluster.ts'
+import type { Step } from './scene.ts'
+import { emptyFirst, emptyFounder, emptyOne, startTwin } from './steps/disks.ts'
+import {
+  moveAll,
+  moveOne,
+  newSecret,
+  rename,
+  rotateSecret,
+  swapAddresses,
+  switchSecret,
+} from './steps/lines.ts'
+import { recoverInVain, removeOne, transfer } from './steps/members.ts'
+import { foundWithJoin, foundWithPeers, upgradeMembers, upgradePeers } from './steps/origins.ts'
+import { recover } from './steps/recovery.ts'
+import {
+  restartAll,
+  restartSome,
+  returnLast,
+  stopMajority,
+  takeRaftPort,
+  upgradeEtcd,
+} from './steps/restarts.ts'
+
+const ORIGINS: Readonly<Record<string, Step>> = {
+  'found-with-join': foundWithJoin,
+  'found-with-peers': foundWithPeers,
+  'upgrade-0.1.0': upgradePeers,
+  'upgrade-0.2.0': upgradeMembers,
+}
+
+const STEPS: Readonly<Record<string, Step>> = {
+  'restart-some': restartSome,
+  'restart-all': restartAll,
+  'return-last': returnLast,
+  'stop-majority': stopMajority,
+  'take-raft-port': takeRaftPort,
+  'upgrade-etcd': upgradeEtcd,
+  'empty-one': emptyOne,
+  'empty-first': emptyFirst,
+  'empty-founder': emptyFounder,
+  twin: startTwin,
+  rename,
+  'move-one': moveOne,
+  'move-all': moveAll,
+  'swap-addresses': swapAddresses,
+  'switch-secret': switchSecret,
+  'rotate-secret': rotateSecret,
+  remove: removeOne,
+  transfer,
+  'recover-in-vain': recoverInVain,
+  recover,
+}
+
+export const STEP_NAMES: readonly string[] = Object.keys({ ...ORIGINS, ...STEPS })
+
+/** So that one round of origins takes one round of steps. */
+const STEPS_PER_CLUSTER = Math.ceil(Object.keys(STEPS).length / Object.keys(ORIGINS).length)
+const OLD_ETCD_RATIO = 0.25
+
+export interface PlanOptions {
+  readonly seed: number
+  /** Whether clusters begin with a secret. By default, every second one does. */
+  readonly hasSecret?: boolean | undefined
+  /** Names of `STEP_NAMES`. If none of them is an origin, the run uses all origins. */
+  readonly only?: readonly string[]
+}
+
+export interface PlannedStep {
+  readonly name: string
+  readonly run: Step
+  readonly random: Random
+}
+
+export interface PlannedCluster extends Outfit {
+  readonly origin: PlannedStep
+  readonly steps: readonly PlannedStep[]
+  /** For the clients. */
+  readonly random: Random
+}
+
+export function* planClusters({
+  seed,
+  hasSecret,
+  only = [],
+}: PlanOptions): Generator<PlannedCluster, never> {
+  const random = seededRandom(seed)
+  const [origins, deck] = [deal(ORIGINS, only, random), deal(STEPS, only, random)]
+  const hasSteps = only.length === 0 || only.some((name) => name in STEPS)
+  const length = hasSteps ? STEPS_PER_CLUSTER : 0
+  for (let isTurn = random() < 0.5; ; isTurn = !isTurn) {
+    const steps = Array.from({ length }, () => deck.next().value)
+    const isOld = random() < OLD_ETCD_RATIO || steps.some(({ run }) => run === upgradeEtcd)
+    const secret = newSecret(random)
+    yield {
+      origin: origins.next().value,
+      steps,
+      secret: (hasSecret ?? isTurn) ? secret : undefined,
+      etcd: isOld ? '3.4' : '3.5',
+      random: branchOf(random),
+    }
+  }
+}
+
+function* deal(
+  steps: Readonly<Record<string, Step>>,
+  only: readonly string[],
+  random: Random,
+): Generator<PlannedStep, never> {
+  const all = Object.entries(steps)
+  const chosen = all.filter(([name]) => only.includes(name))
+  for (;;) {
+    for (const [name, run] of shuffled(chosen.length > 0 ? chosen : all, random)) {
+      yield { name, run, random: branchOf(random) }
+    }
+  }
+}

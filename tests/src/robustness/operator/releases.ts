@@ -1,0 +1,43 @@
+/**
+ * The programs that an operator installs: the releases of Rollcall, built from the history of this
+ * repository, and the versions of etcd.
+ *
+ * @module
+ */
+
+import { execFile } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { mkdir, rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { ROOT } from '../../support/child.ts'
+import { COMMAND } from '../../support/run-cli.ts'
+
+const COMMITS = { '0.1.0': 'b975bf7', '0.2.0': '5b69e2a' } as const
+const DEBIAN = { '3.4': 'bookworm', '3.5': 'trixie' } as const
+const run = promisify(execFile)
+
+export type Release = keyof typeof COMMITS
+export type EtcdVersion = keyof typeof DEBIAN
+
+/** Returns the path of the `rollcall` command of a release. The first call builds it, which takes a minute. */
+export async function commandOf(release: Release, note: (line: string) => void): Promise<string> {
+  const folder = join(ROOT, '.cache', 'releases', release)
+  if (existsSync(folder)) return join(folder, COMMAND)
+  note(`building release ${release} in ${folder}`)
+  const fresh = `${folder}.new`
+  await rm(fresh, { recursive: true, force: true })
+  await mkdir(fresh, { recursive: true })
+  const archive = join(fresh, 'source.tar')
+  await run('git', ['archive', '--output', archive, COMMITS[release]], { cwd: ROOT })
+  await run('tar', ['--extract', '--file', archive], { cwd: fresh })
+  await run('npm', ['ci', '--no-audit', '--no-fund'], { cwd: fresh })
+  await run('npm', ['run', 'build'], { cwd: fresh })
+  await rename(fresh, folder)
+  return join(folder, COMMAND)
+}
+
+/** Returns the path at which `npm run etcd` stores a version. */
+export function etcdOf(version: EtcdVersion): string {
+  return join(ROOT, '.cache/debian/etcd', DEBIAN[version], 'usr/bin/etcd')
+}
