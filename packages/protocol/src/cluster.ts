@@ -131,7 +131,8 @@ export const Cluster = Type.Object({
   instances: Type.Object({
     ready: Type.Boolean({ description: 'Whether this node answers requests about instances.' }),
     members: Type.Integer({
-      description: 'Number of members, including this node and excluding replaced members.',
+      description:
+        'Number of members, including this node and stopped voters, and excluding replaced members.',
     }),
     alive: Type.Integer({
       description: 'Number of members that this node hears from, including itself.',
@@ -141,9 +142,14 @@ export const Cluster = Type.Object({
         description: 'Number of lost members whose address now leads to another node.',
       }),
     ),
+    stopped: Type.Optional(
+      Type.Integer({
+        description: 'Number of nodes that were stopped, and still have a vote in the catalog.',
+      }),
+    ),
     minority: Type.Boolean({
       description:
-        'Whether fewer than half of the members are reachable. The node then hides no instances.',
+        'Whether fewer than half of the members are reachable, not counting stopped ones. The node then hides no instances.',
     }),
     protected: Type.Boolean({
       description: 'Whether protection keeps instances whose deadline has passed.',
@@ -165,15 +171,23 @@ export type MemberState = (typeof MEMBER_STATES)[number]
 
 export const Member = Type.Object({
   id: Type.String(),
-  http: Type.String({ description: 'Its HTTP address, `http://host:port`.' }),
+  http: Type.String({
+    description: 'Its HTTP address, `http://host:port`; empty if this node does not know it.',
+  }),
   zone: Type.String(),
   incarnation: Type.Integer({ description: 'The last known incarnation; 0 if unknown.' }),
   self: Type.Boolean({ description: 'Whether this is the node that answers.' }),
+  stopped: Type.Optional(
+    Type.Literal(true, {
+      description:
+        'Only for a node that has left the instance plane, and still has a vote in the catalog. Start it again, or remove it.',
+    }),
+  ),
   planes: Type.Object({
     instances: Type.Object({
       state: Type.Enum([...MEMBER_STATES], {
         description:
-          'alive: heard within the last five seconds. lost: silent for longer. removed: no longer a member.',
+          'alive: heard within the last five seconds. lost: silent for longer. removed: no longer a member of the instance plane.',
       }),
       replacedBy: Type.Optional(
         Type.String({

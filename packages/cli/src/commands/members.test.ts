@@ -41,6 +41,7 @@ const MEMBERS = [
     {},
     { state: 'removed', lastHeardMs: null, digestEqual: null, clockOffsetMs: null },
   ),
+  memberOf('n7', { stopped: true, http: '' }, { state: 'removed', lastHeardMs: null }),
 ]
 
 test('members lists the nodes as the answering node sees them', async () => {
@@ -57,6 +58,7 @@ test('members lists the nodes as the answering node sees them', async () => {
     'n4  n4:7070  z1    lost      never         0       0 s     -        -',
     'n5  n5:7070  z1    replaced  61500 ms ago  0       61 s    equal    +0 s',
     'n6  n6:7070  z1    removed   -             0       0 s     -        -',
+    'n7  -        z1    stopped   -             -       -       -        -',
   ])
   expect(registry.seen[0]).toMatchObject({
     method: 'GET',

@@ -101,10 +101,12 @@ function catalogText(member: Member['planes']['catalog'] | undefined): string {
   return member.state === 'failed' ? 'failed' : member.role
 }
 
-function rowOf({ id, http, zone, self, planes }: Member): string[] {
+function rowOf({ id, http, zone, self, stopped, planes }: Member): string[] {
   const { state, replacedBy, outbox, lag, digestEqual, clockOffsetMs } = planes.instances
   const shownState = replacedBy === undefined ? state : 'replaced'
-  const place = [id, http.replace(/^https?:\/\//, ''), zone, shownState]
+  const address = http.replace(/^https?:\/\//, '') || '-'
+  if (stopped) return [id, address, zone, 'stopped', '-', '-', '-', '-', '-']
+  const place = [id, address, zone, shownState]
   // These values describe peers; the node that answers has none for itself.
   if (self) return [...place, 'asked', '-', '-', '-', '-']
   return [

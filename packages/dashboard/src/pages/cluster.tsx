@@ -17,7 +17,7 @@ import { count, number, size, span, words } from '../parts/text.tsx'
 
 /** Lags change without events. */
 const LAGS_MS = 10_000
-const LOOKS = { alive: 'up', lost: 'gone', removed: 'out_of_service' } as const
+const LOOKS = { alive: 'up', lost: 'gone', stopped: 'down', removed: 'out_of_service' } as const
 
 const NODES: readonly Column<Member>[] = [
   {
@@ -31,11 +31,10 @@ const NODES: readonly Column<Member>[] = [
   },
   {
     title: 'State',
-    cell: ({
-      planes: {
-        instances: { state },
-      },
-    }) => <State state={LOOKS[state]}>{state}</State>,
+    cell: ({ stopped, planes }) => {
+      const state = stopped ? 'stopped' : planes.instances.state
+      return <State state={LOOKS[state]}>{state}</State>
+    },
   },
   { title: 'Replication', look: 'wide', cell: replicationOf },
   {
@@ -47,7 +46,8 @@ const NODES: readonly Column<Member>[] = [
     title: 'Action',
     width: '6.5rem',
     look: 'end',
-    cell: (member) => member.planes.instances.state === 'lost' && <RemoveMember {...member} />,
+    cell: (member) =>
+      (member.stopped ?? member.planes.instances.state === 'lost') && <RemoveMember {...member} />,
   },
 ]
 
@@ -88,7 +88,7 @@ const ZONES: readonly Column<ZoneView>[] = [
 
 export function ClusterPage(): ReactNode {
   const health = status.useOnly((node) =>
-    [node?.members, node?.alive, node?.unreachableZones].join(),
+    [node?.members, node?.alive, node?.catalog, node?.unreachableZones].join(),
   )
   const { value, error } = useRead(
     () => Promise.all([api().cluster(), api().members()]),
@@ -176,10 +176,11 @@ function Engine({
   )
 }
 
-function RemoveMember({ id, planes }: Member): ReactNode {
-  const catalog = planes.catalog
-    ? ' Its member of the catalog is removed too, and cannot return with its data.'
-    : ''
+function RemoveMember({ id, stopped, planes }: Member): ReactNode {
+  const catalog =
+    (stopped ?? planes.catalog)
+      ? ' Its member of the catalog is removed too, and cannot return with its data.'
+      : ''
   return (
     <Action
       label="Remove"

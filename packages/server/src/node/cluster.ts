@@ -30,6 +30,7 @@ import {
 } from '../instances/index.ts'
 import { mayAdmitPeers, usesTls, type NodeCertificate } from '../security/index.ts'
 import { replicationMetrics, type Metrics } from '../telemetry/index.ts'
+import { withStoppedVoters } from './stopped-voters.ts'
 
 export interface NodeClusterOptions {
   readonly config: Config
@@ -44,6 +45,8 @@ export interface NodeClusterOptions {
   readonly certificate: (() => Promise<NodeCertificate>) | undefined
   /** Addresses of nodes from which this node learns the other members. */
   readonly seeds: readonly string[]
+  /** The ids of the nodes whose members of the catalog have a vote. */
+  readonly voters: () => readonly string[]
 }
 
 /** How long the node waits for its peers to receive its goodbye. */
@@ -98,7 +101,8 @@ export class NodeCluster {
     if (!transport) throw new Error('The replicator did not create a transport.')
     this.#transport = transport
     this.#zoneFile = new ZoneFile({ ...options, zones: this.#replicator.zones })
-    this.view = new ClusterStatusView(this.#replicator)
+    const voting = { node: config.id, zone: config.zone, voters: options.voters }
+    this.view = withStoppedVoters(new ClusterStatusView(this.#replicator), voting)
     gaugeCluster(metrics, this.view)
     readiness.block(PART, this.#replicator.state.reasons.join('; '))
   }

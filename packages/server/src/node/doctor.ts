@@ -84,6 +84,7 @@ function findInCluster(
   const { hasOthers } = cluster
   const zones = cluster.zones()
   const status = catalog.status()
+  const hasPeers = hasOthers || members.some(({ isStopped }) => isStopped)
   return {
     catalog: catalogRisks({ status, hasOthers }),
     ...(status.engine === 'etcd' && {
@@ -95,7 +96,7 @@ function findInCluster(
           : quotaRisks(status)),
       ],
     }),
-    ...((hasOthers || peers.length + zones.length > 0) && {
+    ...((hasPeers || peers.length + zones.length > 0) && {
       peers: [...peerRisks({ members, peers: zones.length > 0 ? [] : peers }), ...zoneRisks(zones)],
     }),
     ...(hasOthers && {

@@ -234,6 +234,7 @@ export class RegistryNode implements Actor {
       ...parts,
       config,
       seeds: [...config.peers, ...(members?.neighbours.seeds ?? [])],
+      voters: () => members?.voters ?? [],
       certificate: this.#certificate,
       readiness: this.#readiness,
       clock,

@@ -142,7 +142,7 @@ export const GAUGES = {
   members: {
     name: 'rollcall_members',
     unit: 'nodes',
-    help: 'Members of the cluster, including this node, without replaced ones.',
+    help: 'Members of the cluster, including this node and stopped nodes with a vote in the catalog, without replaced ones.',
   },
   membersAlive: {
     name: 'rollcall_members_alive',

@@ -25,6 +25,12 @@ test('while the engine is unavailable, stale keys are readable, writes fail and 
     expect([headers['retry-after'], headers[HEADERS.revision]]).toEqual(['1', '1'])
   }
   expect((await t.ask('GET /readyz')).status).toBe(200)
+  expect((await t.ask('GET /readyz?catalog=0')).status).toBe(200)
+  expect((await t.ask('GET /readyz?catalog=yes')).status).toBe(400)
+  expect(await t.ask('GET /readyz?catalog=1')).toMatchObject({
+    status: 503,
+    body: { status: 'not_ready', reasons: [{ part: 'catalog', reason: 'the disk is full' }] },
+  })
   expect((await t.api('GET /cluster')).body).toMatchObject({ catalog: { state: 'stale' } })
   const instance = { addresses: ['http://10.0.0.1:80'] }
   expect((await t.api('PUT /services/web/instances/a', { body: instance })).status).toBe(201)
@@ -32,6 +38,7 @@ test('while the engine is unavailable, stale keys are readable, writes fail and 
   t.catalog.engine.mend()
   await t.catalog.clock.advance(10_000)
   expect((await t.api('PUT /kv/a', { body: 'w' })).status).toBe(200)
+  expect((await t.ask('GET /readyz?catalog=1')).status).toBe(200)
   expect((await t.api('GET /kv/a')).headers).not.toHaveProperty(HEADERS.stale)
 })
 

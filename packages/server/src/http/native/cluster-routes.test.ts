@@ -21,6 +21,7 @@ test('returns the cluster from the view of the node', async () => {
         members: 3,
         alive: 2,
         replaced: 0,
+        stopped: 0,
         minority: false,
         protected: false,
         records: 7,

@@ -23,9 +23,9 @@ import type { Clock, Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
 import type { Catalog, EngineCluster, EngineMember } from '../../catalog/index.ts'
-import type { InstancePlane, MemberStatus } from '../../instances/index.ts'
+import type { InstancePlane } from '../../instances/index.ts'
 import type { CatalogMembers } from '../shared/catalog-members.ts'
-import type { ClusterView } from '../shared/cluster-view.ts'
+import type { ClusterMember, ClusterView } from '../shared/cluster-view.ts'
 import type { Readiness } from '../server/readiness.ts'
 import { requesterOf } from '../shared/requester.ts'
 import { areSeparate } from '../shared/separate-catalogs.ts'
@@ -137,7 +137,8 @@ function presentCluster(options: ClusterRoutesOptions, startedAt: number): Clust
   const { instances, cluster, version } = options
   const { node, env, zone } = instances.place
   const { ready, members, alive, replaced, minority, records, root, ...status } = cluster.status()
-  const own = cluster.members().find(({ self }) => self)
+  const nodes = cluster.members()
+  const own = nodes.find(({ self }) => self)
   return {
     node,
     version,
@@ -150,12 +151,13 @@ function presentCluster(options: ClusterRoutesOptions, startedAt: number): Clust
       members,
       alive,
       replaced,
+      stopped: nodes.filter(({ isStopped }) => isStopped).length,
       minority,
       protected: status.protected,
       records,
       root,
     },
-    catalog: presentCatalog(options, node),
+    catalog: presentCatalog(options, nodes),
     ...zonesOf(cluster),
   }
 }
@@ -166,11 +168,12 @@ function zonesOf(cluster: ClusterView): Pick<Cluster, 'zones'> {
 }
 
 function presentCatalog(
-  { catalog, catalogMembers }: ClusterRoutesOptions,
-  node: string,
+  { catalog, catalogMembers, instances }: ClusterRoutesOptions,
+  nodes: readonly ClusterMember[],
 ): CatalogView {
   const { engine, state, revision, viewRevision, ...status } = catalog.status()
-  const { sizeBytes, quotaBytes = null, cluster } = status
+  const { sizeBytes, quotaBytes = null } = status
+  const cluster = status.cluster && failingStopped(status.cluster, nodes)
   const mark = catalogMembers?.mark
   const voters = cluster ? cluster.members.filter(({ hasVote }) => hasVote).length : 1
   return {
@@ -178,8 +181,9 @@ function presentCatalog(
     state,
     revision,
     viewRevision,
-    leader: cluster ? leadingNode(cluster, catalogMembers) : node,
-    voters,
+    leader: cluster ? leadingNode(cluster, catalogMembers) : instances.place.node,
+    // Without a majority, etcd does not list its members for a node that has just started.
+    voters: voters > 0 ? voters : nodes.filter(({ hasVote }) => hasVote).length,
     faultTolerance: cluster ? toleranceOf(cluster) : 0,
     dbBytes: sizeBytes,
     quotaBytes,
@@ -187,6 +191,15 @@ function presentCatalog(
     ...(catalogMembers?.own && { member: catalogMembers.own }),
     ...(cluster && presentEtcd(cluster)),
   }
+}
+
+/** The member of a stopped node does not run, also if this node cannot probe it. */
+function failingStopped(cluster: EngineCluster, nodes: readonly ClusterMember[]): EngineCluster {
+  const members = cluster.members.map((member): EngineMember => {
+    const isStopped = nodes.find(({ id }) => id === member.name)?.isStopped === true
+    return isStopped && member.state === 'unknown' ? { ...member, state: 'failed' } : member
+  })
+  return { ...cluster, members }
 }
 
 /** The members of an external etcd are not nodes. */
@@ -237,7 +250,7 @@ function presentCatalogMember(
 }
 
 function presentMember(
-  member: MemberStatus,
+  member: ClusterMember,
   { catalog, catalogMembers }: ClusterRoutesOptions,
 ): Member {
   const { id, address, zone, incarnation, self, state, replacedBy, outbox, lag } = member
@@ -245,6 +258,16 @@ function presentMember(
   const replaced = replacedBy === undefined ? {} : { replacedBy }
   const instances = { state, ...replaced, lastHeardMs, outbox, lag, digestEqual, clockOffsetMs }
   const etcd = catalogMembers && catalog.status().cluster
-  const planes = { instances, catalog: etcd ? presentCatalogMember(id, etcd) : null }
-  return { id, http: `http://${address}`, zone, incarnation, self, planes }
+  const ofCatalog = etcd ? presentCatalogMember(id, failingStopped(etcd, [member])) : null
+  const http = address && `http://${address}`
+  const stopped = member.isStopped ? { stopped: true as const } : {}
+  return {
+    id,
+    http,
+    zone,
+    incarnation,
+    self,
+    ...stopped,
+    planes: { instances, catalog: ofCatalog },
+  }
 }

@@ -100,7 +100,7 @@ describe('openapi.json', () => {
   /** The contract: the statuses of each operation, and whether it has a body. */
   const CONTRACT: Readonly<Record<string, readonly [answers: string, body: boolean]>> = {
     'GET /healthz': ['200', false],
-    'GET /readyz': ['200 503', false],
+    'GET /readyz': ['200 4XX 503', false],
     'GET /metrics': ['200', false],
     'PUT /registry/v1/services/{service}/instances/{id}': ['200 201 4XX', true],
     'GET /registry/v1/services/{service}/instances/{id}': ['200 4XX', false],

@@ -5,6 +5,7 @@
  */
 
 import type { ZoneView } from '@rollcall/protocol'
+import type { ClusterMember } from '../../http/shared/cluster-view.ts'
 import type { MemberStatus } from '../../instances/index.ts'
 
 /** Usual delays are far below. */
@@ -12,12 +13,20 @@ const LAG_MAX_MS = 5_000
 const CLOCKS_APART_MS = 60_000
 
 export interface PeerFacts {
-  readonly members: readonly MemberStatus[]
+  readonly members: readonly ClusterMember[]
   /** The configured addresses of other nodes. */
   readonly peers: readonly string[]
 }
 
-export function peerRisks({ members, peers }: PeerFacts): string[] {
+export function peerRisks(facts: PeerFacts): string[] {
+  const stopped = facts.members.flatMap(({ id, isStopped }) => {
+    if (!isStopped) return []
+    return `${id} is stopped, but still has a vote in the catalog; start ${id} again, or remove it with "rollcall members remove ${id}".`
+  })
+  return [...stopped, ...replicationRisks(facts)]
+}
+
+function replicationRisks({ members, peers }: PeerFacts): string[] {
   const own = members.find(({ self }) => self)?.address
   const others = othersIn(members)
   const configured = peers.filter((address) => address !== own)

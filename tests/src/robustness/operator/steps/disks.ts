@@ -93,5 +93,5 @@ async function endAllAndEmptyOne(scene: Scene): Promise<OperatedNode> {
 
 /** The backups that a log names. */
 function filesIn(log: readonly string[]): readonly string[] {
-  return (log.join('\n').match(/\/[^\s"\\]+\.ndjson/g) ?? []).filter((file) => existsSync(file))
+  return (log.join('\n').match(/\/[^\s"\\]+\.backup/g) ?? []).filter((file) => existsSync(file))
 }
