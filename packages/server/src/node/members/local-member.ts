@@ -162,13 +162,17 @@ export class LocalMember {
     const { config, membership, onEntered } = this.#options
     const own = members.find((member) => member.ID === ID)
     if (!own) return
-    // Other nodes need this id before the member has a name that is derived from it.
-    await this.#own.update((before) => ({ ...before, ID: own.ID, node: config.id }))
     if (own.isLearner) await membership.promote(config.id)
+    // Other nodes need this id before the member has a name that is derived from it.
+    await this.#own.update((before) => ({
+      ...before,
+      ID: own.ID,
+      node: config.id,
+      isLearner: false,
+    }))
     const isNamed = this.#mayBeNamed(members)
     const isKnown = own.peerURLs.includes(this.view.url) && (hasStableName(own) || !isNamed)
     if (!isKnown) await this.#announce(isNamed)
-    this.keeper.isLearner = false
     onEntered()
     const history = await look.history(config.etcdPrefix)
     await this.#own.update((before) => ({ ...before, ...history }))

@@ -217,7 +217,12 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     const [hasMajority, round] = await Promise.all([this.#refresh(), this.neighbours.ask()])
     const reports = round.reports.filter(({ mark }) => mark?.token === this.mark?.token)
     const { id } = this.#options.config
-    assertMayRecover({ id, own: this.local?.view, hasMajority, voters: this.voters, reports })
+    const own = this.local?.view
+    // etcd decides by the list of the member, and ends for good if that gives it no vote.
+    const voters = (this.local?.members ?? []).flatMap(({ ID, name, isLearner }) => {
+      return isLearner ? [] : nameOf(ID) === own?.memberId ? id : name
+    })
+    assertMayRecover({ id, own, hasMajority, voters, reports })
     await this.local?.keeper.recover()
   }
 

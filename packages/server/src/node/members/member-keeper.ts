@@ -64,8 +64,6 @@ export class MemberKeeper {
   #hasData = true
   #problem: string | undefined
   #isSuperseded = false
-  /** Whether the member has joined and has no vote yet, so that it cannot serve the engine. */
-  isLearner = false
   /** Whether the process was stopped on purpose. */
   #isInterrupted = false
 
@@ -77,6 +75,10 @@ export class MemberKeeper {
   /** The data of a cluster that this node has left does not count. */
   get hasData(): boolean {
     return this.#hasData && this.#options.cluster.value?.hasStrayMember !== true
+  }
+
+  get isLearner(): boolean {
+    return this.#options.own.value?.isLearner === true
   }
 
   get state(): OwnMemberView['state'] {
@@ -111,7 +113,7 @@ export class MemberKeeper {
     const { member, onTried, clock, random } = this.#options
     const backoff = new Backoff({ ...RESTART, random })
     do {
-      if (this.state === 'removed' && !this.#isSuperseded) continue
+      if (this.#staysOut) continue
       const startedMs = clock.monotonicMs()
       this.#isInterrupted = false
       const end = await this.#runOnce(sinceMs, signal).catch(problemOf)
@@ -121,9 +123,12 @@ export class MemberKeeper {
       if (this.#isInterrupted || clock.monotonicMs() - startedMs > RESTART.maxMs) backoff.reset()
       if (!this.#isInterrupted) this.#report(end)
       onTried()
-    } while (
-      await clock.sleep(this.state === 'removed' ? RESTART.firstMs : backoff.nextMs(), signal)
-    )
+    } while (await clock.sleep(this.#staysOut ? RESTART.firstMs : backoff.nextMs(), signal))
+  }
+
+  /** A member that was removed before it had a vote has only made room for another one. */
+  get #staysOut(): boolean {
+    return this.state === 'removed' && !this.isLearner && !this.#isSuperseded
   }
 
   /** Starts the member, and returns why it has ended. */
@@ -146,12 +151,11 @@ export class MemberKeeper {
   async #enter(start: MemberStart): Promise<void> {
     const { member, own, history } = this.#options
     await this.#deleteData()
-    this.isLearner = start.kind === 'join'
     if (start.kind === 'found') await member.begin(start, this.#prepare)
     else {
       try {
         const joined = await history()
-        await own.update(() => joined)
+        await own.update(() => ({ ...joined, isLearner: true }))
         await member.begin(start)
       } catch (error) {
         // The others may have changed their members meanwhile. The next attempt starts without data.
@@ -202,6 +206,7 @@ export class MemberKeeper {
       await this.#deleteData()
       log.warn({ folder: kept }, 'the catalog was recovered without this node, which joins it anew')
     }
+    if (this.state === 'removed') await this.#deleteData()
     this.#isSuperseded = false
   }
 

@@ -28,6 +28,8 @@ export class Neighbours {
   readonly #options: NeighboursOptions
   /** By the id of the node. A report stays while its node is silent, and is a member. */
   readonly #reports = new Map<string, Report>()
+  /** Addresses that have led to another node. That of a load balancer leads to this node at times. */
+  readonly #foreign = new Set<string>()
   /** Which processes were alive at the last round, if that has left no question open. */
   #settled: { readonly alive: string; readonly atMs: number } | undefined
 
@@ -76,13 +78,16 @@ export class Neighbours {
     const [alive, before] = [this.alive, this.#aliveText()]
     const addresses = new Set([...this.seeds, ...config.peers, ...alive.map((one) => one.address)])
     const round = await askNodes([...addresses], { ...config, certificate })
+    for (const address of addresses) {
+      if (!round.own.includes(address) && !round.silent.has(address)) this.#foreign.add(address)
+    }
     this.#forgetRemoved()
     for (const report of round.reports) this.#reports.set(report.node, report)
     const isOpen =
       round.reports.some(({ mark, member }) => member !== undefined && mark === undefined) ||
       alive.some(({ id }) => !round.reports.some(({ node }) => node === id))
     this.#settled = isOpen ? undefined : { alive: before, atMs: clock.monotonicMs() }
-    return round
+    return { ...round, own: round.own.filter((address) => !this.#foreign.has(address)) }
   }
 
   /** Keeps the report of another cluster with a member for this node: its catalog still exists. */

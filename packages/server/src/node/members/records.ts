@@ -49,6 +49,8 @@ const MemberRecord = Type.Partial(
     /** See `MemberHistory`. */
     base: Type.Integer(),
     recoveredAtMs: Type.Integer(),
+    /** Whether the member has joined and has no vote yet, so that it cannot serve the engine. */
+    isLearner: Type.Boolean(),
     /** Whether a recovery has begun and not ended. */
     isRecovering: Type.Boolean(),
   }),

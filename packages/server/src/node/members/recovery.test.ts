@@ -21,6 +21,7 @@ test.each<[string, Partial<RecoveryFacts>]>([
     'Most members of the catalog run (n1, n2, n3)',
     { reports: [waiting('n2', 1), waiting('n3', 1)] },
   ],
+  ['has not finished joining', { voters: ['n2', 'n3'] }],
   ['recover there, with --server http://n2:1', { reports: [waiting('n2', 51)] }],
 ])('refuses a recovery: %s', (text, facts) => {
   expect(() => assertMayRecover({ ...ALONE, ...facts })).toThrow(

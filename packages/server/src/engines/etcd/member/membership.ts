@@ -20,7 +20,7 @@ import type { InitialMember } from './etcd-arguments.ts'
 
 /** More voters make writes slower, and do not make the cluster safer. */
 export const MEMBERS_MAX = 5
-/** A node that has not started its new member by then has given up, and makes room for others. */
+/** A node whose new member has no vote and does not run by then has given up, and makes room for others. */
 const JOIN_WITHIN_S = 60
 
 export type Ask = <Request, Response>(
@@ -186,7 +186,8 @@ export class Membership {
   }
 
   async #isAbandoned(member: EtcdMember): Promise<boolean> {
-    if (isStarted(member)) return false
+    if (!member.isLearner || (isStarted(member) && (await this.#options.isRunning(member))))
+      return false
     const key = this.#markOf(member.peerURLs[0] ?? '')
     return (await this.#send(METHODS.range, { key })).kvs.length === 0
   }

@@ -12,7 +12,6 @@ import { firstRevision } from '../../../catalog/engine/first-revision.ts'
 import { openEtcdEngine } from '../engine.ts'
 import { asRefusal } from '../etcd-failure.ts'
 import { Keyspace } from '../keyspace.ts'
-import type { RequestOp } from '../messages.ts'
 import { METHODS } from '../methods.ts'
 import { AnyMember } from './any-member.ts'
 import type { MoveCatalogOptions } from './move-catalog.ts'
@@ -24,14 +23,9 @@ export interface RecoverCatalogOptions extends Omit<MoveCatalogOptions, 'openOld
 
 /** Can be repeated after an interruption. Rejects with a `RegistryError`. */
 export async function recoverCatalog(options: RecoverCatalogOptions): Promise<void> {
-  const { url, prefix, select, recoveredAtMs, clock, log } = options
-  const keyspace = new Keyspace(prefix)
+  const { url, select, clock, log } = options
   await using engine = await openEtcdEngine({ ...options, access: { endpoints: [url] } })
-  await write(options, [
-    // A lost node may hold the lock for restores.
-    { request_delete_range: { key: keyspace.restore } },
-    { request_put: { key: keyspace.recovered, value: Buffer.from(String(recoveredAtMs)) } },
-  ])
+  await takeOver(options)
   await using snapshot = await engine.snapshot()
   const above = Math.max(snapshot.revision, firstRevision(clock.wallMs()))
   const source = { ...select(snapshot), revision: above }
@@ -39,9 +33,24 @@ export async function recoverCatalog(options: RecoverCatalogOptions): Promise<vo
   log.warn({ keptRevision: snapshot.revision, revision }, 'recovered the catalog from this node')
 }
 
-async function write({ url, clock }: RecoverCatalogOptions, success: RequestOp[]): Promise<void> {
+/** Removes what the lost nodes have left, and records the recovery. */
+async function takeOver({
+  url,
+  prefix,
+  recoveredAtMs,
+  clock,
+}: RecoverCatalogOptions): Promise<void> {
+  const keyspace = new Keyspace(prefix)
   using member = new AnyMember([url], clock)
   try {
+    // etcd removes the other voters itself, but keeps a learner that is in its last snapshot.
+    for (const { ID, isLearner } of (await member.ask(METHODS.memberList, {})).members) {
+      if (isLearner) await member.ask(METHODS.memberRemove, { ID })
+    }
+    const success = [
+      { request_delete_range: { key: keyspace.restore } },
+      { request_put: { key: keyspace.recovered, value: Buffer.from(String(recoveredAtMs)) } },
+    ]
     await member.ask(METHODS.txn, { compare: [], success })
   } catch (error) {
     throw asRefusal(error)
