@@ -13,7 +13,7 @@ const COMMAND = 'packages/cli/bin/rollcall.js'
 /** The Node options in the first lines of the command. */
 const NODE_ARGS = ['--no-memory-reducer', '--no-parallel-scavenge']
 const STOP_WITHIN_MS = 15_000
-const FIRST = '127.0.0.1:8001'
+const ALL = '127.0.0.1:8001,127.0.0.1:8002,127.0.0.1:8003'
 
 process.exitCode = await runCluster()
 
@@ -49,7 +49,7 @@ function optionsOf(number) {
     '--http': `127.0.0.1:800${number}`,
     '--raft': `127.0.0.1:810${number}`,
     '--data': `.rollcall/cluster/n${number}`,
-    ...(number > 1 && { '--join': FIRST }),
+    '--join': ALL,
   }
   return Object.entries(options).flat()
 }

@@ -8,7 +8,6 @@ import { Type } from 'typebox'
 import { notes } from './field-notes.ts'
 import { PEER_ADDRESS_FORM } from './listen-address.ts'
 
-/** One address is enough; the others are for nodes that are down. */
 const JOIN_MAX = 64
 
 export const MEMBER_FIELDS = {
@@ -30,11 +29,11 @@ export const MEMBER_FIELDS = {
     maxItems: JOIN_MAX,
     ...notes({
       description:
-        'Addresses (`http`) of nodes of the cluster to join; one is enough. The node then shares their instances and their catalog, and remembers the other nodes for its next start. Without `raft`, it uses the catalog through them.',
+        'Addresses (`http`) of the nodes of the cluster. The node shares their instances and their catalog, and remembers the other nodes for its next start. If the list names the node itself, the nodes found a catalog when all have reported that they have none. Without `raft`, it uses the catalog through them.',
       placeholder: 'HOST:PORT,…',
       form: `a list, or a text separated by commas, of at most ${JOIN_MAX} addresses, each ${PEER_ADDRESS_FORM}`,
       defaultText: 'none',
-      changing: 'Only matters until the node has joined.',
+      changing: 'Matters until the node has joined, and when all nodes have new addresses.',
     }),
   }),
   etcdBin: Type.Optional(
