@@ -4,7 +4,7 @@
  * @module
  */
 
-import { rm } from 'node:fs/promises'
+import { cp, rm } from 'node:fs/promises'
 import { expect, test } from 'vitest'
 import { MemberNodes } from './support/member-nodes.ts'
 
@@ -38,6 +38,12 @@ test('with --join, they found one cluster, which neither a twin nor an emptied n
     const twin = nodes.start('twin', { join, hasMember, args: ['--id', 'n2'] })
     await expect(twin).rejects.toThrow('Another node named "n2" already runs')
   }
+  await nodes.listOf(['clone'])
+  const filter = (path: string) => !/lock(\.sock)?$/.test(path)
+  await cp(nodes.dataOf('n2'), nodes.dataOf('clone'), { recursive: true, filter })
+  await expect(nodes.start('clone', { join })).rejects.toThrow(
+    'is a copy of that of the running node "n2"',
+  )
   expect(await nodes.put('n2', 'after', 'after')).toBe(200)
   expect((await members())?.map(({ memberId }) => memberId)).toEqual(before)
 

@@ -98,6 +98,28 @@ export class LocalMember {
     )
   }
 
+  /** Throws `invalid_argument` if another node runs with a copy of this folder. Needs its report. */
+  assertUnique(): void {
+    const { folder, neighbours } = this.#options
+    const { memberId } = this.view
+    const twin = neighbours.reports.find(({ member }) => memberId && member?.memberId === memberId)
+    if (!twin) return
+    throw invalidArgument(
+      `The data folder "${folder}" is a copy of that of the running node "${twin.node}", and one member cannot run twice; start this node with an empty folder.`,
+    )
+  }
+
+  /** Why the member does not serve the catalog, if the reason is known. */
+  get problem(): string | undefined {
+    const { members, view } = this
+    const own = members.find(
+      ({ ID, name }) => nameOf(ID) === view.memberId || name === this.#options.config.id,
+    )
+    const isStranded = own && !own.peerURLs.includes(view.url) && !members.some(hasStableName)
+    if (this.hasLeader || !isStranded) return this.keeper.problem
+    return `The other members know this one as ${own.peerURLs[0] ?? ''}, and members of release 0.2.0 can only change that while most of them are unchanged. Run all nodes once with this release and with their earlier addresses and secret. If that is impossible, stop the others, and run "rollcall members recover".`
+  }
+
   get hasLeader(): boolean {
     return this.keeper.state === 'running' && this.#facts?.hasLeader === true
   }

@@ -248,6 +248,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       // If the others have recovered the catalog, the old members must not continue theirs.
       if (local?.keeper.hasData === true) await this.#look()
       if (this.hasChangedCluster) return
+      local?.assertUnique()
       await together(
         { run: (stop) => this.#remember(stop) },
         { run: (stop) => this.#compare(stop) },
@@ -284,7 +285,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     const { problem } = this.#tunnel
     if (this.local)
       return (
-        this.local.keeper.problem ??
+        this.local.problem ??
         (this.mark
           ? NO_MAJORITY
           : 'The nodes are founding their catalog; try again in a few seconds.')
