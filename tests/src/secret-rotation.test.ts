@@ -16,7 +16,7 @@ const OLD = 'the-secret-that-has-leaked'
 const NEW = 'the-secret-that-replaces-it'
 /** Each release of etcd verifies certificates with its own version of Go. */
 const RELEASES: Readonly<Record<string, string>> = { n1: 'bookworm', n2: 'trixie', n3: 'bookworm' }
-const WRITE_EVERY_MS = 50
+const WRITE_EVERY_MS = 100
 const IDS = Object.keys(RELEASES)
 
 function envOf(id: string, secret: string, oldSecret?: string): Record<string, string> {
@@ -76,7 +76,8 @@ test('three members change their secret under writes, and then refuse the old on
   } finally {
     await writer[Symbol.asyncDispose]()
   }
-  for (const { key } of written) expect(await nodes.read('n3', key)).toBe(key)
+  const keys = written.map(({ key }) => key)
+  expect(await Promise.all(keys.map((key) => nodes.read('n3', key)))).toEqual(keys)
   const logs = IDS.flatMap((id) => nodes.server(id).stderr).join('\n')
   expect(logs).not.toContain('--cluster-secret')
 

@@ -23,8 +23,12 @@ export interface RaftRelaysOptions {
   readonly folder: string
   /** The certificate of this node, if the members use TLS. */
   readonly certificate: NodeCertificate | undefined
+  /** The limit for a TLS handshake. Default: 5 s. */
+  readonly handshakeWithinMs?: number
   readonly log: Logger
 }
+
+const HANDSHAKE_WITHIN_MS = 5_000
 
 interface Relay {
   readonly address: string
@@ -73,11 +77,12 @@ export class RaftRelays implements Disposable {
   }
 
   #dial(address: string): Socket {
-    const { certificate } = this.#options
+    const { certificate, handshakeWithinMs = HANDSHAKE_WITHIN_MS } = this.#options
     const to = { host: hostOf(address), port: Number(address.replace(/^.*:/, '')) }
-    const socket = certificate
-      ? connectSecurely({ ...to, ...tlsBetweenNodes(certificate) })
-      : connect(to)
+    if (!certificate) return connect(to).setNoDelay()
+    const socket = connectSecurely({ ...to, ...tlsBetweenNodes(certificate) })
+    socket.setTimeout(handshakeWithinMs, () => socket.destroy())
+    socket.once('secureConnect', () => socket.setTimeout(0))
     return socket.setNoDelay()
   }
 }

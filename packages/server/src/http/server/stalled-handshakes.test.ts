@@ -1,5 +1,8 @@
 import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { connect as connectTls } from 'node:tls'
 import { seededRandom, silentLog, start } from '@rollcall/runtime'
 import { collectGarbage, FakeClock } from '@rollcall/runtime/testing'
@@ -7,6 +10,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { issueCertificate, tlsBetweenNodes } from '../../security/index.ts'
 import { recordingLog, soon } from '../../testing/index.ts'
 import { dialTunnel } from '../members/dial-tunnel.ts'
+import { RaftRelays } from '../members/raft-relays.ts'
 import { requestNode } from '../members/request-node.ts'
 import { Dial, type DialListener } from '../peers/dial.ts'
 import { NodeConnections } from './node-connections.ts'
@@ -74,6 +78,16 @@ const CALLERS: Readonly<Record<string, Caller>> = {
     requestNode({ address, certificate }, { method: 'GET', path: '/', timeoutMs: 1_000 }),
   tunnel: (address, clock) =>
     dialTunnel({ address, certificate }, { zone: 'z', cluster: '' }, clock),
+  relay: async (address) => {
+    const folder = mkdtempSync(join(tmpdir(), 'rollcall-'))
+    const relays = new RaftRelays({ folder, certificate, handshakeWithinMs: 1_000, log: silentLog })
+    onTestFinished(() => {
+      relays[Symbol.dispose]()
+      rmSync(folder, { recursive: true })
+    })
+    relays.set(new Map([['member', address]]))
+    await once(connect(join(folder, 'member')).resume().end('a request'), 'close')
+  },
   channel: async (address, clock) => {
     const identity = () => ({ node: 'a', zone: 'z', inc: 1, address: 'a:1', version: 3 })
     const ignore = () => {}
