@@ -18,9 +18,11 @@ import { describeRun } from './report/lines.ts'
 import { run, type RunOptions } from './run.ts'
 
 const USAGE = `Usage: npm run robustness -- [--minutes N] [--seed S] [--own-members]
-       npm run robustness -- [--minutes N] [--seed S] --operator [--secret yes|no] [--only STEP,…]
+       npm run robustness -- [--minutes N] [--seed S] --operator [--secret yes|no] [--only STEP,…] [--bound SECONDS]
 
 Steps: ${STEP_NAMES.join(', ')}`
+
+const BOUND_S = 60
 
 // The child processes are killed on `exit`, which a signal alone does not trigger.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
@@ -64,21 +66,23 @@ function optionsOf(args: readonly string[]) {
         operator: { type: 'boolean', default: false },
         secret: { type: 'string' },
         only: { type: 'string' },
+        bound: { type: 'string' },
       },
     })
     const { secret, operator: hasOperator, 'own-members': hasOwnMembers } = values
     const minutes = Number(values.minutes)
     const seed = Number(values.seed ?? Math.floor(systemRandom() * 2 ** 31))
     const only = values.only?.split(',') ?? []
+    const boundMs = Number(values.bound ?? BOUND_S) * 1_000
     const fits = hasOperator
       ? !hasOwnMembers &&
         ['yes', 'no', undefined].includes(secret) &&
         only.every((name) => STEP_NAMES.includes(name))
-      : secret === undefined && only.length === 0
-    if (!(fits && minutes > 0 && Number.isSafeInteger(seed))) return undefined
+      : (secret ?? values.only ?? values.bound) === undefined
+    if (!(fits && minutes > 0 && boundMs > 0 && Number.isSafeInteger(seed))) return undefined
     const hasSecret = secret === undefined ? undefined : secret === 'yes'
     const isSeeded = values.seed !== undefined
-    return { minutes, seed, isSeeded, hasOwnMembers, hasOperator, hasSecret, only }
+    return { minutes, seed, isSeeded, hasOwnMembers, hasOperator, hasSecret, only, boundMs }
   } catch {
     return undefined
   }

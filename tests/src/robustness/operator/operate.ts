@@ -21,20 +21,20 @@ const SHOWN = /^(revisions|a lock|a recovery|changes of instances)/
 export interface OperateOptions extends PlanOptions {
   /** No step begins after this time. */
   readonly lastsMs: number
+  /** How long the cluster may take to become whole. */
+  readonly boundMs: number
   readonly note: (line: string) => void
 }
 
-interface Run {
-  readonly seed: number
+interface Run extends OperateOptions {
   readonly isOver: () => boolean
   /** Prints a line with the time that the checks use. */
   readonly tell: (line: string) => void
-  readonly note: (line: string) => void
 }
 
 /** Returns whether the run has passed. */
 export async function operate(options: OperateOptions): Promise<boolean> {
-  const { seed, lastsMs, note } = options
+  const { lastsMs, note } = options
   const untilMs = systemClock.monotonicMs() + lastsMs
   const isOver = (): boolean => systemClock.monotonicMs() >= untilMs
   const tell = (line: string): void => {
@@ -42,19 +42,19 @@ export async function operate(options: OperateOptions): Promise<boolean> {
   }
   const plan = planClusters(options)
   while (!isOver()) {
-    if (!(await operateCluster(plan.next().value, { seed, isOver, tell, note }))) return false
+    if (!(await operateCluster(plan.next().value, { ...options, isOver, tell }))) return false
   }
   return true
 }
 
 async function operateCluster(planned: PlannedCluster, run: Run): Promise<boolean> {
   const { origin, steps, secret, etcd } = planned
-  const { isOver, tell } = run
+  const { isOver, tell, boundMs } = run
   const note = (line: string): void => {
     tell(`  ${line}`)
   }
   tell(`a new cluster with etcd ${etcd}, ${secret === undefined ? 'without' : 'with'} a secret`)
-  await using cluster = await OperatedCluster.lay(planned, note)
+  await using cluster = await OperatedCluster.lay(planned, { boundMs, note })
   await using clients = new Clients(cluster, planned.random)
   const done: string[] = []
   try {

@@ -12,14 +12,19 @@ import { freeAddress, OperatedNode } from './operated-node.ts'
 import type { EtcdVersion } from './releases.ts'
 import { flawOf, unready } from './whole.ts'
 
-/** The bound for every wait of the operator. */
-const WITHIN_MS = 60_000
 const LOOK_EVERY_MS = 200
 const never = new AbortController().signal
 
 export interface Outfit {
   readonly secret: string | undefined
   readonly etcd: EtcdVersion
+}
+
+export interface Operating {
+  /** The limit of each wait. */
+  readonly boundMs: number
+  /** Called before each action. */
+  readonly note: (line: string) => void
 }
 
 type Four = readonly [OperatedNode, OperatedNode, OperatedNode, OperatedNode]
@@ -33,18 +38,17 @@ export class OperatedCluster implements AsyncDisposable {
   readonly losses: Loss[] = []
   #option: '--join' | '--peers' = '--join'
   readonly #note: (line: string) => void
+  readonly #boundMs: number
 
-  private constructor(nodes: Four, note: (line: string) => void) {
+  private constructor(nodes: Four, { boundMs, note }: Operating) {
     this.nodes = nodes
     this.#note = note
+    this.#boundMs = boundMs
     this.publish()
   }
 
   /** Gives all nodes the line of the manual, and does not start them. */
-  static async lay(
-    { secret, etcd }: Outfit,
-    note: (line: string) => void,
-  ): Promise<OperatedCluster> {
+  static async lay({ secret, etcd }: Outfit, operating: Operating): Promise<OperatedCluster> {
     const secrets = secret === undefined ? [] : [secret]
     const lay = (id: string, raft?: string): Promise<OperatedNode> =>
       OperatedNode.lay({ id, raft, others: [], secrets, etcd })
@@ -55,7 +59,7 @@ export class OperatedCluster implements AsyncDisposable {
       await voter('n2'),
       await lay('n3'),
     ] as const
-    return new OperatedCluster(nodes, note)
+    return new OperatedCluster(nodes, operating)
   }
 
   get voters(): readonly OperatedNode[] {
@@ -133,14 +137,14 @@ export class OperatedCluster implements AsyncDisposable {
   /** Waits until `look` returns no obstacle. Throws after the bound, and when a node ends by itself. */
   async until(look: () => Promise<string | undefined> | string | undefined): Promise<void> {
     const ending = new AbortController()
-    const late = systemClock.sleep(WITHIN_MS, ending.signal).then(() => null)
+    const late = systemClock.sleep(this.#boundMs, ending.signal).then(() => null)
     let obstacle = 'a node does not answer'
     try {
       for (;;) {
         for (const node of this.nodes) node.assertRuns()
         const seen = await Promise.race([late, Promise.resolve().then(look).catch(String)])
         if (seen === undefined) return
-        if (seen === null) throw new Error(`After ${WITHIN_MS / 1_000} s, ${obstacle}`)
+        if (seen === null) throw new Error(`After ${this.#boundMs / 1_000} s, ${obstacle}`)
         obstacle = seen
         await systemClock.sleep(LOOK_EVERY_MS, never)
       }
