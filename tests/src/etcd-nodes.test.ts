@@ -74,6 +74,15 @@ test('two nodes on one etcd share a catalog, also after it lost and regained its
   for (const server of [first, second]) expect((await server.stop()).code).toBe(0)
 })
 
+test('a second node with the id of a peer stops, and the first one keeps writing', async () => {
+  await using etcd = await EtcdMembers.start({ members: 1 })
+  await using first = await nodeOn(etcd, 'n1')
+  const args = ['--id', 'n1', '--etcd', etcd.endpoints.join(','), '--peers', first.http]
+  await expect(startServer({ args })).rejects.toThrow('Another node named "n1" already runs')
+  await using client = new CatalogClient(first.url)
+  expect(done(await client.put('k', 'after')).revision).toBeGreaterThan(0)
+})
+
 test('reports the failure of one member of three within seconds', async () => {
   await using etcd = await EtcdMembers.start({ members: 3 })
   await using node = await nodeOn({ endpoints: etcd.endpoints.slice(0, 1) }, 'n1')

@@ -5,8 +5,10 @@
  */
 
 import { once } from 'node:events'
+import { writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
-import { API_BASE, type MemberList } from '@rollcall/protocol'
+import { join } from 'node:path'
+import { API_BASE, type Cluster, type MemberList } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { etcdProgram } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
@@ -80,4 +82,24 @@ test('a node serves while its member cannot start, and may take another id that 
     return etcdMembers.find(({ name }) => name === 'renamed')
   })
   await expectWhole(nodes, 'through-others')
+})
+
+test('an etcd that skips a release neither joins nor starts with data, and its node runs', async () => {
+  await using nodes = new MemberNodes({ ROLLCALL_ETCD_BIN: etcdProgram('bookworm') })
+  await nodes.start('n1')
+  const program = join(nodes.dataOf('n1'), 'etcd-3.6')
+  await writeFile(program, '#!/bin/sh\necho "etcd Version: 3.6.4"\n', { mode: 0o755 })
+  const env = { ROLLCALL_ETCD_BIN: program }
+  const expectRefusal = (id: string) =>
+    until(`${id} names the step that works`, async () => {
+      const { catalog } = await callJson<Cluster>(`http://${nodes.httpOf(id)}${API_BASE}/cluster`)
+      return catalog?.member?.reason?.includes('Install etcd 3.4 or 3.5') === true || undefined
+    })
+
+  await nodes.listOf(['n2'])
+  await Promise.all([nodes.start('n2', { env }), expectRefusal('n2')])
+  expect((await nodes.clusterOf('n1')).catalog?.etcdMembers).toHaveLength(1)
+  await nodes.stopAll(['n1', 'n2'])
+  await nodes.start('n1', { env })
+  await expectRefusal('n1')
 })

@@ -57,6 +57,8 @@ const SPOOL = 'restore'
 
 export class NodeCatalog implements AsyncDisposable {
   readonly catalog: Catalog
+  /** Lets the plane use an external etcd, once no running peer has the id of this node. */
+  readonly admit: () => void
   /** Starts the expiry of leases. Clients cannot renew a lease before the node serves them. */
   readonly serve: () => void
   /** Rejects when the engine or the plane fails, which is a bug. */
@@ -96,13 +98,20 @@ export class NodeCatalog implements AsyncDisposable {
     this.#engineRuns = start({
       run: async (signal) => {
         await Promise.race([served, untilAborted(signal)])
-        await engine.run(signal)
+        // Even its first check would take the lane from a running node with this id.
+        if (!signal.aborted) await engine.run(signal)
       },
     })
+    let admit = () => {}
+    const admitted = new Promise<void>((resolve) => {
+      admit = resolve
+    })
+    this.admit = admit
+    const begun = config.etcd.length > 0 ? admitted : members?.begun
     this.#planeRuns = start({
       run: async (signal) => {
         // Before the node has entered its cluster, there is nothing to read.
-        await Promise.race([members?.begun, untilAborted(signal)])
+        await Promise.race([begun, untilAborted(signal)])
         await this.catalog.run(signal)
       },
     })
@@ -150,7 +159,7 @@ async function openEngine(options: NodeCatalogOptions) {
     const { EtcdEngine, openEtcdEngine } = await import('../engines/etcd/index.ts')
     const etcd = { ...parts, node, prefix }
     if (members) return new EtcdEngine({ ...etcd, ...members.engineOptions })
-    return await openEtcdEngine({ ...etcd, access: etcdAccess(config) })
+    return await openEtcdEngine({ ...etcd, access: etcdAccess(config) }, 'check')
   }
   if (config.engine === 'memory') {
     const { createMemoryEngine } = await import('../engines/memory/index.ts')

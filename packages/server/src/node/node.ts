@@ -184,9 +184,11 @@ export class RegistryNode implements Actor {
     signal: AbortSignal,
   ): Promise<boolean> {
     const end = await cluster.boot(signal)
-    if (end !== undefined) await warmStart.fill(signal)
+    if (end === undefined) return false
+    catalog.admit()
+    await warmStart.fill(signal)
     await catalog.looked(signal)
-    return end !== undefined && !signal.aborted
+    return !signal.aborted
   }
 
   async #openMembers(folder: string): Promise<MemberCatalog | undefined> {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { existsSync } from 'node:fs'
 import {
   Client,
   credentials,
@@ -58,6 +59,11 @@ export class Endpoint {
       ? tlsCredentials(tls, clock)
       : credentials.createInsecure()
     this.#client = new Client(targetOf(url), access, CHANNEL)
+  }
+
+  /** Whether it is a socket that does not exist now. After a failed connection, gRPC delays the next ones. */
+  get isMissing(): boolean {
+    return this.url.startsWith('unix:') && !existsSync(this.url.slice('unix:'.length))
   }
 
   /** Rejects with an `EtcdFailure`. */

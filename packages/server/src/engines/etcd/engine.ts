@@ -88,11 +88,17 @@ const PASSING: ReadonlySet<unknown> = new Set(['no_answer', 'busy', 'rejected'])
  * Opens the catalog in an etcd, or creates it. If etcd does not answer, is full or temporarily
  * rejects calls, the engine starts nevertheless, and is unavailable until etcd works. Throws
  * `unavailable` if etcd denies access to the configured user.
+ *
+ * With `check`, nothing is written until the engine is used. Its first write stops a running process
+ * with the same id.
  */
-export async function openEtcdEngine(options: EtcdEngineOptions): Promise<EtcdEngine> {
+export async function openEtcdEngine(
+  options: EtcdEngineOptions,
+  first: 'reach' | 'check' = 'reach',
+): Promise<EtcdEngine> {
   const engine = new EtcdEngine(options)
   try {
-    await engine.reach()
+    await engine[first]()
   } catch (error) {
     if (hasCode(error, 'engine_full')) return engine
     if (hasCode(error, 'unavailable') && PASSING.has(error.details['reason'])) return engine
@@ -167,6 +173,11 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   /** Resolves when etcd has answered. Rejects with `unavailable`. */
   async reach(): Promise<void> {
     await this.#session.ensure()
+  }
+
+  /** The same without a write. */
+  async check(): Promise<void> {
+    await this.#session.checkAccess()
   }
 
   async run(signal: AbortSignal): Promise<void> {

@@ -136,10 +136,12 @@ export class EtcdClient {
     return { stream: endpoint.stream(method, token), url: endpoint.url }
   }
 
-  /** Changes to the next member, if `url` is still the current one. */
+  /** Changes to the next member, if `url` is still the current one and the next is not missing. */
   leave(url: string): void {
     if (this.#endpoints.length === 1 || url !== this.url) return
-    this.#current = (this.#current + 1) % this.#endpoints.length
+    const next = (this.#current + 1) % this.#endpoints.length
+    if (this.#endpoints[next]?.isMissing === true) return
+    this.#current = next
     const { names } = this.#options
     const [from, to] = [url, this.url].map((of) => names?.get(of) ?? of)
     this.#moveLog.info({ from, to }, 'changed to another member of etcd')

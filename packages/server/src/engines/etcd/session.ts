@@ -225,6 +225,12 @@ export class Session {
     await this.#opening
   }
 
+  /** Rejects as `ensure`, but changes nothing: etcd checks the permissions for both branches. */
+  async checkAccess(): Promise<void> {
+    const put = { request_put: { key: this.laneKey, value: Buffer.from('') } }
+    await this.#options.client.read(METHODS.txn, { compare: [], success: [], failure: [put] })
+  }
+
   async #open(): Promise<void> {
     try {
       for (let tries = 0; tries < TRIES; tries += 1) {

@@ -34,7 +34,7 @@ export function memberRisks({ members, own }: MembersFacts): string[] {
     )
   }
   if (own?.state === 'failed') {
-    risks.push(`The etcd of this node does not run: ${own.problem ?? 'the node starts it again.'}`)
+    risks.push(own.problem ?? 'The etcd of this node does not run; the node starts it again.')
   }
   return [...risks, ...databaseRisks(own?.database)]
 }

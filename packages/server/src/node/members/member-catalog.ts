@@ -74,7 +74,7 @@ const HURRY_EVERY_MS = 250
 /** How long a start waits for the catalog. Service discovery does not need it. */
 const BEGINS_WITHIN_MS = { withMember: 15_000, without: 5_000 }
 const NO_MAJORITY =
-  'The catalog has no majority. Start its other members; if they are lost for good, run "rollcall members recover" against a remaining one.'
+  'This node reaches no majority of the members of the catalog. Start the others; if they are lost for good, run "rollcall members recover" against a remaining one.'
 
 export class MemberCatalog implements Actor, AsyncDisposable {
   readonly membership: Membership
@@ -280,8 +280,9 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       : members
   }
 
-  /** Why this node does not reach the catalog. */
-  get #obstacle(): string {
+  /** Why this node does not reach the catalog; undefined if it has just reached it. */
+  get #obstacle(): string | undefined {
+    if (this.#hasMajority) return undefined
     const { problem } = this.#tunnel
     if (this.local)
       return (

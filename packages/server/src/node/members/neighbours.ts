@@ -43,9 +43,9 @@ export class Neighbours {
     return [...new Set([...config.join, ...(cluster.value?.nodes ?? [])])]
   }
 
-  /** The other nodes of the instance plane, also lost and removed ones. */
+  /** The other nodes of the instance plane, also lost and removed ones whose address is known. */
   get others(): readonly MemberStatus[] {
-    return (this.view?.members() ?? []).filter(({ self }) => !self)
+    return (this.view?.members() ?? []).filter(({ self, address }) => !self && address !== '')
   }
 
   get alive(): readonly MemberStatus[] {

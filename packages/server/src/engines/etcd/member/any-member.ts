@@ -4,7 +4,6 @@
  * @module
  */
 
-import { existsSync } from 'node:fs'
 import type { Clock } from '@rollcall/runtime'
 import { Endpoint } from '../endpoint.ts'
 import { EtcdFailure } from '../etcd-failure.ts'
@@ -29,8 +28,7 @@ export class AnyMember implements Disposable {
   ) => {
     let last = new EtcdFailure('no_answer', 'there is no member')
     for (const endpoint of this.#endpoints) {
-      // After a failed connection, gRPC would delay those of the engine too.
-      if (endpoint.url.startsWith('unix:') && !existsSync(endpoint.url.slice(5))) continue
+      if (endpoint.isMissing) continue
       try {
         const options = { timeoutMs: ANSWERS_WITHIN_MS, token: undefined }
         return await endpoint.call(method, request, options)

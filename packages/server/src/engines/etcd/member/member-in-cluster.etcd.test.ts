@@ -1,11 +1,15 @@
 import { execFileSync } from 'node:child_process'
 import { statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { RegistryError } from '@rollcall/protocol/errors'
 import { systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
+import { spanOf } from '../keyspace.ts'
 import { METHODS } from '../methods.ts'
 import { MemberLook, type MemberFacts } from './member-look.ts'
+import { Membership } from './membership.ts'
+import { isRunningAt } from './raft-api.ts'
 import type { OwnMember, OwnMemberOptions } from './own-member.ts'
 import {
   ask,
@@ -76,6 +80,31 @@ test.each(RELEASES)(
     await put(alone.url, 'together')
   },
 )
+
+test('a learner whose node has ended makes room for another one', async () => {
+  const first = await memberHome()
+  const founder = first.open()
+  await founder.begin(FOUND)
+  const membership = new Membership({
+    ask: (method, request) => ask(founder.url, method, request),
+    prefix: '/rollcall',
+    scheme: 'http',
+    isRunning: (member) => isRunningAt(member, {}),
+  })
+  const second = await memberHome({ name: 'n2' })
+  const learner = second.open()
+  const { initialCluster } = await membership.add({ id: 'n2', raft: second.raft })
+  await learner.begin({ kind: 'join', token: FOUND.token, initialCluster })
+  const forget = { request_delete_range: spanOf('/rollcall/!join/') }
+  await ask(founder.url, METHODS.txn, { compare: [], success: [forget] })
+  const next = { id: 'n3', raft: (await memberHome()).raft }
+  await expect(membership.add(next)).rejects.toBeInstanceOf(RegistryError)
+  expect((await membership.list()).map(({ name }) => name).toSorted()).toEqual(['n1', 'n2'])
+
+  await learner.close()
+  const admission = await until('the other one is added', () => membership.add(next))
+  expect(new Set(admission.initialCluster.map(({ name }) => name))).toEqual(new Set(['n1', 'n3']))
+})
 
 test.each(RELEASES)('%s: members accept only certificates of their authority', async (release) => {
   // The members connect from another address than that of the certificate, as behind a NAT.

@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest'
+import { etcdArguments } from './etcd-arguments.ts'
+
+const SETTINGS = {
+  name: 'n1',
+  folder: '/m',
+  listen: 'a:1',
+  advertise: 'a:1',
+  hasTls: false,
+  quotaBytes: 1,
+}
+
+test.each([
+  ['3.4.23', true],
+  ['3.5.16', false],
+])(
+  'passes --pre-vote only to the release in which it is off by default (%s)',
+  (version, isPassed) => {
+    const args = etcdArguments({ ...SETTINGS, version }, { kind: 'restart' })
+    expect(args.includes('--pre-vote=true')).toBe(isPassed)
+  },
+)
