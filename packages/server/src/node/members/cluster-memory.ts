@@ -7,7 +7,13 @@
 
 import { randomUUID } from 'node:crypto'
 import { RegistryError } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import {
+  untilAborted,
+  withoutRepeats,
+  type Actor,
+  type Clock,
+  type Logger,
+} from '@rollcall/runtime'
 import {
   AnyMember,
   readCluster,
@@ -16,19 +22,30 @@ import {
   type EtcdMember,
 } from '../../engines/etcd/index.ts'
 import type { Neighbours } from './neighbours.ts'
+import { problemOf } from './problem-of.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 import type { Report } from './reports.ts'
+
+const READ_EVERY_MS = 1_000
+const RETRY_AFTER_MS = 250
 
 export interface ClusterMemoryOptions {
   readonly cluster: RecordFile<ClusterRecord>
   readonly neighbours: Neighbours
   /** The prefix of the catalog. */
   readonly prefix: string
+  readonly any: AnyMember
+  /** Whether the node has a catalog from the time when it ran alone, which the file would hide. */
+  readonly hasOwnCatalog: () => boolean
+  /** Called whenever a majority has answered. */
+  readonly onReached: () => void
   readonly clock: Clock
+  readonly log: Logger
 }
 
-export class ClusterMemory {
+export class ClusterMemory implements Actor {
   readonly #options: ClusterMemoryOptions
+  #hasMajority = false
 
   constructor(options: ClusterMemoryOptions) {
     this.#options = options
@@ -40,26 +57,34 @@ export class ClusterMemory {
     return members.map((member) => ({ ...member, clientURLs: [] }))
   }
 
-  /** Reads the cluster from its members, and marks a new one. Returns false without a majority. */
-  async refresh(from: AnyMember): Promise<boolean> {
-    const { cluster, prefix, clock } = this.#options
-    const token = cluster.value?.token
-    const fresh = { token: randomUUID(), foundedAtMs: clock.wallMs() }
-    const state = await unlessFailed(readCluster(from.ask, prefix, fresh))
-    if (!state) return false
-    await cluster.update((before) => {
-      // The node has changed to another cluster meanwhile.
-      if (before && before.token !== token) return before
-      // The other nodes read the mark in etcd, so it is valid even if the file has another.
-      return { ...before, ...state.mark, ...this.#placesOf(state.members, before) }
-    })
-    return true
+  /** Whether a majority has answered the last read. */
+  get hasMajority(): boolean {
+    return this.#hasMajority
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#options
+    const warnings = withoutRepeats(log, clock)
+    const warn = (error: unknown): void => {
+      warnings.warn({ reason: problemOf(error) }, 'cannot save the state of the cluster')
+    }
+    const stopped = untilAborted(signal)
+    do await Promise.race([this.refresh().catch(warn), stopped])
+    while (await clock.sleep(this.#hasMajority ? READ_EVERY_MS : RETRY_AFTER_MS, signal))
+  }
+
+  /** Reads the cluster from any member, and returns whether it has a majority. */
+  async refresh(): Promise<boolean> {
+    const { any, hasOwnCatalog, onReached } = this.#options
+    this.#hasMajority = !hasOwnCatalog() && (await this.#read(any))
+    if (this.#hasMajority) onReached()
+    return this.#hasMajority
   }
 
   /** The same from a member that no other node can use yet. Rejects if it does not answer. */
   async refreshAt(url: string): Promise<void> {
     using member = new AnyMember([url], this.#options.clock)
-    if (await this.refresh(member)) return
+    if (await this.#read(member)) return
     throw new RegistryError('unavailable', 'The etcd of this node does not answer.')
   }
 
@@ -72,6 +97,22 @@ export class ClusterMemory {
       const nodes = [...new Set([other.address, ...(before?.nodes ?? [])])]
       return { ...other.mark, nodes, hasStrayMember }
     })
+  }
+
+  /** Marks a new cluster. Returns false without a majority. */
+  async #read(from: AnyMember): Promise<boolean> {
+    const { cluster, prefix, clock } = this.#options
+    const token = cluster.value?.token
+    const fresh = { token: randomUUID(), foundedAtMs: clock.wallMs() }
+    const state = await unlessFailed(readCluster(from.ask, prefix, fresh))
+    if (!state) return false
+    await cluster.update((before) => {
+      // The node has changed to another cluster meanwhile.
+      if (before && before.token !== token) return before
+      // The other nodes read the mark in etcd, so it is valid even if the file has another.
+      return { ...before, ...state.mark, ...this.#placesOf(state.members, before) }
+    })
+    return true
   }
 
   /** A stopped node leaves the instance plane. The address of one with a member is kept nevertheless. */

@@ -25,8 +25,9 @@ import type { NodeCertificate } from '../../security/index.ts'
 import type { ClusterMemory } from './cluster-memory.ts'
 import { Entry } from './entry.ts'
 import type { MemberContent } from './member-content.ts'
-import { MemberKeeper, problemOf } from './member-keeper.ts'
+import { MemberKeeper } from './member-keeper.ts'
 import type { Neighbours } from './neighbours.ts'
+import { problemOf } from './problem-of.ts'
 import { memberFile, type ClusterRecord, type MemberRecord, type RecordFile } from './records.ts'
 
 const LOOK_EVERY_MS = 1_000

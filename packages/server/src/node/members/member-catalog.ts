@@ -14,7 +14,6 @@
 import {
   together,
   untilAborted,
-  withoutRepeats,
   type Actor,
   type Clock,
   type Logger,
@@ -41,12 +40,11 @@ import type { NodeCertificate } from '../../security/index.ts'
 import { ClusterMemory } from './cluster-memory.ts'
 import { LocalMember } from './local-member.ts'
 import { MemberContent } from './member-content.ts'
-import { problemOf } from './member-keeper.ts'
 import { memberSettings, type MemberSettingsOptions } from './member-settings.ts'
 import { Neighbours } from './neighbours.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 import { assertMayRecover } from './recovery.ts'
-import { isRival, judgeRivals, type Ruling } from './rivals.ts'
+import { RivalWatch } from './rival-watch.ts'
 import { SocketFolder } from './socket-folder.ts'
 
 export interface MemberCatalogOptions {
@@ -69,10 +67,9 @@ export interface InstanceCluster {
   readonly booted: Promise<void>
 }
 
-const LOOK_EVERY_MS = 1_000
-const HURRY_EVERY_MS = 250
 /** How long a start waits for the catalog. Service discovery does not need it. */
 const BEGINS_WITHIN_MS = { withMember: 15_000, without: 5_000 }
+const FOUNDING = 'The nodes are founding their catalog; try again in a few seconds.'
 const NO_MAJORITY =
   'This node reaches no majority of the members of the catalog. Start the others; if they are lost for good, run "rollcall members recover" against a remaining one.'
 
@@ -91,11 +88,9 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   readonly #any: AnyMember
   readonly #memory: ClusterMemory
   readonly #content: MemberContent
+  readonly #rivals: RivalWatch
   readonly #followed = deferred<InstanceCluster>()
   readonly #entered = deferred<void>()
-  readonly #warned = new Set<string>()
-  #ruling: Ruling | undefined
-  #hasMajority = false
 
   private constructor(options: MemberCatalogOptions, { settings, neighbours, ...parts }: Parts) {
     const { config, certificate, clock } = options
@@ -105,7 +100,15 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     this.#tunnel = parts.tunnel
     this.#sockets = parts.sockets
     this.#any = new AnyMember([...(process ? [process.url] : []), parts.tunnel.url], clock)
-    this.#memory = new ClusterMemory({ ...options, neighbours, prefix: config.etcdPrefix })
+    this.#memory = new ClusterMemory({
+      ...options,
+      neighbours,
+      prefix: config.etcdPrefix,
+      any: this.#any,
+      hasOwnCatalog: () => this.#content.hasOwnCatalog,
+      // A node with a member waits for that.
+      onReached: process ? () => {} : this.#entered.resolve,
+    })
     this.membership = new Membership({
       ask: this.#any.ask,
       prefix: config.etcdPrefix,
@@ -128,6 +131,12 @@ export class MemberCatalog implements Actor, AsyncDisposable {
         },
         process,
       )
+    this.#rivals = new RivalWatch({
+      ...options,
+      neighbours,
+      memory: this.#memory,
+      local: this.local,
+    })
     this.door = new TunnelDoor({
       ...options,
       place: () => placeOf(options),
@@ -173,8 +182,8 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       access: { endpoints: [...names.keys()], names },
       own: {
         tls: this.#options.certificate,
-        refusal: () => (this.#ruling && 'reason' in this.#ruling ? this.#ruling.reason : undefined),
-        isDisplaced: () => this.#ruling?.kind === 'displaced',
+        refusal: () => this.#rivals.ruling?.reason,
+        isDisplaced: () => this.#rivals.ruling?.kind === 'displaced',
         obstacle: () => this.#obstacle,
         remembered: () => this.#members,
       },
@@ -209,12 +218,12 @@ export class MemberCatalog implements Actor, AsyncDisposable {
 
   /** Whether the node has changed to another cluster, and has to start again for its catalog. */
   get hasChangedCluster(): boolean {
-    return this.#ruling?.kind === 'follow'
+    return this.#rivals.ruling?.kind === 'follow'
   }
 
   /** Makes the member of this node the only one of its cluster. Rejects as `assertMayRecover`. */
   async recover(): Promise<void> {
-    const [hasMajority, round] = await Promise.all([this.#refresh(), this.neighbours.ask()])
+    const [hasMajority, round] = await Promise.all([this.#memory.refresh(), this.neighbours.ask()])
     const reports = round.reports.filter(({ mark }) => mark?.token === this.mark?.token)
     const { id } = this.#options.config
     const own = this.local?.view
@@ -246,12 +255,12 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     const cancel = clock.after(sinceMs + withinMs - clock.monotonicMs(), this.#entered.resolve)
     try {
       // If the others have recovered the catalog, the old members must not continue theirs.
-      if (local?.keeper.hasData === true) await this.#look()
+      if (local?.keeper.hasData === true) await this.#rivals.look()
       if (this.hasChangedCluster) return
       local?.assertUnique()
       await together(
-        { run: (stop) => this.#remember(stop) },
-        { run: (stop) => this.#compare(stop) },
+        this.#memory,
+        this.#rivals,
         this.#sockets,
         ...(local ? [{ run: (stop: AbortSignal) => local.run(sinceMs, stop) }] : []),
       ).run(signal)
@@ -282,81 +291,11 @@ export class MemberCatalog implements Actor, AsyncDisposable {
 
   /** Why this node does not reach the catalog; undefined if it has just reached it. */
   get #obstacle(): string | undefined {
-    if (this.#hasMajority) return undefined
+    if (this.#memory.hasMajority) return undefined
+    if (this.local) return this.local.problem ?? (this.mark ? NO_MAJORITY : FOUNDING)
     const { problem } = this.#tunnel
-    if (this.local)
-      return (
-        this.local.problem ??
-        (this.mark
-          ? NO_MAJORITY
-          : 'The nodes are founding their catalog; try again in a few seconds.')
-      )
     const details = problem === undefined ? '' : ` (${problem})`
     return `No other node connects this one to the catalog${details}. Start the nodes with --raft, or correct --join.`
-  }
-
-  async #remember(signal: AbortSignal): Promise<void> {
-    const { clock, log } = this.#options
-    const warnings = withoutRepeats(log, clock)
-    const stopped = untilAborted(signal)
-    const refresh = () =>
-      this.#refresh().catch((error: unknown) => {
-        warnings.warn({ reason: problemOf(error) }, 'cannot save the state of the cluster')
-      })
-    do await Promise.race([refresh(), stopped])
-    while (await clock.sleep(this.#hasMajority ? LOOK_EVERY_MS : HURRY_EVERY_MS, signal))
-  }
-
-  /** Returns whether the catalog has a majority. */
-  async #refresh(): Promise<boolean> {
-    // The file would hide that catalog.
-    if (this.#content.hasOwnCatalog) return false
-    this.#hasMajority = await this.#memory.refresh(this.#any)
-    if (this.#hasMajority && !this.local) this.#entered.resolve()
-    return this.#hasMajority
-  }
-
-  async #compare(signal: AbortSignal): Promise<void> {
-    do await this.#look()
-    while (!this.hasChangedCluster && (await this.#options.clock.sleep(LOOK_EVERY_MS, signal)))
-  }
-
-  async #look(): Promise<void> {
-    const isCalm = this.#hasMajority && this.local?.hasLeader !== false && !this.#ruling
-    if (!isCalm || this.neighbours.isOutdated) await this.neighbours.ask()
-    await this.#obey(this.#judge())
-  }
-
-  #judge(): Ruling | undefined {
-    const { mark, local, neighbours } = this
-    if (!mark || mark.hasStrayMember === true) return undefined
-    const hasData = local?.keeper.hasData === true
-    const data = hasData ? { recoveredAtMs: local.view.recoveredAt ?? 0 } : undefined
-    const members = this.#memory.members.map(({ name }) => name).filter((name) => name !== '')
-    return judgeRivals({ id: this.#options.config.id, mark, members, data }, neighbours.reports)
-  }
-
-  async #obey(ruling: Ruling | undefined): Promise<void> {
-    const { log } = this.#options
-    if (ruling?.kind === 'superseded') await this.local?.keeper.supersede()
-    if (ruling?.kind === 'follow') {
-      await this.#memory.adopt(ruling.by, this.local?.keeper.hasData === true)
-      log.warn({ node: ruling.by.node }, 'this node starts again to join the catalog of the others')
-    }
-    this.#ruling = ruling
-    if (!ruling) this.#warnOfRivals()
-  }
-
-  /** The other cluster reports the problem itself, when it refuses writes. */
-  #warnOfRivals(): void {
-    const { mark } = this
-    for (const other of this.neighbours.reports) {
-      if (!mark || !isRival(other, { mark }) || this.#warned.has(other.mark.token)) continue
-      this.#warned.add(other.mark.token)
-      const { node, address } = other
-      const reason = `The node "${node}" has founded a cluster of its own, which accepts no writes while it is connected to this one. If it does not join this cluster by itself, its log says what to do.`
-      this.#options.log.warn({ node, address, reason }, 'a peer is in another cluster')
-    }
   }
 
   /** The node of a member that has moved answers before the others know the new address. */

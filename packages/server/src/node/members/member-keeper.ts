@@ -15,25 +15,14 @@
 
 import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { RegistryError, type OwnMemberView } from '@rollcall/protocol'
-import {
-  Backoff,
-  isSystemError,
-  withoutRepeats,
-  type Clock,
-  type Logger,
-  type Random,
-} from '@rollcall/runtime'
-import {
-  EtcdFailure,
-  type MemberHistory,
-  type MemberStart,
-  type OwnMember,
-} from '../../engines/etcd/index.ts'
+import type { OwnMemberView } from '@rollcall/protocol'
+import { Backoff, withoutRepeats, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { type MemberHistory, type MemberStart, type OwnMember } from '../../engines/etcd/index.ts'
 import type { ClusterMemory } from './cluster-memory.ts'
 import type { Entry } from './entry.ts'
 import type { MemberContent } from './member-content.ts'
 import { MEMBER_FOLDER } from './member-folder.ts'
+import { problemOf } from './problem-of.ts'
 import type { ClusterRecord, MemberRecord, RecordFile } from './records.ts'
 
 const RESTART = { firstMs: 200, maxMs: 5_000 }
@@ -228,12 +217,4 @@ export class MemberKeeper {
     if (isRemoved) this.#log.error({ reason }, 'the cluster has removed the member of this node')
     else this.#log.error({ reason }, 'the etcd of this node does not run, and is started again')
   }
-}
-
-/** Throws errors that are bugs. */
-export function problemOf(error: unknown): string {
-  const isExpected =
-    error instanceof RegistryError || error instanceof EtcdFailure || isSystemError(error)
-  if (isExpected) return error.message
-  throw error
 }

@@ -19,13 +19,15 @@ export interface Standing {
   readonly data: { readonly recoveredAtMs: number } | undefined
 }
 
-export type Ruling =
+export type Ruling = { readonly reason?: string } &
   /** The cluster was recovered without the member of this node, which has to join anew. */
-  | { readonly kind: 'superseded'; readonly by: Report }
-  /** The node leaves its cluster for that of the other node. No node stays behind with a member. */
-  | { readonly kind: 'follow'; readonly by: Report & { readonly mark: ClusterMark } }
-  /** The node refuses writes, and if it is displaced also reads, until an operator has decided. */
-  | { readonly kind: 'separate' | 'displaced'; readonly by: Report; readonly reason: string }
+  (
+    | { readonly kind: 'superseded'; readonly by: Report }
+    /** The node leaves its cluster for that of the other node. No node stays behind with a member. */
+    | { readonly kind: 'follow'; readonly by: Report & { readonly mark: ClusterMark } }
+    /** The node refuses writes, and if it is displaced also reads, until an operator has decided. */
+    | { readonly kind: 'separate' | 'displaced'; readonly by: Report; readonly reason: string }
+  )
 
 /** Returns undefined if the catalog of this node is the valid one. */
 export function judgeRivals(own: Standing, reports: readonly Report[]): Ruling | undefined {

@@ -1,0 +1,88 @@
+/**
+ * Compares the cluster of this node with those that other nodes report, and acts on the ruling of
+ * `rivals.ts`.
+ *
+ * @module
+ */
+
+import type { Actor, Clock, Logger } from '@rollcall/runtime'
+import type { ClusterMemory } from './cluster-memory.ts'
+import type { LocalMember } from './local-member.ts'
+import type { Neighbours } from './neighbours.ts'
+import type { ClusterRecord, RecordFile } from './records.ts'
+import { isRival, judgeRivals, type Ruling } from './rivals.ts'
+
+const LOOK_EVERY_MS = 1_000
+
+export interface RivalWatchOptions {
+  readonly config: { readonly id: string }
+  readonly cluster: RecordFile<ClusterRecord>
+  readonly memory: ClusterMemory
+  readonly neighbours: Neighbours
+  /** Undefined on a node without `--raft`. */
+  readonly local: LocalMember | undefined
+  readonly clock: Clock
+  readonly log: Logger
+}
+
+export class RivalWatch implements Actor {
+  readonly #options: RivalWatchOptions
+  /** The tokens of the clusters that the log has named. */
+  readonly #warned = new Set<string>()
+  #ruling: Ruling | undefined
+
+  constructor(options: RivalWatchOptions) {
+    this.#options = options
+  }
+
+  /** Undefined while the catalog of this node is the valid one. */
+  get ruling(): Ruling | undefined {
+    return this.#ruling
+  }
+
+  /** Also resolves when the node has changed to another cluster. */
+  async run(signal: AbortSignal): Promise<void> {
+    do await this.look()
+    while (
+      this.#ruling?.kind !== 'follow' &&
+      (await this.#options.clock.sleep(LOOK_EVERY_MS, signal))
+    )
+  }
+
+  async look(): Promise<void> {
+    const { memory, neighbours, local, log } = this.#options
+    const isCalm = memory.hasMajority && local?.hasLeader !== false && !this.#ruling
+    if (!isCalm || neighbours.isOutdated) await neighbours.ask()
+    const ruling = this.#judge()
+    if (ruling?.kind === 'superseded') await local?.keeper.supersede()
+    if (ruling?.kind === 'follow') {
+      await memory.adopt(ruling.by, local?.keeper.hasData === true)
+      log.warn({ node: ruling.by.node }, 'this node starts again to join the catalog of the others')
+    }
+    this.#ruling = ruling
+    if (!ruling) this.#warn()
+  }
+
+  #judge(): Ruling | undefined {
+    const { config, cluster, memory, neighbours, local } = this.#options
+    const mark = cluster.value
+    if (!mark || mark.hasStrayMember === true) return undefined
+    const hasData = local?.keeper.hasData === true
+    const data = hasData ? { recoveredAtMs: local.view.recoveredAt ?? 0 } : undefined
+    const members = memory.members.map(({ name }) => name).filter((name) => name !== '')
+    return judgeRivals({ id: config.id, mark, members, data }, neighbours.reports)
+  }
+
+  /** The other cluster reports the problem itself, when it refuses writes. */
+  #warn(): void {
+    const { cluster, neighbours, log } = this.#options
+    const mark = cluster.value
+    for (const other of neighbours.reports) {
+      if (!mark || !isRival(other, { mark }) || this.#warned.has(other.mark.token)) continue
+      this.#warned.add(other.mark.token)
+      const { node, address } = other
+      const reason = `The node "${node}" has founded a cluster of its own, which accepts no writes while it is connected to this one. If it does not join this cluster by itself, its log says what to do.`
+      log.warn({ node, address, reason }, 'a peer is in another cluster')
+    }
+  }
+}
