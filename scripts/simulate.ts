@@ -109,7 +109,7 @@ function workOf(values: Readonly<Record<string, string | undefined>>): Work | st
 }
 
 function runOf(scenario: Scenario): Run {
-  return (seed) => resultOf(runScenario(scenario, seed))
+  return async (seed) => resultOf(await runScenario(scenario, seed))
 }
 
 /** Runs the tests of the simulator; `SEED=7 npm run simulate` runs each with this seed. */

@@ -13,8 +13,11 @@ import { isLive, vouched } from './record/record.ts'
 /** Call it after a sync, for each entry in `memory.aged`. */
 export function reviewAged(core: PlaneCore, entry: Entry): void {
   const { memory } = core
-  if (!core.isFading(entry)) memory.aged.delete(entry)
-  else if (memory.mayBeForgotten(entry.record)) core.drop(entry)
+  if (!core.isFading(entry)) {
+    // A peer has sent a later life. It may lack the other parts.
+    memory.aged.delete(entry)
+    core.neighbours.wrote(entry, false)
+  } else if (memory.mayBeForgotten(entry.record)) core.drop(entry)
   else if (!memory.isUnsure) redate(core, entry)
 }
 

@@ -185,3 +185,37 @@ test('loading a record twice keeps its hide time, and counts it once', () => {
   run(32_000)
   expect(ids()).toEqual([])
 })
+
+test('omits records that are not later than one that a peer has dropped, unless the peers have the same life', () => {
+  const { load, ids, plane, record } = setUp()
+  const overridden = ({ key, record: parts }: StoredInstance, atMs: number): StoredInstance => {
+    const override = { over: { at: stampAt(atMs), by: EARLIER }, value: 'down' } as const
+    return { key, record: { ...parts, override } }
+  }
+  // The records of the peers. Two of the instances have registered again.
+  const again = { stampedMs: START_MS - 1_000 }
+  load(stored('same'), stored('again', again), stored('lately', again))
+  plane.core.memory.peersForgottenMs = START_MS - 5_000
+  load(
+    stored('ended'),
+    stored('new', { stampedMs: START_MS - 4_999 }),
+    overridden(stored('same'), START_MS - 9_000),
+    overridden(stored('again'), START_MS - 9_000),
+    overridden(stored('lately'), START_MS - 2_000),
+  )
+  expect(ids().sort()).toEqual(['again', 'lately', 'new', 'same'])
+  const overrides = ['same', 'again', 'lately'].map((id) => record({ id })?.override?.value)
+  expect(overrides).toEqual(['down', undefined, 'down'])
+})
+
+test('the time for which peers have served since the disk was written counts towards the ttl', () => {
+  const { plane, run, ids, renew } = setUp()
+  plane.core.memory.peersServedMs = 60_000
+  plane.load([stored('a', { ttlMs: 50_000 }), stored('b')], 3_600_000)
+  plane.load([stored('c')], 1_000)
+  expect(ids().sort()).toEqual(['b', 'c'])
+  run(32_000)
+  expect(ids()).toEqual(['c'])
+  renew({ id: 'a' })
+  expect(ids().sort()).toEqual(['a', 'c'])
+})

@@ -118,15 +118,14 @@ function admit(core: PlaneCore, entry: Entry, { record, nowMs, silentMs }: Admis
   }
   const reason = record.life?.cancelled === true ? 'cancelled' : 'evicted'
   core.admit(entry, record, { event: 'loaded', reason })
-  const isAged = core.isFading(entry)
-  if (isAged) core.memory.aged.add(entry)
+  if (core.isFading(entry)) core.memory.aged.add(entry)
   else core.neighbours.wrote(entry, false)
   if (isLive(record)) attend(core, entry, nowMs)
   else if (record.life && isNewLife) {
     entry.hidden = false
     entry.hideAtMs = UNKNOWN
     core.neighbours.forget(entry)
-    core.bury(entry, nowMs, isAged ? HORIZON_MS : Math.min(HORIZON_MS, core.ageLeftMs(entry)))
+    core.bury(entry, nowMs, Math.min(HORIZON_MS, core.ageLeftMs(entry)))
   }
 }
 

@@ -255,7 +255,9 @@ export class PlaneCore {
   bury(entry: Entry, nowMs: number, leftMs = HORIZON_MS): void {
     this.tombstones.delete(entry)
     this.tombstones.add(entry)
-    this.wheel.schedule(entry, nowMs + Math.max(0, leftMs - QUIET_MS))
+    // An old tombstone from disk waits until the node has met its peers.
+    const keptMs = this.memory.aged.has(entry) ? HORIZON_MS : leftMs
+    this.wheel.schedule(entry, nowMs + Math.max(0, keptMs - QUIET_MS))
     if (this.tombstones.size <= this.options.limits.tombstonesMax) return
     const [oldest] = this.tombstones
     if (oldest) this.drop(oldest)

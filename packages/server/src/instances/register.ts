@@ -76,9 +76,10 @@ export function registerSelf(core: PlaneCore, facts: FactsRequest): void {
   const complete = completeFacts(facts, core.options.limits.defaultTtlMs)
   const entry = core.takeForLife(key, core.table.find(key))
   const nowMs = core.time.nowMs()
-  admit(core, { entry, facts: complete, generation: undefined, newer: false, nowMs })
-  // An earlier process of this node may have left the entry.
-  if (!core.isHome(entry)) core.adopt(entry)
+  // A new generation, since the goodbye of an earlier process may still be on its way.
+  const newer = isLive(entry.record) && !core.isHome(entry)
+  const generation = newer ? core.stamps.next(entry.record.life?.generation) : undefined
+  admit(core, { entry, facts: complete, generation, newer, nowMs })
   entry.hideAtMs = UNKNOWN
   core.wheel.cancel(entry)
   if (entry.hidden) core.reveal(entry, nowMs)

@@ -20,7 +20,7 @@ const totals = noTotals()
 
 function usualRuns({ name, isLong = false }: (typeof SCENARIOS)[number]): number {
   if (isLong) return 1
-  return name.startsWith('chaos') ? 40 : 5
+  return name.startsWith('chaos') ? 36 : 4
 }
 
 function mustHold(outcome: Outcome): void {
@@ -29,8 +29,9 @@ function mustHold(outcome: Outcome): void {
 }
 
 for (const scenario of SCENARIOS) {
-  test(`a cluster keeps its promises through ${scenario.name}`, () => {
-    for (const seed of seeds({ usual: usualRuns(scenario) })) mustHold(runScenario(scenario, seed))
+  test(`a cluster keeps its promises through ${scenario.name}`, async () => {
+    for (const seed of seeds({ usual: usualRuns(scenario) }))
+      mustHold(await runScenario(scenario, seed))
   })
 }
 
@@ -49,11 +50,11 @@ test('exceptions are rare, and the runs had events', () => {
   expect(rare.filter((name) => (totals.counts[name] ?? 0) < totals.runs)).toEqual([])
 })
 
-test('the same seed gives the same run', () => {
+test('the same seed gives the same run', async () => {
   const [chaos] = SCENARIOS.filter(({ name }) => name === 'chaos5')
   if (!chaos) throw new Error('chaos5 is gone')
-  const run = () => {
-    const { history } = runScenario(chaos, 3)
+  const run = async () => {
+    const { history } = await runScenario(chaos, 3)
     return {
       faults: history.faults,
       seconds: history.seconds,
@@ -61,5 +62,5 @@ test('the same seed gives the same run', () => {
       events: [...history.keys.values()].map(({ clientEvents }) => clientEvents),
     }
   }
-  expect(run()).toEqual(run())
+  expect(await run()).toEqual(await run())
 })

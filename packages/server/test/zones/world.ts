@@ -31,7 +31,7 @@ const FAULTS = { fromS: 14, toS: 50 }
 const AGREED_S = 70
 const END_S = 100
 
-export function runZones(seed: number): RunResult {
+export async function runZones(seed: number): Promise<RunResult> {
   const sizes = seed % TEN_ZONES_EVERY === 0 ? TEN_ZONES : (LAYOUTS[seed % LAYOUTS.length] ?? [])
   const names = sizes.map((size, zone) => ['A', 'B', 'C'].slice(0, size).map((node) => node + zone))
   const zones: { world: ClusterWorld; scenario: Scenario }[] = []
@@ -58,17 +58,18 @@ export function runZones(seed: number): RunResult {
   for (const world of others) planFaults(world, worlds)
   const differences: string[] = []
   first.at(AGREED_S, () => differences.push(...compare(worlds, PROBED)))
-  finishAll(worlds, END_S * 1_000)
+  await finishAll(worlds, END_S * 1_000)
 
   const results = zones.map(({ world, scenario }) => resultOf(judge(scenario, seed, world.history)))
   const counts: Counts = { 'changes seen in other zones': probe.seen }
   for (const result of results)
     for (const [name, count] of Object.entries(result.counts)) add(counts, name, count)
-  // In a zone of one or two nodes, a crash often takes the only copy of a write. That is no rare event.
+  // In a zone of one or two nodes, a lost disk often takes the only copy of a write. That is no rare event.
   const exceptions = results.flatMap((result, at) => (sizes[at] === 3 ? result.exceptions : []))
   counts['exceptions in small zones'] =
     results.flatMap((result) => result.exceptions).length - exceptions.length
-  differences.push(...compareAtEnd(worlds))
+  differences.push(...(await compareAtEnd(worlds)))
+  for (const world of worlds) world.close()
   const [line] = differences.map((what) => `zones ${seed}: ${what}`)
   const faults = others
     .flatMap(({ history }) => history.faults)
@@ -113,13 +114,13 @@ function planFaults(world: ClusterWorld, worlds: readonly ClusterWorld[]): void 
 }
 
 /** A zone that has restarted as a whole removes nothing elsewhere until its lists are complete. */
-function compareAtEnd(worlds: readonly ClusterWorld[]): string[] {
+async function compareAtEnd(worlds: readonly ClusterWorld[]): Promise<string[]> {
   const differences = [...compare(worlds, 'web')]
   const hasRestarted = worlds.some(({ nodes }) =>
     [...nodes.values()].some(({ process }) => process?.plane.gap === 'starting'),
   )
   if (differences.length === 0 || !hasRestarted) return differences
-  worlds[0]?.runUntil(AGREED_S * 1_000 + COMPLETE_AFTER_MS)
+  await worlds[0]?.runUntil(AGREED_S * 1_000 + COMPLETE_AFTER_MS)
   return [...compare(worlds, 'web')]
 }
 

@@ -54,6 +54,7 @@ export class Meetings {
     if (!this.#unanswered.delete(address) && !this.#seedNodes.has(address)) return
     if (node === undefined) this.#seedNodes.delete(address)
     else this.#seedNodes.set(address, node)
+    this.#core.memory.isUnsure &&= !this.#hasMetAll()
     this.#hasNews ||= this.#met.size > 0
   }
 

@@ -46,7 +46,7 @@ export function memberEntry(core: PlaneCore, node: string): Entry | undefined {
 
 /** `http://host:port` → `host:port` */
 export function addressOf(url: string): string {
-  return url.replace(/^[a-z]+:\/\//, '').replace(/\/.*$/, '')
+  return /^(?:[a-z]+:\/\/)?([^/]*)/.exec(url)?.[1] ?? ''
 }
 
 /** Ends the membership of a node that leaves or is removed. */

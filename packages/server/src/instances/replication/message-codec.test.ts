@@ -181,3 +181,23 @@ test('the estimated size of a record is close to its real size', () => {
     expect(roughBytes(shipped)).toBeLessThan(bytes + 200)
   }
 })
+
+test('the answer to a digest has the memory only for readers that accept it, also through a relay', () => {
+  const answer = {
+    kind: 'digest-answer',
+    sync: 1,
+    buckets: 64,
+    differing: [],
+    booting: false,
+    direct: [],
+    beats: [],
+  } as const
+  const memory = { forgottenMs: 1, servedMs: 2, hasMetAll: true, isComplete: false }
+  const relay = { kind: 'relay', from: 'a', to: 'b' } as const
+  const carried = (version: number) =>
+    new MessageDecoder().decode(
+      encodeMessage({ ...relay, message: { ...answer, memory } }, version),
+    )
+  expect(carried(4)).toEqual({ ...relay, message: answer })
+  expect(carried(5)).toEqual({ ...relay, message: { ...answer, memory } })
+})

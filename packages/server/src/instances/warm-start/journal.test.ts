@@ -87,7 +87,6 @@ test('appends changes after 50 ms, and no renewals, claims or refreshes', async 
   expect(journals()).toEqual([])
 
   node.register('new')
-  await clock.advance(0)
   await clock.advance(49)
   expect(journals()).toEqual([])
   await clock.advance(1)
@@ -274,3 +273,24 @@ test('a stop without time for a snapshot keeps all changes', async () => {
   await after.load()
   expect(after.ids()).toHaveLength(10_003)
 })
+
+test.for(['append', 'stop'] as const)(
+  'keeps hidden instances with their overrides, cancels of unknown instances, and the memory: %s',
+  async (end) => {
+    const { node, newNode, clock } = await setUpStarted()
+    const session = clock.wallMs()
+    node.plane.set({ ...web, id: 'a' }, { statusOverride: 'down' })
+    node.run(TTL_MS + 2_000)
+    expect(() => node.plane.cancel({ ...web, id: 'late' }, session)).toThrow('late')
+    Object.assign(node.plane.core.memory, { forgottenMs: 7, peerCount: 2 })
+    await node[end]()
+
+    const after = newNode()
+    await after.load()
+    expect(after.ids()).toEqual([])
+    expect(after.plane.core.memory).toMatchObject({ forgottenMs: 7, peerCount: 2 })
+    expect(after.entry({ id: 'late' })?.record.life?.cancelled).toBe(true)
+    after.plane.renew({ ...web, id: 'a' })
+    expect(shownBy(after)).toEqual([['a', '', 'down']])
+  },
+)

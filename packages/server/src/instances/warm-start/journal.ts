@@ -65,7 +65,7 @@ export class Journal implements Actor {
   #current: Part | undefined
   /** The journal of the snapshot that is being written. */
   #next: Part | undefined
-  /** Ends the wait for a change. */
+  /** Starts the timer of the next write; undefined while it runs. */
   #wake: (() => void) | undefined
   #hasNewMemory = false
   #isLongReported = false
@@ -116,28 +116,33 @@ export class Journal implements Actor {
 
   /** Appends the changes 50 ms after the first one, and the last ones when `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    const wake = () => this.#wake?.()
-    signal.addEventListener('abort', wake)
-    try {
-      do {
-        if (!this.#isBehind && !signal.aborted) await this.#untilChange()
-        await this.#options.clock.sleep(EVERY_MS, signal)
-        await this.#write()
-      } while (!signal.aborted)
-    } finally {
-      signal.removeEventListener('abort', wake)
-    }
+    do {
+      if (!signal.aborted) await this.#untilDue(signal)
+      await this.#write()
+    } while (!signal.aborted)
   }
 
   get #isBehind(): boolean {
     return this.#changed.size > 0 || this.#hasNewMemory
   }
 
-  async #untilChange(): Promise<void> {
-    await new Promise<void>((resolve) => {
-      this.#wake = resolve
+  /** Resolves 50 ms after the next change, or when `signal` aborts. */
+  #untilDue(signal: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      let cancel = (): void => {}
+      const end = (): void => {
+        cancel()
+        signal.removeEventListener('abort', end)
+        this.#wake = undefined
+        resolve()
+      }
+      signal.addEventListener('abort', end)
+      this.#wake = () => {
+        this.#wake = undefined
+        cancel = this.#options.clock.after(EVERY_MS, end)
+      }
+      if (this.#isBehind) this.#wake()
     })
-    this.#wake = undefined
   }
 
   async #write(): Promise<void> {

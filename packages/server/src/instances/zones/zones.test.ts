@@ -61,6 +61,30 @@ test('one address links two zones, and each change crosses once', () => {
   expect(crossed.flatMap((message) => ('copies' in message ? message.copies : []))).toHaveLength(2)
 })
 
+test('a late copy of a page does not undo the pages after it', () => {
+  const { e1, e2, w1, links, run, sent } = setUp()
+  const ways = ['w1', 'w2'].flatMap((from) => ['e1', 'e2'].map((to) => [from, to] as const))
+  for (const [from, to] of ways) links.slow(from, to, 4_000)
+  sent.length = 0
+  put(w1, 'a')
+  run(50)
+  links.healAll()
+  run(2_500)
+  const hasCopy = sent.filter(
+    ({ from, to, message }) =>
+      from[0] !== to[0] && 'copies' in message && message.copies.length > 0,
+  )
+  // The follower has asked again, and the first copy is still on its way.
+  expect(hasCopy).toHaveLength(2)
+  expect(shown(e1)).toEqual(['west/a reachable'])
+  w1.plane.cancel({ ...WEB, id: 'a' })
+  run(100)
+  for (let step = 0; step < 40; step += 1) {
+    for (const node of [e1, e2]) expect(shown(node)).toEqual([])
+    run(50)
+  }
+})
+
 test('a write without a zone never changes an instance of another site, but a read finds it', async () => {
   const { e1, w1, run } = setUp()
   const ref = { ...WEB, id: 'a' }

@@ -16,6 +16,7 @@ export class EventQueue {
   #nowMs = 0
   #asked = 0
   readonly #heap: Event[] = []
+  readonly #afterPromises = new Set<() => void>()
 
   /** Milliseconds since the simulation began. */
   get nowMs(): number {
@@ -35,6 +36,26 @@ export class EventQueue {
   /** Runs all events up to a time, and advances the time to it. */
   runUntil(untilMs: number): void {
     while (this.runNext(untilMs));
+  }
+
+  /** Reports that the current event may have settled promises. `settleUntil` calls `act` after their reactions. */
+  afterPromises(act: () => void): void {
+    this.#afterPromises.add(act)
+  }
+
+  /** Like `runUntil`, for code with promises. Waits only after events that call `afterPromises`. */
+  async settleUntil(untilMs: number): Promise<void> {
+    do {
+      if (this.#afterPromises.size === 0) continue
+      // From a microtask, the next tick comes when no other microtask is left.
+      await Promise.resolve()
+      await new Promise((resolve) => {
+        process.nextTick(resolve)
+      })
+      const acts = [...this.#afterPromises]
+      this.#afterPromises.clear()
+      for (const act of acts) act()
+    } while (this.runNext(untilMs))
   }
 
   /** Runs one event. If there is none up to a time, advances the time to it and returns false. */

@@ -91,6 +91,12 @@ export class Links {
     return this.#isFine(way(one, other)) && this.#isFine(way(other, one))
   }
 
+  /** The extra delay of one direction; infinite while it delivers nothing. */
+  lagMs(from: string, to: string): number {
+    if (this.isCut(from, to) || this.isFull(from, to)) return Number.POSITIVE_INFINITY
+    return this.#slow.get(way(from, to)) ?? 0
+  }
+
   /** The delays after which copies of a message arrive: none, one or two. */
   deliveries(from: string, to: string): number[] {
     if (this.isCut(from, to) || this.#chance(this.#weather.lossShare)) return []

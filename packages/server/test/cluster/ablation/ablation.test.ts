@@ -16,24 +16,24 @@ const SEEDS = 12
 /** Stop after this many failed runs. */
 const FAILURES = 2
 
-function runWith(change: () => void, scenario: Scenario, seed: number): Outcome {
+async function runWith(change: () => void, scenario: Scenario, seed: number): Promise<Outcome> {
   change()
   try {
-    return runScenario(scenario, seed)
+    return await runScenario(scenario, seed)
   } finally {
     restoreAll()
   }
 }
 
 /** Runs seeds until enough of them have failed as expected, and returns all of them. */
-function seedsThatFail({ remove, scenario, violated }: Rule): {
+async function seedsThatFail({ remove, scenario, violated }: Rule): Promise<{
   readonly run: number[]
   readonly failed: number[]
-} {
+}> {
   const run: number[] = []
   const failed: number[] = []
   for (let seed = 1; seed <= SEEDS && failed.length < FAILURES; seed += 1) {
-    const { violations } = runWith(remove, scenario, seed)
+    const { violations } = await runWith(remove, scenario, seed)
     run.push(seed)
     if (violations.some(({ invariant }) => invariant === violated)) failed.push(seed)
   }
@@ -42,11 +42,11 @@ function seedsThatFail({ remove, scenario, violated }: Rule): {
 
 afterEach(restoreAll)
 
-function expectFailureWithout(rule: Rule): void {
-  const { run, failed } = seedsThatFail(rule)
+async function expectFailureWithout(rule: Rule): Promise<void> {
+  const { run, failed } = await seedsThatFail(rule)
   expect(failed).toHaveLength(FAILURES)
   for (const seed of run) {
-    const outcome = runScenario(rule.scenario, seed)
+    const outcome = await runScenario(rule.scenario, seed)
     expect(describeFailure(outcome)).toBe('')
   }
 }

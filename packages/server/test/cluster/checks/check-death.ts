@@ -1,5 +1,5 @@
 /**
- * I4: a dead instance disappears in time. I2: a cancelled instance does not return.
+ * I4: a dead instance disappears in time.
  *
  * @module
  */
@@ -13,16 +13,9 @@ import {
   type Path,
   type View,
 } from '../world/history.ts'
-import { knowing } from '../world/knowledge.ts'
-import { longestMs } from '../world/paths.ts'
+import { canArrive } from '../world/paths.ts'
 import type { Timeline } from '../world/timeline.ts'
-import {
-  cancellations,
-  deadSpans,
-  lastSignMs,
-  type Cancellation,
-  type DeadSpan,
-} from '../world/truth.ts'
+import { deadSpans, lastSignMs, type DeadSpan } from '../world/truth.ts'
 import type { CheckOptions, Violation } from './violation.ts'
 
 const DIRECT_EXTRA_MS = 2_000
@@ -30,15 +23,12 @@ const THIRD_EXTRA_MS = 5_000
 const FAULT_EXTRA_MS = 8_000
 /** How long a fault still has an effect. */
 const AFTERMATH_MS = 10_000
-const CANCEL_DIRECT_MS = 2_000
-const CANCEL_THIRD_MS = 6_000
 /** Time until an isolated node hides instances after its first sync. */
 const RELEASE_MS = 6_000
-const CANCEL_GRACE_MS = 1_000
 /** A node takes a new incarnation after a longer stall. */
 const FENCED_MS = 5_250
 
-interface Case {
+export interface Case {
   readonly history: History
   readonly one: KeyHistory
   readonly node: string
@@ -50,18 +40,16 @@ export function checkDeath(history: History, { ttlMs }: CheckOptions): Violation
   const found: Violation[] = []
   for (const one of history.keys.values()) {
     const dead = deadSpans(one, history.endMs)
-    const cancelled = cancellations(one)
     for (const [node, views] of one.views) {
       const where = { history, one, node, views, ttlMs }
       for (const span of dead) found.push(...deadShown(where, span))
-      for (const each of cancelled) found.push(...cancelledShown(where, each))
     }
   }
   return found
 }
 
 /** Intervals within a span in which a node is ready and shows a key. */
-function* shownWhiles(
+export function* shownWhiles(
   { history, node, views }: Case,
   { fromMs, toMs }: DeadSpan,
 ): Iterable<{ readonly fromMs: number; readonly toMs: number; readonly view: View }> {
@@ -136,8 +124,8 @@ function wrongIn(where: Case, { fromMs, toMs }: Shown, stalls: Stalls): Violatio
 }
 
 /**
- * True when a process of a node shows a life for the first time, because another node still shows
- * it. Other nodes may show it until "2 × ttl + 8 s when its home died" (I4), and a node that starts
+ * True when a process of a node shows a life for the first time, because a node whose messages reach it
+ * still shows it. Other nodes may show it until "2 × ttl + 8 s when its home died" (I4), and a node that starts
  * in between shows the same (I1).
  */
 function isLearnt({ history, one, node, views }: Case, atMs: number): boolean {
@@ -149,14 +137,14 @@ function isLearnt({ history, one, node, views }: Case, atMs: number): boolean {
   return history.nodes.some(
     (other) =>
       other !== node &&
-      // A slow link is no path, but it delivers records.
       isRunning(history.condition(other).at(atMs)) &&
-      one.views.get(other)?.at(atMs)?.generation === generation,
+      one.views.get(other)?.at(atMs)?.generation === generation &&
+      canArrive(history, [other, node], atMs),
   )
 }
 
 /**
- * True when another node was alone and loaded the instance from disk less than a ttl ago. That node
+ * True when another node loaded a life from disk that no peer had given it, less than a ttl ago. That node
  * shows it for "its ttl for what a node loaded from disk while alone" (I4), and nodes that sync with
  * it show the same (I1).
  */
@@ -297,81 +285,4 @@ function worstPath(history: History, fromMs: number, toMs: number): Path {
     }
   }
   return worst
-}
-
-function cancelledShown(where: Case, cancel: Cancellation): Violation[] {
-  const { history, one, node, views } = where
-  const toMs = Math.min(cancel.untilMs, history.endMs)
-  const found: Violation[] = []
-  for (const shown of shownWhiles(where, { fromMs: cancel.atMs, toMs })) {
-    if (shown.view.generation > cancel.generation) continue
-    const wasAbsent = views.at(shown.fromMs - 0.001) === undefined
-    const wasServing = isServing(history.condition(node).at(shown.fromMs - 0.001))
-    const isBack = wasAbsent && wasServing && shown.fromMs > cancel.atMs + CANCEL_GRACE_MS
-    if (isBack && canKnow(where, cancel, shown.fromMs)) {
-      const what = `returns ${Math.round(shown.fromMs - cancel.atMs)} ms after ${cancel.node} accepted its cancel, for ${Math.round(shown.toMs - shown.fromMs)} ms`
-      const place = { atMs: shown.fromMs, node, key: one.key, request: cancel, toMs: shown.toMs }
-      found.push({ ...place, invariant: 'I2 resurrection', what })
-    }
-    const allowedMs = cancelBoundMs(where, cancel, shown.toMs)
-    if (shown.toMs - cancel.atMs > allowedMs) {
-      const what = `shown ${Math.round(shown.toMs - cancel.atMs)} ms after ${cancel.node} accepted its cancel; ${allowedMs} are allowed`
-      const atMs = Math.max(shown.fromMs, cancel.atMs + allowedMs)
-      found.push({
-        invariant: 'I4 cancelled shown',
-        atMs,
-        node,
-        key: one.key,
-        what,
-        request: cancel,
-      })
-    }
-  }
-  return found.slice(0, 1)
-}
-
-/** A node that could receive messages for this long knows the cancel. */
-const TOLD_MS = 2_000
-
-/** True when a node must know a cancel, or can reach a node that must know it. */
-function canKnow({ history, node }: Case, cancel: Cancellation, atMs: number): boolean {
-  const knows = (other: string) =>
-    other === cancel.node ||
-    longestMs(history.path(other, cancel.node), { fromMs: cancel.atMs, toMs: atMs }) >= TOLD_MS
-  return history.nodes.some(
-    (other) => knows(other) && (other === node || history.path(other, node).at(atMs) !== 'none'),
-  )
-}
-
-/**
- * Tombstones are in memory, so a node that accepted a cancel and restarted has to learn it from
- * another node. Returns how long after the cancel that may be.
- */
-function relearnedMs(
-  { history, node }: Pick<Case, 'history' | 'node'>,
-  cancel: Cancellation,
-  untilMs: number,
-): number {
-  const knowers = knowing(history, cancel).filter(
-    (other) => other.node !== node && other.fromMs < untilMs && other.toMs > untilMs,
-  )
-  // The cancel is lost: an exception, which is counted.
-  if (knowers.length === 0) return 0
-  const joined = knowers.map((other) => {
-    const sinceMs = history.path(node, other.node).since(untilMs, (path) => path !== 'none')
-    return Math.max(other.fromMs, sinceMs ?? Number.POSITIVE_INFINITY)
-  })
-  return Math.min(...joined) + CANCEL_THIRD_MS - cancel.atMs
-}
-
-/** How long a cancel may take to reach a node; infinite if the way was not open all the time. */
-function cancelBoundMs({ history, node }: Case, cancel: Cancellation, untilMs: number): number {
-  if (node === cancel.node) {
-    const isSameLife = history.condition(node).always(cancel.atMs, untilMs, ({ isUp }) => isUp)
-    return isSameLife ? 0 : relearnedMs({ history, node }, cancel, untilMs)
-  }
-  const path = history.path(node, cancel.node)
-  const isSo = (is: (path: Path) => boolean) => path.always(cancel.atMs, untilMs, is)
-  if (isSo((each) => each === 'direct')) return CANCEL_DIRECT_MS
-  return isSo((each) => each !== 'none') ? CANCEL_THIRD_MS : Number.POSITIVE_INFINITY
 }

@@ -5,6 +5,7 @@
  */
 
 import { isServing, type History, type KeyHistory, type View } from '../world/history.ts'
+import { judgeRequest, type Knowing } from '../world/knowledge.ts'
 import { liveSpans } from '../world/truth.ts'
 import type { CheckOptions, Violation } from './violation.ts'
 
@@ -23,15 +24,24 @@ export function checkLatest(history: History, { heartbeatMs }: CheckOptions): Vi
       if (!view) continue
       const { key } = one
       const atMs = history.endMs
+      const isHeard = (knowers: readonly Knowing[]): boolean =>
+        knowers.some(
+          (other) =>
+            other.fromMs < atMs - SETTLED_MS &&
+            other.toMs > atMs &&
+            isJoined(history, node, other.node),
+        )
       const isLatest = versions.some(({ value }) => value === view.version)
       if (version && !isLatest && version.atMs < atMs - SETTLED_MS) {
         const what = `shows version ${view.version}, the client registered ${version.value}`
-        found.push({ invariant: 'content', atMs, node, key, what, request: version })
+        // A client with a session registers again, so no loss excuses old content.
+        const loss = one.hasSession ? undefined : judgeRequest(history, version, isHeard)
+        found.push({ ...loss, invariant: 'content', atMs, node, key, what, request: version })
       }
-      const isHeard = status && isJoined(history, node, status.node)
-      if (isHeard && view.status !== status.value && status.atMs < atMs - SETTLED_MS) {
+      const wrong = status && view.status !== status.value && judgeRequest(history, status, isHeard)
+      if (wrong) {
         const what = `shows ${view.status}, an operator set ${status.value}`
-        found.push({ invariant: 'override', atMs, node, key, what, request: status })
+        found.push({ ...wrong, invariant: 'override', atMs, node, key, what, request: status })
       }
     }
   }

@@ -79,7 +79,8 @@ export function checkQuiet(history: History, options: CheckOptions): Violation[]
   )
   const faults = history.faults.map(({ atMs }) => atMs)
   const conditions = history.nodes.flatMap((node) => history.condition(node).times)
-  const times = changeTimes(clients, faults, outages(history), conditions, [history.endMs])
+  const times = changeTimes(clients, faults, conditions, [history.endMs])
+  const outageTimes = outages(history)
   const found: Violation[] = []
   times.forEach((atMs, index) => {
     const fromMs = atMs + quietAfterMs(options)
@@ -95,6 +96,7 @@ export function checkQuiet(history: History, options: CheckOptions): Violation[]
         ...heard,
         ...((isTalking || isRefreshed || isHolding) && { records: 0 }),
         ...(isHolding && { hides: 0, evictions: 0 }),
+        ...(hasClaimedInOutage(history, outageTimes, second) && { claims: 0, records: 0 }),
       }
       const noise =
         noiseOf({ ...excused, ...(isTalking && { syncMessages: 0 }) }) ??
@@ -103,6 +105,22 @@ export function checkQuiet(history: History, options: CheckOptions): Violation[]
     }
   })
   return found.slice(0, 1)
+}
+
+/** A claim is sent within this many seconds, even if a message is lost. */
+const CLAIM_SENT_S = 2
+
+/** True when a node has just claimed an instance while the link to its home seemed cut. */
+function hasClaimedInOutage(
+  history: History,
+  outageTimes: readonly number[],
+  second: number,
+): boolean {
+  for (let at = second - CLAIM_SENT_S; at <= second; at += 1) {
+    const isOut = outageTimes.some((ms) => ms < (at + 1) * 1_000 && at * 1_000 < ms + ACK_FRESH_MS)
+    if (isOut && (history.seconds[at]?.claims ?? 0) > 0) return true
+  }
+  return false
 }
 
 /** The times at which two nodes, without a third one to relay, lose so many beats that their link seems cut. */

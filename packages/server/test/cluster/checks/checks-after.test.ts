@@ -1,7 +1,17 @@
 import { expect, test } from 'vitest'
 import { violationsOf } from './checks.ts'
 import { explanationOf } from '../scenarios/exceptions.ts'
-import { crash, BOUNDS, found, renew, setUp, show, SHOWN, UP } from '../world/scripted-history.ts'
+import {
+  crash,
+  BOUNDS,
+  found,
+  renew,
+  say,
+  setUp,
+  show,
+  SHOWN,
+  UP,
+} from '../world/scripted-history.ts'
 import type { Violation } from './violation.ts'
 
 test('an instance that another node has loaded from disk while alone may return for its ttl', () => {
@@ -60,4 +70,55 @@ test('an instance may return with a claim that reached the node late', () => {
   }
   expect(nameOf('A#0')).toBe('claimed before it was hidden')
   expect(nameOf('B#0')).toBeUndefined()
+})
+
+test('only a lost disk or a kill within 200 ms excuses a lost cancel', () => {
+  const nameOf = (diedMs: number, kept?: { isAfterStop: boolean }) => {
+    const { history, key } = setUp()
+    history.path('A', 'B').set(10_500, 'none')
+    renew(key, 'A', { fromMs: 1_000, toMs: 10_000 })
+    const cancel = { atMs: 11_000, process: 1, op: 'cancel', node: 'A' } as const
+    say(key, { ...cancel, kind: 'accepted', generation: 1, contentVersion: 1, version: '' })
+    history.condition('A').set(diedMs, { ...UP, isUp: false, isReady: false })
+    history.condition('A').set(13_000, UP)
+    history.path('A', 'B').set(13_000, 'direct')
+    if (kept) history.keptDisks.push({ atMs: 13_000, node: 'A', from: 'A', ...kept })
+    show(key, 'A', [1_000, SHOWN], [11_000, undefined])
+    show(key, 'B', [1_050, SHOWN], [20_000, undefined])
+    return violationsOf(history, BOUNDS).map((each) => explanationOf(each, history)?.name)
+  }
+  expect(nameOf(12_000)).toEqual(['lost with a disk'])
+  expect(nameOf(11_190, { isAfterStop: false })).toEqual(['killed within 200 ms'])
+  expect(nameOf(11_200, { isAfterStop: false })).toEqual([undefined])
+  expect(nameOf(11_010, { isAfterStop: true })).toEqual([undefined])
+})
+
+test('a node may copy a dead instance over a slow link, but not over a cut one', () => {
+  const copies = (lagMs: number) => {
+    const { history, key } = setUp()
+    history.path('A', 'B').set(10, 'none')
+    history.lag('A', 'B').set(10, lagMs)
+    renew(key, 'A', { fromMs: 1_000, toMs: 10_000 })
+    crash(key, 11_000)
+    show(key, 'A', [1_000, SHOWN], [24_000, undefined])
+    show(key, 'B', [23_000, SHOWN], [23_500, undefined])
+    return found(history)
+  }
+  expect(copies(2_000)).toEqual([])
+  expect(copies(Number.POSITIVE_INFINITY)).toEqual(['I4 dead reappears at B'])
+})
+
+test('two lost beats in a row excuse a claim in the next seconds, and nothing else', () => {
+  const after = (atMs: number, noise: { claims?: number; records?: number; hides?: number }) => {
+    const { history, key } = setUp()
+    renew(key, 'A', { fromMs: 1_000, toMs: 58_000 })
+    for (const views of key.views.values()) views.set(1_000, SHOWN)
+    history.lostBeats.push({ atMs: 44_000, way: 'A B' }, { atMs: 45_000, way: 'A B' })
+    Object.assign(history.traffic(atMs), noise)
+    return found(history)
+  }
+  expect(after(46_000, { claims: 1, records: 1 })).toEqual([])
+  expect(after(46_000, { records: 1 })).toEqual(['quiet at undefined'])
+  expect(after(46_000, { claims: 1, hides: 1 })).toEqual(['quiet at undefined'])
+  expect(after(49_000, { claims: 1 })).toEqual(['quiet at undefined'])
 })

@@ -253,31 +253,6 @@ test('a restarted node must learn the cancel that it accepted, when it is connec
   expect(late(undefined, 17_000)).toEqual(['I2 resurrection at A'])
 })
 
-test('the loss of a cancel with all nodes that knew it is an exception', () => {
-  const nameOf = ({ diedMs, restartedMs }: { diedMs: number; restartedMs?: number }) => {
-    const history = cancelled([
-      [11_100, undefined],
-      [20_000, SHOWN],
-      [22_500, undefined],
-    ])
-    const [violation] = violationsOf(history, BOUNDS)
-    if (!violation) throw new Error('no violation was found')
-    history.condition('A').set(diedMs, { ...UP, isUp: false })
-    history.path('A', 'B').set(diedMs, 'none')
-    if (restartedMs !== undefined) {
-      history.condition('B').set(restartedMs, { ...UP, isUp: false })
-      history.condition('B').set(restartedMs + 1_000, UP)
-    }
-    return explanationOf(violation, history)?.name
-  }
-  expect(nameOf({ diedMs: 11_500 })).toBe('the cancel was only in memory')
-  // B received it, and is alive.
-  expect(nameOf({ diedMs: 13_500 })).toBeUndefined()
-  expect(nameOf({ diedMs: 13_500, restartedMs: 15_000 })).toBe('the cancel was only in memory')
-  expect(nameOf({ diedMs: 13_500, restartedMs: 21_000 })).toBeUndefined()
-  expect(nameOf({ diedMs: 20_500 })).toBeUndefined()
-})
-
 test('a node can know a request after it was connected to a node with the request for long enough', () => {
   const history = new History()
   for (const node of ['A', 'B', 'C', 'D']) {

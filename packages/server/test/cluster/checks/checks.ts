@@ -5,6 +5,7 @@
  */
 
 import { checkAbsence, checkEmpty, checkFlaps } from './check-absence.ts'
+import { checkCancels } from './check-cancel.ts'
 import { checkDeath } from './check-death.ts'
 import {
   checkAgreement,
@@ -24,12 +25,14 @@ const CHECKERS: readonly Checker[] = [
   checkEmpty,
   checkFlaps,
   checkDeath,
+  checkCancels,
   checkLatest,
   checkWatchers,
   checkQuiet,
   checkIsolation,
   checkLinks,
   checkQueues,
+  ({ findings }) => findings.map((finding) => ({ ...finding, invariant: 'scenario' })),
 ]
 
 /** Returns all violations in order of time. */

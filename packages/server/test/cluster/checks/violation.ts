@@ -5,6 +5,7 @@
  */
 
 import type { History } from '../world/history.ts'
+import type { Loss } from '../world/knowledge.ts'
 
 export type Invariant =
   | 'I1 converged'
@@ -33,6 +34,8 @@ export interface Violation {
   readonly toMs?: number
   /** True when stalls of other nodes, which may have kept a deadline or a hide time, explain it. */
   readonly isByStall?: boolean
+  /** The loss of the request that explains it. */
+  readonly lostBy?: Loss
   /** The request that was ignored, and its node. */
   readonly request?: { readonly atMs: number; readonly node: string }
 }

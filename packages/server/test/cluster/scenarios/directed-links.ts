@@ -172,18 +172,19 @@ export const backAtOne: Scenario = {
   weather: CALM,
   plan(world) {
     const [one] = settled(world, 4, 'B')
-    world.at(19.5, () => one?.process.crash())
     world.at(20, () => world.cut(['B'], ['A', 'C', 'D']))
+    world.at(21, () => one?.process.leave())
     // So that the outbox for it is lost, and a sync must transfer the changes.
     world.at(24, () => world.crash('C'))
     world.at(26, () => world.start('C'))
-    world.at(38, () => {
+    world.at(45, () => {
       world.heal(['B'], ['C'])
       world.slow('B', 'C', 600)
       world.slow('C', 'B', 600)
     })
     world.at(60, () => world.healAll())
   },
+  check: (history) => unless(!anyGone(history, 'A', [45, 80]), 'A shows an ended instance again'),
 }
 
 /** Each node only reaches the next one, so its beats take three steps to the other end. */

@@ -84,7 +84,6 @@ export const backWithDisk: Scenario = {
   weather: CALM,
   plan(world) {
     const [dead] = settled(world, 3, 'A')
-    world.at(15, () => world.save('A'))
     world.at(15.5, () => dead?.process.crash())
     world.at(16, () => world.crash('A'))
     world.at(28, () => world.start('A', true))
@@ -225,7 +224,6 @@ export const aloneWithDisk: Scenario = {
     const [dead] = settled(world, 3, 'A')
     world.at(15.5, () => dead?.process.crash())
     world.at(16, () => world.crash('A'))
-    world.at(32, () => world.save('C'))
     world.at(33, () => {
       world.crash('B')
       world.crash('C')

@@ -7,7 +7,7 @@
  */
 
 import type { History } from '../world/history.ts'
-import { knowing, SHIPPED_MS } from '../world/knowledge.ts'
+import { SHIPPED_MS } from '../world/knowledge.ts'
 import { longestMs } from '../world/paths.ts'
 import type { Violation } from '../checks/violation.ts'
 
@@ -15,29 +15,6 @@ export interface Exception {
   readonly name: string
   readonly reason: string
   readonly explains: (violation: Violation, history: History) => boolean
-}
-
-/** True when every node that could know a request had crashed: the node that accepted it, and the nodes that it could reach. */
-function isForgotten({ request, atMs }: Violation, history: History): boolean {
-  if (!request) return false
-  return knowing(history, request).every(({ fromMs, toMs }) => fromMs > atMs || toMs <= atMs)
-}
-
-/** True when no node that could know a request was running at some time after it. */
-function hadNoNode({ request, atMs }: Violation, history: History): boolean {
-  if (!request) return false
-  const conditions = history.nodes.map((node) => history.condition(node))
-  return conditions
-    .flatMap(({ times }) => times)
-    .some(
-      (ms) =>
-        ms > request.atMs &&
-        ms < atMs &&
-        conditions.every((condition) => {
-          const now = condition.at(ms)
-          return now?.isUp !== true || !(now.isReady || now.isStalled)
-        }),
-    )
 }
 
 /** True when an instance was visible only briefly, soon after the way to the nodes with its cancel was open again. */
@@ -151,28 +128,20 @@ const TWO_LOOKS_MS = 20_000
 
 export const EXCEPTIONS: readonly Exception[] = [
   {
-    name: 'the cancel was only in memory',
-    reason:
-      'A node answers without waiting for other nodes (at most 200 ms for a cancel), and has tombstones only in memory. A request that it accepted while it was cut off, or right before its crash, is lost with it and with the nodes that it could reach: F11.',
-    explains: (violation, history) =>
-      violation.invariant !== 'override' && isForgotten(violation, history),
+    name: 'lost with a disk',
+    reason: 'The nodes that had the request started with empty disks before they had passed it on.',
+    explains: ({ lostBy }) => lostBy === 'disk',
   },
   {
-    name: 'the override was only in memory',
-    reason: 'The same for the request of an operator.',
-    explains: (violation, history) =>
-      violation.invariant === 'override' && isForgotten(violation, history),
-  },
-  {
-    name: 'no node was left',
+    name: 'killed within 200 ms',
     reason:
-      'Only newly started nodes were running, so everything that is not on disk is lost, including overrides and tombstones.',
-    explains: hadNoNode,
+      'No answer waits for the journal. The nodes that had the request were killed within 200 ms after they received it.',
+    explains: ({ lostBy }) => lostBy === 'journal',
   },
   {
     name: 'arrived by another way',
     reason:
-      'After a network failure, a cancel and its instance may arrive by different ways. The instance is visible for at most two seconds, until both have arrived (seed 268 of the evidence).',
+      'After a network failure, a cancel and its instance may arrive by different ways. The instance is visible for at most two seconds, until both have arrived.',
     explains: arrivedByAnotherWay,
   },
   {

@@ -9,6 +9,8 @@ import type { ClusterWorld } from '../world/world.ts'
 
 const FROM_S = 14
 const FAULTS_S = 36
+/** The share of starts with the disk of the last process. */
+const KEPT = 0.6
 
 export function chaos(
   name: string,
@@ -36,7 +38,8 @@ export function chaos(
       }
       world.at(FROM_S + FAULTS_S + 2, () => {
         world.healAll()
-        for (const node of world.nodes.keys()) if (!isThere(world, node)) world.start(node)
+        for (const node of world.nodes.keys())
+          if (!isThere(world, node)) world.start(node, world.chance(KEPT))
       })
     },
   }
@@ -77,8 +80,7 @@ function strikeLinks(
 
 export function bounce(world: ClusterWorld, node: string): void {
   if (!world.isUp(node)) return
-  const withDisk = world.chance(0.5)
-  if (withDisk) world.save(node)
+  const withDisk = world.chance(KEPT)
   world.crash(node)
   world.queue.after(between(world, 300, 18_000), () => {
     if (!isThere(world, node)) world.start(node, withDisk)
@@ -88,7 +90,7 @@ export function bounce(world: ClusterWorld, node: string): void {
 function leaveAndReturn(world: ClusterWorld, node: string): void {
   world.leave(node)
   world.queue.after(between(world, 1_500, 12_000), () => {
-    if (!isThere(world, node)) world.start(node, world.chance(0.5))
+    if (!isThere(world, node)) world.start(node, world.chance(KEPT))
   })
 }
 

@@ -52,10 +52,7 @@ const restart = (name: string, times: { fromS: number; toS: number; disk: boolea
     settings(world, world.pick(2))
     watch(world, { endS: 70 })
     someEnd(world, 20)
-    world.at(20, () => {
-      world.save('A')
-      world.crash('A')
-    })
+    world.at(20, () => world.crash('A'))
     world.at(20 + between(world, times.fromS, times.toS), () => world.start('A', times.disk))
   },
 })
@@ -68,7 +65,6 @@ const allRestartDisk: Scenario = {
     settings(world)
     someEnd(world, 20)
     for (const name of THREE) {
-      world.at(between(world, 15, 20), () => world.save(name))
       world.at(20, () => world.crash(name))
       world.at(between(world, 21, 24), () => world.start(name, true))
     }

@@ -201,6 +201,7 @@ const overflow: Scenario = {
   endS: 70,
   weather: CALM,
   plan(world) {
+    for (const node of world.nodes.values()) node.writesFiles = false
     crowd(world, { count: 6 })
     world.startAll()
     world.at(12, () => {

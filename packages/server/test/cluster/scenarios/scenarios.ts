@@ -15,6 +15,7 @@ import { CLIENT_SCENARIOS } from './scenarios-clients.ts'
 import { CRASH_SCENARIOS } from './scenarios-crash.ts'
 import { NETWORK_SCENARIOS } from './scenarios-network.ts'
 import { SIZE_SCENARIOS } from './scenarios-size.ts'
+import { TURN_SCENARIOS } from './scenarios-turns.ts'
 import { UPGRADE_SCENARIOS } from './scenarios-upgrade.ts'
 import type { Scenario } from './scenario.ts'
 import { story } from '../world/story.ts'
@@ -28,6 +29,7 @@ export const SCENARIOS: readonly Scenario[] = [
   ...CHAOS_SCENARIOS,
   ...SIZE_SCENARIOS,
   ...UPGRADE_SCENARIOS,
+  ...TURN_SCENARIOS,
 ]
 
 /** The result of a run. */
@@ -65,7 +67,7 @@ export function carrierFor(seed: number): ReturnType<typeof throughCodec> | unde
 }
 
 /** Runs one seed of a scenario, and checks it. */
-export function runScenario(scenario: Scenario, seed: number): Outcome {
+export async function runScenario(scenario: Scenario, seed: number): Promise<Outcome> {
   const { nodes, endS, heartbeatMs = 3_000, ttlMs = 9_000, weather, isMixed } = scenario
   const world = new ClusterWorld({
     seed,
@@ -76,7 +78,7 @@ export function runScenario(scenario: Scenario, seed: number): Outcome {
     ...(weather && { weather }),
   })
   scenario.plan(world)
-  return judge(scenario, seed, world.finish(endS * 1_000))
+  return judge(scenario, seed, await world.finish(endS * 1_000))
 }
 
 /** Checks the history of a run. */

@@ -83,6 +83,16 @@ export interface Fault {
   readonly what: string
 }
 
+/** The start of a process with the disk of an earlier one. Any other start has an empty disk. */
+export interface KeptDisk {
+  readonly atMs: number
+  readonly node: string
+  /** The name of the earlier process. */
+  readonly from: string
+  /** False when the earlier process was killed. */
+  readonly isAfterStop: boolean
+}
+
 /** The counters of all nodes in one second of the run. */
 export interface Traffic {
   batches: number
@@ -111,6 +121,10 @@ export class History {
   readonly paths = new Map<string, Timeline<Path>>()
   readonly keys = new Map<string, KeyHistory>()
   readonly faults: Fault[] = []
+  readonly keptDisks: KeptDisk[] = []
+  /** Expectations of the scenario that did not hold. */
+  readonly findings: Fault[] = []
+  readonly #lags = new Map<string, Timeline<number>>()
   /** Batches that stayed without an acknowledgement by chance, with their sender and receiver. */
   readonly lostBeats: { readonly atMs: number; readonly way: string }[] = []
   readonly seconds: Traffic[] = []
@@ -153,6 +167,14 @@ export class History {
   /** The paths between two nodes. The path of a node to itself shows whether it is running. */
   path(one: string, other: string): Timeline<Path> {
     return take(this.paths, pairOf(one, other))
+  }
+
+  /** The extra delay of the link from one node to another; infinite while it is cut. A slow link is no path, but delivers. */
+  lag(from: string, to: string): Timeline<number> {
+    const way = `${from} ${to}`
+    const lag = this.#lags.get(way) ?? new Timeline<number>()
+    this.#lags.set(way, lag)
+    return lag
   }
 
   traffic(atMs: number): Traffic {

@@ -1,17 +1,17 @@
 /**
  * A node of the simulated cluster: a machine with a clock and a disk, and its successive processes. A
- * process runs the production code of the plane and of replication, with simulated time and network.
+ * process runs the production code of the plane, of replication and of the warm start, with simulated
+ * time, network and files.
  *
  * @module
  */
 
 import { hasCode } from '@rollcall/protocol/errors'
-import { seededRandom, silentLog } from '@rollcall/runtime'
+import { seededRandom, silentLog, sleepOn, untilAborted, type Clock } from '@rollcall/runtime'
 import { HORIZON_MS, TICK_MS } from '../../../src/instances/constants.ts'
-import { keyOf } from '../../../src/instances/digest.ts'
-import { InstancePlane } from '../../../src/instances/index.ts'
+import type { Entry } from '../../../src/instances/entry.ts'
+import { InstancePlane, WarmStart } from '../../../src/instances/index.ts'
 import { noMetrics, type InstanceMetrics } from '../../../src/instances/instance-metrics.ts'
-import type { StoredInstance } from '../../../src/instances/load.ts'
 import {
   noReplicationMetrics,
   type ReplicationMetrics,
@@ -25,18 +25,11 @@ import { Replicator } from '../../../src/instances/replication/replicator.ts'
 import type { SimNetwork } from '../../../src/testing/simulation/sim-network.ts'
 import { SimProcess } from '../../../src/testing/simulation/sim-process.ts'
 import type { EventQueue } from '../../../src/testing/simulation/event-queue.ts'
-import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import type { Answer, Request } from './client.ts'
+import { FOLDER, SimDisk, type Files } from './disk.ts'
 
 export const EPOCH_MS = 1_700_000_000_000
 const CANCEL_WAIT_MS = 200
-
-/** The data that survives the end of a process. */
-export interface Disk {
-  readonly instances: readonly StoredInstance[]
-  /** The last stamp of the node. */
-  readonly clock: number
-}
 
 export interface NodeOptions {
   readonly name: string
@@ -53,7 +46,8 @@ export interface NodeOptions {
   readonly metrics: InstanceMetrics & ReplicationMetrics
   /** Called after each event in its process. */
   readonly onDone: () => void
-  readonly onLoaded: (instances: readonly StoredInstance[]) => void
+  /** Called with the visible entries whose life only its disk had. */
+  readonly onLoaded: (entries: readonly Entry[]) => void
   /** Called when another node with its id runs. Its process has ended. */
   readonly onClash: () => void
 }
@@ -74,9 +68,11 @@ export class ClusterNode {
   skewMs = 0
   /** The version of messages that its next process can read. */
   version = PEER_VERSION
-  disk: Disk | undefined
+  files: Files = new Map()
+  /** False saves the time of writing a large table, in a scenario without restarts. */
+  writesFiles = true
   process: NodeProcess | undefined
-  #starts = 0
+  readonly #processes: NodeProcess[] = []
 
   constructor(options: NodeOptions) {
     this.options = options
@@ -85,27 +81,24 @@ export class ClusterNode {
 
   /** Starts a process. `seeds` are addresses of other nodes. */
   start(seeds: readonly string[], withDisk: boolean): void {
-    this.#starts += 1
-    const seed = this.options.seed * 1_000 + this.#starts
-    const disk = withDisk ? this.disk : undefined
-    this.process = new NodeProcess(this, { seeds, seed, disk })
+    const seed = this.options.seed * 1_000 + this.#processes.length + 1
+    this.process?.sim.kill()
+    if (!withDisk) this.files = new Map()
+    this.process = new NodeProcess(this, { seeds, seed })
+    this.#processes.push(this.process)
     this.process.start()
+  }
+
+  /** Ends the promises of all its processes. Node keeps a combined signal, and with it the whole run, until it aborts. */
+  close(): void {
+    for (const process of this.#processes) {
+      process.sim.kill()
+      process.stop(() => {})
+    }
   }
 
   wallMs(): number {
     return EPOCH_MS + this.options.queue.nowMs + this.skewMs
-  }
-
-  /** Saves the same instances as a warm start. */
-  save(): void {
-    const core = this.process?.plane.core
-    if (!core) return
-    const instances: StoredInstance[] = []
-    for (const entry of core.table.entries()) {
-      const isKept = entry.isShown() && entry.service.name !== DISCOVERY_SERVICE
-      if (isKept) instances.push({ key: keyOf(entry), record: entry.record })
-    }
-    this.disk = { instances, clock: core.stamps.last }
   }
 }
 
@@ -119,7 +112,6 @@ export interface Reactions {
 interface ProcessOptions {
   readonly seeds: readonly string[]
   readonly seed: number
-  readonly disk: Disk | undefined
 }
 
 export class NodeProcess {
@@ -128,18 +120,20 @@ export class NodeProcess {
   readonly replicator: Replicator
   readonly version: number
   readonly #node: ClusterNode
-  readonly #disk: Disk | undefined
+  readonly #warmStart: WarmStart
+  readonly #stopping = new AbortController()
   /** True while it stops and rejects requests. */
   isStopping = false
-  wasAlone = false
-  #hasBooted = false
+  /** True when it has stopped regularly, with its last write. */
+  hasStopped = false
+  #booted = (): void => {}
+  #onStopped = (): void => {}
 
-  constructor(node: ClusterNode, { seeds, seed, disk }: ProcessOptions) {
+  constructor(node: ClusterNode, { seeds, seed }: ProcessOptions) {
     const { queue, network, metrics, onDone, ttlMs, tombstonesMax = 10_000 } = node.options
     const random = seededRandom(seed)
     this.#node = node
     this.version = node.version
-    this.#disk = disk
     this.sim = new SimProcess({ queue, random, wallMs: () => node.wallMs(), onDone })
     this.plane = new InstancePlane({
       node: node.options.id,
@@ -156,7 +150,7 @@ export class NodeProcess {
         defaultTtlMs: ttlMs,
       },
     })
-    if (disk) this.plane.core.startAfter(disk.clock)
+    this.#warmStart = this.#createWarmStart(seed)
     const { id, address } = node.options
     this.replicator = new Replicator({
       plane: this.plane,
@@ -169,8 +163,9 @@ export class NodeProcess {
       address: () => address,
       metrics,
       log: silentLog,
-      onBooted: (end) => {
-        this.#booted(end)
+      onBooted: () => {
+        this.#booted()
+        this.#settle()
       },
       onState: () => {},
       onClash: () => {
@@ -181,13 +176,28 @@ export class NodeProcess {
   }
 
   start(): void {
-    this.replicator.start()
     this.#tickLater()
+    // A rejection is a bug, and fails the test as an unhandled one.
+    void this.#run(this.#stopping.signal)
+    this.#settle()
+  }
+
+  /** True while it answers requests. */
+  get isReady(): boolean {
+    return !this.isStopping && this.plane.core.isServing && this.replicator.state.ready
+  }
+
+  /** Writes its files a last time, then ends and calls `done`. */
+  stop(done: () => void): void {
+    this.#onStopped = done
+    this.#stopping.abort()
+    this.#booted()
+    this.#settle()
   }
 
   /** Handles a request like the HTTP API of a node. */
   handle(request: Request, { accepted, respond }: Reactions): void {
-    if (this.isStopping || !this.replicator.state.ready) {
+    if (!this.isReady) {
       respond({ status: 'unavailable' })
       return
     }
@@ -223,16 +233,49 @@ export class NodeProcess {
     else answer()
   }
 
-  #booted(end: 'peers' | 'alone'): void {
-    // After a long stall the table is still in memory.
-    if (end === 'alone' && !this.#hasBooted) {
-      this.wasAlone = true
-      const instances = this.#disk?.instances ?? []
-      this.plane.load(instances)
-      this.#node.options.onLoaded(instances)
+  /** The order of a real node: read the files, copy the peers, merge the files, serve. */
+  async #run(signal: AbortSignal): Promise<void> {
+    const { address, onLoaded } = this.#node.options
+    const { table } = this.plane.core
+    await this.#warmStart.read(signal)
+    const keeping = this.#node.writesFiles ? this.#warmStart.run(signal) : untilAborted(signal)
+    await new Promise<void>((resolve) => {
+      this.#booted = resolve
+      if (signal.aborted) resolve()
+      else this.replicator.start()
+    })
+    if (this.sim.isDead) return
+    const lives = new Set(Array.from(table.entries(), ({ record }) => record.life))
+    if (!signal.aborted) await this.#warmStart.fill(signal)
+    onLoaded([...table.entries()].filter((one) => one.isShown() && !lives.has(one.record.life)))
+    if (!signal.aborted) this.plane.registerSelf({ addresses: [`http://${address}`] })
+    await keeping
+    if (this.sim.isDead) return
+    this.hasStopped = true
+    this.sim.kill()
+    this.#onStopped()
+  }
+
+  #createWarmStart(seed: number): WarmStart {
+    const random = seededRandom(seed + 1)
+    const clock: Clock = {
+      ...this.sim.clock,
+      sleep: (ms, signal) => sleepOn(clock, ms, signal),
+      after: (ms, act) =>
+        this.sim.clock.after(ms, () => {
+          act()
+          this.#settle()
+        }),
     }
-    this.#hasBooted = true
-    this.plane.registerSelf({ addresses: [`http://${this.#node.options.address}`] })
+    const disk = new SimDisk(this.#node.files, clock, random)
+    const parts = { plane: this.plane, clock, random, log: silentLog, onWrite: () => {} }
+    return new WarmStart({ ...parts, folder: FOLDER, disk })
+  }
+
+  /** Lets the promises of the warm start continue before the next event. */
+  #settle(): void {
+    const { queue, onDone } = this.#node.options
+    queue.afterPromises(onDone)
   }
 
   #tickLater(): void {

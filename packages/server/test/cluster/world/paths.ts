@@ -26,8 +26,31 @@ export function notePaths(history: History, links: Links, nowMs: number): void {
   for (const [at, one] of nodes.entries()) {
     for (const other of nodes.slice(at + 1)) {
       history.path(one, other).set(nowMs, pathOf(one, other))
+      history.lag(one, other).set(nowMs, links.lagMs(one, other))
+      history.lag(other, one).set(nowMs, links.lagMs(other, one))
     }
   }
+}
+
+/** The longest delay of a message on a link that is not slow. */
+const DELAY_MAX_MS = 600
+
+/** True when a message of one node can arrive at another at a time, directly or through a third node. */
+export function canArrive(
+  history: History,
+  [from, to]: readonly [string, string],
+  atMs: number,
+): boolean {
+  const delivers = (one: string, other: string): boolean => {
+    const entries = [...history.lag(one, other).entries()]
+    return entries.some(([fromMs, lagMs], at) => {
+      const toMs = entries[at + 1]?.[0] ?? Number.POSITIVE_INFINITY
+      return fromMs + lagMs <= atMs && atMs <= toMs + lagMs + DELAY_MAX_MS
+    })
+  }
+  const relays = (third: string): boolean =>
+    isRunning(history.condition(third).at(atMs)) && delivers(from, third) && delivers(third, to)
+  return delivers(from, to) || history.nodes.some(relays)
 }
 
 /** The longest time within a span in which two nodes were connected. */

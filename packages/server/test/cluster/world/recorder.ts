@@ -6,6 +6,7 @@
  */
 
 import type { InstanceMetrics } from '../../../src/instances/instance-metrics.ts'
+import type { InstanceKey } from '../../../src/instances/record/instance-key.ts'
 import { effectiveStatus, isLive } from '../../../src/instances/record/record.ts'
 import type { PeerMessage } from '../../../src/instances/replication/messages.ts'
 import type { ReplicationMetrics } from '../../../src/instances/replication/replication-metrics.ts'
@@ -25,6 +26,10 @@ export class ClusterRecorder {
   readonly #nodes: ReadonlyMap<string, ClusterNode>
   /** Nodes with visible changes that were not recorded yet. */
   readonly #dirty = new Set<string>()
+  /** A cache, since every sample looks up all keys. */
+  readonly #keys = new Map<string, InstanceKey>()
+  /** The earlier name of each renamed node that has not started yet. */
+  readonly #formerNames = new Map<string, string>()
 
   constructor(queue: EventQueue, links: Links, nodes: ReadonlyMap<string, ClusterNode>) {
     this.#queue = queue
@@ -62,9 +67,10 @@ export class ClusterRecorder {
 
   /** Records the state of a node after an event. */
   observe(name: string): void {
-    const wasReady = this.history.condition(name).last?.isReady
+    const condition = this.history.condition(name)
+    const wasReady = condition.last?.isReady
     this.#noteCondition(name)
-    if (this.history.condition(name).last?.isReady !== wasReady) this.notePaths()
+    if (condition.last?.isReady !== wasReady) this.notePaths()
     if (!this.#dirty.delete(name)) return
     for (const [key, { views }] of this.history.keys) {
       const entry = this.entry(name, key)
@@ -90,6 +96,19 @@ export class ClusterRecorder {
     const isDead = this.#process(name)?.sim.isDead ?? true
     if (!isDead) return
     for (const { views } of this.history.keys.values()) views.get(name)?.set(nowMs, undefined)
+  }
+
+  renamed(from: string, name: string): void {
+    this.fault(`${from} is renamed to ${name}`)
+    this.#formerNames.set(name, from)
+  }
+
+  /** Call it before a process starts with the disk of the last one. */
+  keepsDisk(node: string): void {
+    const from = this.#formerNames.get(node) ?? node
+    this.#formerNames.delete(node)
+    const isAfterStop = this.#process(from)?.hasStopped === true
+    this.history.keptDisks.push({ atMs: this.#queue.nowMs, node, from, isAfterStop })
   }
 
   notePaths(): void {
@@ -120,9 +139,15 @@ export class ClusterRecorder {
 
   /** The entry of a key on a node. */
   entry(node: string, key: string) {
-    const [service = '', id = ''] = key.split(' ')
     const core = this.#process(node)?.plane.core
-    return core?.table.find({ env: 'default', service, zone: core.options.zone, id })
+    if (!core) return undefined
+    let parsed = this.#keys.get(key)
+    if (!parsed) {
+      const [service = '', id = ''] = key.split(' ')
+      parsed = { env: 'default', service, zone: core.options.zone, id }
+      this.#keys.set(key, parsed)
+    }
+    return core.table.find(parsed)
   }
 
   get #traffic(): Traffic {
@@ -139,7 +164,7 @@ export class ClusterRecorder {
     this.history.condition(name).set(this.#queue.nowMs, {
       isUp,
       isStalled: isUp && process.sim.isStalled,
-      isReady: isUp && !process.isStopping && process.replicator.state.ready,
+      isReady: isUp && process.isReady,
       isIsolated: isUp && process.replicator.isolation.isCutOff,
     })
   }

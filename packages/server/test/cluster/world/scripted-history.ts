@@ -25,6 +25,7 @@ export function setUp(nodes: readonly string[] = ['A', 'B']) {
     history.addNode(node)
     history.condition(node).set(0, UP)
     for (const other of nodes) if (other < node) history.path(other, node).set(0, 'direct')
+    for (const other of nodes) if (other !== node) history.lag(node, other).set(0, 0)
   }
   const key = history.addKey('web k', true)
   history.endMs = 60_000

@@ -101,14 +101,20 @@ export class ClusterWorld {
   }
 
   /** Runs until a time in milliseconds since the start. */
-  runUntil(untilMs: number): void {
-    this.queue.runUntil(untilMs)
+  runUntil(untilMs: number): Promise<void> {
+    return this.queue.settleUntil(untilMs)
   }
 
   /** Runs to the end, and records the final states. */
-  finish(endMs: number): History {
-    finishAll([this], endMs)
+  async finish(endMs: number): Promise<History> {
+    await finishAll([this], endMs)
+    this.close()
     return this.history
+  }
+
+  /** Frees the memory of the run. */
+  close(): void {
+    for (const node of this.nodes.values()) node.close()
   }
 
   at(seconds: number, act: () => void): void {
@@ -148,9 +154,9 @@ export class ClusterWorld {
         this.#recorder.fault(`${name} detects another node with its id`)
         this.#recorder.observeEnd(name)
       },
-      onLoaded: (instances) => {
-        for (const { key } of instances) {
-          this.history.keys.get(`${key.service} ${key.id}`)?.loads.push(this.nowMs)
+      onLoaded: (entries) => {
+        for (const entry of entries) {
+          this.history.keys.get(`${entry.service.name} ${entry.id}`)?.loads.push(this.nowMs)
         }
       },
     })
@@ -161,7 +167,9 @@ export class ClusterWorld {
   /** Starts a process of a node. By default, all other nodes are its seeds. */
   start(name: string, withDisk = false, seeds: readonly string[] = this.#seedsOf(name)): void {
     this.#recorder.fault(`${name} starts${withDisk ? ' with its disk' : ''}`)
-    this.#node(name).start(seeds, withDisk)
+    const node = this.#node(name)
+    if (withDisk) this.#recorder.keepsDisk(name)
+    node.start(seeds, withDisk)
     this.#recorder.observe(name)
     this.#recorder.notePaths()
   }
@@ -178,17 +186,15 @@ export class ClusterWorld {
 
   /** Stops a node regularly. */
   leave(name: string): void {
-    const node = this.#node(name)
-    const { process } = node
+    const { process } = this.#node(name)
     if (!process?.sim.isRunning) return
     this.#recorder.fault(`${name} leaves`)
     process.isStopping = true
     this.#recorder.observe(name)
     const end = () => {
-      if (process.sim.isDead) return
-      node.save()
-      process.sim.kill()
-      this.#recorder.observeEnd(name)
+      process.sim.arrive(() => {
+        process.stop(() => this.#recorder.observeEnd(name))
+      })
     }
     process.replicator.leave(() => {
       this.queue.after(0, end)
@@ -229,8 +235,19 @@ export class ClusterWorld {
     this.#recorder.observe(at)
   }
 
-  save(name: string): void {
-    this.#node(name).save()
+  /** Adds a node with the address and the disk of a node that has ended. */
+  rename(from: string, name: string): void {
+    const { options, files, skewMs } = this.#node(from)
+    this.addNode(name, { at: options.address.split('.')[0] ?? from })
+    Object.assign(this.#node(name), { files, skewMs })
+    this.#recorder.renamed(from, name)
+  }
+
+  /** Fails the run if a condition does not hold at a time. */
+  expect(seconds: number, what: string, isSo: () => boolean): void {
+    this.at(seconds, () => {
+      if (!isSo()) this.history.findings.push({ atMs: this.nowMs, what: `expected that ${what}` })
+    })
   }
 
   isUp(name: string): boolean {
@@ -342,7 +359,7 @@ export class ClusterWorld {
 
   isServing(name: string): boolean {
     const process = this.nodes.get(name)?.process
-    return process?.sim.isRunning === true && process.replicator.state.ready
+    return process?.sim.isRunning === true && process.isReady
   }
 
   #newProcess(client: Omit<Client, 'process'>, version: string): ClientProcess {
@@ -427,9 +444,9 @@ export class ClusterWorld {
 }
 
 /** Runs zones that share their time to the end, and records their final states. */
-export function finishAll(worlds: readonly ClusterWorld[], endMs: number): void {
+export async function finishAll(worlds: readonly ClusterWorld[], endMs: number): Promise<void> {
   for (let atMs = endMs - FINAL_MS; atMs <= endMs; atMs += FINAL_EVERY_MS) {
-    worlds[0]?.runUntil(atMs)
+    await worlds[0]?.runUntil(atMs)
     for (const world of worlds) world.history.finals.push(takeFinal(world))
   }
   for (const { watchers, history } of worlds) {
