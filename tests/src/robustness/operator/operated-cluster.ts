@@ -130,8 +130,8 @@ export class OperatedCluster implements AsyncDisposable {
   }
 
   /** Waits until the started nodes form a whole cluster. */
-  untilWhole(): Promise<void> {
-    return this.until(() => flawOf(this.started))
+  untilWhole(crashed = 0): Promise<void> {
+    return this.until(() => flawOf(this.started, crashed))
   }
 
   /** Waits until `look` returns no obstacle. Throws after the bound, and when a node ends by itself. */

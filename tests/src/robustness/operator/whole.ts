@@ -19,8 +19,14 @@ export async function unready(node: OperatedNode, query = ''): Promise<string | 
   return status === 200 ? undefined : `${node.line.id} is not ready: ${text}`
 }
 
-/** Returns the first difference from a whole cluster of these nodes; undefined if there is none. */
-export async function flawOf(nodes: readonly OperatedNode[]): Promise<string | undefined> {
+/**
+ * Returns the first difference from a whole cluster of these nodes; undefined if there is none.
+ * `crashed`: the number of further nodes that were killed and not removed, and so still count.
+ */
+export async function flawOf(
+  nodes: readonly OperatedNode[],
+  crashed: number,
+): Promise<string | undefined> {
   const voters = nodes.flatMap(({ line }) => (line.raft === undefined ? [] : line.id)).sort()
   const tokens = new Set<string | undefined>()
   for (const node of nodes) {
@@ -28,7 +34,7 @@ export async function flawOf(nodes: readonly OperatedNode[]): Promise<string | u
     if (waiting !== undefined) return waiting
     const { instances, catalog } = await clusterAt(node)
     const { id, raft } = node.line
-    if (instances.alive !== nodes.length || instances.members !== nodes.length) {
+    if (instances.alive !== nodes.length || instances.members !== nodes.length + crashed) {
       return `${id} reports ${instances.alive} of ${instances.members} nodes alive`
     }
     // Nodes with only `--peers` have separate catalogs.

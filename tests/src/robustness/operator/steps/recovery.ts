@@ -21,7 +21,7 @@ export async function recover(scene: Scene): Promise<void> {
   const { cluster, clients, random, note } = scene
   const survivor = oneOf(cluster.voters, random)
   const lost = cluster.voters.filter((node) => node !== survivor)
-  let hadRevision = await revisionOf(survivor)
+  const served = (await clusterAt(survivor)).catalog?.viewRevision ?? 0
   if (random() < BEHIND_RATIO) {
     await end(scene, survivor)
     await clients.untilProgress()
@@ -35,14 +35,13 @@ export async function recover(scene: Scene): Promise<void> {
 
   if (!survivor.isStarted) cluster.start(survivor)
   await cluster.untilReady(survivor)
-  const reported = await revisionOf(survivor)
-  note(`${survivor.line.id} had revision ${hadRevision}, and reports ${reported}`)
-  if (reported === 0) throw new Error(`${survivor.line.id} does not say how current it is.`)
-  hadRevision = Math.max(hadRevision, reported)
+  const reported = await revisionOf(cluster, survivor)
+  note(`${survivor.line.id} has served revision ${served}, and reports ${reported}`)
   await cluster.members(survivor, ['recover', '--force'])
   const at = cluster.nodes.indexOf(survivor)
-  clients.findings.push(await clients.catalog.recovered(round, at, hadRevision))
-  await cluster.untilWhole()
+  clients.findings.push(await clients.catalog.recovered(round, at, Math.max(served, reported)))
+  const ends = await Promise.all(lost.map(({ child }) => child.ended))
+  await cluster.untilWhole(ends.filter(({ signal }) => signal === 'SIGKILL').length)
   await untilResync(cluster, watch)
   await clients.untilProgress()
 
@@ -55,8 +54,16 @@ export async function recover(scene: Scene): Promise<void> {
   }
 }
 
-async function revisionOf(node: OperatedNode): Promise<number> {
-  return (await clusterAt(node)).catalog?.viewRevision ?? 0
+/** The newest revision that a node without a majority says it has. */
+async function revisionOf(cluster: OperatedCluster, node: OperatedNode): Promise<number> {
+  let revision = 0
+  await cluster.until(async () => {
+    const { viewRevision = 0, member } = (await clusterAt(node)).catalog ?? {}
+    if (member?.revision === undefined) return `${node.line.id} does not say how current it is`
+    revision = Math.max(viewRevision, member.revision)
+    return undefined
+  })
+  return revision
 }
 
 function untilResync(cluster: OperatedCluster, { events }: EventStream): Promise<void> {
