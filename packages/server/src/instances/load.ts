@@ -80,11 +80,7 @@ function currentParts(
   stored: InstanceRecord,
   known: InstanceRecord,
 ): InstanceRecord {
-  const { memory, homes } = core
-  // A home that still runs knows all its live instances.
-  if (!known.life && isLive(stored) && homes.standingOf(stored.life.home) === 'trusted') {
-    return EMPTY_RECORD
-  }
+  const { memory } = core
   if (!memory.mayBeForgotten(stored) || isSameLife(stored, known)) return stored
   const decision = { ...EMPTY_RECORD, override: stored.override }
   return known.life && !memory.mayBeForgotten(decision) ? decision : EMPTY_RECORD

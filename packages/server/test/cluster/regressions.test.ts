@@ -155,6 +155,18 @@ const FIXES: readonly (readonly [rule: string, revert: () => void, Scenario, Inv
     returns.renewedAfterRestart,
     'scenario',
   ],
+  [
+    'a starting node drops forwarded renewals',
+    reverts.startsWithForwards,
+    returns.forwardedToStarting,
+    'scenario',
+  ],
+  [
+    'a start loads an instance whose home seems to run',
+    reverts.trustsHomeOverDisk,
+    disks.homeBackInTime,
+    'scenario',
+  ],
 ]
 
 afterEach(restoreAll)

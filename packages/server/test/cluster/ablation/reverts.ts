@@ -48,6 +48,16 @@ export function savesNoTombstones(): void {
   ])
 }
 
+/** An instance that the peers lack has ended if its home is trusted. */
+export function trustsHomeOverDisk(): void {
+  loadWith(({ core }, instances, downMs) => [
+    [...instances].filter(
+      ({ record: { life } }) => !life || core.homes.standingOf(life.home) !== 'trusted',
+    ),
+    downMs,
+  ])
+}
+
 /** Every instance from disk gets a full ttl. */
 export function ignoresDowntime(): void {
   loadWith((_plane, instances) => [instances, 0])
@@ -248,6 +258,17 @@ export function sameSuccessors(): void {
     return function (this: HybridClock, ...previous) {
       const { at, by } = original.call(this)
       return { at: Math.max(at, ...previous.map((stamp) => (stamp?.at ?? 0) + 1)), by }
+    }
+  })
+}
+
+/** A starting node accepts forwarded renewals, whose age it does not know. */
+export function startsWithForwards(): void {
+  replace(Replicator.prototype, 'received', (original) => {
+    return function (this: Replicator, node, message) {
+      original.call(this, node, message)
+      if (message.kind !== 'forward' || this.state.ready) return
+      this.forwarding.received(message, this.core.time.lastMs)
     }
   })
 }

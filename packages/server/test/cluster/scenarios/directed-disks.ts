@@ -196,3 +196,23 @@ export const repeatedOnOldDisk: Scenario = {
     expectEverywhere(world, 22, 'back up,drained up')
   },
 }
+
+/** A loses its disk while its clock goes back, so its new incarnation is earlier than the home on the disk of B. */
+export const homeBackInTime: Scenario = {
+  name: 'homeBackInTime',
+  nodes: TWO,
+  endS: 25,
+  weather: CALM,
+  plan(world) {
+    world.startAll()
+    world.at(4, () => put(world, 'A', 'one'))
+    world.at(6, () => {
+      for (const node of TWO) world.crash(node)
+      world.jumpWall('A', -300_000)
+    })
+    // With a seed that does not answer, B hears A long before their sync, and then trusts it.
+    world.at(7, () => world.start('A', false, ['b.test:7400', 'nobody.test:7400']))
+    world.at(9, () => world.start('B', true, ['a.test:7400', 'nobody.test:7400']))
+    expectEverywhere(world, 23, 'one up')
+  },
+}

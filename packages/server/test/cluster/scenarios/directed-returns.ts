@@ -193,3 +193,21 @@ export const renewedAfterRestart: Scenario = {
     world.expect(9.3, 'A has claimed the instance', () => isHome(world, 'A'))
   },
 }
+
+/** The last renewal of a client is forwarded to a stalled home, and waits in its socket. */
+export const forwardedToStarting: Scenario = {
+  name: 'forwardedToStarting',
+  nodes: TWO,
+  endS: 30,
+  weather: CALM,
+  plan(world) {
+    const one = world.addClient('web k0')
+    world.startAll()
+    world.at(6, () => one.process.start())
+    world.at(7, () => one.process.moveTo('B'))
+    world.at(8.5, () => world.stall('A', 8_000))
+    world.at(10, () => one.process.crash())
+  },
+  check: (history) =>
+    unless(!isShown(history, 'web k0', ['B', 21_000]), 'an old renewal counts as new'),
+}

@@ -40,7 +40,7 @@ const SOON_MS = 5_000
 
 /**
  * True when a client without a session registered at two nodes, and the earlier registration has the
- * later stamp.
+ * later stamp. A node that has lost its disk, and with it its last stamp, counts as another node.
  */
 function hasTwoClocks(violation: Violation, history: History): boolean {
   const { invariant, key = '', node = '', request } = violation
@@ -54,12 +54,24 @@ function hasTwoClocks(violation: Violation, history: History): boolean {
   return registered.some(
     ({ atMs, node: taker, version, generation, contentVersion }) =>
       atMs < last.atMs &&
-      taker !== last.node &&
+      (taker !== last.node || hasLostDisk(history, taker, { fromMs: atMs, toMs: last.atMs })) &&
       version === shown &&
       (generation === last.generation
         ? contentVersion > last.contentVersion
         : generation > last.generation),
   )
+}
+
+function hasLostDisk(
+  history: History,
+  node: string,
+  { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
+): boolean {
+  const condition = history.condition(node)
+  const isStart = (ms: number): boolean => condition.since(ms, ({ isUp }) => isUp) === ms
+  const isKept = (ms: number): boolean =>
+    history.keptDisks.some((kept) => kept.node === node && kept.atMs === ms)
+  return condition.times.some((ms) => ms > fromMs && ms < toMs && isStart(ms) && !isKept(ms))
 }
 
 /**
