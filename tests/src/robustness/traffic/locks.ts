@@ -19,6 +19,8 @@ const HOLDS_MAX_MS = 300
 const LONG_RATIO = 0.05
 const LONG_RENEWALS = 4
 const ABANDONED_RATIO = 0.03
+/** A wait for a lock ends with these errors when its time is over, or when its node stops. */
+const NOT_GRANTED: readonly string[] = ['lock_held', 'shutting_down']
 /** An owner gets these errors when its lease has ended. */
 const ENDED: readonly string[] = ['lease_not_found', 'lease_lost', 'not_holder']
 
@@ -90,7 +92,8 @@ export class Locks implements Traffic {
     if (outcome.kind !== 'refused') return outcome.kind === 'done' ? outcome : undefined
     const { code } = outcome.problem
     const mayHaveEnded = ENDED.includes(code) && systemClock.monotonicMs() >= untilMs
-    if (code !== 'lock_held' && !mayHaveEnded) this.#loaded.recorder.refusal(path, outcome)
+    const hasWaited = path.includes('wait=') && NOT_GRANTED.includes(code)
+    if (!hasWaited && !mayHaveEnded) this.#loaded.recorder.refusal(path, outcome)
     return undefined
   }
 }
