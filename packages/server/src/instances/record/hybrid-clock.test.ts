@@ -53,7 +53,8 @@ test('the clock follows other stamps up to a minute ahead, but not further', () 
   expect(isJustAfter(followed, limit)).toBe(true)
   stamps.observe(stampAt(clock.wallMs() - 50))
   stamps.observe(limit)
-  expect(stamps.next().at).toBe(followed.at + 1)
+  // The next number of its stride.
+  expect(stamps.next().at).toBe(followed.at + 61)
 })
 
 test('two nodes create different successors of the same stamp, both far ahead and near', () => {
@@ -95,4 +96,14 @@ test('converts a session to a generation and back, and the next session is newer
   expect(sessionOf(inside)).toBe(session)
   expect(compareStamps(generationOf(session + 1), inside)).toBeGreaterThan(0)
   expect(Number.isSafeInteger(generationOf(4_000_000_000_000).at)).toBe(true)
+})
+
+test('two nodes that follow the same clock create different numbers', () => {
+  const wallMs = 1_700_000_000_000
+  const numbers = ['B', 'C'].flatMap((node) => {
+    const stamps = new HybridClock(node, { wallMs: () => wallMs })
+    stamps.observe(stampAt(wallMs + 20_000))
+    return Array.from({ length: 100 }, () => stamps.next().at)
+  })
+  expect(new Set(numbers).size).toBe(200)
 })

@@ -59,6 +59,11 @@ export class HybridClock {
    */
   next(...previous: readonly (Stamp | undefined)[]): Stamp {
     let at = this.#tick()
+    // All nodes that follow one clock count on from the same stamps, so their counters may meet.
+    if (at > stampAt(this.#clock.wallMs() + FOLLOWING_MS)) {
+      at += (this.#stride + STRIDES - (at % STRIDES)) % STRIDES
+      this.#last = at
+    }
     for (const stamp of previous) if (stamp && stamp.at >= at) at = stamp.at + this.#stride
     return { at, by: this.#origin }
   }
@@ -74,6 +79,9 @@ export class HybridClock {
     return this.#last
   }
 }
+
+/** A clock that is further ahead of the wall clock uses only the numbers that belong to its stride. */
+const FOLLOWING_MS = 1_000
 
 /** A prime. It is small, so that nodes that constantly create successors stay behind their clocks. */
 const STRIDES = 61
