@@ -6,7 +6,8 @@
  */
 
 import { once } from 'node:events'
-import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net'
+import { connect, createServer, type Server, type Socket } from 'node:net'
+import { freePort } from '@rollcall/runtime/testing'
 import { TcpProxy } from '../../support/tcp-proxy.ts'
 
 /** etcd's peers send their id in every HTTP request. All requests of a connection have the same. */
@@ -14,14 +15,17 @@ const SENDER = /\r\nx-server-from: ([0-9a-f]+)\r\n/i
 
 export class PeerProxy implements AsyncDisposable {
   readonly #server: Server
+  readonly #port: number
   readonly #target: string
   readonly #sockets = new Set<Socket>()
   readonly #cables = new Map<string, Promise<TcpProxy>>()
   readonly #cutFrom = new Set<string>()
   #isShut = false
 
-  private constructor(server: Server, target: string) {
+  private constructor(port: number, target: string) {
+    const server = createServer({ noDelay: true })
     this.#server = server
+    this.#port = port
     this.#target = target
     server.on('connection', (socket) => {
       this.#take(socket)
@@ -30,14 +34,24 @@ export class PeerProxy implements AsyncDisposable {
 
   /** Opens a proxy for `HOST:PORT`. */
   static async before(target: string): Promise<PeerProxy> {
-    const server = createServer({ noDelay: true })
-    server.listen(0, '127.0.0.1')
-    await once(server, 'listening')
-    return new PeerProxy(server, target)
+    const proxy = new PeerProxy(await freePort(), target)
+    await proxy.listen()
+    return proxy
   }
 
   get url(): string {
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`
+    return `http://127.0.0.1:${this.#port}`
+  }
+
+  /** Takes its port, unless it has it. */
+  async listen(): Promise<void> {
+    if (!this.#server.listening)
+      await once(this.#server.listen(this.#port, '127.0.0.1'), 'listening')
+  }
+
+  /** Frees its port, and keeps the open connections. */
+  unlisten(): void {
+    if (this.#server.listening) this.#server.close()
   }
 
   /** Isolates this member from a peer, on the connections that the peer opened. */
@@ -53,11 +67,9 @@ export class PeerProxy implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isShut = true
-    const closed = once(this.#server, 'close')
-    this.#server.close()
+    this.unlisten()
     for (const socket of this.#sockets) socket.destroy()
     for (const cable of this.#cables.values()) await (await cable)[Symbol.asyncDispose]()
-    await closed
   }
 
   async #look(peerId: string): Promise<void> {

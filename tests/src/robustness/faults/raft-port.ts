@@ -3,26 +3,32 @@
  *
  * A node tells the others the address at which its etcd listens. So the proxy has this address, and
  * the node runs a script in place of etcd that changes the address on which etcd listens.
+ * The node only starts etcd while the address is free, so the proxy only listens while etcd runs.
  *
  * @module
  */
 
-import { writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { start, systemClock, type Running } from '@rollcall/runtime'
 import { freePort } from '@rollcall/runtime/testing'
 import { ROOT } from '../../support/child.ts'
+import { runs } from '../../support/processes.ts'
 import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { PeerProxy } from './peer-proxy.ts'
 
 const ETCD = join(ROOT, '.cache/debian/etcd/trixie/usr/bin/etcd')
+const LOOK_EVERY_MS = 20
 
 export class RaftPort implements AsyncDisposable {
   readonly proxy: PeerProxy
   readonly #folder: TemporaryFolder
+  readonly #following: Running
 
   private constructor(proxy: PeerProxy, folder: TemporaryFolder) {
     this.proxy = proxy
     this.#folder = folder
+    this.#following = start({ run: (signal) => this.#follow(signal) })
   }
 
   static async open(): Promise<RaftPort> {
@@ -38,8 +44,18 @@ export class RaftPort implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    await this.#following[Symbol.asyncDispose]()
     await this.proxy[Symbol.asyncDispose]()
     await this.#folder[Symbol.asyncDispose]()
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    do {
+      // The file is missing before the first start.
+      const pid = await readFile(`${this.#script}.pid`, 'utf8').catch(() => '')
+      if (pid !== '' && runs(Number(pid))) await this.proxy.listen()
+      else this.proxy.unlisten()
+    } while (await systemClock.sleep(LOOK_EVERY_MS, signal))
   }
 
   get #script(): string {
@@ -51,7 +67,10 @@ function scriptFor(address: string): string {
   return `#!/bin/sh
 for option do
   shift
-  case $option in --listen-peer-urls=*) option=--listen-peer-urls=http://${address} ;; esac
+  case $option in --listen-peer-urls=http*)
+    option=--listen-peer-urls=http://${address},\${option#*,}
+    echo $$ > "$0.pid"
+  esac
   set -- "$@" "$option"
 done
 exec '${ETCD}' "$@"
