@@ -7,6 +7,7 @@
 export interface UntilOptions {
   /** Default: 100 s, which detects a hang. A busy machine may take ten times as long as an idle one. */
   readonly withinMs?: number
+  /** Default: 25 ms, and up to 100 ms in a long wait, whose requests would slow other tests. */
   readonly everyMs?: number
 }
 
@@ -14,9 +15,9 @@ export interface UntilOptions {
 export async function until<T>(
   what: string,
   ask: () => T | undefined | Promise<T | undefined>,
-  { withinMs = 100_000, everyMs = 25 }: UntilOptions = {},
+  { withinMs = 100_000, everyMs }: UntilOptions = {},
 ): Promise<T> {
-  const deadlineMs = performance.now() + withinMs
+  const startedMs = performance.now()
   let problem: unknown
   for (;;) {
     try {
@@ -26,11 +27,12 @@ export async function until<T>(
     } catch (error) {
       problem = error
     }
-    if (performance.now() > deadlineMs) {
+    const waitedMs = performance.now() - startedMs
+    if (waitedMs > withinMs) {
       throw new Error(`Timed out after ${withinMs} ms, waiting until ${what}.`, { cause: problem })
     }
     await new Promise((resolve) => {
-      setTimeout(resolve, everyMs)
+      setTimeout(resolve, everyMs ?? Math.min(100, Math.max(25, waitedMs / 10)))
     })
   }
 }
