@@ -67,6 +67,11 @@ export class CatalogClients {
     this.#load.recorder.writes.push({ ...earlier, revision: this.#greatestRevision })
   }
 
+  /** Marks the begin and the end of a recovery in the running round. */
+  expectRecovery(isRecovering: boolean): void {
+    this.#running.recorder.isRecovering = isRecovering
+  }
+
   /** Returns a function that says what is missing until the clients have succeeded again. */
   progress(): () => string | undefined {
     const { counts, problems } = this.#running.recorder

@@ -37,6 +37,8 @@ export class Recorder {
   /** Unexpected errors. */
   readonly problems: string[] = []
   readonly counts: Record<string, number> = {}
+  /** While a recovery replaces the catalog, the requests that wait for etcd get `generation_changed`. */
+  isRecovering = false
 
   count(what: string, by = 1): void {
     this.counts[what] = (this.counts[what] ?? 0) + by
@@ -73,6 +75,7 @@ export class Recorder {
   /** Records an unexpected rejection. */
   refusal(what: string, outcome: Outcome<unknown>): void {
     if (outcome.kind !== 'refused' || EXPECTED.has(outcome.problem.code)) return
+    if (this.isRecovering && outcome.problem.code === 'generation_changed') return
     this.problems.push(`${what} was rejected: ${JSON.stringify(outcome.problem)}`)
   }
 }

@@ -57,6 +57,15 @@ test('a machine that returns with new names does not leave its cluster in the mi
   ])
 })
 
+test('a node that returns at once with a new name does not count its old one', () => {
+  const it = setUp()
+  it.restart('c1').process.kill()
+  it.run(1_000)
+  const renamed = it.start('c2', ['a', 'b'], { at: 'c' })
+  it.run(10_000)
+  expect(statusOf(renamed)).toMatchObject({ members: 3, alive: 3, replaced: 1 })
+})
+
 test('a replaced member counts again after it has returned at another address', () => {
   const it = setUp()
   it.restart('c1')

@@ -44,7 +44,9 @@ export class Replacements {
     for (const member of membersOf(core)) {
       const { node, address } = member
       const isAlive = node === core.options.node || members.isAlive(node, nowMs)
-      if (isAlive || this.#met.has(node)) met.add(node)
+      // Peers also pass on the last beat of the process that this one has replaced.
+      const hasOverlapped = (members.silentMs(node, nowMs) ?? Infinity) <= nowMs - members.bootAtMs
+      if ((isAlive && hasOverlapped) || this.#met.has(node)) met.add(node)
       const known = this.#successors.get(node)
       const successor = isAlive ? undefined : (this.#nodeAt(member, nowMs) ?? known)
       if (successor === undefined) continue

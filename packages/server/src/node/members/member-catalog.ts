@@ -295,7 +295,8 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     if (this.local) return this.local.problem ?? (this.mark ? NO_MAJORITY : FOUNDING)
     const { problem } = this.#tunnel
     const details = problem === undefined ? '' : ` (${problem})`
-    return `No other node connects this one to the catalog${details}. Start the nodes with --raft, or correct --join.`
+    const remedy = this.mark ? NO_MAJORITY : 'Start the nodes with --raft, or correct --join.'
+    return `No other node connects this one to the catalog${details}. ${remedy}`
   }
 
   /** The node of a member that has moved answers before the others know the new address. */

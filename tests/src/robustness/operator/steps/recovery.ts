@@ -37,6 +37,7 @@ export async function recover(scene: Scene): Promise<void> {
   await cluster.untilReady(survivor)
   const reported = await revisionOf(cluster, survivor)
   note(`${survivor.line.id} has served revision ${served}, and reports ${reported}`)
+  clients.catalog.expectRecovery(true)
   await cluster.members(survivor, ['recover', '--force'])
   const at = cluster.nodes.indexOf(survivor)
   clients.findings.push(await clients.catalog.recovered(round, at, Math.max(served, reported)))
@@ -44,6 +45,7 @@ export async function recover(scene: Scene): Promise<void> {
   await cluster.untilWhole(ends.filter(({ signal }) => signal === 'SIGKILL').length)
   await untilResync(cluster, watch)
   await clients.untilProgress()
+  clients.catalog.expectRecovery(false)
 
   for (const node of lost) if (random() < EMPTIED_RATIO) await cluster.empty(node)
   await startAll(scene, lost)
