@@ -30,6 +30,7 @@ export class Neighbours {
   readonly #reports = new Map<string, Report>()
   /** Addresses that have led to another node. That of a load balancer leads to this node at times. */
   readonly #foreign = new Set<string>()
+  #areDoorsClosed = false
   /** Which processes were alive at the last round, if that has left no question open. */
   #settled: { readonly alive: string; readonly atMs: number } | undefined
 
@@ -58,7 +59,12 @@ export class Neighbours {
    */
   get doors(): readonly string[] {
     const alive = this.alive.map(({ address }) => address)
-    return alive.length === 0 ? [] : [...new Set([...alive, ...this.seeds])]
+    return alive.length === 0 || this.#areDoorsClosed ? [] : [...new Set([...alive, ...this.seeds])]
+  }
+
+  /** Ends new connections to any catalog. The running engine must not reach that of another cluster. */
+  closeDoors(): void {
+    this.#areDoorsClosed = true
   }
 
   get reports(): readonly Report[] {

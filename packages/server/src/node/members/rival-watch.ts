@@ -10,6 +10,7 @@ import type { ClusterMemory } from './cluster-memory.ts'
 import type { LocalMember } from './local-member.ts'
 import type { Neighbours } from './neighbours.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
+import { mayHaveData } from './reports.ts'
 import { isRival, judgeRivals, type Ruling } from './rivals.ts'
 
 const LOOK_EVERY_MS = 1_000
@@ -56,6 +57,7 @@ export class RivalWatch implements Actor {
     const ruling = this.#judge()
     if (ruling?.kind === 'superseded') await local?.keeper.supersede()
     if (ruling?.kind === 'follow') {
+      neighbours.closeDoors()
       await memory.adopt(ruling.by, local?.keeper.hasData === true)
       log.warn({ node: ruling.by.node }, 'this node starts again to join the catalog of the others')
     }
@@ -78,7 +80,8 @@ export class RivalWatch implements Actor {
     const { cluster, neighbours, log } = this.#options
     const mark = cluster.value
     for (const other of neighbours.reports) {
-      if (!mark || !isRival(other, { mark }) || this.#warned.has(other.mark.token)) continue
+      if (!mark || !isRival(other, { mark }) || !mayHaveData(other)) continue
+      if (this.#warned.has(other.mark.token)) continue
       this.#warned.add(other.mark.token)
       const { node, address } = other
       const reason = `The node "${node}" has founded a cluster of its own, which accepts no writes while it is connected to this one. If it does not join this cluster by itself, its log says what to do.`
