@@ -68,11 +68,6 @@ export class Tunnel implements AsyncDisposable {
     return `unix:${join(this.#options.folder, NAME)}`
   }
 
-  /** Whether another node has connected this node to its member. */
-  get hasConnected(): boolean {
-    return this.#current !== undefined
-  }
-
   /** Why no other node accepted the last connection; undefined if one did. */
   get problem(): string | undefined {
     return this.#problem
