@@ -12,7 +12,7 @@ const TTL_MS = 20_000
 function setUp(run: (shard: WorkShard, own: OwnShard) => Promise<void> = untilAborted) {
   const clock = new FakeClock()
   const events: string[] = []
-  const far = { isDown: false }
+  const far = { isDown: false, isRemoved: false }
   const stop = new AbortController()
   let granted = 0
   let assigned: AssignmentView | undefined
@@ -43,6 +43,7 @@ function setUp(run: (shard: WorkShard, own: OwnShard) => Promise<void> = untilAb
     assignment: async (_joined, query) => {
       const { after = -1, signal } = query ?? {}
       for (;;) {
+        if (far.isRemoved) throw new RegistryError('lease_lost', 'No.')
         if (assigned && assigned.generation > after) return assigned
         if (signal?.aborted) throw new Error('aborted')
         await new Promise<void>((resolve) => {
@@ -148,3 +149,21 @@ test('all work stops before the lease can end, and the process joins again', asy
   t.far.isDown = false
   expect(await t.pass(15_000)).toContain('join 2')
 })
+
+test.each(['isDown', 'isRemoved'] as const)(
+  '`lost` is quiet during a slow stop, until the ownership is in doubt: %s',
+  async (fault) => {
+    const owned: OwnShard[] = []
+    const t = setUp((_shard, own) => new Promise(() => owned.push(own)))
+    const aborted = () => owned.map(({ signal, lost }) => [signal.aborted, lost.aborted])
+    await t.pass(0)
+    await t.assign({ a: 1 })
+    t.stop.abort()
+    await t.pass(3 * TTL_MS)
+    expect(aborted()).toEqual([[true, false]])
+    t.far[fault] = true
+    await t.assign({ a: 1 })
+    if (fault === 'isDown') await t.pass(TTL_MS)
+    expect(aborted()).toEqual([[true, true]])
+  },
+)

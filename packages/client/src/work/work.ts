@@ -20,6 +20,7 @@ import {
   LinkedSignal,
   reasonOf,
   start,
+  untilAborted,
   type Clock,
   type Logger,
   type Random,
@@ -48,13 +49,18 @@ export interface OwnShard {
   /** Aborts when the shard goes to another member, early enough to stop before. */
   readonly signal: AbortSignal
   /**
+   * Aborts when the ownership is in doubt, because the lease or the membership has ended. Then only
+   * `marginMs` is left. It stays quiet during an orderly hand-over or stop.
+   */
+  readonly lost: AbortSignal
+  /**
    * The fencing token, which is greater than those of all earlier owners. Send it with each write,
    * so that the resource can reject the writes of earlier owners.
    */
   readonly token: number
   /** Whether this process owns the shard now. Check it before each action, since timers may be late. */
   readonly isOwned: boolean
-  /** How much time is left to stop when `signal` aborts because no registry answers. */
+  /** How much time is left to stop when `lost` aborts. */
   readonly marginMs: number
   /** What the last owner has saved; undefined if there is nothing. */
   readonly checkpoint: Uint8Array | undefined
@@ -145,25 +151,29 @@ class Worker {
     const keeper = await LeaseKeeper.grant({ ttlMs, name: `worker ${group}` }, this.#parts)
     // Disposing revokes the lease.
     await using _ = start(keeper)
-    const own = new LinkedSignal(keeper.lost, this.#options.signal)
-    try {
-      const request = { lease: keeper.id, ...body }
-      const joined = await client.groups.join({ group, member }, request, { signal: own.signal })
-      onJoined()
-      const runs = new ShardRuns({
-        signal: own.signal,
-        run: (shard, signal) => this.#keepWorking({ shard, signal, keeper, joined }),
-      })
-      try {
-        await this.#follow(joined, runs, own.signal)
-      } finally {
-        own.abort()
-        await runs.stop()
-        if (!keeper.lost.aborted) await client.groups.leave(joined).catch(ignoreRefusal)
-      }
-    } finally {
-      own.release()
-    }
+    using doubt = new LinkedSignal(keeper.lost)
+    using own = new LinkedSignal(doubt.signal, this.#options.signal)
+    using following = new LinkedSignal(doubt.signal)
+    const request = { lease: keeper.id, ...body }
+    const joined = await client.groups.join({ group, member }, request, { signal: own.signal })
+    onJoined()
+    const runs = new ShardRuns({
+      signal: own.signal,
+      run: async (shard, signal) => {
+        using lost = new LinkedSignal(doubt.signal)
+        await this.#keepWorking({ shard, signal, lost: lost.signal, keeper, joined })
+      },
+    })
+    // It goes on during an orderly stop, to notice the end of the membership.
+    const followed = this.#follow(joined, runs, following.signal).catch((error: unknown) => {
+      if (!following.signal.aborted) doubt.abort(error)
+    })
+    await untilAborted(own.signal)
+    await runs.stop()
+    following.abort()
+    await followed
+    if (!keeper.lost.aborted) await client.groups.leave(joined).catch(ignoreRefusal)
+    if (doubt.signal.aborted) throw reasonOf(doubt.signal)
   }
 
   /** Follows the assignments until `signal` aborts, and then throws its reason. */
@@ -206,7 +216,7 @@ class Worker {
   }
 
   /** Runs the work on a shard until `signal` aborts, again and again if it ends earlier. */
-  async #keepWorking({ shard, signal, keeper, joined }: ShardWork): Promise<void> {
+  async #keepWorking({ shard, signal, lost, keeper, joined }: ShardWork): Promise<void> {
     const { client, clock, log } = this.#parts
     const { id, token, payload } = shard
     const { group } = joined
@@ -219,6 +229,7 @@ class Worker {
         if (signal.aborted) return
         const own: OwnShard = {
           signal,
+          lost,
           token,
           checkpoint,
           marginMs: keeper.marginMs,
@@ -249,6 +260,7 @@ class Worker {
 interface ShardWork {
   readonly shard: AssignedShard
   readonly signal: AbortSignal
+  readonly lost: AbortSignal
   readonly keeper: LeaseKeeper
   readonly joined: JoinedMember
 }
