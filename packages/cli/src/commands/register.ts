@@ -25,6 +25,7 @@ import { formatDuration, parseDuration } from '../durations.ts'
 import { isRegistryError } from '../errors.ts'
 import { collect, collectMetadata, statusOption } from '../filters.ts'
 import { healthCheck } from '../health-check.ts'
+import { keepListed } from '../listed-program.ts'
 import { jsonLine } from '../output.ts'
 import { present } from '../present.ts'
 import { runRegistered } from './register-run.ts'
@@ -124,7 +125,8 @@ async function keepRegistered(
   const registration = registrationOf(flags, { service, id: named })
   if (program.length > 0) {
     const isHealthy = check === undefined ? undefined : healthCheck(check, port)
-    context.exitWith(await runRegistered({ registration, registrar, check: isHealthy }, context))
+    const listed = { registration, registrar, check: isHealthy, warn: io.err }
+    context.exitWith(await runRegistered((signal) => keepListed(listed, signal), context))
     return
   }
   using lifetime = context.openLifetime()
