@@ -16,6 +16,8 @@ export interface Io {
   readonly bytes: (bytes: Uint8Array) => Promise<void>
   /** Whether the output is a terminal, not a file or a pipe. */
   readonly isTerminal: boolean
+  /** The width of that terminal; undefined for a file or a pipe. */
+  readonly columns: number | undefined
   /** Prints one line about errors or progress. */
   readonly err: (line: string) => void
 }

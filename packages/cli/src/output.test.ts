@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
 import { jsonLine, plainText, tableLines, timeText } from './output.ts'
 
+const PIPE = { columns: undefined }
+
 test('formats columns without borders, colours or trailing spaces', () => {
   const lines = tableLines(
     ['SERVICE', 'UP'],
@@ -8,16 +10,17 @@ test('formats columns without borders, colours or trailing spaces', () => {
       ['a', '1'],
       ['a-long-name', '20'],
     ],
+    PIPE,
   )
   expect(lines).toEqual(['SERVICE      UP', 'a            1', 'a-long-name  20'])
 })
 
 test('prints the headings of an empty table', () => {
-  expect(tableLines(['ID', 'ZONE'], [])).toEqual(['ID  ZONE'])
+  expect(tableLines(['ID', 'ZONE'], [], PIPE)).toEqual(['ID  ZONE'])
 })
 
 test('keeps a row on one line and escapes control characters', () => {
-  expect(tableLines(['ID'], [['a\nb\u001b[31m']])).toEqual(['ID', 'a\\u000ab\\u001b[31m'])
+  expect(tableLines(['ID'], [['a\nb\u001b[31m']], PIPE)).toEqual(['ID', 'a\\u000ab\\u001b[31m'])
 })
 
 test('escapes control and direction characters, but keeps line breaks', () => {

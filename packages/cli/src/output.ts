@@ -4,42 +4,16 @@
  * @module
  */
 
-import Table from 'cli-table3'
+import { layOut } from './table/layout.ts'
 
-const COLUMN_GAP = 2
-
-const NO_BORDERS = {
-  top: '',
-  'top-mid': '',
-  'top-left': '',
-  'top-right': '',
-  bottom: '',
-  'bottom-mid': '',
-  'bottom-left': '',
-  'bottom-right': '',
-  left: '',
-  'left-mid': '',
-  mid: '',
-  'mid-mid': '',
-  right: '',
-  'right-mid': '',
-  middle: '',
-}
-
-/** Formats rows under headings, without borders and colours, one line per row. */
+/** Formats rows under headings, without borders and colours. Only a terminal has `columns` to fit. */
 export function tableLines(
   headings: readonly string[],
   rows: readonly (readonly string[])[],
+  { columns }: { readonly columns: number | undefined },
 ): string[] {
-  const table = new Table({
-    chars: NO_BORDERS,
-    style: { head: [], border: [], 'padding-left': 0, 'padding-right': COLUMN_GAP, compact: true },
-  })
-  for (const cells of [headings, ...rows]) table.push(cells.map((cell) => plainCell(cell)))
-  return table
-    .toString()
-    .split('\n')
-    .map((line) => line.trimEnd())
+  const plain = [headings, ...rows].map((cells) => cells.map(plainCell))
+  return layOut(plain, columns)
 }
 
 export function jsonLine(value: unknown): string {

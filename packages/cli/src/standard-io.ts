@@ -15,7 +15,7 @@ export interface StandardIo extends Io {
 }
 
 export interface StandardStreams {
-  readonly stdout: Writable & { readonly isTTY?: boolean }
+  readonly stdout: Writable & { readonly isTTY?: boolean; readonly columns?: number }
   readonly stderr: Writable
   /** Exits because the output cannot be written, for example on a full disk. */
   readonly fail: (error: Error) => void
@@ -45,6 +45,8 @@ export function standardIo({ stdout, stderr, fail }: StandardStreams): StandardI
       })
     },
     isTerminal,
+    // A terminal that does not know its size reports 0.
+    columns: isTerminal && stdout.columns !== 0 ? stdout.columns : undefined,
     err(line) {
       stderr.write(`${plainText(line)}\n`)
     },

@@ -9,7 +9,7 @@ import type { Command } from 'commander'
 import { invalidArgument, type Explanation, type ServiceTimeline } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
-import type { CommandContext } from '../context.ts'
+import type { CommandContext, Io } from '../context.ts'
 import { jsonLine, tableLines, timeText } from '../output.ts'
 import { present } from '../present.ts'
 import { localTime, parseTime, withLocalTimes } from '../times.ts'
@@ -40,7 +40,11 @@ export function addExplain(program: Command, context: CommandContext): void {
         : await client.explain({ service, ...present({ id }) })
       const { out } = context.io
       if (json) out(jsonLine(answer))
-      else for (const line of 'verdict' in answer ? linesOf(answer) : timelineOf(answer)) out(line)
+      else
+        for (const line of 'verdict' in answer
+          ? linesOf(answer, context.io)
+          : timelineOf(answer, context.io))
+          out(line)
     },
   )
 }
@@ -54,7 +58,7 @@ function timesOf({ at, since }: ExplainFlags): { at?: number; since?: number } |
   return since === undefined ? undefined : { since: parseTime(since, '--since', nowMs) }
 }
 
-function timelineOf({ sentences, events, eventCount, node }: ServiceTimeline): string[] {
+function timelineOf({ sentences, events, eventCount, node }: ServiceTimeline, io: Io): string[] {
   const rows = events.map(({ at, id, event, status = '-', upCount, detail = '' }) => {
     return [localTime(at), id, event, status, String(upCount), withLocalTimes(detail)]
   })
@@ -64,19 +68,15 @@ function timelineOf({ sentences, events, eventCount, node }: ServiceTimeline): s
     `Answered by node ${node}.`,
     ...(rows.length === 0
       ? []
-      : ['', ...tableLines(['AT', 'ID', 'EVENT', 'STATUS', 'UP', 'DETAIL'], rows)]),
+      : ['', ...tableLines(['AT', 'ID', 'EVENT', 'STATUS', 'UP', 'DETAIL'], rows, io)]),
     ...(omitted > 0 ? ['', `${omitted} more events are further from that time.`] : []),
   ]
 }
 
-function linesOf({
-  verdict,
-  sentence,
-  elsewhere,
-  similar = [],
-  history,
-  node,
-}: Explanation): string[] {
+function linesOf(
+  { verdict, sentence, elsewhere, similar = [], history, node }: Explanation,
+  io: Io,
+): string[] {
   const places = elsewhere.map(({ env, zone, id }) => [env, zone, id])
   const names = similar.map(({ env, zone = '', service, id = '' }) => [env, zone, service, id])
   const events = history.map(({ at, event, node: on, detail = '' }) => {
@@ -85,10 +85,12 @@ function linesOf({
   return [
     `${verdict}: ${sentence}`,
     `Answered by node ${node}.`,
-    ...(places.length === 0 ? [] : ['', ...tableLines(['ELSEWHERE IN', 'ZONE', 'ID'], places)]),
+    ...(places.length === 0 ? [] : ['', ...tableLines(['ELSEWHERE IN', 'ZONE', 'ID'], places, io)]),
     ...(names.length === 0
       ? []
-      : ['', ...tableLines(['SIMILAR IN', 'ZONE', 'SERVICE', 'ID'], names)]),
-    ...(events.length === 0 ? [] : ['', ...tableLines(['AT', 'EVENT', 'NODE', 'DETAIL'], events)]),
+      : ['', ...tableLines(['SIMILAR IN', 'ZONE', 'SERVICE', 'ID'], names, io)]),
+    ...(events.length === 0
+      ? []
+      : ['', ...tableLines(['AT', 'EVENT', 'NODE', 'DETAIL'], events, io)]),
   ]
 }

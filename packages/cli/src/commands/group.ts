@@ -13,7 +13,7 @@ import {
   type ShardView,
 } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
-import type { CommandContext } from '../context.ts'
+import type { CommandContext, Io } from '../context.ts'
 import { parseDuration } from '../durations.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
 import { settingsOf, withSource, type SourceFlags } from '../group-settings.ts'
@@ -96,9 +96,9 @@ function addGet(group: Command, context: CommandContext): void {
     const { out } = context.io
     if (connection.json) out(jsonLine(flags.shards ? { ...view, allShards: shards } : view))
     else {
-      for (const line of linesOf(view)) out(line)
+      for (const line of linesOf(view, context.io)) out(line)
       if (flags.shards)
-        for (const line of ['', ...tableLines(SHARDS, shards.map(shardRow))]) out(line)
+        for (const line of ['', ...tableLines(SHARDS, shards.map(shardRow), context.io)]) out(line)
     }
   })
 }
@@ -111,7 +111,7 @@ function addList(group: Command, context: CommandContext): void {
     for await (const each of connection.client.groups.every(freshnessOf(flags))) groups.push(each)
     const { out } = context.io
     if (connection.json) out(jsonLine({ groups }))
-    else for (const line of tableLines(GROUPS, groups.map(groupRow))) out(line)
+    else for (const line of tableLines(GROUPS, groups.map(groupRow), context.io)) out(line)
   })
 }
 
@@ -148,7 +148,7 @@ function addDelete(group: Command, context: CommandContext): void {
   )
 }
 
-function linesOf(view: GroupView): string[] {
+function linesOf(view: GroupView, io: Io): string[] {
   const { name, shards, members, desiredMembers, coordinator, idle, recent } = view
   const wanted = desiredMembers === null ? '' : `, ${desiredMembers} wanted`
   const by =
@@ -158,7 +158,7 @@ function linesOf(view: GroupView): string[] {
     ...Object.entries(idle).map(
       ([reason, count]) => `${count} without an owner: ${REASONS[reason] ?? reason}.`,
     ),
-    ...(members.length === 0 ? [] : ['', ...tableLines(MEMBERS, members.map(memberRow))]),
+    ...(members.length === 0 ? [] : ['', ...tableLines(MEMBERS, members.map(memberRow), io)]),
     ...(recent.length === 0 ? [] : ['']),
     ...recent
       .slice(0, CHANGES_SHOWN)

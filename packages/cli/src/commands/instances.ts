@@ -36,7 +36,7 @@ export function addInstances(program: Command, context: CommandContext): void {
       out(jsonLine(view))
       return
     }
-    for (const line of tableLines(HEADINGS, view.instances.map(rowOf))) out(line)
+    for (const line of tableLines(HEADINGS, view.instances.map(rowOf), context.io)) out(line)
     const protection = protectedText(view.protected)
     if (protection !== undefined) out(protection)
   })

@@ -145,7 +145,7 @@ function addList(kv: Command, context: CommandContext): void {
     else {
       const rows: string[][] = []
       for await (const entry of found) rows.push(rowOf(entry))
-      for (const line of tableLines(HEADINGS, rows)) out(line)
+      for (const line of tableLines(HEADINGS, rows, context.io)) out(line)
     }
   })
 }

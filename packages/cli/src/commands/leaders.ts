@@ -35,7 +35,7 @@ export function addLeaders(program: Command, context: CommandContext): void {
     for await (const each of connection.client.elections.every(query)) elections.push(each)
     const { out } = context.io
     if (connection.json) out(jsonLine({ elections }))
-    else for (const line of tableLines(HEADINGS, elections.map(rowOf))) out(line)
+    else for (const line of tableLines(HEADINGS, elections.map(rowOf), context.io)) out(line)
   })
 }
 

@@ -81,7 +81,7 @@ function addList(lease: Command, context: CommandContext): void {
     for await (const each of connection.client.leases.every(query)) leases.push(each)
     const { out } = context.io
     if (connection.json) out(jsonLine({ leases }))
-    else for (const line of tableLines(HEADINGS, leases.map(rowOf))) out(line)
+    else for (const line of tableLines(HEADINGS, leases.map(rowOf), context.io)) out(line)
   })
 }
 

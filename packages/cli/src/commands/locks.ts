@@ -35,7 +35,7 @@ export function addLocks(program: Command, context: CommandContext): void {
     for await (const each of connection.client.locks.every(query)) locks.push(each)
     const { out } = context.io
     if (connection.json) out(jsonLine({ locks }))
-    else for (const line of tableLines(HEADINGS, locks.map(rowOf))) out(line)
+    else for (const line of tableLines(HEADINGS, locks.map(rowOf), context.io)) out(line)
   })
 }
 

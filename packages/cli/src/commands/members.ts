@@ -7,7 +7,7 @@
 import type { Command } from 'commander'
 import type { Member, ZoneView } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
-import type { CommandContext } from '../context.ts'
+import type { CommandContext, Io } from '../context.ts'
 import { formatDuration } from '../durations.ts'
 import { jsonLine, tableLines } from '../output.ts'
 import { addRecover } from './members-recover.ts'
@@ -28,7 +28,12 @@ export function addMembers(program: Command, context: CommandContext): void {
     await using connection = await connect(flags, context)
     const { members, zones, sharedCatalog } = await connection.client.members()
     if (connection.json) out(jsonLine({ members, zones, sharedCatalog }))
-    else for (const line of [...tableLines(...tableOf(members)), ...zoneLines(zones)]) out(line)
+    else
+      for (const line of [
+        ...tableLines(...tableOf(members), context.io),
+        ...zoneLines(zones ?? [], context.io),
+      ])
+        out(line)
     if (sharedCatalog === false)
       connection.log.warn({ reason: SEPARATE }, 'the nodes do not share a catalog')
   })
@@ -75,7 +80,7 @@ function addTransfer(list: Command, context: CommandContext): void {
   )
 }
 
-function zoneLines(zones: readonly ZoneView[] = []): string[] {
+function zoneLines(zones: readonly ZoneView[], io: Io): string[] {
   const rows = zones.map(({ zone, state, lagMs, instances, services, via, nodes }) => [
     zone,
     state,
@@ -85,7 +90,7 @@ function zoneLines(zones: readonly ZoneView[] = []): string[] {
     via ?? '-',
     nodes.map(({ http }) => http.replace('http://', '')).join(',') || '-',
   ])
-  return rows.length > 0 ? ['', ...tableLines(ZONE_HEADINGS, rows)] : []
+  return rows.length > 0 ? ['', ...tableLines(ZONE_HEADINGS, rows, io)] : []
 }
 
 /** Only nodes with members of the catalog have a value in the last column. */

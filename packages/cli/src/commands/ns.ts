@@ -76,7 +76,7 @@ function addTree(ns: Command, context: CommandContext): void {
     if (!tree) throw namespaceNotFound(path)
     const { out } = context.io
     if (connection.json) out(jsonLine(tree))
-    else for (const line of tableLines(HEADINGS, rowsOf(tree, ''))) out(line)
+    else for (const line of tableLines(HEADINGS, rowsOf(tree, ''), context.io)) out(line)
   })
 }
 

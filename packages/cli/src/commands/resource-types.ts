@@ -41,7 +41,7 @@ function addTypes(resource: Command, context: CommandContext): void {
     for await (const each of connection.client.types.every()) types.push(each)
     const { out } = context.io
     if (connection.json) out(jsonLine({ types }))
-    else for (const line of tableLines(HEADINGS, types.map(rowOf))) out(line)
+    else for (const line of tableLines(HEADINGS, types.map(rowOf), context.io)) out(line)
   })
 }
 

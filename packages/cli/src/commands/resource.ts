@@ -67,7 +67,7 @@ function addList(resource: Command, context: CommandContext): void {
       for await (const each of connection.client.resources.every(query)) resources.push(each)
       const { out } = context.io
       if (connection.json) out(jsonLine({ resources }))
-      else for (const line of tableLines(HEADINGS, resources.map(rowOf))) out(line)
+      else for (const line of tableLines(HEADINGS, resources.map(rowOf), context.io)) out(line)
     },
   )
 }
@@ -177,7 +177,7 @@ function atOf({ type, id, flags: { ns, template } }: Target) {
 
 function show(rows: readonly Resource[], json: boolean, { io }: CommandContext): void {
   if (json) io.out(jsonLine({ resources: rows }))
-  else for (const line of tableLines(HEADINGS, rows.map(rowOf))) io.out(line)
+  else for (const line of tableLines(HEADINGS, rows.map(rowOf), io)) io.out(line)
 }
 
 function rowOf({ id, ns, revision, properties }: Resource): string[] {

@@ -57,7 +57,7 @@ export function addSearch(program: Command, context: CommandContext): void {
     }
     const { out, err } = context.io
     if (connection.json) out(jsonLine({ hits, more: isMore }))
-    else for (const line of tableLines(HEADINGS, hits.map(rowOf))) out(line)
+    else for (const line of tableLines(HEADINGS, hits.map(rowOf), context.io)) out(line)
     if (isMore && !connection.json)
       err(`There are more than ${limit} results; raise --limit to see them.`)
   })

@@ -30,7 +30,7 @@ export function addServices(program: Command, context: CommandContext): void {
     }
     const { out } = context.io
     if (connection.json) out(jsonLine({ services }))
-    else for (const line of tableLines(HEADINGS, services.map(rowOf))) out(line)
+    else for (const line of tableLines(HEADINGS, services.map(rowOf), context.io)) out(line)
   })
 }
 

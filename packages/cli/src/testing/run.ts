@@ -33,6 +33,7 @@ export interface RunOptions {
   readonly server?: ServerModule
   readonly input?: Uint8Array | string
   readonly isTerminal?: boolean
+  readonly columns?: number
 }
 
 /** Nothing listens there. The default server could be a registry of the developer. */
@@ -59,6 +60,7 @@ export function begin(argv: readonly string[], options: RunOptions = {}): Run {
         await Promise.resolve()
       },
       isTerminal: options.isTerminal ?? false,
+      columns: options.columns,
     },
     env: { ...NO_SERVER, ...options.env },
     hostname: 'this-machine',
