@@ -110,10 +110,22 @@ export {
   ADDRESS_PATTERN,
   DISCOVERY_SERVICE,
   MACHINE_SERVICE,
+  LEASE_ID_PATTERN,
   NAME_PATTERN,
+  WAIT_PATTERN,
   RESERVED_PREFIX,
   isName,
 } from './names.ts'
+export {
+  exampleOf,
+  fieldsOf,
+  formOf,
+  formOfPattern,
+  FORMS,
+  type Form,
+  type Shape,
+} from './forms.ts'
+export { mismatchOf, type Mismatch, type MismatchOptions } from './mismatch.ts'
 export {
   NAMESPACE_KINDS,
   Namespace,

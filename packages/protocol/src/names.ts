@@ -1,5 +1,6 @@
 /**
- * The grammar of names (services, envs, zones and instance ids) and of addresses.
+ * The grammar of names (services, envs, zones and instance ids) and of other texts in requests.
+ * Each pattern has words in `forms.ts`.
  *
  * @module
  */
@@ -19,6 +20,15 @@ export function isName(text: string): boolean {
 /** `scheme://host:port`, with an IPv6 host in brackets. */
 export const ADDRESS_PATTERN =
   '^[A-Za-z][A-Za-z0-9+.-]*://(\\[[0-9A-Fa-f:.%]+\\]|[A-Za-z0-9._-]+):[0-9]{1,5}(/\\S*)?$'
+
+/** The name of a namespace, which is one step of a path. */
+export const NAMESPACE_NAME_PATTERN = '^[a-z0-9-]+$'
+
+/** The duration of a long poll: `30s`, `500ms`, `2m`; a plain number is milliseconds. */
+export const WAIT_PATTERN = '^[0-9]{1,9}(ms|s|m)?$'
+
+/** The id of a lease in a path. */
+export const LEASE_ID_PATTERN = '^[1-9][0-9]{0,15}$'
 
 /** Reserved for the services that the agent and the registry register themselves. */
 export const RESERVED_PREFIX = 'infra.'

@@ -8,13 +8,17 @@
 
 import { Type, type Static } from 'typebox'
 import { Revision } from './kv.ts'
+import { NAMESPACE_NAME_PATTERN } from './names.ts'
 
 export const NAMESPACE_KINDS = ['leaf', 'inner'] as const
 export type NamespaceKind = (typeof NAMESPACE_KINDS)[number]
 
 const closed = { additionalProperties: false } as const
 
-const Name = Type.String({ pattern: '^[a-z0-9-]+$', description: '1 to 64 of `a-z 0-9 -`.' })
+const Name = Type.String({
+  pattern: NAMESPACE_NAME_PATTERN,
+  description: '1 to 64 of `a-z 0-9 -`.',
+})
 
 const Kind = Type.Enum([...NAMESPACE_KINDS], {
   description:

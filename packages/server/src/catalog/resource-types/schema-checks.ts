@@ -1,7 +1,8 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { Properties } from '../resources/resource-record.ts'
 import type { ResourceType } from './type-table.ts'
-import { compileSchema, type Misfit, type Schema } from './schema.ts'
+import { compileSchema, type Schema } from './schema.ts'
+import { sentenceOf, type Misfit } from './schema-words.ts'
 
 /**
  * Checks resources against the schemas of their types. Compiles a schema when it is first needed.
@@ -25,7 +26,7 @@ export class SchemaChecks {
     const misfit = this.misfit(type, properties)
     if (!misfit) return
     const { path, reason } = misfit
-    const message = `The resource does not fit the description of the type ${type.type}: ${path === '' ? '/' : path} ${reason}.`
+    const message = `The resource does not fit the description of the type ${type.type}: ${sentenceOf(misfit)}.`
     throw new RegistryError('schema_violation', message, { details: { path, reason } })
   }
 }

@@ -6,17 +6,11 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { Ajv2020, type ErrorObject, type Options } from 'ajv/dist/2020.js'
+import { Ajv2020, type Options } from 'ajv/dist/2020.js'
 import { PatternCache } from '../patterns.ts'
 import type { Properties } from '../resources/resource-record.ts'
 import { checkSchemaShape, refused } from './schema-weight.ts'
-
-/** Where and why properties do not fit. */
-export interface Misfit {
-  /** A JSON pointer into the properties. */
-  readonly path: string
-  readonly reason: string
-}
+import { faultOfSchema, misfitOf, type Misfit } from './schema-words.ts'
 
 export type Schema = (properties: Properties) => Misfit | undefined
 
@@ -54,13 +48,9 @@ export function compileSchema(schema: unknown): Schema {
   }
   checkSchemaShape(schema)
   checkDialect(schema)
-  if (META.validateSchema(schema) !== true) throw refused(META.errorsText())
+  if (META.validateSchema(schema) !== true) throw refused(faultOfSchema(META.errors ?? []))
   const validate = compile(schema)
-  return (properties) => {
-    if (validate(properties)) return undefined
-    const [error] = validate.errors ?? []
-    return error ? misfit(error) : { path: '', reason: 'does not fit' }
-  }
+  return (properties) => (validate(properties) ? undefined : misfitOf(validate.errors ?? []))
 }
 
 /** Other drafts define some keywords differently. */
@@ -76,6 +66,8 @@ function compile(schema: object) {
   const options: Options = {
     ...OPTIONS,
     meta: false,
+    // Errors then contain their part of the schema, with its description and examples.
+    verbose: true,
     validateSchema: false,
     code: { regExp: linearTime },
   }
@@ -84,17 +76,6 @@ function compile(schema: object) {
     return new Ajv2020(options).compile<Properties>(keywords)
   } catch (error) {
     if (error instanceof RegistryError || !(error instanceof Error)) throw error
-    throw refused(error.message)
+    throw refused(error.message.replace(/^strict mode: /, ''))
   }
-}
-
-function misfit({ instancePath, params, message = 'does not fit' }: ErrorObject): Misfit {
-  const { missingProperty, additionalProperty } = params as Readonly<Record<string, unknown>>
-  const name = missingProperty ?? additionalProperty
-  const path = typeof name === 'string' ? `${instancePath}/${escapePointer(name)}` : instancePath
-  return { path, reason: message }
-}
-
-function escapePointer(name: string): string {
-  return name.replaceAll('~', '~0').replaceAll('/', '~1')
 }

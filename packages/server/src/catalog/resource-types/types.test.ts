@@ -56,7 +56,7 @@ test('resources and templates must fit the schema of their type', async () => {
   })
   await expect(t.add({ other: 'x' })).rejects.toMatchObject({
     code: 'schema_violation',
-    details: { path: '/size', reason: "must have required property 'size'" },
+    details: { path: '/size', reason: 'is required' },
   })
   const template = { type: 'rack', ns: '', template: true }
   await expect(t.resources.add(template, { properties: { a: 'b' } })).rejects.toMatchObject({

@@ -4,7 +4,14 @@
  * @module
  */
 
-import { DISCOVERY_SERVICE, invalidArgument, isName, LIMITS } from '@rollcall/protocol'
+import {
+  DISCOVERY_SERVICE,
+  invalidArgument,
+  isName,
+  LIMITS,
+  formOfPattern,
+  NAME_PATTERN,
+} from '@rollcall/protocol'
 import type { FactsRequest, Spreading, InstanceKey, ServiceKey } from '../../instances/index.ts'
 
 /** The name under which the original's nodes find each other. */
@@ -86,7 +93,7 @@ export class ArticleRequest {
   #name(field: string): string {
     const value = this.#fields.get(field)
     if (isText(value) && isName(value)) return value
-    throw invalidArgument(`${field} is missing or not a valid name.`, { field })
+    throw invalidArgument(`${field} must be ${formOfPattern(NAME_PATTERN)}.`, { field })
   }
 }
 

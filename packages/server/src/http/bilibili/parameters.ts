@@ -5,7 +5,13 @@
  * @module
  */
 
-import { invalidArgument, isName, limitExceeded } from '@rollcall/protocol'
+import {
+  invalidArgument,
+  isName,
+  limitExceeded,
+  formOfPattern,
+  NAME_PATTERN,
+} from '@rollcall/protocol'
 
 export interface Sources {
   readonly url: string
@@ -115,7 +121,8 @@ export function parseInt64(name: string, text: string): bigint {
 
 function checkedName(name: string, text: string): string {
   if (isName(text)) return text
-  const message = text === '' ? `${name} is missing.` : `${name} is not a valid name.`
+  const message =
+    text === '' ? `${name} is missing.` : `${name} must be ${formOfPattern(NAME_PATTERN)}.`
   throw invalidArgument(message, { field: name })
 }
 

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { isName } from '@rollcall/protocol'
+import { isName, formOfPattern, NAME_PATTERN } from '@rollcall/protocol'
 import { serviceKeyText, type ServiceKey } from '../../instances/index.ts'
 
 /** A plan in the form that clients receive. */
@@ -106,5 +106,5 @@ function objectIn(value: unknown, where: string): Readonly<Record<string, unknow
 
 function nameIn(value: unknown, where: string): string {
   if (typeof value === 'string' && isName(value)) return value
-  throw new Error(`${where} is not a valid name`)
+  throw new Error(`${where} is not a valid name: use ${formOfPattern(NAME_PATTERN)}`)
 }

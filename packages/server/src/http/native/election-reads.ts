@@ -4,7 +4,14 @@
  * @module
  */
 
-import { ElectionList, ElectionView, Name, Problem, Revision } from '@rollcall/protocol'
+import {
+  ElectionList,
+  ElectionView,
+  Name,
+  Problem,
+  Revision,
+  WAIT_PATTERN,
+} from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
 import type { Catalog } from '../../catalog/index.ts'
@@ -17,7 +24,7 @@ import { LeaderStreams, type LeaderStreamsOptions } from './leader-streams.ts'
 import type { PollWaits } from './poll-waits.ts'
 import { presentElection, presentSummary } from './present-election.ts'
 import { QUEUE_PAGES, queuePageOf } from './queue-pages.ts'
-import { parseWait, WAIT_PATTERN } from './wait.ts'
+import { parseWait } from './wait.ts'
 
 const closed = { additionalProperties: false } as const
 

@@ -11,6 +11,7 @@ import {
   ProclaimAnswer,
   ProclaimBody,
   ResignBody,
+  WAIT_PATTERN,
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
@@ -23,7 +24,7 @@ import { tellWritten } from './catalog-reads.ts'
 import { ElectionParams, electionReads, type ElectionReadsOptions } from './election-reads.ts'
 import { presentLeader } from './present-election.ts'
 import { QueueWaits } from './queue-waits.ts'
-import { parseWait, WAIT_PATTERN } from './wait.ts'
+import { parseWait } from './wait.ts'
 
 const closed = { additionalProperties: false } as const
 

@@ -13,6 +13,7 @@ import {
   Name,
   Problem,
   Revision,
+  WAIT_PATTERN,
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
@@ -23,7 +24,7 @@ import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { tellWritten } from './catalog-reads.ts'
 import { assignmentView } from './group-answers.ts'
 import type { PollWait, PollWaits } from './poll-waits.ts'
-import { parseWait, WAIT_PATTERN } from './wait.ts'
+import { parseWait } from './wait.ts'
 
 const closed = { additionalProperties: false } as const
 

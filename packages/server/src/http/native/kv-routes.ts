@@ -14,6 +14,7 @@ import {
   LeaseId,
   Problem,
   Revision,
+  WAIT_PATTERN,
 } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
@@ -26,7 +27,7 @@ import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { kvPageOf } from './kv-pages.ts'
 import type { KvPoll, KvPolls } from './kv-polls.ts'
 import { preconditionOf, PRECONDITION_HEADERS } from './preconditions.ts'
-import { parseWait, WAIT_PATTERN } from './wait.ts'
+import { parseWait } from './wait.ts'
 
 const KeyParams = Type.Object({ '*': Key })
 type KeyParams = Static<typeof KeyParams>

@@ -16,6 +16,7 @@ import {
   RenewedLease,
   invalidArgument,
   limitExceeded,
+  LEASE_ID_PATTERN,
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
@@ -27,9 +28,9 @@ import { leasePageOf } from './lease-pages.ts'
 
 const closed = { additionalProperties: false } as const
 
-const ID = /^[1-9][0-9]{0,15}$/
+const ID = new RegExp(LEASE_ID_PATTERN)
 const LeaseParams = Type.Object({
-  id: Type.String({ pattern: ID.source, description: 'A whole number.' }),
+  id: Type.String({ pattern: LEASE_ID_PATTERN, description: 'A whole number.' }),
 })
 type LeaseParams = Static<typeof LeaseParams>
 

@@ -16,6 +16,7 @@ import {
   QueuedLock,
   ReleaseBody,
   type LockSummary,
+  WAIT_PATTERN,
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
@@ -29,7 +30,7 @@ import { FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
 import type { PollWaits } from './poll-waits.ts'
 import { QUEUE_PAGES, queuePageOf } from './queue-pages.ts'
 import { QueueWaits } from './queue-waits.ts'
-import { parseWait, WAIT_PATTERN } from './wait.ts'
+import { parseWait } from './wait.ts'
 
 const closed = { additionalProperties: false } as const
 

@@ -10,6 +10,8 @@ import {
   isName,
   limitExceeded,
   type ServiceList,
+  formOfPattern,
+  NAME_PATTERN,
 } from '@rollcall/protocol'
 import type { InstancePlane, ServiceSummary, ServiceKey } from '../../instances/index.ts'
 import { presentProtection } from '../shared/present-instance.ts'
@@ -26,8 +28,10 @@ export function pageOf(instances: InstancePlane, query: PageQuery, pageMax: numb
   const { prefix, limit = Math.min(LIMITS.pageDefault, pageMax), cursor } = query
   if (limit > pageMax) throw limitExceeded('page size', pageMax, limit)
   const env = query.env === '*' ? undefined : (query.env ?? instances.place.env)
-  if (env !== undefined && !isName(env))
-    throw invalidArgument(`"${env}" is not a valid name of an env.`)
+  if (env !== undefined && !isName(env)) {
+    const reason = `must be * or ${formOfPattern(NAME_PATTERN)}`
+    throw invalidArgument(`The query parameter "env" ${reason}.`, { field: 'query.env', reason })
+  }
   const after = cursor === undefined ? undefined : parseCursor(cursor, env)
   const services: ServiceList['services'] = []
   for (const summary of instances.list({ env, prefix, after })) {

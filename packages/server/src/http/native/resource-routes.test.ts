@@ -200,12 +200,12 @@ describe('many resources', () => {
     const detailOf = async (...ops: object[]) =>
       (await t.api('POST /resources/machine/batch', { body: { ops } })).body['detail']
     expect(await detailOf({ update: { ns: 'shop/db', properties: { a: 'b' } } })).toBe(
-      "body.ops.0.update must have required property 'id'.",
+      'The field "ops[0].update" needs the field "id", which must be a text that is not empty.',
     )
     expect(await detailOf({ add: { ns: 'pool', properties: { hostname: 1 } } })).toBe(
-      'body.ops.0.add.properties.hostname must be string.',
+      'The field "ops[0].add.properties.hostname" must be a text, not a number.',
     )
-    expect(await detailOf({})).toBe('body.ops.0 must have one of "add", "update", "delete".')
+    expect(await detailOf({})).toContain('with exactly one of "add", "update", "delete".')
   })
 
   test('are limited to 4,000 in one request', async () => {

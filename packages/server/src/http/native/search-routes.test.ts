@@ -109,7 +109,9 @@ test.each([
 test('rejects an unknown mode and lists the valid ones', async () => {
   await using t = await setUp()
   const { body } = await t.api('GET /search?q=a&mode=fuzzy')
-  expect(body['detail']).toBe('query.mode must be one of exact, prefix, contains, regex.')
+  expect(body['detail']).toMatch(
+    /^The query parameter "mode" must be one of exact, prefix, contains, regex, not "/,
+  )
 })
 
 test('a cursor continues only the same search', async () => {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { HEADERS, Problem, ServiceList, ServiceView } from '@rollcall/protocol'
+import { HEADERS, Problem, ServiceList, ServiceView, WAIT_PATTERN } from '@rollcall/protocol'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
 import type { InstancePlane } from '../../instances/index.ts'
@@ -18,7 +18,7 @@ import type { LongPolls, Poll } from './long-polls.ts'
 import { pageOf } from './pages.ts'
 import { ENV, ServiceParams } from './places.ts'
 import { serviceNotFound } from './service-not-found.ts'
-import { parseWait, WAIT_PATTERN } from './wait.ts'
+import { parseWait } from './wait.ts'
 
 const ListQuery = Type.Object(
   {

@@ -4,8 +4,7 @@
  * @module
  */
 
-/** `30s`, `500ms`, `2m`; a plain number is milliseconds. */
-export const WAIT_PATTERN = '^[0-9]{1,9}(ms|s|m)?$'
+import { WAIT_PATTERN } from '@rollcall/protocol'
 
 const WAIT = new RegExp(WAIT_PATTERN)
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 }

@@ -11,7 +11,8 @@ export function bytesOf(text: string, field: string): Uint8Array {
   const bytes = Buffer.from(text, 'base64')
   // Node.js skips invalid characters, which would truncate the value silently.
   if (bytes.toString('base64') === text) return bytes
-  throw invalidArgument(`${field} is not base64 with padding.`, { field })
+  const reason = 'must be base64 with padding, such as "aGk="'
+  throw invalidArgument(`The field "${field.replace(/^body\./, '')}" ${reason}.`, { field, reason })
 }
 
 export function base64Of(bytes: Uint8Array): string {

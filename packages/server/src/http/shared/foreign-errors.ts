@@ -31,55 +31,9 @@ export function expectedFailure(
   if (error instanceof RegistryError) return error
   if (error === request.raw.errored) return cutOff()
   if (!isFastifyError(error)) return undefined
-  if (error.validation) return invalid(error)
   if (error.code === 'FST_ERR_CTP_BODY_TOO_LARGE') return tooLarge(request)
   const known = CODES[error.code]
   return known ? refusal(known[0], known[1]) : undefined
-}
-
-type SchemaError = NonNullable<FastifyError['validation']>[number]
-const REQUIRED = 'required'
-
-function invalid(error: FastifyError): RegistryError {
-  const errors = error.validation ?? []
-  const innermostError = innermost(errors)
-  const where = [partOf(error), ...(innermostError?.instancePath ?? '').split('/')]
-  const field = where.filter((part) => part !== '').join('.')
-  const message = `${field} ${innermostError ? reasonOf(innermostError, errors) : 'is not valid.'}`
-  return refusal('invalid_argument', message, { field })
-}
-
-/** For a union, the validator reports all alternatives; the deepest error belongs to the intended one. */
-function innermost(errors: readonly SchemaError[]): SchemaError | undefined {
-  const depthOf = ({ instancePath }: SchemaError) => instancePath.split('/').length
-  const depth = Math.max(...errors.map(depthOf))
-  return errors.find((each) => depthOf(each) === depth)
-}
-
-function reasonOf(innermostError: SchemaError, errors: readonly SchemaError[]): string {
-  const unknown = innermostError.params['additionalProperty']
-  if (typeof unknown === 'string') {
-    return `has an unknown field "${unknown}"; omit it or correct its name.`
-  }
-  const allowed: unknown = innermostError.params['allowedValues']
-  if (Array.isArray(allowed)) return `must be one of ${allowed.join(', ')}.`
-  const missing = errors
-    .filter(
-      ({ instancePath, keyword }) =>
-        innermostError.instancePath === instancePath && keyword === REQUIRED,
-    )
-    .map(({ params }) => `"${String(params['missingProperty'])}"`)
-  const [first, ...others] = missing
-  if (innermostError.keyword !== REQUIRED || first === undefined || others.length === 0) {
-    return `${innermostError.message ?? 'is not valid'}.`
-  }
-  return `must have one of ${[first, ...others].join(', ')}.`
-}
-
-/** Returns the common name for a part of the request. */
-function partOf({ validationContext }: FastifyError): string {
-  if (validationContext === 'querystring') return 'query'
-  return validationContext === 'params' ? 'path' : (validationContext ?? 'request')
 }
 
 /** No client receives this error; it only marks the failure as expected. */

@@ -5,42 +5,48 @@
  * @module
  */
 
+import type { RegistryError, Shape } from '@rollcall/protocol'
 import { Ajv, type AnySchema, type ValidateFunction } from 'ajv'
-import type { FastifyInstance, FastifySchemaValidationError } from 'fastify'
+import type { FastifyInstance } from 'fastify'
+import { invalidRequest, type RequestPart } from './invalid-request.ts'
 
+/** The pattern for the names of a record is `^.*$`, which must also cover names with line breaks. */
+const dotAll = Object.assign((pattern: string) => new RegExp(pattern, 'su'), { code: 'dotAll' })
 // A test validates the schemas themselves, so that a node does not have to at each start.
 const OPTIONS = {
   strict: false,
   removeAdditional: false,
   useDefaults: false,
   validateSchema: false,
+  messages: false,
+  code: { regExp: dotAll },
 }
 // All servers of a process share the compiled schemas.
 const OF_BODIES = new Ajv({ ...OPTIONS, coerceTypes: false })
 const OF_QUERIES = new Ajv({ ...OPTIONS, coerceTypes: true })
 
+/** The common names for the framework's parts of a request. */
+const PARTS: Readonly<Record<string, RequestPart>> = {
+  querystring: 'query',
+  params: 'path',
+  headers: 'headers',
+}
+
 /** Sets the validator. Answers are encoded as plain JSON; their schemas are documentation only. */
 export function validateStrictly(app: FastifyInstance): void {
-  app.setValidatorCompiler<AnySchema>(({ schema, httpPart }) =>
-    compiledWhenUsed(httpPart === 'querystring' ? OF_QUERIES : OF_BODIES, schema),
+  app.setValidatorCompiler<AnySchema>(({ schema, httpPart = '' }) =>
+    compiledWhenUsed(PARTS[httpPart] ?? 'body', schema),
   )
   app.setSerializerCompiler(() => (answer) => JSON.stringify(answer))
 }
 
-interface Validator {
-  (data: unknown): boolean
-  /** The framework reads it after each failure. */
-  errors?: FastifySchemaValidationError[] | null
-}
+type Validator = (data: unknown) => true | { readonly error: RegistryError }
 
 /** Compiling the schemas of all routes would take half of the time that a node needs to start. */
-function compiledWhenUsed(compiler: Ajv, schema: AnySchema): Validator {
+function compiledWhenUsed(part: RequestPart, schema: AnySchema): Validator {
   let compiled: ValidateFunction | undefined
-  const validate: Validator = (data) => {
-    compiled ??= compiler.compile(schema)
-    const valid = compiled(data)
-    validate.errors = (compiled.errors ?? null) as Validator['errors'] & {}
-    return valid
+  return (data) => {
+    compiled ??= (part === 'query' ? OF_QUERIES : OF_BODIES).compile(schema)
+    return compiled(data) || { error: invalidRequest(part, schema as Shape, data) }
   }
-  return validate
 }
