@@ -32,13 +32,23 @@ test('a registered instance appears, and a killed one becomes an outline that sa
   const tab = await openTab(context, server.url)
   await sees(tab, 'checkout-web')
   await using program = startCli(
-    `register cart c-1 --port 1 --ttl 9s --server ${server.url}`.split(' '),
+    `register cart c-1 --address http://127.0.0.1:1 --ttl 9s --server ${server.url}`.split(' '),
   )
   const row = tab.getByRole('row').filter({ hasText: 'cart' })
   await row.locator('.square.up').waitFor()
   await program.kill9()
   await row.locator('.square.gone').click()
   await sees(tab, /"c-1" of "cart" was evicted .* no renewal within the ttl/)
+})
+
+test('the reason for a status is shown at the service and at the instance', async () => {
+  const at = { service: 'mailer', id: 'm-1' }
+  const statusReason = 'http://10.0.0.7:8080/health answers 500'
+  await client.register(at, { addresses: [], status: 'down', statusReason })
+  const tab = await open('service?env=default&service=mailer')
+  await tab.getByRole('row').filter({ hasText: statusReason }).getByRole('link').click()
+  await tab.getByRole('definition').filter({ hasText: statusReason }).waitFor()
+  await client.cancel(at)
 })
 
 test('a shard is shown at both workers while it moves', async () => {

@@ -201,6 +201,23 @@ test('drops and reports an instance after a 409 to a later register', async () =
   expect(s.renewals()).toHaveLength(0)
 })
 
+test('sends the status without its reason to a node that does not know reasons', async () => {
+  await using s = await setUp((seen, response) => {
+    if ((seen.body as RegisterBody | undefined)?.statusReason !== undefined)
+      problem(response, 400, { code: 'invalid_argument' })
+    else healthy(seen, response)
+  })
+  s.registrar.put(registrationOf('a', { status: 'down', statusReason: 'no disk' }))
+  await s.registrar.settled()
+
+  expect(s.lost).toEqual([])
+  expect(s.puts('a')[1]?.body).toEqual({
+    addresses: ['http://h:80'],
+    status: 'down',
+    session: SESSION,
+  })
+})
+
 test('registers changed content at once and ignores unchanged content', async () => {
   await using s = await setUp()
   s.registrar.put(registrationOf('a', { version: '1' }))

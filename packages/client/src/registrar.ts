@@ -9,9 +9,11 @@
 
 import {
   RegistryError,
+  hasCode,
   type HeartbeatsAnswer,
   type Instance,
   type InstanceRef,
+  type RegisterBody,
 } from '@rollcall/protocol'
 import {
   Backoff,
@@ -217,7 +219,7 @@ export class Registrar implements Actor {
     const startedMs = this.#clock.monotonicMs()
     const body = { ...sent.body, session: entry.session }
     this.#table.registering(entry)
-    const outcome = await outcomeOf(this.#client.register(this.#table.at(entry), body))
+    const outcome = await outcomeOf(registerAtAnyRelease(this.#client, this.#table.at(entry), body))
     if ('error' in outcome) return this.#registerFailed(entry, sent, outcome.error)
     const { instance } = outcome.value
     this.#answered()
@@ -302,6 +304,21 @@ export class Registrar implements Actor {
   #reportLeft(): void {
     const count = this.#table.pending.size
     if (count > 0) this.#log.warn({ count }, 'could not cancel registrations, which will expire')
+  }
+}
+
+/** Nodes of earlier releases reject `statusReason`. They must still receive the status. */
+async function registerAtAnyRelease(
+  client: RollcallClient,
+  at: InstanceAt,
+  body: RegisterBody,
+): Promise<{ readonly instance: Instance }> {
+  const { statusReason, ...known } = body
+  try {
+    return await client.register(at, body)
+  } catch (error) {
+    if (statusReason === undefined || !hasCode(error, 'invalid_argument')) throw error
+    return await client.register(at, known)
   }
 }
 

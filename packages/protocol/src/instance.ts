@@ -57,6 +57,12 @@ export const RegisterBody = Type.Object(
     tags: Type.Optional(Tags),
     metadata: Type.Optional(Metadata),
     status: Type.Optional(InstanceStatus),
+    statusReason: Type.Optional(
+      Type.String({
+        maxLength: LIMITS.statusReasonMaxLength,
+        description: 'Why the instance has this status, such as the result of a failed check.',
+      }),
+    ),
     ttlMs: Type.Optional(TtlMs),
     session: Type.Optional(Session),
   },
@@ -94,6 +100,9 @@ export const Instance = Type.Object({
   status: Type.Enum([...INSTANCE_STATUSES], {
     description: 'The effective status: the override if there is one.',
   }),
+  statusReason: Type.Optional(
+    Type.String({ description: 'Why its client has set the status; absent during an override.' }),
+  ),
   statusOverride: Type.Optional(InstanceStatus),
   ttlMs: Type.Integer(),
   registeredAt: Type.Integer({

@@ -19,6 +19,7 @@ export const LIMITS = {
   addressMaxLength: 512,
   hostnameMaxLength: 255,
   versionMaxLength: 128,
+  statusReasonMaxLength: 256,
   weightMax: 1_000_000,
   heartbeatsMax: 10_000,
   pageDefault: 100,

@@ -38,6 +38,7 @@ const UPDATE_OPTIONS = [
   'tags',
   'metadata',
   'status',
+  'statusReason',
   'ttlMs',
   'hostname',
 ] as const satisfies readonly (keyof UpdateOptions)[]

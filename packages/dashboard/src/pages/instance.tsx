@@ -93,6 +93,7 @@ function Details({ instance }: { readonly instance: Instance }): ReactNode {
       <Facts
         of={{
           Status: <InstanceState instance={instance} />,
+          Reason: instance.statusReason,
           Addresses: <code>{addresses.join(' ')}</code>,
           Machine: hostname ? <a href={to('machines', { q: hostname })}>{hostname}</a> : undefined,
           Version: version || undefined,

@@ -27,7 +27,20 @@ const COLUMNS: readonly Column<Instance>[] = [
   },
   { title: 'Version', cell: ({ version }) => <bdi>{version}</bdi> },
   { title: 'Zone', look: 'wide', cell: ({ zone }) => zone },
-  { title: 'Status', width: '10rem', cell: (instance) => <InstanceState instance={instance} /> },
+  {
+    title: 'Status',
+    width: '10rem',
+    cell: (instance) => (
+      <>
+        <InstanceState instance={instance} />
+        {instance.statusReason && (
+          <small>
+            <bdi>{instance.statusReason}</bdi>
+          </small>
+        )}
+      </>
+    ),
+  },
   { title: 'Registered', look: 'end wide', cell: ({ registeredAt }) => <Ago at={registeredAt} /> },
 ]
 

@@ -41,8 +41,14 @@ const rows: readonly Row[] = [
   },
   {
     verdict: 'held_by_status',
+    story: (it) => it.register({}, { status: 'down', statusReason: '/health answers 500\u001B' }),
+    says: /its status is "down": its client reports "\/health answers 500\\u001b"\./,
+    isShown: true,
+  },
+  {
+    verdict: 'held_by_status',
     story: (it) => {
-      it.register()
+      it.register({}, { status: 'down', statusReason: 'no database' })
       it.plane.set(it.ref(), { statusOverride: 'out_of_service' })
     },
     says: /its status is "out_of_service": an operator has overridden/,
@@ -224,5 +230,17 @@ test('suggests at most five services, first those whose names only look differen
   expect(similar.slice(0, 2)).toEqual([
     { env: 'default', service: 'pay.x' },
     { env: 'test', service: 'PAY-X' },
+  ])
+})
+
+test('keeps the reason for a status in the history, also after the instance has recovered', () => {
+  const it = setUpPlane()
+  it.register({}, { status: 'down', statusReason: 'no database' })
+  it.plane.set(it.ref(), { weight: 2 })
+  it.register()
+  expect(it.plane.explain(A).history.map(({ detail }) => detail)).toEqual([
+    'the client reports "no database"',
+    'by an operator',
+    undefined,
   ])
 })

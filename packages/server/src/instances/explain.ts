@@ -8,7 +8,7 @@ import type { ServiceKey } from './record/instance-key.ts'
 import type { SimilarName, Verdict, ZoneView } from '@rollcall/protocol'
 import { gapOf, type Gap } from './completeness.ts'
 import type { Entry, ShownInstance } from './entry.ts'
-import type { History } from './history.ts'
+import { reasonText, type History } from './history.ts'
 import { lastRenewedWallMs } from './lapse.ts'
 import { whyHidden } from './orphans.ts'
 import type { PlaneCore } from './plane-core.ts'
@@ -18,6 +18,7 @@ import {
   POLICY_ID,
   statusOverride,
   type InstanceRecord,
+  type LiveRecord,
 } from './record/record.ts'
 import { similarNames } from './similar.ts'
 import { whyAbsent } from './zones/guest.ts'
@@ -125,12 +126,15 @@ function judgeShown(core: PlaneCore, entry: ShownInstance & Entry): Judgement {
     const where = homeZone ? ` in zone "${homeZone.zone}"` : ''
     return { verdict: 'visible', because: `is registered and up${where}${seen}.` }
   }
-  const by =
-    statusOverride(entry.record) === undefined
-      ? 'its client set it'
-      : 'an operator has overridden the status of its client'
-  const because = `is registered, but its status is "${status}": ${by}. Clients do not send requests to it.`
+  const because = `is registered, but its status is "${status}": ${whoSetStatus(entry.record)}. Clients do not send requests to it.`
   return { verdict: 'held_by_status', because }
+}
+
+function whoSetStatus(record: LiveRecord): string {
+  if (statusOverride(record) !== undefined)
+    return 'an operator has overridden the status of its client'
+  const { statusReason } = record.content
+  return statusReason === '' ? 'its client set it' : `its client ${reasonText(statusReason)}`
 }
 
 interface Surroundings {

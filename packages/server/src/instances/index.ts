@@ -15,7 +15,7 @@ export type { LoadTally } from './load.ts'
 export { InstancePlane, type BatchRenewal, type PlaneStats, type Registered } from './plane.ts'
 export type { PlaneLimits, PlaneOptions, Spreading } from './plane-core.ts'
 export type { ProtectionState } from './protection/protection.ts'
-export { effectiveStatus, statusOverride, type LiveRecord } from './record/record.ts'
+export { effectiveStatus, statusOverride, statusReason, type LiveRecord } from './record/record.ts'
 export type { RegisterRequest } from './register.ts'
 export type { Evidence } from './renew.ts'
 export {

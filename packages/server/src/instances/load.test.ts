@@ -36,6 +36,7 @@ function stored(id: string, about: StoredOf = {}): StoredInstance {
         generation: stamp,
         contentVersion: stamp,
         clientVersion: stamp,
+        statusReason: '',
         unknownFacts: [],
         registeredAtMs: stampedMs,
         upSinceMs: stampedMs,

@@ -22,7 +22,7 @@ import { HORIZON_MS, MEMBER_HORIZON_MS, QUIET_MS } from './constants.ts'
 import { Digest } from './digest.ts'
 import { UNKNOWN, type Entry } from './entry.ts'
 import { hasSameFacts, sameToClients } from './record/likeness.ts'
-import { remember } from './history.ts'
+import { remember, withReason } from './history.ts'
 import { Homes, type Standing } from './homes.ts'
 import { HybridClock } from './record/hybrid-clock.ts'
 import type { InstanceMetrics } from './instance-metrics.ts'
@@ -181,7 +181,8 @@ export class PlaneCore {
    * Sets the merged record of an entry, and updates the counts, the group of its home, the digest,
    * protection and the history. Records a change if the entry looks different to clients.
    */
-  admit(entry: Entry, record: InstanceRecord, note?: ChangeNote): void {
+  admit(entry: Entry, record: InstanceRecord, given?: ChangeNote): void {
+    const note = given && withReason(given, entry.record, record)
     this.#alter(entry, note, () => {
       entry.record = record
     })

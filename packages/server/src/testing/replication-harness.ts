@@ -71,6 +71,7 @@ export function liveRecord(written: Written = {}): InstanceRecord {
     metadata: {},
     status: 'up' as const,
     ttlMs: written.ttlMs ?? 90_000,
+    statusReason: '',
   }
   const life: Life = {
     generation,

@@ -43,6 +43,7 @@ describe('PUT an instance', () => {
       tags: ['blue', 'été'],
       metadata: { a: '1', '': 'empty key' },
       status: 'starting',
+      statusReason: 'loads its cache',
       ttlMs: 9_000,
     }
     const query = '?env=prod&zone=eu/1'
@@ -50,6 +51,15 @@ describe('PUT an instance', () => {
     expect(put.body).toMatchObject({ ...facts, env: 'prod', zone: 'eu/1', upSince: 0 })
     const got = await t.api(`GET ${A}${query}`)
     expect(got.body).toEqual({ ...put.body, lastRenewedAt: NOW })
+  })
+
+  test('omits the reason of the client while an operator overrides the status', async () => {
+    await using t = await setUpApp()
+    await t.api(`PUT ${A}`, { body: { addresses: [], status: 'down', statusReason: 'no disk' } })
+    const overridden = await t.api(`PATCH ${A}`, { body: { statusOverride: 'up' } })
+    expect(overridden.body).not.toHaveProperty('statusReason')
+    const lifted = await t.api(`PATCH ${A}`, { body: { statusOverride: null } })
+    expect(lifted.body).toMatchObject({ status: 'down', statusReason: 'no disk' })
   })
 
   test('returns 200 for a known instance, with a new content version only for new content', async () => {

@@ -8,6 +8,7 @@ import type { Instance, Protected } from '@rollcall/protocol'
 import {
   effectiveStatus,
   statusOverride,
+  statusReason,
   type ProtectionState,
   type ShownInstance,
 } from '../../instances/index.ts'
@@ -17,6 +18,7 @@ export function presentInstance(shown: ShownInstance, lastRenewedAtMs?: number):
   const { service, zone, id, record, revision, heldSinceMs, homeZone } = shown
   const { content, life } = record
   const override = statusOverride(record)
+  const reason = statusReason(record)
   return {
     service: service.name,
     env: service.env,
@@ -29,6 +31,7 @@ export function presentInstance(shown: ShownInstance, lastRenewedAtMs?: number):
     tags: [...content.tags],
     metadata: content.metadata,
     status: effectiveStatus(record),
+    ...(reason !== '' && { statusReason: reason }),
     ...(override !== undefined && { statusOverride: override }),
     ttlMs: content.ttlMs,
     registeredAt: content.registeredAtMs,

@@ -58,6 +58,7 @@ export const FACTS = {
     isValid: (value) => INSTANCE_STATUSES.some((status) => status === value),
   }),
   ttlMs: fact<number>({ absent: LIMITS.ttlDefaultMs, check: checkTtl, isValid: isTtl }),
+  statusReason: text('status reason characters', LIMITS.statusReasonMaxLength),
 }
 
 export type Facts = {

@@ -23,6 +23,7 @@ const content: fc.Arbitrary<Content> = fc
     ...parts,
     clientVersion: parts.contentVersion,
     // A node of the first release drops them from the same version.
+    statusReason: '',
     unknownFacts: isWhole ? ['new'] : [],
     hostname: `h ${text(parts.generation)} ${text(parts.contentVersion)}`,
     addresses: [],

@@ -80,6 +80,7 @@ export function contentOf(facts: Facts, version: Omit<Content, keyof Facts>): Co
     metadata: facts.metadata,
     status: facts.status,
     ttlMs: facts.ttlMs,
+    statusReason: facts.statusReason,
     generation: version.generation,
     contentVersion: version.contentVersion,
     clientVersion: version.clientVersion,
@@ -111,6 +112,11 @@ export function isLive(record: InstanceRecord): record is LiveRecord {
 /** The status for clients: the override, or else the status of the client. */
 export function effectiveStatus(record: LiveRecord): InstanceStatus {
   return statusOverride(record) ?? record.content.status
+}
+
+/** The reason for the status that clients see; empty if there is none. */
+export function statusReason(record: LiveRecord): string {
+  return statusOverride(record) === undefined ? record.content.statusReason : ''
 }
 
 /** The status that an operator has set, if any. */

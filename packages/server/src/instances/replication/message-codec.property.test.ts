@@ -49,6 +49,7 @@ const unpatched = plain({
   metadata: fc.dictionary(text, text, { noNullPrototype: true }),
   status,
   ttlMs: fc.integer({ min: 9_000, max: 86_400_000 }),
+  statusReason: text,
 })
 /** Without -0, which JSON writes as 0. */
 const written = fc.jsonValue().map((value): unknown => JSON.parse(JSON.stringify(value)))

@@ -23,6 +23,7 @@ const CONTENT: Content = {
   clientVersion: { at: 9, by: N1 },
   registeredAtMs: 1,
   upSinceMs: 1,
+  statusReason: '',
   unknownFacts: [],
   hostname: 'h',
   addresses: ['http://h:80'],

@@ -46,6 +46,7 @@ const content: fc.Arbitrary<Content> = fc
       clientVersion && clientVersion.at !== each.contentVersion.at
         ? clientVersion
         : each.contentVersion,
+    statusReason: '',
     unknownFacts: [],
   }))
 const place = fc.record({ env: name, service: name, zone: name })

@@ -24,6 +24,7 @@ test('loads the instances of the first release, and writes them in the same form
         metadata: { Team: 'Größe "x"', zone: 'a' },
         status: 'down',
         ttlMs: 120_000,
+        statusReason: '',
         unknownFacts: [],
       },
     },

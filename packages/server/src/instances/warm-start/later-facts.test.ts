@@ -38,6 +38,13 @@ test('facts of a newer release survive a restart, and the first release can read
   expect(next.entry({ id: 'b' })?.record.content?.unknownFacts).toEqual([])
 })
 
+test('the reason for a status survives a restart', async () => {
+  const { node, restart } = await setUpNewer()
+  node.register('a', 'web', { status: 'down', statusReason: 'no database' })
+  await node.stop()
+  expect((await restart()).entry()?.record.content?.statusReason).toBe('no database')
+})
+
 test('ignores facts for another version of the content', async () => {
   const { node, path, restart } = await setUpNewer()
   const older = readFileSync(path('instances-later-facts.ndjson'))
