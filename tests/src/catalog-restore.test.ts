@@ -173,7 +173,7 @@ test('moves a catalog from LMDB into memory and back with the command line', asy
   const [from = '', to = ''] = files
   const cli = async (...args: string[]) => {
     const result = await runCli(args)
-    expect(result).toMatchObject({ code: 0 })
+    expect(result.code === 0 || result.stderr).toBe(true)
     return result.stdout
   }
   expect(await cli('backup', from, '--server', first.url)).toMatch(/^Saved 3000 keys/)

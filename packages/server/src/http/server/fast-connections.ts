@@ -74,7 +74,7 @@ export class FastConnections {
       const answer = this.#answerTo(chunk)
       if (answer === undefined) {
         leave()
-        socket.pause().unshift(chunk)
+        putBack(socket, chunk)
         handOver(chunk)
         return
       }
@@ -99,6 +99,16 @@ export class FastConnections {
   cutOff(): void {
     for (const socket of this.#served.keys()) socket.destroy()
   }
+}
+
+/**
+ * Leaves all unread bytes in the socket as one chunk. Node's parser reads from the system directly:
+ * if it paused between two buffered chunks, newer bytes could overtake the second.
+ */
+function putBack(socket: Socket, chunk: Buffer): void {
+  socket.pause()
+  const hasMore = socket.readableLength > 0
+  socket.unshift(hasMore ? Buffer.concat([chunk, socket.read() as Buffer]) : chunk)
 }
 
 /** Closes a connection after its pending answer. */
