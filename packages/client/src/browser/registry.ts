@@ -9,6 +9,7 @@ import { DEFAULT_TIMEOUT_MS } from '../common-client.ts'
 import type { Filters } from '../paths.ts'
 import { checkConnectOptions, type CommonConnectOptions } from '../registry/connect-options.ts'
 import { consoleLog } from '../registry/console-log.ts'
+import { plainAttempt } from '../registry/http-attempt.ts'
 import type { Service } from '../registry/service.ts'
 import { Services, type ServicesOptions } from '../registry/services.ts'
 import { RollcallClient } from './client.ts'
@@ -30,7 +31,7 @@ export class Registry implements AsyncDisposable {
 
   constructor(options: ServicesOptions & { readonly client: RollcallClient }) {
     this.client = options.client
-    this.#services = new Services(options)
+    this.#services = new Services({ ...options, attempt: plainAttempt })
   }
 
   /** Follows a service. Services with the same filters share their connections. */

@@ -53,21 +53,41 @@ test('prefers the own zone, and instances that are renewed', () => {
 test('skips an instance after a failure, longer after each, and at once again when it works', () => {
   const { balancer, shares } = setUp()
   const isSkipped = (nowMs: number) => shares([a, b], nowMs)['a'] === undefined
-  balancer.failed(a, 0)
+  balancer.failed(a, 0, 0)
   expect([isSkipped(999), isSkipped(1_000)]).toEqual([true, false])
-  balancer.failed(a, 1_000)
+  balancer.failed(a, 1_000, 1_000)
   expect([isSkipped(2_999), isSkipped(3_000)]).toEqual([true, false])
-  for (let nowMs = 3_000; nowMs < 13_000; nowMs += 1_000) balancer.failed(a, nowMs)
-  expect([isSkipped(71_999), isSkipped(72_000)]).toEqual([true, false])
-  balancer.failed(a, 72_000)
-  balancer.worked(a)
-  expect(isSkipped(72_000)).toBe(false)
+  for (const nowMs of [3_000, 7_000, 15_000, 31_000, 63_000]) balancer.failed(a, nowMs, nowMs)
+  expect([isSkipped(122_999), isSkipped(123_000)]).toEqual([true, false])
+  balancer.failed(a, 123_000, 123_000)
+  balancer.worked(a, 123_000)
+  expect(isSkipped(123_000)).toBe(false)
+})
+
+test('counts the failures of one burst once, however late they are reported', () => {
+  const { balancer, shares } = setUp()
+  for (let atMs = 0; atMs < 300; atMs += 10) balancer.failed(a, atMs, atMs)
+  balancer.failed(a, 0, 5_000)
+  expect(shares([a, b], 5_000)['a']).toBeGreaterThan(400)
+})
+
+test('ignores the success of a request that is older than the failure', () => {
+  const { balancer, shares } = setUp()
+  balancer.failed(a, 50, 100)
+  balancer.worked(a, 0)
+  expect(shares([a, b], 200)).toEqual({ b: 1_000 })
+})
+
+test('prefers an instance that the request has not tried', () => {
+  const balancer = new Balancer({ random: () => 0 })
+  expect(balancer.choose([a, b], 0, [a])).toBe(b)
+  expect(balancer.choose([a, b], 0, [a, b])).toBe(a)
 })
 
 test('uses all instances if all have failed', () => {
   const { balancer, shares } = setUp()
-  balancer.failed(a, 0)
-  balancer.failed(b, 0)
+  balancer.failed(a, 0, 0)
+  balancer.failed(b, 0, 0)
   expect(Object.keys(shares([a, b])).sort()).toEqual(['a', 'b'])
 })
 

@@ -18,6 +18,8 @@ const FORGIVE_AFTER_MS = 120_000
 interface Failures {
   readonly count: number
   readonly lastMs: number
+  /** A request is finding out whether the instance has recovered. */
+  isOnTrial: boolean
 }
 
 export interface BalancerOptions {
@@ -36,10 +38,18 @@ export class Balancer {
     this.#options = options
   }
 
-  /** Returns undefined if no instance is up. */
-  choose(instances: Iterable<Instance>, nowMs: number): Instance | undefined {
+  /** Returns undefined if no instance is up. `tried`: the instances that have failed this request. */
+  choose(
+    instances: Iterable<Instance>,
+    nowMs: number,
+    tried: readonly Instance[] = [],
+  ): Instance | undefined {
     const all = [...instances]
     let usable = all.filter(({ status }) => status === 'up')
+    usable = preferred(
+      usable,
+      (instance) => !tried.some((each) => placeOf(each) === placeOf(instance)),
+    )
     // If all have failed, all are used: the fault may be at the caller.
     usable = preferred(usable, (instance) => !this.#isSkipped(instance, nowMs))
     const { zone, spillBelow = SPILL_BELOW } = this.#options
@@ -55,24 +65,42 @@ export class Balancer {
     return this.#byWeight(spills ? usable : preferred(usable, isNear))
   }
 
-  /** Skips the instance for a while: longer with each failure. */
-  failed(instance: Instance, nowMs: number): void {
+  /**
+   * Reports a request whose outcome will be known. If the instance has failed before, it is skipped
+   * until the returned function is called, so that a hung instance delays only one request.
+   */
+  trying(instance: Instance): () => void {
+    const failures = this.#failures.get(placeOf(instance))
+    if (!failures || failures.isOnTrial) return () => {}
+    failures.isOnTrial = true
+    return () => {
+      failures.isOnTrial = false
+    }
+  }
+
+  /**
+   * Skips the instance for a while: longer with each failure. Requests that started before the end of
+   * that time belong to the failure that is already counted.
+   */
+  failed(instance: Instance, startedMs: number, nowMs: number): void {
     const place = placeOf(instance)
     const before = this.#recent(place, nowMs)
+    if (before && startedMs < skippedUntilMs(before)) return
     this.#failures.delete(place)
-    this.#failures.set(place, { count: (before?.count ?? 0) + 1, lastMs: nowMs })
+    this.#failures.set(place, { count: (before?.count ?? 0) + 1, lastMs: nowMs, isOnTrial: false })
     this.#forget(nowMs)
   }
 
-  worked(instance: Instance): void {
-    this.#failures.delete(placeOf(instance))
+  /** Uses the instance again, unless it has failed since the request started. */
+  worked(instance: Instance, startedMs: number): void {
+    const place = placeOf(instance)
+    const failures = this.#failures.get(place)
+    if (failures && startedMs >= failures.lastMs) this.#failures.delete(place)
   }
 
   #isSkipped(instance: Instance, nowMs: number): boolean {
     const failures = this.#recent(placeOf(instance), nowMs)
-    if (!failures) return false
-    const skipMs = Math.min(SKIP_FIRST_MS * 2 ** (failures.count - 1), SKIP_MAX_MS)
-    return nowMs < failures.lastMs + skipMs
+    return failures !== undefined && (failures.isOnTrial || nowMs < skippedUntilMs(failures))
   }
 
   #recent(place: string, nowMs: number): Failures | undefined {
@@ -93,6 +121,10 @@ export class Balancer {
     let left = this.#options.random() * total
     return instances.find(({ weight }) => (left -= weight) < 0) ?? instances[0]
   }
+}
+
+function skippedUntilMs({ count, lastMs }: Failures): number {
+  return lastMs + Math.min(SKIP_FIRST_MS * 2 ** (count - 1), SKIP_MAX_MS)
 }
 
 /** Returns the instances that fulfil the condition, or all if none does. */

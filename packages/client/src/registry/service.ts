@@ -9,10 +9,15 @@ import { RegistryError, type Instance } from '@rollcall/protocol'
 import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
 import { placeOf } from '../missing-instances.ts'
 import type { Balancer } from './balancer.ts'
+import {
+  attemptInNode,
+  hasStream,
+  httpAddress,
+  isRepeatable,
+  type Attempt,
+} from './http-attempt.ts'
 import type { ServiceEvent, SharedWatches } from './shared-watches.ts'
 
-/** Methods that may be sent again, to another instance. */
-const REPEATABLE = new Set(['GET', 'HEAD', 'OPTIONS', 'PUT', 'DELETE'])
 const ATTEMPTS_MAX = 3
 /** The instance or the way to it is broken, not the request. */
 const BROKEN_STATUS = new Set([502, 503, 504])
@@ -37,6 +42,8 @@ export interface ServiceOptions {
   readonly timeoutMs: number
   /** Ends the watches. */
   readonly closing: AbortSignal
+  /** Sends one request to an instance. Default: as Node.js does. */
+  readonly attempt?: (url: string, init: RequestInit) => Promise<Attempt>
 }
 
 /**
@@ -70,42 +77,38 @@ export class Service {
   async pick(): Promise<Picked> {
     await this.#listed()
     const { balancer, clock } = this.#options
-    const instance = balancer.choose(this.#instances.values(), clock.monotonicMs())
-    const [address] = instance?.addresses ?? []
-    if (instance === undefined || address === undefined) throw this.#noneUp()
+    const { address, instance } = this.#choose(({ addresses }) => addresses[0], [])
+    const pickedMs = clock.monotonicMs()
     return {
       address,
       instance,
       failed: () => {
-        balancer.failed(instance, clock.monotonicMs())
+        balancer.failed(instance, pickedMs, clock.monotonicMs())
       },
     }
   }
 
   /**
-   * Like the global `fetch`, with a path on an instance of the service. If an instance cannot be
-   * reached or answers 502, 503 or 504, a request that may be repeated goes to another one.
+   * Like the global `fetch`, with a path on an instance of the service. A request goes to another
+   * instance if no connection was made. If it may be repeated, it also does so after a broken
+   * connection, and after 502, 503 or 504.
    */
   async fetch(path: string, init: RequestInit = {}): Promise<Response> {
-    const isRepeatable =
-      REPEATABLE.has(init.method?.toUpperCase() ?? 'GET') && !(init.body instanceof ReadableStream)
-    for (let attempt = 1; ; attempt += 1) {
-      const isLast = !isRepeatable || attempt === ATTEMPTS_MAX
-      const { address, instance, failed } = await this.pick()
-      try {
-        const response = await fetch(address.replace(/\/$/, '') + path.replace(/^\/?/, '/'), init)
-        if (!BROKEN_STATUS.has(response.status)) {
-          this.#options.balancer.worked(instance)
-          return response
-        }
-        failed()
-        if (isLast) return response
-        await response.body?.cancel()
-      } catch (error) {
-        if (init.signal?.aborted === true) throw error
-        failed()
-        if (isLast) throw error
-      }
+    const calledMs = this.#options.clock.monotonicMs()
+    await this.#listed(init.signal ?? undefined)
+    const tried: Instance[] = []
+    for (;;) {
+      init.signal?.throwIfAborted()
+      const { address, instance } = this.#choose(httpAddress, tried)
+      tried.push(instance)
+      const url = address.replace(/\/$/, '') + path.replace(/^\/?/, '/')
+      const attempt = await this.#send(instance, { url, init, calledMs })
+      const isLast = tried.length === ATTEMPTS_MAX || !mayRetry(attempt, init)
+      if (attempt.kind === 'answered') {
+        if (isLast) return attempt.response
+        // The body of an answer that is discarded may be broken too.
+        await attempt.response.body?.cancel().catch(() => {})
+      } else if (isLast) throw attempt.error
     }
   }
 
@@ -127,13 +130,44 @@ export class Service {
     }
   }
 
-  async #listed(): Promise<void> {
+  #choose(
+    addressOf: (instance: Instance) => string | undefined,
+    tried: readonly Instance[],
+  ): Omit<Picked, 'failed'> {
+    const { balancer, clock } = this.#options
+    const addressed = [...this.#instances.values()].filter((each) => addressOf(each) !== undefined)
+    const instance = balancer.choose(addressed, clock.monotonicMs(), tried)
+    const address = instance && addressOf(instance)
+    if (instance === undefined || address === undefined) throw this.#noneUsable()
+    return { address, instance }
+  }
+
+  /** Makes one attempt, and reports its outcome to the balancer. */
+  async #send(instance: Instance, { url, init, calledMs }: Outgoing): Promise<Attempt> {
+    const { balancer, clock, attempt: send = attemptInNode } = this.#options
+    const startedMs = clock.monotonicMs()
+    const endTrial = balancer.trying(instance)
+    const attempt = await send(url, init)
+    endTrial()
+    const nowMs = clock.monotonicMs()
+    // An instance is not to blame for a timeout that was mostly used up before its turn.
+    const wasLate = attempt.kind === 'timed_out' && startedMs - calledMs > nowMs - startedMs
+    if (attempt.kind === 'withdrawn' || wasLate) return attempt
+    if (isFailure(attempt)) balancer.failed(instance, startedMs, nowMs)
+    else balancer.worked(instance, startedMs)
+    return attempt
+  }
+
+  async #listed(signal?: AbortSignal): Promise<void> {
     const { clock, timeoutMs } = this.#options
-    const limit = new LinkedSignal()
+    const limit = new LinkedSignal(signal)
     const message = `No registry server returned the instances of "${this.name}" within ${timeoutMs} ms.`
     limit.limit(clock, timeoutMs, new RegistryError('unavailable', message))
     try {
       await limit.race(this.#follow())
+    } catch (error) {
+      signal?.throwIfAborted()
+      throw error
     } finally {
       limit.release()
     }
@@ -177,12 +211,32 @@ export class Service {
     this.#options.log.error({ service: this.name, reason }, message)
   }
 
-  #noneUp(): RegistryError {
+  #noneUsable(): RegistryError {
+    const { name } = this
     const count = this.#instances.size
     const found = count === 0 ? 'is registered' : `of ${count} is up`
-    const message = `No instance of "${this.name}" ${found}; "rollcall explain ${this.name}" shows why.`
-    return new RegistryError('service_not_found', message, { details: { service: this.name } })
+    const up = [...this.#instances.values()].find(({ status }) => status === 'up')
+    const message = up
+      ? `No instance of "${name}" that is up has an address for this call; "${up.id}" has ${up.addresses.join(', ') || 'none'}. Register one such as http://10.0.0.5:8080.`
+      : `No instance of "${name}" ${found}; "rollcall explain ${name}" shows why.`
+    return new RegistryError('service_not_found', message, { details: { service: name } })
   }
+}
+
+interface Outgoing {
+  readonly url: string
+  readonly init: RequestInit
+  /** When the caller made the request, monotonic. */
+  readonly calledMs: number
+}
+
+function isFailure(attempt: Attempt): boolean {
+  return attempt.kind !== 'answered' || BROKEN_STATUS.has(attempt.response.status)
+}
+
+function mayRetry(attempt: Attempt, init: RequestInit): boolean {
+  if (attempt.kind === 'withdrawn' || attempt.kind === 'timed_out' || hasStream(init)) return false
+  return attempt.kind === 'unsent' || (isFailure(attempt) && isRepeatable(init))
 }
 
 function after(
