@@ -7,11 +7,12 @@
 import type { Registrar, Registration } from '@rollcall/client'
 import type { RegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
-import { lookAtLines, reportLines } from './report.ts'
+import { lookAtLines, reportLines, type FormatTable } from './report.ts'
 import type { Changes } from './self-registration.ts'
 
 export interface AnnouncerOptions {
   readonly print: (line: string) => void
+  readonly table: FormatTable
   readonly log: Logger
   /** The registry node to point at. */
   readonly lookAt: string
@@ -28,7 +29,7 @@ export class Announcer {
 
   /** Prints changes: the first as a table, after the registry has confirmed it. */
   changes({ survey, appeared, gone }: Changes, registrar: Pick<Registrar, 'settled'>): void {
-    const { print, log, lookAt } = this.#options
+    const { print, table, log, lookAt } = this.#options
     if (!this.#isFirst) {
       for (const registration of appeared) print(`+ ${briefly(registration)}`)
       for (const registration of gone) print(`- ${briefly(registration)}`)
@@ -37,7 +38,7 @@ export class Announcer {
     this.#isFirst = false
     registrar.settled().then(
       () => {
-        for (const line of reportLines(survey, appeared)) print(line)
+        for (const line of reportLines(survey, appeared, table)) print(line)
         for (const line of ['', ...lookAtLines(lookAt)]) print(line)
       },
       () => {

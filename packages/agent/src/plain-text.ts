@@ -27,8 +27,3 @@ export function cutToBytes(text: string, maxBytes: number): string {
   }
   return cut + ELLIPSIS
 }
-
-/** Shortens a text to `maxLength` characters. Marks the end with `…`. */
-export function cutToLength(text: string, maxLength: number): string {
-  return text.length <= maxLength ? text : text.slice(0, maxLength - 1) + ELLIPSIS
-}

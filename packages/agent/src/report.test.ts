@@ -4,7 +4,9 @@ import { lookAtLines, reportLines } from './report.ts'
 import { socketOn, surveyOf } from './testing/surveys.ts'
 
 function report(survey: Survey) {
-  return reportLines(survey, registrationsOf(survey))
+  return reportLines(survey, registrationsOf(survey), (headings, rows) =>
+    [headings, ...rows].map((cells) => cells.join('|')),
+  )
 }
 
 test('shows the machine, and its services in columns', () => {
@@ -16,9 +18,9 @@ test('shows the machine, and its services in columns', () => {
     'box: 4 cores, 8.0 GiB memory, Debian GNU/Linux 12 (bookworm), kernel 6.1.0 x64',
     'Addresses: 192.0.2.5, 2001:db8::5',
     '',
-    'SERVICE  INSTANCE  BIND       PID  USER  COMMAND',
-    'nginx    box:80    0.0.0.0    7    root  nginx: master',
-    `api      box:8080  127.0.0.1  100  www   /opt/api ${'x'.repeat(50)}…`,
+    'SERVICE|INSTANCE|BIND|PID|USER|COMMAND',
+    'nginx|box:80|0.0.0.0|7|root|nginx: master',
+    `api|box:8080|127.0.0.1|100|www|/opt/api ${'x'.repeat(80)}`,
   ])
 })
 

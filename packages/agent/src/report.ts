@@ -5,17 +5,24 @@
  */
 
 import type { Registration } from '@rollcall/client'
-import { cutToLength } from './plain-text.ts'
 import type { Survey } from './registrations.ts'
 
 const HEADINGS = ['SERVICE', 'INSTANCE', 'BIND', 'PID', 'USER', 'COMMAND']
 const ROWS_MAX = 25
-const COLUMN_MAX_LENGTH = 32
-const COMMAND_MAX_LENGTH = 60
 const BYTES_PER_GIB = 2 ** 30
 
+/** Formats rows under headings, as lines that fit the output. */
+export type FormatTable = (
+  headings: readonly string[],
+  rows: readonly (readonly string[])[],
+) => readonly string[]
+
 /** Returns the facts of the machine, then a line for each service. */
-export function reportLines(survey: Survey, registrations: readonly Registration[]): string[] {
+export function reportLines(
+  survey: Survey,
+  registrations: readonly Registration[],
+  table: FormatTable,
+): string[] {
   const { machine, scan } = survey
   const [, ...services] = registrations
   const memory = (machine.memoryBytes / BYTES_PER_GIB).toFixed(1)
@@ -24,7 +31,7 @@ export function reportLines(survey: Survey, registrations: readonly Registration
       `kernel ${machine.kernel} ${machine.arch}`,
     `Addresses: ${machine.addresses.join(', ')}`,
     '',
-    ...table([HEADINGS, ...services.slice(0, ROWS_MAX).map((service) => row(service))]),
+    ...table(HEADINGS, services.slice(0, ROWS_MAX).map(row)),
     ...(services.length > ROWS_MAX ? [`… and ${services.length - ROWS_MAX} more`] : []),
     ...leftOut(scan),
   ]
@@ -49,18 +56,5 @@ function leftOut({ readable, withoutProcess }: Survey['scan']): string[] {
 
 function row({ service, id, body }: Registration): string[] {
   const { bind = '', pid = '', user = '', command = '' } = body.metadata ?? {}
-  const short = [service, id, bind, pid, user].map((cell) => cutToLength(cell, COLUMN_MAX_LENGTH))
-  return [...short, cutToLength(command, COMMAND_MAX_LENGTH)]
-}
-
-function table(rows: readonly (readonly string[])[]): string[] {
-  const widths = HEADINGS.map((_, column) =>
-    Math.max(...rows.map((cells) => cells[column]?.length ?? 0)),
-  )
-  return rows.map((cells) =>
-    cells
-      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  )
+  return [service, id, bind, pid, user, command]
 }

@@ -19,6 +19,7 @@ function startAgent(registry: RegistryStandIn) {
     hostname: 'box',
     signal: stopping.signal,
     print: (line) => lines.push(line),
+    table: (_, rows) => rows.map((cells) => cells.join(' ')),
   })
   const stop = () => {
     stopping.abort()
@@ -99,6 +100,7 @@ test('a registry that never answers does not delay the stop', async () => {
     servers: [`http://127.0.0.1:${silent.port}`],
     signal: stopping.signal,
     print: () => {},
+    table: () => [],
   })
   await connected
   stopping.abort()

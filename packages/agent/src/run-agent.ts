@@ -17,6 +17,7 @@ import {
   type Random,
 } from '@rollcall/runtime'
 import { Announcer } from './announcer.ts'
+import type { FormatTable } from './report.ts'
 import { SelfRegistration } from './self-registration.ts'
 import { machineSurveyor } from './surveyor.ts'
 
@@ -31,6 +32,7 @@ export interface AgentOptions {
   readonly signal: AbortSignal
   /** Prints one line for the user. */
   readonly print: (line: string) => void
+  readonly table: FormatTable
   readonly log?: Logger
   readonly clock?: Clock
   readonly random?: Random
@@ -77,7 +79,12 @@ export async function runAgent(options: AgentOptions): Promise<void> {
   const breathe = async () => {
     await clock.sleep(0, signal)
   }
-  const announcer = new Announcer({ print: options.print, log, lookAt: servers[0] ?? '' })
+  const announcer = new Announcer({
+    print: options.print,
+    table: options.table,
+    log,
+    lookAt: servers[0] ?? '',
+  })
   const registrar: Registrar = new Registrar({
     client,
     log,

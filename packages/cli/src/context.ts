@@ -46,6 +46,8 @@ export interface Context {
 export interface CommandContext extends Context {
   /** The words after `--`: a program to run, with its arguments. */
   readonly program: readonly string[]
+  /** Prints a sentence on stderr about an option that has no effect; as JSON with `--json`. */
+  readonly warn: (sentence: string) => void
   /** Sets the exit code of a command that neither succeeds nor throws. */
   readonly exitWith: (code: number) => void
 }

@@ -20,6 +20,20 @@ export function parseDuration(text: string, what: string): number {
   return Number(count) * perUnit
 }
 
+/** Returns a warning for a duration without a unit. `start` is what precedes it, such as `--ttl `. */
+export function unitWarning(text: string, start: string): string | undefined {
+  const ms = /^\d{1,12}$/.test(text) ? Number(text) : 0
+  if (ms === 0) return undefined
+  const meaning = `${start}${text} means ${ms} ms, since it has no unit.`
+  if (ms < 1_000) return `${meaning} For seconds, write ${ms}s; otherwise ${ms}ms.`
+  return `${meaning} Write ${durationText(ms)} for that time, or ${ms}s for seconds.`
+}
+
+/** Formats a duration as an option accepts it. */
+export function durationText(ms: number): string {
+  return formatDuration(ms).replace(' ', '')
+}
+
 /** Formats a duration in the largest unit that gives a whole number. */
 export function formatDuration(ms: number): string {
   if (ms % 60_000 === 0 && ms > 0) return `${ms / 60_000} m`

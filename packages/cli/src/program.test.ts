@@ -16,13 +16,6 @@ test('rejects an unknown option and suggests the nearest', async () => {
   expect(err).toEqual(["Unknown option '--prefx'. Did you mean --prefix?"])
 })
 
-test('rejects an option before its command and says where it belongs', async () => {
-  const { code, err } = await run(['--prefix', 'a', 'services'])
-
-  expect(code).toBe(2)
-  expect(err).toEqual(["Unknown option '--prefix'. Options follow the command."])
-})
-
 test.each([
   [['cancel', 'orders'], "Missing required argument 'id'."],
   [['services', 'orders'], /^Too many arguments for 'services'/],

@@ -2,9 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { serverArguments } from './raftd.ts'
+import { serverArguments as translate } from './raftd.ts'
 
 const words = (line: string) => line.split(' ')
+const serverArguments = (args: readonly string[]) => translate(args, () => {})
 
 test('translates the command lines of the original', () => {
   const first = words('-id node01 -haddr 127.0.0.1:8001 -raddr 127.0.0.1:8101 ./n1')
@@ -42,4 +43,13 @@ test('rejects a folder with data of the original, and no other', () => {
   } finally {
     rmSync(folder, { recursive: true })
   }
+})
+
+test('warns about -bind, and about a flag with two values', () => {
+  const warnings: string[] = []
+  translate(words('-bind 7 -id a -id b -haddr :1 -haddr :1 ./n'), (one) => warnings.push(one))
+  expect(warnings).toEqual([
+    expect.stringMatching(/^-bind has no effect/),
+    expect.stringMatching(/^-id is given more than once/),
+  ])
 })

@@ -26,8 +26,11 @@ const IGNORED = 'bind'
 const DEFAULTS = { haddr: '127.0.0.1:7200', raddr: '127.0.0.1:8200' }
 
 /** Translates the arguments. Throws `invalid_argument`, also if the folder belongs to the original. */
-export function serverArguments(args: readonly string[]): readonly string[] {
-  const values = new Map<string, string>(Object.entries(DEFAULTS))
+export function serverArguments(
+  args: readonly string[],
+  warn: (sentence: string) => void,
+): readonly string[] {
+  const values = new Map<string, string>()
   const left = [...args]
   let folder = left.shift()
   for (; folder?.startsWith('-') === true; folder = left.shift()) {
@@ -35,15 +38,20 @@ export function serverArguments(args: readonly string[]): readonly string[] {
     if (!Object.hasOwn(OPTIONS, name) && name !== IGNORED)
       throw wrong(`There is no flag ${folder}.`)
     if (value === undefined) throw wrong(`${folder} needs a value.`)
+    if (name === IGNORED) warn(`-${name} has no effect: Rollcall numbers its leases without it.`)
+    else if ((values.get(name) ?? value) !== value)
+      warn(`-${name} is given more than once; only the last value counts.`)
     values.set(name, value)
   }
   if (folder === undefined) throw wrong('The data folder is missing.')
   if (left.length > 0) throw wrong(`After the data folder follows "${left[0] ?? ''}".`)
   refuseOriginal(folder)
-  const options = [...values].flatMap(([name, value]) => {
-    const option = OPTIONS[name]
-    return option === undefined || value === '' ? [] : [option, withHost(value)]
-  })
+  const options = [...new Map([...Object.entries(DEFAULTS), ...values])].flatMap(
+    ([name, value]) => {
+      const option = OPTIONS[name]
+      return option === undefined || value === '' ? [] : [option, withHost(value)]
+    },
+  )
   return ['server', ...options, '--data', folder]
 }
 

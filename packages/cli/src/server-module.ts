@@ -22,22 +22,30 @@ export interface ServerOption {
   readonly env: string
 }
 
+export interface ServerSources {
+  readonly flags: ServerFlags
+  readonly env: Environment
+  /** Receives a sentence for each option that has no effect. */
+  readonly warn: (sentence: string) => void
+}
+
+export interface RunOptions extends ServerSources {
+  readonly stdout: (line: string) => void
+  /** Receives the token of the node, if it has one, before it listens. */
+  readonly onToken?: (token: string) => void
+  readonly signal: AbortSignal
+}
+
 export interface ServerModule {
   readonly serverOptions: readonly ServerOption[]
   /** Runs a node until `signal` aborts; resolves to the exit code. */
-  runServer(options: {
-    flags: ServerFlags
-    env: Environment
-    stdout: (line: string) => void
-    signal: AbortSignal
-  }): Promise<number>
+  runServer(options: RunOptions): Promise<number>
   /** Formats the configuration that a node with these options would have. */
-  printConfig(options: { flags: ServerFlags; env: Environment; json: boolean }): Promise<string>
+  printConfig(options: ServerSources & { readonly json: boolean }): Promise<string>
   /** Checks that configuration and this machine. */
-  checkConfig(options: {
-    flags: ServerFlags
-    env: Environment
-  }): Promise<{ checks: readonly string[]; risks: readonly Risk[] }>
+  checkConfig(
+    options: ServerSources,
+  ): Promise<{ checks: readonly string[]; risks: readonly Risk[] }>
 }
 
 export async function loadServer(): Promise<ServerModule> {

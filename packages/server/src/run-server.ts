@@ -24,16 +24,21 @@ import { checkedOf, type Checked } from './node/checks/findings.ts'
 import { findOwn } from './node/doctor.ts'
 import { RegistryNode } from './node/node.ts'
 import { endsInTime } from './node/stop-deadline.ts'
+import { unusedOptions } from './node/unused-options.ts'
 import { createLog, logLibraryOutput } from './telemetry/index.ts'
 
 export interface CommandSources {
   /** The flags of the command line, by the names of the options in camel case. */
   readonly flags: Flags
   readonly env: Environment
+  /** Receives a sentence for each option that has no effect. */
+  readonly warn?: (sentence: string) => void
 }
 
 export interface RunServerOptions extends CommandSources {
   readonly stdout: (line: string) => void
+  /** Receives the token that clients of the node need, from whichever source it comes. */
+  readonly onToken?: (token: string) => void
   /** Aborting stops the node. */
   readonly signal: AbortSignal
 }
@@ -49,6 +54,7 @@ const STOP_WITHIN_MS = 10_000
 export async function runServer(options: RunServerOptions): Promise<number> {
   const { signal } = options
   const { config } = load(options)
+  if (config.token !== undefined) options.onToken?.(config.token)
   const log = createLog({ level: config.logLevel })
   using _ = logLibraryOutput(log)
   let isAnnounced = false
@@ -123,6 +129,8 @@ export const serverOptions: readonly ServerOption[] = [
   }),
 ]
 
-function load({ flags, env }: CommandSources): LoadedConfig {
-  return loadConfig({ flags, env, readFile: readConfigFile, hostname: hostname() })
+function load({ flags, env, warn }: CommandSources): LoadedConfig {
+  const loaded = loadConfig({ flags, env, readFile: readConfigFile, hostname: hostname() })
+  for (const sentence of unusedOptions(loaded)) warn?.(sentence)
+  return loaded
 }

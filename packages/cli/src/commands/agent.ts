@@ -13,6 +13,7 @@ import {
 } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { lineLog } from '../line-log.ts'
+import { tableLines } from '../output.ts'
 
 interface AgentFlags extends RegistryFlags {
   readonly publishArguments?: true
@@ -36,6 +37,7 @@ export function addAgent(program: Command, context: CommandContext): void {
       withArguments: flags.publishArguments ?? isOn(env, 'ROLLCALL_PUBLISH_ARGUMENTS'),
       signal: lifetime.signal,
       print: io.out,
+      table: (headings, rows) => tableLines(headings, rows, io),
       log: lineLog(io, { json: false }),
     })
   })

@@ -33,6 +33,7 @@ export function addBackup(program: Command, context: CommandContext): void {
 
 /** The reader may receive part of a backup before an error; the exit code shows that it is incomplete. */
 async function toOutput(flags: ClientFlags, context: CommandContext): Promise<void> {
+  if (flags.json) context.warn('--json does not change a backup on standard output, only errors.')
   await using connection = await connect(flags, context)
   using lifetime = context.openLifetime()
   const { signal } = lifetime

@@ -9,12 +9,18 @@ import { connect, withClientOptions, type ClientFlags } from '../client-options.
 import type { CommandContext } from '../context.ts'
 import { jsonLine } from '../output.ts'
 
+const HELP = `
+A client that still runs registers its instance again at its next renewal. To keep traffic away
+from such an instance, use "rollcall drain".`
+
 export function addCancel(program: Command, context: CommandContext): void {
   const command = program
     .command('cancel')
-    .description('cancel an instance')
+    .alias('deregister')
+    .description('remove an instance from its service')
     .argument('<service>')
     .argument('<id>')
+    .addHelpText('after', HELP)
   withClientOptions(command).action(async (service: string, id: string, flags: ClientFlags) => {
     await using connection = await connect(flags, context)
     await connection.client.cancel({ service, id })

@@ -66,6 +66,10 @@ async function examine(flags: DoctorFlags, context: CommandContext): Promise<Exa
   const { ROLLCALL_DATA: data, ROLLCALL_CONFIG: config } = context.env
   const isGiven = Boolean(flags.data ?? flags.config ?? data ?? config)
   const isSilent = nodes.every(({ risks }) => risks.some(({ check }) => check === ANSWER))
+  for (const name of ['data', 'config'] as const) {
+    if (isSilent || flags[name] === undefined) continue
+    context.warn(`--${name} has no effect, since a node answers and checks its own configuration.`)
+  }
   return isGiven && isSilent ? [...nodes, await examineConfig(flags, context)] : nodes
 }
 
@@ -77,6 +81,7 @@ async function examineConfig(
   const { checks, risks } = await server.checkConfig({
     flags: { data, config },
     env: environmentOf(context),
+    warn: context.warn,
   })
   return { checks, risks: risks.map((risk) => ({ node: null, ...risk })) }
 }

@@ -33,6 +33,9 @@ export function addExplain(program: Command, context: CommandContext): void {
       if (times && id !== undefined) {
         throw invalidArgument('--at and --since explain a whole service; omit the id.')
       }
+      if (times && flags.zone !== undefined) {
+        context.warn('--zone has no effect with --at or --since, which explain all zones together.')
+      }
       await using connection = await connect(flags, context)
       const { client, json } = connection
       const answer = times

@@ -18,7 +18,13 @@ async function setUp() {
     ...s,
     leaders,
     lead: (body: string, ...options: string[]) =>
-      s.begin(['leader', 'job', '--ttl', '60s', ...options, ...s.script(body)]),
+      s.begin([
+        'leader',
+        'job',
+        ...(options.includes('--ttl') ? [] : ['--ttl', '60s']),
+        ...options,
+        ...s.script(body),
+      ]),
     untilCandidates: (count: number) =>
       until(
         `${count} campaign`,

@@ -26,8 +26,7 @@ export function addRecover(list: Command, context: CommandContext): void {
     .command('recover')
     .description('continue the catalog with one node after a majority of its members is lost')
     .option('--force', 'do it; without this option, the command only prints the consequences')
-  withClientOptions(recover).action(async (_flags: ClientFlags, command: Command) => {
-    const flags = command.optsWithGlobals<ClientFlags & { readonly force?: boolean }>()
+  withClientOptions(recover).action(async (flags: ClientFlags & { readonly force?: true }) => {
     if (flags.force !== true) throw new RegistryError('invalid_argument', CONSEQUENCES.join('\n'))
     await using connection = await connect(flags, context)
     await connection.client.recoverCatalog()

@@ -41,9 +41,8 @@ export function addMembers(program: Command, context: CommandContext): void {
     .command('remove')
     .description('remove a node that will not return to the cluster')
     .argument('<id>')
-  withClientOptions(remove).action(async (id: string, _flags: ClientFlags, command: Command) => {
-    // Commander assigns options before `remove` to `members`.
-    await using connection = await connect(command.optsWithGlobals<ClientFlags>(), context)
+  withClientOptions(remove).action(async (id: string, flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
     const { planes } = await connection.client.removeMember(id)
     const isLeaving = planes.length > 0
     if (connection.json) out(jsonLine({ removed: id, leaving: isLeaving }))
@@ -59,8 +58,8 @@ function addRemoveZone(list: Command, context: CommandContext): void {
     .command('remove-zone')
     .description('remove a zone that was shut down for good, with its instances')
     .argument('<zone>')
-  withClientOptions(remove).action(async (zone: string, _flags: ClientFlags, command: Command) => {
-    await using connection = await connect(command.optsWithGlobals<ClientFlags>(), context)
+  withClientOptions(remove).action(async (zone: string, flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
     await connection.client.removeZone(zone)
     context.io.out(connection.json ? jsonLine({ removed: zone }) : `Removed zone ${zone}.`)
   })
@@ -71,13 +70,11 @@ function addTransfer(list: Command, context: CommandContext): void {
     .command('transfer')
     .description('transfer the leadership of the catalog, for example before maintenance')
     .argument('[id]', 'the new leader; by default any other member')
-  withClientOptions(transfer).action(
-    async (id: string | undefined, _flags: ClientFlags, command: Command) => {
-      await using connection = await connect(command.optsWithGlobals<ClientFlags>(), context)
-      const leader = await connection.client.transferLeadership(id)
-      context.io.out(connection.json ? jsonLine({ leader }) : `${leader} leads the catalog.`)
-    },
-  )
+  withClientOptions(transfer).action(async (id: string | undefined, flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    const leader = await connection.client.transferLeadership(id)
+    context.io.out(connection.json ? jsonLine({ leader }) : `${leader} leads the catalog.`)
+  })
 }
 
 function zoneLines(zones: readonly ZoneView[], io: Io): string[] {

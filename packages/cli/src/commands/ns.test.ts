@@ -110,3 +110,19 @@ test.each([
   const { code, err } = await run(argv)
   expect([code, err]).toEqual([2, [expect.stringMatching(sentence)]])
 })
+
+test('ns list prints the paths below a namespace, down to --depth', async () => {
+  await using registry = await openRegistry()
+  for (const line of ['a --kind inner', 'a/b --kind inner', 'a/b/c', 'z']) {
+    await registry.run(`ns create ${line}`.split(' '))
+  }
+  const pathsOf = async (line: string) => {
+    const { out } = await registry.run(line.split(' '))
+    return out.slice(1).map((row) => row.split(' ')[0])
+  }
+
+  expect(await pathsOf('ns list a')).toEqual(['a/b', 'a/b/c'])
+  expect(await pathsOf('ns list a --depth 1')).toEqual(['a/b'])
+  const { text } = await registry.run(['ns', 'list', 'a/b', '--json'])
+  expect(JSON.parse(text)).toMatchObject({ namespaces: [{ path: 'a/b/c', kind: 'leaf' }] })
+})

@@ -40,6 +40,13 @@ interface SetFlags extends ClientFlags {
   readonly ifRevision?: number
 }
 
+type Listed = Omit<NamespaceTree, 'children'>
+
+const LISTINGS = {
+  list: 'list the namespaces below a namespace, by their paths',
+  tree: 'print a namespace and all below it as a tree',
+} as const
+
 /** No tree is deeper; the registry rejects a read of too many namespaces. */
 const WHOLE_TREE = 64
 const INDENT = '  '
@@ -49,7 +56,8 @@ export function addNs(program: Command, context: CommandContext): void {
   const ns = program
     .command('ns')
     .description('manage namespaces, a tree whose leaves hold resources')
-  addTree(ns, context)
+  addListing(ns, 'list', context)
+  addListing(ns, 'tree', context)
   addGet(ns, context)
   addCreate(ns, context)
   addSet(ns, context)
@@ -58,10 +66,10 @@ export function addNs(program: Command, context: CommandContext): void {
   addNsWatch(ns, context)
 }
 
-function addTree(ns: Command, context: CommandContext): void {
+function addListing(ns: Command, kind: keyof typeof LISTINGS, context: CommandContext): void {
   const command = ns
-    .command('tree')
-    .description('print a namespace and all below it')
+    .command(kind)
+    .description(LISTINGS[kind])
     .argument('[path]', 'such as shop/db; default: the root', '/')
     .option(
       '--depth <LEVELS>',
@@ -75,8 +83,13 @@ function addTree(ns: Command, context: CommandContext): void {
     const tree = await connection.client.namespaces.get(pathOf(path), options)
     if (!tree) throw namespaceNotFound(path)
     const { out } = context.io
-    if (connection.json) out(jsonLine(tree))
-    else for (const line of tableLines(HEADINGS, rowsOf(tree, ''), context.io)) out(line)
+    const isTree = kind === 'tree'
+    const namespaces = allBelow(tree)
+    if (connection.json) out(jsonLine(isTree ? tree : { namespaces }))
+    else {
+      const rows = isTree ? rowsOf(tree, '') : namespaces.map((one) => rowOf(one.path, one))
+      for (const line of tableLines(HEADINGS, rows, context.io)) out(line)
+    }
   })
 }
 
@@ -194,10 +207,20 @@ function addDelete(ns: Command, context: CommandContext): void {
   })
 }
 
+function allBelow(tree: NamespaceTree): Listed[] {
+  return tree.children.flatMap((child) => {
+    const { children: _, ...namespace } = child
+    return [namespace, ...allBelow(child)]
+  })
+}
+
 function rowsOf(tree: NamespaceTree, indent: string): string[][] {
-  const { name, kind, resources, match, comment } = tree
-  const row = [`${indent}${name}`, kind, countsText(resources), match ?? '-', comment || '-']
+  const row = rowOf(`${indent}${tree.name}`, tree)
   return [row, ...tree.children.flatMap((child) => rowsOf(child, indent + INDENT))]
+}
+
+function rowOf(label: string, { kind, resources, match, comment }: Listed): string[] {
+  return [label, kind, countsText(resources), match ?? '-', comment || '-']
 }
 
 function linesOf(namespace: NamespaceTree): string[] {

@@ -132,7 +132,11 @@ function addSet(resource: Command, context: CommandContext): void {
   withClientOptions(command).action(async (...[type, id, pairs, flags]: SetArguments) => {
     const { unset = [], ifRevision } = flags
     const removed = Object.fromEntries(unset.map((name) => [name, null]))
-    const properties = { ...removed, ...propertiesOf(pairs) }
+    const set = propertiesOf(pairs)
+    for (const name of unset.filter((one) => Object.hasOwn(set, one))) {
+      context.warn(`--unset ${name} has no effect, since the command also sets ${name}.`)
+    }
+    const properties = { ...removed, ...set }
     if (Object.keys(properties).length === 0) {
       throw invalidArgument('Give at least one name=value or --unset.')
     }

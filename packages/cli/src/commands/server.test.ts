@@ -29,7 +29,7 @@ function setUp(runServer: ServerModule['runServer'] = () => Promise.resolve(0)) 
 
 test('passes the options to the server unparsed, by name', async () => {
   const { called, server } = setUp()
-  const env = { ROLLCALL_PARENT_PIPE: '1', ROLLCALL_ZONE: 'z1' }
+  const env = { ROLLCALL_PARENT_PIPE: '1', ROLLCALL_LEADER_TOKEN: '7', ROLLCALL_ZONE: 'z1' }
   const argv = 'server --http nonsense --log-level=debug --token t --insecure'.split(' ')
 
   expect(await run(argv, { server, env })).toMatchObject({ code: 0, err: [] })
@@ -42,6 +42,7 @@ test('passes the options to the server unparsed, by name', async () => {
     },
   ])
   expect(called[0]?.env).not.toHaveProperty('ROLLCALL_PARENT_PIPE')
+  expect(called[0]?.env).not.toHaveProperty('ROLLCALL_LEADER_TOKEN')
 })
 
 test('prints the lines of the server, stops it at a signal and exits with its code', async () => {

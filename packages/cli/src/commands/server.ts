@@ -8,15 +8,22 @@
 import { Option, type Command } from 'commander'
 import { invariant } from '@rollcall/runtime'
 import { wantsJson } from '../client-options.ts'
+import { COMPLETE } from '../completion/scripts.ts'
+import { shellWords } from '../completion/shell-words.ts'
 import type { CommandContext, Environment } from '../context.ts'
+import { afterGlobals } from '../options/global-options.ts'
 import type { ServerFlags, ServerModule, ServerOption } from '../server-module.ts'
 
+/** The variables that a node inherits from the command that runs it, such as `rollcall leader`. */
+const OF_WRAPPERS = /^ROLLCALL_(PARENT_PIPE|LEASE|(LOCK|LEADER)_TOKEN|SHARD(_PAYLOAD|_TOKEN)?)$/
 const LOADED = 'the server is loaded for every command line that names these commands'
 
 /** Returns whether the command line may name one of these commands, which need the server. */
 export function mayNameServer(argv: readonly string[]): boolean {
-  const [command, of] = argv.filter((word) => !word.startsWith('-'))
-  const named = command === 'help' ? of : command
+  const [first, ...rest] = afterGlobals(argv)
+  const words = first === COMPLETE ? shellWords(rest[1] ?? '').slice(1) : argv
+  const [command, ...others] = afterGlobals(words)
+  const named = command === 'help' ? afterGlobals(others)[0] : command
   return named === 'start' || named === 'server' || named === 'config'
 }
 
@@ -35,6 +42,7 @@ export function addServer(
     const code = await server.runServer({
       flags,
       env: environmentOf(context),
+      warn: context.warn,
       stdout: io.out,
       signal: lifetime.signal,
     })
@@ -51,6 +59,7 @@ export function addServer(
     const text = await server.printConfig({
       flags,
       env: environmentOf(context),
+      warn: context.warn,
       json: json === true || wantsJson(context.env),
     })
     io.out(text.trimEnd())
@@ -66,8 +75,7 @@ export function withServerOptions(command: Command, options: readonly ServerOpti
   return command
 }
 
-/** The server rejects unknown variables, and these two belong to the command line. */
+/** The server rejects unknown variables. */
 export function environmentOf({ env }: CommandContext): Environment {
-  const { ROLLCALL_PARENT_PIPE: _pipe, ROLLCALL_LEASE: _lease, ...others } = env
-  return others
+  return Object.fromEntries(Object.entries(env).filter(([name]) => !OF_WRAPPERS.test(name)))
 }

@@ -1,6 +1,8 @@
-import { expect, test } from 'vitest'
+import { once } from 'node:events'
+import { expect, test, vi } from 'vitest'
 import type { ServerModule } from '../server-module.ts'
 import { begin, run } from '../testing/run.ts'
+import { refusal, standIn } from '../testing/stand-in.ts'
 
 type Started = Parameters<ServerModule['runServer']>[0]
 
@@ -58,4 +60,27 @@ test('stops the node at a signal, also before it listens', async () => {
   const running = begin([], { server })
   running.stop()
   expect(await running.code).toBe(0)
+})
+
+test('the agent uses the token of the configuration file, and the env of the node', async () => {
+  await using registry = await standIn(({ path }) =>
+    path === '/readyz' ? { status: 200, body: {} } : refusal(403, 'forbidden'),
+  )
+  const { server } = setUp(async ({ onToken, stdout, signal }) => {
+    onToken?.('of-the-file')
+    stdout(`listening on ${registry.url}`)
+    await once(signal, 'abort')
+    return 0
+  })
+  const running = begin(['start', '--config', 'f'], { server, env: { ROLLCALL_ENV: 'other' } })
+
+  const registration = await vi.waitUntil(
+    () => registry.seen.find(({ method }) => method === 'PUT'),
+    20_000,
+  )
+  running.stop()
+  await running.code
+
+  expect(registration.headers.authorization).toBe('Bearer of-the-file')
+  expect(registration.query).toEqual({})
 })

@@ -6,9 +6,10 @@
 
 import type { Command } from 'commander'
 import { invariant, LinkedSignal, systemClock, untilAborted } from '@rollcall/runtime'
-import { isOn, registrySettings } from '../client-options.ts'
+import { isOn } from '../client-options.ts'
 import type { CommandContext, Environment } from '../context.ts'
 import { lineLog } from '../line-log.ts'
+import { tableLines } from '../output.ts'
 import type { ServerFlags, ServerModule } from '../server-module.ts'
 import { environmentOf, withServerOptions } from './server.ts'
 
@@ -52,9 +53,14 @@ async function runBoth({ server, flags, context, signal }: Both): Promise<number
   const listening = new Promise<string>((resolve) => {
     announce = resolve
   })
+  let token: string | undefined
   const node = server.runServer({
     flags,
     env: quietUnlessSet(flags, environmentOf(context)),
+    warn: context.warn,
+    onToken: (own) => {
+      token = own
+    },
     stdout: (line) => {
       const [, url] = LISTENING.exec(line) ?? []
       if (url !== undefined) context.io.out(`dashboard: ${reachable(url)}/ui/`)
@@ -71,37 +77,39 @@ async function runBoth({ server, flags, context, signal }: Both): Promise<number
   try {
     const url = await Promise.race([listening, untilAborted(ended.signal)])
     if (url !== undefined)
-      await runAgentAt(reachable(url), { flags, context, sinceMs, signal: ended.signal })
+      await runAgentAt(reachable(url), { token, context, sinceMs, signal: ended.signal })
   } finally {
     stopping.abort()
   }
   return await node
 }
 
-interface Beside extends Omit<Both, 'server'> {
+interface Beside extends Pick<Both, 'context' | 'signal'> {
+  readonly token: string | undefined
   readonly sinceMs: number
 }
 
-async function runAgentAt(url: string, { flags, context, sinceMs, signal }: Beside): Promise<void> {
+/** The agent names no env and no zone, so it gets those of the node. */
+async function runAgentAt(url: string, { token, context, sinceMs, signal }: Beside): Promise<void> {
   const { io, env, hostname } = context
-  const token = typeof flags['token'] === 'string' ? { token: flags['token'] } : {}
-  const settings = registrySettings({ server: url, ...token }, env)
   const [{ runAgent }, { RollcallClient }] = await Promise.all([
     import('@rollcall/agent'),
     import('@rollcall/client'),
   ])
-  await using client = new RollcallClient({ servers: settings.servers })
+  await using client = new RollcallClient({ servers: [url] })
   while (!(await client.ready())) {
     if (!(await systemClock.sleep(ASK_EVERY_MS, signal))) return
   }
   const tookMs = systemClock.monotonicMs() - sinceMs
   io.out(`server: ready at ${url} in ${(tookMs / 1_000).toFixed(1)} s`)
   await runAgent({
-    ...settings,
+    servers: [url],
+    token,
     hostname,
     withArguments: isOn(env, 'ROLLCALL_PUBLISH_ARGUMENTS'),
     signal,
     print: io.out,
+    table: (headings, rows) => tableLines(headings, rows, io),
     log: lineLog(io, { json: false }),
   })
 }

@@ -1,0 +1,25 @@
+/**
+ * Splits a command line as a POSIX shell does, without expanding anything.
+ *
+ * @module
+ */
+
+/** A quote may lack its end, since the user is still typing. */
+const PART =
+  /(?<space>\s+)|'(?<single>[^']*)'?|"(?<double>(?:\\.|[^"\\])*)"?|\\(?<escaped>.?)|[^\s'"\\]+/gs
+
+/** The last word is empty if the line ends with a space. */
+export function shellWords(line: string): readonly string[] {
+  const words: string[] = []
+  let word = ''
+  for (const { 0: plain, groups = {} } of line.trimStart().matchAll(PART)) {
+    const { space, single, double, escaped } = groups
+    if (space === undefined) {
+      word += single ?? double?.replaceAll(/\\(["\\$`])/g, '$1') ?? escaped ?? plain
+    } else {
+      words.push(word)
+      word = ''
+    }
+  }
+  return [...words, word]
+}

@@ -1,0 +1,55 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { commandPath } from '../command-path.ts'
+import { firstExample, runnableCommands } from '../testing/command-tree.ts'
+import { openRegistry } from '../testing/registry.ts'
+
+/** These run until they are interrupted, or need workers, a cluster or a disk. */
+const NOT_RUN =
+  /^(start|server|config print|agent|register|lock|leader|work|lease run|.*watch|group drain|members .*|doctor|restore|completion|help)$/
+
+const BEFORE = [
+  'kv put config/web/limit 1',
+  'ns create shop --kind inner',
+  'ns create shop/db',
+  'ns create shop/mail',
+  'resource add queue name=a --id q-1 --ns shop/db',
+  'resource add queue name=b --id q-2 --ns shop/db',
+]
+
+test('the first example of each command works, and prints only JSON with --json', async () => {
+  await using registry = await openRegistry()
+  const folder = mkdtempSync(join(tmpdir(), 'rollcall-examples-'))
+  onTestFinished(() => {
+    rmSync(folder, { recursive: true })
+  })
+  writeFileSync(join(folder, 'txn.json'), '{"then":[{"delete":{"key":"a"}}]}')
+  writeFileSync(join(folder, 'queues.json'), '[{"properties":{"name":"c"}}]')
+  for (const line of BEFORE) await registry.run(line.split(' '))
+  await registry.t.app.inject({
+    method: 'PUT',
+    url: '/registry/v1/services/orders/instances/o-1',
+    body: { addresses: ['http://127.0.0.1:1'] },
+  })
+  const { text: lease } = await registry.run(['lease', 'grant', '--ttl', '10m'])
+  const real = (word: string) => {
+    if (/\.(json|backup)$/.test(word)) return join(folder, word)
+    return /^\d{16}$/.test(word) ? lease : word
+  }
+
+  for (const command of runnableCommands()) {
+    const path = commandPath(command)
+    if (NOT_RUN.test(path)) continue
+    const { code, err, out, bytes } = await registry.run([
+      '--json',
+      ...firstExample(command).map(real),
+    ])
+
+    expect
+      .soft({ path, code, err, bytes: bytes.length })
+      .toEqual({ path, code: 0, err: [], bytes: 0 })
+    expect.soft(out, path).toEqual([expect.stringMatching(/^\{.*\}$/)])
+  }
+})

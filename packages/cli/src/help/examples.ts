@@ -1,0 +1,106 @@
+/**
+ * The examples in the help and in the reference, by the path of their command. A test runs each.
+ *
+ * @module
+ */
+
+export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
+  '': [
+    'rollcall start',
+    'rollcall register orders --port 8080 -- node app.js',
+    'rollcall --server http://10.0.0.5:7070 instances orders',
+    'rollcall lock reindex -- ./reindex.sh',
+    'rollcall help kv put',
+  ],
+
+  start: ['rollcall start', 'rollcall start --http 127.0.0.1:8001 --data ./try'],
+  server: [
+    'rollcall server --config rollcall.yaml',
+    'rollcall server --id n2 --http 127.0.0.1:8002 --raft 127.0.0.1:8102 --join 127.0.0.1:8001',
+  ],
+  'config print': ['rollcall config print --config rollcall.yaml'],
+  agent: ['rollcall agent', 'rollcall agent --server http://10.0.0.5:7070,http://10.0.0.6:7070'],
+
+  register: [
+    'rollcall register orders o-1 --address http://10.0.0.7:8080',
+    'rollcall register orders --port 8080 --check http:/health -- node app.js',
+  ],
+  services: ['rollcall services', "rollcall services --env '*'"],
+  instances: ['rollcall instances orders', 'rollcall instances orders --status up --tag blue'],
+  watch: ['rollcall watch orders billing'],
+  explain: [
+    'rollcall explain orders',
+    'rollcall explain orders o-1',
+    'rollcall explain orders --at 14:03',
+  ],
+  drain: ['rollcall drain orders o-1'],
+  undrain: ['rollcall undrain orders o-1'],
+  protection: ['rollcall protection orders end'],
+  cancel: ['rollcall cancel orders o-1', 'rollcall deregister orders o-1 --env staging'],
+
+  lock: ['rollcall lock reindex -- ./reindex.sh', 'rollcall lock deploy --wait 0s -- ./deploy.sh'],
+  locks: ['rollcall locks'],
+  leader: ['rollcall leader scheduler -- ./scheduler.sh'],
+  leaders: ['rollcall leaders'],
+  work: ['rollcall work fetchers --count 6 -- ./fetch.sh {shard}'],
+  'group put': [
+    'rollcall group put fetchers --count 6',
+    'rollcall group put probes --service orders',
+  ],
+  'group get': ['rollcall group get fetchers', 'rollcall group get fetchers --shards'],
+  'group list': ['rollcall group list'],
+  'group drain': ['rollcall group drain fetchers worker-1'],
+  'group delete': ['rollcall group delete fetchers'],
+
+  'kv get': ['rollcall kv get config/web/limit'],
+  'kv put': ['rollcall kv put config/web/limit 100', 'rollcall kv put config/web/logo < logo.png'],
+  'kv delete': ['rollcall kv delete config/web/limit', 'rollcall kv delete --prefix config/web/'],
+  'kv list': ['rollcall kv list --prefix config/'],
+  'kv watch': ['rollcall kv watch --prefix config/'],
+  txn: ['rollcall txn --file txn.json'],
+  'lease grant': ['rollcall lease grant --ttl 30s --name import'],
+  'lease get': ['rollcall lease get 1798233778000042'],
+  'lease list': ['rollcall lease list'],
+  'lease keepalive': ['rollcall lease keepalive 1798233778000042'],
+  'lease revoke': ['rollcall lease revoke 1798233778000042'],
+  'lease run': ['rollcall lease run --ttl 15s --put workers/w1=here -- ./worker.sh'],
+
+  'ns list': ['rollcall ns list', 'rollcall ns list shop --depth 1'],
+  'ns tree': ['rollcall ns tree shop'],
+  'ns get': ['rollcall ns get shop/db'],
+  'ns create': [
+    "rollcall ns create shop/web --match '^web-'",
+    'rollcall ns create lab --kind inner',
+  ],
+  'ns set': ["rollcall ns set shop/db --comment 'the databases'"],
+  'ns move': ['rollcall ns move shop/web shop/front'],
+  'ns delete': ['rollcall ns delete shop/front'],
+  'ns watch': ['rollcall ns watch shop'],
+  'resource list': ['rollcall resource list machine --ns shop'],
+  'resource get': ['rollcall resource get queue q-1'],
+  'resource add': ['rollcall resource add queue name=mail size=100 --ns shop/db'],
+  'resource set': ['rollcall resource set queue q-1 size=200 --unset owner'],
+  'resource delete': ['rollcall resource delete queue q-2'],
+  'resource move': ['rollcall resource move queue q-1 --from shop/db --to shop/mail'],
+  'resource copy': ['rollcall resource copy queue q-1 --from shop/mail --to shop/db'],
+  'resource import': ['rollcall resource import queue --ns shop/db --file queues.json'],
+  'resource types': ['rollcall resource types'],
+  'resource describe': ['rollcall resource describe topic --primary-key name'],
+  search: ['rollcall search db-1', "rollcall search '^db-' --mode regex --key hostname"],
+
+  members: ['rollcall members'],
+  'members remove': ['rollcall members remove node03'],
+  'members remove-zone': ['rollcall members remove-zone west'],
+  'members transfer': ['rollcall members transfer node02'],
+  'members recover': ['rollcall members recover --force'],
+  doctor: ['rollcall doctor', 'rollcall doctor --server http://10.0.0.5:7070,http://10.0.0.6:7070'],
+  backup: ['rollcall backup catalog.backup', 'rollcall backup | gzip > catalog.backup.gz'],
+  restore: ['rollcall restore catalog.backup', 'rollcall restore catalog.backup --dry-run'],
+
+  completion: [
+    'source <(rollcall completion bash)    # in ~/.bashrc',
+    'source <(rollcall completion zsh)     # in ~/.zshrc, after compinit',
+    'rollcall completion fish > ~/.config/fish/completions/rollcall.fish',
+  ],
+  help: ['rollcall help kv put'],
+}

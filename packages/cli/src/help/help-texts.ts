@@ -1,0 +1,42 @@
+/**
+ * The parts of the help that commands do not write themselves: examples, global options and exit
+ * codes.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import { commandPath, commandsBelow, isGroup } from '../command-path.ts'
+import { GLOBAL_OPTIONS } from '../options/global-options.ts'
+import { EXAMPLES } from './examples.ts'
+
+const EXIT_CODES = 'Exit codes: 0 done, 1 failed, 2 wrong usage, 3 not found.'
+
+export function addHelpTexts(program: Command): void {
+  program.configureHelp({
+    // Arguments and options would leave no room for the descriptions of so many commands.
+    subcommandTerm: (command) => [command.name(), ...command.aliases()].join(', '),
+  })
+  program.addHelpText('after', () => globalOptionsText(program))
+  for (const command of [program, ...commandsBelow(program)]) {
+    command.addHelpText('after', () => examplesText(command))
+  }
+  program.addHelpText('after', `\n${EXIT_CODES}`)
+}
+
+/** A group shows the first example of each of its commands. */
+function examplesText(command: Command): string {
+  const own = EXAMPLES[commandPath(command)]
+  const inner = isGroup(command) ? command.commands : []
+  const examples = own ?? inner.flatMap((one) => EXAMPLES[commandPath(one)]?.slice(0, 1) ?? [])
+  return examples.length === 0 ? '' : ['\nExamples:', ...examples].join('\n  ')
+}
+
+function globalOptionsText(program: Command): string {
+  const help = program.createHelp()
+  const width = Math.max(...GLOBAL_OPTIONS.map(({ flags }) => flags.length))
+  const items = GLOBAL_OPTIONS.map(({ flags, description }) =>
+    help.formatItem(flags, width, description, help),
+  )
+  return ['\nOptions of all client commands, before or after the command:', ...items].join('\n')
+}

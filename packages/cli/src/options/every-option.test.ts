@@ -1,0 +1,133 @@
+/**
+ * Runs the first example of each client command with and without each of its options. The option
+ * must change a request or cause a message. `unused-options.test.ts` covers the options of a node.
+ *
+ * @module
+ */
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Command, Option } from 'commander'
+import { afterAll, expect, test } from 'vitest'
+import { commandPath } from '../command-path.ts'
+import { firstExample, parseOnly, runnableCommands, withOptions } from '../testing/command-tree.ts'
+import { begin } from '../testing/run.ts'
+import { refusal, standIn, type Answer, type Seen } from '../testing/stand-in.ts'
+
+/** Options whose effect does not show in the first requests. Each needs a test of its own. */
+const LATER: readonly RegExp[] = [
+  // `examples.test.ts` checks the output of each command.
+  / --json$/,
+  // All commands pass both to the same client: `client-options.test.ts`.
+  / --(server|timeout)$/,
+  /^(lock|leader|work|lease run) --grace$/,
+  /^agent --publish-arguments$/,
+  /^group get --shards$/,
+  /^search --limit$/,
+  /^lock --wait$/,
+  /^doctor --(ignore|data|config)$/,
+]
+
+const PRELUDE: readonly (readonly [RegExp, Answer])[] = [
+  [/^POST .*\/leases$/, { status: 200, body: { id: 1, ttlMs: 15_000, revision: 1 } }],
+  [/^GET .*\/groups\/\w+$/, refusal(404, 'group_not_found')],
+  [/^PUT .*\/groups\/\w+$/, { status: 201, body: {} }],
+]
+
+const folder = mkdtempSync(join(tmpdir(), 'rollcall-options-'))
+afterAll(() => {
+  rmSync(folder, { recursive: true })
+})
+
+/** The content of each file that an example reads. */
+const FILES: Readonly<Record<string, string>> = {
+  'txn.json': '{"then":[{"delete":{"key":"a"}}]}',
+  'queues.json': '[{"properties":{}}]',
+  'catalog.backup': '{}',
+  'other.json': '{"then":[],"resources":[{"properties":{"a":"b"}}]}',
+}
+for (const [name, text] of Object.entries(FILES)) writeFileSync(join(folder, name), text)
+
+/** A valid value for each placeholder that does not accept any name. */
+const VALUES: readonly (readonly [RegExp, string])[] = [
+  [/<DURATION>/, '47s'],
+  [/<(N|ID|COUNT|LEVELS|NUMBER|PORT|REVISION)>/, '7'],
+  [/<KEY=VALUE>/, 'k=v'],
+  [/<URL>/, 'http://127.0.0.1:1'],
+  [/<TIME>/, '2h'],
+  [/<FILE>/, 'other.json'],
+]
+
+function wordsOf({ long = '', flags, required, argChoices, defaultValue }: Option): string[] {
+  const choice = argChoices?.findLast((one) => one !== defaultValue)
+  const value = choice ?? VALUES.find(([pattern]) => pattern.test(flags))?.[1] ?? 'zz'
+  return required ? [long, value] : [long]
+}
+
+/** Returns the requests up to the first that is refused, and the messages until then. */
+async function effectsOf(words: readonly string[]) {
+  const requests: string[] = []
+  let refuse = () => {}
+  const refused = new Promise<void>((resolve) => {
+    refuse = resolve
+  })
+  let messages: readonly string[] | undefined
+  await using registry = await standIn((seen) => {
+    if (seen.path === '/readyz') return { status: 200, body: {} }
+    if (messages === undefined) requests.push(textOf(seen))
+    // A command that runs a program first gets a lease, and perhaps creates its group.
+    const prelude = words.includes('--')
+      ? PRELUDE.find(([request]) => request.test(`${seen.method} ${seen.path}`))
+      : undefined
+    if (prelude) return prelude[1]
+    messages ??= [...running.err]
+    refuse()
+    return refusal(403, 'forbidden')
+  })
+  const paths = words.map((word) => (word in FILES ? join(folder, word) : word))
+  const running = begin(paths, { env: { ROLLCALL_SERVER: registry.url }, input: '{}' })
+  await Promise.race([refused, running.code])
+  running.stop()
+  running.signal('SIGTERM')
+  await running.code
+  return { requests, messages: messages ?? running.err }
+}
+
+function textOf({ method, path, query, headers, body }: Seen): string {
+  const { authorization, 'x-rollcall-min-revision': revision } = headers
+  // A process gives itself a session and a random name, and the agent reports what it finds.
+  const content = path.includes('/instances/this-machine') ? undefined : body
+  return JSON.stringify({ method, path, query, authorization, revision, content })
+    .replace(/"session":\d+/, '')
+    .replaceAll(new RegExp(`(:|%3A)${process.pid}(:|%3A)\\w+`, 'g'), '')
+}
+
+const commands = runnableCommands()
+  .filter(({ options }) => options.some(({ long }) => long === '--server'))
+  .map((command): [string, Command] => [commandPath(command), command])
+
+test.each(commands)('no option of "%s" is silently ignored', async (path, command) => {
+  const example = firstExample(command)
+  const plain = await effectsOf(example)
+  expect(plain.requests).not.toEqual([])
+  expect(await effectsOf(example), 'two runs must not differ by themselves').toEqual(plain)
+
+  for (const option of command.options) {
+    const [flag = '', ...value] = wordsOf(option)
+    if (LATER.some((pattern) => pattern.test(`${path} ${flag}`))) continue
+    const at = example.indexOf(flag)
+    const without = example.filter(
+      (_, index) => at === -1 || index < at || index > at + value.length,
+    )
+    const words = at !== -1 && value.length === 0 ? without : withOptions(without, [flag, ...value])
+    const { warnings } = parseOnly(words)
+
+    const effects = await effectsOf(words)
+
+    expect.soft(effects, `${flag} changes nothing`).not.toEqual(plain)
+    if (warnings.length > 0) {
+      expect.soft(effects.requests, `${flag} has an effect, but warns`).toEqual(plain.requests)
+    }
+  }
+})

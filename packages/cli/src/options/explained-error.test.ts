@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest'
+import { openRegistry } from '../testing/registry.ts'
+
+const REGISTER = 'register a b --address http://127.0.0.1:1'
+
+test.each([
+  ['register a b --address nowhere', /^--address must be .*:\/\/.*, not "nowhere"\.$/],
+  [`${REGISTER} --ttl 3s`, /^--ttl must be from 9s to 1440m\.$/],
+  [`${REGISTER} --weight 2000000`, /^--weight must be /],
+  [
+    `${REGISTER} --tag ${'x'.repeat(200)}`,
+    /^--tag needs 200, but the limit for tag characters is 128\.$/,
+  ],
+  ['services --env a..b', /^--env must be /],
+  ['instances a --zone a..b', /^--zone must be /],
+  ['drain a..b c', /^The argument <service> must be /],
+  ['work g --count 1 --weight 0 -- true', /^--weight/],
+  [`work g --count 1 --label k=${'x'.repeat(2_000)} -- true`, /^--label /],
+  ['group put g --count 1 --grace 9999999m', /^--grace must be at most 1440m\.$/],
+  ['ns create a --match (', /^--match: /],
+])('the error of line %# names what the user typed', async (line, sentence) => {
+  await using registry = await openRegistry()
+  const { code, err } = await registry.run(line.split(' '))
+  expect(err).toEqual([expect.stringMatching(sentence)])
+  expect(code).not.toBe(0)
+})
+
+test('names a variable, and keeps the details for programs', async () => {
+  await using registry = await openRegistry()
+  const { err } = await registry.run(['services', '--json'], { env: { ROLLCALL_ENV: 'a b' } })
+  expect(JSON.parse(err.join(''))).toMatchObject({
+    code: 'invalid_argument',
+    detail: expect.stringMatching(/^ROLLCALL_ENV must be /),
+    details: { field: 'query.env' },
+  })
+})

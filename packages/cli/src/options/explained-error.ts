@@ -1,0 +1,94 @@
+/**
+ * Rewrites errors in the terms of the command line: the registry names a field of its request, but
+ * the user gave an option or an argument.
+ *
+ * @module
+ */
+
+import { CommanderError, type Command } from 'commander'
+import { RegistryError } from '@rollcall/protocol'
+import { isGroup } from '../command-path.ts'
+import { durationText } from '../durations.ts'
+import { isRegistryError } from '../errors.ts'
+import { GLOBAL_OPTIONS, type Located } from './global-options.ts'
+
+/** Options by the fields that they set, where the names differ by more than a final `Ms`. */
+const OPTION_OF: Readonly<Record<string, string>> = {
+  addresses: 'address',
+  tags: 'tag',
+  metadata: 'meta',
+  labels: 'label',
+}
+
+/** Fields by the names of their limits, where the name does not start with the field. */
+const FIELD_OF: Readonly<Record<string, string>> = {
+  'shards in a group': 'count',
+  'shards of a member': 'capacity',
+}
+
+export function explained(error: unknown, line: Located): unknown {
+  if (error instanceof CommanderError) return withHint(error, line)
+  if (!isRegistryError(error)) return error
+  const { code, details } = error
+  const sentenceOf = code === 'limit_exceeded' ? limitSentence : fieldSentence
+  const sentence = sentenceOf(error, line.command)
+  return sentence === undefined
+    ? error
+    : new RegistryError(code, sentence, { details, cause: error })
+}
+
+function fieldSentence({ message, details }: RegistryError, command: Command): string | undefined {
+  const { field, reason, minimum, maximum } = details
+  if (typeof field !== 'string') return undefined
+  const name = sourceOf(field, command)
+  if (name === undefined) return undefined
+  if (field.endsWith('Ms') && typeof minimum === 'number' && typeof maximum === 'number') {
+    return `${name} must be from ${durationText(minimum)} to ${durationText(maximum)}.`
+  }
+  if (typeof reason === 'string' && /^(must|needs|cannot) /.test(reason))
+    return `${name} ${reason}.`
+  // The message is a sentence of its own, and names what it is about.
+  return name.startsWith('--') ? `${name}: ${message}` : undefined
+}
+
+/** A limit has a name such as `tag characters` or `ms of graceMs`. */
+function limitSentence({ details }: RegistryError, command: Command): string | undefined {
+  const { what, limit, actual } = details
+  if (typeof what !== 'string' || typeof limit !== 'number' || typeof actual !== 'number')
+    return undefined
+  const [field = ''] = what.replace(/^ms of /, '').split(' ')
+  const name = sourceOf(FIELD_OF[what] ?? field, command)
+  if (name === undefined) return undefined
+  if (field.endsWith('Ms')) return `${name} must be at most ${durationText(limit)}.`
+  return `${name} needs ${actual}, but the limit for ${what} is ${limit}.`
+}
+
+/** Returns the option, argument or variable that has set a field such as `body.addresses.0`. */
+function sourceOf(field: string, command: Command): string | undefined {
+  const [part, ...steps] = field.includes('.') ? field.split('.') : ['', field]
+  const argument = command.registeredArguments.find((one) => one.name() === steps[0])
+  if (part === 'path' && argument) return `The argument <${argument.name()}>`
+  for (const step of steps) {
+    const name = Object.hasOwn(OPTION_OF, step) ? OPTION_OF[step] : step.replace(/Ms$/, '')
+    const option = command.options.find((one) => one.attributeName() === name)
+    if (option === undefined) continue
+    if (command.getOptionValueSource(option.attributeName()) === 'cli') return option.long
+    if (name === 'env' || name === 'zone') return `ROLLCALL_${name.toUpperCase()}`
+  }
+  return undefined
+}
+
+function withHint(error: CommanderError, { command, rest }: Located): CommanderError {
+  if (error.code !== 'commander.unknownOption') return error
+  const names = GLOBAL_OPTIONS.map(({ long }) => long)
+  const sentence = (message: string) => new CommanderError(error.exitCode, error.code, message)
+  const own = GLOBAL_OPTIONS.find(({ long }) => long === rest[0])
+  if (isGroup(command) && own) return sentence(`option '${own.flags}' argument missing`)
+  if (error.message.includes('Did you mean')) return error
+  if (isGroup(command)) {
+    const list = `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`
+    return sentence(`${error.message}. Only ${list} may stand before the command.`)
+  }
+  if (command.registeredArguments.length === 0) return error
+  return sentence(`${error.message}. Put "--" before arguments that start with "-".`)
+}

@@ -1,0 +1,33 @@
+/**
+ * The commands on which `--env` and `--zone` have an effect. All client commands accept both, so
+ * that one alias or script can pass them to any command. A command that is not listed here warns.
+ *
+ * @module
+ */
+
+import type { Command, Option } from 'commander'
+import { commandPath } from '../command-path.ts'
+import { isGlobal } from './global-options.ts'
+
+interface PlaceOption {
+  readonly commands: readonly string[]
+  readonly reason: string
+}
+
+const OF_INSTANCES = 'agent register cancel drain undrain instances watch explain'.split(' ')
+
+const PLACE_OPTIONS: Readonly<Record<string, PlaceOption>> = {
+  env: {
+    commands: [...OF_INSTANCES, 'services', 'protection'],
+    reason: 'envs separate only services; keys, locks, groups and all else are shared',
+  },
+  zone: { commands: OF_INSTANCES, reason: 'zones select only the instances of a service' },
+}
+
+/** Returns the warning for an option that the command accepts but does not use. */
+export function placeWarning(command: Command, option: Option): string | undefined {
+  const place = isGlobal(option) ? PLACE_OPTIONS[option.name()] : undefined
+  const path = commandPath(command)
+  if (place === undefined || place.commands.includes(path)) return undefined
+  return `--${option.name()} has no effect on "${path}": ${place.reason}.`
+}

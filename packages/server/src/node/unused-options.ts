@@ -1,0 +1,55 @@
+/**
+ * Finds options of a node that have no effect because of its other options.
+ *
+ * @module
+ */
+
+import { FIELDS, type Config, type LoadedConfig } from '../config/index.ts'
+import { hostOf, isLoopback, usesTls } from '../security/index.ts'
+
+/** Returns why an option has no effect, or undefined if it has one. */
+type Rule = (config: Config) => string | undefined
+
+const WITHOUT_ETCD = 'it applies only to the etcd of --etcd'
+
+const forHttps: Rule = ({ etcd }) => {
+  if (etcd.some((url) => url.startsWith('https:'))) return undefined
+  return etcd.length === 0 ? WITHOUT_ETCD : 'no address of --etcd starts with https:'
+}
+
+const RULES: Readonly<Partial<Record<keyof Config, Rule>>> = {
+  engine: (config) => (usesEtcd(config) ? 'the catalog is stored in etcd' : undefined),
+  etcdBin: ({ raft }) => (raft === undefined ? 'only a node with --raft runs etcd' : undefined),
+  etcdPrefix: (config) => (usesEtcd(config) ? undefined : 'it needs --etcd, --raft or --join'),
+  etcdUser: ({ etcd }) => (etcd.length === 0 ? WITHOUT_ETCD : undefined),
+  etcdCa: forHttps,
+  etcdCert: forHttps,
+  etcdKey: forHttps,
+  insecure: (config) => {
+    const { insecure, http, raft, token } = config
+    const isMemberOpen = raft !== undefined && !isLoopback(hostOf(raft)) && !usesTls(config)
+    if (!insecure || isMemberOpen) return undefined
+    if (token !== undefined) return 'the node has a token, which clients still need'
+    return isLoopback(http.host)
+      ? `other machines cannot reach ${http.host}; set --http`
+      : undefined
+  },
+}
+
+/**
+ * Returns a sentence for each such option of the command line or the file. Variables are often set
+ * for nodes of several kinds, and a file may repeat the defaults, as `config print` does.
+ */
+export function unusedOptions({ config, origins }: LoadedConfig): readonly string[] {
+  return FIELDS.flatMap(({ key, flagName = key, defaultValue }) => {
+    const name = key as keyof Config
+    const isInFile = origins[key] === 'file' && config[name] !== defaultValue
+    const reason = isInFile || origins[key] === 'flag' ? RULES[name]?.(config) : undefined
+    const label = isInFile ? `${key} in the configuration file` : flagName
+    return reason === undefined ? [] : [`${label} has no effect: ${reason}.`]
+  })
+}
+
+function usesEtcd({ etcd, raft, join }: Config): boolean {
+  return etcd.length > 0 || raft !== undefined || join.length > 0
+}
