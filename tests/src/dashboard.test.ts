@@ -76,6 +76,18 @@ test('a shard is shown at both workers while it moves', async () => {
   await shards('first', '.shard[title]').nth(9).waitFor()
 })
 
+test('a failing shard is shown with its last error', async () => {
+  const tab = await open('group?name=metric-fetchers')
+  const at = { group: 'metric-fetchers', member: 'second' }
+  const { members } = await client.groups.get(at.group)
+  const inc = members.find(({ id }) => id === at.member)?.inc ?? 0
+  const failures = [{ shard: '3', error: `The command ended with 127. ${'x'.repeat(200)}` }]
+  const report = { sequence: 1_000, generation: 0, stopping: [], failures }
+  await client.groups.report({ ...at, inc }, report)
+  await sees(tab, 'The work fails on 1 shard')
+  await sees(tab, 'The command ended with 127.')
+})
+
 test('axe finds nothing, and nothing is wider than the screen: narrow and dark, wide and light', async () => {
   const [machine] = (await client.resources.list({ type: 'machine' })).resources
   const pages = {

@@ -6,6 +6,7 @@
 
 import {
   API_BASE,
+  HEADERS,
   type AssignmentView,
   type CheckpointView,
   type GroupList,
@@ -15,10 +16,16 @@ import {
   type JoinedMember,
   type MemberBody,
   type MemberPatch,
+  type ReportBody,
   type ShardList,
   type ShardView,
 } from '@rollcall/protocol'
-import type { CatalogCalls, ReadOptions, WriteOptions } from './catalog-calls.ts'
+import {
+  revisionOf,
+  type CatalogCalls,
+  type ReadOptions,
+  type WriteOptions,
+} from './catalog-calls.ts'
 import { everyPage, type PageQuery } from './pages.ts'
 import { withQuery } from './paths.ts'
 import { base64Of, fromBase64, type Value } from './values.ts'
@@ -53,6 +60,8 @@ export interface Checkpoint {
   readonly token: number
   /** Up to 64 KiB. */
   readonly data: Value
+  /** Greater with each checkpoint of one token, so that a late request overwrites no later one. */
+  readonly sequence?: number
 }
 
 /** A member of a group, by their names. */
@@ -138,12 +147,15 @@ export class Groups {
     await this.#calls.write(call, options)
   }
 
-  /** Leaves a group. Stop the work before: others get the shards at once. */
+  /**
+   * Leaves a group. Stop the work before: others get the shards at once. If the member `returns`,
+   * they wait for the grace of the group; with `false`, its drain is forgotten.
+   */
   async leave(
     joined: JoinedMember,
-    options: { readonly signal?: AbortSignal } = {},
+    { returns, ...options }: { readonly returns?: boolean; readonly signal?: AbortSignal } = {},
   ): Promise<void> {
-    const path = withQuery(memberPath(joined), { inc: joined.inc })
+    const path = withQuery(memberPath(joined), { inc: joined.inc, returns: returns?.toString() })
     await this.#calls.repeatable({ method: 'DELETE', path, ...options })
   }
 
@@ -172,19 +184,30 @@ export class Groups {
     await this.#calls.repeatable({ method: 'POST', path, body, ...options })
   }
 
-  /** Stores data for the next owner of a shard. Throws `not_holder`. */
-  async saveCheckpoint(
-    { group, member, inc }: JoinedMember,
-    { shard, token, data }: Checkpoint,
+  /** Releases single shards, announces a stop, and says which shards fail. Throws `lease_lost`. */
+  async report(
+    joined: JoinedMember,
+    report: Omit<ReportBody, 'inc'>,
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<void> {
-    const body = { member, inc, token, dataBase64: base64Of(data) }
-    await this.#calls.repeatable({
+    const [path, body] = [`${memberPath(joined)}/report`, { ...report, inc: joined.inc }]
+    await this.#calls.repeatable({ method: 'PUT', path, body, ...options })
+  }
+
+  /** Stores data for the next owner of a shard, and returns the revision. Throws `not_holder`. */
+  async saveCheckpoint(
+    { group, member, inc }: JoinedMember,
+    { shard, token, data, sequence }: Checkpoint,
+    options: { readonly signal?: AbortSignal } = {},
+  ): Promise<number> {
+    const answer = await this.#calls.repeatable({
       method: 'PUT',
       path: checkpointPath(group, shard),
-      body,
+      body: { member, inc, token, dataBase64: base64Of(data) },
+      ...(sequence !== undefined && { headers: { [HEADERS.sequence]: String(sequence) } }),
       ...options,
     })
+    return revisionOf(answer)
   }
 
   /** Reads what an owner of a shard has stored; undefined if there is nothing. */

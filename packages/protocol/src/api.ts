@@ -26,6 +26,8 @@ export const HEADERS = {
   minRevision: 'x-rollcall-min-revision',
   /** In requests: a repeated write with the same key is applied once. */
   idempotencyKey: 'idempotency-key',
+  /** In requests: the number of a checkpoint among those of its owner. A late one is ignored. */
+  sequence: 'x-rollcall-sequence',
   /** In requests: the zone of the caller, whose instances are listed first. */
   zone: 'x-rollcall-zone',
   /** In watches: the client handles a 503 itself, which a browser's `EventSource` does not. */

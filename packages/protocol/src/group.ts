@@ -5,6 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { FAILURE_LIMITS } from './group-limits.ts'
 import { LeaseId, Revision } from './kv.ts'
 
 const closed = { additionalProperties: false } as const
@@ -155,6 +156,59 @@ export type AssignmentView = Static<typeof AssignmentView>
 export const AckBody = Type.Object({ inc: Incarnation, generation: Count }, closed)
 export type AckBody = Static<typeof AckBody>
 
+export const ReportBody = Type.Object(
+  {
+    inc: Incarnation,
+    sequence: Type.Integer({
+      ...Revision,
+      description: 'Greater with each report of a membership. A late report is ignored.',
+    }),
+    generation: Type.Integer({
+      ...Revision,
+      description: 'The last generation that the member has received.',
+    }),
+    stopping: Type.Array(Type.String({ minLength: 1 }), {
+      description: 'Shards on which the work has not ended yet. Other revoked shards are released.',
+    }),
+    leaving: Type.Optional(
+      Type.Boolean({
+        description: 'It starts no more work, and releases all shards that are not in `stopping`.',
+      }),
+    ),
+    returns: Type.Optional(
+      Type.Boolean({
+        description:
+          'With `leaving`: it may return, so it keeps its shards in a group with a grace.',
+      }),
+    ),
+    failing: Type.Optional(
+      Type.Integer({ minimum: 0, description: 'How many of its shards fail. Default 0.' }),
+    ),
+    failures: Type.Optional(
+      Type.Array(
+        Type.Object(
+          { shard: Text, error: Type.String({ maxLength: FAILURE_LIMITS.errorCharacters }) },
+          closed,
+        ),
+        {
+          maxItems: FAILURE_LIMITS.perMember,
+          description: 'Failing shards with their last error.',
+        },
+      ),
+    ),
+  },
+  closed,
+)
+export type ReportBody = Static<typeof ReportBody>
+
+export const ShardFailure = Type.Object({
+  shard: Type.String(),
+  member: Type.String(),
+  error: Type.String({ description: 'The last error.' }),
+  since: Type.Integer({ description: 'When the member first reported it.' }),
+})
+export type ShardFailure = Static<typeof ShardFailure>
+
 export const CheckpointBody = Type.Object(
   { member: Text, inc: Incarnation, token: Token, dataBase64: Type.String() },
   closed,
@@ -177,6 +231,8 @@ export const GroupMember = Type.Object({
   labels: Type.Record(Type.String(), Type.String()),
   shards: Type.Integer({ description: 'How many shards it has.' }),
   revoking: Type.Integer({ description: 'How many shards it still has to stop.' }),
+  failing: Type.Optional(Type.Integer({ description: 'How many of its shards fail.' })),
+  leaving: Type.Optional(Type.Boolean({ description: 'It is stopping, and gets no more shards.' })),
 })
 export type GroupMember = Static<typeof GroupMember>
 
@@ -195,6 +251,7 @@ const Summary = {
   members: Type.Integer(),
   shards: Type.Integer({ description: 'Shards that exist.' }),
   unassigned: Type.Integer({ description: 'Shards on which no member works.' }),
+  failing: Type.Optional(Type.Integer({ description: 'Shards on which the work fails.' })),
   desiredMembers: Type.Union([Type.Integer(), Type.Null()], {
     description: 'How many members the group should have; null without `elastic`.',
   }),
@@ -217,6 +274,14 @@ export const GroupView = Type.Object({
     description: 'The node that assigns the shards.',
   }),
   members: Type.Array(GroupMember),
+  drained: Type.Optional(
+    Type.Array(Type.String(), {
+      description: 'Members that are absent, and stay drained or disabled when they return.',
+    }),
+  ),
+  failures: Type.Optional(
+    Type.Array(ShardFailure, { description: 'Up to 100 of the failing shards.' }),
+  ),
   idle: Type.Record(Type.String(), Type.Integer(), {
     description:
       'Unassigned shards by reason: `no_member`, `affinity` (no member has the label), `capacity` (all members are full), `awaiting_release` (the last owner has not stopped yet), `pending` (a node is about to assign them), `limit` (all groups together have too many shards).',
@@ -241,6 +306,7 @@ export const ShardView = Type.Object({
   from: Type.Optional(Type.String({ description: 'The member that still has to stop it.' })),
   to: Type.Optional(Type.String({ description: 'The member that waits for it.' })),
   payload: Type.Optional(Type.String()),
+  error: Type.Optional(Type.String({ description: 'The last error, if the work on it fails.' })),
 })
 export type ShardView = Static<typeof ShardView>
 

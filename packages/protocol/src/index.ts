@@ -68,7 +68,18 @@ export {
   ShardList,
   ShardSource,
   ShardView,
+  ReportBody,
+  ShardFailure,
 } from './group.ts'
+export { FAILURE_LIMITS } from './group-limits.ts'
+export {
+  droppedSettings,
+  GROUP_DEFAULTS,
+  settingChanges,
+  settingTexts,
+  shellWord,
+  type SettingChange,
+} from './group-setting-texts.ts'
 export { HeartbeatItem, HeartbeatsAnswer, HeartbeatsBody, InstanceRef } from './heartbeat.ts'
 export {
   INSTANCE_STATUSES,

@@ -13,6 +13,7 @@ test('creates, shows, changes and deletes a group', async () => {
   ])
   expect(await lines('get', 'g', '--shards')).toEqual([
     'g: 3 shards, 0 members. No node assigns shards yet.',
+    'Settings: --count 3',
     '3 without an owner: the group has no active member.',
     '',
     expect.stringMatching(/^SHARD +OWNER +TOKEN +PAYLOAD$/),
@@ -23,14 +24,22 @@ test('creates, shows, changes and deletes a group', async () => {
 
   const { text: lease } = await s.run(['lease', 'grant', '--ttl', '60s'])
   const body = { lease: Number(lease), labels: { site: 'a' } }
-  expect((await s.t.api('PUT /groups/g/members/w1', { body })).status).toBe(201)
+  const { inc } = (await s.t.api('PUT /groups/g/members/w1', { body })).body
   expect(await lines('drain', 'g', 'w1')).toEqual(['w1 is draining.'])
   expect(await lines('get', 'g')).toContainEqual(
     expect.stringMatching(/^w1 +draining +0 +0 +1 +1000 +site=a$/),
   )
   expect(await lines('list')).toEqual([
-    expect.stringMatching(/^NAME +MEMBERS +WANTED +SHARDS +UNASSIGNED$/),
-    expect.stringMatching(/^g +1 +- +3 +3$/),
+    expect.stringMatching(/^NAME +MEMBERS +WANTED +SHARDS +UNASSIGNED +FAILING$/),
+    expect.stringMatching(/^g +1 +- +3 +3 +0$/),
+  ])
+  const failures = [{ shard: '2', error: 'The command ended with 127.' }]
+  const report = { inc, sequence: 1, generation: 0, stopping: [], failing: 3, failures }
+  await s.t.api('PUT /groups/g/members/w1/report', { body: report })
+  expect((await lines('get', 'g')).slice(-3)).toEqual([
+    expect.stringMatching(/^FAILING +MEMBER +SINCE +LAST ERROR$/),
+    expect.stringMatching(/^2 +w1 +\d{4}-\S+ +The command ended with 127\.$/),
+    '2 more shards fail.',
   ])
 
   const refused = await s.run(['group', 'delete', 'g'])
@@ -49,4 +58,25 @@ test('needs exactly one source of shards', async () => {
     const { code, err } = await s.run(['group', 'put', 'g', ...options])
     expect([code, err]).toEqual([2, [expect.stringContaining(message)]])
   }
+})
+
+test('set keeps the other settings, also those of a concurrent change, and put names what it drops', async () => {
+  await using s = await openRegistry()
+  const elastic = { shardsPerMember: 2, min: 1, max: 5, cooldownMs: 0 }
+  await s.t.api('PUT /groups/g', { body: { source: { count: 2 }, affinity: 'site', elastic } })
+  const changes = [['--count', '6'], ['--grace', '30s'], ['--debounce', '500ms'], ['--no-affinity']]
+  const ends = await Promise.all(changes.map((words) => s.run(['group', 'set', 'g', ...words])))
+  expect(ends.map(({ code }) => code)).toEqual([0, 0, 0, 0])
+  const settings = { source: { count: 6 }, graceMs: 30_000, debounceMs: 500, elastic }
+  expect((await s.t.api('GET /groups/g')).body['settings']).toEqual(settings)
+
+  const put = () => s.run(['group', 'put', 'g', '--count', '3', '--debounce', '2s'])
+  expect((await put()).err).toEqual([
+    expect.stringContaining(
+      `: --grace 30s, elastic ${JSON.stringify(elastic)}. "rollcall group set"`,
+    ),
+  ])
+  expect((await put()).err).toEqual([])
+  expect((await s.run(['group', 'set', 'g'])).code).toBe(2)
+  expect((await s.run(['group', 'set', 'h', '--count', '1'])).code).toBe(3)
 })

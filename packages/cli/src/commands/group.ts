@@ -1,12 +1,12 @@
 /**
- * `rollcall group`: creates, shows and changes worker groups.
+ * `rollcall group`: creates, shows and changes worker groups. `group-put.ts` has the settings.
  *
  * @module
  */
 
 import type { Command } from 'commander'
 import {
-  invalidArgument,
+  settingTexts,
   type GroupMember,
   type GroupSummary,
   type GroupView,
@@ -14,17 +14,10 @@ import {
 } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext, Io } from '../context.ts'
-import { parseDuration } from '../durations.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
-import { settingsOf, withSource, type SourceFlags } from '../group-settings.ts'
 import { jsonLine, tableLines, timeText } from '../output.ts'
-import { present } from '../present.ts'
 import { propertiesText } from '../properties.ts'
-
-interface PutFlags extends ClientFlags, SourceFlags {
-  readonly affinity?: string
-  readonly grace?: number
-}
+import { addPut, addSet } from './group-put.ts'
 
 interface GetFlags extends ClientFlags, FreshnessFlags {
   readonly shards?: true
@@ -32,7 +25,8 @@ interface GetFlags extends ClientFlags, FreshnessFlags {
 
 const MEMBERS = ['MEMBER', 'STATE', 'SHARDS', 'STOPPING', 'WEIGHT', 'CAPACITY', 'LABELS']
 const SHARDS = ['SHARD', 'OWNER', 'TOKEN', 'PAYLOAD']
-const GROUPS = ['NAME', 'MEMBERS', 'WANTED', 'SHARDS', 'UNASSIGNED']
+const FAILURES = ['FAILING', 'MEMBER', 'SINCE', 'LAST ERROR']
+const GROUPS = ['NAME', 'MEMBERS', 'WANTED', 'SHARDS', 'UNASSIGNED', 'FAILING']
 const CHANGES_SHOWN = 5
 
 /** Why shards have no owner. */
@@ -50,41 +44,19 @@ export function addGroup(program: Command, context: CommandContext): void {
     .command('group')
     .description('manage worker groups, which divide shards among their members')
   addPut(group, context)
+  addSet(group, context)
   addGet(group, context)
   addList(group, context)
   addDrain(group, context)
   addDelete(group, context)
 }
 
-function addPut(group: Command, context: CommandContext): void {
-  const command = group
-    .command('put')
-    .description('create a group, or replace its settings')
-    .argument('<name>')
-    .option('--affinity <LABEL>', 'shards with a label go to members with the same value')
-    .option(
-      '--grace <DURATION>',
-      'how long the shards of a lost member wait for its return',
-      (text) => parseDuration(text, '--grace'),
-    )
-  withClientOptions(withSource(command)).action(async (name: string, flags: PutFlags) => {
-    const settings = settingsOf(flags)
-    if (!settings) throw invalidArgument('Say what the shards are, for example with --count 6.')
-    await using connection = await connect(flags, context)
-    const { affinity, grace: graceMs } = flags
-    const view = await connection.client.groups.put(name, {
-      ...settings,
-      ...present({ affinity, graceMs }),
-    })
-    const text = `Group ${name} has ${view.shards} shards. Start members with: rollcall work ${name} -- COMMAND {shard}`
-    context.io.out(connection.json ? jsonLine(view) : text)
-  })
-}
-
 function addGet(group: Command, context: CommandContext): void {
   const command = group
     .command('get')
-    .description('show the members of a group, the latest moves, and why shards have no owner')
+    .description(
+      'show the members of a group, the latest moves, and shards that fail or have no owner',
+    )
     .argument('<name>')
     .option('--shards', 'list all shards with their owners')
   withClientOptions(withFreshness(command)).action(async (name: string, flags: GetFlags) => {
@@ -118,7 +90,7 @@ function addList(group: Command, context: CommandContext): void {
 function addDrain(group: Command, context: CommandContext): void {
   const command = group
     .command('drain')
-    .description('let other members take over the shards of a member')
+    .description('let other members take over the shards of a member, also after its restart')
     .argument('<name>')
     .argument('<member>')
     .option('--undo', 'let it take shards again')
@@ -149,16 +121,21 @@ function addDelete(group: Command, context: CommandContext): void {
 }
 
 function linesOf(view: GroupView, io: Io): string[] {
-  const { name, shards, members, desiredMembers, coordinator, idle, recent } = view
+  const { name, shards, members, desiredMembers, coordinator, idle, recent, drained = [] } = view
   const wanted = desiredMembers === null ? '' : `, ${desiredMembers} wanted`
   const by =
     coordinator === null ? 'No node assigns shards yet.' : `Node ${coordinator} assigns them.`
   return [
     `${name}: ${shards} shards, ${members.length} members${wanted}. ${by}`,
+    `Settings: ${settingTexts(view.settings).join(', ')}`,
     ...Object.entries(idle).map(
       ([reason, count]) => `${count} without an owner: ${REASONS[reason] ?? reason}.`,
     ),
+    ...(drained.length === 0
+      ? []
+      : [`Absent, and drained when they return: ${drained.join(', ')}`]),
     ...(members.length === 0 ? [] : ['', ...tableLines(MEMBERS, members.map(memberRow), io)]),
+    ...failureLines(view, io),
     ...(recent.length === 0 ? [] : ['']),
     ...recent
       .slice(0, CHANGES_SHOWN)
@@ -166,16 +143,29 @@ function linesOf(view: GroupView, io: Io): string[] {
   ]
 }
 
+function failureLines({ failing = 0, failures = [] }: GroupView, io: Io): string[] {
+  if (failing === 0) return []
+  const rows = failures.map(({ shard, member, since, error }) => [
+    shard,
+    member,
+    timeText(since),
+    error,
+  ])
+  const more = failing - failures.length
+  return ['', ...tableLines(FAILURES, rows, io), ...(more > 0 ? [`${more} more shards fail.`] : [])]
+}
+
 function memberRow(member: GroupMember): string[] {
-  const { id, state, shards, revoking, weight, capacity, labels } = member
+  const { id, state, shards, revoking, weight, capacity, labels, leaving } = member
   const numbers = [shards, revoking, weight, capacity].map(String)
-  return [id, state, ...numbers, propertiesText(labels)]
+  return [id, leaving ? 'leaving' : state, ...numbers, propertiesText(labels)]
 }
 
 function shardRow({ id, owner, token, payload = '-', reason }: ShardView): string[] {
   return [id, owner ?? `- (${REASONS[reason ?? ''] ?? reason})`, String(token ?? '-'), payload]
 }
 
-function groupRow({ name, members, desiredMembers, shards, unassigned }: GroupSummary): string[] {
-  return [name, members, desiredMembers ?? '-', shards, unassigned].map(String)
+function groupRow(group: GroupSummary): string[] {
+  const { name, members, desiredMembers, shards, unassigned, failing = '-' } = group
+  return [name, members, desiredMembers ?? '-', shards, unassigned, failing].map(String)
 }

@@ -47,6 +47,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'rollcall group put fetchers --count 6',
     'rollcall group put probes --service orders',
   ],
+  'group set': [
+    'rollcall group set fetchers --grace 30s',
+    'rollcall group set fetchers --count 12',
+  ],
   'group get': ['rollcall group get fetchers', 'rollcall group get fetchers --shards'],
   'group list': ['rollcall group list'],
   'group drain': ['rollcall group drain fetchers worker-1'],

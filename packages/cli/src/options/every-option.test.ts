@@ -81,6 +81,13 @@ async function effectsOf(words: readonly string[]) {
       ? PRELUDE.find(([request]) => request.test(`${seen.method} ${seen.path}`))
       : undefined
     if (prelude) return prelude[1]
+    // These read the settings before they write them.
+    if (/^group (put|set) /.test(words.join(' ')) && seen.method === 'GET') {
+      return {
+        status: 200,
+        body: { settings: { source: { count: 1 }, affinity: 'a' }, revision: 1 },
+      }
+    }
     messages ??= [...running.err]
     refuse()
     return refusal(403, 'forbidden')

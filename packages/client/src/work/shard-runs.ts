@@ -14,6 +14,8 @@ export interface ShardRunsOptions {
   readonly signal: AbortSignal
   /** Works on a shard until `signal` aborts. Must not reject. */
   readonly run: (shard: AssignedShard, signal: AbortSignal) => Promise<void>
+  /** Called when a shard has left `stopping`. */
+  readonly onEnd: () => void
 }
 
 interface Run {
@@ -36,20 +38,25 @@ export class ShardRuns {
     })
   }
 
-  /** Starts and stops runs. Resolves when all runs that are not in the assignment have ended. */
-  async follow({ shards }: Pick<AssignmentView, 'shards'>): Promise<void> {
+  /** The shards whose runs were stopped, and have not ended yet. */
+  get stopping(): string[] {
+    return [...this.#ending.keys()]
+  }
+
+  /** Starts and stops runs. After the abort of all runs, it starts none. */
+  follow({ shards }: Pick<AssignmentView, 'shards'>): void {
     const wanted = new Map(shards.map((shard) => [shard.id, shard]))
     for (const run of this.#current.values()) {
       if (!isSame(run.shard, wanted.get(run.shard.id))) this.#stop(run)
     }
-    const ending = [...this.#ending.values()]
+    if (this.#options.signal.aborted) return
     for (const shard of shards) if (!this.#current.has(shard.id)) this.#start(shard)
-    await Promise.all(ending)
   }
 
   /** Stops all runs, and resolves when they have ended. */
   async stop(): Promise<void> {
-    await this.follow({ shards: [] })
+    this.follow({ shards: [] })
+    await Promise.all(this.#ending.values())
   }
 
   #start(shard: AssignedShard): void {
@@ -67,7 +74,9 @@ export class ShardRuns {
     this.#current.delete(id)
     stopping.abort(new Error(`Shard "${id}" goes to another member.`))
     const forgotten = ended.then(() => {
-      if (this.#ending.get(id) === forgotten) this.#ending.delete(id)
+      if (this.#ending.get(id) !== forgotten) return
+      this.#ending.delete(id)
+      this.#options.onEnd()
     })
     this.#ending.set(id, forgotten)
   }

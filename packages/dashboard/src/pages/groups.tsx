@@ -4,7 +4,13 @@
  * @module
  */
 
-import type { GroupMember, GroupSummary, GroupView, ShardView } from '@rollcall/protocol'
+import type {
+  GroupMember,
+  GroupSummary,
+  GroupView,
+  ShardFailure,
+  ShardView,
+} from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
@@ -32,6 +38,21 @@ const GROUPS: readonly Column<GroupSummary>[] = [
   { title: 'Workers', look: 'end', cell: ({ members }) => number(members) },
   { title: 'Shards', look: 'end', cell: ({ shards }) => number(shards) },
   { title: 'No owner', look: 'end', cell: ({ unassigned }) => number(unassigned) },
+  { title: 'Failing', look: 'end', cell: ({ failing = 0 }) => number(failing) },
+]
+const FAILURES: readonly Column<ShardFailure>[] = [
+  {
+    title: 'Failing shard',
+    width: '22%',
+    cell: ({ shard, member }) => (
+      <>
+        <code>{shard}</code>
+        <small>{member}</small>
+      </>
+    ),
+  },
+  { title: 'Last error', cell: ({ error }) => <bdi>{error}</bdi> },
+  { title: 'Since', width: '7rem', look: 'end wide', cell: ({ since }) => <Ago at={since} /> },
 ]
 const IDLE: readonly Column<ShardView>[] = [
   { title: 'Shard without an owner', cell: ({ id }) => <code>{id}</code> },
@@ -65,10 +86,12 @@ export function GroupPage({ name = '' }: Params): ReactNode {
     {
       title: 'Worker',
       width: '28%',
-      cell: ({ id, lease, state, weight, labels }) => (
+      cell: ({ id, lease, state, leaving, weight, labels }) => (
         <>
           <a href={to('lease', { id: String(lease) })}>{id}</a>
-          <small>{[state, `weight ${weight}`, ...Object.values(labels)].join(', ')}</small>
+          <small>
+            {[leaving ? 'leaving' : state, `weight ${weight}`, ...Object.values(labels)].join(', ')}
+          </small>
         </>
       ),
     },
@@ -86,23 +109,14 @@ export function GroupPage({ name = '' }: Params): ReactNode {
     <Page
       title={name}
       above={<a href={to('groups')}>Worker groups</a>}
-      lead={
-        group && (
-          <>
-            <b>{count(group.shards, 'shard')}</b>
-            {sourceOf(group)} on {count(group.members.length, 'worker')}.{' '}
-            {group.unassigned > 0
-              ? `${number(group.unassigned)} without an owner.`
-              : 'Each has an owner.'}
-          </>
-        )
-      }
+      lead={group && <Lead group={group} />}
       aside={group && <Generations group={group} />}
     >
       <p className="legend">
         <code className="shard">held</code>
         <code className="shard coming">→ coming</code>
         <code className="shard leaving">letting go →</code>
+        <code className="shard failing">failing</code>
       </p>
       <Table
         label="Workers"
@@ -111,6 +125,7 @@ export function GroupPage({ name = '' }: Params): ReactNode {
         keyOf={({ id }) => id}
         empty="No worker has joined."
       />
+      {group && <Failures group={group} />}
       {idle.length > 0 && (
         <Table
           label="Shards without an owner"
@@ -122,6 +137,38 @@ export function GroupPage({ name = '' }: Params): ReactNode {
       )}
       {more && <button onClick={more}>Show more than {count(shards.length, 'shard')}</button>}
     </Page>
+  )
+}
+
+function Lead({ group }: { readonly group: GroupView }): ReactNode {
+  const { shards, members, unassigned, failing = 0 } = group
+  return (
+    <>
+      <b>{count(shards, 'shard')}</b>
+      {sourceOf(group)} on {count(members.length, 'worker')}.{' '}
+      {unassigned > 0 ? `${number(unassigned)} without an owner.` : 'Each has an owner.'}
+      {failing > 0 && <b> The work fails on {count(failing, 'shard')}.</b>}
+    </>
+  )
+}
+
+function Failures({
+  group: { failing = 0, failures = [] },
+}: {
+  readonly group: GroupView
+}): ReactNode {
+  if (failures.length === 0) return undefined
+  return (
+    <>
+      <Table
+        label="Failing shards"
+        rows={{ value: failures }}
+        columns={FAILURES}
+        keyOf={({ member, shard }) => `${member} ${shard}`}
+        empty=""
+      />
+      {failing > failures.length && <p>And {count(failing - failures.length, 'other shard')}.</p>}
+    </>
   )
 }
 
@@ -138,10 +185,14 @@ function Shards({
   readonly member: string
   readonly shards: readonly ShardView[]
 }): ReactNode {
-  return shards.flatMap(({ id, owner, token, from, to: next }) => {
+  return shards.flatMap(({ id, owner, token, error, from, to: next }) => {
     if (owner === member)
       return (
-        <code key={id} className="shard" title={`token ${token}`}>
+        <code
+          key={id}
+          className={error === undefined ? 'shard' : 'shard failing'}
+          title={error ?? `token ${token}`}
+        >
           {id}
         </code>
       )
@@ -188,7 +239,7 @@ function Drain({
 }
 
 function Generations({
-  group: { generation, coordinator, desiredMembers, settings, recent },
+  group: { generation, coordinator, desiredMembers, settings, recent, drained = [] },
 }: {
   readonly group: GroupView
 }): ReactNode {
@@ -199,6 +250,7 @@ function Generations({
           'Assigned by': coordinator,
           'Workers wanted': desiredMembers,
           Affinity: settings.affinity,
+          'Drained and absent': drained.length > 0 ? drained.join(', ') : undefined,
         }}
       />
       <ol className="events">

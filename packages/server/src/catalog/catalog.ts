@@ -31,6 +31,7 @@ const PARTS = [
   [FAMILY.lease, 'leases'],
   [FAMILY.election, 'elections'],
   [FAMILY.group, 'groups'],
+  [FAMILY.drain, 'groups'],
   [FAMILY.namespace, 'namespaces'],
   [FAMILY.resource, 'namespaces'],
   [FAMILY.template, 'namespaces'],
@@ -86,12 +87,12 @@ export class Catalog implements Actor {
     this.#core = core
     this.#idempotent = idempotent
     this.kv = new Kv(core, idempotent)
-    this.leases = new NativeLeases(core, idempotent)
+    this.groups = new Groups(core, idempotent)
+    this.leases = new NativeLeases(core, idempotent, (meta) => this.groups.members.evict(meta))
     this.keyedLeases = new KeyedLeases(core)
     this.elections = new Elections(core, idempotent)
     this.leaders = new Leaders(core, this.elections)
     this.locks = new Locks(core, this.elections)
-    this.groups = new Groups(core, idempotent)
     this.backups = new Backups(core)
     const reads = new NamespaceReads(core)
     const holds = new Holds(core)

@@ -20,8 +20,9 @@
  * g/<group>/gen               the number of its last publication
  * g/<group>/m/<member>        a member; attached to its lease
  * g/<group>/a/<member>        the shards of a member
- * g/<group>/k/<member>        the last publication that a member has acknowledged
+ * g/<group>/k/<member>        what a member has acknowledged and reported
  * g/<group>/c/<shard>         the checkpoint of a shard
+ * d/<group>/<member>          the state of a member that was drained; it outlives the membership
  * q/<node>/<key>              the record of an idempotent request
  * x/<app>/<ip:port>           a machine that runs a Sentinel client
  * ```
@@ -35,6 +36,7 @@ export const FAMILY = {
   lease: 'l',
   election: 'e',
   group: 'g',
+  drain: 'd',
   request: 'q',
   sibling: 'n',
   namespace: 'i',
@@ -148,6 +150,24 @@ export function parseGroupKey(stored: string): GroupKey {
   const group = unescapeName(stored.slice(GROUPS_PREFIX.length, groupEnd))
   if (partEnd < 0) return { group, part: stored.slice(groupEnd + 1), id: '' }
   return { group, part: stored.slice(groupEnd + 1, partEnd), id: stored.slice(partEnd + 1) }
+}
+
+/** The prefix of the drained members of a group. */
+export function drainPrefix(group: string): string {
+  return `${FAMILY.drain}/${escapeName(group)}/`
+}
+
+export function drainKey(group: string, member: string): string {
+  return drainPrefix(group) + member
+}
+
+/** Returns undefined for a key of another form. */
+export function parseDrainKey(
+  stored: string,
+): { readonly group: string; readonly member: string } | undefined {
+  const [, group, member] = /^.\/([^/]+)\/(.+)$/s.exec(stored) ?? []
+  if (group === undefined || member === undefined) return undefined
+  return { group: unescapeName(group), member }
 }
 
 export function requestKey(node: string, key: string): string {

@@ -46,6 +46,8 @@ export const GROUP_LIMITS = {
   shardIdBytes: 256,
   payloadBytes: 256,
   members: 1_000,
+  /** Drained members that a group remembers. */
+  drained: 1_000,
   /** The shards of a member are stored in one value. */
   shardsPerMember: 1_000,
   weight: 1_000,

@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { Catalog } from '../catalog/index.ts'
+import { failingOf, type Catalog } from '../catalog/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import type { Bridges } from './bridges.ts'
 
 type UsedMetrics = Pick<
   Metrics,
-  'machinesHeldBack' | 'groupMembers' | 'groupDesiredMembers' | 'groupUnassigned'
+  'machinesHeldBack' | 'groupMembers' | 'groupDesiredMembers' | 'groupUnassigned' | 'groupFailing'
 >
 
 export function gaugeBridges(
@@ -27,6 +27,9 @@ export function gaugeBridges(
       const desired = generation?.desired
       return desired ? [[name, desired.members] as const] : []
     }),
+  )
+  metrics.groupFailing.collect(() =>
+    Array.from(groups.from(''), ([name, group]) => [name, failingOf(group)] as const),
   )
   metrics.groupUnassigned.collect(() =>
     Array.from(groups.from(''), ([name, group]) => {

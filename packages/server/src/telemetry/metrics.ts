@@ -218,6 +218,12 @@ export const LABELLED_GAUGES = {
     label: 'group',
     help: 'Shards of the worker group on which no member works.',
   },
+  groupFailing: {
+    name: 'rollcall_group_failing_shards',
+    unit: 'shards',
+    label: 'group',
+    help: 'Shards of the worker group on which the work fails and is retried. `rollcall group get` shows the errors.',
+  },
 } as const satisfies Record<string, LabelledDefinition>
 
 export const COUNTERS = {

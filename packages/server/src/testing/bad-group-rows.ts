@@ -22,6 +22,7 @@ const CHECKPOINT = `${GROUP}/shards/{shard}/checkpoint`
 const AT = `${BASE}/g`
 const name = { name: 'g' }
 const path = { ...name, member: 'm', shard: '0' }
+const report = { inc: 7, sequence: 1, generation: 0, stopping: [] }
 const source = { count: 3 }
 
 /** In an order in which they succeed. */
@@ -34,6 +35,7 @@ export const GROUP_SOUND: Readonly<Record<string, SoundCall>> = {
   [`PATCH ${MEMBER}`]: { path, body: { weight: 2 } },
   [`GET ${MEMBER}/assignment`]: { path, query: 'inc=7' },
   [`POST ${MEMBER}/ack`]: { path, body: { inc: 7, generation: 0 } },
+  [`PUT ${MEMBER}/report`]: { path, body: report },
   [`PUT ${CHECKPOINT}`]: { path, body: { member: 'm', inc: 7, token: 7, dataBase64: 'dg==' } },
   [`GET ${CHECKPOINT}`]: { path },
   [`DELETE ${MEMBER}`]: { path, query: 'inc=7' },
@@ -99,6 +101,7 @@ export const GROUP_ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`DELETE ${MEMBER}`]: [
     bad('no inc', `DELETE ${AT}/members/m`),
     ...badNumbers('inc', `DELETE ${AT}/members/m?`),
+    bad('returns "yes"', `DELETE ${AT}/members/m?inc=1&returns=yes`),
   ],
   [`GET ${MEMBER}/assignment`]: [
     bad('no inc', `GET ${AT}/members/m/assignment`),
@@ -107,6 +110,13 @@ export const GROUP_ROWS: Readonly<Record<string, readonly Row[]>> = {
     unknownGroup(`GET ${AT}/members/m/assignment?inc=1`),
   ],
   [`POST ${MEMBER}/ack`]: [badBody({ inc: 1 }), badBody({ inc: 1, generation: -1 })],
+  [`PUT ${MEMBER}/report`]: [
+    badBody({ inc: 1 }),
+    badBody({ ...report, inc: 1, sequence: -1 }),
+    badBody({ stopping: ['x'.repeat(257)], inc: 1, sequence: 1, generation: 0 }, 'limit_exceeded'),
+    badBody({ failures: [{ shard: '0', error: 'x'.repeat(301) }], ...report, inc: 1 }),
+    badBody({ failures: Array.from({ length: 21 }, () => ({ shard: '0', error: '' })), ...report }),
+  ],
   [`PUT ${CHECKPOINT}`]: [
     badBody({ member: 'm', inc: 1, token: 1 }),
     badBody({ member: 'm', inc: 1, token: 1, dataBase64: '*' }),

@@ -5,8 +5,8 @@
  * @module
  */
 
-import type { JoinedMember, MemberBody } from '@rollcall/protocol'
-import type { AssignmentQuery, MemberAt } from '../../../client/src/groups.ts'
+import type { JoinedMember, MemberBody, ReportBody } from '@rollcall/protocol'
+import type { AssignmentQuery, Checkpoint, MemberAt } from '../../../client/src/groups.ts'
 import type { WorkParts } from '../../../client/src/work/work.ts'
 import type { Catalog } from '../../src/catalog/index.ts'
 import { leaseNotFound } from '../../src/catalog/refusals.ts'
@@ -17,7 +17,7 @@ import type { GroupNode } from './node.ts'
 
 type Limits = Pick<Route, 'signal' | 'timeoutMs'>
 
-const MEMBER = { weight: 1, capacity: 1_000, labels: {}, state: 'active' } as const
+const MEMBER = { weight: 1, capacity: 1_000, labels: {} } as const
 /** Shorter than the polls of the SDK, since a simulated crash closes no connection. */
 const POLL_MS = 5_000
 
@@ -49,14 +49,23 @@ export function connect(
         ...at,
         ...(await catalog.groups.members.join({ ...MEMBER, ...at, ...body })),
       })),
-    leave: (joined: JoinedMember) => call({}, (catalog) => catalog.groups.members.leave(joined)),
-    acknowledge: (joined: JoinedMember, generation: number, limits: Limits) =>
+    leave: (joined: JoinedMember, { returns, ...limits }: Limits & { returns?: boolean }) =>
+      call(limits, (catalog) => catalog.groups.members.leave(joined, { returns })),
+    report: (joined: JoinedMember, report: ReportBody, limits: Limits) =>
       call(limits, async (catalog) => {
         await catalog.readable({ minRevision: joined.inc })
-        await catalog.groups.members.acknowledge(joined, generation)
+        await catalog.groups.reports.report(joined, report)
       }),
-    checkpoint: (_group: string, _shard: string, query: Limits & { minRevision: number }) =>
-      call(query, async (catalog) => void (await catalog.readable(query))),
+    saveCheckpoint: (joined: JoinedMember, checkpoint: Checkpoint & { data: Uint8Array }) =>
+      call({}, async ({ groups: served }) => {
+        return (await served.saveCheckpoint({ ...joined, ...checkpoint })).revision
+      }),
+    checkpoint: (group: string, shard: string, query: Limits & { minRevision: number }) =>
+      call(query, async (catalog) => {
+        await catalog.readable(query)
+        const stored = catalog.groups.get(group).checkpoints.get(shard)
+        return stored && Buffer.from(stored.dataBase64, 'base64')
+      }),
     assignment: (joined: JoinedMember, { after = 0, signal }: AssignmentQuery) =>
       call({ signal, timeoutMs: 1.2 * POLL_MS }, async (catalog, at) => {
         await catalog.readable({ minRevision: joined.inc })

@@ -20,6 +20,8 @@ export class Owners {
   /** A paused process cannot end its work in time. It has to check `isOwned` before it acts. */
   readonly #paused = new WeakSet<Work>()
   readonly #tokens = new Map<string, number>()
+  /** The greatest number that was accepted as the checkpoint of each shard. */
+  readonly #saved = new Map<string, number>()
 
   /** Returns the violations that the begin of this work causes. */
   begin(work: Work): string[] {
@@ -30,10 +32,20 @@ export class Owners {
     const last = this.#tokens.get(shard) ?? 0
     if (own.token <= last)
       found.push(`token: ${member} begins shard ${shard} with ${own.token} after ${last}`)
+    const [read, saved = 0] = [
+      Number(new TextDecoder().decode(own.checkpoint)),
+      this.#saved.get(shard),
+    ]
+    if (read < saved)
+      found.push(`checkpoint: ${member} begins shard ${shard} at ${read} after ${saved}`)
     this.#tokens.set(shard, own.token)
     this.#running.add(work)
     this.begun += 1
     return found
+  }
+
+  saved(shard: string, item: number): void {
+    this.#saved.set(shard, Math.max(item, this.#saved.get(shard) ?? 0))
   }
 
   end(work: Work): void {

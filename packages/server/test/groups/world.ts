@@ -1,10 +1,11 @@
 /**
  * One run of a worker group: members, two nodes and an engine under random faults. No shard may have
- * two owners, and after the faults each shard must get one.
+ * two owners or begin before its last checkpoint, and after the faults each shard must get one.
  *
  * @module
  */
 
+import { hasCode } from '@rollcall/protocol'
 import { silentLog } from '@rollcall/runtime'
 import { work, type OwnShard, type WorkShard } from '../../../client/src/work/work.ts'
 import type { SimProcess } from '../../src/testing/simulation/sim-process.ts'
@@ -12,13 +13,15 @@ import type { RunResult } from '../totals.ts'
 import { connect } from './client.ts'
 import { Network } from './network.ts'
 import { startNode, startStore, type GroupNode, type Store } from './node.ts'
-import { Owners } from './owners.ts'
+import { Owners, type Work } from './owners.ts'
 
 const GROUP = 'g'
 const MEMBERS = ['a', 'b', 'c']
 const FAULTS = 6
-/** The longest time that work takes to end after its signal. */
+/** The longest time that work takes to end once it is lost. */
 const STOP_MS = 800
+/** The longest time that slow work takes to end in an orderly way. */
+const SLOW_STOP_MS = 35_000
 const SETTLED_WITHIN_S = 90
 
 interface Member {
@@ -53,6 +56,7 @@ class GroupWorld {
   readonly #members = new Map<string, Member>()
   readonly #ttlMs: number
   #faultsEndAtMs = 0
+  #saves = 0
 
   constructor(network: Network) {
     this.#network = network
@@ -123,6 +127,7 @@ class GroupWorld {
         },
       }),
       ...(member && {
+        revoke: () => this.#revoke(name),
         leave: () => {
           process.arrive(() => member.stop.abort())
           later(() => this.#startMember(name))
@@ -135,6 +140,30 @@ class GroupWorld {
     inject()
   }
 
+  /** Revokes the lease of a member, as an operator does. */
+  #revoke(member: string): void {
+    const { process, catalog } = this.#network.pick(this.#nodes)
+    process.arrive(() => {
+      const { members } = new Map(catalog.groups.from('')).get(GROUP) ?? {}
+      const lease = members?.get(member)?.lease
+      if (lease !== undefined) catalog.leases.revoke(lease).catch(() => {})
+    })
+  }
+
+  /** Saves a number that is greater than all before. Only a lost shard may refuse it. */
+  async #save({ member, shard, own }: Work): Promise<void> {
+    this.#saves += 1
+    const item = this.#saves
+    try {
+      await own.save(String(item))
+      this.owners.saved(shard, item)
+    } catch (error) {
+      if (hasCode(error, 'not_holder') && !own.lost.aborted) {
+        this.#violate(`refused: ${member} cannot save shard ${shard}`)
+      }
+    }
+  }
+
   #startMember(member: string): void {
     const network = this.#network
     const [process, stop] = [network.spawn(), new AbortController()]
@@ -144,10 +173,13 @@ class GroupWorld {
       const begun = { member, shard, process, own }
       this.#note(`${member} begins ${shard} with token ${own.token}`)
       for (const violation of this.owners.begin(begun)) this.#violate(violation)
+      void this.#save(begun)
       await clock.sleep(Infinity, own.signal)
+      if (network.random() < 0.2) await clock.sleep(network.between(0, SLOW_STOP_MS), own.lost)
       await new Promise<void>((stopped) => clock.after(network.between(0, STOP_MS), stopped))
       this.owners.end(begun)
       this.#note(`${member} ends ${shard}`)
+      await this.#save(begun)
     }
     const client = connect(process, network, this.#nodes)
     work(

@@ -41,7 +41,7 @@ async function setUp(spec: Partial<GroupSpec> = {}) {
       if (at % 1_000 === 0) await catalog.leases.keepAlive(working.map(({ lease }) => lease))
       for (const one of working) {
         const own = assignmentOf(one)
-        if (own) await groups.members.acknowledge(one, own.generation)
+        if (own) await groups.reports.acknowledge(one, own.generation)
       }
     }
   }
@@ -353,7 +353,7 @@ test('a node with an old view refuses the checkpoint of a member that has lost t
   await t.groups.publish('g', publication)
   const token = t.assignmentOf(a)?.shards.get('0')?.token ?? 0
   const save = (text: string) =>
-    t.groups.members.saveCheckpoint({ ...a, shard: '0', token, data: Buffer.from(text) })
+    t.groups.saveCheckpoint({ ...a, shard: '0', token, data: Buffer.from(text) })
   await save('in time')
 
   t.harness.engine.pauseWatches()
@@ -365,5 +365,23 @@ test('a node with an old view refuses the checkpoint of a member that has lost t
   t.harness.engine.resumeWatches()
 
   await expect(late).rejects.toMatchObject({ code: 'not_holder' })
-  expect(group.checkpoints.get('0')).toEqual({ token, dataBase64: btoa('in time') })
+  expect(group.checkpoints.get('0')).toMatchObject({ token, dataBase64: btoa('in time') })
+})
+
+test('a node with an old view refuses the checkpoint of a shard that was released since', async () => {
+  const t = await setUp({ source: { count: 1 }, debounceMs: 0 })
+  await using _harness = t.harness
+  await using _coordinator = t.coordinator('n1')
+  const a = await t.join('a')
+  await t.pass(1_500)
+  const token = t.assignmentOf(a)?.shards.get('0')?.token ?? 0
+  await t.groups.members.edit(a, { state: 'disabled' })
+  await t.pass(300)
+
+  t.harness.engine.pauseWatches()
+  await t.groups.reports.acknowledge(a, t.assignmentOf(a)?.generation ?? 0)
+  const late = t.groups.saveCheckpoint({ ...a, shard: '0', token, data: Buffer.from('late') })
+  await t.clock.advance(0)
+  t.harness.engine.resumeWatches()
+  await expect(late).rejects.toMatchObject({ code: 'not_holder' })
 })

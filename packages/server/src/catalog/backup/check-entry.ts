@@ -13,12 +13,14 @@ import {
   LEASE_PREFIX,
   leaseInnerKey,
   leaseMetaKey,
+  parseDrainKey,
   parseGroupKey,
   parseLeaseKey,
   parseSentinelKey,
   parseTypeKey,
   sentinelKey,
 } from '../key-schema.ts'
+import { isDrainRecord } from '../groups/drains.ts'
 import { isGroupRecord } from '../groups/group-checks.ts'
 import { isMeta } from '../leases/lease-meta.ts'
 import { isType } from '../resource-types/type-record.ts'
@@ -35,6 +37,7 @@ const CHECKS: ReadonlyMap<string, Check> = new Map([
   [FAMILY.kv, checkKv],
   [FAMILY.lease, checkLease],
   [FAMILY.group, checkGroup],
+  [FAMILY.drain, checkDrain],
   [FAMILY.type, checkType],
   [FAMILY.sentinel, checkSentinel],
 ])
@@ -80,4 +83,9 @@ function checkSentinel({ key, value }: BackupEntry): EntryFault | undefined {
 
 function checkGroup({ key, value }: BackupEntry): EntryFault | undefined {
   return isGroupRecord(parseGroupKey(key).part, value) ? undefined : 'value'
+}
+
+function checkDrain({ key, value }: BackupEntry): EntryFault | undefined {
+  if (!parseDrainKey(key)) return 'key'
+  return isDrainRecord(value) ? undefined : 'value'
 }

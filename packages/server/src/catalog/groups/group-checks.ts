@@ -39,7 +39,7 @@ export function encodeSpec(spec: GroupSpec): Uint8Array {
   throw limitExceeded('bytes of a group', KV_LIMITS.valueBytes, value.length)
 }
 
-export function checkMember({ weight, capacity, labels }: MemberRecord): void {
+export function checkMember({ weight, capacity, labels }: Omit<MemberRecord, 'state'>): void {
   if (weight < 1) throw invalidArgument('The weight must be at least 1.', { field: 'weight' })
   checkCount('weight', weight, GROUP_LIMITS.weight)
   checkCount('shards of a member', capacity, GROUP_LIMITS.shardsPerMember)
@@ -51,6 +51,11 @@ export function checkMember({ weight, capacity, labels }: MemberRecord): void {
 /** Checks that one more member may join. The limit is not exact, since others may join meanwhile. */
 export function checkMemberRoom(members: number): void {
   checkCount('members in a group', members + 1, GROUP_LIMITS.members)
+}
+
+export function checkShardIds(ids: readonly string[]): void {
+  checkCount('shards of a member', ids.length, GROUP_LIMITS.shardsPerMember)
+  for (const id of ids) checkCount('shard id bytes', jsonBytes(id), GROUP_LIMITS.shardIdBytes)
 }
 
 /** Whether bytes can be read as a part of a group. Check this before reading foreign data. */

@@ -1,36 +1,41 @@
 /**
- * The members of worker groups: join, leave, acknowledge, and the checkpoints of their shards.
+ * The members of worker groups: they join, are changed, and leave or are evicted.
  *
  * @module
  */
 
-import { hasCode, limitExceeded, RegistryError } from '@rollcall/protocol/errors'
+import { hasCode, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
-import type { Operation } from '../engine.ts'
+import type { CommitResult, Operation } from '../engine.ts'
 import type { WriteOptions } from '../idempotency.ts'
-import { groupPartKey, groupSpecKey } from '../key-schema.ts'
+import { drainKey, groupPartKey, groupSpecKey } from '../key-schema.ts'
+import type { LeaseMeta } from '../leases/lease-meta.ts'
 import { checkHolderTtl, useLeases } from '../leases/lease-use.ts'
-import { GROUP_LIMITS } from '../limits.ts'
-import { commitOrLose, Lost, untilWon } from '../lost-races.ts'
+import { commitOrLose, Lost } from '../lost-races.ts'
 import { alreadyExists } from '../refusals.ts'
+import { remember } from './drains.ts'
 import { checkMember, checkMemberRoom, checkName } from './group-checks.ts'
 import {
+  AWAY,
   encodeRecord,
   LEFT,
   type Ack,
   type Assignment,
-  type Checkpoint,
   type MemberRecord,
+  type MemberState,
 } from './group-records.ts'
 import type { MemberEntry } from './group-table.ts'
 import { groupOf, put, unchanged, writeGroup, type GroupWriteParts } from './group-writes.ts'
+import { ackOf } from './release.ts'
 
 export interface MemberPlace {
   readonly group: string
   readonly member: string
 }
 
-export interface JoinRequest extends MemberPlace, MemberRecord, WriteOptions {
+export interface JoinRequest extends MemberPlace, Omit<MemberRecord, 'state'>, WriteOptions {
+  /** Default: the state that the group remembers for this name, else `active`. */
+  readonly state?: MemberState | undefined
   /** A native lease. The membership ends with it. */
   readonly lease: number
 }
@@ -39,12 +44,6 @@ export interface JoinRequest extends MemberPlace, MemberRecord, WriteOptions {
 export interface Membership extends MemberPlace {
   /** The revision that created it. */
   readonly inc: number
-}
-
-export interface CheckpointRequest extends Membership {
-  readonly shard: string
-  readonly token: number
-  readonly data: Uint8Array
 }
 
 const NONE = new Map<string, never>()
@@ -76,7 +75,14 @@ export class GroupMembers {
         const known = members.get(member)
         if (known && known.lease !== lease) throw alreadyMember(request)
         if (!known) checkMemberRoom(members.size)
-        const revision = await this.#put(request, known, [...used, ...marks])
+        const drain = this.#core.tables.drains.of(group).get(member)
+        const { state = drain?.state ?? 'active' } = request
+        const drains = drain && drain.state !== state ? this.#remember(request, state) : []
+        const revision = await this.#put({ ...request, state }, known, [
+          ...used,
+          ...drains,
+          ...marks,
+        ])
         if (revision instanceof Lost) return revision
         return { revision, inc: known?.inc ?? revision, created: !known }
       }
@@ -86,7 +92,10 @@ export class GroupMembers {
     }
   }
 
-  /** Changes a member that is present. Rejects with `member_not_found`. */
+  /**
+   * Changes a member. Its state outlives the membership, and an absent member can be made active
+   * again. Rejects with `member_not_found`.
+   */
   edit(
     { group, member }: MemberPlace,
     changes: Partial<MemberRecord>,
@@ -94,31 +103,65 @@ export class GroupMembers {
   ): Promise<Written> {
     const attempt = async (marks: readonly Operation[]) => {
       const known = groupOf(this.#core, group).members.get(member)
-      if (!known) throw memberNotFound({ group, member })
+      const { state, ...others } = changes
+      const then = [...(state ? this.#remember({ group, member }, state) : []), ...marks]
+      if (!known) {
+        const isDrained = this.#core.tables.drains.of(group).has(member)
+        if (!isDrained || Object.keys(others).length > 0) throw memberNotFound({ group, member })
+        const compares = [unchanged(groupPartKey(group, 'member', member), 0)]
+        const revision = await commitOrLose(this.#core, { compares, then })
+        return revision instanceof Lost ? revision : { revision }
+      }
       const edited = { ...known, ...changes }
       checkMember(edited)
-      const revision = await this.#put({ group, member, ...edited }, known, marks)
+      const revision = await this.#put({ group, member, ...edited }, known, then)
       return revision instanceof Lost ? revision : { revision }
     }
     return writeGroup(this.#parts, { group, idempotency, attempt })
   }
 
   /**
-   * Ends a membership, if it has not ended yet. Call it when the member has stopped its work: its
-   * shards are free at once.
+   * Ends a membership, or confirms its end. Call it when the member has stopped its work: its
+   * shards are free at once. If it `returns`, they wait for the grace of the group; if it says that
+   * it does not, its drain is forgotten.
    */
-  async leave({ group, member, inc }: Membership): Promise<Written> {
-    const key = groupPartKey(group, 'member', member)
-    const ack: Ack = { inc, generation: LEFT }
-    const hasShards = groupOf(this.#core, group).assignments.get(member)?.inc === inc
-    const { revision } = await this.#core.commit({
-      compares: [{ kind: 'revision', key, of: 'create', is: '=', revision: inc }],
-      then: [
-        { kind: 'delete', key },
-        ...(hasShards ? [put(groupPartKey(group, 'ack', member), encodeRecord(ack))] : []),
-      ],
-    })
-    return { revision, isBehind: await this.#core.isBehind(revision) }
+  async leave(
+    membership: Membership,
+    { returns }: { readonly returns?: boolean | undefined } = {},
+  ): Promise<Written> {
+    const { group, member, inc } = membership
+    const { members, assignments } = groupOf(this.#core, group)
+    const own = assignments.get(member)
+    const isDrained = (members.get(member)?.state ?? 'active') !== 'active'
+    const ack: Ack = { inc, generation: returns && !isDrained ? AWAY : LEFT }
+    const confirm = own?.inc === inc ? [putAck(membership, ack)] : []
+    const forget =
+      returns === false ? [{ kind: 'delete', key: drainKey(group, member) } as const] : []
+    let result = await this.#end(membership, [...confirm, ...forget])
+    if (!result.succeeded && own?.inc === inc) {
+      const compares = [unchanged(groupPartKey(group, 'assignment', member), own.revision)]
+      result = await this.#core.commit({ compares, then: confirm })
+    }
+    return { revision: result.revision, isBehind: await this.#core.isBehind(result.revision) }
+  }
+
+  /**
+   * Ends the memberships under a lease that is about to be revoked. A member that is cut off counts
+   * on its ttl, so its shards are held back for that time, unless it confirms its stop before.
+   */
+  async evict({ id, ttlMs: holdMs }: Pick<LeaseMeta, 'id' | 'ttlMs'>): Promise<void> {
+    if (this.#core.tables.groups.under(id).length === 0) return
+    await this.#core.readable({ consistency: 'linearizable' })
+    const { groups } = this.#core.tables
+    for (const { group, id: member } of groups.under(id)) {
+      const entry = groups.get(group)
+      const known = entry?.members.get(member)
+      if (known?.lease !== id || entry?.assignments.get(member)?.inc !== known.inc) continue
+      const { inc } = known
+      const { generation = 0, report } = ackOf(entry.acks, member, inc) ?? {}
+      const ack = putAck({ group, member }, { inc, generation, report, holdMs })
+      await this.#end({ group, member, inc }, [ack])
+    }
   }
 
   /** Returns the member in the view. Throws `lease_lost` if the membership has ended. */
@@ -136,52 +179,21 @@ export class GroupMembers {
     return assignment.generation > generation ? assignment : undefined
   }
 
-  /**
-   * Confirms that a member has stopped all shards that were revoked up to a generation. Rejects with
-   * `lease_lost`.
-   */
-  async acknowledge(membership: Membership, generation: number): Promise<void> {
-    const { group, member, inc } = membership
-    const key = groupPartKey(group, 'ack', member)
-    await untilWon(this.#core, group, async () => {
-      const { lease } = this.get(membership)
-      const last = groupOf(this.#core, group).acks.get(member)
-      if (last?.inc === inc && last.generation >= generation) return last.revision
-      const create = { kind: 'revision', of: 'create', is: '=', revision: inc } as const
-      return commitOrLose(this.#core, {
-        compares: [
-          { ...create, key: groupPartKey(group, 'member', member) },
-          unchanged(key, last?.revision ?? 0),
-        ],
-        then: [put(key, encodeRecord({ inc, generation } satisfies Ack), lease)],
-      })
+  #end({ group, member, inc }: Membership, more: readonly Operation[]): Promise<CommitResult> {
+    const key = groupPartKey(group, 'member', member)
+    return this.#core.commit({
+      compares: [{ kind: 'revision', key, of: 'create', is: '=', revision: inc }],
+      then: [{ kind: 'delete', key }, ...more],
     })
   }
 
-  /** Stores data for the next owner of a shard. Rejects with `not_holder` if another one has it. */
-  saveCheckpoint(request: CheckpointRequest): Promise<Written> {
-    const { group, member, inc, shard, token, data } = request
-    const { checkpointBytes } = GROUP_LIMITS
-    if (data.length > checkpointBytes) {
-      throw limitExceeded('checkpoint bytes', checkpointBytes, data.length)
-    }
-    const checkpoint: Checkpoint = { token, dataBase64: Buffer.from(data).toString('base64') }
-    const attempt = async () => {
-      const assignment = groupOf(this.#core, group).assignments.get(member)
-      const grant = assignment?.inc === inc ? assignment.shards.get(shard) : undefined
-      if (!assignment || grant?.token !== token) throw notOwner(request)
-      const key = groupPartKey(group, 'assignment', member)
-      const revision = await commitOrLose(this.#core, {
-        compares: [unchanged(key, assignment.revision)],
-        then: [put(groupPartKey(group, 'checkpoint', shard), encodeRecord(checkpoint))],
-      })
-      return revision instanceof Lost ? revision : { revision }
-    }
-    return writeGroup(this.#parts, { group, attempt })
+  #remember({ group, member }: MemberPlace, state: MemberState): Operation[] {
+    const drains = this.#core.tables.drains.of(group)
+    return remember({ group, member, state, drains, present: groupOf(this.#core, group).members })
   }
 
   #put(
-    request: Omit<JoinRequest, 'idempotency'>,
+    request: MemberPlace & MemberRecord & { readonly lease: number },
     known: MemberEntry | undefined,
     more: readonly Operation[],
   ): Promise<number | Lost> {
@@ -198,6 +210,11 @@ export class GroupMembers {
   }
 }
 
+/** Without a lease, since it outlives the membership. The coordinator deletes it. */
+function putAck({ group, member }: MemberPlace, ack: Ack): Operation {
+  return put(groupPartKey(group, 'ack', member), encodeRecord(ack))
+}
+
 function alreadyMember({ group, member }: MemberPlace): RegistryError {
   const message = `"${member}" is a member of "${group}" under another lease; wait until that lease has ended, or use another member name.`
   return alreadyExists(message, { group, member })
@@ -211,9 +228,4 @@ function memberNotFound({ group, member }: MemberPlace): RegistryError {
 function membershipLost({ group, member }: MemberPlace): RegistryError {
   const message = `The membership of "${member}" in "${group}" has ended; stop its work, and join again with a new lease.`
   return new RegistryError('lease_lost', message, { details: { group, member } })
-}
-
-function notOwner({ member, shard, token }: CheckpointRequest): RegistryError {
-  const message = `"${member}" does not have shard "${shard}" with token ${token}; stop the work on it.`
-  return new RegistryError('not_holder', message, { details: { member, shard, token } })
 }

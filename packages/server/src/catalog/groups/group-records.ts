@@ -66,13 +66,43 @@ export interface Assignment {
   /** The generation of the last change. */
   readonly generation: number
   readonly shards: ReadonlyMap<string, Grant>
-  /** Shards that the member has to stop, each with the generation that it must acknowledge. */
-  readonly revoking: ReadonlyMap<string, number>
+  /** Shards that the member has to stop. */
+  readonly revoking: ReadonlyMap<string, Revocation>
 }
 
+export interface Revocation {
+  /** The generation that the member must acknowledge. */
+  readonly since: number
+  /** That of the grant. Undefined if a node of 0.2.0 has written the assignment. */
+  readonly token: number | undefined
+}
+
+/** What a member has said. Nodes of 0.2.0 know only `inc` and `generation`. */
 export interface Ack {
   readonly inc: number
+  /** All shards that were revoked up to this generation have stopped. */
   readonly generation: number
+  readonly report?: Report | undefined
+  /** The membership was ended from outside, and the member may work on for this time. */
+  readonly holdMs?: number | undefined
+}
+
+export interface Report {
+  readonly sequence: number
+  /** Of the shards that were revoked up to this generation, only those in `stopping` still run. */
+  readonly generation: number
+  readonly stopping: readonly string[]
+  /** The member starts no more work, and hands over all that is not in `stopping`. */
+  readonly isLeaving: boolean
+  readonly failing: number
+  /** Some of the failing shards. */
+  readonly failures: readonly Failure[]
+}
+
+export interface Failure {
+  readonly shard: string
+  readonly error: string
+  readonly sinceMs: number
 }
 
 /** Data that the owner of a shard has stored for the next one. */
@@ -80,10 +110,14 @@ export interface Checkpoint {
   /** The token of that owner. */
   readonly token: number
   readonly dataBase64: string
+  /** Its number among the checkpoints with this token, if the owner has sent one. */
+  readonly sequence?: number | undefined
 }
 
 /** Acknowledged by a member that has left. No generation is greater. */
 export const LEFT = Number.MAX_SAFE_INTEGER
+/** Acknowledged by a member that has stopped all work, and may return for its shards. */
+export const AWAY = LEFT - 1
 
 /** One publication, as shown to operators. */
 export interface RecentChange {
@@ -119,7 +153,7 @@ interface StoredAssignment {
   readonly inc: number
   readonly generation: number
   readonly shards: readonly StoredGrant[]
-  readonly revoking: readonly (readonly [id: string, generation: number])[]
+  readonly revoking: readonly (readonly [id: string, since: number, token?: number])[]
 }
 
 /** The token of a grant that has not been written yet. */
@@ -146,7 +180,9 @@ export function encodeAssignment({ inc, generation, shards, revoking }: Assignme
     shards: Array.from(shards, ([id, { token, payload }]) =>
       payload === undefined ? [id, token] : [id, token, payload],
     ),
-    revoking: [...revoking],
+    revoking: Array.from(revoking, ([id, { since, token }]) =>
+      token === undefined ? [id, since] : [id, since, token],
+    ),
   }
   return encodeRecord(stored)
 }
@@ -162,6 +198,6 @@ export function decodeAssignment(value: Uint8Array, revision: number): Assignmen
         { token: token === NEW ? revision : token, payload },
       ]),
     ),
-    revoking: new Map(revoking),
+    revoking: new Map(revoking.map(([id, since, token]) => [id, { since, token }])),
   }
 }

@@ -38,7 +38,7 @@ export class GroupEntry {
   readonly members = new Map<string, MemberEntry>()
   readonly assignments = new Map<string, At<Assignment>>()
   readonly acks = new Map<string, At<Ack>>()
-  readonly checkpoints = new Map<string, Checkpoint>()
+  readonly checkpoints = new Map<string, At<Checkpoint>>()
   /** Grows with each change of a record. */
   changes = 0
   /** Grows when the settings or the members change. */
@@ -67,7 +67,7 @@ export class GroupEntry {
         this.acks.set(id, { ...(decodeRecord(value) as Ack), revision })
         break
       case GROUP_PART.checkpoint:
-        this.checkpoints.set(id, decodeRecord(value) as Checkpoint)
+        this.checkpoints.set(id, { ...(decodeRecord(value) as Checkpoint), revision })
         break
     }
   }
@@ -98,6 +98,8 @@ export class GroupEntry {
 export class GroupTable implements Reducer {
   readonly family = FAMILY.group
   readonly #groups = new OrderedMap<string, GroupEntry>(undefined, compareKeys)
+  /** The keys of the members under each lease. */
+  readonly #byLease = new Map<number, Set<string>>()
   #shards = 0
 
   /** The sum of the sizes of all groups. */
@@ -114,6 +116,10 @@ export class GroupTable implements Reducer {
     const group = this.#groups.get(key.group) ?? new GroupEntry()
     if (group.isEmpty) this.#groups.set(key.group, group)
     this.#shards -= group.size
+    this.#unlist(entry.key, key, group)
+    if (key.part === GROUP_PART.member) {
+      this.#byLease.set(entry.lease, (this.#byLease.get(entry.lease) ?? new Set()).add(entry.key))
+    }
     group.put(key, entry)
     this.#shards += group.size
   }
@@ -123,6 +129,7 @@ export class GroupTable implements Reducer {
     const group = this.#groups.get(key.group)
     if (!group) return
     this.#shards -= group.size
+    this.#unlist(stored, key, group)
     group.delete(key)
     this.#shards += group.size
     if (group.isEmpty) this.#groups.delete(key.group)
@@ -137,5 +144,18 @@ export class GroupTable implements Reducer {
   /** Returns the groups from a name on, sorted by name. */
   *from(name: string): Generator<readonly [string, GroupEntry], void, undefined> {
     for (const [found, group] of this.#groups.entries(name)) if (group.spec) yield [found, group]
+  }
+
+  /** Returns the members whose membership ends with a lease. */
+  under(lease: number): GroupKey[] {
+    return Array.from(this.#byLease.get(lease) ?? [], parseGroupKey)
+  }
+
+  #unlist(stored: string, { part, id }: GroupKey, { members }: GroupEntry): void {
+    const lease = part === GROUP_PART.member ? members.get(id)?.lease : undefined
+    if (lease === undefined) return
+    const keys = this.#byLease.get(lease)
+    keys?.delete(stored)
+    if (keys?.size === 0) this.#byLease.delete(lease)
   }
 }

@@ -9,15 +9,24 @@ import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
 import type { IdempotentWrites, WriteOptions } from '../idempotency.ts'
-import { groupGenerationKey, groupPartKey, groupPrefix, groupSpecKey } from '../key-schema.ts'
+import {
+  drainPrefix,
+  groupGenerationKey,
+  groupPartKey,
+  groupPrefix,
+  groupSpecKey,
+} from '../key-schema.ts'
 import { GROUP_LIMITS } from '../limits.ts'
 import { commitOrLose, Lost } from '../lost-races.ts'
 import { revisionConflict } from '../refusals.ts'
+import { saveCheckpoint, type CheckpointRequest } from './checkpoints.ts'
+import type { Drains } from './drains.ts'
 import { checkName, encodeSpec } from './group-checks.ts'
 import { GroupMembers } from './group-members.ts'
 import { encodeRecord, type GenerationRecord, type GroupSpec } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
 import { groupOf, put, unchanged, writeGroup, type GroupWriteParts } from './group-writes.ts'
+import { MemberReports } from './member-reports.ts'
 import { publicationOf, type Publication } from './publication.ts'
 import { ShardBudget } from './shard-budget.ts'
 
@@ -26,6 +35,7 @@ const SLICE = 4_000
 
 export class Groups {
   readonly members: GroupMembers
+  readonly reports: MemberReports
   readonly budget: ShardBudget
   readonly #parts: GroupWriteParts
   readonly #core: CatalogCore
@@ -34,6 +44,7 @@ export class Groups {
     this.#core = core
     this.#parts = { core, idempotent }
     this.members = new GroupMembers(this.#parts)
+    this.reports = new MemberReports(core, this.members)
     this.budget = new ShardBudget(() => core.tables.groups)
   }
 
@@ -45,6 +56,11 @@ export class Groups {
   /** Returns the groups from a name on, sorted by name. Empty before the first view exists. */
   from(name: string): Iterable<readonly [string, GroupEntry]> {
     return this.#core.view.isBuilt ? this.#core.tables.groups.from(name) : []
+  }
+
+  /** Returns the members of a group that stay drained or disabled, also absent ones. */
+  drainsOf(name: string): Drains {
+    return this.#core.tables.drains.of(name)
   }
 
   /** Calls `listener` after each change of a group in the view. */
@@ -103,11 +119,20 @@ export class Groups {
       await this.#deleteCheckpoints(name, [...checkpoints.keys()])
       const revision = await commitOrLose(this.#core, {
         compares: [unchanged(groupSpecKey(name), specRevision)],
-        then: [{ kind: 'delete_prefix', prefix: groupPrefix(name) }, ...marks],
+        then: [
+          { kind: 'delete_prefix', prefix: groupPrefix(name) },
+          { kind: 'delete_prefix', prefix: drainPrefix(name) },
+          ...marks,
+        ],
       })
       return revision instanceof Lost ? revision : { revision }
     }
     return writeGroup(this.#parts, { group: name, idempotency, attempt })
+  }
+
+  /** Stores data for the next owner of a shard. Rejects with `not_holder` once it is released. */
+  saveCheckpoint(request: CheckpointRequest): Promise<Written> {
+    return saveCheckpoint(this.#parts, request)
   }
 
   /** Writes the next generation of a group. Resolves false if another coordinator was faster. */

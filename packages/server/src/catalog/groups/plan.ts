@@ -10,20 +10,23 @@
  *      └───────▶ the membership has ended, and a pause has passed ──▶ free
  * ```
  *
+ * A member may take any time to acknowledge, as long as its lease lives.
+ *
  * @module
  */
 
 import { assign, type Idle, type Worker } from './assign.ts'
 import {
+  AWAY,
   LEFT,
   NEW,
   type Ack,
   type Assignment,
-  type Grant,
   type GroupSpec,
   type MemberRecord,
   type Shard,
 } from './group-records.ts'
+import { ackOf, unreleased } from './release.ts'
 
 export interface Member extends MemberRecord {
   /** The revision that created the membership. */
@@ -134,15 +137,14 @@ function findHolders({ state, endedForMs }: PlanRequest): Holders {
   const held = new Set<string>()
   const over = new Set<string>()
   let againInMs: number | undefined
-  for (const [id, { inc, shards, revoking }] of assignments) {
+  for (const [id, assignment] of assignments) {
+    const { inc, shards } = assignment
     const member = members.get(id)
-    const ack = acks.get(id)
-    const acknowledged = ack?.inc === inc ? ack.generation : 0
+    const ack = ackOf(acks, id, inc)
     if (member) for (const shard of shards.keys()) owners.set(shard, id)
     if (member?.inc !== inc) {
       // A member that has returned gets its shards back, so it does not wait for the grace.
-      const pauseMs = member ? RELEASE_AFTER_MS : Math.max(RELEASE_AFTER_MS, spec.graceMs)
-      const leftMs = acknowledged === LEFT ? 0 : pauseMs - endedForMs(inc)
+      const leftMs = pauseMsOf(ack, member ? 0 : spec.graceMs) - endedForMs(inc)
       if (leftMs <= 0) {
         over.add(id)
         continue
@@ -150,9 +152,16 @@ function findHolders({ state, endedForMs }: PlanRequest): Holders {
       againInMs = Math.min(againInMs ?? leftMs, leftMs)
     }
     for (const shard of shards.keys()) held.add(shard)
-    for (const [shard, generation] of revoking) if (generation > acknowledged) held.add(shard)
+    for (const shard of unreleased(assignment, ack).keys()) held.add(shard)
   }
   return { owners, held, over, againInMs }
+}
+
+/** Returns how long the shards of a membership that has ended are held back. */
+function pauseMsOf(ack: Ack | undefined, graceMs: number): number {
+  if (ack?.generation === LEFT) return 0
+  if (ack?.generation === AWAY) return graceMs
+  return Math.max(RELEASE_AFTER_MS + (ack?.holdMs ?? 0), graceMs)
 }
 
 /** Returns the shards to assign. If the list may lack some, the assigned ones stay where they are. */
@@ -207,10 +216,13 @@ function assignAll(
 ): Wanted {
   const { spec, members } = state
   const workers: Worker[] = []
+  const draining = new Set<string>()
   for (const [id, member] of members) {
-    const { weight, capacity } = member
-    if (member.state !== 'active') continue
-    workers.push({ id, weight, capacity, label: labelOf(state, member) })
+    const { inc, weight, capacity } = member
+    if (ackOf(state.acks, id, inc)?.report?.isLeaving) continue
+    if (member.state === 'draining') draining.add(id)
+    if (member.state === 'active')
+      workers.push({ id, weight, capacity, label: labelOf(state, member) })
   }
   const all = [...shards.values()]
   const assigned = assign({
@@ -222,7 +234,7 @@ function assignAll(
   const idle = new Map<string, Idle>()
   for (const shard of all) {
     const last = before.get(shard.id)
-    const isDraining = last !== undefined && members.get(last)?.state === 'draining'
+    const isDraining = last !== undefined && draining.has(last)
     const owner = assigned.owners.get(shard.id) ?? (isDraining ? last : undefined)
     if (owner === undefined) idle.set(shard.id, assigned.idle.get(shard.id) ?? 'no_member')
     else {
@@ -248,22 +260,25 @@ function nextOf(
   const own = last?.inc === member.inc ? last : undefined
   if (last && !own && !over.has(id)) return undefined
   const generation = state.generation + 1
-  const ack = state.acks.get(id)
-  const done = ack?.inc === member.inc ? ack.generation : 0
-  const revoking = new Map([...(own?.revoking ?? [])].filter(([, since]) => since > done))
-  // Also limits the size of the record.
-  const mayGrant = revoking.size === 0
-  const shards = new Map<string, Grant>()
+  const ack = ackOf(state.acks, id, member.inc)
+  const revoking = unreleased(own, ack)
+  // A leaving member has stopped these by itself. Without a revocation, nodes of 0.2.0 accept their
+  // checkpoints too.
+  const ending = new Set(ack?.report?.isLeaving ? ack.report.stopping : [])
+  const shards = new Map([...(own?.shards ?? [])].filter(([shard]) => ending.has(shard)))
+  // Shards that are still stopping count against the capacity, which limits the size of the record.
+  let room = member.capacity - revoking.size - (own?.shards.size ?? 0)
   let isChanged = false
   for (const { id: shard, payload } of wanted) {
     const grant = own?.shards.get(shard)
-    if (!grant && (held.has(shard) || !mayGrant)) continue
+    if (!grant && (held.has(shard) || room <= 0)) continue
+    if (!grant) room -= 1
     shards.set(shard, { token: grant?.token ?? NEW, payload })
     isChanged ||= !grant || grant.payload !== payload
   }
-  for (const shard of own?.shards.keys() ?? []) {
+  for (const [shard, { token }] of own?.shards ?? []) {
     if (shards.has(shard)) continue
-    revoking.set(shard, generation)
+    revoking.set(shard, { since: generation, token })
     isChanged = true
   }
   return { assignment: { inc: member.inc, generation, shards, revoking }, isChanged }

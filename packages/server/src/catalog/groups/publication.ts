@@ -56,7 +56,8 @@ export function publicationOf(
     if (endedInc === undefined || endedInc === assignment?.inc) continue
     // Its shards may be granted in this commit, so it must not remain.
     if (!isWritten) operations.push({ kind: 'delete', key })
-    if (acks.get(member)?.inc === endedInc) {
+    // The member may confirm its stop while this commit is on its way.
+    if ((acks.get(member)?.inc ?? endedInc) === endedInc) {
       operations.push({ kind: 'delete', key: groupPartKey(name, 'ack', member) })
     }
   }
@@ -75,7 +76,7 @@ function tally(written: readonly Assignment[], generation: number) {
   let [granted, revoked] = [0, 0]
   for (const { shards, revoking } of written) {
     for (const { token } of shards.values()) if (token === NEW) granted += 1
-    for (const since of revoking.values()) if (since === generation) revoked += 1
+    for (const { since } of revoking.values()) if (since === generation) revoked += 1
   }
   return { granted, revoked }
 }

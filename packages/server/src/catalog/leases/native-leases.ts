@@ -29,8 +29,14 @@ export interface KeepAliveAnswer {
 export class NativeLeases {
   readonly #core: CatalogCore
   readonly #idempotent: IdempotentWrites
+  readonly #beforeRevoke: (meta: LeaseMeta) => Promise<void>
 
-  constructor(core: CatalogCore, idempotent: IdempotentWrites) {
+  constructor(
+    core: CatalogCore,
+    idempotent: IdempotentWrites,
+    beforeRevoke: (meta: LeaseMeta) => Promise<void>,
+  ) {
+    this.#beforeRevoke = beforeRevoke
     this.#core = core
     this.#idempotent = idempotent
   }
@@ -114,6 +120,10 @@ export class NativeLeases {
   async revoke(id: number): Promise<Written> {
     const meta = this.#core.tables.leases.get(id) ?? (await leaseFromElsewhere(this.#core, id))
     const { leases } = this.#core.options.engine
+    await this.#beforeRevoke(meta).catch((error: unknown) => {
+      // A revoke is one of the ways to make room.
+      if (!hasCode(error, 'engine_full')) throw error
+    })
     const { revision } =
       meta.kind === 'raftd' ? await endKeyedLease(this.#core, id) : await leases.revoke(id)
     this.#core.learn(revision)

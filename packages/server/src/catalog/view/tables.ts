@@ -2,6 +2,7 @@ import type { Clock } from '@rollcall/runtime'
 import { ElectionTable } from '../elections/election-table.ts'
 import type { Change, KeyValue } from '../engine.ts'
 import { inSlices } from '../engine/slices.ts'
+import { DrainTable } from '../groups/drains.ts'
 import { GroupTable } from '../groups/group-table.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
 import { LeaseTable } from '../leases/lease-table.ts'
@@ -21,6 +22,7 @@ export class ViewTables {
   readonly leases = new LeaseTable()
   readonly elections = new ElectionTable()
   readonly groups = new GroupTable()
+  readonly drains = new DrainTable()
   readonly namespaces = new NamespaceTable()
   readonly hosts = new HostIndex()
   /** The index for searches. */
@@ -43,12 +45,13 @@ export class ViewTables {
     this.templates = new ResourceTable(FAMILY.template, [heard(FAMILY.template)])
     if (!clock) this.resources.addIndex(this.search)
     const { kv, leases, elections, groups, namespaces, resources, templates, types } = this
-    const { sentinel } = this
+    const { sentinel, drains } = this
     const tables = [
       kv,
       leases,
       elections,
       groups,
+      drains,
       namespaces,
       resources,
       templates,

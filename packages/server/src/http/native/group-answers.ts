@@ -4,28 +4,39 @@
  * @module
  */
 
-import type {
-  AssignmentView,
-  GroupList,
-  GroupMember,
-  GroupSettings,
-  GroupSummary,
-  GroupView,
-  ShardList,
-  ShardView,
+import {
+  FAILURE_LIMITS,
+  type AssignmentView,
+  type GroupList,
+  type GroupMember,
+  type GroupSettings,
+  type GroupSummary,
+  type GroupView,
+  type ShardFailure,
+  type ShardList,
+  type ShardView,
 } from '@rollcall/protocol'
 import type { GroupCoordinator, ShardCounts } from '../../bridges/index.ts'
-import type {
-  Assignment,
-  Grant,
-  GroupEntry,
-  Groups,
-  MemberEntry,
-  Plan,
+import {
+  ackOf,
+  failingOf,
+  reportOf,
+  unreleased,
+  type Assignment,
+  type Grant,
+  type GroupEntry,
+  type Groups,
+  type MemberEntry,
+  type Plan,
 } from '../../catalog/index.ts'
 import { nextOf, pageOf, type PageQuery } from './cursors.ts'
 
 type Coordinator = Pick<GroupCoordinator, 'node' | 'countsOf'>
+
+interface Sources {
+  readonly groups: Groups
+  readonly coordinator: Coordinator
+}
 
 export interface GroupPageQuery extends PageQuery {
   readonly prefix?: string | undefined
@@ -33,7 +44,7 @@ export interface GroupPageQuery extends PageQuery {
 
 /** Returns one page of the groups, by name. */
 export function groupPageOf(
-  { groups, coordinator }: { readonly groups: Groups; readonly coordinator: Coordinator },
+  { groups, coordinator }: Sources,
   query: GroupPageQuery,
   pageMax: number,
 ): GroupList {
@@ -50,7 +61,9 @@ export function groupPageOf(
   return { groups: page, next: null }
 }
 
-export function groupView(name: string, group: GroupEntry, coordinator: Coordinator): GroupView {
+/** Throws `group_not_found`. */
+export function groupView({ groups, coordinator }: Sources, name: string): GroupView {
+  const group = groups.get(name)
   const counts = coordinator.countsOf(group)
   return {
     ...summaryOf(name, group, counts),
@@ -60,6 +73,8 @@ export function groupView(name: string, group: GroupEntry, coordinator: Coordina
     members: [...group.members]
       .sort(([left], [right]) => (left < right ? -1 : 1))
       .map(([id, member]) => memberView(group, id, member)),
+    drained: [...groups.drainsOf(name).keys()].filter((id) => !group.members.has(id)).sort(),
+    failures: failuresOf(group).slice(0, FAILURE_LIMITS.perGroup),
     idle: counts.idle,
     recent: (group.generation?.recent ?? []).map(({ atMs: at, ...change }) => ({ ...change, at })),
   }
@@ -69,6 +84,7 @@ function memberView(group: GroupEntry, id: string, member: MemberEntry): GroupMe
   const { inc, lease, state, weight, capacity, labels } = member
   const own = group.assignments.get(id)
   const shards = own?.inc === inc ? own.shards.size : 0
+  const { failing = 0, isLeaving: leaving = false } = reportOf(group, id) ?? {}
   return {
     id,
     inc,
@@ -79,15 +95,36 @@ function memberView(group: GroupEntry, id: string, member: MemberEntry): GroupMe
     labels,
     shards,
     revoking: stoppingOf(group, id).length,
+    failing,
+    leaving,
   }
 }
 
 /** The shards that a member still has to stop. */
 function stoppingOf({ members, acks, assignments }: GroupEntry, member: string): string[] {
-  const [own, ack] = [assignments.get(member), acks.get(member)]
+  const own = assignments.get(member)
   if (!own || own.inc !== members.get(member)?.inc) return []
-  const done = ack?.inc === own.inc ? ack.generation : 0
-  return [...own.revoking].filter(([, since]) => since > done).map(([shard]) => shard)
+  const ack = ackOf(acks, member, own.inc)
+  return [
+    ...new Set([
+      ...unreleased(own, ack).keys(),
+      ...(ack?.report?.isLeaving ? ack.report.stopping : []),
+    ]),
+  ]
+}
+
+/** The failing shards whose errors are known, oldest first. */
+function failuresOf(group: GroupEntry): ShardFailure[] {
+  return [...group.members.keys()]
+    .flatMap((member) =>
+      (reportOf(group, member)?.failures ?? []).map(({ shard, error, sinceMs: since }) => ({
+        shard,
+        member,
+        error,
+        since,
+      })),
+    )
+    .sort((left, right) => left.since - right.since)
 }
 
 export interface ShardPageQuery extends PageQuery {
@@ -118,6 +155,10 @@ export function shardPageOf(
       if (group.members.get(owner)?.inc !== inc) continue
       for (const [id, grant] of own) shards.set(id, { id, owner, ...grantView(grant) })
     }
+    for (const { shard: id, member, error } of failuresOf(group)) {
+      const shard = shards.get(id)
+      if (shard?.owner === member) shard.error = error
+    }
   }
   const ids = [...shards.keys()].filter((id) => after === undefined || id > after).sort()
   const page = ids.slice(0, limit).flatMap((id) => shards.get(id) ?? [])
@@ -140,6 +181,7 @@ function summaryOf(name: string, group: GroupEntry, counts: ShardCounts): GroupS
     members: group.members.size,
     shards: counts.total,
     unassigned: counts.unassigned,
+    failing: failingOf(group),
     desiredMembers: group.generation?.desired?.members ?? null,
   }
 }

@@ -12,6 +12,7 @@ import {
   MemberPatch,
   Name,
   Problem,
+  ReportBody,
   Revision,
   WAIT_PATTERN,
 } from '@rollcall/protocol'
@@ -35,7 +36,18 @@ const MemberParams = Type.Object({
 type MemberParams = Static<typeof MemberParams>
 
 const Incarnation = Type.Integer({ ...Revision, description: '`inc` of the answer to the join.' })
-const LeaveQuery = Type.Object({ inc: Incarnation }, closed)
+const LeaveQuery = Type.Object(
+  {
+    inc: Incarnation,
+    returns: Type.Optional(
+      Type.Enum(['true', 'false'], {
+        description:
+          '`true`: its shards wait for the grace of the group. `false`: the name is not used again, so its drain is forgotten.',
+      }),
+    ),
+  },
+  closed,
+)
 const PollQuery = Type.Object(
   {
     inc: Incarnation,
@@ -104,16 +116,23 @@ const SCHEMAS = {
     body: AckBody,
     response: { 204: Type.Null(), '4xx': Problem },
   },
+  report: {
+    summary: 'Release single shards, announce a stop, and say which shards fail',
+    tags,
+    params,
+    querystring: NoQuery,
+    body: ReportBody,
+    response: { 204: Type.Null(), '4xx': Problem },
+  },
 }
 
-const NEW_MEMBER = { weight: 1, capacity: 1_000, labels: {}, state: 'active' } as const
+const NEW_MEMBER = { weight: 1, capacity: 1_000, labels: {} } as const
 
 export const groupMemberRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = async (
   app,
   options,
 ) => {
-  const { catalog, limits } = options
-  const { members } = catalog.groups
+  const { members } = options.catalog.groups
 
   app.put<{ Params: MemberParams; Body: MemberBody }>(
     '/groups/:name/members/:member',
@@ -148,11 +167,20 @@ export const groupMemberRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = a
   app.delete<{ Params: MemberParams; Querystring: Static<typeof LeaveQuery> }>(
     '/groups/:name/members/:member',
     { schema: SCHEMAS.leave },
-    async ({ params: { name: group, member }, query: { inc } }, reply) => {
-      tellWritten(reply, await members.leave({ group, member, inc }))
+    async ({ params: { name: group, member }, query }, reply) => {
+      const returns = query.returns && query.returns === 'true'
+      tellWritten(reply, await members.leave({ group, member, inc: query.inc }, { returns }))
       return reply.code(204).send()
     },
   )
+
+  await app.register(workRoutes, options)
+}
+
+/** The routes that a member calls while it works. */
+const workRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = async (app, options) => {
+  const { catalog, limits } = options
+  const { reports } = catalog.groups
 
   app.get<{ Params: MemberParams; Querystring: Static<typeof PollQuery> }>(
     '/groups/:name/members/:member/assignment',
@@ -179,7 +207,17 @@ export const groupMemberRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = a
     { schema: SCHEMAS.ack },
     async ({ params: { name: group, member }, body: { inc, generation } }, reply) => {
       await catalog.readable({ minRevision: inc })
-      await members.acknowledge({ group, member, inc }, generation)
+      await reports.acknowledge({ group, member, inc }, generation)
+      return reply.code(204).send()
+    },
+  )
+
+  app.put<{ Params: MemberParams; Body: ReportBody }>(
+    '/groups/:name/members/:member/report',
+    { schema: SCHEMAS.report },
+    async ({ params: { name: group, member }, body: { inc, ...report } }, reply) => {
+      await catalog.readable({ minRevision: inc })
+      await reports.report({ group, member, inc }, report)
       return reply.code(204).send()
     },
   )

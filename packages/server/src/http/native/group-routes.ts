@@ -4,7 +4,15 @@
  * @module
  */
 
-import { GroupList, GroupSettings, GroupView, Name, Problem, Revision } from '@rollcall/protocol'
+import {
+  GROUP_DEFAULTS,
+  GroupList,
+  GroupSettings,
+  GroupView,
+  Name,
+  Problem,
+  Revision,
+} from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
 import type { GroupCoordinator } from '../../bridges/index.ts'
@@ -91,9 +99,6 @@ const SCHEMAS = {
   },
 }
 
-const DEFAULTS = { debounceMs: 1_000, graceMs: 0 }
-const COOLDOWN_MS = 300_000
-
 export const groupRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (app, options) => {
   const { catalog, coordinator, limits } = options
   const { groups } = catalog
@@ -114,7 +119,7 @@ export const groupRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (app, o
       const written = await groups.put(name, specOf(request.body), { ifRevision, idempotency })
       tellWritten(reply, written)
       void reply.code(written.created ? 201 : 200)
-      return groupView(name, groups.get(name), coordinator)
+      return groupView({ groups, coordinator }, name)
     },
   )
 
@@ -124,7 +129,7 @@ export const groupRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (app, o
     async (request, reply): Promise<GroupView> => {
       await readable(catalog, request, reply)
       const { name } = request.params
-      return groupView(name, groups.get(name), coordinator)
+      return groupView({ groups, coordinator }, name)
     },
   )
 
@@ -151,6 +156,7 @@ export const groupRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (app, o
 }
 
 function specOf({ elastic, ...settings }: GroupSettings): GroupSpec {
-  const spec = { ...DEFAULTS, ...settings }
-  return elastic ? { ...spec, elastic: { cooldownMs: COOLDOWN_MS, ...elastic } } : spec
+  const { cooldownMs, ...defaults } = GROUP_DEFAULTS
+  const spec = { ...defaults, ...settings }
+  return elastic ? { ...spec, elastic: { cooldownMs, ...elastic } } : spec
 }

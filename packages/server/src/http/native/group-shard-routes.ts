@@ -4,7 +4,15 @@
  * @module
  */
 
-import { CheckpointBody, CheckpointView, Name, Problem, ShardList } from '@rollcall/protocol'
+import {
+  CheckpointBody,
+  CheckpointView,
+  HEADERS,
+  invalidArgument,
+  Name,
+  Problem,
+  ShardList,
+} from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
 import { bytesOf } from '../shared/base64.ts'
@@ -73,10 +81,11 @@ export const groupShardRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (a
   app.put<{ Params: ShardParams; Body: CheckpointBody }>(
     '/groups/:name/shards/:shard/checkpoint',
     { schema: SCHEMAS.save },
-    async ({ params: { name: group, shard }, body }, reply) => {
+    async ({ params: { name: group, shard }, body, headers }, reply) => {
       const { dataBase64, ...owner } = body
       const data = bytesOf(dataBase64, 'body.dataBase64')
-      tellWritten(reply, await groups.members.saveCheckpoint({ ...owner, group, shard, data }))
+      const sequence = sequenceOf(headers[HEADERS.sequence])
+      tellWritten(reply, await groups.saveCheckpoint({ ...owner, group, shard, data, sequence }))
       return reply.code(204).send()
     },
   )
@@ -88,7 +97,16 @@ export const groupShardRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (a
       await readable(catalog, request, reply)
       const { name, shard } = request.params
       const checkpoint = groups.get(name).checkpoints.get(shard)
-      return checkpoint ? reply.send(checkpoint) : reply.code(204).send()
+      if (!checkpoint) return reply.code(204).send()
+      return { token: checkpoint.token, dataBase64: checkpoint.dataBase64 } satisfies CheckpointView
     },
   )
+}
+
+/** It is a header, because nodes of 0.2.0 refuse a body with another field. */
+function sequenceOf(header: string | string[] | undefined): number | undefined {
+  if (header === undefined) return undefined
+  if (typeof header === 'string' && /^\d{1,15}$/.test(header)) return Number(header)
+  const message = 'X-Rollcall-Sequence must be a whole number, such as 7.'
+  throw invalidArgument(message, { field: `headers.${HEADERS.sequence}` })
 }

@@ -47,7 +47,7 @@ describe('a node that is not ready', () => {
     const native = (await operationsOf(t.app)).filter(
       ({ name, path }) => path.startsWith('/registry/v1') && !LOOKS.has(name),
     )
-    expect(native).toHaveLength(77)
+    expect(native).toHaveLength(78)
     for (const { method, path } of native) {
       const line = `${method} ${path.replaceAll(/[{}]/g, '')}?service=web`
       const answer = await t.ask(line, method === 'PUT' ? { body: { addresses: [] } } : {})
@@ -178,6 +178,7 @@ describe('openapi.json', () => {
     'DELETE /registry/v1/groups/{name}/members/{member}': ['204 4XX', false],
     'GET /registry/v1/groups/{name}/members/{member}/assignment': ['200 304 4XX', false],
     'POST /registry/v1/groups/{name}/members/{member}/ack': ['204 4XX', true],
+    'PUT /registry/v1/groups/{name}/members/{member}/report': ['204 4XX', true],
     'PUT /registry/v1/groups/{name}/shards/{shard}/checkpoint': ['204 4XX', true],
     'GET /registry/v1/groups/{name}/shards/{shard}/checkpoint': ['200 204 4XX', false],
     'DELETE /registry/v1/leases/{id}': ['204 4XX', false],

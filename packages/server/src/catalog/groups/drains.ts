@@ -1,0 +1,82 @@
+/**
+ * Remembers which members were drained or disabled, so that they are so again when they return.
+ *
+ * The keys are a family of their own, because nodes of 0.2.0 take each unknown key of a group for
+ * a member or a checkpoint.
+ *
+ * @module
+ */
+
+import type { KeyValue, Operation } from '../engine.ts'
+import { drainKey, FAMILY, parseDrainKey } from '../key-schema.ts'
+import { GROUP_LIMITS } from '../limits.ts'
+import type { Reducer } from '../view/reducer.ts'
+import { decodeRecord, encodeRecord, type MemberState } from './group-records.ts'
+import type { At } from './group-table.ts'
+
+interface DrainRecord {
+  readonly state: MemberState
+}
+
+export type Drains = ReadonlyMap<string, At<DrainRecord>>
+
+const NONE: Drains = new Map()
+
+export class DrainTable implements Reducer {
+  readonly family = FAMILY.drain
+  readonly #groups = new Map<string, Map<string, At<DrainRecord>>>()
+
+  put({ key, value, modRevision: revision }: KeyValue): void {
+    const at = parseDrainKey(key)
+    if (!at) return
+    const drains = this.#groups.get(at.group) ?? new Map<string, At<DrainRecord>>()
+    drains.set(at.member, { ...(decodeRecord(value) as DrainRecord), revision })
+    this.#groups.set(at.group, drains)
+  }
+
+  delete(key: string): void {
+    const at = parseDrainKey(key)
+    if (!at) return
+    const drains = this.#groups.get(at.group)
+    drains?.delete(at.member)
+    if (drains?.size === 0) this.#groups.delete(at.group)
+  }
+
+  /** Returns the drained members of a group, by name. */
+  of(group: string): Drains {
+    return this.#groups.get(group) ?? NONE
+  }
+}
+
+export interface DrainChange {
+  readonly group: string
+  readonly member: string
+  readonly state: MemberState
+  readonly drains: Drains
+  readonly present: ReadonlyMap<string, unknown>
+}
+
+/** Returns the operations that remember a state. At the limit, the oldest absent members make room. */
+export function remember({ group, member, state, drains, present }: DrainChange): Operation[] {
+  const key = drainKey(group, member)
+  if (state === 'active') return [{ kind: 'delete', key }]
+  const excess = drains.size + (drains.has(member) ? 0 : 1) - GROUP_LIMITS.drained
+  const forgotten = [...drains]
+    .filter(([name]) => !present.has(name))
+    .sort(([, left], [, right]) => left.revision - right.revision)
+    .slice(0, Math.max(0, excess))
+  return [
+    { kind: 'put', key, value: encodeRecord({ state } satisfies DrainRecord) },
+    ...forgotten.map(([name]) => ({ kind: 'delete', key: drainKey(group, name) }) as const),
+  ]
+}
+
+/** Whether bytes can be read as the state of a drained member. */
+export function isDrainRecord(value: Uint8Array): boolean {
+  try {
+    const { state } = decodeRecord(value) as DrainRecord
+    return state === 'draining' || state === 'disabled'
+  } catch {
+    return false
+  }
+}

@@ -1,0 +1,120 @@
+/**
+ * What members say about their work: which shards they have released, and which ones fail.
+ *
+ * @module
+ */
+
+import type { CatalogCore } from '../catalog-core.ts'
+import { groupPartKey } from '../key-schema.ts'
+import { commitOrLose, Lost, untilWon } from '../lost-races.ts'
+import { checkShardIds } from './group-checks.ts'
+import type { GroupMembers, Membership } from './group-members.ts'
+import { encodeRecord, type Ack, type Failure, type Report } from './group-records.ts'
+import { groupOf, put, unchanged } from './group-writes.ts'
+import { ackOf } from './release.ts'
+
+export interface ReportRequest extends Pick<Report, 'sequence' | 'generation' | 'stopping'> {
+  readonly leaving?: boolean | undefined
+  /** It may return, so it keeps its shards if the group has a grace. */
+  readonly returns?: boolean | undefined
+  readonly failing?: number | undefined
+  readonly failures?: readonly Omit<Failure, 'sinceMs'>[] | undefined
+}
+
+/** Characters that could change how a terminal shows the text around them. */
+const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Cs}]+/gu
+
+export class MemberReports {
+  readonly #core: CatalogCore
+  readonly #members: Pick<GroupMembers, 'get'>
+
+  constructor(core: CatalogCore, members: Pick<GroupMembers, 'get'>) {
+    this.#core = core
+    this.#members = members
+  }
+
+  /**
+   * Confirms that a member has stopped all shards that were revoked up to a generation. Rejects with
+   * `lease_lost`.
+   */
+  async acknowledge(membership: Membership, generation: number): Promise<void> {
+    await this.#change(membership, (last) =>
+      last.generation >= generation ? undefined : { ...last, generation },
+    )
+  }
+
+  /** Replaces the last report of a member. Rejects with `lease_lost`. */
+  async report(membership: Membership, request: ReportRequest): Promise<void> {
+    const { sequence, generation, stopping, leaving = false, returns = false } = request
+    const { failing = 0, failures: listed = [] } = request
+    checkShardIds(stopping)
+    checkShardIds(listed.map(({ shard }) => shard))
+    const change = await this.#change(membership, ({ inc, generation: done, report: last }) => {
+      if (last && last.sequence >= sequence) return undefined
+      const { graceMs = 0 } = groupOf(this.#core, membership.group).spec ?? {}
+      const keeps = returns && graceMs > 0 && this.#members.get(membership).state === 'active'
+      const failures = listed.map(({ shard, error }) => ({
+        shard,
+        error: error.replaceAll(UNPRINTABLE, ' '),
+        sinceMs: failureOf(last, shard)?.sinceMs ?? this.#core.options.clock.wallMs(),
+      }))
+      const report: Report = {
+        sequence,
+        generation,
+        stopping,
+        isLeaving: last?.isLeaving === true || (leaving && !keeps),
+        failing: Math.max(failing, failures.length),
+        failures,
+      }
+      return { inc, generation: stopping.length === 0 ? Math.max(done, generation) : done, report }
+    })
+    if (change) this.#log(membership, change)
+  }
+
+  /** Stores what `next` makes of the acknowledgement in the view; undefined: nothing. */
+  #change(
+    membership: Membership,
+    next: (last: Ack) => Ack | undefined,
+  ): Promise<Change | undefined> {
+    const { group, member, inc } = membership
+    const key = groupPartKey(group, 'ack', member)
+    return untilWon(this.#core, group, async () => {
+      const { lease } = this.#members.get(membership)
+      const { acks, assignments } = groupOf(this.#core, group)
+      // The record of an earlier membership decides when its shards are free. This one has none yet.
+      if ((assignments.get(member)?.inc ?? inc) !== inc) return undefined
+      const { generation = 0, report } = ackOf(acks, member, inc) ?? {}
+      const ack = next({ inc, generation, report })
+      if (!ack) return undefined
+      const create = { kind: 'revision', of: 'create', is: '=', revision: inc } as const
+      const revision = await commitOrLose(this.#core, {
+        compares: [
+          { ...create, key: groupPartKey(group, 'member', member) },
+          unchanged(key, acks.get(member)?.revision ?? 0),
+        ],
+        then: [put(key, encodeRecord(ack), lease)],
+      })
+      return revision instanceof Lost ? revision : { before: report, after: ack.report }
+    })
+  }
+
+  #log({ group, member }: Membership, { before, after }: Change): void {
+    const { failureLog: log } = this.#core
+    for (const { shard, error: reason } of after?.failures ?? []) {
+      if (failureOf(before, shard)?.error === reason) continue
+      log.warn({ group, member, shard, reason }, 'the work on a shard fails')
+    }
+    if (after?.failing === 0 && (before?.failing ?? 0) > 0) {
+      log.info({ group, member }, 'a worker has no failing shards any more')
+    }
+  }
+}
+
+interface Change {
+  readonly before: Report | undefined
+  readonly after: Report | undefined
+}
+
+function failureOf(report: Report | undefined, shard: string): Failure | undefined {
+  return report?.failures.find((failure) => failure.shard === shard)
+}
