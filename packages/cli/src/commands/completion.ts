@@ -8,7 +8,7 @@ import { Argument, type Command } from 'commander'
 import { candidatesOf } from '../completion/candidates.ts'
 import { registryNames } from '../completion/registry-names.ts'
 import { COMPLETE, SCRIPTS } from '../completion/scripts.ts'
-import { shellWords } from '../completion/shell-words.ts'
+import { insertion, shellWords } from '../completion/shell-words.ts'
 import type { CommandContext } from '../context.ts'
 import { plainText } from '../output.ts'
 
@@ -29,16 +29,17 @@ export function addCompletion(program: Command, context: CommandContext): void {
   program
     .command(COMPLETE, { hidden: true })
     .argument('<line>')
-    .argument('[replaced]', 'the end of the line that the shell replaces; default: the last word')
+    .argument('[replaced]', 'the end of the line that bash replaces')
     .action(async (line: string, replaced: string | undefined) => {
       const words = shellWords(line).slice(1)
       const found = await candidatesOf(program, words, (query) => registryNames(query, context))
       if (found === 'files') return print([found], context)
-      const last = words.at(-1) ?? ''
-      const kept = last.length - (shellWords(replaced ?? line).at(-1) ?? '').length
+      const kept = line.slice(0, line.length - (replaced?.length ?? 0))
       const lines = found
         .filter(({ word }) => word === plainText(word) && !word.includes('\n'))
-        .map(({ word, description = '' }) => `${word.slice(Math.max(kept, 0))}\t${description}`)
+        .map(({ word, description = '' }) =>
+          replaced === undefined ? `${word}\t${description}` : insertion(word, kept),
+        )
       return print(['words', ...lines], context)
     })
 }

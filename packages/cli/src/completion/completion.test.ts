@@ -4,7 +4,7 @@ import * as server from '@rollcall/server'
 import { openRegistry } from '../testing/registry.ts'
 import { run } from '../testing/run.ts'
 import { standIn } from '../testing/stand-in.ts'
-import { shellWords } from './shell-words.ts'
+import { insertion, shellWords } from './shell-words.ts'
 
 /** Returns the kind of the answer and its words. */
 function wordsOf({ bytes }: { readonly bytes: Buffer }): string {
@@ -70,14 +70,26 @@ test('does not wait long for a registry that hangs', async () => {
   expect(wordsOf(await run(['__complete', '--', 'rollcall watch '], { env }))).toBe('words')
 })
 
-test('the script for bash quotes the words instead of evaluating them', async () => {
+test('bash reads each inserted text as the word, in and outside of quotes', () => {
+  const word = String.raw`a:b $(echo x) 'c' "d" \e !f * é` + '`g`'
+  const lines = ['', "'", '"'].map((quote) => {
+    const kept = `printf '%s\\n' a:${quote}`
+    return `${kept}${insertion(word, kept)}${quote}`
+  })
+
+  const output = execFileSync('bash', ['-c', lines.join('\n')], { encoding: 'utf8' })
+
+  expect(output).toBe(`${word}\n`.repeat(3))
+})
+
+test('the script for bash passes the line up to the cursor, and does not evaluate the answer', async () => {
   const { bytes: script } = await run(['completion', 'bash'])
   const trial = `
-    rollcall() { printf '%s\\n' words '$(echo x) y\tabout' "$3"; }
+    rollcall() { printf '%s\\n' words '$(echo x) y' "$3"; }
     COMP_LINE='rollcall kv get rest' COMP_POINT=11 _rollcall rollcall kv
     printf '%s\\n' "\${COMPREPLY[@]}"`
 
   const output = execFileSync('bash', ['-c', `${script.toString()}${trial}`], { encoding: 'utf8' })
 
-  expect(output).toBe('\\$\\(echo\\ x\\)\\ y\nrollcall\\ kv\n')
+  expect(output).toBe('$(echo x) y\nrollcall kv\n')
 })

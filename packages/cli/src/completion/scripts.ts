@@ -3,7 +3,8 @@
  * `rollcall __complete`, so that it stays correct after an upgrade.
  *
  * The first line of the answer is `words` or `files`. Each further line is a word, a tab and a
- * description. The scripts never evaluate a word, since any client of the registry can choose it.
+ * description; for bash, only the quoted text to insert. The scripts never evaluate a word, since any
+ * client of the registry can choose it.
  *
  * @module
  */
@@ -11,17 +12,13 @@
 export const COMPLETE = '__complete'
 
 export const SCRIPTS = {
-  // Bash replaces only the text after the last ":" or "=", which it passes as $2.
+  // Bash replaces only the text after the last ":", "=" or open quote, which it passes as $2.
   bash: `_rollcall() {
-  local line kind word
+  local line kind
   COMPREPLY=()
   {
     IFS= read -r kind
-    while IFS= read -r line; do
-      word=\${line%%$'\\t'*}
-      printf -v word %q "$word"
-      COMPREPLY+=("$word")
-    done
+    while IFS= read -r line; do COMPREPLY+=("$line"); done
   } < <(rollcall ${COMPLETE} -- "\${COMP_LINE:0:COMP_POINT}" "$2" 2>/dev/null)
   if [[ $kind == files ]]; then compopt -o default; fi
   if [[ \${COMPREPLY[0]} == */ ]]; then compopt -o nospace; fi

@@ -1,5 +1,5 @@
 /**
- * Splits a command line as a POSIX shell does, without expanding anything.
+ * Splits and quotes words as a POSIX shell does, without expanding anything.
  *
  * @module
  */
@@ -22,4 +22,16 @@ export function shellWords(line: string): readonly string[] {
     }
   }
   return [...words, word]
+}
+
+/**
+ * Returns the text that completes a line to `word`, quoted for its place. `kept` is the line
+ * without the text that the shell replaces.
+ */
+export function insertion(word: string, kept: string): string {
+  const text = word.slice(shellWords(kept).at(-1)?.length)
+  const isOpen = (quote: string) => kept.endsWith(quote) && shellWords(`${kept} `).at(-1) !== ''
+  if (isOpen("'")) return text.replaceAll("'", String.raw`'\''`)
+  if (isOpen('"')) return text.replaceAll(/["\\$`]/g, '\\$&').replaceAll('!', String.raw`"\!"`)
+  return text.replaceAll(/[^\w@%+=:,./\-\P{ASCII}]/gu, '\\$&')
 }
