@@ -19,6 +19,9 @@ export interface Clock {
   after(ms: number, act: () => void, kind?: 'background'): () => void
 }
 
+/** A timer of Node.js with a longer delay fires at once. */
+const TIMER_MAX_MS = 2 ** 31 - 1
+
 export const systemClock: Clock = {
   wallMs: () => Date.now(),
   monotonicMs: () => performance.now(),
@@ -29,8 +32,13 @@ export const systemClock: Clock = {
         clearImmediate(immediate)
       }
     }
-    const timer = setTimeout(act, ms)
-    if (kind === 'background') timer.unref()
+    let timer: ReturnType<typeof setTimeout>
+    const wait = (leftMs: number): void => {
+      const next = leftMs > TIMER_MAX_MS ? () => wait(leftMs - TIMER_MAX_MS) : act
+      timer = setTimeout(next, Math.min(leftMs, TIMER_MAX_MS))
+      if (kind === 'background') timer.unref()
+    }
+    wait(ms)
     return () => {
       clearTimeout(timer)
     }
