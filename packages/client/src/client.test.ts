@@ -221,7 +221,7 @@ test.each(['127.0.0.1:7070', 'ftp://a', 'http://me:pw@a', ''])(
     expect(() => new RollcallClient({ servers: [server] })).toThrow(
       expect.objectContaining({
         code: 'invalid_argument',
-        details: { server: expect.not.stringContaining('pw') },
+        details: { field: 'servers', server: expect.not.stringContaining('pw') },
       }),
     )
   },

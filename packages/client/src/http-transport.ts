@@ -71,7 +71,7 @@ export class HttpTransport {
   constructor(options: HttpTransportOptions) {
     const { token } = options
     if (token !== undefined && !/^[\x21-\x7e]+$/.test(token)) {
-      throw invalidArgument('A token must be printable ASCII without spaces.')
+      throw invalidArgument('A token must be printable ASCII without spaces.', { field: 'token' })
     }
     this.#options = options
     this.#servers = new Servers(options.servers)

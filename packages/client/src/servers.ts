@@ -22,7 +22,8 @@ export class Servers {
 
   /** Throws `invalid_argument` for an empty list or an invalid URL. */
   constructor(urls: readonly string[]) {
-    if (urls.length === 0) throw invalidArgument('Name at least one registry server.')
+    if (urls.length === 0)
+      throw invalidArgument('Name at least one registry server.', { field: 'servers' })
     this.#all = urls.map(parseServer)
   }
 
@@ -43,6 +44,7 @@ function parseServer(text: string): Server {
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (!url || (url.protocol !== 'http:' && url.protocol !== 'https:')) {
     throw invalidArgument('A registry server must be a URL such as http://127.0.0.1:7070.', {
+      field: 'servers',
       server: url?.username || url?.password ? url.protocol : text,
     })
   }

@@ -7,7 +7,12 @@
 import type { Command } from 'commander'
 import type { Instance } from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
-import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
+import {
+  connect,
+  registrySettings,
+  withClientOptions,
+  type ClientFlags,
+} from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { filtersOf, withFilters, type FilterFlags } from '../filters.ts'
 import { jsonLine, tableLines, timeText } from '../output.ts'
@@ -26,6 +31,9 @@ export function addInstances(program: Command, context: CommandContext): void {
   withClientOptions(withFilters(command)).action(async (service: string, flags: Flags) => {
     await using connection = await connect(flags, context)
     const { near } = flags
+    if (near !== undefined && registrySettings(flags, context.env).zone !== undefined) {
+      context.warn('--near has no effect, since --zone or ROLLCALL_ZONE selects only one zone.')
+    }
     const view = await connection.client.service(service, {
       ...filtersOf(flags),
       ...(near !== undefined && { near }),

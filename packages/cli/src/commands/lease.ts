@@ -48,6 +48,11 @@ function addGrant(lease: Command, context: CommandContext): void {
     await using connection = await connect(flags, context)
     const { ttl, name } = flags
     const granted = await connection.client.leases.grant({ ttlMs: ttl, ...present({ name }) })
+    if (granted.ttlMs !== ttl) {
+      context.warn(
+        `The lease has a ttl of ${formatDuration(granted.ttlMs)}, since the registry rounds --ttl up.`,
+      )
+    }
     // Only the id, so that a script can use the output as it is.
     context.io.out(connection.json ? jsonLine(granted) : String(granted.id))
   })

@@ -35,7 +35,7 @@ test('the first example of each command works, and prints only JSON with --json'
   })
   const { text: lease } = await registry.run(['lease', 'grant', '--ttl', '10m'])
   const real = (word: string) => {
-    if (/\.(json|backup)$/.test(word)) return join(folder, word)
+    if (/\.(json|ndjson)$/.test(word)) return join(folder, word)
     return /^\d{16}$/.test(word) ? lease : word
   }
 

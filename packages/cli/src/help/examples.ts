@@ -98,8 +98,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'members transfer': ['rollcall members transfer node02'],
   'members recover': ['rollcall members recover --force'],
   doctor: ['rollcall doctor', 'rollcall doctor --server http://10.0.0.5:7070,http://10.0.0.6:7070'],
-  backup: ['rollcall backup catalog.backup', 'rollcall backup | gzip > catalog.backup.gz'],
-  restore: ['rollcall restore catalog.backup', 'rollcall restore catalog.backup --dry-run'],
+  backup: ['rollcall backup catalog.ndjson', 'rollcall backup | gzip > catalog.ndjson.gz'],
+  restore: ['rollcall restore catalog.ndjson', 'rollcall restore catalog.ndjson --dry-run'],
 
   completion: [
     'source <(rollcall completion bash)    # in ~/.bashrc',

@@ -44,7 +44,7 @@ afterAll(() => {
 const FILES: Readonly<Record<string, string>> = {
   'txn.json': '{"then":[{"delete":{"key":"a"}}]}',
   'queues.json': '[{"properties":{}}]',
-  'catalog.backup': '{}',
+  'catalog.ndjson': '{}',
   'other.json': '{"then":[],"resources":[{"properties":{"a":"b"}}]}',
 }
 for (const [name, text] of Object.entries(FILES)) writeFileSync(join(folder, name), text)

@@ -10,7 +10,7 @@ import { RegistryError } from '@rollcall/protocol'
 import { isGroup } from '../command-path.ts'
 import { durationText } from '../durations.ts'
 import { isRegistryError } from '../errors.ts'
-import { GLOBAL_OPTIONS, type Located } from './global-options.ts'
+import { GLOBAL_OPTIONS, isGlobal, type Located } from './global-options.ts'
 
 /** Options by the fields that they set, where the names differ by more than a final `Ms`. */
 const OPTION_OF: Readonly<Record<string, string>> = {
@@ -18,6 +18,7 @@ const OPTION_OF: Readonly<Record<string, string>> = {
   tags: 'tag',
   metadata: 'meta',
   labels: 'label',
+  servers: 'server',
 }
 
 /** Fields by the names of their limits, where the name does not start with the field. */
@@ -40,7 +41,7 @@ export function explained(error: unknown, line: Located): unknown {
 function fieldSentence({ message, details }: RegistryError, command: Command): string | undefined {
   const { field, reason, minimum, maximum } = details
   if (typeof field !== 'string') return undefined
-  const name = sourceOf(field, command)
+  const name = sourceOf(field, command) ?? argumentWith(reason, command)
   if (name === undefined) return undefined
   if (field.endsWith('Ms') && typeof minimum === 'number' && typeof maximum === 'number') {
     return `${name} must be from ${durationText(minimum)} to ${durationText(maximum)}.`
@@ -48,7 +49,7 @@ function fieldSentence({ message, details }: RegistryError, command: Command): s
   if (typeof reason === 'string' && /^(must|needs|cannot) /.test(reason))
     return `${name} ${reason}.`
   // The message is a sentence of its own, and names what it is about.
-  return name.startsWith('--') ? `${name}: ${message}` : undefined
+  return name.startsWith('The ') ? undefined : `${name}: ${message}`
 }
 
 /** A limit has a name such as `tag characters` or `ms of graceMs`. */
@@ -73,12 +74,20 @@ function sourceOf(field: string, command: Command): string | undefined {
     const option = command.options.find((one) => one.attributeName() === name)
     if (option === undefined) continue
     if (command.getOptionValueSource(option.attributeName()) === 'cli') return option.long
-    if (name === 'env' || name === 'zone') return `ROLLCALL_${name.toUpperCase()}`
+    if (isGlobal(option)) return `ROLLCALL_${option.name().toUpperCase()}`
   }
   return undefined
 }
 
-function withHint(error: CommanderError, { command, rest }: Located): CommanderError {
+/** Finds an argument by the value that a reason quotes, which may be the last part of a path. */
+function argumentWith(reason: unknown, { registeredArguments, args }: Command): string | undefined {
+  const [, value] = /, not "(.+)"$/.exec(typeof reason === 'string' ? reason : '') ?? []
+  const at = args.findLastIndex((word) => word === value || word.split('/').at(-1) === value)
+  const argument = registeredArguments[at]
+  return argument && `The argument <${argument.name()}>`
+}
+
+function withHint(error: CommanderError, { command, globals, rest }: Located): CommanderError {
   if (error.code !== 'commander.unknownOption') return error
   const names = GLOBAL_OPTIONS.map(({ long }) => long)
   const sentence = (message: string) => new CommanderError(error.exitCode, error.code, message)
@@ -89,6 +98,7 @@ function withHint(error: CommanderError, { command, rest }: Located): CommanderE
     const list = `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`
     return sentence(`${error.message}. Only ${list} may stand before the command.`)
   }
-  if (command.registeredArguments.length === 0) return error
+  const isMoved = globals.some((word) => error.message.endsWith(`'${word}'`))
+  if (isMoved || command.registeredArguments.length === 0) return error
   return sentence(`${error.message}. Put "--" before arguments that start with "-".`)
 }

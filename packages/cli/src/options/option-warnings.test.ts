@@ -83,6 +83,8 @@ test.each([
   ['explain a --since 1h --zone z', /^--zone has no effect with --at or --since/],
   ['resource set t a x=1 --unset x', /^--unset x has no effect/],
   ['backup - --json', /"message":"--json does not change a backup/],
+  ['instances a --near a --zone b', /^--near has no effect/],
+  ['lease grant --ttl 500ms', /^The lease has a ttl of 2 s/],
   ['doctor --data ./d', /^--data has no effect, since a node answers/],
 ])('"%s" warns about the combination', async (line, warning) => {
   await using registry = await openRegistry()

@@ -16,6 +16,8 @@ interface PlaceOption {
 
 const OF_INSTANCES = 'agent register cancel drain undrain instances watch explain'.split(' ')
 
+const OF_GROUPS = 'all envs share a group, and --service means a service in the env of the node'
+
 const PLACE_OPTIONS: Readonly<Record<string, PlaceOption>> = {
   env: {
     commands: [...OF_INSTANCES, 'services', 'protection'],
@@ -29,5 +31,8 @@ export function placeWarning(command: Command, option: Option): string | undefin
   const place = isGlobal(option) ? PLACE_OPTIONS[option.name()] : undefined
   const path = commandPath(command)
   if (place === undefined || place.commands.includes(path)) return undefined
-  return `--${option.name()} has no effect on "${path}": ${place.reason}.`
+  const hasSource =
+    option.name() === 'env' && command.options.some(({ long }) => long === '--service')
+  const reason = hasSource ? OF_GROUPS : place.reason
+  return `--${option.name()} has no effect on "${path}": ${reason}.`
 }
