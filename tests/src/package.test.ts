@@ -10,7 +10,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Instance } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { Child, ROOT } from './support/child.ts'
 import { call, callJson, instanceUrl } from './support/http.ts'
@@ -53,14 +53,15 @@ test.each(['archive', 'git'])(
 
     const billing = { method: 'PUT', body: { addresses: ['http://10.0.0.5:80'] } }
     await callJson(instanceUrl(url, 'billing', 'b-1'), billing)
-    const script = `import { connect } from 'rollcall'\n${THREE_LINES}console.log(address)\n`
+    const port = String(await freePort())
+    const script = `import { connect } from 'rollcall'\n${THREE_LINES.replace('8080', port)}console.log(address)\n`
     await writeFile(join(cwd, 'service.js'), script)
     await using service = new Child({ args: ['service.js'], cwd, env: { ROLLCALL_SERVER: url } })
     const address = await service.line('the address', (line) => line)
     expect(address).toBe('http://10.0.0.5:80')
-    const orders = instanceUrl(url, 'orders', `${hostname()}:8080`)
+    const orders = instanceUrl(url, 'orders', `${hostname()}:${port}`)
     expect((await callJson<Instance>(orders)).addresses).toEqual([
-      expect.stringMatching(/^http:.+:8080$/),
+      expect.stringMatching(`^http:.+:${port}$`),
     ])
     expect(await service.stop('SIGTERM')).toMatchObject({ signal: 'SIGTERM' })
     expect((await call(orders)).status).toBe(404)

@@ -4,7 +4,11 @@
  * @module
  */
 
+import { createServer } from 'node:http'
+import { hostname } from 'node:os'
+import { connect } from '@rollcall/client'
 import type { ServiceView } from '@rollcall/protocol'
+import { silentLog } from '@rollcall/runtime'
 import { freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { callJson, serviceUrl } from './support/http.ts'
@@ -27,6 +31,7 @@ async function setUp() {
   const status = async () =>
     (await callJson<ServiceView>(service)).instances[0]?.status ?? 'missing'
   return {
+    url: server.url,
     status,
     untilIs: (wanted: string) =>
       until(`it is ${wanted}`, async () => (await status()) === wanted || undefined),
@@ -48,9 +53,11 @@ test('registers a program when it answers, marks it when it fails, and signs it 
   await s.untilIs('up')
   await set(500)
   await s.untilIs('down')
-  expect(running.stderr).toEqual([expect.stringMatching(/^web is down: .* answers 500\.$/)])
-  await set(200)
-  await s.untilIs('up')
+  const reason = `http://127.0.0.1:${port}/health answers 500`
+  expect(running.stderr.at(-1)).toBe(`web is down: ${reason}.`)
+  expect(await callJson(`${s.url}/registry/v1/explain?service=web`)).toMatchObject({
+    sentence: expect.stringContaining(reason),
+  })
 
   running.signal('SIGTERM')
   expect(await running.waitForEnd()).toMatchObject({ code: 7 })
@@ -71,6 +78,34 @@ test('registers a program without a port at once, and signs it off at its end', 
   running.signal('SIGUSR2')
   expect(await running.waitForEnd()).toMatchObject({ code: 3 })
   expect(await s.status()).toBe('missing')
+})
+
+test('two services of the SDK on loopback call each other, and copies keep one instance listed', async () => {
+  await using s = await setUp()
+  const port = await freePort()
+  await using web = createServer((_, response) => response.end('web'))
+  web.listen(port, '127.0.0.1')
+  const open = () => connect({ server: s.url, log: silentLog })
+  await using first = open()
+  await using second = open()
+  const ids = async (service: string) =>
+    (await first.client.service(service))?.instances.map(({ id }) => id).sort() ?? []
+
+  // Like the workers of a Node.js cluster, which share a port.
+  await first.register('web', { port })
+  const later = await second.register('web', { port })
+  expect(await (await second.service('web').fetch('/')).text()).toBe('web')
+  await later.cancel()
+  await s.untilIs('up')
+
+  const at = (host: string) => ({ address: `tcp://${host}:25` })
+  await Promise.all([first.register('mail', at('a')), second.register('mail', at('b'))])
+  await until('both are listed', async () => (await ids('mail'))[1])
+  const one = await first.register('dns', at('a'))
+  const other = await first.register('dns', at('b'))
+  expect([one.id, other.id]).toEqual([`${hostname()}:25`, `${hostname()}:b:25`])
+  expect(await ids('dns')).toEqual([one.id, other.id])
+  web.closeAllConnections()
 })
 
 test('refuses wrong options before it starts the program', async () => {

@@ -32,9 +32,11 @@ test.each(['README.md', 'docs/sdk.md'])('the examples of %s run', async (page) =
   await using node = await startServer()
   await using billing = await startBilling(node)
   await using folder = await temporaryFolder()
+  // `register` connects to its port.
+  const port = `port: ${await freePort()}`
   const examples = (await examplesOf(page)).map((text) => {
     const declared = text.includes('const registry =') ? '' : DECLARED
-    return `${declared}${text}console.log('${END}')\n`
+    return `${declared}${text.replaceAll('port: 8080', port)}console.log('${END}')\n`
   })
   expect(examples).not.toEqual([])
   await linkPackages(folder.path, ['rollcall'])

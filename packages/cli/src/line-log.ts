@@ -11,7 +11,7 @@ import { jsonLine } from './output.ts'
 const nothing = () => {}
 
 /** Prints warnings and errors, each as one line on stderr. */
-export function lineLog(io: Io, { json }: { json: boolean }): Logger {
+export function lineLog(io: Pick<Io, 'err'>, { json }: { json: boolean }): Logger {
   const print = (level: string) => (fields: LogFields, message: string) => {
     io.err(json ? jsonLine({ level, message, ...fields }) : sentence(fields, message))
   }

@@ -1,51 +1,82 @@
 /**
- * Keeps the program that `register` runs in the registry while it answers.
+ * Keeps the program that `register` runs in the registry, with a status that follows its check.
  *
  * @module
  */
 
-import type { Registrar, Registration } from '@rollcall/client'
-import { systemClock, together, untilAborted } from '@rollcall/runtime'
+import type { Registration } from '@rollcall/client'
+import type { Listing, OwnPort } from '@rollcall/client/listing'
+import { LIMITS } from '@rollcall/protocol'
+import { LinkedSignal, untilAborted, type Clock } from '@rollcall/runtime'
+import { HealthReports, type Report } from './health-reports.ts'
 import type { HealthCheck } from './health-check.ts'
 
-/** Until the first success, so that a program is registered soon after its start. */
-const FIRST_CHECKS_EVERY_MS = 200
-const CHECK_EVERY_MS = 2_000
-/** A single failure may be an accident. */
-const DOWN_AFTER_FAILURES = 2
+const PORT_EVERY_MS = 200
+/** A program that cannot listen has usually ended by then. */
+const PORT_PATIENCE_MS = 10_000
 
 export interface ListedProgram {
-  readonly registration: Registration
-  readonly registrar: Registrar
-  /** Undefined: the program is registered as soon as it runs. */
-  readonly check: HealthCheck | undefined
+  readonly service: string
+  /** Without the address of the port, which the check finds. */
+  readonly body: Registration['body']
+  readonly listing: Pick<Listing, 'offer' | 'hasPredecessor'>
+  readonly check: HealthCheck
+  /** Set if the port answered before the program was started, with the address at which it did. */
+  readonly occupied: { readonly port: OwnPort; readonly address: string } | undefined
+  readonly clock: Clock
   readonly warn: (line: string) => void
 }
 
-/** Runs until `signal` aborts, then cancels the registration within 3 s. */
-export function keepListed(program: ListedProgram, signal: AbortSignal): Promise<void> {
-  return together(program.registrar, { run: (ending) => followHealth(program, ending) }).run(signal)
+/** Resolves as soon as `signal` aborts, also while a check or the registry hangs. */
+export async function followProgram(program: ListedProgram, signal: AbortSignal): Promise<void> {
+  using ending = new LinkedSignal(signal)
+  await Promise.race([follow(program, ending.signal), untilAborted(ending.signal)])
 }
 
-async function followHealth(
-  { registrar, registration, check, warn }: ListedProgram,
-  signal: AbortSignal,
-): Promise<void> {
-  let state: 'starting' | 'up' | 'down' = 'starting'
-  let failures = 0
-  const everyMs = () => (state === 'starting' ? FIRST_CHECKS_EVERY_MS : CHECK_EVERY_MS)
+async function follow(program: ListedProgram, signal: AbortSignal): Promise<void> {
+  const { listing, check, clock } = program
+  await untilPortIsOurs(program, signal)
+  if (signal.aborted) return
+  const reports = new HealthReports(clock.monotonicMs())
+  let hasPredecessor = false
+  void listing.hasPredecessor().then((has) => (hasPredecessor = has === true))
   do {
-    const problem = await check?.()
+    const problem = await check.run()
     if (signal.aborted) return
-    failures = problem === undefined ? 0 : failures + 1
-    if (problem === undefined && state !== 'up') {
-      state = 'up'
-      registrar.put(registration)
-    } else if (state === 'up' && failures === DOWN_AFTER_FAILURES) {
-      state = 'down'
-      warn(`${registration.service} is down: ${problem}.`)
-      registrar.put({ ...registration, body: { ...registration.body, status: 'down' } })
-    }
-    if (!check) await untilAborted(signal)
-  } while (await systemClock.sleep(everyMs(), signal))
+    const report = reports.next(problem, { nowMs: clock.monotonicMs(), hasPredecessor })
+    if (report) publish(program, report)
+  } while (await clock.sleep(reports.pauseMs(clock.monotonicMs()), signal))
+}
+
+function publish({ service, body, listing, check, warn }: ListedProgram, report: Report): void {
+  const { address } = check
+  const addresses = address === undefined ? body.addresses : [...body.addresses, address]
+  if (report.status === 'up') {
+    listing.offer({ ...body, addresses }, { isReady: true })
+    return
+  }
+  const { status, reason, isNews } = report
+  if (isNews) warn(`${service} is ${status === 'down' ? 'down' : 'not up yet'}: ${reason}.`)
+  const statusReason = reason.slice(0, LIMITS.statusReasonMaxLength)
+  listing.offer({ ...body, addresses, status, statusReason }, { isReady: false })
+}
+
+/**
+ * While another process has the port, the check would pass for a program that is about to fail. But
+ * programs may also share a port, so the wait ends when the predecessor signs off, or after a while.
+ */
+async function untilPortIsOurs(program: ListedProgram, signal: AbortSignal): Promise<void> {
+  const { service, occupied, listing, clock, warn } = program
+  if (!occupied) return
+  const { port, address } = occupied
+  warn(
+    `Port ${port.number} is already in use. ${service} is registered when the other process has left, or if the command still runs in ${PORT_PATIENCE_MS / 1_000} s.`,
+  )
+  const untilMs = clock.monotonicMs() + PORT_PATIENCE_MS
+  let hadPredecessor = false
+  do {
+    const [found, hasPredecessor] = await Promise.all([port.find(), listing.hasPredecessor()])
+    if (found !== address || (hadPredecessor && hasPredecessor === false)) return
+    hadPredecessor ||= hasPredecessor === true
+  } while ((await clock.sleep(PORT_EVERY_MS, signal)) && clock.monotonicMs() < untilMs)
 }

@@ -25,7 +25,10 @@ test.each([
     ['register', 'orders', '--ttl', '1h'],
     '--ttl must be a duration such as 10s, 5m or 1500ms, not "1h".',
   ],
-  [['register', 'orders', '--weight', 'much'], '--weight must be a number, not "much".'],
+  [
+    ['register', 'orders', '--weight', 'much'],
+    '--weight must be a number from 0 to 1000000, not "much".',
+  ],
   [['register', 'orders', '--meta', 'colour'], '--meta must be KEY=VALUE, not "colour".'],
   [['services', '--timeout', '0'], '--timeout must be greater than 0.'],
   [['protection', 'orders', 'maybe'], /'maybe' is invalid/],

@@ -12,7 +12,6 @@ import {
   hasCode,
   type HeartbeatsAnswer,
   type Instance,
-  type InstanceRef,
   type RegisterBody,
 } from '@rollcall/protocol'
 import {
@@ -115,6 +114,22 @@ export class Registrar implements Actor {
   /** Cancels an instance. */
   remove(at: InstanceAt): void {
     if (this.#table.remove(at)) this.#bell.ring()
+  }
+
+  /** Stops renewing an instance, without a cancel. */
+  forget(at: InstanceAt): void {
+    const entry = this.#table.get(at)
+    if (!entry) return
+    this.#table.drop(entry)
+    this.#bell.ring()
+  }
+
+  /** Registers an instance again. Calls `onLost` if its session has ended. */
+  repeat(at: InstanceAt): void {
+    const entry = this.#table.get(at)
+    if (!entry) return
+    this.#table.missing(entry)
+    this.#bell.ring()
   }
 
   /** Resolves when all changes so far are confirmed or dropped. Rejects if `run` ends before. */
@@ -236,7 +251,11 @@ export class Registrar implements Actor {
   ): boolean | Promise<boolean> {
     if (worthAnotherTime(error)) return this.#retry(error, entry)
     if (error.code === 'superseded') {
-      if (this.#table.raiseSession(entry, error)) return this.#register(entry)
+      if (this.#table.raiseSession(entry, error, this.#random())) return this.#register(entry)
+      if (entry.confirmed && error.details['session'] === entry.session) {
+        this.#lose(entry, cancelledByOther(entry))
+        return true
+      }
     } else if (entry.registration !== sent) {
       // The rejected content has been replaced meanwhile, and the server may accept the new one.
       return true
@@ -338,7 +357,13 @@ function factsOf({ code, message }: RegistryError): LogFields {
   return { code, reason: message }
 }
 
-function supersededBy({ service, id }: InstanceRef): RegistryError {
+/** The node has rejected the very session that it holds, which it does only after a cancel. */
+function cancelledByOther({ registration: { service, id }, session }: Entry): RegistryError {
+  const message = `An operator has cancelled instance "${id}" of "${service}". Restart its process to register it again.`
+  return new RegistryError('superseded', message, { details: { session, cancelled: true } })
+}
+
+export function supersededBy({ service, id }: InstanceAt): RegistryError {
   const message = `A newer process has registered instance "${id}" of "${service}".`
   return new RegistryError('superseded', message, { details: { service, id } })
 }

@@ -110,6 +110,12 @@ test('raises the session once if the first register is superseded', () => {
   expect(table.raiseSession(entry, supersededAt(SESSION + 900))).toBe(false)
 })
 
+test('spreads the sessions that rivals raise to', () => {
+  const { table, first } = setUp('a')
+  table.raiseSession(first(), supersededAt(SESSION), 0.5)
+  expect(first().session).toBe(SESSION + 126)
+})
+
 test('does not raise the session if a later register is superseded', () => {
   const { table, first } = setUp('a')
   confirm(table, first())

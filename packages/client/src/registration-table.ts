@@ -20,6 +20,12 @@ import type {
 } from '@rollcall/protocol'
 import type { InstanceAt } from './paths.ts'
 
+/**
+ * Sessions that processes derive from the same time or the same rival differ by up to this, at random.
+ * A node takes two processes with equal sessions for one.
+ */
+export const SESSION_SPREAD_MS = 250
+
 /** A desired registration. The registrar adds the session. */
 export interface Registration extends InstanceAt {
   readonly body: Omit<RegisterBody, 'session'>
@@ -52,6 +58,10 @@ export class RegistrationTable {
 
   get pending(): ReadonlySet<Entry> {
     return this.#pending
+  }
+
+  get(at: InstanceAt): Entry | undefined {
+    return this.#entries.get(keyOf(at))
   }
 
   isPending(entry: Entry): boolean {
@@ -130,12 +140,12 @@ export class RegistrationTable {
     if (entry.task === 'register' && entry.registration === sent) this.#plan(entry, 'none')
   }
 
-  /** Takes a greater session if the first register was superseded, once. Returns whether it did. */
-  raiseSession(entry: Entry, { details }: RegistryError): boolean {
+  /** Takes a greater session if the first register was superseded, once. Returns whether it did. `spread` is from 0 to 1. */
+  raiseSession(entry: Entry, { details }: RegistryError, spread = 0): boolean {
     const { session } = details
     if (entry.confirmed || entry.sessionRaised || typeof session !== 'number') return false
     entry.sessionRaised = true
-    entry.session = session + 1
+    entry.session = session + 1 + Math.floor(spread * SESSION_SPREAD_MS)
     return true
   }
 
@@ -222,7 +232,7 @@ export function refKey({ service, env, zone, id }: InstanceRef): string {
   return JSON.stringify([service, env, zone, id])
 }
 
-function keyOf({ service, id, env, zone }: InstanceAt): string {
+export function keyOf({ service, id, env, zone }: InstanceAt): string {
   return JSON.stringify([service, id, env ?? null, zone ?? null])
 }
 

@@ -6,14 +6,9 @@
  */
 
 import type { Command } from 'commander'
-import type { Registration, RollcallClient } from '@rollcall/client'
-import {
-  invalidArgument,
-  type Instance,
-  type InstanceStatus,
-  type RegistryError,
-} from '@rollcall/protocol'
-import { LinkedSignal } from '@rollcall/runtime'
+import type { Registration } from '@rollcall/client'
+import { ADDRESS_PATTERN, LIMITS, invalidArgument, type InstanceStatus } from '@rollcall/protocol'
+import { systemClock, systemRandom } from '@rollcall/runtime'
 import {
   connect,
   registrySettings,
@@ -21,12 +16,9 @@ import {
   type ClientFlags,
 } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
-import { formatDuration, parseDuration } from '../durations.ts'
-import { isRegistryError } from '../errors.ts'
+import { durationText, parseDuration } from '../durations.ts'
 import { collect, collectMetadata, statusOption } from '../filters.ts'
-import { healthCheck } from '../health-check.ts'
-import { keepListed } from '../listed-program.ts'
-import { jsonLine } from '../output.ts'
+import { parseCheck } from '../health-check.ts'
 import { present } from '../present.ts'
 import { runRegistered } from './register-run.ts'
 
@@ -57,7 +49,11 @@ export function addRegister(program: Command, context: CommandContext): void {
     .argument('<service>')
     .argument('[id]', 'default: the name of this machine, with the port if the name is in use')
     .argument('[command...]', 'a program to run, with its arguments')
-    .option('--port <PORT>', 'short for --address http://THIS-MACHINE:PORT', parsePort)
+    .option(
+      '--port <PORT>',
+      'publish http://HOST:PORT, with the address of this machine at which PORT answers',
+      parsePort,
+    )
     .option(
       '--check <CHECK>',
       'register COMMAND while it answers: tcp, http:/PATH or a URL; default with --port: tcp',
@@ -88,92 +84,56 @@ export function addRegister(program: Command, context: CommandContext): void {
       if (flags.check !== undefined && program.length === 0) {
         throw invalidArgument('--check needs a command to run; put it at the end, after "--".')
       }
-      await keepRegistered({ service, id: count === 1 ? id : undefined }, flags, context)
+      await register({ service, id: count === 1 ? id : undefined }, flags, context)
     },
   )
 }
 
 /** Throws if the registry rejects the registration permanently, unless a program depends on it. */
-async function keepRegistered(
-  { service, id }: { readonly service: string; readonly id: string | undefined },
-  given: Flags,
+async function register(
+  at: { readonly service: string; readonly id: string | undefined },
+  flags: Flags,
   context: CommandContext,
 ): Promise<void> {
-  const { program, io } = context
-  await using connection = await connect(given, context)
-  const { client, log, json } = connection
-  const lost = new AbortController()
-  let rejection: RegistryError | undefined
-  const { Registrar, ownAddress } = await import('@rollcall/client')
-  const registrar = new Registrar({
-    client,
-    log,
-    onRegistered: (_, instance) => {
-      io.out(json ? jsonLine(instance) : sentence(instance))
-    },
-    onLost: (_, error) => {
-      rejection = error
-      lost.abort()
-      if (program.length > 0) io.err(`${service} is not registered: ${error.message}`)
-    },
-  })
-  const { port, address = [], check = port === undefined ? undefined : 'tcp' } = given
-  const [server] = registrySettings(given, context.env).servers
-  const ofPort = port === undefined ? [] : [`http://${await ownAddress(server)}:${port}`]
-  const flags = { ...given, address: [...address, ...ofPort] }
-  const named = id ?? (await unusedId(client, { service, id: context.hostname, flags }))
-  const registration = registrationOf(flags, { service, id: named })
+  const { program, io, hostname } = context
+  const { port, check: text = port === undefined ? undefined : 'tcp' } = flags
+  const check = text === undefined ? undefined : parseCheck(text, port)
+  const wanted = { ...at, body: bodyOf(flags), port }
+  await using connection = await connect(flags, context)
+  // Loaded late, like the rest of the SDK.
+  const { keepRegistered, prepareProgram } = await import('../keep-registered.ts')
+  const { thisHost } = await import('@rollcall/client/listing')
+  const [server] = registrySettings(flags, context.env).servers
+  const host = { ...(await thisHost(server)), hostname }
+  const around = { ...connection, io, host, clock: systemClock, random: systemRandom }
   if (program.length > 0) {
-    const isHealthy = check === undefined ? undefined : healthCheck(check, port)
-    const listed = { registration, registrar, check: isHealthy, warn: io.err }
-    context.exitWith(await runRegistered((signal) => keepListed(listed, signal), context))
+    const keepListed = await prepareProgram({ ...wanted, check }, around)
+    context.exitWith(await runRegistered(keepListed, context))
     return
   }
   using lifetime = context.openLifetime()
-  registrar.put(registration)
-  using either = new LinkedSignal(lifetime.signal, lost.signal)
-  await registrar.run(either.signal)
-  if (rejection) throw rejection
+  await keepRegistered(wanted, around, lifetime.signal)
 }
 
-interface Wanted {
-  readonly service: string
-  readonly id: string
-  readonly flags: Flags
-}
-
-/** Appends the port to an id that belongs to an instance with other addresses. */
-async function unusedId(client: RollcallClient, { service, id, flags }: Wanted): Promise<string> {
-  const { address: addresses = [] } = flags
-  const port = /:(\d+)$/.exec(addresses[0] ?? '')?.[1]
-  if (port === undefined) return id
-  try {
-    const { addresses: used } = await client.instance({ service, id })
-    return used.some((address) => addresses.includes(address)) ? id : `${id}:${port}`
-  } catch (error) {
-    // Without an answer, the registrar tries again until a server accepts the registration.
-    if (isRegistryError(error)) return id
-    throw error
-  }
-}
-
-function registrationOf(flags: Flags, at: { service: string; id: string }): Registration {
+/** Checks the usual mistakes, so that no program starts with options that the registry would refuse. */
+function bodyOf(flags: Flags): Registration['body'] {
   const { address = [], hostname, version, weight, tag, meta, status, ttl } = flags
-  const optional = { hostname, version, weight, tags: tag && [...tag], status, ttlMs: ttl }
-  return {
-    ...at,
-    body: { addresses: [...address], ...present({ ...optional, metadata: meta && { ...meta } }) },
+  if (ttl !== undefined && (ttl < LIMITS.ttlMinMs || ttl > LIMITS.ttlMaxMs)) {
+    const range = `${durationText(LIMITS.ttlMinMs)} to ${durationText(LIMITS.ttlMaxMs)}`
+    throw invalidArgument(`--ttl must be from ${range}.`)
   }
-}
-
-function sentence({ service, id, env, zone, home, ttlMs }: Instance): string {
-  const ttl = formatDuration(ttlMs)
-  return `Registered ${service} ${id} in ${env}/${zone} at node ${home}, with a ttl of ${ttl}.`
+  const wrong = address.find((each) => !new RegExp(ADDRESS_PATTERN).test(each))
+  if (wrong !== undefined) {
+    const form = 'scheme://host:port, such as http://10.0.0.5:8080'
+    throw invalidArgument(`--address must be ${form}, not "${wrong}".`)
+  }
+  const optional = { hostname, version, weight, tags: tag && [...tag], status, ttlMs: ttl }
+  return { addresses: [...address], ...present({ ...optional, metadata: meta && { ...meta } }) }
 }
 
 function parseWeight(text: string): number {
-  if (!/^\d{1,9}$/.test(text)) throw invalidArgument(`--weight must be a number, not "${text}".`)
-  return Number(text)
+  if (/^\d+$/.test(text) && Number(text) <= LIMITS.weightMax) return Number(text)
+  throw invalidArgument(`--weight must be a number from 0 to ${LIMITS.weightMax}, not "${text}".`)
 }
 
 function parsePort(text: string): number {

@@ -4,13 +4,12 @@
  * @module
  */
 
-import { hostname } from 'node:os'
 import process from 'node:process'
 import { systemClock, systemRandom } from '@rollcall/runtime'
 import { DEFAULT_TIMEOUT_MS, RollcallClient } from '../client.ts'
+import { thisHost } from '../listing/host.ts'
 import { checkConnectOptions, type CommonConnectOptions } from './connect-options.ts'
 import { consoleLog } from './console-log.ts'
-import { ownAddress } from './own-address.ts'
 import { Registry } from './registry.ts'
 import { signOffAtSignals } from './sign-off.ts'
 
@@ -48,7 +47,7 @@ export function connect(options: ConnectOptions = {}): Registry {
     spillBelow: options.spillBelow,
     ...(env !== undefined && { env }),
     ...(zone !== undefined && { zone }),
-    host: async () => ({ hostname: hostname(), address: await ownAddress(servers[0]) }),
+    host: () => thisHost(servers[0]),
     signOffWith: (signOff) => signOffAtSignals(process, signOff),
   })
 }

@@ -7,18 +7,22 @@
 import {
   ADDRESS_PATTERN,
   RegistryError,
-  hasCode,
   invalidArgument,
   type RegisterBody,
 } from '@rollcall/protocol'
-import { start, type Clock, type Logger, type Random, type Running } from '@rollcall/runtime'
-import type { RollcallClient } from '../client.ts'
+import { start, type Running } from '@rollcall/runtime'
+import type { Host } from '../listing/host.ts'
+import { idsWithPort } from '../listing/ids.ts'
+import type { Listing, ListingOptions } from '../listing/listing.ts'
+import { Listings, type ListingsOptions } from '../listing/listings.ts'
+import { OwnPort } from '../listing/own-port.ts'
 import type { Where } from '../paths.ts'
-import { Registrar } from '../registrar.ts'
 import type { Registration } from '../registration-table.ts'
 import { checkName, checkOptions } from './check-options.ts'
 
 const ADDRESS = new RegExp(ADDRESS_PATTERN)
+
+type Body = Registration['body']
 
 /** The content of an instance that may change while it is registered. */
 export type UpdateOptions = Omit<RegisterBody, 'addresses' | 'session'>
@@ -26,7 +30,7 @@ export type UpdateOptions = Omit<RegisterBody, 'addresses' | 'session'>
 export interface RegisterOptions extends UpdateOptions, Where {
   /** The port on which the service listens; required without `address`. */
   readonly port?: number
-  /** `scheme://host:port`, or several. Default: `http`, the address of this machine, and `port`. */
+  /** `scheme://host:port`, or several. Default: `http`, the address at which `port` answers, and `port`. */
   readonly address?: string | readonly string[]
   /** Default: the hostname and the port. */
   readonly id?: string
@@ -52,18 +56,7 @@ const OPTIONS = [
   ...UPDATE_OPTIONS,
 ] as const satisfies readonly (keyof RegisterOptions)[]
 
-/** The facts of this machine that registrations contain by default. */
-export interface Host {
-  readonly hostname: string
-  /** The address that other machines can use, in brackets if it is IPv6. */
-  readonly address: string
-}
-
-export interface RegistrationsOptions {
-  readonly client: RollcallClient
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
+export interface RegistrationsOptions extends ListingsOptions {
   /** How long a call waits for a server. */
   readonly timeoutMs: number
   readonly host: () => Promise<Host>
@@ -72,6 +65,7 @@ export interface RegistrationsOptions {
 /** An instance that stays registered until it is cancelled or the registry is closed. */
 export interface Registered extends AsyncDisposable {
   readonly service: string
+  /** A default id changes if another instance takes it. */
   readonly id: string
   /**
    * Changes the named options, such as `status` or `metadata`. If the registry refuses them, throws
@@ -84,23 +78,14 @@ export interface Registered extends AsyncDisposable {
 
 export class Registrations implements AsyncDisposable {
   readonly #options: RegistrationsOptions
-  readonly #registrar: Registrar
-  /** The refusals of registrations whose callers wait. */
-  readonly #refusals = new Map<Registration, RegistryError | undefined>()
+  readonly #listings: Listings
+  /** The refusals of content whose callers wait. */
+  readonly #refusals = new Map<Body, RegistryError | undefined>()
   #running: Running | undefined
 
   constructor(options: RegistrationsOptions) {
     this.#options = options
-    const { client, clock, random, log } = options
-    this.#registrar = new Registrar({
-      client,
-      clock,
-      random,
-      log,
-      onLost: (registration, error) => {
-        this.#lost(registration, error)
-      },
-    })
+    this.#listings = new Listings(options)
   }
 
   /**
@@ -109,38 +94,38 @@ export class Registrations implements AsyncDisposable {
    * follows later.
    */
   async add(service: string, options: RegisterOptions): Promise<Registered> {
-    checkOptions('register()', options, OPTIONS)
-    let registration = registrationOf(service, options, await this.#options.host())
-    const { id } = registration
-    await this.#put(registration)
-    let accepted = registration
-    let isCancelled = false
-    const cancel = async () => {
-      isCancelled = true
-      this.#registrar.remove(registration)
-      await this.#settled()
-    }
-    return {
+    checkRegistration(service, options)
+    // Before the first await, so that a close during the next lines also ends this instance.
+    this.#running ??= start(this.#listings)
+    const { port, address, id, env, zone, ...rest } = options
+    const { clock, log } = this.#options
+    const host = await this.#options.host()
+    const own =
+      address === undefined && port !== undefined ? new OwnPort(port, host, log) : undefined
+    const found = await own?.find()
+    const addresses = own ? [found ?? own.onCard] : [address ?? []].flat()
+    const listing = this.#open({
       service,
-      id,
-      update: async (options) => {
-        checkOptions('update()', options, UPDATE_OPTIONS)
-        if (isCancelled) throw cancelled(registration)
-        const changed = { ...registration, body: { ...registration.body, ...options } }
-        registration = changed
-        try {
-          await this.#put(changed)
-          accepted = changed
-        } catch (error) {
-          registration = accepted
-          // The registrar no longer renews what was refused.
-          if (!isCancelled && !hasCode(error, 'superseded')) this.#registrar.put(accepted)
-          throw error
-        }
-      },
-      cancel,
-      [Symbol.asyncDispose]: cancel,
+      ...(env !== undefined && { env }),
+      ...(zone !== undefined && { zone }),
+      ids: id === undefined ? defaultIds(host.hostname, own?.onCard ?? addresses[0], port) : [id],
+      addresses: own?.urls ?? addresses,
+    })
+    const content: Content = { wanted: { hostname: host.hostname, ...rest, addresses } }
+    const refusal = await this.#put(service, listing, content.wanted)
+    // The listing resolves a conflict with a process that has started at the same time.
+    if (refusal && refusal.code !== 'superseded') {
+      listing.cancel()
+      throw refusal
     }
+    if (own && found === undefined) {
+      void own.findLater(clock, listing.signal).then((url) => {
+        if (url === undefined) return
+        content.wanted = { ...content.wanted, addresses: [url] }
+        listing.offer(content.wanted, { isReady: true })
+      })
+    }
+    return this.#handleOf(service, listing, content)
   }
 
   /** Cancels all instances, within 3 s. */
@@ -148,22 +133,76 @@ export class Registrations implements AsyncDisposable {
     await this.#running?.[Symbol.asyncDispose]()
   }
 
-  async #put(registration: Registration): Promise<void> {
-    this.#running ??= start(this.#registrar)
-    this.#refusals.set(registration, undefined)
+  #handleOf(service: string, listing: Listing, content: Content): Registered {
+    let accepted = content.wanted
+    const cancel = async () => {
+      listing.cancel()
+      await this.#settled()
+    }
+    return {
+      service,
+      get id() {
+        return listing.id
+      },
+      update: async (options) => {
+        checkOptions('update()', options, UPDATE_OPTIONS)
+        if (listing.signal.aborted) throw cancelled(service, listing.id)
+        const changed = changedBy(options, content.wanted)
+        content.wanted = changed
+        const refusal = await this.#put(service, listing, changed)
+        if (!refusal) {
+          accepted = changed
+          return
+        }
+        content.wanted = { ...accepted, addresses: content.wanted.addresses }
+        if (refusal.code === 'superseded') listing.offer(content.wanted, { isReady: true })
+        else listing.put(content.wanted)
+        throw refusal
+      },
+      cancel,
+      [Symbol.asyncDispose]: cancel,
+    }
+  }
+
+  /** Continues an instance of this process, unless that has other addresses and an id is left. */
+  #open(wanted: Omit<ListingOptions, 'onLost'>): Listing {
+    const { service, ids, addresses } = wanted
+    const [id, next] = ids
+    const earlier = this.#listings.at({ ...wanted, id })
+    if (next !== undefined && earlier?.isAt(addresses) === false) {
+      return this.#open({ ...wanted, ids: [next] })
+    }
+    earlier?.abandon()
+    let thrown: RegistryError | undefined
+    const listing: Listing = this.#listings.add({
+      ...wanted,
+      onRefused: (sent, error) => {
+        if (!this.#refusals.has(sent)) return
+        this.#refusals.set(sent, error)
+        thrown = error
+      },
+      onLost: (error) => {
+        if (error === thrown) return
+        const facts = { service, id: listing.id, reason: error.message }
+        this.#options.log.error(facts, 'an instance is no longer registered')
+      },
+    })
+    return listing
+  }
+
+  /** Returns the error if the registry refuses the content. */
+  async #put(service: string, listing: Listing, body: Body): Promise<RegistryError | undefined> {
+    if (listing.signal.aborted) return new RegistryError('unavailable', 'This client was closed.')
+    this.#refusals.set(body, undefined)
     try {
-      this.#registrar.put(registration)
+      listing.put(body)
       if (!(await this.#settled())) {
-        const { service, id } = registration
-        this.#options.log.warn(
-          { service, id },
-          'no registry answers; the instance is registered later',
-        )
+        const facts = { service, id: listing.id }
+        this.#options.log.warn(facts, 'no registry answers; the instance is registered later')
       }
-      const refusal = this.#refusals.get(registration)
-      if (refusal) throw refusal
+      return this.#refusals.get(body)
     } finally {
-      this.#refusals.delete(registration)
+      this.#refusals.delete(body)
     }
   }
 
@@ -171,7 +210,7 @@ export class Registrations implements AsyncDisposable {
   async #settled(): Promise<boolean> {
     const { clock, timeoutMs } = this.#options
     const stop = new AbortController()
-    const settled = this.#registrar.settled().then(() => true)
+    const settled = this.#listings.settled().then(() => true)
     const late = clock.sleep(timeoutMs, stop.signal).then(() => false)
     try {
       return await Promise.race([settled, late])
@@ -179,27 +218,32 @@ export class Registrations implements AsyncDisposable {
       stop.abort()
     }
   }
-
-  #lost(registration: Registration, error: RegistryError): void {
-    if (this.#refusals.has(registration)) {
-      this.#refusals.set(registration, error)
-      return
-    }
-    const { service, id } = registration
-    this.#options.log.error(
-      { service, id, reason: error.message },
-      'an instance is no longer registered',
-    )
-  }
 }
 
-function cancelled({ service, id }: Registration): RegistryError {
+/** The latest content of an instance, whether or not a server has confirmed it. */
+interface Content {
+  wanted: Body
+}
+
+/** A reason belongs to the status with which it was given. */
+function changedBy(options: UpdateOptions, body: Body): Body {
+  const { statusReason: _, ...withoutReason } = body
+  return { ...(options.status === undefined ? body : withoutReason), ...options }
+}
+
+function cancelled(service: string, id: string): RegistryError {
   const message = `Instance "${id}" of "${service}" was cancelled. Call register() again.`
   return new RegistryError('instance_not_found', message, { details: { service, id } })
 }
 
-function registrationOf(service: string, options: RegisterOptions, host: Host): Registration {
-  const { port, address, id, env, zone, ...rest } = options
+function defaultIds(hostname: string, address?: string, port?: number): ListingOptions['ids'] {
+  if (address !== undefined) return idsWithPort(hostname, address, port)
+  return [port === undefined ? hostname : `${hostname}:${port}`]
+}
+
+function checkRegistration(service: string, options: RegisterOptions): void {
+  checkOptions('register()', options, OPTIONS)
+  const { port, address, id } = options
   checkName('service name', service)
   if (id !== undefined) checkName('id', id)
   if (port !== undefined && !(Number.isInteger(port) && port > 0 && port < 65_536)) {
@@ -208,16 +252,7 @@ function registrationOf(service: string, options: RegisterOptions, host: Host): 
   if (port === undefined && address === undefined) {
     throw invalidArgument(`register("${service}") needs a "port" or an "address".`)
   }
-  const addresses = address === undefined ? [`http://${host.address}:${port}`] : [address].flat()
-  for (const each of addresses) checkAddress(each)
-  const suffix = port ?? /:(\d+)(\/|$)/.exec(addresses[0] ?? '')?.[1]
-  return {
-    service,
-    id: id ?? [host.hostname, suffix].filter((part) => part !== undefined).join(':'),
-    ...(env !== undefined && { env }),
-    ...(zone !== undefined && { zone }),
-    body: { hostname: host.hostname, ...rest, addresses },
-  }
+  for (const each of [address ?? []].flat()) checkAddress(each)
 }
 
 function checkAddress(address: string): void {

@@ -9,7 +9,7 @@ import { Registry } from './registry.ts'
 const SERVICE = '/registry/v1/services/orders/instances/o-1'
 
 /** A registry that lists one instance of each service, and refuses instances with the tag `bad`. */
-async function setUp() {
+async function setUp(listening: readonly string[] = ['http://10.0.0.1:80']) {
   const far = await FarSide.open((seen, response) => {
     const body = seen.body as RegisterBody
     if (pathOf(seen) === '/registry/v1/watch') {
@@ -34,11 +34,17 @@ async function setUp() {
     random,
     log: silentLog,
     timeoutMs: 1_000,
-    host: async () => ({ hostname: 'h', address: '10.0.0.1' }),
+    host: async () => ({
+      hostname: 'h',
+      address: '10.0.0.1',
+      hasRemoteRegistry: false,
+      probe: async (url) => listening.includes(url),
+    }),
     signOffWith: () => ({ [Symbol.dispose]: () => {} }),
   })
   return {
     far,
+    clock,
     registry,
     sent: () => far.asked('PUT', SERVICE).map(({ body }) => body as RegisterBody),
     async [Symbol.asyncDispose]() {
@@ -57,6 +63,32 @@ test('changes only the named options of an instance', async () => {
     tags: ['blue'],
     status: 'down',
   })
+})
+
+test('drops the reason for a status with the next status', async () => {
+  await using at = await setUp()
+  const orders = await at.registry.register('orders', { port: 80, id: 'o-1' })
+  await orders.update({ status: 'down', statusReason: 'no disk' })
+  await orders.update({ weight: 2 })
+  await orders.update({ status: 'up' })
+  const reasons = at.sent().map(({ statusReason }) => statusReason)
+  expect(reasons).toEqual([undefined, 'no disk', 'no disk', undefined])
+})
+
+test('corrects the address of a service that listens on loopback after it has registered', async () => {
+  const listening: string[] = []
+  await using at = await setUp(listening)
+  const orders = await at.registry.register('orders', { port: 80, id: 'o-1' })
+  await orders.update({ version: '2' })
+  await at.clock.advance(5_000)
+  listening.push('http://[::1]:80')
+  await at.clock.advance(2_000)
+  await until('it is corrected', () => at.sent()[2])
+  expect(at.sent()).toMatchObject([
+    { addresses: ['http://10.0.0.1:80'] },
+    { addresses: ['http://10.0.0.1:80'] },
+    { addresses: ['http://[::1]:80'], version: '2' },
+  ])
 })
 
 test('keeps an instance registered as it was when the registry refuses a change', async () => {

@@ -1,0 +1,72 @@
+/**
+ * Decides what the results of a check mean: the status of the program, and what to print. No I/O.
+ *
+ * @module
+ */
+
+import type { Problem } from './health-check.ts'
+
+/** In the first minute until the first success, so that a program is registered soon after its start. */
+const FIRST_CHECKS_EVERY_MS = 200
+const FIRST_CHECKS_FOR_MS = 60_000
+const CHECK_EVERY_MS = 2_000
+/** A single failure may be an accident. */
+const FAILURES_TO_REPORT = 2
+/** A program that does not listen within this time is reported as slow. */
+const START_WITHIN_MS = 5_000
+/** The most reasons that are printed until the program is up again. */
+const REASONS_MAX = 10
+
+export type Report =
+  | { readonly status: 'up' }
+  | {
+      readonly status: 'starting' | 'down'
+      readonly reason: string
+      /** Worth a line: the reason is new since the last success. */
+      readonly isNews: boolean
+    }
+
+interface Moment {
+  readonly nowMs: number
+  /** The registry still lists an earlier process, which must not receive requests. */
+  readonly hasPredecessor: boolean
+}
+
+export class HealthReports {
+  readonly #startedMs: number
+  readonly #printed = new Set<string>()
+  #hasBeenUp = false
+  #failures = 0
+  #reportedMs = -Infinity
+
+  constructor(startedMs: number) {
+    this.#startedMs = startedMs
+  }
+
+  /** The time until the next check. */
+  pauseMs(nowMs: number): number {
+    const isFirst = !this.#hasBeenUp && nowMs < this.#startedMs + FIRST_CHECKS_FOR_MS
+    return isFirst ? FIRST_CHECKS_EVERY_MS : CHECK_EVERY_MS
+  }
+
+  /** Returns undefined if the registration stays as it is. */
+  next(problem: Problem | undefined, { nowMs, hasPredecessor }: Moment): Report | undefined {
+    if (!problem) {
+      this.#hasBeenUp = true
+      this.#failures = 0
+      this.#printed.clear()
+      return { status: 'up' }
+    }
+    const { reason, isClosed } = problem
+    const isExpected = isClosed && !this.#hasBeenUp && nowMs < this.#startedMs + START_WITHIN_MS
+    if (!isExpected) this.#failures += 1
+    const isSure = this.#failures >= FAILURES_TO_REPORT
+    if (!isSure && (this.#hasBeenUp || !hasPredecessor)) return undefined
+    const isNews = isSure && !this.#printed.has(reason) && this.#printed.size < REASONS_MAX
+    // Reasons that alternate must not cause a write, and an event for each watcher, at every check.
+    if (!isNews && nowMs < this.#reportedMs + CHECK_EVERY_MS) return undefined
+    if (isNews) this.#printed.add(reason)
+    this.#reportedMs = nowMs
+    return { status: this.#hasBeenUp ? 'down' : 'starting', reason, isNews }
+  }
+}

@@ -1,0 +1,146 @@
+/**
+ * What `rollcall register` does with its arguments: it keeps an instance listed until it is
+ * interrupted, or as long as a program runs.
+ *
+ * @module
+ */
+
+import process from 'node:process'
+import type { Registration } from '@rollcall/client'
+import {
+  Listings,
+  OwnPort,
+  checkName,
+  idsWithPort,
+  type Host,
+  type Listing,
+  type ListingOptions,
+} from '@rollcall/client/listing'
+import type { Instance, RegistryError } from '@rollcall/protocol'
+import { LinkedSignal, together, untilAborted, type Clock, type Random } from '@rollcall/runtime'
+import type { Connection } from './client-options.ts'
+import type { Io } from './context.ts'
+import { formatDuration } from './durations.ts'
+import { HealthCheck, type Check } from './health-check.ts'
+import { followProgram } from './listed-program.ts'
+import { jsonLine } from './output.ts'
+
+export interface Wanted {
+  readonly service: string
+  readonly id: string | undefined
+  /** Without the address of `port`. */
+  readonly body: Registration['body']
+  readonly port: number | undefined
+}
+
+export interface Surroundings extends Pick<Connection, 'client' | 'log' | 'json'> {
+  readonly io: Pick<Io, 'out' | 'err'>
+  readonly host: Host
+  readonly clock: Clock
+  readonly random: Random
+}
+
+/** Runs until `signal` aborts. Throws if the registry rejects the instance, or it gets a successor. */
+export async function keepRegistered(
+  wanted: Wanted,
+  around: Surroundings,
+  signal: AbortSignal,
+): Promise<void> {
+  using ending = new LinkedSignal(signal)
+  let rejection: RegistryError | undefined
+  const { listings, listing, port } = open(wanted, around, {
+    onLost: (error) => {
+      rejection = error
+      ending.abort()
+    },
+  })
+  const offer = (...ofPort: readonly string[]) => {
+    const { body } = wanted
+    listing.offer({ ...body, addresses: [...body.addresses, ...ofPort] }, { isReady: true })
+  }
+  const follow = async (stopping: AbortSignal) => {
+    if (port) {
+      const found = await port.find()
+      offer(found ?? port.onCard)
+      const address = found ?? (await port.findLater(around.clock, stopping))
+      if (address !== undefined) offer(address)
+    } else offer()
+    await untilAborted(stopping)
+  }
+  await together(listings, { run: follow }).run(ending.signal)
+  if (rejection) throw rejection
+}
+
+/**
+ * Call this before the program is started; it throws for wrong arguments. The returned function keeps
+ * the program listed until its signal aborts. Without a check, the program is listed at once.
+ */
+export async function prepareProgram(
+  wanted: Wanted & { readonly check: Check | undefined },
+  around: Surroundings,
+): Promise<(signal: AbortSignal) => Promise<void>> {
+  const { service, body } = wanted
+  const { io, host, clock } = around
+  const { listings, listing, port } = open(wanted, around, {
+    // Copies of a program without an address differ in nothing else.
+    spareId: `${host.hostname}:pid-${process.pid}`,
+    onLost: (error) => {
+      io.err(`${service} is not registered: ${error.message}${outlookOf(error)}`)
+    },
+  })
+  const address = await port?.find()
+  const occupied = port && address !== undefined ? { port, address } : undefined
+  const follow = (signal: AbortSignal) => {
+    if (!wanted.check) {
+      listing.offer(body, { isReady: true })
+      return untilAborted(signal)
+    }
+    const check = new HealthCheck(wanted.check, port, host.probe)
+    return followProgram({ service, body, listing, check, occupied, clock, warn: io.err }, signal)
+  }
+  return (signal) => together(listings, { run: follow }).run(signal)
+}
+
+interface Opened {
+  readonly listings: Listings
+  readonly listing: Listing
+  readonly port: OwnPort | undefined
+}
+
+function open(
+  { service, id, body, port: number }: Wanted,
+  around: Surroundings,
+  { onLost, spareId }: { readonly onLost: ListingOptions['onLost']; readonly spareId?: string },
+): Opened {
+  const { io, host, log, json } = around
+  checkName('service name', service)
+  if (id !== undefined) checkName('id', id)
+  const port = number === undefined ? undefined : new OwnPort(number, host, log)
+  const addresses = [...body.addresses, ...(port?.urls ?? [])]
+  const [first] = addresses
+  const spareIds = spareId === undefined ? [] : [spareId]
+  const others = first === undefined ? spareIds : idsWithPort(host.hostname, first)
+  const listings = new Listings(around)
+  const listing = listings.add({
+    service,
+    ids: id === undefined ? [host.hostname, ...others] : [id],
+    addresses,
+    onLost,
+    onRegistered: (instance, { status, statusReason }) => {
+      // Scripts take the first line for the sign that the program is ready.
+      if (statusReason !== undefined && (status === 'starting' || !json)) return
+      io.out(json ? jsonLine(instance) : sentence(instance))
+    },
+  })
+  return { listings, listing, port }
+}
+
+function outlookOf({ code, details }: RegistryError): string {
+  if (code !== 'superseded') return ' The program keeps running, and the registration is retried.'
+  return details['cancelled'] === true ? '' : ' This one takes over when the newer one has ended.'
+}
+
+function sentence({ service, id, env, zone, home, ttlMs }: Instance): string {
+  const ttl = formatDuration(ttlMs)
+  return `Registered ${service} ${id} in ${env}/${zone} at node ${home}, with a ttl of ${ttl}.`
+}

@@ -1,0 +1,59 @@
+/**
+ * What a registration needs to know of this machine.
+ *
+ * @module
+ */
+
+import { connect } from 'node:net'
+import { hostname } from 'node:os'
+import { systemClock } from '@rollcall/runtime'
+import { ownAddress } from '../registry/own-address.ts'
+
+/** Resolves to whether the address of the URL accepts a connection in time. Never rejects. */
+export type Probe = (url: string, timeoutMs: number) => Promise<boolean>
+
+export interface Host {
+  readonly hostname: string
+  /** The address that other machines can use, in brackets if it is IPv6. */
+  readonly address: string
+  /** The registry is not on loopback, so its other clients may be on other machines. */
+  readonly hasRemoteRegistry: boolean
+  readonly probe: Probe
+}
+
+/** `server`: the URL of the registry; undefined for the default. */
+export async function thisHost(server: string | undefined): Promise<Host> {
+  return {
+    hostname: hostname(),
+    address: await ownAddress(server),
+    hasRemoteRegistry: server !== undefined && !/\/\/(localhost\b|127\.|\[::1\])/.test(server),
+    probe,
+  }
+}
+
+/** Closes its connection in order, since a reset ends a server that does not handle socket errors. */
+function probe(url: string, timeoutMs: number): Promise<boolean> {
+  const { hostname: host, port: given } = new URL(url)
+  const port = Number(given || 80)
+  return new Promise((resolve) => {
+    const socket = connect({ port, host: host.replace(/^\[|\]$/g, '') })
+    const giveUp = () => {
+      resolve(false)
+      socket.destroy()
+    }
+    socket.once('close', systemClock.after(timeoutMs, giveUp, 'background'))
+    socket.on('error', () => {
+      resolve(false)
+    })
+    socket.once('connect', () => {
+      // The system may give a free port to the socket that dials it, which then reaches itself.
+      if (socket.localPort === port && socket.localAddress === socket.remoteAddress) {
+        resolve(false)
+        socket.resetAndDestroy()
+        return
+      }
+      resolve(true)
+      socket.resume().end().unref()
+    })
+  })
+}

@@ -1,0 +1,274 @@
+/**
+ * Keeps one running program listed, although other processes may want the same id.
+ *
+ * Every node accepts every write, so an id cannot be reserved: the last process takes it. The process
+ * that has lost the id repairs this. If the other one has other addresses, it is another instance, and
+ * this one moves to its next id. Otherwise it is a successor, and this one waits until the id is free.
+ *
+ * @module
+ */
+
+import type { Instance, RegistryError } from '@rollcall/protocol'
+import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
+import { unlessAbsent } from '../absence.ts'
+import type { RollcallClient } from '../client.ts'
+import type { InstanceAt, Where } from '../paths.ts'
+import { isRegistryError, worthAnotherTime } from '../problems.ts'
+import { supersededBy, type Registrar } from '../registrar.ts'
+import { keyOf, type Registration } from '../registration-table.ts'
+
+/** Finds a process that started at the same time, long before a renewal would. */
+const CONFIRM_AFTER_MS = [300, 1_200, 4_800]
+const LOOK_EVERY_MS = 1_000
+const RETRY_REFUSED_MS = 30_000
+
+type Body = Registration['body']
+
+/** `taken`: the registrar has the instance. `cancelled`: by an operator. */
+type State = 'choosing' | 'taken' | 'displaced' | 'refused' | 'cancelled'
+
+export interface ListingOptions extends Where {
+  readonly service: string
+  /** The possible ids, the best first. */
+  readonly ids: readonly [string, ...string[]]
+  /** All that this process may publish. A process with one of them is a predecessor or a successor. */
+  readonly addresses: readonly string[]
+  onRegistered?(instance: Instance, sent: Body): void
+  /** The instance is not listed for this process now. Not called again until it has been listed. */
+  onLost(error: RegistryError): void
+  /** The registry has refused this content. Called each time. */
+  onRefused?(sent: Body, error: RegistryError): void
+}
+
+interface Parts {
+  readonly client: RollcallClient
+  readonly registrar: Registrar
+  readonly clock: Clock
+  readonly log: Logger
+  readonly places: Map<string, Listing>
+  readonly stopping: AbortSignal
+}
+
+export class Listing {
+  readonly #options: ListingOptions
+  readonly #parts: Parts
+  readonly #ending: LinkedSignal
+  #id: string
+  #body: Body | undefined
+  /** Whether the content may replace that of an instance with other addresses. */
+  #isReady = true
+  #state: State = 'choosing'
+  /** Aborts when the state changes. */
+  #step: LinkedSignal | undefined
+  #confirmed: Instance | undefined
+  #isReported = false
+
+  constructor(options: ListingOptions, parts: Parts) {
+    this.#options = options
+    this.#parts = parts
+    this.#ending = new LinkedSignal(parts.stopping)
+    ;[this.#id] = options.ids
+  }
+
+  get id(): string {
+    return this.#id
+  }
+
+  /** Aborts when the listing ends. */
+  get signal(): AbortSignal {
+    return this.#ending.signal
+  }
+
+  /** Registers this content now, whichever process has the id. */
+  put(body: Body): void {
+    this.#body = body
+    if (this.#state === 'taken') this.#send()
+    else this.#take(this.#id)
+  }
+
+  /**
+   * Registers this content as soon as no other process is displaced without need. Content that is not
+   * ready replaces only a predecessor.
+   */
+  offer(body: Body, { isReady }: { readonly isReady: boolean }): void {
+    this.#body = body
+    this.#isReady = isReady
+    if (this.#state === 'taken') this.#send()
+    else if (this.#state === 'choosing' && !this.#step) this.#enter('choosing', (s) => this.#choose(s))
+  }
+
+  /** Whether an instance with one of the addresses is this one. */
+  isAt(addresses: readonly string[]): boolean {
+    return addresses.some((address) => this.#options.addresses.includes(address))
+  }
+
+  /** Whether the registry lists this instance for an earlier process. Undefined without an answer. */
+  async hasPredecessor(): Promise<boolean | undefined> {
+    const holders = await this.#holders(this.#options.ids)
+    return 'error' in holders ? undefined : holders.some((each) => this.#isSame(each))
+  }
+
+  /** Cancels the instance, for good. */
+  cancel(): void {
+    if (this.#leavePlace()) this.#parts.registrar.remove(this.#at())
+    this.abandon()
+  }
+
+  /** Ends without a cancel, because another listing of this process continues the instance. */
+  abandon(): void {
+    this.#leavePlace()
+    this.#ending.abort()
+    this.#ending.release()
+  }
+
+  /** Called by `Listings`. */
+  registered({ body }: Registration, instance: Instance): void {
+    const isFirst = this.#confirmed === undefined
+    this.#confirmed = instance
+    this.#isReported = false
+    if (isFirst && this.#options.ids.length > 1) this.#enter('taken', (s) => this.#confirm(s))
+    this.#options.onRegistered?.(instance, body)
+  }
+
+  /** Called by `Listings`. */
+  lost({ body }: Registration, error: RegistryError): void {
+    if (error.code !== 'superseded') this.#enter('refused', (s) => this.#retry(s))
+    else if (error.details['cancelled'] === true) this.#enter('cancelled')
+    else this.#enter('displaced', (s) => this.#recover(s))
+    this.#options.onRefused?.(body, error)
+    if (this.#state !== 'displaced') this.#report(error)
+  }
+
+  /** Prefers the id of a predecessor, which would otherwise stay listed, and then a free one. */
+  async #choose(signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#parts
+    const { ids: all, addresses } = this.#options
+    // Without addresses, a predecessor cannot be told from another instance.
+    const ids = addresses.length > 0 ? all : [this.#id]
+    let hasWarned = false
+    do {
+      const holders = ids.length === 1 && this.#isReady ? [] : await this.#holders(ids)
+      if (signal.aborted) return
+      if ('error' in holders && worthAnotherTime(holders.error)) {
+        const { code, message: reason } = holders.error
+        if (!hasWarned) log.warn({ code, reason }, 'no registry server is available, retrying')
+        hasWarned = true
+        continue
+      }
+      const known = 'error' in holders ? [] : holders
+      const id =
+        ids.find((_, at) => this.#isSame(known[at])) ??
+        ids.find((_, at) => known[at] === undefined) ??
+        (this.#isReady ? ids.at(-1) : undefined)
+      if (id !== undefined) return this.#take(id)
+    } while (await clock.sleep(LOOK_EVERY_MS, signal))
+  }
+
+  async #confirm(signal: AbortSignal): Promise<void> {
+    const { clock, registrar } = this.#parts
+    for (const afterMs of CONFIRM_AFTER_MS) {
+      if (!(await clock.sleep(afterMs, signal))) return
+      const holders = await this.#holders([this.#id])
+      if (signal.aborted) return
+      if ('error' in holders) continue
+      const [holder] = holders
+      if (holder && holder.addresses.length > 0 && !this.#isSame(holder)) {
+        // Without a cancel, which would end the other instance if the sessions are equal.
+        registrar.forget(this.#at())
+        return this.#enter('displaced', (s) => this.#recover(s))
+      }
+      // The answer says whether a successor or an operator has ended this session.
+      if (holder?.registeredAt !== this.#confirmed?.registeredAt) registrar.repeat(this.#at())
+    }
+  }
+
+  async #recover(signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#parts
+    const { service, ids } = this.#options
+    const id = this.#id
+    const next = ids[ids.indexOf(id) + 1]
+    // Processes that take the id from each other must not do so in a loop without a pause.
+    let waitMs = this.#confirmed ? 0 : LOOK_EVERY_MS / 10
+    for (; waitMs === 0 || (await clock.sleep(waitMs, signal)); waitMs = LOOK_EVERY_MS) {
+      const holders = await this.#holders([id])
+      if (signal.aborted) return
+      if ('error' in holders) continue
+      const [holder] = holders
+      if (!holder) return this.#take(id)
+      if (next !== undefined && !this.#isSame(holder)) {
+        const reason = `Another instance of "${service}" has the id "${id}"; this one is now "${next}".`
+        log.warn({ service, id: next, reason }, 'changed the id')
+        return this.#take(next)
+      }
+      this.#report(supersededBy({ service, id }))
+    }
+  }
+
+  /** An operator may have raised a limit or corrected a token. */
+  async #retry(signal: AbortSignal): Promise<void> {
+    if (await this.#parts.clock.sleep(RETRY_REFUSED_MS, signal)) this.#take(this.#id)
+  }
+
+  #take(id: string): void {
+    if (this.signal.aborted) return
+    this.#leavePlace()
+    this.#id = id
+    this.#confirmed = undefined
+    this.#parts.places.set(keyOf(this.#at()), this)
+    this.#enter('taken')
+    this.#send()
+  }
+
+  #send(): void {
+    const body = this.#body
+    if (body && !this.signal.aborted) this.#parts.registrar.put({ ...this.#at(), body })
+  }
+
+  /** Ends the work of the former state. */
+  #enter(state: State, work?: (signal: AbortSignal) => Promise<void>): void {
+    this.#state = state
+    this.#step?.abort()
+    this.#step?.release()
+    this.#step = work && new LinkedSignal(this.signal)
+    if (this.#step) void work?.(this.#step.signal)
+  }
+
+  #leavePlace(): boolean {
+    const { places } = this.#parts
+    const key = keyOf(this.#at())
+    return places.get(key) === this && places.delete(key)
+  }
+
+  #report(error: RegistryError): void {
+    if (this.#isReported) return
+    this.#isReported = true
+    this.#options.onLost(error)
+  }
+
+  #isSame(holder: Instance | undefined): boolean {
+    return holder !== undefined && this.isAt(holder.addresses)
+  }
+
+  /** Returns the instance that has each id; undefined for a free one. */
+  async #holders(
+    ids: readonly string[],
+  ): Promise<readonly (Instance | undefined)[] | { readonly error: RegistryError }> {
+    const { env, zone } = this.#confirmed ?? {}
+    const read = (id: string) => {
+      const at = { ...this.#at(), ...(env && zone && { env, zone }), id }
+      return unlessAbsent('instance_not_found', this.#parts.client.instance(at))
+    }
+    try {
+      return await Promise.all(ids.map(read))
+    } catch (error) {
+      if (!isRegistryError(error)) throw error
+      return { error }
+    }
+  }
+
+  #at(): InstanceAt {
+    const { service, env, zone } = this.#options
+    const where = { ...(env !== undefined && { env }), ...(zone !== undefined && { zone }) }
+    return { service, id: this.#id, ...where }
+  }
+}

@@ -1,0 +1,71 @@
+/**
+ * Finds the address at which a port of this machine answers.
+ *
+ * @module
+ */
+
+import type { Clock, Logger } from '@rollcall/runtime'
+import type { Host } from './host.ts'
+
+const LOOPBACKS = ['127.0.0.1', '[::1]']
+const ANSWER_WITHIN_MS = 1_000
+const RETRY_FIRST_MS = 50
+const RETRY_MAX_MS = 2_000
+
+export class OwnPort {
+  readonly number: number
+  /** The URL with the address of the network card. */
+  readonly onCard: string
+  readonly #onLoopback: readonly string[]
+  readonly #host: Host
+  readonly #log: Logger
+  #hasWarned = false
+
+  constructor(port: number, host: Host, log: Logger) {
+    this.number = port
+    this.onCard = `http://${host.address}:${port}`
+    this.#onLoopback = LOOPBACKS.map((loopback) => `http://${loopback}:${port}`)
+    this.#host = host
+    this.#log = log
+  }
+
+  /** Every URL that `find` may return. */
+  get urls(): readonly string[] {
+    return [this.onCard, ...this.#onLoopback]
+  }
+
+  /** Returns a loopback URL if the port answers only there, and undefined if it does not answer. */
+  async find(): Promise<string | undefined> {
+    if (await this.#answers(this.onCard)) return this.onCard
+    for (const url of this.#onLoopback) {
+      if (!(await this.#answers(url))) continue
+      // A program on all addresses may have begun to listen since the first probe.
+      if (await this.#answers(this.onCard)) return this.onCard
+      this.#warnOfLoopback(url)
+      return url
+    }
+    return undefined
+  }
+
+  /** Repeats `find` until the port answers. Returns undefined if `signal` aborts first. */
+  async findLater(clock: Clock, signal: AbortSignal): Promise<string | undefined> {
+    let waitMs = RETRY_FIRST_MS
+    while (await clock.sleep(waitMs, signal)) {
+      const url = await this.find()
+      if (url !== undefined) return signal.aborted ? undefined : url
+      waitMs = Math.min(2 * waitMs, RETRY_MAX_MS)
+    }
+    return undefined
+  }
+
+  #answers(url: string): Promise<boolean> {
+    return this.#host.probe(url, ANSWER_WITHIN_MS)
+  }
+
+  #warnOfLoopback(url: string): void {
+    if (this.#hasWarned || !this.#host.hasRemoteRegistry) return
+    this.#hasWarned = true
+    const reason = `The port answers only at ${url}. Let the program listen on 0.0.0.0.`
+    this.#log.warn({ reason }, 'other machines cannot reach this instance')
+  }
+}
