@@ -73,14 +73,15 @@ test('on etcd, another node continues when the coordinator dies while an instanc
   await using etcd = await EtcdMembers.start({ members: 1 })
   const shared = ['--etcd', etcd.endpoints.join(','), '--id']
   await using first = await startServer({ args: [...shared, 'n1'] })
+  await using registry = connect({ server: first.url, log: silentLog })
+  // Nodes that meet without any instance mark their lists as incomplete, and remove no shard for 90 s.
+  await register(registry)
   const peers = ['--peers', first.url.replace('http://', '')]
   await using second = await startServer({ args: [...shared, 'n2', ...peers] })
   const nodes = new Map([
     ['n1', first],
     ['n2', second],
   ])
-  await using registry = connect({ server: second.url, log: silentLog })
-  await register(registry)
   await registry.client.groups.put('g', { source: { service: 'task' } })
   await using workers = new ShardWorkers(['--server', `${first.url},${second.url}`, ...TTL])
   await divide(workers)
