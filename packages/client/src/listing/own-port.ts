@@ -65,7 +65,7 @@ export class OwnPort {
   #warnOfLoopback(url: string): void {
     if (this.#hasWarned || !this.#host.hasRemoteRegistry) return
     this.#hasWarned = true
-    const reason = `The port answers only at ${url}. Let the program listen on 0.0.0.0.`
+    const reason = `The port answers at ${url}, but not at ${this.onCard}. Let the program listen on all addresses.`
     this.#log.warn({ reason }, 'other machines cannot reach this instance')
   }
 }

@@ -11,7 +11,7 @@ const LOOPBACK = '127.0.0.1'
 
 /**
  * Returns the address of the network card that leads to the registry. If the registry is on this
- * machine, returns that of the first card.
+ * machine or cannot be found, returns that of the first card.
  */
 export async function ownAddress(server: string | undefined): Promise<string> {
   const towards = server === undefined || !URL.canParse(server) ? undefined : new URL(server)
@@ -34,8 +34,8 @@ function addressTowards(host: string): Promise<string | undefined> {
     socket.once('error', () => {
       end(undefined)
     })
-    socket.connect(9, plain, () => {
-      end(socket.address().address)
+    socket.connect(9, plain, (error?: Error) => {
+      end(error ? undefined : socket.address().address)
     })
   })
 }
