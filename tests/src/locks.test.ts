@@ -107,6 +107,51 @@ test('locks survive a crash, and their tokens grow from LMDB to etcd', async () 
   expect(refused).toMatchObject({ code: 'invalid_argument', details: { ttlMs: 4_000 } })
 })
 
+/** Uses its signal as most programs do, so the work throws when it aborts. The lease outlasts the test. */
+const holding = (call: string) => `import { connect } from '@rollcall/client'
+import { setTimeout } from 'node:timers/promises'
+const registry = connect()
+process.once('SIGUSR2', () => registry.close())
+const work = async ({ signal }) => {
+  console.log('begins')
+  await setTimeout(1e9, undefined, { signal }).finally(() => console.log('ends'))
+}
+await registry.${call}('job', work, { ttlMs: 600_000 })`
+
+test('lead and withLock hand over at SIGTERM and close(), and the process ends', async () => {
+  await using node = await startServer()
+  const handOver = async (call: string, isQueued: () => Promise<boolean>) => {
+    const env = { ROLLCALL_SERVER: node.url }
+    const start = () => new Child({ args: ['--input-type=module', '-e', holding(call)], env })
+    await using first = start()
+    await first.line('that it begins', (line) => line)
+    await using second = start()
+    await until('the second waits', async () => (await isQueued()) || undefined)
+    const ends = [await first.stop('SIGTERM')]
+    await second.line('that it begins', (line) => line)
+    await using third = start()
+    await until('the third waits', async () => (await isQueued()) || undefined)
+    ends.push(await third.stop('SIGTERM'), await second.stop('SIGUSR2'))
+    expect([first.stdout, second.stdout]).toEqual([
+      ['begins', 'ends'],
+      ['begins', 'ends'],
+    ])
+    expect([first.stderr, third.stderr]).toEqual([[], []])
+    return ends.map(({ code, signal }) => signal ?? code)
+  }
+  const queue = async () =>
+    ((await (await fetch(`${node.url}${API_BASE}/elections/job`)).json()) as { queue: Json[] })
+      .queue
+  const [leads, locks] = await Promise.all([
+    handOver('lead', async () => (await queue()).length === 2),
+    handOver('withLock', async () => (await lock(node.url))['waiting'] === 1),
+  ])
+  expect(leads).toEqual([expect.toBeOneOf(['SIGTERM', 0]), expect.toBeOneOf(['SIGTERM', 0]), 0])
+  // The work under a lock is not done, so its error reaches the program.
+  expect(locks).toEqual(['SIGTERM', 'SIGTERM', 1])
+  expect([await queue(), await lock(node.url)]).toMatchObject([[], { owner: null }])
+})
+
 test('clients work one after another, and stop in time', async () => {
   await using node = await startServer()
   const clients = Array.from({ length: 5 }, () => connect({ server: node.url, log: silentLog }))

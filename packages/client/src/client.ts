@@ -5,9 +5,10 @@
  */
 
 import { setMaxListeners } from 'node:events'
-import { LinkedSignal, systemClock } from '@rollcall/runtime'
+import { systemClock } from '@rollcall/runtime'
 import { Backups } from './backups.ts'
 import { CommonClient, partsOf, type CommonOptions } from './common-client.ts'
+import { Duties } from './duties.ts'
 import { lead, type LeadOptions, type OwnLead } from './lead.ts'
 import type { WatchOptions } from './reconnecting.ts'
 import { UndiciSender } from './undici-sender.ts'
@@ -32,6 +33,7 @@ export interface ClientOptions extends CommonOptions {
 export class RollcallClient extends CommonClient {
   readonly backups: Backups
   readonly #parts: WatchOptions
+  readonly #duties: Duties
 
   /** Does not connect yet. Throws `invalid_argument` for a malformed server or token. */
   constructor(options: ClientOptions = {}) {
@@ -43,32 +45,40 @@ export class RollcallClient extends CommonClient {
     super(options, parts)
     this.backups = new Backups(parts)
     this.#parts = parts
+    this.#duties = new Duties(parts)
   }
 
   /**
    * Waits for a lock, runs `work` while this process holds it, and returns its result. If the lock
    * is lost, aborts the signal of the work, waits for its end and throws `lease_lost` or
-   * `not_holder`. Throws `lock_held` if the lock is not free in time.
+   * `not_holder`. Throws `lock_held` if the lock is not free in time, and `unavailable` if the client
+   * is closed before.
    */
   withLock<T>(
     name: string,
     work: (lock: OwnLock) => Promise<T> | T,
     options: WithLockOptions = {},
   ): Promise<T> {
-    return withLock({ ...this.#parts, client: this }, { ...options, name }, work)
+    const parts = { ...this.#parts, client: this }
+    return this.#duties.run(options, (signal) =>
+      withLock(parts, { ...options, name, signal }, work),
+    )
   }
 
   /**
    * Waits until this process leads an election, runs `work` while it leads, and returns its result.
    * If the lead is lost, aborts the signal of the work, waits for its end and campaigns again, until
-   * `options.signal` aborts.
+   * `options.signal` aborts. Resolves to undefined if the client is closed before there is a result.
    */
   lead<T>(
     name: string,
     work: (lead: OwnLead) => Promise<T> | T,
     options: LeadOptions = {},
-  ): Promise<T> {
-    return lead({ ...this.#parts, client: this }, { ...options, name }, work)
+  ): Promise<T | undefined> {
+    const parts = { ...this.#parts, client: this }
+    return this.#duties.runUntilEnd(options, (signal) =>
+      lead(parts, { ...options, name, signal }, work),
+    )
   }
 
   /**
@@ -76,12 +86,22 @@ export class RollcallClient extends CommonClient {
    * membership is lost, stops all work and joins again. Resolves when `options.signal` aborts or the
    * client is closed, after the work has ended.
    */
-  async work(group: string, options: WorkOptions): Promise<void> {
-    const stop = new LinkedSignal(options.signal, this.#parts.transport.closing)
-    try {
-      await work({ ...this.#parts, client: this }, { ...options, group, signal: stop.signal })
-    } finally {
-      stop.release()
-    }
+  work(group: string, options: WorkOptions): Promise<void> {
+    const parts = { ...this.#parts, client: this }
+    return this.#duties.run(options, (signal) => work(parts, { ...options, group, signal }))
+  }
+
+  /**
+   * Aborts the running calls of `withLock`, `lead` and `work`, and resolves when their work has ended
+   * and others can take over. The client stays usable.
+   */
+  handOver(): Promise<void> {
+    return this.#duties.handOver()
+  }
+
+  /** Hands over, then aborts pending calls and watches and closes all connections. Safe to repeat. */
+  override async close(): Promise<void> {
+    await this.#duties.close()
+    await super.close()
   }
 }

@@ -4,12 +4,17 @@
  * @module
  */
 
-import { hasCode } from '@rollcall/protocol'
 import { Backoff, reasonOf } from '@rollcall/runtime'
 import type { RollcallClient } from './client.ts'
 import { worthAnotherTime } from './problems.ts'
 import type { Value } from './values.ts'
-import { whileFirst, type Outcome, type Queue, type WhileFirstParts } from './while-first.ts'
+import {
+  isEndOfLease,
+  whileFirst,
+  type Outcome,
+  type Queue,
+  type WhileFirstParts,
+} from './while-first.ts'
 
 const RETRY_FIRST_MS = 500
 const RETRY_MAX_MS = 10_000
@@ -23,12 +28,16 @@ export interface LeadOptions {
   readonly value?: Value
   /** Ends the campaign, and aborts the signal of the work. */
   readonly signal?: AbortSignal
+  /** How long `close` waits for the work after it has aborted its signal, default 30 s. */
+  readonly graceMs?: number
 }
 
 /** The lead while the work runs. */
 export interface OwnLead {
-  /** Aborts when the lead is lost, early enough to stop before another process leads. */
+  /** Aborts when the work must stop: the lead is lost, the caller aborts, or the client closes. */
   readonly signal: AbortSignal
+  /** Aborts only when the lead is lost, early enough to stop before another process leads. */
+  readonly lost: AbortSignal
   /**
    * The fencing token, which is greater than those of all earlier leaders. Send it with each write,
    * so that the resource can reject the writes of earlier leaders.
@@ -36,7 +45,7 @@ export interface OwnLead {
   readonly token: number
   /** Whether this process leads now. Check it before each action, since timers may be late. */
   readonly isLeading: boolean
-  /** How much time is left to stop when `signal` aborts because no registry answers. */
+  /** How much time is left to stop when `lost` aborts because no registry answers. */
   readonly marginMs: number
   /** Publishes another value. Throws `not_holder` if this process does not lead. */
   proclaim(value: Value): Promise<void>
@@ -59,9 +68,10 @@ export async function lead<T>(
   const term = () =>
     whileFirst(parts, { ...options, queue }, (place) => {
       backoff.reset()
-      const { me: candidate, token, signal: lost, marginMs } = place
+      const { me: candidate, token, lost, marginMs } = place
       return work({
-        signal: lost,
+        signal: place.signal,
+        lost,
         token,
         marginMs,
         get isLeading() {
@@ -72,15 +82,15 @@ export async function lead<T>(
     })
   for (;;) {
     const outcome = await term().catch((error: unknown): Outcome<never> => {
-      const isLost = hasCode(error, 'lease_lost') || worthAnotherTime(error)
+      const isLost = isEndOfLease(error) || worthAnotherTime(error)
       if (signal.aborted || !isLost) throw error
       return { kind: 'lost', reason: error as Error }
     })
     if (outcome.kind === 'done') return outcome.result
     if (outcome.kind === 'failed') throw outcome.reason
+    if (signal.aborted) throw reasonOf(signal)
     log.warn({ name, reason: outcome.reason.message }, 'not the leader, campaigning again')
     await clock.sleep(backoff.nextMs(), signal)
-    if (signal.aborted) throw reasonOf(signal)
   }
 }
 

@@ -85,11 +85,14 @@ export class LeaseKeeper implements Actor {
   /** Grants a lease and returns its keeper. Throws like `leases.grant`. */
   static async grant(
     request: { readonly ttlMs: number; readonly name?: string },
-    options: Omit<LeaseKeeperOptions, 'lease' | 'sentAtMs'>,
+    options: Omit<LeaseKeeperOptions, 'lease' | 'sentAtMs'> & {
+      /** Aborts the grant. */
+      readonly signal?: AbortSignal | undefined
+    },
   ): Promise<LeaseKeeper> {
-    const { clock = systemClock } = options
+    const { clock = systemClock, signal } = options
     const sentAtMs = clock.monotonicMs()
-    const lease = await options.client.leases.grant(request)
+    const lease = await options.client.leases.grant(request, signal && { signal })
     return new LeaseKeeper({ ...options, lease, sentAtMs })
   }
 

@@ -68,6 +68,7 @@ export interface Queue {
 export interface FirstPlace {
   readonly me: string
   readonly signal: AbortSignal
+  readonly lost: AbortSignal
   readonly token: number
   readonly isHeld: boolean
   readonly marginMs: number
@@ -88,39 +89,40 @@ export async function whileFirst<T>(
 ): Promise<Outcome<T>> {
   const { ttlMs = DEFAULT_TTL_MS, waitMs = Infinity, signal: stop } = options
   if (stop?.aborted) throw reasonOf(stop)
-  const keeper = await LeaseKeeper.grant({ ttlMs, name: `${queue.kind} ${queue.name}` }, parts)
+  const request = { ttlMs, name: `${queue.kind} ${queue.name}` }
+  const keeper = await LeaseKeeper.grant(request, { ...parts, signal: stop })
   // Disposing revokes the lease, which frees the place.
   await using _ = start(keeper)
-  const held = new LinkedSignal(keeper.lost, stop)
+  using lost = new LinkedSignal(keeper.lost)
+  using held = new LinkedSignal(lost.signal, stop)
+  // The checks continue while the work stops.
+  using done = new LinkedSignal(lost.signal)
   const { signal } = held
-  const done = new LinkedSignal(signal)
   const me = ownName(parts.random)
-  try {
-    const token = await untilFirst(parts, queue, { me, lease: keeper.id, waitMs, signal })
-    keeper.check()
-    if (signal.aborted) throw reasonOf(signal)
-    const checks = checkToken(parts, { queue, token, everyMs: keeper.ttlMs / 3, held, done })
-    const place = {
-      me,
-      signal,
-      token,
-      marginMs: keeper.marginMs,
-      get isHeld() {
-        return keeper.isUsable && !signal.aborted
-      },
-    }
-    try {
-      const outcome = await outcomeOf(() => work(place))
-      const isLost = signal.aborted && signal.reason !== stop?.reason
-      return isLost ? { kind: 'lost', reason: reasonOf(signal) } : outcome
-    } finally {
-      done.abort()
-      await checks
-    }
-  } finally {
-    done.release()
-    held.release()
+  const token = await untilFirst(parts, queue, { me, lease: keeper.id, waitMs, signal })
+  keeper.check()
+  if (signal.aborted) throw reasonOf(signal)
+  const checks = checkToken(parts, { queue, token, everyMs: keeper.ttlMs / 3, lost, done })
+  const place = {
+    me,
+    signal,
+    lost: lost.signal,
+    token,
+    marginMs: keeper.marginMs,
+    get isHeld() {
+      return keeper.isUsable && !signal.aborted
+    },
   }
+  const outcome = await outcomeOf(() => work(place))
+  const isLost = signal.aborted && signal.reason !== stop?.reason
+  done.abort()
+  await checks
+  return isLost ? { kind: 'lost', reason: reasonOf(signal) } : outcome
+}
+
+/** Whether a wait has ended because of its lease, so that it may begin again with a new one. */
+export function isEndOfLease(error: unknown): boolean {
+  return hasCode(error, 'lease_lost') || hasCode(error, 'lease_not_found')
 }
 
 async function outcomeOf<T>(work: () => Promise<T> | T): Promise<Outcome<T>> {
@@ -165,20 +167,20 @@ interface Checked {
   readonly token: number
   readonly everyMs: number
   /** Aborted when another process is the first. */
-  readonly held: LinkedSignal
+  readonly lost: LinkedSignal
   readonly done: LinkedSignal
 }
 
 async function checkToken(
   { clock }: WhileFirstParts,
-  { queue, token, everyMs, held, done: { signal } }: Checked,
+  { queue, token, everyMs, lost, done: { signal } }: Checked,
 ): Promise<void> {
   while (await clock.sleep(everyMs, signal)) {
     try {
       if (await queue.isFirst(token, signal)) continue
       const { kind, name } = queue
       const message = `This process has lost the ${kind} "${name}": it left the queue, or a backup was restored. Stop what depends on it.`
-      held.abort(new RegistryError('not_holder', message, { details: { name, token } }))
+      lost.abort(new RegistryError('not_holder', message, { details: { name, token } }))
       return
     } catch (error) {
       if (signal.aborted) return

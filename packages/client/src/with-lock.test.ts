@@ -21,10 +21,14 @@ function setUp() {
   const far = {
     acquire: async (_request: LockRequest): Promise<HeldLock | QueuedLock> => HELD,
     keepAlive: async () => ({ id: 7, ttlMs: TTL_MS }),
+    isDown: false,
     isCurrent: true,
   }
   const leases: Pick<Leases, 'grant' | 'keepAlive' | 'revoke'> = {
-    grant: async ({ ttlMs, name = '' }) => ({ id: 7, name, ttlMs, state: 'CREATE' }),
+    grant: async ({ ttlMs, name = '' }) => {
+      if (far.isDown) throw new RegistryError('unavailable', 'No.')
+      return { id: 7, name, ttlMs, state: 'CREATE' }
+    },
     keepAlive: () => far.keepAlive(),
     revoke: async (id) => {
       revoked.push(id)
@@ -157,6 +161,49 @@ test('the signal of the caller ends the wait, or the work with its result', asyn
   expect(revoked).toEqual([7, 7])
 })
 
+test('a wait outlasts an outage that ends its lease', async () => {
+  const { clock, far, run } = setUp()
+  const { keepAlive } = far
+  const refuse = () => Promise.reject(new RegistryError('unavailable', 'No.'))
+  Object.assign(far, { keepAlive: refuse, acquire: refuse })
+  const result = run(() => 'done')
+  await clock.advance(0)
+  far.isDown = true
+  await clock.advance(10 * TTL_MS)
+  Object.assign(far, { isDown: false, keepAlive, acquire: async () => HELD })
+  await clock.advance(TTL_MS)
+  expect(await result).toBe('done')
+})
+
+test('waits for a registry that has never answered only if the wait has a limit', async () => {
+  const { clock, far, run } = setUp()
+  far.isDown = true
+  expect(await errorOf(run(() => {}))).toMatchObject({ code: 'unavailable' })
+  const short = errorOf(run(() => {}, { waitMs: 5_000 }))
+  const long = run(() => 'done', { waitMs: 60_000 })
+  await clock.advance(0)
+  await clock.advance(5_000)
+  expect(await short).toMatchObject({ code: 'unavailable' })
+  far.isDown = false
+  await clock.advance(10_000)
+  expect(await long).toBe('done')
+})
+
+test('renews the lease while the work stops, and reports a loss in that time', async () => {
+  const { clock, far, revoked, run } = setUp()
+  const stop = new AbortController()
+  let lock: OwnLock | undefined
+  const work = (own: OwnLock) => clock.sleep(10 * TTL_MS, (lock = own).lost)
+  const result = run(work, { signal: stop.signal })
+  await clock.advance(0)
+  stop.abort()
+  await clock.advance(3 * TTL_MS)
+  expect([lock?.signal.aborted, lock?.lost.aborted, revoked]).toEqual([true, false, []])
+  far.isCurrent = false
+  await clock.advance(TTL_MS / 3)
+  expect(await result).toBe(false)
+})
+
 test('does not begin the work if the grant arrives after a suspension longer than the lease', async () => {
   const { clock, far, run } = setUp()
   far.acquire = async () => {
@@ -164,6 +211,8 @@ test('does not begin the work if the grant arrives after a suspension longer tha
     return HELD
   }
   let hasBegun = false
-  expect(await errorOf(run(() => (hasBegun = true)))).toMatchObject({ code: 'lease_lost' })
+  expect(await errorOf(run(() => (hasBegun = true), { waitMs: 1_000 }))).toMatchObject({
+    code: 'lease_lost',
+  })
   expect(hasBegun).toBe(false)
 })

@@ -4,8 +4,12 @@
  * @module
  */
 
+import { Backoff } from '@rollcall/runtime'
 import type { RollcallClient } from './client.ts'
-import { whileFirst, type FirstPlace, type Queue, type WhileFirstParts } from './while-first.ts'
+import { worthAnotherTime } from './problems.ts'
+import { isEndOfLease, whileFirst, type Queue, type WhileFirstParts } from './while-first.ts'
+
+const RETRY = { firstMs: 250, maxMs: 5_000 }
 
 export interface WithLockOptions {
   /**
@@ -16,12 +20,16 @@ export interface WithLockOptions {
   readonly waitMs?: number
   /** Aborts the wait, and the signal of the work. */
   readonly signal?: AbortSignal
+  /** How long `close` waits for the work after it has aborted its signal, default 30 s. */
+  readonly graceMs?: number
 }
 
 /** The lock while the work runs. */
 export interface OwnLock {
-  /** Aborts when the lock is lost, early enough to stop before another owner gets it. */
+  /** Aborts when the work must stop: the lock is lost, the caller aborts, or the client closes. */
   readonly signal: AbortSignal
+  /** Aborts only when the lock is lost, early enough to stop before another owner gets it. */
+  readonly lost: AbortSignal
   /**
    * The fencing token, which is greater than those of all earlier owners. Send it with each write,
    * so that the resource can reject the writes of earlier owners.
@@ -29,7 +37,7 @@ export interface OwnLock {
   readonly token: number
   /** Whether the lock is held now. Check it before each action, since timers may be late. */
   readonly isHeld: boolean
-  /** How much time is left to stop when `signal` aborts because no registry answers. */
+  /** How much time is left to stop when `lost` aborts because no registry answers. */
   readonly marginMs: number
 }
 
@@ -43,10 +51,27 @@ export async function withLock<T>(
   { name, ...options }: WithLockOptions & { readonly name: string },
   work: (lock: OwnLock) => Promise<T> | T,
 ): Promise<T> {
-  const queue = queueOf(parts.client, name)
-  const outcome = await whileFirst(parts, { ...options, queue }, (place: FirstPlace) => work(place))
-  if (outcome.kind === 'done') return outcome.result
-  throw outcome.reason
+  const { client, clock, random, log } = parts
+  const { waitMs = Infinity, signal = new AbortController().signal } = options
+  const queue = queueOf(client, name)
+  const untilMs = clock.monotonicMs() + waitMs
+  const leftMs = () => Math.max(0, untilMs - clock.monotonicMs())
+  const backoff = new Backoff({ ...RETRY, random })
+  // A registry that has never answered may be a wrong address, for which nobody waits forever.
+  let mayRetry = Number.isFinite(waitMs)
+  for (;;) {
+    const turn = whileFirst(parts, { ...options, queue, waitMs: leftMs() }, work)
+    const outcome = await turn.catch(async (error: unknown) => {
+      mayRetry ||= isEndOfLease(error)
+      const isOutage = isEndOfLease(error) || worthAnotherTime(error)
+      if (signal.aborted || !mayRetry || !isOutage || leftMs() === 0) throw error
+      log.warn({ name, reason: (error as Error).message }, 'not in the queue, waiting again')
+      await clock.sleep(Math.min(backoff.nextMs(), leftMs()), signal)
+    })
+    if (!outcome) continue
+    if (outcome.kind === 'done') return outcome.result
+    throw outcome.reason
+  }
 }
 
 function queueOf({ locks }: Pick<RollcallClient, 'locks'>, name: string): Queue {

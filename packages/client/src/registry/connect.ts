@@ -21,7 +21,7 @@ export interface ConnectOptions extends CommonConnectOptions {
 
 /**
  * Returns at once; the first call connects. When the process receives SIGTERM or SIGINT, its
- * registrations are cancelled, and it leaves its worker groups.
+ * registrations are cancelled, and it hands over its locks, leads and shards.
  */
 export function connect(options: ConnectOptions = {}): Registry {
   checkConnectOptions(options)

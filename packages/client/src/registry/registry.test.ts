@@ -40,7 +40,7 @@ async function setUp(listening: readonly string[] = ['http://10.0.0.1:80']) {
       hasRemoteRegistry: false,
       probe: async (url) => listening.includes(url),
     }),
-    signOffWith: () => ({ [Symbol.dispose]: () => {} }),
+    signOffWith: () => ({ [Symbol.dispose]: () => {}, settled: async () => {} }),
   })
   return {
     far,
@@ -113,11 +113,9 @@ test('does not register a cancelled instance again when it is updated', async ()
 test('closes after the work in a group has ended', async () => {
   await using at = await setUp()
   const events: string[] = []
-  at.registry.client.work = async (_group, { signal }) => {
-    await until('the work is stopped', () => signal?.aborted || undefined)
-    events.push('the work has ended')
-  }
-  const working = at.registry.work('g', { run: () => {} })
+  const working = at.registry
+    .work('g', { run: () => {} })
+    .then(() => events.push('the work has ended'))
   await at.registry.close()
   events.push('closed')
   await working

@@ -19,11 +19,15 @@ import {
 } from './registrations.ts'
 import type { Service } from './service.ts'
 import { Services } from './services.ts'
+import type { SignOff } from './sign-off.ts'
+
+/** The sign-off may wait for the caller of `withLock`, if that leads or holds another lock. */
+const SIGN_OFF_WAIT_MS = 2_000
 
 export interface RegistryParts extends Where, RegistrationsOptions {
   readonly spillBelow?: number | undefined
-  /** Called with the first registration or work in a group; disposed with the registry. */
-  readonly signOffWith: (signOff: () => Promise<void>) => Disposable
+  /** Called with the first registration, lock, lead or work; disposed with the registry. */
+  readonly signOffWith: (signOff: () => Promise<void>) => SignOff
 }
 
 /** `client` has all other calls: keys, leases, namespaces, resources. */
@@ -32,10 +36,7 @@ export class Registry implements AsyncDisposable {
   readonly #parts: RegistryParts
   readonly #registrations: Registrations
   readonly #services: Services
-  /** Aborts when this process leaves its worker groups. */
-  readonly #leaving = new AbortController()
-  readonly #working = new Set<Promise<void>>()
-  #signOff: Disposable | undefined
+  #signOff: SignOff | undefined
 
   constructor(parts: RegistryParts) {
     this.client = parts.client
@@ -61,21 +62,32 @@ export class Registry implements AsyncDisposable {
   }
 
   /** Runs `work` while this process holds a lock. See `RollcallClient.withLock`. */
-  withLock<T>(
+  async withLock<T>(
     name: string,
     work: (lock: OwnLock) => Promise<T> | T,
     options: WithLockOptions = {},
   ): Promise<T> {
-    return this.client.withLock(name, work, options)
+    // Requests in progress may need a lock after the sign-off.
+    if (!this.#services.isClosed) this.#begin()
+    try {
+      return await this.client.withLock(name, work, options)
+    } catch (error) {
+      // Uncaught, the error would end the process before it has signed off.
+      using wait = new LinkedSignal()
+      wait.limit(this.#parts.clock, SIGN_OFF_WAIT_MS, new Error('The sign-off takes long.'))
+      await wait.race(this.#signOff?.settled() ?? Promise.resolve()).catch(() => {})
+      throw error
+    }
   }
 
   /** Runs `work` while this process leads an election. See `RollcallClient.lead`. */
-  lead<T>(
+  async lead<T>(
     name: string,
     work: (lead: OwnLead) => Promise<T> | T,
     options: LeadOptions = {},
-  ): Promise<T> {
-    return this.client.lead(name, work, options)
+  ): Promise<T | undefined> {
+    this.#begin()
+    return await this.client.lead(name, work, options)
   }
 
   /**
@@ -84,20 +96,12 @@ export class Registry implements AsyncDisposable {
    */
   async work(group: string, options: WorkOptions): Promise<void> {
     this.#begin()
-    const stop = new LinkedSignal(options.signal, this.#leaving.signal)
-    const working = this.client.work(group, { ...options, signal: stop.signal })
-    this.#working.add(working)
-    try {
-      await working
-    } finally {
-      this.#working.delete(working)
-      stop.release()
-    }
+    await this.client.work(group, { graceMs: Infinity, ...options })
   }
 
   /**
-   * Cancels the registrations of this process, leaves its worker groups after the work has ended, and
-   * closes all connections. Safe to repeat.
+   * Cancels the registrations of this process, hands over its locks, leads and shards after their
+   * work has ended, and closes all connections. Safe to repeat.
    */
   async close(): Promise<void> {
     await this.#leave()
@@ -117,16 +121,12 @@ export class Registry implements AsyncDisposable {
   }
 
   /**
-   * Cancels the registrations, leaves the worker groups and ends the watches, which would keep the
-   * process running. Requests in progress can still use `client` and the last list of each service.
+   * Cancels the registrations, hands over, and ends the watches, which would keep the process
+   * running. Requests in progress can still use `client` and the last list of each service.
    */
   async #leave(): Promise<void> {
     this.#signOff?.[Symbol.dispose]()
     this.#services.close()
-    this.#leaving.abort()
-    await Promise.all([
-      this.#registrations[Symbol.asyncDispose](),
-      Promise.allSettled(this.#working),
-    ])
+    await Promise.all([this.#registrations[Symbol.asyncDispose](), this.client.handOver()])
   }
 }

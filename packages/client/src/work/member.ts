@@ -51,7 +51,10 @@ export class Member {
     const { at, ttlMs, signal } = this.#options
     const waitMs = this.#joinAtMs - clock.monotonicMs()
     if (waitMs > 0 && !(await clock.sleep(waitMs, signal))) return
-    const keeper = await LeaseKeeper.grant({ ttlMs, name: `worker ${at.group}` }, this.#parts)
+    const keeper = await LeaseKeeper.grant(
+      { ttlMs, name: `worker ${at.group}` },
+      { ...this.#parts, signal },
+    )
     // Disposing revokes the lease.
     await using _ = start(keeper)
     using doubt = new LinkedSignal(keeper.lost)

@@ -45,6 +45,8 @@ export interface WorkOptions {
   readonly ttlMs?: number
   /** Stops all work and leaves the group. */
   readonly signal?: AbortSignal
+  /** How long `close` waits for the work. Default: 30 s, and no limit after `connect`. */
+  readonly graceMs?: number
 }
 
 /** See `RollcallClient.work`. */

@@ -1,0 +1,89 @@
+/**
+ * The locks, leads and shards that a client must hand over before it ends.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol'
+import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
+
+const DEFAULT_GRACE_MS = 30_000
+
+export interface DutyOptions {
+  readonly signal?: AbortSignal | undefined
+  /** How long a hand-over waits for this duty. */
+  readonly graceMs?: number | undefined
+}
+
+interface Duty {
+  readonly ended: Promise<unknown>
+  readonly graceMs: number
+}
+
+export class Duties {
+  readonly #parts: { readonly clock: Clock; readonly log: Logger }
+  #ending = new AbortController()
+  readonly #running = new Set<Duty>()
+  #isClosed = false
+
+  constructor(parts: { readonly clock: Clock; readonly log: Logger }) {
+    this.#parts = parts
+  }
+
+  /** Runs `duty` with a signal that also aborts at a hand-over. */
+  async run<T>(
+    { signal, graceMs = DEFAULT_GRACE_MS }: DutyOptions,
+    duty: (signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    using stop = new LinkedSignal(signal, this.#ending.signal)
+    const running = { ended: duty(stop.signal), graceMs }
+    this.#running.add(running)
+    try {
+      return await running.ended
+    } finally {
+      this.#running.delete(running)
+    }
+  }
+
+  /** Like `run`, for a duty that may last for the whole process: a hand-over is no error for it. */
+  async runUntilEnd<T>(
+    options: DutyOptions,
+    duty: (signal: AbortSignal) => Promise<T>,
+  ): Promise<T | undefined> {
+    const { signal: ending } = this.#ending
+    try {
+      return await this.run(options, duty)
+    } catch (error) {
+      const isAbort = error === ending.reason || (error as Error | null)?.name === 'AbortError'
+      if (ending.aborted && isAbort) return undefined
+      throw error
+    }
+  }
+
+  /** Like `handOver`, and aborts all later duties too. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.handOver()
+  }
+
+  /** Aborts the running duties, and waits until each has ended or its grace is over. */
+  async handOver(): Promise<void> {
+    const message = this.#isClosed ? 'This client was closed.' : 'This process is about to end.'
+    const ending = this.#ending
+    if (!this.#isClosed) this.#ending = new AbortController()
+    ending.abort(new RegistryError('unavailable', message))
+    await Promise.all([...this.#running].map((duty) => this.#awaitWithinGrace(duty)))
+  }
+
+  async #awaitWithinGrace(duty: Duty): Promise<void> {
+    const { clock, log } = this.#parts
+    const { ended, graceMs } = duty
+    using late = new LinkedSignal()
+    if (Number.isFinite(graceMs)) late.limit(clock, graceMs, new Error('The grace is over.'))
+    // The caller of `run` receives the error.
+    await late.race(ended).catch(() => {})
+    if (!late.signal.aborted || !this.#running.delete(duty)) return
+    const reason = `It still runs ${graceMs} ms after its signal has aborted. Others take over when its lease expires.`
+    log.warn({ reason }, 'the work has not stopped')
+  }
+}
