@@ -5,8 +5,8 @@
  */
 
 import type { Lifetime } from './lifetime.ts'
-import type { SignalListener } from './relay-signals.ts'
 import type { ServerModule } from './server-module.ts'
+import type { OwnProcess } from './supervisor/own-process.ts'
 
 /** Where a command prints. */
 export interface Io {
@@ -36,8 +36,8 @@ export interface Context {
   readonly openLifetime: () => Lifetime
   /** Reads all of standard input. Throws `limit_exceeded` if that is more than `maxBytes`. */
   readonly readInput: (maxBytes: number) => Promise<Uint8Array>
-  /** Reports signals to `to` instead of handling them, until disposed. */
-  readonly relaySignals: (to: SignalListener) => Disposable
+  /** For commands that run other programs. */
+  readonly own: OwnProcess
   /** Loads the server, which most commands do not need. */
   readonly loadServer: () => Promise<ServerModule>
 }

@@ -13,17 +13,22 @@ import { openLifetime } from './lifetime.ts'
 import { endWithNpx } from './npx.ts'
 import { runProgram } from './program.ts'
 import { readAll } from './read-all.ts'
-import { relaySignals } from './relay-signals.ts'
 import { loadServer } from './server-module.ts'
 import { standardIo } from './standard-io.ts'
+import { END_ORPHANS, endOrphans } from './supervisor/guard.ts'
+import { hasTerminal } from './supervisor/own-process.ts'
 
 // The agent registers this process under its title. Setting the title also hides secrets that
 // were given as options from the process list.
 const argv = process.argv.slice(2)
 process.title = 'rollcall'
 endWithNpx(process, process.env, systemClock)
+if (argv[0] === END_ORPHANS) {
+  await endOrphans(argv.slice(1))
+  process.exit()
+}
 
-const { outputGone, ...io } = standardIo({
+const { outputGone, ignoreOutputErrors, ...io } = standardIo({
   stdout: process.stdout,
   stderr: process.stderr,
   fail: ({ message }) => {
@@ -39,7 +44,7 @@ process.exitCode = await runProgram(argv, {
   version: ownVersion(),
   loadServer,
   readInput: (maxBytes) => readAll(process.stdin, maxBytes),
-  relaySignals: (to) => relaySignals({ process, hasTerminal: process.stdin.isTTY, to }),
+  own: { signals: process, hasTerminal, ignoreOutputErrors, entry: process.argv[1] ?? '' },
   openLifetime: () =>
     openLifetime({
       process,

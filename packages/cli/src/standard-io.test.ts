@@ -56,6 +56,13 @@ test('continues when the reader of stderr is gone', () => {
   expect(textOf(stdout)).toBe('a\n')
 })
 
+test('a full disk ends no process that supervises a program', () => {
+  const { stdout, stderr, io, failures } = setUp()
+  io.ignoreOutputErrors()
+  for (const stream of [stdout, stderr]) stream.emit('error', new Error('no space left'))
+  expect(failures).toEqual([])
+})
+
 test('exits if the output cannot be written', () => {
   const { stdout, io, failures } = setUp()
   const full = Object.assign(new Error('no space left'), { code: 'ENOSPC' })

@@ -12,6 +12,8 @@ import { plainText } from './output.ts'
 export interface StandardIo extends Io {
   /** Aborts when the reader of stdout is gone (`rollcall watch … | head`). */
   readonly outputGone: AbortSignal
+  /** From now on, output that cannot be written is dropped. */
+  readonly ignoreOutputErrors: () => void
 }
 
 export interface StandardStreams {
@@ -25,13 +27,13 @@ export interface StandardStreams {
 export function standardIo({ stdout, stderr, fail }: StandardStreams): StandardIo {
   const isTerminal = stdout.isTTY === true
   const outputGone = new AbortController()
+  let ignoresErrors = false
   stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EPIPE') outputGone.abort()
+    if (error.code === 'EPIPE' || ignoresErrors) outputGone.abort()
     else fail(error)
   })
-  stderr.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE') throw error
-  })
+  // A closed terminal or a full disk must not keep a command from stopping in order.
+  stderr.on('error', () => {})
   return {
     out(line) {
       if (!outputGone.signal.aborted) stdout.write(`${plainText(line)}\n`)
@@ -51,5 +53,8 @@ export function standardIo({ stdout, stderr, fail }: StandardStreams): StandardI
       stderr.write(`${plainText(line)}\n`)
     },
     outputGone: outputGone.signal,
+    ignoreOutputErrors() {
+      ignoresErrors = true
+    },
   }
 }

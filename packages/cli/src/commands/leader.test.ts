@@ -76,7 +76,7 @@ test('lets another machine run a command that fails, and campaigns again', async
   const other = s.lead(`say('other'); ${STAY}`)
   await s.untilOutput('other')
   await s.untilCandidates(2)
-  failing.signal('SIGINT', true)
+  failing.signal('SIGINT')
   expect(await failing.code).toBe(130)
   expect(failing.err[0]).toMatch(/^The command failed, campaigning again. code=5 waitMs=\d+$/)
   other.signal('SIGTERM')

@@ -6,14 +6,14 @@
 
 import type { Command } from 'commander'
 import type { LeaseKeeper, RollcallClient } from '@rollcall/client'
-import { invalidArgument, type RegistryError } from '@rollcall/protocol'
+import { invalidArgument } from '@rollcall/protocol'
 import { start } from '@rollcall/runtime'
-import { exitCodeOfSignal, startChild } from '../child-process.ts'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { parseDuration } from '../durations.ts'
 import { present } from '../present.ts'
-import { ChildSignals, endedBy } from '../protected-child.ts'
+import { HELD_HELP, withGrace } from '../supervisor/held-options.ts'
+import { Supervisor } from '../supervisor/supervisor.ts'
 
 interface Flags extends ClientFlags {
   readonly ttl: number
@@ -28,9 +28,8 @@ interface Pair {
 }
 
 const HELP = `
-ROLLCALL_LEASE holds the id of the lease in the environment of COMMAND. Signals are forwarded
-to COMMAND. When the lease is lost, COMMAND receives SIGTERM, and SIGKILL after --grace. By
-default the grace ends with the ttl, because another client may take over from then on.
+ROLLCALL_LEASE holds the id of the lease in the environment of COMMAND.
+${HELD_HELP}
 
 The exit code is that of COMMAND (127: command not found; 128 plus the signal number: ended by
 a signal), or 1 if the lease was lost.`
@@ -49,14 +48,9 @@ export function addLeaseRun(lease: Command, context: CommandContext): void {
       'put a key that is deleted with the lease; may be repeated',
       collectPair,
     )
-    .option(
-      '--grace <DURATION>',
-      'how long COMMAND may take to exit after the lease is lost',
-      (text) => parseDuration(text, '--grace'),
-    )
     .passThroughOptions()
     .addHelpText('after', HELP)
-  withClientOptions(command).action(async (words: readonly string[], flags: Flags) => {
+  withClientOptions(withGrace(command)).action(async (words: readonly string[], flags: Flags) => {
     context.exitWith(await runWithLease(words, flags, context))
   })
 }
@@ -68,19 +62,18 @@ async function runWithLease(
 ): Promise<number> {
   await using connection = await connect(flags, context)
   const { client, log } = connection
-  const relay = new ChildSignals()
-  using _relaying = context.relaySignals(relay.pass)
+  using supervisor = new Supervisor(context, { log, graceMs: flags.grace, isInteractive: true })
   const { LeaseKeeper: Keeper } = await import('@rollcall/client')
   const request = { ttlMs: flags.ttl, ...present({ name: flags.name }) }
   const keeper = await Keeper.grant(request, { client, log })
-  await using running = start(keeper)
+  await using _ = start(keeper)
   await putAll(client, keeper, flags.put ?? [])
-  if (relay.early !== undefined) return exitCodeOfSignal(relay.early)
-  const env = { ...context.env, ROLLCALL_LEASE: String(keeper.id) }
-  const child = startChild(words, { env, onStartError: context.io.err })
-  relay.child = child
-  const code = await endedBy(child, running.ended, flags.grace ?? keeper.marginMs)
-  if (keeper.lost.aborted) throw keeper.lost.reason as RegistryError
+  keeper.check()
+  keeper.lost.throwIfAborted()
+  const env = { ROLLCALL_LEASE: String(keeper.id) }
+  const { code, startError } = await supervisor.run(words, { held: keeper, env })
+  if (startError !== undefined) context.io.err(startError)
+  keeper.lost.throwIfAborted()
   return code
 }
 

@@ -62,7 +62,7 @@ test('a signal ends the wait', async () => {
   await s.untilOutput('up')
   const waiting = s.begin(['lock', 'job', ...s.script("say('second')")])
   await until('it waits', async () => (await s.locks())[0]?.waiting === 1 || undefined)
-  waiting.signal('SIGINT', true)
+  waiting.signal('SIGINT')
   expect(await waiting.code).toBe(130)
   expect((await s.locks())[0]?.waiting).toBe(0)
   first.signal('SIGTERM')

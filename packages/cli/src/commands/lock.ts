@@ -6,14 +6,12 @@
  */
 
 import type { Command } from 'commander'
-import { untilAborted } from '@rollcall/runtime'
-import { exitCodeOfSignal, startChild } from '../child-process.ts'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { parseDuration } from '../durations.ts'
-import { withHeldOptions, type HeldFlags } from '../held-options.ts'
 import { present } from '../present.ts'
-import { ChildSignals, endedBy } from '../protected-child.ts'
+import { HELD_HELP, withHeldOptions, type HeldFlags } from '../supervisor/held-options.ts'
+import { Supervisor } from '../supervisor/supervisor.ts'
 
 interface Flags extends ClientFlags, HeldFlags {
   readonly wait?: number
@@ -21,9 +19,8 @@ interface Flags extends ClientFlags, HeldFlags {
 
 const HELP = `
 ROLLCALL_LOCK_TOKEN holds the fencing token in the environment of COMMAND. It is greater than
-the tokens of all earlier owners. Signals are forwarded to COMMAND. When the lock is lost,
-COMMAND receives SIGTERM, and SIGKILL after --grace. By default the grace ends with the ttl,
-because another owner may get the lock from then on.
+the tokens of all earlier owners.
+${HELD_HELP}
 
 The exit code is that of COMMAND (127: command not found; 128 plus the signal number: ended by
 a signal), or 1 if the lock was not free in time or was lost.`
@@ -40,11 +37,8 @@ export function addLock(program: Command, context: CommandContext): void {
       (text) => parseDuration(text, '--wait'),
     )
     .addHelpText('after', HELP)
-  const held = {
-    ttl: 'how long the lock stays taken if this machine fails',
-    grace: 'after the lock is lost',
-  }
-  withClientOptions(withHeldOptions(command, held)).action(
+  const ttl = 'how long the lock stays taken if this machine fails'
+  withClientOptions(withHeldOptions(command, ttl)).action(
     async (name: string, words: readonly string[], flags: Flags) => {
       context.exitWith(await runWithLock(name, words, { ...context, flags }))
     },
@@ -58,25 +52,20 @@ async function runWithLock(
 ): Promise<number> {
   const { flags, io } = context
   await using connection = await connect(flags, context)
-  const stop = new AbortController()
-  const signals = new ChildSignals(() => {
-    stop.abort()
-  })
-  using _relaying = context.relaySignals(signals.pass)
-  const options = { signal: stop.signal, ...present({ ttlMs: flags.ttl, waitMs: flags.wait }) }
+  const { client, log } = connection
+  using supervisor = new Supervisor(context, { log, graceMs: flags.grace, isInteractive: true })
+  const signal = supervisor.stopping
+  const options = { signal, ...present({ ttlMs: flags.ttl, waitMs: flags.wait }) }
   try {
-    return await connection.client.withLock(
+    const { code, startError } = await client.withLock(
       name,
-      (lock) => {
-        const env = { ...context.env, ROLLCALL_LOCK_TOKEN: String(lock.token) }
-        const child = startChild(words, { env, onStartError: io.err })
-        signals.child = child
-        return endedBy(child, untilAborted(lock.signal), flags.grace ?? lock.marginMs)
-      },
+      (held) => supervisor.run(words, { held, env: { ROLLCALL_LOCK_TOKEN: String(held.token) } }),
       options,
     )
+    if (startError !== undefined) io.err(startError)
+    return code
   } catch (error) {
-    if (signals.early !== undefined) return exitCodeOfSignal(signals.early)
-    throw error
+    if (supervisor.stopCode === undefined) throw error
+    return supervisor.stopCode
   }
 }

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { startChild } from '../child-process.ts'
 import type { CommandContext } from '../context.ts'
+import { Supervisor, type SupervisorOptions } from '../supervisor/supervisor.ts'
 
 /**
  * Keeps the program registered until `signal` aborts. Resolves when the registration is cancelled,
@@ -14,26 +14,24 @@ import type { CommandContext } from '../context.ts'
 export type KeepListed = (signal: AbortSignal) => Promise<void>
 
 /**
- * Returns the exit code of the program. The first signal cancels the registration, so that no more
- * requests arrive, before it goes to the program.
+ * Returns the exit code of the program. A signal to stop cancels the registration before it goes to
+ * the program, so that no more requests arrive.
  */
 export async function runRegistered(
   keepListed: KeepListed,
-  { io, env, program, relaySignals }: CommandContext,
+  context: CommandContext,
+  options: Pick<SupervisorOptions, 'log' | 'graceMs'>,
 ): Promise<number> {
   const ending = new AbortController()
-  const child = startChild(program, { env, onStartError: io.err })
-  const listed = keepListed(ending.signal)
-  using _relaying = relaySignals((name) => {
-    const pass = () => {
-      child.signal(name)
-    }
-    if (ending.signal.aborted) pass()
-    else listed.then(pass, pass)
+  const unlist = async (): Promise<void> => {
     ending.abort()
-  })
-  const code = await child.ended
-  ending.abort()
+    await Promise.allSettled([listed])
+  }
+  using supervisor = new Supervisor(context, { ...options, beforeStop: unlist })
+  const running = supervisor.run(context.program, { onExit: () => ending.abort() })
+  const listed = keepListed(ending.signal)
+  const { code, startError } = await running
+  if (startError !== undefined) context.io.err(startError)
   await listed
   return code
 }

@@ -20,6 +20,7 @@ import { durationText, parseDuration } from '../durations.ts'
 import { collect, collectMetadata, statusOption } from '../filters.ts'
 import { parseCheck } from '../health-check.ts'
 import { present } from '../present.ts'
+import { STOP_HELP, withGrace } from '../supervisor/held-options.ts'
 import { runRegistered } from './register-run.ts'
 
 interface Flags extends ClientFlags {
@@ -33,13 +34,15 @@ interface Flags extends ClientFlags {
   readonly meta?: Readonly<Record<string, string>>
   readonly status?: InstanceStatus
   readonly ttl?: number
+  readonly grace?: number
 }
 
 const HELP = `
 With COMMAND, it starts a program in any language, registers it when it answers, and cancels the
-registration when it ends or before it receives a signal. The exit code is that of the program.
+registration when it ends or before it receives a signal to stop. The exit code is that of the program.
 
-  rollcall register orders --port 8080 --check http:/health -- node app.js`
+  rollcall register orders --port 8080 --check http:/health -- node app.js
+${STOP_HELP}`
 
 export function addRegister(program: Command, context: CommandContext): void {
   const command = program
@@ -75,7 +78,7 @@ export function addRegister(program: Command, context: CommandContext): void {
       'how long it stays registered without a renewal, default 90s',
       parseTtl,
     )
-  withClientOptions(command).action(
+  withClientOptions(withGrace(command)).action(
     async (...[service, id, words, flags]: [string, string | undefined, string[], Flags]) => {
       const { program } = context
       // Without an id, the first word of the program takes its place.
@@ -83,6 +86,9 @@ export function addRegister(program: Command, context: CommandContext): void {
       if (count > 1) throw invalidArgument('Put "--" before the command that register runs.')
       if (flags.check !== undefined && program.length === 0) {
         throw invalidArgument('--check needs a command to run; put it at the end, after "--".')
+      }
+      if (flags.grace !== undefined && program.length === 0) {
+        context.warn('--grace has no effect without a command to run.')
       }
       await register({ service, id: count === 1 ? id : undefined }, flags, context)
     },
@@ -108,7 +114,8 @@ async function register(
   const around = { ...connection, io, host, clock: systemClock, random: systemRandom }
   if (program.length > 0) {
     const keepListed = await prepareProgram({ ...wanted, check }, around)
-    context.exitWith(await runRegistered(keepListed, context))
+    const options = { log: connection.log, graceMs: flags.grace }
+    context.exitWith(await runRegistered(keepListed, context, options))
     return
   }
   using lifetime = context.openLifetime()

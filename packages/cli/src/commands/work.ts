@@ -5,18 +5,18 @@
  */
 
 import type { Command } from 'commander'
-import { untilAborted } from '@rollcall/runtime'
+import { LinkedSignal, untilAborted } from '@rollcall/runtime'
 import type { OwnShard, WorkShard } from '@rollcall/client'
-import { couldNotStart, exitCodeOfSignal, startChild } from '../child-process.ts'
+import { CheckpointLines } from '../checkpoint-lines.ts'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
-import type { CommandContext } from '../context.ts'
+import type { CommandContext, Environment } from '../context.ts'
 import { collect } from '../filters.ts'
 import { settingsOf, withSource, type SourceFlags } from '../group-settings.ts'
 import { wholeNumber } from '../numbers.ts'
-import { withHeldOptions, type HeldFlags } from '../held-options.ts'
 import { present } from '../present.ts'
 import { propertiesOf } from '../properties.ts'
-import { endedBy } from '../protected-child.ts'
+import { HELD_HELP, withHeldOptions, type HeldFlags } from '../supervisor/held-options.ts'
+import { Supervisor } from '../supervisor/supervisor.ts'
 
 interface Flags extends ClientFlags, HeldFlags, SourceFlags {
   readonly member?: string
@@ -30,8 +30,12 @@ In the arguments of COMMAND, {shard} stands for the id of the shard, and {payloa
 group says about it, such as the address of an instance. The environment has both, as
 ROLLCALL_SHARD and ROLLCALL_SHARD_PAYLOAD, and the fencing token as ROLLCALL_SHARD_TOKEN.
 
-A command that ends is started again after a pause. When its shard goes to another member, it
-receives SIGTERM, and SIGKILL after --grace; the other member begins only then.
+Each line that COMMAND writes to file descriptor 3 (echo 42 >&3) is saved as the checkpoint of the
+shard. The next run, on any member, finds the last one in ROLLCALL_SHARD_CHECKPOINT.
+
+A command that ends is started again after a pause, and \`rollcall group get\` shows its failures.
+When its shard goes to another member, it is stopped; the other member begins only then.
+${HELD_HELP}
 
 If the group does not exist, --count, --service, --machines or --sentinel creates it.`
 
@@ -46,11 +50,8 @@ export function addWork(program: Command, context: CommandContext): void {
     .option('--capacity <N>', 'the most shards; default: 1000', wholeNumber('--capacity'))
     .option('--label <KEY=VALUE>', 'a label, for groups with an affinity; repeatable', collect)
     .addHelpText('after', HELP)
-  const held = {
-    ttl: 'how long the shards have no owner if this machine fails',
-    grace: 'when its shard goes to another member',
-  }
-  withClientOptions(withHeldOptions(withSource(command), held)).action(
+  const ttl = 'how long the shards have no owner if this machine fails'
+  withClientOptions(withHeldOptions(withSource(command), ttl)).action(
     async (group: string, words: readonly string[], flags: Flags) => {
       context.exitWith(await runWorker(group, words, { ...context, flags }))
     },
@@ -64,51 +65,52 @@ async function runWorker(
 ): Promise<number> {
   const { flags } = context
   await using connection = await connect(flags, context)
-  const stop = new AbortController()
-  let exitCode = 0
-  const end = (code: number) => {
-    exitCode = code
-    stop.abort()
-  }
-  using _relaying = context.relaySignals((name) => {
-    end(exitCodeOfSignal(name))
-  })
+  const { client, log } = connection
+  using supervisor = new Supervisor(context, { log, graceMs: flags.grace, stopsWith: 'SIGTERM' })
+  using stop = new LinkedSignal(supervisor.stopping)
   const { member: name, weight, capacity, label } = flags
   const labels = label && propertiesOf(label)
-  await connection.client.work(group, {
+  let exitCode = 0
+  // A program that is the same for all shards, and has never started, is a mistake in the line.
+  let mayBeMistyped = filledIn(words, { id: '', payload: '' })[0] === words[0]
+  const run = async (shard: WorkShard, held: OwnShard): Promise<void> => {
+    await using lines = new CheckpointLines((line) => held.save(line), log)
+    const { code, startError, isMissing } = await supervisor.run(filledIn(words, shard), {
+      held,
+      env: variablesOf(shard, held),
+      readReports: lines.read,
+      onStart: () => (mayBeMistyped = false),
+    })
+    if (isMissing && mayBeMistyped) {
+      if (!stop.signal.aborted) context.io.err(startError ?? '')
+      exitCode = code
+      stop.abort()
+    } else if (supervisor.stopCode !== undefined) await untilAborted(held.signal)
+    else if (code !== 0) throw new Error(startError ?? `The command ended with ${code}.`)
+  }
+  await client.work(group, {
     ...present({ settings: settingsOf(flags), ttlMs: flags.ttl }),
     member: present({ name, weight, capacity, labels }),
     signal: stop.signal,
-    run: async (shard, own) => {
-      const code = await runCommand(words, { shard, own, context })
-      if (couldNotStart(code)) end(code)
-      else if (code !== 0) throw new Error(`The command ended with ${code}.`)
-    },
+    run,
   })
-  return exitCode
+  return supervisor.stopCode ?? exitCode
 }
 
-interface ShardCommand {
-  readonly shard: WorkShard
-  readonly own: OwnShard
-  readonly context: CommandContext & { readonly flags: Flags }
-}
-
-function runCommand(
-  words: readonly string[],
-  { shard: { id, payload = '' }, own, context: { env, flags, io } }: ShardCommand,
-): Promise<number> {
-  const filled = words.map((word) =>
-    word.replaceAll('{shard}', () => id).replaceAll('{payload}', () => payload),
+/** One pass, so that a placeholder in an id or a payload stays text. */
+function filledIn(words: readonly string[], { id, payload = '' }: WorkShard): string[] {
+  return words.map((word) =>
+    word.replaceAll(/\{shard\}|\{payload\}/g, (found) => (found === '{shard}' ? id : payload)),
   )
-  const child = startChild(filled, {
-    env: {
-      ...env,
-      ROLLCALL_SHARD: id,
-      ROLLCALL_SHARD_PAYLOAD: payload,
-      ROLLCALL_SHARD_TOKEN: String(own.token),
-    },
-    onStartError: io.err,
-  })
-  return endedBy(child, untilAborted(own.signal), flags.grace ?? own.marginMs)
+}
+
+function variablesOf({ id, payload = '' }: WorkShard, own: OwnShard): Environment {
+  const checkpoint = new TextDecoder().decode(own.checkpoint)
+  return {
+    ROLLCALL_SHARD: id,
+    ROLLCALL_SHARD_PAYLOAD: payload,
+    ROLLCALL_SHARD_TOKEN: String(own.token),
+    // The SDK may have saved bytes that no variable can hold.
+    ROLLCALL_SHARD_CHECKPOINT: checkpoint.includes('\0') ? '' : checkpoint,
+  }
 }

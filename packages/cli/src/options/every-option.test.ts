@@ -21,7 +21,7 @@ const LATER: readonly RegExp[] = [
   / --json$/,
   // All commands pass both to the same client: `client-options.test.ts`.
   / --(server|timeout)$/,
-  /^(lock|leader|work|lease run) --grace$/,
+  /^(lock|leader|work|register|lease run) --grace$/,
   /^agent --publish-arguments$/,
   /^group get --shards$/,
   /^search --limit$/,

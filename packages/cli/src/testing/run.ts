@@ -4,11 +4,11 @@
  * @module
  */
 
+import { EventEmitter } from 'node:events'
 import { Readable } from 'node:stream'
 import type { Context, Environment } from '../context.ts'
 import type { Lifetime } from '../lifetime.ts'
 import { runProgram } from '../program.ts'
-import type { SignalListener } from '../relay-signals.ts'
 import { readAll } from '../read-all.ts'
 import type { ServerModule } from '../server-module.ts'
 
@@ -21,9 +21,9 @@ export interface Run {
   readonly code: Promise<number>
   /** Ends the lifetime, as SIGTERM does. */
   readonly stop: () => void
-  /** Delivers a signal to the relays. `isShared`: a terminal sends it to the child process, too. */
-  readonly signal: (name: NodeJS.Signals, isShared?: boolean) => void
-  /** Whether the command relays signals now. */
+  /** Delivers a signal to a command that runs another one. */
+  readonly signal: (name: NodeJS.Signals) => void
+  /** Whether the command takes such signals now. */
   readonly isRelaying: () => boolean
   readonly lifetimes: { opened: number; disposed: number }
 }
@@ -46,7 +46,7 @@ export function begin(argv: readonly string[], options: RunOptions = {}): Run {
   const ending = new AbortController()
   const lifetimes = { opened: 0, disposed: 0 }
   const chunks: Uint8Array[] = []
-  const relays = new Set<SignalListener>()
+  const signals = new EventEmitter()
   let exit = (_code: number) => {}
   const exited = new Promise<number>((resolve) => {
     exit = resolve
@@ -76,21 +76,18 @@ export function begin(argv: readonly string[], options: RunOptions = {}): Run {
       }
     },
     readInput: (maxBytes) => readAll(Readable.from([Buffer.from(options.input ?? '')]), maxBytes),
-    relaySignals: (to) => {
-      relays.add(to)
-      return { [Symbol.dispose]: () => relays.delete(to) }
-    },
+    own: { signals, hasTerminal: () => false, ignoreOutputErrors: () => {}, entry: '/dev/null' },
     loadServer: () =>
       options.server ? Promise.resolve(options.server) : Promise.reject(new Error('not for this')),
   }
   const stop = () => {
     ending.abort()
   }
-  const signal = (name: NodeJS.Signals, isShared = false) => {
-    for (const relay of relays) relay(name, isShared)
+  const signal = (name: NodeJS.Signals) => {
+    signals.emit(name, name)
   }
   const bytes = () => Buffer.concat(chunks)
-  const isRelaying = () => relays.size > 0
+  const isRelaying = () => signals.listenerCount('SIGTERM') > 0
   const code = Promise.race([exited, runProgram(argv, context)])
   return { out, err, bytes, code, stop, signal, isRelaying, lifetimes }
 }

@@ -15,6 +15,10 @@ const NOT_OPTIONS: ReadonlySet<string> = new Set([
   ...['SERVER', 'JSON', 'TIMEOUT', 'PUBLISH_ARGUMENTS'].map((name) => ENV_PREFIX + name),
 ])
 
+/** Variables that `rollcall lock` and others give to the programs that they run. */
+const OF_SUPERVISOR =
+  /^ROLLCALL_(LOCK_TOKEN|LEADER_TOKEN|LEASE|SHARD(_PAYLOAD|_TOKEN|_CHECKPOINT)?)$/
+
 // Kubernetes sets these variables in every pod, for every service. A service named `rollcall` must not prevent the start.
 const SERVICE_LINK =
   /^ROLLCALL_(\w+_)?(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT(_\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)$/
@@ -25,6 +29,7 @@ export function envLayer(env: Environment): Layer {
   const problems: string[] = []
   for (const [name, raw] of Object.entries(env)) {
     if (raw === undefined || !name.startsWith(ENV_PREFIX) || NOT_OPTIONS.has(name)) continue
+    if (OF_SUPERVISOR.test(name)) continue
     const field = FIELDS.find(({ envName }) => envName === name)
     if (field !== undefined) settings.push({ field, raw, label: name })
     else if (!SERVICE_LINK.test(name)) problems.push(unknownKey(name, nearVariable(name)))

@@ -1,0 +1,91 @@
+/**
+ * Ends the commands of a process that is killed.
+ *
+ * A shell reads a pipe that only this process holds, and remembers the last line, which lists the
+ * running commands. When the pipe closes, it suspends them at once, lets `rollcall end-orphans` find
+ * and kill their trees, and kills the commands even if that fails.
+ *
+ * @module
+ */
+
+import { spawn } from 'node:child_process'
+import type { Socket } from 'node:net'
+import process from 'node:process'
+import { ProcessTable, sendSignal } from './process-table.ts'
+import { membersOf } from './tree-members.ts'
+
+export const END_ORPHANS = 'end-orphans'
+
+/** The paths are in variables, so that `pkill -9 -f rollcall` does not hit the guard. */
+const GUARD = `trap '' HUP INT QUIT TERM USR1 USR2
+runs=$(tail -n 1)
+[ "$runs" ] || exit
+for run in $runs; do kill -STOP "\${run#*=}"; done
+"$NODE" "$ENTRY" "$VERB" $runs
+for run in $runs; do kill -KILL "\${run#*=}"; done`
+const ROUNDS_MAX = 20
+
+export class Guard implements Disposable {
+  /** By mark: the pid of the command, or minus its session; undefined while it starts. */
+  readonly #targets = new Map<string, number | undefined>()
+  readonly #pipe: Socket | undefined
+
+  /** `entry`: the file of the `rollcall` command. Without `/bin/sh`, the guard does nothing. */
+  constructor(entry: string) {
+    const { execPath, env } = process
+    const shell = spawn('/bin/sh', ['-c', GUARD], {
+      env: {
+        PATH: `${env['PATH']}:/usr/bin:/bin`,
+        NODE: execPath,
+        ENTRY: entry,
+        VERB: END_ORPHANS,
+      },
+      stdio: ['pipe', 'ignore', 'ignore'],
+      // A signal to the group of this process must not reach it.
+      detached: true,
+      cwd: '/',
+    })
+    shell.on('error', () => {}).unref()
+    this.#pipe = (shell.stdin as Socket | null)?.on('error', () => {})
+  }
+
+  set(mark: string, target?: number): void {
+    this.#targets.set(mark, target)
+    this.#tell()
+  }
+
+  delete(mark: string): void {
+    this.#targets.delete(mark)
+    this.#tell()
+  }
+
+  [Symbol.dispose](): void {
+    this.#pipe?.end()
+  }
+
+  #tell(): void {
+    const runs = Array.from(this.#targets, ([mark, target]) => `${mark}=${target ?? 'none'}`)
+    this.#pipe?.write(`${runs.join(' ')}\n`)
+  }
+}
+
+/** Kills the trees of the commands in the last line of a guard. */
+export async function endOrphans(runs: readonly string[]): Promise<void> {
+  const trees = runs.map((run) => {
+    const [mark = '', text] = run.split('=')
+    const target = Number(text)
+    return { mark, ...(target > 0 && { root: target }), ...(target < 0 && { session: -target }) }
+  })
+  const table = new ProcessTable()
+  const suspended = new Set<number>()
+  // Suspended processes start no others, and stay the parents of their children.
+  for (let round = 0, before = -1; round < ROUNDS_MAX && before < suspended.size; round += 1) {
+    before = suspended.size
+    const rows = await table.next()
+    for (const { pid } of trees.flatMap((tree) => membersOf(rows, tree))) {
+      sendSignal(pid, 'SIGSTOP')
+      suspended.add(pid)
+    }
+  }
+  for (const pid of suspended) sendSignal(pid, 'SIGKILL')
+}

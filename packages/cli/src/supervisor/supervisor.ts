@@ -1,0 +1,169 @@
+/**
+ * Runs the commands of `lock`, `leader`, `work`, `register` and `lease run`, and handles the signals
+ * to this process meanwhile. DESIGN.md has the reasons.
+ *
+ * @module
+ */
+
+import { randomBytes } from 'node:crypto'
+import process from 'node:process'
+import type { Readable } from 'node:stream'
+import type { Logger } from '@rollcall/runtime'
+import type { Context, Environment } from '../context.ts'
+import { CommandRun, TERMINATE, type Held } from './command-run.ts'
+import { Guard } from './guard.ts'
+import { ProcessTable } from './process-table.ts'
+import { ProcessTree, exitCodeOfSignal, type Delivery, type Exit } from './process-tree.ts'
+import { Witness } from './witness.ts'
+
+const DEFAULT_GRACE_MS = 30_000
+const STOPS: ReadonlySet<string> = new Set(['SIGTERM', 'SIGINT', 'SIGQUIT'])
+/** These may have another meaning for a command, such as to reload its configuration. */
+const OTHERS = ['SIGHUP', 'SIGUSR1', 'SIGUSR2']
+/** The secrets of nodes allow more than any client needs. The pipe is for this process alone. */
+const NOT_INHERITED = /^ROLLCALL_((OLD_)?CLUSTER_SECRET|ETCD_USER|PARENT_PIPE)$/i
+
+export interface SupervisorOptions {
+  readonly log: Logger
+  /** How long a command may take to stop. */
+  readonly graceMs?: number | undefined
+  /** Whether Ctrl-C may mean something else to the command, as it does to `psql` or a shell. */
+  readonly isInteractive?: boolean
+  /** The signal that commands receive at a stop. Default: the one that this process has received. */
+  readonly stopsWith?: NodeJS.Signals
+  /** Runs before the commands receive a signal to stop. Must not reject. */
+  readonly beforeStop?: () => Promise<void>
+}
+
+export interface CommandOptions {
+  /** Variables in addition to those of this process. */
+  readonly env?: Environment
+  readonly held?: Held
+  /** Reads the pipe that the command gets as file descriptor 3. */
+  readonly readReports?: (pipe: Readable) => void
+  readonly onStart?: () => void
+  /** Called when the command itself has ended. Its other processes may still run. */
+  readonly onExit?: () => void
+}
+
+export class Supervisor implements Disposable {
+  readonly #context: Pick<Context, 'env' | 'own'>
+  readonly #options: SupervisorOptions
+  readonly #hadTerminal: boolean
+  readonly #isDetached: boolean
+  readonly #guard: Guard
+  readonly #witness: Witness
+  readonly #table = new ProcessTable()
+  readonly #runs = new Set<CommandRun>()
+  readonly #stopping = new AbortController()
+  /** The first signal that has told this process to stop. */
+  #told: NodeJS.Signals | undefined
+  /** The last signal that was left to the commands. If it ends one, it counts as a stop. */
+  #passed: Delivery | undefined
+  /** Signals are handled one after the other. */
+  #handling = Promise.resolve()
+
+  /** Until disposed, signals no longer end this process. */
+  constructor(context: Pick<Context, 'env' | 'own'>, options: SupervisorOptions) {
+    const { signals, hasTerminal, ignoreOutputErrors, entry } = context.own
+    ignoreOutputErrors()
+    this.#context = context
+    this.#options = options
+    for (const name of [...STOPS, ...OTHERS]) signals.on(name, this.#onSignal)
+    this.#hadTerminal = hasTerminal()
+    this.#isDetached = !this.#hadTerminal && process.platform !== 'win32'
+    this.#guard = new Guard(entry)
+    this.#witness = new Witness(this.#isDetached)
+  }
+
+  /** Aborts when this process must stop, after its commands have got the signal. */
+  get stopping(): AbortSignal {
+    return this.#stopping.signal
+  }
+
+  /** The exit code for the signal that has told this process to stop; undefined without one. */
+  get stopCode(): number | undefined {
+    return this.#told && exitCodeOfSignal(this.#told)
+  }
+
+  /**
+   * Runs a command, unless this process was told to stop. If the command is stopped, or ends by a
+   * signal, resolves only when all its processes have ended.
+   */
+  async run(words: readonly string[], options: CommandOptions = {}): Promise<Exit> {
+    if (this.#told) return { code: exitCodeOfSignal(this.#told) }
+    const { log, graceMs = DEFAULT_GRACE_MS } = this.#options
+    const mark = randomBytes(6).toString('hex')
+    const tree = this.#start(words, mark, options)
+    using run = new CommandRun(tree, { held: options.held, graceMs, log })
+    this.#runs.add(run)
+    const exit = await tree.exited
+    options.onExit?.()
+    await this.#handling
+    const passed = this.#passed
+    if (passed && (this.#told || exit.code === exitCodeOfSignal(passed.name))) {
+      this.#told ??= passed.name
+      if (!this.stopping.aborted) await this.#stop(STOPS.has(passed.name) ? passed : TERMINATE)
+    } else if (exit.signal) void run.stop()
+    await run.finish()
+    this.#runs.delete(run)
+    this.#guard.delete(mark)
+    return exit
+  }
+
+  [Symbol.dispose](): void {
+    for (const name of [...STOPS, ...OTHERS]) this.#context.own.signals.off(name, this.#onSignal)
+    this.#guard[Symbol.dispose]()
+    this.#witness[Symbol.dispose]()
+  }
+
+  #start(words: readonly string[], mark: string, options: CommandOptions): ProcessTree {
+    const { env, readReports, onStart } = options
+    const inherited = Object.entries(this.#context.env).filter(
+      ([name]) => !NOT_INHERITED.test(name),
+    )
+    const isDetached = this.#isDetached
+    this.#guard.set(mark)
+    const tree = new ProcessTree(words, {
+      env: { ...Object.fromEntries(inherited), ...env },
+      mark,
+      isDetached,
+      hasReports: readReports !== undefined,
+      table: this.#table,
+    })
+    const { pid, reports } = tree
+    if (pid === undefined) return tree
+    this.#guard.set(mark, isDetached ? -pid : pid)
+    onStart?.()
+    if (reports) readReports?.(reports)
+    return tree
+  }
+
+  readonly #onSignal = (name: NodeJS.Signals): void => {
+    if (STOPS.has(name)) this.#told ??= name
+    this.#handling = this.#handling.then(() => this.#handle(name))
+  }
+
+  async #handle(name: NodeJS.Signals): Promise<void> {
+    const isShared = await this.#witness.hasReceived(name)
+    const isFromTerminal = this.#hadTerminal && isShared
+    const isTerminalGone = this.#hadTerminal && !this.#context.own.hasTerminal()
+    const isHangUp = name === 'SIGHUP' && (isFromTerminal || isTerminalGone)
+    const isKey = isFromTerminal && (name === 'SIGINT' || name === 'SIGQUIT')
+    const isForCommand = isKey && this.#options.isInteractive === true && this.#runs.size > 0
+    if ((STOPS.has(name) || isHangUp) && !isForCommand) {
+      await this.#stop({ name, isShared })
+    } else if (this.#runs.size > 0) {
+      this.#passed = { name, isShared }
+      if (!isShared) for (const { tree } of this.#runs) tree.signalCommand(name)
+    }
+  }
+
+  async #stop({ name, isShared }: Delivery): Promise<void> {
+    const { beforeStop, stopsWith = name } = this.#options
+    this.#told ??= name
+    await beforeStop?.()
+    for (const run of this.#runs) void run.stop({ name: isShared ? name : stopsWith, isShared })
+    this.#stopping.abort()
+  }
+}

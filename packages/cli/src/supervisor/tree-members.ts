@@ -1,0 +1,45 @@
+/**
+ * Finds the processes that belong to a command.
+ *
+ * No single sign finds all. A process loses its parent when that ends, leaves the session with
+ * `setsid`, and drops its mark with `env -i`.
+ *
+ * @module
+ */
+
+import type { ProcessRow } from './process-table.ts'
+
+export interface TreeSigns {
+  /** In the environment of the command. */
+  readonly mark: string
+  /** The pid of the command, until it has ended. */
+  readonly root?: number | undefined
+  /** Set if the command has a session of its own. */
+  readonly session?: number | undefined
+  /** The keys of the members at the last listing. */
+  readonly known?: ReadonlySet<string>
+}
+
+/** Returns the processes with any of the signs, and their descendants. */
+export function membersOf(rows: readonly ProcessRow[], signs: TreeSigns): readonly ProcessRow[] {
+  const { mark, root, session, known } = signs
+  const hasSign = (row: ProcessRow) =>
+    row.pid === root ||
+    row.session === session ||
+    row.marks.includes(mark) ||
+    known?.has(row.key) === true
+  return withDescendants(rows, rows.filter(hasSign))
+}
+
+/** Returns `tops` and their descendants among `rows`, each once. */
+export function withDescendants(
+  rows: readonly ProcessRow[],
+  tops: readonly ProcessRow[],
+): readonly ProcessRow[] {
+  const found = new Map(tops.map((row) => [row.pid, row]))
+  for (let before = 0; before < found.size;) {
+    before = found.size
+    for (const row of rows) if (found.has(row.parent)) found.set(row.pid, row)
+  }
+  return [...found.values()]
+}

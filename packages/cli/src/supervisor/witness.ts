@@ -1,0 +1,76 @@
+/**
+ * Tells whether a signal to this process has reached its commands too.
+ *
+ * Ctrl-C, `kill %1` and by default systemd signal many processes, and `kill PID` signals one.
+ * Node.js cannot see the sender. So a shell runs beside the commands and reports what it receives.
+ *
+ * @module
+ */
+
+import { spawn, type ChildProcess } from 'node:child_process'
+import { createInterface } from 'node:readline'
+import { systemClock } from '@rollcall/runtime'
+
+/** A signal interrupts `read`. The answer to a line follows the reports of all earlier signals. */
+const WITNESS = `for name in HUP INT QUIT TERM USR1 USR2; do trap "echo SIG$name; hit=1" $name; done
+while hit=; read -r _ && echo || [ "$hit" ]; do :; done`
+/** A sender that signals one process after the other has finished by then. */
+const ASK_AFTER_MS = 30
+const ANSWER_WITHIN_MS = 1_000
+/** An older report is that of a signal which this process has not received. */
+const REPORT_MAX_AGE_MS = 5_000
+
+export class Witness implements Disposable {
+  readonly #shell: ChildProcess
+  /** When each signal was reported. */
+  readonly #reportedMs = new Map<string, number>()
+  #isRunning = true
+  #answered = () => {}
+
+  /** `isDetached` must be the same as for the commands. */
+  constructor(isDetached: boolean) {
+    const shell = spawn('/bin/sh', ['-c', WITNESS], {
+      env: {},
+      stdio: ['pipe', 'pipe', 'ignore'],
+      detached: isDetached,
+      cwd: '/',
+    })
+    const hear = (line: string | null) => {
+      if (line) this.#reportedMs.set(line, systemClock.monotonicMs())
+      else this.#answered()
+    }
+    const end = (signal: string | null) => {
+      this.#isRunning = false
+      hear(signal)
+      this.#answered()
+    }
+    shell.on('error', () => end(null)).on('exit', (_, signal) => end(signal))
+    shell.stdin?.on('error', () => {})
+    if (shell.stdout) createInterface(shell.stdout).on('line', hear)
+    this.#shell = shell
+  }
+
+  /** Ask once for each signal, and one at a time. */
+  async hasReceived(name: NodeJS.Signals): Promise<boolean> {
+    await new Promise<void>((resolve) => systemClock.after(ASK_AFTER_MS, resolve))
+    if (this.#isRunning) await this.#ask()
+    const reportedMs = this.#reportedMs.get(name) ?? Number.NEGATIVE_INFINITY
+    this.#reportedMs.delete(name)
+    return systemClock.monotonicMs() - reportedMs < REPORT_MAX_AGE_MS
+  }
+
+  [Symbol.dispose](): void {
+    this.#shell.kill('SIGKILL')
+  }
+
+  #ask(): Promise<void> {
+    return new Promise((resolve) => {
+      const cancel = systemClock.after(ANSWER_WITHIN_MS, resolve)
+      this.#answered = () => {
+        cancel()
+        resolve()
+      }
+      this.#shell.stdin?.write('\n')
+    })
+  }
+}
