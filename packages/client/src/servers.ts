@@ -53,6 +53,7 @@ function parseServer(text: string): Server {
     throw invalidArgument(
       'The URL of a registry server must not contain credentials; use a token.',
       {
+        field: 'servers',
         server: url.host,
       },
     )
