@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { RegistryError } from '@rollcall/protocol'
 import type { Lifetime } from './lifetime.ts'
 import type { ServerModule } from './server-module.ts'
 import type { OwnProcess } from './supervisor/own-process.ts'
@@ -48,6 +49,8 @@ export interface CommandContext extends Context {
   readonly program: readonly string[]
   /** Prints a sentence on stderr about an option that has no effect; as JSON with `--json`. */
   readonly warn: (sentence: string) => void
+  /** Returns the message of an error, with the option instead of the field that it has set. */
+  readonly messageOf: (error: RegistryError) => string
   /** Sets the exit code of a command that neither succeeds nor throws. */
   readonly exitWith: (code: number) => void
 }

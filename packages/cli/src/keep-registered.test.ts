@@ -40,7 +40,8 @@ async function setUp(limits = {}) {
     const [out, err, clock] = [[] as string[], [] as string[], new FakeClock()]
     const io = { out: (line: string) => out.push(line), err: (line: string) => err.push(line) }
     const log = lineLog(io, { json: false })
-    const around = { client, clock, host, io, log, json: false, random: () => random }
+    const messageOf = ({ message }: Error) => message
+    const around = { client, clock, host, io, log, messageOf, json: false, random: () => random }
     const wanted = { service: 'web', id, port, body: { addresses: address ? [address] : [] } }
     const parsed = port === undefined ? undefined : parseCheck(check, port)
     const run = isPlain

@@ -19,7 +19,7 @@ import {
 import type { Instance, RegistryError } from '@rollcall/protocol'
 import { LinkedSignal, together, untilAborted, type Clock, type Random } from '@rollcall/runtime'
 import type { Connection } from './client-options.ts'
-import type { Io } from './context.ts'
+import type { CommandContext, Io } from './context.ts'
 import { formatDuration } from './durations.ts'
 import { HealthCheck, type Check } from './health-check.ts'
 import { followProgram } from './listed-program.ts'
@@ -35,6 +35,7 @@ export interface Wanted {
 
 export interface Surroundings extends Pick<Connection, 'client' | 'log' | 'json'> {
   readonly io: Pick<Io, 'out' | 'err'>
+  readonly messageOf: CommandContext['messageOf']
   readonly host: Host
   readonly clock: Clock
   readonly random: Random
@@ -85,7 +86,7 @@ export async function prepareProgram(
     // Copies of a program without an address differ in nothing else.
     spareId: `${host.hostname}:pid-${process.pid}`,
     onLost: (error) => {
-      io.err(`${service} is not registered: ${error.message}${outlookOf(error)}`)
+      io.err(`${service} is not registered: ${around.messageOf(error)}${outlookOf(error)}`)
     },
   })
   const address = await port?.find()

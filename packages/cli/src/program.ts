@@ -4,12 +4,13 @@
  * @module
  */
 
+import type { RegistryError } from '@rollcall/protocol'
 import { wantsJson } from './client-options.ts'
 import { buildProgram } from './command-tree.ts'
 import { mayNameServer } from './commands/server.ts'
 import type { Context } from './context.ts'
 import { EXIT, errorText, exitCodeOf } from './errors.ts'
-import { explained } from './options/explained-error.ts'
+import { explained, withOptionName } from './options/explained-error.ts'
 import { locate, withGlobalsMoved } from './options/global-options.ts'
 import { jsonLine } from './output.ts'
 import { serverArguments } from './raftd.ts'
@@ -31,7 +32,8 @@ export async function runProgram(words: readonly string[], context: Context): Pr
     const [first = DEFAULT_COMMAND, ...rest] = words
     const argv = first === 'raftd' ? serverArguments(rest, warn) : [first, ...rest]
     const server = mayNameServer(argv) ? await context.loadServer() : undefined
-    const ofCommands = { ...context, exitWith, warn, program: words.slice(dashesAt + 1) }
+    const messageOf = (error: RegistryError): string => withOptionName(error, line.command).message
+    const ofCommands = { ...context, exitWith, warn, messageOf, program: words.slice(dashesAt + 1) }
     const program = buildProgram(ofCommands, server)
     const line = locate(program, argv)
     await program.parseAsync(withGlobalsMoved(line), { from: 'user' }).catch((error: unknown) => {

@@ -40,8 +40,6 @@ interface Flags extends ClientFlags {
 const HELP = `
 With COMMAND, it starts a program in any language, registers it when it answers, and cancels the
 registration when it ends or before it receives a signal to stop. The exit code is that of the program.
-
-  rollcall register orders --port 8080 --check http:/health -- node app.js
 ${STOP_HELP}`
 
 export function addRegister(program: Command, context: CommandContext): void {
@@ -101,7 +99,7 @@ async function register(
   flags: Flags,
   context: CommandContext,
 ): Promise<void> {
-  const { program, io, hostname } = context
+  const { program, io, hostname, messageOf } = context
   const { port, check: text = port === undefined ? undefined : 'tcp' } = flags
   const check = text === undefined ? undefined : parseCheck(text, port)
   const wanted = { ...at, body: bodyOf(flags), port }
@@ -111,7 +109,7 @@ async function register(
   const { thisHost } = await import('@rollcall/client/listing')
   const [server] = registrySettings(flags, context.env).servers
   const host = { ...(await thisHost(server)), hostname }
-  const around = { ...connection, io, host, clock: systemClock, random: systemRandom }
+  const around = { ...connection, io, messageOf, host, clock: systemClock, random: systemRandom }
   if (program.length > 0) {
     const keepListed = await prepareProgram({ ...wanted, check }, around)
     const options = { log: connection.log, graceMs: flags.grace }

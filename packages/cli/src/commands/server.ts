@@ -15,7 +15,7 @@ import { afterGlobals } from '../options/global-options.ts'
 import type { ServerFlags, ServerModule, ServerOption } from '../server-module.ts'
 
 /** The variables that a node inherits from the command that runs it, such as `rollcall leader`. */
-const OF_WRAPPERS = /^ROLLCALL_(PARENT_PIPE|LEASE|(LOCK|LEADER)_TOKEN|SHARD(_PAYLOAD|_TOKEN)?)$/
+const OF_WRAPPERS = /^ROLLCALL_(PARENT_PIPE|LEASE|(LOCK|LEADER)_TOKEN|SHARD(_\w+)?)$/
 const LOADED = 'the server is loaded for every command line that names these commands'
 
 /** Returns whether the command line may name one of these commands, which need the server. */

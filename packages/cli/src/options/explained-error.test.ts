@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { openRegistry } from '../testing/registry.ts'
 
 const REGISTER = 'register a b --address http://127.0.0.1:1'
@@ -26,6 +26,18 @@ test.each([
   const { code, err } = await registry.run(line.split(' '))
   expect(err).toEqual([expect.stringMatching(sentence)])
   expect(code).not.toBe(0)
+})
+
+test('register names the option also while it runs a program', async () => {
+  await using registry = await openRegistry()
+  const running = registry.begin(`${REGISTER} --tag ${'x'.repeat(200)} -- sleep 60`.split(' '))
+
+  const message = await vi
+    .waitUntil(() => running.err[0], 20_000)
+    .finally(() => running.signal('SIGTERM'))
+  await running.code
+
+  expect(message).toMatch(/^a is not registered: --tag needs 200/)
 })
 
 test('names a variable, and keeps the details for programs', async () => {

@@ -29,10 +29,12 @@ const FIELD_OF: Readonly<Record<string, string>> = {
 
 export function explained(error: unknown, line: Located): unknown {
   if (error instanceof CommanderError) return withHint(error, line)
-  if (!isRegistryError(error)) return error
+  return isRegistryError(error) ? withOptionName(error, line.command) : error
+}
+
+export function withOptionName(error: RegistryError, command: Command): RegistryError {
   const { code, details } = error
-  const sentenceOf = code === 'limit_exceeded' ? limitSentence : fieldSentence
-  const sentence = sentenceOf(error, line.command)
+  const sentence = (code === 'limit_exceeded' ? limitSentence : fieldSentence)(error, command)
   return sentence === undefined
     ? error
     : new RegistryError(code, sentence, { details, cause: error })
