@@ -118,7 +118,7 @@ test('the exit code distinguishes success, failure, wrong usage and not found', 
   await ends(0, /^$/, '--version')
   await ends(2, /shopp/, 'shopp')
   await ends(2, /--ttl must be a duration/, 'register', 'shop', 'a', '--ttl', 'long')
-  await ends(2, /ttlMs/, 'register', 'shop', 'a', '--ttl', '1s')
+  await ends(2, /^--ttl must be from 9s /, 'register', 'shop', 'a', '--ttl', '1s')
   await ends(3, /"shop"/, 'instances', 'shop')
   await ends(3, /"nobody"/, 'cancel', 'shop', 'nobody')
   const unused = `http://127.0.0.1:${await freePort()}`
