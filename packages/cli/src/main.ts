@@ -28,7 +28,7 @@ if (argv[0] === END_ORPHANS) {
   process.exit()
 }
 
-const { outputGone, ignoreOutputErrors, ...io } = standardIo({
+const { outputGone, writeInBackground, ...io } = standardIo({
   stdout: process.stdout,
   stderr: process.stderr,
   fail: ({ message }) => {
@@ -44,7 +44,7 @@ process.exitCode = await runProgram(argv, {
   version: ownVersion(),
   loadServer,
   readInput: (maxBytes) => readAll(process.stdin, maxBytes),
-  own: { signals: process, hasTerminal, ignoreOutputErrors, entry: process.argv[1] ?? '' },
+  own: { signals: process, hasTerminal, writeInBackground, entry: process.argv[1] ?? '' },
   openLifetime: () =>
     openLifetime({
       process,

@@ -1,10 +1,14 @@
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
+import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { standardIo } from './standard-io.ts'
 
 function setUp() {
-  const stdout = new PassThrough()
-  const stderr = new PassThrough()
+  const stdout = Object.assign(new PassThrough(), { fd: -1 })
+  const stderr = Object.assign(new PassThrough(), { fd: -1 })
   const failures: Error[] = []
   const fail = (error: Error) => failures.push(error)
   const textOf = (stream: PassThrough) => (stream.read() as Buffer | null)?.toString() ?? ''
@@ -56,11 +60,20 @@ test('continues when the reader of stderr is gone', () => {
   expect(textOf(stdout)).toBe('a\n')
 })
 
-test('a full disk ends no process that supervises a program', () => {
+test('in the background, keeps the order of lines, and a full disk ends nothing', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'rollcall-io-'))
+  const file = join(folder, 'log')
   const { stdout, stderr, io, failures } = setUp()
-  io.ignoreOutputErrors()
-  for (const stream of [stdout, stderr]) stream.emit('error', new Error('no space left'))
-  expect(failures).toEqual([])
+  stdout.fd = openSync('/dev/full', 'w')
+  stderr.fd = openSync(file, 'w')
+  io.writeInBackground()
+  io.err('a')
+  io.out('lost')
+  io.err('b')
+  await until('both are written', () => readFileSync(file, 'utf8') === 'a\nb\n' || undefined)
+  expect([failures, stdout.read(), stderr.read()]).toEqual([[], null, null])
+  for (const { fd } of [stdout, stderr]) closeSync(fd)
+  rmSync(folder, { recursive: true })
 })
 
 test('exits if the output cannot be written', () => {

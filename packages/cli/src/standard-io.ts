@@ -5,20 +5,27 @@
  */
 
 import { once } from 'node:events'
+import { write } from 'node:fs'
 import type { Writable } from 'node:stream'
 import type { Io } from './context.ts'
 import { plainText } from './output.ts'
 
+const WAITING_LINES_MAX = 1_000
+
 export interface StandardIo extends Io {
   /** Aborts when the reader of stdout is gone (`rollcall watch … | head`). */
   readonly outputGone: AbortSignal
-  /** From now on, output that cannot be written is dropped. */
-  readonly ignoreOutputErrors: () => void
+  /** From now on, lines are written by another thread, and dropped if they cannot be written. */
+  readonly writeInBackground: () => void
 }
 
 export interface StandardStreams {
-  readonly stdout: Writable & { readonly isTTY?: boolean; readonly columns?: number }
-  readonly stderr: Writable
+  readonly stdout: Writable & {
+    readonly fd: number
+    readonly isTTY?: boolean
+    readonly columns?: number
+  }
+  readonly stderr: Writable & { readonly fd: number }
   /** Exits because the output cannot be written, for example on a full disk. */
   readonly fail: (error: Error) => void
 }
@@ -27,16 +34,17 @@ export interface StandardStreams {
 export function standardIo({ stdout, stderr, fail }: StandardStreams): StandardIo {
   const isTerminal = stdout.isTTY === true
   const outputGone = new AbortController()
-  let ignoresErrors = false
+  let background: BackgroundLines | undefined
   stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EPIPE' || ignoresErrors) outputGone.abort()
+    if (error.code === 'EPIPE') outputGone.abort()
     else fail(error)
   })
   // A closed terminal or a full disk must not keep a command from stopping in order.
   stderr.on('error', () => {})
   return {
     out(line) {
-      if (!outputGone.signal.aborted) stdout.write(`${plainText(line)}\n`)
+      if (background) background.add(stdout.fd, line)
+      else if (!outputGone.signal.aborted) stdout.write(`${plainText(line)}\n`)
     },
     async bytes(bytes) {
       const { signal } = outputGone
@@ -50,11 +58,31 @@ export function standardIo({ stdout, stderr, fail }: StandardStreams): StandardI
     // A terminal that does not know its size reports 0.
     columns: isTerminal && stdout.columns !== 0 ? stdout.columns : undefined,
     err(line) {
-      stderr.write(`${plainText(line)}\n`)
+      if (background) background.add(stderr.fd, line)
+      else stderr.write(`${plainText(line)}\n`)
     },
     outputGone: outputGone.signal,
-    ignoreOutputErrors() {
-      ignoresErrors = true
+    writeInBackground() {
+      background ??= new BackgroundLines()
     },
+  }
+}
+
+/** A write of the main thread would block all timers while the reader of a pipe does not read. */
+class BackgroundLines {
+  readonly #waiting: { readonly fd: number; readonly text: string }[] = []
+
+  add(fd: number, line: string): void {
+    if (this.#waiting.length === WAITING_LINES_MAX) return
+    if (this.#waiting.push({ fd, text: `${plainText(line)}\n` }) === 1) this.#writeNext()
+  }
+
+  #writeNext(): void {
+    const [next] = this.#waiting
+    if (!next) return
+    write(next.fd, next.text, () => {
+      this.#waiting.shift()
+      this.#writeNext()
+    })
   }
 }

@@ -7,13 +7,11 @@
 import { systemClock, type Logger } from '@rollcall/runtime'
 import { formatDuration } from '../durations.ts'
 import type { ProcessRow } from './process-table.ts'
-import type { Delivery, ProcessTree } from './process-tree.ts'
+import { TERMINATE, type Delivery, type ProcessTree } from './process-tree.ts'
 
 /** The end of the margin is left for a late timer and for SIGKILL. */
 const KILL_TAKES_MS = 500
 const NAMES_SHOWN = 5
-
-export const TERMINATE: Delivery = { name: 'SIGTERM', isShared: false }
 
 /** The lock, lead, shard or lease under which a command runs. */
 export interface Held {

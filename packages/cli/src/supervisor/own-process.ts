@@ -11,8 +11,8 @@ export interface OwnProcess {
   /** Emits the signals. */
   readonly signals: EventEmitter
   readonly hasTerminal: () => boolean
-  /** Keeps a full disk from ending this process, and with it its commands. */
-  readonly ignoreOutputErrors: () => void
+  /** Keeps a full pipe from blocking this process, and a full disk from ending it. */
+  readonly writeInBackground: () => void
   /** The file of the `rollcall` command. */
   readonly entry: string
 }

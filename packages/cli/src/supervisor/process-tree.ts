@@ -46,6 +46,8 @@ export interface Delivery {
   readonly isShared: boolean
 }
 
+export const TERMINATE: Delivery = { name: 'SIGTERM', isShared: false }
+
 /** Returns the exit code that a shell reports for a command that this signal ended. */
 export function exitCodeOfSignal(name: NodeJS.Signals): number {
   return BY_SIGNAL + constants.signals[name]
@@ -140,10 +142,14 @@ export class ProcessTree {
 
   #deliver({ name, isShared }: Delivery): void {
     const members = this.#members
-    const bit = 1 << (constants.signals[name] - 1)
-    for (const { key, ignored } of members) {
-      if (name === 'SIGTERM' || (ignored & bit) === 0) this.#told.add(key)
+    const bit = name === 'SIGTERM' ? 0 : 1 << (constants.signals[name] - 1)
+    const listening = members.filter(({ ignored }) => (ignored & bit) === 0)
+    if (members.some((row) => row.pid === this.#root && !listening.includes(row))) {
+      // For example, bash ignores SIGQUIT.
+      this.#deliver(TERMINATE)
+      return
     }
+    for (const { key } of listening) this.#told.add(key)
     if (!isShared) this.#send(name, members)
     else if (!this.#options.isDetached) {
       // A terminal reaches only its foreground group, which `timeout` and others leave.

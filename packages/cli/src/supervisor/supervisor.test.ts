@@ -36,7 +36,7 @@ function setUp(options: Partial<SupervisorOptions> = {}) {
   const own = {
     signals,
     hasTerminal: () => false,
-    ignoreOutputErrors: () => {},
+    writeInBackground: () => {},
     entry: '/dev/null',
   }
   const supervisor = new Supervisor({ env, own }, { log: { ...silentLog, warn }, ...options })
@@ -142,6 +142,14 @@ test('a program that ignores SIGINT, as those in the background do, receives SIG
   s.signal('SIGINT')
   expect(await exit).toMatchObject({ code: 130 })
   expect(s.said()).toEqual(['TERM', 'clean'])
+})
+
+test('a command that ignores the signal receives SIGTERM instead', async () => {
+  using s = setUp()
+  const exit = s.run('trap "" QUIT; sh "$PROGRAM"; true')
+  await s.untilStarted()
+  s.signal('SIGQUIT')
+  expect([(await exit).code, s.said()]).toEqual([143, ['TERM', 'clean']])
 })
 
 test.each(['HUP', 'USR1', 'USR2'])(

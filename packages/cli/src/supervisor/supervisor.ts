@@ -10,10 +10,16 @@ import process from 'node:process'
 import type { Readable } from 'node:stream'
 import type { Logger } from '@rollcall/runtime'
 import type { Context, Environment } from '../context.ts'
-import { CommandRun, TERMINATE, type Held } from './command-run.ts'
+import { CommandRun, type Held } from './command-run.ts'
 import { Guard } from './guard.ts'
 import { ProcessTable } from './process-table.ts'
-import { ProcessTree, exitCodeOfSignal, type Delivery, type Exit } from './process-tree.ts'
+import {
+  ProcessTree,
+  TERMINATE,
+  exitCodeOfSignal,
+  type Delivery,
+  type Exit,
+} from './process-tree.ts'
 import { Witness } from './witness.ts'
 
 const DEFAULT_GRACE_MS = 30_000
@@ -65,8 +71,8 @@ export class Supervisor implements Disposable {
 
   /** Until disposed, signals no longer end this process. */
   constructor(context: Pick<Context, 'env' | 'own'>, options: SupervisorOptions) {
-    const { signals, hasTerminal, ignoreOutputErrors, entry } = context.own
-    ignoreOutputErrors()
+    const { signals, hasTerminal, writeInBackground, entry } = context.own
+    writeInBackground()
     this.#context = context
     this.#options = options
     for (const name of [...STOPS, ...OTHERS]) signals.on(name, this.#onSignal)

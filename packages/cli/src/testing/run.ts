@@ -76,7 +76,7 @@ export function begin(argv: readonly string[], options: RunOptions = {}): Run {
       }
     },
     readInput: (maxBytes) => readAll(Readable.from([Buffer.from(options.input ?? '')]), maxBytes),
-    own: { signals, hasTerminal: () => false, ignoreOutputErrors: () => {}, entry: '/dev/null' },
+    own: { signals, hasTerminal: () => false, writeInBackground: () => {}, entry: '/dev/null' },
     loadServer: () =>
       options.server ? Promise.resolve(options.server) : Promise.reject(new Error('not for this')),
   }
