@@ -159,7 +159,7 @@ export class LeaseKeeper implements Actor {
       if (sentAtMs >= this.#lostAtMs) return this.#lose(UNCONFIRMED)
       try {
         const { ttlMs } = await this.#options.client.leases.keepAlive(this.id, {
-          timeoutMs: this.#usableMs() / 4,
+          timeoutMs: Math.ceil(this.#usableMs() / 4),
           signal,
         })
         this.#confirm(ttlMs, sentAtMs)

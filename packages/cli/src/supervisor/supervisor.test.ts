@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import process from 'node:process'
-import { silentLog, type LogFields } from '@rollcall/runtime'
+import { silentLog, systemClock, type LogFields } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { ProcessTable, sendSignal } from './process-table.ts'
@@ -186,6 +186,17 @@ test('starts nothing after it was told to stop', async () => {
   s.signal('SIGTERM')
   expect(await s.run('echo started >> "$LOG"')).toEqual({ code: 143 })
   expect(s.said()).toEqual([])
+})
+
+test('lets timers run between starts, and starts no command that has lost its shard', async () => {
+  using s = setUp()
+  const { stop, ...options } = held(60_000)
+  const starts = ['a', 'b', 'c'].map((name) =>
+    s.run(`echo ${name} >> "$LOG"`, name === 'c' ? options : {}),
+  )
+  systemClock.after(0, () => stop.abort())
+  await Promise.all(starts)
+  expect(s.said().toSorted()).toEqual(['a', 'b'])
 })
 
 test('a command inherits the token, but no secret of the nodes', async () => {

@@ -8,7 +8,7 @@
 import { randomBytes } from 'node:crypto'
 import process from 'node:process'
 import type { Readable } from 'node:stream'
-import type { Logger } from '@rollcall/runtime'
+import { systemClock, type Logger } from '@rollcall/runtime'
 import type { Context, Environment } from '../context.ts'
 import { CommandRun, type Held } from './command-run.ts'
 import { Guard } from './guard.ts'
@@ -68,6 +68,7 @@ export class Supervisor implements Disposable {
   #passed: Delivery | undefined
   /** Signals are handled one after the other. */
   #handling = Promise.resolve()
+  #starting = Promise.resolve()
 
   /** Until disposed, signals no longer end this process. */
   constructor(context: Pick<Context, 'env' | 'own'>, options: SupervisorOptions) {
@@ -97,11 +98,14 @@ export class Supervisor implements Disposable {
    * signal, resolves only when all its processes have ended.
    */
   async run(words: readonly string[], options: CommandOptions = {}): Promise<Exit> {
-    if (this.#told) return { code: exitCodeOfSignal(this.#told) }
+    const { held } = options
+    if (this.#runs.size > 0) await this.#ownTurn()
+    if (this.#told || held?.signal?.aborted)
+      return { code: exitCodeOfSignal(this.#told ?? 'SIGTERM') }
     const { log, graceMs = DEFAULT_GRACE_MS } = this.#options
     const mark = randomBytes(6).toString('hex')
     const tree = this.#start(words, mark, options)
-    using run = new CommandRun(tree, { held: options.held, graceMs, log })
+    using run = new CommandRun(tree, { held, graceMs, log })
     this.#runs.add(run)
     const exit = await tree.exited
     options.onExit?.()
@@ -121,6 +125,13 @@ export class Supervisor implements Disposable {
     for (const name of [...STOPS, ...OTHERS]) this.#context.own.signals.off(name, this.#onSignal)
     this.#guard[Symbol.dispose]()
     this.#witness[Symbol.dispose]()
+  }
+
+  /** Starting a process blocks this one. Hundreds in one turn would delay the renewal of the lease. */
+  #ownTurn(): Promise<void> {
+    const turn = () => new Promise<void>((resolve) => systemClock.after(0, resolve))
+    this.#starting = this.#starting.then(turn)
+    return this.#starting
   }
 
   #start(words: readonly string[], mark: string, options: CommandOptions): ProcessTree {
