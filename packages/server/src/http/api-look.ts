@@ -7,6 +7,7 @@
 const MANUAL = [
   ['HTTP reference', 'reference/http'],
   ['Errors', 'reference/errors'],
+  ['Services', 'services'],
   ['SDK', 'sdk'],
   ['Keys and leases', 'keys'],
   ['Namespaces', 'namespaces'],
