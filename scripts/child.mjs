@@ -9,6 +9,8 @@
  * Children must also end when the script is killed. So the stdin of each child is a pipe that only
  * the script holds open, and a child with `ROLLCALL_PARENT_PIPE` ends when the pipe closes.
  *
+ * Windows has neither groups nor SIGTERM. There, a script stops a child by closing that pipe.
+ *
  * @module
  */
 import { spawn } from 'node:child_process'
@@ -19,6 +21,7 @@ import { ROOT } from './run-step.mjs'
 // How long to wait for the last output of a dead child, whose pipes a grandchild may hold open.
 const OUTPUT_WAIT_MS = 500
 const PARENT_CHECK_EVERY_MS = 500
+const HAS_GROUPS = process.platform !== 'win32'
 
 /**
  * @typedef {object} ChildEnd
@@ -54,7 +57,7 @@ export class Child {
     const started = spawn(process.execPath, args, {
       cwd: ROOT,
       env,
-      detached: true,
+      detached: HAS_GROUPS,
       stdio: [stdin, stdout, 'inherit'],
     })
     if (started.pid === undefined) throw new Error(`Could not start node ${args.join(' ')}.`)
@@ -75,7 +78,8 @@ export class Child {
    * @returns {Promise<ChildEnd & { forced: boolean }>}
    */
   async stop({ graceMs, to }) {
-    if (this.#isRunning()) signal(to === 'group' ? -this.#pid : this.#pid, 'SIGTERM')
+    if (!HAS_GROUPS) this.#process.stdin?.destroy()
+    else if (this.#isRunning()) signal(to === 'group' ? -this.#pid : this.#pid, 'SIGTERM')
     const waiting = new AbortController()
     const late = sleep(graceMs, 'late', { signal: waiting.signal })
     const first = await Promise.race([this.ended, late])
@@ -86,7 +90,8 @@ export class Child {
 
   /** Kills all remaining processes of the group. */
   killGroup() {
-    signal(-this.#pid, 'SIGKILL')
+    if (HAS_GROUPS) signal(-this.#pid, 'SIGKILL')
+    else this.#process.kill()
   }
 
   #isRunning() {

@@ -54,6 +54,8 @@ function partialOf(path: string): string {
 
 /** Makes the rename survive a power failure. */
 async function syncFolder(path: string): Promise<void> {
+  // Windows cannot flush a folder.
+  if (process.platform === 'win32') return
   const folder = await open(path, 'r')
   try {
     await folder.sync()

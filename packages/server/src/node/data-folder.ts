@@ -9,6 +9,9 @@
  *
  * A killed server leaves both behind, and the next server takes them over.
  *
+ * Other systems than Linux do not report the start time, so that any process with a reused id would
+ * count as the holder. There, an open file is the lock (`exclusive-file.ts`).
+ *
  * @module
  */
 
@@ -18,9 +21,11 @@ import { join, resolve } from 'node:path'
 import { RegistryError } from '@rollcall/protocol/errors'
 import { isSystemError, type Logger } from '@rollcall/runtime'
 import { claimName, unless } from './claim-name.ts'
+import { HAS_EXCLUSIVE_FILES, openExclusively } from './exclusive-file.ts'
 import { FolderSocket } from './folder-socket.ts'
 
 const LOCK = 'lock'
+const OPEN_LOCK = 'lock.open'
 /** The disk is full, or the quota of the user. */
 const FULL_CODES = ['ENOSPC', 'EDQUOT']
 
@@ -30,19 +35,22 @@ interface Holder {
   readonly startedAt: string | null
 }
 
+/** A lock that the system releases when the process ends. */
+type SystemLock = Pick<FolderSocket, 'close'>
+
 /** A folder that only this process uses until it is closed. */
 export class DataFolder implements AsyncDisposable {
   readonly path: string
   readonly #lock: string
-  /** Undefined if there was no space for a lock file. */
+  /** Undefined without a lock file, for example if there was no space for it. */
   readonly #text: string | undefined
-  #socket: FolderSocket | undefined
+  #systemLock: SystemLock | undefined
 
-  private constructor(path: string, text: string | undefined, socket: FolderSocket | undefined) {
+  private constructor(path: string, text: string | undefined, systemLock: SystemLock | undefined) {
     this.path = path
     this.#lock = join(path, LOCK)
     this.#text = text
-    this.#socket = socket
+    this.#systemLock = systemLock
   }
 
   /**
@@ -53,6 +61,7 @@ export class DataFolder implements AsyncDisposable {
     const folder = resolve(path)
     try {
       await mkdir(folder, { recursive: true, mode: 0o700 })
+      if (HAS_EXCLUSIVE_FILES) return new DataFolder(folder, undefined, await claimFile(folder))
       const socket = await claimSocket(folder, log)
       try {
         // On a full disk, the socket suffices: no other server can write a lock file either.
@@ -71,15 +80,21 @@ export class DataFolder implements AsyncDisposable {
 
   /** Releases the folder, but keeps a lock file that another server has taken over. Idempotent. */
   async close(): Promise<void> {
-    const socket = this.#socket
-    this.#socket = undefined
+    const systemLock = this.#systemLock
+    this.#systemLock = undefined
     if ((await textOf(this.#lock)) === this.#text) await rm(this.#lock, { force: true })
-    await socket?.close()
+    await systemLock?.close()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
   }
+}
+
+async function claimFile(folder: string): Promise<SystemLock> {
+  const file = await openExclusively(join(folder, OPEN_LOCK))
+  if (!file) throw await inUse(folder)
+  return file
 }
 
 /** Returns undefined if the system has no suitable sockets. */
@@ -119,8 +134,9 @@ async function lock(folder: string): Promise<string> {
 
 async function inUse(folder: string): Promise<RegistryError> {
   const pid = (await runningHolder(join(folder, LOCK)))?.pid
-  const where = pid === undefined ? 'perhaps in another container' : `process ${pid}`
-  const message = `Another server (${where}) uses the data folder "${folder}"; stop it, or choose another folder with --data.`
+  const unknown = HAS_EXCLUSIVE_FILES ? '' : ' (perhaps in another container)'
+  const where = pid === undefined ? unknown : ` (process ${pid})`
+  const message = `Another server${where} uses the data folder "${folder}"; stop it, or choose another folder with --data.`
   const details = { folder, ...(pid !== undefined && { pid }) }
   return new RegistryError('unavailable', message, { details })
 }

@@ -38,6 +38,9 @@ export function decodeOwner(bytes: Buffer): Owner | undefined {
 
 /** Whether the process that wrote the record still runs. */
 export function isAlive(owner: Owner): boolean {
+  // Other systems cannot tell the owner from a later process with its id. After a crash, that process
+  // would keep the node from starting, so only the node's lock of the data folder counts there.
+  if (process.platform !== 'linux') return false
   if (owner.bootId !== thisProcess().bootId || !isTaken(owner.pid)) return false
   const seen = look(owner.pid)
   // If the system hides processes of other users, assume that an existing one is the owner.

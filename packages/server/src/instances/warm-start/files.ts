@@ -52,6 +52,8 @@ export async function removeOthers(files: WarmStartFiles, clock: number): Promis
 
 /** Makes a rename in a folder survive a power failure. */
 export async function syncFolder({ disk, folder }: WarmStartFiles): Promise<void> {
+  // Windows cannot flush a folder.
+  if (process.platform === 'win32') return
   const handle = await disk.open(folder, 'r')
   try {
     await handle.sync()

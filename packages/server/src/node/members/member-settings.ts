@@ -43,6 +43,11 @@ export async function memberSettings(
   const { config, folder, certificate: tls, clock, log } = options
   const { id: name, raft, etcdBin: configured } = config
   if (raft === undefined) return undefined
+  if (process.platform === 'win32') {
+    const message =
+      'A node on Windows cannot run a member of the catalog; omit --raft, or use Linux, for example in WSL.'
+    throw invalidArgument(message, { field: 'raft' })
+  }
   const member = join(folder, MEMBER_FOLDER)
   const warnings = withoutRepeats(log, clock)
   const program: OwnMemberOptions['program'] = async () => {
