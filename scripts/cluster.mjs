@@ -10,8 +10,6 @@ import { StepFailure } from './run-step.mjs'
 import { fetchProgram, setUp } from './setup.mjs'
 
 const COMMAND = 'packages/cli/bin/rollcall.js'
-/** The Node options in the first lines of the command. */
-const NODE_ARGS = ['--no-memory-reducer', '--no-parallel-scavenge']
 const STOP_WITHIN_MS = 15_000
 const ALL = '127.0.0.1:8001,127.0.0.1:8002,127.0.0.1:8003'
 
@@ -28,7 +26,7 @@ async function runCluster() {
   const nodes = [1, 2, 3].map(
     (number) =>
       new Child({
-        args: [...NODE_ARGS, COMMAND, 'server', ...optionsOf(number)],
+        args: [COMMAND, 'server', ...optionsOf(number)],
         env: { ...process.env, ROLLCALL_PARENT_PIPE: '1' },
         stdin: 'pipe',
         stdout: 'inherit',

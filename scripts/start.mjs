@@ -11,8 +11,6 @@ import { StepFailure } from './run-step.mjs'
 import { setUp } from './setup.mjs'
 
 const COMMAND = 'packages/cli/bin/rollcall.js'
-/** The Node options in the first lines of the command. */
-const NODE_ARGS = ['--no-memory-reducer', '--no-parallel-scavenge']
 const STOP_WITHIN_MS = 15_000
 
 process.exitCode = await start()
@@ -25,7 +23,7 @@ async function start() {
     throw error
   }
   const registry = new Child({
-    args: [...NODE_ARGS, COMMAND, 'start', ...process.argv.slice(2)],
+    args: [COMMAND, 'start', ...process.argv.slice(2)],
     env: { ...process.env, ROLLCALL_PARENT_PIPE: '1' },
     stdin: 'pipe',
     stdout: 'inherit',

@@ -1,8 +1,7 @@
-#!/bin/sh
-':' //; exec node --no-memory-reducer --no-parallel-scavenge "$0" "$@"
-// The command `raftd`, for those who start nodes as the original does. `rollcall.js` explains the
-// line above.
-import process from 'node:process'
+#!/usr/bin/env node
+// The command `raftd`, for those who start nodes as the original does.
+import { fileURLToPath } from 'node:url'
 
-process.argv.splice(2, 0, 'raftd')
+// `rollcall.js` may start the process again with these arguments.
+process.argv.splice(1, 1, fileURLToPath(new URL('rollcall.js', import.meta.url)), 'raftd')
 await import('./rollcall.js')
