@@ -22,23 +22,33 @@ const FONT = 'node_modules/@fontsource-variable/inter/'
 export async function bundleDashboard(outDir, manual) {
   // The test runner sets another value, with which React would include its checks for development.
   process.env['NODE_ENV'] = 'production'
-  const built = await build({
+  const files = [FONT]
+  /** @type {import('vite').Plugin} */
+  const listFiles = {
+    name: 'list-files',
+    renderChunk(_code, { moduleIds }) {
+      files.push(...moduleIds.map((id) => relative(ROOT, id)))
+    },
+  }
+  await build({
     configFile: false,
     root: join(ROOT, 'packages/dashboard'),
     base: './',
     logLevel: 'warn',
+    plugins: [listFiles],
+    worker: { plugins: () => [listFiles] },
     resolve: { conditions: ['rollcall-source', ...defaultClientConditions] },
     // The content security policy allows no inlined files.
-    build: { outDir, emptyOutDir: true, assetsInlineLimit: 0, reportCompressedSize: false },
+    build: {
+      outDir,
+      emptyOutDir: true,
+      assetsInlineLimit: 0,
+      reportCompressedSize: false,
+      modulePreload: { polyfill: false },
+    },
   })
   for (const file of manual) writePage(file, outDir, manual)
-  const chunks = 'output' in built ? built.output : []
-  return [
-    FONT,
-    ...chunks
-      .flatMap((chunk) => ('moduleIds' in chunk ? chunk.moduleIds : []))
-      .map((id) => relative(ROOT, id)),
-  ]
+  return files
 }
 
 /**
@@ -53,7 +63,7 @@ function writePage(file, outDir, manual) {
     cpSync(join(ROOT, file), target)
     return
   }
-  const ui = relative(dirname(target), outDir)
+  const ui = relative(dirname(target), outDir).replaceAll('\\', '/')
   const style = readdirSync(join(outDir, 'assets')).find((name) => name.endsWith('.css'))
   const text = readFileSync(join(ROOT, file), 'utf8')
   const html = render(text, (path) => manual.includes(join(dirname(file), path)))

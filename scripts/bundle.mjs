@@ -7,17 +7,11 @@
  *
  * @module
  */
-import {
-  cpSync,
-  existsSync,
-  readFileSync,
-  readdirSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
-import { join } from 'node:path'
+import { cpSync, existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { SEPARATOR, licensesOf } from './licenses.mjs'
 import { ROOT } from './run-step.mjs'
+import { SWAGGER_FILES, SWAGGER_LICENSES, swaggerLicenses } from './swagger-licenses.mjs'
 
 const OUT = join(ROOT, 'dist')
 /** The modules of the SDK, by their name in `dist/`. */
@@ -34,6 +28,23 @@ const require = createRequireOfBundle(import.meta.url)
 const __filename = pathOfBundle(import.meta.url)
 const __dirname = dirnameOfBundle(__filename)
 `.trim()
+
+/** Node.js 20 adds these symbols to its own realm only, and Jest runs tests in another one. */
+const DISPOSE_SYMBOLS = `
+Symbol.dispose ??= Symbol.for('nodejs.dispose');
+Symbol.asyncDispose ??= Symbol.for('nodejs.asyncDispose');
+`.trim()
+
+/**
+ * For loaders that cannot require an ES module, such as Jest.
+ *
+ * @satisfies {import('esbuild').BuildOptions}
+ */
+const AS_COMMONJS = {
+  format: 'cjs',
+  outExtension: { '.js': '.cjs' },
+  banner: { js: `'use strict';\n${DISPOSE_SYMBOLS}` },
+}
 
 if (!isUpToDate()) await bundle()
 
@@ -59,29 +70,35 @@ async function bundle() {
     external: ['lmdb'],
     banner: { js: COMMONJS_NAMES },
   }
+  /** @satisfies {import('esbuild').BuildOptions} */
+  const browser = {
+    ...options,
+    entryPoints: { browser: `packages/client/src/${SDKS.browser}.ts` },
+    platform: 'browser',
+    target: 'es2022',
+    minify: true,
+  }
+  // Alone, because it would otherwise load everything that the command shares with the server.
+  const sdk = {
+    ...node,
+    banner: { js: `${COMMONJS_NAMES};\n${DISPOSE_SYMBOLS}` },
+    entryPoints: { index: `packages/client/src/${SDKS.index}.ts` },
+  }
   const builds = await Promise.all([
     build({ ...node, entryPoints: { main: 'packages/cli/src/main.ts' }, splitting: true }),
-    // Alone, because it would otherwise load everything that the command shares with the server.
-    build({ ...node, entryPoints: { index: `packages/client/src/${SDKS.index}.ts` } }),
-    build({
-      ...options,
-      entryPoints: { browser: `packages/client/src/${SDKS.browser}.ts` },
-      platform: 'browser',
-      target: 'es2022',
-      minify: true,
-    }),
+    ...[sdk, browser].flatMap((each) => [build(each), build({ ...each, ...AS_COMMONJS })]),
   ])
   await bundleTypes()
   // The pages of the API description: see `http/api-pages.ts`.
-  cpSync(join(ROOT, 'node_modules/@fastify/swagger-ui/static'), join(OUT, 'static'), {
+  cpSync(join(ROOT, SWAGGER_FILES), join(OUT, 'static'), {
     recursive: true,
     // The same script again, in parts.
-    filter: (path) => !path.endsWith('/swagger-ui.js'),
+    filter: (path) => basename(path) !== 'swagger-ui.js',
   })
   const files = builds.flatMap(({ metafile }) => Object.keys(metafile.inputs))
   const { bundleDashboard } = await import('./bundle-dashboard.mjs')
   files.push(...(await bundleDashboard(join(OUT, 'ui'), manual())))
-  writeFileSync(LICENSES, licensesOf(files))
+  writeFileSync(LICENSES, [...licensesOf(ROOT, files), swaggerLicenses()].join(SEPARATOR))
 }
 
 /** One file without imports for each SDK, so that it works with every setting of `moduleResolution`. */
@@ -102,28 +119,13 @@ async function bundleTypes() {
         throw new Error(message)
       },
     })
-    const banner = '/// <reference lib="esnext.disposable" />'
-    await types.write({ file: join(OUT, `${name}.d.ts`), banner })
+    const banner = ['es2022.error', 'esnext.disposable']
+      .map((lib) => `/// <reference lib="${lib}" />`)
+      .join('\n')
+    for (const end of ['d.ts', 'd.cts'])
+      await types.write({ file: join(OUT, `${name}.${end}`), banner })
   }
   rmSync(protocol)
-}
-
-/** @param {readonly string[]} files The bundled files, relative to the root. */
-function licensesOf(files) {
-  const packages = new Set(
-    files.flatMap((file) => /^node_modules\/.*?((?:@[^/]+\/)?[^/@]+)\//.exec(file)?.[0] ?? []),
-  )
-  const texts = [...packages].sort().map((folder) => {
-    const manifest = readFileSync(join(ROOT, folder, 'package.json'), 'utf8')
-    const { name, version, license } =
-      /** @type {Record<'name' | 'version' | 'license', string>} */ (JSON.parse(manifest))
-    const file = readdirSync(join(ROOT, folder)).find((entry) =>
-      /^(licen[cs]e|copying)/i.test(entry),
-    )
-    const text = file === undefined ? '' : readFileSync(join(ROOT, folder, file), 'utf8')
-    return `${name} ${version} (${license})\n\n${text.trim()}\n`
-  })
-  return texts.join(`\n${'-'.repeat(80)}\n\n`)
 }
 
 /** Whether the bundle is newer than all that it was made from. */
@@ -133,6 +135,8 @@ function isUpToDate() {
     'package-lock.json',
     'scripts/bundle.mjs',
     'scripts/plain-types.mjs',
+    'scripts/licenses.mjs',
+    SWAGGER_LICENSES,
     'scripts/bundle-dashboard.mjs',
     'packages/dashboard/index.html',
     ...manual(),

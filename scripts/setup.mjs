@@ -23,19 +23,27 @@ const PROGRAMS = {
   etcd: ['bookworm/usr/bin/etcd', 'trixie/usr/bin/etcd'],
   chromium: [process.env['CHROMIUM'] ?? 'chromium'],
 }
+export const COMPILER = 'node_modules/typescript-native/bin/tsc'
+/** An npm that runs this script passes its own options on. */
+const UNINHERITED = ['--no-dry-run', '--no-global']
 const NODE_MIN = { major: 20, minor: 19 }
 
 /** Throws `StepFailure` after it has printed the error. */
 export function setUp() {
   checkNode()
   installPackages()
+  build()
+}
+
+/** Throws `StepFailure` after it has printed the error. */
+export function build() {
   // Always run the compiler, which detects changes itself in less than a second.
   runStep({
     name: 'build',
     doing: 'compiling what changed',
     command: process.execPath,
     // The bundle needs only the types of the SDK.
-    args: ['node_modules/typescript-native/bin/tsc', '-b', 'packages/client/tsconfig.build.json'],
+    args: [COMPILER, '-b', 'packages/client/tsconfig.build.json'],
     advice: 'Correct the errors above, then run it again.',
   })
   runStep({
@@ -80,7 +88,8 @@ function checkNode() {
   throw new StepFailure('Node is too old')
 }
 
-function installPackages() {
+/** Throws `StepFailure` after it has printed the error. */
+export function installPackages() {
   const lockText = readFileSync(join(ROOT, 'package-lock.json'), 'utf8')
   const stamp = stampFor(lockText, process)
   if (read(STAMP) === stamp || adopt(lockText, stamp)) {
@@ -92,7 +101,7 @@ function installPackages() {
     doing: 'installing with "npm ci"',
     command: 'npm',
     // The compiler and the test runner are development packages, which NODE_ENV may exclude.
-    args: ['ci', '--include=dev', '--include=optional', '--no-audit', '--no-fund'],
+    args: ['ci', '--include=dev', '--include=optional', '--no-audit', '--no-fund', ...UNINHERITED],
     advice:
       'npm must be on the PATH. It needs access to its registry (see "npm config get registry") or a cache with the packages.',
   })

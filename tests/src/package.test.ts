@@ -77,10 +77,11 @@ test('has types for each kind of module resolution, and can be required', async 
   await using folder = await temporaryFolder()
   const cwd = folder.path
   await install(cwd, await archiveIn(cwd))
-  const required = await run(process.execPath, ['-p', 'typeof require("rollcall").connect'], {
-    cwd,
-  })
-  expect(required.stdout).toBe('function\n')
+  // Jest cannot require an ES module either.
+  for (const flags of [[], ['--no-experimental-require-module']]) {
+    const args = [...flags, '-p', 'typeof require("rollcall").connect']
+    expect((await run(process.execPath, args, { cwd })).stdout).toBe('function\n')
+  }
 
   await writeFile(
     join(cwd, 'service.ts'),
@@ -90,17 +91,20 @@ test('has types for each kind of module resolution, and can be required', async 
     join(cwd, 'page.ts'),
     `import { connect } from 'rollcall/browser'\nconnect().service('billing').on('change', ([first]) => first?.id)\n`,
   )
+  await writeFile(
+    join(cwd, 'nest.cts'),
+    `import { connect } from 'rollcall'\nimport { hasCode } from 'rollcall/browser'\nhasCode(connect(), 'internal')\n`,
+  )
   const compiler = join(ROOT, 'node_modules/typescript/bin/tsc')
-  const options = ['--strict', '--noEmit', '--skipDefaultLibCheck', '--target', 'es2022']
-  for (const [resolution, module] of [
-    ['nodenext', 'nodenext'],
-    ['node16', 'node16'],
-    ['bundler', 'esnext'],
+  const options = ['--strict', '--noEmit', '--skipDefaultLibCheck', '--target', 'es2021']
+  for (const how of [
+    '--module node16 service.ts page.ts nest.cts',
+    '--module esnext --moduleResolution bundler service.ts page.ts',
+    '--module commonjs --moduleResolution node10 --ignoreDeprecations 6.0 nest.cts',
   ]) {
-    const how = ['--moduleResolution', resolution, '--module', module] as string[]
-    await run(process.execPath, [compiler, ...options, ...how, 'service.ts', 'page.ts'], {
-      cwd,
-    }).catch((error: { stdout: string }) => expect.fail(`${resolution}: ${error.stdout}`))
+    await run(process.execPath, [compiler, ...options, ...how.split(' ')], { cwd }).catch(
+      (error: { stdout: string }) => expect.fail(`${how}: ${error.stdout}`),
+    )
   }
 })
 

@@ -14,7 +14,7 @@ import {
   type RestoreAnswer,
   type RestoreStatus,
 } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { isError, type Clock } from '@rollcall/runtime'
 import { restoreStatus, sendRestore, type RestoreOptions } from './backup-calls.ts'
 import type { HttpTransport, OpenStream } from './http-transport.ts'
 import { BackupCheck, type WholeBackup } from './whole-backup.ts'
@@ -117,7 +117,7 @@ async function* unpacked(stream: OpenStream, clock: Clock): AsyncGenerator<Uint8
   try {
     for await (const chunk of gunzip) yield chunk as Uint8Array
   } catch (error) {
-    const isCut = error instanceof Error && 'code' in error && error.code === 'Z_BUF_ERROR'
+    const isCut = isError(error) && 'code' in error && error.code === 'Z_BUF_ERROR'
     if (!isCut) throw error
     const message = 'The backup is incomplete, its last line is missing. Take it again.'
     throw new RegistryError('invalid_backup', message, { details: { reason: 'truncated' } })
@@ -153,7 +153,7 @@ async function* withIdleTimeout(stream: OpenStream, clock: Clock): AsyncGenerato
 /** Recognizes undici's errors for a broken socket and for a body that ended early. */
 function isOfConnection(error: unknown): error is Error {
   return (
-    error instanceof Error &&
+    isError(error) &&
     (('code' in error && error.name !== 'RegistryError' && error.name !== 'AbortError') ||
       error.name === 'TypeError')
   )

@@ -29,9 +29,8 @@ export function errorOf({ status, body, server }: Refusal): RegistryError {
   return new RegistryError('internal', message, { details: { ...details, code, status } })
 }
 
-/** Checks the name, not the class, because two copies of the package may be loaded. */
 export function isRegistryError(error: unknown): error is RegistryError {
-  return error instanceof Error && error.name === 'RegistryError' && 'code' in error
+  return error instanceof RegistryError
 }
 
 /**

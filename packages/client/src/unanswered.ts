@@ -5,7 +5,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { reasonOf } from '@rollcall/runtime'
+import { isError, reasonOf } from '@rollcall/runtime'
 import { isRegistryError } from './problems.ts'
 import type { Server } from './servers.ts'
 
@@ -32,7 +32,7 @@ export interface Failure {
 export function unreachable(server: Server, error: unknown, signal: AbortSignal): Error {
   if (signal.aborted) return reasonOf(signal)
   const reason = shortReason(error)
-  if (error instanceof Error && reason === INVALID_REQUEST) return error
+  if (isError(error) && reason === INVALID_REQUEST) return error
   return new RegistryError('unavailable', `${server.url} failed: ${reason}.`, {
     cause: error,
     details: { server: server.url, ...(NEVER_SENT.has(reason) ? {} : { mayBeDone: true }) },
@@ -54,10 +54,10 @@ export function noServer(failures: readonly Failure[]): RegistryError {
 
 /** Returns the code of the root cause, or its message. */
 function shortReason(error: unknown): string {
-  if (!(error instanceof Error)) return String(error)
+  if (!isError(error)) return String(error)
   const { cause } = error
   // The `fetch` of Node.js wraps the reason in a `TypeError`.
-  const isWrapped = isRegistryError(error) || error instanceof TypeError
+  const isWrapped = isRegistryError(error) || error.name === 'TypeError'
   if (isWrapped && cause !== undefined) return shortReason(cause)
   return 'code' in error && typeof error.code === 'string' ? error.code : error.message
 }

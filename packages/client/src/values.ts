@@ -10,10 +10,8 @@ export type Value = Uint8Array | string
 /** Programs for Node.js receive a `Buffer`, which also converts faster. Browsers have none. */
 const environment = globalThis as { readonly Buffer?: BufferConstructor }
 
-const encoder = new TextEncoder()
-
 export function bytesOf(value: Value): Uint8Array {
-  return typeof value === 'string' ? encoder.encode(value) : value
+  return typeof value === 'string' ? new TextEncoder().encode(value) : value
 }
 
 export function base64Of(value: Value): string {

@@ -88,16 +88,17 @@ export class RegistryError extends Error {
     this.code = code
     this.details = options.details ?? {}
   }
+
+  /** Makes `instanceof` true for the errors of another copy of the package too. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    if (this !== RegistryError) return super[Symbol.hasInstance](value)
+    return value instanceof Error && value.name === 'RegistryError' && 'code' in value
+  }
 }
 
-/** Checks the name, not the class, because two copies of the package may be loaded. */
+/** Returns whether the value is a `RegistryError` with this code. */
 export function hasCode(error: unknown, code: ErrorCode): error is RegistryError {
-  return (
-    error instanceof Error &&
-    error.name === 'RegistryError' &&
-    'code' in error &&
-    error.code === code
-  )
+  return error instanceof RegistryError && error.code === code
 }
 
 /** The error for a value of the wrong form. */

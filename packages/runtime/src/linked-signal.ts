@@ -8,6 +8,8 @@
  * @module
  */
 
+import { isError } from './system-error.ts'
+
 import type { Clock } from './clock.ts'
 
 /**
@@ -95,5 +97,5 @@ function abortLinks(event: Event): void {
 /** Returns the reason of an abort as an error. */
 export function reasonOf(signal: AbortSignal): Error {
   const reason: unknown = signal.reason
-  return reason instanceof Error ? reason : new Error(String(reason))
+  return isError(reason) ? reason : new Error(String(reason))
 }

@@ -1,9 +1,16 @@
 /**
- * Recognizes the errors of the operating system.
+ * Recognizes errors, and those of the operating system.
  *
  * @module
  */
 
+const ERROR_TAG = /^\[object (Error|DOMException)\]$/
+
+/** Also true for an error of another realm. Under Jest, the errors of Node.js itself are such. */
+export function isError(value: unknown): value is Error {
+  return value instanceof Error || ERROR_TAG.test(Object.prototype.toString.call(value))
+}
+
 export function isSystemError(error: unknown): error is NodeJS.ErrnoException {
-  return error instanceof Error && 'syscall' in error
+  return isError(error) && 'syscall' in error
 }
