@@ -1,7 +1,7 @@
 import { silentLog, start } from '@rollcall/runtime'
 import { collectGarbage, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import type { GroupSpec, MemberRecord } from '../../catalog/index.ts'
+import { failingOf, type GroupSpec, type MemberRecord } from '../../catalog/index.ts'
 import { encodeRecord } from '../../catalog/groups/group-records.ts'
 import { publicationOf } from '../../catalog/groups/publication.ts'
 import { groupGenerationKey, groupSpecKey } from '../../catalog/key-schema.ts'
@@ -13,8 +13,8 @@ import { GroupCoordinator } from './coordinator.ts'
 
 const MEMBER: MemberRecord = { weight: 1, capacity: 1_000, labels: {}, state: 'active' }
 
-async function setUp(spec: Partial<GroupSpec> = {}) {
-  const harness = await setUpCatalog()
+async function setUp(spec: Partial<GroupSpec> = {}, log = silentLog) {
+  const harness = await setUpCatalog({ log })
   const { clock, catalog } = harness
   const { groups } = catalog
   const instances = setUpPlane()
@@ -127,7 +127,7 @@ test('shards are assigned again after a restore', async () => {
   const file = await backupOf(t.harness.engine)
   const restored = t.catalog.backups.restore(inPieces(file))
   await until('the backup is restored', async () => {
-    await t.clock.advance(1)
+    await t.clock.advance(50)
     return t.catalog.backups.status().state === 'idle' || undefined
   })
   await restored
@@ -384,4 +384,63 @@ test('a node with an old view refuses the checkpoint of a shard that was release
   await t.clock.advance(0)
   t.harness.engine.resumeWatches()
   await expect(late).rejects.toMatchObject({ code: 'not_holder' })
+})
+
+test('the shards of an evicted member wait while its lease is renewed', async () => {
+  const t = await setUp({ debounceMs: 0 })
+  await using _harness = t.harness
+  await using _coordinator = t.coordinator('n1')
+  const a = await t.join('a')
+  await t.pass(1_500)
+  await t.groups.members.evict({ id: a.lease, ttlMs: 5_000 })
+  const b = await t.join('b')
+  for (let second = 0; second < 8; second += 1) {
+    await t.catalog.leases.keepAlive([a.lease])
+    await t.pass(1_000, b)
+  }
+  await t.catalog.leases.revoke(a.lease)
+  await t.pass(5_500, b)
+  expect(t.loads(b)).toEqual([0])
+  await t.pass(1_000, b)
+  expect(t.loads(b)).toEqual([6])
+})
+
+test('a node whose view still has the shards of an earlier membership stores a report', async () => {
+  const t = await setUp()
+  await using _harness = t.harness
+  const group = t.groups.get('g')
+  const publication = () => ({ ...t.observer.planOf(group), atMs: 0, desired: undefined })
+  const first = await t.join('a')
+  await t.groups.publish('g', publication())
+  await t.groups.members.leave(first)
+  const again = await t.join('a')
+
+  t.harness.engine.pauseWatches()
+  await t.harness.engine.commit(publicationOf('g', group, publication()))
+  const reported = t.groups.reports.report(again, { sequence: 1, generation: 2, stopping: [] })
+  await t.clock.advance(0)
+  t.harness.engine.resumeWatches()
+  await reported
+  await t.clock.advance(0)
+  expect(group.acks.get('a')).toMatchObject({ inc: again.inc, generation: 2 })
+})
+
+test('a node counts the failing shards, and logs each new one', async () => {
+  const lines: unknown[] = []
+  const write = (facts: object, message: string) => void lines.push([message, facts])
+  const t = await setUp({}, { ...silentLog, warn: write, info: write })
+  await using _harness = t.harness
+  const a = await t.join('a')
+  const report = async (sequence: number, ...shards: string[]) => {
+    const failures = shards.map((shard) => ({ shard, error: 'No.' }))
+    await t.groups.reports.report(a, { sequence, generation: 0, stopping: [], failures })
+    await t.clock.advance(0)
+    return [failingOf(t.groups.get('g')), ...lines.splice(0)]
+  }
+  lines.length = 0
+  const at = { group: 'g', member: 'a' }
+  const fails = (shard: string) => ['the work on a shard fails', { ...at, shard, reason: 'No.' }]
+  expect(await report(1, '0')).toEqual([1, fails('0')])
+  expect(await report(2, '0', '1')).toEqual([2, fails('1')])
+  expect(await report(3)).toEqual([0, ['a worker has no failing shards any more', at]])
 })

@@ -137,10 +137,10 @@ export class GroupCoordinator implements Actor {
 
   /** Returns the number of shards that were planned. */
   async #look(name: string, group: GroupEntry): Promise<number> {
-    const { clock } = this.#options
+    const { clock, catalog } = this.#options
     // It may have been deleted meanwhile.
     if (!group.spec) return 0
-    const schedule = this.#schedules.get(group) ?? new GroupSchedule()
+    const schedule = this.#schedules.get(group) ?? new GroupSchedule(catalog.groups)
     this.#schedules.set(group, schedule)
     try {
       const list = this.#listOf(group)

@@ -7,6 +7,7 @@
 import {
   plan,
   type GroupEntry,
+  type Groups,
   type GroupSpec,
   type Plan,
   type PlanRequest,
@@ -34,6 +35,11 @@ export class GroupSchedule {
   #tightRoom = Infinity
   /** When this node first saw that a membership had ended. */
   readonly #endedAtMs = new Map<number, number>()
+  readonly #groups: Pick<Groups, 'isRenewable'>
+
+  constructor(groups: Pick<Groups, 'isRenewable'>) {
+    this.#groups = groups
+  }
 
   /**
    * Returns a plan if one is due. Changes of settings, members and shards are collected for a while.
@@ -62,9 +68,10 @@ export class GroupSchedule {
     this.#againAtMs = nowMs + RETRY_MS
   }
 
-  #noteEnded({ members, assignments }: GroupEntry, nowMs: number): void {
+  #noteEnded(group: GroupEntry, nowMs: number): void {
     const ended = new Set<number>()
-    for (const [id, { inc }] of assignments) if (members.get(id)?.inc !== inc) ended.add(inc)
+    for (const [id, { inc }] of group.assignments)
+      if (!this.#groups.isRenewable(group, id, inc)) ended.add(inc)
     for (const inc of this.#endedAtMs.keys()) if (!ended.has(inc)) this.#endedAtMs.delete(inc)
     for (const inc of ended) if (!this.#endedAtMs.has(inc)) this.#endedAtMs.set(inc, nowMs)
   }

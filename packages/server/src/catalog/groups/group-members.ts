@@ -6,12 +6,12 @@
 
 import { hasCode, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
-import type { CommitResult, Operation } from '../engine.ts'
+import type { Commit, CommitResult, Operation } from '../engine.ts'
 import type { WriteOptions } from '../idempotency.ts'
 import { drainKey, groupPartKey, groupSpecKey } from '../key-schema.ts'
 import type { LeaseMeta } from '../leases/lease-meta.ts'
 import { checkHolderTtl, useLeases } from '../leases/lease-use.ts'
-import { commitOrLose, Lost } from '../lost-races.ts'
+import { commitOrLose, Lost, untilWon } from '../lost-races.ts'
 import { alreadyExists } from '../refusals.ts'
 import { remember } from './drains.ts'
 import { checkMember, checkMemberRoom, checkName } from './group-checks.ts'
@@ -137,7 +137,7 @@ export class GroupMembers {
     const confirm = own?.inc === inc ? [putAck(membership, ack)] : []
     const forget =
       returns === false ? [{ kind: 'delete', key: drainKey(group, member) } as const] : []
-    let result = await this.#end(membership, [...confirm, ...forget])
+    let result = await this.#end(membership, { compares: [], then: [...confirm, ...forget] })
     if (!result.succeeded && own?.inc === inc) {
       const compares = [unchanged(groupPartKey(group, 'assignment', member), own.revision)]
       result = await this.#core.commit({ compares, then: confirm })
@@ -149,18 +149,24 @@ export class GroupMembers {
    * Ends the memberships under a lease that is about to be revoked. A member that is cut off counts
    * on its ttl, so its shards are held back for that time, unless it confirms its stop before.
    */
-  async evict({ id, ttlMs: holdMs }: Pick<LeaseMeta, 'id' | 'ttlMs'>): Promise<void> {
-    if (this.#core.tables.groups.under(id).length === 0) return
-    await this.#core.readable({ consistency: 'linearizable' })
-    const { groups } = this.#core.tables
-    for (const { group, id: member } of groups.under(id)) {
-      const entry = groups.get(group)
-      const known = entry?.members.get(member)
-      if (known?.lease !== id || entry?.assignments.get(member)?.inc !== known.inc) continue
-      const { inc } = known
-      const { generation = 0, report } = ackOf(entry.acks, member, inc) ?? {}
-      const ack = putAck({ group, member }, { inc, generation, report, holdMs })
-      await this.#end({ group, member, inc }, [ack])
+  async evict({ id: lease, ttlMs }: Pick<LeaseMeta, 'id' | 'ttlMs'>): Promise<void> {
+    for (const { group, id: member } of this.#core.tables.groups.under(lease)) {
+      await untilWon(this.#core, group, async () => {
+        const entry = this.#core.tables.groups.get(group)
+        const known = entry?.members.get(member)
+        if (!entry || known?.lease !== lease) return undefined
+        const [{ inc }, own] = [known, entry.assignments.get(member)]
+        const { generation = 0, report } = ackOf(entry.acks, member, inc) ?? {}
+        const ack: Ack = { inc, generation, report, evicted: { lease, ttlMs } }
+        const { succeeded, revision } = await this.#end(
+          { group, member, inc },
+          {
+            compares: [unchanged(groupPartKey(group, 'assignment', member), own?.revision ?? 0)],
+            then: own?.inc === inc ? [putAck({ group, member }, ack)] : [],
+          },
+        )
+        return succeeded ? undefined : new Lost(revision)
+      })
     }
   }
 
@@ -179,11 +185,11 @@ export class GroupMembers {
     return assignment.generation > generation ? assignment : undefined
   }
 
-  #end({ group, member, inc }: Membership, more: readonly Operation[]): Promise<CommitResult> {
+  #end({ group, member, inc }: Membership, { compares, then }: Commit): Promise<CommitResult> {
     const key = groupPartKey(group, 'member', member)
     return this.#core.commit({
-      compares: [{ kind: 'revision', key, of: 'create', is: '=', revision: inc }],
-      then: [{ kind: 'delete', key }, ...more],
+      compares: [{ kind: 'revision', key, of: 'create', is: '=', revision: inc }, ...compares],
+      then: [{ kind: 'delete', key }, ...then],
     })
   }
 

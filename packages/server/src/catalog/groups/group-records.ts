@@ -83,8 +83,8 @@ export interface Ack {
   /** All shards that were revoked up to this generation have stopped. */
   readonly generation: number
   readonly report?: Report | undefined
-  /** The membership was ended from outside, and the member may work on for this time. */
-  readonly holdMs?: number | undefined
+  /** The membership was ended to revoke this lease. The member may work until a ttl after that. */
+  readonly evicted?: { readonly lease: number; readonly ttlMs: number } | undefined
 }
 
 export interface Report {

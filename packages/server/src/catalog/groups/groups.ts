@@ -28,6 +28,7 @@ import type { GroupEntry } from './group-table.ts'
 import { groupOf, put, unchanged, writeGroup, type GroupWriteParts } from './group-writes.ts'
 import { MemberReports } from './member-reports.ts'
 import { publicationOf, type Publication } from './publication.ts'
+import { ackOf } from './release.ts'
 import { ShardBudget } from './shard-budget.ts'
 
 /** Checkpoints that one commit deletes. */
@@ -61,6 +62,13 @@ export class Groups {
   /** Returns the members of a group that stay drained or disabled, also absent ones. */
   drainsOf(name: string): Drains {
     return this.#core.tables.drains.of(name)
+  }
+
+  /** Whether a membership lives, or the lease from which it was evicted: a revoke may fail halfway. */
+  isRenewable({ members, acks }: GroupEntry, member: string, inc: number): boolean {
+    if (members.get(member)?.inc === inc) return true
+    const lease = ackOf(acks, member, inc)?.evicted?.lease
+    return lease !== undefined && this.#core.tables.leases.get(lease) !== undefined
   }
 
   /** Calls `listener` after each change of a group in the view. */

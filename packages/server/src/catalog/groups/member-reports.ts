@@ -78,11 +78,14 @@ export class MemberReports {
   ): Promise<Change | undefined> {
     const { group, member, inc } = membership
     const key = groupPartKey(group, 'ack', member)
+    const followsAnother = () =>
+      (groupOf(this.#core, group).assignments.get(member)?.inc ?? inc) !== inc
     return untilWon(this.#core, group, async () => {
+      if (followsAnother()) await this.#core.readable({ consistency: 'linearizable' })
       const { lease } = this.#members.get(membership)
-      const { acks, assignments } = groupOf(this.#core, group)
       // The record of an earlier membership decides when its shards are free. This one has none yet.
-      if ((assignments.get(member)?.inc ?? inc) !== inc) return undefined
+      if (followsAnother()) return undefined
+      const { acks } = groupOf(this.#core, group)
       const { generation = 0, report } = ackOf(acks, member, inc) ?? {}
       const ack = next({ inc, generation, report })
       if (!ack) return undefined

@@ -51,7 +51,7 @@ export interface PlanRequest {
   readonly isComplete: boolean
   /** How many of the shards may get an owner. Default: all. */
   readonly room?: number
-  /** Returns for how long the coordinator has seen that a membership is over. */
+  /** Returns for how long the coordinator has seen that a membership and its lease are over. */
   readonly endedForMs: (inc: number) => number
 }
 
@@ -161,7 +161,7 @@ function findHolders({ state, endedForMs }: PlanRequest): Holders {
 function pauseMsOf(ack: Ack | undefined, graceMs: number): number {
   if (ack?.generation === LEFT) return 0
   if (ack?.generation === AWAY) return graceMs
-  return Math.max(RELEASE_AFTER_MS + (ack?.holdMs ?? 0), graceMs)
+  return Math.max(RELEASE_AFTER_MS + (ack?.evicted?.ttlMs ?? 0), graceMs)
 }
 
 /** Returns the shards to assign. If the list may lack some, the assigned ones stay where they are. */
