@@ -30,8 +30,8 @@ const SEE_ALL = 'To see everything, add "| cat" or --json.'
 export function layOut(rows: readonly (readonly string[])[], maxWidth?: number): string[] {
   const all = (rows[0] ?? []).map((_, at) => columnOf(rows, at))
   if (maxWidth === undefined || totalWidth(all, Infinity) <= maxWidth) {
-    const widthOf = ({ width }: Column) => Math.min(width, maxWidth ?? PADDED_MAX_WIDTH)
-    return rows.map((cells) => lineOf(cells, all.map(widthOf)))
+    const padded = all.map(({ width }) => Math.min(width, maxWidth ?? PADDED_MAX_WIDTH))
+    return rows.map((cells) => lineOf(cells, padded))
   }
   const filled = all.filter(({ cells }, at) => at === 0 || cells.slice(1).some(hasValue))
   const shown = [...filled]
