@@ -46,6 +46,25 @@ const AS_COMMONJS = {
   banner: { js: `'use strict';\n${DISPOSE_SYMBOLS}` },
 }
 
+/**
+ * Replaces the entry point of undici. The SDK needs only `Agent#request`, and each client command
+ * would otherwise load fetch, WebSocket, caches and mocks too.
+ *
+ * @type {import('esbuild').Plugin}
+ */
+const ONLY_AGENT = {
+  name: 'only-agent',
+  setup(build) {
+    build.onLoad({ filter: /node_modules[/\\]undici[/\\]index\.js$/ }, () => ({
+      contents: `
+        import Agent from './lib/dispatcher/agent.js'
+        import request from './lib/api/api-request.js'
+        Agent.prototype.request = request
+        export { Agent }`,
+    }))
+  },
+}
+
 if (!isUpToDate()) await bundle()
 
 async function bundle() {
@@ -68,6 +87,7 @@ async function bundle() {
     platform: 'node',
     target: 'node20',
     external: ['lmdb'],
+    plugins: [ONLY_AGENT],
     banner: { js: COMMONJS_NAMES },
   }
   /** @satisfies {import('esbuild').BuildOptions} */

@@ -51,7 +51,7 @@ test('the commands start with the only line that both BusyBox and the Windows sh
   expect(lines).toEqual(['#!/usr/bin/env node', '#!/usr/bin/env node'])
 })
 
-test('a node runs without the memory reducer and parallel scavenges; other commands are left alone', async () => {
+test('a node runs without the memory reducer and parallel scavenges, unlike other commands', async () => {
   await using folder = await temporaryFolder()
   const traced = (...args: string[]) =>
     new Child({

@@ -2,10 +2,12 @@
 // Checked in, so that npm can link it before anything is built.
 import { existsSync } from 'node:fs'
 import * as module from 'node:module'
+import { setClientOptions, setNodeOptions } from './v8-options.js'
 
 const built = new URL('../../../dist/main.js', import.meta.url)
 if (existsSync(built)) {
-  if (mayRunNode(process.argv.slice(2))) (await import('./heap-options.js')).applyHeapOptions()
+  if (mayRunNode(process.argv.slice(2))) setNodeOptions()
+  else setClientOptions()
   // Node.js 22 and later keep the compiled code, so that the next command starts faster.
   const { enableCompileCache } = /** @type {{ enableCompileCache?: () => void }} */ (module)
   enableCompileCache?.()

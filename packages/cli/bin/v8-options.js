@@ -1,0 +1,44 @@
+// @ts-check
+/**
+ * Sets the options of V8, before the command is loaded.
+ *
+ * The first line of the command cannot pass them: BusyBox has no `env -S`, and Windows has no
+ * `/bin/sh`. A child process would have another id than the one that a service manager signals.
+ *
+ * @module
+ */
+import { setFlagsFromString } from 'node:v8'
+
+/**
+ * - Without the first, an idle node with a million instances runs full garbage collections, which
+ *   delay heartbeats for seconds, to return memory that it soon needs again.
+ * - Without the second, a young collection waits for helper threads, which is slower than a single
+ *   thread if no core is free.
+ */
+const OPTIONS = ['--no-memory-reducer', '--no-parallel-scavenge']
+const IS_NODE_20 = process.versions.node.startsWith('20.')
+
+/**
+ * Node.js 20 optimizes the HTTP parser of the SDK, which is WebAssembly, after the first response,
+ * and does not exit before it is done. That takes a third of the time of a short command.
+ */
+export function setClientOptions() {
+  if (IS_NODE_20) setFlagsFromString('--liftoff-only')
+}
+
+/** Sets the options of a registry node. It may replace the program of this process. */
+export function setNodeOptions() {
+  const { execPath, execArgv, argv, env } = process
+  if (OPTIONS.every((option) => execArgv.includes(option))) return
+  // Node.js 22.15 and later. It would close the channel to a parent that used `fork`.
+  const { execve } = /** @type {{ execve?: (...call: unknown[]) => never }} */ (process)
+  if (execve && process.platform !== 'win32' && !process.connected) {
+    execve(execPath, [execPath, ...execArgv, ...OPTIONS, ...argv.slice(1)], env)
+  }
+  setFlagsFromString('--no-parallel-scavenge')
+  // The reducer exists already, and ignores `--no-memory-reducer`. In Node.js 20, it sets its timer
+  // when the heap has grown by 1 MB, and a timer with a negative delay never fires.
+  setFlagsFromString(
+    IS_NODE_20 ? '--gc-memory-reducer-start-delay-ms=-1000' : '--memory-reducer-gc-count=0',
+  )
+}
