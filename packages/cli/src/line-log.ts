@@ -21,7 +21,10 @@ export function lineLog(io: Pick<Io, 'err'>, { json }: { json: boolean }): Logge
 /** Log messages start in lower case and have no full stop; the reason is a full sentence. */
 function sentence({ reason, ...fields }: LogFields, message: string): string {
   const start = message.charAt(0).toUpperCase() + message.slice(1)
-  if (typeof reason === 'string') return `${start}: ${reason}`
+  // A summary of repetitions may come when the cause is gone.
+  const { repeated } = fields
+  const times = typeof repeated === 'number' ? ` (${repeated} more in the last minute)` : ''
+  if (typeof reason === 'string') return `${start}${times}: ${reason}`
   const facts = Object.entries(fields).map(([name, value]) => ` ${name}=${String(value)}`)
   return `${start}.${facts.join('')}`
 }
