@@ -59,6 +59,8 @@ export const FORMS: Readonly<Record<string, Form>> = {
   [LEASE_ID_PATTERN]: { words: 'the id of a lease, which is a whole number from 1', example: '42' },
 }
 
+export const NOT_EMPTY = 'a text that is not empty'
+
 /** Returns the words that follow "must be", such as `a whole number from 1 to 10`. */
 export function formOf(shape: Shape): string {
   if (shape.anyOf) return shape.anyOf.map(formOf).join(', or ')
@@ -135,7 +137,7 @@ function exampleOfObject(shape: Shape): object {
 function formOfText({ pattern = '', minLength, maxLength }: Shape): string {
   const form = FORMS[pattern]
   if (form) return `${form.words}, such as "${form.example}"`
-  if (minLength === 1 && maxLength === undefined) return 'a text that is not empty'
+  if (minLength === 1 && maxLength === undefined) return NOT_EMPTY
   return `a text${sizeOf(minLength, maxLength, 'characters')}`
 }
 

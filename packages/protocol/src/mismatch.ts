@@ -6,7 +6,7 @@
  */
 
 import type { ErrorDetails } from './errors.ts'
-import { choicesOf, fieldsOf, formOf, type Shape } from './forms.ts'
+import { choicesOf, fieldsOf, formOf, NOT_EMPTY, type Shape } from './forms.ts'
 
 export interface Mismatch {
   /** The names and indexes that lead to the invalid part. */
@@ -104,7 +104,9 @@ function wrongValue(shape: Shape, value: unknown, { isQuery }: MismatchOptions):
   const reason =
     isQuery === true && Array.isArray(value)
       ? `must appear only once, as ${expected}`
-      : `must be ${expected}, not ${shown(main, value)}`
+      : value === '' && expected === NOT_EMPTY
+        ? 'must not be empty'
+        : `must be ${expected}, not ${shown(main, value)}`
   const bounds = {
     ...(minimum !== undefined && { minimum }),
     ...(maximum !== undefined && { maximum }),

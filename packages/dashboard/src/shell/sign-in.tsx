@@ -28,6 +28,7 @@ export function SignIn(): ReactNode {
             autoFocus
             required
             pattern="[!-~]+"
+            title="A token has only letters, digits and punctuation of ASCII, and no spaces."
             value={token}
             onChange={({ target }) => setTyped(target.value.trim())}
           />

@@ -142,6 +142,12 @@ test.each<[string, unknown, string, object]>([
     { field: 'body.metadata.two\nlines' },
   ],
   [
+    PUT,
+    { addresses, tags: [''] },
+    'The field "tags[0]" must not be empty.',
+    { field: 'body.tags.0' },
+  ],
+  [
     'POST /leases',
     { ttl: 5 },
     'The body cannot have the field "ttl"; the valid fields are: ttlMs, name.',
