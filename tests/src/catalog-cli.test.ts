@@ -129,9 +129,9 @@ test.concurrent(
     expect(await client.list('job/')).toEqual([])
     expect((await client.ask(`/leases/${id}`)).status).toBe(404)
 
-    const exits = ['lease', 'run', '--ttl', '3s', '--', process.execPath, '-e', 'process.exit(5)']
+    const exits = ['lease', 'run', '--ttl', '1m', '--', process.execPath, '-e', 'process.exit(5)']
     expect((await runCli(exits, env)).code).toBe(5)
-    const unknown = ['lease', 'run', '--ttl', '3s', '--', 'no-such-command-anywhere']
+    const unknown = ['lease', 'run', '--ttl', '1m', '--', 'no-such-command-anywhere']
     expect((await runCli(unknown, env)).code).toBe(127)
     expect(await client.leases('')).toEqual([])
   },

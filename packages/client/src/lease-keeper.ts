@@ -10,7 +10,7 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol'
+import { RegistryError, hasCode } from '@rollcall/protocol'
 import {
   Backoff,
   LinkedSignal,
@@ -215,6 +215,8 @@ export class LeaseKeeper implements Actor {
     } catch (error) {
       const isExpected = timeout.signal.aborted || isRegistryError(error)
       if (!isExpected) throw error
+      // An operator has revoked it already.
+      if (hasCode(error, 'lease_not_found')) return
       const reason = error instanceof Error ? error.message : String(error)
       this.#log.warn({ reason }, 'could not revoke a lease, which will expire')
     } finally {
