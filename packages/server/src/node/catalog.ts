@@ -23,7 +23,7 @@ import { gaugeCatalog } from './catalog-gauges.ts'
 import type { Config } from '../config/index.ts'
 import type { EtcdAccess } from '../engines/etcd/index.ts'
 import type { MemberCatalog } from './members/index.ts'
-import type { Readiness } from '../http/server/readiness.ts'
+import type { Readiness } from '../http/readiness.ts'
 import { catalogMetrics, type Metrics } from '../telemetry/index.ts'
 
 export interface NodeCatalogOptions {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { gaugeCluster } from './cluster-gauges.ts'
-import type { ClusterView } from '../http/shared/cluster-view.ts'
+import type { ClusterView } from '../operations/cluster-view.ts'
 import { createMetrics } from '../telemetry/index.ts'
 import { threeMembers } from '../testing/three-members.ts'
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ClusterView } from '../http/shared/cluster-view.ts'
+import type { ClusterView } from '../operations/cluster-view.ts'
 import type { MemberStatus } from '../instances/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 

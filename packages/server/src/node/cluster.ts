@@ -16,10 +16,10 @@ import {
 } from '@rollcall/runtime'
 import { gaugeCluster } from './cluster-gauges.ts'
 import type { Config } from '../config/index.ts'
-import type { ClusterView } from '../http/shared/cluster-view.ts'
+import type { ClusterView } from '../operations/cluster-view.ts'
 import { createPeerTransport, type WsPeerTransport } from '../http/peers/index.ts'
-import type { PeerAcceptor } from '../http/server/upgrades.ts'
-import type { Readiness } from '../http/server/readiness.ts'
+import type { PeerAcceptor } from '../http/upgrades.ts'
+import type { Readiness } from '../http/readiness.ts'
 import {
   ClusterStatusView,
   Replicator,

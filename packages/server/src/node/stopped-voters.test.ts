@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { ClusterView } from '../http/shared/cluster-view.ts'
+import type { ClusterView } from '../operations/cluster-view.ts'
 import type { MemberStatus } from '../instances/index.ts'
 import { createMetrics } from '../telemetry/index.ts'
 import { setUpApp } from '../testing/index.ts'

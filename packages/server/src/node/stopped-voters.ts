@@ -7,7 +7,7 @@
  * @module
  */
 
-import type { ClusterMember, ClusterView } from '../http/shared/cluster-view.ts'
+import type { ClusterMember, ClusterView } from '../operations/cluster-view.ts'
 
 export interface Voting {
   /** The id of this node. */

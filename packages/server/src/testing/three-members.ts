@@ -6,7 +6,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import type { ClusterView } from '../http/shared/cluster-view.ts'
+import type { ClusterView } from '../operations/cluster-view.ts'
 import type { MemberStatus } from '../instances/index.ts'
 
 export interface ThreeMembers extends ClusterView {

@@ -5,7 +5,7 @@
  */
 
 import type { ZoneView } from '@rollcall/protocol'
-import type { ClusterMember } from '../../http/shared/cluster-view.ts'
+import type { ClusterMember } from '../../operations/cluster-view.ts'
 import type { MemberStatus } from '../../instances/index.ts'
 
 /** Usual delays are far below. */

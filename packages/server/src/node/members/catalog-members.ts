@@ -15,7 +15,7 @@ import {
 import type { Clock } from '@rollcall/runtime'
 import type { OtherNode } from '../../http/members/open-request.ts'
 import { requestNode } from '../../http/members/request-node.ts'
-import type { CatalogMembers } from '../../http/shared/catalog-members.ts'
+import type { CatalogMembers } from '../../operations/catalog-members.ts'
 import type { MemberCatalog } from './member-catalog.ts'
 
 /** etcd rejects changes for five seconds after a member has started. */

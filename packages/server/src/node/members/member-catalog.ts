@@ -35,7 +35,7 @@ import {
 import type { TunnelPlace } from '../../http/members/dial-tunnel.ts'
 import { TunnelDoor } from '../../http/members/tunnel-door.ts'
 import { Tunnel } from '../../http/members/tunnel.ts'
-import type { ClusterView } from '../../http/shared/cluster-view.ts'
+import type { ClusterView } from '../../operations/cluster-view.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import { ClusterMemory } from './cluster-memory.ts'
 import { LocalMember } from './local-member.ts'

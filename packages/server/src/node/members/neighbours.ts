@@ -6,7 +6,7 @@
 
 import type { Clock } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
-import type { ClusterView } from '../../http/shared/cluster-view.ts'
+import type { ClusterView } from '../../operations/cluster-view.ts'
 import type { MemberStatus } from '../../instances/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'

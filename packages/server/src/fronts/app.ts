@@ -1,0 +1,231 @@
+/**
+ * The HTTP server of a node, with everything that its APIs share. Each API is a folder next to this
+ * file.
+ *
+ * @module
+ */
+
+import accepts from '@fastify/accepts'
+import { HEADERS, type Diagnosis } from '@rollcall/protocol'
+import { withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
+import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify'
+import type { GroupCoordinator, SentinelDirectory } from '../bridges/index.ts'
+import type { Catalog } from '../catalog/index.ts'
+import type { InstancePlane } from '../instances/index.ts'
+import type { AdmitBrowser, Authorize, NodeCertificate } from '../security/index.ts'
+import type { Metrics } from '../telemetry/index.ts'
+import { createAdmission, type Admit } from '../http/admission.ts'
+import { articleRoutes } from './article/index.ts'
+import { bilibiliRoutes, type TrafficPlans } from './bilibili/index.ts'
+import { parseJsonBodies } from './shared/body-parsers.ts'
+import type { CatalogMembers } from '../operations/catalog-members.ts'
+import type { ClusterView } from '../operations/cluster-view.ts'
+import { describeApi } from './describe-api.ts'
+import { expectedFailure } from '../http/foreign-errors.ts'
+import { FastPath } from './shared/fast-path.ts'
+import { gzipAnswers } from './shared/gzip.ts'
+import { createHttpServer } from '../http/http-server.ts'
+import { lodastackRoutes } from './lodastack/index.ts'
+import { refuseOtherMethods } from './shared/methods.ts'
+import { nativeRoutes } from './native/index.ts'
+import type { PeerAcceptor } from '../http/upgrades.ts'
+import {
+  CHALLENGE,
+  INTERNAL,
+  PROBLEM_TYPE,
+  problemOf,
+  refusal,
+  RETRY_AFTER_S,
+} from '../http/problem.ts'
+import { raftdRoutes } from './raftd/index.ts'
+import type { Readiness } from '../http/readiness.ts'
+import { logFailure } from '../http/refusal-log.ts'
+import { hasWaitedOnPurpose } from '../http/request-order.ts'
+import { rootRoutes } from './root/index.ts'
+import { ServiceBodies } from './shared/service-bodies.ts'
+import { validateStrictly } from './shared/validation.ts'
+import type { Waiters } from '../http/waiters.ts'
+import { sentinelRoutes } from './sentinel/index.ts'
+import { answerWireErrors } from '../http/wire-errors.ts'
+import { overviewRoutes } from './native/overview/index.ts'
+import { uiRoutes } from './ui/index.ts'
+import { watchRoutes } from './native/watch/index.ts'
+
+export interface HttpLimits {
+  readonly bodyMaxBytes: number
+  readonly heartbeatsBodyMaxBytes: number
+  readonly catalogBodyMaxBytes: number
+  readonly restoreBodyMaxBytes: number
+  readonly watcherQueueMaxChanges: number
+  readonly watcherQueueMaxBytes: number
+  readonly waitMaxMs: number
+  readonly pageMax: number
+  readonly connectionsMax: number
+}
+
+export interface AppOptions {
+  readonly node: string
+  readonly version: string
+  readonly instances: InstancePlane
+  readonly cluster: ClusterView
+  readonly catalog: Catalog
+  readonly sentinel: SentinelDirectory
+  /** Explains which member of a worker group has which shard. */
+  readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>
+  /** Changes the members of the catalog if the nodes run them. */
+  readonly catalogMembers?: CatalogMembers | undefined
+  /** Accept connections of other nodes, which prove the cluster secret instead of sending a token. */
+  readonly peers?: readonly PeerAcceptor[]
+  /** Returns the certificate of this node. Undefined: other nodes cannot connect with TLS. */
+  readonly certificate?: (() => Promise<NodeCertificate>) | undefined
+  readonly admitBrowser: AdmitBrowser
+  readonly authorize: Authorize
+  readonly readiness: Readiness
+  readonly waiters: Waiters
+  /** Sent to the clients of `bilibili/`. */
+  readonly trafficPlans?: TrafficPlans | undefined
+  /** Checks the node and its cluster for risks. */
+  readonly diagnose: () => Promise<Diagnosis>
+  readonly metrics: Metrics
+  readonly limits: HttpLimits
+  /** The ttl of a machine after a report of lodastack's agent. */
+  readonly reportTtlMs: number
+  readonly clock: Clock
+  readonly log: Logger
+}
+
+/** A path parameter contains a percent-encoded name, with up to three characters for one. */
+const PARAM_MAX_LENGTH = 2_048
+/** How long a connection may be idle after the longest wait before it counts as stuck. */
+const STUCK_AFTER_WAIT_MS = 60_000
+/** Node.js fires longer timers at once. */
+const TIMER_MAX_MS = 2_147_483_647
+/** Enough for a watch of 256 services with long names. */
+const URL_MAX_LENGTH = 49_152
+
+/** Creates the server with all routes. It does not listen yet. */
+export async function createApp(given: AppOptions): Promise<FastifyInstance> {
+  const options = { ...given, log: withoutRepeats(given.log, given.clock) }
+  const { limits, log, peers = [], certificate } = options
+  const { connectionsMax, waitMaxMs } = limits
+  const stuckAfterMs = Math.min(waitMaxMs + STUCK_AFTER_WAIT_MS, TIMER_MAX_MS)
+  const bodies = new ServiceBodies(options.instances)
+  const fastPath = new FastPath({ ...options, bodies })
+  const answerWireError = answerWireErrors(options)
+  const admit = createAdmission({
+    ...options,
+    refuse: (error, request, reply) => {
+      answerError(options, { error, request, reply })
+    },
+  })
+  const app = fastify({
+    bodyLimit: limits.bodyMaxBytes,
+    routerOptions: { maxParamLength: PARAM_MAX_LENGTH },
+    forceCloseConnections: 'idle',
+    // Requests that arrive during the shutdown get the usual answers; readiness explains rejections.
+    return503OnClosing: false,
+    // No hook runs for a path that the router cannot decode.
+    frameworkErrors: (error, request, reply) => {
+      if (!admit(request, reply)) return
+      logFailure(log, request, error)
+      answerError(options, { error, request, reply })
+    },
+    serverFactory: (listener) =>
+      createHttpServer(
+        {
+          connectionsMax,
+          stuckAfterMs,
+          fastPath,
+          peers,
+          certificate,
+          answerWireError,
+          clock: options.clock,
+          log,
+        },
+        listener,
+      ),
+    // Replaces the framework's handler, which would send a second answer.
+    clientErrorHandler: answerWireError,
+    logger: false,
+  })
+  app.addHook('preClose', async () => {
+    fastPath.close()
+    for (const acceptor of peers) acceptor.close()
+  })
+  validateStrictly(app)
+  parseJsonBodies(app, options.clock)
+  addHooks(app, options, admit)
+  await app.register(accepts)
+  gzipAnswers(app)
+  describeApi(app, options.version)
+  const answerOtherMethods = refuseOtherMethods(app)
+  await app.register(rootRoutes, options)
+  await app.register(nativeRoutes, { ...options, bodies })
+  await app.register(watchRoutes, { ...options, bodies })
+  await app.register(overviewRoutes, options)
+  await app.register(uiRoutes)
+  await app.register(bilibiliRoutes, options)
+  await app.register(articleRoutes, options)
+  await app.register(raftdRoutes, options)
+  await app.register(lodastackRoutes, options)
+  await app.register(sentinelRoutes, options)
+  answerOtherMethods()
+  return app
+}
+
+function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void {
+  const { log, metrics, node } = options
+  app.addHook('onRequest', (_request, reply, done) => {
+    void reply.header(HEADERS.node, node)
+    done()
+  })
+  app.addHook('onRequest', (request, reply, done) => {
+    if (admit(request, reply)) done()
+  })
+  app.addHook('onRequest', (request, _reply, done) => {
+    if (request.url.length > URL_MAX_LENGTH) {
+      throw refusal('uri_too_long', `The URL is longer than ${URL_MAX_LENGTH} characters.`)
+    }
+    done()
+  })
+  app.addHook('onResponse', (request, reply, done) => {
+    metrics.http.observe({
+      method: request.method,
+      route: request.routeOptions.url,
+      status: reply.statusCode,
+      durationMs: hasWaitedOnPurpose(reply.raw) ? undefined : reply.elapsedTime,
+    })
+    done()
+  })
+  app.addHook('onError', async (request, _reply, error) => {
+    logFailure(log, request, error)
+  })
+  app.setErrorHandler((error, request, reply) => {
+    answerError(options, { error, request, reply })
+  })
+  app.setNotFoundHandler((request) => {
+    const [path = ''] = request.url.split('?', 1)
+    throw refusal(
+      'route_not_found',
+      `There is no route ${path}; GET /openapi.json lists all routes.`,
+    )
+  })
+}
+
+interface Failure {
+  readonly error: unknown
+  readonly request: FastifyRequest
+  readonly reply: FastifyReply
+}
+
+function answerError({ node }: AppOptions, { error, request, reply }: Failure): void {
+  const problem = problemOf(expectedFailure(error, request) ?? INTERNAL)
+  // The hook that sets this header has not run if the framework rejected the request.
+  void reply.header(HEADERS.node, node)
+  const retryAfterS = RETRY_AFTER_S[problem.code]
+  if (retryAfterS !== undefined) void reply.header('retry-after', retryAfterS)
+  // Otherwise, refused watchers would use up the connections that heartbeats need.
+  if (problem.code === 'too_many_watchers') void reply.header('connection', 'close')
+  if (problem.code === 'unauthenticated') void reply.header('www-authenticate', CHALLENGE)
+  void reply.code(problem.status).type(PROBLEM_TYPE).send(JSON.stringify(problem))
+}

@@ -1,0 +1,85 @@
+/**
+ * The protocol of bilibili's discovery, under `/discovery`, for its existing clients.
+ * `docs/reference/bilibili.md` lists the differences from the original.
+ *
+ *      request ─▶ parameters ─▶ write-routes ─────────────────▶ the instance plane
+ *                          ├─▶ read-routes ─┬─▶ app-bodies ◀── latest-times, traffic-plans
+ *                          └─▶ poll-routes ─┴─▶ polls
+ *
+ * @module
+ */
+
+import type { Clock } from '@rollcall/runtime'
+import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
+import type { InstancePlane } from '../../instances/index.ts'
+import { answerFailures, type Failed } from '../shared/answer-failures.ts'
+import type { ClusterView } from '../../operations/cluster-view.ts'
+import type { Readiness } from '../../http/readiness.ts'
+import type { Waiters } from '../../http/waiters.ts'
+import { checkCallback, envelope, send, SharedAnswers } from './answers.ts'
+import { AppBodies } from './app-bodies.ts'
+import { CODE_OF, SERVER_ERROR } from './codes.ts'
+import { LatestTimes } from './latest-times.ts'
+import { addPollRoutes } from './poll-routes.ts'
+import { Polls } from './polls.ts'
+import { addReadRoutes } from './read-routes.ts'
+import { KnownEmpties } from './known-empties.ts'
+import { TrafficPlans } from './traffic-plans.ts'
+import { addWriteRoutes } from './write-routes.ts'
+
+export { TrafficPlanFile } from './traffic-plan-file.ts'
+export { TrafficPlans, type TrafficPlan } from './traffic-plans.ts'
+
+export interface BilibiliOptions {
+  readonly instances: InstancePlane
+  readonly cluster: ClusterView
+  readonly readiness: Readiness
+  readonly waiters: Waiters
+  readonly clock: Clock
+  readonly trafficPlans?: TrafficPlans | undefined
+}
+
+export const bilibiliRoutes: FastifyPluginAsync<BilibiliOptions> = async (app, options) => {
+  const { instances, cluster, clock, waiters, trafficPlans: plans = new TrafficPlans() } = options
+  const latestTimes = new LatestTimes()
+  const bodies = new AppBodies({ instances, plans, latestTimes })
+  const answers = new SharedAnswers()
+  const polls = new Polls({
+    instances,
+    bodies,
+    plans,
+    knownEmpties: new KnownEmpties(),
+    clock,
+    waiters,
+  })
+  // Subscribe before any poll, so that polls see the increased time of the app.
+  plans.subscribe((key) => {
+    latestTimes.raise(key, instances.snapshot(bodies.sourceOf(key)), clock.wallMs())
+  })
+  await app.register(
+    async (api) => {
+      takeAnyBody(api)
+      answerFailures(api, { ...options, answer: fail })
+      api.addHook('onRequest', (request, _reply, done) => {
+        checkCallback(request)
+        done()
+      })
+      addWriteRoutes(api, instances)
+      addReadRoutes(api, { instances, cluster, bodies, answers })
+      addPollRoutes(api, { polls, answers })
+    },
+    { prefix: '/discovery' },
+  )
+}
+
+/** Parses JSON as usual, and every other content type as a form. */
+function takeAnyBody(api: FastifyInstance): void {
+  api.addContentTypeParser<string>('*', { parseAs: 'string' }, (_request, text, done) => {
+    done(null, text)
+  })
+}
+
+function fail(reply: FastifyReply, { failure, request }: Failed): FastifyReply {
+  const code = failure ? CODE_OF[failure.code] : SERVER_ERROR
+  return send(request, reply, { code, json: envelope(code) })
+}

@@ -1,0 +1,46 @@
+/**
+ * Backup and restore, with the same file format as the native API.
+ *
+ * @module
+ */
+
+import type { FastifyInstance } from 'fastify'
+import {
+  restoreFrom,
+  sendBackup,
+  takeStreams,
+  type BackupExchangeOptions,
+} from '../shared/backup-exchange.ts'
+import { refusal } from '../../http/problem.ts'
+import { sendData } from './answers.ts'
+
+const schema = { hide: true }
+
+/** Adds the routes under the paths of the original's code and of its documentation. */
+export function addBackupRoutes(api: FastifyInstance, options: BackupExchangeOptions): void {
+  const bodyLimit = options.limits.restoreBodyMaxBytes
+  takeStreams(api)
+  for (const before of ['/db', '']) {
+    api.get(`${before}/backup`, { schema }, (request, reply) => sendBackup(options, request, reply))
+
+    api.route({
+      method: ['POST', 'PUT'],
+      url: `${before}/restore`,
+      schema,
+      bodyLimit,
+      handler: async (request, reply) => {
+        const { generation, revision, count } = await restoreFrom(options, request, { reply })
+        return sendData(reply, { generation, revision, count })
+      },
+    })
+
+    // The original restores with a GET, from a path on the disk of the node.
+    api.get(`${before}/restore`, { schema }, (_request, reply) => {
+      void reply.header('allow', 'POST, PUT')
+      throw refusal(
+        'method_not_allowed',
+        'Send the backup file as the body of a POST or PUT request; a path is not supported.',
+      )
+    })
+  }
+}

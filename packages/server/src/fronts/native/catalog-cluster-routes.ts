@@ -1,0 +1,161 @@
+/**
+ * The leader and the members of the catalog. An engine of one machine leads itself and has no other
+ * members, and an external etcd manages its own. Then the routes that change members answer with
+ * `not_a_cluster`.
+ *
+ * @module
+ */
+
+import { CatalogAdmission, ClusterLeader, Name, NewLeader, Problem } from '@rollcall/protocol'
+import type { FastifyPluginAsync } from 'fastify'
+import { Type, type Static } from 'typebox'
+import type { Catalog, EngineCluster } from '../../catalog/index.ts'
+import type { CatalogMembers } from '../../operations/catalog-members.ts'
+import type { ClusterView } from '../../operations/cluster-view.ts'
+import { notACluster } from '../shared/not-a-cluster.ts'
+import { refusal } from '../../http/problem.ts'
+import { isNode } from '../../http/node-connections.ts'
+import type { Readiness } from '../../http/readiness.ts'
+
+const closed = { additionalProperties: false } as const
+
+const NoQuery = Type.Object({}, closed)
+const MemberParams = Type.Object({ id: Name })
+const Address = Type.String({ minLength: 1, maxLength: 512, description: '`host:port`' })
+
+const TransferBody = Type.Object(
+  {
+    to: Type.Optional(Type.String({ ...Name, description: 'Default: any member that can lead.' })),
+  },
+  closed,
+)
+const JoinBody = Type.Object({ id: Name, raft: Address, http: Address }, closed)
+const RecoverBody = Type.Object({ force: Type.Literal(true) }, closed)
+
+const NODES_ONLY =
+  'Only a node with the cluster secret can add a member; start the new node with --raft, --join and --cluster-secret.'
+
+const tags = ['cluster']
+const querystring = NoQuery
+
+const SCHEMAS = {
+  leader: {
+    summary: 'The node whose engine leads the catalog',
+    tags,
+    querystring,
+    response: { 200: ClusterLeader, '4xx': Problem },
+  },
+  transfer: {
+    summary: 'Transfer the leadership of the catalog to another member',
+    tags,
+    querystring,
+    body: TransferBody,
+    response: { 200: NewLeader, '4xx': Problem },
+  },
+  join: {
+    summary: 'Add a member to the catalog',
+    tags,
+    querystring,
+    body: JoinBody,
+    response: { 201: CatalogAdmission, '4xx': Problem },
+  },
+  promote: {
+    summary: 'Make a member of the catalog a voter',
+    tags,
+    querystring,
+    params: MemberParams,
+    response: { 200: Type.Object({}), '4xx': Problem },
+  },
+  recover: {
+    summary: 'Start the catalog again from its last member',
+    tags,
+    querystring,
+    body: RecoverBody,
+    response: { 202: Type.Object({}), '4xx': Problem },
+  },
+}
+
+export interface CatalogClusterRoutesOptions {
+  readonly node: string
+  readonly catalog: Catalog
+  readonly cluster: ClusterView
+  /** Absent unless the nodes run the members of the catalog. */
+  readonly catalogMembers?: CatalogMembers | undefined
+  readonly readiness: Readiness
+}
+
+export const catalogClusterRoutes: FastifyPluginAsync<CatalogClusterRoutesOptions> = async (
+  app,
+  options,
+) => {
+  const { node, catalog, cluster, catalogMembers, readiness } = options
+
+  const httpOf = (id: string): string | null => {
+    const address = cluster.members().find((member) => member.id === id)?.address
+    return address === undefined ? null : `http://${address}`
+  }
+
+  app.get('/cluster/leader', { schema: SCHEMAS.leader }, (): ClusterLeader => {
+    const { cluster: etcd } = catalog.status()
+    if (!etcd) return { leader: node, http: httpOf(node), memberId: null, self: true, term: 0 }
+    const { memberId, name } = leaderOf(etcd)
+    const { term } = etcd
+    // The members of an external etcd are not nodes, and every node accepts writes.
+    if (!catalogMembers || name === undefined) {
+      return { leader: null, http: null, memberId, self: false, term }
+    }
+    return { leader: name, http: httpOf(name), memberId, self: name === node, term }
+  })
+
+  const members = (): CatalogMembers => {
+    if (!catalogMembers) throw notACluster(catalog)
+    return catalogMembers
+  }
+
+  await app.register(async (ready) => {
+    ready.addHook('onRequest', (_request, _reply, done) => {
+      readiness.check()
+      done()
+    })
+
+    ready.post<{ Body: Static<typeof TransferBody> }>(
+      '/cluster/leader/transfer',
+      { schema: SCHEMAS.transfer },
+      async ({ body }): Promise<NewLeader> => ({ leader: await members().transfer(body.to) }),
+    )
+
+    ready.post<{ Body: Static<typeof JoinBody> }>(
+      '/cluster/members',
+      { schema: SCHEMAS.join },
+      async ({ body: { id, raft }, raw }, reply) => {
+        if (members().isSecretRequired && !isNode(raw)) throw refusal('forbidden', NODES_ONLY)
+        return reply.code(201).send(await members().add({ id, raft }))
+      },
+    )
+
+    ready.post<{ Params: Static<typeof MemberParams> }>(
+      '/cluster/members/:id/promote',
+      { schema: SCHEMAS.promote },
+      async ({ params: { id } }) => {
+        await members().promote(id)
+        return {}
+      },
+    )
+
+    ready.post('/cluster/members/recover', { schema: SCHEMAS.recover }, async (_request, reply) => {
+      await members().recover()
+      return reply.code(202).send({})
+    })
+  })
+}
+
+/** The name is missing if the user of an external etcd may not read the leader. */
+function leaderOf({ leader, members }: EngineCluster): {
+  readonly memberId: string | null
+  readonly name?: string | undefined
+} {
+  if (leader === undefined) {
+    throw refusal('quorum_lost', 'The catalog has no leader at the moment; retry shortly.')
+  }
+  return { memberId: leader, name: members.find(({ id }) => id === leader)?.name }
+}

@@ -1,0 +1,273 @@
+/**
+ * The cluster as this node sees it, for operators. Reads also work on a node that is not ready,
+ * since they help to find out why.
+ *
+ * @module
+ */
+
+import {
+  Cluster,
+  Diagnosis,
+  MemberList,
+  MemberRemoval,
+  Name,
+  Problem,
+  hasCode,
+  type CatalogMember,
+  type CatalogView,
+  type EtcdMemberView,
+  type EtcdRole,
+  type Member,
+} from '@rollcall/protocol'
+import type { Clock, Logger } from '@rollcall/runtime'
+import type { FastifyPluginAsync } from 'fastify'
+import { Type, type Static } from 'typebox'
+import type { Catalog, EngineCluster, EngineMember } from '../../catalog/index.ts'
+import type { InstancePlane } from '../../instances/index.ts'
+import type { CatalogMembers } from '../../operations/catalog-members.ts'
+import type { ClusterMember, ClusterView } from '../../operations/cluster-view.ts'
+import type { Readiness } from '../../http/readiness.ts'
+import { requesterOf } from '../../http/requester.ts'
+import { areSeparate } from '../shared/separate-catalogs.ts'
+import { catalogClusterRoutes } from './catalog-cluster-routes.ts'
+import { zoneRoutes } from './zone-routes.ts'
+
+const MemberParams = Type.Object({ id: Name })
+const NoQuery = Type.Object({}, { additionalProperties: false })
+
+const tags = ['cluster']
+const querystring = NoQuery
+
+const SCHEMAS = {
+  cluster: {
+    summary: 'The cluster, as this node sees it',
+    tags,
+    querystring,
+    response: { 200: Cluster, '4xx': Problem },
+  },
+  doctor: {
+    summary: 'Risks of this node and its cluster',
+    tags,
+    querystring,
+    response: { 200: Diagnosis, '4xx': Problem },
+  },
+  members: {
+    summary: 'The members of the cluster, as this node sees them',
+    tags,
+    querystring,
+    response: { 200: MemberList, '4xx': Problem },
+  },
+  remove: {
+    summary: 'Remove a member from the cluster',
+    tags,
+    querystring,
+    params: MemberParams,
+    response: { 202: MemberRemoval, 204: Type.Null(), '4xx': Problem },
+  },
+}
+
+export interface ClusterRoutesOptions {
+  readonly version: string
+  readonly instances: InstancePlane
+  readonly cluster: ClusterView
+  readonly catalog: Catalog
+  readonly catalogMembers?: CatalogMembers | undefined
+  readonly readiness: Readiness
+  readonly diagnose: () => Promise<Diagnosis>
+  readonly clock: Pick<Clock, 'wallMs'>
+  readonly log: Logger
+}
+
+export const clusterRoutes: FastifyPluginAsync<ClusterRoutesOptions> = async (app, options) => {
+  const { cluster, catalogMembers, instances, readiness, log } = options
+  const startedAt = options.clock.wallMs()
+
+  app.get('/cluster', { schema: SCHEMAS.cluster }, () => presentCluster(options, startedAt))
+
+  app.get('/doctor', { schema: SCHEMAS.doctor }, () => options.diagnose())
+
+  app.get('/cluster/members', { schema: SCHEMAS.members }, () => ({
+    members: cluster.members().map((member) => presentMember(member, options)),
+    sharedCatalog: !areSeparate(options),
+    ...zonesOf(cluster),
+  }))
+
+  app.delete<{ Params: Static<typeof MemberParams> }>(
+    '/cluster/members/:id',
+    {
+      schema: SCHEMAS.remove,
+      // Before it has heard from the others, a node would treat them as dead or unknown.
+      onRequest(_request, _reply, done) {
+        readiness.check()
+        done()
+      },
+    },
+    async (request, reply) => {
+      const { id } = request.params
+      const address = cluster.members().find((member) => member.id === id)?.address
+      // First, since only this can fail, and the node then stays a member of both planes.
+      const hadCatalog = (await catalogMembers?.remove(id)) === true
+      const isLeaving = removeFrom(cluster, { id, isKnown: hadCatalog }) === 'left'
+      log.info({ member: id, address, ...requesterOf(request.raw) }, 'removed a node')
+      if (!isLeaving) return reply.code(204).send()
+      const planes: MemberRemoval['planes'] = hadCatalog ? ['instances', 'catalog'] : ['instances']
+      return reply.code(202).send({ planes })
+    },
+  )
+
+  const { node } = instances.place
+  await app.register(catalogClusterRoutes, { ...options, node })
+  await app.register(zoneRoutes, { cluster, readiness, log })
+}
+
+/** A node that has been silent for a day is a member of the catalog only. */
+function removeFrom(
+  cluster: ClusterView,
+  { id, isKnown }: { readonly id: string; readonly isKnown: boolean },
+): 'left' | 'dead' {
+  try {
+    return cluster.removeMember(id)
+  } catch (error) {
+    if (isKnown && hasCode(error, 'member_not_found')) return 'dead'
+    throw error
+  }
+}
+
+function presentCluster(options: ClusterRoutesOptions, startedAt: number): Cluster {
+  const { instances, cluster, version } = options
+  const { node, env, zone } = instances.place
+  const { ready, members, alive, replaced, minority, records, root, ...status } = cluster.status()
+  const nodes = cluster.members()
+  const own = nodes.find(({ self }) => self)
+  return {
+    node,
+    version,
+    env,
+    zone,
+    incarnation: own?.incarnation ?? 0,
+    startedAt,
+    instances: {
+      ready,
+      members,
+      alive,
+      replaced,
+      stopped: nodes.filter(({ isStopped }) => isStopped).length,
+      minority,
+      protected: status.protected,
+      records,
+      root,
+    },
+    catalog: presentCatalog(options, nodes),
+    ...zonesOf(cluster),
+  }
+}
+
+function zonesOf(cluster: ClusterView): Pick<Cluster, 'zones'> {
+  const zones = [...cluster.zones()]
+  return zones.length > 0 ? { zones } : {}
+}
+
+function presentCatalog(
+  { catalog, catalogMembers, instances }: ClusterRoutesOptions,
+  nodes: readonly ClusterMember[],
+): CatalogView {
+  const { engine, state, revision, viewRevision, ...status } = catalog.status()
+  const { sizeBytes, quotaBytes = null } = status
+  const cluster = status.cluster && failingStopped(status.cluster, nodes)
+  const mark = catalogMembers?.mark
+  const voters = cluster ? cluster.members.filter(({ hasVote }) => hasVote).length : 1
+  return {
+    engine,
+    state,
+    revision,
+    viewRevision,
+    leader: cluster ? leadingNode(cluster, catalogMembers) : instances.place.node,
+    // Without a majority, etcd does not list its members for a node that has just started.
+    voters: voters > 0 ? voters : nodes.filter(({ hasVote }) => hasVote).length,
+    faultTolerance: cluster ? toleranceOf(cluster) : 0,
+    dbBytes: sizeBytes,
+    quotaBytes,
+    ...(mark && { clusterToken: mark.token, foundedAt: mark.foundedAtMs }),
+    ...(catalogMembers?.own && { member: catalogMembers.own }),
+    ...(cluster && presentEtcd(cluster)),
+  }
+}
+
+/** The member of a stopped node does not run, also if this node cannot probe it. */
+function failingStopped(cluster: EngineCluster, nodes: readonly ClusterMember[]): EngineCluster {
+  const members = cluster.members.map((member): EngineMember => {
+    const isStopped = nodes.find(({ id }) => id === member.name)?.isStopped === true
+    return isStopped && member.state === 'unknown' ? { ...member, state: 'failed' } : member
+  })
+  return { ...cluster, members }
+}
+
+/** The members of an external etcd are not nodes. */
+function leadingNode(
+  { leader, members }: EngineCluster,
+  catalogMembers: CatalogMembers | undefined,
+): string | null {
+  const leading = catalogMembers && members.find(({ id }) => id === leader)
+  return leading?.name ?? null
+}
+
+/** How many more voters may fail. Members whose state is unknown count as running. */
+function toleranceOf({ members, leader }: EngineCluster): number {
+  if (leader === undefined) return 0
+  const voters = members.filter(({ hasVote }) => hasVote)
+  const running = voters.filter(({ state }) => state !== 'failed').length
+  return Math.max(0, running - Math.floor(voters.length / 2) - 1)
+}
+
+/** Omits the members if the etcd user has no permission to read the leader (null): their roles are unknown. */
+function presentEtcd({
+  version,
+  members,
+  leader,
+}: EngineCluster): Pick<CatalogView, 'etcdVersion' | 'etcdMembers'> {
+  if (leader === null) return {}
+  const etcdMembers = members.map((member): EtcdMemberView => {
+    const { id: memberId, name, state } = member
+    return { memberId, name, role: roleOf(member, leader), state }
+  })
+  return { etcdVersion: version, etcdMembers }
+}
+
+function roleOf({ id, hasVote }: EngineMember, leader: string | null | undefined): EtcdRole {
+  if (id === leader) return 'leader'
+  return hasVote ? 'follower' : 'learner'
+}
+
+/** The etcd member of a node has the id of the node as its name. */
+function presentCatalogMember(
+  node: string,
+  { members, leader }: EngineCluster,
+): CatalogMember | null {
+  const member = members.find(({ name }) => name === node)
+  if (!member) return null
+  const { id: memberId, address: raft, state } = member
+  return { memberId, raft, role: roleOf(member, leader), state }
+}
+
+function presentMember(
+  member: ClusterMember,
+  { catalog, catalogMembers }: ClusterRoutesOptions,
+): Member {
+  const { id, address, zone, incarnation, self, state, replacedBy, outbox, lag } = member
+  const { lastHeardMs = null, digestEqual = null, clockOffsetMs = null } = member
+  const replaced = replacedBy === undefined ? {} : { replacedBy }
+  const instances = { state, ...replaced, lastHeardMs, outbox, lag, digestEqual, clockOffsetMs }
+  const etcd = catalogMembers && catalog.status().cluster
+  const ofCatalog = etcd ? presentCatalogMember(id, failingStopped(etcd, [member])) : null
+  const http = address && `http://${address}`
+  const stopped = member.isStopped ? { stopped: true as const } : {}
+  return {
+    id,
+    http,
+    zone,
+    incarnation,
+    self,
+    ...stopped,
+    planes: { instances, catalog: ofCatalog },
+  }
+}

@@ -1,0 +1,256 @@
+/**
+ * The members of worker groups: join, leave, and the shards that they work on.
+ *
+ * @module
+ */
+
+import {
+  AckBody,
+  AssignmentView,
+  JoinedMember,
+  MemberBody,
+  MemberPatch,
+  Name,
+  Problem,
+  ReportBody,
+  Revision,
+  WAIT_PATTERN,
+} from '@rollcall/protocol'
+import type { FastifyPluginAsync } from 'fastify'
+import { Type, type Static } from 'typebox'
+import type { Assignment, Catalog, Membership } from '../../catalog/index.ts'
+import { waitOnPurpose } from '../../http/request-order.ts'
+import { whenGone } from '../../http/when-gone.ts'
+import { idempotencyOf } from '../shared/idempotency-key.ts'
+import { tellWritten } from './catalog-reads.ts'
+import { assignmentView } from './group-answers.ts'
+import type { PollWait, PollWaits } from './poll-waits.ts'
+import { parseWait } from './wait.ts'
+
+const closed = { additionalProperties: false } as const
+
+const MemberParams = Type.Object({
+  name: Name,
+  member: Name,
+})
+type MemberParams = Static<typeof MemberParams>
+
+const Incarnation = Type.Integer({ ...Revision, description: '`inc` of the answer to the join.' })
+const LeaveQuery = Type.Object(
+  {
+    inc: Incarnation,
+    returns: Type.Optional(
+      Type.Enum(['true', 'false'], {
+        description:
+          '`true`: its shards wait for the grace of the group. `false`: the name is not used again, so its drain is forgotten.',
+      }),
+    ),
+  },
+  closed,
+)
+const PollQuery = Type.Object(
+  {
+    inc: Incarnation,
+    after: Type.Optional(
+      Type.Integer({
+        ...Revision,
+        description: 'The last generation that the member has received.',
+      }),
+    ),
+    wait: Type.Optional(
+      Type.String({
+        pattern: WAIT_PATTERN,
+        description: 'How long to wait for a later one: `30s`.',
+      }),
+    ),
+  },
+  closed,
+)
+const NoQuery = Type.Object({}, closed)
+
+export interface GroupMemberRoutesOptions {
+  readonly catalog: Catalog
+  readonly waits: PollWaits
+  readonly limits: { readonly waitMaxMs: number }
+}
+
+const tags = ['groups']
+const params = MemberParams
+
+const SCHEMAS = {
+  join: {
+    summary: 'Join a worker group, or change an own membership',
+    tags,
+    params,
+    querystring: NoQuery,
+    body: MemberBody,
+    response: { 200: JoinedMember, 201: JoinedMember, '4xx': Problem },
+  },
+  edit: {
+    summary: 'Change a member: drain it, or change its weight',
+    tags,
+    params,
+    querystring: NoQuery,
+    body: MemberPatch,
+    response: { 204: Type.Null(), '4xx': Problem },
+  },
+  leave: {
+    summary: 'Leave a worker group after the work has stopped',
+    tags,
+    params,
+    querystring: LeaveQuery,
+    response: { 204: Type.Null(), '4xx': Problem },
+  },
+  assignment: {
+    summary: 'The shards of a member, at once or when they change',
+    tags,
+    params,
+    querystring: PollQuery,
+    response: { 200: AssignmentView, 304: Type.Null(), '4xx': Problem },
+  },
+  ack: {
+    summary: 'Confirm that the work on revoked shards has stopped',
+    tags,
+    params,
+    querystring: NoQuery,
+    body: AckBody,
+    response: { 204: Type.Null(), '4xx': Problem },
+  },
+  report: {
+    summary: 'Release single shards, announce a stop, and say which shards fail',
+    tags,
+    params,
+    querystring: NoQuery,
+    body: ReportBody,
+    response: { 204: Type.Null(), '4xx': Problem },
+  },
+}
+
+const NEW_MEMBER = { weight: 1, capacity: 1_000, labels: {} } as const
+
+export const groupMemberRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = async (
+  app,
+  options,
+) => {
+  const { members } = options.catalog.groups
+
+  app.put<{ Params: MemberParams; Body: MemberBody }>(
+    '/groups/:name/members/:member',
+    { schema: SCHEMAS.join },
+    async (request, reply) => {
+      const { name: group, member } = request.params
+      const idempotency = idempotencyOf(request)
+      const joined = await members.join({
+        ...NEW_MEMBER,
+        ...request.body,
+        group,
+        member,
+        idempotency,
+      })
+      tellWritten(reply, joined)
+      void reply.code(joined.created ? 201 : 200)
+      return { group, member, inc: joined.inc } satisfies JoinedMember
+    },
+  )
+
+  app.patch<{ Params: MemberParams; Body: MemberPatch }>(
+    '/groups/:name/members/:member',
+    { schema: SCHEMAS.edit },
+    async (request, reply) => {
+      const { name: group, member } = request.params
+      const idempotency = idempotencyOf(request)
+      tellWritten(reply, await members.edit({ group, member }, request.body, { idempotency }))
+      return reply.code(204).send()
+    },
+  )
+
+  app.delete<{ Params: MemberParams; Querystring: Static<typeof LeaveQuery> }>(
+    '/groups/:name/members/:member',
+    { schema: SCHEMAS.leave },
+    async ({ params: { name: group, member }, query }, reply) => {
+      const returns = query.returns && query.returns === 'true'
+      tellWritten(reply, await members.leave({ group, member, inc: query.inc }, { returns }))
+      return reply.code(204).send()
+    },
+  )
+
+  await app.register(workRoutes, options)
+}
+
+/** The routes that a member calls while it works. */
+const workRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = async (app, options) => {
+  const { catalog, limits } = options
+  const { reports } = catalog.groups
+
+  app.get<{ Params: MemberParams; Querystring: Static<typeof PollQuery> }>(
+    '/groups/:name/members/:member/assignment',
+    { schema: SCHEMAS.assignment },
+    async (request, reply) => {
+      const {
+        query,
+        params: { name: group, member },
+        raw,
+      } = request
+      const waitMs = parseWait(query.wait, limits.waitMaxMs)
+      if (waitMs > 0) waitOnPurpose(reply.raw)
+      const { inc, after = -1 } = query
+      // An older view would not contain the membership.
+      await catalog.readable({ minRevision: inc })
+      const poll = { waitMs, after, gone: (then: () => void) => whenGone(raw, reply.raw, then) }
+      const assignment = await nextAssignment(options, { group, member, inc }, poll)
+      return assignment ? reply.send(assignmentView(assignment)) : reply.code(304).send()
+    },
+  )
+
+  app.post<{ Params: MemberParams; Body: AckBody }>(
+    '/groups/:name/members/:member/ack',
+    { schema: SCHEMAS.ack },
+    async ({ params: { name: group, member }, body: { inc, generation } }, reply) => {
+      await catalog.readable({ minRevision: inc })
+      await reports.acknowledge({ group, member, inc }, generation)
+      return reply.code(204).send()
+    },
+  )
+
+  app.put<{ Params: MemberParams; Body: ReportBody }>(
+    '/groups/:name/members/:member/report',
+    { schema: SCHEMAS.report },
+    async ({ params: { name: group, member }, body: { inc, ...report } }, reply) => {
+      await catalog.readable({ minRevision: inc })
+      await reports.report({ group, member, inc }, report)
+      return reply.code(204).send()
+    },
+  )
+}
+
+interface AssignmentPoll extends Pick<PollWait<true>, 'waitMs' | 'gone'> {
+  readonly after: number
+}
+
+/** Resolves with a later assignment, or undefined if there is none in time. Throws `lease_lost`. */
+async function nextAssignment(
+  { catalog: { groups }, waits }: GroupMemberRoutesOptions,
+  membership: Membership,
+  { after, ...poll }: AssignmentPoll,
+): Promise<Assignment | undefined> {
+  const look = (): Assignment | undefined => groups.members.assignmentAfter(membership, after)
+  const first = look()
+  if (first || poll.waitMs === 0) return first
+  await waits.wait<true>({
+    ...poll,
+    listen: (tell) =>
+      groups.subscribe(membership.group, () => {
+        if (isOver(look)) tell(true)
+      }),
+  })
+  return look()
+}
+
+/** Whether there is something to answer: an assignment, or the error that `look` throws. */
+function isOver(look: () => Assignment | undefined): boolean {
+  try {
+    return look() !== undefined
+  } catch {
+    return true
+  }
+}

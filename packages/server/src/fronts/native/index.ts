@@ -1,0 +1,85 @@
+/**
+ * The native API, under `/registry/v1`. A handler reads the request, calls a plane once and
+ * presents the result; all rules are in the planes.
+ *
+ * @module
+ */
+
+import { API_BASE, type Diagnosis } from '@rollcall/protocol'
+import type { Clock, Logger } from '@rollcall/runtime'
+import type { FastifyPluginAsync } from 'fastify'
+import type { GroupCoordinator } from '../../bridges/index.ts'
+import type { Catalog } from '../../catalog/index.ts'
+import type { InstancePlane } from '../../instances/index.ts'
+import type { Metrics } from '../../telemetry/index.ts'
+import type { CatalogMembers } from '../../operations/catalog-members.ts'
+import type { ClusterView } from '../../operations/cluster-view.ts'
+import type { Readiness } from '../../http/readiness.ts'
+import type { ServiceBodies } from '../shared/service-bodies.ts'
+import type { Waiters } from '../../http/waiters.ts'
+import { mustAccept } from '../shared/accepts.ts'
+import { catalogRoutes } from './catalog-routes.ts'
+import { clusterRoutes } from './cluster-routes.ts'
+import { explainRoutes } from './explain-routes.ts'
+import { heartbeatRoutes } from './heartbeat-routes.ts'
+import { instanceRoutes } from './instance-routes.ts'
+import { LongPolls } from './long-polls.ts'
+import { PollWaits } from './poll-waits.ts'
+import { mustCheck } from './preconditions.ts'
+import { protectionRoutes } from './protection-routes.ts'
+import { serviceRoutes } from './service-routes.ts'
+
+export interface NativeOptions {
+  readonly node: string
+  readonly version: string
+  readonly instances: InstancePlane
+  readonly cluster: ClusterView
+  readonly catalog: Catalog
+  readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>
+  readonly catalogMembers?: CatalogMembers | undefined
+  readonly bodies: ServiceBodies
+  readonly readiness: Readiness
+  readonly waiters: Waiters
+  readonly diagnose: () => Promise<Diagnosis>
+  readonly metrics: Pick<Metrics, 'longPolls'>
+  readonly clock: Clock
+  readonly log: Logger
+  readonly limits: {
+    readonly heartbeatsBodyMaxBytes: number
+    readonly catalogBodyMaxBytes: number
+    readonly restoreBodyMaxBytes: number
+    readonly waitMaxMs: number
+    readonly pageMax: number
+  }
+}
+
+export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
+  const { instances, bodies, clock, readiness, waiters } = options
+  const waits = new PollWaits({ clock, waiters })
+  const polls = new LongPolls({ instances, bodies, waits })
+  options.metrics.longPolls.collect(() => waits.count)
+
+  await app.register(
+    async (api) => {
+      api.addHook('onRequest', (request, _reply, done) => {
+        mustAccept(request)
+        mustCheck(request)
+        done()
+      })
+      await api.register(clusterRoutes, options)
+      await api.register(async (ready) => {
+        ready.addHook('onRequest', (_request, _reply, done) => {
+          readiness.check()
+          done()
+        })
+        await ready.register(instanceRoutes, options)
+        await ready.register(heartbeatRoutes, options)
+        await ready.register(serviceRoutes, { ...options, polls })
+        await ready.register(protectionRoutes, options)
+        await ready.register(explainRoutes, options)
+        await ready.register(catalogRoutes, { ...options, waits })
+      })
+    },
+    { prefix: API_BASE },
+  )
+}

@@ -1,0 +1,185 @@
+/**
+ * Locks: acquire, release, read, check.
+ *
+ * @module
+ */
+
+import {
+  AcquireBody,
+  CheckAnswer,
+  CheckBody,
+  HeldLock,
+  LockList,
+  LockView,
+  Name,
+  Problem,
+  QueuedLock,
+  ReleaseBody,
+  type LockSummary,
+  WAIT_PATTERN,
+} from '@rollcall/protocol'
+import type { FastifyPluginAsync } from 'fastify'
+import { Type, type Static } from 'typebox'
+import type { Catalog, QueueSummary } from '../../catalog/index.ts'
+import type { ClusterView } from '../../operations/cluster-view.ts'
+import { idempotencyOf } from '../shared/idempotency-key.ts'
+import { mustShareCatalog } from '../shared/separate-catalogs.ts'
+import { waitOnPurpose } from '../../http/request-order.ts'
+import { whenGone } from '../../http/when-gone.ts'
+import { FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
+import type { PollWaits } from './poll-waits.ts'
+import { QUEUE_PAGES, queuePageOf } from './queue-pages.ts'
+import { QueueWaits } from './queue-waits.ts'
+import { parseWait } from './wait.ts'
+
+const closed = { additionalProperties: false } as const
+
+const LockParams = Type.Object({ name: Name })
+type LockParams = Static<typeof LockParams>
+
+const AcquireQuery = Type.Object(
+  {
+    wait: Type.Optional(
+      Type.String({ pattern: WAIT_PATTERN, description: 'How long to wait for the lock: `30s`.' }),
+    ),
+    queue: Type.Optional(
+      Type.Enum(['keep'], {
+        description: 'keep: stay in the queue if the lock is not free in time.',
+      }),
+    ),
+  },
+  closed,
+)
+const ListQuery = Type.Object({ ...QUEUE_PAGES, ...FRESHNESS }, closed)
+const FreshnessQuery = Type.Object(FRESHNESS, closed)
+const NoQuery = Type.Object({}, closed)
+
+export interface LockRoutesOptions {
+  readonly catalog: Catalog
+  readonly cluster: ClusterView
+  readonly waits: PollWaits
+  readonly limits: { readonly pageMax: number; readonly waitMaxMs: number }
+}
+
+const NO_VALUE = new Uint8Array()
+const tags = ['locks']
+const params = LockParams
+
+const SCHEMAS = {
+  acquire: {
+    summary: 'Acquire a lock, at once or when it is free',
+    tags,
+    params,
+    querystring: AcquireQuery,
+    body: AcquireBody,
+    response: { 200: HeldLock, 202: QueuedLock, '4xx': Problem },
+  },
+  release: {
+    summary: 'Release a lock, or leave its queue',
+    tags,
+    params,
+    querystring: NoQuery,
+    body: ReleaseBody,
+    response: { 204: Type.Null(), '4xx': Problem },
+  },
+  check: {
+    summary: 'Whether a fencing token is that of the holder',
+    tags,
+    params,
+    querystring: NoQuery,
+    body: CheckBody,
+    response: { 200: CheckAnswer, '4xx': Problem },
+  },
+  read: {
+    summary: 'The holder of a lock',
+    tags,
+    params,
+    querystring: FreshnessQuery,
+    response: { 200: LockView, '4xx': Problem },
+  },
+  list: {
+    summary: 'The locks that are held, by name',
+    tags,
+    querystring: ListQuery,
+    response: { 200: LockList, '4xx': Problem },
+  },
+}
+
+export const lockRoutes: FastifyPluginAsync<LockRoutesOptions> = async (app, options) => {
+  const { catalog, limits } = options
+  const { locks } = catalog
+  const waits = new QueueWaits(locks, options.waits)
+  app.addHook('preHandler', mustShareCatalog(options))
+
+  app.post<{
+    Params: LockParams
+    Querystring: Static<typeof AcquireQuery>
+    Body: AcquireBody
+  }>('/locks/:name/acquire', { schema: SCHEMAS.acquire }, async (request, reply) => {
+    const { params, query, body, raw } = request
+    const { name } = params
+    const { owner, lease } = body
+    const waitMs = parseWait(query.wait, limits.waitMaxMs)
+    const keepsPlace = query.queue === 'keep'
+    if (waitMs > 0) waitOnPurpose(reply.raw)
+    const idempotency = idempotencyOf(request)
+    const entry = { name, candidate: owner, lease, value: NO_VALUE, idempotency }
+    const isPatient = waitMs > 0 || keepsPlace
+    const { token } = await (isPatient ? locks.enter(entry) : locks.enterIfFree(entry))
+    const gone = (then: () => void) => whenGone(raw, reply.raw, then)
+    const place = { name, candidate: owner, lease, token }
+    const position = await waits.position(place, { waitMs, keepsPlace, gone })
+    if (position === 0) return { name, owner, held: true, token }
+    if (!keepsPlace) throw locks.held(name)
+    return reply.code(202).send({ held: false, token, position })
+  })
+
+  app.post<{ Params: LockParams; Body: ReleaseBody }>(
+    '/locks/:name/release',
+    { schema: SCHEMAS.release },
+    async (request, reply) => {
+      const { owner: candidate, token } = request.body
+      const [{ name }, idempotency] = [request.params, idempotencyOf(request)]
+      tellWritten(reply, await locks.leave({ name, candidate, token, idempotency }))
+      return reply.code(204).send()
+    },
+  )
+
+  app.post<{ Params: LockParams; Body: CheckBody }>(
+    '/locks/:name/check',
+    { schema: SCHEMAS.check },
+    async ({ params, body, headers }, reply): Promise<CheckAnswer> => {
+      // An older view could confirm a token whose owner has lost the lock.
+      await readable(catalog, { query: { consistency: 'linearizable' }, headers }, reply)
+      const holder = locks.first(params.name)
+      return { current: holder?.token === body.token, token: holder?.token ?? null }
+    },
+  )
+
+  app.get<{ Params: LockParams; Querystring: Static<typeof FreshnessQuery> }>(
+    '/locks/:name',
+    { schema: SCHEMAS.read },
+    async (request, reply): Promise<LockView> => {
+      await readable(catalog, request, reply)
+      const { name } = request.params
+      const [holder, ...others] = locks.queue(name)
+      if (!holder) return { name, owner: null, waiting: 0 }
+      return { name, owner: holder.candidate, token: holder.token, waiting: others.length }
+    },
+  )
+
+  app.get<{ Querystring: Static<typeof ListQuery> }>(
+    '/locks',
+    { schema: SCHEMAS.list },
+    async (request, reply): Promise<LockList> => {
+      await readable(catalog, request, reply)
+      const { queues, next } = queuePageOf(locks, request.query, limits.pageMax)
+      return { locks: queues.map(presentLock), next }
+    },
+  )
+}
+
+function presentLock({ name, first, waiting }: QueueSummary): LockSummary {
+  const { candidate: owner, token, lease, sinceMs: since } = first
+  return { name, owner, token, lease, since, waiting }
+}

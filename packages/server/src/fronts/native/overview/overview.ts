@@ -1,0 +1,144 @@
+/**
+ * Follows both planes for all viewers. It exists only while there are viewers, so a node without them
+ * does no work for it.
+ *
+ * @module
+ */
+
+import type { ServerResponse } from 'node:http'
+import type { NodeStatus } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import type { Catalog, KvChanges } from '../../../catalog/index.ts'
+import { serviceKeyText, type InstancePlane, type ServiceKey } from '../../../instances/index.ts'
+import type { ClusterView } from '../../../operations/cluster-view.ts'
+import { News } from './news.ts'
+import { Rolls } from './rolls.ts'
+import { Viewer } from './viewer.ts'
+
+export interface OverviewOptions {
+  readonly instances: InstancePlane
+  readonly catalog: Catalog
+  readonly cluster: ClusterView
+  readonly clock: Clock
+}
+
+/** The cluster and the time report no changes, so they are checked at this interval. */
+const LOOK_EVERY_MS = 1_000
+/** The first change is sent at once, and those of this time together. */
+const PAUSE_MS = 40
+/** The pause is also this multiple of the last delivery, which limits its share of the event loop. */
+const REST_FACTOR = 9
+const PREVIEW_BYTES = 200
+
+export class Overview {
+  readonly viewers = new Set<Viewer>()
+  readonly #options: OverviewOptions
+  readonly #rolls: Rolls
+  readonly #subscriptions: readonly (() => void)[]
+  #news = new News()
+  #status = ''
+  #restsUntilMs = 0
+  #isDue = false
+  #cancel = (): void => {}
+
+  constructor(options: OverviewOptions) {
+    const { instances, catalog } = options
+    this.#options = options
+    this.#rolls = new Rolls(instances)
+    this.#subscriptions = [
+      instances.subscribeAll((key) => this.#serviceChanged(key)),
+      catalog.kv.subscribe('', (changes) => this.#keysChanged(changes)),
+      catalog.subscribe((part) => {
+        this.#news.parts.add(part)
+        this.#deliverSoon()
+      }),
+    ]
+    this.#deliver()
+  }
+
+  add(raw: ServerResponse): Viewer {
+    const { instances, clock } = this.#options
+    const viewer = new Viewer({
+      raw,
+      services: instances.serviceKeys(),
+      rolls: this.#rolls,
+      status: () => this.#status,
+      clock,
+    })
+    this.viewers.add(viewer)
+    viewer.send()
+    return viewer
+  }
+
+  close(): void {
+    this.#cancel()
+    for (const unsubscribe of this.#subscriptions) unsubscribe()
+  }
+
+  #serviceChanged(key: ServiceKey): void {
+    this.#news.services.set(serviceKeyText(key), key)
+    this.#deliverSoon()
+  }
+
+  #keysChanged({ revision, puts, deletes }: KvChanges): void {
+    const at = this.#options.clock.wallMs()
+    for (const { key, value } of puts) {
+      this.#news.addKey(() => ({
+        key,
+        revision,
+        at,
+        preview: Buffer.from(value.subarray(0, PREVIEW_BYTES)).toString(),
+      }))
+    }
+    for (const key of deletes) this.#news.addKey(() => ({ key, revision, at, preview: null }))
+  }
+
+  #deliverSoon(): void {
+    if (this.#isDue) return
+    this.#isDue = true
+    this.#deliverIn(this.#restsUntilMs - this.#options.clock.monotonicMs())
+  }
+
+  #deliverIn(ms: number): void {
+    this.#cancel()
+    this.#cancel = this.#options.clock.after(ms, () => this.#deliver())
+  }
+
+  #deliver(): void {
+    const { clock } = this.#options
+    const sinceMs = clock.monotonicMs()
+    for (const key of this.#rolls.expired(clock.wallMs())) this.#serviceChanged(key)
+    const news = this.#news
+    this.#news = new News()
+    this.#isDue = false
+    this.#deliverIn(LOOK_EVERY_MS)
+    this.#status = JSON.stringify(statusOf(this.#options))
+    for (const text of news.services.keys()) this.#rolls.forget(text)
+    for (const viewer of this.viewers) {
+      viewer.news.add(news)
+      viewer.send()
+    }
+    const nowMs = clock.monotonicMs()
+    this.#restsUntilMs =
+      nowMs + Math.min(Math.max(PAUSE_MS, REST_FACTOR * (nowMs - sinceMs)), LOOK_EVERY_MS)
+  }
+}
+
+function statusOf({ instances, cluster, catalog }: OverviewOptions): NodeStatus {
+  const { node, env, zone } = instances.place
+  const { members, alive, minority: isolated } = cluster.status()
+  const unreachableZones = cluster.zones().flatMap((other) => (other.reachable ? [] : other.zone))
+  const { state, keys, leases } = catalog.status()
+  return {
+    node,
+    env,
+    zone,
+    members,
+    alive,
+    isolated,
+    unreachableZones,
+    catalog: state,
+    keys,
+    leases,
+  }
+}

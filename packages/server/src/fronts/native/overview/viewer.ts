@@ -1,0 +1,72 @@
+/**
+ * One stream of the overview. It sends a page at a time, as fast as its client reads.
+ *
+ * @module
+ */
+
+import type { ServerResponse } from 'node:http'
+import type { Clock } from '@rollcall/runtime'
+import { serviceKeyText, type ServiceKey } from '../../../instances/index.ts'
+import { frame, frameOf, PING_MS } from '../../../http/event-stream.ts'
+import { News } from './news.ts'
+import type { Rolls } from './rolls.ts'
+
+/** A page ends at this length, so that other requests are served in between. */
+const PAGE_LENGTH = 128 * 1_024
+
+export interface ViewerOptions {
+  readonly raw: ServerResponse
+  readonly services: Iterable<ServiceKey>
+  readonly rolls: Rolls
+  /** Returns JSON. */
+  readonly status: () => string
+  readonly clock: Clock
+}
+
+export class Viewer {
+  readonly news = new News()
+  readonly #options: ViewerOptions
+  /** How many services of the first list are left; undefined before its first page. */
+  #left: number | undefined
+  #status = ''
+  #sentAtMs = 0
+
+  constructor(options: ViewerOptions) {
+    this.#options = options
+    for (const key of options.services) this.news.services.set(serviceKeyText(key), key)
+    options.raw.on('drain', () => this.#sendSoon())
+  }
+
+  send(): void {
+    const { raw, status, clock } = this.#options
+    if (raw.writableNeedDrain || raw.writableEnded || raw.destroyed) return
+    const frames: Buffer[] = []
+    if (status() !== this.#status) frames.push(frameOf('status', (this.#status = status())))
+    const catalog = this.news.takeCatalog()
+    if (catalog) frames.push(frame('catalog', catalog))
+    if (this.#left === undefined || this.news.services.size > 0) frames.push(this.#page())
+    if (frames.length === 0) {
+      if (clock.monotonicMs() - this.#sentAtMs < PING_MS) return
+      frames.push(frame('ping', { t: clock.wallMs() }))
+    }
+    this.#sentAtMs = clock.monotonicMs()
+    if (raw.write(Buffer.concat(frames)) && this.news.services.size > 0) this.#sendSoon()
+  }
+
+  #sendSoon(): void {
+    this.#options.clock.after(0, () => this.send())
+  }
+
+  #page(): Buffer {
+    const { services } = this.news
+    this.#left ??= services.size
+    let page = ''
+    for (const [text, key] of services) {
+      services.delete(text)
+      this.#left -= 1
+      page += (page && ',') + this.#options.rolls.get(key)
+      if (page.length >= PAGE_LENGTH) break
+    }
+    return frameOf('services', `{"services":[${page}],"more":${this.#left > 0}}`)
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * Watches of a browser's `EventSource`. It reconnects when a stream ends, but gives up after any other
+ * answer, even a 503. So a node that cannot serve it yet also answers with a stream: it either stays
+ * open while the node starts, or ends at once with the time to reconnect.
+ *
+ * @module
+ */
+
+import type { IncomingHttpHeaders } from 'node:http'
+import { HEADERS, RegistryError } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { isFromBrowser } from '../../../security/index.ts'
+import { RETRY_AFTER_S } from '../../../http/problem.ts'
+import { BYE, PREAMBLE } from '../../../http/event-stream.ts'
+import type { Readiness } from '../../../http/readiness.ts'
+import type { Waiters } from '../../../http/waiters.ts'
+import { whenGone } from '../../../http/when-gone.ts'
+import { openStream, type StreamSource } from './open-stream.ts'
+
+export interface EventSourceOptions extends StreamSource {
+  readonly readiness: Readiness
+  readonly waiters: Waiters
+  readonly clock: Pick<Clock, 'after'>
+}
+
+export interface Exchange {
+  readonly request: Pick<FastifyRequest, 'raw'>
+  readonly reply: FastifyReply
+}
+
+const COMMENT = ': this node is starting\n\n'
+/** Proxies close connections that are silent for a minute. */
+const COMMENT_EVERY_MS = 15_000
+
+/** Excludes the SDK, which identifies itself in a browser too: after a 503, it tries the next server. */
+export function isEventSource(headers: IncomingHttpHeaders): boolean {
+  const acceptsEvents = headers.accept?.includes('text/event-stream') === true
+  return acceptsEvents && headers[HEADERS.client] === undefined && isFromBrowser(headers)
+}
+
+/** Calls `watch` once the node is ready, and turns temporary failures into a stream that ends. */
+export async function watchPatiently(
+  options: EventSourceOptions,
+  exchange: Exchange,
+  watch: () => Promise<void>,
+): Promise<void> {
+  const { reply } = exchange
+  try {
+    if (options.readiness.isReady || (await untilReady(options, exchange))) await watch()
+  } catch (error) {
+    const retryAfterS = error instanceof RegistryError ? RETRY_AFTER_S[error.code] : undefined
+    // If the stream is already open, the client gets the status of other failures when it reconnects.
+    if (retryAfterS === undefined && !reply.raw.headersSent) throw error
+    openStream(options, reply)
+    reply.raw.end(`retry: ${(retryAfterS ?? 1) * 1_000}\n\n`)
+  }
+}
+
+/** Keeps a stream open until the node is ready. Resolves false when the client left or the node stops. */
+function untilReady(options: EventSourceOptions, exchange: Exchange): Promise<boolean> {
+  const { readiness, waiters, clock } = options
+  const { raw } = exchange.reply
+  return new Promise((resolve) => {
+    const settle = (isReady: boolean) => {
+      for (const release of releases) release()
+      resolve(isReady)
+    }
+    const commentLater = () =>
+      clock.after(COMMENT_EVERY_MS, () => {
+        raw.write(COMMENT)
+        cancelComment = commentLater()
+      })
+    const leave = waiters.enter(() => {
+      raw.end(BYE)
+      settle(false)
+    })
+    let cancelComment = commentLater()
+    const releases = [
+      leave,
+      () => {
+        cancelComment()
+      },
+      readiness.whenReady(() => {
+        settle(true)
+      }),
+      whenGone(exchange.request.raw, raw, () => {
+        settle(false)
+      }),
+    ]
+    openStream(options, exchange.reply)
+    raw.write(PREAMBLE)
+    raw.write(COMMENT)
+  })
+}

@@ -1,0 +1,171 @@
+/**
+ * `GET /registry/v1/watch`: changes of services, keys and namespaces as server-sent
+ * events.
+ *
+ * @module
+ */
+
+import { API_BASE, Problem } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
+import { Type } from 'typebox'
+import type { Catalog } from '../../../catalog/index.ts'
+import type { InstancePlane } from '../../../instances/index.ts'
+import type { Metrics } from '../../../telemetry/index.ts'
+import { instanceFilter } from '../../shared/instance-filter.ts'
+import { refusal } from '../../../http/problem.ts'
+import { BYE } from '../../../http/event-stream.ts'
+import type { Readiness } from '../../../http/readiness.ts'
+import type { ServiceBodies } from '../../shared/service-bodies.ts'
+import type { Waiters } from '../../../http/waiters.ts'
+import { whenGone } from '../../../http/when-gone.ts'
+import type { CatalogTopic } from './catalog-topic.ts'
+import { isEventSource, watchPatiently } from './event-source.ts'
+import { openStream } from './open-stream.ts'
+import type { PathSet } from './path-set.ts'
+import type { ServiceTopic } from './service-topic.ts'
+import { formatWatchId, parseWatchId, type WatchPoint } from './watch-id.ts'
+import { WatchHub } from './watch-hub.ts'
+import { planOf } from './watch-plan.ts'
+import { checkFrom, keysOf, pathsOf, prefixesOf, WatchQuery } from './watch-query.ts'
+import { WatchStream } from './watch-stream.ts'
+
+export interface WatchOptions {
+  readonly node: string
+  readonly instances: InstancePlane
+  readonly catalog: Catalog
+  readonly bodies: ServiceBodies
+  readonly readiness: Readiness
+  readonly waiters: Waiters
+  readonly metrics: Pick<Metrics, 'watchers' | 'kvWatchers' | 'nsWatchers' | 'watcherResyncs'>
+  readonly clock: Clock
+  readonly limits: {
+    readonly watcherQueueMaxChanges: number
+    readonly watcherQueueMaxBytes: number
+  }
+}
+
+export const watchRoutes: FastifyPluginAsync<WatchOptions> = async (app, options) => {
+  const { instances, bodies, clock, readiness } = options
+  const hub = new WatchHub({ instances, bodies, clock })
+  options.metrics.watchers.collect(() => hub.count)
+  options.metrics.kvWatchers.collect(() => hub.countOf('kv'))
+  options.metrics.nsWatchers.collect(() => hub.countOf('ns'))
+
+  app.get<{ Querystring: WatchQuery }>(
+    `${API_BASE}/watch`,
+    {
+      exposeHeadRoute: false,
+      schema: {
+        summary: 'Changes of services, keys and namespaces as server-sent events',
+        description:
+          'Events: `snapshot`, `change`, `kv-snapshot`, `kv`, `ns-snapshot`, `ns`, `resync`, `ping`, `bye`; docs/reference/http.md describes their data.',
+        tags: ['services', 'kv', 'namespaces'],
+        querystring: WatchQuery,
+        response: { 200: Type.String(), '4xx': Problem },
+      },
+      onRequest: (request, _reply, done) => {
+        if (!isEventSource(request.headers)) readiness.check()
+        if (request.accepts().type(['text/event-stream']) === false) {
+          throw refusal(
+            'not_acceptable',
+            'This route answers with text/event-stream; send a matching "Accept" header.',
+          )
+        }
+        done()
+      },
+    },
+    (request, reply) => {
+      const begin = () => watch(options, hub, { request, reply })
+      const { headers } = request
+      return isEventSource(headers) ? watchPatiently(options, { request, reply }, begin) : begin()
+    },
+  )
+}
+
+interface Exchange {
+  readonly request: FastifyRequest<{ Querystring: WatchQuery }>
+  readonly reply: FastifyReply
+}
+
+/** The topics of a watch, and the point from which it resumes. */
+interface Watched {
+  readonly services: readonly ServiceTopic[]
+  readonly ofCatalog: readonly CatalogTopic[]
+  readonly point: WatchPoint
+}
+
+async function watch(options: WatchOptions, hub: WatchHub, exchange: Exchange): Promise<void> {
+  const { instances, catalog } = options
+  const { query, headers } = exchange.request
+  const services = hub.topics(keysOf(query, instances.place.env), instanceFilter(query, headers))
+  const prefixes = prefixesOf(query)
+  const paths = pathsOf(query)
+  checkFrom(query)
+  const of = {
+    services: services.length > 0,
+    kv: prefixes !== undefined,
+    ns: paths !== undefined,
+  }
+  if (!of.services && !of.kv && !of.ns) {
+    throw refusal(
+      'invalid_argument',
+      'Name the services, keys or namespaces to watch with "service", "kv" or "ns".',
+    )
+  }
+  const lastEventId = headers['last-event-id']
+  const after = typeof lastEventId === 'string' ? lastEventId : query.after
+  const { from } = query
+  const point = after === undefined ? { kv: from, ns: from } : parseWatchId(after, of)
+  if (!of.kv && !of.ns) {
+    begin(options, hub, { ...exchange, services, ofCatalog: [], point })
+    return
+  }
+  await catalog.readable({})
+  if (paths && point.ns === undefined) mustBeThere(catalog, paths)
+  const ofCatalog = [
+    ...(prefixes ? [hub.kvTopic(catalog, prefixes)] : []),
+    ...(paths ? [hub.nsTopic(catalog, paths)] : []),
+  ]
+  // The client may have disconnected while we awaited; `whenGone` would not fire for it.
+  if (exchange.request.raw.socket.destroyed) exchange.reply.hijack()
+  else begin(options, hub, { ...exchange, services, ofCatalog, point })
+}
+
+/** Rejects a new watch of an unknown namespace. A watch that resumes learns of the deletion instead. */
+function mustBeThere({ namespaces }: Catalog, { paths }: PathSet): void {
+  for (const path of paths) namespaces.get(path)
+}
+
+function begin(options: WatchOptions, hub: WatchHub, watched: Watched & Exchange): void {
+  const { instances, limits, metrics, waiters } = options
+  const { request, reply, services, ofCatalog, point } = watched
+  // Check the token before the stream opens, while the request can still be rejected.
+  if (point.token !== undefined) for (const { key } of services) instances.resume(key, point.token)
+  const leave = waiters.enter(() => {
+    stream.end(BYE)
+  })
+  const stream = new WatchStream({
+    raw: reply.raw,
+    topics: [...services, ...ofCatalog],
+    deliveredToken: (sent) => {
+      const keys = services.map(({ key }) => key)
+      const token = keys.length > 0 ? instances.deliveredToken(keys) : undefined
+      const revisions = ofCatalog.map(({ part }) => [part, sent.get(part) ?? point[part]] as const)
+      return formatWatchId({ token, ...Object.fromEntries(revisions) })
+    },
+    queueMaxChanges: limits.watcherQueueMaxChanges,
+    queueMaxBytes: limits.watcherQueueMaxBytes,
+    onResync: (reason) => {
+      metrics.watcherResyncs[reason].inc()
+    },
+  })
+  const exit = hub.enter(stream)
+  whenGone(request.raw, reply.raw, () => {
+    exit()
+    leave()
+  })
+  openStream(options, reply)
+  stream.subscribe()
+  stream.open(planOf(instances, watched))
+}

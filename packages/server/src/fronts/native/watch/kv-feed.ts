@@ -1,0 +1,59 @@
+/**
+ * The keys with the prefixes of a watch.
+ *
+ * @module
+ */
+
+import type { ResyncReason } from '@rollcall/protocol'
+import type { Catalog, KvChanges } from '../../../catalog/index.ts'
+import type { CatalogFeed, FeedListener, RevisionChanges } from './catalog-feed.ts'
+import type { CatalogTopic } from './catalog-topic.ts'
+import { changesFrame } from './kv-frames.ts'
+import { KvSnapshot } from './kv-snapshot.ts'
+import type { PrefixSet } from './prefix-set.ts'
+import type { Opening } from './topic.ts'
+import type { Turns } from './turns.ts'
+
+export class KvFeed implements CatalogFeed {
+  readonly part = 'kv'
+  readonly #catalog: Catalog
+  readonly #prefixes: PrefixSet
+
+  constructor(catalog: Catalog, prefixes: PrefixSet) {
+    this.#catalog = catalog
+    this.#prefixes = prefixes
+  }
+
+  subscribe(listener: FeedListener): () => void {
+    const { kv } = this.#catalog
+    const unsubscribe = kv.subscribe(this.#prefixes.common, (changes) => {
+      const ours = this.#prefixes.of(changes)
+      if (ours) listener.change(revisionChangesOf(ours))
+    })
+    const stop = kv.onRestart((reason) => {
+      listener.restart(reason)
+    })
+    return () => {
+      unsubscribe()
+      stop()
+    }
+  }
+
+  since(revision: number): readonly RevisionChanges[] | ResyncReason {
+    const changes = this.#prefixes.changesSince(this.#catalog.kv, revision)
+    return changes?.map(revisionChangesOf) ?? whyUnknown(this.#catalog, revision)
+  }
+
+  snapshot(topic: CatalogTopic, turns: Turns): Opening {
+    return new KvSnapshot(topic, { catalog: this.#catalog, prefixes: this.#prefixes, turns })
+  }
+}
+
+/** A revision that this catalog has not reached belongs to another catalog, or to one that was lost. */
+export function whyUnknown(catalog: Catalog, revision: number): ResyncReason {
+  return revision > catalog.status().viewRevision ? 'other_node' : 'compacted'
+}
+
+function revisionChangesOf(changes: KvChanges): RevisionChanges {
+  return { revision: changes.revision, encode: () => changesFrame(changes) }
+}

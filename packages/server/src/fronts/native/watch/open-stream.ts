@@ -1,0 +1,17 @@
+import { HEADERS } from '@rollcall/protocol'
+import type { FastifyReply } from 'fastify'
+import type { InstancePlane } from '../../../instances/index.ts'
+import { openEventStream } from '../../../http/event-stream.ts'
+
+export interface StreamSource {
+  readonly node: string
+  readonly instances: Pick<InstancePlane, 'gap'>
+}
+
+/** Sends the headers of a watch and takes the connection over from the framework. */
+export function openStream({ node, instances }: StreamSource, reply: FastifyReply): void {
+  // The stream is already open if an EventSource has waited in it for the node to be ready.
+  if (reply.raw.headersSent) return
+  const { gap } = instances
+  openEventStream(reply, { [HEADERS.node]: node, ...(gap && { [HEADERS.incomplete]: gap }) })
+}

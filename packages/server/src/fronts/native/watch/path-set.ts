@@ -1,0 +1,69 @@
+/**
+ * The namespace paths of one watch.
+ *
+ * @module
+ */
+
+import type { NamespaceChange, NamespaceChanges } from '../../../catalog/index.ts'
+
+/** Drops paths that are below another one, so that each namespace belongs to at most one path. */
+export class PathSet {
+  readonly paths: readonly string[]
+
+  constructor(paths: readonly string[]) {
+    const sorted = [...new Set(paths)].sort()
+    this.paths = sorted.filter(
+      (path) => !sorted.some((other) => other !== path && isWithin(path, other)),
+    )
+  }
+
+  /** Equal for equal sets. */
+  get text(): string {
+    return JSON.stringify(this.paths)
+  }
+
+  /** Whether a path is one of them or below one. */
+  has(path: string): boolean {
+    return this.paths.some((watched) => isWithin(path, watched))
+  }
+
+  /**
+   * Returns the changes of a revision that concern the watch, if any. `moved_in`: a namespace moved
+   * to a watched path with its whole subtree, which the watchers do not know.
+   */
+  of({ revision, changes }: NamespaceChanges): NamespaceChanges | 'moved_in' | undefined {
+    const ours = changes.filter((change) => this.#concerns(change))
+    if (ours.some((change) => this.#movesIn(change))) return 'moved_in'
+    return ours.length === 0 ? undefined : { revision, changes: ours }
+  }
+
+  #concerns(change: NamespaceChange): boolean {
+    if (change.kind === 'moved') {
+      return this.#touches(change.path) || this.#touches(change.namespace.path)
+    }
+    return this.has('namespace' in change ? change.namespace.path : change.path)
+  }
+
+  #movesIn(change: NamespaceChange): boolean {
+    if (change.kind !== 'moved') return false
+    const to = change.namespace.path
+    if (this.#isAboveOne(to)) return true
+    // Also from another watched path, since the snapshot may not have reached the subtree yet.
+    const into = this.paths.find((watched) => isWithin(to, watched))
+    return into !== undefined && !isWithin(change.path, into)
+  }
+
+  /** Whether a change of a whole subtree concerns a watched path. */
+  #touches(path: string): boolean {
+    return this.has(path) || this.#isAboveOne(path)
+  }
+
+  #isAboveOne(path: string): boolean {
+    return this.paths.some((watched) => watched !== path && isWithin(watched, path))
+  }
+}
+
+/** Whether a path is at or below another. */
+function isWithin(path: string, ancestor: string): boolean {
+  return ancestor === '' || path === ancestor || path.startsWith(`${ancestor}/`)
+}

@@ -1,0 +1,53 @@
+/**
+ * The key prefixes of one watch.
+ *
+ * @module
+ */
+
+import type { Kv, KvChanges } from '../../../catalog/index.ts'
+
+/** Drops prefixes that start with another one, so that each key has at most one of them. */
+export class PrefixSet {
+  readonly prefixes: readonly string[]
+  /** The longest common prefix. */
+  readonly common: string
+
+  constructor(prefixes: readonly string[]) {
+    const sorted = [...new Set(prefixes)].sort()
+    this.prefixes = sorted.filter(
+      (prefix) => !sorted.some((other) => other !== prefix && prefix.startsWith(other)),
+    )
+    this.common = commonStart(this.prefixes)
+  }
+
+  /** Equal for equal sets. */
+  get text(): string {
+    return JSON.stringify(this.prefixes)
+  }
+
+  /** Returns the changes of a revision to keys with these prefixes, if any. */
+  of(changes: KvChanges): KvChanges | undefined {
+    if (this.prefixes.length === 1) return changes
+    const puts = changes.puts.filter(({ key }) => this.#has(key))
+    const deletes = changes.deletes.filter((key) => this.#has(key))
+    if (puts.length + deletes.length === 0) return undefined
+    return { revision: changes.revision, puts, deletes }
+  }
+
+  /** Returns the changes after `revision`; undefined if the history does not reach back that far. */
+  changesSince(kv: Kv, revision: number): readonly KvChanges[] | undefined {
+    return kv.changesSince(this.common, revision)?.flatMap((changes) => this.of(changes) ?? [])
+  }
+
+  #has(key: string): boolean {
+    return this.prefixes.some((prefix) => key.startsWith(prefix))
+  }
+}
+
+function commonStart([first = '', ...others]: readonly string[]): string {
+  let length = first.length
+  for (const other of others) {
+    while (!other.startsWith(first.slice(0, length))) length -= 1
+  }
+  return first.slice(0, length)
+}

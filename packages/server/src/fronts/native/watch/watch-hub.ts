@@ -1,0 +1,116 @@
+/**
+ * All watchers of a node: their topics, their streams and the pings.
+ *
+ * @module
+ */
+
+import type { WatchPart } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import type { Catalog } from '../../../catalog/index.ts'
+import { type InstancePlane, serviceKeyText, type ServiceKey } from '../../../instances/index.ts'
+import { frame, PING_MS } from '../../../http/event-stream.ts'
+import type { InstanceFilter } from '../../shared/instance-filter.ts'
+import type { ServiceBodies } from '../../shared/service-bodies.ts'
+import type { CatalogFeed } from './catalog-feed.ts'
+import { CatalogTopic } from './catalog-topic.ts'
+import { KvFeed } from './kv-feed.ts'
+import { NsFeed } from './ns-feed.ts'
+import type { PathSet } from './path-set.ts'
+import type { PrefixSet } from './prefix-set.ts'
+import { ServiceTopic } from './service-topic.ts'
+import { Turns } from './turns.ts'
+import type { WatchStream } from './watch-stream.ts'
+
+export interface WatchHubOptions {
+  readonly instances: InstancePlane
+  readonly bodies: ServiceBodies
+  readonly clock: Clock
+}
+
+export class WatchHub {
+  readonly #options: WatchHubOptions
+  readonly #services = new Map<string, ServiceTopic>()
+  readonly #ofCatalog = new Map<string, CatalogTopic>()
+  readonly #turns: Turns
+  readonly #streams = new Set<WatchStream>()
+  #cancelPing: (() => void) | undefined
+
+  constructor(options: WatchHubOptions) {
+    this.#options = options
+    this.#turns = new Turns(options.clock)
+  }
+
+  get count(): number {
+    return this.#streams.size
+  }
+
+  /** Returns the number of streams that watch a part of the node. */
+  countOf(part: WatchPart): number {
+    let count = 0
+    for (const stream of this.#streams) if (stream.isOf(part)) count += 1
+    return count
+  }
+
+  /** Returns the topics of services, shared by all watchers with the same filter. */
+  topics(keys: readonly ServiceKey[], filter: InstanceFilter): ServiceTopic[] {
+    const { instances, bodies } = this.#options
+    return keys.map((key) => {
+      const text = `${serviceKeyText(key)} ${filter.key}`
+      const known = this.#services.get(text)
+      const topic = known ?? new ServiceTopic({ instances, bodies, key, filter })
+      this.#services.set(text, topic)
+      return topic
+    })
+  }
+
+  /** Returns the topic of keys, shared by all watchers of the same prefixes. */
+  kvTopic(catalog: Catalog, prefixes: PrefixSet): CatalogTopic {
+    return this.#topicOf(`kv ${prefixes.text}`, () => new KvFeed(catalog, prefixes))
+  }
+
+  /** Returns the topic of namespaces, shared by all watchers of the same paths. */
+  nsTopic(catalog: Catalog, paths: PathSet): CatalogTopic {
+    return this.#topicOf(`ns ${paths.text}`, () => new NsFeed(catalog, paths))
+  }
+
+  #topicOf(text: string, feed: () => CatalogFeed): CatalogTopic {
+    const known = this.#ofCatalog.get(text)
+    if (known) return known
+    const { clock } = this.#options
+    const topic = new CatalogTopic({ feed: feed(), clock, turns: this.#turns })
+    this.#ofCatalog.set(text, topic)
+    return topic
+  }
+
+  /** Adds a stream. The returned function stops and removes it. */
+  enter(stream: WatchStream): () => void {
+    this.#streams.add(stream)
+    if (!this.#cancelPing) this.#pingLater()
+    return () => {
+      stream.stop()
+      this.#streams.delete(stream)
+      if (this.#streams.size > 0) return
+      this.#services.clear()
+      this.#ofCatalog.clear()
+      this.#cancelPing?.()
+      this.#cancelPing = undefined
+    }
+  }
+
+  #pingLater(): void {
+    const { clock } = this.#options
+    this.#cancelPing = clock.after(PING_MS, () => {
+      const bytes = frame('ping', { t: clock.wallMs() })
+      for (const stream of this.#streams) stream.ping(bytes)
+      this.#forgetUnwatched()
+      this.#pingLater()
+    })
+  }
+
+  /** Runs with the pings, so that a topic without watchers is kept for a while: they often reconnect. */
+  #forgetUnwatched(): void {
+    for (const topics of [this.#services, this.#ofCatalog]) {
+      for (const [text, topic] of topics) if (!topic.isWatched) topics.delete(text)
+    }
+  }
+}

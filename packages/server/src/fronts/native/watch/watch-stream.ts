@@ -1,0 +1,220 @@
+/**
+ * The connection of one watcher: the order of its events, and the handling of a slow client.
+ *
+ * Events that the client has not read wait in the queue of the socket. They share memory, so many slow
+ * watchers of a topic cost little more than one. When the queue is full, the stream drops further
+ * events. Once the client has caught up, it receives a `resync` and a new snapshot.
+ *
+ * @module
+ */
+
+import type { Writable } from 'node:stream'
+import type { ResyncEvent, ResyncReason, WatchPart } from '@rollcall/protocol'
+import { frame, idLine, PREAMBLE } from '../../../http/event-stream.ts'
+import type { Opening, Topic, TopicFrame } from './topic.ts'
+import { NOTHING_ID } from './watch-id.ts'
+
+export interface WatchStreamOptions {
+  /** The answer to the request. */
+  readonly raw: Writable
+  readonly topics: readonly Topic[]
+  /**
+   * Returns the id for everything that the topics have delivered. `sent`: the last revision that
+   * this stream has sent, for each part of the catalog.
+   */
+  readonly deliveredToken: (sent: ReadonlyMap<WatchPart, number>) => string
+  readonly queueMaxChanges: number
+  readonly queueMaxBytes: number
+  readonly onResync: (reason: ResyncReason) => void
+}
+
+/** The steps before the stream sends changes only: openings, and the reasons for new snapshots. */
+export type Plan = readonly (Opening | ResyncEvent)[]
+
+/**
+ * Replaces the last id of the client. If it resumed from that id after half of a snapshot, it would
+ * receive changes to a state that it has discarded.
+ */
+const RESYNC_ID = idLine(NOTHING_ID)
+
+/** After this many pings without any read, the client counts as disconnected, even if TCP has not noticed. */
+const PINGS_MISSED_MAX = 4
+
+export class WatchStream {
+  readonly #options: WatchStreamOptions
+  readonly #unsubscribes: (() => void)[] = []
+  #plan: (Opening | ResyncEvent)[] = []
+  readonly #sent = new Map<WatchPart, number>()
+  #queuedChanges = 0
+  #queuedBytes = 0
+  #isBehind = false
+  #pingsMissed = 0
+
+  constructor(options: WatchStreamOptions) {
+    this.#options = options
+    options.raw.on('drain', () => {
+      this.#caughtUp()
+    })
+  }
+
+  /** Whether the stream watches a part of the node. */
+  isOf(part: Topic['part']): boolean {
+    return this.#options.topics.some((topic) => topic.part === part)
+  }
+
+  /** Subscribes to the topics. Changes before the call are not sent, so read the current state right after. */
+  subscribe(): void {
+    for (const topic of this.#options.topics) {
+      const unsubscribe = topic.subscribe({
+        change: (change) => {
+          this.#change(topic, change)
+        },
+        restart: (reason) => {
+          this.#restart(topic, reason)
+        },
+      })
+      this.#unsubscribes.push(unsubscribe)
+    }
+  }
+
+  /** Starts the stream with the plan; changes follow. */
+  open(plan: Plan): void {
+    this.#options.raw.write(PREAMBLE)
+    this.#plan = [...plan]
+    this.#goOn()
+  }
+
+  /** Sends a ping. Closes the connection if the client has stopped reading. */
+  ping(bytes: Buffer): void {
+    const { raw } = this.#options
+    if (!raw.writableNeedDrain) {
+      this.#pingsMissed = 0
+      raw.write(bytes)
+      return
+    }
+    this.#pingsMissed += 1
+    if (this.#pingsMissed >= PINGS_MISSED_MAX) raw.destroy()
+  }
+
+  /** Ends the stream with a last event. */
+  end(bytes: Buffer): void {
+    this.stop()
+    this.#options.raw.end(bytes)
+  }
+
+  /** Unsubscribes from the topics. The connection is closed or about to close. */
+  stop(): void {
+    this.#plan = []
+    for (const unsubscribe of this.#unsubscribes.splice(0)) unsubscribe()
+  }
+
+  #change(topic: Topic, change: TopicFrame): void {
+    if (this.#isBehind || (this.#plan.length > 0 && this.#isPlanned(topic))) return
+    const { queueMaxBytes, queueMaxChanges } = this.#options
+    const bytes = this.#queuedBytes + change.eventWithId.length
+    const changes = this.#queuedChanges + change.changes
+    // An empty queue accepts a change of any size, which could never be sent otherwise.
+    if (this.#queuedBytes > 0 && (bytes > queueMaxBytes || changes > queueMaxChanges)) {
+      this.#isBehind = true
+      this.#plan = []
+      return
+    }
+    if (this.#write(topic, change, this.#plan.length === 0)) return
+    this.#queuedBytes = bytes
+    this.#queuedChanges = changes
+  }
+
+  /** Whether the plan will include a change of the topic that arrives now. */
+  #isPlanned(topic: Topic): boolean {
+    const [current] = this.#plan
+    return this.#plan.some(
+      (step) => isOpening(step) && step.topic === topic && !(step === current && step.needsChanges),
+    )
+  }
+
+  #restart(topic: Topic, reason: ResyncReason): void {
+    if (this.#isBehind) return
+    this.#planAnew(topic, reason)
+    if (!this.#options.raw.writableNeedDrain) this.#goOn()
+  }
+
+  /** Moves a topic to the end of the plan, with a new snapshot. */
+  #planAnew(topic: Topic, reason: ResyncReason): void {
+    const { topics } = this.#options
+    const others = this.#plan.filter((step) => !isOpening(step) || step.topic !== topic)
+    const isOnly = topics.every(({ part }) => part === topic.part)
+    const resync = isOnly ? { reason } : { reason, part: topic.part }
+    this.#plan = [...others, resync, topic.snapshot()]
+  }
+
+  #caughtUp(): void {
+    this.#queuedBytes = 0
+    this.#queuedChanges = 0
+    if (this.#isBehind) {
+      this.#isBehind = false
+      this.#plan = [{ reason: 'slow' }, ...this.#options.topics.map((topic) => topic.snapshot())]
+    }
+    this.#goOn()
+  }
+
+  /** Sends the planned steps as long as the client accepts them. Continues after `drain`. */
+  #goOn(): void {
+    if (this.#plan.length === 0) return
+    const { raw } = this.#options
+    raw.cork()
+    for (let step = this.#plan[0]; step; step = this.#plan[0]) {
+      if (!this.#take(step)) break
+    }
+    raw.uncork()
+  }
+
+  /** Sends one step of the plan. Returns whether another may follow at once. */
+  #take(step: Opening | ResyncEvent): boolean {
+    const { raw, onResync } = this.#options
+    if (!isOpening(step)) {
+      this.#plan.shift()
+      onResync(step.reason)
+      raw.write(RESYNC_ID)
+      raw.write(frame('resync', step))
+      return true
+    }
+    if (!step.mayGoOn(() => this.#goOn())) return false
+    const next = step.next()
+    // `next` may have flushed changes that exceeded the queue and replaced the plan.
+    if (this.#plan[0] !== step) return true
+    if (!next) {
+      this.#plan.shift()
+      return true
+    }
+    if ('startOver' in next) {
+      this.#planAnew(step.topic, next.startOver)
+      return true
+    }
+    const isWhole = this.#plan.length === 1 && next.more !== true
+    // Remove a finished step before its last frame is written, so that later changes have an id.
+    if (next.more === false) this.#plan.shift()
+    const isTaken = this.#write(step.topic, next, isWhole)
+    return isTaken || !step.isLong
+  }
+
+  /**
+   * Writes events. The last one has an id if the client may resume from it. The id of a stream with
+   * several topics covers all of them, so there is none before the first snapshots are complete.
+   */
+  #write(topic: Topic, frame: TopicFrame, mayResume: boolean): boolean {
+    const { raw, topics, deliveredToken } = this.#options
+    const { earlier, event, eventWithId, revision } = frame
+    if (revision !== undefined) this.#sent.set(topic.part, revision)
+    if (mayResume && topics.length === 1) return raw.write(eventWithId)
+    raw.cork()
+    if (earlier) raw.write(earlier)
+    if (mayResume) raw.write(idLine(deliveredToken(this.#sent)))
+    const taken = raw.write(event)
+    raw.uncork()
+    return taken
+  }
+}
+
+function isOpening(step: Opening | ResyncEvent): step is Opening {
+  return 'next' in step
+}

@@ -1,0 +1,82 @@
+/**
+ * `/key`: the same keys as in the native API. Bodies are bytes with any content type.
+ *
+ * @module
+ */
+
+import { hasCode, invalidArgument } from '@rollcall/protocol'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { keyNotFound, type Catalog } from '../../catalog/index.ts'
+import { refusal } from '../../http/problem.ts'
+import { consistencyOf } from './consistency.ts'
+
+/** A key may contain slashes, encoded or not. */
+interface KeyRoute {
+  readonly Params: { readonly '*': string }
+}
+
+const PATH = '/key/*'
+const METHODS = ['DELETE', 'GET', 'HEAD', 'PUT']
+
+export interface KeyRoutesOptions {
+  readonly catalog: Catalog
+  readonly catalogBodyMaxBytes: number
+}
+
+export function addKeyRoutes(api: FastifyInstance, options: KeyRoutesOptions): void {
+  const { catalog, catalogBodyMaxBytes } = options
+  const schema = { hide: true }
+  api.addContentTypeParser<Buffer>('*', { parseAs: 'buffer' }, (_request, bytes, done) => {
+    done(null, bytes)
+  })
+
+  api.get<KeyRoute>(PATH, { schema }, async (request, reply) => {
+    await catalog.readable(consistencyOf(request.url))
+    const key = keyOf(request)
+    const entry = catalog.kv.get(key)
+    if (!entry) throw keyNotFound(key)
+    return reply.type('application/octet-stream').send(bufferOf(entry.value))
+  })
+
+  api.put<KeyRoute>(PATH, { schema, bodyLimit: catalogBodyMaxBytes }, async (request, reply) => {
+    const { body } = request
+    await catalog.kv.put(keyOf(request), Buffer.isBuffer(body) ? body : new Uint8Array())
+    return reply.send()
+  })
+
+  api.delete<KeyRoute>(PATH, { schema }, async (request, reply) => {
+    // Deleting a missing key succeeds, since the original's clients send each delete twice.
+    await catalog.kv.delete(keyOf(request)).catch((error: unknown) => {
+      if (!hasCode(error, 'key_not_found')) throw error
+    })
+    return reply.send()
+  })
+
+  refuseOtherMethods(api)
+}
+
+function keyOf({ params }: FastifyRequest<KeyRoute>): string {
+  const key = params['*']
+  if (key === '') throw invalidArgument('The key must not be empty.')
+  return key
+}
+
+/** Rejects other methods here, since `shared/methods.ts` skips hidden wildcard routes. */
+function refuseOtherMethods(api: FastifyInstance): void {
+  api.route({
+    method: api.supportedMethods.filter((method) => !METHODS.includes(method)),
+    url: PATH,
+    schema: { hide: true },
+    // Rejects the method before the body is parsed, since an error about the body would mislead.
+    onRequest: (request, reply) => {
+      const allow = METHODS.join(', ')
+      void reply.header('allow', allow)
+      throw refusal('method_not_allowed', `Keys do not support ${request.method}; use ${allow}.`)
+    },
+    handler: () => {},
+  })
+}
+
+function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
+  return Buffer.from(buffer, byteOffset, byteLength)
+}

@@ -1,0 +1,81 @@
+/**
+ * Routes at the root: liveness, readiness and metrics.
+ *
+ * @module
+ */
+
+import { Health, NotReady, Problem } from '@rollcall/protocol'
+import type { FastifyPluginAsync } from 'fastify'
+import { Type, type Static } from 'typebox'
+import type { Catalog } from '../../catalog/index.ts'
+import type { Metrics } from '../../telemetry/index.ts'
+import type { Readiness } from '../../http/readiness.ts'
+
+/** Other parameters are ignored, since some load balancers add their own. */
+const ReadyQuery = Type.Object({
+  catalog: Type.Optional(
+    Type.Enum(['1', 'true', '0', 'false'], {
+      description: 'With `1`, the node is only ready while its catalog accepts writes.',
+    }),
+  ),
+})
+
+export interface RootRoutesOptions {
+  readonly catalog: Pick<Catalog, 'status'>
+  readonly readiness: Readiness
+  readonly metrics: Metrics
+}
+
+export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, options) => {
+  const { readiness, catalog, metrics } = options
+
+  app.get(
+    '/healthz',
+    {
+      schema: {
+        summary: 'Whether the process is running',
+        tags: ['node'],
+        response: { 200: Health },
+      },
+    },
+    () => ({ status: 'ok' }),
+  )
+
+  app.get<{ Querystring: Static<typeof ReadyQuery> }>(
+    '/readyz',
+    {
+      schema: {
+        summary: 'Whether the node is ready, with the reasons if not',
+        tags: ['node'],
+        querystring: ReadyQuery,
+        response: { 200: Health, '4xx': Problem, 503: NotReady },
+      },
+    },
+    ({ query }, reply) => {
+      const reasons = readiness.reasons()
+      const needsCatalog = query.catalog === '1' || query.catalog === 'true'
+      if (needsCatalog && !reasons.some(({ part }) => part === 'catalog')) {
+        const { state, reason = 'loading the catalog' } = catalog.status()
+        if (state !== 'ok') reasons.push({ part: 'catalog', reason })
+      }
+      if (reasons.length === 0) return { status: 'ok' }
+      void reply.code(503).header('retry-after', 1)
+      return { status: 'not_ready', reasons }
+    },
+  )
+
+  app.get(
+    '/metrics',
+    {
+      schema: {
+        summary: 'Metrics in the text format of Prometheus',
+        tags: ['node'],
+        response: { 200: Type.String() },
+      },
+    },
+    async (_request, reply) => {
+      void reply.type(metrics.contentType)
+      return metrics.text()
+    },
+  )
+}

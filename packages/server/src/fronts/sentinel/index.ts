@@ -1,0 +1,86 @@
+/**
+ * The protocol of Alibaba Sentinel's dashboard: heartbeats of clients, and the lists of machines for
+ * its pages. `docs/sentinel.md` lists the differences from the original.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol'
+import type { FastifyInstance, FastifyPluginAsync, FastifyRequest } from 'fastify'
+import type { SentinelDirectory } from '../../bridges/index.ts'
+import { isFromBrowser } from '../../security/index.ts'
+import type { Readiness } from '../../http/readiness.ts'
+import { answerFailures } from '../shared/answer-failures.ts'
+import { takeForms } from '../shared/form-fields.ts'
+import { fail, presentMachine, sendApps, succeed } from './answers.ts'
+import { addressOf, heartbeatOf } from './requests.ts'
+
+export interface SentinelOptions {
+  readonly sentinel: SentinelDirectory
+  readonly readiness: Readiness
+}
+
+const schema = { hide: true }
+const REMOVE_FAILED = 1
+
+/** Clients use GET or POST. The original accepts any method. */
+const ANY_METHOD = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
+
+export const sentinelRoutes: FastifyPluginAsync<SentinelOptions> = async (app, options) => {
+  await app.register(async (api) => {
+    takeForms(api)
+    answerFailures(api, {
+      ...options,
+      answer: (reply, { failure }) => fail(reply, failure?.message ?? 'internal error'),
+    })
+    addWrites(api, options.sentinel)
+    addReads(api, options.sentinel)
+  })
+}
+
+function addWrites(api: FastifyInstance, sentinel: SentinelDirectory): void {
+  const write = { method: ANY_METHOD, schema, preHandler: refuseLinks }
+
+  api.route({
+    ...write,
+    url: '/registry/machine',
+    handler: (request, reply) => {
+      sentinel.beat(heartbeatOf(request))
+      return succeed(reply)
+    },
+  })
+
+  api.route<{ Params: { readonly app: string } }>({
+    ...write,
+    url: '/app/:app/machine/remove.json',
+    handler: async (request, reply) => {
+      const { app } = request.params
+      if (!sentinel.find(app)) return succeed(reply)
+      const address = addressOf(request)
+      const isRemoved = address !== undefined && (await sentinel.remove(app, address))
+      return isRemoved ? succeed(reply) : fail(reply, 'remove failed', REMOVE_FAILED)
+    },
+  })
+}
+
+function addReads(api: FastifyInstance, sentinel: SentinelDirectory): void {
+  api.get('/app/names.json', { schema }, (_request, reply) => succeed(reply, sentinel.names()))
+
+  api.get('/app/briefinfos.json', { schema }, (_request, reply) => sendApps(reply, sentinel))
+
+  api.get<{ Params: { readonly app: string } }>(
+    '/app/:app/machines.json',
+    { schema },
+    ({ params }, reply) =>
+      succeed(reply, sentinel.find(params.app)?.machines.map(presentMachine) ?? null),
+  )
+}
+
+/**
+ * Rejects writes with GET from browsers. Any site can make its visitors send them, with a link or an
+ * image, and a browser does not always mark them.
+ */
+async function refuseLinks({ method, headers }: FastifyRequest): Promise<void> {
+  if (!['GET', 'HEAD'].includes(method) || !isFromBrowser(headers)) return
+  throw new RegistryError('forbidden', 'Browsers can change machines only with POST.')
+}

@@ -1,0 +1,27 @@
+/**
+ * Rejects requests whose `Accept` header excludes the media type of the answer.
+ *
+ * @module
+ */
+
+import type { FastifyRequest } from 'fastify'
+import { refusal } from '../../http/problem.ts'
+
+const JSON_ONLY = ['application/json']
+
+/** Throws `not_acceptable`. A route that answers with anything but JSON declares that in `config.answers`. */
+export function mustAccept(request: FastifyRequest): void {
+  const types = request.routeOptions.config.answers ?? JSON_ONLY
+  if (request.accepts().type([...types]) !== false) return
+  throw refusal(
+    'not_acceptable',
+    `This route answers with ${types.join(' or ')}; send a matching "Accept" header.`,
+  )
+}
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** Media types of the answers of a route. Default: JSON. */
+    answers?: readonly string[]
+  }
+}

@@ -1,0 +1,118 @@
+/**
+ * Sends and receives backups. All protocols that support them use the same file format.
+ *
+ * @module
+ */
+
+import { Readable, pipeline } from 'node:stream'
+import { createGzip } from 'node:zlib'
+import { BACKUP_TYPE, HEADERS, RegistryError } from '@rollcall/protocol'
+import type { Logger } from '@rollcall/runtime'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { Catalog, RestoreAnswer } from '../../catalog/index.ts'
+import { backupUpload } from './backup-upload.ts'
+import { acceptsGzip, VARY } from './gzip.ts'
+import { isLikeOthers, mayUploadLong, mayWorkLong } from '../../http/long-requests.ts'
+import { waitOnPurpose } from '../../http/request-order.ts'
+import { requesterOf } from '../../http/requester.ts'
+
+/** Prefers speed over size, as for all bodies. */
+const GZIP = { level: 3 }
+
+export interface BackupExchangeOptions {
+  readonly catalog: Pick<Catalog, 'backups'>
+  readonly limits: { readonly restoreBodyMaxBytes: number }
+  readonly log: Logger
+}
+
+/** Passes each body on as a stream, whatever its content type is: a backup is too large for memory. */
+export function takeStreams(app: FastifyInstance): void {
+  app.removeAllContentTypeParsers()
+  app.addContentTypeParser('*', (_request, payload, done) => {
+    done(null, payload)
+  })
+}
+
+/** Sends a backup of the whole catalog. Rejects with `unavailable`. */
+export async function sendBackup(
+  { catalog, log }: BackupExchangeOptions,
+  request: FastifyRequest,
+  reply: FastifyReply,
+): Promise<FastifyReply> {
+  const file = await catalog.backups.open()
+  void reply.type(BACKUP_TYPE).header(HEADERS.revision, file.revision)
+  void reply.header('vary', VARY)
+  if (request.method === 'HEAD') {
+    // The framework would read the whole backup and drop it.
+    await file[Symbol.asyncDispose]()
+    // An empty stream, since any other body would set a Content-Length.
+    return reply.send(Readable.from([]))
+  }
+  waitOnPurpose(reply.raw)
+  const lines = Readable.from(file.chunks)
+  // The client may disconnect at any time.
+  lines.once('close', () => {
+    void file[Symbol.asyncDispose]()
+  })
+  const broke = (error: NodeJS.ErrnoException | null | undefined) => {
+    if (error && error.code !== 'ERR_STREAM_PREMATURE_CLOSE') {
+      log.error({ err: error }, 'failed to send a backup')
+    }
+  }
+  if (!acceptsGzip(request.raw)) {
+    lines.once('error', broke)
+    return reply.send(lines)
+  }
+  void reply.header('content-encoding', 'gzip')
+  return reply.send(pipeline(lines, createGzip(GZIP), broke))
+}
+
+export interface RestoreFromOptions {
+  readonly reply: FastifyReply
+  readonly isDryRun?: boolean
+}
+
+/**
+ * Restores from the body, which `takeStreams` leaves unread, and logs the client and the result.
+ * Rejects as `Backups.restore`.
+ */
+export async function restoreFrom(
+  options: BackupExchangeOptions,
+  request: FastifyRequest,
+  { reply, isDryRun = false }: RestoreFromOptions,
+): Promise<RestoreAnswer> {
+  const { log } = options
+  // The address is unknown once the client has disconnected, and the restore may outlast it.
+  const fields = { ...requesterOf(request.raw), isDryRun }
+  try {
+    const answer = await restored(options, request, { reply, isDryRun })
+    const { revision, generation, count: keys, replacedWrites } = answer
+    const content = { revision, generation, keys, replacedWrites }
+    log.info({ ...fields, ...content }, isDryRun ? 'checked a backup' : 'restored a backup')
+    return answer
+  } catch (error) {
+    const code = error instanceof RegistryError ? error.code : 'internal'
+    log.warn({ ...fields, code }, 'refused to restore a backup')
+    throw error
+  }
+}
+
+async function restored(
+  { catalog, limits }: BackupExchangeOptions,
+  request: FastifyRequest,
+  { reply, isDryRun }: Required<RestoreFromOptions>,
+): Promise<RestoreAnswer> {
+  waitOnPurpose(reply.raw)
+  const upload = backupUpload(request, {
+    bytesMax: limits.restoreBodyMaxBytes,
+    onEnd: () => {
+      mayWorkLong(request.raw)
+    },
+  })
+  mayUploadLong(request.raw)
+  try {
+    return await catalog.backups.restore(upload.chunks, { isDryRun, bytes: upload.bytes })
+  } finally {
+    isLikeOthers(request.raw)
+  }
+}

@@ -1,0 +1,21 @@
+/**
+ * Statuses for the protocols whose clients know only a few: each error gets the closest status that
+ * they handle.
+ *
+ * @module
+ */
+
+import type { ErrorCode } from '@rollcall/protocol'
+import { STATUS_OF } from '../../http/problem.ts'
+
+export const PLAIN_STATUS_OF: Readonly<Record<ErrorCode, number>> = {
+  ...STATUS_OF,
+  not_acceptable: 400,
+  unsupported_media_type: 400,
+  ambiguous_zone: 400,
+  schema_violation: 400,
+  lease_lost: 404,
+  compacted: 500,
+  outcome_unknown: 500,
+  too_many_watchers: 503,
+}

@@ -1,0 +1,90 @@
+/**
+ * Decides first whether a request is allowed: by the origin of the page that sent it, then by its
+ * token. This applies to every route of every protocol, and to paths without a route.
+ *
+ * @module
+ */
+
+import type { ServerResponse } from 'node:http'
+import { RegistryError } from '@rollcall/protocol'
+import type { Logger } from '@rollcall/runtime'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { isFromBrowser, type AdmitBrowser, type Authorize } from '../security/index.ts'
+import { isNode } from './node-connections.ts'
+import { logRefusal } from './refusal-log.ts'
+
+export interface AdmissionOptions {
+  readonly admitBrowser: AdmitBrowser
+  readonly authorize: Authorize
+  readonly log: Logger
+  /** Sends the error. It has the same form in every protocol, so the error handlers of routes are bypassed. */
+  readonly refuse: (error: RegistryError, request: FastifyRequest, reply: FastifyReply) => void
+}
+
+const METHODS = 'GET, HEAD, POST, PUT, PATCH, DELETE'
+/** Requests are checked regardless of cached preflights, so a removed origin loses access at once. */
+const PREFLIGHT_MAX_AGE_S = 600
+
+/** Returns whether a request is allowed. If not, it has already been answered. */
+export type Admit = (request: FastifyRequest, reply: FastifyReply) => boolean
+
+/** Creates the check, which must run before everything else that handles a request. */
+export function createAdmission(options: AdmissionOptions): Admit {
+  const { admitBrowser, authorize, log, refuse } = options
+  return (request, reply) => {
+    const { method, headers, raw, routeOptions } = request
+    const [requested = ''] = request.url.split('?', 1)
+    try {
+      if (isFromBrowser(headers)) protect(reply.raw)
+      const site = admitBrowser(raw)
+      if (site !== undefined) share(reply.raw, site)
+      if (site !== undefined && isPreflight(request)) {
+        answerPreflight(request, reply)
+        return false
+      }
+      // Check the matched route, not the URL: another spelling of a path must not bypass the check.
+      const path = routeOptions.url ?? requested
+      // The certificate of a node proves the cluster secret, which allows more than the token.
+      if (!isNode(raw)) authorize({ method, path, authorizationHeader: headers.authorization })
+      return true
+    } catch (error) {
+      if (!(error instanceof RegistryError)) throw error
+      logRefusal(log, raw, error)
+      refuse(error, request, reply)
+      return false
+    }
+  }
+}
+
+/**
+ * Prevents pages of other sites from embedding an answer in a frame or as a script, in browsers that
+ * do not mark such requests. Sets the headers on the raw answer, since some routes write to it.
+ */
+function protect(answer: ServerResponse): void {
+  answer.setHeader('vary', 'origin')
+  answer.setHeader('x-frame-options', 'SAMEORIGIN')
+  answer.setHeader('cross-origin-resource-policy', 'same-origin')
+}
+
+/** Allows a page of another site to read an answer (CORS). */
+function share(answer: ServerResponse, site: string): void {
+  answer.setHeader('access-control-allow-origin', site)
+  // A configured site may read the headers of every protocol.
+  answer.setHeader('access-control-expose-headers', '*')
+  answer.setHeader('cross-origin-resource-policy', 'cross-origin')
+}
+
+/** Matches the CORS preflight of a browser, which never has a token. */
+function isPreflight({ method, headers }: FastifyRequest): boolean {
+  return method === 'OPTIONS' && headers['access-control-request-method'] !== undefined
+}
+
+function answerPreflight({ headers }: FastifyRequest, reply: FastifyReply): void {
+  void reply.code(204).headers({
+    'access-control-allow-methods': METHODS,
+    // A configured site may send every header, like other clients.
+    'access-control-allow-headers': headers['access-control-request-headers'] ?? '',
+    'access-control-max-age': PREFLIGHT_MAX_AGE_S,
+  })
+  void reply.send()
+}

@@ -1,0 +1,44 @@
+/**
+ * Finds requests whose clients have given up while this process was paused.
+ *
+ * After a pause, thousands of them may wait before the first request of a live client. Node.js reads
+ * the end of a connection one turn of the event loop after its last request. So for some time after
+ * a pause, each request waits for that turn, and is dropped if its connection has ended. This
+ * includes heartbeats: a pause extends all deadlines, and clients repeat them.
+ *
+ * At other times, requests do not wait. A client may then close its direction of the connection
+ * before it reads the answer.
+ *
+ * @module
+ */
+
+import type { Clock } from '@rollcall/runtime'
+import type { InstancePlane } from '../instances/index.ts'
+
+/** Long enough to accept all connections that may wait at the port. */
+export const CATCH_UP_MS = 5_000
+
+export interface CatchUpOptions {
+  readonly instances: Pick<InstancePlane, 'sinceStallMs'>
+  readonly clock: Pick<Clock, 'after'>
+}
+
+export class CatchUp {
+  readonly #options: CatchUpOptions
+
+  constructor(options: CatchUpOptions) {
+    this.#options = options
+  }
+
+  /** Whether this process was paused recently, so that waiting requests may have no client. */
+  get isUnderWay(): boolean {
+    return this.#options.instances.sinceStallMs() < CATCH_UP_MS
+  }
+
+  /** Calls `then` when Node.js has read the end of each connection that its client has closed by now. */
+  afterEnds(then: () => void): void {
+    const { clock } = this.#options
+    // The first call runs in this turn, and the second one after the next turn has read all connections.
+    clock.after(0, () => clock.after(0, then))
+  }
+}

@@ -1,0 +1,32 @@
+/**
+ * The cluster as the APIs see it.
+ *
+ * @module
+ */
+
+import type { ZoneView } from '@rollcall/protocol'
+import type { ClusterStatus, MemberStatus } from '../instances/index.ts'
+
+export interface ClusterMember extends MemberStatus {
+  /** Whether the node has a member of the catalog with a vote. */
+  readonly hasVote?: boolean
+  /** Whether it has a vote, although the instance plane no longer counts it. */
+  readonly isStopped?: boolean
+}
+
+export interface ClusterView {
+  /** Whether the cluster has members besides this node. */
+  readonly hasOthers: boolean
+  status(): ClusterStatus
+  /** All members, including this node, stopped voters and recently removed nodes. */
+  members(): readonly ClusterMember[]
+  /**
+   * Removes a member, which may be this node. `left`: the member is alive and was asked to leave.
+   * `dead`: the member was not reachable. Throws `member_not_found`.
+   */
+  removeMember(node: string): 'left' | 'dead'
+  /** The other zones. */
+  zones(): readonly ZoneView[]
+  /** Throws `member_not_found`, or `not_empty` while nodes of the zone run. */
+  removeZone(zone: string): void
+}
