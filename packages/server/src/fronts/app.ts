@@ -6,20 +6,22 @@
  */
 
 import accepts from '@fastify/accepts'
-import { HEADERS, type Diagnosis } from '@rollcall/protocol'
+import { HEADERS } from '@rollcall/protocol'
 import { withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify'
-import type { GroupCoordinator, SentinelDirectory } from '../bridges/index.ts'
-import type { Catalog } from '../catalog/index.ts'
-import type { InstancePlane } from '../instances/index.ts'
-import type { AdmitBrowser, Authorize, NodeCertificate } from '../security/index.ts'
+import type { Operations } from '../operations/index.ts'
+import {
+  CALLERS,
+  type Caller,
+  type AdmitBrowser,
+  type Authorize,
+  type NodeCertificate,
+} from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { createAdmission, type Admit } from '../http/admission.ts'
 import { articleRoutes } from './article/index.ts'
 import { bilibiliRoutes, type TrafficPlans } from './bilibili/index.ts'
 import { parseJsonBodies } from './shared/body-parsers.ts'
-import type { CatalogMembers } from '../operations/catalog-members.ts'
-import type { ClusterView } from '../operations/cluster-view.ts'
 import { describeApi } from './describe-api.ts'
 import { expectedFailure } from '../http/foreign-errors.ts'
 import { FastPath } from './shared/fast-path.ts'
@@ -51,6 +53,13 @@ import { overviewRoutes } from './native/overview/index.ts'
 import { uiRoutes } from './ui/index.ts'
 import { watchRoutes } from './native/watch/index.ts'
 
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** What the caller of this request can do. */
+    operations: Operations
+  }
+}
+
 export interface HttpLimits {
   readonly bodyMaxBytes: number
   readonly heartbeatsBodyMaxBytes: number
@@ -66,14 +75,9 @@ export interface HttpLimits {
 export interface AppOptions {
   readonly node: string
   readonly version: string
-  readonly instances: InstancePlane
-  readonly cluster: ClusterView
-  readonly catalog: Catalog
-  readonly sentinel: SentinelDirectory
-  /** Explains which member of a worker group has which shard. */
-  readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>
-  /** Changes the members of the catalog if the nodes run them. */
-  readonly catalogMembers?: CatalogMembers | undefined
+  readonly operationsOf: (caller: Caller) => Operations
+  /** The time since this process was last paused. */
+  readonly sinceStallMs: () => number
   /** Accept connections of other nodes, which prove the cluster secret instead of sending a token. */
   readonly peers?: readonly PeerAcceptor[]
   /** Returns the certificate of this node. Undefined: other nodes cannot connect with TLS. */
@@ -84,8 +88,6 @@ export interface AppOptions {
   readonly waiters: Waiters
   /** Sent to the clients of `bilibili/`. */
   readonly trafficPlans?: TrafficPlans | undefined
-  /** Checks the node and its cluster for risks. */
-  readonly diagnose: () => Promise<Diagnosis>
   readonly metrics: Metrics
   readonly limits: HttpLimits
   /** The ttl of a machine after a report of lodastack's agent. */
@@ -105,7 +107,11 @@ const URL_MAX_LENGTH = 49_152
 
 /** Creates the server with all routes. It does not listen yet. */
 export async function createApp(given: AppOptions): Promise<FastifyInstance> {
-  const options = { ...given, log: withoutRepeats(given.log, given.clock) }
+  const options = {
+    ...given.operationsOf(CALLERS.root),
+    ...given,
+    log: withoutRepeats(given.log, given.clock),
+  }
   const { limits, log, peers = [], certificate } = options
   const { connectionsMax, waitMaxMs } = limits
   const stuckAfterMs = Math.min(waitMaxMs + STUCK_AFTER_WAIT_MS, TIMER_MAX_MS)
@@ -175,12 +181,16 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
 
 function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void {
   const { log, metrics, node } = options
+  app.decorateRequest('operations')
   app.addHook('onRequest', (_request, reply, done) => {
     void reply.header(HEADERS.node, node)
     done()
   })
   app.addHook('onRequest', (request, reply, done) => {
-    if (admit(request, reply)) done()
+    const caller = admit(request, reply)
+    if (!caller) return
+    request.operations = options.operationsOf(caller)
+    done()
   })
   app.addHook('onRequest', (request, _reply, done) => {
     if (request.url.length > URL_MAX_LENGTH) {

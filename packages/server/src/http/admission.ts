@@ -9,7 +9,13 @@ import type { ServerResponse } from 'node:http'
 import { RegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { isFromBrowser, type AdmitBrowser, type Authorize } from '../security/index.ts'
+import {
+  CALLERS,
+  isFromBrowser,
+  type AdmitBrowser,
+  type Authorize,
+  type Caller,
+} from '../security/index.ts'
 import { isNode } from './node-connections.ts'
 import { logRefusal } from './refusal-log.ts'
 
@@ -25,8 +31,8 @@ const METHODS = 'GET, HEAD, POST, PUT, PATCH, DELETE'
 /** Requests are checked regardless of cached preflights, so a removed origin loses access at once. */
 const PREFLIGHT_MAX_AGE_S = 600
 
-/** Returns whether a request is allowed. If not, it has already been answered. */
-export type Admit = (request: FastifyRequest, reply: FastifyReply) => boolean
+/** Returns the caller; undefined if the request is not allowed, and has already been answered. */
+export type Admit = (request: FastifyRequest, reply: FastifyReply) => Caller | undefined
 
 /** Creates the check, which must run before everything else that handles a request. */
 export function createAdmission(options: AdmissionOptions): Admit {
@@ -40,18 +46,18 @@ export function createAdmission(options: AdmissionOptions): Admit {
       if (site !== undefined) share(reply.raw, site)
       if (site !== undefined && isPreflight(request)) {
         answerPreflight(request, reply)
-        return false
+        return undefined
       }
       // Check the matched route, not the URL: another spelling of a path must not bypass the check.
       const path = routeOptions.url ?? requested
       // The certificate of a node proves the cluster secret, which allows more than the token.
-      if (!isNode(raw)) authorize({ method, path, authorizationHeader: headers.authorization })
-      return true
+      if (isNode(raw)) return CALLERS.node
+      return authorize({ method, path, authorizationHeader: headers.authorization })
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
       logRefusal(log, raw, error)
       refuse(error, request, reply)
-      return false
+      return undefined
     }
   }
 }

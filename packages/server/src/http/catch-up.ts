@@ -13,13 +13,13 @@
  */
 
 import type { Clock } from '@rollcall/runtime'
-import type { InstancePlane } from '../instances/index.ts'
 
 /** Long enough to accept all connections that may wait at the port. */
 export const CATCH_UP_MS = 5_000
 
 export interface CatchUpOptions {
-  readonly instances: Pick<InstancePlane, 'sinceStallMs'>
+  /** The time since this process was last paused. */
+  readonly sinceStallMs: () => number
   readonly clock: Pick<Clock, 'after'>
 }
 
@@ -32,7 +32,7 @@ export class CatchUp {
 
   /** Whether this process was paused recently, so that waiting requests may have no client. */
   get isUnderWay(): boolean {
-    return this.#options.instances.sinceStallMs() < CATCH_UP_MS
+    return this.#options.sinceStallMs() < CATCH_UP_MS
   }
 
   /** Calls `then` when Node.js has read the end of each connection that its client has closed by now. */

@@ -14,7 +14,7 @@ const REQUEST = `PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: ${BODY.length}\r\n
 
 test('keeps the order of an upload whose first parts have waited for the hand-over', async () => {
   const clock = new FakeClock()
-  const catchUp = new CatchUp({ clock, instances: { sinceStallMs: () => 0 } })
+  const catchUp = new CatchUp({ clock, sinceStallMs: () => 0 })
   const connections = new FastConnections(() => undefined, catchUp)
   const parser = createHttpServer()
   await using server = createServer().listen(0, '127.0.0.1')

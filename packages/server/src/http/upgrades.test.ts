@@ -11,6 +11,7 @@ import { threeMembers } from '../testing/three-members.ts'
 import { PEER_VERSION, type PeerListener } from '../instances/index.ts'
 import { createMetrics } from '../telemetry/index.ts'
 import { createAuthorize, createBrowserRule, issueCertificate } from '../security/index.ts'
+import { createOperations } from '../operations/index.ts'
 import { createApp } from '../fronts/app.ts'
 import { createPeerTransport } from './peers/index.ts'
 import { Readiness } from './readiness.ts'
@@ -73,22 +74,27 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
   const app = await createApp({
     node,
     version: '0.0.0-test',
-    instances: plane,
-    cluster: threeMembers(),
-    catalog: catalog.catalog,
-    sentinel: createDirectory({ instances: plane, catalog: catalog.catalog, clock }),
-    coordinator: {
-      node: undefined,
-      planOf: () => expect.unreachable(),
-      countsOf: () => expect.unreachable(),
-    },
+    operationsOf: createOperations({
+      instances: plane,
+      cluster: threeMembers(),
+      catalog: catalog.catalog,
+      sentinel: createDirectory({ instances: plane, catalog: catalog.catalog, clock }),
+      coordinator: {
+        node: undefined,
+        planOf: () => expect.unreachable(),
+        countsOf: () => expect.unreachable(),
+      },
+      diagnose: () => Promise.reject(new Error('not for this')),
+      catalogMembers: undefined,
+      metrics,
+    }),
+    sinceStallMs: () => plane.sinceStallMs(),
     peers: [transport.acceptor],
     certificate,
     admitBrowser: createBrowserRule({ hosts: [], origins: [], hasToken: true }),
     authorize: createAuthorize(TOKEN),
     readiness: new Readiness(),
     waiters: new Waiters(10),
-    diagnose: () => Promise.reject(new Error('not for this')),
     metrics,
     reportTtlMs: 1_800_000,
     limits: {

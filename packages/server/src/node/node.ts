@@ -61,6 +61,7 @@ import { gaugeInstances } from './gauges.ts'
 import { fitToFiles, openFilesMax } from './open-files.ts'
 import { assertSafeToListen, createAuthorize, createBrowserRule } from '../security/index.ts'
 import { createMetrics, instanceMetrics, type Metrics } from '../telemetry/index.ts'
+import { createOperations, type Planes } from '../operations/index.ts'
 import { serverVersion } from '../version.ts'
 
 export interface NodeOptions {
@@ -284,21 +285,8 @@ export class RegistryNode implements Actor {
     return new TrafficPlanFile({ path: join(folder, 'scheduler.json'), clock, log })
   }
 
-  #createApp(
-    parts: Pick<
-      AppOptions,
-      | 'instances'
-      | 'metrics'
-      | 'trafficPlans'
-      | 'sentinel'
-      | 'cluster'
-      | 'catalog'
-      | 'coordinator'
-      | 'catalogMembers'
-      | 'peers'
-      | 'diagnose'
-    >,
-  ) {
+  #createApp(parts: Planes & Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers'>) {
+    const { instances, metrics, trafficPlans, peers = [] } = parts
     const { config, clock, log } = this.#options
     const { http, advertise, origins, token } = config
     return createApp({
@@ -317,7 +305,11 @@ export class RegistryNode implements Actor {
       reportTtlMs: config.machines.reportTtlMs,
       clock,
       log,
-      ...parts,
+      metrics,
+      trafficPlans,
+      peers,
+      operationsOf: createOperations(parts),
+      sinceStallMs: () => instances.sinceStallMs(),
     })
   }
 }

@@ -7,6 +7,7 @@
 
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { RegistryError } from '@rollcall/protocol'
+import { CALLERS, type Caller } from './caller.ts'
 
 /** Routes that need no token, since they only show whether the node is alive and ready. */
 const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz'])
@@ -22,15 +23,15 @@ export interface Credentials {
   readonly authorizationHeader: string | undefined
 }
 
-/** Throws a `RegistryError` `unauthenticated` when a request has no valid token. */
-export type Authorize = (credentials: Credentials) => void
+/** Returns the caller. Throws `unauthenticated` when a request has no valid token. */
+export type Authorize = (credentials: Credentials) => Caller
 
 /** Creates the check for the token of a node. Without a token, every request is allowed. */
 export function createAuthorize(token: string | undefined): Authorize {
-  if (token === undefined) return () => {}
+  if (token === undefined) return () => CALLERS.anyone
   const expected = digest(token)
   return ({ method, path, authorizationHeader }) => {
-    if (HEALTH_PATHS.has(path) || (isRead(method) && FILES.test(path))) return
+    if (HEALTH_PATHS.has(path) || (isRead(method) && FILES.test(path))) return CALLERS.anonymous
     const shown = bearerToken(authorizationHeader)
     if (shown === undefined) {
       const message = 'This node needs a token; send the header "Authorization: Bearer <token>".'
@@ -42,6 +43,7 @@ export function createAuthorize(token: string | undefined): Authorize {
         'The token in the header "Authorization" is not valid for this node; send the token with which the node was started.'
       throw new RegistryError('unauthenticated', message)
     }
+    return CALLERS.root
   }
 }
 

@@ -12,6 +12,7 @@ export {
   type BrowserRequest,
   type BrowserRuleOptions,
 } from './browser-rule.ts'
+export { CALLERS, type Caller } from './caller.ts'
 export { issueCertificate, type NodeCertificate } from './certificate.ts'
 export { TLS_REASONS, tlsBetweenNodes, tlsFailureOf, tlsReasonOf, type TlsFailure } from './tls.ts'
 export {

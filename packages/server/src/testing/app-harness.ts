@@ -13,6 +13,7 @@ import { GroupCoordinator } from '../bridges/index.ts'
 import { createApp, type AppOptions, type HttpLimits } from '../fronts/app.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { LONG_BODY_CHARS } from '../fronts/shared/body-parsers.ts'
+import { createOperations } from '../operations/index.ts'
 import { Readiness } from '../http/readiness.ts'
 import { Waiters } from '../http/waiters.ts'
 import type { PlaneLimits } from '../instances/index.ts'
@@ -119,24 +120,30 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     clock: catalog.clock,
     log,
   })
-  const options: AppOptions = {
-    node: plane.place.node,
-    version: '0.0.0-test',
+  const operationsOf = createOperations({
     instances: plane,
-    cluster,
-    certificate,
-    ...(peers && { peers }),
     catalog: served,
     sentinel,
     coordinator,
-    admitBrowser: createBrowserRule({ hosts: ['n1.test'], origins, hasToken: token !== undefined }),
-    authorize: createAuthorize(token),
-    readiness,
-    waiters,
+    cluster,
+    catalogMembers: undefined,
+    metrics,
     diagnose: async () => {
       const nowMs = await Promise.resolve(clock.wallMs())
       return { node: plane.place.node, nowMs, checks: ['disk'], risks: [] }
     },
+  })
+  const options: AppOptions = {
+    node: plane.place.node,
+    version: '0.0.0-test',
+    operationsOf,
+    sinceStallMs: () => plane.sinceStallMs(),
+    certificate,
+    ...(peers && { peers }),
+    admitBrowser: createBrowserRule({ hosts: ['n1.test'], origins, hasToken: token !== undefined }),
+    authorize: createAuthorize(token),
+    readiness,
+    waiters,
     metrics,
     limits: { ...LIMITS, ...limits },
     reportTtlMs: REPORT_TTL_MS,

@@ -30,7 +30,7 @@ export interface ResourcePlace {
   readonly template?: boolean | undefined
 }
 
-interface ResourceTarget {
+export interface ResourceTarget {
   readonly type: string
   readonly id: string
   /** Undefined: every namespace that has the id. */

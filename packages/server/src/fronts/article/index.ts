@@ -10,10 +10,10 @@ import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
 import {
   effectiveStatus,
-  type InstancePlane,
-  type ShownInstance,
+  type Instances,
   type ServiceKey,
-} from '../../instances/index.ts'
+  type ShownInstance,
+} from '../../operations/index.ts'
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
 import { takeAsJson } from '../shared/body-parsers.ts'
 import { streamByName } from '../shared/by-name.ts'
@@ -25,7 +25,7 @@ import { ArticleRequest, OWN_APP, UP, WAITING } from './requests.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 
 export interface ArticleOptions {
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly readiness: Readiness
   readonly clock: Clock
 }
@@ -45,7 +45,7 @@ export const articleRoutes: FastifyPluginAsync<ArticleOptions> = async (app, opt
   )
 }
 
-function addWriteRoutes(api: FastifyInstance, instances: InstancePlane): void {
+function addWriteRoutes(api: FastifyInstance, instances: Instances): void {
   const { zone } = instances.place
 
   api.post('/register', { schema }, ({ body }, reply) => {
@@ -70,7 +70,7 @@ function addWriteRoutes(api: FastifyInstance, instances: InstancePlane): void {
   })
 }
 
-function addReadRoutes(api: FastifyInstance, instances: InstancePlane): void {
+function addReadRoutes(api: FastifyInstance, instances: Instances): void {
   api.post('/fetch', { schema }, ({ body }, reply) => {
     const request = new ArticleRequest(body)
     return send(reply, OK, fetched(instances, request.service(), request.wantedStatus()))
@@ -90,7 +90,7 @@ function addReadRoutes(api: FastifyInstance, instances: InstancePlane): void {
 }
 
 /** Returns the instances of all zones in one list. Throws `service_not_found` if none has one of these statuses. */
-function fetched(instances: InstancePlane, key: ServiceKey, status: number): WideJson {
+function fetched(instances: Instances, key: ServiceKey, status: number): WideJson {
   // The registry nodes are visible in every env.
   const isRegistry = key.service === DISCOVERY_SERVICE
   const source = isRegistry ? { ...key, env: instances.place.env } : key

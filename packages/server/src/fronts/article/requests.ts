@@ -12,7 +12,7 @@ import {
   formOfPattern,
   NAME_PATTERN,
 } from '@rollcall/protocol'
-import type { FactsRequest, Spreading, InstanceKey, ServiceKey } from '../../instances/index.ts'
+import type { FactsRequest, InstanceKey, ServiceKey, Spreading } from '../../operations/index.ts'
 
 /** The name under which the original's nodes find each other. */
 export const OWN_APP = 'Kavin.discovery'

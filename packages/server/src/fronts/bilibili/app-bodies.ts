@@ -10,11 +10,11 @@
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import { LRUCache } from 'lru-cache'
 import type {
-  InstancePlane,
+  Instances,
+  ServiceKey,
   ServiceSnapshot,
   ShownInstance,
-  ServiceKey,
-} from '../../instances/index.ts'
+} from '../../operations/index.ts'
 import { cacheWeight } from '../shared/cache-weight.ts'
 import { encodeInstance, statusOf, type ShownAs } from './instances.ts'
 import type { LatestTimes } from './latest-times.ts'
@@ -50,7 +50,7 @@ interface Cached {
 }
 
 export interface AppBodiesOptions {
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly plans: TrafficPlans
   readonly latestTimes: LatestTimes
 }

@@ -11,9 +11,8 @@
 
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
-import type { InstancePlane } from '../../instances/index.ts'
+import type { ClusterView, Instances } from '../../operations/index.ts'
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
-import type { ClusterView } from '../../operations/cluster-view.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import type { Waiters } from '../../http/waiters.ts'
 import { checkCallback, envelope, send, SharedAnswers } from './answers.ts'
@@ -31,7 +30,7 @@ export { TrafficPlanFile } from './traffic-plan-file.ts'
 export { TrafficPlans, type TrafficPlan } from './traffic-plans.ts'
 
 export interface BilibiliOptions {
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly cluster: ClusterView
   readonly readiness: Readiness
   readonly waiters: Waiters

@@ -8,9 +8,9 @@ import { invalidArgument, LIMITS, type InstanceStatus } from '@rollcall/protocol
 import {
   effectiveStatus,
   type FactsRequest,
-  type InstancePlane,
+  type Instances,
   type ShownInstance,
-} from '../../instances/index.ts'
+} from '../../operations/index.ts'
 import { lastChangeOf, timesOf, type Seen } from '../shared/nanoseconds.ts'
 import { encodeWide } from '../shared/wide-json.ts'
 import type { Parameters } from './parameters.ts'
@@ -60,7 +60,7 @@ export function encodeInstance(shown: ShownInstance, seen: Seen, as: ShownAs = {
 }
 
 /** Encodes an instance as JSON, with its current times. */
-export function encodeNow(instances: InstancePlane, shown: ShownInstance): string {
+export function encodeNow(instances: Instances, shown: ShownInstance): string {
   const { service, zone, id } = shown
   const key = { env: service.env, service: service.name }
   const { lastRenewedAtMs } = instances.instance({ ...key, zone, id })

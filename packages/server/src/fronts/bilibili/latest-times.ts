@@ -8,7 +8,7 @@
  * @module
  */
 
-import { serviceKeyText, type ServiceKey, type ServiceSnapshot } from '../../instances/index.ts'
+import { serviceKeyText, type ServiceKey, type ServiceSnapshot } from '../../operations/index.ts'
 import { lastChangeOf, nanosecondsOf } from '../shared/nanoseconds.ts'
 
 type Changes = Pick<ServiceSnapshot, 'revision' | 'changedAtMs' | 'changedSeq'>

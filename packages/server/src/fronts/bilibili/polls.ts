@@ -9,7 +9,7 @@
  */
 
 import type { Clock } from '@rollcall/runtime'
-import type { InstancePlane } from '../../instances/index.ts'
+import type { Instances } from '../../operations/index.ts'
 import { shuttingDown, type Waiters } from '../../http/waiters.ts'
 import type { AppBodies, AppBody } from './app-bodies.ts'
 import { UP } from './instances.ts'
@@ -20,7 +20,7 @@ import type { TrafficPlans } from './traffic-plans.ts'
 export const HOLD_MS = 30_000
 
 export interface PollsOptions {
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly bodies: AppBodies
   readonly plans: TrafficPlans
   readonly knownEmpties: KnownEmpties

@@ -6,9 +6,13 @@
 
 import { DISCOVERY_SERVICE, LIMITS } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { effectiveStatus, type InstancePlane, type ShownInstance } from '../../instances/index.ts'
+import {
+  effectiveStatus,
+  type ClusterView,
+  type Instances,
+  type ShownInstance,
+} from '../../operations/index.ts'
 import { streamByName } from '../shared/by-name.ts'
-import type { ClusterView } from '../../operations/cluster-view.ts'
 import { envelope, send, sendShared, withCode, type SharedAnswers } from './answers.ts'
 import type { AppBodies, AppBody } from './app-bodies.ts'
 import { NOT_FOUND, OK } from './codes.ts'
@@ -24,7 +28,7 @@ const SCHEME = /^[^/]*:\/\//
 const schema = { hide: true }
 
 export interface ReadRoutesOptions {
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly cluster: ClusterView
   readonly bodies: AppBodies
   readonly answers: SharedAnswers
@@ -87,7 +91,7 @@ function reader(bodies: AppBodies, request: FastifyRequest, parameters: Paramete
 }
 
 /** Returns the registry nodes of the zone of this node, as addresses without a scheme. */
-function nodes(instances: InstancePlane, cluster: ClusterView) {
+function nodes(instances: Instances, cluster: ClusterView) {
   const { env, zone } = instances.place
   const known = [...instances.snapshot({ env, service: DISCOVERY_SERVICE }).instances]
   const members = cluster.members()

@@ -6,7 +6,7 @@
  */
 
 import { isName, formOfPattern, NAME_PATTERN } from '@rollcall/protocol'
-import { serviceKeyText, type ServiceKey } from '../../instances/index.ts'
+import { serviceKeyText, type ServiceKey } from '../../operations/index.ts'
 
 /** A plan in the form that clients receive. */
 export interface TrafficPlan {

@@ -10,13 +10,13 @@
 import { hasCode, invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type {
-  InstancePlane,
+  InstanceKey,
+  Instances,
   Patch,
+  ServiceKey,
   ShownInstance,
   Spreading,
-  InstanceKey,
-  ServiceKey,
-} from '../../instances/index.ts'
+} from '../../operations/index.ts'
 import { contentTimeOf } from '../shared/nanoseconds.ts'
 import { goneFirst } from '../shared/renewal-errors.ts'
 import { envelope, send } from './answers.ts'
@@ -33,7 +33,7 @@ interface Outcome {
   readonly shown?: ShownInstance | undefined
 }
 
-type Operation = (instances: InstancePlane, parameters: Parameters) => Outcome | Promise<Outcome>
+type Operation = (instances: Instances, parameters: Parameters) => Outcome | Promise<Outcome>
 
 const OPERATIONS: Readonly<Record<string, Operation>> = {
   '/register': register,
@@ -42,7 +42,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
   '/set': set,
 }
 
-export function addWriteRoutes(app: FastifyInstance, instances: InstancePlane): void {
+export function addWriteRoutes(app: FastifyInstance, instances: Instances): void {
   const errorHandler = goneFirst((request) => instances.instance(keyIn(new Parameters(request))))
   for (const [path, operate] of Object.entries(OPERATIONS)) {
     const options = operate === renew ? { schema, errorHandler } : { schema }
@@ -51,7 +51,7 @@ export function addWriteRoutes(app: FastifyInstance, instances: InstancePlane): 
 }
 
 async function answer(
-  instances: InstancePlane,
+  instances: Instances,
   { request, reply, operate }: { request: FastifyRequest; reply: FastifyReply; operate: Operation },
 ): Promise<FastifyReply> {
   const { code, shown } = await operate(instances, new Parameters(request))
@@ -59,7 +59,7 @@ async function answer(
   return send(request, reply, { code, json: envelope(code, data) })
 }
 
-function register(instances: InstancePlane, parameters: Parameters): Outcome {
+function register(instances: Instances, parameters: Parameters): Outcome {
   const key = keyIn(parameters)
   const facts = readFacts(parameters)
   const newer = newerThan(instances, key, peerTime(parameters, 'dirty_timestamp'))
@@ -69,7 +69,7 @@ function register(instances: InstancePlane, parameters: Parameters): Outcome {
 }
 
 /** A renewal from a client has no version. One from a node has, and it must equal the version of the instance. */
-function renew(instances: InstancePlane, parameters: Parameters): Outcome {
+function renew(instances: Instances, parameters: Parameters): Outcome {
   const key = keyIn(parameters)
   if (parameters.flag('replication')) {
     const { instance: shown } = instances.instance(key)
@@ -82,7 +82,7 @@ function renew(instances: InstancePlane, parameters: Parameters): Outcome {
   return { code: OK, shown: instances.instance(key).instance }
 }
 
-async function cancel(instances: InstancePlane, parameters: Parameters): Promise<Outcome> {
+async function cancel(instances: Instances, parameters: Parameters): Promise<Outcome> {
   const key = keyIn(parameters)
   const newer = newerThan(instances, key, peerTime(parameters, 'latest_timestamp'))
   if (newer) return newer
@@ -91,7 +91,7 @@ async function cancel(instances: InstancePlane, parameters: Parameters): Promise
 }
 
 /** Sets all instances or none, so it checks everything before the first change. */
-async function set(instances: InstancePlane, parameters: Parameters): Promise<Outcome> {
+async function set(instances: Instances, parameters: Parameters): Promise<Outcome> {
   const { env, zone, service } = placeIn(parameters)
   const ids = parameters.names('hostname', SET_MAX)
   const patches = readPatches(parameters, ids.length)
@@ -156,7 +156,7 @@ function peerTime(parameters: Parameters, name: string): bigint | undefined {
 
 /** Returns a conflict with the current instance if a write is older. */
 function newerThan(
-  instances: InstancePlane,
+  instances: Instances,
   key: InstanceKey,
   time: bigint | undefined,
 ): Outcome | undefined {
@@ -165,7 +165,7 @@ function newerThan(
   return { code: CONFLICT, shown }
 }
 
-function lookUp(instances: InstancePlane, key: InstanceKey): ShownInstance | undefined {
+function lookUp(instances: Instances, key: InstanceKey): ShownInstance | undefined {
   try {
     return instances.instance(key).instance
   } catch (error) {

@@ -6,7 +6,7 @@
 
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
-import type { Catalog } from '../../catalog/index.ts'
+import type { Catalog } from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { sendData, sendDone, sendPieces } from './answers.ts'
 import { Body, propertiesOf } from './bodies.ts'

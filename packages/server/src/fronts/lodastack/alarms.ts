@@ -9,7 +9,7 @@
 
 import { createHash } from 'node:crypto'
 import { invalidArgument } from '@rollcall/protocol'
-import type { Properties } from '../../catalog/index.ts'
+import type { Properties } from '../../operations/index.ts'
 import { ID } from './rows.ts'
 
 export const ALARM = 'alarm'

@@ -5,7 +5,7 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
-import type { Properties } from '../../catalog/index.ts'
+import type { Properties } from '../../operations/index.ts'
 
 /** One object of a body. */
 export class Body {

@@ -6,7 +6,7 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
-import type { Properties } from '../../catalog/index.ts'
+import type { Properties } from '../../operations/index.ts'
 
 export const COLLECT = 'collect'
 

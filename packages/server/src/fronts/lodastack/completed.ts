@@ -11,7 +11,7 @@ import {
   type Properties,
   type Resource,
   type ResourcePlace,
-} from '../../catalog/index.ts'
+} from '../../operations/index.ts'
 import { ALARM, asAlarm, asAlarmTemplate, asAlarmUpdate, shownAlarm } from './alarms.ts'
 import { asCollect, COLLECT } from './collect-names.ts'
 import { nsOf } from './ns.ts'

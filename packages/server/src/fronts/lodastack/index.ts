@@ -15,11 +15,9 @@
 
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
-import type { Catalog } from '../../catalog/index.ts'
-import type { InstancePlane } from '../../instances/index.ts'
+import type { Catalog, ClusterView, Instances } from '../../operations/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeAsJson } from '../shared/body-parsers.ts'
-import type { ClusterView } from '../../operations/cluster-view.ts'
 import { takeForms } from '../shared/form-fields.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { addAgentReads, addAgentWrites } from './agent-routes.ts'
@@ -33,7 +31,7 @@ import { addResourceForms, addResourceWrites } from './resource-writes.ts'
 import { addStatusRoutes } from './status-routes.ts'
 
 export interface LodastackOptions {
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly catalog: Catalog
   readonly cluster: ClusterView
   readonly readiness: Readiness

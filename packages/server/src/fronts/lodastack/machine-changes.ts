@@ -6,7 +6,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import type { Machines, Properties } from '../../catalog/index.ts'
+import type { Machines, Properties } from '../../operations/index.ts'
 import { isSameMachine, type Report } from './report.ts'
 
 /** Applies the changes of a report. Rejects with `resource_not_found` for an unknown machine. */

@@ -6,7 +6,7 @@
 
 import { invalidArgument, limitExceeded } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import type { NamespaceKind, Namespaces, NamespaceTree } from '../../catalog/index.ts'
+import type { NamespaceKind, Namespaces, NamespaceTree } from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { sendData, sendDone } from './answers.ts'
 import { nsOf, pathOf } from './ns.ts'

@@ -6,7 +6,7 @@
  */
 
 import { RegistryError, invalidArgument } from '@rollcall/protocol'
-import type { Namespaces, ResourcePlace } from '../../catalog/index.ts'
+import type { Namespaces, ResourcePlace } from '../../operations/index.ts'
 
 const SEPARATOR = '.'
 const TEMPLATE_PREFIX = '_template_'

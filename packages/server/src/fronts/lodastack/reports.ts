@@ -7,8 +7,7 @@
 
 import { hasCode, isName, MACHINE_SERVICE } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import type { Catalog } from '../../catalog/index.ts'
-import type { InstancePlane, ShownInstance, InstanceKey } from '../../instances/index.ts'
+import type { Catalog, InstanceKey, Instances, ShownInstance } from '../../operations/index.ts'
 import { nsOf } from './ns.ts'
 import { isSameMachine, type Report } from './report.ts'
 
@@ -19,7 +18,7 @@ const SEPARATOR = ','
 const IPS_CHARACTERS = 1_500
 
 export interface ReportsOptions {
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly catalog: Pick<Catalog, 'machines' | 'namespaces'>
   readonly clock: Pick<Clock, 'wallMs'>
   /** The ttl of a machine after a report. */

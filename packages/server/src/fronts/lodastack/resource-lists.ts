@@ -9,10 +9,10 @@ import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import {
   MACHINE,
-  type Resource,
   type Catalog,
+  type Resource,
   type ResourceOperation,
-} from '../../catalog/index.ts'
+} from '../../operations/index.ts'
 import { sendDone } from './answers.ts'
 import { bodiesOf, type Body } from './bodies.ts'
 import { idsOf } from './comma-list.ts'

@@ -7,13 +7,13 @@
 import { hasCode, invalidArgument } from '@rollcall/protocol'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type {
+  Catalog,
   Ending,
   Properties,
-  Catalog,
   ResourcePlace,
   SearchMode,
   SearchQuery,
-} from '../../catalog/index.ts'
+} from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { whenGone } from '../../http/when-gone.ts'
 import { sendData, sendPieces } from './answers.ts'

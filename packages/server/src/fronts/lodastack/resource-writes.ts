@@ -6,7 +6,7 @@
 
 import { hasCode, invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
-import type { Catalog, ResourceOperation, Transfer } from '../../catalog/index.ts'
+import type { Catalog, ResourceOperation, Transfer } from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { sendDone } from './answers.ts'
 import { Body } from './bodies.ts'

@@ -5,7 +5,12 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
-import { HOSTNAME, type NewResource, type Properties, type Resource } from '../../catalog/index.ts'
+import {
+  HOSTNAME,
+  type NewResource,
+  type Properties,
+  type Resource,
+} from '../../operations/index.ts'
 
 /** The name of the id. */
 export const ID = '_id'

@@ -5,8 +5,7 @@
  */
 
 import type { FastifyInstance } from 'fastify'
-import type { Catalog } from '../../catalog/index.ts'
-import type { ClusterView } from '../../operations/cluster-view.ts'
+import type { Catalog, ClusterView } from '../../operations/index.ts'
 import { sendData } from './answers.ts'
 
 export interface StatusRoutesOptions {

@@ -9,7 +9,7 @@ import { BACKUP_TYPE, Problem, RestoreAnswer, RestoreStatus } from '@rollcall/pr
 import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog } from '../../catalog/index.ts'
+import type { Catalog } from '../../operations/index.ts'
 import { restoreFrom, sendBackup, takeStreams } from '../shared/backup-exchange.ts'
 import { tellWritten } from './catalog-reads.ts'
 

@@ -7,7 +7,7 @@
 import { HEADERS, invalidArgument } from '@rollcall/protocol'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog, ReadPoint, Written } from '../../catalog/index.ts'
+import type { Catalog, ReadPoint, Written } from '../../operations/index.ts'
 
 const CONSISTENCIES = ['view', 'linearizable'] as const
 

@@ -22,10 +22,15 @@ import {
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog, EngineCluster, EngineMember } from '../../catalog/index.ts'
-import type { InstancePlane } from '../../instances/index.ts'
-import type { CatalogMembers } from '../../operations/catalog-members.ts'
-import type { ClusterMember, ClusterView } from '../../operations/cluster-view.ts'
+import type {
+  Catalog,
+  CatalogMembers,
+  ClusterMember,
+  ClusterView,
+  EngineCluster,
+  EngineMember,
+  Instances,
+} from '../../operations/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { requesterOf } from '../../http/requester.ts'
 import { areSeparate } from '../shared/separate-catalogs.ts'
@@ -68,7 +73,7 @@ const SCHEMAS = {
 
 export interface ClusterRoutesOptions {
   readonly version: string
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly cluster: ClusterView
   readonly catalog: Catalog
   readonly catalogMembers?: CatalogMembers | undefined

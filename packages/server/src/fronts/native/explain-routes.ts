@@ -7,7 +7,7 @@
 import { Explanation, Name, Problem, ServiceTimeline } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { InstancePlane } from '../../instances/index.ts'
+import type { Instances } from '../../operations/index.ts'
 import { presentInstance } from '../shared/present-instance.ts'
 import { ENV, ServiceParams } from './places.ts'
 
@@ -34,7 +34,7 @@ const TimelineQuery = Type.Object(
 
 export interface ExplainRoutesOptions {
   readonly node: string
-  readonly instances: InstancePlane
+  readonly instances: Instances
 }
 
 export const explainRoutes: FastifyPluginAsync<ExplainRoutesOptions> = async (app, options) => {

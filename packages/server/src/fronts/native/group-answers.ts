@@ -16,7 +16,6 @@ import {
   type ShardList,
   type ShardView,
 } from '@rollcall/protocol'
-import type { GroupCoordinator, ShardCounts } from '../../bridges/index.ts'
 import {
   ackOf,
   failingOf,
@@ -24,11 +23,13 @@ import {
   unreleased,
   type Assignment,
   type Grant,
+  type GroupCoordinator,
   type GroupEntry,
   type Groups,
   type MemberEntry,
   type Plan,
-} from '../../catalog/index.ts'
+  type ShardCounts,
+} from '../../operations/index.ts'
 import { nextOf, pageOf, type PageQuery } from './cursors.ts'
 
 type Coordinator = Pick<GroupCoordinator, 'node' | 'countsOf'>

@@ -18,7 +18,7 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Assignment, Catalog, Membership } from '../../catalog/index.ts'
+import type { Assignment, Catalog, Membership } from '../../operations/index.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { whenGone } from '../../http/when-gone.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'

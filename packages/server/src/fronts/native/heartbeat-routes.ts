@@ -16,7 +16,7 @@ import {
 import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { InstancePlane } from '../../instances/index.ts'
+import type { Instances } from '../../operations/index.ts'
 import { logRefusal } from '../../http/refusal-log.ts'
 import { refusal } from '../../http/problem.ts'
 
@@ -30,7 +30,7 @@ const HomesQuery = Type.Object(
 )
 
 export interface HeartbeatRoutesOptions {
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly limits: { readonly heartbeatsBodyMaxBytes: number }
   readonly log: Logger
 }

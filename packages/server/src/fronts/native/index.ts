@@ -8,12 +8,14 @@
 import { API_BASE, type Diagnosis } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
-import type { GroupCoordinator } from '../../bridges/index.ts'
-import type { Catalog } from '../../catalog/index.ts'
-import type { InstancePlane } from '../../instances/index.ts'
+import type {
+  Catalog,
+  CatalogMembers,
+  ClusterView,
+  GroupCoordinator,
+  Instances,
+} from '../../operations/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
-import type { CatalogMembers } from '../../operations/catalog-members.ts'
-import type { ClusterView } from '../../operations/cluster-view.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import type { ServiceBodies } from '../shared/service-bodies.ts'
 import type { Waiters } from '../../http/waiters.ts'
@@ -32,7 +34,7 @@ import { serviceRoutes } from './service-routes.ts'
 export interface NativeOptions {
   readonly node: string
   readonly version: string
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly cluster: ClusterView
   readonly catalog: Catalog
   readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>

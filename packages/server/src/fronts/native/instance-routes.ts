@@ -15,7 +15,7 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { InstancePlane } from '../../instances/index.ts'
+import type { Instances } from '../../operations/index.ts'
 import { presentInstance } from '../shared/present-instance.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { goneFirst } from '../shared/renewal-errors.ts'
@@ -47,7 +47,7 @@ interface About<Q, B = unknown> {
 }
 
 export interface InstanceRoutesOptions {
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly readiness: Pick<Readiness, 'check'>
 }
 

@@ -11,7 +11,7 @@ import {
   type KvEntry,
   type KvList,
 } from '@rollcall/protocol'
-import type { Kv } from '../../catalog/index.ts'
+import type { Kv } from '../../operations/index.ts'
 import { presentEntry } from '../shared/present-entry.ts'
 
 export interface KvPageQuery {

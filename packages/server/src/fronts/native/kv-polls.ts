@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Kv, KvChanges } from '../../catalog/index.ts'
+import type { Kv, KvChanges } from '../../operations/index.ts'
 import type { PollWait, PollWaits } from './poll-waits.ts'
 
 export interface KvPoll extends Pick<PollWait<true>, 'waitMs' | 'gone'> {

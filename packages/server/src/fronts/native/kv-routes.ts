@@ -18,7 +18,12 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
-import { keyNotFound, type Catalog, type KeyValue, type KvCondition } from '../../catalog/index.ts'
+import {
+  keyNotFound,
+  type Catalog,
+  type KeyValue,
+  type KvCondition,
+} from '../../operations/index.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { whenGone } from '../../http/when-gone.ts'
 import { FRESHNESS, readable, tellRead, tellWritten } from './catalog-reads.ts'

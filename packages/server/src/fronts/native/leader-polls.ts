@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Leaders } from '../../catalog/index.ts'
+import type { Leaders } from '../../operations/index.ts'
 import type { PollWait, PollWaits } from './poll-waits.ts'
 import { revisionOf } from './present-election.ts'
 

@@ -9,7 +9,7 @@
 import { HEADERS } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { Leaders } from '../../catalog/index.ts'
+import type { Leaders } from '../../operations/index.ts'
 import { BYE, frame, idLine, openEventStream, PING_MS, PREAMBLE } from '../../http/event-stream.ts'
 import type { Waiters } from '../../http/waiters.ts'
 import { whenGone } from '../../http/when-gone.ts'

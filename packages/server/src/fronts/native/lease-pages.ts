@@ -5,7 +5,7 @@
  */
 
 import { LIMITS, invalidArgument, limitExceeded, type LeaseList } from '@rollcall/protocol'
-import type { LeaseSummary, NativeLeases } from '../../catalog/index.ts'
+import type { LeaseSummary, NativeLeases } from '../../operations/index.ts'
 
 export interface LeasePageQuery {
   /** The prefix of the names. */

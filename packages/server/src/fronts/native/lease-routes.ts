@@ -20,7 +20,7 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import { leaseNotFound, type Catalog } from '../../catalog/index.ts'
+import { leaseNotFound, type Catalog } from '../../operations/index.ts'
 import { goneFirst } from '../shared/renewal-errors.ts'
 import { FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'

@@ -7,13 +7,13 @@
  * @module
  */
 
-import type { InstancePlane, ServiceKey } from '../../instances/index.ts'
+import type { Instances, ServiceKey } from '../../operations/index.ts'
 import type { InstanceFilter } from '../shared/instance-filter.ts'
 import { sameInstances, type ServiceBodies, type ServiceBody } from '../shared/service-bodies.ts'
 import type { PollWaits } from './poll-waits.ts'
 
 export interface LongPollsOptions {
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly bodies: ServiceBodies
   readonly waits: PollWaits
 }

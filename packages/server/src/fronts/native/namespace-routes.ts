@@ -14,7 +14,7 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog } from '../../catalog/index.ts'
+import type { Catalog } from '../../operations/index.ts'
 import { FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { presentNamespace, presentTree } from '../shared/present-resources.ts'

@@ -13,7 +13,7 @@ import {
   formOfPattern,
   NAME_PATTERN,
 } from '@rollcall/protocol'
-import type { InstancePlane, ServiceSummary, ServiceKey } from '../../instances/index.ts'
+import type { Instances, ServiceKey, ServiceSummary } from '../../operations/index.ts'
 import { presentProtection } from '../shared/present-instance.ts'
 
 export interface PageQuery {
@@ -24,7 +24,7 @@ export interface PageQuery {
 }
 
 /** Returns one page; `next` is the cursor of the following one. Throws `invalid_argument`, `limit_exceeded`. */
-export function pageOf(instances: InstancePlane, query: PageQuery, pageMax: number): ServiceList {
+export function pageOf(instances: Instances, query: PageQuery, pageMax: number): ServiceList {
   const { prefix, limit = Math.min(LIMITS.pageDefault, pageMax), cursor } = query
   if (limit > pageMax) throw limitExceeded('page size', pageMax, limit)
   const env = query.env === '*' ? undefined : (query.env ?? instances.place.env)

@@ -6,7 +6,7 @@
 
 import { Name } from '@rollcall/protocol'
 import { Type, type Static } from 'typebox'
-import type { InstanceRef } from '../../instances/index.ts'
+import type { InstanceRef } from '../../operations/index.ts'
 
 export const InstanceParams = Type.Object({ service: Name, id: Name })
 export type InstanceParams = Static<typeof InstanceParams>

@@ -5,7 +5,7 @@
  */
 
 import type { ElectionSummary, ElectionView, Leader } from '@rollcall/protocol'
-import type { Candidacy, QueueSummary } from '../../catalog/index.ts'
+import type { Candidacy, QueueSummary } from '../../operations/index.ts'
 import { base64Of } from '../shared/base64.ts'
 
 /** Returns the revision that identifies a leader with its value; 0 if there is no leader. */

@@ -7,14 +7,14 @@
 import { Problem, ProtectionAnswer, ProtectionBody } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { InstancePlane } from '../../instances/index.ts'
+import type { Instances } from '../../operations/index.ts'
 import { presentProtection } from '../shared/present-instance.ts'
 import { ENV, ServiceParams } from './places.ts'
 
 const EnvQuery = Type.Object({ env: ENV }, { additionalProperties: false })
 
 export interface ProtectionRoutesOptions {
-  readonly instances: InstancePlane
+  readonly instances: Instances
 }
 
 export const protectionRoutes: FastifyPluginAsync<ProtectionRoutesOptions> = async (

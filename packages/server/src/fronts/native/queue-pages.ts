@@ -5,7 +5,7 @@
  */
 
 import { Type } from 'typebox'
-import type { Queues, QueueSummary } from '../../catalog/index.ts'
+import type { Queues, QueueSummary } from '../../operations/index.ts'
 import { nextOf, pageOf, PAGING, type PageQuery } from './cursors.ts'
 
 /** The query parameters of a list. */

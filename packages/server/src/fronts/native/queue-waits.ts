@@ -5,7 +5,7 @@
  */
 
 import { hasCode } from '@rollcall/protocol'
-import type { QueuePlace, Queues } from '../../catalog/index.ts'
+import type { QueuePlace, Queues } from '../../operations/index.ts'
 import type { PollWait, PollWaits } from './poll-waits.ts'
 
 export interface QueueWait extends Pick<PollWait<true>, 'waitMs' | 'gone'> {

@@ -15,7 +15,7 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog } from '../../catalog/index.ts'
+import type { Catalog } from '../../operations/index.ts'
 import { tellWritten } from './catalog-reads.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { presentResource } from '../shared/present-resources.ts'

@@ -16,7 +16,7 @@ import {
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog, ResourceWritten } from '../../catalog/index.ts'
+import type { Catalog, ResourceWritten } from '../../operations/index.ts'
 import { FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
 import { nextOf, pageOf, PAGING } from './cursors.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'

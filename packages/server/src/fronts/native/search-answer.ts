@@ -1,5 +1,5 @@
 import type { SearchAnswer } from '@rollcall/protocol'
-import type { SearchHit } from '../../catalog/index.ts'
+import type { SearchHit } from '../../operations/index.ts'
 import { JsonBytes } from '../shared/json-bytes.ts'
 
 export type Answer = Omit<SearchAnswer, 'hits'> & { readonly hits: readonly SearchHit[] }

@@ -8,7 +8,7 @@ import { Problem, SEARCH_MODES, SearchAnswer, invalidArgument } from '@rollcall/
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog, SearchQuery as Sought } from '../../catalog/index.ts'
+import type { Catalog, SearchQuery as Sought } from '../../operations/index.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { whenGone } from '../../http/when-gone.ts'
 import { FRESHNESS, readable } from './catalog-reads.ts'

@@ -5,15 +5,19 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { SENTINEL_ENV } from '../../bridges/index.ts'
-import { whereToAsk, type InstancePlane, type ServiceKey } from '../../instances/index.ts'
+import {
+  SENTINEL_ENV,
+  whereToAsk,
+  type Instances,
+  type ServiceKey,
+} from '../../operations/index.ts'
 
 /**
  * `details` contain a token to wait with, the other envs that have a service of this name, the zones
  * from which it is not copied, and `incomplete` if the service may not have arrived yet.
  */
 export function serviceNotFound(
-  instances: InstancePlane,
+  instances: Instances,
   key: ServiceKey,
   token: string,
 ): RegistryError {

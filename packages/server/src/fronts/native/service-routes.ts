@@ -7,7 +7,7 @@
 import { HEADERS, Problem, ServiceList, ServiceView, WAIT_PATTERN } from '@rollcall/protocol'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { InstancePlane } from '../../instances/index.ts'
+import type { Instances } from '../../operations/index.ts'
 import { filteredQuery, instanceFilter } from '../shared/instance-filter.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { etagOf, sendService } from '../shared/send-service.ts'
@@ -47,7 +47,7 @@ type ReadQuery = Static<typeof ReadQuery> & { readonly [metadata: string]: unkno
 
 export interface ServiceRoutesOptions {
   readonly node: string
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly bodies: ServiceBodies
   readonly polls: LongPolls
   readonly limits: { readonly waitMaxMs: number; readonly pageMax: number }

@@ -7,7 +7,7 @@
 import { Problem, TxnAnswer, TxnBody } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type } from 'typebox'
-import type { Catalog, Txn, TxnCompare, TxnOperation, TxnResult } from '../../catalog/index.ts'
+import type { Catalog, Txn, TxnCompare, TxnOperation, TxnResult } from '../../operations/index.ts'
 import { base64Of, bytesOf } from '../shared/base64.ts'
 import { tellWritten } from './catalog-reads.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'

@@ -8,7 +8,7 @@ import { API_BASE, Problem, ResourceType, ResourceTypeList, TypeBody } from '@ro
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog } from '../../catalog/index.ts'
+import type { Catalog } from '../../operations/index.ts'
 import { FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
 import { nextOf, pageOf, PAGING } from './cursors.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'

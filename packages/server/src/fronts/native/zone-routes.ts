@@ -9,7 +9,7 @@ import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
 import type { Readiness } from '../../http/readiness.ts'
-import type { ClusterView } from '../../operations/cluster-view.ts'
+import type { ClusterView } from '../../operations/index.ts'
 import { requesterOf } from '../../http/requester.ts'
 
 export interface ZoneRoutesOptions {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ReadQuery } from '../../catalog/index.ts'
+import type { ReadQuery } from '../../operations/index.ts'
 
 const STALE: ReadQuery = { consistency: 'view' }
 const FRESH: ReadQuery = { consistency: 'linearizable' }

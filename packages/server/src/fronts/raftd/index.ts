@@ -12,10 +12,9 @@
 
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
-import type { Catalog } from '../../catalog/index.ts'
+import type { Catalog, CatalogMembers } from '../../operations/index.ts'
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
 import { INTERNAL, RETRY_AFTER_S } from '../../http/problem.ts'
-import type { CatalogMembers } from '../../operations/catalog-members.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { refusalOf } from './codes.ts'
 import { takeForms } from '../shared/form-fields.ts'

@@ -8,9 +8,8 @@
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import type { Catalog } from '../../catalog/index.ts'
+import type { Catalog, CatalogMembers } from '../../operations/index.ts'
 import { takeAsJson } from '../shared/body-parsers.ts'
-import type { CatalogMembers } from '../../operations/catalog-members.ts'
 import { notACluster } from '../shared/not-a-cluster.ts'
 
 const FIELDS = ['httpAddr', 'raftAddr', 'id']

@@ -6,7 +6,7 @@
 
 import { hasCode, invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { keyNotFound, type Catalog } from '../../catalog/index.ts'
+import { keyNotFound, type Catalog } from '../../operations/index.ts'
 import { refusal } from '../../http/problem.ts'
 import { consistencyOf } from './consistency.ts'
 

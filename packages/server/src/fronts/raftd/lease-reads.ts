@@ -6,7 +6,7 @@
 
 import { Readable } from 'node:stream'
 import type { FastifyInstance } from 'fastify'
-import type { Catalog, KeyedLeaseEntry, LeaseSummary } from '../../catalog/index.ts'
+import type { Catalog, KeyedLeaseEntry, LeaseSummary } from '../../operations/index.ts'
 import { consistencyOf } from './consistency.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { sendJson } from './lease-routes.ts'

@@ -6,7 +6,7 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import type { Catalog } from '../../catalog/index.ts'
+import type { Catalog } from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { jsonOf } from './values.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'

@@ -7,7 +7,7 @@
 import { Health, NotReady, Problem } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog } from '../../catalog/index.ts'
+import type { Catalog } from '../../operations/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 

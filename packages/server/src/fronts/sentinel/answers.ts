@@ -6,7 +6,7 @@
 
 import { Readable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
-import type { ListedMachine, SentinelApp, SentinelDirectory } from '../../bridges/index.ts'
+import type { ListedMachine, SentinelApp, SentinelDirectory } from '../../operations/index.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 
 /** The code of invalid requests. */

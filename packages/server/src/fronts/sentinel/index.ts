@@ -7,7 +7,7 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyPluginAsync, FastifyRequest } from 'fastify'
-import type { SentinelDirectory } from '../../bridges/index.ts'
+import type { SentinelDirectory } from '../../operations/index.ts'
 import { isFromBrowser } from '../../security/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { answerFailures } from '../shared/answer-failures.ts'

@@ -8,7 +8,7 @@
 import { isIP } from 'node:net'
 import { invalidArgument, isName, LIMITS, RESERVED_PREFIX } from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
-import type { Heartbeat } from '../../bridges/index.ts'
+import type { Heartbeat } from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 
 const INTEGER = /^-?\d{1,9}$/

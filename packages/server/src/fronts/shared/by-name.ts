@@ -6,8 +6,12 @@
  */
 
 import { Readable } from 'node:stream'
-import { SENTINEL_ENV } from '../../bridges/index.ts'
-import type { InstancePlane, ShownInstance, ServiceKey } from '../../instances/index.ts'
+import {
+  SENTINEL_ENV,
+  type Instances,
+  type ServiceKey,
+  type ShownInstance,
+} from '../../operations/index.ts'
 import { lastChangeOf } from './nanoseconds.ts'
 
 export interface ByName {
@@ -22,11 +26,11 @@ export interface ByName {
  * Streams `{name: [instance…]}`. Services of the same name in several envs share a list. Omits the
  * machines of Sentinel clients, whose addresses do not accept the requests of the service.
  */
-export function streamByName(instances: InstancePlane, byName: ByName): Readable {
+export function streamByName(instances: Instances, byName: ByName): Readable {
   return Readable.from(chunks(instances, byName))
 }
 
-function* chunks(instances: InstancePlane, { before, after, encode }: ByName): Iterable<string> {
+function* chunks(instances: Instances, { before, after, encode }: ByName): Iterable<string> {
   const named = new Map<string, ServiceKey[]>()
   for (const { env, service } of instances.list({})) {
     if (env === SENTINEL_ENV) continue

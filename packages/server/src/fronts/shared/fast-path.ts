@@ -16,8 +16,13 @@ import type { Socket } from 'node:net'
 import { API_BASE, HEADERS, isName } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
-import type { Catalog } from '../../catalog/index.ts'
-import type { InstancePlane, InstanceRef, ServiceKey } from '../../instances/index.ts'
+import type {
+  Catalog,
+  ClusterView,
+  Instances,
+  InstanceRef,
+  ServiceKey,
+} from '../../operations/index.ts'
 import { isFromBrowser, type Authorize } from '../../security/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { hasNoBody } from './body-parsers.ts'
@@ -29,16 +34,16 @@ import { instanceFilter } from './instance-filter.ts'
 import { KvShortcut, type KvWish } from './kv-shortcut.ts'
 import { parsePlainHeaders, parsePlainLine } from '../../http/plain-head.ts'
 import type { Readiness } from '../../http/readiness.ts'
-import type { ClusterView } from '../../operations/cluster-view.ts'
 import { sendService, serviceHeaders } from './send-service.ts'
 import type { ServiceBodies, ServiceBody } from './service-bodies.ts'
 
 export interface FastPathOptions {
   readonly node: string
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly catalog: Catalog
   readonly cluster: Pick<ClusterView, 'hasOthers'>
   readonly bodies: ServiceBodies
+  readonly sinceStallMs: () => number
   readonly authorize: Authorize
   readonly readiness: Readiness
   readonly metrics: Pick<Metrics, 'http'>
@@ -70,7 +75,7 @@ const READ_START = `GET ${SERVICES}`
 /** The answers with one body in one second. */
 interface Wire {
   readonly second: number
-  readonly gap: InstancePlane['gap']
+  readonly gap: Instances['gap']
   plain?: Buffer
   gzip?: Buffer
 }

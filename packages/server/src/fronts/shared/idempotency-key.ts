@@ -7,7 +7,7 @@
 import { createHash } from 'node:crypto'
 import { HEADERS, LIMITS, invalidArgument } from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
-import type { Idempotency } from '../../catalog/index.ts'
+import type { Idempotency } from '../../operations/index.ts'
 
 const KEY = new RegExp(`^[!-~]{1,${LIMITS.idempotencyKeyMaxLength}}$`)
 

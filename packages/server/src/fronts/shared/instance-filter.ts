@@ -7,7 +7,7 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { HEADERS, InstanceStatus, LIMITS, Name } from '@rollcall/protocol'
 import { Type, type Static, type TProperties } from 'typebox'
-import { effectiveStatus, type ShownInstance } from '../../instances/index.ts'
+import { effectiveStatus, type ShownInstance } from '../../operations/index.ts'
 
 const FILTER_PROPERTIES = {
   zone: Type.Optional(Name),

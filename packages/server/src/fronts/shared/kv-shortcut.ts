@@ -12,14 +12,14 @@ import type { Clock, Logger } from '@rollcall/runtime'
 import {
   keyNotFound,
   type Catalog,
+  type ClusterView,
   type HeldKey,
   type KvPutAnswer,
   type ReadPoint,
-} from '../../catalog/index.ts'
+} from '../../operations/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { ClosingLines } from '../../http/closing-lines.ts'
 import { idempotencyOf } from './idempotency-key.ts'
-import type { ClusterView } from '../../operations/cluster-view.ts'
 import { areSeparate } from './separate-catalogs.ts'
 import type { PlainLine } from '../../http/plain-head.ts'
 import { INTERNAL, PROBLEM_TYPE, problemOf, RETRY_AFTER_S } from '../../http/problem.ts'

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { wallMsOf, type ServiceSnapshot, type ShownInstance } from '../../instances/index.ts'
+import { wallMsOf, type ServiceSnapshot, type ShownInstance } from '../../operations/index.ts'
 
 const NANOSECONDS_PER_MS = 1_000_000n
 

@@ -5,7 +5,7 @@
  */
 
 import type { RegistryError } from '@rollcall/protocol'
-import type { Catalog } from '../../catalog/index.ts'
+import type { Catalog } from '../../operations/index.ts'
 import { refusal } from '../../http/problem.ts'
 
 /** Covers engines of one machine and an external etcd. */

@@ -5,7 +5,7 @@
  */
 
 import type { KvEntry } from '@rollcall/protocol'
-import type { KeyValue } from '../../catalog/index.ts'
+import type { KeyValue } from '../../operations/index.ts'
 import { base64Of } from './base64.ts'
 
 export function presentEntry(entry: KeyValue, keysOnly = false): KvEntry {

@@ -11,7 +11,7 @@ import {
   statusReason,
   type ProtectionState,
   type ShownInstance,
-} from '../../instances/index.ts'
+} from '../../operations/index.ts'
 
 /** Presents an instance for the native API. `lastRenewedAtMs` is known only to its home node. */
 export function presentInstance(shown: ShownInstance, lastRenewedAtMs?: number): Instance {

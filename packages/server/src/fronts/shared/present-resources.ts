@@ -10,7 +10,7 @@ import type {
   Resource as SentResource,
   ResourceType as SentType,
 } from '@rollcall/protocol'
-import type { Namespace, NamespaceTree, Resource, ResourceType } from '../../catalog/index.ts'
+import type { Namespace, NamespaceTree, Resource, ResourceType } from '../../operations/index.ts'
 
 export function presentNamespace(namespace: Namespace): SentNamespace {
   const { id, path, name, kind, match = null, comment, revision } = namespace

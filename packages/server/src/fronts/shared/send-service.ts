@@ -7,7 +7,7 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { HEADERS } from '@rollcall/protocol'
-import type { InstancePlane } from '../../instances/index.ts'
+import type { Instances } from '../../operations/index.ts'
 import { acceptsGzip, VARY } from './gzip.ts'
 import type { ServiceBody } from './service-bodies.ts'
 import { JSON_TYPE } from './json-type.ts'
@@ -15,7 +15,7 @@ import { JSON_TYPE } from './json-type.ts'
 export interface Reader {
   /** The id of this node. */
   readonly node: string
-  readonly gap: InstancePlane['gap']
+  readonly gap: Instances['gap']
   readonly request: Pick<IncomingMessage, 'headers' | 'method'>
   readonly response: ServerResponse
 }

@@ -7,8 +7,7 @@
 
 import type { RegistryError } from '@rollcall/protocol'
 import type { preHandlerHookHandler } from 'fastify'
-import type { Catalog } from '../../catalog/index.ts'
-import type { ClusterView } from '../../operations/cluster-view.ts'
+import type { Catalog, ClusterView } from '../../operations/index.ts'
 import { refusal } from '../../http/problem.ts'
 
 export interface CatalogOfCluster {

@@ -5,7 +5,7 @@
  */
 
 import { LRUCache } from 'lru-cache'
-import type { InstancePlane, ServiceKey } from '../../instances/index.ts'
+import type { Instances, ServiceKey } from '../../operations/index.ts'
 import { cacheWeight } from './cache-weight.ts'
 import { gzipNow } from './gzip.ts'
 import type { InstanceFilter } from './instance-filter.ts'
@@ -29,13 +29,13 @@ export interface ServiceBody {
 }
 
 export class ServiceBodies {
-  readonly #plane: InstancePlane
+  readonly #plane: Instances
   readonly #cache = new LRUCache<string, ServiceBody>({
     maxSize: CACHE_MAX_BYTES,
     sizeCalculation: ({ json }, key) => cacheWeight(key, json.length),
   })
 
-  constructor(plane: InstancePlane) {
+  constructor(plane: Instances) {
     this.#plane = plane
   }
 

@@ -7,7 +7,7 @@
 import { API_BASE, FoundInstances, HEADERS, Problem, type Instance } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import { Slices } from '../../../catalog/index.ts'
+import { Slices } from '../../../operations/index.ts'
 import { BYE, openEventStream, PREAMBLE } from '../../../http/event-stream.ts'
 import type { Readiness } from '../../../http/readiness.ts'
 import type { Waiters } from '../../../http/waiters.ts'

@@ -6,7 +6,7 @@
  */
 
 import type { CatalogEvent, CatalogPart, KeyChange } from '@rollcall/protocol'
-import type { ServiceKey } from '../../../instances/index.ts'
+import type { ServiceKey } from '../../../operations/index.ts'
 
 const KEYS_MAX = 100
 

@@ -8,15 +8,20 @@
 import type { ServerResponse } from 'node:http'
 import type { NodeStatus } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import type { Catalog, KvChanges } from '../../../catalog/index.ts'
-import { serviceKeyText, type InstancePlane, type ServiceKey } from '../../../instances/index.ts'
-import type { ClusterView } from '../../../operations/cluster-view.ts'
+import {
+  serviceKeyText,
+  type Catalog,
+  type ClusterView,
+  type Instances,
+  type KvChanges,
+  type ServiceKey,
+} from '../../../operations/index.ts'
 import { News } from './news.ts'
 import { Rolls } from './rolls.ts'
 import { Viewer } from './viewer.ts'
 
 export interface OverviewOptions {
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly catalog: Catalog
   readonly cluster: ClusterView
   readonly clock: Clock

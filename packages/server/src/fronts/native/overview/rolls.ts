@@ -5,16 +5,16 @@
  */
 
 import type { ServiceRoll } from '@rollcall/protocol'
-import { serviceKeyText, type InstancePlane, type ServiceKey } from '../../../instances/index.ts'
+import { serviceKeyText, type Instances, type ServiceKey } from '../../../operations/index.ts'
 import { presentProtection } from '../../shared/present-instance.ts'
 
 export class Rolls {
-  readonly #instances: InstancePlane
+  readonly #instances: Instances
   readonly #encoded = new Map<string, string>()
   /** Services with an instance that is gone. */
   readonly #expiring = new Map<string, { readonly key: ServiceKey; readonly atMs: number }>()
 
-  constructor(instances: InstancePlane) {
+  constructor(instances: Instances) {
     this.#instances = instances
   }
 

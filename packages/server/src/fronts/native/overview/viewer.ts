@@ -6,7 +6,7 @@
 
 import type { ServerResponse } from 'node:http'
 import type { Clock } from '@rollcall/runtime'
-import { serviceKeyText, type ServiceKey } from '../../../instances/index.ts'
+import { serviceKeyText, type ServiceKey } from '../../../operations/index.ts'
 import { frame, frameOf, PING_MS } from '../../../http/event-stream.ts'
 import { News } from './news.ts'
 import type { Rolls } from './rolls.ts'

@@ -9,8 +9,7 @@ import { API_BASE, Problem } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type } from 'typebox'
-import type { Catalog } from '../../../catalog/index.ts'
-import type { InstancePlane } from '../../../instances/index.ts'
+import type { Catalog, Instances } from '../../../operations/index.ts'
 import type { Metrics } from '../../../telemetry/index.ts'
 import { instanceFilter } from '../../shared/instance-filter.ts'
 import { refusal } from '../../../http/problem.ts'
@@ -32,7 +31,7 @@ import { WatchStream } from './watch-stream.ts'
 
 export interface WatchOptions {
   readonly node: string
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly catalog: Catalog
   readonly bodies: ServiceBodies
   readonly readiness: Readiness

@@ -5,7 +5,7 @@
  */
 
 import type { ResyncReason } from '@rollcall/protocol'
-import type { Catalog, KvChanges } from '../../../catalog/index.ts'
+import type { Catalog, KvChanges } from '../../../operations/index.ts'
 import type { CatalogFeed, FeedListener, RevisionChanges } from './catalog-feed.ts'
 import type { CatalogTopic } from './catalog-topic.ts'
 import { changesFrame } from './kv-frames.ts'

@@ -5,7 +5,7 @@
  */
 
 import type { KvEvent, KvSnapshotEvent, WatchedPut } from '@rollcall/protocol'
-import type { KeyValue, KvChanges } from '../../../catalog/index.ts'
+import type { KeyValue, KvChanges } from '../../../operations/index.ts'
 import { base64Of } from '../../shared/base64.ts'
 import { frame } from '../../../http/event-stream.ts'
 import { withRevision } from './frames.ts'

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Catalog, KeyValue } from '../../../catalog/index.ts'
+import type { Catalog, KeyValue } from '../../../operations/index.ts'
 import { presentEntry } from '../../shared/present-entry.ts'
 import type { CatalogTopic } from './catalog-topic.ts'
 import { pageFrame } from './kv-frames.ts'

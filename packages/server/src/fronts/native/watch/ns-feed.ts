@@ -5,7 +5,7 @@
  */
 
 import type { ResyncReason } from '@rollcall/protocol'
-import type { Catalog, NamespaceChanges } from '../../../catalog/index.ts'
+import type { Catalog, NamespaceChanges } from '../../../operations/index.ts'
 import type { CatalogFeed, FeedListener, RevisionChanges } from './catalog-feed.ts'
 import type { CatalogTopic } from './catalog-topic.ts'
 import { whyUnknown } from './kv-feed.ts'

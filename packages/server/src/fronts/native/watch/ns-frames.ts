@@ -5,7 +5,7 @@
  */
 
 import type { NsEvent } from '@rollcall/protocol'
-import type { NamespaceChange, NamespaceChanges } from '../../../catalog/index.ts'
+import type { NamespaceChange, NamespaceChanges } from '../../../operations/index.ts'
 import { presentNamespace, presentResource } from '../../shared/present-resources.ts'
 import { frame } from '../../../http/event-stream.ts'
 import { withRevision } from './frames.ts'

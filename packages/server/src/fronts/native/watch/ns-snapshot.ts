@@ -9,7 +9,7 @@
  */
 
 import type { NsSnapshotEvent } from '@rollcall/protocol'
-import type { Catalog, Namespace, Resource } from '../../../catalog/index.ts'
+import type { Catalog, Namespace, Resource } from '../../../operations/index.ts'
 import { presentNamespace, presentResource } from '../../shared/present-resources.ts'
 import type { CatalogTopic } from './catalog-topic.ts'
 import { frame } from '../../../http/event-stream.ts'

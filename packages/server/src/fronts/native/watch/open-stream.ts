@@ -1,11 +1,11 @@
 import { HEADERS } from '@rollcall/protocol'
 import type { FastifyReply } from 'fastify'
-import type { InstancePlane } from '../../../instances/index.ts'
+import type { Instances } from '../../../operations/index.ts'
 import { openEventStream } from '../../../http/event-stream.ts'
 
 export interface StreamSource {
   readonly node: string
-  readonly instances: Pick<InstancePlane, 'gap'>
+  readonly instances: Pick<Instances, 'gap'>
 }
 
 /** Sends the headers of a watch and takes the connection over from the framework. */

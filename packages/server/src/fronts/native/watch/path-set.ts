@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { NamespaceChange, NamespaceChanges } from '../../../catalog/index.ts'
+import type { NamespaceChange, NamespaceChanges } from '../../../operations/index.ts'
 
 /** Drops paths that are below another one, so that each namespace belongs to at most one path. */
 export class PathSet {

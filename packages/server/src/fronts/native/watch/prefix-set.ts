@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Kv, KvChanges } from '../../../catalog/index.ts'
+import type { Kv, KvChanges } from '../../../operations/index.ts'
 
 /** Drops prefixes that start with another one, so that each key has at most one of them. */
 export class PrefixSet {

@@ -5,7 +5,7 @@
  */
 
 import type { ChangeEvent, Removal } from '@rollcall/protocol'
-import type { Changed, InstancePlane, ServiceChanges, ServiceKey } from '../../../instances/index.ts'
+import type { Changed, Instances, ServiceChanges, ServiceKey } from '../../../operations/index.ts'
 import type { InstanceFilter } from '../../shared/instance-filter.ts'
 import { presentInstance } from '../../shared/present-instance.ts'
 import type { ServiceBodies, ServiceBody } from '../../shared/service-bodies.ts'
@@ -13,7 +13,7 @@ import { frame, frameOf, idLine } from '../../../http/event-stream.ts'
 import type { Opening, Topic, TopicFrame, TopicListener } from './topic.ts'
 
 export interface ServiceTopicOptions {
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly bodies: ServiceBodies
   readonly key: ServiceKey
   readonly filter: InstanceFilter

@@ -6,8 +6,12 @@
 
 import type { WatchPart } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import type { Catalog } from '../../../catalog/index.ts'
-import { type InstancePlane, serviceKeyText, type ServiceKey } from '../../../instances/index.ts'
+import {
+  serviceKeyText,
+  type Catalog,
+  type Instances,
+  type ServiceKey,
+} from '../../../operations/index.ts'
 import { frame, PING_MS } from '../../../http/event-stream.ts'
 import type { InstanceFilter } from '../../shared/instance-filter.ts'
 import type { ServiceBodies } from '../../shared/service-bodies.ts'
@@ -22,7 +26,7 @@ import { Turns } from './turns.ts'
 import type { WatchStream } from './watch-stream.ts'
 
 export interface WatchHubOptions {
-  readonly instances: InstancePlane
+  readonly instances: Instances
   readonly bodies: ServiceBodies
   readonly clock: Clock
 }

@@ -6,7 +6,7 @@
  */
 
 import type { ResyncEvent, ResyncReason, WatchPart } from '@rollcall/protocol'
-import type { InstancePlane } from '../../../instances/index.ts'
+import type { Instances } from '../../../operations/index.ts'
 import type { CatalogTopic } from './catalog-topic.ts'
 import type { ServiceTopic } from './service-topic.ts'
 import type { Opening } from './topic.ts'
@@ -22,7 +22,7 @@ export interface Begun {
 }
 
 /** Returns the first steps of a watch. Subscribe to the topics before the call. */
-export function planOf(instances: InstancePlane, { services, ofCatalog, point }: Begun): Plan {
+export function planOf(instances: Instances, { services, ofCatalog, point }: Begun): Plan {
   const isOfOne = ofCatalog.length + Math.min(services.length, 1) === 1
   const resync = (reason: ResyncReason, part: WatchPart): ResyncEvent =>
     isOfOne ? { reason } : { reason, part }
@@ -38,7 +38,7 @@ type Step = Opening | ResyncReason
 
 /** Returns the missed changes. If one service must start over, all of them do. */
 function ofServices(
-  instances: InstancePlane,
+  instances: Instances,
   topics: readonly ServiceTopic[],
   after: string | undefined,
 ): Step[] {

@@ -6,7 +6,7 @@
 
 import { LIMITS, Name, Revision, invalidArgument, limitExceeded } from '@rollcall/protocol'
 import { Type, type Static } from 'typebox'
-import type { ServiceKey } from '../../../instances/index.ts'
+import type { ServiceKey } from '../../../operations/index.ts'
 import { filteredQuery } from '../../shared/instance-filter.ts'
 import { PathSet } from './path-set.ts'
 import { PrefixSet } from './prefix-set.ts'

@@ -1,0 +1,112 @@
+/**
+ * All that a caller can do, without a protocol. Fronts reach the planes only through this folder.
+ *
+ * @module
+ */
+
+import type { Operations } from './operations.ts'
+
+export { createOperations, oncePer, type Operations } from './operations.ts'
+export type { Planes } from './table.ts'
+
+// The parts of the operations.
+export type Instances = Operations['instances']
+export type Catalog = Operations['catalog']
+export type Kv = Catalog['kv']
+export type NativeLeases = Catalog['leases']
+export type Leaders = Catalog['leaders']
+export type Locks = Catalog['locks']
+export type Queues = Omit<Leaders, 'proclaim'>
+export type Groups = Catalog['groups']
+export type Namespaces = Catalog['namespaces']
+export type Resources = Catalog['resources']
+export type Machines = Catalog['machines']
+export type GroupCoordinator = Operations['coordinator']
+export type SentinelDirectory = Operations['sentinel']
+export type ClusterView = Operations['cluster']
+export type CatalogMembers = NonNullable<Operations['catalogMembers']>
+
+// Their arguments and results, and pure functions of these.
+export { SENTINEL_ENV } from '../bridges/index.ts'
+export type { Heartbeat, ListedMachine, SentinelApp, ShardCounts } from '../bridges/index.ts'
+export {
+  ackOf,
+  failingOf,
+  HOSTNAME,
+  keyNotFound,
+  leaseNotFound,
+  MACHINE,
+  reportOf,
+  Slices,
+  unreleased,
+} from '../catalog/index.ts'
+export type {
+  Assignment,
+  Candidacy,
+  Ending,
+  EngineCluster,
+  EngineMember,
+  Grant,
+  GroupEntry,
+  GroupSpec,
+  HeldKey,
+  Idempotency,
+  KeyedLeaseEntry,
+  KeyValue,
+  KvChanges,
+  KvCondition,
+  KvPutAnswer,
+  LeaseSummary,
+  MemberEntry,
+  Membership,
+  Namespace,
+  NamespaceChange,
+  NamespaceChanges,
+  NamespaceKind,
+  NamespaceTree,
+  NewResource,
+  Plan,
+  Properties,
+  QueuePlace,
+  QueueSummary,
+  ReadPoint,
+  ReadQuery,
+  Resource,
+  ResourceOperation,
+  ResourcePlace,
+  ResourceType,
+  ResourceWritten,
+  RestoreAnswer,
+  SearchHit,
+  SearchMode,
+  SearchQuery,
+  Transfer,
+  Txn,
+  TxnCompare,
+  TxnOperation,
+  TxnResult,
+  Written,
+} from '../catalog/index.ts'
+export {
+  effectiveStatus,
+  serviceKeyText,
+  statusOverride,
+  statusReason,
+  wallMsOf,
+  whereToAsk,
+} from '../instances/index.ts'
+export type {
+  Changed,
+  FactsRequest,
+  InstanceKey,
+  InstanceRef,
+  Patch,
+  ProtectionState,
+  ServiceChanges,
+  ServiceKey,
+  ServiceSnapshot,
+  ServiceSummary,
+  ShownInstance,
+  Spreading,
+} from '../instances/index.ts'
+export type { ClusterMember } from './cluster-view.ts'
