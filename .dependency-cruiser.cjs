@@ -35,10 +35,27 @@ const rows = [
   mayImport('security', security, [pkg('protocol')]),
   mayImport('config', server('config'), [pkg('protocol')]),
   mayImport('telemetry', telemetry, [pkg('runtime')]),
-  mayImport('http', server('http'), [
+  mayImport('operations', server('operations'), [
     planeIndex('instances'),
     planeIndex('catalog'),
     bridges,
+    security,
+    telemetry,
+    pkg('protocol'),
+  ]),
+  mayImport('fronts', server('fronts'), [
+    '^packages/server/src/operations/index\\.ts$',
+    '^packages/server/src/http/[^/]+$',
+    security,
+    telemetry,
+    pkg('runtime'),
+    pkg('protocol'),
+  ]),
+  mayImport('http', server('http'), [
+    // For the channels between nodes; `connections-know-no-plane` holds the rest.
+    planeIndex('instances'),
+    // Until the fast path is declared by the fronts.
+    '^packages/server/src/fronts/shared/fast-path\\.ts$',
     security,
     telemetry,
     pkg('runtime'),
@@ -59,16 +76,23 @@ const rows = [
   ]),
 ]
 
-// One adapter never reaches into another: `http/<name>` sees itself, `http/shared` and `http/server`.
 const siblings = {
-  name: 'no-sibling-adapters',
+  name: 'no-sibling-fronts',
   severity: 'error',
-  comment: 'An adapter is one folder under http/: delete it and nothing else breaks.',
-  from: { path: '^packages/server/src/http/([^/]+)/', pathNot: '\\.test\\.ts$' },
+  comment: 'A front is one folder under fronts/: delete it and nothing else breaks.',
+  from: { path: '^packages/server/src/fronts/([^/]+)/', pathNot: '\\.test\\.ts$' },
   to: {
-    path: '^packages/server/src/http/[^/]+/',
-    pathNot: ['^packages/server/src/http/$1/', '^packages/server/src/http/(shared|server)/'],
+    path: '^packages/server/src/fronts/[^/]+/',
+    pathNot: ['^packages/server/src/fronts/$1/', '^packages/server/src/fronts/shared/'],
   },
+}
+
+const connections = {
+  name: 'connections-know-no-plane',
+  severity: 'error',
+  comment: 'In http/, only the channel between peers uses a plane.',
+  from: { path: server('http'), pathNot: [server('http/peers'), '\\.test\\.ts$'] },
+  to: { path: planeIndex('instances') },
 }
 
 const engines = {
@@ -86,6 +110,7 @@ module.exports = {
   forbidden: [
     ...rows,
     siblings,
+    connections,
     engines,
     {
       name: 'planes-by-their-index',

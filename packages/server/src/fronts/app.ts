@@ -187,6 +187,8 @@ function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void
     done()
   })
   app.addHook('onRequest', (request, reply, done) => {
+    // The hooks of an answer also run for a refused request.
+    request.operations = options.operationsOf(CALLERS.anonymous)
     const caller = admit(request, reply)
     if (!caller) return
     request.operations = options.operationsOf(caller)

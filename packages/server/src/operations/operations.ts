@@ -37,7 +37,7 @@ function offer(part: Part, rules: Part, caller: Caller): Part {
   for (const [name, rule] of Object.entries(rules)) {
     const value = part[name]
     if (typeof value === 'function') {
-      const method = (value as Method).bind(part)
+      const method = (...args: readonly unknown[]): unknown => (part[name] as Method)(...args)
       offered[name] = rule === OPEN ? method : decided(method, rule as Rule<unknown[]>, caller)
     } else if (rule === OPEN) {
       Object.defineProperty(offered, name, { enumerable: true, get: () => part[name] })

@@ -61,6 +61,7 @@ export type Json = Readonly<Record<string, unknown>>
 
 export interface AppHarness extends PlaneHarness, AsyncDisposable {
   readonly app: FastifyInstance
+  readonly operationsOf: AppOptions['operationsOf']
   /** Every route of every protocol as a line for `ask`: `GET /registry/v1/kv/x`. */
   readonly routes: readonly string[]
   readonly readiness: Readiness
@@ -156,6 +157,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
   return harnessOf({
     ...harness,
     app,
+    operationsOf,
     routes,
     readiness,
     waiters,
@@ -169,7 +171,15 @@ export async function setUpApp(setUp: AppSetUp = {}) {
 type Parts = PlaneHarness &
   Pick<
     AppHarness,
-    'app' | 'routes' | 'readiness' | 'waiters' | 'metrics' | 'cluster' | 'catalog' | 'coordinator'
+    | 'app'
+    | 'operationsOf'
+    | 'routes'
+    | 'readiness'
+    | 'waiters'
+    | 'metrics'
+    | 'cluster'
+    | 'catalog'
+    | 'coordinator'
   >
 
 function harnessOf(parts: Parts): AppHarness {

@@ -9,7 +9,6 @@ import { BACKUP_TYPE, Problem, RestoreAnswer, RestoreStatus } from '@rollcall/pr
 import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog } from '../../operations/index.ts'
 import { restoreFrom, sendBackup, takeStreams } from '../shared/backup-exchange.ts'
 import { tellWritten } from './catalog-reads.ts'
 
@@ -58,13 +57,11 @@ const SCHEMAS = {
 }
 
 export interface BackupRoutesOptions {
-  readonly catalog: Catalog
   readonly limits: { readonly restoreBodyMaxBytes: number }
   readonly log: Logger
 }
 
 export const backupRoutes: FastifyPluginAsync<BackupRoutesOptions> = async (app, options) => {
-  const { catalog } = options
   takeStreams(app)
 
   app.get(
@@ -85,8 +82,8 @@ export const backupRoutes: FastifyPluginAsync<BackupRoutesOptions> = async (app,
     },
   )
 
-  app.get('/restore', { schema: SCHEMAS.status }, (): RestoreStatus => {
-    const { state, generation, progress, error } = catalog.backups.status()
+  app.get('/restore', { schema: SCHEMAS.status }, ({ operations }): RestoreStatus => {
+    const { state, generation, progress, error } = operations.catalog.backups.status()
     return { state, generation, progress: progress ?? null, ...(error && { error }) }
   })
 }

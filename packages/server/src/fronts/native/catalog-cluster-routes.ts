@@ -9,7 +9,12 @@
 import { CatalogAdmission, ClusterLeader, Name, NewLeader, Problem } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog, CatalogMembers, ClusterView, EngineCluster } from '../../operations/index.ts'
+import type {
+  CatalogMembers,
+  ClusterView,
+  Operations,
+  EngineCluster,
+} from '../../operations/index.ts'
 import { notACluster } from '../shared/not-a-cluster.ts'
 import { refusal } from '../../http/problem.ts'
 import { isNode } from '../../http/node-connections.ts'
@@ -75,10 +80,6 @@ const SCHEMAS = {
 
 export interface CatalogClusterRoutesOptions {
   readonly node: string
-  readonly catalog: Catalog
-  readonly cluster: ClusterView
-  /** Absent unless the nodes run the members of the catalog. */
-  readonly catalogMembers?: CatalogMembers | undefined
   readonly readiness: Readiness
 }
 
@@ -86,29 +87,33 @@ export const catalogClusterRoutes: FastifyPluginAsync<CatalogClusterRoutesOption
   app,
   options,
 ) => {
-  const { node, catalog, cluster, catalogMembers, readiness } = options
+  const { node, readiness } = options
 
-  const httpOf = (id: string): string | null => {
-    const address = cluster.members().find((member) => member.id === id)?.address
-    return address === undefined ? null : `http://${address}`
-  }
-
-  app.get('/cluster/leader', { schema: SCHEMAS.leader }, (): ClusterLeader => {
+  app.get('/cluster/leader', { schema: SCHEMAS.leader }, ({ operations }): ClusterLeader => {
+    const { catalog, catalogMembers } = operations
     const { cluster: etcd } = catalog.status()
-    if (!etcd) return { leader: node, http: httpOf(node), memberId: null, self: true, term: 0 }
+    if (!etcd)
+      return {
+        leader: node,
+        http: httpOf(operations.cluster, node),
+        memberId: null,
+        self: true,
+        term: 0,
+      }
     const { memberId, name } = leaderOf(etcd)
     const { term } = etcd
     // The members of an external etcd are not nodes, and every node accepts writes.
     if (!catalogMembers || name === undefined) {
       return { leader: null, http: null, memberId, self: false, term }
     }
-    return { leader: name, http: httpOf(name), memberId, self: name === node, term }
+    return {
+      leader: name,
+      http: httpOf(operations.cluster, name),
+      memberId,
+      self: name === node,
+      term,
+    }
   })
-
-  const members = (): CatalogMembers => {
-    if (!catalogMembers) throw notACluster(catalog)
-    return catalogMembers
-  }
 
   await app.register(async (ready) => {
     ready.addHook('onRequest', (_request, _reply, done) => {
@@ -119,31 +124,38 @@ export const catalogClusterRoutes: FastifyPluginAsync<CatalogClusterRoutesOption
     ready.post<{ Body: Static<typeof TransferBody> }>(
       '/cluster/leader/transfer',
       { schema: SCHEMAS.transfer },
-      async ({ body }): Promise<NewLeader> => ({ leader: await members().transfer(body.to) }),
+      async ({ operations, body }): Promise<NewLeader> => ({
+        leader: await membersOf(operations).transfer(body.to),
+      }),
     )
 
     ready.post<{ Body: Static<typeof JoinBody> }>(
       '/cluster/members',
       { schema: SCHEMAS.join },
-      async ({ body: { id, raft }, raw }, reply) => {
-        if (members().isSecretRequired && !isNode(raw)) throw refusal('forbidden', NODES_ONLY)
-        return reply.code(201).send(await members().add({ id, raft }))
+      async ({ operations, body: { id, raft }, raw }, reply) => {
+        if (membersOf(operations).isSecretRequired && !isNode(raw))
+          throw refusal('forbidden', NODES_ONLY)
+        return reply.code(201).send(await membersOf(operations).add({ id, raft }))
       },
     )
 
     ready.post<{ Params: Static<typeof MemberParams> }>(
       '/cluster/members/:id/promote',
       { schema: SCHEMAS.promote },
-      async ({ params: { id } }) => {
-        await members().promote(id)
+      async ({ operations, params: { id } }) => {
+        await membersOf(operations).promote(id)
         return {}
       },
     )
 
-    ready.post('/cluster/members/recover', { schema: SCHEMAS.recover }, async (_request, reply) => {
-      await members().recover()
-      return reply.code(202).send({})
-    })
+    ready.post(
+      '/cluster/members/recover',
+      { schema: SCHEMAS.recover },
+      async ({ operations }, reply) => {
+        await membersOf(operations).recover()
+        return reply.code(202).send({})
+      },
+    )
   })
 }
 
@@ -156,4 +168,14 @@ function leaderOf({ leader, members }: EngineCluster): {
     throw refusal('quorum_lost', 'The catalog has no leader at the moment; retry shortly.')
   }
   return { memberId: leader, name: members.find(({ id }) => id === leader)?.name }
+}
+
+function httpOf(cluster: ClusterView, id: string): string | null {
+  const address = cluster.members().find((member) => member.id === id)?.address
+  return address === undefined ? null : `http://${address}`
+}
+
+function membersOf({ catalog, catalogMembers }: Operations): CatalogMembers {
+  if (!catalogMembers) throw notACluster(catalog)
+  return catalogMembers
 }

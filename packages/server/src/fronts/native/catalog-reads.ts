@@ -7,7 +7,7 @@
 import { HEADERS, invalidArgument } from '@rollcall/protocol'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog, ReadPoint, Written } from '../../operations/index.ts'
+import type { ReadPoint, Written } from '../../operations/index.ts'
 
 const CONSISTENCIES = ['view', 'linearizable'] as const
 
@@ -25,7 +25,7 @@ const FreshnessQuery = Type.Object(FRESHNESS)
 
 export type ReadRequest = Pick<
   FastifyRequest<{ Querystring: Static<typeof FreshnessQuery> }>,
-  'query' | 'headers'
+  'operations' | 'query' | 'headers'
 >
 
 /**
@@ -33,12 +33,11 @@ export type ReadRequest = Pick<
  * state. Throws `unavailable` on timeout. A synchronous read right after the call sees that state.
  */
 export async function readable(
-  catalog: Catalog,
-  { query, headers }: ReadRequest,
+  { operations, query, headers }: ReadRequest,
   reply: FastifyReply,
 ): Promise<ReadPoint> {
   const minRevision = minRevisionOf(headers[HEADERS.minRevision])
-  const point = await catalog.readable({ consistency: query.consistency, minRevision })
+  const point = await operations.catalog.readable({ consistency: query.consistency, minRevision })
   tellRead(reply, point)
   return point
 }

@@ -8,12 +8,11 @@ import { HEADERS } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import type { Waiters } from '../../http/waiters.ts'
-import type { ClusterView } from '../../operations/index.ts'
 import { areSeparate } from '../shared/separate-catalogs.ts'
 import { backupRoutes, type BackupRoutesOptions } from './backup-routes.ts'
 import type { PollWaits } from './poll-waits.ts'
 import { electionRoutes } from './election-routes.ts'
-import { groupRoutes, type GroupRoutesOptions } from './group-routes.ts'
+import { groupRoutes } from './group-routes.ts'
 import { KvPolls } from './kv-polls.ts'
 import { kvRoutes, type KvRoutesOptions } from './kv-routes.ts'
 import { leaseRoutes } from './lease-routes.ts'
@@ -26,9 +25,7 @@ import { txnRoutes } from './txn-routes.ts'
 import { typeRoutes } from './type-routes.ts'
 
 export interface CatalogRoutesOptions extends Omit<KvRoutesOptions, 'kvPolls'> {
-  readonly cluster: ClusterView
   readonly waits: PollWaits
-  readonly coordinator: GroupRoutesOptions['coordinator']
   readonly limits: KvRoutesOptions['limits'] & BackupRoutesOptions['limits']
   readonly log: BackupRoutesOptions['log']
   readonly clock: Clock
@@ -40,12 +37,12 @@ const READS: ReadonlySet<string> = new Set(['GET', 'HEAD'])
 
 export const catalogRoutes: FastifyPluginAsync<CatalogRoutesOptions> = async (app, options) => {
   const { catalog, waits } = options
-  app.addHook('onSend', async ({ method }, reply) => {
+  app.addHook('onSend', async ({ method, operations }, reply) => {
     const isWritten = !READS.has(method) && reply.statusCode < 400
-    if (isWritten && areSeparate(options)) void reply.header(HEADERS.catalog, 'local')
+    if (isWritten && areSeparate(operations)) void reply.header(HEADERS.catalog, 'local')
     // Errors carry it too: after a conflict, the client reads again from this revision on.
     if (reply.hasHeader(HEADERS.revision)) return
-    void reply.header(HEADERS.revision, catalog.status().viewRevision)
+    void reply.header(HEADERS.revision, operations.catalog.status().viewRevision)
   })
   await app.register(kvRoutes, { ...options, kvPolls: new KvPolls(catalog.kv, waits) })
   await app.register(txnRoutes, options)

@@ -23,13 +23,12 @@ import type { Clock, Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
 import type {
-  Catalog,
   CatalogMembers,
   ClusterMember,
   ClusterView,
   EngineCluster,
   EngineMember,
-  Instances,
+  Operations,
 } from '../../operations/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { requesterOf } from '../../http/requester.ts'
@@ -72,29 +71,27 @@ const SCHEMAS = {
 }
 
 export interface ClusterRoutesOptions {
+  readonly node: string
   readonly version: string
-  readonly instances: Instances
-  readonly cluster: ClusterView
-  readonly catalog: Catalog
-  readonly catalogMembers?: CatalogMembers | undefined
   readonly readiness: Readiness
-  readonly diagnose: () => Promise<Diagnosis>
   readonly clock: Pick<Clock, 'wallMs'>
   readonly log: Logger
 }
 
 export const clusterRoutes: FastifyPluginAsync<ClusterRoutesOptions> = async (app, options) => {
-  const { cluster, catalogMembers, instances, readiness, log } = options
+  const { version, readiness, log } = options
   const startedAt = options.clock.wallMs()
 
-  app.get('/cluster', { schema: SCHEMAS.cluster }, () => presentCluster(options, startedAt))
+  app.get('/cluster', { schema: SCHEMAS.cluster }, ({ operations }) =>
+    presentCluster(operations, { version, startedAt }),
+  )
 
-  app.get('/doctor', { schema: SCHEMAS.doctor }, () => options.diagnose())
+  app.get('/doctor', { schema: SCHEMAS.doctor }, ({ operations }) => operations.diagnose())
 
-  app.get('/cluster/members', { schema: SCHEMAS.members }, () => ({
-    members: cluster.members().map((member) => presentMember(member, options)),
-    sharedCatalog: !areSeparate(options),
-    ...zonesOf(cluster),
+  app.get('/cluster/members', { schema: SCHEMAS.members }, ({ operations }) => ({
+    members: operations.cluster.members().map((member) => presentMember(member, operations)),
+    sharedCatalog: !areSeparate(operations),
+    ...zonesOf(operations.cluster),
   }))
 
   app.delete<{ Params: Static<typeof MemberParams> }>(
@@ -108,6 +105,7 @@ export const clusterRoutes: FastifyPluginAsync<ClusterRoutesOptions> = async (ap
       },
     },
     async (request, reply) => {
+      const { cluster, catalogMembers } = request.operations
       const { id } = request.params
       const address = cluster.members().find((member) => member.id === id)?.address
       // First, since only this can fail, and the node then stays a member of both planes.
@@ -120,9 +118,8 @@ export const clusterRoutes: FastifyPluginAsync<ClusterRoutesOptions> = async (ap
     },
   )
 
-  const { node } = instances.place
-  await app.register(catalogClusterRoutes, { ...options, node })
-  await app.register(zoneRoutes, { cluster, readiness, log })
+  await app.register(catalogClusterRoutes, options)
+  await app.register(zoneRoutes, options)
 }
 
 /** A node that has been silent for a day is a member of the catalog only. */
@@ -138,8 +135,11 @@ function removeFrom(
   }
 }
 
-function presentCluster(options: ClusterRoutesOptions, startedAt: number): Cluster {
-  const { instances, cluster, version } = options
+function presentCluster(
+  operations: Operations,
+  { version, startedAt }: Pick<Cluster, 'version' | 'startedAt'>,
+): Cluster {
+  const { instances, cluster } = operations
   const { node, env, zone } = instances.place
   const { ready, members, alive, replaced, minority, records, root, ...status } = cluster.status()
   const nodes = cluster.members()
@@ -162,7 +162,7 @@ function presentCluster(options: ClusterRoutesOptions, startedAt: number): Clust
       records,
       root,
     },
-    catalog: presentCatalog(options, nodes),
+    catalog: presentCatalog(operations, nodes),
     ...zonesOf(cluster),
   }
 }
@@ -173,7 +173,7 @@ function zonesOf(cluster: ClusterView): Pick<Cluster, 'zones'> {
 }
 
 function presentCatalog(
-  { catalog, catalogMembers, instances }: ClusterRoutesOptions,
+  { catalog, catalogMembers, instances }: Operations,
   nodes: readonly ClusterMember[],
 ): CatalogView {
   const { engine, state, revision, viewRevision, ...status } = catalog.status()
@@ -254,10 +254,7 @@ function presentCatalogMember(
   return { memberId, raft, role: roleOf(member, leader), state }
 }
 
-function presentMember(
-  member: ClusterMember,
-  { catalog, catalogMembers }: ClusterRoutesOptions,
-): Member {
+function presentMember(member: ClusterMember, { catalog, catalogMembers }: Operations): Member {
   const { id, address, zone, incarnation, self, state, replacedBy, outbox, lag } = member
   const { lastHeardMs = null, digestEqual = null, clockOffsetMs = null } = member
   const replaced = replacedBy === undefined ? {} : { replacedBy }

@@ -14,7 +14,6 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog, ClusterView } from '../../operations/index.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { whenGone } from '../../http/when-gone.ts'
 import { FRESHNESS, readable, tellRead } from './catalog-reads.ts'
@@ -48,8 +47,6 @@ const ReadQuery = Type.Object(
 const ListQuery = Type.Object({ ...QUEUE_PAGES, ...FRESHNESS }, closed)
 
 export interface ElectionReadsOptions extends LeaderStreamsOptions {
-  readonly catalog: Catalog
-  readonly cluster: ClusterView
   readonly waits: PollWaits
   readonly limits: { readonly pageMax: number; readonly waitMaxMs: number }
 }
@@ -77,29 +74,33 @@ const SCHEMAS = {
 }
 
 export const electionReads: FastifyPluginAsync<ElectionReadsOptions> = async (app, options) => {
-  const { catalog, limits } = options
-  const { leaders } = catalog
-  const polls = new LeaderPolls(leaders, options.waits)
-  const streams = new LeaderStreams(leaders, options)
+  const { limits } = options
 
   app.get<{ Params: ElectionParams; Querystring: Static<typeof ReadQuery> }>(
     '/elections/:name',
     { schema: SCHEMAS.read, config: { answers: ANSWERS } },
     async (request, reply) => {
+      const { catalog } = request.operations
+      const { leaders } = request.operations.catalog
       const { name } = request.params
       const { after, wait } = request.query
-      await readable(catalog, request, reply)
+      await readable(request, reply)
       if (request.method === 'GET' && request.accepts().type([...ANSWERS]) === EVENTS) {
         // The client may have disconnected while we awaited; `whenGone` would not fire for it.
         if (request.raw.socket.destroyed) reply.hijack()
-        else streams.open(name, request, reply)
+        else new LeaderStreams(leaders, options).open(name, request, reply)
         return reply
       }
       if (after !== undefined || wait !== undefined) {
         waitOnPurpose(reply.raw)
         const waitMs = parseWait(wait, limits.waitMaxMs)
         const gone = (then: () => void) => whenGone(request.raw, reply.raw, then)
-        const isNew = await polls.wait({ name, after, waitMs, gone })
+        const isNew = await new LeaderPolls(leaders, options.waits).wait({
+          name,
+          after,
+          waitMs,
+          gone,
+        })
         tellRead(reply, await catalog.readable({}))
         if (!isNew) return reply.code(304).send()
       }
@@ -111,7 +112,8 @@ export const electionReads: FastifyPluginAsync<ElectionReadsOptions> = async (ap
     '/elections',
     { schema: SCHEMAS.list },
     async (request, reply): Promise<ElectionList> => {
-      await readable(catalog, request, reply)
+      const { leaders } = request.operations.catalog
+      await readable(request, reply)
       const { queues, next } = queuePageOf(leaders, request.query, limits.pageMax)
       return { elections: queues.map(presentSummary), next }
     },

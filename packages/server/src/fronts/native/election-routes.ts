@@ -71,16 +71,15 @@ const SCHEMAS = {
 const NO_VALUE = new Uint8Array()
 
 export const electionRoutes: FastifyPluginAsync<ElectionReadsOptions> = async (app, options) => {
-  const { catalog, limits } = options
-  const { leaders } = catalog
-  const waits = new QueueWaits(leaders, options.waits)
-  app.addHook('preHandler', mustShareCatalog(options))
+  const { limits } = options
+  app.addHook('preHandler', mustShareCatalog)
 
   app.post<{
     Params: ElectionParams
     Querystring: Static<typeof CampaignQuery>
     Body: CampaignBody
   }>('/elections/:name/campaign', { schema: SCHEMAS.campaign }, async (request, reply) => {
+    const { leaders } = request.operations.catalog
     const { name } = request.params
     const { candidate, lease, valueBase64 } = request.body
     const value = valueBase64 === undefined ? NO_VALUE : valueOf(valueBase64)
@@ -90,7 +89,11 @@ export const electionRoutes: FastifyPluginAsync<ElectionReadsOptions> = async (a
     const { token } = await leaders.enter({ name, candidate, lease, value, idempotency })
     const gone = (then: () => void) => whenGone(request.raw, reply.raw, then)
     const place = { name, candidate, lease, token }
-    const position = await waits.position(place, { waitMs, keepsPlace: true, gone })
+    const position = await new QueueWaits(leaders, options.waits).position(place, {
+      waitMs,
+      keepsPlace: true,
+      gone,
+    })
     const leader = presentLeader(leaders.first(name))
     return { name, candidate, leading: position === 0, token, position, leader }
   })
@@ -99,6 +102,7 @@ export const electionRoutes: FastifyPluginAsync<ElectionReadsOptions> = async (a
     '/elections/:name/proclaim',
     { schema: SCHEMAS.proclaim },
     async (request, reply): Promise<ProclaimAnswer> => {
+      const { leaders } = request.operations.catalog
       const { valueBase64, ...place } = { ...request.params, ...request.body }
       const value = valueOf(valueBase64)
       const idempotency = idempotencyOf(request)
@@ -112,6 +116,7 @@ export const electionRoutes: FastifyPluginAsync<ElectionReadsOptions> = async (a
     '/elections/:name/resign',
     { schema: SCHEMAS.resign },
     async (request, reply) => {
+      const { leaders } = request.operations.catalog
       const place = { ...request.params, ...request.body }
       tellWritten(reply, await leaders.leave({ ...place, idempotency: idempotencyOf(request) }))
       return reply.code(204).send()

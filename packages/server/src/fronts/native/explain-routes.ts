@@ -7,7 +7,6 @@
 import { Explanation, Name, Problem, ServiceTimeline } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Instances } from '../../operations/index.ts'
 import { presentInstance } from '../shared/present-instance.ts'
 import { ENV, ServiceParams } from './places.ts'
 
@@ -34,11 +33,10 @@ const TimelineQuery = Type.Object(
 
 export interface ExplainRoutesOptions {
   readonly node: string
-  readonly instances: Instances
 }
 
 export const explainRoutes: FastifyPluginAsync<ExplainRoutesOptions> = async (app, options) => {
-  const { instances, node } = options
+  const { node } = options
 
   app.get<{ Querystring: Static<typeof ExplainQuery> }>(
     '/explain',
@@ -51,6 +49,7 @@ export const explainRoutes: FastifyPluginAsync<ExplainRoutesOptions> = async (ap
       },
     },
     (request): Explanation => {
+      const { instances } = request.operations
       const { query } = request
       const explained = instances.explain({ ...query, env: query.env ?? instances.place.env })
       const { verdict, sentence, instance, elsewhere, similar, history } = explained
@@ -82,7 +81,8 @@ export const explainRoutes: FastifyPluginAsync<ExplainRoutesOptions> = async (ap
         response: { 200: ServiceTimeline, '4xx': Problem },
       },
     },
-    async ({ params, query }): Promise<ServiceTimeline> => {
+    async ({ operations, params, query }): Promise<ServiceTimeline> => {
+      const { instances } = operations
       const { env = instances.place.env, at, since } = query
       return { ...(await instances.lookBack({ ...params, env, at, since })), node }
     },

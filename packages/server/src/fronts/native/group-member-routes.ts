@@ -18,7 +18,7 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Assignment, Catalog, Membership } from '../../operations/index.ts'
+import type { Assignment, Groups, Membership } from '../../operations/index.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { whenGone } from '../../http/when-gone.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
@@ -69,7 +69,6 @@ const PollQuery = Type.Object(
 const NoQuery = Type.Object({}, closed)
 
 export interface GroupMemberRoutesOptions {
-  readonly catalog: Catalog
   readonly waits: PollWaits
   readonly limits: { readonly waitMaxMs: number }
 }
@@ -132,12 +131,11 @@ export const groupMemberRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = a
   app,
   options,
 ) => {
-  const { members } = options.catalog.groups
-
   app.put<{ Params: MemberParams; Body: MemberBody }>(
     '/groups/:name/members/:member',
     { schema: SCHEMAS.join },
     async (request, reply) => {
+      const { members } = request.operations.catalog.groups
       const { name: group, member } = request.params
       const idempotency = idempotencyOf(request)
       const joined = await members.join({
@@ -157,6 +155,7 @@ export const groupMemberRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = a
     '/groups/:name/members/:member',
     { schema: SCHEMAS.edit },
     async (request, reply) => {
+      const { members } = request.operations.catalog.groups
       const { name: group, member } = request.params
       const idempotency = idempotencyOf(request)
       tellWritten(reply, await members.edit({ group, member }, request.body, { idempotency }))
@@ -167,9 +166,15 @@ export const groupMemberRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = a
   app.delete<{ Params: MemberParams; Querystring: Static<typeof LeaveQuery> }>(
     '/groups/:name/members/:member',
     { schema: SCHEMAS.leave },
-    async ({ params: { name: group, member }, query }, reply) => {
+    async ({ operations, params: { name: group, member }, query }, reply) => {
       const returns = query.returns && query.returns === 'true'
-      tellWritten(reply, await members.leave({ group, member, inc: query.inc }, { returns }))
+      tellWritten(
+        reply,
+        await operations.catalog.groups.members.leave(
+          { group, member, inc: query.inc },
+          { returns },
+        ),
+      )
       return reply.code(204).send()
     },
   )
@@ -179,13 +184,13 @@ export const groupMemberRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = a
 
 /** The routes that a member calls while it works. */
 const workRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = async (app, options) => {
-  const { catalog, limits } = options
-  const { reports } = catalog.groups
+  const { limits } = options
 
   app.get<{ Params: MemberParams; Querystring: Static<typeof PollQuery> }>(
     '/groups/:name/members/:member/assignment',
     { schema: SCHEMAS.assignment },
     async (request, reply) => {
+      const { catalog } = request.operations
       const {
         query,
         params: { name: group, member },
@@ -197,7 +202,11 @@ const workRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = async (app, opt
       // An older view would not contain the membership.
       await catalog.readable({ minRevision: inc })
       const poll = { waitMs, after, gone: (then: () => void) => whenGone(raw, reply.raw, then) }
-      const assignment = await nextAssignment(options, { group, member, inc }, poll)
+      const assignment = await nextAssignment(
+        { groups: catalog.groups, waits: options.waits },
+        { group, member, inc },
+        poll,
+      )
       return assignment ? reply.send(assignmentView(assignment)) : reply.code(304).send()
     },
   )
@@ -205,7 +214,9 @@ const workRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = async (app, opt
   app.post<{ Params: MemberParams; Body: AckBody }>(
     '/groups/:name/members/:member/ack',
     { schema: SCHEMAS.ack },
-    async ({ params: { name: group, member }, body: { inc, generation } }, reply) => {
+    async ({ operations, params: { name: group, member }, body: { inc, generation } }, reply) => {
+      const { catalog } = operations
+      const { reports } = operations.catalog.groups
       await catalog.readable({ minRevision: inc })
       await reports.acknowledge({ group, member, inc }, generation)
       return reply.code(204).send()
@@ -215,7 +226,9 @@ const workRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = async (app, opt
   app.put<{ Params: MemberParams; Body: ReportBody }>(
     '/groups/:name/members/:member/report',
     { schema: SCHEMAS.report },
-    async ({ params: { name: group, member }, body: { inc, ...report } }, reply) => {
+    async ({ operations, params: { name: group, member }, body: { inc, ...report } }, reply) => {
+      const { catalog } = operations
+      const { reports } = operations.catalog.groups
       await catalog.readable({ minRevision: inc })
       await reports.report({ group, member, inc }, report)
       return reply.code(204).send()
@@ -229,7 +242,7 @@ interface AssignmentPoll extends Pick<PollWait<true>, 'waitMs' | 'gone'> {
 
 /** Resolves with a later assignment, or undefined if there is none in time. Throws `lease_lost`. */
 async function nextAssignment(
-  { catalog: { groups }, waits }: GroupMemberRoutesOptions,
+  { groups, waits }: { readonly groups: Groups; readonly waits: PollWaits },
   membership: Membership,
   { after, ...poll }: AssignmentPoll,
 ): Promise<Assignment | undefined> {

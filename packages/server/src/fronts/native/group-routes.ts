@@ -15,7 +15,7 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog, ClusterView, GroupCoordinator, GroupSpec } from '../../operations/index.ts'
+import type { GroupSpec } from '../../operations/index.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { mustShareCatalog } from '../shared/separate-catalogs.ts'
 import { FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
@@ -56,9 +56,6 @@ const ListQuery = Type.Object(
 const FreshnessQuery = Type.Object(FRESHNESS, closed)
 
 export interface GroupRoutesOptions {
-  readonly catalog: Catalog
-  readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>
-  readonly cluster: ClusterView
   readonly waits: PollWaits
   readonly limits: { readonly pageMax: number; readonly waitMaxMs: number }
 }
@@ -98,10 +95,9 @@ const SCHEMAS = {
 }
 
 export const groupRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (app, options) => {
-  const { catalog, coordinator, limits } = options
-  const { groups } = catalog
+  const { limits } = options
 
-  app.addHook('preHandler', mustShareCatalog(options))
+  app.addHook('preHandler', mustShareCatalog)
   await app.register(groupMemberRoutes, options)
   await app.register(groupShardRoutes, options)
 
@@ -109,6 +105,8 @@ export const groupRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (app, o
     '/groups/:name',
     { schema: SCHEMAS.put },
     async (request, reply): Promise<GroupView> => {
+      const { groups } = request.operations.catalog
+      const { coordinator } = request.operations
       const {
         params: { name },
         query: { ifRevision },
@@ -125,7 +123,9 @@ export const groupRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (app, o
     '/groups/:name',
     { schema: SCHEMAS.read },
     async (request, reply): Promise<GroupView> => {
-      await readable(catalog, request, reply)
+      const { groups } = request.operations.catalog
+      const { coordinator } = request.operations
+      await readable(request, reply)
       const { name } = request.params
       return groupView({ groups, coordinator }, name)
     },
@@ -135,7 +135,9 @@ export const groupRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (app, o
     '/groups',
     { schema: SCHEMAS.list },
     async (request, reply) => {
-      await readable(catalog, request, reply)
+      const { groups } = request.operations.catalog
+      const { coordinator } = request.operations
+      await readable(request, reply)
       return groupPageOf({ groups, coordinator }, request.query, limits.pageMax)
     },
   )
@@ -144,6 +146,7 @@ export const groupRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (app, o
     '/groups/:name',
     { schema: SCHEMAS.delete },
     async (request, reply) => {
+      const { groups } = request.operations.catalog
       const force = request.query.force !== undefined
       const { name } = request.params
       const idempotency = idempotencyOf(request)

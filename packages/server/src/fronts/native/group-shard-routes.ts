@@ -63,14 +63,15 @@ const SCHEMAS = {
 }
 
 export const groupShardRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (app, options) => {
-  const { catalog, coordinator, limits } = options
-  const { groups } = catalog
+  const { limits } = options
 
   app.get<{ Params: GroupParams; Querystring: Static<typeof ShardQuery> }>(
     '/groups/:name/shards',
     { schema: SCHEMAS.shards },
     async (request, reply) => {
-      await readable(catalog, request, reply)
+      const { groups } = request.operations.catalog
+      const { coordinator } = request.operations
+      await readable(request, reply)
       const { name } = request.params
       const group = groups.get(name)
       const plan = coordinator.planOf(group)
@@ -81,11 +82,14 @@ export const groupShardRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (a
   app.put<{ Params: ShardParams; Body: CheckpointBody }>(
     '/groups/:name/shards/:shard/checkpoint',
     { schema: SCHEMAS.save },
-    async ({ params: { name: group, shard }, body, headers }, reply) => {
+    async ({ operations, params: { name: group, shard }, body, headers }, reply) => {
       const { dataBase64, ...owner } = body
       const data = bytesOf(dataBase64, 'body.dataBase64')
       const sequence = sequenceOf(headers[HEADERS.sequence])
-      tellWritten(reply, await groups.saveCheckpoint({ ...owner, group, shard, data, sequence }))
+      tellWritten(
+        reply,
+        await operations.catalog.groups.saveCheckpoint({ ...owner, group, shard, data, sequence }),
+      )
       return reply.code(204).send()
     },
   )
@@ -94,7 +98,8 @@ export const groupShardRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (a
     '/groups/:name/shards/:shard/checkpoint',
     { schema: SCHEMAS.checkpoint },
     async (request, reply) => {
-      await readable(catalog, request, reply)
+      const { groups } = request.operations.catalog
+      await readable(request, reply)
       const { name, shard } = request.params
       const checkpoint = groups.get(name).checkpoints.get(shard)
       if (!checkpoint) return reply.code(204).send()

@@ -225,7 +225,7 @@ async function readKey(
 ): Promise<FastifyReply> {
   const { catalog } = options
   const key = request.params['*']
-  await readable(catalog, request, reply)
+  await readable(request, reply)
   const isNew = await changed(options, { request, reply, prefix: key, key })
   if (!isNew) return reply.code(304).send()
   const entry = catalog.kv.get(key)
@@ -249,7 +249,7 @@ async function readList(
 ): Promise<KvList | FastifyReply> {
   const { catalog, limits } = options
   const { prefix = '', limit, cursor, keysOnly } = request.query
-  await readable(catalog, request, reply)
+  await readable(request, reply)
   const isNew = await changed(options, { request, reply, prefix })
   if (!isNew) return reply.code(304).send()
   const query = { prefix, limit, cursor, keysOnly: keysOnly === '1' }

@@ -117,7 +117,7 @@ export const leaseRoutes: FastifyPluginAsync<LeaseRoutesOptions> = async (app, o
     '/leases',
     { schema: SCHEMAS.list },
     async (request, reply) => {
-      await readable(catalog, request, reply)
+      await readable(request, reply)
       return leasePageOf(leases, request.query, limits.pageMax)
     },
   )
@@ -126,7 +126,7 @@ export const leaseRoutes: FastifyPluginAsync<LeaseRoutesOptions> = async (app, o
     '/leases/:id',
     { schema: SCHEMAS.read },
     async (request, reply): Promise<LeaseView> => {
-      await readable(catalog, request, reply)
+      await readable(request, reply)
       const { id, name, kind, ttlMs, remainingMs, state, keys } = await leases.get(idOf(request))
       return { id, name, kind, ttlMs, remainingMs, state, keys: [...keys] }
     },

@@ -20,7 +20,7 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog, ClusterView, QueueSummary } from '../../operations/index.ts'
+import type { QueueSummary } from '../../operations/index.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { mustShareCatalog } from '../shared/separate-catalogs.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
@@ -54,8 +54,6 @@ const FreshnessQuery = Type.Object(FRESHNESS, closed)
 const NoQuery = Type.Object({}, closed)
 
 export interface LockRoutesOptions {
-  readonly catalog: Catalog
-  readonly cluster: ClusterView
   readonly waits: PollWaits
   readonly limits: { readonly pageMax: number; readonly waitMaxMs: number }
 }
@@ -105,16 +103,15 @@ const SCHEMAS = {
 }
 
 export const lockRoutes: FastifyPluginAsync<LockRoutesOptions> = async (app, options) => {
-  const { catalog, limits } = options
-  const { locks } = catalog
-  const waits = new QueueWaits(locks, options.waits)
-  app.addHook('preHandler', mustShareCatalog(options))
+  const { limits } = options
+  app.addHook('preHandler', mustShareCatalog)
 
   app.post<{
     Params: LockParams
     Querystring: Static<typeof AcquireQuery>
     Body: AcquireBody
   }>('/locks/:name/acquire', { schema: SCHEMAS.acquire }, async (request, reply) => {
+    const { locks } = request.operations.catalog
     const { params, query, body, raw } = request
     const { name } = params
     const { owner, lease } = body
@@ -127,7 +124,11 @@ export const lockRoutes: FastifyPluginAsync<LockRoutesOptions> = async (app, opt
     const { token } = await (isPatient ? locks.enter(entry) : locks.enterIfFree(entry))
     const gone = (then: () => void) => whenGone(raw, reply.raw, then)
     const place = { name, candidate: owner, lease, token }
-    const position = await waits.position(place, { waitMs, keepsPlace, gone })
+    const position = await new QueueWaits(locks, options.waits).position(place, {
+      waitMs,
+      keepsPlace,
+      gone,
+    })
     if (position === 0) return { name, owner, held: true, token }
     if (!keepsPlace) throw locks.held(name)
     return reply.code(202).send({ held: false, token, position })
@@ -137,6 +138,7 @@ export const lockRoutes: FastifyPluginAsync<LockRoutesOptions> = async (app, opt
     '/locks/:name/release',
     { schema: SCHEMAS.release },
     async (request, reply) => {
+      const { locks } = request.operations.catalog
       const { owner: candidate, token } = request.body
       const [{ name }, idempotency] = [request.params, idempotencyOf(request)]
       tellWritten(reply, await locks.leave({ name, candidate, token, idempotency }))
@@ -144,13 +146,17 @@ export const lockRoutes: FastifyPluginAsync<LockRoutesOptions> = async (app, opt
     },
   )
 
+  await app.register(lockReads, options)
+}
+
+const lockReads: FastifyPluginAsync<LockRoutesOptions> = async (app, { limits }) => {
   app.post<{ Params: LockParams; Body: CheckBody }>(
     '/locks/:name/check',
     { schema: SCHEMAS.check },
-    async ({ params, body, headers }, reply): Promise<CheckAnswer> => {
+    async ({ operations, params, body, headers }, reply): Promise<CheckAnswer> => {
       // An older view could confirm a token whose owner has lost the lock.
-      await readable(catalog, { query: { consistency: 'linearizable' }, headers }, reply)
-      const holder = locks.first(params.name)
+      await readable({ operations, query: { consistency: 'linearizable' }, headers }, reply)
+      const holder = operations.catalog.locks.first(params.name)
       return { current: holder?.token === body.token, token: holder?.token ?? null }
     },
   )
@@ -159,7 +165,8 @@ export const lockRoutes: FastifyPluginAsync<LockRoutesOptions> = async (app, opt
     '/locks/:name',
     { schema: SCHEMAS.read },
     async (request, reply): Promise<LockView> => {
-      await readable(catalog, request, reply)
+      const { locks } = request.operations.catalog
+      await readable(request, reply)
       const { name } = request.params
       const [holder, ...others] = locks.queue(name)
       if (!holder) return { name, owner: null, waiting: 0 }
@@ -171,7 +178,8 @@ export const lockRoutes: FastifyPluginAsync<LockRoutesOptions> = async (app, opt
     '/locks',
     { schema: SCHEMAS.list },
     async (request, reply): Promise<LockList> => {
-      await readable(catalog, request, reply)
+      const { locks } = request.operations.catalog
+      await readable(request, reply)
       const { queues, next } = queuePageOf(locks, request.query, limits.pageMax)
       return { locks: queues.map(presentLock), next }
     },

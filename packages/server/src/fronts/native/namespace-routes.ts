@@ -14,7 +14,6 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog } from '../../operations/index.ts'
 import { FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { presentNamespace, presentTree } from '../shared/present-resources.ts'
@@ -46,10 +45,6 @@ const TreeQuery = Type.Object(
 )
 type TreeQuery = Static<typeof TreeQuery>
 const NoQuery = Type.Object({}, closed)
-
-export interface NamespaceRoutesOptions {
-  readonly catalog: Catalog
-}
 
 const tags = ['namespaces']
 const params = PathParams
@@ -83,13 +78,11 @@ const REMOVE = {
 const ROOT = '/namespaces'
 const PATH = '/namespaces/*'
 
-export const namespaceRoutes: FastifyPluginAsync<NamespaceRoutesOptions> = async (app, options) => {
-  const { catalog } = options
-  const { namespaces } = catalog
-
+export const namespaceRoutes: FastifyPluginAsync = async (app) => {
   type Reading = FastifyRequest<{ Params: PathParams; Querystring: TreeQuery }>
   const read = async (request: Reading, reply: FastifyReply): Promise<NamespaceTree> => {
-    await readable(catalog, request, reply)
+    const { namespaces } = request.operations.catalog
+    await readable(request, reply)
     const { depth = 1 } = request.query
     return presentTree(namespaces.tree(pathOf(request), depth))
   }
@@ -106,6 +99,7 @@ export const namespaceRoutes: FastifyPluginAsync<NamespaceRoutesOptions> = async
 
   type Creation = FastifyRequest<{ Params: PathParams; Body: NewNamespace }>
   const create = async (request: Creation, reply: FastifyReply): Promise<FastifyReply> => {
+    const { namespaces } = request.operations.catalog
     const idempotency = idempotencyOf(request)
     const written = await namespaces.create(pathOf(request), request.body, { idempotency })
     tellWritten(reply, written)
@@ -132,6 +126,7 @@ export const namespaceRoutes: FastifyPluginAsync<NamespaceRoutesOptions> = async
       path,
       { schema: { ...CHANGE, ...shown } },
       async (request, reply) => {
+        const { namespaces } = request.operations.catalog
         const idempotency = idempotencyOf(request)
         const written = await namespaces.change(pathOf(request), request.body, { idempotency })
         tellWritten(reply, written)
@@ -142,6 +137,7 @@ export const namespaceRoutes: FastifyPluginAsync<NamespaceRoutesOptions> = async
       path,
       { schema: { ...REMOVE, ...shown } },
       async (request, reply) => {
+        const { namespaces } = request.operations.catalog
         const idempotency = idempotencyOf(request)
         tellWritten(reply, await namespaces.delete(pathOf(request), { idempotency }))
         return reply.code(204).send()

@@ -7,20 +7,12 @@
 import { Problem, ProtectionAnswer, ProtectionBody } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Instances } from '../../operations/index.ts'
 import { presentProtection } from '../shared/present-instance.ts'
 import { ENV, ServiceParams } from './places.ts'
 
 const EnvQuery = Type.Object({ env: ENV }, { additionalProperties: false })
 
-export interface ProtectionRoutesOptions {
-  readonly instances: Instances
-}
-
-export const protectionRoutes: FastifyPluginAsync<ProtectionRoutesOptions> = async (
-  app,
-  { instances },
-) => {
+export const protectionRoutes: FastifyPluginAsync = async (app) => {
   app.post<{
     Params: ServiceParams
     Querystring: Static<typeof EnvQuery>
@@ -38,6 +30,7 @@ export const protectionRoutes: FastifyPluginAsync<ProtectionRoutesOptions> = asy
       },
     },
     (request) => {
+      const { instances } = request.operations
       const env = request.query.env ?? instances.place.env
       const key = { env, service: request.params.service }
       const { forbidden, ...state } = instances.protect(key, request.body.action)

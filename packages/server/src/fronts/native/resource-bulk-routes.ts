@@ -15,7 +15,6 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog } from '../../operations/index.ts'
 import { tellWritten } from './catalog-reads.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { presentResource } from '../shared/present-resources.ts'
@@ -28,10 +27,6 @@ type TypeParams = Static<typeof TypeParams>
 const PlaceQuery = Type.Object({ ns: NS, template: TEMPLATE }, closed)
 const BatchQuery = Type.Object({ template: TEMPLATE }, closed)
 const NoQuery = Type.Object({}, closed)
-
-export interface ResourceBulkRoutesOptions {
-  readonly catalog: Catalog
-}
 
 const tags = ['resources']
 const params = TypeParams
@@ -76,14 +71,12 @@ const LIST = '/resources/:type'
 /** Resources whose id is `batch`, `move` or `copy` stay reachable. */
 const config = { sharesPathWith: '/resources/:type/:id' }
 
-export const resourceBulkRoutes: FastifyPluginAsync<ResourceBulkRoutesOptions> = async (
-  app,
-  { catalog: { resources } },
-) => {
+export const resourceBulkRoutes: FastifyPluginAsync = async (app) => {
   app.put<{ Params: TypeParams; Querystring: Static<typeof PlaceQuery>; Body: ReplaceBody }>(
     LIST,
     { schema: SCHEMAS.replace },
     async (request, reply): Promise<ReplaceAnswer> => {
+      const { resources } = request.operations.catalog
       const { ns, template } = request.query
       const { resources: given, ifRevision } = request.body
       const idempotency = idempotencyOf(request)
@@ -98,6 +91,7 @@ export const resourceBulkRoutes: FastifyPluginAsync<ResourceBulkRoutesOptions> =
     `${LIST}/batch`,
     { schema: SCHEMAS.batch, config },
     async (request, reply): Promise<BatchAnswer> => {
+      const { resources } = request.operations.catalog
       const { ops } = request.body
       const template = isTemplate(request.query.template)
       const idempotency = idempotencyOf(request)
@@ -112,6 +106,7 @@ export const resourceBulkRoutes: FastifyPluginAsync<ResourceBulkRoutesOptions> =
       `${LIST}/${kind}`,
       { schema: SCHEMAS[kind], config },
       async (request, reply): Promise<TransferAnswer> => {
+        const { resources } = request.operations.catalog
         const idempotency = idempotencyOf(request)
         const transfer = { type: request.params.type, ...request.body }
         const written = await resources[kind](transfer, { idempotency })

@@ -16,7 +16,7 @@ import {
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog, ResourceWritten } from '../../operations/index.ts'
+import type { ResourceWritten } from '../../operations/index.ts'
 import { FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
 import { nextOf, pageOf, PAGING } from './cursors.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
@@ -40,7 +40,6 @@ const TargetQuery = Type.Object({ ns: Type.Optional(NS), template: TEMPLATE }, c
 type TargetQuery = Static<typeof TargetQuery>
 
 export interface ResourceRoutesOptions {
-  readonly catalog: Catalog
   readonly limits: { readonly pageMax: number }
 }
 
@@ -93,17 +92,17 @@ const LIST = '/resources/:type'
 const ROW = '/resources/:type/:id'
 
 export const resourceRoutes: FastifyPluginAsync<ResourceRoutesOptions> = async (app, options) => {
-  const { catalog, limits } = options
-  const { resources } = catalog
+  const { limits } = options
 
   app.get<{ Params: TypeParams; Querystring: Static<typeof ListQuery> }>(
     LIST,
     { schema: SCHEMAS.list },
     async (request, reply): Promise<ResourceList> => {
+      const { resources } = request.operations.catalog
       const { ns = '', ...query } = request.query
       const { type } = request.params
       const template = isTemplate(query.template)
-      await readable(catalog, request, reply)
+      await readable(request, reply)
       const list = ['resources', type, ns, template]
       const page = resources.list({ type, ns, template, ...pageOf(query, list, limits.pageMax) })
       return { resources: page.resources.map(presentResource), next: nextOf(page.next, list) }
@@ -114,6 +113,7 @@ export const resourceRoutes: FastifyPluginAsync<ResourceRoutesOptions> = async (
     LIST,
     { schema: SCHEMAS.add },
     async (request, reply) => {
+      const { resources } = request.operations.catalog
       const { ns, template } = request.query
       const { type } = request.params
       const place = { type, ns, template: isTemplate(template) }
@@ -129,8 +129,9 @@ export const resourceRoutes: FastifyPluginAsync<ResourceRoutesOptions> = async (
     ROW,
     { schema: SCHEMAS.read },
     async (request, reply): Promise<Resource | ResourceRows> => {
+      const { resources } = request.operations.catalog
       const { type, id, ns, template } = targetOf(request)
-      await readable(catalog, request, reply)
+      await readable(request, reply)
       const rows = resources.byId(type, id, { ns, template })
       if (rows.length === 0) throw resourceNotFound({ type, id, ns })
       return oneOrAll(rows, ns)
@@ -141,6 +142,7 @@ export const resourceRoutes: FastifyPluginAsync<ResourceRoutesOptions> = async (
     ROW,
     { schema: SCHEMAS.change },
     async (request, reply): Promise<Resource | ResourceRows> => {
+      const { resources } = request.operations.catalog
       const { properties, ifRevision } = request.body
       const idempotency = idempotencyOf(request)
       const target = targetOf(request)
@@ -154,6 +156,7 @@ export const resourceRoutes: FastifyPluginAsync<ResourceRoutesOptions> = async (
     ROW,
     { schema: SCHEMAS.remove },
     async (request, reply) => {
+      const { resources } = request.operations.catalog
       const idempotency = idempotencyOf(request)
       tellWritten(reply, await resources.delete(targetOf(request), { idempotency }))
       return reply.code(204).send()

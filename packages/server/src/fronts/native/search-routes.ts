@@ -8,7 +8,7 @@ import { Problem, SEARCH_MODES, SearchAnswer, invalidArgument } from '@rollcall/
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog, SearchQuery as Sought } from '../../operations/index.ts'
+import type { SearchQuery as Sought } from '../../operations/index.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { whenGone } from '../../http/when-gone.ts'
 import { FRESHNESS, readable } from './catalog-reads.ts'
@@ -38,7 +38,6 @@ const SearchQuery = Type.Object(
 type SearchQuery = Static<typeof SearchQuery>
 
 export interface SearchRoutesOptions {
-  readonly catalog: Catalog
   readonly clock: Pick<Clock, 'monotonicMs'>
   readonly limits: { readonly pageMax: number }
 }
@@ -57,7 +56,7 @@ export const searchRoutes: FastifyPluginAsync<SearchRoutesOptions> = async (app,
 }
 
 async function search(
-  { catalog, clock, limits }: SearchRoutesOptions,
+  { clock, limits }: SearchRoutesOptions,
   request: FastifyRequest<{ Querystring: SearchQuery }>,
   reply: FastifyReply,
 ): Promise<Buffer> {
@@ -65,14 +64,14 @@ async function search(
   const { type, ns, key, value, mode } = sought
   const list = ['search', type, ns, key, value, mode]
   const page = pageOf(request.query, list, limits.pageMax)
-  await readable(catalog, request, reply)
+  await readable(request, reply)
   const ending = { aborted: false }
   const stopWaiting = whenGone(request.raw, reply.raw, () => {
     ending.aborted = true
   })
   const startedMs = clock.monotonicMs()
   try {
-    const found = await catalog.search({ ...sought, ...page }, ending)
+    const found = await request.operations.catalog.search({ ...sought, ...page }, ending)
     void reply.type(JSON_TYPE)
     return encodeAnswer({
       hits: found.hits,

@@ -7,18 +7,17 @@
 import { Problem, TxnAnswer, TxnBody } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type } from 'typebox'
-import type { Catalog, Txn, TxnCompare, TxnOperation, TxnResult } from '../../operations/index.ts'
+import type { Txn, TxnCompare, TxnOperation, TxnResult } from '../../operations/index.ts'
 import { base64Of, bytesOf } from '../shared/base64.ts'
 import { tellWritten } from './catalog-reads.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 
 export interface TxnRoutesOptions {
-  readonly catalog: Catalog
   readonly limits: { readonly catalogBodyMaxBytes: number }
 }
 
 export const txnRoutes: FastifyPluginAsync<TxnRoutesOptions> = async (app, options) => {
-  const { catalog, limits } = options
+  const { limits } = options
 
   app.post<{ Body: TxnBody }>(
     '/txn',
@@ -33,6 +32,7 @@ export const txnRoutes: FastifyPluginAsync<TxnRoutesOptions> = async (app, optio
       },
     },
     async (request, reply): Promise<TxnAnswer> => {
+      const { catalog } = request.operations
       const idempotency = idempotencyOf(request)
       const answer = await catalog.txn(txnOf(request.body), { idempotency })
       tellWritten(reply, answer)

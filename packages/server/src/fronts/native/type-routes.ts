@@ -8,7 +8,6 @@ import { API_BASE, Problem, ResourceType, ResourceTypeList, TypeBody } from '@ro
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog } from '../../operations/index.ts'
 import { FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
 import { nextOf, pageOf, PAGING } from './cursors.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
@@ -25,7 +24,6 @@ const ListQuery = Type.Object({ ...PAGING, ...FRESHNESS }, closed)
 const NoQuery = Type.Object({}, closed)
 
 export interface TypeRoutesOptions {
-  readonly catalog: Catalog
   readonly limits: { readonly pageMax: number }
 }
 
@@ -66,14 +64,14 @@ const SCHEMAS = {
 const PATH = '/types/:type'
 
 export const typeRoutes: FastifyPluginAsync<TypeRoutesOptions> = async (app, options) => {
-  const { catalog, limits } = options
-  const { types } = catalog
+  const { limits } = options
 
   app.get<{ Querystring: Static<typeof ListQuery> }>(
     '/types',
     { schema: SCHEMAS.list },
     async (request, reply): Promise<ResourceTypeList> => {
-      await readable(catalog, request, reply)
+      const { types } = request.operations.catalog
+      await readable(request, reply)
       const { limit, after } = pageOf(request.query, ['types'], limits.pageMax)
       const all = types
         .list()
@@ -89,7 +87,8 @@ export const typeRoutes: FastifyPluginAsync<TypeRoutesOptions> = async (app, opt
     PATH,
     { schema: SCHEMAS.read },
     async (request, reply) => {
-      await readable(catalog, request, reply)
+      const { types } = request.operations.catalog
+      await readable(request, reply)
       const { type } = request.params
       const described = types.get(type)
       if (!described) throw typeNotFound(type)
@@ -101,6 +100,7 @@ export const typeRoutes: FastifyPluginAsync<TypeRoutesOptions> = async (app, opt
     PATH,
     { schema: SCHEMAS.put },
     async (request, reply) => {
+      const { types } = request.operations.catalog
       const { type } = request.params
       const idempotency = idempotencyOf(request)
       const written = await types.put(type, request.body, { idempotency })
@@ -113,6 +113,7 @@ export const typeRoutes: FastifyPluginAsync<TypeRoutesOptions> = async (app, opt
   )
 
   app.delete<{ Params: TypeParams }>(PATH, { schema: SCHEMAS.remove }, async (request, reply) => {
+    const { types } = request.operations.catalog
     const idempotency = idempotencyOf(request)
     tellWritten(reply, await types.delete(request.params.type, { idempotency }))
     return reply.code(204).send()

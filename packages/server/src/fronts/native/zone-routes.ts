@@ -9,11 +9,9 @@ import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
 import type { Readiness } from '../../http/readiness.ts'
-import type { ClusterView } from '../../operations/index.ts'
 import { requesterOf } from '../../http/requester.ts'
 
 export interface ZoneRoutesOptions {
-  readonly cluster: ClusterView
   readonly readiness: Readiness
   readonly log: Logger
 }
@@ -29,13 +27,14 @@ const schema = {
 
 export const zoneRoutes: FastifyPluginAsync<ZoneRoutesOptions> = async (
   app,
-  { cluster, readiness, log },
+  { readiness, log },
 ) => {
   app.addHook('onRequest', async () => readiness.check())
   app.delete<{ Params: Static<typeof params> }>(
     '/cluster/zones/:zone',
     { schema },
     (request, reply) => {
+      const { cluster } = request.operations
       const { zone } = request.params
       cluster.removeZone(zone)
       log.info({ zone, ...requesterOf(request.raw) }, 'removed a zone')

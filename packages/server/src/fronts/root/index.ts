@@ -7,7 +7,6 @@
 import { Health, NotReady, Problem } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Catalog } from '../../operations/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 
@@ -21,13 +20,12 @@ const ReadyQuery = Type.Object({
 })
 
 export interface RootRoutesOptions {
-  readonly catalog: Pick<Catalog, 'status'>
   readonly readiness: Readiness
-  readonly metrics: Metrics
+  readonly metrics: Pick<Metrics, 'contentType'>
 }
 
 export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, options) => {
-  const { readiness, catalog, metrics } = options
+  const { readiness, metrics } = options
 
   app.get(
     '/healthz',
@@ -51,11 +49,11 @@ export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, opt
         response: { 200: Health, '4xx': Problem, 503: NotReady },
       },
     },
-    ({ query }, reply) => {
+    ({ operations, query }, reply) => {
       const reasons = readiness.reasons()
       const needsCatalog = query.catalog === '1' || query.catalog === 'true'
       if (needsCatalog && !reasons.some(({ part }) => part === 'catalog')) {
-        const { state, reason = 'loading the catalog' } = catalog.status()
+        const { state, reason = 'loading the catalog' } = operations.catalog.status()
         if (state !== 'ok') reasons.push({ part: 'catalog', reason })
       }
       if (reasons.length === 0) return { status: 'ok' }
@@ -73,9 +71,9 @@ export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, opt
         response: { 200: Type.String() },
       },
     },
-    async (_request, reply) => {
+    async ({ operations }, reply) => {
       void reply.type(metrics.contentType)
-      return metrics.text()
+      return operations.metrics.text()
     },
   )
 }

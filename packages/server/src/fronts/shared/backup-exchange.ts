@@ -9,7 +9,7 @@ import { createGzip } from 'node:zlib'
 import { BACKUP_TYPE, HEADERS, RegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import type { Catalog, RestoreAnswer } from '../../operations/index.ts'
+import type { RestoreAnswer } from '../../operations/index.ts'
 import { backupUpload } from './backup-upload.ts'
 import { acceptsGzip, VARY } from './gzip.ts'
 import { isLikeOthers, mayUploadLong, mayWorkLong } from '../../http/long-requests.ts'
@@ -20,7 +20,6 @@ import { requesterOf } from '../../http/requester.ts'
 const GZIP = { level: 3 }
 
 export interface BackupExchangeOptions {
-  readonly catalog: Pick<Catalog, 'backups'>
   readonly limits: { readonly restoreBodyMaxBytes: number }
   readonly log: Logger
 }
@@ -35,11 +34,11 @@ export function takeStreams(app: FastifyInstance): void {
 
 /** Sends a backup of the whole catalog. Rejects with `unavailable`. */
 export async function sendBackup(
-  { catalog, log }: BackupExchangeOptions,
+  { log }: BackupExchangeOptions,
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<FastifyReply> {
-  const file = await catalog.backups.open()
+  const file = await request.operations.catalog.backups.open()
   void reply.type(BACKUP_TYPE).header(HEADERS.revision, file.revision)
   void reply.header('vary', VARY)
   if (request.method === 'HEAD') {
@@ -98,7 +97,7 @@ export async function restoreFrom(
 }
 
 async function restored(
-  { catalog, limits }: BackupExchangeOptions,
+  { limits }: BackupExchangeOptions,
   request: FastifyRequest,
   { reply, isDryRun }: Required<RestoreFromOptions>,
 ): Promise<RestoreAnswer> {
@@ -111,7 +110,10 @@ async function restored(
   })
   mayUploadLong(request.raw)
   try {
-    return await catalog.backups.restore(upload.chunks, { isDryRun, bytes: upload.bytes })
+    return await request.operations.catalog.backups.restore(upload.chunks, {
+      isDryRun,
+      bytes: upload.bytes,
+    })
   } finally {
     isLikeOthers(request.raw)
   }

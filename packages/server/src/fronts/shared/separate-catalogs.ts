@@ -20,11 +20,9 @@ export function areSeparate({ cluster, catalog }: CatalogOfCluster): boolean {
 }
 
 /** Rejects requests that only make sense if all nodes have the same catalog. */
-export function mustShareCatalog(options: CatalogOfCluster): preHandlerHookHandler {
-  return (_request, _reply, done) => {
-    if (areSeparate(options)) throw catalogNotShared()
-    done()
-  }
+export const mustShareCatalog: preHandlerHookHandler = ({ operations }, _reply, done) => {
+  if (areSeparate(operations)) throw catalogNotShared()
+  done()
 }
 
 function catalogNotShared(): RegistryError {

@@ -7,7 +7,7 @@
 import { API_BASE, FoundInstances, HEADERS, Problem, type Instance } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import { Slices } from '../../../operations/index.ts'
+import { Slices, type Operations } from '../../../operations/index.ts'
 import { BYE, openEventStream, PREAMBLE } from '../../../http/event-stream.ts'
 import type { Readiness } from '../../../http/readiness.ts'
 import type { Waiters } from '../../../http/waiters.ts'
@@ -16,7 +16,7 @@ import { presentInstance } from '../../shared/present-instance.ts'
 import { mustAccept } from '../../shared/accepts.ts'
 import { Overview, type OverviewOptions } from './overview.ts'
 
-export interface OverviewRoutesOptions extends OverviewOptions {
+export interface OverviewRoutesOptions extends Pick<OverviewOptions, 'clock'> {
   readonly node: string
   readonly readiness: Readiness
   readonly waiters: Waiters
@@ -51,8 +51,8 @@ const SCHEMAS = {
 }
 
 export const overviewRoutes: FastifyPluginAsync<OverviewRoutesOptions> = async (app, options) => {
-  const { node, readiness, waiters } = options
-  let current: Overview | undefined
+  const { node, readiness, waiters, clock } = options
+  const overviews = new Map<Operations, Overview>()
   app.addHook('onRequest', async (request) => {
     readiness.check()
     mustAccept(request)
@@ -66,14 +66,16 @@ export const overviewRoutes: FastifyPluginAsync<OverviewRoutesOptions> = async (
       const leave = waiters.enter(() => raw.end(BYE))
       openEventStream(reply, { [HEADERS.node]: node })
       raw.write(PREAMBLE)
-      const overview = (current ??= new Overview(options))
+      const { operations } = request
+      const overview = overviews.get(operations) ?? new Overview({ ...operations, clock })
+      overviews.set(operations, overview)
       const viewer = overview.add(raw)
       whenGone(request.raw, raw, () => {
         leave()
         overview.viewers.delete(viewer)
         if (overview.viewers.size > 0) return
         overview.close()
-        current = undefined
+        overviews.delete(operations)
       })
     },
   )
@@ -81,8 +83,8 @@ export const overviewRoutes: FastifyPluginAsync<OverviewRoutesOptions> = async (
   app.get<{ Querystring: Static<typeof FindQuery> }>(
     `${API_BASE}/instances`,
     { schema: SCHEMAS.find },
-    async ({ query }) => ({
-      instances: await find(options, query.q.toLowerCase()),
+    async ({ operations, query }) => ({
+      instances: await find({ ...operations, clock }, query.q.toLowerCase()),
     }),
   )
 }

@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest'
+import { CALLERS } from '../security/index.ts'
+import { setUpApp } from '../testing/index.ts'
+import { OPEN } from './rules.ts'
+import { TABLE } from './table.ts'
+
+const REF = { env: 'default', service: 'web', id: 'a' }
+const VALUE = new Uint8Array()
+
+/** Returns the rows of the table as `[path, rule]`. */
+function rowsOf(rules: object, path: readonly string[] = []): [readonly string[], unknown][] {
+  return Object.entries(rules).flatMap(([name, rule]: [string, object | string]) =>
+    typeof rule === 'string' || 'area' in rule
+      ? [[[...path, name], rule] as [string[], unknown]]
+      : rowsOf(rule, [...path, name]),
+  )
+}
+
+test('a caller has the operations of the table, and no other method of a plane', async () => {
+  await using t = await setUpApp()
+  const { instances, catalog } = t.operationsOf(CALLERS.root)
+  expect(t.operationsOf(CALLERS.root).catalog).toBe(catalog)
+  await catalog.kv.put('a', VALUE)
+  expect(t.catalog.catalog.kv.get('a')).toBeDefined()
+  expect(instances.place).toBe(t.plane.place)
+  expect(['run' in catalog, 'tick' in instances, 'stop' in catalog.backups]).not.toContain(true)
+})
+
+test('a caller without rights is refused, with the area and the names that it touches', async () => {
+  await using t = await setUpApp()
+  t.register({ id: 'a' })
+  const { instances, catalog } = t.operationsOf(CALLERS.anonymous)
+  const refusalOf = (call: () => unknown) =>
+    Promise.resolve()
+      .then(call)
+      .catch((error: unknown) => error)
+  expect(await refusalOf(() => instances.cancel(REF))).toMatchObject({
+    code: 'unauthenticated',
+    details: { principal: 'anonymous', area: 'services', writes: true, touches: ['web'] },
+  })
+  expect(t.ids()).toEqual(['a'])
+  const txn = {
+    compares: [{ prefix: 'p/', empty: true } as const],
+    then: [{ put: { key: 'a', value: VALUE } }, { deletePrefix: { prefix: 'q/' } }],
+    otherwise: [{ get: { key: 'b' } }, { delete: { key: 'c' } }],
+  }
+  expect(await refusalOf(() => catalog.txn(txn))).toMatchObject({
+    details: { area: 'keys', touches: [{ prefix: 'p/' }, 'a', { prefix: 'q/' }, 'b', 'c'] },
+  })
+  expect(catalog.status()).toMatchObject({ state: 'ok', keys: 0 })
+})
+
+test('only facts about the node are open to everybody', () => {
+  const open = rowsOf(TABLE).flatMap(([path, rule]) => (rule === OPEN ? path.at(-1) : []))
+  expect([...new Set(open)].join(' ')).toBe(
+    'place gap token deliveredToken status readNow readable subscribe onRestart rootName node planOf countsOf hasOthers mark own isSecretRequired',
+  )
+})
