@@ -44,6 +44,7 @@ import type { Readiness } from '../http/readiness.ts'
 import { logFailure } from '../http/refusal-log.ts'
 import { hasWaitedOnPurpose } from '../http/request-order.ts'
 import { rootRoutes } from './root/index.ts'
+import { PollWaits } from './shared/poll-waits.ts'
 import { ServiceBodies } from './shared/service-bodies.ts'
 import { validateStrictly } from './shared/validation.ts'
 import type { Waiters } from '../http/waiters.ts'
@@ -111,12 +112,13 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
     ...given.operationsOf(CALLERS.root),
     ...given,
     log: withoutRepeats(given.log, given.clock),
+    bodies: new ServiceBodies(),
+    waits: new PollWaits(given),
   }
+  given.metrics.longPolls.collect(() => options.waits.count)
   const { limits, log, peers = [], certificate } = options
-  const { connectionsMax, waitMaxMs } = limits
-  const stuckAfterMs = Math.min(waitMaxMs + STUCK_AFTER_WAIT_MS, TIMER_MAX_MS)
-  const bodies = new ServiceBodies(options.instances)
-  const fastPath = new FastPath({ ...options, bodies })
+  const stuckAfterMs = Math.min(limits.waitMaxMs + STUCK_AFTER_WAIT_MS, TIMER_MAX_MS)
+  const fastPath = new FastPath(options)
   const answerWireError = answerWireErrors(options)
   const admit = createAdmission({
     ...options,
@@ -139,7 +141,7 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
     serverFactory: (listener) =>
       createHttpServer(
         {
-          connectionsMax,
+          connectionsMax: limits.connectionsMax,
           stuckAfterMs,
           fastPath,
           peers,
@@ -166,8 +168,8 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   describeApi(app, options.version)
   const answerOtherMethods = refuseOtherMethods(app)
   await app.register(rootRoutes, options)
-  await app.register(nativeRoutes, { ...options, bodies })
-  await app.register(watchRoutes, { ...options, bodies })
+  await app.register(nativeRoutes, options)
+  await app.register(watchRoutes, options)
   await app.register(overviewRoutes, options)
   await app.register(uiRoutes)
   await app.register(bilibiliRoutes, options)

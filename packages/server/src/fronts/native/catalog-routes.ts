@@ -10,10 +10,8 @@ import type { FastifyPluginAsync } from 'fastify'
 import type { Waiters } from '../../http/waiters.ts'
 import { areSeparate } from '../shared/separate-catalogs.ts'
 import { backupRoutes, type BackupRoutesOptions } from './backup-routes.ts'
-import type { PollWaits } from './poll-waits.ts'
 import { electionRoutes } from './election-routes.ts'
 import { groupRoutes } from './group-routes.ts'
-import { KvPolls } from './kv-polls.ts'
 import { kvRoutes, type KvRoutesOptions } from './kv-routes.ts'
 import { leaseRoutes } from './lease-routes.ts'
 import { lockRoutes } from './lock-routes.ts'
@@ -24,8 +22,7 @@ import { searchRoutes } from './search-routes.ts'
 import { txnRoutes } from './txn-routes.ts'
 import { typeRoutes } from './type-routes.ts'
 
-export interface CatalogRoutesOptions extends Omit<KvRoutesOptions, 'kvPolls'> {
-  readonly waits: PollWaits
+export interface CatalogRoutesOptions extends KvRoutesOptions {
   readonly limits: KvRoutesOptions['limits'] & BackupRoutesOptions['limits']
   readonly log: BackupRoutesOptions['log']
   readonly clock: Clock
@@ -36,7 +33,6 @@ export interface CatalogRoutesOptions extends Omit<KvRoutesOptions, 'kvPolls'> {
 const READS: ReadonlySet<string> = new Set(['GET', 'HEAD'])
 
 export const catalogRoutes: FastifyPluginAsync<CatalogRoutesOptions> = async (app, options) => {
-  const { catalog, waits } = options
   app.addHook('onSend', async ({ method, operations }, reply) => {
     const isWritten = !READS.has(method) && reply.statusCode < 400
     if (isWritten && areSeparate(operations)) void reply.header(HEADERS.catalog, 'local')
@@ -44,7 +40,7 @@ export const catalogRoutes: FastifyPluginAsync<CatalogRoutesOptions> = async (ap
     if (reply.hasHeader(HEADERS.revision)) return
     void reply.header(HEADERS.revision, operations.catalog.status().viewRevision)
   })
-  await app.register(kvRoutes, { ...options, kvPolls: new KvPolls(catalog.kv, waits) })
+  await app.register(kvRoutes, options)
   await app.register(txnRoutes, options)
   await app.register(leaseRoutes, options)
   await app.register(lockRoutes, options)

@@ -15,11 +15,10 @@ import {
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
 import { waitOnPurpose } from '../../http/request-order.ts'
-import { whenGone } from '../../http/when-gone.ts'
 import { FRESHNESS, readable, tellRead } from './catalog-reads.ts'
-import { LeaderPolls } from './leader-polls.ts'
+import { pollLeader } from './long-polls.ts'
 import { LeaderStreams, type LeaderStreamsOptions } from './leader-streams.ts'
-import type { PollWaits } from './poll-waits.ts'
+import type { PollWaits } from '../shared/poll-waits.ts'
 import { presentElection, presentSummary } from './present-election.ts'
 import { QUEUE_PAGES, queuePageOf } from './queue-pages.ts'
 import { parseWait } from './wait.ts'
@@ -94,13 +93,7 @@ export const electionReads: FastifyPluginAsync<ElectionReadsOptions> = async (ap
       if (after !== undefined || wait !== undefined) {
         waitOnPurpose(reply.raw)
         const waitMs = parseWait(wait, limits.waitMaxMs)
-        const gone = (then: () => void) => whenGone(request.raw, reply.raw, then)
-        const isNew = await new LeaderPolls(leaders, options.waits).wait({
-          name,
-          after,
-          waitMs,
-          gone,
-        })
+        const isNew = await pollLeader(options.waits, reply, { name, after, waitMs })
         tellRead(reply, await catalog.readable({}))
         if (!isNew) return reply.code(304).send()
       }

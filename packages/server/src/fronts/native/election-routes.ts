@@ -16,14 +16,13 @@ import {
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
 import { waitOnPurpose } from '../../http/request-order.ts'
-import { whenGone } from '../../http/when-gone.ts'
 import { bytesOf } from '../shared/base64.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { mustShareCatalog } from '../shared/separate-catalogs.ts'
 import { tellWritten } from './catalog-reads.ts'
 import { ElectionParams, electionReads, type ElectionReadsOptions } from './election-reads.ts'
 import { presentLeader } from './present-election.ts'
-import { QueueWaits } from './queue-waits.ts'
+import { pollPosition } from './long-polls.ts'
 import { parseWait } from './wait.ts'
 
 const closed = { additionalProperties: false } as const
@@ -87,13 +86,9 @@ export const electionRoutes: FastifyPluginAsync<ElectionReadsOptions> = async (a
     if (waitMs > 0) waitOnPurpose(reply.raw)
     const idempotency = idempotencyOf(request)
     const { token } = await leaders.enter({ name, candidate, lease, value, idempotency })
-    const gone = (then: () => void) => whenGone(request.raw, reply.raw, then)
     const place = { name, candidate, lease, token }
-    const position = await new QueueWaits(leaders, options.waits).position(place, {
-      waitMs,
-      keepsPlace: true,
-      gone,
-    })
+    const poll = { queues: leaders, place, waitMs, keepsPlace: true }
+    const position = await pollPosition(options.waits, reply, poll)
     const leader = presentLeader(leaders.first(name))
     return { name, candidate, leading: position === 0, token, position, leader }
   })

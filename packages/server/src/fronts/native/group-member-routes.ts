@@ -16,15 +16,14 @@ import {
   Revision,
   WAIT_PATTERN,
 } from '@rollcall/protocol'
-import type { FastifyPluginAsync } from 'fastify'
+import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Assignment, Groups, Membership } from '../../operations/index.ts'
+import type { Assignment, Membership } from '../../operations/index.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
-import { whenGone } from '../../http/when-gone.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { tellWritten } from './catalog-reads.ts'
 import { assignmentView } from './group-answers.ts'
-import type { PollWait, PollWaits } from './poll-waits.ts'
+import type { PollWaits } from '../shared/poll-waits.ts'
 import { parseWait } from './wait.ts'
 
 const closed = { additionalProperties: false } as const
@@ -191,22 +190,15 @@ const workRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = async (app, opt
     { schema: SCHEMAS.assignment },
     async (request, reply) => {
       const { catalog } = request.operations
-      const {
-        query,
-        params: { name: group, member },
-        raw,
-      } = request
+      const { query } = request
+      const { name: group, member } = request.params
       const waitMs = parseWait(query.wait, limits.waitMaxMs)
       if (waitMs > 0) waitOnPurpose(reply.raw)
       const { inc, after = -1 } = query
       // An older view would not contain the membership.
       await catalog.readable({ minRevision: inc })
-      const poll = { waitMs, after, gone: (then: () => void) => whenGone(raw, reply.raw, then) }
-      const assignment = await nextAssignment(
-        { groups: catalog.groups, waits: options.waits },
-        { group, member, inc },
-        poll,
-      )
+      const poll = { membership: { group, member, inc }, after, waitMs }
+      const assignment = await nextAssignment(options.waits, reply, poll)
       return assignment ? reply.send(assignmentView(assignment)) : reply.code(304).send()
     },
   )
@@ -236,26 +228,27 @@ const workRoutes: FastifyPluginAsync<GroupMemberRoutesOptions> = async (app, opt
   )
 }
 
-interface AssignmentPoll extends Pick<PollWait<true>, 'waitMs' | 'gone'> {
+interface AssignmentPoll {
+  readonly membership: Membership
+  readonly waitMs: number
   readonly after: number
 }
 
 /** Resolves with a later assignment, or undefined if there is none in time. Throws `lease_lost`. */
 async function nextAssignment(
-  { groups, waits }: { readonly groups: Groups; readonly waits: PollWaits },
-  membership: Membership,
-  { after, ...poll }: AssignmentPoll,
+  waits: PollWaits,
+  reply: FastifyReply,
+  { membership, after, waitMs }: AssignmentPoll,
 ): Promise<Assignment | undefined> {
+  const { groups } = reply.request.operations.catalog
   const look = (): Assignment | undefined => groups.members.assignmentAfter(membership, after)
   const first = look()
-  if (first || poll.waitMs === 0) return first
-  await waits.wait<true>({
-    ...poll,
-    listen: (tell) =>
-      groups.subscribe(membership.group, () => {
-        if (isOver(look)) tell(true)
-      }),
-  })
+  if (first || waitMs === 0) return first
+  await waits.wait<true>(reply, waitMs, (tell) =>
+    groups.subscribe(membership.group, () => {
+      if (isOver(look)) tell(true)
+    }),
+  )
   return look()
 }
 

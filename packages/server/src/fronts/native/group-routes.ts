@@ -23,7 +23,7 @@ import { PAGING } from './cursors.ts'
 import { groupPageOf, groupView } from './group-answers.ts'
 import { groupMemberRoutes } from './group-member-routes.ts'
 import { groupShardRoutes } from './group-shard-routes.ts'
-import type { PollWaits } from './poll-waits.ts'
+import type { PollWaits } from '../shared/poll-waits.ts'
 
 const closed = { additionalProperties: false } as const
 

@@ -15,7 +15,6 @@ import type {
   GroupCoordinator,
   Instances,
 } from '../../operations/index.ts'
-import type { Metrics } from '../../telemetry/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import type { ServiceBodies } from '../shared/service-bodies.ts'
 import type { Waiters } from '../../http/waiters.ts'
@@ -25,8 +24,7 @@ import { clusterRoutes } from './cluster-routes.ts'
 import { explainRoutes } from './explain-routes.ts'
 import { heartbeatRoutes } from './heartbeat-routes.ts'
 import { instanceRoutes } from './instance-routes.ts'
-import { LongPolls } from './long-polls.ts'
-import { PollWaits } from './poll-waits.ts'
+import type { PollWaits } from '../shared/poll-waits.ts'
 import { mustCheck } from './preconditions.ts'
 import { protectionRoutes } from './protection-routes.ts'
 import { serviceRoutes } from './service-routes.ts'
@@ -43,7 +41,7 @@ export interface NativeOptions {
   readonly readiness: Readiness
   readonly waiters: Waiters
   readonly diagnose: () => Promise<Diagnosis>
-  readonly metrics: Pick<Metrics, 'longPolls'>
+  readonly waits: PollWaits
   readonly clock: Clock
   readonly log: Logger
   readonly limits: {
@@ -56,10 +54,7 @@ export interface NativeOptions {
 }
 
 export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, options) => {
-  const { instances, bodies, clock, readiness, waiters } = options
-  const waits = new PollWaits({ clock, waiters })
-  const polls = new LongPolls({ instances, bodies, waits })
-  options.metrics.longPolls.collect(() => waits.count)
+  const { readiness } = options
 
   await app.register(
     async (api) => {
@@ -76,10 +71,10 @@ export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, optio
         })
         await ready.register(instanceRoutes, options)
         await ready.register(heartbeatRoutes, options)
-        await ready.register(serviceRoutes, { ...options, polls })
+        await ready.register(serviceRoutes, options)
         await ready.register(protectionRoutes, options)
         await ready.register(explainRoutes, options)
-        await ready.register(catalogRoutes, { ...options, waits })
+        await ready.register(catalogRoutes, options)
       })
     },
     { prefix: API_BASE },

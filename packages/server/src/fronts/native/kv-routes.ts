@@ -25,12 +25,12 @@ import {
   type KvCondition,
 } from '../../operations/index.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
-import { whenGone } from '../../http/when-gone.ts'
 import { FRESHNESS, readable, tellRead, tellWritten } from './catalog-reads.ts'
 import { isSeen } from './entity-tags.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { kvPageOf } from './kv-pages.ts'
-import type { KvPoll, KvPolls } from './kv-polls.ts'
+import type { PollWaits } from '../shared/poll-waits.ts'
+import { pollKeys, type KvPoll } from './long-polls.ts'
 import { preconditionOf, PRECONDITION_HEADERS } from './preconditions.ts'
 import { parseWait } from './wait.ts'
 
@@ -75,7 +75,7 @@ const PrefixQuery = Type.Object({ prefix: Type.String({ minLength: 1 }) }, close
 
 export interface KvRoutesOptions {
   readonly catalog: Catalog
-  readonly kvPolls: KvPolls
+  readonly waits: PollWaits
   readonly limits: {
     readonly catalogBodyMaxBytes: number
     readonly waitMaxMs: number
@@ -264,15 +264,14 @@ interface Watched extends Pick<KvPoll, 'prefix' | 'key'> {
 
 /** Waits for a change if requested. A synchronous read right after the call sees the state in the headers. */
 async function changed(
-  { catalog, kvPolls, limits }: KvRoutesOptions,
+  { catalog, waits, limits }: KvRoutesOptions,
   { request, reply, prefix, key }: Watched,
 ): Promise<boolean> {
   const { after, wait } = request.query
   if (after === undefined && wait === undefined) return true
   waitOnPurpose(reply.raw)
   const waitMs = parseWait(wait, limits.waitMaxMs)
-  const gone = (then: () => void) => whenGone(request.raw, reply.raw, then)
-  const isNew = await kvPolls.wait({ prefix, key, after, waitMs, gone })
+  const isNew = await pollKeys(waits, reply, { prefix, key, after, waitMs })
   tellRead(reply, await catalog.readable({}))
   return isNew
 }

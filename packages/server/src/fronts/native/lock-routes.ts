@@ -24,11 +24,10 @@ import type { QueueSummary } from '../../operations/index.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { mustShareCatalog } from '../shared/separate-catalogs.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
-import { whenGone } from '../../http/when-gone.ts'
 import { FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
-import type { PollWaits } from './poll-waits.ts'
+import type { PollWaits } from '../shared/poll-waits.ts'
 import { QUEUE_PAGES, queuePageOf } from './queue-pages.ts'
-import { QueueWaits } from './queue-waits.ts'
+import { pollPosition } from './long-polls.ts'
 import { parseWait } from './wait.ts'
 
 const closed = { additionalProperties: false } as const
@@ -112,7 +111,7 @@ export const lockRoutes: FastifyPluginAsync<LockRoutesOptions> = async (app, opt
     Body: AcquireBody
   }>('/locks/:name/acquire', { schema: SCHEMAS.acquire }, async (request, reply) => {
     const { locks } = request.operations.catalog
-    const { params, query, body, raw } = request
+    const { params, query, body } = request
     const { name } = params
     const { owner, lease } = body
     const waitMs = parseWait(query.wait, limits.waitMaxMs)
@@ -122,13 +121,9 @@ export const lockRoutes: FastifyPluginAsync<LockRoutesOptions> = async (app, opt
     const entry = { name, candidate: owner, lease, value: NO_VALUE, idempotency }
     const isPatient = waitMs > 0 || keepsPlace
     const { token } = await (isPatient ? locks.enter(entry) : locks.enterIfFree(entry))
-    const gone = (then: () => void) => whenGone(raw, reply.raw, then)
     const place = { name, candidate: owner, lease, token }
-    const position = await new QueueWaits(locks, options.waits).position(place, {
-      waitMs,
-      keepsPlace,
-      gone,
-    })
+    const poll = { queues: locks, place, waitMs, keepsPlace }
+    const position = await pollPosition(options.waits, reply, poll)
     if (position === 0) return { name, owner, held: true, token }
     if (!keepsPlace) throw locks.held(name)
     return reply.code(202).send({ held: false, token, position })

@@ -1,72 +1,178 @@
 /**
- * Long polls for changes of a service.
- *
- * A change wakes a poll. The poll continues to wait if the filtered instances are the same as
- * before.
+ * What the long polls of the native API wait for. Each function throws `too_many_watchers`, and
+ * `shutting_down` when the node stops.
  *
  * @module
  */
 
-import type { Instances, ServiceKey } from '../../operations/index.ts'
+import { hasCode } from '@rollcall/protocol'
+import type { FastifyReply } from 'fastify'
+import type {
+  Instances,
+  Kv,
+  KvChanges,
+  QueuePlace,
+  Queues,
+  ServiceKey,
+} from '../../operations/index.ts'
 import type { InstanceFilter } from '../shared/instance-filter.ts'
+import type { PollWaits } from '../shared/poll-waits.ts'
 import { sameInstances, type ServiceBodies, type ServiceBody } from '../shared/service-bodies.ts'
-import type { PollWaits } from './poll-waits.ts'
+import { revisionOf } from './present-election.ts'
 
-export interface LongPollsOptions {
-  readonly instances: Instances
-  readonly bodies: ServiceBodies
-  readonly waits: PollWaits
+interface Poll<State> {
+  /** The state that the client has; undefined if it has none. */
+  readonly after: State | undefined
+  readonly waitMs: number
 }
 
-export interface Poll {
+export interface ServicePoll extends Poll<string> {
   readonly key: ServiceKey
   readonly filter: InstanceFilter
-  /** The token of the state that the client has; undefined if it has none. */
-  readonly after: string | undefined
-  readonly waitMs: number
-  /** Calls back when the client has disconnected; returns a function that cancels the callback. */
-  readonly gone: (then: () => void) => () => void
 }
 
-export class LongPolls {
-  readonly #options: LongPollsOptions
+export interface KvPoll extends Poll<number> {
+  readonly prefix: string
+  /** Limits the poll to this key instead of all keys with the prefix. */
+  readonly key?: string | undefined
+}
 
-  constructor(options: LongPollsOptions) {
-    this.#options = options
-  }
+export interface LeaderPoll extends Poll<number> {
+  readonly name: string
+}
 
-  /**
-   * Resolves with the service once it differs from the state of the client, or undefined on
-   * timeout. Throws `invalid_argument` for an invalid token, `too_many_watchers`, and
-   * `shutting_down` when the node stops.
-   */
-  async wait(poll: Poll): Promise<ServiceBody | undefined> {
-    const { key, filter, waitMs } = poll
-    const body = this.#options.bodies.get(key, filter)
-    if (this.#hasNews(poll, body)) return body
-    if (waitMs === 0) return undefined
-    // The first change of an unknown service ends the poll, even if the filter excludes its instances.
-    return this.#sleep(poll, body.known ? body : undefined)
-  }
+export interface QueuePoll {
+  readonly queues: Queues
+  readonly place: QueuePlace
+  readonly waitMs: number
+  /** Whether the candidate stays in the queue if it is not the first in time. */
+  readonly keepsPlace: boolean
+}
 
-  #hasNews({ key, after }: Poll, { known }: ServiceBody): boolean {
-    if (after === undefined) return known
-    const resumption = this.#options.instances.resume(key, after)
-    if (resumption.kind === 'changes') return resumption.changes.changed.size > 0
-    // A node that does not know the service keeps the client waiting, whatever its token is.
-    return known
-  }
+/**
+ * Resolves with the service once its filtered instances differ from those of the client, or
+ * undefined on timeout. Throws `invalid_argument` for an invalid token.
+ */
+export async function pollService(
+  { waits, bodies }: { readonly waits: PollWaits; readonly bodies: ServiceBodies },
+  reply: FastifyReply,
+  poll: ServicePoll,
+): Promise<ServiceBody | undefined> {
+  const { instances } = reply.request.operations
+  const { key, filter } = poll
+  const first = bodies.get(instances, key, filter)
+  if (hasServiceNews(instances, poll, first)) return first
+  return waits.wait<ServiceBody>(reply, poll.waitMs, (tell) =>
+    instances.subscribe(key, () => {
+      const body = bodies.get(instances, key, filter)
+      // The first change of an unknown service ends the poll, even if the filter excludes its instances.
+      if (!first.known || !sameInstances(first, body)) tell(body)
+    }),
+  )
+}
 
-  #sleep({ key, filter, waitMs, gone }: Poll, has: ServiceBody | undefined) {
-    const { instances, bodies, waits } = this.#options
-    return waits.wait<ServiceBody>({
-      waitMs,
-      gone,
-      listen: (tell) =>
-        instances.subscribe(key, () => {
-          const body = bodies.get(key, filter)
-          if (!has || !sameInstances(has, body)) tell(body)
-        }),
+function hasServiceNews(
+  instances: Instances,
+  { key, after }: ServicePoll,
+  { known }: ServiceBody,
+): boolean {
+  if (after === undefined) return known
+  const resumption = instances.resume(key, after)
+  if (resumption.kind === 'changes') return resumption.changes.changed.size > 0
+  // A node that does not know the service keeps the client waiting, whatever its token is.
+  return known
+}
+
+/**
+ * Resolves true once a key has changed since the revision of the client, or at once if the history
+ * no longer reaches back that far; false on timeout.
+ */
+export async function pollKeys(
+  waits: PollWaits,
+  reply: FastifyReply,
+  poll: KvPoll,
+): Promise<boolean> {
+  const { kv } = reply.request.operations.catalog
+  if (hasKeyNews(kv, poll)) return true
+  const news = await waits.wait<true>(reply, poll.waitMs, (tell) => {
+    const unsubscribe = kv.subscribe(poll.prefix, (changes) => {
+      if (concerns(changes, poll)) tell(true)
     })
+    const stop = kv.onRestart(() => {
+      tell(true)
+    })
+    return () => {
+      unsubscribe()
+      stop()
+    }
+  })
+  return news === true
+}
+
+function hasKeyNews(kv: Kv, poll: KvPoll): boolean {
+  const { prefix, key, after } = poll
+  const entry = key === undefined ? undefined : kv.get(key)
+  if (entry) return after === undefined || entry.modRevision > after
+  if (after === undefined) {
+    return key === undefined && kv.list({ prefix, limit: 1 }).entries.length > 0
+  }
+  const changes = kv.changesSince(prefix, after)
+  return !changes || changes.some((one) => concerns(one, poll))
+}
+
+function concerns({ puts, deletes }: KvChanges, { key }: KvPoll): boolean {
+  if (key === undefined) return true
+  return deletes.includes(key) || puts.some((entry) => entry.key === key)
+}
+
+/** Resolves true once there is another leader, or the leader has another value; false on timeout. */
+export async function pollLeader(
+  waits: PollWaits,
+  reply: FastifyReply,
+  { name, after = 0, waitMs }: LeaderPoll,
+): Promise<boolean> {
+  const { leaders } = reply.request.operations.catalog
+  const hasNews = (): boolean => revisionOf(leaders.first(name)) !== after
+  if (hasNews()) return true
+  const news = await waits.wait<true>(reply, waitMs, (tell) =>
+    leaders.subscribe(name, () => {
+      if (hasNews()) tell(true)
+    }),
+  )
+  return news === true
+}
+
+/**
+ * Waits until the candidate is the first in its queue, and returns how many are still ahead when
+ * the time is over. Throws `lease_lost` or `not_holder` if the candidate has left the queue.
+ */
+export async function pollPosition(
+  waits: PollWaits,
+  reply: FastifyReply,
+  { queues, place, waitMs, keepsPlace }: QueuePoll,
+): Promise<number> {
+  let isStaying = keepsPlace
+  try {
+    if (waitMs > 0 && queues.isWaiting(place)) {
+      await waits.wait<true>(reply, waitMs, (tell) =>
+        queues.subscribe(place.name, () => {
+          if (!queues.isWaiting(place)) tell(true)
+        }),
+      )
+    }
+    const position = queues.position(place)
+    isStaying ||= position === 0
+    return position
+  } finally {
+    if (!isStaying) await leave(queues, place)
+  }
+}
+
+async function leave(queues: Queues, place: QueuePlace): Promise<void> {
+  try {
+    await queues.leave(place)
+  } catch (error) {
+    // It has left already.
+    if (!hasCode(error, 'not_holder')) throw error
   }
 }

@@ -12,9 +12,9 @@ import { filteredQuery, instanceFilter } from '../shared/instance-filter.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { etagOf, sendService } from '../shared/send-service.ts'
 import type { ServiceBodies, ServiceBody } from '../shared/service-bodies.ts'
-import { whenGone } from '../../http/when-gone.ts'
+import type { PollWaits } from '../shared/poll-waits.ts'
 import { tagsIn } from './entity-tags.ts'
-import type { LongPolls, Poll } from './long-polls.ts'
+import { pollService } from './long-polls.ts'
 import { pageOf } from './pages.ts'
 import { ENV, ServiceParams } from './places.ts'
 import { serviceNotFound } from './service-not-found.ts'
@@ -49,7 +49,7 @@ export interface ServiceRoutesOptions {
   readonly node: string
   readonly instances: Instances
   readonly bodies: ServiceBodies
-  readonly polls: LongPolls
+  readonly waits: PollWaits
   readonly limits: { readonly waitMaxMs: number; readonly pageMax: number }
 }
 
@@ -92,7 +92,7 @@ export const serviceRoutes: FastifyPluginAsync<ServiceRoutesOptions> = async (ap
 }
 
 async function readService(
-  { node, instances, bodies, polls, limits }: ServiceRoutesOptions,
+  { node, instances, bodies, waits, limits }: ServiceRoutesOptions,
   request: FastifyRequest<{ Params: ServiceParams; Querystring: ReadQuery }>,
   reply: FastifyReply,
 ): Promise<FastifyReply> {
@@ -109,18 +109,14 @@ async function readService(
   }
   if (after !== undefined || query.wait !== undefined) {
     waitOnPurpose(reply.raw)
-    const body = await polls.wait({ key, filter, after, waitMs, gone: goneOf(request, reply) })
-    return body ? send(body) : notModified(reply, bodies.get(key, filter))
+    const body = await pollService({ waits, bodies }, reply, { key, filter, after, waitMs })
+    return body ? send(body) : notModified(reply, bodies.get(instances, key, filter))
   }
-  const body = bodies.get(key, filter)
+  const body = bodies.get(instances, key, filter)
   if (!body.known) throw serviceNotFound(instances, key, body.token)
   return seen.includes(body.token) ? notModified(reply, body) : send(body)
 }
 
 function notModified(reply: FastifyReply, body: ServiceBody): FastifyReply {
   return reply.code(304).header('etag', etagOf(body)).header(HEADERS.token, body.token).send()
-}
-
-function goneOf(request: FastifyRequest, reply: FastifyReply): Poll['gone'] {
-  return (then) => whenGone(request.raw, reply.raw, then)
 }

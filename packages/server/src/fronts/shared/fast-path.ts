@@ -254,7 +254,7 @@ export class FastPath {
   }
 
   #read(key: ServiceKey): ServiceBody | undefined {
-    const body = this.#options.bodies.get(key, EVERYTHING)
+    const body = this.#options.bodies.get(this.#options.instances, key, EVERYTHING)
     return body.known ? body : undefined
   }
 

@@ -6,9 +6,9 @@ import { ServiceBodies } from './service-bodies.ts'
 function setUp() {
   const t = setUpPlane()
   t.register()
-  const bodies = new ServiceBodies(t.plane)
+  const bodies = new ServiceBodies()
   const read = (value: string) =>
-    bodies.get({ env: 'default', service: 'web' }, instanceFilter({ 'metadata.k': value }))
+    bodies.get(t.plane, { env: 'default', service: 'web' }, instanceFilter({ 'metadata.k': value }))
   return { ...t, read }
 }
 

@@ -1,95 +1,107 @@
 /**
- * The bodies of services, encoded once per change and shared by all readers.
+ * The bodies of services in the forms of all fronts, encoded once per change.
+ *
+ * All callers share the cache and its limit. Each read asks the operations of its caller for the
+ * revision, so a caller gets only what it may read.
  *
  * @module
  */
 
 import { LRUCache } from 'lru-cache'
-import type { Instances, ServiceKey } from '../../operations/index.ts'
-import { cacheWeight } from './cache-weight.ts'
+import type { Instances, ServiceKey, ServiceSnapshot } from '../../operations/index.ts'
 import { gzipNow } from './gzip.ts'
 import type { InstanceFilter } from './instance-filter.ts'
 import { presentInstance, presentProtection } from './present-instance.ts'
 
 const CACHE_MAX_BYTES = 64 * 1_024 * 1_024
+/** Overhead of an entry, measured with answers of a few bytes. */
+const ENTRY_BYTES = 1_024
 
-/** A service at one revision. */
-export interface ServiceBody {
+/** JSON that many clients receive. */
+export interface Encoded {
+  readonly json: Buffer
+  /** Returns the compressed JSON, created on first use; undefined for a small body. */
+  gzipped(): Buffer | undefined
+}
+
+/** A service at one revision, in the form of the native API. */
+export interface ServiceBody extends Encoded {
   readonly known: boolean
   readonly revision: number
   readonly token: string
   /** JSON of the fields before the instances: from `"service"` to `"protected"`. */
   readonly head: string
-  /** The complete JSON. */
-  readonly json: Buffer
   /** The offset of the instances in `json`. Revision and token precede them and change more often. */
   readonly instancesAt: number
-  /** Returns the compressed JSON, created on first use; undefined for a small body. */
-  gzipped(): Buffer | undefined
+}
+
+/** The form of a service in another protocol. */
+export interface Form<Body extends Encoded> {
+  /** Starts with the name of the front, and contains all that the body depends on except the snapshot. */
+  readonly id: string
+  encode(snapshot: ServiceSnapshot): Body
+}
+
+interface Cached {
+  readonly revision: number
+  readonly body: Encoded
 }
 
 export class ServiceBodies {
-  readonly #plane: Instances
-  readonly #cache = new LRUCache<string, ServiceBody>({
+  readonly #cache = new LRUCache<string, Cached>({
     maxSize: CACHE_MAX_BYTES,
-    sizeCalculation: ({ json }, key) => cacheWeight(key, json.length),
+    // Clients choose the keys, and a filter may be as long as a URL. A body also exists compressed.
+    sizeCalculation: ({ body }, id) => ENTRY_BYTES + 2 * (id.length + body.json.length),
   })
 
-  constructor(plane: Instances) {
-    this.#plane = plane
+  /** Returns the current state of a service in the form of the native API. */
+  get(instances: Instances, key: ServiceKey, filter: InstanceFilter): ServiceBody {
+    const encode = (snapshot: ServiceSnapshot): ServiceBody => encodeService(snapshot, filter)
+    return this.inForm(instances, key, { id: filter.key, encode })
   }
 
-  /** Returns the current state of the service, from the cache if it has not changed. */
-  get(key: ServiceKey, filter: InstanceFilter): ServiceBody {
-    const text = `${key.env} ${key.service} ${filter.key}`
-    const cached = this.#cache.get(text)
+  /** Returns the current state of a service, from the cache if it has not changed. */
+  inForm<Body extends Encoded>(instances: Instances, key: ServiceKey, form: Form<Body>): Body {
+    const revision = instances.revisionOf(key)
+    const id = `${key.env} ${key.service} ${form.id}`
+    const cached = this.#cache.get(id)
+    if (cached && cached.revision === revision) return cached.body as Body
+    const snapshot = instances.snapshot(key)
+    const body = form.encode(snapshot)
     // Revision 0 does not identify a state.
-    if (cached && cached.revision > 0 && cached.revision === this.#plane.revisionOf(key)) {
-      return cached
-    }
-    const snapshot = this.#plane.snapshot(key)
-    const { env, service, known, revision, token } = snapshot
-    const [near, far]: [string[], string[]] = [[], []]
-    for (const shown of snapshot.instances) {
-      const list = shown.zone === filter.near ? near : far
-      if (filter.fits(shown)) list.push(JSON.stringify(presentInstance(shown)))
-    }
-    const fields = {
-      service,
-      env,
-      revision,
-      token,
-      protected: presentProtection(snapshot.protected),
-    }
-    const head = JSON.stringify(fields).slice(1, -1)
-    const body = encode({ known, revision, token, head, instances: near.concat(far) })
-    if (known) this.#cache.set(text, body)
+    if (snapshot.revision > 0) this.#cache.set(id, { revision: snapshot.revision, body })
+    return body
+  }
+
+  /** Returns an answer that consists of bodies which the caller has just read. `id` identifies them. */
+  joined(id: string, join: () => string): Encoded {
+    // No name of an env starts with a space.
+    const cached = this.#cache.get(` ${id}`)
+    if (cached) return cached.body
+    const body = encoded(join())
+    this.#cache.set(` ${id}`, { revision: 0, body })
     return body
   }
 }
 
-interface Parts extends Pick<ServiceBody, 'known' | 'revision' | 'token' | 'head'> {
-  readonly instances: readonly string[]
+export function encoded(text: string): Encoded {
+  const json = Buffer.from(text)
+  let gzipped: Buffer | undefined
+  return { json, gzipped: () => (gzipped ??= gzipNow(json)) }
 }
 
-function encode({ known, revision, token, head, instances }: Parts): ServiceBody {
-  const before = `{${head},"instances":[`
-  const json = Buffer.from(`${before}${instances.join(',')}]}`)
-  let gzipped: Buffer | undefined
-  let isGzipped = false
-  return {
-    known,
-    revision,
-    token,
-    head,
-    json,
-    instancesAt: Buffer.byteLength(before),
-    gzipped: () => {
-      if (!isGzipped) gzipped = gzipNow(json)
-      isGzipped = true
-      return gzipped
-    },
+function encodeService(snapshot: ServiceSnapshot, filter: InstanceFilter): ServiceBody {
+  const { env, service, known, revision, token } = snapshot
+  const [near, far]: [string[], string[]] = [[], []]
+  for (const shown of snapshot.instances) {
+    const list = shown.zone === filter.near ? near : far
+    if (filter.fits(shown)) list.push(JSON.stringify(presentInstance(shown)))
   }
+  const fields = { service, env, revision, token, protected: presentProtection(snapshot.protected) }
+  const head = JSON.stringify(fields).slice(1, -1)
+  const before = `{${head},"instances":[`
+  const body = encoded(`${before}${near.concat(far).join(',')}]}`)
+  return { ...body, known, revision, token, head, instancesAt: Buffer.byteLength(before) }
 }
 
 /** Whether two bodies contain the same instances, regardless of their revisions. */

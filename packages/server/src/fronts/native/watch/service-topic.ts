@@ -71,8 +71,8 @@ export class ServiceTopic implements Topic {
   }
 
   #whole(): TopicFrame {
-    const { bodies, key, filter } = this.#options
-    const body = bodies.get(key, filter)
+    const { instances, bodies, key, filter } = this.#options
+    const body = bodies.get(instances, key, filter)
     if (this.#snapshot?.body !== body) {
       this.#snapshot = { body, frame: withId(snapshotEvent(body), body.token, 0) }
     }

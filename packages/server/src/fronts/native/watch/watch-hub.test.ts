@@ -8,7 +8,7 @@ import { WatchStream } from './watch-stream.ts'
 
 function setUp() {
   const { plane: instances, clock } = setUpPlane()
-  const hub = new WatchHub({ instances, bodies: new ServiceBodies(instances), clock })
+  const hub = new WatchHub({ instances, bodies: new ServiceBodies(), clock })
   const topics = (service: string) => hub.topics([{ env: 'default', service }], instanceFilter({}))
   const enter = (service: string) => {
     const stream = new WatchStream({
