@@ -14,7 +14,7 @@ import {
   type MemberList,
 } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
-import { EtcdDoor, EtcdMembers } from '@rollcall/server/testing'
+import { EtcdProxy, EtcdMembers } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { Bystander } from './support/bystander.ts'
 import { CatalogClient, done, jsonOf, pathOf } from './support/catalog-client.ts'
@@ -132,9 +132,9 @@ test('a client of raftd may switch nodes and sees its last writes', async () => 
 test('a node with an outdated view answers with it or waits, depending on the request', async () => {
   await using etcd = await EtcdMembers.start({ members: 1 })
   const [url = ''] = etcd.endpoints
-  await using door = await EtcdDoor.before(url)
+  await using proxy = await EtcdProxy.before(url)
   await using first = await nodeOn(etcd, 'n1')
-  await using second = await nodeOn({ endpoints: [door.url] }, 'n2')
+  await using second = await nodeOn({ endpoints: [proxy.url] }, 'n2')
   await using one = new CatalogClient(first.url)
   const old = done(await one.put('k', 'old'))
   const native = `${second.url}${API_BASE}/kv/k`
@@ -143,7 +143,7 @@ test('a node with an outdated view answers with it or waits, depending on the re
   const ask = async (query: string) => await (await fetch(query)).text()
   const key = `${second.url}/key/k`
 
-  door.keepEvents()
+  proxy.keepEvents()
   done(await one.put('k', 'new'))
   const fresh = [
     ask(key),
@@ -156,7 +156,7 @@ test('a node with an outdated view answers with it or waits, depending on the re
     expect(await ask(`${key}?level=stale`)).toBe('old')
     expect(await ask(native)).toBe('old')
   }
-  door.letEventsThrough()
+  proxy.letEventsThrough()
   expect(await Promise.all(fresh)).toEqual(fresh.map(() => 'new'))
 })
 

@@ -31,10 +31,10 @@ export function wrapped(text: string, width: number): string[] {
   const characters = charactersOf(text)
   const lines: string[] = []
   for (let at = 0; at < characters.length;) {
-    const room = fitting(characters.slice(at, at + width), width).length
-    const space = characters.slice(at, at + room + 1).lastIndexOf(' ')
-    const isBetweenWords = space > 0 && at + room < characters.length
-    const count = isBetweenWords ? space : Math.max(room, 1)
+    const fitted = fitting(characters.slice(at, at + width), width).length
+    const space = characters.slice(at, at + fitted + 1).lastIndexOf(' ')
+    const isBetweenWords = space > 0 && at + fitted < characters.length
+    const count = isBetweenWords ? space : Math.max(fitted, 1)
     lines.push(characters.slice(at, at + count).join(''))
     at += isBetweenWords ? count + 1 : count
   }

@@ -263,7 +263,7 @@ export interface Engine extends Actor {
   revision(): Promise<number>
   snapshot(): Promise<Snapshot>
   /** Rejects with `engine_full` if the new content does not fit beside the existing content. */
-  checkRoom(size: ContentSize): Promise<void>
+  checkSpace(size: ContentSize): Promise<void>
   /**
    * Replaces all content atomically. Afterwards the revision is greater than any before, both here
    * and in the source; no key has a greater one. Every lease has its full ttl again. Watches end

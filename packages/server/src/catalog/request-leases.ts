@@ -59,7 +59,7 @@ export class RequestLeases {
 
   #current(): Bucket {
     const nowMs = this.#clock.monotonicMs()
-    if (this.#bucket && this.#hasRoom(this.#bucket, nowMs)) {
+    if (this.#bucket && this.#hasCapacity(this.#bucket, nowMs)) {
       this.#bucket.requests += 1
       return this.#bucket
     }
@@ -75,7 +75,7 @@ export class RequestLeases {
     const { id } = await this.#engine.leases.grant({ ttlMs: this.#keptMs + this.#sharedMs })
     return id
   }
-  #hasRoom({ sinceMs, requests }: Bucket, nowMs: number): boolean {
+  #hasCapacity({ sinceMs, requests }: Bucket, nowMs: number): boolean {
     return nowMs - sinceMs < this.#sharedMs && requests < REQUESTS_PER_LEASE
   }
 }

@@ -142,7 +142,7 @@ export class RegistryNode implements Actor {
       catalog: catalog.catalog,
       coordinator: bridges.coordinator,
       catalogMembers: members && catalogMembersOf(members, this.#options.clock),
-      peers: [cluster.acceptor, ...(members ? [members.door] : [])],
+      peers: [cluster.acceptor, ...(members ? [members.acceptor] : [])],
       diagnose: () =>
         diagnose(checking, {
           instances,

@@ -5,7 +5,7 @@ import { FdSink, type FdWriter } from './fd-sink.ts'
 class SlowReader implements FdWriter {
   read = ''
   pauses = 0
-  roomAfterPauses = Number.POSITIVE_INFINITY
+  acceptsAfterPauses = Number.POSITIVE_INFINITY
   /** The error that `writeSync` throws, if any. */
   refusal: string | undefined
   #pending: { bytes: Buffer; done: (error: Error | null, written: number) => void } | undefined
@@ -23,7 +23,7 @@ class SlowReader implements FdWriter {
 
   pauseSync(): void {
     this.pauses += 1
-    if (this.pauses === this.roomAfterPauses) this.refusal = undefined
+    if (this.pauses === this.acceptsAfterPauses) this.refusal = undefined
   }
 
   get isWaiting(): boolean {
@@ -143,7 +143,7 @@ test('at exit waits for a full pipe', () => {
   sink.write('in flight\n')
   sink.write('waiting\n')
   reader.refusal = 'EAGAIN'
-  reader.roomAfterPauses = 3
+  reader.acceptsAfterPauses = 3
   sink.flushSync()
   expect(reader).toMatchObject({ read: 'waiting\n', pauses: 3 })
 })

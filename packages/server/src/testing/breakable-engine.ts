@@ -127,8 +127,8 @@ export class BreakableEngine implements Engine {
     return this.#reached(() => this.#engine.snapshot())
   }
 
-  checkRoom(size: ContentSize): Promise<void> {
-    return this.#reached(() => this.#engine.checkRoom(size))
+  checkSpace(size: ContentSize): Promise<void> {
+    return this.#reached(() => this.#engine.checkSpace(size))
   }
 
   restore(source: Restorable, signal: AbortSignal): Promise<Replaced> {

@@ -14,7 +14,7 @@ export { openEvents, openWatch, type WatchEvent, type WatchReader } from './watc
 export { countHeld, type Held } from './count-held.ts'
 export { ackOnDemand, toldOthers } from './told-others.ts'
 export { recount, setUpPlane, type PlaneHarness, type PlaneSetUp } from './plane-harness.ts'
-export { EtcdDoor } from './etcd-door.ts'
+export { EtcdProxy } from './etcd-proxy.ts'
 export {
   askEtcd,
   EtcdMembers,

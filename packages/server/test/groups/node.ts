@@ -62,7 +62,7 @@ function remote({ engine, process: to }: Store, network: Network, from: SimProce
     range: (query) => call(() => engine.range(query)),
     revision: () => call(() => engine.revision()),
     snapshot: () => call(() => engine.snapshot()),
-    checkRoom: (size) => call(() => engine.checkRoom(size)),
+    checkSpace: (size) => call(() => engine.checkSpace(size)),
     restore: (source, signal) => call(() => engine.restore(source, signal)),
     leases: {
       grant: (request) => call(() => engine.leases.grant(request)),

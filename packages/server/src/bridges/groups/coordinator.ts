@@ -45,8 +45,8 @@ export interface ShardCounts {
 interface Shown {
   /** The state of the group and of its shards. */
   readonly state: string
-  /** The part of its room that the plan has used. */
-  readonly usedRoom: number
+  /** The part of its quota that the plan has used. */
+  readonly usedQuota: number
   readonly counts: ShardCounts
 }
 
@@ -96,8 +96,8 @@ export class GroupCoordinator implements Actor {
     if (this.#last && this.#last.shown === known) return this.#last.plan
     const planned = planGroup(group, list, () => 0)
     const plan = { ...planned, unassigned: unassignedUntil(planned, group) }
-    const usedRoom = Math.min(list.room, plan.total)
-    const shown = { state: stateOf(group, list), usedRoom, counts: count(plan) }
+    const usedQuota = Math.min(list.quota, plan.total)
+    const shown = { state: stateOf(group, list), usedQuota, counts: count(plan) }
     this.#shown.set(group, shown)
     this.#last = { shown, plan }
     return plan
@@ -111,12 +111,12 @@ export class GroupCoordinator implements Actor {
   #shownOf(group: GroupEntry, list: LimitedList): Shown | undefined {
     const shown = this.#shown.get(group)
     if (shown?.state !== stateOf(group, list)) return undefined
-    return shown.usedRoom === Math.min(list.room, shown.counts.total) ? shown : undefined
+    return shown.usedQuota === Math.min(list.quota, shown.counts.total) ? shown : undefined
   }
 
   #listOf(group: GroupEntry): LimitedList {
-    const room = this.#options.catalog.groups.budget.roomOf(group)
-    return { ...this.#lists.of(specOf(group)), room }
+    const quota = this.#options.catalog.groups.budget.quotaOf(group)
+    return { ...this.#lists.of(specOf(group)), quota }
   }
 
   async #coordinate(signal: AbortSignal): Promise<void> {

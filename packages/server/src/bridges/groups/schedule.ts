@@ -19,7 +19,7 @@ const RECONCILE_MS = 60_000
 const RETRY_MS = 1_000
 
 /** The shards of a group, and how many of them may get an owner. */
-export type LimitedList = ShardList & { readonly room: number }
+export type LimitedList = ShardList & { readonly quota: number }
 
 /** What a node remembers of a group while it coordinates. */
 export class GroupSchedule {
@@ -31,8 +31,8 @@ export class GroupSchedule {
   #planAtMs: number | undefined
   /** When the group is planned again without a change. */
   #againAtMs = 0
-  /** The room of the last plan, if it was too small. */
-  #tightRoom = Infinity
+  /** The quota of the last plan, if it was too small. */
+  #tightQuota = Infinity
   /** When this node first saw that a membership had ended. */
   readonly #endedAtMs = new Map<number, number>()
   readonly #groups: Pick<Groups, 'isRenewable'>
@@ -52,14 +52,14 @@ export class GroupSchedule {
       this.#inputs = seen
       this.#planAtMs ??= nowMs + specOf(group).debounceMs
     }
-    if (list.room > this.#tightRoom) this.#planAtMs ??= nowMs
+    if (list.quota > this.#tightQuota) this.#planAtMs ??= nowMs
     const hasNews = group.changes !== this.#planned || nowMs >= this.#againAtMs
     if (this.#planAtMs === undefined ? !hasNews : nowMs < this.#planAtMs) return undefined
     this.#planAtMs = undefined
     this.#planned = group.changes
     const next = planGroup(group, list, (inc) => nowMs - (this.#endedAtMs.get(inc) ?? nowMs))
     this.#againAtMs = nowMs + Math.min(next.againInMs ?? RECONCILE_MS, RECONCILE_MS)
-    this.#tightRoom = next.admitted < next.total ? list.room : Infinity
+    this.#tightQuota = next.admitted < next.total ? list.quota : Infinity
     return next
   }
 
@@ -80,13 +80,13 @@ export class GroupSchedule {
 /** Plans the shards of a group in the view. */
 export function planGroup(
   group: GroupEntry,
-  { shards, isComplete, room }: LimitedList,
+  { shards, isComplete, quota }: LimitedList,
   endedForMs: PlanRequest['endedForMs'],
 ): Plan {
   const { members, assignments, acks, checkpoints } = group
   const generation = group.generation?.generation ?? 0
   const state = { spec: specOf(group), generation, members, assignments, acks, checkpoints }
-  return plan({ state, shards, isComplete, room, endedForMs })
+  return plan({ state, shards, isComplete, quota, endedForMs })
 }
 
 export function specOf({ spec }: GroupEntry): GroupSpec {

@@ -53,10 +53,10 @@ test('reports the steps in order, with growing progress', async () => {
 
 test('rejects an endless upload when its content would not fit, and deletes the file', async () => {
   const { run, engine, folder } = await setUp()
-  const roomBytes = 5_000_000
-  engine.checkRoom = async ({ bytes }) => {
+  const freeBytes = 5_000_000
+  engine.checkSpace = async ({ bytes }) => {
     await Promise.resolve()
-    if (bytes > roomBytes) throw new RegistryError('engine_full', 'There is no room.')
+    if (bytes > freeBytes) throw new RegistryError('engine_full', 'There is no room.')
   }
   let sentBytes = 0
   async function* endless() {
@@ -69,7 +69,7 @@ test('rejects an endless upload when its content would not fit, and deletes the 
     }
   }
   await expect(run(() => {}, endless())).rejects.toMatchObject({ code: 'engine_full' })
-  expect(sentBytes).toBeLessThan(2 * roomBytes)
+  expect(sentBytes).toBeLessThan(2 * freeBytes)
   expect(existsSync(folder)).toBe(false)
 })
 
@@ -80,7 +80,7 @@ test.each<[string, string, (file: Buffer) => Buffer]>([
   const { run, engine, folder } = await setUp()
   const before = await backupOf(engine)
   // Damage the file between the check and the write.
-  engine.checkRoom = async () => {
+  engine.checkSpace = async () => {
     const path = join(folder, 'upload.ndjson')
     await writeFile(path, spoilt(await readFile(path)))
   }

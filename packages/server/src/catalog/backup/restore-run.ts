@@ -32,7 +32,7 @@ export interface Step {
 }
 
 export interface RestoreRunOptions {
-  readonly engine: Pick<Engine, 'checkRoom' | 'restore'>
+  readonly engine: Pick<Engine, 'checkSpace' | 'restore'>
   readonly clock: Clock
   readonly folder: string
   readonly isDryRun: boolean
@@ -57,7 +57,7 @@ export async function runRestore(
   await using spool = await Spool.open(folder)
   const summary = await receive(upload, spool, options)
   const count = summary.size.entries
-  await engine.checkRoom(summary.size)
+  await engine.checkSpace(summary.size)
   if (isDryRun) return { count, replaced: undefined }
   onStep({ state: 'writing', progress: 0 })
   const replaced = await engine.restore(sourceOf(spool, summary, options), signal)
@@ -80,8 +80,8 @@ async function receive(
     for (const _ of reader.take(chunk)) if (slices.isOver()) await slices.pause()
     if (spool.bytes >= lookAt) {
       lookAt = spool.bytes + LOOK_EVERY_BYTES
-      spool.checkRoom(Math.max(0, (bytes ?? 0) - spool.bytes))
-      await engine.checkRoom(reader.size)
+      spool.checkSpace(Math.max(0, (bytes ?? 0) - spool.bytes))
+      await engine.checkSpace(reader.size)
     }
     await spool.append(chunk)
     const progress = bytes === undefined ? undefined : share(spool.bytes, bytes)

@@ -10,7 +10,7 @@ import { mkdir, open, rm, type FileHandle } from 'node:fs/promises'
 import { join } from 'node:path'
 import { RegistryError } from '@rollcall/protocol/errors'
 import { isSystemError } from '@rollcall/runtime'
-import { diskRoom } from '../engine/disk-room.ts'
+import { diskSpace } from '../engine/disk-space.ts'
 
 const READ_BYTES = 256 * 1_024
 
@@ -49,8 +49,8 @@ export class Spool implements AsyncDisposable {
    * Throws `engine_full` if so many more bytes would use the space that is reserved for other
    * writers.
    */
-  checkRoom(moreBytes: number): void {
-    const { freeBytes, reservedBytes } = diskRoom(this.#folder)
+  checkSpace(moreBytes: number): void {
+    const { freeBytes, reservedBytes } = diskSpace(this.#folder)
     const neededBytes = moreBytes + reservedBytes
     if (freeBytes < neededBytes) throw full(this.#folder, { neededBytes, freeBytes })
   }
@@ -89,12 +89,12 @@ async function onDisk<T>(folder: string, act: () => Promise<T>): Promise<T> {
   }
 }
 
-interface Room {
+interface Space {
   readonly neededBytes?: number
   readonly freeBytes?: number
 }
 
-function full(folder: string, details: Room): RegistryError {
+function full(folder: string, details: Space): RegistryError {
   const message = `There is not enough space for the backup on the disk of "${folder}"; free some space.`
   return new RegistryError('engine_full', message, { details: { ...details } })
 }

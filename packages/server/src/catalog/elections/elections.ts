@@ -75,7 +75,7 @@ export class Elections {
     try {
       const marks = await useLeases(this.#core, [lease])
       checkHolderTtl(this.#core, lease)
-      this.#checkRoom(name, candidate)
+      this.#checkLimits(name, candidate)
       const commit = {
         compares: [
           unlessLed
@@ -188,7 +188,7 @@ export class Elections {
   }
 
   /** The limit is not exact, since other nodes may add candidates at the same time. */
-  #checkRoom(name: string, candidate: string): void {
+  #checkLimits(name: string, candidate: string): void {
     const { candidates } = ELECTION_LIMITS
     const queue = this.queue(name)
     if (queue.length < candidates || queue.some((one) => one.candidate === candidate)) return

@@ -49,21 +49,21 @@ export function assign({ shards, workers, ownerOf }: AssignRequest): Assigned {
     if (group.push(shard) === 1 && label !== undefined) byLabel.set(label, group)
   }
   const place = (group: readonly Shard[], able: readonly Worker[], without: Idle) => {
-    const rooms = roomsFor(group, { workers: able, taken, ownerOf })
+    const vacancies = vacanciesFor(group, { workers: able, taken, ownerOf })
     const homeless = group.filter(({ id }) => {
       const owner = ownerOf(id)
       return owner === undefined || !occupy(id, owner)
     })
-    const free = rooms.keys()
+    const free = vacancies.keys()
     let next = free.next()
     for (const { id } of homeless) {
       while (!next.done && !occupy(id, next.value)) next = free.next()
       if (next.done) idle.set(id, able.length === 0 ? without : 'capacity')
     }
     function occupy(shard: string, worker: string): boolean {
-      const room = rooms.get(worker) ?? 0
-      if (room === 0) return false
-      rooms.set(worker, room - 1)
+      const vacant = vacancies.get(worker) ?? 0
+      if (vacant === 0) return false
+      vacancies.set(worker, vacant - 1)
       owners.set(shard, worker)
       taken.set(worker, (taken.get(worker) ?? 0) + 1)
       return true
@@ -84,7 +84,7 @@ interface Placing {
 }
 
 /** Returns how many of these shards each worker gets. */
-function roomsFor(
+function vacanciesFor(
   shards: readonly Shard[],
   { workers, taken, ownerOf }: Placing,
 ): Map<string, number> {

@@ -7,7 +7,7 @@
 import type { DesiredMembers, ElasticSpec } from './group-records.ts'
 
 /** The number falls only if the members that remain would have this much room. */
-const ROOM = 1.1
+const HEADROOM = 1.1
 
 /**
  * Rises at once. Falls only after the cooldown, and only if a few more shards would not raise it
@@ -22,5 +22,5 @@ export function desiredMembers(
     members === last?.members ? last : { members, sinceMs: nowMs }
   if (!last || needed(shards) > last.members || last.members > max) return change(needed(shards))
   if (nowMs - last.sinceMs < cooldownMs) return last
-  return change(Math.min(last.members, needed(shards * ROOM)))
+  return change(Math.min(last.members, needed(shards * HEADROOM)))
 }

@@ -49,7 +49,7 @@ export function checkMember({ weight, capacity, labels }: Omit<MemberRecord, 'st
 }
 
 /** Checks that one more member may join. The limit is not exact, since others may join meanwhile. */
-export function checkMemberRoom(members: number): void {
+export function checkMemberLimit(members: number): void {
   checkCount('members in a group', members + 1, GROUP_LIMITS.members)
 }
 

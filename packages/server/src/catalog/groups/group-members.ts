@@ -14,7 +14,7 @@ import { checkHolderTtl, useLeases } from '../leases/lease-use.ts'
 import { commitOrLose, Lost, untilWon } from '../lost-races.ts'
 import { alreadyExists } from '../refusals.ts'
 import { remember } from './drains.ts'
-import { checkMember, checkMemberRoom, checkName } from './group-checks.ts'
+import { checkMember, checkMemberLimit, checkName } from './group-checks.ts'
 import {
   AWAY,
   encodeRecord,
@@ -74,7 +74,7 @@ export class GroupMembers {
         const { members } = groupOf(this.#core, group)
         const known = members.get(member)
         if (known && known.lease !== lease) throw alreadyMember(request)
-        if (!known) checkMemberRoom(members.size)
+        if (!known) checkMemberLimit(members.size)
         const drain = this.#core.tables.drains.of(group).get(member)
         const { state = drain?.state ?? 'active' } = request
         const drains = drain && drain.state !== state ? this.#remember(request, state) : []

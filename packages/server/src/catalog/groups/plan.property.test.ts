@@ -164,12 +164,12 @@ test('everything that can be assigned is, balanced by weight, with as few moves 
       const shards = labels.map((site, at) => ({ id: `${at}`, label: site }))
       const check = () => {
         const { unassigned } = world.settle(shards)
-        const room = (site?: string) =>
+        const hasVacancy = (site?: string) =>
           [...world.state.members].some(([id, { capacity, labels: own }]) => {
             const load = world.state.assignments.get(id)?.shards.size ?? 0
             return load < capacity && (site === undefined || own['site'] === site)
           })
-        for (const id of unassigned.keys()) expect(room(shards[Number(id)]?.label)).toBe(false)
+        for (const id of unassigned.keys()) expect(hasVacancy(shards[Number(id)]?.label)).toBe(false)
         const owned = [...world.state.assignments.values()].flatMap(({ shards: own }) => [
           ...own.keys(),
         ])

@@ -50,7 +50,7 @@ export interface PlanRequest {
   /** False if the list may lack shards. None is removed then. */
   readonly isComplete: boolean
   /** How many of the shards may get an owner. Default: all. */
-  readonly room?: number
+  readonly quota?: number
   /** Returns for how long the coordinator has seen that a membership and its lease are over. */
   readonly endedForMs: (inc: number) => number
 }
@@ -89,7 +89,7 @@ export function plan(request: PlanRequest): Plan {
   const { state } = request
   const holders = findHolders(request)
   const shards = existing(request)
-  const admitted = withinRoom(shards, request)
+  const admitted = withinQuota(shards, request)
   const { owners, idle } = assignAll(state, admitted, holders)
   const unassigned = new Map<string, Unassigned>(idle)
   for (const shard of shards.keys()) if (!admitted.has(shard)) unassigned.set(shard, 'limit')
@@ -180,11 +180,11 @@ function existing({ state, shards, isComplete }: PlanRequest): ReadonlyMap<strin
 }
 
 /** Returns the shards that members have or hand over, and as many others as have room. */
-function withinRoom(
+function withinQuota(
   shards: ReadonlyMap<string, Shard>,
-  { state, room = Infinity }: PlanRequest,
+  { state, quota = Infinity }: PlanRequest,
 ): ReadonlyMap<string, Shard> {
-  if (shards.size <= room) return shards
+  if (shards.size <= quota) return shards
   const admitted = new Map<string, Shard>()
   for (const assignment of state.assignments.values()) {
     for (const id of [...assignment.shards.keys(), ...assignment.revoking.keys()]) {
@@ -193,7 +193,7 @@ function withinRoom(
     }
   }
   for (const [id, shard] of shards) {
-    if (admitted.size >= room) break
+    if (admitted.size >= quota) break
     admitted.set(id, shard)
   }
   return admitted
@@ -267,12 +267,12 @@ function nextOf(
   const ending = new Set(ack?.report?.isLeaving ? ack.report.stopping : [])
   const shards = new Map([...(own?.shards ?? [])].filter(([shard]) => ending.has(shard)))
   // Shards that are still stopping count against the capacity, which limits the size of the record.
-  let room = member.capacity - revoking.size - (own?.shards.size ?? 0)
+  let vacant = member.capacity - revoking.size - (own?.shards.size ?? 0)
   let isChanged = false
   for (const { id: shard, payload } of wanted) {
     const grant = own?.shards.get(shard)
-    if (!grant && (held.has(shard) || room <= 0)) continue
-    if (!grant) room -= 1
+    if (!grant && (held.has(shard) || vacant <= 0)) continue
+    if (!grant) vacant -= 1
     shards.set(shard, { token: grant?.token ?? NEW, payload })
     isChanged ||= !grant || grant.payload !== payload
   }

@@ -40,7 +40,7 @@ export class ShardBudget {
   }
 
   /** Returns how many shards a plan of the group may contain. */
-  roomOf(group: GroupEntry): number {
+  quotaOf(group: GroupEntry): number {
     const isFixed = group.spec && fixedCount(group.spec.source) !== undefined
     if (isFixed || group.generation?.admitted === undefined) return Infinity
     return group.size + Math.max(0, GROUP_LIMITS.totalShards - this.#total())

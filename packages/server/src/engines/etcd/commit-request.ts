@@ -30,9 +30,9 @@ import { operationRequests } from './operation-request.ts'
 import { WIDTH_LIMIT, type BatchPart } from './cut-batch.ts'
 
 /** The greatest width of a commit that is alone in a batch with the lane. */
-const ROOM = WIDTH_LIMIT - 2
+const WIDTH_MAX = WIDTH_LIMIT - 2
 /** The least width for a branch: the maximum number of operations, in the narrowest tree. */
-const BRANCH_ROOM = 24
+const BRANCH_WIDTH_MIN = 24
 /** A commit without conditions needs no transaction of its own up to this number of operations. */
 const PLAIN = 4
 
@@ -46,12 +46,12 @@ export interface CommitRequest extends BatchPart {
 export function commitRequest(place: Place, commit: Commit): CommitRequest {
   if (isPlain(commit)) return plainRequest(place, commit.then)
   const compare = comparesOf(place, commit.compares)
-  if (compare.length > ROOM - BRANCH_ROOM) {
+  if (compare.length > WIDTH_MAX - BRANCH_WIDTH_MIN) {
     throw limitExceeded('compares in one commit', COMMIT_LIMITS.compares, compare.length)
   }
-  const room = ROOM - compare.length
-  const then = branchRequest(place, commit.then, room)
-  const otherwise = branchRequest(place, commit.otherwise ?? [], room)
+  const free = WIDTH_MAX - compare.length
+  const then = branchRequest(place, commit.then, free)
+  const otherwise = branchRequest(place, commit.otherwise ?? [], free)
   const txn: TxnRequest = {
     compare,
     success: then.operations,
@@ -95,13 +95,13 @@ interface BranchRequest {
 function branchRequest(
   place: Place,
   operations: readonly Operation[],
-  room: number,
+  free: number,
 ): BranchRequest {
   const { requests, decode: decodeAll } = operationRequests(place, operations)
   const leases = leasesOf(operations)
   // With too many leases there is no space for the compares; etcd's own check must do.
-  const isGuarded = leases.length > 0 && leases.length + 1 + BRANCH_ROOM <= room
-  const nested = nest(requests, isGuarded ? room - 1 - leases.length : room)
+  const isGuarded = leases.length > 0 && leases.length + 1 + BRANCH_WIDTH_MIN <= free
+  const nested = nest(requests, isGuarded ? free - 1 - leases.length : free)
   invariant(nested !== undefined, 'the operations of a commit fit into a transaction')
   const decode = (responses: readonly ResponseOp[]) => decodeAll(unnest(responses, nested.depth))
   const top = nested.operations.length

@@ -202,7 +202,7 @@ export class Committer {
     const { generation, lane } = decodeState(response)
     if (lane && lane.value.toString() === batch.id) {
       session.laneIsAt(Number(lane.mod_revision))
-      await this.#rejudge(jobs, batch)
+      await this.#replay(jobs, batch)
       return
     }
     if (Number(lane?.mod_revision ?? 0) !== session.laneRevision) {
@@ -212,7 +212,7 @@ export class Committer {
     throw generationChanged()
   }
 
-  async #rejudge(jobs: readonly Job[], { place }: BatchRequest): Promise<void> {
+  async #replay(jobs: readonly Job[], { place }: BatchRequest): Promise<void> {
     const { client, session, log } = this.#options
     log.info({ commits: jobs.length }, 'etcd executed a batch whose answer was lost')
     await settleUnanswered(client, jobs, { place, etcdRevision: session.laneRevision })
@@ -234,7 +234,7 @@ export class Committer {
 
   async #refused(jobs: readonly Job[], sent: Sent, failure: EtcdFailure): Promise<void> {
     const { batch } = sent
-    if (await this.#wasDone(sent, failure)) return await this.#rejudge(jobs, batch)
+    if (await this.#wasDone(sent, failure)) return await this.#replay(jobs, batch)
     if (failure.kind === 'full') return await this.#sendDeletes(jobs)
     const isAboutOneCommit = failure.kind === 'too_large' || failure.kind === 'lease_missing'
     if (!isAboutOneCommit) throw failure

@@ -34,12 +34,12 @@ import type {
 import { Committer } from './committer.ts'
 import { Delivered } from './delivered.ts'
 import { EtcdClient, type EtcdAccess } from './etcd-client.ts'
-import { engineFull, noRoom, unavailable } from './etcd-failure.ts'
+import { engineFull, noSpace, unavailable } from './etcd-failure.ts'
 import { toLogical } from './generation.ts'
 import { Health } from './health.ts'
 import { Keyspace } from './keyspace.ts'
 import { EtcdLeases } from './leases.ts'
-import { LeaseRoom } from './lease-room.ts'
+import { LeaseKeyLimit } from './lease-key-limit.ts'
 import type { RaftTls } from './member/raft-api.ts'
 import { RaftProbes } from './member/raft-probes.ts'
 import { MemberProbes } from './member-probes.ts'
@@ -114,7 +114,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   readonly #client: EtcdClient
   readonly #session: Session
   readonly #committer: Committer
-  readonly #room: LeaseRoom
+  readonly #keyLimit: LeaseKeyLimit
   readonly #reader: Reader
   readonly #delivered: Delivered
   readonly #watcher: Watcher
@@ -138,7 +138,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     const closing = this.#closing.signal
     this.#client = client
     this.#session = session
-    this.#room = new LeaseRoom(client)
+    this.#keyLimit = new LeaseKeyLimit(client)
     this.#committer = new Committer({
       client,
       session,
@@ -161,7 +161,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
       client,
       session,
       committer: this.#committer,
-      room: this.#room,
+      keyLimit: this.#keyLimit,
       clock,
       random,
       checkReached: () => {
@@ -201,9 +201,9 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     const bytes = checkCommit(commit)
     this.#checkReached()
     await this.#checkPrefixes(commit)
-    if (!this.#room.isFree(commit)) {
+    if (!this.#keyLimit.isFree(commit)) {
       await this.#session.ensure()
-      await this.#room.take(this.#session.place, commit)
+      await this.#keyLimit.take(this.#session.place, commit)
     }
     return await this.#committer.commit(commit, bytes)
   }
@@ -233,11 +233,11 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   }
 
   /** Before 3.6, etcd reports only that its quota is exceeded. */
-  async checkRoom({ bytes: neededBytes }: ContentSize): Promise<void> {
+  async checkSpace({ bytes: neededBytes }: ContentSize): Promise<void> {
     this.#committer.checkOpen()
     if (this.#health.isFull) throw engineFull()
     const { freeBytes } = this.#health.seen ?? {}
-    if (freeBytes !== undefined && neededBytes > freeBytes) throw noRoom({ neededBytes, freeBytes })
+    if (freeBytes !== undefined && neededBytes > freeBytes) throw noSpace({ neededBytes, freeBytes })
     await Promise.resolve()
   }
 

@@ -140,12 +140,12 @@ export function engineFull(): RegistryError {
 }
 
 /** For a restore whose content does not fit beside the current one. */
-export function noRoom(room: {
+export function noSpace(space: {
   readonly neededBytes: number
   readonly freeBytes: number
 }): RegistryError {
-  const message = `The new content needs more than ${room.neededBytes} bytes beside the current content, but the quota of etcd leaves ${room.freeBytes}; raise --quota-backend-bytes, or compact etcd.`
-  return new RegistryError('engine_full', message, { details: { ...room } })
+  const message = `The new content needs more than ${space.neededBytes} bytes beside the current content, but the quota of etcd leaves ${space.freeBytes}; raise --quota-backend-bytes, or compact etcd.`
+  return new RegistryError('engine_full', message, { details: { ...space } })
 }
 
 /** For unknown texts. These status codes mean that nothing was done. */

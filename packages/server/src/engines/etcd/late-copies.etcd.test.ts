@@ -11,7 +11,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import type { Commit, Restorable } from '../../catalog/engine.ts'
 import { bytes, contentOf, doAll, put, read, remove } from '../../testing/engine-contract/home.ts'
 import { etcdOfFile, runEtcdEngine } from '../../testing/etcd-engines.ts'
-import { EtcdDoor, type DoorCall, type Passage } from '../../testing/etcd-door.ts'
+import { EtcdProxy, type ProxiedCall, type Passage } from '../../testing/etcd-proxy.ts'
 import { askEtcd } from '../../testing/etcd-members.ts'
 import type { EtcdEngine } from './index.ts'
 import { METHODS } from './methods.ts'
@@ -37,29 +37,29 @@ const DENIED = { code: STATUS.PERMISSION_DENIED, details: 'etcdserver: permissio
 const NO_ANSWER = { code: STATUS.UNAVAILABLE, details: 'etcdserver: request timed out' }
 const etcd = etcdOfFile('copies')
 
-/** An engine behind a door, and another one that is connected directly. */
+/** An engine behind a proxy, and another one that is connected directly. */
 async function setUp() {
   const { url } = etcd
   const prefix = etcd.newPrefix()
-  const door = await EtcdDoor.before(url)
-  onTestFinished(() => door[Symbol.asyncDispose]())
+  const proxy = await EtcdProxy.before(url)
+  onTestFinished(() => proxy[Symbol.asyncDispose]())
   let skippedMs = 0
   const clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + skippedMs }
-  const engine = await runEtcdEngine({ url: door.url, prefix, clock })
+  const engine = await runEtcdEngine({ url: proxy.url, prefix, clock })
   const witness = await runEtcdEngine({ url, prefix, node: 'n2', clock })
   onTestFinished(() => {
-    door.decide = () => 'pass'
+    proxy.decide = () => 'pass'
   })
   const skip = () => {
     skippedMs += LONG_MS
   }
-  return { engine, witness, door, skip }
+  return { engine, witness, proxy, skip }
 }
 
 /** Decides on the transactions that put a key, in order. The last decision is repeated. */
 function onPut(key: string, ...passages: (Passage | (() => Promise<Passage>))[]) {
   let at = 0
-  return (call: DoorCall): Passage | Promise<Passage> => {
+  return (call: ProxiedCall): Passage | Promise<Passage> => {
     const isBatch = call.path === METHODS.txn.path && call.bytes.includes('!lane/')
     if (!isBatch || !call.bytes.includes(`/${key}`)) return 'pass'
     const passage = passages[Math.min(at, passages.length - 1)] ?? 'pass'
@@ -75,13 +75,13 @@ test.each([
 ] as const)(
   'a commit that was rejected with %s is never executed, even if a copy was in flight',
   async (code, refusal) => {
-    const { engine, witness, door } = await setUp()
-    door.decide = onPut('late', 'keep', refusal)
+    const { engine, witness, proxy } = await setUp()
+    proxy.decide = onPut('late', 'keep', refusal)
     await expect(doAll(engine, put('late'))).rejects.toMatchObject({ code })
-    expect(door.kept).toBe(1)
-    await door.letThrough()
+    expect(proxy.kept).toBe(1)
+    await proxy.letThrough()
     expect(await contentOf(witness)).toEqual({})
-    door.decide = () => 'pass'
+    proxy.decide = () => 'pass'
     await doAll(engine, put('next'))
     expect(await contentOf(witness)).toEqual({ next: '' })
   },
@@ -92,8 +92,8 @@ test.each<[string, readonly Passage[]]>([
   ['it exceeded the quota', [DONE_AND_FULL]],
   ['a copy of it exceeded the quota', ['lose', NO_ANSWER, DONE_AND_FULL]],
 ])('reports an executed commit as executed when %s', async (_, passages) => {
-  const { engine, witness, door } = await setUp()
-  door.decide = onPut('done', ...passages)
+  const { engine, witness, proxy } = await setUp()
+  proxy.decide = onPut('done', ...passages)
   const { revision, succeeded } = await doAll(engine, put('done', 'x'))
   expect(succeeded).toBe(true)
   const { entries } = await witness.range({ prefix: '', limit: 10 })
@@ -104,25 +104,25 @@ test('continues after a put of the lane that has exceeded the quota', async () =
   const { url } = etcd
   const prefix = etcd.newPrefix()
   const witness = await runEtcdEngine({ url, prefix, node: 'n2' })
-  const door = await EtcdDoor.before(url)
-  onTestFinished(() => door[Symbol.asyncDispose]())
+  const proxy = await EtcdProxy.before(url)
+  onTestFinished(() => proxy[Symbol.asyncDispose]())
   let puts = 0
   // A batch and a check also contain the key of the generation.
-  door.decide = ({ path, bytes: sent }) => {
+  proxy.decide = ({ path, bytes: sent }) => {
     const isOfLane = path === METHODS.txn.path && sent.includes('!lane/n1')
     if (!isOfLane || sent.includes('!gen')) return 'pass'
     puts += 1
     return puts === 1 ? DONE_AND_FULL : FULL
   }
-  const engine = await runEtcdEngine({ url: door.url, prefix })
+  const engine = await runEtcdEngine({ url: proxy.url, prefix })
   await doAll(engine, put('a'))
   expect([puts, await contentOf(witness)]).toEqual([1, { a: '' }])
 })
 
 test('deletes in a full etcd are executed once, even if a copy was in flight', async () => {
-  const { engine, witness, door } = await setUp()
+  const { engine, witness, proxy } = await setUp()
   await doAll(engine, put('old'), put('more'))
-  door.decide = onPut('new', 'keep', FULL)
+  proxy.decide = onPut('new', 'keep', FULL)
   const [deleted, refused] = await Promise.allSettled([
     doAll(engine, remove('old')),
     doAll(engine, put('new')),
@@ -130,29 +130,29 @@ test('deletes in a full etcd are executed once, even if a copy was in flight', a
   expect(deleted).toMatchObject({ value: { results: [{ count: 1 }] } })
   expect(refused).toMatchObject({ reason: { code: 'engine_full' } })
   await doAll(witness, put('old', 'again'))
-  await door.letThrough()
+  await proxy.letThrough()
   expect(await contentOf(witness)).toEqual({ more: '', old: 'again' })
 })
 
 test('reports an unknown outcome if a copy of a rejected commit may still be executed', async () => {
-  const { engine, witness, door } = await setUp()
-  const isTxn = ({ path }: DoorCall) => path === METHODS.txn.path
+  const { engine, witness, proxy } = await setUp()
+  const isTxn = ({ path }: ProxiedCall) => path === METHODS.txn.path
   const first = onPut('late', 'keep', FULL)
-  door.decide = (call) =>
+  proxy.decide = (call) =>
     isTxn(call) && call.bytes.includes('/late') ? first(call) : lanePuts(call)
-  const lanePuts = (call: DoorCall): Passage =>
-    door.kept > 0 && isTxn(call) && call.bytes.includes('!lane/n1') ? FULL : 'pass'
+  const lanePuts = (call: ProxiedCall): Passage =>
+    proxy.kept > 0 && isTxn(call) && call.bytes.includes('!lane/n1') ? FULL : 'pass'
   await expect(doAll(engine, put('late'))).rejects.toMatchObject({ code: 'outcome_unknown' })
-  await door.letThrough()
+  await proxy.letThrough()
   expect(await contentOf(witness)).toEqual({ late: '' })
-  door.decide = () => 'pass'
+  proxy.decide = () => 'pass'
   await doAll(engine, put('next'))
 })
 
 test('after a batch was split, one half can be unknown while the other one succeeds', async () => {
-  const { engine, witness, door, skip } = await setUp()
+  const { engine, witness, proxy, skip } = await setUp()
   let tries = 0
-  door.decide = ({ path, bytes }) => {
+  proxy.decide = ({ path, bytes }) => {
     const has = (key: string) => path === METHODS.txn.path && bytes.includes(`/${key}`)
     if (has('first') && has('second')) return TOO_LARGE
     if (!has('first')) return 'pass'
@@ -168,12 +168,12 @@ test('after a batch was split, one half can be unknown while the other one succe
     { reason: { code: 'outcome_unknown' } },
     { value: { succeeded: true } },
   ])
-  await door.letThrough()
+  await proxy.letThrough()
   expect(await contentOf(witness)).toEqual({ second: '' })
 })
 
 test('evaluates a batch from before a restore on the content from before it', async () => {
-  const { engine, witness, door } = await setUp()
+  const { engine, witness, proxy } = await setUp()
   await doAll(engine, put('old', '1'))
   const { revision: before } = await doAll(engine, put('x'))
   const restoring = async (): Promise<Passage> => {
@@ -182,7 +182,7 @@ test('evaluates a batch from before a restore on the content from before it', as
     return 'pass'
   }
   const following = follow(engine, before)
-  door.decide = onPut('late', 'lose', restoring)
+  proxy.decide = onPut('late', 'lose', restoring)
   const commit: Commit = {
     compares: [{ kind: 'exists', key: 'old', exists: true }],
     then: [put('late'), read('old')],
@@ -195,12 +195,12 @@ test('evaluates a batch from before a restore on the content from before it', as
 })
 
 test('reports an unknown outcome for a revocation without an answer', async () => {
-  const { engine, witness, door } = await setUp()
+  const { engine, witness, proxy } = await setUp()
   const { id } = await engine.leases.grant({ ttlMs: 60_000 })
   await doAll(engine, put('leased', '', id))
-  door.decide = ({ path }) => (path === METHODS.revoke.path ? 'keep' : 'pass')
+  proxy.decide = ({ path }) => (path === METHODS.revoke.path ? 'keep' : 'pass')
   await expect(engine.leases.revoke(id)).rejects.toMatchObject({ code: 'outcome_unknown' })
-  await door.letThrough()
+  await proxy.letThrough()
   expect(await contentOf(witness)).toEqual({})
 })
 
@@ -210,41 +210,41 @@ test.each([
 ] as const)(
   'a restore whose last step got no answer and is %s leaves one complete content',
   async (_, passage, left) => {
-    const { engine, witness, door, skip } = await setUp()
+    const { engine, witness, proxy, skip } = await setUp()
     await doAll(engine, put('old'))
-    door.decide = ({ path, bytes }) => {
+    proxy.decide = ({ path, bytes }) => {
       if (path !== METHODS.txn.path || !bytes.includes('"gen":2')) return 'pass'
-      if (door.kept > 0) skip()
+      if (proxy.kept > 0) skip()
       return passage
     }
     const restoring = engine.restore(sourceOf('new'), never)
     const skipping = systemClock.after(1_000, skip)
     await expect(restoring).rejects.toMatchObject({ code: 'outcome_unknown' })
     skipping()
-    await door.letThrough()
+    await proxy.letThrough()
     expect(await contentOf(witness)).toEqual({ [left]: '' })
-    door.decide = () => 'pass'
+    proxy.decide = () => 'pass'
     await engine.restore(sourceOf('newer'), never)
     expect(await contentOf(witness)).toEqual({ newer: '' })
   },
 )
 
 test('a restore whose last step exceeded the quota succeeds', async () => {
-  const { engine, witness, door } = await setUp()
+  const { engine, witness, proxy } = await setUp()
   await doAll(engine, put('old'))
-  door.decide = ({ path, bytes: sent }) =>
+  proxy.decide = ({ path, bytes: sent }) =>
     path === METHODS.txn.path && sent.includes('"gen":2') ? DONE_AND_FULL : 'pass'
   await engine.restore(sourceOf('new'), never)
   expect(await contentOf(witness)).toEqual({ new: '' })
 })
 
 test('a read is unavailable, not unknown, if its empty batch gets no answer', async () => {
-  const { engine, door } = await setUp()
+  const { engine, proxy } = await setUp()
   const { url } = etcd
   // The newest revision now belongs to another user of the etcd.
   await askEtcd(url, 'kv/put', { key: Buffer.from('/elsewhere').toString('base64'), value: '' })
   let fences = 0
-  door.decide = ({ path, bytes }) => {
+  proxy.decide = ({ path, bytes }) => {
     if (path !== METHODS.txn.path || !bytes.includes('!lane/n1')) return 'pass'
     fences += 1
     return NO_ANSWER
@@ -254,9 +254,9 @@ test('a read is unavailable, not unknown, if its empty batch gets no answer', as
 })
 
 test('fails fast while etcd is known to be unreachable', async () => {
-  const { engine, door } = await setUp()
+  const { engine, proxy } = await setUp()
   let asked = 0
-  door.decide = ({ path }) => {
+  proxy.decide = ({ path }) => {
     if (path === METHODS.txn.path) asked += 1
     return NO_ANSWER
   }
@@ -270,7 +270,7 @@ test('fails fast while etcd is known to be unreachable', async () => {
     await expect(ask()).rejects.toMatchObject({ code: 'unavailable' })
   }
   expect(asked).toBe(before)
-  door.decide = () => 'pass'
+  proxy.decide = () => 'pass'
   while (engine.status().broken !== undefined) await systemClock.sleep(10, never)
   await doAll(engine, put('a'))
   expect(await engine.revision()).toBeGreaterThan(0)

@@ -20,8 +20,8 @@ import { EtcdFailure, outcomeUnknown, unavailable } from './etcd-failure.ts'
 import { toLogical, type Place } from './generation.ts'
 import { KeepAliveStream, type Renewed } from './keep-alive-stream.ts'
 import { etcdLease } from './keyspace.ts'
-import { LeaseLook } from './lease-look.ts'
-import type { LeaseRoom } from './lease-room.ts'
+import { LeaseReader } from './lease-reader.ts'
+import type { LeaseKeyLimit } from './lease-key-limit.ts'
 import { RESULT, TARGET } from './messages.ts'
 import { METHODS } from './methods.ts'
 import { pause } from './pause.ts'
@@ -38,7 +38,7 @@ export interface EtcdLeasesOptions {
   readonly client: EtcdClient
   readonly session: Session
   readonly committer: Committer
-  readonly room: LeaseRoom
+  readonly keyLimit: LeaseKeyLimit
   readonly clock: Clock
   readonly random: Random
   /** Throws `unavailable` while etcd is known to be unreachable. */
@@ -48,11 +48,11 @@ export interface EtcdLeasesOptions {
 export class EtcdLeases implements Leases {
   readonly #options: EtcdLeasesOptions
   readonly #streams: readonly KeepAliveStream[]
-  readonly #look: LeaseLook
+  readonly #reader: LeaseReader
 
   constructor(options: EtcdLeasesOptions) {
     this.#options = options
-    this.#look = new LeaseLook(options)
+    this.#reader = new LeaseReader(options)
     this.#streams = Array.from({ length: STREAMS }, () => new KeepAliveStream(options))
   }
 
@@ -80,11 +80,11 @@ export class EtcdLeases implements Leases {
   }
 
   async revoke(id: number): Promise<{ readonly revision: number }> {
-    const { client, committer, room, checkReached } = this.#options
+    const { client, committer, keyLimit, checkReached } = this.#options
     checkReached()
     const { generation } = await this.#place()
     const ID = etcdLease(generation.number, id)
-    room.forget(ID)
+    keyLimit.forget(ID)
     let mayBeDone = false
     for (let tries = 1; ; tries += 1) {
       try {
@@ -128,13 +128,13 @@ export class EtcdLeases implements Leases {
   }
 
   /**
-   * Returns the ttl in seconds, or 0 if the lease has ended. `LeaseLook` explains the additional
+   * Returns the ttl in seconds, or 0 if the lease has ended. `LeaseReader` explains the additional
    * read.
    */
   async #renewConfirmed({ keyspace, generation }: Place, id: number): Promise<number> {
     for (let tries = 0; tries < TRIES; tries += 1) {
       const { seconds, term } = await this.renew(etcdLease(generation.number, id))
-      const seen = await this.#look.see(keyspace.lease(generation.number, id))
+      const seen = await this.#reader.see(keyspace.lease(generation.number, id))
       if (!seen.isThere) return 0
       if (seconds > 0 && term === seen.term) return seconds
       await this.#pause()
@@ -151,11 +151,11 @@ export class EtcdLeases implements Leases {
 
   /** Returns undefined if the id is in use. */
   async #grant(place: Place, id: number, seconds: number): Promise<Lease | undefined> {
-    const { room } = this.#options
+    const { keyLimit } = this.#options
     const ID = etcdLease(place.generation.number, id)
     const granted = await this.#grantOnce(place, id, seconds)
     if (granted === undefined) return undefined
-    room.granted(ID)
+    keyLimit.granted(ID)
     await this.#record(place, { id, seconds: granted, ID })
     return { id, ttlMs: granted * SECOND_MS }
   }

@@ -191,8 +191,8 @@ test('shows the quota that 3.6 reports, and rejects content that does not fit', 
   await untilSeen(engine)
   expect(engine.status().quotaBytes).toBe(10_000)
   const size = { entries: 1, large: 0 }
-  await engine.checkRoom({ ...size, bytes: 6_000 })
-  await expect(engine.checkRoom({ ...size, bytes: 6_001 })).rejects.toMatchObject({
+  await engine.checkSpace({ ...size, bytes: 6_000 })
+  await expect(engine.checkSpace({ ...size, bytes: 6_001 })).rejects.toMatchObject({
     code: 'engine_full',
     details: { neededBytes: 6_001, freeBytes: 6_000 },
   })

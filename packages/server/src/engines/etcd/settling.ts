@@ -12,7 +12,7 @@ import type { EtcdClient } from './etcd-client.ts'
 import { outcomeUnknown } from './etcd-failure.ts'
 import { toLogical, type Generation, type Place } from './generation.ts'
 import type { ResponseOp } from './messages.ts'
-import { PastContent } from './rejudge.ts'
+import { PastContent } from './replay.ts'
 
 /** A commit in the queue, and the promise of its caller. */
 export interface Job extends Waiting, Omit<CommitRequest, keyof BatchPart> {

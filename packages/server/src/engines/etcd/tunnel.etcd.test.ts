@@ -6,7 +6,7 @@ import { silentLog, start, systemClock, systemRandom } from '@rollcall/runtime'
 import { freePort } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Batch } from '../../catalog/engine.ts'
-import { TunnelDoor } from '../../http/members/tunnel-door.ts'
+import { TunnelAcceptor } from '../../http/members/tunnel-acceptor.ts'
 import { Tunnel } from '../../http/members/tunnel.ts'
 import { issueCertificate } from '../../security/index.ts'
 import { doAll, inShort, put } from '../../testing/engine-contract/home.ts'
@@ -53,8 +53,8 @@ async function setUp() {
         member: () => member.url,
         isCertificateRequired: true,
       }
-      const door = new TunnelDoor({ ...options, clock: systemClock, log: silentLog })
-      const app = await setUpApp({ certificate: () => Promise.resolve(certificate), peers: [door] })
+      const acceptor = new TunnelAcceptor({ ...options, clock: systemClock, log: silentLog })
+      const app = await setUpApp({ certificate: () => Promise.resolve(certificate), peers: [acceptor] })
       let connections = 0
       app.app.server.on('connection', () => (connections += 1))
       const { port } = await app.listen()

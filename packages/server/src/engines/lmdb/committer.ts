@@ -18,7 +18,7 @@ import { Group } from './group.ts'
 import type { Health } from './health.ts'
 import { JobQueue, tooBusy, type Decided } from './job-queue.ts'
 import { readAhead } from './read-ahead.ts'
-import { growthOf, type Room } from './room.ts'
+import { growthOf, type SpaceReserve } from './space-reserve.ts'
 import type { StoredState } from './state.ts'
 import type { Store, StoreWrite } from './store.ts'
 
@@ -39,7 +39,7 @@ export interface CommitterOptions {
   readonly book: LeaseBook
   readonly feed: ChangeFeed
   readonly health: Health
-  readonly room: Room
+  readonly reserve: SpaceReserve
   readonly reports: Pick<EngineReports, 'grouped'>
   /** Measures how long the disk takes. */
   readonly io: Clock
@@ -127,7 +127,7 @@ export class Committer {
 
   /** Writes the deletes of a task, also on a full disk. */
   async writeFreeing(writes: readonly StoreWrite[]): Promise<void> {
-    await this.#checkRoom(writes, true)
+    await this.#checkSpace(writes, true)
     await this.write(writes)
   }
 
@@ -278,9 +278,9 @@ export class Committer {
     }
   }
 
-  async #checkRoom(writes: readonly StoreWrite[], isFreeing: boolean): Promise<void> {
-    const { room, health } = this.#options
-    if (!(await room.provide(growthOf(writes), isFreeing))) throw health.diskFull()
+  async #checkSpace(writes: readonly StoreWrite[], isFreeing: boolean): Promise<void> {
+    const { reserve, health } = this.#options
+    if (!(await reserve.provide(growthOf(writes), isFreeing))) throw health.diskFull()
   }
 
   async #readAhead(group: Group): Promise<void> {
@@ -310,7 +310,7 @@ export class Committer {
   async #keepGroup(group: Group, decided: Decided[]): Promise<void> {
     const { store, health } = this.#options
     const writes = await this.#encode(group)
-    await this.#checkRoom(writes, isFreeing(decided))
+    await this.#checkSpace(writes, isFreeing(decided))
     try {
       await this.#keep(writes, () => {
         // Removed from the group, so that none of them is tried again.

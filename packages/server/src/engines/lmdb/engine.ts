@@ -35,8 +35,8 @@ import { isFreeing } from './is-freeing.ts'
 import { LmdbLeases } from './leases.ts'
 import { networkDiskOf } from './network-disk.ts'
 import { forgetFolder, openFolder, OWNER_BYTES, type Opened } from './open.ts'
-import { checkRoomFor, restoreInto } from './restore.ts'
-import type { Room } from './room.ts'
+import { checkSpaceFor, restoreInto } from './restore.ts'
+import type { SpaceReserve } from './space-reserve.ts'
 import { LmdbSnapshot } from './snapshot.ts'
 import type { Store } from './store.ts'
 import { Sweeper } from './sweeper.ts'
@@ -92,7 +92,7 @@ export class LmdbEngine implements Engine, AsyncDisposable {
   readonly #folder: string
   readonly #store: Store
   readonly #book: LeaseBook
-  readonly #room: Room
+  readonly #reserve: SpaceReserve
   readonly #health: Health
   readonly #feed: ChangeFeed
   readonly #committer: Committer
@@ -104,14 +104,14 @@ export class LmdbEngine implements Engine, AsyncDisposable {
 
   constructor(
     options: LmdbEngineOptions & { readonly io: Clock },
-    { folder, store, room, state }: Opened,
+    { folder, store, reserve, state }: Opened,
   ) {
     const { clock, io, random, log, reports = noEngineReports } = options
     this.#options = options
     this.#folder = folder
     this.#store = store
     this.#book = new LeaseBook(clock)
-    this.#room = room
+    this.#reserve = reserve
     this.#health = new Health({ folder, io, log })
     const book = this.#book
     const health = this.#health
@@ -122,7 +122,7 @@ export class LmdbEngine implements Engine, AsyncDisposable {
       readLog: (from, before) => this.#changeLog.read(from, before),
     })
     const feed = this.#feed
-    this.#committer = new Committer({ store, book, feed, health, room, reports, io, state })
+    this.#committer = new Committer({ store, book, feed, health, reserve, reports, io, state })
     this.#changeLog = new ChangeLog({ store, committer: this.#committer, clock, io })
     this.#sweeper = new Sweeper(store, this.#committer)
     this.leases = new LmdbLeases({ book, committer: this.#committer, random, reports })
@@ -209,9 +209,9 @@ export class LmdbEngine implements Engine, AsyncDisposable {
     })
   }
 
-  async checkRoom(size: ContentSize): Promise<void> {
+  async checkSpace(size: ContentSize): Promise<void> {
     this.#committer.checkOpen()
-    checkRoomFor(size, this.#folder)
+    checkSpaceFor(size, this.#folder)
     await Promise.resolve()
   }
 
@@ -281,7 +281,7 @@ export class LmdbEngine implements Engine, AsyncDisposable {
     // Do not wait for a disk that does not respond. The end of the process closes the file, too.
     if (!isIdle) return
     for (const snapshot of this.#snapshots) await snapshot[Symbol.asyncDispose]()
-    if (this.#canFree && (await this.#room.provide(OWNER_BYTES, true))) {
+    if (this.#canFree && (await this.#reserve.provide(OWNER_BYTES, true))) {
       await this.#store.write([this.#store.giveUpOwnership()])
     }
     await this.#store.close()
@@ -300,14 +300,14 @@ export class LmdbEngine implements Engine, AsyncDisposable {
     this.#health.look()
     const reason = this.#health.broken?.reason
     if (reason === 'disk_full' || reason === 'write_failed') await this.#probe()
-    if (!this.#health.broken) await this.#room.refill()
+    if (!this.#health.broken) await this.#reserve.refill()
     if (this.#canFree) await allowRefusal(() => this.#sweeper.sweep(stop))
   }
 
   async #probe(): Promise<void> {
     try {
       await this.#committer.aloneAlways(async () => {
-        if (!(await this.#room.provide(PROBE_BYTES, false))) return
+        if (!(await this.#reserve.provide(PROBE_BYTES, false))) return
         await this.#store.write([this.#store.probe()])
         this.#health.set(undefined)
       })

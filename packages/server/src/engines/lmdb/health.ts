@@ -9,7 +9,7 @@ import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { Clock, Logger } from '@rollcall/runtime'
-import { diskRoom } from '../../catalog/engine/disk-room.ts'
+import { diskSpace } from '../../catalog/engine/disk-space.ts'
 
 /** A commit checks the file if the last check is older than this. */
 const LOOK_EVERY_MS = 1_000
@@ -59,7 +59,7 @@ export class Health {
   /** Records a failed write. The engine stays unavailable until a write succeeds. */
   writeFailed(error: unknown): void {
     const { folder } = this.#options
-    if (diskRoom(folder).freeBytes < FULL_BELOW_BYTES) {
+    if (diskSpace(folder).freeBytes < FULL_BELOW_BYTES) {
       this.diskFull()
       return
     }

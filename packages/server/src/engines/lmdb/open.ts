@@ -9,7 +9,7 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import type { Clock } from '@rollcall/runtime'
 import { checkFolder, foreign } from './file-check.ts'
 import { isAlive, thisProcess } from './owner.ts'
-import { Room } from './room.ts'
+import { SpaceReserve } from './space-reserve.ts'
 import { firstState, FORMAT, type StoredState } from './state.ts'
 import { Store } from './store.ts'
 
@@ -23,7 +23,7 @@ const openHere = new Set<string>()
 export interface Opened {
   readonly folder: string
   readonly store: Store
-  readonly room: Room
+  readonly reserve: SpaceReserve
   readonly state: StoredState
 }
 
@@ -61,14 +61,14 @@ async function openChecked(folder: string, { io, startRevision }: OpenOptions): 
   try {
     const state = store.state() ?? firstState(startRevision)
     if (state === 'unreadable' || state.format !== FORMAT) throw foreign(file)
-    const room = new Room(folder, store)
+    const reserve = new SpaceReserve(folder, store)
     // On a full disk, the lock of the data folder must suffice.
-    const canWrite = isNew || (await room.provide(OWNER_BYTES, true))
+    const canWrite = isNew || (await reserve.provide(OWNER_BYTES, true))
     const holder = canWrite
       ? store.takeOwnership(thisProcess(), isAlive)
       : store.livingOwner(isAlive)
     if (holder) throw inUse(folder, holder.pid)
-    return { folder, store, room, state }
+    return { folder, store, reserve, state }
   } catch (error) {
     await store.close()
     throw error

@@ -7,7 +7,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { diskRoom } from '../../catalog/engine/disk-room.ts'
+import { diskSpace } from '../../catalog/engine/disk-space.ts'
 import { RestoreCheck } from '../../catalog/engine/restore-check.ts'
 import type { ContentSize, Replaced, Restorable } from '../../catalog/engine.ts'
 import type { Committer } from './committer.ts'
@@ -130,21 +130,21 @@ function cancelled(): RegistryError {
  * Throws `engine_full` if the new content does not fit beside the reserve for other writers. Free
  * space inside the file does not count.
  */
-export function checkRoomFor({ entries, bytes, large }: ContentSize, folder: string): void {
-  const { freeBytes, reservedBytes } = diskRoom(folder)
+export function checkSpaceFor({ entries, bytes, large }: ContentSize, folder: string): void {
+  const { freeBytes, reservedBytes } = diskSpace(folder)
   const contentBytes = Math.ceil(SLACK * (bytes + entries * ENTRY_BYTES)) + large * PAGE_BYTES
   const neededBytes = contentBytes + reservedBytes
-  if (freeBytes < neededBytes) throw noRoom(folder, { neededBytes, freeBytes })
+  if (freeBytes < neededBytes) throw noSpace(folder, { neededBytes, freeBytes })
 }
 
 /** Throws `engine_full` if other writers have used half of the reserve meanwhile. */
 function checkStillFree(folder: string): void {
-  const { freeBytes, reservedBytes } = diskRoom(folder)
+  const { freeBytes, reservedBytes } = diskSpace(folder)
   const neededBytes = Math.floor(reservedBytes / 2)
-  if (freeBytes < neededBytes) throw noRoom(folder, { neededBytes, freeBytes })
+  if (freeBytes < neededBytes) throw noSpace(folder, { neededBytes, freeBytes })
 }
 
-function noRoom(
+function noSpace(
   folder: string,
   { neededBytes, freeBytes }: { readonly neededBytes: number; readonly freeBytes: number },
 ): RegistryError {

@@ -122,7 +122,7 @@ export class Store {
   }
 
   /** The space in a data file of this size that no table uses. */
-  room(fileBytes: number): FreeSpace {
+  freeSpace(fileBytes: number): FreeSpace {
     const { lastPageNumber, free } = this.#root.getStats() as EnvironmentStats
     const tables = [this.kv, this.leases, this.leased, this.log, this.#meta]
     const trees = [free, ...tables.map((table) => table.getStats() as TreeStats)]

@@ -136,7 +136,7 @@ class MemoryEngine implements Engine {
   }
 
   /** Accepts any size, because the available memory is unknown. */
-  async checkRoom(): Promise<void> {
+  async checkSpace(): Promise<void> {
     this.#checkOpen()
     await Promise.resolve()
   }

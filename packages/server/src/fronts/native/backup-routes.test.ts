@@ -227,8 +227,8 @@ test('a slow client gets the whole backup, and a disconnected one frees its slot
     return next.status === 200 || undefined
   }
   await until('a place is free', isServed, WAIT)
-  const [patient] = readers
-  const whole = patient ? await gathered(patient) : Buffer.alloc(0)
+  const [slow] = readers
+  const whole = slow ? await gathered(slow) : Buffer.alloc(0)
   expect(whole.toString().trimEnd().split('\n')).toHaveLength(32)
   expect(whole.toString()).toMatch(/\{"end":true,"count":30,.*\}\n$/)
 })

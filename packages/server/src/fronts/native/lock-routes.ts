@@ -119,8 +119,8 @@ export const lockRoutes: FastifyPluginAsync<LockRoutesOptions> = async (app, opt
     if (waitMs > 0) waitOnPurpose(reply.raw)
     const idempotency = idempotencyOf(request)
     const entry = { name, candidate: owner, lease, value: NO_VALUE, idempotency }
-    const isPatient = waitMs > 0 || keepsPlace
-    const { token } = await (isPatient ? locks.enter(entry) : locks.enterIfFree(entry))
+    const mayWait = waitMs > 0 || keepsPlace
+    const { token } = await (mayWait ? locks.enter(entry) : locks.enterIfFree(entry))
     const place = { name, candidate: owner, lease, token }
     const poll = { queues: locks, place, waitMs, keepsPlace }
     const position = await pollPosition(options.waits, reply, poll)

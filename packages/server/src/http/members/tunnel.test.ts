@@ -12,7 +12,7 @@ import { issueCertificate } from '../../security/index.ts'
 import { recordingLog, setUpApp, soon } from '../../testing/index.ts'
 import { TUNNEL_PATH, TUNNEL_PROTOCOL } from './constants.ts'
 import type { TunnelPlace } from './dial-tunnel.ts'
-import { TunnelDoor, type TunnelDoorOptions } from './tunnel-door.ts'
+import { TunnelAcceptor, type TunnelAcceptorOptions } from './tunnel-acceptor.ts'
 import { Tunnel } from './tunnel.ts'
 
 const certificate = await issueCertificate('the secret of this cluster', ['127.0.0.1'])
@@ -40,10 +40,10 @@ async function startMember(serve: (socket: Socket) => void) {
 const echo = () => startMember((socket) => socket.pipe(socket))
 const greet = (text: string) => startMember((socket) => socket.end(text))
 
-/** A node with a door to a member. */
-async function startNode(url: string | undefined, options: Partial<TunnelDoorOptions> = {}) {
+/** A node that accepts tunnels to its member. */
+async function startNode(url: string | undefined, options: Partial<TunnelAcceptorOptions> = {}) {
   const { log, lines } = recordingLog()
-  const door = new TunnelDoor({
+  const acceptor = new TunnelAcceptor({
     node: 'far',
     place: () => ({ zone: 'z1', cluster: 'one' }),
     member: () => url,
@@ -52,10 +52,10 @@ async function startNode(url: string | undefined, options: Partial<TunnelDoorOpt
     log,
     ...options,
   })
-  const node = await setUpApp({ ...secure, peers: [door] })
+  const node = await setUpApp({ ...secure, peers: [acceptor] })
   const { port } = await node.listen()
   const stop = () => node[Symbol.asyncDispose]()
-  return { address: `127.0.0.1:${port}`, port, door, lines, stop }
+  return { address: `127.0.0.1:${port}`, port, acceptor, lines, stop }
 }
 
 async function openTunnel(
@@ -196,9 +196,9 @@ test('uses another node when the member of one stops answering', async () => {
   client.destroy()
   await soon('the end has arrived', () => stuck.sockets[0]?.readableEnded === true)
   expect(await tunnel.read()).toBe('two')
-  expect(one.door.count).toBe(1)
+  expect(one.acceptor.count).toBe(1)
   await clock.advance(10_000)
-  await soon('the connection is closed', () => one.door.count === 0)
+  await soon('the connection is closed', () => one.acceptor.count === 0)
   await one.stop()
   await two.stop()
 })

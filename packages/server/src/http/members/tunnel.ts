@@ -1,7 +1,7 @@
 /**
  * Connects this node to the catalog through other nodes.
  *
- *     engine ──▶ unix socket ──▶ this file ══ HTTP upgrade ══▶ tunnel-door.ts ──▶ member of etcd
+ *     engine ──▶ unix socket ──▶ this file ══ HTTP upgrade ══▶ tunnel-acceptor.ts ──▶ member of etcd
  *
  * The engine sees one endpoint that does not change, while the nodes behind it do. The socket is only
  * accessible to the user of the node, so it needs no other protection.

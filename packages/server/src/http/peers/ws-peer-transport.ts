@@ -10,7 +10,7 @@ import type { PeerListener, PeerMessage, PeerTransport } from '../../instances/i
 import type { NodeCertificate } from '../../security/index.ts'
 import { Dial } from './dial.ts'
 import type { PeerAcceptor } from '../upgrades.ts'
-import { Door } from './door.ts'
+import { ChannelAcceptor } from './channel-acceptor.ts'
 import type { SecretRule } from './handshake.ts'
 import type { PeerRefusal } from './refusals.ts'
 
@@ -32,7 +32,7 @@ export interface PeerTransportOptions extends SecretRule {
 /** Runs until stopped. Then it closes every channel, and `connect` has no effect. */
 export class WsPeerTransport implements PeerTransport, Actor {
   readonly #options: PeerTransportOptions
-  readonly #door: Door
+  readonly #acceptor: ChannelAcceptor
   readonly #dials = new Map<string, { readonly dial: Dial; readonly stopping: AbortController }>()
   /** Includes dials that are stopping. */
   readonly #ends = new Set<Promise<void>>()
@@ -42,7 +42,7 @@ export class WsPeerTransport implements PeerTransport, Actor {
 
   constructor(options: PeerTransportOptions) {
     this.#options = options
-    this.#door = new Door(options)
+    this.#acceptor = new ChannelAcceptor(options)
     this.#failure = new Promise((_, reject) => {
       this.#fail = reject
     })
@@ -52,7 +52,7 @@ export class WsPeerTransport implements PeerTransport, Actor {
 
   /** Accepts other nodes; the HTTP server needs it. */
   get acceptor(): PeerAcceptor {
-    return this.#door
+    return this.#acceptor
   }
 
   connect(address: string): void {
@@ -89,9 +89,9 @@ export class WsPeerTransport implements PeerTransport, Actor {
       await Promise.race([untilAborted(signal), this.#failure])
     } finally {
       this.#isStopped = true
-      this.#door.close()
+      this.#acceptor.close()
       for (const address of this.#dials.keys()) this.disconnect(address)
-      await Promise.all([...this.#ends, this.#door.empty()])
+      await Promise.all([...this.#ends, this.#acceptor.empty()])
     }
   }
 }

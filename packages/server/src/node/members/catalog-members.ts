@@ -24,7 +24,7 @@ const RETRY_AFTER_MS = 500
 
 export function catalogMembersOf(catalog: MemberCatalog, clock: Clock): CatalogMembers {
   const { membership } = catalog
-  const patiently = async <T>(act: () => Promise<T>): Promise<T> => {
+  const withRetries = async <T>(act: () => Promise<T>): Promise<T> => {
     const untilMs = clock.monotonicMs() + ACCEPTS_WITHIN_MS
     for (;;) {
       try {
@@ -53,7 +53,7 @@ export function catalogMembersOf(catalog: MemberCatalog, clock: Clock): CatalogM
       return { memberId, clusterToken: catalog.mark?.token ?? '', initialCluster: addresses }
     },
     promote: (id) => membership.promote(id),
-    remove: (id) => patiently(() => membership.remove(id)),
+    remove: (id) => withRetries(() => membership.remove(id)),
     // Only the member that leads can transfer the leadership.
     transfer: async (to) => {
       const leader = await membership.leader()

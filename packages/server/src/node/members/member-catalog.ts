@@ -33,7 +33,7 @@ import {
   type OwnMemberStatus,
 } from '../../engines/etcd/index.ts'
 import type { TunnelPlace } from '../../http/members/dial-tunnel.ts'
-import { TunnelDoor } from '../../http/members/tunnel-door.ts'
+import { TunnelAcceptor } from '../../http/members/tunnel-acceptor.ts'
 import { Tunnel } from '../../http/members/tunnel.ts'
 import type { ClusterView } from '../../operations/cluster-view.ts'
 import type { NodeCertificate } from '../../security/index.ts'
@@ -77,7 +77,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   readonly membership: Membership
   readonly neighbours: Neighbours
   /** Connects other nodes to the member of this node. */
-  readonly door: TunnelDoor
+  readonly acceptor: TunnelAcceptor
   /** Undefined on a node without `--raft`. */
   readonly local: LocalMember | undefined
   /** Resolves when the engine can reach the catalog, or after a limit. */
@@ -137,7 +137,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       memory: this.#memory,
       local: this.local,
     })
-    this.door = new TunnelDoor({
+    this.acceptor = new TunnelAcceptor({
       ...options,
       place: () => placeOf(options),
       node: config.id,
@@ -157,7 +157,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     const tunnel = await Tunnel.open({
       ...options,
       folder: sockets.path,
-      addresses: () => neighbours.doors,
+      addresses: () => neighbours.tunnelAddresses,
       place: () => placeOf(options),
     })
     const settings = given && { ...given, sockets: sockets.path }

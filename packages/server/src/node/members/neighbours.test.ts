@@ -45,5 +45,5 @@ test('finds the nodes in a file of release 0.2.0, but opens no tunnel before a p
   const { neighbours, address, cluster } = await setUp()
   await cluster.read()
   expect(neighbours.seeds).toEqual([address, '127.0.0.1:25501'])
-  expect(neighbours.doors).toEqual([])
+  expect(neighbours.tunnelAddresses).toEqual([])
 })

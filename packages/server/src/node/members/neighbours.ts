@@ -30,7 +30,7 @@ export class Neighbours {
   readonly #reports = new Map<string, Report>()
   /** Addresses that have led to another node. That of a load balancer leads to this node at times. */
   readonly #foreign = new Set<string>()
-  #areDoorsClosed = false
+  #areTunnelsClosed = false
   /** Which processes were alive at the last round, if that has left no question open. */
   #settled: { readonly alive: string; readonly atMs: number } | undefined
 
@@ -57,14 +57,14 @@ export class Neighbours {
    * The addresses at which to reach the catalog, in the order in which to try them. Empty until a
    * node has accepted this one as a peer: if its id is taken, its writes would stop the other node.
    */
-  get doors(): readonly string[] {
+  get tunnelAddresses(): readonly string[] {
     const alive = this.alive.map(({ address }) => address)
-    return alive.length === 0 || this.#areDoorsClosed ? [] : [...new Set([...alive, ...this.seeds])]
+    return alive.length === 0 || this.#areTunnelsClosed ? [] : [...new Set([...alive, ...this.seeds])]
   }
 
   /** Ends new connections to any catalog. The running engine must not reach that of another cluster. */
-  closeDoors(): void {
-    this.#areDoorsClosed = true
+  closeTunnels(): void {
+    this.#areTunnelsClosed = true
   }
 
   get reports(): readonly Report[] {

@@ -40,10 +40,10 @@ test('a node that follows its member into another cluster opens no tunnel before
   neighbours.view = { members: () => [{ id: 'n1', address, state: 'alive' } as MemberStatus] }
   const unused = { any: new AnyMember([], parts.clock), hasOwnCatalog: () => false, onReached() {} }
   const memory = new ClusterMemory({ ...parts, ...unused, neighbours, prefix: '/rollcall' })
-  expect(neighbours.doors).toEqual([address])
+  expect(neighbours.tunnelAddresses).toEqual([address])
 
   await new RivalWatch({ ...parts, memory, neighbours, local: undefined }).look()
 
   expect(cluster.value).toMatchObject({ token: 'other', nodes: [address], hasStrayMember: false })
-  expect(neighbours.doors).toEqual([])
+  expect(neighbours.tunnelAddresses).toEqual([])
 })

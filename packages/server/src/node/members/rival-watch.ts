@@ -57,7 +57,7 @@ export class RivalWatch implements Actor {
     const ruling = this.#judge()
     if (ruling?.kind === 'superseded') await local?.keeper.supersede()
     if (ruling?.kind === 'follow') {
-      neighbours.closeDoors()
+      neighbours.closeTunnels()
       await memory.adopt(ruling.by, local?.keeper.hasData === true)
       log.warn({ node: ruling.by.node }, 'this node starts again to join the catalog of the others')
     }

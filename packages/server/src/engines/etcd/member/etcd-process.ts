@@ -9,7 +9,7 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
 import type { Clock, Logger } from '@rollcall/runtime'
-import { LastWords } from './last-words.ts'
+import { ExitReason } from './exit-reason.ts'
 
 /**
  * Runs when this process has ended without stopping etcd. The working folder is that of the sockets.
@@ -73,10 +73,10 @@ export class EtcdProcess {
 const ENVIRONMENT = process.arch === 'x64' ? {} : { ETCD_UNSUPPORTED_ARCH: process.arch }
 
 async function endOf(child: ChildProcess, log: Logger): Promise<EtcdExit> {
-  const words = new LastWords()
+  const exit = new ExitReason()
   if (child.stderr) {
     createInterface(child.stderr).on('line', (line) => {
-      words.add(line)
+      exit.add(line)
       log.debug({ line }, 'log of etcd')
     })
   }
@@ -86,8 +86,8 @@ async function endOf(child: ChildProcess, log: Logger): Promise<EtcdExit> {
   try {
     // By then, all output was read.
     const [code, signal] = (await once(child, 'close')) as [number | null, string | null]
-    const reason = signal ?? words.reason ?? `exit code ${code}`
-    return { reason, isRemoved: words.isRemoved }
+    const reason = signal ?? exit.reason ?? `exit code ${code}`
+    return { reason, isRemoved: exit.isRemoved }
   } catch (error) {
     return { reason: String(error), isRemoved: false }
   }

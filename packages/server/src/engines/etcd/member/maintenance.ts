@@ -21,7 +21,7 @@ const WORTH_BYTES = 100 * MIB
 /** The part of the file that must be unused. In a full database, a smaller part is enough. */
 const UNUSED = { normal: 0.5, full: 0.05 }
 /** The part of the quota that a database may use to accept writes again. */
-const ROOM = 0.9
+const WRITABLE_SHARE = 0.9
 
 export interface MaintenanceOptions {
   /** The endpoint of the own member. */
@@ -156,7 +156,7 @@ export class Maintenance implements Actor {
    */
   async #disarm({ member, members, alarms }: Seen): Promise<boolean> {
     const { quotaBytes, log } = this.#options
-    if (Number(member.dbSize) > ROOM * quotaBytes) return false
+    if (Number(member.dbSize) > WRITABLE_SHARE * quotaBytes) return false
     const others = members.map(({ ID }) => ID).filter((ID) => ID !== member.header?.member_id)
     const ended = alarms.filter(({ memberID, alarm }) => {
       return alarm === ALARM.noSpace && !others.includes(memberID)

@@ -40,7 +40,7 @@ export function isEventSource(headers: IncomingHttpHeaders): boolean {
 }
 
 /** Calls `watch` once the node is ready, and turns temporary failures into a stream that ends. */
-export async function watchPatiently(
+export async function watchWhenReady(
   options: EventSourceOptions,
   exchange: Exchange,
   watch: () => Promise<void>,

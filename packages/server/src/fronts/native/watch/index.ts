@@ -19,7 +19,7 @@ import type { ServiceBodies } from '../../shared/service-bodies.ts'
 import type { Waiters } from '../../../http/waiters.ts'
 import { whenGone } from '../../../http/when-gone.ts'
 import type { CatalogTopic } from './catalog-topic.ts'
-import { isEventSource, watchPatiently } from './event-source.ts'
+import { isEventSource, watchWhenReady } from './event-source.ts'
 import { openStream } from './open-stream.ts'
 import type { PathSet } from './path-set.ts'
 import type { ServiceTopic } from './service-topic.ts'
@@ -77,7 +77,7 @@ export const watchRoutes: FastifyPluginAsync<WatchOptions> = async (app, options
     (request, reply) => {
       const begin = () => watch(options, hub, { request, reply })
       const { headers } = request
-      return isEventSource(headers) ? watchPatiently(options, { request, reply }, begin) : begin()
+      return isEventSource(headers) ? watchWhenReady(options, { request, reply }, begin) : begin()
     },
   )
 }

@@ -131,7 +131,7 @@ export class NsSnapshot implements Opening {
     const template = kind === 'inner'
     // The place in a list depends on the path, so after a move the list starts again.
     const after = current.after?.path === path ? current.after.place : undefined
-    const query = { type, ns: path, template, after, limit: page.room }
+    const query = { type, ns: path, template, after, limit: page.free }
     const found = this.#catalog.resources.list(query)
     page.addRows(found.resources, template)
     if (found.next === undefined) current.types = current.types.slice(1)
@@ -155,7 +155,7 @@ class Page {
   }
 
   /** The number of resources to read next. */
-  get room(): number {
+  get free(): number {
     return Math.min(Math.max(STEP_MAX_ENTRIES - this.#entries, 1), ROWS_AT_ONCE)
   }
 

@@ -6,14 +6,14 @@ const RESERVED_SHARE = 0.1
 const RESERVED_MIN_BYTES = 4 * MIB
 const RESERVED_MAX_BYTES = 64 * MIB
 
-export interface DiskRoom {
+export interface DiskSpace {
   readonly freeBytes: number
   /** Space that a restore leaves free for commits, the table of instances and other programs. */
   readonly reservedBytes: number
 }
 
 /** Returns the free space on the disk of a folder; infinite if the system does not report it. */
-export function diskRoom(folder: string): DiskRoom {
+export function diskSpace(folder: string): DiskSpace {
   try {
     const { bavail, blocks, bsize } = statfsSync(folder)
     return { freeBytes: bavail * bsize, reservedBytes: reservedOf(blocks * bsize) }

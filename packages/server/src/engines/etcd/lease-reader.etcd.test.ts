@@ -1,7 +1,7 @@
 import { status as STATUS } from '@grpc/grpc-js'
 import { expect, onTestFinished, test } from 'vitest'
 import { etcdOfFile, runEtcdEngine } from '../../testing/etcd-engines.ts'
-import { EtcdDoor, type DoorCall } from '../../testing/etcd-door.ts'
+import { EtcdProxy, type ProxiedCall } from '../../testing/etcd-proxy.ts'
 import { askEtcd } from '../../testing/etcd-members.ts'
 import { METHODS } from './methods.ts'
 
@@ -11,23 +11,23 @@ const etcd = etcdOfFile('look')
 async function setUp() {
   const { url } = etcd
   const prefix = etcd.newPrefix()
-  const door = await EtcdDoor.before(url)
-  onTestFinished(() => door[Symbol.asyncDispose]())
-  const engine = await runEtcdEngine({ url: door.url, prefix })
+  const proxy = await EtcdProxy.before(url)
+  onTestFinished(() => proxy[Symbol.asyncDispose]())
+  const engine = await runEtcdEngine({ url: proxy.url, prefix })
   onTestFinished(() => {
-    door.decide = () => 'pass'
+    proxy.decide = () => 'pass'
   })
   const lease = await engine.leases.grant({ ttlMs: 60_000 })
   const record = `${prefix}/!lease/1/${lease.id}`
-  const isLook = ({ path, bytes }: DoorCall) => path === METHODS.txn.path && bytes.includes(record)
-  return { engine, door, lease, record, url, isLook }
+  const isRead = ({ path, bytes }: ProxiedCall) => path === METHODS.txn.path && bytes.includes(record)
+  return { engine, proxy, lease, record, url, isRead }
 }
 
 test('does not confirm a renewal without a majority', async () => {
-  const { engine, door, lease, isLook } = await setUp()
-  door.decide = (call) => (isLook(call) ? NO_ANSWER : 'pass')
+  const { engine, proxy, lease, isRead } = await setUp()
+  proxy.decide = (call) => (isRead(call) ? NO_ANSWER : 'pass')
   await expect(engine.leases.keepAlive([lease.id])).rejects.toMatchObject({ code: 'unavailable' })
-  door.decide = () => 'pass'
+  proxy.decide = () => 'pass'
   expect(await engine.leases.keepAlive([lease.id])).toEqual([lease])
 })
 
@@ -38,7 +38,7 @@ test('reports a lease as ended even if a member that lags behind has renewed it'
 })
 
 test('repeats a renewal after a change of the leader', async () => {
-  const { engine, door, lease, isLook } = await setUp()
+  const { engine, proxy, lease, isRead } = await setUp()
   let looks = 0
   const laterTerm = (answer: Buffer) => {
     // The header is the first field, and the term is its last byte.
@@ -46,8 +46,8 @@ test('repeats a renewal after a change of the leader', async () => {
     answer[at] = (answer[at] ?? 0) + 1
     return answer
   }
-  door.decide = (call) => {
-    if (!isLook(call)) return 'pass'
+  proxy.decide = (call) => {
+    if (!isRead(call)) return 'pass'
     looks += 1
     return looks === 1 ? { alter: laterTerm } : 'pass'
   }
@@ -56,11 +56,11 @@ test('repeats a renewal after a change of the leader', async () => {
 })
 
 test('concurrent renewals share one read', async () => {
-  const { engine, door, lease } = await setUp()
+  const { engine, proxy, lease } = await setUp()
   const leases = [lease]
   for (let more = 0; more < 9; more += 1) leases.push(await engine.leases.grant({ ttlMs: 9_000 }))
   let looks = 0
-  door.decide = ({ path, bytes }) => {
+  proxy.decide = ({ path, bytes }) => {
     if (path === METHODS.txn.path && bytes.includes('!lease/')) looks += 1
     return 'pass'
   }

@@ -16,7 +16,7 @@ import { METHODS } from './methods.ts'
 /** Keys in one request. */
 const TOGETHER = 100
 /** Shorter than most ttls. */
-const LOOK_MS = 1_000
+const READ_WITHIN_MS = 1_000
 
 export interface LeaseSeen {
   readonly isThere: boolean
@@ -24,21 +24,21 @@ export interface LeaseSeen {
   readonly term: string
 }
 
-export interface LeaseLookOptions {
+export interface LeaseReaderOptions {
   readonly client: EtcdClient
   readonly clock: Clock
 }
 
-type Look = (record: Buffer) => LeaseSeen
+type Lookup = (record: Buffer) => LeaseSeen
 
 /** Concurrent callers share one read. */
-export class LeaseLook {
+export class LeaseReader {
   readonly #client: EtcdClient
-  readonly #question: SharedQuestion<Look>
+  readonly #question: SharedQuestion<Lookup>
   /** The records for the next read. */
   #records = new Map<string, Buffer>()
 
-  constructor({ client, clock }: LeaseLookOptions) {
+  constructor({ client, clock }: LeaseReaderOptions) {
     this.#client = client
     this.#question = new SharedQuestion(() => this.#ask(), clock)
   }
@@ -49,11 +49,11 @@ export class LeaseLook {
    */
   async see(record: Buffer): Promise<LeaseSeen> {
     this.#records.set(record.toString(), record)
-    const look = await this.#question.ask()
-    return look(record)
+    const lookup = await this.#question.ask()
+    return lookup(record)
   }
 
-  async #ask(): Promise<Look> {
+  async #ask(): Promise<Lookup> {
     const records = this.#records
     this.#records = new Map()
     const all = [...records.values()]
@@ -62,7 +62,7 @@ export class LeaseLook {
       const some = all.slice(from, from + TOGETHER)
       const success = some.map((key) => ({ request_range: { key, count_only: true } }))
       const request = { compare: [], success }
-      const { header, responses } = await this.#client.read(METHODS.txn, request, LOOK_MS)
+      const { header, responses } = await this.#client.read(METHODS.txn, request, READ_WITHIN_MS)
       const term = header?.raft_term ?? ''
       for (const [at, key] of some.entries()) {
         const isThere = responses[at]?.response_range?.count === '1'

@@ -18,7 +18,7 @@ import { CLUSTER_HEADER, TUNNEL_PATH, TUNNEL_PROTOCOL, ZONE_HEADER } from './con
 import type { TunnelPlace } from './dial-tunnel.ts'
 import { joinSockets } from './join-sockets.ts'
 
-export interface TunnelDoorOptions {
+export interface TunnelAcceptorOptions {
   /** The id of this node. */
   readonly node: string
   readonly place: () => TunnelPlace
@@ -40,16 +40,16 @@ const CHECK_EVERY_MS = 1_000
 const ENDS_WITHIN_MS = 10_000
 const ACCEPTED = `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${TUNNEL_PROTOCOL}\r\n\r\n`
 
-export class TunnelDoor implements PeerAcceptor {
+export class TunnelAcceptor implements PeerAcceptor {
   readonly path = TUNNEL_PATH
-  readonly #options: TunnelDoorOptions
+  readonly #options: TunnelAcceptorOptions
   readonly #log: Logger
   /** The connections to the member, by those of the other nodes. */
   readonly #open = new Map<Socket, Socket>()
   #isClosed = false
   #isChecking = false
 
-  constructor(options: TunnelDoorOptions) {
+  constructor(options: TunnelAcceptorOptions) {
     this.#options = options
     this.#log = withoutRepeats(options.log, options.clock)
   }

@@ -14,7 +14,7 @@ import { statSync, truncateSync } from 'node:fs'
 import { appendFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { diskRoom } from '../../catalog/engine/disk-room.ts'
+import { diskSpace } from '../../catalog/engine/disk-space.ts'
 import type { Store, StoreWrite } from './store.ts'
 
 const randomBytesOf = promisify(randomBytes)
@@ -28,7 +28,7 @@ const OVERHEAD_BYTES = 128 * 1_024
 /** Large transactions write to adjacent keys, which share pages. */
 const COPIED_MAX_BYTES = 2 * 1_024 * 1_024
 
-export class Room {
+export class SpaceReserve {
   readonly #folder: string
   readonly #data: string
   readonly #reserve: string
@@ -46,10 +46,10 @@ export class Room {
    * Deletes may use the reserve.
    */
   async provide(bytes: number, isFreeing: boolean): Promise<boolean> {
-    const { freeBytes, reservedBytes } = diskRoom(this.#folder)
+    const { freeBytes, reservedBytes } = diskSpace(this.#folder)
     if (freeBytes >= reservedBytes + bytes) return true
     const full = fullReserveOf(reservedBytes)
-    const { unusedBytes, insideBytes } = this.#store.room(sizeOf(this.#data))
+    const { unusedBytes, insideBytes } = this.#store.freeSpace(sizeOf(this.#data))
     const left = freeBytes + unusedBytes + sizeOf(this.#reserve)
     const needed = isFreeing ? Math.min(bytes, full) : bytes
     // Free pages inside the file are not always usable, so half of the reserve must be left.
@@ -61,7 +61,7 @@ export class Room {
 
   /** Creates the reserve, or extends it, when there is enough space on the disk. */
   async refill(): Promise<void> {
-    const { freeBytes, reservedBytes } = diskRoom(this.#folder)
+    const { freeBytes, reservedBytes } = diskSpace(this.#folder)
     const missing = fullReserveOf(reservedBytes) - sizeOf(this.#reserve)
     if (missing > 0 && freeBytes >= reservedBytes + missing) await append(this.#reserve, missing)
   }

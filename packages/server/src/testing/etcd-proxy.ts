@@ -31,12 +31,12 @@ export type Passage =
   | { readonly alter: (answer: Buffer) => Buffer }
 
 /** A call as bytes, which contain its keys and values. */
-export interface DoorCall {
+export interface ProxiedCall {
   readonly path: string
   readonly bytes: Buffer
 }
 
-type Decide = (call: DoorCall) => Passage | Promise<Passage>
+type Decide = (call: ProxiedCall) => Passage | Promise<Passage>
 
 const UNLIMITED = {
   'grpc.max_receive_message_length': -1,
@@ -45,12 +45,12 @@ const UNLIMITED = {
 const STREAMS: ReadonlySet<string> = new Set([METHODS.watch.path, METHODS.keepAlive.path])
 const asIs = (bytes: Buffer) => bytes
 
-export class EtcdDoor implements AsyncDisposable {
+export class EtcdProxy implements AsyncDisposable {
   /** Called for each call, except streams. */
   decide: Decide = () => 'pass'
   readonly #server = new Server(UNLIMITED)
   readonly #etcd: Client
-  #kept: DoorCall[] = []
+  #kept: ProxiedCall[] = []
   /** Delayed events of watches. Undefined while they are forwarded. */
   #events: (() => void)[] | undefined
   #port = 0
@@ -60,15 +60,15 @@ export class EtcdDoor implements AsyncDisposable {
     for (const { path } of Object.values(METHODS)) this.#serve(path)
   }
 
-  static async before(url: string): Promise<EtcdDoor> {
-    const door = new EtcdDoor(url)
-    door.#port = await new Promise<number>((resolve, reject) => {
-      door.#server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, port) => {
+  static async before(url: string): Promise<EtcdProxy> {
+    const proxy = new EtcdProxy(url)
+    proxy.#port = await new Promise<number>((resolve, reject) => {
+      proxy.#server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, port) => {
         if (error) reject(error)
         else resolve(port)
       })
     })
-    return door
+    return proxy
   }
 
   get url(): string {
@@ -136,7 +136,7 @@ export class EtcdDoor implements AsyncDisposable {
     }
   }
 
-  async #answer(call: DoorCall): Promise<Buffer> {
+  async #answer(call: ProxiedCall): Promise<Buffer> {
     const passage = await this.decide(call)
     if (passage === 'pass') return await this.#ask(call)
     if (typeof passage === 'object' && 'alter' in passage) {
@@ -151,7 +151,7 @@ export class EtcdDoor implements AsyncDisposable {
     )
   }
 
-  #ask({ path, bytes }: DoorCall): Promise<Buffer> {
+  #ask({ path, bytes }: ProxiedCall): Promise<Buffer> {
     return new Promise((resolve, reject) => {
       this.#etcd.makeUnaryRequest(path, asIs, asIs, bytes, new Metadata(), (error, response) => {
         if (error) reject(error)

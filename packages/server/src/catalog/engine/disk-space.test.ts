@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os'
 import { expect, test } from 'vitest'
-import { diskRoom, reservedOf } from './disk-room.ts'
+import { diskSpace, reservedOf } from './disk-space.ts'
 
 const MIB = 1_024 * 1_024
 
@@ -13,6 +13,6 @@ test.each([
 })
 
 test('does not block a restore if the free space is unknown', () => {
-  expect(diskRoom(tmpdir()).freeBytes).toBeLessThan(Number.POSITIVE_INFINITY)
-  expect(diskRoom('/nowhere')).toEqual({ freeBytes: Number.POSITIVE_INFINITY, reservedBytes: 0 })
+  expect(diskSpace(tmpdir()).freeBytes).toBeLessThan(Number.POSITIVE_INFINITY)
+  expect(diskSpace('/nowhere')).toEqual({ freeBytes: Number.POSITIVE_INFINITY, reservedBytes: 0 })
 })

@@ -25,7 +25,7 @@ interface Problem {
   readonly text: string
 }
 
-export class LastWords {
+export class ExitReason {
   #problem: Problem | undefined
   #isRemoved = false
   #isDiskFull = false

@@ -16,10 +16,10 @@ import { METHODS } from './methods.ts'
 /** Leases whose space is remembered. Others are counted again. */
 const REMEMBERED = 100_000
 
-export class LeaseRoom {
+export class LeaseKeyLimit {
   readonly #client: EtcdClient
   /** A lower bound of the keys that the lease can still take, by its id in etcd. */
-  readonly #room = new Map<string, number>()
+  readonly #free = new Map<string, number>()
 
   constructor(client: EtcdClient) {
     this.#client = client
@@ -31,7 +31,7 @@ export class LeaseRoom {
   }
 
   forget(lease: string): void {
-    this.#room.delete(lease)
+    this.#free.delete(lease)
   }
 
   /** Whether the commit uses no leases, so `take` is not needed. */
@@ -53,9 +53,9 @@ export class LeaseRoom {
 
   async #takeOf(place: Place, id: number, keys: ReadonlySet<string>): Promise<void> {
     const lease = etcdLease(place.generation.number, id)
-    const room = this.#room.get(lease)
-    if (room !== undefined && room >= keys.size) {
-      this.#remember(lease, room - keys.size)
+    const free = this.#free.get(lease)
+    if (free !== undefined && free >= keys.size) {
+      this.#remember(lease, free - keys.size)
       return
     }
     const state = await this.#client.read(METHODS.timeToLive, { ID: lease, keys: true })
@@ -74,12 +74,12 @@ export class LeaseRoom {
     return new Set(stored.flatMap((key) => keyspace.keyOf(generation.number, key) ?? []))
   }
 
-  #remember(lease: string, room: number): void {
-    this.#room.delete(lease)
-    this.#room.set(lease, room)
-    if (this.#room.size <= REMEMBERED) return
-    const [oldest] = this.#room.keys()
-    if (oldest !== undefined) this.#room.delete(oldest)
+  #remember(lease: string, free: number): void {
+    this.#free.delete(lease)
+    this.#free.set(lease, free)
+    if (this.#free.size <= REMEMBERED) return
+    const [oldest] = this.#free.keys()
+    if (oldest !== undefined) this.#free.delete(oldest)
   }
 }
 

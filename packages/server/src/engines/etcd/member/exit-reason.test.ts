@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { LastWords } from './last-words.ts'
+import { ExitReason } from './exit-reason.ts'
 
-function wordsOf(...lines: readonly (string | Readonly<Record<string, unknown>>)[]): LastWords {
-  const words = new LastWords()
+function wordsOf(...lines: readonly (string | Readonly<Record<string, unknown>>)[]): ExitReason {
+  const words = new ExitReason()
   for (const line of lines) words.add(typeof line === 'string' ? line : JSON.stringify(line))
   return words
 }
@@ -32,7 +32,7 @@ test('recognizes that the cluster has removed this member, but not that it remov
 })
 
 test('reports a full disk, whatever failed because of it', () => {
-  const words = new LastWords()
+  const words = new ExitReason()
   const error = 'write /data/0.wal: no space left on device'
   words.add(JSON.stringify({ level: 'warn', msg: 'failed to preallocate', error }))
   words.add(JSON.stringify({ level: 'fatal', msg: 'failed to create WAL' }))

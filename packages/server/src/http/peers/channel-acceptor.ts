@@ -18,7 +18,7 @@ import { HANDSHAKE_MAX_BYTES, MESSAGE_MAX_BYTES, PEER_PATH } from './constants.t
 import { Handshake, type SecretRule } from './handshake.ts'
 import { refusalSentence, type PeerRefusal } from './refusals.ts'
 
-export interface DoorOptions extends SecretRule {
+export interface ChannelAcceptorOptions extends SecretRule {
   readonly listener: Pick<PeerListener, 'identity' | 'takenAt' | 'accepted' | 'received'>
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
   readonly log: Logger
@@ -33,9 +33,9 @@ const FROM_BROWSER = refusal(
   'The channel between nodes does not accept requests of browsers.',
 )
 
-export class Door implements PeerAcceptor {
+export class ChannelAcceptor implements PeerAcceptor {
   readonly path = PEER_PATH
-  readonly #options: DoorOptions
+  readonly #options: ChannelAcceptorOptions
   readonly #channels = new Set<Channel>()
   readonly #log: Logger
   readonly #server = new WebSocketServer({
@@ -56,7 +56,7 @@ export class Door implements PeerAcceptor {
   #isClosed = false
   #whenEmpty: () => void = () => {}
 
-  constructor(options: DoorOptions) {
+  constructor(options: ChannelAcceptorOptions) {
     this.#options = options
     this.#log = withoutRepeats(options.log, options.clock)
   }
