@@ -6,7 +6,6 @@
  */
 
 import type { Risk } from '@rollcall/protocol'
-import type { Environment } from './context.ts'
 
 /** Options by their names in camel case (`logLevel`), with unparsed values; switches are true. */
 export type ServerFlags = Record<string, string | boolean | undefined>
@@ -24,7 +23,7 @@ export interface ServerOption {
 
 export interface ServerSources {
   readonly flags: ServerFlags
-  readonly env: Environment
+  readonly env: Readonly<NodeJS.ProcessEnv>
   /** Receives a sentence for each option that has no effect. */
   readonly warn: (sentence: string) => void
 }

@@ -7,16 +7,16 @@
 import { seededRandom, systemClock, type Random } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { CatalogClient } from '../support/catalog-client.ts'
-import type { Fault, Plan } from './faults/fault.ts'
+import type { Plan } from './faults/fault.ts'
 import { injectAll } from './faults/schedule.ts'
 import type { Site } from './faults/site.ts'
 import { startWithEtcd } from './faults/with-etcd.ts'
 import { startWithOwnMembers } from './faults/with-own-members.ts'
 import { branchOf } from './dice.ts'
-import { describePlan } from './report/lines.ts'
+import { describePlan, type RunReport } from './report/lines.ts'
 import { CatalogLoad } from './traffic/catalog-load.ts'
 import { InstanceLoad } from './traffic/instance-load.ts'
-import { judge, type Finding } from './validation/verdict.ts'
+import { judge } from './validation/verdict.ts'
 
 /** Time for elections, reconnects and pending writes, which may take ten seconds. */
 const WELL_WITHIN_MS = 60_000
@@ -30,12 +30,6 @@ export interface RunOptions {
   /** Whether the nodes run the members of etcd. */
   readonly hasOwnMembers?: boolean
   readonly note: (line: string) => void
-}
-
-export interface RunReport {
-  readonly findings: readonly Finding[]
-  readonly faults: readonly Fault[]
-  readonly counts: Readonly<Record<string, number>>
 }
 
 export async function run(options: RunOptions): Promise<RunReport> {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { MetricDefinition, SplitDefinition } from './metrics.ts'
+import type { HistogramDefinition, MetricDefinition, SplitDefinition } from './definition.ts'
 
 /** Error codes of rejected commits; any further code counts as `other`. */
 export const COMMIT_REFUSALS = [
@@ -136,10 +136,6 @@ export const CATALOG_SPLIT_COUNTERS = {
     values: VIEW_BUILDS,
   },
 } as const satisfies Record<string, SplitDefinition>
-
-export interface HistogramDefinition extends MetricDefinition {
-  readonly buckets: readonly number[]
-}
 
 export const CATALOG_HISTOGRAMS = {
   commitSeconds: {

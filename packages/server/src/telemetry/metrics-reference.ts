@@ -4,16 +4,9 @@
  * @module
  */
 
-import { CATALOG_HISTOGRAMS, type HistogramDefinition } from './catalog-definitions.ts'
-import {
-  COUNTERS,
-  GAUGES,
-  HTTP_DURATIONS,
-  HTTP_REQUESTS,
-  LABELLED_GAUGES,
-  SPLIT_COUNTERS,
-  type MetricDefinition,
-} from './metrics.ts'
+import { CATALOG_HISTOGRAMS } from './catalog-definitions.ts'
+import { COUNTERS, GAUGES, HTTP_DURATIONS, HTTP_REQUESTS, LABELLED_GAUGES, SPLIT_COUNTERS } from './metrics.ts'
+import type { HistogramDefinition, MetricDefinition } from './definition.ts'
 
 const INTRODUCTION = `# Metrics
 

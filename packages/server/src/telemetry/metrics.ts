@@ -9,24 +9,7 @@
  */
 
 import { CATALOG_COUNTERS, CATALOG_GAUGES, CATALOG_SPLIT_COUNTERS } from './catalog-definitions.ts'
-
-export interface MetricDefinition {
-  readonly name: string
-  /** What is counted or measured, in the base units of Prometheus. */
-  readonly unit: string
-  readonly help: string
-}
-
-/** A gauge whose label names a peer or a worker group. */
-export interface LabelledDefinition extends MetricDefinition {
-  readonly label: 'peer' | 'group' | 'zone'
-}
-
-/** A counter with one child for each value of one label. */
-export interface SplitDefinition<V extends string = string> extends MetricDefinition {
-  readonly label: string
-  readonly values: readonly V[]
-}
+import type { LabelledDefinition, MetricDefinition, SplitDefinition } from './definition.ts'
 
 /** How a registration ended. `renewed`: its content was unchanged. */
 export const REGISTER_OUTCOMES = ['created', 'changed', 'renewed', 'superseded'] as const

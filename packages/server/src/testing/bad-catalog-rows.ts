@@ -8,15 +8,13 @@
 
 import type { ErrorCode } from '@rollcall/protocol'
 import { fileOf } from './backup-files.ts'
-import type { Row, SoundCall } from './bad-input-rows.ts'
 import {
   badFreshness,
   badKeeping,
   badNumbers,
   badPages,
   badLine as bad,
-  badWaiting,
-} from './bad-common-rows.ts'
+  badWaiting, type Row, type SoundCall } from './bad-common-rows.ts'
 import { ELECTION_ROWS, ELECTION_SOUND } from './bad-election-rows.ts'
 import { GROUP_ROWS, GROUP_SOUND } from './bad-group-rows.ts'
 import { LOCK_ROWS, LOCK_SOUND } from './bad-lock-rows.ts'

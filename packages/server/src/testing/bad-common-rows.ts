@@ -5,7 +5,27 @@
  */
 
 import type { ErrorCode } from '@rollcall/protocol'
-import type { Row } from './bad-input-rows.ts'
+import type { ErrorCode } from '@rollcall/protocol'
+
+/** The parts of a valid request. */
+export interface SoundCall {
+  /** Values of path parameters, percent-encoded. */
+  readonly path?: Readonly<Record<string, string>>
+  readonly query?: string
+  readonly body?: unknown
+}
+
+export interface Row {
+  readonly what: string
+  readonly code: ErrorCode
+  /** The request line, if it contains the mistake. */
+  readonly line?: string
+  readonly body?: unknown
+  readonly headers?: Readonly<Record<string, string>>
+  /** The expected `details.field`. */
+  readonly field?: string
+}
+
 
 /** One more than the greatest safe integer. */
 const TOO_GREAT = '9007199254740992'

@@ -12,9 +12,7 @@ import {
   badLine,
   badNumbers,
   badPages,
-  badWaiting,
-} from './bad-common-rows.ts'
-import type { Row, SoundCall } from './bad-input-rows.ts'
+  badWaiting, type Row, type SoundCall } from './bad-common-rows.ts'
 
 const BASE = '/registry/v1/elections'
 const ELECTION = `${BASE}/{name}`

@@ -11,9 +11,7 @@ import {
   badKeeping,
   badLine as bad,
   badNumbers,
-  badPages,
-} from './bad-common-rows.ts'
-import type { Row, SoundCall } from './bad-input-rows.ts'
+  badPages, type Row, type SoundCall } from './bad-common-rows.ts'
 
 const BASE = '/registry/v1/groups'
 const GROUP = `${BASE}/{name}`

@@ -5,27 +5,8 @@
  * @module
  */
 
-import type { ErrorCode } from '@rollcall/protocol'
 import { CATALOG_ROWS, CATALOG_SOUND } from './bad-catalog-rows.ts'
-
-/** The parts of a valid request. */
-export interface SoundCall {
-  /** Values of path parameters, percent-encoded. */
-  readonly path?: Readonly<Record<string, string>>
-  readonly query?: string
-  readonly body?: unknown
-}
-
-export interface Row {
-  readonly what: string
-  readonly code: ErrorCode
-  /** The request line, if it contains the mistake. */
-  readonly line?: string
-  readonly body?: unknown
-  readonly headers?: Readonly<Record<string, string>>
-  /** The expected `details.field`. */
-  readonly field?: string
-}
+import type { Row, SoundCall } from './bad-common-rows.ts'
 
 const BASE = '/registry/v1'
 const INSTANCE = `${BASE}/services/{service}/instances/{id}`

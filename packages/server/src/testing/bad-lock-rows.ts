@@ -11,9 +11,7 @@ import {
   badKeeping,
   badLine as bad,
   badPages,
-  badWaiting,
-} from './bad-common-rows.ts'
-import type { Row, SoundCall } from './bad-input-rows.ts'
+  badWaiting, type Row, type SoundCall } from './bad-common-rows.ts'
 
 const BASE = '/registry/v1/locks'
 const LOCK = `${BASE}/{name}`

@@ -6,8 +6,7 @@
  */
 
 import type { ErrorCode } from '@rollcall/protocol'
-import { badFreshness, badKeeping, badLine as bad, badPages } from './bad-common-rows.ts'
-import type { Row, SoundCall } from './bad-input-rows.ts'
+import { badFreshness, badKeeping, badLine as bad, badPages, type Row, type SoundCall } from './bad-common-rows.ts'
 
 const BASE = '/registry/v1'
 const ROOT = `${BASE}/namespaces`

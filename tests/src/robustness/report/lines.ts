@@ -4,11 +4,16 @@
  * @module
  */
 
-import type { Plan } from '../faults/fault.ts'
-import type { RunReport } from '../run.ts'
+import type { Fault, Plan } from '../faults/fault.ts'
 import type { Finding } from '../validation/verdict.ts'
 
 const PROBLEMS_TOLD = 5
+
+export interface RunReport {
+  readonly findings: readonly Finding[]
+  readonly faults: readonly Fault[]
+  readonly counts: Readonly<Record<string, number>>
+}
 
 export function describePlan({ kind, lastsMs, hitsLeader }: Plan, atMs: number): string {
   const whom = hitsLeader && kind.includes('member') ? ', the leader first' : ''

@@ -14,7 +14,7 @@ import {
   type NamespaceWrite,
 } from './namespace-write.ts'
 import { checkComment, checkDepth, checkMatch, checkName } from './namespace-checks.ts'
-import { presentNode } from './namespace-reads.ts'
+import { presentNode } from './present-node.ts'
 import { ROOT_ID, type NamespaceRecord } from './namespace-record.ts'
 import type { NamespaceNode } from './namespace-table.ts'
 

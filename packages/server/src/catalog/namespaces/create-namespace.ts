@@ -10,7 +10,7 @@ import {
 } from './namespace-write.ts'
 import { drawUuid } from '../uuid.ts'
 import { checkComment, checkDepth, checkKind, checkMatch, checkName } from './namespace-checks.ts'
-import { presentNode } from './namespace-reads.ts'
+import { presentNode } from './present-node.ts'
 import type { TemplateCopies } from './template-copies.ts'
 import type { NamespaceRecord, NamespaceKind } from './namespace-record.ts'
 

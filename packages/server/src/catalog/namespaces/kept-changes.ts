@@ -10,7 +10,7 @@ import type { Properties } from '../resources/resource-record.ts'
 import { presentRow, type Resource } from '../resources/present-row.ts'
 import type { ChangedList } from '../resources/changed-rows.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
-import { presentNode, type Namespace } from './namespace-reads.ts'
+import { presentNode, type Namespace } from './present-node.ts'
 import type { NamespacePlace, NamespaceTable } from './namespace-table.ts'
 import type { NodesBefore, PlacedNode } from './nodes-before.ts'
 

@@ -10,7 +10,8 @@ import { namespaceKey, siblingKey } from '../key-schema.ts'
 import { alreadyExists, forbidden, placeName } from '../refusals.ts'
 import { BUILT_IN, encodeNamespace, type NamespaceRecord } from './namespace-record.ts'
 import type { NamespaceNode } from './namespace-table.ts'
-import type { NamespaceReads, Namespace } from './namespace-reads.ts'
+import type { NamespaceReads } from './namespace-reads.ts'
+import type { Namespace } from './present-node.ts'
 
 export interface NamespaceWritten extends Written {
   readonly namespace: Namespace

@@ -19,7 +19,6 @@ import { bytesOf } from '../shared/base64.ts'
 import { FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
 import { PAGING } from './cursors.ts'
 import { shardPageOf } from './group-answers.ts'
-import type { GroupRoutesOptions } from './group-routes.ts'
 
 const closed = { additionalProperties: false } as const
 
@@ -62,7 +61,7 @@ const SCHEMAS = {
   },
 }
 
-export const groupShardRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (app, options) => {
+export const groupShardRoutes: FastifyPluginAsync<{ readonly limits: { readonly pageMax: number } }> = async (app, options) => {
   const { limits } = options
 
   app.get<{ Params: GroupParams; Querystring: Static<typeof ShardQuery> }>(

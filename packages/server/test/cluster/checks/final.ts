@@ -12,12 +12,12 @@ import {
 } from '../../../src/instances/record/record.ts'
 import type { Stamp } from '../../../src/instances/record/stamp.ts'
 import type { Final } from '../world/history.ts'
-import type { ClusterWorld } from '../world/world.ts'
+import type { WorldView } from '../world/watchers.ts'
 
 /** Prefix of services whose instances are not checked individually. */
 export const BULK = 'bulk'
 
-export function takeFinal(world: ClusterWorld): Final {
+export function takeFinal(world: WorldView): Final {
   const records = new Map<string, Map<string, string>>()
   const shown = new Map<string, Map<string, string>>()
   const sizes = new Map<string, number>()

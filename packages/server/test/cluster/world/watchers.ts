@@ -6,8 +6,19 @@
  */
 
 import { COALESCE_MS } from '../../../src/instances/constants.ts'
+import type { History } from './history.ts'
+import type { ClusterNode } from './node.ts'
 import { ClusterWatcher } from './watcher.ts'
-import type { ClusterWorld } from './world.ts'
+
+/** What observers need of the simulated cluster. */
+export interface WorldView {
+  readonly nowMs: number
+  readonly history: History
+  readonly nodes: ReadonlyMap<string, ClusterNode>
+  isServing(name: string): boolean
+  chance(share: number): boolean
+  pick(below: number): number
+}
 
 interface Place {
   readonly watcher: ClusterWatcher
@@ -16,10 +27,10 @@ interface Place {
 }
 
 export class ClusterWatchers {
-  readonly #world: ClusterWorld
+  readonly #world: WorldView
   readonly #places: Place[] = []
 
-  constructor(world: ClusterWorld) {
+  constructor(world: WorldView) {
     this.#world = world
   }
 

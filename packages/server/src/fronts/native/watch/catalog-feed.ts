@@ -5,8 +5,7 @@
  */
 
 import type { ResyncReason, WatchPart } from '@rollcall/protocol'
-import type { CatalogTopic } from './catalog-topic.ts'
-import type { Opening, TopicFrame } from './topic.ts'
+import type { Opening, Topic, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 
 /** The changes that one revision made to the part. */
@@ -21,6 +20,13 @@ export interface FeedListener {
   restart(reason: ResyncReason): void
 }
 
+/** What snapshots and missed changes need of their topic. */
+export interface FeedTopic extends Topic {
+  readonly page: TopicFrame | undefined
+  keepPage(page: TopicFrame): void
+  flush(): void
+}
+
 export interface CatalogFeed {
   readonly part: Exclude<WatchPart, 'services'>
   /** Reports every later revision. Read the current state right after the call. */
@@ -28,5 +34,5 @@ export interface CatalogFeed {
   /** Returns the changes after `revision`, or the reason why only a snapshot helps. */
   since(revision: number): readonly RevisionChanges[] | ResyncReason
   /** Returns the whole part, read step by step. Each step first flushes the topic. */
-  snapshot(topic: CatalogTopic, turns: Turns): Opening
+  snapshot(topic: FeedTopic, turns: Turns): Opening
 }

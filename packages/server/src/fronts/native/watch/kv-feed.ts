@@ -6,8 +6,7 @@
 
 import type { ResyncReason } from '@rollcall/protocol'
 import type { Catalog, KvChanges } from '../../../operations/index.ts'
-import type { CatalogFeed, FeedListener, RevisionChanges } from './catalog-feed.ts'
-import type { CatalogTopic } from './catalog-topic.ts'
+import type { CatalogFeed, FeedTopic, FeedListener, RevisionChanges } from './catalog-feed.ts'
 import { changesFrame } from './kv-frames.ts'
 import { KvSnapshot } from './kv-snapshot.ts'
 import type { PrefixSet } from './prefix-set.ts'
@@ -44,7 +43,7 @@ export class KvFeed implements CatalogFeed {
     return changes?.map(revisionChangesOf) ?? whyUnknown(this.#catalog, revision)
   }
 
-  snapshot(topic: CatalogTopic, turns: Turns): Opening {
+  snapshot(topic: FeedTopic, turns: Turns): Opening {
     return new KvSnapshot(topic, { catalog: this.#catalog, prefixes: this.#prefixes, turns })
   }
 }

@@ -5,8 +5,7 @@
  * @module
  */
 
-import type { CatalogFeed, RevisionChanges } from './catalog-feed.ts'
-import type { CatalogTopic } from './catalog-topic.ts'
+import type { CatalogFeed, FeedTopic, RevisionChanges } from './catalog-feed.ts'
 import { joined } from './frames.ts'
 import { STEP_MAX_BYTES, STEP_MAX_ENTRIES } from './step-limits.ts'
 import type { Opening, StartOver, TopicFrame } from './topic.ts'
@@ -24,14 +23,14 @@ export interface MissedOptions {
 export class Missed implements Opening {
   readonly isLong = true
   readonly needsChanges = false
-  readonly topic: CatalogTopic
+  readonly topic: FeedTopic
   readonly #feed: CatalogFeed
   readonly #turns: Turns
   #missed: readonly RevisionChanges[]
   #at = 0
   #revision: number
 
-  constructor(topic: CatalogTopic, { feed, turns, revision, missed }: MissedOptions) {
+  constructor(topic: FeedTopic, { feed, turns, revision, missed }: MissedOptions) {
     this.topic = topic
     this.#feed = feed
     this.#turns = turns

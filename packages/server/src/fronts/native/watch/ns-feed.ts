@@ -6,8 +6,7 @@
 
 import type { ResyncReason } from '@rollcall/protocol'
 import type { Catalog, NamespaceChanges } from '../../../operations/index.ts'
-import type { CatalogFeed, FeedListener, RevisionChanges } from './catalog-feed.ts'
-import type { CatalogTopic } from './catalog-topic.ts'
+import type { CatalogFeed, FeedTopic, FeedListener, RevisionChanges } from './catalog-feed.ts'
 import { whyUnknown } from './kv-feed.ts'
 import { namespacesFrame } from './ns-frames.ts'
 import { NsSnapshot } from './ns-snapshot.ts'
@@ -56,7 +55,7 @@ export class NsFeed implements CatalogFeed {
     return missed
   }
 
-  snapshot(topic: CatalogTopic, turns: Turns): Opening {
+  snapshot(topic: FeedTopic, turns: Turns): Opening {
     return new NsSnapshot(topic, { catalog: this.#catalog, paths: this.#paths, turns })
   }
 }

@@ -11,7 +11,7 @@
 import type { NsSnapshotEvent } from '@rollcall/protocol'
 import type { Catalog, Namespace, Resource } from '../../../operations/index.ts'
 import { presentNamespace, presentResource } from '../../shared/present-resources.ts'
-import type { CatalogTopic } from './catalog-topic.ts'
+import type { FeedTopic } from './catalog-feed.ts'
 import { frame } from '../../../http/event-stream.ts'
 import { withRevision } from './frames.ts'
 import type { PathSet } from './path-set.ts'
@@ -39,7 +39,7 @@ interface Current {
 
 export class NsSnapshot implements Opening {
   readonly isLong = true
-  readonly topic: CatalogTopic
+  readonly topic: FeedTopic
   readonly #catalog: Catalog
   readonly #paths: PathSet
   readonly #turns: Turns
@@ -49,7 +49,7 @@ export class NsSnapshot implements Opening {
   #current: Current | undefined
   #isBegun = false
 
-  constructor(topic: CatalogTopic, { catalog, paths, turns }: NsSnapshotOptions) {
+  constructor(topic: FeedTopic, { catalog, paths, turns }: NsSnapshotOptions) {
     this.topic = topic
     this.#catalog = catalog
     this.#paths = paths

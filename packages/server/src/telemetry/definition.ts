@@ -1,0 +1,27 @@
+/**
+ * The kinds of metrics.
+ *
+ * @module
+ */
+
+export interface MetricDefinition {
+  readonly name: string
+  /** What is counted or measured, in the base units of Prometheus. */
+  readonly unit: string
+  readonly help: string
+}
+
+/** A gauge whose label names a peer or a worker group. */
+export interface LabelledDefinition extends MetricDefinition {
+  readonly label: 'peer' | 'group' | 'zone'
+}
+
+/** A counter with one child for each value of one label. */
+export interface SplitDefinition<V extends string = string> extends MetricDefinition {
+  readonly label: string
+  readonly values: readonly V[]
+}
+
+export interface HistogramDefinition extends MetricDefinition {
+  readonly buckets: readonly number[]
+}
