@@ -1,5 +1,5 @@
 /**
- * `npm run docs`: writes the reference documents that are generated from code.
+ * `npm run docs`: writes the reference documents, and the other files that are generated from code.
  *
  * The tests of each renderer fail if a committed document differs.
  *
@@ -11,16 +11,18 @@ import { fileURLToPath } from 'node:url'
 import { renderCommandReference } from '../packages/cli/src/help/command-reference.ts'
 import { renderConfigReference } from '../packages/server/src/config/config-reference.ts'
 import { renderMetricsReference } from '../packages/server/src/telemetry/metrics-reference.ts'
+import { renderEtcdMessages } from '../packages/server/src/engines/etcd/render-messages.ts'
 
-const FOLDER = new URL('../docs/reference/', import.meta.url)
+const FOLDER = new URL('../', import.meta.url)
 
 const DOCUMENTS: Readonly<Record<string, () => string>> = {
-  'commands.md': renderCommandReference,
-  'config.md': renderConfigReference,
-  'metrics.md': renderMetricsReference,
+  'docs/reference/commands.md': renderCommandReference,
+  'docs/reference/config.md': renderConfigReference,
+  'docs/reference/metrics.md': renderMetricsReference,
+  'packages/server/src/engines/etcd/messages.ts': renderEtcdMessages,
 }
 
 for (const [name, render] of Object.entries(DOCUMENTS)) {
   writeFileSync(fileURLToPath(new URL(name, FOLDER)), render())
-  console.log(`wrote docs/reference/${name}`)
+  console.log(`wrote ${name}`)
 }

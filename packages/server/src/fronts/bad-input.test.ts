@@ -9,7 +9,8 @@ import {
   grantShards,
 } from '../testing/index.ts'
 import { NOT_A_CLUSTER } from '../testing/bad-catalog-rows.ts'
-import { BAD_NAMES, ROWS, SOUND, type SoundCall } from '../testing/bad-input-rows.ts'
+import { BAD_NAMES, ROWS, SOUND } from '../testing/bad-input-rows.ts'
+import type { SoundCall } from '../testing/bad-common-rows.ts'
 import { STATUS_OF } from '../http/problem.ts'
 
 const STREAM = /\/(watch|overview)$/

@@ -5,7 +5,6 @@
  */
 
 import type { ErrorCode } from '@rollcall/protocol'
-import type { ErrorCode } from '@rollcall/protocol'
 
 /** The parts of a valid request. */
 export interface SoundCall {

@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { ErrorCode } from '@rollcall/protocol'
 import { CATALOG_ROWS, CATALOG_SOUND } from './bad-catalog-rows.ts'
 import type { Row, SoundCall } from './bad-common-rows.ts'
 

@@ -93,7 +93,7 @@ export class ScriptedContent {
     const found = this.#below(compare)
     const isOne = !compare.range_end?.length
     return (found.length === 0 && isOne ? [ABSENT] : found).every((stored) => {
-      if (compare.target === TARGET.value) return stored.value.equals(compare.value)
+      if (compare.target === TARGET.value && 'value' in compare) return stored.value.equals(compare.value)
       return Math.sign(differenceOf(compare, stored)) === SIGNS[compare.result]
     })
   }
@@ -127,13 +127,14 @@ const ABSENT: EtcdKeyValue = {
 }
 
 function differenceOf(
-  compare: Exclude<CompareRequest, { target: typeof TARGET.value }>,
+  compare: CompareRequest,
   stored: EtcdKeyValue,
 ): number {
-  if (compare.target === TARGET.create) {
+  if (compare.target === TARGET.create && 'create_revision' in compare) {
     return numberOf(stored.create_revision) - numberOf(compare.create_revision)
   }
-  if (compare.target === TARGET.mod)
+  if (compare.target === TARGET.mod && 'mod_revision' in compare)
     return numberOf(stored.mod_revision) - numberOf(compare.mod_revision)
-  return numberOf(stored.lease) - numberOf(compare.lease)
+  const isOfLease = compare.target === TARGET.lease && 'lease' in compare
+  return isOfLease ? numberOf(stored.lease) - numberOf(compare.lease) : Number.NaN
 }

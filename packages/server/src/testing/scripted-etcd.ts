@@ -16,7 +16,7 @@ import {
   type UntypedHandleCall,
 } from '@grpc/grpc-js'
 import type { LeaseTtl, RangeRequest, TxnRequest, WatchRequest } from '../engines/etcd/messages.ts'
-import { definition } from '../engines/etcd/proto.ts'
+import { definition } from '../engines/etcd/methods.ts'
 import { numberOf, ScriptedContent } from './scripted-content.ts'
 
 const SERVICES = ['KV', 'Watch', 'Lease', 'Cluster', 'Maintenance', 'Auth'] as const

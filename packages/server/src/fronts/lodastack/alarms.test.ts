@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { asAlarm, asAlarmTemplate, asAlarmUpdate, shownAlarm } from './alarms.ts'
 import { setUpLodastack, type Fields } from './testing/calls.ts'
 
-const ALARM: Fields = {
+const ALARM_TYPE: Fields = {
   name: 'idle',
   measurement: 'cpu.idle',
   period: '1m',
@@ -17,7 +17,7 @@ const ALARM: Fields = {
   groups: 'loda.p-dev',
 }
 const DEFAULTS = { blockstep: '5', maxblocktime: '60', rp: 'loda', enable: 'true' }
-const { value: _value, expression: _expression, ...BARE } = ALARM
+const { value: _value, expression: _expression, ...BARE } = ALARM_TYPE
 
 async function setUpTree() {
   const s = await setUpLodastack()
@@ -32,23 +32,23 @@ async function setUpTree() {
 
 describe('a written alarm', () => {
   test('gets the defaults', () => {
-    expect(asAlarm(ALARM)).toEqual({ ...ALARM, ...DEFAULTS })
-    const chosen = { ...ALARM, blockstep: '10', maxblocktime: '', enable: 'false', rp: 'x' }
+    expect(asAlarm(ALARM_TYPE)).toEqual({ ...ALARM_TYPE, ...DEFAULTS })
+    const chosen = { ...ALARM_TYPE, blockstep: '10', maxblocktime: '', enable: 'false', rp: 'x' }
     expect(asAlarm(chosen)).toEqual({ ...chosen, maxblocktime: '60' })
     const deadman = { ...BARE, trigger: 'deadman' }
     expect(asAlarm(deadman)).toEqual({ ...deadman, ...DEFAULTS })
   })
 
-  test.each(Object.keys(ALARM))('is rejected without %s', (field) => {
-    const { [field]: _without, ...rest } = ALARM
+  test.each(Object.keys(ALARM_TYPE))('is rejected without %s', (field) => {
+    const { [field]: _without, ...rest } = ALARM_TYPE
     const refusal = expect.objectContaining({ code: 'invalid_argument', details: { field } })
     expect(() => asAlarm(rest)).toThrow(refusal)
-    expect(() => asAlarm({ ...ALARM, [field]: '' })).toThrow(refusal)
+    expect(() => asAlarm({ ...ALARM_TYPE, [field]: '' })).toThrow(refusal)
   })
 
   test.each(['never', 'Threshold'])('is rejected with the trigger %s', (trigger) => {
     const refusal = expect.objectContaining({ details: { field: 'trigger' } })
-    expect(() => asAlarm({ ...ALARM, trigger })).toThrow(refusal)
+    expect(() => asAlarm({ ...ALARM_TYPE, trigger })).toThrow(refusal)
     expect(() => asAlarmUpdate({ trigger })).toThrow(refusal)
   })
 
@@ -59,7 +59,7 @@ describe('a written alarm', () => {
 
   test('loses the computed fields', () => {
     const computed = { db: 'collect.x', version: 'x__y', md5: '0' }
-    expect(asAlarm({ ...ALARM, ...computed })).toEqual(asAlarm(ALARM))
+    expect(asAlarm({ ...ALARM_TYPE, ...computed })).toEqual(asAlarm(ALARM_TYPE))
     expect(asAlarmUpdate({ value: '5', ...computed })).toEqual({ value: '5' })
     expect(asAlarmTemplate({ name: 'x', ...computed })).toEqual({ name: 'x' })
   })
@@ -69,14 +69,14 @@ describe('a version', () => {
   const shown = (properties: Fields, ns = 'a.p.loda') => shownAlarm({ _id: 'i', ...properties }, ns)
 
   test('contains the namespace and the measurement', () => {
-    const { db, version, md5 } = shown(ALARM)
+    const { db, version, md5 } = shown(ALARM_TYPE)
     expect(db).toBe('collect.a.p.loda')
     expect(md5).toMatch(/^[0-9a-f]{32}$/)
     expect(version).toBe(`a.p.loda__cpu.idle__i__${md5}`)
   })
 
   test('is the same for equal alarms, and different for others', () => {
-    const alarms = fc.dictionary(fc.constantFrom(...Object.keys(ALARM)), fc.string())
+    const alarms = fc.dictionary(fc.constantFrom(...Object.keys(ALARM_TYPE)), fc.string())
     fc.assert(
       fc.property(alarms, alarms, fc.constantFrom('a.p.loda', 'b.p.loda'), (one, other, ns) => {
         const reversed = Object.fromEntries(Object.entries(one).reverse())
@@ -91,7 +91,7 @@ describe('a version', () => {
 
   test('changes with the alarm, its namespace and the name of that', async () => {
     await using s = await setUpTree()
-    const id = await s.add('a.p.loda', 'alarm', ALARM)
+    const id = await s.add('a.p.loda', 'alarm', ALARM_TYPE)
     const seen = new Set<string | undefined>()
     const next = async (ns: string) => {
       const alarm = await s.only(ns)
@@ -99,7 +99,7 @@ describe('a version', () => {
       seen.add(alarm['version'])
       return alarm
     }
-    expect(await next('a.p.loda')).toMatchObject({ _id: id, ...ALARM, ...DEFAULTS })
+    expect(await next('a.p.loda')).toMatchObject({ _id: id, ...ALARM_TYPE, ...DEFAULTS })
     const update = { enable: 'false', version: 'old' }
     await s.json('PUT /resource', { ns: 'a.p.loda', type: 'alarm', resourceid: id, update })
     expect(await next('a.p.loda')).toMatchObject({ enable: 'false' })
@@ -120,7 +120,7 @@ describe('a version', () => {
 
 test('writing back the alarms that were read changes nothing', async () => {
   await using s = await setUpTree()
-  await s.add('a.p.loda', 'alarm', ALARM)
+  await s.add('a.p.loda', 'alarm', ALARM_TYPE)
   const before = await s.list('a.p.loda', 'alarm')
   const set = { ns: 'a.p.loda', type: 'alarm', resourcelist: before }
   expect(await s.json('POST /resource', set)).toMatchObject({ status: 200 })
@@ -131,10 +131,10 @@ test('writing back the alarms that were read changes nothing', async () => {
 
 test('a copy of a template notifies the operators of its namespace', async () => {
   await using s = await setUpTree()
-  const set = { ns: 'p.loda', type: '_template_alarm', resourcelist: [ALARM] }
+  const set = { ns: 'p.loda', type: '_template_alarm', resourcelist: [ALARM_TYPE] }
   expect(await s.json('POST /resource', set)).toMatchObject({ status: 200 })
   const [template = {}] = await s.list('p.loda', '_template_alarm')
-  expect(template).toEqual({ ...ALARM, _id: template['_id'], groups: '' })
+  expect(template).toEqual({ ...ALARM_TYPE, _id: template['_id'], groups: '' })
   const one = { ns: 'p.loda', type: '_template_alarm', resourceid: template['_id'] }
   const update = { groups: 'loda.p-dev', value: '20' }
   expect(await s.json('PUT /resource', { ...one, update })).toMatchObject({ status: 200 })
@@ -151,7 +151,7 @@ function sorted(alarm: Fields): unknown {
 
 test('rejects an update that clears a required field', async () => {
   await using s = await setUpTree()
-  const resourceid = await s.add('a.p.loda', 'alarm', ALARM)
+  const resourceid = await s.add('a.p.loda', 'alarm', ALARM_TYPE)
   const before = await s.list('a.p.loda', 'alarm')
   const one = { ns: 'a.p.loda', type: 'alarm', resourceid }
   for (const update of [{ groups: '' }, { trigger: 'never' }, { version: 'old' }]) {

@@ -12,7 +12,7 @@ import { invalidArgument } from '@rollcall/protocol'
 import type { Properties } from '../../operations/index.ts'
 import { ID } from './rows.ts'
 
-export const ALARM = 'alarm'
+export const ALARM_TYPE = 'alarm'
 
 /** The prefix of the database that lodastack's router has for each namespace. */
 const DATABASE = 'collect.'

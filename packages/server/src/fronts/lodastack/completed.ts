@@ -12,7 +12,7 @@ import {
   type Resource,
   type ResourcePlace,
 } from '../../operations/index.ts'
-import { ALARM, asAlarm, asAlarmTemplate, asAlarmUpdate, shownAlarm } from './alarms.ts'
+import { ALARM_TYPE, asAlarm, asAlarmTemplate, asAlarmUpdate, shownAlarm } from './alarms.ts'
 import { asCollect, COLLECT } from './collect-names.ts'
 import { nsOf } from './ns.ts'
 import { asMachine, rowOf, updateOf } from './rows.ts'
@@ -21,7 +21,7 @@ type Kind = Pick<ResourcePlace, 'type' | 'template'>
 
 /** Completes a new resource. Throws `invalid_argument`. */
 export function added({ type, template }: Kind, given: Properties): Properties {
-  if (type === ALARM) return template === true ? asAlarmTemplate(given) : asAlarm(given)
+  if (type === ALARM_TYPE) return template === true ? asAlarmTemplate(given) : asAlarm(given)
   if (template === true) return given
   if (type === MACHINE) return asMachine(given)
   return type === COLLECT ? asCollect(given) : given
@@ -29,12 +29,12 @@ export function added({ type, template }: Kind, given: Properties): Properties {
 
 /** Completes a resource of a list that replaces all others. Throws `invalid_argument`. */
 export function replacing(kind: Kind, given: Properties): Properties {
-  return kind.type === ALARM ? added(kind, given) : given
+  return kind.type === ALARM_TYPE ? added(kind, given) : given
 }
 
 /** Checks an update of a resource. Throws `invalid_argument`, also if it is empty. */
 export function updating({ type, template }: Kind, update: Properties): Properties {
-  if (type !== ALARM) return updateOf(update)
+  if (type !== ALARM_TYPE) return updateOf(update)
   return updateOf(template === true ? asAlarmTemplate(update) : asAlarmUpdate(update))
 }
 
@@ -45,6 +45,6 @@ export function shown(
   namespaces: Pick<Namespaces, 'rootName'>,
 ): Properties {
   const row = rowOf(resource)
-  if (resource.type !== ALARM || template === true) return row
+  if (resource.type !== ALARM_TYPE || template === true) return row
   return shownAlarm(row, nsOf(resource.ns, namespaces))
 }

@@ -2,7 +2,7 @@ import { silentLog, start, systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { recordingLog } from '../../../testing/recording-log.ts'
-import { ALARM } from '../messages.ts'
+import { ALARM_TYPE } from '../messages.ts'
 import { METHODS } from '../methods.ts'
 import { Maintenance, type MaintenanceOptions } from './maintenance.ts'
 import { ask, FOUND, joinCluster, memberHome, RELEASES } from './testing/member-home.ts'
@@ -73,8 +73,8 @@ test('a database whose content exceeds the quota keeps its alarm until keys are 
 })
 
 test.each([
-  ['disarms the alarm of a removed member', ALARM.noSpace, []],
-  ['keeps the alarm for damaged data', ALARM.corrupt, ['corrupt']],
+  ['disarms the alarm of a removed member', ALARM_TYPE.noSpace, []],
+  ['keeps the alarm for damaged data', ALARM_TYPE.corrupt, ['corrupt']],
 ])('%s', async (_, alarm, expected) => {
   const { url, maintain, alarms } = await setUp()
   const activate = 1 as 0

@@ -7,7 +7,13 @@
 import { untilAborted, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import { Endpoint } from '../endpoint.ts'
 import { EtcdFailure } from '../etcd-failure.ts'
-import { ALARM, ALARM_ACTION, type Alarm, type EtcdMember, type MemberStatus } from '../messages.ts'
+import {
+  ALARM_TYPE,
+  ALARM_ACTION,
+  type Alarm,
+  type EtcdMember,
+  type MemberStatus,
+} from '../messages.ts'
 import { METHODS, type Method } from '../methods.ts'
 import { isTurnOf } from './turns.ts'
 
@@ -68,7 +74,7 @@ export class Maintenance implements Actor {
       sizeBytes: Number(member.dbSize),
       usedBytes: Number(member.dbSizeInUse),
       quotaBytes: this.#options.quotaBytes,
-      alarms: alarms.map(({ alarm }) => (alarm === ALARM.noSpace ? 'no_space' : 'corrupt')),
+      alarms: alarms.map(({ alarm }) => (alarm === ALARM_TYPE.noSpace ? 'no_space' : 'corrupt')),
     }
   }
 
@@ -97,7 +103,7 @@ export class Maintenance implements Actor {
 
   async #maintain(): Promise<void> {
     let seen = await this.#look()
-    const isFull = seen.alarms.some(({ alarm }) => alarm === ALARM.noSpace)
+    const isFull = seen.alarms.some(({ alarm }) => alarm === ALARM_TYPE.noSpace)
     if (isFull) {
       await this.#compact(seen)
       seen = await this.#look()
@@ -159,11 +165,11 @@ export class Maintenance implements Actor {
     if (Number(member.dbSize) > WRITABLE_SHARE * quotaBytes) return false
     const others = members.map(({ ID }) => ID).filter((ID) => ID !== member.header?.member_id)
     const ended = alarms.filter(({ memberID, alarm }) => {
-      return alarm === ALARM.noSpace && !others.includes(memberID)
+      return alarm === ALARM_TYPE.noSpace && !others.includes(memberID)
     })
     for (const { memberID } of ended) {
       const action = ALARM_ACTION.deactivate
-      await this.#call(METHODS.alarm, { action, memberID, alarm: ALARM.noSpace })
+      await this.#call(METHODS.alarm, { action, memberID, alarm: ALARM_TYPE.noSpace })
     }
     if (ended.length > 0) log.info({}, 'the database of etcd has space again')
     return ended.length > 0
