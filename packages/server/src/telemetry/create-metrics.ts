@@ -9,8 +9,20 @@ import * as prometheus from 'prom-client'
 import { CATALOG_HISTOGRAMS } from './catalog-definitions.ts'
 import type { Counter, Gauge, Histogram, HttpObserver, LabelledGauge } from './handles.ts'
 import { openLoopDelay } from './loop-delay.ts'
-import { COUNTERS, GAUGES, HTTP_DURATIONS, HTTP_REQUESTS, LABELLED_GAUGES, SPLIT_COUNTERS } from './metrics.ts'
-import type { HistogramDefinition, LabelledDefinition, MetricDefinition, SplitDefinition } from './definition.ts'
+import {
+  COUNTERS,
+  GAUGES,
+  HTTP_DURATIONS,
+  HTTP_REQUESTS,
+  LABELLED_GAUGES,
+  SPLIT_COUNTERS,
+} from './metrics.ts'
+import type {
+  HistogramDefinition,
+  LabelledDefinition,
+  MetricDefinition,
+  SplitDefinition,
+} from './definition.ts'
 
 export interface MetricsOptions {
   /**

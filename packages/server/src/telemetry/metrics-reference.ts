@@ -5,7 +5,14 @@
  */
 
 import { CATALOG_HISTOGRAMS } from './catalog-definitions.ts'
-import { COUNTERS, GAUGES, HTTP_DURATIONS, HTTP_REQUESTS, LABELLED_GAUGES, SPLIT_COUNTERS } from './metrics.ts'
+import {
+  COUNTERS,
+  GAUGES,
+  HTTP_DURATIONS,
+  HTTP_REQUESTS,
+  LABELLED_GAUGES,
+  SPLIT_COUNTERS,
+} from './metrics.ts'
 import type { HistogramDefinition, MetricDefinition } from './definition.ts'
 
 const INTRODUCTION = `# Metrics

@@ -14,7 +14,10 @@ import {
   badNumbers,
   badPages,
   badLine as bad,
-  badWaiting, type Row, type SoundCall } from './bad-common-rows.ts'
+  badWaiting,
+  type Row,
+  type SoundCall,
+} from './bad-common-rows.ts'
 import { ELECTION_ROWS, ELECTION_SOUND } from './bad-election-rows.ts'
 import { GROUP_ROWS, GROUP_SOUND } from './bad-group-rows.ts'
 import { LOCK_ROWS, LOCK_SOUND } from './bad-lock-rows.ts'

@@ -25,7 +25,6 @@ export interface Row {
   readonly field?: string
 }
 
-
 /** One more than the greatest safe integer. */
 const TOO_GREAT = '9007199254740992'
 

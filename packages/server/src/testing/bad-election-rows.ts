@@ -12,7 +12,10 @@ import {
   badLine,
   badNumbers,
   badPages,
-  badWaiting, type Row, type SoundCall } from './bad-common-rows.ts'
+  badWaiting,
+  type Row,
+  type SoundCall,
+} from './bad-common-rows.ts'
 
 const BASE = '/registry/v1/elections'
 const ELECTION = `${BASE}/{name}`

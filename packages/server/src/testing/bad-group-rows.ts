@@ -11,7 +11,10 @@ import {
   badKeeping,
   badLine as bad,
   badNumbers,
-  badPages, type Row, type SoundCall } from './bad-common-rows.ts'
+  badPages,
+  type Row,
+  type SoundCall,
+} from './bad-common-rows.ts'
 
 const BASE = '/registry/v1/groups'
 const GROUP = `${BASE}/{name}`

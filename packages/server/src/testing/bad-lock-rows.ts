@@ -11,7 +11,10 @@ import {
   badKeeping,
   badLine as bad,
   badPages,
-  badWaiting, type Row, type SoundCall } from './bad-common-rows.ts'
+  badWaiting,
+  type Row,
+  type SoundCall,
+} from './bad-common-rows.ts'
 
 const BASE = '/registry/v1/locks'
 const LOCK = `${BASE}/{name}`

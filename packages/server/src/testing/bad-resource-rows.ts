@@ -6,7 +6,14 @@
  */
 
 import type { ErrorCode } from '@rollcall/protocol'
-import { badFreshness, badKeeping, badLine as bad, badPages, type Row, type SoundCall } from './bad-common-rows.ts'
+import {
+  badFreshness,
+  badKeeping,
+  badLine as bad,
+  badPages,
+  type Row,
+  type SoundCall,
+} from './bad-common-rows.ts'
 
 const BASE = '/registry/v1'
 const ROOT = `${BASE}/namespaces`

@@ -93,7 +93,8 @@ export class ScriptedContent {
     const found = this.#below(compare)
     const isOne = !compare.range_end?.length
     return (found.length === 0 && isOne ? [ABSENT] : found).every((stored) => {
-      if (compare.target === TARGET.value && 'value' in compare) return stored.value.equals(compare.value)
+      if (compare.target === TARGET.value && 'value' in compare)
+        return stored.value.equals(compare.value)
       return Math.sign(differenceOf(compare, stored)) === SIGNS[compare.result]
     })
   }
@@ -126,10 +127,7 @@ const ABSENT: EtcdKeyValue = {
   lease: '0',
 }
 
-function differenceOf(
-  compare: CompareRequest,
-  stored: EtcdKeyValue,
-): number {
+function differenceOf(compare: CompareRequest, stored: EtcdKeyValue): number {
   if (compare.target === TARGET.create && 'create_revision' in compare) {
     return numberOf(stored.create_revision) - numberOf(compare.create_revision)
   }

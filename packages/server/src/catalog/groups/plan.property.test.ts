@@ -169,7 +169,8 @@ test('everything that can be assigned is, balanced by weight, with as few moves 
             const load = world.state.assignments.get(id)?.shards.size ?? 0
             return load < capacity && (site === undefined || own['site'] === site)
           })
-        for (const id of unassigned.keys()) expect(hasVacancy(shards[Number(id)]?.label)).toBe(false)
+        for (const id of unassigned.keys())
+          expect(hasVacancy(shards[Number(id)]?.label)).toBe(false)
         const owned = [...world.state.assignments.values()].flatMap(({ shards: own }) => [
           ...own.keys(),
         ])

@@ -79,4 +79,3 @@ export class NamespaceReads {
     for (const found of this.#core.tables.namespaces.below(node)) yield this.present(found)
   }
 }
-

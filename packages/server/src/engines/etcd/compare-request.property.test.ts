@@ -9,7 +9,8 @@ const holds = { [RESULT.equal]: 0, [RESULT.greater]: 1, [RESULT.less]: -1 } as c
 
 /** Evaluates a compare of a revision as etcd does. A missing key has revision 0. */
 function isTrue(compare: CompareRequest, revision: number): boolean {
-  const bound = compare.target === TARGET.mod && 'mod_revision' in compare ? compare.mod_revision : Number.NaN
+  const bound =
+    compare.target === TARGET.mod && 'mod_revision' in compare ? compare.mod_revision : Number.NaN
   return Math.sign(revision - bound) === holds[compare.result]
 }
 

@@ -237,7 +237,8 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     this.#committer.checkOpen()
     if (this.#health.isFull) throw engineFull()
     const { freeBytes } = this.#health.seen ?? {}
-    if (freeBytes !== undefined && neededBytes > freeBytes) throw noSpace({ neededBytes, freeBytes })
+    if (freeBytes !== undefined && neededBytes > freeBytes)
+      throw noSpace({ neededBytes, freeBytes })
     await Promise.resolve()
   }
 

@@ -19,7 +19,8 @@ async function setUp() {
   })
   const lease = await engine.leases.grant({ ttlMs: 60_000 })
   const record = `${prefix}/!lease/1/${lease.id}`
-  const isRead = ({ path, bytes }: ProxiedCall) => path === METHODS.txn.path && bytes.includes(record)
+  const isRead = ({ path, bytes }: ProxiedCall) =>
+    path === METHODS.txn.path && bytes.includes(record)
   return { engine, proxy, lease, record, url, isRead }
 }
 

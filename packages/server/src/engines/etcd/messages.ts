@@ -79,8 +79,8 @@ export type ResponseOp = {
 }
 
 export type CompareRequest = {
-  readonly result: number
-  readonly target: number
+  readonly result: 0 | 1 | 2
+  readonly target: 0 | 1 | 2 | 3 | 4
   readonly key: Buffer
   readonly range_end?: Buffer
 } & (
@@ -109,7 +109,7 @@ export type CompactRequest = {
 }
 
 export type WatchEvent = {
-  readonly type: number
+  readonly type: 0 | 1
   readonly kv: EtcdKeyValue
 }
 
@@ -204,14 +204,14 @@ export type MemberUpdateRequest = {
 }
 
 export type AlarmRequest = {
-  readonly action: number
+  readonly action: 0 | 1 | 2
   readonly memberID?: Int64
-  readonly alarm?: number
+  readonly alarm?: 0 | 1 | 2
 }
 
 export type Alarm = {
   readonly memberID: string
-  readonly alarm: number
+  readonly alarm: 0 | 1 | 2
 }
 
 export type AlarmResponse = {

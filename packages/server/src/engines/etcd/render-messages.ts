@@ -80,7 +80,10 @@ function valueOf({ name, type, repeated, resolvedType }: Field, isRequest: boole
     bool: 'boolean',
     Header: 'Header | null',
   }
-  const one = resolvedType instanceof protobuf.Enum ? Object.values(resolvedType.values).join(' | ') : (known[type] ?? type)
+  const one =
+    resolvedType instanceof protobuf.Enum
+      ? Object.values(resolvedType.values).join(' | ')
+      : (known[type] ?? type)
   return repeated ? `readonly ${one}[]` : one
 }
 

@@ -54,7 +54,10 @@ async function setUp() {
         isCertificateRequired: true,
       }
       const acceptor = new TunnelAcceptor({ ...options, clock: systemClock, log: silentLog })
-      const app = await setUpApp({ certificate: () => Promise.resolve(certificate), peers: [acceptor] })
+      const app = await setUpApp({
+        certificate: () => Promise.resolve(certificate),
+        peers: [acceptor],
+      })
       let connections = 0
       app.app.server.on('connection', () => (connections += 1))
       const { port } = await app.listen()

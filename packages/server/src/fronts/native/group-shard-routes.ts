@@ -61,7 +61,9 @@ const SCHEMAS = {
   },
 }
 
-export const groupShardRoutes: FastifyPluginAsync<{ readonly limits: { readonly pageMax: number } }> = async (app, options) => {
+export const groupShardRoutes: FastifyPluginAsync<{
+  readonly limits: { readonly pageMax: number }
+}> = async (app, options) => {
   const { limits } = options
 
   app.get<{ Params: GroupParams; Querystring: Static<typeof ShardQuery> }>(

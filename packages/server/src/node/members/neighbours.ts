@@ -59,7 +59,9 @@ export class Neighbours {
    */
   get tunnelAddresses(): readonly string[] {
     const alive = this.alive.map(({ address }) => address)
-    return alive.length === 0 || this.#areTunnelsClosed ? [] : [...new Set([...alive, ...this.seeds])]
+    return alive.length === 0 || this.#areTunnelsClosed
+      ? []
+      : [...new Set([...alive, ...this.seeds])]
   }
 
   /** Ends new connections to any catalog. The running engine must not reach that of another cluster. */

@@ -9,7 +9,7 @@ import { API_BASE, Problem } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type } from 'typebox'
-import type { Catalog, Instances } from '../../../operations/index.ts'
+import { oncePer, type Catalog, type Operations } from '../../../operations/index.ts'
 import type { Metrics } from '../../../telemetry/index.ts'
 import { instanceFilter } from '../../shared/instance-filter.ts'
 import { refusal } from '../../../http/problem.ts'
@@ -31,8 +31,6 @@ import { WatchStream } from './watch-stream.ts'
 
 export interface WatchOptions {
   readonly node: string
-  readonly instances: Instances
-  readonly catalog: Catalog
   readonly bodies: ServiceBodies
   readonly readiness: Readiness
   readonly waiters: Waiters
@@ -45,11 +43,19 @@ export interface WatchOptions {
 }
 
 export const watchRoutes: FastifyPluginAsync<WatchOptions> = async (app, options) => {
-  const { instances, bodies, clock, readiness } = options
-  const hub = new WatchHub({ instances, bodies, clock })
-  options.metrics.watchers.collect(() => hub.count)
-  options.metrics.kvWatchers.collect(() => hub.countOf('kv'))
-  options.metrics.nsWatchers.collect(() => hub.countOf('ns'))
+  const { bodies, clock, readiness, metrics } = options
+  // Only watchers with the same rights share frames.
+  const hubs: WatchHub[] = []
+  const hubOf = oncePer(({ instances }: Operations) => {
+    const hub = new WatchHub({ instances, bodies, clock })
+    hubs.push(hub)
+    return hub
+  })
+  const total = (count: (hub: WatchHub) => number) => () =>
+    hubs.reduce((sum, hub) => sum + count(hub), 0)
+  metrics.watchers.collect(total((hub) => hub.count))
+  metrics.kvWatchers.collect(total((hub) => hub.countOf('kv')))
+  metrics.nsWatchers.collect(total((hub) => hub.countOf('ns')))
 
   app.get<{ Querystring: WatchQuery }>(
     `${API_BASE}/watch`,
@@ -75,7 +81,7 @@ export const watchRoutes: FastifyPluginAsync<WatchOptions> = async (app, options
       },
     },
     (request, reply) => {
-      const begin = () => watch(options, hub, { request, reply })
+      const begin = () => watch(options, hubOf(request.operations), { request, reply })
       const { headers } = request
       return isEventSource(headers) ? watchWhenReady(options, { request, reply }, begin) : begin()
     },
@@ -95,7 +101,7 @@ interface Watched {
 }
 
 async function watch(options: WatchOptions, hub: WatchHub, exchange: Exchange): Promise<void> {
-  const { instances, catalog } = options
+  const { instances, catalog } = exchange.request.operations
   const { query, headers } = exchange.request
   const services = hub.topics(keysOf(query, instances.place.env), instanceFilter(query, headers))
   const prefixes = prefixesOf(query)
@@ -137,7 +143,8 @@ function mustBeThere({ namespaces }: Catalog, { paths }: PathSet): void {
 }
 
 function begin(options: WatchOptions, hub: WatchHub, watched: Watched & Exchange): void {
-  const { instances, limits, metrics, waiters } = options
+  const { limits, metrics, waiters } = options
+  const { instances } = watched.request.operations
   const { request, reply, services, ofCatalog, point } = watched
   // Check the token before the stream opens, while the request can still be rejected.
   if (point.token !== undefined) for (const { key } of services) instances.resume(key, point.token)
