@@ -21,6 +21,8 @@ import {
   type ProtectionAction,
   type ProtectionAnswer,
   type RegisterBody,
+  type RegistrationItem,
+  type RegistrationsAnswer,
   type ServiceList,
   type ServiceSummary,
   type ServiceTimeline,
@@ -46,6 +48,7 @@ import { Locks } from './locks.ts'
 import { Namespaces } from './namespaces.ts'
 import { everyPage, type PageQuery } from './pages.ts'
 import {
+  defined,
   filterQuery,
   instancePath,
   memberPath,
@@ -54,7 +57,6 @@ import {
   type Filters,
   type InstanceAt,
   type Query,
-  type Where,
 } from './paths.ts'
 import { OVERVIEW, type OverviewEvent } from './overview.ts'
 import { follow, type WatchOptions } from './reconnecting.ts'
@@ -164,6 +166,16 @@ export class CommonClient implements AsyncDisposable {
   ): Promise<{ created: boolean; instance: Instance }> {
     const answer = await this.#call('PUT', this.#instance(at), { body })
     return { created: answer.status === 201, instance: answer.body as Instance }
+  }
+
+  /**
+   * Registers up to 1,000 instances (1 MiB as JSON) in one request. Each result has the `instance`,
+   * or the `problem` for which the node has refused it.
+   */
+  async registerMany(items: readonly RegistrationItem[]): Promise<RegistrationsAnswer> {
+    const instances = items.map((item) => ({ ...item, ...defined(this.#where(item)) }))
+    const answer = await this.#call('PUT', `${API_BASE}/instances?full=1`, { body: { instances } })
+    return answer.body as RegistrationsAnswer
   }
 
   /** Renews one instance. `home` is the node that tracks its deadline, or empty if unknown. */
@@ -384,11 +396,4 @@ export class CommonClient implements AsyncDisposable {
   #where(at: { readonly env?: string | undefined; readonly zone?: string | undefined }) {
     return { env: at.env ?? this.#env, zone: at.zone ?? this.#zone }
   }
-}
-
-/**
- * Omits undefined properties, which `exactOptionalPropertyTypes` distinguishes from absent ones.
- */
-function defined({ env, zone }: { env: string | undefined; zone: string | undefined }): Where {
-  return { ...(env === undefined ? {} : { env }), ...(zone === undefined ? {} : { zone }) }
 }

@@ -69,3 +69,16 @@ function valuesOf(value: QueryValue): readonly string[] {
   if (typeof value === 'string') return [value]
   return typeof value === 'number' ? [String(value)] : value
 }
+
+/**
+ * Omits undefined properties, which `exactOptionalPropertyTypes` distinguishes from absent ones.
+ */
+export function defined({
+  env,
+  zone,
+}: {
+  env: string | undefined
+  zone: string | undefined
+}): Where {
+  return { ...(env === undefined ? {} : { env }), ...(zone === undefined ? {} : { zone }) }
+}

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { HeartbeatItem, RegisterBody } from '@rollcall/protocol'
+import type { HeartbeatItem, RegisterBody, RegistrationsBody } from '@rollcall/protocol'
 import { silentLog, start, type Logger } from '@rollcall/runtime'
 import { FakeClock, until } from '@rollcall/runtime/testing'
 import { Registrar, RollcallClient, type Registration } from './index.ts'
@@ -19,11 +19,13 @@ const SESSION = 1_700_000_000_000
 const PATIENT_MS = 3_600_000
 const PATH = '/registry/v1/services/orders/instances/'
 const HEARTBEATS = '/registry/v1/heartbeats'
+const BULK = '/registry/v1/instances'
 
-/** Answers like a healthy node in env prod and zone z1. */
+/** Answers like a healthy node in env prod and zone z1, without registration in bulk. */
 const healthy: Script = (seen, response) => {
   const { method, body } = seen
   if (method === 'DELETE') response.writeHead(204).end()
+  else if (pathOf(seen) === BULK) problem(response, 405, { code: 'method_not_allowed' })
   else if (pathOf(seen) === HEARTBEATS) {
     json(response, 200, { renewed: itemsOf(seen).length, missing: [], superseded: [] })
   } else {
@@ -101,7 +103,7 @@ test('registers all entries in one session and renews them in one request after 
   ])
 
   await s.until('the next renewal', () => s.renewals().length === 2, 5_000)
-  expect(s.far.seen).toHaveLength(4)
+  expect(s.far.seen).toHaveLength(5)
 })
 
 test('jitter only makes renewals earlier', async () => {
@@ -272,11 +274,7 @@ test('cancels an instance whose register was pending when it was stopped', async
   let answer = () => {}
   await using s = await setUp((seen, response) => {
     if (seen.method !== 'PUT') healthy(seen, response)
-    else {
-      answer = () => {
-        healthy(seen, response)
-      }
-    }
+    else answer = () => healthy(seen, response)
   })
   s.registrar.put(registrationOf('a'))
   await s.until('the register', () => s.puts('a').length === 1)
@@ -390,12 +388,74 @@ test('settled() rejects if the registrar stops before a confirmation', async () 
   await expect(settled).rejects.toMatchObject({ code: 'unavailable' })
 })
 
-test('registers thousands of instances, sixteen at a time', async () => {
+/** Refuses the id `bad`, and the first session of `taken`. */
+const withBulk: Script = (seen, response) => {
+  if (pathOf(seen) !== BULK) return healthy(seen, response)
+  const results = (seen.body as RegistrationsBody).instances.map(({ id }) => {
+    if (id === 'bad') return { status: 413, problem: { code: 'limit_exceeded' } }
+    if (id !== 'taken') return { status: 201, instance: instanceOf({ id }) }
+    return { status: 409, problem: { code: 'superseded', details: { session: SESSION + 40 } } }
+  })
+  json(response, 200, { results })
+}
+
+test('registers in batches within the limits of a node, and handles each result', async () => {
+  await using s = await setUp(withBulk)
+  for (const id of ['bad', 'taken']) s.registrar.put(registrationOf(id))
+  for (let id = 0; id < 1_000; id += 1) s.registrar.put(registrationOf(`i${id}`))
+  const metadata = { text: 'é'.repeat(2_000) }
+  for (let id = 0; id < 200; id += 1) s.registrar.put(registrationOf(`large${id}`, { metadata }))
+  await s.registrar.settled()
+
+  const batches = s.far.asked('PUT', BULK)
+  expect(batches.map((seen) => itemsOf(seen).length)).toEqual([1_000, 129, 73])
+  const sent = { service: 'orders', id: 'bad', addresses: ['http://h:80'], session: SESSION }
+  expect(itemsOf(batches[0])[0]).toEqual(sent)
+  expect(s.puts('taken').map(sessionOf)).toEqual([SESSION + 41])
+  expect(s.lost).toEqual(['bad limit_exceeded'])
+  expect(s.registered).toHaveLength(1_201)
+  await s.until('the renewal', () => s.renewals().length === 1, 5_000)
+  expect(itemsOf(s.renewals()[0])).toHaveLength(1_201)
+})
+
+test.for([200, 400, 404, 405, 413, 'no answer'] as const)(
+  'registers one by one for a minute after a proxy gives a batch %s',
+  async (status) => {
+    await using s = await setUp((seen, response) => {
+      if (pathOf(seen) !== BULK) healthy(seen, response)
+      else if (status === 'no answer') response.destroy()
+      else response.writeHead(status).end()
+    })
+    const putBoth = (version: string) => {
+      for (const id of ['a', 'b']) s.registrar.put(registrationOf(id, { version }))
+      return s.registrar.settled()
+    }
+    await putBoth('1')
+    s.far.script = withBulk
+    await putBoth('2')
+    await s.clock.advance(60_000)
+    await putBoth('3')
+    expect([...s.puts('a'), ...s.puts('b')]).toHaveLength(4)
+    expect(s.far.asked('PUT', BULK)).toHaveLength(2)
+    expect(s.registered).toHaveLength(6)
+  },
+)
+
+test('registers in a batch again when an unavailable server is back', async () => {
+  await using s = await setUp((_, response) => problem(response, 503, { code: 'not_ready' }))
+  for (const id of ['a', 'b', 'c']) s.registrar.put(registrationOf(id))
+  await s.until('a try', () => s.puts('a').length === 1)
+  s.far.script = withBulk
+  await s.until('all', () => s.registered.length === 3, 500)
+  expect(s.puts('b')).toHaveLength(0)
+})
+
+test('registers thousands of instances at an older node, sixteen at a time', async () => {
   const held: (() => void)[] = []
   await using s = await setUp((seen, response) => {
-    held.push(() => {
-      healthy(seen, response)
-    })
+    const answer = () => healthy(seen, response)
+    if (s.registered.length === 0) answer()
+    else held.push(answer)
   })
   for (let id = 0; id < 1_000; id += 1) s.registrar.put(registrationOf(`i${id}`))
   await s.until('sixteen are under way', () => held.length >= 16)

@@ -1,5 +1,5 @@
 /**
- * Registers instances, renews them in batches and cancels them at the end.
+ * Registers and renews instances in batches, and cancels them at the end.
  *
  * A single loop sends all requests, renewals first, so that an entry never has two pending
  * requests. `registration-table.ts` decides what a response means.
@@ -9,10 +9,9 @@
 
 import {
   RegistryError,
-  hasCode,
   type HeartbeatsAnswer,
   type Instance,
-  type RegisterBody,
+  type RegistrationItem,
 } from '@rollcall/protocol'
 import {
   Backoff,
@@ -27,11 +26,13 @@ import {
   type Logger,
   type Random,
 } from '@rollcall/runtime'
+import { OF_REGISTRATIONS, OF_RENEWALS, batchesOf } from './batches.ts'
 import { Bell } from './bell.ts'
 import type { RollcallClient } from './client.ts'
 import { eachOf } from './each-of.ts'
 import type { InstanceAt } from './paths.ts'
-import { isRegistryError, worthAnotherServer, worthAnotherTime } from './problems.ts'
+import { errorOf, isRegistryError, worthAnotherServer, worthAnotherTime } from './problems.ts'
+import { cancelledByOther, outcomeOf, registerAtAnyRelease, resultsIn } from './registrar-calls.ts'
 import { Settling } from './settling.ts'
 import {
   RegistrationTable,
@@ -40,7 +41,6 @@ import {
   type Registration,
   type Renewable,
 } from './registration-table.ts'
-import { renewalBatches } from './renewal-batches.ts'
 
 /**
  * Concurrent requests. More for cancels, since a node may delay each by 200 ms to wait for a peer.
@@ -50,6 +50,9 @@ const CANCELS_AT_ONCE = 64
 
 /** Renewals are up to a fifth early, at random, to spread the load of clients started together. */
 const RENEW_JITTER = 0.2
+
+/** How long registrations are sent one by one after a server or a proxy has rejected a batch. */
+const SINGLY_MS = 60_000
 
 const RETRY_FIRST_MS = 500
 const RETRY_MAX_MS = 5_000
@@ -91,6 +94,7 @@ export class Registrar implements Actor {
   #renewAtMs = Infinity
   /** No requests are sent before this time, because no server answered. */
   #pausedUntilMs = 0
+  #singlyUntilMs = 0
   /** Since when no server answers. */
   #unavailableSinceMs: number | undefined
 
@@ -178,9 +182,16 @@ export class Registrar implements Actor {
     await eachOf(this.#table.due('cancel', nowMs), CANCELS_AT_ONCE, async (entry) => {
       return mayContinue() && (await this.#cancel(entry))
     })
-    await eachOf(this.#table.due('register', nowMs), REGISTERS_AT_ONCE, async (entry) => {
-      return mayContinue() && (await this.#register(entry))
-    })
+    const due = this.#table.due('register', nowMs)
+    for (const batch of batchesOf(due, OF_REGISTRATIONS, ({ registration }) => registration)) {
+      if (!mayContinue()) return
+      const entries = batch.filter((entry) => this.#isToRegister(entry))
+      const mayBatch = entries.length > 1 && this.#clock.monotonicMs() >= this.#singlyUntilMs
+      const left = mayBatch ? await this.#registerBatch(entries, mayContinue) : entries
+      await eachOf(left, REGISTERS_AT_ONCE, async (entry) => {
+        return mayContinue() && (await this.#register(entry))
+      })
+    }
   }
 
   #idleMs(): number {
@@ -192,7 +203,7 @@ export class Registrar implements Actor {
 
   async #renewAll(signal: AbortSignal): Promise<void> {
     const startedMs = this.#clock.monotonicMs()
-    for (const batch of renewalBatches(this.#table.renewable())) {
+    for (const batch of batchesOf(this.#table.renewable(), OF_RENEWALS, ({ item }) => item)) {
       if (signal.aborted) return
       try {
         this.#renewed(batch, await this.#client.renewMany(batch.map(({ item }) => item)))
@@ -227,31 +238,75 @@ export class Registrar implements Actor {
     this.#renewAtMs = Math.min(this.#renewAtMs, sinceMs + (ttlMs / 3) * jitter)
   }
 
+  #isToRegister(entry: Entry): boolean {
+    return entry.task === 'register' && this.#table.isPending(entry)
+  }
+
+  /** Registers entries in one request. Returns those that have to be sent one by one. */
+  async #registerBatch(
+    entries: readonly Entry[],
+    mayContinue: () => boolean,
+  ): Promise<readonly Entry[]> {
+    const startedMs = this.#clock.monotonicMs()
+    const batch = entries.map((entry) => ({ entry, sent: entry.registration }))
+    const items = entries.map((entry): RegistrationItem => {
+      this.#table.registering(entry)
+      return { ...entry.registration.body, ...this.#table.at(entry), session: entry.session }
+    })
+    const outcome = await outcomeOf(this.#client.registerMany(items))
+    const results = 'value' in outcome ? resultsIn(outcome.value) : []
+    if (results.length !== entries.length) {
+      // An older node, a proxy with a lower limit, or one invalid item. A proxy may also just close
+      // the connection, so only a single request shows whether a server is available.
+      const [first, ...rest] = entries
+      if (!first || !mayContinue() || !(await this.#register(first))) return []
+      this.#singlyUntilMs = this.#clock.monotonicMs() + SINGLY_MS
+      return rest
+    }
+    this.#answered()
+    return batch.flatMap(({ entry, sent }, at) => {
+      const { instance, status = 0, problem } = results[at] ?? {}
+      if (instance) this.#registered(entry, sent, { instance, startedMs })
+      else {
+        const error = errorOf({ status, body: problem, server: 'The registry' })
+        if (this.#registerFailed(entry, sent, error) === 'again') return [entry]
+      }
+      return []
+    })
+  }
+
   /** Registers one entry. Returns whether to continue with others. */
   async #register(entry: Entry): Promise<boolean> {
-    if (entry.task !== 'register') return true
+    if (!this.#isToRegister(entry)) return true
     const sent = entry.registration
     const startedMs = this.#clock.monotonicMs()
     const body = { ...sent.body, session: entry.session }
     this.#table.registering(entry)
     const outcome = await outcomeOf(registerAtAnyRelease(this.#client, this.#table.at(entry), body))
-    if ('error' in outcome) return this.#registerFailed(entry, sent, outcome.error)
-    const { instance } = outcome.value
+    if ('error' in outcome) {
+      const next = this.#registerFailed(entry, sent, outcome.error)
+      return next === 'again' ? this.#register(entry) : next
+    }
     this.#answered()
-    this.#table.registered(entry, sent, instance)
-    this.#renewWithin(instance.ttlMs, startedMs)
-    this.#options.onRegistered?.(sent, instance)
+    this.#registered(entry, sent, { instance: outcome.value.instance, startedMs })
     return true
   }
 
-  #registerFailed(
+  #registered(
     entry: Entry,
     sent: Registration,
-    error: RegistryError,
-  ): boolean | Promise<boolean> {
+    { instance, startedMs }: { readonly instance: Instance; readonly startedMs: number },
+  ): void {
+    this.#table.registered(entry, sent, instance)
+    this.#renewWithin(instance.ttlMs, startedMs)
+    this.#options.onRegistered?.(sent, instance)
+  }
+
+  /** Returns whether to continue with other entries, or `again` to repeat this one at once. */
+  #registerFailed(entry: Entry, sent: Registration, error: RegistryError): boolean | 'again' {
     if (worthAnotherTime(error)) return this.#retry(error, entry)
     if (error.code === 'superseded') {
-      if (this.#table.raiseSession(entry, error, this.#random())) return this.#register(entry)
+      if (this.#table.raiseSession(entry, error, this.#random())) return 'again'
       if (entry.confirmed && error.details['session'] === entry.session) {
         this.#lose(entry, cancelledByOther(entry))
         return true
@@ -326,41 +381,8 @@ export class Registrar implements Actor {
   }
 }
 
-/** Nodes of earlier releases reject `statusReason`. They must still receive the status. */
-async function registerAtAnyRelease(
-  client: RollcallClient,
-  at: InstanceAt,
-  body: RegisterBody,
-): Promise<{ readonly instance: Instance }> {
-  const { statusReason, ...known } = body
-  try {
-    return await client.register(at, body)
-  } catch (error) {
-    if (statusReason === undefined || !hasCode(error, 'invalid_argument')) throw error
-    return await client.register(at, known)
-  }
-}
-
-/** Returns expected failures as a value and throws all others. */
-async function outcomeOf<T>(
-  call: Promise<T>,
-): Promise<{ readonly value: T } | { readonly error: RegistryError }> {
-  try {
-    return { value: await call }
-  } catch (error) {
-    if (!isRegistryError(error)) throw error
-    return { error }
-  }
-}
-
 function factsOf({ code, message }: RegistryError): LogFields {
   return { code, reason: message }
-}
-
-/** The node has rejected the very session that it holds, which it does only after a cancel. */
-function cancelledByOther({ registration: { service, id }, session }: Entry): RegistryError {
-  const message = `An operator has cancelled instance "${id}" of "${service}". Restart its process to register it again.`
-  return new RegistryError('superseded', message, { details: { session, cancelled: true } })
 }
 
 export function supersededBy({ service, id }: InstanceAt): RegistryError {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { RegistryError } from '@rollcall/protocol'
 import { RegistrationTable, type Entry, type Registration } from './registration-table.ts'
-import { renewalBatches } from './renewal-batches.ts'
+import { OF_RENEWALS, batchesOf } from './batches.ts'
 import { instanceOf } from './testing/far-side.ts'
 
 const SESSION = 1_700_000_000_000
@@ -140,8 +140,10 @@ test('splits renewals by count', () => {
   const [one] = table.renewable()
   const many = Array.from({ length: 20_001 }, () => one).filter((each) => each !== undefined)
 
-  expect(renewalBatches(many).map((batch) => batch.length)).toEqual([10_000, 10_000, 1])
-  expect(renewalBatches([])).toEqual([])
+  expect(batchesOf(many, OF_RENEWALS, ({ item }) => item).map((batch) => batch.length)).toEqual([
+    10_000, 10_000, 1,
+  ])
+  expect(batchesOf([], OF_RENEWALS, ({ item }) => item)).toEqual([])
 })
 
 test('splits renewals with long names before they exceed 4 MiB', () => {
@@ -157,7 +159,7 @@ test('splits renewals with long names before they exceed 4 MiB', () => {
   const { first } = setUp('a')
   const all = Array.from({ length: 10_000 }, () => ({ entry: first(), item }))
 
-  const batches = renewalBatches(all)
+  const batches = batchesOf(all, OF_RENEWALS, ({ item }) => item)
   const sizes = batches.map((batch) =>
     Buffer.byteLength(JSON.stringify({ instances: batch.map(({ item }) => item) })),
   )

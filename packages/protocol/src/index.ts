@@ -82,6 +82,12 @@ export {
 } from './group-setting-texts.ts'
 export { HeartbeatItem, HeartbeatsAnswer, HeartbeatsBody, InstanceRef } from './heartbeat.ts'
 export {
+  RegistrationItem,
+  RegistrationResult,
+  RegistrationsAnswer,
+  RegistrationsBody,
+} from './registrations.ts'
+export {
   INSTANCE_STATUSES,
   Instance,
   InstanceStatus,

@@ -22,6 +22,7 @@ export const LIMITS = {
   statusReasonMaxLength: 256,
   weightMax: 1_000_000,
   heartbeatsMax: 10_000,
+  registrationsMax: 1_000,
   pageDefault: 100,
   pageMax: 1_000,
   waitMaxMs: 300_000,

@@ -64,6 +64,8 @@ export class RegistryStandIn implements AsyncDisposable {
       const { instances } = body as HeartbeatsBody
       return [200, { renewed: instances.length, missing: [], superseded: [] }]
     }
+    // Like a node without registration in bulk.
+    if (pathname === '/registry/v1/instances') return [405]
     const [, service = '', id = ''] =
       /^\/registry\/v1\/services\/([^/]+)\/instances\/([^/]+)$/
         .exec(pathname)

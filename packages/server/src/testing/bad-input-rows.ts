@@ -40,6 +40,7 @@ export const SOUND: Readonly<Record<string, SoundCall>> = {
   [`DELETE ${INSTANCE}`]: {},
   [`POST ${INSTANCE}/heartbeat`]: {},
   [`POST ${BASE}/heartbeats`]: { body: { instances: [{ service: 'web', id: 'a' }] } },
+  [`PUT ${BASE}/instances`]: { body: { instances: [] } },
   [`GET ${BASE}/services`]: {},
   [`GET ${BASE}/services/{service}`]: {},
   [`POST ${BASE}/services/{service}/protection`]: { body: { action: 'allow' } },
@@ -358,6 +359,9 @@ export const ROWS: Readonly<Record<string, readonly Row[]>> = {
     bad('content "x"', `POST ${AT}/a/heartbeat?content=x`),
   ],
   [`POST ${BASE}/heartbeats`]: HEARTBEATS_ROWS,
+  [`PUT ${BASE}/instances`]: [
+    batch('an instance without addresses', [{ ...A, id: 'new', addresses: ['http://h:80'] }, A]),
+  ],
   [`GET ${BASE}/services`]: LIST_ROWS,
   [`GET ${BASE}/services/{service}`]: READ_ROWS,
   [`POST ${BASE}/services/{service}/protection`]: PROTECTION_ROWS,

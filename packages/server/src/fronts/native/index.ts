@@ -27,6 +27,7 @@ import { instanceRoutes } from './instance-routes.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 import { mustCheck } from './preconditions.ts'
 import { protectionRoutes } from './protection-routes.ts'
+import { registrationRoutes } from './registration-routes.ts'
 import { serviceRoutes } from './service-routes.ts'
 
 export interface NativeOptions {
@@ -72,6 +73,7 @@ export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, optio
         await ready.register(instanceRoutes, options)
         await ready.register(heartbeatRoutes, options)
         await ready.register(serviceRoutes, options)
+        await ready.register(registrationRoutes, options)
         await ready.register(protectionRoutes, options)
         await ready.register(explainRoutes, options)
         await ready.register(catalogRoutes, options)

@@ -77,14 +77,13 @@ export type FactsRequest = {
 
 /** Completes and checks facts. Throws `limit_exceeded`, or `invalid_argument` for a ttl out of bounds. */
 export function completeFacts(request: FactsRequest, defaultTtlMs: number): Facts {
-  const given: FactsRequest = { ...request, ttlMs: request.ttlMs ?? defaultTtlMs }
   const facts: Partial<Record<FactName, unknown>> = {}
   for (const name of FACT_NAMES) {
     const { absent, check, isEqual } = declarationOf(name)
-    const value = given[name] ?? absent
-    check(value)
+    const value = request[name] ?? (name === 'ttlMs' ? defaultTtlMs : absent)
+    if (value !== absent) check(value)
     // Shares the default object, which saves memory with a million instances.
-    facts[name] = isEqual(value, absent) ? absent : value
+    facts[name] = value === absent || isEqual(value, absent) ? absent : value
   }
   return facts as Facts
 }
