@@ -35,6 +35,7 @@ export interface AppSetUp {
   /** For TLS connections of other nodes. */
   readonly certificate?: AppOptions['certificate']
   readonly peers?: AppOptions['peers']
+  readonly trafficPlans?: AppOptions['trafficPlans']
   /** The name of the root namespace in foreign protocols. */
   readonly rootName?: string
   /** Returns the served catalog. By default, the catalog of the harness. */
@@ -140,6 +141,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     operationsOf,
     sinceStallMs: () => plane.sinceStallMs(),
     certificate,
+    trafficPlans: setUp.trafficPlans,
     ...(peers && { peers }),
     admitBrowser: createBrowserRule({ hosts: ['n1.test'], origins, hasToken: token !== undefined }),
     authorize: createAuthorize(token),

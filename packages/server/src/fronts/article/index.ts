@@ -25,7 +25,6 @@ import { ArticleRequest, OWN_APP, UP, WAITING } from './requests.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 
 export interface ArticleOptions {
-  readonly instances: Instances
   readonly readiness: Readiness
   readonly clock: Clock
 }
@@ -38,31 +37,32 @@ export const articleRoutes: FastifyPluginAsync<ArticleOptions> = async (app, opt
       // Clients often omit the content type, or send that of a form.
       takeAsJson(api, { types: '*', clock: options.clock })
       answerFailures(api, { ...options, answer: fail })
-      addWriteRoutes(api, options.instances)
-      addReadRoutes(api, options.instances)
+      addWriteRoutes(api)
+      addReadRoutes(api)
     },
     { prefix: '/api' },
   )
 }
 
-function addWriteRoutes(api: FastifyInstance, instances: Instances): void {
-  const { zone } = instances.place
-
-  api.post('/register', { schema }, ({ body }, reply) => {
+function addWriteRoutes(api: FastifyInstance): void {
+  api.post('/register', { schema }, ({ body, operations }, reply) => {
+    const { instances } = operations
     const request = new ArticleRequest(body)
-    const written = { ref: request.key(zone), facts: request.facts() }
+    const written = { ref: request.key(instances.place.zone), facts: request.facts() }
     instances.register({ ...written, ...request.spreading() })
     return send(reply, OK)
   })
 
-  api.post('/renew', { schema }, ({ body }, reply) => {
-    instances.renew(new ArticleRequest(body).key(zone))
+  api.post('/renew', { schema }, ({ body, operations }, reply) => {
+    const { instances } = operations
+    instances.renew(new ArticleRequest(body).key(instances.place.zone))
     return send(reply, OK)
   })
 
-  api.post('/cancel', { schema }, async ({ body }, reply) => {
+  api.post('/cancel', { schema }, async ({ body, operations }, reply) => {
+    const { instances } = operations
     const request = new ArticleRequest(body)
-    const key = request.key(zone)
+    const key = request.key(instances.place.zone)
     const spreading = request.spreading()
     instances.cancel(key, undefined, spreading)
     if (spreading.local !== true) await instances.shipped(key)
@@ -70,20 +70,23 @@ function addWriteRoutes(api: FastifyInstance, instances: Instances): void {
   })
 }
 
-function addReadRoutes(api: FastifyInstance, instances: Instances): void {
-  api.post('/fetch', { schema }, ({ body }, reply) => {
+function addReadRoutes(api: FastifyInstance): void {
+  api.post('/fetch', { schema }, ({ body, operations }, reply) => {
+    const { instances } = operations
     const request = new ArticleRequest(body)
     return send(reply, OK, fetched(instances, request.service(), request.wantedStatus()))
   })
 
-  api.post('/fetchall', { schema }, (_request, reply) => {
+  api.post('/fetchall', { schema }, (request, reply) => {
+    const { instances } = request.operations
     const [before = '', after = ''] = encodeWide(envelope(OK, '', '|')).split('"|"')
     const encode = (shown: ShownInstance, latest: bigint) =>
       encodeWide(present(shown, { latest, renewedAtMs: undefined }))
     return asJson(reply).send(streamByName(instances, { before, after, encode }))
   })
 
-  api.post('/nodes', { schema }, ({ body }, reply) => {
+  api.post('/nodes', { schema }, ({ body, operations }, reply) => {
+    const { instances } = operations
     const env = new ArticleRequest(body).env()
     return send(reply, OK, fetched(instances, { env, service: DISCOVERY_SERVICE }, UP))
   })

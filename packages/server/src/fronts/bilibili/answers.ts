@@ -7,50 +7,25 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { LRUCache } from 'lru-cache'
-import { cacheWeight } from '../shared/cache-weight.ts'
-import { acceptsGzip, gzipNow, VARY } from '../shared/gzip.ts'
+import { acceptsGzip, VARY } from '../shared/gzip.ts'
+import type { Encoded } from '../shared/service-bodies.ts'
 import { OK } from './codes.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 
-const CACHE_MAX_BYTES = 64 * 1_024 * 1_024
 /** The answer is a script, so the callback must be only a name. */
 const CALLBACK = /^[A-Za-z_$][\w$]{0,63}(\.[A-Za-z_$][\w$]{0,63}){0,3}$/
 
 /** The envelope of all answers except `polls`. `data` is encoded JSON. */
 export function envelope(code: number, data?: string): string {
-  const tail = data === undefined ? '' : `,"data":${data}`
-  return `{"code":${code},"message":"${code}","ttl":1${tail}}`
-}
-
-/** An answer to many clients, encoded and compressed once. */
-export interface SharedAnswer {
-  readonly json: Buffer
-  /** Returns the compressed JSON, created on first use; undefined for a small answer. */
-  gzipped(): Buffer | undefined
-}
-
-export class SharedAnswers {
-  readonly #cache = new LRUCache<string, SharedAnswer>({
-    maxSize: CACHE_MAX_BYTES,
-    sizeCalculation: ({ json }, key) => cacheWeight(key, json.length),
-  })
-
-  /** Returns the answer for a key, and calls `encode` if it is not cached. */
-  get(key: string, encode: () => string): SharedAnswer {
-    const known = this.#cache.get(key)
-    if (known) return known
-    const made = shared(Buffer.from(encode()))
-    this.#cache.set(key, made)
-    return made
-  }
+  const rest = data === undefined ? '' : `,"data":${data}`
+  return `{"code":${code},"message":"${code}","ttl":1${rest}}`
 }
 
 /** Sends a shared answer with the code `OK`. */
 export function sendShared(
   request: FastifyRequest,
   reply: FastifyReply,
-  answer: SharedAnswer,
+  answer: Encoded,
 ): FastifyReply {
   const callback = callbackOf(request)
   withCode(reply, OK)
@@ -99,17 +74,4 @@ function callbackParameter({ url }: FastifyRequest): string {
 function sendCall(reply: FastifyReply, callback: string, json: string): FastifyReply {
   void reply.header('x-content-type-options', 'nosniff')
   return reply.type('application/javascript; charset=utf-8').send(`${callback}(${json})`)
-}
-
-function shared(json: Buffer): SharedAnswer {
-  let gzipped: Buffer | undefined
-  let isGzipped = false
-  return {
-    json,
-    gzipped: () => {
-      if (!isGzipped) gzipped = gzipNow(json)
-      isGzipped = true
-      return gzipped
-    },
-  }
 }

@@ -1,5 +1,5 @@
 /**
- * The bodies of apps, encoded once per change and shared by all readers.
+ * Encodes apps for the cache of bodies.
  *
  * `renew_timestamp` is the time of the last renewal before the encoding, since a renewal does not
  * count as a change.
@@ -8,19 +8,21 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import { LRUCache } from 'lru-cache'
 import type {
   Instances,
   ServiceKey,
   ServiceSnapshot,
   ShownInstance,
 } from '../../operations/index.ts'
-import { cacheWeight } from '../shared/cache-weight.ts'
+import { encoded, type Encoded, type ServiceBodies } from '../shared/service-bodies.ts'
+import { envelope } from './answers.ts'
+import { OK } from './codes.ts'
 import { encodeInstance, statusOf, type ShownAs } from './instances.ts'
 import type { LatestTimes } from './latest-times.ts'
 import type { TrafficPlans } from './traffic-plans.ts'
 
-const CACHE_MAX_BYTES = 64 * 1_024 * 1_024
+/** The length of the envelope before its data. */
+const DATA_AT = envelope(OK, '').length - 1
 
 export interface AppQuery extends ServiceKey {
   /** Default: all zones. */
@@ -31,7 +33,8 @@ export interface AppQuery extends ServiceKey {
   readonly isFlat?: boolean
 }
 
-export interface AppBody {
+/** The answer to a read of one app. */
+export interface AppBody extends Encoded {
   /** Identifies the body. */
   readonly serial: number
   readonly app: string
@@ -40,27 +43,16 @@ export interface AppBody {
   /** Whether no instance has a requested status. */
   readonly isEmpty: boolean
   readonly latest: bigint
-  readonly json: string
-}
-
-interface Cached {
-  readonly token: string
-  readonly plan: string | undefined
-  readonly body: AppBody
 }
 
 export interface AppBodiesOptions {
-  readonly instances: Instances
+  readonly bodies: ServiceBodies
   readonly plans: TrafficPlans
   readonly latestTimes: LatestTimes
 }
 
 export class AppBodies {
   readonly #options: AppBodiesOptions
-  readonly #cache = new LRUCache<string, Cached>({
-    maxSize: CACHE_MAX_BYTES,
-    sizeCalculation: ({ body }, key) => cacheWeight(key, body.json.length),
-  })
   #serial = 0
 
   constructor(options: AppBodiesOptions) {
@@ -68,35 +60,31 @@ export class AppBodies {
   }
 
   /** Returns the current state of the app, from the cache if it has not changed. */
-  get(query: AppQuery): AppBody {
-    const { instances, plans, latestTimes } = this.#options
-    const { env, service, zone = '', status, isFlat = false } = query
-    const snapshot = instances.snapshot(this.sourceOf(query))
-    const latest = latestTimes.of(query, snapshot)
-    const plan = plans.get(query)
-    const text = `${env} ${service} ${zone} ${status} ${isFlat}`
-    const cached = this.#cache.get(text)
-    const { token } = snapshot
-    if (cached?.token === token && cached.plan === plan && cached.body.latest === latest) {
-      return cached.body
-    }
-    const body = this.#encode(query, snapshot, { latest, plan })
-    if (snapshot.known) this.#cache.set(text, { token, plan, body })
-    return body
+  get(instances: Instances, query: AppQuery): AppBody {
+    const { bodies, latestTimes } = this.#options
+    const { env, zone = '', status, isFlat = false } = query
+    return bodies.inForm(instances, sourceOf(instances, query), {
+      id: `bilibili ${env} ${zone} ${status} ${isFlat} ${latestTimes.version}`,
+      encode: (snapshot) => this.#encode(instances, query, snapshot),
+    })
   }
 
-  /** Returns the service behind an app. Clients look for the registry in their env, not in that of the node. */
-  sourceOf({ env, service }: ServiceKey): ServiceKey {
-    const isRegistry = service === DISCOVERY_SERVICE
-    return { env: isRegistry ? this.#options.instances.place.env : env, service }
+  /** Returns an answer with several apps. `wrap` receives their JSON by name; `id` identifies what it adds. */
+  join(id: string, apps: readonly AppBody[], wrap: (byApp: string) => string): Encoded {
+    const serials = apps.map(({ serial }) => serial).join(',')
+    return this.#options.bodies.joined(`bilibili ${serials} ${id}`, () => {
+      const parts = apps.map(
+        ({ app, json }) =>
+          `${JSON.stringify(app)}:${json.toString('utf8', DATA_AT, json.length - 1)}`,
+      )
+      return wrap(`{${parts.join(',')}}`)
+    })
   }
 
-  #encode(
-    query: AppQuery,
-    snapshot: ServiceSnapshot,
-    { latest, plan }: { readonly latest: bigint; readonly plan: string | undefined },
-  ): AppBody {
-    const zones = this.#encodeZones(query, placed(query, snapshot), latest)
+  #encode(instances: Instances, query: AppQuery, snapshot: ServiceSnapshot): AppBody {
+    const latest = this.#options.latestTimes.of(query, snapshot)
+    const plan = this.#options.plans.get(query)
+    const zones = encodeZones(instances, placed(query, snapshot), { status: query.status, latest })
     const all = [...zones.values()].flat()
     const byZone = `{${[...zones].map(([zone, of]) => `${JSON.stringify(zone)}:[${of.join(',')}]`).join(',')}}`
     const parts = query.isFlat
@@ -111,26 +99,36 @@ export class AppBodies {
       exists: zones.size > 0,
       isEmpty: all.length === 0,
       latest,
-      json: `{${parts.join(',')}}`,
+      ...encoded(envelope(OK, `{${parts.join(',')}}`)),
     }
   }
+}
 
-  /** Returns a list for every zone with instances, even if none has a requested status. */
-  #encodeZones({ status }: AppQuery, placed: readonly Placed[], latest: bigint) {
-    const { instances } = this.#options
-    const zones = new Map<string, string[]>()
-    for (const { shown, as } of placed) {
-      const zone = as.zone ?? shown.zone
-      const list = zones.get(zone) ?? []
-      zones.set(zone, list)
-      if ((statusOf(shown) & status) === 0) continue
-      const { env, name } = shown.service
-      const ref = { env, service: name, zone: shown.zone, id: shown.id }
-      const { lastRenewedAtMs } = instances.instance(ref)
-      list.push(encodeInstance(shown, { latest, renewedAtMs: lastRenewedAtMs }, as))
-    }
-    return zones
+/** Returns the service behind an app. Clients look for the registry in their env, not in that of the node. */
+export function sourceOf(instances: Instances, key: ServiceKey): ServiceKey {
+  return key.service === DISCOVERY_SERVICE
+    ? { env: instances.place.env, service: key.service }
+    : key
+}
+
+/** Returns a list for every zone with instances, even if none has a requested status. */
+function encodeZones(
+  instances: Instances,
+  placed: readonly Placed[],
+  { status, latest }: { readonly status: number; readonly latest: bigint },
+): Map<string, string[]> {
+  const zones = new Map<string, string[]>()
+  for (const { shown, as } of placed) {
+    const zone = as.zone ?? shown.zone
+    const list = zones.get(zone) ?? []
+    zones.set(zone, list)
+    if ((statusOf(shown) & status) === 0) continue
+    const { env, name } = shown.service
+    const ref = { env, service: name, zone: shown.zone, id: shown.id }
+    const { lastRenewedAtMs } = instances.instance(ref)
+    list.push(encodeInstance(shown, { latest, renewedAtMs: lastRenewedAtMs }, as))
   }
+  return zones
 }
 
 interface Placed {

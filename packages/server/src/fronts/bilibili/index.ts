@@ -11,11 +11,11 @@
 
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
-import type { ClusterView, Instances } from '../../operations/index.ts'
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
 import type { Readiness } from '../../http/readiness.ts'
-import type { Waiters } from '../../http/waiters.ts'
-import { checkCallback, envelope, send, SharedAnswers } from './answers.ts'
+import type { PollWaits } from '../shared/poll-waits.ts'
+import type { ServiceBodies } from '../shared/service-bodies.ts'
+import { checkCallback, envelope, send } from './answers.ts'
 import { AppBodies } from './app-bodies.ts'
 import { CODE_OF, SERVER_ERROR } from './codes.ts'
 import { LatestTimes } from './latest-times.ts'
@@ -26,34 +26,24 @@ import { KnownEmpties } from './known-empties.ts'
 import { TrafficPlans } from './traffic-plans.ts'
 import { addWriteRoutes } from './write-routes.ts'
 
-export { TrafficPlanFile } from './traffic-plan-file.ts'
-export { TrafficPlans, type TrafficPlan } from './traffic-plans.ts'
+export { parsePlans, TrafficPlans, type TrafficPlan } from './traffic-plans.ts'
 
 export interface BilibiliOptions {
-  readonly instances: Instances
-  readonly cluster: ClusterView
   readonly readiness: Readiness
-  readonly waiters: Waiters
+  readonly bodies: ServiceBodies
+  readonly waits: PollWaits
   readonly clock: Clock
   readonly trafficPlans?: TrafficPlans | undefined
 }
 
 export const bilibiliRoutes: FastifyPluginAsync<BilibiliOptions> = async (app, options) => {
-  const { instances, cluster, clock, waiters, trafficPlans: plans = new TrafficPlans() } = options
+  const { bodies, waits, clock, trafficPlans: plans = new TrafficPlans() } = options
   const latestTimes = new LatestTimes()
-  const bodies = new AppBodies({ instances, plans, latestTimes })
-  const answers = new SharedAnswers()
-  const polls = new Polls({
-    instances,
-    bodies,
-    plans,
-    knownEmpties: new KnownEmpties(),
-    clock,
-    waiters,
-  })
+  const apps = new AppBodies({ bodies, plans, latestTimes })
+  const polls = new Polls({ apps, plans, waits, knownEmpties: new KnownEmpties() })
   // Subscribe before any poll, so that polls see the increased time of the app.
   plans.subscribe((key) => {
-    latestTimes.raise(key, instances.snapshot(bodies.sourceOf(key)), clock.wallMs())
+    latestTimes.raise(key, clock.wallMs())
   })
   await app.register(
     async (api) => {
@@ -63,9 +53,9 @@ export const bilibiliRoutes: FastifyPluginAsync<BilibiliOptions> = async (app, o
         checkCallback(request)
         done()
       })
-      addWriteRoutes(api, instances)
-      addReadRoutes(api, { instances, cluster, bodies, answers })
-      addPollRoutes(api, { polls, answers })
+      addWriteRoutes(api)
+      addReadRoutes(api, apps)
+      addPollRoutes(api, { polls, apps })
     },
     { prefix: '/discovery' },
   )

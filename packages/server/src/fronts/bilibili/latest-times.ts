@@ -21,25 +21,33 @@ interface Raised {
 export class LatestTimes {
   /** The apps whose plan has changed since the start. */
   readonly #raised = new Map<string, Raised>()
+  /** The times of the changes of plans that no reader has seen yet. */
+  readonly #unseenMs = new Map<string, number>()
+  #version = 0
+
+  /** Increases with every change of a plan. */
+  get version(): number {
+    return this.#version
+  }
 
   /** Returns the time of an app for a snapshot. */
   of(key: ServiceKey, changes: Changes): bigint {
     const text = serviceKeyText(key)
-    const raised = this.#raised.get(text)
-    if (!raised) return lastChangeOf(changes)
-    if (raised.revision === changes.revision) return raised.latest
-    return this.#keep(text, changes, greater(lastChangeOf(changes), raised.latest + 1n))
+    const [raised, unseenMs] = [this.#raised.get(text), this.#unseenMs.get(text)]
+    const { revision } = changes
+    let latest = lastChangeOf(changes)
+    if (raised) {
+      latest = raised.revision === revision ? raised.latest : greater(latest, raised.latest + 1n)
+    }
+    if (unseenMs !== undefined) latest = greater(nanosecondsOf(unseenMs), latest + 1n)
+    if (this.#unseenMs.delete(text) || raised) this.#raised.set(text, { revision, latest })
+    return latest
   }
 
   /** Records a change of the app that did not concern its instances. */
-  raise(key: ServiceKey, changes: Changes, wallMs: number): void {
-    const next = this.of(key, changes) + 1n
-    this.#keep(serviceKeyText(key), changes, greater(nanosecondsOf(wallMs), next))
-  }
-
-  #keep(text: string, { revision }: Changes, latest: bigint): bigint {
-    this.#raised.set(text, { revision, latest })
-    return latest
+  raise(key: ServiceKey, wallMs: number): void {
+    this.#unseenMs.set(serviceKeyText(key), wallMs)
+    this.#version += 1
   }
 }
 

@@ -7,72 +7,65 @@
 import { invalidArgument, LIMITS } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { waitOnPurpose } from '../../http/request-order.ts'
-import { whenGone } from '../../http/when-gone.ts'
-import { envelope, send, sendShared, type SharedAnswers } from './answers.ts'
+import { envelope, send, sendShared } from './answers.ts'
+import type { AppBodies } from './app-bodies.ts'
 import { NOT_FOUND, NOT_MODIFIED, OK } from './codes.ts'
 import { Parameters, parseInt64 } from './parameters.ts'
-import type { Found, Poll, Polls } from './polls.ts'
-import { byApp, serialsOf } from './read-routes.ts'
+import type { Poll, Polls } from './polls.ts'
 
 const schema = { hide: true }
 
 export interface PollRoutesOptions {
   readonly polls: Polls
-  readonly answers: SharedAnswers
+  readonly apps: AppBodies
 }
 
-export function addPollRoutes(app: FastifyInstance, { polls, answers }: PollRoutesOptions): void {
+export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesOptions): void {
   app.get('/poll', { schema }, async (request, reply) => {
     const parameters = new Parameters(request)
     const service = parameters.name('appid')
     const since = new Map([[service, parameters.int64('latest_timestamp')]])
-    const poll = readPoll(request, reply, { parameters, since })
+    const poll = readPoll(request, parameters, since)
     if (!polls.body(poll, service).exists) return notFound(request, reply, service)
     waitOnPurpose(reply.raw)
-    const found = await polls.wait(poll)
+    const found = await polls.wait(reply, poll)
     const [body] = found?.changed ?? []
     if (!body) return notModified(request, reply)
     if (!body.exists) return notFound(request, reply, service)
-    const answer = answers.get(`poll ${body.serial}`, () => envelope(OK, body.json))
-    return sendShared(request, reply, answer)
+    return sendShared(request, reply, body)
   })
 
   app.get('/polls', { schema }, async (request, reply) => {
     const parameters = new Parameters(request)
     const since = readTimes(parameters)
-    const poll = readPoll(request, reply, { parameters, since })
+    const poll = readPoll(request, parameters, since)
     waitOnPurpose(reply.raw)
-    const found = await polls.wait(poll)
+    const found = await polls.wait(reply, poll)
     if (!found) return notModified(request, reply)
-    const key = `polls ${serialsOf(found.changed)} ${found.missing.join(' ')}`
-    return sendShared(
-      request,
-      reply,
-      answers.get(key, () => encode(found)),
+    const { changed, missing } = found
+    const answer = apps.join(`polls ${missing.join(' ')}`, changed, (byApp) =>
+      encode(byApp, missing),
     )
+    return sendShared(request, reply, answer)
   })
 }
 
 /** Only this answer has no `ttl`, and lists the missing apps in `error`. */
-function encode({ changed, missing }: Found): string {
+function encode(byApp: string, missing: readonly string[]): string {
   const error = JSON.stringify({ [NOT_FOUND]: missing.length > 0 ? missing : null })
-  return `{"code":${OK},"data":${byApp(changed)},"error":${error},"message":"${OK}"}`
+  return `{"code":${OK},"data":${byApp},"error":${error},"message":"${OK}"}`
 }
 
-function readPoll(
-  request: FastifyRequest,
-  reply: FastifyReply,
-  { parameters, since }: { parameters: Parameters; since: Poll['since'] },
-): Poll {
+function readPoll(request: FastifyRequest, parameters: Parameters, since: Poll['since']): Poll {
   const hostname = parameters.shortText('hostname', LIMITS.hostnameMaxLength)
   if (hostname === '') throw invalidArgument('hostname is missing.', { field: 'hostname' })
   return {
+    instances: request.operations.instances,
     env: parameters.name('env'),
     zone: parameters.optionalName('zone'),
     since,
     address: request.ip,
     hostname,
-    gone: (then) => whenGone(request.raw, reply.raw, then),
   }
 }
 

@@ -73,6 +73,7 @@ test('the test vectors: returns existing instances at once, and -304 after 30 s 
   const again = await s.polls(['a', 'b'], [digits, '0'])
   await s.t.clock.advance(29_999)
   expect([again.isAnswered(), s.t.waiters.count]).toEqual([false, 1])
+  expect(await s.t.metrics.text()).toMatch(/^rollcall_long_polls 1$/m)
   await s.t.clock.advance(1)
   const answer = await again.answered
   expect([answer.status, answer.text]).toEqual([200, NOT_MODIFIED])

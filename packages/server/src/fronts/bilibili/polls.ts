@@ -8,10 +8,10 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
 import type { Instances } from '../../operations/index.ts'
-import { shuttingDown, type Waiters } from '../../http/waiters.ts'
-import type { AppBodies, AppBody } from './app-bodies.ts'
+import type { FastifyReply } from 'fastify'
+import type { PollWaits } from '../shared/poll-waits.ts'
+import { sourceOf, type AppBodies, type AppBody } from './app-bodies.ts'
 import { UP } from './instances.ts'
 import type { KnownEmpties } from './known-empties.ts'
 import type { TrafficPlans } from './traffic-plans.ts'
@@ -20,15 +20,15 @@ import type { TrafficPlans } from './traffic-plans.ts'
 export const HOLD_MS = 30_000
 
 export interface PollsOptions {
-  readonly instances: Instances
-  readonly bodies: AppBodies
+  readonly apps: AppBodies
   readonly plans: TrafficPlans
   readonly knownEmpties: KnownEmpties
-  readonly clock: Pick<Clock, 'after'>
-  readonly waiters: Waiters
+  readonly waits: PollWaits
 }
 
 export interface Poll {
+  /** The operations of the client. */
+  readonly instances: Instances
   readonly env: string
   readonly zone: string | undefined
   /** The time that the client has for each app; 0 for none. */
@@ -36,8 +36,6 @@ export interface Poll {
   /** The address and the hostname of the client. */
   readonly address: string
   readonly hostname: string
-  /** Calls back when the client has disconnected; returns a function that cancels the callback. */
-  readonly gone: (then: () => void) => () => void
 }
 
 export interface Found {
@@ -55,43 +53,24 @@ export class Polls {
   }
 
   /** Returns an app with the instances that are up. */
-  body({ env, zone }: Poll, service: string): AppBody {
-    return this.#options.bodies.get({ env, zone, service, status: UP })
+  body({ instances, env, zone }: Poll, service: string): AppBody {
+    return this.#options.apps.get(instances, { env, zone, service, status: UP })
   }
 
   /**
    * Resolves with the changes, or undefined on timeout or if the client disconnects. Throws
    * `too_many_watchers`, and `shutting_down` when the node stops.
    */
-  wait(request: Poll): Promise<Found | undefined> {
-    const { clock, waiters } = this.#options
+  async wait(reply: FastifyReply, request: Poll): Promise<Found | undefined> {
     const poll = this.#capped(request)
-    return new Promise((resolve, reject) => {
-      const ends: (() => void)[] = []
-      const finish = (found?: Found) => {
-        for (const end of ends.splice(0)) end()
-        resolve(found)
-      }
-      const look = (apps: Iterable<string>) => {
-        const found = this.#find(poll, apps)
-        if (found) finish(found)
-        return found !== undefined
-      }
-      this.#subscribe(poll, ends, (app) => {
-        look([app])
-      })
-      if (look(poll.since.keys())) return
-      try {
-        const leave = waiters.enter(() => {
-          reject(shuttingDown())
-          finish()
-        })
-        ends.push(leave, clock.after(HOLD_MS, finish), poll.gone(finish))
-      } catch (error) {
-        reject(error)
-        finish()
-      }
-    })
+    const found = this.#find(poll, poll.since.keys())
+    if (found) return found
+    return this.#options.waits.wait<Found>(reply, HOLD_MS, (tell) =>
+      this.#subscribe(poll, (app) => {
+        const news = this.#find(poll, [app])
+        if (news) tell(news)
+      }),
+    )
   }
 
   /** Limits times to those of this node, since a time from a node with a fast clock would hide the next change. */
@@ -103,19 +82,20 @@ export class Polls {
     return { ...poll, since: new Map(since) }
   }
 
-  #subscribe({ env, since }: Poll, ends: (() => void)[], act: (app: string) => void): void {
-    const { instances, bodies, plans } = this.#options
-    for (const service of since.keys()) {
-      const source = bodies.sourceOf({ env, service })
-      const end = instances.subscribe(source, () => {
+  #subscribe({ instances, env, since }: Poll, act: (app: string) => void): () => void {
+    const ends = Array.from(since.keys(), (service) =>
+      instances.subscribe(sourceOf(instances, { env, service }), () => {
         act(service)
-      })
-      ends.push(end)
+      }),
+    )
+    ends.push(
+      this.#options.plans.subscribe((key) => {
+        if (key.env === env && since.has(key.service)) act(key.service)
+      }),
+    )
+    return () => {
+      for (const end of ends) end()
     }
-    const end = plans.subscribe((key) => {
-      if (key.env === env && since.has(key.service)) act(key.service)
-    })
-    ends.push(end)
   }
 
   /** Returns all newer apps if one of `apps` has news. Most wake-ups concern only one app. */

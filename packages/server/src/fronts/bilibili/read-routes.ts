@@ -13,7 +13,7 @@ import {
   type ShownInstance,
 } from '../../operations/index.ts'
 import { streamByName } from '../shared/by-name.ts'
-import { envelope, send, sendShared, withCode, type SharedAnswers } from './answers.ts'
+import { envelope, send, sendShared, withCode } from './answers.ts'
 import type { AppBodies, AppBody } from './app-bodies.ts'
 import { NOT_FOUND, OK } from './codes.ts'
 import { encodeInstance, UP, WAITING } from './instances.ts'
@@ -27,39 +27,26 @@ const SCHEME = /^[^/]*:\/\//
 
 const schema = { hide: true }
 
-export interface ReadRoutesOptions {
-  readonly instances: Instances
-  readonly cluster: ClusterView
-  readonly bodies: AppBodies
-  readonly answers: SharedAnswers
-}
-
-export function addReadRoutes(app: FastifyInstance, options: ReadRoutesOptions): void {
-  const { instances, cluster, bodies, answers } = options
-
+export function addReadRoutes(app: FastifyInstance, apps: AppBodies): void {
   app.get('/fetch', { schema }, (request, reply) => {
     const parameters = new Parameters(request)
-    const read = reader(bodies, request, parameters)
+    const read = reader(apps, request, parameters)
     const body = read(parameters.name('appid'))
     if (!body.exists) return send(request, reply, { code: NOT_FOUND, json: envelope(NOT_FOUND) })
-    const answer = answers.get(`fetch ${body.serial}`, () => envelope(OK, body.json))
-    return sendShared(request, reply, answer)
+    return sendShared(request, reply, body)
   })
 
   app.get('/fetchs', { schema }, (request, reply) => {
     const parameters = new Parameters(request)
-    const read = reader(bodies, request, parameters)
-    const apps = new Set(parameters.names('appid', LIMITS.watchServicesMax))
-    const found = [...apps].map(read).filter((body) => body.exists)
-    const key = `fetchs ${serialsOf(found)}`
-    return sendShared(
-      request,
-      reply,
-      answers.get(key, () => envelope(OK, byApp(found))),
-    )
+    const read = reader(apps, request, parameters)
+    const names = new Set(parameters.names('appid', LIMITS.watchServicesMax))
+    const found = [...names].map(read).filter((body) => body.exists)
+    const answer = apps.join('fetchs', found, (byApp) => envelope(OK, byApp))
+    return sendShared(request, reply, answer)
   })
 
-  app.get('/fetch/all', { schema }, (_request, reply) => {
+  app.get('/fetch/all', { schema }, (request, reply) => {
+    const { instances } = request.operations
     const [before = '', after = ''] = envelope(OK, '|').split('|')
     const encode = (shown: ShownInstance, latest: bigint) =>
       encodeInstance(shown, { latest, renewedAtMs: undefined })
@@ -67,27 +54,19 @@ export function addReadRoutes(app: FastifyInstance, options: ReadRoutesOptions):
   })
 
   app.get('/nodes', { schema }, (request, reply) => {
+    const { instances, cluster } = request.operations
     const data = JSON.stringify(nodes(instances, cluster))
     return send(request, reply, { code: OK, json: envelope(OK, data) })
   })
 }
 
-/** Encodes bodies as a JSON object by app. */
-export function byApp(bodies: readonly AppBody[]): string {
-  return `{${bodies.map(({ app, json }) => `${JSON.stringify(app)}:${json}`).join(',')}}`
-}
-
-/** Returns a cache key for a list of bodies. */
-export function serialsOf(bodies: readonly AppBody[]): string {
-  return bodies.map(({ serial }) => serial).join(',')
-}
-
-function reader(bodies: AppBodies, request: FastifyRequest, parameters: Parameters) {
+function reader(apps: AppBodies, request: FastifyRequest, parameters: Parameters) {
   const env = parameters.name('env')
   const zone = parameters.optionalName('zone')
   const status = parameters.positive('status') & (UP | WAITING)
   const isFlat = parameters.flag('flat') || FLAT_CLIENT.test(request.headers['user-agent'] ?? '')
-  return (service: string): AppBody => bodies.get({ env, service, zone, status, isFlat })
+  return (service: string): AppBody =>
+    apps.get(request.operations.instances, { env, service, zone, status, isFlat })
 }
 
 /** Returns the registry nodes of the zone of this node, as addresses without a scheme. */

@@ -1,10 +1,5 @@
-import fastify from 'fastify'
 import { describe, expect, test } from 'vitest'
-import { setUpPlane } from '../../testing/index.ts'
-import { threeMembers } from '../../testing/three-members.ts'
-import { Readiness } from '../../http/readiness.ts'
-import { Waiters } from '../../http/waiters.ts'
-import { bilibiliRoutes } from './index.ts'
+import { setUpApp } from '../../testing/index.ts'
 import { LatestTimes } from './latest-times.ts'
 import { bodyOf, encoded, type Params } from './testing/calls.ts'
 import { parsePlans, TrafficPlans } from './traffic-plans.ts'
@@ -13,48 +8,25 @@ const CLIENTS = { sh001: { zones: { sh001: { weight: 10 }, sh002: { weight: 30 }
 const PLAN = JSON.stringify({ appid: 'web', env: 'default', clients: CLIENTS })
 const NS = 1_700_000_000_000_000_000n
 
-/** Only the routes, with plans from the test. */
 async function setUp() {
-  const harness = setUpPlane()
-  const { plane, clock } = harness
   const trafficPlans = new TrafficPlans()
-  const waiters = new Waiters(100)
-  const app = fastify()
-  await app.register(bilibiliRoutes, {
-    instances: plane,
-    cluster: threeMembers(),
-    readiness: new Readiness(),
-    waiters,
-    clock,
-    trafficPlans,
-  })
+  const t = await setUpApp({ trafficPlans })
   const get = async (path: string, params: Params) => {
     const query = encoded({ env: 'default', hostname: 'c', status: '1', ...params })
-    const { payload } = await app.inject({ url: `/discovery/${path}?${query}` })
-    return bodyOf({ text: payload })
+    return bodyOf(await t.ask(`GET /discovery/${path}?${query}`))
   }
   const latest = async () =>
     (await get('fetch', { appid: 'web' })).data['latest_timestamp'] as unknown as bigint
   return {
-    ...harness,
+    ...t,
     trafficPlans,
-    waiters,
     get,
     latest,
     /** Starts a poll for later changes, and resolves once it waits. */
     async wait() {
       const answer = get('polls', { appid: 'web', latest_timestamp: String(await latest()) })
-      for (let attempts = 100; waiters.count === 0 && attempts > 0; attempts -= 1) {
-        await new Promise((resolve) => {
-          process.nextTick(resolve)
-        })
-      }
-      expect(waiters.count).toBe(1)
+      await t.untilWaiting(1)
       return { answer }
-    },
-    async [Symbol.asyncDispose]() {
-      waiters.drain()
-      await app.close()
     },
   }
 }
@@ -126,7 +98,7 @@ test('the time of an app with a plan still increases after its service was remov
   const key = { env: 'default', service: 'web' }
   const none = { revision: 0, changedAtMs: 0, changedSeq: 0 }
   const one = { revision: 7, changedAtMs: 5, changedSeq: 0 }
-  times.raise(key, one, 5)
+  times.raise(key, 5)
   const first = times.of(key, one)
   const second = times.of(key, none)
   const third = times.of(key, { ...one, revision: 9 })

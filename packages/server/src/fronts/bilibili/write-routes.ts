@@ -42,18 +42,22 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
   '/set': set,
 }
 
-export function addWriteRoutes(app: FastifyInstance, instances: Instances): void {
-  const errorHandler = goneFirst((request) => instances.instance(keyIn(new Parameters(request))))
+export function addWriteRoutes(app: FastifyInstance): void {
+  const errorHandler = goneFirst((request) =>
+    request.operations.instances.instance(keyIn(new Parameters(request))),
+  )
   for (const [path, operate] of Object.entries(OPERATIONS)) {
     const options = operate === renew ? { schema, errorHandler } : { schema }
-    app.post(path, options, (request, reply) => answer(instances, { request, reply, operate }))
+    app.post(path, options, (request, reply) => answer(request, reply, operate))
   }
 }
 
 async function answer(
-  instances: Instances,
-  { request, reply, operate }: { request: FastifyRequest; reply: FastifyReply; operate: Operation },
+  request: FastifyRequest,
+  reply: FastifyReply,
+  operate: Operation,
 ): Promise<FastifyReply> {
+  const { instances } = request.operations
   const { code, shown } = await operate(instances, new Parameters(request))
   const data = shown && encodeNow(instances, shown)
   return send(request, reply, { code, json: envelope(code, data) })

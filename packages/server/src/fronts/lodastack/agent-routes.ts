@@ -6,36 +6,26 @@
 
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
-import type { Catalog } from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { sendData, sendDone, sendPieces } from './answers.ts'
 import { Body, propertiesOf } from './bodies.ts'
 import { changeMachine } from './machine-changes.ts'
 import { nsOf, pathOf } from './ns.ts'
 import { readReport, tellsOfChange } from './report.ts'
-import type { ReportJson, Reports } from './reports.ts'
+import { Reports, type ReportJson, type ReportsOptions } from './reports.ts'
 import { asMachine, hostnameOf, resourceOf } from './rows.ts'
-
-export interface AgentRoutesOptions {
-  readonly catalog: Catalog
-  readonly reports: Reports
-}
 
 const schema = { hide: true }
 
 /** Adds the routes for agents, with JSON bodies. */
-export function addAgentWrites(
-  api: FastifyInstance,
-  { catalog, reports }: AgentRoutesOptions,
-): void {
-  const { machines, namespaces } = catalog
-
-  api.post('/agent/ns', { schema }, async ({ body }, reply) => {
+export function addAgentWrites(api: FastifyInstance, options: ReportsOptions): void {
+  api.post('/agent/ns', { schema }, async ({ body, operations }, reply) => {
+    const { namespaces, machines } = operations.catalog
     const machine = propertiesOf('body', body ?? {})
     const hostname = hostnameOf(machine)
     const { properties: given } = resourceOf(machine)
     const { places } = await machines.register(hostname, asMachine(withIp(given)))
-    reports.renew(hostname)
+    new Reports(operations, options).renew(hostname)
     const ids = Array.from(places, ([path, id]) => [nsOf(path, namespaces), id] as const)
     return sendData(reply, Object.fromEntries(ids))
   })
@@ -45,23 +35,25 @@ export function addAgentWrites(
     method: ['POST', 'PUT'],
     url: '/agent/report',
     schema,
-    handler: async ({ body }, reply) => {
+    handler: async ({ body, operations }, reply) => {
+      const { machines } = operations.catalog
       const report = readReport(new Body(body))
       if (tellsOfChange(report)) await changeMachine(machines, report)
-      reports.keep(report)
+      new Reports(operations, options).keep(report)
       return sendDone(reply)
     },
   })
 }
 
 /** Adds the routes that read reports. */
-export function addAgentReads(
-  api: FastifyInstance,
-  { catalog, reports }: AgentRoutesOptions,
-): void {
-  api.get('/agents', { schema }, (_request, reply) => sendPieces(reply, objectOf(reports.all())))
+export function addAgentReads(api: FastifyInstance, options: ReportsOptions): void {
+  api.get('/agents', { schema }, ({ operations }, reply) =>
+    sendPieces(reply, objectOf(new Reports(operations, options).all())),
+  )
 
   api.get('/agent', { schema }, (request, reply) => {
+    const { catalog } = request.operations
+    const reports = new Reports(request.operations, options)
     const fields = new Fields(request)
     const [ip, ns] = [fields.text('ip'), fields.text('ns')]
     if (ip !== '') return sendData(reply, newestAt(reports, ip))

@@ -9,7 +9,6 @@ import type { FastifyReply } from 'fastify'
 import { INTERNAL, RETRY_AFTER_S } from '../../http/problem.ts'
 import type { Failed } from '../shared/answer-failures.ts'
 import { PLAIN_STATUS_OF } from '../shared/plain-status.ts'
-import type { Tree } from './ns.ts'
 import { messageOf } from './words.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 
@@ -39,14 +38,10 @@ export function sendDone(reply: FastifyReply, made?: { readonly id: string }): F
 }
 
 /** Answers a failure. */
-export function fail(
-  reply: FastifyReply,
-  { failure = INTERNAL }: Failed,
-  tree: Tree,
-): FastifyReply {
+export function fail(reply: FastifyReply, { failure = INTERNAL, request }: Failed): FastifyReply {
   const retryAfterS = RETRY_AFTER_S[failure.code]
   if (retryAfterS !== undefined) void reply.header('retry-after', retryAfterS)
-  const message = messageOf(failure, tree)
+  const message = messageOf(failure, request.operations.catalog.namespaces)
   return send(reply, { status: PLAIN_STATUS_OF[failure.code], data: null, message })
 }
 

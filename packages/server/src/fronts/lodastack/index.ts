@@ -15,7 +15,6 @@
 
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
-import type { Catalog, ClusterView, Instances } from '../../operations/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeAsJson } from '../shared/body-parsers.ts'
 import { takeForms } from '../shared/form-fields.ts'
@@ -24,16 +23,12 @@ import { addAgentReads, addAgentWrites } from './agent-routes.ts'
 import { fail } from './answers.ts'
 import { addBackupRoutes } from './backup-routes.ts'
 import { addNamespaceWrites, getNamespaces } from './namespace-routes.ts'
-import { Reports } from './reports.ts'
 import { addResourceLists } from './resource-lists.ts'
 import { listResources, searchResources } from './resource-reads.ts'
 import { addResourceForms, addResourceWrites } from './resource-writes.ts'
 import { addStatusRoutes } from './status-routes.ts'
 
 export interface LodastackOptions {
-  readonly instances: Instances
-  readonly catalog: Catalog
-  readonly cluster: ClusterView
   readonly readiness: Readiness
   readonly limits: {
     readonly catalogBodyMaxBytes: number
@@ -50,8 +45,7 @@ const PREFIX = '/api/v1'
 export const lodastackRoutes: FastifyPluginAsync<LodastackOptions> = async (app, options) => {
   await app.register(
     async (api) => {
-      const tree = options.catalog.namespaces
-      answerFailures(api, { ...options, answer: (reply, failed) => fail(reply, failed, tree) })
+      answerFailures(api, { ...options, answer: fail })
       await api.register(async (forms) => {
         takeForms(forms)
         addFormRoutes(forms, options)
@@ -71,21 +65,20 @@ export const lodastackRoutes: FastifyPluginAsync<LodastackOptions> = async (app,
 }
 
 function addFormRoutes(api: FastifyInstance, options: LodastackOptions): void {
-  const { catalog, cluster } = options
-  readView(api, catalog)
-  addNamespaceWrites(api, catalog.namespaces)
-  addReads(api, catalog)
-  addResourceForms(api, catalog)
-  addAgentReads(api, { catalog, reports: new Reports(options) })
-  addStatusRoutes(api, { catalog, cluster })
+  readView(api)
+  addNamespaceWrites(api)
+  addReads(api)
+  addResourceForms(api)
+  addAgentReads(api, options)
+  addStatusRoutes(api)
 }
 
 function addJsonRoutes(api: FastifyInstance, options: LodastackOptions): void {
-  const { catalog, limits } = options
-  readView(api, catalog)
-  addResourceWrites(api, { catalog, bodyLimit: limits.catalogBodyMaxBytes })
-  addResourceLists(api, { catalog, bodyLimit: limits.catalogBodyMaxBytes })
-  addAgentWrites(api, { catalog, reports: new Reports(options) })
+  const { limits } = options
+  readView(api)
+  addResourceWrites(api, limits.catalogBodyMaxBytes)
+  addResourceLists(api, limits.catalogBodyMaxBytes)
+  addAgentWrites(api, options)
 }
 
 /** Further prefixes under which the original serves reads, for machines and for its other services. */
@@ -95,28 +88,17 @@ const ALIASES = {
   search: ['', '/event'],
 } as const
 
-function addReads(api: FastifyInstance, catalog: Catalog): void {
+function addReads(api: FastifyInstance): void {
   const schema = { hide: true }
-  for (const before of ALIASES.ns) {
-    api.get(`${before}/ns`, { schema }, (request, reply) =>
-      getNamespaces(catalog.namespaces, request, reply),
-    )
-  }
-  for (const before of ALIASES.resource) {
-    api.get(`${before}/resource`, { schema }, (request, reply) =>
-      listResources(catalog, request, reply),
-    )
-  }
-  for (const before of ALIASES.search) {
-    api.get(`${before}/resource/search`, { schema }, (request, reply) =>
-      searchResources(catalog, request, reply),
-    )
-  }
+  for (const before of ALIASES.ns) api.get(`${before}/ns`, { schema }, getNamespaces)
+  for (const before of ALIASES.resource) api.get(`${before}/resource`, { schema }, listResources)
+  for (const before of ALIASES.search)
+    api.get(`${before}/resource/search`, { schema }, searchResources)
 }
 
 /** Delays requests until the node has a view of the catalog. */
-function readView(api: FastifyInstance, catalog: Catalog): void {
-  api.addHook('preHandler', async () => {
-    await catalog.readable({})
+function readView(api: FastifyInstance): void {
+  api.addHook('preHandler', async ({ operations }) => {
+    await operations.catalog.readable({})
   })
 }

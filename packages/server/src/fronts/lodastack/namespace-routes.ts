@@ -28,8 +28,9 @@ const WORDS = {
 
 const schema = { hide: true }
 
-export function addNamespaceWrites(api: FastifyInstance, namespaces: Namespaces): void {
+export function addNamespaceWrites(api: FastifyInstance): void {
   api.post('/ns', { schema }, async (request, reply) => {
+    const { namespaces } = request.operations.catalog
     const fields = new Fields(request)
     const name = fields.required('name')
     const parent = fields.required('ns')
@@ -45,6 +46,7 @@ export function addNamespaceWrites(api: FastifyInstance, namespaces: Namespaces)
   })
 
   api.put('/ns', { schema }, async (request, reply) => {
+    const { namespaces } = request.operations.catalog
     const fields = new Fields(request)
     const path = pathOf(fields.text('ns'), namespaces)
     const [name, comment] = [fields.text('name'), fields.text('comment')]
@@ -60,6 +62,7 @@ export function addNamespaceWrites(api: FastifyInstance, namespaces: Namespaces)
   })
 
   api.delete('/ns', { schema }, async (request, reply) => {
+    const { namespaces } = request.operations.catalog
     const path = pathOf(new Fields(request).text('ns'), namespaces)
     await namespaces.delete(path).catch(saying(WORDS))
     return sendDone(reply)
@@ -67,11 +70,8 @@ export function addNamespaceWrites(api: FastifyInstance, namespaces: Namespaces)
 }
 
 /** Answers with the subtree of a namespace, or with `format=list` with the names of its leaves. */
-export function getNamespaces(
-  namespaces: Namespaces,
-  request: FastifyRequest,
-  reply: FastifyReply,
-): FastifyReply {
+export function getNamespaces(request: FastifyRequest, reply: FastifyReply): FastifyReply {
+  const { namespaces } = request.operations.catalog
   const fields = new Fields(request)
   const ns = fields.text('ns')
   const path = ns === '' ? '' : pathOf(ns, namespaces)

@@ -7,7 +7,7 @@
 
 import { hasCode, isName, MACHINE_SERVICE } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import type { Catalog, InstanceKey, Instances, ShownInstance } from '../../operations/index.ts'
+import type { InstanceKey, Operations, ShownInstance } from '../../operations/index.ts'
 import { nsOf } from './ns.ts'
 import { isSameMachine, type Report } from './report.ts'
 
@@ -18,23 +18,24 @@ const SEPARATOR = ','
 const IPS_CHARACTERS = 1_500
 
 export interface ReportsOptions {
-  readonly instances: Instances
-  readonly catalog: Pick<Catalog, 'machines' | 'namespaces'>
   readonly clock: Pick<Clock, 'wallMs'>
   /** The ttl of a machine after a report. */
   readonly reportTtlMs: number
 }
 
 export class Reports {
+  readonly #operations: Operations
   readonly #options: ReportsOptions
 
-  constructor(options: ReportsOptions) {
+  constructor(operations: Operations, options: ReportsOptions) {
+    this.#operations = operations
     this.#options = options
   }
 
   /** Stores a report and renews the machine. Throws `limit_exceeded`. */
   keep(report: Report): void {
-    const { instances, reportTtlMs } = this.#options
+    const { instances } = this.#operations
+    const { reportTtlMs } = this.#options
     const ref = this.#keyOf(report.newHostname)
     const known = this.#find(ref)
     const metadata = this.#metadataOf(report)
@@ -51,12 +52,12 @@ export class Reports {
 
   /** Renews the machine of an agent that has reported before. */
   renew(hostname: string): void {
-    if (isName(hostname)) this.#options.instances.renewLive(this.#keyOf(hostname))
+    if (isName(hostname)) this.#operations.instances.renewLive(this.#keyOf(hostname))
   }
 
   /** Yields the latest report of every live machine, by hostname. */
   *all(): Iterable<readonly [string, ReportJson]> {
-    const { instances } = this.#options
+    const { instances } = this.#operations
     const { env } = instances.place
     // Collect first, since the table may change while the answer is sent.
     const newest = new Map<string, ShownInstance>()
@@ -69,7 +70,7 @@ export class Reports {
 
   #present(shown: ShownInstance): ReportJson {
     const { id, record } = shown
-    const { machines, namespaces } = this.#options.catalog
+    const { machines, namespaces } = this.#operations.catalog
     const { metadata } = record.content
     const text = (name: string) => metadata[name] ?? ''
     const rows = machines.find(id)
@@ -113,12 +114,12 @@ export class Reports {
     const ref = this.#keyOf(oldHostname)
     const known = this.#find(ref)
     if (!known || !isReport(known)) return
-    if (isSameMachine(known.record.content.metadata, sn)) this.#options.instances.cancel(ref)
+    if (isSameMachine(known.record.content.metadata, sn)) this.#operations.instances.cancel(ref)
   }
 
   #find(key: InstanceKey): ShownInstance | undefined {
     try {
-      const { instance } = this.#options.instances.instance(key)
+      const { instance } = this.#operations.instances.instance(key)
       return instance.homeZone ? undefined : instance
     } catch (error) {
       if (hasCode(error, 'instance_not_found')) return undefined
@@ -128,7 +129,7 @@ export class Reports {
 
   /** Keeps the zone of a machine that is already registered. */
   #keyOf(hostname: string): InstanceKey {
-    const { instances } = this.#options
+    const { instances } = this.#operations
     const { env, zone } = instances.place
     const ref = { env, service: MACHINE_SERVICE, id: hostname }
     try {

@@ -18,15 +18,11 @@ import { bodiesOf, type Body } from './bodies.ts'
 import { idsOf } from './comma-list.ts'
 import { updating } from './completed.ts'
 import { pathOf, typeOf } from './ns.ts'
-import type { ResourceWritesOptions } from './resource-writes.ts'
 
 const schema = { hide: true }
 
-export function addResourceLists(
-  api: FastifyInstance,
-  { catalog, bodyLimit }: ResourceWritesOptions,
-): void {
-  const update = async ({ body }: FastifyRequest, reply: FastifyReply) => {
+export function addResourceLists(api: FastifyInstance, bodyLimit: number): void {
+  const update = async ({ body, operations: { catalog } }: FastifyRequest, reply: FastifyReply) => {
     const items = bodiesOf(body)
     const kind = typeOfAll(items)
     const operations = items.flatMap((item) => updatesOf(catalog, item, kind))
@@ -37,12 +33,16 @@ export function addResourceLists(
   // The path in the original's documentation.
   api.put('/machine/status', { schema, bodyLimit }, update)
 
-  api.delete('/resource/list', { schema, bodyLimit }, async ({ body }, reply) => {
-    const items = bodiesOf(body)
-    const { type, template } = typeOfAll(items)
-    await catalog.resources.batch(type, deletesOf(catalog, items), { template })
-    return sendDone(reply)
-  })
+  api.delete(
+    '/resource/list',
+    { schema, bodyLimit },
+    async ({ body, operations: { catalog } }, reply) => {
+      const items = bodiesOf(body)
+      const { type, template } = typeOfAll(items)
+      await catalog.resources.batch(type, deletesOf(catalog, items), { template })
+      return sendDone(reply)
+    },
+  )
 }
 
 function typeOfAll(items: readonly Body[]): ReturnType<typeof typeOf> {

@@ -26,11 +26,8 @@ const PAGE = 1_000
 const PATTERN = /[\\^$.*+?()[\]{}|]/
 
 /** Answers with the resources of a namespace and all leaves below it. */
-export function listResources(
-  catalog: Catalog,
-  request: FastifyRequest,
-  reply: FastifyReply,
-): FastifyReply {
+export function listResources(request: FastifyRequest, reply: FastifyReply): FastifyReply {
+  const { catalog } = request.operations
   const fields = new Fields(request)
   const place = placeOf(fields.text('ns'), fields.text('type'), catalog.namespaces)
   // Read the first page before the answer starts, since errors of the request occur there.
@@ -62,10 +59,10 @@ function pageOf({ resources }: Catalog, place: ResourcePlace, after?: string) {
 
 /** Answers with the found resources by namespace. */
 export async function searchResources(
-  catalog: Catalog,
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<FastifyReply> {
+  const { catalog } = request.operations
   const { namespaces } = catalog
   const fields = new Fields(request)
   const ns = pathOf(fields.text('ns'), namespaces)

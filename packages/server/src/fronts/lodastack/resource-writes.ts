@@ -5,8 +5,8 @@
  */
 
 import { hasCode, invalidArgument, RegistryError } from '@rollcall/protocol'
-import type { FastifyInstance } from 'fastify'
-import type { Catalog, ResourceOperation, Transfer } from '../../operations/index.ts'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
+import type { ResourceOperation, Transfer } from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { sendDone } from './answers.ts'
 import { Body } from './bodies.ts'
@@ -19,21 +19,12 @@ import { saying } from './words.ts'
 
 const WORDS = { already_exists: 'resource pk already in new ns' } as const
 
-export interface ResourceWritesOptions {
-  readonly catalog: Catalog
-  readonly bodyLimit: number
-}
-
 const schema = { hide: true }
 
 /** Adds the routes whose bodies are JSON. */
-export function addResourceWrites(
-  api: FastifyInstance,
-  { catalog, bodyLimit }: ResourceWritesOptions,
-): void {
-  const { resources, types, namespaces } = catalog
-
+export function addResourceWrites(api: FastifyInstance, bodyLimit: number): void {
   api.post('/resource', { schema, bodyLimit }, async (request, reply) => {
+    const { namespaces, resources } = request.operations.catalog
     const body = new Body(request.body)
     const place = placeOf(body.text('ns'), body.text('type'), namespaces)
     const rows = body.propertyLists('resourcelist').map((row) => {
@@ -46,6 +37,7 @@ export function addResourceWrites(
   })
 
   api.post('/resource/add', { schema, bodyLimit }, async (request, reply) => {
+    const { namespaces, resources, types } = request.operations.catalog
     const body = new Body(request.body)
     const place = placeOf(body.text('ns'), body.text('type'), namespaces)
     const { properties: given } = resourceOf(body.properties('resource'))
@@ -59,6 +51,7 @@ export function addResourceWrites(
   })
 
   api.put('/resource', { schema, bodyLimit }, async (request, reply) => {
+    const { namespaces, resources } = request.operations.catalog
     const body = new Body(request.body)
     const place = placeOf(body.text('ns'), body.text('type'), namespaces)
     const id = body.required('resourceid')
@@ -68,10 +61,9 @@ export function addResourceWrites(
 }
 
 /** Adds the routes whose parameters are in a form or in the query. */
-export function addResourceForms(api: FastifyInstance, catalog: Catalog): void {
-  const { resources, namespaces } = catalog
-
+export function addResourceForms(api: FastifyInstance): void {
   api.delete('/resource', { schema }, async (request, reply) => {
+    const { namespaces, resources } = request.operations.catalog
     const fields = new Fields(request)
     const { type, ns, template } = placeOf(fields.text('ns'), fields.text('type'), namespaces)
     const operations = idsOf(fields.text('resourceid')).map((id): ResourceOperation => ({
@@ -82,16 +74,19 @@ export function addResourceForms(api: FastifyInstance, catalog: Catalog): void {
   })
 
   api.put('/resource/move', { schema }, async (request, reply) => {
-    await resources.move(transferIn(new Fields(request), catalog)).catch(saying(WORDS))
+    const { resources } = request.operations.catalog
+    await resources.move(transferIn(request)).catch(saying(WORDS))
     return sendDone(reply)
   })
 
   api.put('/resource/copy', { schema }, async (request, reply) => {
-    await resources.copy(transferIn(new Fields(request), catalog)).catch(saying(WORDS))
+    const { resources } = request.operations.catalog
+    await resources.copy(transferIn(request)).catch(saying(WORDS))
     return sendDone(reply)
   })
 
   api.delete('/resource/collect', { schema }, async (request, reply) => {
+    const { namespaces, resources } = request.operations.catalog
     const fields = new Fields(request)
     const ns = pathOf(fields.text('ns'), namespaces)
     const names = collectsOf(itemsOf(fields.text('measurements')))
@@ -105,7 +100,9 @@ export function addResourceForms(api: FastifyInstance, catalog: Catalog): void {
   })
 }
 
-function transferIn(fields: Fields, { namespaces }: Catalog): Transfer {
+function transferIn(request: FastifyRequest): Transfer {
+  const { namespaces } = request.operations.catalog
+  const fields = new Fields(request)
   const from = pathOf(fields.text('from'), namespaces, 'from')
   const { type, template } = typeOf(fields.text('type'))
   if (template) throw invalidArgument('Templates cannot be moved or copied.', { field: 'type' })

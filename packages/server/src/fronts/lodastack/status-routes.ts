@@ -5,21 +5,13 @@
  */
 
 import type { FastifyInstance } from 'fastify'
-import type { Catalog, ClusterView } from '../../operations/index.ts'
 import { sendData } from './answers.ts'
-
-export interface StatusRoutesOptions {
-  readonly catalog: Catalog
-  readonly cluster: ClusterView
-}
 
 const schema = { hide: true }
 
-export function addStatusRoutes(
-  api: FastifyInstance,
-  { catalog, cluster }: StatusRoutesOptions,
-): void {
-  api.get('/peer', { schema }, (_request, reply) => {
+export function addStatusRoutes(api: FastifyInstance): void {
+  api.get('/peer', { schema }, (request, reply) => {
+    const { cluster } = request.operations
     const members = cluster.members().filter(({ state }) => state !== 'removed')
     const peers = members.map(({ address, self }) => [
       address,
@@ -29,7 +21,8 @@ export function addStatusRoutes(
     return sendData(reply, Object.fromEntries(peers))
   })
 
-  api.get('/stats', { schema }, (_request, reply) => {
+  api.get('/stats', { schema }, (request, reply) => {
+    const { catalog } = request.operations
     const { state, revision, viewRevision, keys, leases, sizeBytes, quotaBytes } = catalog.status()
     const sizes = { keys, leases, sizeBytes, quotaBytes: quotaBytes ?? null }
     return sendData(reply, { state, revision, viewRevision, ...sizes })

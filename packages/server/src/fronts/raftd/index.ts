@@ -12,7 +12,6 @@
 
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
-import type { Catalog, CatalogMembers } from '../../operations/index.ts'
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
 import { INTERNAL, RETRY_AFTER_S } from '../../http/problem.ts'
 import type { Readiness } from '../../http/readiness.ts'
@@ -24,27 +23,24 @@ import { addLeaseReads } from './lease-reads.ts'
 import { addLeaseRoutes, sendJson } from './lease-routes.ts'
 
 export interface RaftdOptions {
-  readonly catalog: Catalog
-  readonly catalogMembers?: CatalogMembers | undefined
   readonly readiness: Readiness
   readonly limits: { readonly catalogBodyMaxBytes: number }
   readonly clock: Clock
 }
 
 export const raftdRoutes: FastifyPluginAsync<RaftdOptions> = async (app, options) => {
-  const { catalog, limits } = options
   answerFailures(app, { ...options, answer: fail })
   await app.register(async (keys) => {
     keys.removeAllContentTypeParsers()
-    addKeyRoutes(keys, { catalog, ...limits })
+    addKeyRoutes(keys, options.limits.catalogBodyMaxBytes)
   })
   await app.register(async (leases) => {
     takeForms(leases)
-    addLeaseRoutes(leases, catalog)
-    addLeaseReads(leases, catalog)
+    addLeaseRoutes(leases)
+    addLeaseReads(leases)
   })
   await app.register(async (join) => {
-    addJoinRoute(join, options)
+    addJoinRoute(join, options.clock)
   })
 }
 

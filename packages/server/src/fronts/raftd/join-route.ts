@@ -8,25 +8,18 @@
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import type { Catalog, CatalogMembers } from '../../operations/index.ts'
 import { takeAsJson } from '../shared/body-parsers.ts'
 import { notACluster } from '../shared/not-a-cluster.ts'
 
 const FIELDS = ['httpAddr', 'raftAddr', 'id']
 
-export interface JoinOptions {
-  readonly catalog: Catalog
-  readonly catalogMembers?: CatalogMembers | undefined
-  readonly clock: Clock
-}
-
 /** Parses the body as JSON regardless of its content type, which the original misspells. */
-export function addJoinRoute(api: FastifyInstance, options: JoinOptions): void {
-  const { catalog, catalogMembers, clock } = options
+export function addJoinRoute(api: FastifyInstance, clock: Clock): void {
   api.removeAllContentTypeParsers()
   takeAsJson(api, { types: '*', clock })
 
-  api.post('/join', { schema: { hide: true } }, ({ body }, reply) => {
+  api.post('/join', { schema: { hide: true } }, ({ body, operations }, reply) => {
+    const { catalog, catalogMembers } = operations
     const { id, httpAddr, raftAddr } = readJoin(body)
     if (!catalogMembers) throw notACluster(catalog)
     const { cluster } = catalog.status()

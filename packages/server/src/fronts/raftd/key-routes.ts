@@ -6,7 +6,7 @@
 
 import { hasCode, invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { keyNotFound, type Catalog } from '../../operations/index.ts'
+import { keyNotFound } from '../../operations/index.ts'
 import { refusal } from '../../http/problem.ts'
 import { consistencyOf } from './consistency.ts'
 
@@ -18,19 +18,14 @@ interface KeyRoute {
 const PATH = '/key/*'
 const METHODS = ['DELETE', 'GET', 'HEAD', 'PUT']
 
-export interface KeyRoutesOptions {
-  readonly catalog: Catalog
-  readonly catalogBodyMaxBytes: number
-}
-
-export function addKeyRoutes(api: FastifyInstance, options: KeyRoutesOptions): void {
-  const { catalog, catalogBodyMaxBytes } = options
+export function addKeyRoutes(api: FastifyInstance, bodyLimit: number): void {
   const schema = { hide: true }
   api.addContentTypeParser<Buffer>('*', { parseAs: 'buffer' }, (_request, bytes, done) => {
     done(null, bytes)
   })
 
   api.get<KeyRoute>(PATH, { schema }, async (request, reply) => {
+    const { catalog } = request.operations
     await catalog.readable(consistencyOf(request.url))
     const key = keyOf(request)
     const entry = catalog.kv.get(key)
@@ -38,13 +33,15 @@ export function addKeyRoutes(api: FastifyInstance, options: KeyRoutesOptions): v
     return reply.type('application/octet-stream').send(bufferOf(entry.value))
   })
 
-  api.put<KeyRoute>(PATH, { schema, bodyLimit: catalogBodyMaxBytes }, async (request, reply) => {
+  api.put<KeyRoute>(PATH, { schema, bodyLimit }, async (request, reply) => {
+    const { catalog } = request.operations
     const { body } = request
     await catalog.kv.put(keyOf(request), Buffer.isBuffer(body) ? body : new Uint8Array())
     return reply.send()
   })
 
   api.delete<KeyRoute>(PATH, { schema }, async (request, reply) => {
+    const { catalog } = request.operations
     // Deleting a missing key succeeds, since the original's clients send each delete twice.
     await catalog.kv.delete(keyOf(request)).catch((error: unknown) => {
       if (!hasCode(error, 'key_not_found')) throw error

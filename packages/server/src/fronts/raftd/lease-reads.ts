@@ -23,12 +23,13 @@ const PAGE = 1_000
 
 const schema = { hide: true }
 
-export function addLeaseReads(api: FastifyInstance, catalog: Catalog): void {
+export function addLeaseReads(api: FastifyInstance): void {
   api.route<KeyRoute>({
     method: ['GET', 'POST'],
     url: '/lease/kv/*',
     schema,
     handler: async (request, reply) => {
+      const { catalog } = request.operations
       const fields = new Fields(request)
       const namePrefix = fields.required('prefix')
       const key = request.params['*']
@@ -44,6 +45,7 @@ export function addLeaseReads(api: FastifyInstance, catalog: Catalog): void {
   })
 
   api.get('/lease/list', { schema }, async (request, reply) => {
+    const { catalog } = request.operations
     const namePrefix = new Fields(request).text('prefix')
     await catalog.readable(consistencyOf(request.url))
     return reply.type(JSON_TYPE).send(Readable.from(listed(catalog, namePrefix)))

@@ -6,7 +6,6 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import type { Catalog } from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { jsonOf } from './values.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
@@ -20,8 +19,9 @@ const SECONDS = /^[1-9]\d{0,8}$/
 
 const schema = { hide: true }
 
-export function addLeaseRoutes(api: FastifyInstance, { keyedLeases }: Catalog): void {
+export function addLeaseRoutes(api: FastifyInstance): void {
   api.post('/lease/grant', { schema }, async (request, reply) => {
+    const { keyedLeases } = request.operations.catalog
     const fields = new Fields(request)
     const ttlMs = secondsOf(fields.text('ttl').trim()) * 1_000
     const name = fields.required('name').trim()
@@ -32,6 +32,7 @@ export function addLeaseRoutes(api: FastifyInstance, { keyedLeases }: Catalog): 
   })
 
   api.post<IdRoute>('/lease/keepalive/:id', { schema }, async (request, reply) => {
+    const { keyedLeases } = request.operations.catalog
     const id = idOf(request)
     const fields = new Fields(request)
     if (fields.has('key') || fields.has('data')) {
@@ -42,6 +43,7 @@ export function addLeaseRoutes(api: FastifyInstance, { keyedLeases }: Catalog): 
   })
 
   api.post<IdRoute>('/lease/revoke/:id', { schema }, async (request, reply) => {
+    const { keyedLeases } = request.operations.catalog
     await keyedLeases.revoke(idOf(request))
     return sendJson(reply, 'null')
   })
@@ -51,6 +53,7 @@ export function addLeaseRoutes(api: FastifyInstance, { keyedLeases }: Catalog): 
     url: '/lease/timetolive/:id',
     schema,
     handler: async (request, reply) => {
+      const { keyedLeases } = request.operations.catalog
       const lease = await keyedLeases.get(idOf(request))
       const { id, name, ttlMs, state, keys } = lease
       const shown = keys.map(

@@ -7,7 +7,6 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyPluginAsync, FastifyRequest } from 'fastify'
-import type { SentinelDirectory } from '../../operations/index.ts'
 import { isFromBrowser } from '../../security/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
@@ -16,7 +15,6 @@ import { fail, presentMachine, sendApps, succeed } from './answers.ts'
 import { addressOf, heartbeatOf } from './requests.ts'
 
 export interface SentinelOptions {
-  readonly sentinel: SentinelDirectory
   readonly readiness: Readiness
 }
 
@@ -33,18 +31,19 @@ export const sentinelRoutes: FastifyPluginAsync<SentinelOptions> = async (app, o
       ...options,
       answer: (reply, { failure }) => fail(reply, failure?.message ?? 'internal error'),
     })
-    addWrites(api, options.sentinel)
-    addReads(api, options.sentinel)
+    addWrites(api)
+    addReads(api)
   })
 }
 
-function addWrites(api: FastifyInstance, sentinel: SentinelDirectory): void {
+function addWrites(api: FastifyInstance): void {
   const write = { method: ANY_METHOD, schema, preHandler: refuseLinks }
 
   api.route({
     ...write,
     url: '/registry/machine',
     handler: (request, reply) => {
+      const { sentinel } = request.operations
       sentinel.beat(heartbeatOf(request))
       return succeed(reply)
     },
@@ -54,6 +53,7 @@ function addWrites(api: FastifyInstance, sentinel: SentinelDirectory): void {
     ...write,
     url: '/app/:app/machine/remove.json',
     handler: async (request, reply) => {
+      const { sentinel } = request.operations
       const { app } = request.params
       if (!sentinel.find(app)) return succeed(reply)
       const address = addressOf(request)
@@ -63,16 +63,20 @@ function addWrites(api: FastifyInstance, sentinel: SentinelDirectory): void {
   })
 }
 
-function addReads(api: FastifyInstance, sentinel: SentinelDirectory): void {
-  api.get('/app/names.json', { schema }, (_request, reply) => succeed(reply, sentinel.names()))
+function addReads(api: FastifyInstance): void {
+  api.get('/app/names.json', { schema }, ({ operations }, reply) =>
+    succeed(reply, operations.sentinel.names()),
+  )
 
-  api.get('/app/briefinfos.json', { schema }, (_request, reply) => sendApps(reply, sentinel))
+  api.get('/app/briefinfos.json', { schema }, ({ operations }, reply) =>
+    sendApps(reply, operations.sentinel),
+  )
 
   api.get<{ Params: { readonly app: string } }>(
     '/app/:app/machines.json',
     { schema },
-    ({ params }, reply) =>
-      succeed(reply, sentinel.find(params.app)?.machines.map(presentMachine) ?? null),
+    ({ operations, params }, reply) =>
+      succeed(reply, operations.sentinel.find(params.app)?.machines.map(presentMachine) ?? null),
   )
 }
 

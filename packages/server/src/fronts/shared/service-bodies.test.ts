@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { setUpPlane } from '../../testing/index.ts'
+import { CALLERS } from '../../security/index.ts'
+import { setUpApp, setUpPlane } from '../../testing/index.ts'
 import { instanceFilter } from './instance-filter.ts'
 import { ServiceBodies } from './service-bodies.ts'
 
@@ -9,7 +10,7 @@ function setUp() {
   const bodies = new ServiceBodies()
   const read = (value: string) =>
     bodies.get(t.plane, { env: 'default', service: 'web' }, instanceFilter({ 'metadata.k': value }))
-  return { ...t, read }
+  return { ...t, bodies, read }
 }
 
 test('encodes a body once per change', () => {
@@ -17,6 +18,24 @@ test('encodes a body once per change', () => {
   const first = read('a')
   expect(read('a')).toBe(first)
   register({}, { weight: 2 })
+  expect(read('a')).not.toBe(first)
+})
+
+test('does not give a cached body to a caller that may not read it', async () => {
+  await using t = await setUpApp()
+  t.register()
+  const bodies = new ServiceBodies()
+  const key = { env: 'default', service: 'web' }
+  const readAs = (caller: keyof typeof CALLERS) =>
+    bodies.get(t.operationsOf(CALLERS[caller]).instances, key, instanceFilter({}))
+  expect(readAs('root').known).toBe(true)
+  expect(() => readAs('anonymous')).toThrow('may not read services')
+})
+
+test('the answers of all fronts count towards one limit', () => {
+  const { read, bodies } = setUp()
+  const first = read('a')
+  for (const id of ['a', 'b']) bodies.joined(id, () => 'x'.repeat(16 * 1_024 * 1_024 - 600))
   expect(read('a')).not.toBe(first)
 })
 

@@ -7,7 +7,7 @@
 
 import { readFile, stat } from 'node:fs/promises'
 import { isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
-import { parsePlans, TrafficPlans, type TrafficPlan } from './traffic-plans.ts'
+import { parsePlans, TrafficPlans, type TrafficPlan } from '../fronts/bilibili/index.ts'
 
 const LOOK_EVERY_MS = 2_000
 const FILE_MAX_BYTES = 4 * 1_024 * 1_024

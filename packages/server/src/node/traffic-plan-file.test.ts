@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { start, silentLog } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { soon } from '../../testing/index.ts'
+import { soon } from '../testing/index.ts'
 import { TrafficPlanFile } from './traffic-plan-file.ts'
 
 const KEY = { env: 'e', service: 'a' }
