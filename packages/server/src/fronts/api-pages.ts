@@ -8,7 +8,9 @@ import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import swagger from '@fastify/swagger'
 import swaggerUi from '@fastify/swagger-ui'
+import { Problem } from '@rollcall/protocol'
 import { fastify, type FastifyInstance, type FastifySchema, type RouteOptions } from 'fastify'
+import { PROBLEM_TYPE } from '../http/problem.ts'
 import { FIRST_TAGS, INTRODUCTION, STYLE } from './api-look.ts'
 
 /** Where the bundle has the files of the pages. Without a bundle, the plugin finds its own. */
@@ -43,7 +45,7 @@ export async function createApiPages({
     },
     transform: ({ schema, url }) => {
       const name = nameOfRest(schema)
-      return { schema: withRest(schema, name), url: url.replace(/\*$/, `:${name}`) }
+      return { schema: withProblems(withRest(schema, name)), url: url.replace(/\*$/, `:${name}`) }
     },
   })
   await app.register(swaggerUi, {
@@ -58,6 +60,14 @@ export async function createApiPages({
   }
   await app.ready()
   return app
+}
+
+/** Without a content type, the description would say that errors are `application/json`. */
+function withProblems<S extends FastifySchema>(schema: S): S {
+  const responses = Object.entries((schema?.response ?? {}) as Record<string, unknown>)
+  const problem = { description: 'An error', content: { [PROBLEM_TYPE]: { schema: Problem } } }
+  const described = responses.map(([status, body]) => [status, body === Problem ? problem : body])
+  return { ...schema, response: Object.fromEntries(described) as unknown }
 }
 
 type Params = { readonly properties?: Readonly<Record<string, { readonly title?: string }>> }

@@ -14,6 +14,7 @@ export interface Parameter {
 }
 
 export interface Described {
+  readonly operationId?: string
   readonly summary?: string
   readonly parameters?: readonly Parameter[]
   readonly requestBody?: { readonly content: Readonly<Record<string, { schema: unknown }>> }

@@ -43,34 +43,34 @@ const querystring = NoQuery
 
 const SCHEMAS = {
   leader: {
-    summary: 'The node whose engine leads the catalog',
+    operationId: 'getCatalogLeader', summary: 'The node whose engine leads the catalog',
     tags,
     querystring,
     response: { 200: ClusterLeader, '4xx': Problem },
   },
   transfer: {
-    summary: 'Transfer the leadership of the catalog to another member',
+    operationId: 'transferCatalogLeader', summary: 'Transfer the leadership of the catalog to another member',
     tags,
     querystring,
     body: TransferBody,
     response: { 200: NewLeader, '4xx': Problem },
   },
   join: {
-    summary: 'Add a member to the catalog',
+    operationId: 'addCatalogMember', summary: 'Add a member to the catalog',
     tags,
     querystring,
     body: JoinBody,
     response: { 201: CatalogAdmission, '4xx': Problem },
   },
   promote: {
-    summary: 'Make a member of the catalog a voter',
+    operationId: 'promoteCatalogMember', summary: 'Make a member of the catalog a voter',
     tags,
     querystring,
     params: MemberParams,
     response: { 200: Type.Object({}), '4xx': Problem },
   },
   recover: {
-    summary: 'Start the catalog again from its last member',
+    operationId: 'recoverCatalog', summary: 'Start the catalog again from its last member',
     tags,
     querystring,
     body: RecoverBody,

@@ -44,25 +44,25 @@ const querystring = NoQuery
 
 const SCHEMAS = {
   cluster: {
-    summary: 'The cluster, as this node sees it',
+    operationId: 'getCluster', summary: 'The cluster, as this node sees it',
     tags,
     querystring,
     response: { 200: Cluster, '4xx': Problem },
   },
   doctor: {
-    summary: 'Risks of this node and its cluster',
+    operationId: 'diagnose', summary: 'Risks of this node and its cluster',
     tags,
     querystring,
     response: { 200: Diagnosis, '4xx': Problem },
   },
   members: {
-    summary: 'The members of the cluster, as this node sees them',
+    operationId: 'listNodes', summary: 'The members of the cluster, as this node sees them',
     tags,
     querystring,
     response: { 200: MemberList, '4xx': Problem },
   },
   remove: {
-    summary: 'Remove a member from the cluster',
+    operationId: 'removeNode', summary: 'Remove a member from the cluster',
     tags,
     querystring,
     params: MemberParams,

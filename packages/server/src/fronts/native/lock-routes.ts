@@ -63,7 +63,7 @@ const params = LockParams
 
 const SCHEMAS = {
   acquire: {
-    summary: 'Acquire a lock, at once or when it is free',
+    operationId: 'acquireLock', summary: 'Acquire a lock, at once or when it is free',
     tags,
     params,
     querystring: AcquireQuery,
@@ -71,7 +71,7 @@ const SCHEMAS = {
     response: { 200: HeldLock, 202: QueuedLock, '4xx': Problem },
   },
   release: {
-    summary: 'Release a lock, or leave its queue',
+    operationId: 'releaseLock', summary: 'Release a lock, or leave its queue',
     tags,
     params,
     querystring: NoQuery,
@@ -79,7 +79,7 @@ const SCHEMAS = {
     response: { 204: Type.Null(), '4xx': Problem },
   },
   check: {
-    summary: 'Whether a fencing token is that of the holder',
+    operationId: 'checkLock', summary: 'Whether a fencing token is that of the holder',
     tags,
     params,
     querystring: NoQuery,
@@ -87,14 +87,14 @@ const SCHEMAS = {
     response: { 200: CheckAnswer, '4xx': Problem },
   },
   read: {
-    summary: 'The holder of a lock',
+    operationId: 'getLock', summary: 'The holder of a lock',
     tags,
     params,
     querystring: FreshnessQuery,
     response: { 200: LockView, '4xx': Problem },
   },
   list: {
-    summary: 'The locks that are held, by name',
+    operationId: 'listLocks', summary: 'The locks that are held, by name',
     tags,
     querystring: ListQuery,
     response: { 200: LockList, '4xx': Problem },

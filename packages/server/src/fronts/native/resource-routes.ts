@@ -50,14 +50,14 @@ const OneOrAll = Type.Union([Resource, ResourceRows])
 
 const SCHEMAS = {
   list: {
-    summary: 'Resources of a type in a namespace and the namespaces below it',
+    operationId: 'listResources', summary: 'Resources of a type in a namespace and the namespaces below it',
     tags,
     params: TypeParams,
     querystring: ListQuery,
     response: { 200: ResourceList, '4xx': Problem },
   },
   add: {
-    summary: 'Add a resource',
+    operationId: 'addResource', summary: 'Add a resource',
     tags,
     params: TypeParams,
     querystring: PlaceQuery,
@@ -65,14 +65,14 @@ const SCHEMAS = {
     response: { 201: Resource, '4xx': Problem },
   },
   read: {
-    summary: 'A resource, from one namespace or from all that contain it',
+    operationId: 'getResource', summary: 'A resource, from one namespace or from all that contain it',
     tags,
     params: RowParams,
     querystring: RowQuery,
     response: { 200: OneOrAll, '4xx': Problem },
   },
   change: {
-    summary: 'Merge properties into a resource, in one namespace or in all that contain it',
+    operationId: 'mergeResource', summary: 'Merge properties into a resource, in one namespace or in all that contain it',
     tags,
     params: RowParams,
     querystring: TargetQuery,
@@ -80,7 +80,7 @@ const SCHEMAS = {
     response: { 200: OneOrAll, '4xx': Problem },
   },
   remove: {
-    summary: 'Delete a resource from one namespace, or from all that contain it',
+    operationId: 'deleteResource', summary: 'Delete a resource from one namespace, or from all that contain it',
     tags,
     params: RowParams,
     querystring: TargetQuery,

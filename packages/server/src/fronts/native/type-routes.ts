@@ -32,20 +32,20 @@ const params = TypeParams
 
 const SCHEMAS = {
   list: {
-    summary: 'Built-in resource types and types with a description',
+    operationId: 'listTypes', summary: 'Built-in resource types and types with a description',
     tags,
     querystring: ListQuery,
     response: { 200: ResourceTypeList, '4xx': Problem },
   },
   read: {
-    summary: 'The primary key and the schema of a resource type',
+    operationId: 'getType', summary: 'The primary key and the schema of a resource type',
     tags,
     params,
     querystring: ReadQuery,
     response: { 200: ResourceType, '4xx': Problem },
   },
   put: {
-    summary: 'Set the primary key and the schema of a resource type',
+    operationId: 'putType', summary: 'Set the primary key and the schema of a resource type',
     tags,
     params,
     querystring: NoQuery,
@@ -53,7 +53,7 @@ const SCHEMAS = {
     response: { 200: ResourceType, 201: ResourceType, '4xx': Problem },
   },
   remove: {
-    summary: 'Delete the description of a resource type and keep its resources',
+    operationId: 'deleteType', summary: 'Delete the description of a resource type and keep its resources',
     tags,
     params,
     querystring: NoQuery,

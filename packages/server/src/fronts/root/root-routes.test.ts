@@ -225,6 +225,17 @@ describe('openapi.json', () => {
     }
   })
 
+  test('gives each route a name of its own, and describes errors as problem documents', async () => {
+    await using t = await setUpApp()
+    const operations = await operationsOf(t.app)
+    const ids = operations.map(({ name, operationId }) => operationId ?? `none for ${name}`)
+    expect(ids.filter((id, at) => !/^[a-z]\w+$/.test(id) || ids.indexOf(id) < at)).toEqual([])
+    const types = operations.flatMap(({ responses }) =>
+      ['412', '4XX', '5XX'].flatMap((status) => Object.keys(responses[status]?.content ?? {})),
+    )
+    expect(new Set(types)).toEqual(new Set(['application/problem+json']))
+  })
+
   test('describes values as bytes', async () => {
     await using t = await setUpApp()
     const operations = await operationsOf(t.app)
