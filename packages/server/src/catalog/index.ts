@@ -29,19 +29,19 @@ export type { Leaders } from './elections/leaders.ts'
 export type { Locks } from './elections/locks.ts'
 export type { QueuePlace, Queues, QueueSummary } from './elections/queues.ts'
 export { isPayload } from './groups/group-checks.ts'
-export type { MemberPlace, Membership } from './groups/group-members.ts'
+export type { WorkerPlace, Membership } from './groups/group-members.ts'
 export type {
   Assignment,
   DesiredMembers,
   ElasticSpec,
   Grant,
   GroupSpec,
-  MemberRecord,
-  MemberState,
+  WorkerRecord,
+  WorkerState,
   Shard,
   ShardSource,
 } from './groups/group-records.ts'
-export type { GroupEntry, MemberEntry } from './groups/group-table.ts'
+export type { GroupEntry, WorkerEntry } from './groups/group-table.ts'
 export type { Groups } from './groups/groups.ts'
 export { fixedCount } from './groups/group-records.ts'
 export { desiredMembers } from './groups/desired-members.ts'

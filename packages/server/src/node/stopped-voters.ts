@@ -7,7 +7,7 @@
  * @module
  */
 
-import type { ClusterMember, ClusterView } from '../operations/cluster-view.ts'
+import type { ClusterNode, ClusterView } from '../operations/cluster-view.ts'
 
 export interface Voting {
   /** The id of this node. */
@@ -19,7 +19,7 @@ export interface Voting {
 
 /** Adds the stopped voters to the members and to their number. Isolation does not change. */
 export function withStoppedVoters(plane: ClusterView, voting: Voting): ClusterView {
-  const members = (): ClusterMember[] => membersOf(plane.members(), voting)
+  const members = (): ClusterNode[] => membersOf(plane.members(), voting)
   return {
     get hasOthers() {
       return plane.hasOthers
@@ -38,7 +38,7 @@ export function withStoppedVoters(plane: ClusterView, voting: Voting): ClusterVi
   }
 }
 
-function membersOf(known: readonly ClusterMember[], voting: Voting): ClusterMember[] {
+function membersOf(known: readonly ClusterNode[], voting: Voting): ClusterNode[] {
   // A member has no name before its first start.
   const voters = voting.voters().filter((id) => id !== '')
   // A node that starts has not registered itself yet.
@@ -50,13 +50,13 @@ function membersOf(known: readonly ClusterMember[], voting: Voting): ClusterMemb
     .toSorted((left, right) => (left.id < right.id ? -1 : 1))
 }
 
-function asVoter(member: ClusterMember): ClusterMember {
+function asVoter(member: ClusterNode): ClusterNode {
   const isCounted = member.state !== 'removed' && member.replacedBy === undefined
   return { ...member, hasVote: true, isStopped: !isCounted && !member.self }
 }
 
 /** A voter whose tombstone has expired, or that this node has not met since its start. */
-function forgottenMember(id: string, zone: string): ClusterMember {
+function forgottenMember(id: string, zone: string): ClusterNode {
   return {
     id,
     address: '',

@@ -7,7 +7,7 @@
 import type { ZoneView } from '@rollcall/protocol'
 import type { ClusterStatus, MemberStatus } from '../instances/index.ts'
 
-export interface ClusterMember extends MemberStatus {
+export interface ClusterNode extends MemberStatus {
   /** Whether the node has a member of the catalog with a vote. */
   readonly hasVote?: boolean
   /** Whether it has a vote, although the instance plane no longer counts it. */
@@ -19,7 +19,7 @@ export interface ClusterView {
   readonly hasOthers: boolean
   status(): ClusterStatus
   /** All members, including this node, stopped voters and recently removed nodes. */
-  members(): readonly ClusterMember[]
+  members(): readonly ClusterNode[]
   /**
    * Removes a member, which may be this node. `left`: the member is alive and was asked to leave.
    * `dead`: the member was not reachable. Throws `member_not_found`.

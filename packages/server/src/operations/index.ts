@@ -57,7 +57,7 @@ export type {
   KvCondition,
   KvPutAnswer,
   LeaseSummary,
-  MemberEntry,
+  WorkerEntry,
   Membership,
   Namespace,
   NamespaceChange,
@@ -109,4 +109,4 @@ export type {
   ShownInstance,
   Spreading,
 } from '../instances/index.ts'
-export type { ClusterMember } from './cluster-view.ts'
+export type { ClusterNode } from './cluster-view.ts'

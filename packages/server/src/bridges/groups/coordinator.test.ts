@@ -1,7 +1,7 @@
 import { silentLog, start } from '@rollcall/runtime'
 import { collectGarbage, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { failingOf, type GroupSpec, type MemberRecord } from '../../catalog/index.ts'
+import { failingOf, type GroupSpec, type WorkerRecord } from '../../catalog/index.ts'
 import { encodeRecord } from '../../catalog/groups/group-records.ts'
 import { publicationOf } from '../../catalog/groups/publication.ts'
 import { groupGenerationKey, groupSpecKey } from '../../catalog/key-schema.ts'
@@ -11,7 +11,7 @@ import { setUpPlane } from '../../testing/plane-harness.ts'
 import { createDirectory } from '../../testing/sentinel-harness.ts'
 import { GroupCoordinator } from './coordinator.ts'
 
-const MEMBER: MemberRecord = { weight: 1, capacity: 1_000, labels: {}, state: 'active' }
+const MEMBER: WorkerRecord = { weight: 1, capacity: 1_000, labels: {}, state: 'active' }
 
 async function setUp(spec: Partial<GroupSpec> = {}, log = silentLog) {
   const harness = await setUpCatalog({ log })
@@ -24,7 +24,7 @@ async function setUp(spec: Partial<GroupSpec> = {}, log = silentLog) {
   const coordinator = (node: string, of = catalog) =>
     start(new GroupCoordinator({ ...options, node, catalog: of }))
   await groups.put('g', { source: { count: 6 }, debounceMs: 1_000, graceMs: 0, ...spec })
-  const join = async (member: string, more: Partial<MemberRecord> = {}) => {
+  const join = async (member: string, more: Partial<WorkerRecord> = {}) => {
     const { id: lease } = await catalog.leases.grant({ ttlMs: 5_000 })
     const { inc } = await groups.members.join({ ...MEMBER, ...more, group: 'g', member, lease })
     return { group: 'g', member, inc, lease }

@@ -11,11 +11,11 @@ import type { KeyValue, Operation } from '../engine.ts'
 import { drainKey, FAMILY, parseDrainKey } from '../key-schema.ts'
 import { GROUP_LIMITS } from '../limits.ts'
 import type { Reducer } from '../view/reducer.ts'
-import { decodeRecord, encodeRecord, type MemberState } from './group-records.ts'
+import { decodeRecord, encodeRecord, type WorkerState } from './group-records.ts'
 import type { At } from './group-table.ts'
 
 interface DrainRecord {
-  readonly state: MemberState
+  readonly state: WorkerState
 }
 
 export type Drains = ReadonlyMap<string, At<DrainRecord>>
@@ -51,7 +51,7 @@ export class DrainTable implements Reducer {
 export interface DrainChange {
   readonly group: string
   readonly member: string
-  readonly state: MemberState
+  readonly state: WorkerState
   readonly drains: Drains
   readonly present: ReadonlyMap<string, unknown>
 }

@@ -14,7 +14,7 @@ import {
   type Checkpoint,
   type GenerationRecord,
   type GroupSpec,
-  type MemberRecord,
+  type WorkerRecord,
   type Shard,
 } from './group-records.ts'
 
@@ -39,7 +39,7 @@ export function encodeSpec(spec: GroupSpec): Uint8Array {
   throw limitExceeded('bytes of a group', KV_LIMITS.valueBytes, value.length)
 }
 
-export function checkMember({ weight, capacity, labels }: Omit<MemberRecord, 'state'>): void {
+export function checkMember({ weight, capacity, labels }: Omit<WorkerRecord, 'state'>): void {
   if (weight < 1) throw invalidArgument('The weight must be at least 1.', { field: 'weight' })
   checkCount('weight', weight, GROUP_LIMITS.weight)
   checkCount('shards of a member', capacity, GROUP_LIMITS.shardsPerMember)

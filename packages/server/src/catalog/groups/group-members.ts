@@ -21,27 +21,27 @@ import {
   LEFT,
   type Ack,
   type Assignment,
-  type MemberRecord,
-  type MemberState,
+  type WorkerRecord,
+  type WorkerState,
 } from './group-records.ts'
-import type { MemberEntry } from './group-table.ts'
+import type { WorkerEntry } from './group-table.ts'
 import { groupOf, put, unchanged, writeGroup, type GroupWriteParts } from './group-writes.ts'
 import { ackOf } from './release.ts'
 
-export interface MemberPlace {
+export interface WorkerPlace {
   readonly group: string
   readonly member: string
 }
 
-export interface JoinRequest extends MemberPlace, Omit<MemberRecord, 'state'>, WriteOptions {
+export interface JoinRequest extends WorkerPlace, Omit<WorkerRecord, 'state'>, WriteOptions {
   /** Default: the state that the group remembers for this name, else `active`. */
-  readonly state?: MemberState | undefined
+  readonly state?: WorkerState | undefined
   /** A native lease. The membership ends with it. */
   readonly lease: number
 }
 
 /** One membership of a member. */
-export interface Membership extends MemberPlace {
+export interface Membership extends WorkerPlace {
   /** The revision that created it. */
   readonly inc: number
 }
@@ -97,8 +97,8 @@ export class GroupMembers {
    * again. Rejects with `member_not_found`.
    */
   edit(
-    { group, member }: MemberPlace,
-    changes: Partial<MemberRecord>,
+    { group, member }: WorkerPlace,
+    changes: Partial<WorkerRecord>,
     { idempotency }: WriteOptions = {},
   ): Promise<Written> {
     const attempt = async (marks: readonly Operation[]) => {
@@ -171,7 +171,7 @@ export class GroupMembers {
   }
 
   /** Returns the member in the view. Throws `lease_lost` if the membership has ended. */
-  get({ group, member, inc }: Membership): MemberEntry {
+  get({ group, member, inc }: Membership): WorkerEntry {
     const known = groupOf(this.#core, group).members.get(member)
     if (known?.inc === inc) return known
     throw membershipLost({ group, member })
@@ -193,19 +193,19 @@ export class GroupMembers {
     })
   }
 
-  #remember({ group, member }: MemberPlace, state: MemberState): Operation[] {
+  #remember({ group, member }: WorkerPlace, state: WorkerState): Operation[] {
     const drains = this.#core.tables.drains.of(group)
     return remember({ group, member, state, drains, present: groupOf(this.#core, group).members })
   }
 
   #put(
-    request: MemberPlace & MemberRecord & { readonly lease: number },
-    known: MemberEntry | undefined,
+    request: WorkerPlace & WorkerRecord & { readonly lease: number },
+    known: WorkerEntry | undefined,
     more: readonly Operation[],
   ): Promise<number | Lost> {
     const { group, member, lease, weight, capacity, labels, state } = request
     const key = groupPartKey(group, 'member', member)
-    const record: MemberRecord = { weight, capacity, labels, state }
+    const record: WorkerRecord = { weight, capacity, labels, state }
     return commitOrLose(this.#core, {
       compares: [
         unchanged(key, known?.revision ?? 0),
@@ -217,21 +217,21 @@ export class GroupMembers {
 }
 
 /** Without a lease, since it outlives the membership. The coordinator deletes it. */
-function putAck({ group, member }: MemberPlace, ack: Ack): Operation {
+function putAck({ group, member }: WorkerPlace, ack: Ack): Operation {
   return put(groupPartKey(group, 'ack', member), encodeRecord(ack))
 }
 
-function alreadyMember({ group, member }: MemberPlace): RegistryError {
+function alreadyMember({ group, member }: WorkerPlace): RegistryError {
   const message = `"${member}" is a member of "${group}" under another lease; wait until that lease has ended, or use another member name.`
   return alreadyExists(message, { group, member })
 }
 
-function memberNotFound({ group, member }: MemberPlace): RegistryError {
+function memberNotFound({ group, member }: WorkerPlace): RegistryError {
   const message = `"${member}" is not a member of "${group}" now; check its name.`
   return new RegistryError('member_not_found', message, { details: { group, member } })
 }
 
-function membershipLost({ group, member }: MemberPlace): RegistryError {
+function membershipLost({ group, member }: WorkerPlace): RegistryError {
   const message = `The membership of "${member}" in "${group}" has ended; stop its work, and join again with a new lease.`
   return new RegistryError('lease_lost', message, { details: { group, member } })
 }

@@ -44,13 +44,13 @@ export interface ElasticSpec {
 }
 
 /** `draining`: hands its shards to others, and keeps those that no other member can take. */
-export type MemberState = 'active' | 'draining' | 'disabled'
+export type WorkerState = 'active' | 'draining' | 'disabled'
 
-export interface MemberRecord {
+export interface WorkerRecord {
   readonly weight: number
   readonly capacity: number
   readonly labels: Readonly<Record<string, string>>
-  readonly state: MemberState
+  readonly state: WorkerState
 }
 
 export interface Grant {

@@ -19,14 +19,14 @@ import {
   type Checkpoint,
   type GenerationRecord,
   type GroupSpec,
-  type MemberRecord,
+  type WorkerRecord,
 } from './group-records.ts'
 import type { Member } from './plan.ts'
 
 /** A record with the revision of its last change. */
 export type At<Stored> = Stored & { readonly revision: number }
 
-export interface MemberEntry extends At<Member> {
+export interface WorkerEntry extends At<Member> {
   readonly lease: number
 }
 
@@ -35,7 +35,7 @@ export class GroupEntry {
   spec: GroupSpec | undefined
   specRevision = 0
   generation: At<GenerationRecord> | undefined
-  readonly members = new Map<string, MemberEntry>()
+  readonly members = new Map<string, WorkerEntry>()
   readonly assignments = new Map<string, At<Assignment>>()
   readonly acks = new Map<string, At<Ack>>()
   readonly checkpoints = new Map<string, At<Checkpoint>>()
@@ -57,7 +57,7 @@ export class GroupEntry {
         this.generation = { ...(decodeRecord(value) as GenerationRecord), revision }
         break
       case GROUP_PART.member:
-        this.members.set(id, { ...(decodeRecord(value) as MemberRecord), inc, lease, revision })
+        this.members.set(id, { ...(decodeRecord(value) as WorkerRecord), inc, lease, revision })
         this.inputs += 1
         break
       case GROUP_PART.assignment:

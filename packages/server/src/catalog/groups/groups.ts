@@ -26,7 +26,7 @@ import { GroupMembers } from './group-members.ts'
 import { encodeRecord, type GenerationRecord, type GroupSpec } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
 import { groupOf, put, unchanged, writeGroup, type GroupWriteParts } from './group-writes.ts'
-import { MemberReports } from './member-reports.ts'
+import { WorkerReports } from './member-reports.ts'
 import { publicationOf, type Publication } from './publication.ts'
 import { ackOf } from './release.ts'
 import { ShardBudget } from './shard-budget.ts'
@@ -36,7 +36,7 @@ const SLICE = 4_000
 
 export class Groups {
   readonly members: GroupMembers
-  readonly reports: MemberReports
+  readonly reports: WorkerReports
   readonly budget: ShardBudget
   readonly #parts: GroupWriteParts
   readonly #core: CatalogCore
@@ -45,7 +45,7 @@ export class Groups {
     this.#core = core
     this.#parts = { core, idempotent }
     this.members = new GroupMembers(this.#parts)
-    this.reports = new MemberReports(core, this.members)
+    this.reports = new WorkerReports(core, this.members)
     this.budget = new ShardBudget(() => core.tables.groups)
   }
 

@@ -24,7 +24,7 @@ export interface ReportRequest extends Pick<Report, 'sequence' | 'generation' | 
 /** Characters that could change how a terminal shows the text around them. */
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Cs}]+/gu
 
-export class MemberReports {
+export class WorkerReports {
   readonly #core: CatalogCore
   readonly #members: Pick<GroupMembers, 'get'>
 

@@ -23,12 +23,12 @@ import {
   type Ack,
   type Assignment,
   type GroupSpec,
-  type MemberRecord,
+  type WorkerRecord,
   type Shard,
 } from './group-records.ts'
 import { ackOf, unreleased } from './release.ts'
 
-export interface Member extends MemberRecord {
+export interface Member extends WorkerRecord {
   /** The revision that created the membership. */
   readonly inc: number
 }

@@ -36,20 +36,23 @@ const response = { '4xx': Problem, '5xx': Problem }
 
 const SCHEMAS = {
   backup: {
-    operationId: 'getBackup', summary: 'Back up the whole catalog as one file',
+    operationId: 'getBackup',
+    summary: 'Back up the whole catalog as one file',
     tags,
     querystring: NoQuery,
     response: { ...response, 200: File },
   },
   restore: {
-    operationId: 'restoreBackup', summary: 'Replace the content of the catalog with a backup',
+    operationId: 'restoreBackup',
+    summary: 'Replace the content of the catalog with a backup',
     tags,
     querystring: RestoreQuery,
     body: File,
     response: { ...response, 200: RestoreAnswer },
   },
   status: {
-    operationId: 'getRestoreStatus', summary: 'The progress of a restore',
+    operationId: 'getRestoreStatus',
+    summary: 'The progress of a restore',
     tags,
     querystring: NoQuery,
     response: { ...response, 200: RestoreStatus },

@@ -24,7 +24,7 @@ import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
 import type {
   CatalogMembers,
-  ClusterMember,
+  ClusterNode,
   ClusterView,
   EngineCluster,
   EngineMember,
@@ -44,25 +44,29 @@ const querystring = NoQuery
 
 const SCHEMAS = {
   cluster: {
-    operationId: 'getCluster', summary: 'The cluster, as this node sees it',
+    operationId: 'getCluster',
+    summary: 'The cluster, as this node sees it',
     tags,
     querystring,
     response: { 200: Cluster, '4xx': Problem },
   },
   doctor: {
-    operationId: 'diagnose', summary: 'Risks of this node and its cluster',
+    operationId: 'diagnose',
+    summary: 'Risks of this node and its cluster',
     tags,
     querystring,
     response: { 200: Diagnosis, '4xx': Problem },
   },
   members: {
-    operationId: 'listNodes', summary: 'The members of the cluster, as this node sees them',
+    operationId: 'listNodes',
+    summary: 'The members of the cluster, as this node sees them',
     tags,
     querystring,
     response: { 200: MemberList, '4xx': Problem },
   },
   remove: {
-    operationId: 'removeNode', summary: 'Remove a member from the cluster',
+    operationId: 'removeNode',
+    summary: 'Remove a member from the cluster',
     tags,
     querystring,
     params: MemberParams,
@@ -174,7 +178,7 @@ function zonesOf(cluster: ClusterView): Pick<Cluster, 'zones'> {
 
 function presentCatalog(
   { catalog, catalogMembers, instances }: Operations,
-  nodes: readonly ClusterMember[],
+  nodes: readonly ClusterNode[],
 ): CatalogView {
   const { engine, state, revision, viewRevision, ...status } = catalog.status()
   const { sizeBytes, quotaBytes = null } = status
@@ -199,7 +203,7 @@ function presentCatalog(
 }
 
 /** The member of a stopped node does not run, also if this node cannot probe it. */
-function failingStopped(cluster: EngineCluster, nodes: readonly ClusterMember[]): EngineCluster {
+function failingStopped(cluster: EngineCluster, nodes: readonly ClusterNode[]): EngineCluster {
   const members = cluster.members.map((member): EngineMember => {
     const isStopped = nodes.find(({ id }) => id === member.name)?.isStopped === true
     return isStopped && member.state === 'unknown' ? { ...member, state: 'failed' } : member
@@ -254,7 +258,7 @@ function presentCatalogMember(
   return { memberId, raft, role: roleOf(member, leader), state }
 }
 
-function presentMember(member: ClusterMember, { catalog, catalogMembers }: Operations): Member {
+function presentMember(member: ClusterNode, { catalog, catalogMembers }: Operations): Member {
   const { id, address, zone, incarnation, self, state, replacedBy, outbox, lag } = member
   const { lastHeardMs = null, digestEqual = null, clockOffsetMs = null } = member
   const replaced = replacedBy === undefined ? {} : { replacedBy }

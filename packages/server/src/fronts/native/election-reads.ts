@@ -56,7 +56,8 @@ const tags = ['elections']
 
 const SCHEMAS = {
   read: {
-    operationId: 'getElection', summary: 'The leader of an election, at once or when it changes',
+    operationId: 'getElection',
+    summary: 'The leader of an election, at once or when it changes',
     description:
       'With `Accept: text/event-stream`, answers with server-sent events: `leader` for the current and each later leader, `ping`, `bye`.',
     tags,
@@ -65,7 +66,8 @@ const SCHEMAS = {
     response: { 200: ElectionView, 304: Type.Null(), '4xx': Problem },
   },
   list: {
-    operationId: 'listElections', summary: 'The elections that have a leader, by name',
+    operationId: 'listElections',
+    summary: 'The elections that have a leader, by name',
     tags,
     querystring: ListQuery,
     response: { 200: ElectionList, '4xx': Problem },

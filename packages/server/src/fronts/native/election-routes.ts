@@ -42,7 +42,8 @@ const params = ElectionParams
 
 const SCHEMAS = {
   campaign: {
-    operationId: 'campaign', summary: 'Join an election, and wait for the lead',
+    operationId: 'campaign',
+    summary: 'Join an election, and wait for the lead',
     tags,
     params,
     querystring: CampaignQuery,
@@ -50,7 +51,8 @@ const SCHEMAS = {
     response: { 200: CampaignAnswer, '4xx': Problem },
   },
   proclaim: {
-    operationId: 'proclaim', summary: 'Change the value of the leader',
+    operationId: 'proclaim',
+    summary: 'Change the value of the leader',
     tags,
     params,
     querystring: NoQuery,
@@ -58,7 +60,8 @@ const SCHEMAS = {
     response: { 200: ProclaimAnswer, '4xx': Problem },
   },
   resign: {
-    operationId: 'resign', summary: 'Leave an election',
+    operationId: 'resign',
+    summary: 'Leave an election',
     tags,
     params,
     querystring: NoQuery,

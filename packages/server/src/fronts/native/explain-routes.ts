@@ -42,7 +42,8 @@ export const explainRoutes: FastifyPluginAsync<ExplainRoutesOptions> = async (ap
     '/explain',
     {
       schema: {
-        operationId: 'explainInstance', summary: 'Explain why clients can or cannot see an instance',
+        operationId: 'explainInstance',
+        summary: 'Explain why clients can or cannot see an instance',
         tags: ['services'],
         querystring: ExplainQuery,
         response: { 200: Explanation, '4xx': Problem },
@@ -74,7 +75,8 @@ export const explainRoutes: FastifyPluginAsync<ExplainRoutesOptions> = async (ap
     '/services/:service/timeline',
     {
       schema: {
-        operationId: 'getServiceTimeline', summary: 'Explain why a service was short of instances',
+        operationId: 'getServiceTimeline',
+        summary: 'Explain why a service was short of instances',
         tags: ['services'],
         params: ServiceParams,
         querystring: TimelineQuery,

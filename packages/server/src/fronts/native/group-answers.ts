@@ -26,7 +26,7 @@ import {
   type GroupCoordinator,
   type GroupEntry,
   type Groups,
-  type MemberEntry,
+  type WorkerEntry,
   type Plan,
   type ShardCounts,
 } from '../../operations/index.ts'
@@ -81,7 +81,7 @@ export function groupView({ groups, coordinator }: Sources, name: string): Group
   }
 }
 
-function memberView(group: GroupEntry, id: string, member: MemberEntry): GroupMember {
+function memberView(group: GroupEntry, id: string, member: WorkerEntry): GroupMember {
   const { inc, lease, state, weight, capacity, labels } = member
   const own = group.assignments.get(id)
   const shards = own?.inc === inc ? own.shards.size : 0

@@ -77,7 +77,8 @@ const params = MemberParams
 
 const SCHEMAS = {
   join: {
-    operationId: 'joinGroup', summary: 'Join a worker group, or change an own membership',
+    operationId: 'joinGroup',
+    summary: 'Join a worker group, or change an own membership',
     tags,
     params,
     querystring: NoQuery,
@@ -85,7 +86,8 @@ const SCHEMAS = {
     response: { 200: JoinedMember, 201: JoinedMember, '4xx': Problem },
   },
   edit: {
-    operationId: 'editGroupMember', summary: 'Change a member: drain it, or change its weight',
+    operationId: 'editGroupMember',
+    summary: 'Change a member: drain it, or change its weight',
     tags,
     params,
     querystring: NoQuery,
@@ -93,21 +95,24 @@ const SCHEMAS = {
     response: { 204: Type.Null(), '4xx': Problem },
   },
   leave: {
-    operationId: 'leaveGroup', summary: 'Leave a worker group after the work has stopped',
+    operationId: 'leaveGroup',
+    summary: 'Leave a worker group after the work has stopped',
     tags,
     params,
     querystring: LeaveQuery,
     response: { 204: Type.Null(), '4xx': Problem },
   },
   assignment: {
-    operationId: 'getAssignment', summary: 'The shards of a member, at once or when they change',
+    operationId: 'getAssignment',
+    summary: 'The shards of a member, at once or when they change',
     tags,
     params,
     querystring: PollQuery,
     response: { 200: AssignmentView, 304: Type.Null(), '4xx': Problem },
   },
   ack: {
-    operationId: 'acknowledgeAssignment', summary: 'Confirm that the work on revoked shards has stopped',
+    operationId: 'acknowledgeAssignment',
+    summary: 'Confirm that the work on revoked shards has stopped',
     tags,
     params,
     querystring: NoQuery,
@@ -115,7 +120,8 @@ const SCHEMAS = {
     response: { 204: Type.Null(), '4xx': Problem },
   },
   report: {
-    operationId: 'reportWork', summary: 'Release single shards, announce a stop, and say which shards fail',
+    operationId: 'reportWork',
+    summary: 'Release single shards, announce a stop, and say which shards fail',
     tags,
     params,
     querystring: NoQuery,

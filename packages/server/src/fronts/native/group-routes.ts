@@ -65,7 +65,8 @@ const params = GroupParams
 
 const SCHEMAS = {
   put: {
-    operationId: 'putGroup', summary: 'Create a worker group, or replace its settings',
+    operationId: 'putGroup',
+    summary: 'Create a worker group, or replace its settings',
     tags,
     params,
     querystring: PutQuery,
@@ -73,20 +74,23 @@ const SCHEMAS = {
     response: { 200: GroupView, 201: GroupView, '4xx': Problem },
   },
   read: {
-    operationId: 'getGroup', summary: 'A worker group with its members, and why shards have no owner',
+    operationId: 'getGroup',
+    summary: 'A worker group with its members, and why shards have no owner',
     tags,
     params,
     querystring: FreshnessQuery,
     response: { 200: GroupView, '4xx': Problem },
   },
   list: {
-    operationId: 'listGroups', summary: 'Worker groups, by name',
+    operationId: 'listGroups',
+    summary: 'Worker groups, by name',
     tags,
     querystring: ListQuery,
     response: { 200: GroupList, '4xx': Problem },
   },
   delete: {
-    operationId: 'deleteGroup', summary: 'Delete a worker group',
+    operationId: 'deleteGroup',
+    summary: 'Delete a worker group',
     tags,
     params,
     querystring: DeleteQuery,

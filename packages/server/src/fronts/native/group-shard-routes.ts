@@ -38,14 +38,16 @@ const tags = ['groups']
 
 const SCHEMAS = {
   shards: {
-    operationId: 'listShards', summary: 'The shards of a worker group with their owners, by id',
+    operationId: 'listShards',
+    summary: 'The shards of a worker group with their owners, by id',
     tags,
     params: GroupParams,
     querystring: ShardQuery,
     response: { 200: ShardList, '4xx': Problem },
   },
   save: {
-    operationId: 'saveCheckpoint', summary: 'Store a checkpoint for the next owner of a shard',
+    operationId: 'saveCheckpoint',
+    summary: 'Store a checkpoint for the next owner of a shard',
     tags,
     params: ShardParams,
     querystring: NoQuery,
@@ -53,7 +55,8 @@ const SCHEMAS = {
     response: { 204: Type.Null(), '4xx': Problem },
   },
   checkpoint: {
-    operationId: 'getCheckpoint', summary: 'The checkpoint of a shard',
+    operationId: 'getCheckpoint',
+    summary: 'The checkpoint of a shard',
     tags,
     params: ShardParams,
     querystring: FreshnessQuery,

@@ -63,7 +63,8 @@ const params = LockParams
 
 const SCHEMAS = {
   acquire: {
-    operationId: 'acquireLock', summary: 'Acquire a lock, at once or when it is free',
+    operationId: 'acquireLock',
+    summary: 'Acquire a lock, at once or when it is free',
     tags,
     params,
     querystring: AcquireQuery,
@@ -71,7 +72,8 @@ const SCHEMAS = {
     response: { 200: HeldLock, 202: QueuedLock, '4xx': Problem },
   },
   release: {
-    operationId: 'releaseLock', summary: 'Release a lock, or leave its queue',
+    operationId: 'releaseLock',
+    summary: 'Release a lock, or leave its queue',
     tags,
     params,
     querystring: NoQuery,
@@ -79,7 +81,8 @@ const SCHEMAS = {
     response: { 204: Type.Null(), '4xx': Problem },
   },
   check: {
-    operationId: 'checkLock', summary: 'Whether a fencing token is that of the holder',
+    operationId: 'checkLock',
+    summary: 'Whether a fencing token is that of the holder',
     tags,
     params,
     querystring: NoQuery,
@@ -87,14 +90,16 @@ const SCHEMAS = {
     response: { 200: CheckAnswer, '4xx': Problem },
   },
   read: {
-    operationId: 'getLock', summary: 'The holder of a lock',
+    operationId: 'getLock',
+    summary: 'The holder of a lock',
     tags,
     params,
     querystring: FreshnessQuery,
     response: { 200: LockView, '4xx': Problem },
   },
   list: {
-    operationId: 'listLocks', summary: 'The locks that are held, by name',
+    operationId: 'listLocks',
+    summary: 'The locks that are held, by name',
     tags,
     querystring: ListQuery,
     response: { 200: LockList, '4xx': Problem },

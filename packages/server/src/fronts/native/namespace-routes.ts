@@ -62,14 +62,16 @@ const CREATE = {
   response: { 201: Namespace, '4xx': Problem },
 }
 const CHANGE = {
-  operationId: 'changeNamespace', summary: 'Rename, move or describe a namespace, together with everything below it',
+  operationId: 'changeNamespace',
+  summary: 'Rename, move or describe a namespace, together with everything below it',
   tags,
   querystring,
   body: NamespacePatch,
   response: { 200: Namespace, '4xx': Problem },
 }
 const REMOVE = {
-  operationId: 'deleteNamespace', summary: 'Delete a namespace that holds neither namespaces nor machines',
+  operationId: 'deleteNamespace',
+  summary: 'Delete a namespace that holds neither namespaces nor machines',
   tags,
   querystring,
   response: { 204: Type.Null(), '4xx': Problem },
@@ -88,12 +90,25 @@ export const namespaceRoutes: FastifyPluginAsync = async (app) => {
   }
   app.get<{ Params: PathParams; Querystring: TreeQuery }>(
     ROOT,
-    { schema: { ...READ, operationId: 'getRootNamespace', summary: 'The root namespace and its children' } },
+    {
+      schema: {
+        ...READ,
+        operationId: 'getRootNamespace',
+        summary: 'The root namespace and its children',
+      },
+    },
     read,
   )
   app.get<{ Params: PathParams; Querystring: TreeQuery }>(
     PATH,
-    { schema: { ...READ, operationId: 'getNamespace', summary: 'A namespace and its children', params } },
+    {
+      schema: {
+        ...READ,
+        operationId: 'getNamespace',
+        summary: 'A namespace and its children',
+        params,
+      },
+    },
     read,
   )
 
@@ -108,15 +123,32 @@ export const namespaceRoutes: FastifyPluginAsync = async (app) => {
   }
   app.post<{ Params: PathParams; Body: NewNamespace }>(
     ROOT,
-    { schema: { ...CREATE, operationId: 'createTopNamespace', summary: 'Create a namespace below the root' } },
+    {
+      schema: {
+        ...CREATE,
+        operationId: 'createTopNamespace',
+        summary: 'Create a namespace below the root',
+      },
+    },
     create,
   )
   app.post<{ Params: PathParams; Body: NewNamespace }>(
     PATH,
-    { schema: { ...CREATE, operationId: 'createNamespace', summary: 'Create a namespace below another', params } },
+    {
+      schema: {
+        ...CREATE,
+        operationId: 'createNamespace',
+        summary: 'Create a namespace below another',
+        params,
+      },
+    },
     create,
   )
 
+  await app.register(changeRoutes)
+}
+
+const changeRoutes: FastifyPluginAsync = async (app) => {
   // The catalog rejects a change of the root with an error that explains why.
   for (const [path, shown] of [
     [PATH, { params }],

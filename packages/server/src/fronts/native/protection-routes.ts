@@ -21,7 +21,8 @@ export const protectionRoutes: FastifyPluginAsync = async (app) => {
     '/services/:service/protection',
     {
       schema: {
-        operationId: 'setProtection', summary: 'End, forbid or allow the protection of lapsed instances of a service',
+        operationId: 'setProtection',
+        summary: 'End, forbid or allow the protection of lapsed instances of a service',
         tags: ['services'],
         params: ServiceParams,
         querystring: EnvQuery,

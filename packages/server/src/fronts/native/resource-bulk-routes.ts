@@ -34,7 +34,8 @@ const querystring = NoQuery
 
 const SCHEMAS = {
   replace: {
-    operationId: 'replaceResources', summary: 'Replace all resources of a type in a namespace',
+    operationId: 'replaceResources',
+    summary: 'Replace all resources of a type in a namespace',
     tags,
     params,
     querystring: PlaceQuery,
@@ -42,7 +43,8 @@ const SCHEMAS = {
     response: { 200: ReplaceAnswer, '4xx': Problem },
   },
   batch: {
-    operationId: 'batchResources', summary: 'Add, update and delete up to 4,000 resources in one transaction',
+    operationId: 'batchResources',
+    summary: 'Add, update and delete up to 4,000 resources in one transaction',
     tags,
     params,
     querystring: BatchQuery,
@@ -50,7 +52,8 @@ const SCHEMAS = {
     response: { 200: BatchAnswer, '4xx': Problem },
   },
   move: {
-    operationId: 'moveResources', summary: 'Move resources to another namespace; they keep their ids',
+    operationId: 'moveResources',
+    summary: 'Move resources to another namespace; they keep their ids',
     tags,
     params,
     querystring,
@@ -58,7 +61,8 @@ const SCHEMAS = {
     response: { 200: TransferAnswer, '4xx': Problem },
   },
   copy: {
-    operationId: 'copyResources', summary: 'Copy resources to another namespace; the copies get new ids',
+    operationId: 'copyResources',
+    summary: 'Copy resources to another namespace; the copies get new ids',
     tags,
     params,
     querystring,

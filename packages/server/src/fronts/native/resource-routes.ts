@@ -50,14 +50,16 @@ const OneOrAll = Type.Union([Resource, ResourceRows])
 
 const SCHEMAS = {
   list: {
-    operationId: 'listResources', summary: 'Resources of a type in a namespace and the namespaces below it',
+    operationId: 'listResources',
+    summary: 'Resources of a type in a namespace and the namespaces below it',
     tags,
     params: TypeParams,
     querystring: ListQuery,
     response: { 200: ResourceList, '4xx': Problem },
   },
   add: {
-    operationId: 'addResource', summary: 'Add a resource',
+    operationId: 'addResource',
+    summary: 'Add a resource',
     tags,
     params: TypeParams,
     querystring: PlaceQuery,
@@ -65,14 +67,16 @@ const SCHEMAS = {
     response: { 201: Resource, '4xx': Problem },
   },
   read: {
-    operationId: 'getResource', summary: 'A resource, from one namespace or from all that contain it',
+    operationId: 'getResource',
+    summary: 'A resource, from one namespace or from all that contain it',
     tags,
     params: RowParams,
     querystring: RowQuery,
     response: { 200: OneOrAll, '4xx': Problem },
   },
   change: {
-    operationId: 'mergeResource', summary: 'Merge properties into a resource, in one namespace or in all that contain it',
+    operationId: 'mergeResource',
+    summary: 'Merge properties into a resource, in one namespace or in all that contain it',
     tags,
     params: RowParams,
     querystring: TargetQuery,
@@ -80,7 +84,8 @@ const SCHEMAS = {
     response: { 200: OneOrAll, '4xx': Problem },
   },
   remove: {
-    operationId: 'deleteResource', summary: 'Delete a resource from one namespace, or from all that contain it',
+    operationId: 'deleteResource',
+    summary: 'Delete a resource from one namespace, or from all that contain it',
     tags,
     params: RowParams,
     querystring: TargetQuery,

@@ -43,7 +43,8 @@ export interface SearchRoutesOptions {
 }
 
 const SCHEMA = {
-  operationId: 'searchResources', summary: 'Search resources by the values of their properties',
+  operationId: 'searchResources',
+  summary: 'Search resources by the values of their properties',
   tags: ['resources'],
   querystring: SearchQuery,
   response: { 200: SearchAnswer, '4xx': Problem },

@@ -24,7 +24,8 @@ export const txnRoutes: FastifyPluginAsync<TxnRoutesOptions> = async (app, optio
     {
       bodyLimit: limits.catalogBodyMaxBytes,
       schema: {
-        operationId: 'transact', summary: 'Compare and change several keys in one transaction',
+        operationId: 'transact',
+        summary: 'Compare and change several keys in one transaction',
         tags: ['kv'],
         querystring: Type.Object({}, { additionalProperties: false }),
         body: TxnBody,

@@ -32,20 +32,23 @@ const params = TypeParams
 
 const SCHEMAS = {
   list: {
-    operationId: 'listTypes', summary: 'Built-in resource types and types with a description',
+    operationId: 'listTypes',
+    summary: 'Built-in resource types and types with a description',
     tags,
     querystring: ListQuery,
     response: { 200: ResourceTypeList, '4xx': Problem },
   },
   read: {
-    operationId: 'getType', summary: 'The primary key and the schema of a resource type',
+    operationId: 'getType',
+    summary: 'The primary key and the schema of a resource type',
     tags,
     params,
     querystring: ReadQuery,
     response: { 200: ResourceType, '4xx': Problem },
   },
   put: {
-    operationId: 'putType', summary: 'Set the primary key and the schema of a resource type',
+    operationId: 'putType',
+    summary: 'Set the primary key and the schema of a resource type',
     tags,
     params,
     querystring: NoQuery,
@@ -53,7 +56,8 @@ const SCHEMAS = {
     response: { 200: ResourceType, 201: ResourceType, '4xx': Problem },
   },
   remove: {
-    operationId: 'deleteType', summary: 'Delete the description of a resource type and keep its resources',
+    operationId: 'deleteType',
+    summary: 'Delete the description of a resource type and keep its resources',
     tags,
     params,
     querystring: NoQuery,

@@ -18,7 +18,8 @@ export interface ZoneRoutesOptions {
 
 const params = Type.Object({ zone: Name })
 const schema = {
-  operationId: 'removeZone', summary: 'Remove a zone that was shut down, with its instances',
+  operationId: 'removeZone',
+  summary: 'Remove a zone that was shut down, with its instances',
   tags: ['cluster'],
   params,
   querystring: Type.Object({}, { additionalProperties: false }),

@@ -31,7 +31,8 @@ export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, opt
     '/healthz',
     {
       schema: {
-        operationId: 'getHealth', summary: 'Whether the process is running',
+        operationId: 'getHealth',
+        summary: 'Whether the process is running',
         tags: ['node'],
         response: { 200: Health },
       },
@@ -43,7 +44,8 @@ export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, opt
     '/readyz',
     {
       schema: {
-        operationId: 'getReadiness', summary: 'Whether the node is ready, with the reasons if not',
+        operationId: 'getReadiness',
+        summary: 'Whether the node is ready, with the reasons if not',
         tags: ['node'],
         querystring: ReadyQuery,
         response: { 200: Health, '4xx': Problem, 503: NotReady },
@@ -66,7 +68,8 @@ export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, opt
     '/metrics',
     {
       schema: {
-        operationId: 'getMetrics', summary: 'Metrics in the text format of Prometheus',
+        operationId: 'getMetrics',
+        summary: 'Metrics in the text format of Prometheus',
         tags: ['node'],
         response: { 200: { content: { 'text/plain': { schema: Type.String() } } } },
       },

@@ -5,7 +5,7 @@
  */
 
 import type { ZoneView } from '@rollcall/protocol'
-import type { ClusterMember } from '../../operations/cluster-view.ts'
+import type { ClusterNode } from '../../operations/cluster-view.ts'
 import type { MemberStatus } from '../../instances/index.ts'
 
 /** Usual delays are far below. */
@@ -13,7 +13,7 @@ const LAG_MAX_MS = 5_000
 const CLOCKS_APART_MS = 60_000
 
 export interface PeerFacts {
-  readonly members: readonly ClusterMember[]
+  readonly members: readonly ClusterNode[]
   /** The configured addresses of other nodes. */
   readonly peers: readonly string[]
 }

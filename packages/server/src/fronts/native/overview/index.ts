@@ -37,13 +37,18 @@ const FindQuery = Type.Object(
 )
 const SCHEMAS = {
   follow: {
-    operationId: 'watchOverview', summary: 'All services in brief, and what changes in the catalog, as server-sent events',
+    operationId: 'watchOverview',
+    summary: 'All services in brief, and what changes in the catalog, as server-sent events',
     tags: ['services'],
     querystring: Type.Object({}, closed),
-    response: { 200: { content: { 'text/event-stream': { schema: Type.String() } } }, '4xx': Problem },
+    response: {
+      200: { content: { 'text/event-stream': { schema: Type.String() } } },
+      '4xx': Problem,
+    },
   },
   find: {
-    operationId: 'findInstances', summary: `Up to ${FOUND_MAX} instances of any service and env`,
+    operationId: 'findInstances',
+    summary: `Up to ${FOUND_MAX} instances of any service and env`,
     tags: ['instances'],
     querystring: FindQuery,
     response: { 200: FoundInstances, '4xx': Problem },

@@ -62,12 +62,16 @@ export const watchRoutes: FastifyPluginAsync<WatchOptions> = async (app, options
     {
       exposeHeadRoute: false,
       schema: {
-        operationId: 'watch', summary: 'Changes of services, keys and namespaces as server-sent events',
+        operationId: 'watch',
+        summary: 'Changes of services, keys and namespaces as server-sent events',
         description:
           'Events: `snapshot`, `change`, `kv-snapshot`, `kv`, `ns-snapshot`, `ns`, `resync`, `ping`, `bye`; docs/reference/http.md describes their data.',
         tags: ['services', 'kv', 'namespaces'],
         querystring: WatchQuery,
-        response: { 200: { content: { 'text/event-stream': { schema: Type.String() } } }, '4xx': Problem },
+        response: {
+          200: { content: { 'text/event-stream': { schema: Type.String() } } },
+          '4xx': Problem,
+        },
       },
       onRequest: (request, _reply, done) => {
         if (!isEventSource(request.headers)) readiness.check()
