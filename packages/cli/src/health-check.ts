@@ -69,7 +69,8 @@ export class HealthCheck {
     const problem = wasOnCard ? await this.#checked(port.onCard) : undefined
     if (wasOnCard && problem?.isClosed !== true) return problem
     const found = await port.find()
-    if (found === undefined) return { reason: `nothing answers on port ${port.number}`, isClosed: true }
+    if (found === undefined)
+      return { reason: `nothing answers on port ${port.number}`, isClosed: true }
     this.#address = found
     return await this.#asked(found)
   }

@@ -67,14 +67,12 @@ const cell = fc.string({
   unit: fc.constantFrom('a', '7', ' ', '-', '服', '👍', 'e\u0301'),
   size: 'medium',
 })
-const table = fc
-  .integer({ min: 1, max: 9 })
-  .chain((count) =>
-    fc.array(fc.array(cell, { minLength: count, maxLength: count }), {
-      minLength: 1,
-      maxLength: 5,
-    }),
-  )
+const table = fc.integer({ min: 1, max: 9 }).chain((count) =>
+  fc.array(fc.array(cell, { minLength: count, maxLength: count }), {
+    minLength: 1,
+    maxLength: 5,
+  }),
+)
 
 test('no line is wider than the terminal', () => {
   fc.assert(

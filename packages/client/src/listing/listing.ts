@@ -94,7 +94,8 @@ export class Listing {
     this.#body = body
     this.#isReady = isReady
     if (this.#state === 'taken') this.#send()
-    else if (this.#state === 'choosing' && !this.#step) this.#enter('choosing', (s) => this.#choose(s))
+    else if (this.#state === 'choosing' && !this.#step)
+      this.#enter('choosing', (s) => this.#choose(s))
   }
 
   /** Whether an instance with one of the addresses is this one. */
