@@ -42,10 +42,10 @@ test('a registered instance appears, and a killed one becomes an outline that sa
 })
 
 test('the reason for a status is shown at the service and at the instance', async () => {
-  const at = { service: 'mailer', id: 'm-1' }
+  const at = { service: 'reports', id: 'r-1' }
   const statusReason = 'http://10.0.0.7:8080/health answers 500'
   await client.register(at, { addresses: [], status: 'down', statusReason })
-  const tab = await open('service?env=default&service=mailer')
+  const tab = await open('service?env=default&service=reports')
   await tab.getByRole('row').filter({ hasText: statusReason }).getByRole('link').click()
   await tab.getByRole('definition').filter({ hasText: statusReason }).waitFor()
   await client.cancel(at)
