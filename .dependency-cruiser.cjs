@@ -54,8 +54,6 @@ const rows = [
   mayImport('http', server('http'), [
     // For the channels between nodes; `connections-know-no-plane` holds the rest.
     planeIndex('instances'),
-    // Until the fast path is declared by the fronts.
-    '^packages/server/src/fronts/shared/fast-path\\.ts$',
     security,
     telemetry,
     pkg('runtime'),

@@ -24,8 +24,8 @@ import { bilibiliRoutes, type TrafficPlans } from './bilibili/index.ts'
 import { parseJsonBodies } from './shared/body-parsers.ts'
 import { describeApi } from './describe-api.ts'
 import { expectedFailure } from '../http/foreign-errors.ts'
-import { FastPath } from './shared/fast-path.ts'
-import { gzipAnswers } from './shared/gzip.ts'
+import { FastPath } from '../http/fast-path.ts'
+import { compress, gzipAnswers } from './shared/gzip.ts'
 import { createHttpServer } from '../http/http-server.ts'
 import { lodastackRoutes } from './lodastack/index.ts'
 import { refuseOtherMethods } from './shared/methods.ts'
@@ -42,11 +42,11 @@ import {
 import { raftdRoutes } from './raftd/index.ts'
 import type { Readiness } from '../http/readiness.ts'
 import { logFailure } from '../http/refusal-log.ts'
-import { hasWaitedOnPurpose } from '../http/request-order.ts'
+import { hasWaitedOnPurpose, throwIfFailed } from '../http/request-order.ts'
 import { rootRoutes } from './root/index.ts'
 import { PollWaits } from './shared/poll-waits.ts'
 import { ServiceBodies } from './shared/service-bodies.ts'
-import { validateStrictly } from './shared/validation.ts'
+import { compile, validateStrictly } from './shared/validation.ts'
 import type { Waiters } from '../http/waiters.ts'
 import { sentinelRoutes } from './sentinel/index.ts'
 import { answerWireErrors } from '../http/wire-errors.ts'
@@ -116,9 +116,10 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
     waits: new PollWaits(given),
   }
   given.metrics.longPolls.collect(() => options.waits.count)
-  const { limits, log, peers = [], certificate } = options
+  const { limits, log, peers = [] } = options
   const stuckAfterMs = Math.min(limits.waitMaxMs + STUCK_AFTER_WAIT_MS, TIMER_MAX_MS)
-  const fastPath = new FastPath(options)
+  const fastPath = new FastPath({ ...options, compile, compress })
+  const accept = fastPath.accept.bind(fastPath)
   const answerWireError = answerWireErrors(options)
   const admit = createAdmission({
     ...options,
@@ -140,16 +141,7 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
     },
     serverFactory: (listener) =>
       createHttpServer(
-        {
-          connectionsMax: limits.connectionsMax,
-          stuckAfterMs,
-          fastPath,
-          peers,
-          certificate,
-          answerWireError,
-          clock: options.clock,
-          log,
-        },
+        { ...options, ...limits, stuckAfterMs, accept, peers, answerWireError },
         listener,
       ),
     // Replaces the framework's handler, which would send a second answer.
@@ -157,9 +149,9 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
     logger: false,
   })
   app.addHook('preClose', async () => {
-    fastPath.close()
     for (const acceptor of peers) acceptor.close()
   })
+  fastPath.collect(app)
   validateStrictly(app)
   parseJsonBodies(app, options.clock)
   addHooks(app, options, admit)
@@ -197,6 +189,7 @@ function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void
     done()
   })
   app.addHook('onRequest', (request, _reply, done) => {
+    throwIfFailed(request.raw)
     if (request.url.length > URL_MAX_LENGTH) {
       throw refusal('uri_too_long', `The URL is longer than ${URL_MAX_LENGTH} characters.`)
     }

@@ -1,60 +1,71 @@
 /**
- * Parses the heads of the simplest requests for `fast-path.ts`. It returns undefined for anything
- * unusual, which is left to the HTTP parser.
+ * Parses the heads of ordinary requests. Everything else, valid or not, is left to Node's parser.
  *
  * @module
  */
 
 import type { IncomingHttpHeaders } from 'node:http'
-import { HEADERS } from '@rollcall/protocol'
 
-export interface PlainLine {
+export interface PlainHead {
   readonly method: string
   readonly url: string
+  readonly headers: IncomingHttpHeaders
+  /** The offset of the body. */
+  readonly bodyAt: number
+  /** The offset of the next request. */
+  readonly endAt: number
+  /** Whether the connection stays open after the answer. */
+  readonly keepsAlive: boolean
 }
 
-const END = '\r\n\r\n'
-/** Visible characters and spaces: no tabs, no line breaks of other kinds. */
-const VISIBLE = /^[ -~]*$/
-/** The same without spaces. */
-const URL_CHARACTERS = /^[!-~]*$/
-const VERSION = ' HTTP/1.1'
-/** Headers that do not matter to the fast path, or that it checks itself. */
-const KNOWN: ReadonlySet<string> = new Set([
-  'host',
-  'user-agent',
-  'accept',
-  'accept-encoding',
-  'accept-language',
-  'authorization',
-  'connection',
-  'content-length',
-  'content-type',
-  'sec-fetch-mode',
-  HEADERS.idempotencyKey,
-])
+const HEAD_MAX_BYTES = 8_192
+/** No tabs, no folded lines, no bare CR or LF, no fragment, and nothing but ASCII. */
+const HEAD =
+  /^(GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS) (\/[!"$-~]*) HTTP\/1\.([01])\r\n(?:[\w-]+:[ -~]*\r\n){0,100}\r\n$/
+/** What follows the URL in the first line. */
+const VERSION_BYTES = ' HTTP/1.1\r\n'.length
+const LENGTH = /^(?:0|[1-9][0-9]{0,9})$/
+/** Each proxy may add a line of these headers. */
+const REPEATABLE = /^(?:x-forwarded-[a-z]+|forwarded|via|tracestate|baggage)$/
 
-/** Parses the first line of an HTTP/1.1 request, without its line end. */
-export function parsePlainLine(line: string): PlainLine | undefined {
-  const urlAt = line.indexOf(' ') + 1
-  const urlEnd = line.length - VERSION.length
-  if (urlAt === 0 || urlEnd < urlAt || !line.endsWith(VERSION)) return undefined
-  const url = line.slice(urlAt, urlEnd)
-  if (!URL_CHARACTERS.test(url)) return undefined
-  return { method: line.slice(0, urlAt - 1), url }
+/** Parses the head with which `bytes` start. Returns undefined if it is incomplete or unusual. */
+export function parsePlainHead(bytes: Buffer): PlainHead | undefined {
+  const start = bytes.toString('latin1', 0, HEAD_MAX_BYTES)
+  const bodyAt = start.indexOf('\r\n\r\n') + 4
+  const text = start.slice(0, bodyAt)
+  const match = HEAD.exec(text)
+  if (!match) return undefined
+  const [, method = '', url = '', minor] = match
+  const headers = headersOf(text, method.length + 1 + url.length + VERSION_BYTES)
+  if (!headers || changesProtocol(headers)) return undefined
+  if (headers.host === undefined && minor === '1') return undefined
+  const length = headers['content-length']
+  if (length !== undefined && !LENGTH.test(length)) return undefined
+  const connection = headers.connection?.toLowerCase() ?? (minor === '1' ? 'keep-alive' : 'close')
+  const keepsAlive = connection === 'keep-alive'
+  if (!keepsAlive && connection !== 'close') return undefined
+  return { method, url, headers, bodyAt, endAt: bodyAt + Number(length ?? 0), keepsAlive }
 }
 
-/** Parses the lines after the first one. Accepts only known headers, each at most once. */
-export function parsePlainHeaders(text: string): IncomingHttpHeaders | undefined {
-  if (text.indexOf(END) !== text.length - END.length) return undefined
+function headersOf(text: string, from: number): IncomingHttpHeaders | undefined {
   const headers: Record<string, string> = {}
-  for (const line of text.slice(0, -END.length).split('\r\n')) {
-    const colon = line.indexOf(':')
-    const name = line.slice(0, Math.max(colon, 0)).toLowerCase()
-    if (!KNOWN.has(name) || Object.hasOwn(headers, name) || !VISIBLE.test(line)) return undefined
-    headers[name] = line.slice(colon + 1).trim()
+  for (let at = from; at < text.length - 2;) {
+    const colon = text.indexOf(':', at)
+    const end = text.indexOf('\r', colon)
+    const name = text.slice(at, colon).toLowerCase()
+    const value = text.slice(colon + 1, end).trim()
+    const earlier = headers[name]
+    if (earlier === undefined) headers[name] = value
+    else if (REPEATABLE.test(name)) headers[name] = `${earlier}, ${value}`
+    else return undefined
+    at = end + 2
   }
-  const { host, connection = 'keep-alive' } = headers
-  if (host === undefined || connection.toLowerCase() !== 'keep-alive') return undefined
   return headers
+}
+
+/** Whether a header may change where the request ends, or what follows it. */
+function changesProtocol(headers: IncomingHttpHeaders): boolean {
+  return (
+    (headers['transfer-encoding'] ?? headers.upgrade ?? headers['proxy-connection']) !== undefined
+  )
 }

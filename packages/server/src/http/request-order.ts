@@ -38,7 +38,20 @@ const WAITING_MAX = 64
 const lines = new WeakMap<Socket, Line>()
 /** By the answer to a read: a function that lets later writes proceed. */
 const releases = new WeakMap<ServerResponse, () => void>()
-const patient = new WeakSet<ServerResponse>()
+const waitingOnPurpose = new WeakSet<ServerResponse>()
+/** By the connection until its next request is parsed, and then by that request. */
+const failures = new WeakMap<Socket | IncomingMessage, { readonly error: unknown }>()
+
+/** Notes that the next request of a connection has already run on the fast path, and has failed. */
+export function failNext(socket: Socket, error: unknown): void {
+  failures.set(socket, { error })
+}
+
+/** Throws the error with which a request has failed on the fast path, if it has. */
+export function throwIfFailed(request: IncomingMessage): void {
+  const failure = failures.get(request)
+  if (failure) throw failure.error
+}
 
 /** Returns the answer to the latest request on a connection, whether sent or not. */
 export function latestAnswer(socket: Socket): ServerResponse | undefined {
@@ -47,13 +60,13 @@ export function latestAnswer(socket: Socket): ServerResponse | undefined {
 
 /** Marks an answer that waits for a change or takes long for another good reason. Later writes do not wait for it. */
 export function waitOnPurpose(response: ServerResponse): void {
-  patient.add(response)
+  waitingOnPurpose.add(response)
   releases.get(response)?.()
 }
 
 /** Whether the duration of this answer is excluded from the latency metrics. */
 export function hasWaitedOnPurpose(response: ServerResponse): boolean {
-  return patient.has(response)
+  return waitingOnPurpose.has(response)
 }
 
 /** Calls `answer` for the requests of a connection in the order described above. */
@@ -61,6 +74,13 @@ export function inOrder(catchUp: CatchUp, answer: Answer): Answer {
   return (request, response) => {
     const { socket } = request
     const line = lineOf(socket, response)
+    const failure = failures.get(socket)
+    if (failure) {
+      failures.delete(socket)
+      failures.set(request, failure)
+      begin(line, { request, response }, answer)
+      return
+    }
     const { waiting } = line
     waiting.push({ request, response })
     if (catchUp.isUnderWay) catchUp.afterEnds(() => advance(line, answer))

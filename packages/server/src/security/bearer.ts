@@ -5,7 +5,7 @@
  * @module
  */
 
-import { createHash, timingSafeEqual } from 'node:crypto'
+import { timingSafeEqual } from 'node:crypto'
 import { RegistryError } from '@rollcall/protocol'
 import { CALLERS, type Caller } from './caller.ts'
 
@@ -29,7 +29,7 @@ export type Authorize = (credentials: Credentials) => Caller
 /** Creates the check for the token of a node. Without a token, every request is allowed. */
 export function createAuthorize(token: string | undefined): Authorize {
   if (token === undefined) return () => CALLERS.anyone
-  const expected = digest(token)
+  const expected = Buffer.from(token)
   return ({ method, path, authorizationHeader }) => {
     if (HEALTH_PATHS.has(path) || (isRead(method) && FILES.test(path))) return CALLERS.anonymous
     const shown = bearerToken(authorizationHeader)
@@ -37,8 +37,7 @@ export function createAuthorize(token: string | undefined): Authorize {
       const message = 'This node needs a token; send the header "Authorization: Bearer <token>".'
       throw new RegistryError('unauthenticated', message)
     }
-    // Digests have equal length, so the time of the comparison reveals nothing about the token.
-    if (!timingSafeEqual(digest(shown), expected)) {
+    if (!isSame(Buffer.from(shown), expected)) {
       const message =
         'The token in the header "Authorization" is not valid for this node; send the token with which the node was started.'
       throw new RegistryError('unauthenticated', message)
@@ -56,6 +55,8 @@ function isRead(method: string | undefined): boolean {
   return method === 'GET' || method === 'HEAD'
 }
 
-function digest(text: string): Buffer {
-  return createHash('sha256').update(text).digest()
+/** Compares as many bytes whatever was sent, so that the time reveals nothing about the token. */
+function isSame(shown: Buffer, expected: Buffer): boolean {
+  const isAsLong = shown.length === expected.length
+  return timingSafeEqual(isAsLong ? shown : expected, expected) && isAsLong
 }

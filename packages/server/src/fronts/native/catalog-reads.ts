@@ -7,7 +7,10 @@
 import { HEADERS, invalidArgument } from '@rollcall/protocol'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { ReadPoint, Written } from '../../operations/index.ts'
+import type { PlainAnswer } from '../../http/frequent-calls.ts'
+import type { Operations, ReadPoint, Written } from '../../operations/index.ts'
+import { JSON_TYPE } from '../shared/json-type.ts'
+import { areSeparate } from '../shared/separate-catalogs.ts'
 
 const CONSISTENCIES = ['view', 'linearizable'] as const
 
@@ -32,14 +35,35 @@ export type ReadRequest = Pick<
  * Waits until the view is as fresh as the request requires, and sets the headers that describe the
  * state. Throws `unavailable` on timeout. A synchronous read right after the call sees that state.
  */
-export async function readable(
-  { operations, query, headers }: ReadRequest,
-  reply: FastifyReply,
-): Promise<ReadPoint> {
-  const minRevision = minRevisionOf(headers[HEADERS.minRevision])
-  const point = await operations.catalog.readable({ consistency: query.consistency, minRevision })
+export async function readable(request: ReadRequest, reply: FastifyReply): Promise<ReadPoint> {
+  const point = await readPointOf(request)
   tellRead(reply, point)
   return point
+}
+
+/** Returns the state for a read, and waits only if the view is not as fresh as the request requires. */
+export function readPointOf(request: ReadRequest): ReadPoint | Promise<ReadPoint> {
+  const { catalog } = request.operations
+  const { consistency } = request.query
+  const minRevision = minRevisionOf(request.headers[HEADERS.minRevision])
+  const now = consistency === 'linearizable' ? undefined : catalog.readNow()
+  if (now && now.revision >= (minRevision ?? 0)) return now
+  return catalog.readable({ consistency, minRevision })
+}
+
+/** Returns the JSON answer to a write, with the headers that `catalog-routes.ts` adds for routes. */
+export function catalogAnswer(
+  operations: Operations,
+  value: unknown,
+  written?: Written,
+): PlainAnswer {
+  const { catalog } = operations
+  const revision = (written ?? catalog.readNow())?.revision ?? catalog.status().viewRevision
+  const headers: Record<string, string | number> = { 'content-type': JSON_TYPE }
+  headers[HEADERS.revision] = revision
+  if (written?.isBehind === true) headers[HEADERS.view] = 'behind'
+  if (areSeparate(operations)) headers[HEADERS.catalog] = 'local'
+  return { status: 200, headers, body: JSON.stringify(value) }
 }
 
 /** Sets the headers with the revision of the answer and how long the view may have been stale. */

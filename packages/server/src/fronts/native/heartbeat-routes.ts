@@ -16,7 +16,8 @@ import {
 import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Instances } from '../../operations/index.ts'
+import { declareFrequent } from '../../http/frequent-calls.ts'
+import { jsonAnswer } from '../shared/json-type.ts'
 import { logRefusal } from '../../http/refusal-log.ts'
 import { refusal } from '../../http/problem.ts'
 
@@ -30,27 +31,26 @@ const HomesQuery = Type.Object(
 )
 
 export interface HeartbeatRoutesOptions {
-  readonly instances: Instances
   readonly limits: { readonly heartbeatsBodyMaxBytes: number }
   readonly log: Logger
 }
 
 export const heartbeatRoutes: FastifyPluginAsync<HeartbeatRoutesOptions> = async (app, options) => {
-  const { instances, limits, log } = options
+  const { limits, log } = options
 
-  app.post<{ Body: HeartbeatsBody; Querystring: Static<typeof HomesQuery> }>(
-    '/heartbeats',
-    {
-      bodyLimit: limits.heartbeatsBodyMaxBytes,
-      schema: {
-        summary: 'Renew up to 10,000 instances at once',
-        tags: ['instances'],
-        querystring: HomesQuery,
-        body: HeartbeatsBody,
-        response: { 200: HeartbeatsAnswer, '4xx': Problem },
-      },
+  declareFrequent<{ Body: HeartbeatsBody; Querystring: Static<typeof HomesQuery> }>(app, {
+    method: 'POST',
+    url: '/heartbeats',
+    bodyLimit: limits.heartbeatsBodyMaxBytes,
+    schema: {
+      summary: 'Renew up to 10,000 instances at once',
+      tags: ['instances'],
+      querystring: HomesQuery,
+      body: HeartbeatsBody,
+      response: { 200: HeartbeatsAnswer, '4xx': Problem },
     },
-    (request) => {
+    handle: (request) => {
+      const { instances } = request.operations
       const sent = request.body.instances
       if (sent.length > LIMITS.heartbeatsMax) {
         throw limitExceeded('heartbeats in one request', LIMITS.heartbeatsMax, sent.length)
@@ -68,16 +68,16 @@ export const heartbeatRoutes: FastifyPluginAsync<HeartbeatRoutesOptions> = async
       const replaced = named(superseded)
       for (const { service, id } of replaced) {
         const message = `A newer process has registered instance "${id}" of "${service}".`
-        logRefusal(log, request.raw, refusal('superseded', message))
+        logRefusal(log, request, refusal('superseded', message))
       }
-      return {
+      return jsonAnswer({
         renewed: homes.size,
         missing: named(missing),
         superseded: replaced,
         ...(request.query.homes === '1' && { homes: byHome(homes) }),
-      }
+      })
     },
-  )
+  })
 }
 
 function byHome(homes: ReadonlyMap<number, string>): Record<string, number[]> {

@@ -15,7 +15,9 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Instances } from '../../operations/index.ts'
+import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
+import type { InstanceRef } from '../../operations/index.ts'
+import { jsonAnswer } from '../shared/json-type.ts'
 import { presentInstance } from '../shared/present-instance.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { goneFirst } from '../shared/renewal-errors.ts'
@@ -47,7 +49,6 @@ interface About<Q, B = unknown> {
 }
 
 export interface InstanceRoutesOptions {
-  readonly instances: Instances
   readonly readiness: Pick<Readiness, 'check'>
 }
 
@@ -94,48 +95,53 @@ const SCHEMAS = {
   },
 }
 
-export const instanceRoutes: FastifyPluginAsync<InstanceRoutesOptions> = async (app, options) => {
-  const { instances, readiness } = options
-  const at = ({ params, query }: { params: InstanceParams; query: PlaceQuery }) =>
-    refOf(instances.place, params, query)
+function at({ operations, params, query }: PlainRequest<About<PlaceQuery>>): InstanceRef {
+  return refOf(operations.instances.place, params, query)
+}
 
-  app.put<About<PlaceQuery, RegisterBody>>(PATH, { schema: SCHEMAS.register }, (request, reply) => {
-    const { session, ...facts } = request.body
-    const { created, instance } = instances.register({ ref: at(request), facts, session })
-    return reply.code(created ? 201 : 200).send(presentInstance(instance))
+export const instanceRoutes: FastifyPluginAsync<InstanceRoutesOptions> = async (app, options) => {
+  declareFrequent<About<PlaceQuery, RegisterBody>>(app, {
+    method: 'PUT',
+    url: PATH,
+    schema: SCHEMAS.register,
+    handle: (request) => {
+      const { session, ...facts } = request.body
+      const { instances } = request.operations
+      const { created, instance } = instances.register({ ref: at(request), facts, session })
+      return jsonAnswer(presentInstance(instance), created ? 201 : 200)
+    },
   })
 
-  app.post<About<Static<typeof HeartbeatQuery>>>(
-    `${PATH}/heartbeat`,
-    {
-      schema: SCHEMAS.renew,
-      errorHandler: goneFirst(({ params, query }) => {
-        readiness.check()
-        const ref = refOf(instances.place, params as InstanceParams, query as PlaceQuery)
-        const { env, service, zone = env, id } = ref
-        if ([env, service, zone, id].every(isName)) instances.instance(ref)
-      }),
+  declareFrequent<About<Static<typeof HeartbeatQuery>>>(app, {
+    method: 'POST',
+    url: `${PATH}/heartbeat`,
+    schema: SCHEMAS.renew,
+    errorHandler: goneFirst((request) => {
+      options.readiness.check()
+      const ref = at(request as PlainRequest<About<PlaceQuery>>)
+      const { env, service, zone = env, id } = ref
+      if ([env, service, zone, id].every(isName)) request.operations.instances.instance(ref)
+    }),
+    handle: (request) => {
+      const { home } = request.operations.instances.renew(at(request), request.query)
+      return { status: 204, headers: { [HEADERS.home]: home } }
     },
-    (request, reply) => {
-      const { home } = instances.renew(at(request), request.query)
-      return reply.code(204).header(HEADERS.home, home).send()
-    },
-  )
+  })
 
   app.get<About<PlaceQuery>>(PATH, { schema: SCHEMAS.read }, (request) => {
-    const { instance, lastRenewedAtMs } = instances.instance(at(request))
+    const { instance, lastRenewedAtMs } = request.operations.instances.instance(at(request))
     return presentInstance(instance, lastRenewedAtMs)
   })
 
   app.patch<About<PlaceQuery, PatchBody>>(PATH, { schema: SCHEMAS.set }, async (request) =>
-    presentInstance(await instances.setAnywhere(at(request), request.body)),
+    presentInstance(await request.operations.instances.setAnywhere(at(request), request.body)),
   )
 
   app.delete<About<Static<typeof SessionQuery>>>(
     PATH,
     { schema: SCHEMAS.cancel },
     async (request, reply) => {
-      await instances.cancelAnywhere(at(request), request.query.session)
+      await request.operations.instances.cancelAnywhere(at(request), request.query.session)
       return reply.code(204).send()
     },
   )

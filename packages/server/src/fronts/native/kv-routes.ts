@@ -19,13 +19,21 @@ import {
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
 import {
-  keyNotFound,
-  type Catalog,
-  type KeyValue,
-  type KvCondition,
-} from '../../operations/index.ts'
+  declareFrequent,
+  sendPlain,
+  type PlainAnswer,
+  type PlainRequest,
+} from '../../http/frequent-calls.ts'
+import { keyNotFound, type KvCondition, type ReadPoint } from '../../operations/index.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
-import { FRESHNESS, readable, tellRead, tellWritten } from './catalog-reads.ts'
+import {
+  catalogAnswer,
+  FRESHNESS,
+  readable,
+  readPointOf,
+  tellRead,
+  tellWritten,
+} from './catalog-reads.ts'
 import { isSeen } from './entity-tags.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { kvPageOf } from './kv-pages.ts'
@@ -73,8 +81,18 @@ const PutQuery = Type.Object({ ifRevision: IF_REVISION, lease: Type.Optional(Lea
 const DeleteQuery = Type.Object({ ifRevision: IF_REVISION }, closed)
 const PrefixQuery = Type.Object({ prefix: Type.String({ minLength: 1 }) }, closed)
 
+interface Read {
+  Params: KeyParams
+  Querystring: ReadQuery
+}
+
+interface Put {
+  Params: KeyParams
+  Querystring: Static<typeof PutQuery>
+  Body: Buffer | undefined
+}
+
 export interface KvRoutesOptions {
-  readonly catalog: Catalog
   readonly waits: PollWaits
   readonly limits: {
     readonly catalogBodyMaxBytes: number
@@ -136,36 +154,49 @@ const NO_BYTES = new Uint8Array()
 const CHECKED = { checksTags: true }
 
 export const kvRoutes: FastifyPluginAsync<KvRoutesOptions> = async (app, options) => {
-  const { catalog, limits } = options
-  const { kv } = catalog
   takeBytes(app)
 
-  app.get<{ Params: KeyParams; Querystring: ReadQuery }>(
-    PATH,
-    { schema: SCHEMAS.read, config: { answers: VALUE_TYPES } },
-    (request, reply) => readKey(options, request, reply),
-  )
-
-  app.put<{ Params: KeyParams; Querystring: Static<typeof PutQuery>; Body: Buffer | undefined }>(
-    PATH,
-    { schema: SCHEMAS.put, config: CHECKED, bodyLimit: limits.catalogBodyMaxBytes },
-    async (request, reply) => {
-      const idempotency = idempotencyOf(request)
-      const value = request.body ?? NO_BYTES
-      const options = { ...conditionOf(request), lease: request.query.lease, idempotency }
-      const written = await kv.put(request.params['*'], value, options)
-      tellWritten(reply, written)
-      const { key, modRevision, createRevision, created } = written
-      return { key, modRevision, createRevision, created }
+  declareFrequent<Read>(app, {
+    method: 'GET',
+    url: PATH,
+    schema: SCHEMAS.read,
+    config: { answers: VALUE_TYPES },
+    handle: (request) => {
+      if (isPoll(request.query)) return undefined
+      const point = readPointOf(request)
+      if (point instanceof Promise) return point.then((reached) => valueAnswer(request, reached))
+      return valueAnswer(request, point)
     },
-  )
+    otherwise: async (request, reply) => {
+      const key = request.params['*']
+      const { isNew, point } = await changed(options, { request, reply, prefix: key, key })
+      return isNew ? sendPlain(reply, valueAnswer(request, point)) : reply.code(304).send()
+    },
+  })
+
+  declareFrequent<Put>(app, {
+    method: 'PUT',
+    url: PATH,
+    schema: SCHEMAS.put,
+    config: CHECKED,
+    bodyLimit: options.limits.catalogBodyMaxBytes,
+    takes: 'bytes',
+    handle: async (request) => {
+      const { operations, params, query, body = NO_BYTES } = request
+      const idempotency = idempotencyOf(request)
+      const how = { ...conditionOf(request), lease: query.lease, idempotency }
+      const written = await operations.catalog.kv.put(params['*'], body, how)
+      const { key, modRevision, createRevision, created } = written
+      return catalogAnswer(operations, { key, modRevision, createRevision, created }, written)
+    },
+  })
 
   app.delete<{ Params: KeyParams; Querystring: Static<typeof DeleteQuery> }>(
     PATH,
     { schema: SCHEMAS.remove, config: CHECKED },
     async (request, reply) => {
       const options = { ...conditionOf(request), idempotency: idempotencyOf(request) }
-      tellWritten(reply, await kv.delete(request.params['*'], options))
+      tellWritten(reply, await request.operations.catalog.kv.delete(request.params['*'], options))
       return reply.code(204).send()
     },
   )
@@ -179,7 +210,9 @@ export const kvRoutes: FastifyPluginAsync<KvRoutesOptions> = async (app, options
     { schema: SCHEMAS.removeAll },
     async (request, reply) => {
       const idempotency = idempotencyOf(request)
-      const written = await kv.deletePrefix(request.query.prefix, { idempotency })
+      const written = await request.operations.catalog.kv.deletePrefix(request.query.prefix, {
+        idempotency,
+      })
       tellWritten(reply, written)
       return { deleted: written.deleted }
     },
@@ -190,7 +223,7 @@ export const kvRoutes: FastifyPluginAsync<KvRoutesOptions> = async (app, options
 function conditionOf({
   query: { ifRevision },
   headers,
-}: FastifyRequest<{ Querystring: Static<typeof DeleteQuery> }>): KvCondition {
+}: PlainRequest<{ Querystring: Static<typeof DeleteQuery> }>): KvCondition {
   const check = preconditionOf(headers)
   if (!check) return { ifRevision }
   if (ifRevision === undefined)
@@ -216,62 +249,61 @@ function takeBytes(app: FastifyInstance): void {
   })
 }
 
-type Reading<Q extends ReadQuery, P = unknown> = FastifyRequest<{ Params: P; Querystring: Q }>
-
-async function readKey(
-  options: KvRoutesOptions,
-  request: Reading<ReadQuery, KeyParams>,
-  reply: FastifyReply,
-): Promise<FastifyReply> {
-  const { catalog } = options
+/** Returns the value of a key, from a view that is at `point`. */
+function valueAnswer(request: PlainRequest<Read>, point: ReadPoint): PlainAnswer {
   const key = request.params['*']
-  await readable(request, reply)
-  const isNew = await changed(options, { request, reply, prefix: key, key })
-  if (!isNew) return reply.code(304).send()
-  const entry = catalog.kv.get(key)
-  if (!entry) throw keyNotFound(key)
-  return sendEntry(request, reply, entry)
-}
-
-function sendEntry(request: FastifyRequest, reply: FastifyReply, entry: KeyValue): FastifyReply {
-  const { value, modRevision, createRevision, lease } = entry
-  void reply.headers({ etag: tagOf(modRevision), [HEADERS.createRevision]: createRevision })
-  if (lease > 0) void reply.header(HEADERS.lease, lease)
-  if (isSeen(request.headers['if-none-match'], String(modRevision))) return reply.code(304).send()
-  void reply.type('application/octet-stream')
-  return reply.send(Buffer.from(value.buffer, value.byteOffset, value.byteLength))
+  const held = request.operations.catalog.kv.peek(key)
+  if (!held) throw keyNotFound(key)
+  const { value, modRevision, createRevision, lease } = held
+  const headers: Record<string, string | number> = { etag: `"${modRevision}"` }
+  headers[HEADERS.revision] = point.revision
+  headers[HEADERS.createRevision] = createRevision
+  if (point.staleMs !== undefined) headers[HEADERS.stale] = Math.round(point.staleMs)
+  if (lease > 0) headers[HEADERS.lease] = lease
+  const seen = request.headers['if-none-match']
+  if (seen !== undefined && isSeen(seen, String(modRevision))) return { status: 304, headers }
+  headers['content-type'] = 'application/octet-stream'
+  const body =
+    typeof value === 'string'
+      ? Buffer.from(value, 'latin1')
+      : Buffer.from(value.buffer, value.byteOffset, value.byteLength)
+  return { status: 200, headers, body }
 }
 
 async function readList(
   options: KvRoutesOptions,
-  request: Reading<ListQuery>,
+  request: FastifyRequest<{ Querystring: ListQuery }>,
   reply: FastifyReply,
 ): Promise<KvList | FastifyReply> {
-  const { catalog, limits } = options
   const { prefix = '', limit, cursor, keysOnly } = request.query
-  await readable(request, reply)
-  const isNew = await changed(options, { request, reply, prefix })
+  const { isNew, point } = await changed(options, { request, reply, prefix })
   if (!isNew) return reply.code(304).send()
   const query = { prefix, limit, cursor, keysOnly: keysOnly === '1' }
-  const page = kvPageOf(catalog.kv, query, limits.pageMax)
-  return { ...page, revision: Number(reply.getHeader(HEADERS.revision)) }
+  const page = kvPageOf(request.operations.catalog.kv, query, options.limits.pageMax)
+  return { ...page, revision: point.revision }
 }
 
 interface Watched extends Pick<KvPoll, 'prefix' | 'key'> {
-  readonly request: Reading<ReadQuery>
+  readonly request: FastifyRequest<{ Querystring: ReadQuery }>
   readonly reply: FastifyReply
 }
 
-/** Waits for a change if requested. A synchronous read right after the call sees the state in the headers. */
+function isPoll({ after, wait }: ReadQuery): boolean {
+  return after !== undefined || wait !== undefined
+}
+
+/** Waits for a change if requested. A synchronous read right after the call sees the state at `point`. */
 async function changed(
-  { catalog, waits, limits }: KvRoutesOptions,
+  { waits, limits }: KvRoutesOptions,
   { request, reply, prefix, key }: Watched,
-): Promise<boolean> {
-  const { after, wait } = request.query
-  if (after === undefined && wait === undefined) return true
+): Promise<{ readonly isNew: boolean; readonly point: ReadPoint }> {
+  const first = await readable(request, reply)
+  if (!isPoll(request.query)) return { isNew: true, point: first }
   waitOnPurpose(reply.raw)
+  const { after, wait } = request.query
   const waitMs = parseWait(wait, limits.waitMaxMs)
   const isNew = await pollKeys(waits, reply, { prefix, key, after, waitMs })
-  tellRead(reply, await catalog.readable({}))
-  return isNew
+  const point = await request.operations.catalog.readable({})
+  tellRead(reply, point)
+  return { isNew, point }
 }

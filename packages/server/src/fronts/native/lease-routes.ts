@@ -20,9 +20,10 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import { leaseNotFound, type Catalog } from '../../operations/index.ts'
+import { leaseNotFound } from '../../operations/index.ts'
+import { declareFrequent } from '../../http/frequent-calls.ts'
 import { goneFirst } from '../shared/renewal-errors.ts'
-import { FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
+import { catalogAnswer, FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { leasePageOf } from './lease-pages.ts'
 
@@ -49,7 +50,6 @@ const FreshnessQuery = Type.Object(FRESHNESS, closed)
 const NoQuery = Type.Object({}, closed)
 
 export interface LeaseRoutesOptions {
-  readonly catalog: Catalog
   readonly limits: { readonly pageMax: number }
 }
 
@@ -102,12 +102,11 @@ const SCHEMAS = {
 }
 
 export const leaseRoutes: FastifyPluginAsync<LeaseRoutesOptions> = async (app, options) => {
-  const { catalog, limits } = options
-  const { leases } = catalog
+  const { limits } = options
 
   app.post<{ Body: GrantBody }>('/leases', { schema: SCHEMAS.grant }, async (request, reply) => {
     const idempotency = idempotencyOf(request)
-    const granted = await leases.grant({ ...request.body, idempotency })
+    const granted = await request.operations.catalog.leases.grant({ ...request.body, idempotency })
     tellWritten(reply, granted)
     const { id, name, ttlMs, state } = granted
     return reply.code(201).send({ id, name, ttlMs, state } satisfies GrantAnswer)
@@ -118,7 +117,7 @@ export const leaseRoutes: FastifyPluginAsync<LeaseRoutesOptions> = async (app, o
     { schema: SCHEMAS.list },
     async (request, reply) => {
       await readable(request, reply)
-      return leasePageOf(leases, request.query, limits.pageMax)
+      return leasePageOf(request.operations.catalog.leases, request.query, limits.pageMax)
     },
   )
 
@@ -127,45 +126,46 @@ export const leaseRoutes: FastifyPluginAsync<LeaseRoutesOptions> = async (app, o
     { schema: SCHEMAS.read },
     async (request, reply): Promise<LeaseView> => {
       await readable(request, reply)
+      const { leases } = request.operations.catalog
       const { id, name, kind, ttlMs, remainingMs, state, keys } = await leases.get(idOf(request))
       return { id, name, kind, ttlMs, remainingMs, state, keys: [...keys] }
     },
   )
 
-  app.post<{ Params: LeaseParams }>(
-    '/leases/:id/keepalive',
-    {
-      schema: SCHEMAS.keepAlive,
-      errorHandler: goneFirst(async ({ params }) => {
-        await catalog.readable({ consistency: 'linearizable' })
-        await leases.get(idOf({ params: params as LeaseParams }))
-      }),
-    },
-    async (request): Promise<RenewedLease> => {
+  declareFrequent<{ Params: LeaseParams }>(app, {
+    method: 'POST',
+    url: '/leases/:id/keepalive',
+    schema: SCHEMAS.keepAlive,
+    errorHandler: goneFirst(async ({ params, operations: { catalog } }) => {
+      await catalog.readable({ consistency: 'linearizable' })
+      await catalog.leases.get(idOf({ params: params as LeaseParams }))
+    }),
+    handle: async (request) => {
       const id = idOf(request)
-      const { renewed } = await leases.keepAlive([id])
+      const { renewed } = await request.operations.catalog.leases.keepAlive([id])
       const [lease] = renewed
       if (!lease) throw leaseNotFound(id)
-      return lease
+      return catalogAnswer(request.operations, lease satisfies RenewedLease)
     },
-  )
+  })
 
-  app.post<{ Body: KeepAliveBody }>(
-    '/leases/keepalive',
-    { schema: SCHEMAS.keepAllAlive },
-    async ({ body: { ids } }) => {
+  declareFrequent<{ Body: KeepAliveBody }>(app, {
+    method: 'POST',
+    url: '/leases/keepalive',
+    schema: SCHEMAS.keepAllAlive,
+    handle: async ({ operations, body: { ids } }) => {
       if (ids.length > LIMITS.keepAliveMax) {
         throw limitExceeded('leases in one request', LIMITS.keepAliveMax, ids.length)
       }
-      return leases.keepAlive(ids)
+      return catalogAnswer(operations, await operations.catalog.leases.keepAlive(ids))
     },
-  )
+  })
 
   app.delete<{ Params: LeaseParams }>(
     '/leases/:id',
     { schema: SCHEMAS.revoke },
     async (request, reply) => {
-      tellWritten(reply, await leases.revoke(idOf(request)))
+      tellWritten(reply, await request.operations.catalog.leases.revoke(idOf(request)))
       return reply.code(204).send()
     },
   )

@@ -7,11 +7,17 @@
 import { HEADERS, Problem, ServiceList, ServiceView, WAIT_PATTERN } from '@rollcall/protocol'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Instances } from '../../operations/index.ts'
+import {
+  declareFrequent,
+  sendPlain,
+  type PlainAnswer,
+  type PlainRequest,
+} from '../../http/frequent-calls.ts'
+import type { ServiceKey } from '../../operations/index.ts'
 import { filteredQuery, instanceFilter } from '../shared/instance-filter.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
-import { etagOf, sendService } from '../shared/send-service.ts'
-import type { ServiceBodies, ServiceBody } from '../shared/service-bodies.ts'
+import { notModified, sendAtOnce, serviceAnswer } from './service-answers.ts'
+import type { ServiceBodies } from '../shared/service-bodies.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 import { tagsIn } from './entity-tags.ts'
 import { pollService } from './long-polls.ts'
@@ -45,21 +51,25 @@ const ReadQuery = filteredQuery({
 })
 type ReadQuery = Static<typeof ReadQuery> & { readonly [metadata: string]: unknown }
 
+interface Read {
+  Params: ServiceParams
+  Querystring: ReadQuery
+}
+
 export interface ServiceRoutesOptions {
   readonly node: string
-  readonly instances: Instances
   readonly bodies: ServiceBodies
   readonly waits: PollWaits
   readonly limits: { readonly waitMaxMs: number; readonly pageMax: number }
 }
 
 export const serviceRoutes: FastifyPluginAsync<ServiceRoutesOptions> = async (app, options) => {
-  const { instances, limits } = options
+  const { bodies, limits } = options
   const tags = ['services']
 
   // Also marks 404 and 304, since an unknown service may not have arrived yet.
-  app.addHook('onSend', async (_request, reply) => {
-    const { gap } = instances
+  app.addHook('onSend', async ({ operations }, reply) => {
+    const { gap } = operations.instances
     if (gap) reply.header(HEADERS.incomplete, gap)
   })
 
@@ -73,50 +83,53 @@ export const serviceRoutes: FastifyPluginAsync<ServiceRoutesOptions> = async (ap
         response: { 200: ServiceList, '4xx': Problem },
       },
     },
-    (request) => pageOf(instances, request.query, limits.pageMax),
+    ({ operations, query }) => pageOf(operations.instances, query, limits.pageMax),
   )
 
-  app.get<{ Params: ServiceParams; Querystring: ReadQuery }>(
-    '/services/:service',
-    {
-      schema: {
-        summary: 'One service with its instances, at once or when it changes',
-        tags,
-        params: ServiceParams,
-        querystring: ReadQuery,
-        response: { 200: ServiceView, 304: Type.Null(), '4xx': Problem },
-      },
+  declareFrequent<Read>(app, {
+    method: 'GET',
+    url: '/services/:service',
+    schema: {
+      summary: 'One service with its instances, at once or when it changes',
+      tags,
+      params: ServiceParams,
+      querystring: ReadQuery,
+      response: { 200: ServiceView, 304: Type.Null(), '4xx': Problem },
     },
-    (request, reply) => readService(options, request, reply),
-  )
+    handle: (request) => readNow(bodies, request),
+    otherwise: (request, reply) => readChanged(options, request, reply),
+  })
 }
 
-async function readService(
-  { node, instances, bodies, waits, limits }: ServiceRoutesOptions,
-  request: FastifyRequest<{ Params: ServiceParams; Querystring: ReadQuery }>,
+function readNow(bodies: ServiceBodies, request: PlainRequest<Read>): PlainAnswer | undefined {
+  const { query, headers } = request
+  if (query.after !== undefined || query.wait !== undefined) return undefined
+  const { instances } = request.operations
+  const key = keyOf(request)
+  const body = bodies.get(instances, key, instanceFilter(query, headers))
+  if (!body.known) throw serviceNotFound(instances, key, body.token)
+  const seen = headers['if-none-match']
+  if (seen !== undefined && tagsIn(seen).includes(body.token)) return notModified(body, instances)
+  return serviceAnswer(body, request)
+}
+
+async function readChanged(
+  options: ServiceRoutesOptions,
+  request: FastifyRequest<Read>,
   reply: FastifyReply,
 ): Promise<FastifyReply> {
-  const { query } = request
-  const key = { env: query.env ?? instances.place.env, service: request.params.service }
-  const filter = instanceFilter(query, request.headers)
-  const waitMs = parseWait(query.wait, limits.waitMaxMs)
-  const seen = tagsIn(request.headers['if-none-match'])
-  const after = query.after ?? (query.wait === undefined ? undefined : seen[0])
-  const send = (body: ServiceBody) => {
-    reply.hijack()
-    sendService({ node, gap: instances.gap, request: request.raw, response: reply.raw }, body)
-    return reply
-  }
-  if (after !== undefined || query.wait !== undefined) {
-    waitOnPurpose(reply.raw)
-    const body = await pollService({ waits, bodies }, reply, { key, filter, after, waitMs })
-    return body ? send(body) : notModified(reply, bodies.get(instances, key, filter))
-  }
-  const body = bodies.get(instances, key, filter)
-  if (!body.known) throw serviceNotFound(instances, key, body.token)
-  return seen.includes(body.token) ? notModified(reply, body) : send(body)
+  const { query, headers } = request
+  const { instances } = request.operations
+  const key = keyOf(request)
+  const filter = instanceFilter(query, headers)
+  const waitMs = parseWait(query.wait, options.limits.waitMaxMs)
+  const after = query.after ?? tagsIn(headers['if-none-match'])[0]
+  waitOnPurpose(reply.raw)
+  const body = await pollService(options, reply, { key, filter, after, waitMs })
+  if (body) return sendAtOnce(reply, options.node, serviceAnswer(body, request))
+  return sendPlain(reply, notModified(options.bodies.get(instances, key, filter), instances))
 }
 
-function notModified(reply: FastifyReply, body: ServiceBody): FastifyReply {
-  return reply.code(304).header('etag', etagOf(body)).header(HEADERS.token, body.token).send()
+function keyOf({ operations, params, query }: PlainRequest<Read>): ServiceKey {
+  return { env: query.env ?? operations.instances.place.env, service: params.service }
 }

@@ -4,10 +4,11 @@
  * @module
  */
 
-import type { IncomingMessage } from 'node:http'
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { gzip, gzipSync } from 'node:zlib'
 import { promisify } from 'node:util'
-import type { FastifyInstance, FastifyReply } from 'fastify'
+import type { FastifyInstance } from 'fastify'
+import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import { JSON_TYPE } from './json-type.ts'
 
 /** Smaller answers fit into a packet or two without compression. */
@@ -30,10 +31,21 @@ export function gzipNow(body: Buffer): Buffer | undefined {
   return body.length < GZIP_MIN_BYTES ? undefined : gzipSync(body, LEVEL)
 }
 
+/** Does for an answer of the fast path what `gzipAnswers` does for the routes. */
+export function compress(answer: PlainAnswer, asked: IncomingHttpHeaders): PlainAnswer {
+  const { status, headers, body = '' } = answer
+  if (body.length < GZIP_MIN_BYTES || !acceptsGzip({ headers: asked })) return answer
+  if (headers['content-encoding'] !== undefined) return answer
+  if (!isText(body, headers['content-type'])) return answer
+  const encoding = { 'content-encoding': 'gzip', vary: VARY }
+  return { status, headers: { ...headers, ...encoding }, body: gzipSync(body, LEVEL) }
+}
+
 /** Compresses text answers that their routes have not compressed. */
 export function gzipAnswers(app: FastifyInstance): void {
   app.addHook('onSend', async (request, reply, payload) => {
-    if (!isText(payload, reply) || payload.length < GZIP_MIN_BYTES) return payload
+    const type = reply.getHeader('content-type')
+    if (!isText(payload, type) || payload.length < GZIP_MIN_BYTES) return payload
     if (!acceptsGzip(request) || reply.hasHeader('content-encoding')) return payload
     const compressed = await gzipAsync(payload, LEVEL)
     void reply.header('content-encoding', 'gzip').header('vary', VARY)
@@ -42,7 +54,7 @@ export function gzipAnswers(app: FastifyInstance): void {
 }
 
 /** Matches text, and JSON as bytes. All other bytes are stored values, which are sent unchanged. */
-function isText(payload: unknown, reply: FastifyReply): payload is string | Buffer {
+function isText(payload: unknown, type: unknown): payload is string | Buffer {
   if (typeof payload === 'string') return true
-  return Buffer.isBuffer(payload) && reply.getHeader('content-type') === JSON_TYPE
+  return Buffer.isBuffer(payload) && type === JSON_TYPE
 }

@@ -34,16 +34,16 @@ const PARTS: Readonly<Record<string, RequestPart>> = {
 
 /** Sets the validator. Answers are encoded as plain JSON; their schemas are documentation only. */
 export function validateStrictly(app: FastifyInstance): void {
-  app.setValidatorCompiler<AnySchema>(({ schema, httpPart = '' }) =>
-    compiledWhenUsed(PARTS[httpPart] ?? 'body', schema),
-  )
+  app.setValidatorCompiler<AnySchema>(compile)
   app.setSerializerCompiler(() => (answer) => JSON.stringify(answer))
 }
 
 type Validator = (data: unknown) => true | { readonly error: RegistryError }
 
-/** Compiling the schemas of all routes would take half of the time that a node needs to start. */
-function compiledWhenUsed(part: RequestPart, schema: AnySchema): Validator {
+/** Compiles on first use: all schemas would take half of the time that a node needs to start. */
+export function compile(route: { schema: AnySchema; httpPart?: string }): Validator {
+  const { schema, httpPart = '' } = route
+  const part = PARTS[httpPart] ?? 'body'
   let compiled: ValidateFunction | undefined
   return (data) => {
     compiled ??= (part === 'query' ? OF_QUERIES : OF_BODIES).compile(schema)

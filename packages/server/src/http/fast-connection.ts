@@ -1,0 +1,270 @@
+/**
+ * Divides the requests of one connection between the fast path and Node's parser.
+ *
+ * All bytes pass through here, in order: the parser never reads from the system itself. The fast path
+ * gets a request only while the parser is between two requests and all its answers are sent.
+ *
+ * @module
+ */
+
+import type { Socket } from 'node:net'
+import type { Clock } from '@rollcall/runtime'
+import type { CatchUp } from './catch-up.ts'
+import { startsTls } from './node-connections.ts'
+import { parsePlainHead, type PlainHead } from './plain-head.ts'
+import { failNext, latestAnswer } from './request-order.ts'
+
+/** A complete answer. */
+export type Wire = Buffer | string
+/** Runs the handler, and may throw or reject. Returns undefined if it has done nothing. */
+export type Respond = (body: Buffer | undefined) => Wire | Promise<Wire> | undefined
+
+export interface FastConnectionOptions {
+  /** Returns undefined for a request that the parser must get. */
+  readonly accept: (head: PlainHead, socket: Socket) => Respond | undefined
+  /** Gives the socket to the HTTP server, which adds a listener for its data. */
+  readonly attachParser: (socket: Socket) => void
+  /** Takes over a paused connection that starts with TLS. */
+  readonly acceptTls: (socket: Socket) => void
+  readonly catchUp: CatchUp
+  readonly clock: Pick<Clock, 'after'>
+}
+
+/** How long a connection may be idle between requests. */
+export const KEEP_ALIVE_MS = 75_000
+/** The limit for a connection that has not sent anything yet. */
+const SILENCE_MAX_MS = 15_000
+/** A slower body goes to the parser, which has the time limits and their errors. */
+const BODY_WAIT_MS = 1_000
+const EMPTY_LINE = 0x0d_0a_0d_0a
+
+/** A frequent call whose body is still arriving. */
+interface Unfinished {
+  readonly chunks: Buffer[]
+  missingBytes: number
+  readonly head: PlainHead
+  readonly respond: Respond
+  readonly cancelTimer: () => void
+}
+
+export class FastConnection {
+  readonly #socket: Socket
+  readonly #options: FastConnectionOptions
+  #parse: ((bytes: Buffer) => void) | undefined
+  /** The rest of the request that the parser is reading. Infinite if only the parser knows its end. */
+  #parserBytes = 0
+  #unfinished: Unfinished | undefined
+  #hasAsked = false
+  /** Whether a request or an answer of the fast path is pending. Later bytes wait in the socket. */
+  #isBusy = false
+  /** Whether to close the connection after the pending answer. */
+  #isLast = false
+  #whenSettled: (() => void) | undefined
+
+  constructor(socket: Socket, options: FastConnectionOptions) {
+    this.#socket = socket
+    this.#options = options
+    socket.setTimeout(SILENCE_MAX_MS)
+    socket.on('data', this.#onData).on('end', this.#onEnd)
+    socket.on('timeout', this.cutOff).on('error', this.cutOff)
+  }
+
+  /** Closes the connection after its pending answer, and resolves when the fast path has none. */
+  async close(): Promise<void> {
+    this.#isLast = true
+    this.#stopWaitingForBody()
+    if (this.#isBusy) {
+      await new Promise<void>((resolve) => {
+        this.#whenSettled = resolve
+        this.#socket.once('close', resolve)
+      })
+    } else if (!this.#parse) this.#socket.destroySoon()
+  }
+
+  readonly cutOff = (): void => {
+    this.#socket.destroy()
+  }
+
+  /** Leaves the socket to another protocol. */
+  release(): void {
+    this.#socket.off('data', this.#onData)
+    this.#leaveEvents()
+  }
+
+  #leaveEvents(): void {
+    this.#socket.off('end', this.#onEnd).off('timeout', this.cutOff).off('error', this.cutOff)
+    this.#socket.setTimeout(0)
+  }
+
+  readonly #onEnd = (): void => {
+    this.#isLast = true
+    if (this.#unfinished) {
+      this.#stopWaitingForBody()
+      // The parser reports the incomplete request, but was attached too late for this event.
+      this.#socket.emit('end')
+    } else if (!this.#isBusy) this.#socket.destroySoon()
+  }
+
+  readonly #onData = (chunk: Buffer): void => {
+    if (!this.#hasAsked) {
+      this.#hasAsked = true
+      if (startsTls(chunk)) {
+        this.release()
+        this.#socket.pause().unshift(chunk)
+        this.#options.acceptTls(this.#socket)
+        return
+      }
+      // Traffic extends the timeout by itself, and setting it again would cost a timer.
+      this.#socket.setTimeout(KEEP_ALIVE_MS)
+    }
+    this.#take(chunk)
+  }
+
+  #take(chunk: Buffer, hasCaughtUp: boolean = false): void {
+    const socket: Socket & { readonly _paused?: boolean } = this.#socket
+    for (let bytes = chunk; socket.writable;) {
+      // The HTTP server sets `_paused` while its answers pile up, and accepts no bytes then.
+      if (this.#isBusy || socket.isPaused() || socket._paused === true) {
+        socket.pause().unshift(bytes)
+        return
+      }
+      const taken = this.#step(bytes, hasCaughtUp)
+      if (taken === bytes.length) return
+      bytes = bytes.subarray(taken)
+    }
+  }
+
+  /** Handles at most one request, and returns the number of bytes that it has taken. */
+  #step(bytes: Buffer, hasCaughtUp: boolean): number {
+    if (this.#parserBytes > 0) return this.#toParser(bytes, this.#parserBytes)
+    if (this.#unfinished) return this.#addToBody(this.#unfinished, bytes)
+    const head = parsePlainHead(bytes)
+    if (!head) return this.#toParser(bytes, Number.POSITIVE_INFINITY)
+    const { accept, catchUp, clock } = this.#options
+    const respond = this.#isParserIdle() ? accept(head, this.#socket) : undefined
+    if (!respond) return this.#toParser(bytes, head.endAt)
+    if (!hasCaughtUp && catchUp.isUnderWay) this.#takeAfterEnds(bytes)
+    else if (bytes.length < head.endAt) {
+      const cancelTimer = clock.after(BODY_WAIT_MS, () => this.#stopWaitingForBody())
+      const missingBytes = head.endAt - bytes.length
+      this.#unfinished = { chunks: [bytes], missingBytes, head, respond, cancelTimer }
+    } else {
+      this.#answer(bytes, head, respond)
+      return head.endAt
+    }
+    return bytes.length
+  }
+
+  #takeAfterEnds(bytes: Buffer): void {
+    this.#isBusy = true
+    this.#options.catchUp.afterEnds(() => {
+      this.#isBusy = false
+      if (this.#socket.readableEnded) this.#socket.destroy()
+      this.#socket.resume()
+      this.#take(bytes, true)
+      if (!this.#isBusy) this.#whenSettled?.()
+    })
+  }
+
+  #addToBody(unfinished: Unfinished, bytes: Buffer): number {
+    const { chunks, head, respond } = unfinished
+    const taken = Math.min(bytes.length, unfinished.missingBytes)
+    chunks.push(bytes.subarray(0, taken))
+    unfinished.missingBytes -= taken
+    if (unfinished.missingBytes === 0) {
+      unfinished.cancelTimer()
+      this.#unfinished = undefined
+      const whole = Buffer.concat(chunks)
+      if (this.#options.catchUp.isUnderWay) this.#takeAfterEnds(whole)
+      else this.#answer(whole, head, respond)
+    }
+    return taken
+  }
+
+  #stopWaitingForBody(): void {
+    if (!this.#unfinished) return
+    const { chunks, head, cancelTimer } = this.#unfinished
+    cancelTimer()
+    this.#unfinished = undefined
+    this.#toParser(Buffer.concat(chunks), head.endAt)
+  }
+
+  #answer(bytes: Buffer, head: PlainHead, respond: Respond): void {
+    const { bodyAt, endAt, keepsAlive } = head
+    let answer: ReturnType<Respond>
+    try {
+      answer = respond(endAt > bodyAt ? bytes.subarray(bodyAt, endAt) : undefined)
+    } catch (error) {
+      this.#fail(bytes, endAt, error)
+      return
+    }
+    if (answer === undefined) this.#toParser(bytes, endAt)
+    else if (answer instanceof Promise) {
+      this.#isBusy = true
+      answer.then(
+        (wire) => this.#settle(() => this.#send(wire, keepsAlive)),
+        (error: unknown) => this.#settle(() => this.#fail(bytes, endAt, error)),
+      )
+    } else this.#send(answer, keepsAlive)
+  }
+
+  /** Ends a wait of the fast path with `act`, which may begin another one. */
+  #settle(act?: () => void): void {
+    this.#isBusy = false
+    if (this.#socket.isPaused()) this.#socket.resume()
+    if (this.#socket.writable) act?.()
+    if (!this.#isBusy) this.#whenSettled?.()
+  }
+
+  #send(wire: Wire, keepsAlive: boolean): void {
+    const socket = this.#socket
+    const isAccepted = socket.write(wire)
+    if (this.#isLast || !keepsAlive) socket.destroySoon()
+    if (isAccepted) return
+    this.#isBusy = true
+    socket.once('drain', () => this.#settle(this.#isLast ? () => socket.destroySoon() : undefined))
+  }
+
+  /** Has the framework answer with the error, in the form of the front. The handler does not run again. */
+  #fail(bytes: Buffer, endAt: number, error: unknown): void {
+    const socket = this.#socket
+    failNext(socket, error)
+    this.#toParser(bytes, endAt)
+    if (this.#isLast) latestAnswer(socket)?.once('close', () => socket.destroySoon())
+  }
+
+  /** Passes on the bytes of a request of which `restBytes` remain, and returns their number. */
+  #toParser(bytes: Buffer, restBytes: number): number {
+    const taken = Math.min(bytes.length, restBytes)
+    this.#parserBytes = restBytes - taken
+    if (this.#socket.destroyed) return taken
+    this.#parse ??= this.#attachParser()
+    this.#parse(bytes.subarray(0, taken))
+    // An empty line is never inside a head. If it is not inside a body either, no request has begun.
+    if (
+      restBytes === Number.POSITIVE_INFINITY &&
+      taken >= 4 &&
+      bytes.readUInt32BE(taken - 4) === EMPTY_LINE &&
+      latestAnswer(this.#socket)?.req.complete === true
+    ) {
+      this.#parserBytes = 0
+    }
+    return taken
+  }
+
+  /** From now on, the HTTP server handles the errors, the timeouts and the end of the socket. */
+  #attachParser(): (bytes: Buffer) => void {
+    const socket = this.#socket
+    this.release()
+    this.#options.attachParser(socket)
+    const parse = socket.listeners('data').at(-1) as (bytes: Buffer) => void
+    // Adding a listener stops the parser from reading from the system directly.
+    socket.off('data', parse).on('data', this.#onData)
+    return parse
+  }
+
+  #isParserIdle(): boolean {
+    // An answer counts as destroyed once it is sent and has left its connection.
+    return !this.#parse || latestAnswer(this.#socket)?.destroyed === true
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * Answers the frequent calls of all fronts without the framework: finds the call and the caller,
+ * runs the handler, and encodes its answer.
+ *
+ * @module
+ */
+
+import { STATUS_CODES, type IncomingHttpHeaders } from 'node:http'
+import type { Socket } from 'node:net'
+import { HEADERS } from '@rollcall/protocol'
+import { invariant, type Clock } from '@rollcall/runtime'
+import type { FastifyInstance } from 'fastify'
+import { isFromBrowser, type Authorize, type Caller } from '../security/index.ts'
+import type { Metrics } from '../telemetry/index.ts'
+import { KEEP_ALIVE_MS, type Respond, type Wire } from './fast-connection.ts'
+import { FastRoute, type Compile } from './fast-route.ts'
+import type { PlainAnswer, PlainRequest } from './frequent-calls.ts'
+import type { PlainHead } from './plain-head.ts'
+import type { Readiness } from './readiness.ts'
+
+export interface FastPathOptions {
+  readonly node: string
+  readonly authorize: Authorize
+  readonly operationsOf: (caller: Caller) => PlainRequest['operations']
+  readonly readiness: Pick<Readiness, 'isReady'>
+  readonly compile: Compile
+  /** Compresses an answer if the framework would. */
+  readonly compress: (answer: PlainAnswer, headers: IncomingHttpHeaders) => PlainAnswer
+  readonly limits: { readonly bodyMaxBytes: number }
+  readonly metrics: Pick<Metrics, 'http'>
+  readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>
+}
+
+interface Served {
+  readonly route: FastRoute
+  /** By status. */
+  readonly observers: Map<number, (durationMs: number) => void>
+}
+
+const KEEP_ALIVE = `Connection: keep-alive\r\nKeep-Alive: timeout=${KEEP_ALIVE_MS / 1_000}\r\n\r\n`
+const CLOSE = 'Connection: close\r\n\r\n'
+/** A list of media types, none of which has the weight 0. */
+const WELCOMING = /^(?:[\w*/.+-]+(?:; ?q=(?:1|1\.0|0?\.[1-9]\d*))?(?:, ?|$))+$/
+const WITH_JSON = /(?:^|[, ])(?:\*\/\*|application\/json)(?:[,;]|$)/
+const HEADER_VALUE = /^[ -~]*$/
+
+export class FastPath {
+  readonly #options: FastPathOptions
+  readonly #byMethod = new Map<string, Served[]>()
+  /** The bytes of shared answers, which contain the date. */
+  readonly #wires = new WeakMap<PlainAnswer, { readonly date: string; readonly wire: Buffer }>()
+  #second = -1
+  #date = ''
+
+  constructor(options: FastPathOptions) {
+    this.#options = options
+  }
+
+  /** Serves the frequent calls that are declared from now on. */
+  collect(app: FastifyInstance): void {
+    const { compile, limits } = this.#options
+    const others: { readonly method: string; readonly url: string }[] = []
+    app.addHook('onRoute', ({ method, url, config, bodyLimit = limits.bodyMaxBytes }) => {
+      const call = config?.frequent
+      if (call?.method === method) {
+        const route = new FastRoute({ call, url, bodyMaxBytes: bodyLimit, compile })
+        const served = this.#byMethod.get(method) ?? []
+        this.#byMethod.set(method, [...served, { route, observers: new Map() }])
+      } else if (typeof method === 'string') others.push({ method, url })
+    })
+    app.addHook('onReady', async () => {
+      for (const { method, url } of others) {
+        const isHidden = this.#byMethod.get(method)?.some(({ route }) => route.match(url))
+        invariant(isHidden !== true, `a frequent call hides the route ${method} ${url}`)
+      }
+    })
+  }
+
+  /** Returns how to answer a request once its body is there; undefined if the framework must. */
+  accept(head: PlainHead, socket: Socket): Respond | undefined {
+    const { method, url, headers } = head
+    for (const served of this.#byMethod.get(method) ?? []) {
+      const { route } = served
+      const match = route.match(url)
+      if (!match) continue
+      if (!isOrdinary(headers) || !route.suits(head)) return undefined
+      const operations = this.#operationsOf(head, route)
+      const params = operations && route.paramsOf(match)
+      const query = params && route.queryOf(match)
+      if (!query) return undefined
+      return (bytes) => {
+        const { clock, readiness } = this.#options
+        const startMs = clock.monotonicMs()
+        const parsed = readiness.isReady && route.bodyOf(bytes, headers)
+        if (!parsed) return undefined
+        const { body } = parsed
+        const request = { method, url, headers, params, query, body, socket, operations }
+        const finish = (answer: PlainAnswer) => {
+          const wire = this.#encode(answer, head)
+          this.#observer(served, answer.status)(clock.monotonicMs() - startMs)
+          return wire
+        }
+        const answer = route.call.handle(request)
+        return answer instanceof Promise ? answer.then(finish) : answer && finish(answer)
+      }
+    }
+    return undefined
+  }
+
+  /** Identifies the caller of each request anew, since a proxy sends many over one connection. */
+  #operationsOf(head: PlainHead, route: FastRoute): PlainRequest['operations'] | undefined {
+    const { authorize, operationsOf } = this.#options
+    const authorizationHeader = head.headers.authorization
+    try {
+      return operationsOf(authorize({ method: head.method, path: route.url, authorizationHeader }))
+    } catch {
+      // The framework rejects the request again, and sends the error.
+      return undefined
+    }
+  }
+
+  #observer({ route, observers }: Served, status: number): (durationMs: number) => void {
+    let observe = observers.get(status)
+    if (!observe) {
+      const kind = { method: route.call.method, route: route.url, status }
+      observe = this.#options.metrics.http.observer(kind)
+      observers.set(status, observe)
+    }
+    return observe
+  }
+
+  #encode(given: PlainAnswer, { headers, keepsAlive }: PlainHead): Wire {
+    const answer = this.#options.compress(given, headers)
+    const date = this.#dateLine()
+    if (!keepsAlive) return this.#wireOf(answer, date + CLOSE)
+    if (answer.isShared !== true) return this.#wireOf(answer, date + KEEP_ALIVE)
+    const known = this.#wires.get(answer)
+    if (known?.date === date) return known.wire
+    const made = this.#wireOf(answer, date + KEEP_ALIVE)
+    const wire = typeof made === 'string' ? Buffer.from(made) : made
+    this.#wires.set(answer, { date, wire })
+    return wire
+  }
+
+  #wireOf({ status, headers, body }: PlainAnswer, lastLines: string): Wire {
+    let head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${HEADERS.node}: ${this.#options.node}\r\n`
+    for (const name in headers) {
+      const value = headers[name]
+      invariant(typeof value !== 'string' || HEADER_VALUE.test(value), 'a header must be ASCII')
+      head += `${name}: ${value}\r\n`
+    }
+    if (status === 204 || status === 304) return head + lastLines
+    head += `content-length: ${Buffer.byteLength(body ?? '')}\r\n${lastLines}`
+    if (typeof body !== 'object') return head + (body ?? '')
+    const wire = Buffer.allocUnsafe(head.length + body.length)
+    wire.set(body, wire.write(head, 'latin1'))
+    return wire
+  }
+
+  #dateLine(): string {
+    const wallMs = this.#options.clock.wallMs()
+    const second = Math.floor(wallMs / 1_000)
+    if (second !== this.#second) {
+      this.#second = second
+      this.#date = `Date: ${new Date(wallMs).toUTCString()}\r\n`
+    }
+    return this.#date
+  }
+}
+
+/** Whether no header needs the hooks of the framework. */
+function isOrdinary(headers: IncomingHttpHeaders): boolean {
+  const { accept = '*/*', expect } = headers
+  if ((expect ?? headers['content-encoding']) !== undefined || isFromBrowser(headers)) return false
+  return accept === '*/*' || (WITH_JSON.test(accept) && WELCOMING.test(accept))
+}

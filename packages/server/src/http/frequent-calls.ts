@@ -1,0 +1,78 @@
+/**
+ * How a front declares a frequent call. One handler serves it on the fast path and as a route of the
+ * framework. `DESIGN.md` has the rules.
+ *
+ * @module
+ */
+
+import type {
+  FastifyInstance,
+  FastifyReply,
+  FastifyRequest,
+  RouteGenericInterface,
+  RouteOptions,
+} from 'fastify'
+
+/** A validated request. Handlers must not change `params`, `query` or `headers`. */
+export type PlainRequest<Parts extends RouteGenericInterface = RouteGenericInterface> = Pick<
+  FastifyRequest<Parts>,
+  'method' | 'url' | 'headers' | 'params' | 'query' | 'body' | 'socket' | 'operations'
+>
+
+export interface PlainAnswer {
+  readonly status: number
+  /** By lower-case name, with `content-type` if there is a body, and without `content-length`. */
+  readonly headers: Readonly<Record<string, string | number>>
+  readonly body?: string | Buffer
+  /** Whether many requests get this same object. Then its bytes are cached while it lives. */
+  readonly isShared?: boolean
+}
+
+export interface FrequentCall<
+  Parts extends RouteGenericInterface = RouteGenericInterface,
+> extends Pick<RouteOptions, 'url' | 'schema' | 'config' | 'bodyLimit' | 'errorHandler'> {
+  readonly method: 'GET' | 'POST' | 'PUT'
+  /**
+   * The form in which the body parsers of the front deliver a body. `json`, the default: parsed.
+   * `bytes`: a buffer. `form`: parsed if its type is JSON, and otherwise text.
+   */
+  readonly takes?: 'json' | 'bytes' | 'form'
+  /**
+   * The error handler of the front answers what this throws. Returning undefined, before any effect,
+   * leaves the request to `otherwise`.
+   */
+  handle(request: PlainRequest<Parts>): PlainAnswer | Promise<PlainAnswer> | undefined
+  /** Answers the requests that need their connection, such as long polls. */
+  otherwise?(request: FastifyRequest<Parts>, reply: FastifyReply): Promise<FastifyReply>
+}
+
+/** Adds the route. The fast path finds the call in its `config`. */
+export function declareFrequent<Parts extends RouteGenericInterface>(
+  app: FastifyInstance,
+  declared: FrequentCall<Parts>,
+): void {
+  const call = declared as FrequentCall
+  const { method, url, schema = {}, bodyLimit, errorHandler } = call
+  app.route({
+    method,
+    url,
+    schema,
+    ...(bodyLimit !== undefined && { bodyLimit }),
+    ...(errorHandler && { errorHandler }),
+    config: { ...call.config, frequent: call },
+    handler: async (request, reply) => {
+      const answer = call.handle(request)
+      return answer ? sendPlain(reply, await answer) : call.otherwise?.(request, reply)
+    },
+  })
+}
+
+export function sendPlain(reply: FastifyReply, answer: PlainAnswer): FastifyReply {
+  return reply.code(answer.status).headers(answer.headers).send(answer.body)
+}
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    frequent?: FrequentCall
+  }
+}
