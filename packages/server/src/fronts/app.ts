@@ -25,7 +25,7 @@ import { parseJsonBodies } from './shared/body-parsers.ts'
 import { describeApi } from './describe-api.ts'
 import { expectedFailure } from '../http/foreign-errors.ts'
 import { FastPath } from '../http/fast-path.ts'
-import { compress, gzipAnswers } from './shared/gzip.ts'
+import { compress, gunzipBodies, gzipAnswers } from './shared/gzip.ts'
 import { createHttpServer } from '../http/http-server.ts'
 import { lodastackRoutes } from './lodastack/index.ts'
 import { refuseOtherMethods } from './shared/methods.ts'
@@ -156,6 +156,7 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   parseJsonBodies(app, options.clock)
   addHooks(app, options, admit)
   await app.register(accepts)
+  gunzipBodies(app)
   gzipAnswers(app)
   describeApi(app, options.version)
   const answerOtherMethods = refuseOtherMethods(app)

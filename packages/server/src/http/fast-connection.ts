@@ -36,6 +36,7 @@ export const KEEP_ALIVE_MS = 75_000
 const SILENCE_MAX_MS = 15_000
 /** A slower body goes to the parser, which has the time limits and their errors. */
 const BODY_WAIT_MS = 1_000
+const HELD_MAX_BYTES = 16_384
 const EMPTY_LINE = 0x0d_0a_0d_0a
 
 /** A frequent call whose body is still arriving. */
@@ -55,8 +56,10 @@ export class FastConnection {
   #parserBytes = 0
   #unfinished: Unfinished | undefined
   #hasAsked = false
-  /** Whether a request or an answer of the fast path is pending. Later bytes wait in the socket. */
+  /** Whether a request or an answer of the fast path is pending. */
   #isBusy = false
+  /** The bytes that wait for it. Reading continues meanwhile, to notice that the client has left. */
+  #held: Buffer | undefined
   /** Whether to close the connection after the pending answer. */
   #isLast = false
   #whenSettled: (() => void) | undefined
@@ -124,8 +127,13 @@ export class FastConnection {
     const socket: Socket & { readonly _paused?: boolean } = this.#socket
     for (let bytes = chunk; socket.writable;) {
       // The HTTP server sets `_paused` while its answers pile up, and accepts no bytes then.
-      if (this.#isBusy || socket.isPaused() || socket._paused === true) {
+      if (socket.isPaused() || socket._paused === true) {
         socket.pause().unshift(bytes)
+        return
+      }
+      if (this.#isBusy) {
+        this.#held = this.#held ? Buffer.concat([this.#held, bytes]) : bytes
+        if (this.#held.length > HELD_MAX_BYTES) socket.pause()
         return
       }
       const taken = this.#step(bytes, hasCaughtUp)
@@ -157,12 +165,10 @@ export class FastConnection {
 
   #takeAfterEnds(bytes: Buffer): void {
     this.#isBusy = true
+    this.#held = bytes
     this.#options.catchUp.afterEnds(() => {
-      this.#isBusy = false
       if (this.#socket.readableEnded) this.#socket.destroy()
-      this.#socket.resume()
-      this.#take(bytes, true)
-      if (!this.#isBusy) this.#whenSettled?.()
+      this.#settle(undefined, true)
     })
   }
 
@@ -209,10 +215,15 @@ export class FastConnection {
   }
 
   /** Ends a wait of the fast path with `act`, which may begin another one. */
-  #settle(act?: () => void): void {
+  #settle(act: (() => void) | undefined, hasCaughtUp: boolean = false): void {
+    const socket = this.#socket
+    const held = this.#held
+    this.#held = undefined
     this.#isBusy = false
-    if (this.#socket.isPaused()) this.#socket.resume()
-    if (this.#socket.writable) act?.()
+    if (socket.isPaused()) socket.resume()
+    if (socket.writable) act?.()
+    // A client that has closed the connection retries the requests that had to wait.
+    if (held && !socket.readableEnded) this.#take(held, hasCaughtUp)
     if (!this.#isBusy) this.#whenSettled?.()
   }
 
@@ -222,7 +233,9 @@ export class FastConnection {
     if (this.#isLast || !keepsAlive) socket.destroySoon()
     if (isAccepted) return
     this.#isBusy = true
-    socket.once('drain', () => this.#settle(this.#isLast ? () => socket.destroySoon() : undefined))
+    socket
+      .pause()
+      .once('drain', () => this.#settle(this.#isLast ? () => socket.destroySoon() : undefined))
   }
 
   /** Has the framework answer with the error, in the form of the front. The handler does not run again. */

@@ -31,7 +31,7 @@ async function setUp(limits = {}) {
 }
 
 /** One path is answered before the HTTP parser, one after it. */
-const PATHS = [`${API_BASE}/services/web`, `${API_BASE}/services/web?status=up`]
+const PATHS = [`${API_BASE}/services/web`, `${API_BASE}/services/web?wait=0s`]
 
 test.each(PATHS)('%s that is not read does not prevent the shutdown', async (path) => {
   await using t = await setUp()

@@ -3,7 +3,6 @@ import type { Socket } from 'node:net'
 import { API_BASE } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { dial, setUpApp, soon } from '../testing/index.ts'
-import { latestAnswer } from './request-order.ts'
 
 const KEY = `${API_BASE}/kv/a`
 
@@ -98,18 +97,22 @@ test('a write does not wait for a previous long poll', async () => {
   expect(t.answers()).toEqual(['1', '200'])
 })
 
-test('drops the requests that wait for a write when the connection closes', async () => {
-  await using t = await setUp()
-  t.catalog.engine.pauseWatches()
-  t.wire.send(put('1') + get().replace('GET', 'DELETE'))
-  await soon('both are there', () => latestAnswer(t.socket)?.req.method === 'DELETE')
-  const closed = once(t.socket, 'close')
-  await t.wire[Symbol.asyncDispose]()
-  await closed
-  t.catalog.engine.resumeWatches()
-  await t.api('PUT /kv/b', { body: '2' })
-  expect((await t.api('GET /kv/a')).text).toBe('1')
-})
+// The parser gets a write with `Upgrade`, and the fast path one without.
+test.each(['', 'Upgrade: h2c\r\n'])(
+  'drops the requests that wait for a write %j when the connection closes',
+  async (line) => {
+    await using t = await setUp()
+    t.catalog.engine.pauseWatches()
+    t.wire.send(put('1').replace('Host', `${line}Host`) + get().replace('GET', 'DELETE'))
+    await soon('the put is under way', () => t.catalog.catalog.status().revision === 1)
+    const closed = once(t.socket, 'end')
+    await t.wire[Symbol.asyncDispose]()
+    await closed
+    t.catalog.engine.resumeWatches()
+    await t.api('PUT /kv/b', { body: '2' })
+    expect((await t.api('GET /kv/a')).text).toBe('1')
+  },
+)
 
 test('reads run concurrently', async () => {
   await using t = await setUp()

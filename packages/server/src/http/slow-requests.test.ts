@@ -81,6 +81,12 @@ test.each([
   await using t = await setUp()
   await using wire = await dial(t.port)
   wire.send(start)
+  // The fast path waits for a body by the clock of the node.
+  const isLate = async () => {
+    await t.clock.advance(1_000)
+    return t.timeouts() > 0 || undefined
+  }
+  await until('its time is over', isLate, { everyMs: 1 })
   await wire.ended
   expect(wire.text()).toMatch(/^HTTP\/1.1 408 Request Timeout\r\n.*"code":"request_timeout"/s)
 })

@@ -1,5 +1,5 @@
 /**
- * Every request needs the token of the node, except requests for the two health routes and for
+ * Every request needs the token of the node, except requests for the health routes and for
  * the files of the web interface.
  *
  * @module
@@ -31,7 +31,8 @@ export function createAuthorize(token: string | undefined): Authorize {
   if (token === undefined) return () => CALLERS.anyone
   const expected = Buffer.from(token)
   return ({ method, path, authorizationHeader }) => {
-    if (HEALTH_PATHS.has(path) || (isRead(method) && FILES.test(path))) return CALLERS.anonymous
+    const isHealth = HEALTH_PATHS.has(path) || (method === 'OPTIONS' && path === '/')
+    if (isHealth || (isRead(method) && FILES.test(path))) return CALLERS.anonymous
     const shown = bearerToken(authorizationHeader)
     if (shown === undefined) {
       const message = 'This node needs a token; send the header "Authorization: Bearer <token>".'

@@ -64,6 +64,12 @@ export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, opt
     },
   )
 
+  // The default check of HAProxy and of other load balancers.
+  app.options('/', { schema: { hide: true } }, (_request, reply) => {
+    readiness.check()
+    return reply.header('allow', 'GET, HEAD, OPTIONS').send()
+  })
+
   app.get(
     '/metrics',
     {

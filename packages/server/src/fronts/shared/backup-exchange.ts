@@ -26,6 +26,9 @@ export interface BackupExchangeOptions {
 
 /** Passes each body on as a stream, whatever its content type is: a backup is too large for memory. */
 export function takeStreams(app: FastifyInstance): void {
+  app.addHook('onRoute', (route) => {
+    route.config = { ...route.config, streamsBody: true }
+  })
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('*', (_request, payload, done) => {
     done(null, payload)

@@ -1,14 +1,17 @@
 /**
- * Compresses answers for clients that accept it.
+ * Compresses answers for clients that accept it, and decompresses the bodies of requests.
  *
  * @module
  */
 
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
-import { gzip, gzipSync } from 'node:zlib'
+import { Readable } from 'node:stream'
+import { gunzip, gzip, gzipSync } from 'node:zlib'
 import { promisify } from 'node:util'
-import type { FastifyInstance } from 'fastify'
+import { invalidArgument, limitExceeded } from '@rollcall/protocol'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
+import { hasNoBody } from './body-parsers.ts'
 import { JSON_TYPE } from './json-type.ts'
 
 /** Smaller answers fit into a packet or two without compression. */
@@ -20,6 +23,7 @@ const LEVEL = { level: 3 }
 export const VARY = 'accept-encoding, origin'
 
 const gzipAsync = promisify(gzip)
+const gunzipAsync = promisify(gunzip)
 
 export function acceptsGzip({ headers }: Pick<IncomingMessage, 'headers'>): boolean {
   const accepted = headers['accept-encoding']
@@ -53,8 +57,45 @@ export function gzipAnswers(app: FastifyInstance): void {
   })
 }
 
+/** Decompresses bodies before they are parsed. The limit of the route holds before and after that. */
+export function gunzipBodies(app: FastifyInstance): void {
+  app.addHook('preParsing', async (request, _reply, payload) => {
+    const { headers } = request
+    const isPlain = !/^(?:x-)?gzip$/i.test(headers['content-encoding'] ?? '') || hasNoBody(headers)
+    const isLeft = isPlain || request.is404 || request.routeOptions.config.streamsBody === true
+    return isLeft ? payload : gunzipped(request, payload)
+  })
+}
+
+async function gunzipped(request: FastifyRequest, payload: Readable): Promise<Readable> {
+  const { bodyLimit } = request.routeOptions
+  const tooLarge = () => limitExceeded('request body bytes', bodyLimit, bodyLimit + 1)
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of payload.iterator({ destroyOnReturn: false })) {
+    bytes += (chunk as Buffer).length
+    if (bytes > bodyLimit) throw tooLarge()
+    chunks.push(chunk as Buffer)
+  }
+  const plain = await gunzipAsync(Buffer.concat(chunks), { maxOutputLength: bodyLimit }).catch(
+    (error: unknown) => {
+      if (error instanceof RangeError) throw tooLarge()
+      throw invalidArgument('The body is not valid gzip; compress it, or omit "Content-Encoding".')
+    },
+  )
+  request.raw.headers['content-length'] = String(plain.length)
+  return Readable.from([plain], { objectMode: false })
+}
+
 /** Matches text, and JSON as bytes. All other bytes are stored values, which are sent unchanged. */
 function isText(payload: unknown, type: unknown): payload is string | Buffer {
   if (typeof payload === 'string') return true
   return Buffer.isBuffer(payload) && type === JSON_TYPE
+}
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** Whether the route reads its body as a stream, and decompresses it itself. */
+    streamsBody?: boolean
+  }
 }
