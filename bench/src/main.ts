@@ -1,5 +1,5 @@
 /**
- * `npm run bench`: measures our node and etcd one after the other on the same core, with the load from
+ * `npm run bench`: measures our node and its rivals in turn on the same core, with the load from
  * another core, and prints one table. In the cluster suite and for locks, all processes share all cores.
  *
  * @module
@@ -7,27 +7,25 @@
 
 import { execFileSync } from 'node:child_process'
 import { cpus } from 'node:os'
-import { join, relative } from 'node:path'
-import { systemClock } from '@rollcall/runtime'
 import { catalogScenarios } from './catalog/index.ts'
+import { clientScenarios } from './clients/index.ts'
 import { clusterScenarios } from './cluster/index.ts'
 import { dashboardScenarios } from './dashboard/index.ts'
 import { groupScenarios } from './groups/index.ts'
 import { instanceScenarios } from './instances/index.ts'
-import { Peers } from './suite/peers.ts'
 import type { Bench, Row, Scenario } from './suite/scenario.ts'
-import { parseOptions, USAGE, type Options } from './options.ts'
+import { parseOptions, selects, USAGE, type Options } from './options.ts'
 import { replicationScenarios } from './replication/index.ts'
 import { resourceScenarios } from './resources/index.ts'
 import { exitClean } from './tools/clean-exit.ts'
 import { debianTools } from './tools/debian-packages.ts'
-import { commitOf, machineOf } from './tools/machine.ts'
-import { CACHE, RESULTS, ROOT } from './tools/paths.ts'
-import { writeResult } from './tools/result-file.ts'
+import { machineOf } from './tools/machine.ts'
+import { ROOT } from './tools/paths.ts'
 import { lineOf, tableOf } from './tools/table.ts'
 import { zoneScenarios } from './zones/index.ts'
 
 const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
+  clients: clientScenarios,
   instances: instanceScenarios,
   replication: replicationScenarios,
   catalog: catalogScenarios,
@@ -37,10 +35,10 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   dashboard: dashboardScenarios,
   zones: zoneScenarios,
 }
-const PEER_SECONDS = { quick: 2, full: 8 }
 
 exitClean()
-process.exitCode = await main()
+// A node that several scenarios share ends with this process.
+process.exit(await main())
 
 async function main(): Promise<number> {
   const options = readOptions()
@@ -51,24 +49,13 @@ async function main(): Promise<number> {
   if (cpus().length < 2) throw new Error('The bench needs two cores: one measures the other.')
   if (options.build) build(note)
   const tools = await debianTools(note)
-  const { quick, profiled, only, suite } = options
-  const peers = new Peers(tools, quick ? PEER_SECONDS.quick : PEER_SECONDS.full)
-  const commit = commitOf()
-  const bench: Bench = { quick, profiled, tools, peers, note }
+  const { only, suite, ...given } = options
+  const bench: Bench = { ...given, tools, note }
   const chosen = (SUITES[suite] ?? []).filter(
-    ({ name }) => only.length === 0 || only.includes(name),
+    ({ name }) => only.length === 0 || only.some((part) => selects(part, name)),
   )
   const { rows, failed } = await runAll(chosen, bench)
-  console.log(`\n${tableOf(rows)}\n`)
-  const file = writeResult(quick ? join(CACHE, 'bench-results') : RESULTS, {
-    suite,
-    date: new Date(systemClock.wallMs()).toISOString().slice(0, 10),
-    commit,
-    isQuick: quick,
-    machine: machineOf(tools),
-    rows,
-  })
-  console.log(`Details: ${relative(ROOT, file)}`)
+  console.log(`\n${machineOf(tools)}\n\n${tableOf(rows)}`)
   return failed ? 1 : 0
 }
 

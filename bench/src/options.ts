@@ -4,27 +4,36 @@
  * @module
  */
 
+import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import type { Bench } from './suite/scenario.ts'
+import { COMMAND } from './tools/paths.ts'
 
-export interface Options {
+export interface Options extends Omit<Bench, 'tools' | 'note'> {
   readonly suite: string
   /** Names of scenarios; empty: all. */
   readonly only: readonly string[]
-  readonly quick: boolean
-  readonly profiled: boolean
   /** Compile first, so that the measured build matches the checkout. */
   readonly build: boolean
 }
 
-export const USAGE = `Usage: npm run bench -- SUITE [--only NAME,…] [--quick] [--profile] [--no-build]
+export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
 
-  SUITE       instances, catalog, groups, resources, dashboard: one node; replication: three;
-              cluster: two on an etcd; zones: 2 to 10 zones
-  --only      run these scenarios only
-  --quick     short and small, to see that it works; results go to .cache/bench-results
-  --profile   also write down where the time of our node goes, which costs some of it
-  --no-build  measure what was compiled last
+  SUITE            clients, instances, catalog, groups, resources, dashboard: one node;
+                   replication, cluster: three; zones: 2 to 10 zones
+  --only NAME,…    run these scenarios only; "read" also selects "read-sdk"
+  --rounds N       how often the sides of a comparison take turns (3)
+  --seconds N      the length of a turn in the suite clients (1)
+  --command PATH   in the suite clients, measure the rollcall.js of another, built checkout
+  --baseline PATH  in the suite clients, compare the barest request with that rollcall.js
+  --quick          short and small, to see that it works
+  --no-build       measure what was compiled last
 `
+
+/** Returns whether a name of `--only` selects a scenario. */
+export function selects(part: string, name: string): boolean {
+  return name === part || name.startsWith(`${part}-`)
+}
 
 /** Parses the arguments. Throws an error with a message for users. */
 export function parseOptions(
@@ -37,7 +46,10 @@ export function parseOptions(
     options: {
       only: { type: 'string', multiple: true, default: [] },
       quick: { type: 'boolean', default: false },
-      profile: { type: 'boolean', default: false },
+      rounds: { type: 'string' },
+      seconds: { type: 'string', default: '1' },
+      command: { type: 'string' },
+      baseline: { type: 'string' },
       'no-build': { type: 'boolean', default: false },
     },
   })
@@ -47,10 +59,24 @@ export function parseOptions(
     throw new Error(`Name one suite: ${Object.keys(suites).join(', ')}.`)
   }
   const only = values.only.flatMap((list) => list.split(',')).filter((name) => name !== '')
-  const unknown = only.filter((name) => !names.includes(name))
+  const unknown = only.filter((part) => !names.some((name) => selects(part, name)))
   if (unknown.length > 0) {
     throw new Error(`${suite} has no scenario ${unknown.join(', ')}; it has ${names.join(', ')}.`)
   }
-  const { quick, profile: profiled } = values
-  return { suite, only, quick, profiled, build: !values['no-build'] }
+  const { quick, command, baseline } = values
+  return {
+    suite,
+    only,
+    quick,
+    rounds: countOf('rounds', values.rounds ?? (quick ? '1' : '3')),
+    seconds: countOf('seconds', values.seconds),
+    command: resolve(command ?? COMMAND),
+    baseline: baseline === undefined ? undefined : resolve(baseline),
+    build: !values['no-build'] && command === undefined,
+  }
+}
+
+function countOf(option: string, text: string): number {
+  if (!/^[1-9]\d?$/.test(text)) throw new Error(`--${option} must be a number from 1 to 99.`)
+  return Number(text)
 }

@@ -6,11 +6,11 @@
  */
 
 import { API_BASE, type KvDeleted } from '@rollcall/protocol'
+import { lateRow } from '../suite/late-row.ts'
 import { latenessDuring, latenessMs } from '../suite/loop-lateness.ts'
 import { ourNode } from '../suite/measures.ts'
 import { milliseconds, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
 import { settledMemory } from '../suite/settled-memory.ts'
-import { openWindow, type SelfTime } from '../tools/cpu-profile.ts'
 import { samplesAt, type Memory, type OurNode } from '../tools/our-node.ts'
 import { temporaryFolder } from '../tools/temporary-folder.ts'
 import { fillCatalog, revisionOf, sizeOf } from './our-catalog.ts'
@@ -42,25 +42,20 @@ async function measure(bench: Bench): Promise<Row[]> {
 async function fill(bench: Bench, data: string, { count }: Size): Promise<Row[]> {
   await using node = await ourNode(bench, { data })
   const before = await settledMemory(node)
-  const closeWindow = openWindow()
   const { result, lateMaxMs } = await latenessDuring(node, () =>
     fillCatalog(node, { ...FILLING, count }),
   )
-  const window = closeWindow()
   bench.note(`${count} keys in ${Math.round(result.seconds)} s`)
   const uncollected = await node.memory()
   const after = await settledMemory(node)
-  const profile = await node.stopAndProfile(window)
-  if (!bench.profiled) await node.stop()
+  await node.stop()
   const each = (part: keyof Memory) => (after[part] - before[part]) / count
   const details = { keysPerSecond: count / result.seconds, keysToATransaction: FILLING.batch }
   return [
-    lateRow(`putting ${count} keys, ${FILLING.batch} to a transaction`, lateMaxMs, {
+    lateRow(`putting ${count} keys, ${FILLING.batch} to a transaction`, { lateMaxMs,
       details,
-      profile,
     }),
     {
-      scenario: 'view',
       measure: `memory of each of ${count} keys of 32 bytes with ${VALUE_BYTES} bytes: heap and buffers`,
       ours: { value: each('heap') + each('external'), unit: ' bytes' },
       details: {
@@ -79,7 +74,7 @@ async function start(bench: Bench, data: string, { count, starts }: Size): Promi
   for (let start = 0; start < starts; start += 1) {
     // Discard the delay before the node listened.
     const options = { data, onListening: samplesAt }
-    await using node = await ourNode({ ...bench, profiled: false }, options)
+    await using node = await ourNode(bench, options)
     lateMs.push(await latenessMs(node))
     await hasAll(node, count)
     readyMs.push(node.readyAfterMs)
@@ -88,29 +83,20 @@ async function start(bench: Bench, data: string, { count, starts }: Size): Promi
   const worstMs = Math.max(...readyMs)
   const lateRowOfStart = lateRow(
     `a start with ${count} keys, from when it listens`,
-    Math.max(...lateMs),
-    {
+    { lateMaxMs: Math.max(...lateMs),
       details: { leastMs: Math.min(...lateMs) },
     },
   )
   return [
     {
-      scenario: 'view',
       measure: `ready with ${count} keys on disk, the slowest of ${starts}`,
       ours: milliseconds(worstMs),
       details: { fastestMs: Math.min(...readyMs) },
-      profile: bench.profiled ? await profileOfStart(bench, data) : [],
     },
     lateRowOfStart,
   ]
 }
 
-/** Measured in a separate start, since the polling slows it down. */
-async function profileOfStart(bench: Bench, data: string): Promise<readonly SelfTime[]> {
-  const closeWindow = openWindow()
-  await using node = await ourNode(bench, { data })
-  return await node.stopAndProfile(closeWindow())
-}
 
 /** Fails unless the first, the last and some other keys exist. */
 async function hasAll(node: OurNode, count: number): Promise<void> {
@@ -121,16 +107,14 @@ async function hasAll(node: OurNode, count: number): Promise<void> {
 async function deletePrefixes(bench: Bench, data: string, { count, deletes }: Size): Promise<Row> {
   await using node = await ourNode(bench, { data })
   const before = await revisionOf(node)
-  const closeWindow = openWindow()
   const { lateMaxMs } = await latenessDuring(node, async () => {
     for (let at = 1; at <= deletes; at += 1) await deletePrefix(node, count / DELETED - at)
   })
   const revisions = (await revisionOf(node)) - before
   if (revisions !== deletes) throw new Error(`${deletes} deletes made ${revisions} revisions.`)
   const what = `deleting ${DELETED} keys by prefix, ${deletes} times`
-  return lateRow(what, lateMaxMs, {
+  return lateRow(what, { lateMaxMs,
     details: { keys: count },
-    profile: await node.stopAndProfile(closeWindow()),
   })
 }
 
@@ -143,13 +127,4 @@ async function deletePrefix({ url }: OurNode, at: number): Promise<void> {
   const text = await answer.text()
   const { deleted } = JSON.parse(text) as KvDeleted
   if (deleted !== DELETED) throw new Error(`DELETE ${path} was answered with ${text}.`)
-}
-
-function lateRow(what: string, lateMaxMs: number, more: Pick<Row, 'details' | 'profile'>): Row {
-  return {
-    scenario: 'view',
-    measure: `loop at its latest while ${what}`,
-    ours: milliseconds(lateMaxMs),
-    ...more,
-  }
 }

@@ -16,7 +16,6 @@ import {
   type Row,
   type Scenario,
 } from '../suite/scenario.ts'
-import { openWindow } from '../tools/cpu-profile.ts'
 import { cpuUse } from '../tools/cpu-time.ts'
 import { Driver } from '../tools/driver.ts'
 
@@ -40,7 +39,6 @@ async function measure(bench: Bench): Promise<Row[]> {
   await using driver = new Driver('kv-watchers', DRIVER_CORE, input)
   await driver.report('connected', CONNECTED_WITHIN_MS)
   driver.send('publish')
-  const closeWindow = openWindow()
   const [cpu, driverCpu] = [cpuUse(node.pid), cpuUse(driver.child.pid)]
   const withinMs = size.seconds * 1_000 + AFTER_LAST_MS
   const report = await driver.report<KvWatchReport>('deliveries', withinMs)
@@ -51,18 +49,16 @@ async function measure(bench: Bench): Promise<Row[]> {
     ...cpuDetails('our', cpu()),
     driverCpu: driverCpu().process,
   }
-  const window = closeWindow()
   await driver[Symbol.asyncDispose]()
   const { missing, repeated, outOfOrder } = report
   invariant(missing + repeated + outOfOrder === 0, `Wrong events: ${JSON.stringify(report)}`)
   const label = `${size.watchers} watchers of one prefix, ${size.perSecond} puts/s`
-  const row = { scenario: 'watchers', details }
+  const row = { details }
   return [
     {
       ...row,
       measure: `${label}: events delivered`,
       ours: perSecond(report.delivered / report.seconds),
-      profile: await node.stopAndProfile(window),
     },
     {
       ...row,

@@ -20,10 +20,6 @@ export function keyOf(n: number): string {
   return KEY_PREFIX + String(n).padStart(KEY_DIGITS, '0')
 }
 
-/** Returns the name of a counter. */
-export function counterOf(at: number): string {
-  return `catalog/counter-${at}`
-}
 
 /** Returns the path of a key that needs no escaping. */
 export function kvPath(key: string): string {
@@ -57,20 +53,6 @@ end
 `
 }
 
-/** A script for wrk that renews the leases of a file in turn. The file has one id per line. */
-export function keepingLua(file: string): string {
-  return `
-local paths = {}
-for line in io.lines(${JSON.stringify(file)}) do
-  paths[#paths + 1] = "${API_BASE}/leases/" .. line .. "/keepalive"
-end
-local n = 0
-function request()
-  n = n % #paths + 1
-  return wrk.format("POST", paths[n])
-end
-`
-}
 
 /** Returns the JSON body of a transaction that puts `size` keys, starting at number `first`. */
 export function txnOf(first: number, size: number, valueBytes: number): string {
@@ -81,23 +63,3 @@ export function txnOf(first: number, size: number, valueBytes: number): string {
   return JSON.stringify({ then })
 }
 
-/** A script for wrk that renews `batch` leases of a file with each request, in turn. */
-export function keepingInBulkLua(file: string, batch: number): string {
-  return `
-local bodies = {}
-local ids = {}
-for line in io.lines(${JSON.stringify(file)}) do
-  ids[#ids + 1] = line
-  if #ids == ${batch} then
-    bodies[#bodies + 1] = '{"ids":[' .. table.concat(ids, ",") .. "]}"
-    ids = {}
-  end
-end
-local headers = { ["content-type"] = "application/json" }
-local n = 0
-function request()
-  n = n % #bodies + 1
-  return wrk.format("POST", "${API_BASE}/leases/keepalive", headers, bodies[n])
-end
-`
-}

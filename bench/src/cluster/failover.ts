@@ -34,7 +34,6 @@ async function measure(bench: Bench): Promise<Row[]> {
   const [our, their] = [worstOf(ours), worstOf(theirs)]
   return [
     {
-      scenario: 'failover',
       measure: `gap in writes when the leader of etcd is killed, the worst of ${ours.length}`,
       ours: milliseconds(our.gapMs),
       theirs: milliseconds(their.gapMs),

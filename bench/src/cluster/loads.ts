@@ -104,13 +104,11 @@ export async function loadLeader(
     const run = (duration: number) =>
       runH2load({ program, env, core: CORES, ...target, seconds: duration })
     await run(warmUpSeconds)
-    const before = await revisionAt(url)
     const cpu = cpuUseOfAll(members.pids)
     const result = await run(seconds)
     const used = cpu()
     const how = `${call.what}, ${shape.connections} × ${shape.streams}`
     sawData(how, dataBytes, result)
-    if (call.method === METHODS.put) await sawPuts(url, before, result.requests)
     if (!best || result.perSecond > best.perSecond) {
       best = { perSecond: result.perSecond, how, cpu: used }
     }
@@ -128,7 +126,7 @@ export async function writeByNode(
   const { leader: url } = members
   const workload = { keys: KEYS, valueBytes: VALUE_BYTES, writers }
   const before = await revisionAt(url)
-  const input = { server: 'etcd', url, ...workload, ...lengthOf(bench) }
+  const input = { url, ...workload, ...lengthOf(bench) }
   await using driver = new Driver('writers', CORES, input)
   await driver.report('warm', WITHIN_MS)
   const [cpu, clientCpu] = [cpuUseOfAll(members.pids), cpuUse(driver.child.pid)]

@@ -10,7 +10,7 @@ import { freePort } from '@rollcall/runtime/testing'
 import { fillCatalog } from '../catalog/our-catalog.ts'
 import { FILLING, gettingLua, KEYS, puttingLua, VALUE_BYTES } from '../catalog/workload.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
-import { linearizable, rangeCall } from '../suite/peer-calls.ts'
+import { rangeCall } from '../suite/peer-calls.ts'
 import type { Bench, Row, Scenario } from '../suite/scenario.ts'
 import { SHAPES } from '../tools/h2load.ts'
 import { Leftovers } from '../tools/leftovers.ts'
@@ -32,29 +32,26 @@ async function measure(bench: Bench): Promise<Row[]> {
   const members = started.use(await startMembers(bench))
   const nodes = await startThree(started)
   const pids = nodes.flatMap(({ pid }) => [pid, ...childrenOf(pid)])
-  // Two nodes have load, as in the scenarios with an external etcd.
+  // Two nodes have load.
   const ours = { nodes: nodes.slice(0, 2), pids }
   await fillCatalog(nodes[0], { ...FILLING, count: KEYS })
-  const range = rangeCall(VALUE_BYTES, 1)
+  const range = rangeCall(VALUE_BYTES)
   await range.prepare?.({ url: members.leader })
 
-  const scenario = 'own-members'
   const reading = {
     connections: CONNECTIONS,
     script: gettingLua(KEYS, '?consistency=linearizable'),
   }
   const rows = [
     await medianRound(bench, {
-      scenario,
       measure: `linearizable get of ${VALUE_BYTES} bytes, ${CONNECTIONS} readers, against h2load`,
       ours: () => loadNodes(bench, ours, reading),
-      theirs: () => loadLeader(bench, members, { call: linearizable(range), shapes: SHAPES }),
+      theirs: () => loadLeader(bench, members, { call: range, shapes: SHAPES }),
     }),
   ]
   const script = puttingLua(KEYS, VALUE_BYTES)
   for (const writers of WRITERS) {
     const row = await medianRound(bench, {
-      scenario,
       measure: `durable put of ${VALUE_BYTES} bytes, ${writers} writers, against a client on Node`,
       ours: () => loadNodes(bench, ours, { connections: writers, script }),
       theirs: async () => ({

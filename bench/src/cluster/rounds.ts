@@ -4,7 +4,7 @@
  * @module
  */
 
-import { medianRow, roundsOf } from '../suite/median-row.ts'
+import { medianRow } from '../suite/median-row.ts'
 import {
   against,
   cpuDetails,
@@ -15,7 +15,7 @@ import {
 } from '../suite/scenario.ts'
 import type { OurLoad, TheirLoad } from './loads.ts'
 
-export interface Comparison extends Pick<Row, 'scenario' | 'measure'> {
+export interface Comparison extends Pick<Row, 'measure'> {
   readonly ours: () => Promise<OurLoad>
   readonly theirs: () => Promise<TheirLoad>
 }
@@ -23,14 +23,13 @@ export interface Comparison extends Pick<Row, 'scenario' | 'measure'> {
 /** Returns the round with the median ratio. */
 export async function medianRound(bench: Bench, comparison: Comparison): Promise<Row> {
   const rounds: Row[] = []
-  while (rounds.length < roundsOf(bench)) rounds.push(await round(comparison))
+  while (rounds.length < bench.rounds) rounds.push(await round(comparison))
   return medianRow(rounds)
 }
 
 async function round(comparison: Comparison): Promise<Row> {
   const [ours, theirs] = [await comparison.ours(), await comparison.theirs()]
   return against({
-    scenario: comparison.scenario,
     measure: comparison.measure,
     ours: perSecond(ours.perSecond),
     theirs: perSecond(theirs.perSecond),

@@ -157,5 +157,5 @@ function medianOf(what: string, timesMs: readonly number[]): Row {
 }
 
 function rowOf(what: string, value: number, unit: string): Row {
-  return { scenario: 'dashboard', measure: what, ours: { value, unit }, details: {} }
+  return { measure: what, ours: { value, unit }, details: {} }
 }

@@ -1,6 +1,6 @@
 /**
- * Driver: writers of a Node.js program, each of which waits for the confirmation of a put before the
- * next. Also supports etcd.
+ * Driver: writers of etcd in Node.js, each of which waits for the confirmation of a put before the
+ * next.
  *
  * @module
  */
@@ -8,11 +8,9 @@
 import { keyOf } from '../catalog/workload.ts'
 import { input, report } from './conversation.ts'
 import { etcdPuts } from './etcd-puts.ts'
-import { ourPuts } from './our-puts.ts'
 import { repeated, type RepeatedReport } from './repeated.ts'
 
 export interface Writing {
-  readonly server: 'ours' | 'etcd'
   readonly url: string
   readonly writers: number
   /** The number of keys, which are written in turn. */
@@ -25,9 +23,9 @@ export interface Writing {
 /** Resolves once the put is confirmed. */
 export type Put = (key: string, value: Buffer) => Promise<void>
 
-const { server, url, writers, keys, valueBytes, warmUpSeconds, seconds } = input() as Writing
+const { url, writers, keys, valueBytes, warmUpSeconds, seconds } = input() as Writing
 const value = Buffer.alloc(valueBytes, 'x')
-const put = server === 'ours' ? ourPuts(url) : etcdPuts(url)
+const put = etcdPuts(url)
 let next = 0
 
 await writeFor(warmUpSeconds)

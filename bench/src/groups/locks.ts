@@ -8,7 +8,7 @@
 import type { RepeatedReport } from '../drivers/repeated.ts'
 import type { Locking } from '../drivers/lockers.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
-import { medianRow, roundsOf } from '../suite/median-row.ts'
+import { medianRow } from '../suite/median-row.ts'
 import {
   against,
   cpuDetails,
@@ -42,7 +42,7 @@ async function measure(bench: Bench): Promise<Row[]> {
     const label = `${CONNECTIONS} clients on ${count === 1 ? 'one lock' : `${count} locks`}`
     const onEtcd: Row[] = []
     const onLmdb: Row[] = []
-    while (onEtcd.length < roundsOf(bench)) {
+    while (onEtcd.length < bench.rounds) {
       const theirs = await drive(bench, { server: 'etcd', url: etcd.url, locks: count }, [etcd.pid])
       const ours = await drive(bench, shared, [node.pid, etcd.pid])
       onEtcd.push(rowOf(`${label}, in the same etcd`, ours, theirs))
@@ -75,7 +75,6 @@ async function drive(
 
 function rowOf(label: string, ours: Locked, theirs: Locked): Row {
   return against({
-    scenario: 'locks',
     measure: `acquire and release, ${label}`,
     ours: perSecond(ours.perSecond),
     theirs: perSecond(theirs.perSecond),

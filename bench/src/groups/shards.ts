@@ -18,7 +18,6 @@ import {
   type Row,
   type Scenario,
 } from '../suite/scenario.ts'
-import { openWindow } from '../tools/cpu-profile.ts'
 import { cpuUse } from '../tools/cpu-time.ts'
 import { Driver } from '../tools/driver.ts'
 import type { OurNode } from '../tools/our-node.ts'
@@ -53,7 +52,6 @@ async function measure(bench: Bench): Promise<Row[]> {
   }
   await using driver = new Driver('group-members', DRIVER_CORE, input)
 
-  const closeWindow = openWindow()
   const first = await take(node, driver, start)
   const cpu = cpuUse(node.pid)
   const before = await revisionOf(node)
@@ -62,16 +60,13 @@ async function measure(bench: Bench): Promise<Row[]> {
   const restWrites = (await revisionOf(node)) - before
   const steps: Step[] = []
   for (const step of later) steps.push(await take(node, driver, step))
-  const profile = await node.stopAndProfile(closeWindow())
 
   const details = { shards: SHARDS, members: MEMBERS, ttlMs }
   return [
     {
-      scenario: 'shards',
       measure: `${SHARDS} shards on ${MEMBERS} members: from the creation until all have owners`,
       ours: milliseconds(first.tookMs),
       details: { ...details, writes: first.writes },
-      profile,
     },
     ...changeRows('death', steps),
     ...changeRows('join', steps),
@@ -80,7 +75,6 @@ async function measure(bench: Bench): Promise<Row[]> {
       details: { lateMaxMs: listOf([first, ...steps], 'lateMaxMs') },
     }),
     {
-      scenario: 'shards',
       measure: `CPU of ${MEMBERS} members that renew their leases and wait`,
       ours: { value: atRest.process * 100, unit: ' %' },
       details: { ...details, ...cpuDetails('our', atRest), writes: restWrites },
@@ -102,13 +96,11 @@ function changeRows(kind: keyof typeof CHANGES, all: readonly Step[]): Row[] {
   const details = { tookMs: listOf(steps, 'tookMs'), writes: listOf(steps, 'writes') }
   return [
     {
-      scenario: 'shards',
       measure: `${event}: ${period}, the slowest of ${steps.length}`,
       ours: milliseconds(most(steps, 'tookMs')),
       details,
     },
     {
-      scenario: 'shards',
       measure: `${event}: writes to the catalog`,
       ours: { value: most(steps, 'writes'), unit: '' },
       details,

@@ -8,7 +8,6 @@
 import { systemClock } from '@rollcall/runtime'
 import type { ProbeReport } from '../drivers/health-probe.ts'
 import type { RenewalReport } from '../drivers/renewing.ts'
-import { openWindow } from '../tools/cpu-profile.ts'
 import { cpuUse, type CpuUse } from '../tools/cpu-time.ts'
 import { Driver } from '../tools/driver.ts'
 import type { Memory, OurNode } from '../tools/our-node.ts'
@@ -78,7 +77,6 @@ async function measure(bench: Bench): Promise<Row[]> {
 function memoryRow(count: number, before: Memory, after: Memory): Row {
   const each = (part: keyof Memory) => (after[part] - before[part]) / count
   return {
-    scenario: 'million',
     measure: `heap of each of ${count} instances`,
     ours: { value: each('heap'), unit: ' bytes' },
     details: { residentEach: each('resident'), externalEach: each('external') },
@@ -94,9 +92,7 @@ async function watchRenewals(
   await using probe = new Driver('health-probe', DRIVER_CORE, asking)
   await probe.report('probing', TOLD_WITHIN_MS)
   crowd.send('measure')
-  const closeWindow = openWindow()
   const { lateMaxMs, warmStartWrites, cpu } = await watchLoop(node, measureMs)
-  const window = closeWindow()
   crowd.send('stop')
   probe.send('stop')
   const renewals = await crowd.report<RenewalReport>('renewals', TOLD_WITHIN_MS)
@@ -111,7 +107,6 @@ async function watchRenewals(
     throw new Error(`The run does not count: ${facts}, ${shown} of ${count} instances.`)
   }
   return {
-    scenario: 'million',
     measure: `loop at its latest in ${measureMs / 1_000} s of renewals`,
     ours: milliseconds(lateMaxMs),
     details: {
@@ -121,7 +116,6 @@ async function watchRenewals(
       ...prefixed('renewals', renewals),
       ...prefixed('healthz', health),
     },
-    profile: await node.stopAndProfile(window),
   }
 }
 

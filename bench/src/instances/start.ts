@@ -6,7 +6,6 @@
 
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { openWindow } from '../tools/cpu-profile.ts'
 import { temporaryFolder } from '../tools/temporary-folder.ts'
 import { fillNode } from './fill-node.ts'
 import { ourNode } from '../suite/measures.ts'
@@ -25,31 +24,23 @@ export const start100k: Scenario = {
 async function measure(bench: Bench): Promise<Row[]> {
   await using folder = await temporaryFolder()
   const data = folder.path
-  await using first = await ourNode({ ...bench, profiled: false }, { data })
+  await using first = await ourNode(bench, { data })
   await fillNode(first, WORKLOAD, INSTANCES)
   await first.stop()
   const { size } = await stat(join(data, FILE))
   const times: number[] = []
   for (let start = 0; start < (bench.quick ? 1 : 5); start += 1) {
-    await using node = await ourNode({ ...bench, profiled: false }, { data })
+    await using node = await ourNode(bench, { data })
     const shown = await node.sample('rollcall_instances')
     if (shown < INSTANCES) throw new Error(`Of ${INSTANCES} instances ${shown} came back.`)
     times.push(node.readyAfterMs)
   }
   const worst = Math.max(...times)
   const row: Row = {
-    scenario: 'start-100k',
     measure: `ready with ${INSTANCES} instances on disk, the slowest of ${times.length}`,
     ours: milliseconds(worst),
     details: { fastestMs: Math.min(...times), fileBytes: size },
-    profile: bench.profiled ? await profileOf(bench, data) : [],
   }
   return [row]
 }
 
-/** Measured in a separate start, since the polling slows it down. */
-async function profileOf(bench: Bench, data: string) {
-  const closeWindow = openWindow()
-  await using node = await ourNode(bench, { data })
-  return await node.stopAndProfile(closeWindow())
-}

@@ -6,7 +6,6 @@
 
 import { invariant } from '@rollcall/runtime'
 import type { DeliveryReport } from '../drivers/deliveries.ts'
-import { openWindow } from '../tools/cpu-profile.ts'
 import { Driver } from '../tools/driver.ts'
 import { cpuUse } from '../tools/cpu-time.ts'
 import type { Memory } from '../tools/our-node.ts'
@@ -59,34 +58,24 @@ async function measure(bench: Bench, scenario: Kind): Promise<Row[]> {
   bench.note(`${watchers} connected; waiting until memory has settled`)
   const idle = await settledMemory(node)
   driver.send('publish')
-  const closeWindow = openWindow()
   const cpu = cpuUse(node.pid)
   const driverCpu = cpuUse(driver.child.pid)
   const withinMs = changes * everyMs + AFTER_LAST_MS
   const report = await driver.report<DeliveryReport>('deliveries', withinMs)
   invariant(report.missing === 0, `${report.missing} deliveries are missing.`)
-  if (report.missing > 0) throw new Error(`${report.missing} deliveries are missing.`)
-  if (report.missing > 0) throw new Error(`${report.missing} deliveries are missing.`)
-  if (report.missing > 0) throw new Error(`${report.missing} deliveries are missing.`)
-  if (report.missing > 0) throw new Error(`${report.missing} deliveries are missing.`)
-  if (report.missing > 0) throw new Error(`${report.missing} deliveries are missing.`)
   const used = { ...cpuDetails('our', cpu()), driverCpu: driverCpu().process }
-  const window = closeWindow()
   await driver[Symbol.asyncDispose]()
   const label = `${watchers} ${NAMES[scenario]}`
   const row: Row = {
-    scenario,
     measure: `${label}, ${changes} changes: p99 of ${report.expected} deliveries`,
     ours: milliseconds(report.p99Ms),
     details: { ...report, everyMs, ...used },
-    profile: await node.stopAndProfile(window),
   }
-  return [row, memoryRow({ scenario, label }, eachOf(before, idle, watchers))]
+  return [row, memoryRow(label, eachOf(before, idle, watchers))]
 }
 
-function memoryRow({ scenario, label }: { scenario: Kind; label: string }, each: Memory): Row {
+function memoryRow(label: string, each: Memory): Row {
   return {
-    scenario,
     measure: `resident memory of an idle one of ${label}`,
     ours: { value: each.resident, unit: ' bytes' },
     details: { heapBytes: each.heap, externalBytes: each.external },

@@ -43,33 +43,7 @@ export function registrationOf({ ttlMs, isBare = false }: Workload, n: number): 
   return `{"addresses":["${address}"],${more}"ttlMs":${ttlMs}}`
 }
 
-/** A script for wrk that registers a new instance with each request, starting at number `first`. */
-export function registeringLua({ prefix, services, ttlMs }: Workload, first: number): string {
-  return `
-local n = ${first} - 1
-local headers = { ["content-type"] = "application/json" }
-function request()
-  n = n + 1
-  local path = "${API_BASE}/services/${prefix}-" .. (n % ${services}) .. "/instances/i-" .. n
-  local body = '{"addresses":["http://10.0.' .. (math.floor(n / 250) % 250) .. "." .. (n % 250) ..
-    ':8080"],"version":"${VERSION}","metadata":{"region":"${REGION}","shard":"' .. (n % ${SHARDS}) ..
-    '","commit":"${COMMIT}"},"ttlMs":${ttlMs}}'
-  return wrk.format("PUT", path, headers, body)
-end
-`
-}
 
-/** A script for wrk that renews `count` instances in turn, one with each request. */
-export function renewingLua({ prefix, services }: Workload, count: number): string {
-  return `
-local n = -1
-function request()
-  n = (n + 1) % ${count}
-  local path = "${API_BASE}/services/${prefix}-" .. (n % ${services}) .. "/instances/i-" .. n
-  return wrk.format("POST", path .. "/heartbeat")
-end
-`
-}
 
 /** Returns the JSON body that renews `size` instances, starting at number `first`. */
 export function batchOf(workload: Workload, first: number, size: number): string {
@@ -80,16 +54,3 @@ export function batchOf(workload: Workload, first: number, size: number): string
   return JSON.stringify({ instances })
 }
 
-/** A script for wrk that sends the lines of a file as bulk renewals, in turn. */
-export function batchesLua(file: string): string {
-  return `
-local bodies = {}
-for line in io.lines(${JSON.stringify(file)}) do bodies[#bodies + 1] = line end
-local headers = { ["content-type"] = "application/json" }
-local n = 0
-function request()
-  n = n % #bodies + 1
-  return wrk.format("POST", "${API_BASE}/heartbeats", headers, bodies[n])
-end
-`
-}

@@ -45,7 +45,6 @@ async function measure(bench: Bench): Promise<Row[]> {
     ...cpuDetails('etcd', etcdMeasured.cpu),
   }
   const rowOf = (what: string, key: 'p50Ms' | 'p99Ms'): Row => ({
-    scenario: 'across',
     measure: `register at one node, event at another, ${PER_SECOND}/s: ${what}`,
     ours: milliseconds(ours[key]),
     theirs: milliseconds(etcd[key]),

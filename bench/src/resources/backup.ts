@@ -13,7 +13,6 @@ import { latenessDuring } from '../suite/loop-lateness.ts'
 import { ourNode } from '../suite/measures.ts'
 import { DRIVER_CORE, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
 import { settledMemory } from '../suite/settled-memory.ts'
-import { openWindow } from '../tools/cpu-profile.ts'
 import { Driver } from '../tools/driver.ts'
 import type { Memory, OurNode } from '../tools/our-node.ts'
 import { temporaryFolder } from '../tools/temporary-folder.ts'
@@ -38,7 +37,6 @@ async function measure(bench: Bench): Promise<Row[]> {
   const empty = await settledMemory(node)
   await fillCatalog(node, { ...FILLING, count })
   const full = await settledMemory(node)
-  const closeWindow = openWindow()
   const input: BackupRound = { url: node.url, file: join(folder.path, 'backup') }
   await using driver = new Driver('backup-round', DRIVER_CORE, input)
   const step = async <T>(word: string) => {
@@ -50,17 +48,15 @@ async function measure(bench: Bench): Promise<Row[]> {
   if (restored.result.count !== count) {
     throw new Error(`${count} keys were backed up, and ${restored.result.count} were restored.`)
   }
-  const profile = await node.stopAndProfile(closeWindow())
   const heldOf = ({ heap, external }: Memory) => heap + external
   return [
     row('backup', { count, ...taken }, taken.peakBytes - heldOf(full)),
-    lateRow('backup', `${count} keys are backed up`, { lateMaxMs: taken.lateMaxMs, details: {} }),
+    lateRow(`${count} keys are backed up`, { lateMaxMs: taken.lateMaxMs, details: {} }),
     // The new content is loaded while the old one still answers requests.
     row('restore', { count, ...restored }, restored.peakBytes - 2 * heldOf(full) + heldOf(empty)),
-    lateRow('backup', `${count} keys are restored`, {
+    lateRow(`${count} keys are restored`, {
       lateMaxMs: restored.lateMaxMs,
       details: {},
-      profile,
     }),
   ]
 }
@@ -97,7 +93,6 @@ function row(
   const moreMiB = moreBytes / MIB
   const beside = what === 'backup' ? 'the catalog' : 'the old view and the new'
   return {
-    scenario: 'backup',
     measure: `most memory of a ${what} of ${count} keys, beside ${beside}`,
     ours: { value: moreMiB, unit: ' MiB' },
     details: {

@@ -6,9 +6,7 @@
  */
 
 import type { Scenario } from '../suite/scenario.ts'
-import { add } from './add.ts'
 import { backup } from './backup.ts'
-import { bulk } from './bulk.ts'
 import { search } from './search.ts'
 
-export const resourceScenarios: readonly Scenario[] = [add, bulk, search, backup]
+export const resourceScenarios: readonly Scenario[] = [search, backup]

@@ -18,7 +18,6 @@ import {
   type Scenario,
 } from '../suite/scenario.ts'
 import { settledMemory } from '../suite/settled-memory.ts'
-import { openWindow } from '../tools/cpu-profile.ts'
 import { Driver } from '../tools/driver.ts'
 import { samplesAt, type OurNode } from '../tools/our-node.ts'
 import { temporaryFolder } from '../tools/temporary-folder.ts'
@@ -51,7 +50,7 @@ async function measure(bench: Bench): Promise<Row[]> {
 
 /** Keeps the data for the next start. */
 async function fill(bench: Bench, data: string, count: number): Promise<Row[]> {
-  await using node = await ourNode({ ...bench, profiled: false }, { data })
+  await using node = await ourNode(bench, { data })
   await makeNamespaces(node)
   const before = await settledMemory(node)
   const { result, lateMaxMs } = await latenessDuring(node, () =>
@@ -65,7 +64,6 @@ async function fill(bench: Bench, data: string, count: number): Promise<Row[]> {
   const perBatch = `${FILLING.batch} to a batch`
   return [
     {
-      scenario: 'search',
       measure: `memory of each of ${count} resources with 6 properties, indexed`,
       ours: { value: each, unit: ' bytes' },
       details: {
@@ -74,7 +72,7 @@ async function fill(bench: Bench, data: string, count: number): Promise<Row[]> {
         perSecond: count / result.seconds,
       },
     },
-    lateRow('search', `adding ${count} resources, ${perBatch}`, { lateMaxMs, details: {} }),
+    lateRow(`adding ${count} resources, ${perBatch}`, { lateMaxMs, details: {} }),
   ]
 }
 
@@ -85,22 +83,18 @@ async function hasAll(node: OurNode, count: number): Promise<void> {
 }
 
 async function start(bench: Bench, data: string, count: number): Promise<Row[]> {
-  const closeWindow = openWindow()
   await using node = await ourNode(bench, { data, onListening: samplesAt })
   const lateMaxMs = await latenessMs(node)
   await hasAll(node, count)
   const { readyAfterMs } = node
-  const profile = await node.stopAndProfile(closeWindow())
-  if (!bench.profiled) await node.stop()
+  await node.stop()
   return [
     {
-      scenario: 'search',
       measure: `ready with ${count} resources on disk`,
       ours: milliseconds(readyAfterMs),
       details: {},
-      profile,
     },
-    lateRow('search', `a start with ${count} resources, from when it listens`, {
+    lateRow(`a start with ${count} resources, from when it listens`, {
       lateMaxMs,
       details: {},
     }),
@@ -110,7 +104,6 @@ async function start(bench: Bench, data: string, count: number): Promise<Row[]> 
 async function searchThrough(bench: Bench, data: string, count: number): Promise<Row[]> {
   await using node = await ourNode(bench, { data })
   const searchableAfterMs = node.readyAfterMs + (await untilSearchable(node))
-  const closeWindow = openWindow()
   const input: Searching = { url: node.url, count, size: bench.quick ? 'quick' : 'full' }
   const { result: rows, lateMaxMs } = await latenessDuring(node, async () => {
     await using driver = new Driver('searches', DRIVER_CORE, input)
@@ -120,14 +113,12 @@ async function searchThrough(bench: Bench, data: string, count: number): Promise
     }
     return made
   })
-  const profile = await node.stopAndProfile(closeWindow())
   const searchable: Row = {
-    scenario: 'search',
     measure: `searches are answered with ${count} resources on disk`,
     ours: milliseconds(searchableAfterMs),
     details: {},
   }
-  return [searchable, ...rows, lateRow('search', 'searching', { lateMaxMs, details: {}, profile })]
+  return [searchable, ...rows, lateRow('searching', { lateMaxMs, details: {} })]
 }
 
 /** A node is ready before its index is complete. Returns how long it rejected searches. */
@@ -147,7 +138,6 @@ async function untilSearchable({ url }: OurNode): Promise<number> {
 
 function rowOf({ what }: SearchCase, { p99Ms, ...details }: SearchReport): Row {
   return {
-    scenario: 'search',
     measure: `${what}, at the 99th percentile`,
     ours: milliseconds(p99Ms),
     details: { ...details },

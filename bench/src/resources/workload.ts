@@ -14,10 +14,6 @@ export const TOP = 'bench'
 export const LEAVES = 100
 /** The size of the batches that fill a catalog. Each is smaller than a request of a megabyte. */
 export const FILLING = { batch: 2_000, connections: 4 } as const
-/** The limit of one batch. */
-export const BATCH_MAX = 4_000
-/** Nearly the limit of one move, in which each resource counts as a delete and an add. */
-export const MOVE_MAX = 2_000
 
 /** The values that resources share; each has one of them. */
 export const SYSTEMS = ['debian', 'ubuntu', 'rocky', 'suse', 'windows']
@@ -64,29 +60,8 @@ export function batchOf(first: number, count: number, ns: string): string {
   return JSON.stringify({ ops })
 }
 
-/** Returns the body of the largest possible batch, with small resources. */
-export function smallBatchOf(count: number, ns: string): string {
-  const ops = Array.from({ length: count }, (_, at) => ({
-    add: { ns, id: `small-${at}`, properties: { name: `small-${at}`, team: 'team-1' } },
-  }))
-  return JSON.stringify({ ops })
-}
 
 export function resourcesPath(suffix = ''): string {
   return `${API_BASE}/resources/${TYPE}${suffix}`
 }
 
-/** A script for wrk that adds resources with unique names to one leaf. */
-export function addingLua(part: string, ns: string): string {
-  return `
-local n = 0
-local headers = { ["content-type"] = "application/json" }
-local path = "${resourcesPath()}?ns=${encodeURIComponent(ns)}"
-function request()
-  n = n + 1
-  local body = string.format(
-    '{"properties":{"name":"${part}-%d","ip":"10.0.0.1","sn":"sn-%d","os":"debian","team":"team-1","rack":"rack-1"}}', n, n)
-  return wrk.format("POST", path, headers, body)
-end
-`
-}

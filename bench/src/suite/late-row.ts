@@ -2,12 +2,10 @@ import { milliseconds, type Row } from './scenario.ts'
 
 /** A row with the greatest delay of a node's event loop during a task. */
 export function lateRow(
-  scenario: string,
   what: string,
-  { lateMaxMs, ...more }: Pick<Row, 'details' | 'profile'> & { readonly lateMaxMs: number },
+  { lateMaxMs, ...more }: Pick<Row, 'details'> & { readonly lateMaxMs: number },
 ): Row {
   return {
-    scenario,
     measure: `loop at its latest while ${what}`,
     ours: milliseconds(lateMaxMs),
     ...more,

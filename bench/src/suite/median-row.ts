@@ -4,11 +4,7 @@
  * @module
  */
 
-import type { Bench, Row } from './scenario.ts'
-
-export function roundsOf({ quick }: Bench): number {
-  return quick ? 1 : 3
-}
+import type { Row } from './scenario.ts'
 
 /** Returns the round with the median ratio, with the ratios of all rounds in its details. */
 export function medianRow(rounds: readonly Row[]): Row {

@@ -28,25 +28,14 @@ export interface PeerCall {
   readonly prepare?: (etcd: Pick<Etcd, 'url'>) => Promise<void>
 }
 
-const GRANT_TTL_SECONDS = 90
 /** Longer than any run. */
 const KEPT_TTL_SECONDS = 3_600
 /** Revisions grow during a run, and with them the size of their numbers in an answer. */
 const BYTES_TOLERATED = 16
 const UNDER_WAY = 64
 const KEY = 'bench/key'
-const RANGE = { from: 'bench/', to: 'bench0' }
 
-/** Writes a value of `bytes` bytes. All writes use one key, which costs etcd the least. */
-export function putCall(bytes: number): PeerCall {
-  const messages = [put(KEY, 'x'.repeat(bytes))]
-  return { what: `put of ${bytes} bytes`, method: METHODS.put, messages }
-}
 
-export function leaseGrantCall(): PeerCall {
-  const messages = [leaseGrant(GRANT_TTL_SECONDS)]
-  return { what: 'lease grant', method: METHODS.leaseGrant, messages }
-}
 
 /** Renews `count` leases with each request. */
 export function keepAliveCall(count: number): PeerCall {
@@ -58,31 +47,13 @@ export function keepAliveCall(count: number): PeerCall {
   return { what, method: METHODS.leaseKeepAlive, messages: ids.map(leaseKeepAlive), prepare }
 }
 
-/** Reads `keys` keys whose answer has `bytes` bytes in total. */
-export function rangeCall(bytes: number, keys: number): PeerCall {
-  const message = keys === 1 ? serializableRange(KEY) : serializableRange(RANGE.from, RANGE.to)
-  const what = `serializable range of ${keys} keys, ${bytes} bytes`
-  const write = async ({ url }: Pick<Etcd, 'url'>, each: number) => {
-    for (let at = 0; at < keys; at += 1) {
-      const key = keys === 1 ? KEY : `${RANGE.from}${String(at).padStart(6, '0')}`
-      await grpcCall(url, METHODS.put, put(key, 'x'.repeat(each)))
-    }
+/** A linearizable read of one key with a value of this size. */
+export function rangeCall(bytes: number): PeerCall {
+  const prepare = async ({ url }: Pick<Etcd, 'url'>) => {
+    await grpcCall(url, METHODS.put, put(KEY, 'x'.repeat(bytes)))
   }
-  const prepare = async (etcd: Pick<Etcd, 'url'>) => {
-    let each = Math.floor(bytes / keys)
-    await write(etcd, each)
-    // The answer also contains keys and headers, so the values must be smaller.
-    const { dataBytes } = await grpcCall(etcd.url, METHODS.range, message)
-    each -= Math.round((dataBytes - bytes) / keys)
-    await write(etcd, each)
-  }
-  return { what, method: METHODS.range, messages: [message], prepare }
-}
-
-/** Returns the linearizable read of one key that corresponds to a serializable one. */
-export function linearizable(call: PeerCall): PeerCall {
-  const what = call.what.replace('serializable', 'linearizable')
-  return { ...call, what, messages: [linearizableRange(KEY)] }
+  const what = `linearizable range of ${bytes} bytes`
+  return { what, method: METHODS.range, messages: [linearizableRange(KEY)], prepare }
 }
 
 export function bodyOf({ messages }: PeerCall): Buffer {

@@ -6,8 +6,6 @@
 
 import type { CpuUse } from '../tools/cpu-time.ts'
 import type { Tools } from '../tools/debian-packages.ts'
-import type { SelfTime } from '../tools/cpu-profile.ts'
-import type { Peers } from './peers.ts'
 
 /** The core of the measured server. */
 export const MEASURED_CORE = 0
@@ -17,10 +15,15 @@ export const DRIVER_CORE = 1
 export interface Bench {
   /** Short and small, to check that the bench works. The figures mean little. */
   readonly quick: boolean
-  /** Also profile our node, which slows it down a little. */
-  readonly profiled: boolean
+  /** The `rollcall` command that is measured. */
+  readonly command: string
+  /** Another `rollcall` command, with which the barest request is compared. */
+  readonly baseline: string | undefined
+  /** How often the sides of a comparison take turns. */
+  readonly rounds: number
+  /** The length of a turn in the suite `clients`. */
+  readonly seconds: number
   readonly tools: Tools
-  readonly peers: Peers
   /** Prints the progress. */
   readonly note: (line: string) => void
 }
@@ -33,15 +36,16 @@ export interface Figure {
 
 /** One line of the table. */
 export interface Row {
-  readonly scenario: string
   readonly measure: string
   readonly ours: Figure
   readonly theirs?: Figure
   /** Our figure divided by theirs. */
   readonly ratio?: number
+  /** Comparisons with something other than `theirs`, as text. */
+  readonly compared?: readonly string[]
+  readonly targets?: readonly { readonly text: string; readonly isMet: boolean }[]
   /** Further figures that explain the result. */
   readonly details: Readonly<Record<string, string | number>>
-  readonly profile?: readonly SelfTime[]
 }
 
 export interface Scenario {

@@ -8,7 +8,6 @@ import {
   leaseGrant,
   leaseKeepAlive,
   put,
-  putsOf,
   revisionOf,
   serializableRange,
   watchFrom,
@@ -36,12 +35,6 @@ test('a member is the leader if its id is that of the leader', () => {
   expect(isLeader(statusOf(7, 8))).toBe(false)
   // etcd omits a zero, which means that there is no leader.
   expect(isLeader(encode({ 1: encode({ 2: 7 }) }))).toBe(false)
-})
-
-test('counts the versions of keys whose names contain a text', () => {
-  const keyOf = (key: string, version: number) => encode({ 2: encode({ 1: key, 4: version }) })
-  const answer = Buffer.concat([keyOf('a/k/1', 3), keyOf('a/lane', 50), keyOf('a/k/2', 4)])
-  expect(putsOf(answer, '/k/')).toBe(7)
 })
 
 test('a lease can have a requested id, which renews it', () => {

@@ -34,10 +34,6 @@ export function linearizableRange(key: string): Message {
   return { 1: key }
 }
 
-/** A read of all keys from `key` up to `rangeEnd`, without values. */
-export function keysRange(key: string, rangeEnd: string): Message {
-  return { 1: key, 2: rangeEnd, 8: true }
-}
 
 export function put(key: string, value: string | Uint8Array): Message {
   return { 1: key, 2: value }
@@ -93,17 +89,6 @@ export function isLeader(answer: Buffer): boolean {
   return own !== undefined && own === fields.get(4)
 }
 
-/** Returns the sum of the versions of all keys in an answer whose names contain `part`. */
-export function putsOf(answer: Buffer, part: string): number {
-  let puts = 0
-  for (const [number, value] of eachField(answer)) {
-    if (number !== 2 || !Buffer.isBuffer(value)) continue
-    const entry = fieldsOf(value)
-    const [key, version] = [entry.get(1), entry.get(4)]
-    if (Buffer.isBuffer(key) && key.includes(part)) puts += Number(version)
-  }
-  return puts
-}
 
 /** Encodes the fields in the order of their numbers. Numbers must be non-negative integers. */
 export function encode(message: Message): Buffer {

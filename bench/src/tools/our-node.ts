@@ -4,11 +4,8 @@
  * @module
  */
 
-import { readdir, readFile } from 'node:fs/promises'
-import { join } from 'node:path'
 import { systemClock } from '@rollcall/runtime'
 import { Child, type Core } from './child.ts'
-import { topSelfTimes, type CpuProfile, type SelfTime, type Window } from './cpu-profile.ts'
 import { Leftovers } from './leftovers.ts'
 import { parseMetrics, sampleOf } from './metrics.ts'
 import { COMMAND } from './paths.ts'
@@ -26,14 +23,16 @@ export interface OurNodeOptions {
   readonly data?: string
   /** The maximum size of the heap; by default that of Node.js. */
   readonly heapMiB?: number
-  /** Also write a CPU profile, which slows the node down a little. */
-  readonly profiled?: boolean
+  /** The `rollcall` command; by default that of this checkout. */
+  readonly command?: string
+  readonly token?: string
+  /** Allows `collectGarbage`, with options of Node.js that a user does not set. Default: true. */
+  readonly collects?: boolean
   /** Called when the node listens, which is before it is ready. */
   readonly onListening?: (url: string) => Promise<unknown>
 }
 
 const READY_WITHIN_MS = 60_000
-const TOP = 15
 /** Options of Node.js from the first line of the command. */
 const AS_COMMAND = ['--no-memory-reducer', '--no-parallel-scavenge']
 const COLLECTING = [
@@ -59,20 +58,20 @@ export class OurNode implements AsyncDisposable {
   /** The time from the start of the process until it reports that it is ready. */
   readonly readyAfterMs: number
   readonly #leftovers: Leftovers
-  readonly #profiles: string | undefined
+  readonly #token: string | undefined
 
   constructor(parts: {
     readonly url: string
     readonly child: Child
     readonly readyAfterMs: number
     readonly leftovers: Leftovers
-    readonly profiles: string | undefined
+    readonly token: string | undefined
   }) {
     this.url = parts.url
     this.child = parts.child
     this.readyAfterMs = parts.readyAfterMs
     this.#leftovers = parts.leftovers
-    this.#profiles = parts.profiles
+    this.#token = parts.token
   }
 
   get pid(): number {
@@ -80,7 +79,7 @@ export class OurNode implements AsyncDisposable {
   }
 
   samples(): Promise<ReadonlyMap<string, number>> {
-    return samplesAt(this.url)
+    return samplesAt(this.url, this.#token)
   }
 
   async sample(series: string): Promise<number> {
@@ -107,61 +106,46 @@ export class OurNode implements AsyncDisposable {
     if (code !== 0) throw new Error(`The node ended with ${code ?? signal}:\n${this.child.output}`)
   }
 
-  /** Stops the node and returns its CPU time by function within a window. Empty unless it was `profiled`. */
-  async stopAndProfile(window: Window): Promise<readonly SelfTime[]> {
-    if (this.#profiles === undefined) return []
-    await this.stop()
-    const [file] = (await readdir(this.#profiles)).filter((name) => name.endsWith('.cpuprofile'))
-    if (file === undefined) throw new Error('The node wrote no profile.')
-    const text = await readFile(join(this.#profiles, file), 'utf8')
-    return topSelfTimes(JSON.parse(text) as CpuProfile, window, TOP)
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#leftovers[Symbol.asyncDispose]()
   }
 }
 
 /** Returns the metrics of a node. */
-export async function samplesAt(url: string): Promise<ReadonlyMap<string, number>> {
-  const answer = await fetch(`${url}/metrics`)
+export async function samplesAt(url: string, token?: string): Promise<ReadonlyMap<string, number>> {
+  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
+  const answer = await fetch(`${url}/metrics`, { headers })
   if (!answer.ok) throw new Error(`GET /metrics was answered with ${answer.status}.`)
   return parseMetrics(await answer.text())
 }
 
 /** Starts a node on loopback without waiting for it. */
 export function spawnOurNode(
-  options: Omit<OurNodeOptions, 'profiled' | 'onListening'> & {
-    readonly data: string
-    /** The folder for its CPU profile. */
-    readonly profiles?: string | undefined
-  },
+  options: Omit<OurNodeOptions, 'onListening'> & { readonly data: string },
 ): Child {
-  const { core, heapMiB, profiles, data, id = 'bench', http = '127.0.0.1:0' } = options
+  const { core, heapMiB, token, data, id = 'bench', http = '127.0.0.1:0' } = options
   const nodeArgs = [
-    ...AS_COMMAND,
-    ...COLLECTING,
+    ...(options.collects === false ? [] : [...AS_COMMAND, ...COLLECTING]),
     ...(heapMiB === undefined ? [] : [`--max-old-space-size=${heapMiB}`]),
-    ...(profiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profiles}`]),
   ]
   const args = ['server', '--id', id, '--http', http, '--data', data, ...(options.args ?? [])]
-  return new Child({ command: [process.execPath, ...nodeArgs, COMMAND, ...args, ...QUIET], core })
+  const env = token === undefined ? {} : { ROLLCALL_TOKEN: token }
+  const command = options.command ?? COMMAND
+  return new Child({ command: [process.execPath, ...nodeArgs, command, ...args, ...QUIET], core, env })
 }
 
 /** Starts a node on loopback and waits until it is ready. */
 export async function startOurNode(options: OurNodeOptions): Promise<OurNode> {
-  const { profiled = false } = options
   await using started = new Leftovers()
   const data = options.data ?? started.use(await temporaryFolder()).path
-  const profiles = profiled ? started.use(await temporaryFolder()).path : undefined
   const sinceMs = systemClock.monotonicMs()
-  const child = started.use(spawnOurNode({ ...options, data, profiles }))
+  const child = started.use(spawnOurNode({ ...options, data }))
   const listening = (line: string) => /^listening on (http:\S+)$/.exec(line)?.[1]
   const url = await child.line('where it listens', listening, READY_WITHIN_MS)
   await options.onListening?.(url)
   await untilReady(url, child)
   const readyAfterMs = systemClock.monotonicMs() - sinceMs
-  return new OurNode({ url, child, readyAfterMs, leftovers: started.move(), profiles })
+  return new OurNode({ url, child, readyAfterMs, leftovers: started.move(), token: options.token })
 }
 
 /** Waits until the node is ready. It listens before it has loaded its data. */

@@ -15,6 +15,3 @@ export const CACHE = join(ROOT, '.cache')
 
 /** The `rollcall` command, as installed for users. */
 export const COMMAND = join(ROOT, 'packages', 'cli', 'bin', 'rollcall.js')
-
-/** The folder with the committed results. */
-export const RESULTS = join(ROOT, 'bench', 'results')

@@ -3,7 +3,6 @@ import type { Row } from '../suite/scenario.ts'
 import { figureText, lineOf, numberText, tableOf } from './table.ts'
 
 const row: Row = {
-  scenario: 'renew',
   measure: 'renew',
   ours: { value: 21_234.6, unit: '/s' },
   theirs: { value: 10_000, unit: '/s' },
@@ -11,25 +10,25 @@ const row: Row = {
   details: {},
 }
 
-test('prints rows as a Markdown table with aligned columns', () => {
+test('prints rows as a Markdown table without empty columns', () => {
   const alone: Row = {
-    scenario: 'start',
     measure: 'ready after a start',
     ours: { value: 2_345.6, unit: ' ms' },
     details: {},
   }
   expect(tableOf([row, alone]).split('\n')).toEqual([
-    '| measure             | ours     | theirs   | ratio  |',
-    '| ------------------- | -------- | -------- | ------ |',
-    '| renew               | 21,235/s | 10,000/s | 2.12 × |',
-    '| ready after a start | 2,346 ms |          |        |',
+    '| measure | Rollcall | compared with |',
+    '| --- | --- | --- |',
+    '| renew | 21,235/s | 2.12 × etcd (10,000/s) |',
+    '| ready after a start | 2,346 ms |  |',
   ])
 })
 
 test('omits empty cells from a single row', () => {
   const { theirs: _, ratio: __, ...alone } = row
-  expect(lineOf(row)).toBe('renew  |  21,235/s  |  10,000/s  |  2.12 ×')
-  expect(lineOf(alone)).toBe('renew  |  21,235/s')
+  const targets = [{ text: '≥ 1', isMet: true }, { text: '≥ 3', isMet: false }]
+  expect(lineOf({ ...row, targets })).toContain('(10,000/s)  |  ≥ 1: met; ≥ 3: **missed**\n')
+  expect(lineOf({ ...alone, details: { p99Ms: 1.234 } })).toBe('renew  |  21,235/s\n    p99Ms: 1.23')
 })
 
 test('rounds numbers to their significant digits', () => {

@@ -1,53 +1,45 @@
 /**
- * Renders rows as a table that is readable in a terminal and valid Markdown.
+ * Renders rows as Markdown, in the form that docs/performance.md has.
  *
  * @module
  */
 
 import type { Figure, Row } from '../suite/scenario.ts'
 
-const HEAD = ['measure', 'ours', 'theirs', 'ratio'] as const
+const HEAD = ['measure', 'Rollcall', 'compared with', 'target']
 
-/** Renders a complete table. */
+/** Renders a complete table, without the columns that are empty in all rows. */
 export function tableOf(rows: readonly Row[]): string {
-  const cells = [HEAD, ...rows.map(cellsOf)]
-  const widths = HEAD.map((_, column) =>
-    Math.max(3, ...cells.map((row) => row[column]?.length ?? 0)),
-  )
-  const [head = '', ...lines] = cells.map((row) => line(row, widths))
-  const rule = line(
-    widths.map((width) => '-'.repeat(width)),
-    widths,
-  )
-  return [head, rule, ...lines].join('\n')
+  const cells = rows.map(cellsOf)
+  const isUsed = (_: string, column: number) => cells.some((row) => row[column] !== '')
+  const lines = [HEAD, HEAD.map(() => '---'), ...cells]
+  return lines.map((line) => `| ${line.filter(isUsed).join(' | ')} |`).join('\n')
 }
 
-/** Renders a single row, to print it when its scenario ends. */
+/** Renders a single row with its details, to print it when its scenario ends. */
 export function lineOf(row: Row): string {
-  return cellsOf(row)
-    .filter((cell) => cell !== '')
-    .join('  |  ')
+  const details = Object.entries(row.details).map(
+    ([name, value]) => `${name}: ${typeof value === 'number' ? numberText(value) : value}`,
+  )
+  return `${cellsOf(row).filter(Boolean).join('  |  ')}\n    ${details.join('; ')}`
 }
 
-/** Formats a number with three significant digits and thousands separators. */
 export function figureText({ value, unit }: Figure): string {
   return `${numberText(value)}${unit}`
 }
 
+/** Formats a number with at least three significant digits and thousands separators. */
 export function numberText(value: number): string {
   const digits = Math.abs(value) < 10 ? 2 : Math.abs(value) < 100 ? 1 : 0
   return value.toLocaleString('en-GB', { maximumFractionDigits: digits })
 }
 
-function cellsOf({ measure, ours, theirs, ratio }: Row): string[] {
+function cellsOf({ measure, ours, theirs, ratio, compared = [], targets = [] }: Row): string[] {
+  const times = ratio === undefined ? '' : `${ratio.toFixed(2)} × `
   return [
     measure,
     figureText(ours),
-    theirs ? figureText(theirs) : '',
-    ratio === undefined ? '' : `${ratio.toFixed(2)} ×`,
+    theirs ? `${times}etcd (${figureText(theirs)})` : compared.join('; '),
+    targets.map(({ text, isMet }) => `${text}: ${isMet ? 'met' : '**missed**'}`).join('; '),
   ]
-}
-
-function line(cells: readonly string[], widths: readonly number[]): string {
-  return `| ${cells.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(' | ')} |`
 }

@@ -18,11 +18,10 @@ import { startOurNode, type OurNode } from '../tools/our-node.ts'
 const WORKLOAD = { prefix: 'bench', services: 100, ttlMs: 3_600_000 }
 const PER_SECOND = 100
 const COUNT_FOR_MS = 5_000
-const scenario = 'zones'
 
 export const zoneScenarios: readonly Scenario[] = [
   {
-    name: scenario,
+    name: 'zones',
     about: `${PER_SECOND} registrations a second in one zone, watched in another`,
     async run(bench) {
       const etcd = await measureEtcd(bench)
@@ -49,7 +48,6 @@ async function measure(bench: Bench, zones: number, etcd: DrivenArrivals): Promi
   const changes = await watcher.sample('rollcall_zone_instances{zone="z0"}')
   const details = { changes, heartbeats: renewing.result, cpuOfAllNodes: busy.result.cpu.process }
   const row = (what: string, value: number, unit: string): Row => ({
-    scenario,
     measure: `${zones} zones: ${what}`,
     ours: { value, unit },
     details,

@@ -1,0 +1,169 @@
+/**
+ * Measures a node and its rivals in alternating runs on the same core, and checks their answers.
+ *
+ * @module
+ */
+
+import { once } from 'node:events'
+import { request as httpRequest, type IncomingMessage } from 'node:http'
+import { buffer } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
+import { gunzipSync } from 'node:zlib'
+import { invariant } from '@rollcall/runtime'
+import { CONNECTIONS } from '../suite/measures.ts'
+import { DRIVER_CORE, MEASURED_CORE, perSecond, type Bench, type Row } from '../suite/scenario.ts'
+import { Child } from '../tools/child.ts'
+import { cpuUse } from '../tools/cpu-time.ts'
+import { quantile } from '../tools/quantile.ts'
+import { figureText, numberText } from '../tools/table.ts'
+import { runWrk } from '../tools/wrk.ts'
+import { filled, luaOf, type Ids, type Request } from './requests.ts'
+
+export interface Server {
+  readonly url: string
+  readonly pid: number
+}
+
+/** One side of a comparison. `run` loads it for some seconds, and returns the calls per second. */
+export interface Side {
+  readonly pid: number
+  readonly run: (seconds: number) => Promise<number>
+}
+
+export interface Rival extends Side {
+  readonly name: string
+  /** The least ratio of our rate to this one. */
+  readonly target?: number
+  /** It needs no warm-up, since it shares its code with our side. */
+  readonly isWarm?: boolean
+}
+
+export interface Answer {
+  readonly status: number
+  readonly headers: IncomingMessage['headers']
+  readonly body: Buffer
+  /** The body, without compression. */
+  readonly text: string
+  /** The size with the head. */
+  readonly bytes: number
+}
+
+/** Numbers and tokens in an answer vary in length. */
+const SIZE_TOLERATED = 0.05
+const IDLE = { lookMs: 60, looksMax: 30, share: 0.2 }
+
+/** Sends a request once, for instance number `n`. Rejects unless it succeeds. */
+export async function ask({ url }: Server, request: Request, n: number): Promise<Answer> {
+  const { method, path, body: sent } = request
+  const headers = Object.fromEntries(request.headers.map(([name, text]) => [name, filled(text, n)]))
+  const asking = httpRequest(url + filled(path, n), { method, headers })
+  const [response] = (await once(asking.end(filled(sent?.text ?? '', n)), 'response')) as [
+    IncomingMessage,
+  ]
+  const body = await buffer(response)
+  const { statusCode: status = 0, statusMessage, rawHeaders } = response
+  const text = String(response.headers['content-encoding'] === 'gzip' ? gunzipSync(body) : body)
+  if (status >= 300) throw new Error(`${method} ${path} was answered with ${status}: ${text}`)
+  const head = `HTTP/1.1 ${status} ${statusMessage}\r\n${rawHeaders.join(': ')}\r\n\r\n`
+  return { status, headers: response.headers, body, text, bytes: head.length + body.length }
+}
+
+/** Starts a bare `node:http` that gives this answer to every request. */
+export async function startBare(answer: Answer): Promise<Server & AsyncDisposable> {
+  const own = Object.entries(answer.headers).filter(([name]) => !/^(date|connection|keep-alive)$/.test(name))
+  const given = { status: answer.status, headers: Object.fromEntries(own), base64: answer.body.toString('base64') }
+  const script = fileURLToPath(new URL('bare-server.mjs', import.meta.url))
+  const child = new Child({
+    command: [process.execPath, script, JSON.stringify(given)],
+    core: MEASURED_CORE,
+  })
+  const url = await child.line('its address', (line) => line, 30_000)
+  return { url, pid: child.pid, [Symbol.asyncDispose]: () => child[Symbol.asyncDispose]() }
+}
+
+export interface Load {
+  readonly request: Request
+  /** A correct answer. All answers must have about its size. */
+  readonly answer: Answer
+  /** Called before each run. */
+  readonly ids: () => Ids
+  readonly connections?: number
+}
+
+/** A server under wrk. `requests` counts its answers. */
+export function underWrk(bench: Bench, server: Server, load: Load): Side & { requests: number } {
+  const { request, answer, ids, connections = CONNECTIONS } = load
+  const { wrk: program, env } = bench.tools
+  const side = {
+    pid: server.pid,
+    requests: 0,
+    async run(seconds: number): Promise<number> {
+      const script = luaOf(request, ids())
+      const result = await runWrk({ program, env, core: DRIVER_CORE, url: server.url, connections, seconds, script })
+      const bytes = result.bytesPerSecond / result.perSecond
+      const isAlike = Math.abs(bytes / answer.bytes - 1) <= SIZE_TOLERATED
+      invariant(isAlike, `Answers have ${bytes} bytes, and a correct one has ${answer.bytes}.`)
+      side.requests += result.requests
+      return result.perSecond
+    },
+  }
+  return side
+}
+
+export interface Contest {
+  readonly measure: string
+  readonly ours: Side
+  readonly rivals: readonly Rival[]
+  readonly warmUpSeconds?: number
+}
+
+/** Warms up all sides, runs them in turn, and returns the medians of the rates and of the ratios. */
+export async function compare(bench: Bench, contest: Contest): Promise<Row> {
+  const { measure, ours, rivals, warmUpSeconds = 1 } = contest
+  const sides = [ours, ...rivals]
+  await ours.run(Math.max(warmUpSeconds, 2))
+  for (const rival of rivals) if (!rival.isWarm) await rival.run(warmUpSeconds)
+  const rates = sides.map((): number[] => [])
+  const cpuUs: number[] = []
+  for (let round = 0; round < bench.rounds; round += 1) {
+    for (const [at, side] of sides.entries()) {
+      await untilIdle(ours.pid)
+      const cpu = cpuUse(side.pid)
+      const rate = await side.run(bench.seconds)
+      rates[at]?.push(rate)
+      if (side === ours) cpuUs.push((cpu().process * 1e6) / rate)
+    }
+  }
+  const [our = [], ...their] = rates
+  const results = rivals.map(({ name, target }, at) => {
+    const rival = their[at] ?? []
+    const ratios = our.map((rate, round) => rate / (rival[round] ?? Number.NaN))
+    return { name, target, ratios, ratio: median(ratios), rate: figureText(perSecond(median(rival))) }
+  })
+  return {
+    measure,
+    ours: perSecond(median(our)),
+    compared: results.map(({ name, ratio, rate }) => `${ratio.toFixed(2)} × ${name} (${rate})`),
+    targets: results.flatMap(({ target, ratio }) =>
+      target === undefined ? [] : [{ text: `≥ ${target}`, isMet: ratio >= target }],
+    ),
+    details: {
+      cpuUsEach: median(cpuUs),
+      ...Object.fromEntries(results.map(({ name, ratios }) => [name, ratios.map(numberText).join(' ')])),
+    },
+  }
+}
+
+export function median(values: readonly number[]): number {
+  return quantile(Float64Array.from(values).sort(), 0.5)
+}
+
+/** Work that our node does after a run, such as writing to disk, must not slow a rival down. */
+async function untilIdle(pid: number): Promise<void> {
+  for (let look = 0; look < IDLE.looksMax; look += 1) {
+    const cpu = cpuUse(pid)
+    await sleep(IDLE.lookMs)
+    if (cpu().process < IDLE.share) return
+  }
+}
