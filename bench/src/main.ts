@@ -7,6 +7,7 @@
 
 import { execFileSync } from 'node:child_process'
 import { cpus } from 'node:os'
+import { ROOT } from '@rollcall/runtime/testing'
 import { catalogScenarios } from './catalog/index.ts'
 import { clientScenarios } from './clients/index.ts'
 import { clusterScenarios } from './cluster/index.ts'
@@ -20,7 +21,6 @@ import { resourceScenarios } from './resources/index.ts'
 import { exitClean } from './tools/clean-exit.ts'
 import { debianTools } from './tools/debian-packages.ts'
 import { machineOf } from './tools/machine.ts'
-import { ROOT } from './tools/paths.ts'
 import { lineOf, tableOf } from './tools/table.ts'
 import { zoneScenarios } from './zones/index.ts'
 

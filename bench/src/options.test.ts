@@ -30,7 +30,11 @@ test('accepts scenarios as a list or as separate arguments', () => {
 
 test('measures the command of another checkout without building this one', () => {
   const args = ['instances', '--command', '/old/rollcall.js', '--only', 'fetch', '--rounds', '5']
-  expect(parseOptions(args, suites)).toMatchObject({ command: '/old/rollcall.js', build: false, rounds: 5 })
+  expect(parseOptions(args, suites)).toMatchObject({
+    command: '/old/rollcall.js',
+    build: false,
+    rounds: 5,
+  })
   expect(() => parseOptions(['instances', '--seconds', '0.5'], suites)).toThrow('--seconds')
 })
 

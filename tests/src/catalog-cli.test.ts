@@ -14,10 +14,9 @@ import type {
   LeaseList,
 } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { until, type Child } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { base64, CatalogClient } from './support/catalog-client.ts'
-import type { Child } from './support/child.ts'
 import { runCli, runCliJson, startCli } from './support/run-cli.ts'
 import { startServer } from './support/spawn-server.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'

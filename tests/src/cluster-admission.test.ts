@@ -6,12 +6,11 @@
  */
 
 import { API_BASE, type MemberList } from '@rollcall/protocol'
-import { freePort, until } from '@rollcall/runtime/testing'
+import { freePort, TcpProxy, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { callJson } from './support/http.ts'
 import { runCli } from './support/run-cli.ts'
 import { startServer, type Server } from './support/spawn-server.ts'
-import { TcpProxy } from './support/tcp-proxy.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'
 
 const TOKEN = 'correct-horse-battery'

@@ -1,13 +1,12 @@
 /** `rollcall doctor` with real nodes. */
 
 import type { Risk } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { TcpProxy, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { Cluster } from './support/cluster.ts'
 import { runCli } from './support/run-cli.ts'
 import { SmallDisk } from './support/small-disk.ts'
 import { startServer } from './support/spawn-server.ts'
-import { TcpProxy } from './support/tcp-proxy.ts'
 
 interface Found {
   readonly checks: number

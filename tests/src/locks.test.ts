@@ -9,10 +9,9 @@
 import { connect } from '@rollcall/client'
 import { API_BASE } from '@rollcall/protocol'
 import { silentLog } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { Child, until } from '@rollcall/runtime/testing'
 import { EtcdMembers } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
-import { Child } from './support/child.ts'
 import { startServer } from './support/spawn-server.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'
 

@@ -6,9 +6,8 @@
 
 import { hostname } from 'node:os'
 import { API_BASE, type Instance, type ServiceList } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { Child, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { Child } from './support/child.ts'
 import { complaintsIn } from './support/complaints.ts'
 import { call, callJson, instanceUrl } from './support/http.ts'
 import { Lodastack } from './support/lodastack.ts'

@@ -8,7 +8,4 @@ import type { Scenario } from '../suite/scenario.ts'
 import { view } from './view.ts'
 import { watchers } from './watchers.ts'
 
-export const catalogScenarios: readonly Scenario[] = [
-  watchers,
-  view,
-]
+export const catalogScenarios: readonly Scenario[] = [watchers, view]

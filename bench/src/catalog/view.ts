@@ -52,9 +52,7 @@ async function fill(bench: Bench, data: string, { count }: Size): Promise<Row[]>
   const each = (part: keyof Memory) => (after[part] - before[part]) / count
   const details = { keysPerSecond: count / result.seconds, keysToATransaction: FILLING.batch }
   return [
-    lateRow(`putting ${count} keys, ${FILLING.batch} to a transaction`, { lateMaxMs,
-      details,
-    }),
+    lateRow(`putting ${count} keys, ${FILLING.batch} to a transaction`, { lateMaxMs, details }),
     {
       measure: `memory of each of ${count} keys of 32 bytes with ${VALUE_BYTES} bytes: heap and buffers`,
       ours: { value: each('heap') + each('external'), unit: ' bytes' },
@@ -81,12 +79,10 @@ async function start(bench: Bench, data: string, { count, starts }: Size): Promi
     await node.stop()
   }
   const worstMs = Math.max(...readyMs)
-  const lateRowOfStart = lateRow(
-    `a start with ${count} keys, from when it listens`,
-    { lateMaxMs: Math.max(...lateMs),
-      details: { leastMs: Math.min(...lateMs) },
-    },
-  )
+  const lateRowOfStart = lateRow(`a start with ${count} keys, from when it listens`, {
+    lateMaxMs: Math.max(...lateMs),
+    details: { leastMs: Math.min(...lateMs) },
+  })
   return [
     {
       measure: `ready with ${count} keys on disk, the slowest of ${starts}`,
@@ -96,7 +92,6 @@ async function start(bench: Bench, data: string, { count, starts }: Size): Promi
     lateRowOfStart,
   ]
 }
-
 
 /** Fails unless the first, the last and some other keys exist. */
 async function hasAll(node: OurNode, count: number): Promise<void> {
@@ -113,9 +108,7 @@ async function deletePrefixes(bench: Bench, data: string, { count, deletes }: Si
   const revisions = (await revisionOf(node)) - before
   if (revisions !== deletes) throw new Error(`${deletes} deletes made ${revisions} revisions.`)
   const what = `deleting ${DELETED} keys by prefix, ${deletes} times`
-  return lateRow(what, { lateMaxMs,
-    details: { keys: count },
-  })
+  return lateRow(what, { lateMaxMs, details: { keys: count } })
 }
 
 /** Deletes 10,000 keys, starting at `at` times 10,000. */

@@ -20,7 +20,6 @@ export function keyOf(n: number): string {
   return KEY_PREFIX + String(n).padStart(KEY_DIGITS, '0')
 }
 
-
 /** Returns the path of a key that needs no escaping. */
 export function kvPath(key: string): string {
   return `${API_BASE}/kv/${key}`
@@ -53,7 +52,6 @@ end
 `
 }
 
-
 /** Returns the JSON body of a transaction that puts `size` keys, starting at number `first`. */
 export function txnOf(first: number, size: number, valueBytes: number): string {
   const valueBase64 = Buffer.alloc(valueBytes, 'x').toString('base64')
@@ -62,4 +60,3 @@ export function txnOf(first: number, size: number, valueBytes: number): string {
   }))
   return JSON.stringify({ then })
 }
-

@@ -105,7 +105,11 @@ const CLIENTS = ['SDK', 'axios', 'Go', 'nginx'] as const
 let shared: Promise<OurNode> | undefined
 
 export const callScenarios: readonly Scenario[] = [
-  { name: 'barest', about: 'read a service, with no query and no header but the token', run: barest },
+  {
+    name: 'barest',
+    about: 'read a service, with no query and no header but the token',
+    run: barest,
+  },
   ...CLIENTS.map((client) => frequent('read', client, READ)),
   frequent('read-bilibili', 'Go', FETCH),
   ...CLIENTS.map((client) => frequent('renew', client, client === 'SDK' ? RENEW_BY_SDK : RENEW)),
@@ -162,7 +166,9 @@ async function barest(bench: Bench): Promise<Row[]> {
   const baseline = other ? [{ name: 'baseline', target: 1, ...(await barestAt(bench, other)) }] : []
   const ours = underWrk(bench, node, load)
   const measure = 'read a service, barest request'
-  return [await compare(bench, { measure, ours, rivals: [...baseline, ...rivals], warmUpSeconds: 2 })]
+  return [
+    await compare(bench, { measure, ours, rivals: [...baseline, ...rivals], warmUpSeconds: 2 }),
+  ]
 }
 
 function frequent(kind: string, client: Client, call: Checked): Scenario {

@@ -11,9 +11,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync } from 'node:zlib'
 import { invariant } from '@rollcall/runtime'
+import { Child } from '@rollcall/runtime/testing'
 import { CONNECTIONS } from '../suite/measures.ts'
 import { DRIVER_CORE, MEASURED_CORE, perSecond, type Bench, type Row } from '../suite/scenario.ts'
-import { Child } from '../tools/child.ts'
 import { cpuUse } from '../tools/cpu-time.ts'
 import { quantile } from '../tools/quantile.ts'
 import { figureText, numberText } from '../tools/table.ts'
@@ -71,11 +71,17 @@ export async function ask({ url }: Server, request: Request, n: number): Promise
 
 /** Starts a bare `node:http` that gives this answer to every request. */
 export async function startBare(answer: Answer): Promise<Server & AsyncDisposable> {
-  const own = Object.entries(answer.headers).filter(([name]) => !/^(date|connection|keep-alive)$/.test(name))
-  const given = { status: answer.status, headers: Object.fromEntries(own), base64: answer.body.toString('base64') }
+  const own = Object.entries(answer.headers).filter(
+    ([name]) => !/^(date|connection|keep-alive)$/.test(name),
+  )
+  const given = {
+    status: answer.status,
+    headers: Object.fromEntries(own),
+    base64: answer.body.toString('base64'),
+  }
   const script = fileURLToPath(new URL('bare-server.mjs', import.meta.url))
   const child = new Child({
-    command: [process.execPath, script, JSON.stringify(given)],
+    args: [script, JSON.stringify(given)],
     core: MEASURED_CORE,
   })
   const url = await child.line('its address', (line) => line, 30_000)
@@ -100,7 +106,15 @@ export function underWrk(bench: Bench, server: Server, load: Load): Side & { req
     requests: 0,
     async run(seconds: number): Promise<number> {
       const script = luaOf(request, ids())
-      const result = await runWrk({ program, env, core: DRIVER_CORE, url: server.url, connections, seconds, script })
+      const result = await runWrk({
+        program,
+        env,
+        core: DRIVER_CORE,
+        url: server.url,
+        connections,
+        seconds,
+        script,
+      })
       const bytes = result.bytesPerSecond / result.perSecond
       const isAlike = Math.abs(bytes / answer.bytes - 1) <= SIZE_TOLERATED
       invariant(isAlike, `Answers have ${bytes} bytes, and a correct one has ${answer.bytes}.`)
@@ -139,7 +153,13 @@ export async function compare(bench: Bench, contest: Contest): Promise<Row> {
   const results = rivals.map(({ name, target }, at) => {
     const rival = their[at] ?? []
     const ratios = our.map((rate, round) => rate / (rival[round] ?? Number.NaN))
-    return { name, target, ratios, ratio: median(ratios), rate: figureText(perSecond(median(rival))) }
+    return {
+      name,
+      target,
+      ratios,
+      ratio: median(ratios),
+      rate: figureText(perSecond(median(rival))),
+    }
   })
   return {
     measure,
@@ -150,7 +170,9 @@ export async function compare(bench: Bench, contest: Contest): Promise<Row> {
     ),
     details: {
       cpuUsEach: median(cpuUs),
-      ...Object.fromEntries(results.map(({ name, ratios }) => [name, ratios.map(numberText).join(' ')])),
+      ...Object.fromEntries(
+        results.map(({ name, ratios }) => [name, ratios.map(numberText).join(' ')]),
+      ),
     },
   }
 }

@@ -17,7 +17,13 @@ import { etcdPuts } from '../drivers/etcd-puts.ts'
 import { repeated } from '../drivers/repeated.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
 import { bodyOf, keepAliveCall, sawData, sawWrites } from '../suite/peer-calls.ts'
-import { DRIVER_CORE, MEASURED_CORE, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
+import {
+  DRIVER_CORE,
+  MEASURED_CORE,
+  type Bench,
+  type Row,
+  type Scenario,
+} from '../suite/scenario.ts'
 import { startEtcd } from '../tools/etcd.ts'
 import { grpcCall } from '../tools/grpc-call.ts'
 import { runH2load, SHAPES, type Shape } from '../tools/h2load.ts'
@@ -77,7 +83,11 @@ async function put(bench: Bench): Promise<Row[]> {
 async function keepAlive(bench: Bench): Promise<Row[]> {
   await using node = await startNode(bench.command)
   await using etcd = await startEtcd(bench.tools, MEASURED_CORE)
-  const [granted = ''] = await sendEach(node, jsonCall('POST', `${API_BASE}/leases`, { ttlMs: TTL_MS }), 1)
+  const [granted = ''] = await sendEach(
+    node,
+    jsonCall('POST', `${API_BASE}/leases`, { ttlMs: TTL_MS }),
+    1,
+  )
   const { id } = JSON.parse(granted) as { id: number }
   const request = requestOf('SDK', { method: 'POST', path: `${API_BASE}/leases/${id}/keepalive` })
   const answer = await ask(node, request, 0)
@@ -88,7 +98,13 @@ async function keepAlive(bench: Bench): Promise<Row[]> {
   await call.prepare?.(etcd)
   const { dataBytes } = await grpcCall(etcd.url, call.method, ...call.messages)
   const { h2load: program, env } = bench.tools
-  const target = { program, env, core: DRIVER_CORE, url: etcd.url + call.method, body: bodyOf(call) }
+  const target = {
+    program,
+    env,
+    core: DRIVER_CORE,
+    url: etcd.url + call.method,
+    body: bodyOf(call),
+  }
   const rateIn = async (shape: Shape, seconds: number) => {
     const result = await runH2load({ ...target, shape, seconds })
     sawData(call.what, dataBytes, result)
@@ -99,7 +115,9 @@ async function keepAlive(bench: Bench): Promise<Row[]> {
   const { shape } = tried.reduce((best, one) => (one.rate > best.rate ? one : best))
   const run = (seconds: number) => rateIn(shape, seconds)
   const rivals = [{ name: 'etcd', target: 1, pid: etcd.pid, run }]
-  return [await compare(bench, { measure: 'keep-alive of a lease, SDK', ours, rivals, warmUpSeconds: 3 })]
+  return [
+    await compare(bench, { measure: 'keep-alive of a lease, SDK', ours, rivals, warmUpSeconds: 3 }),
+  ]
 }
 
 async function lapse(bench: Bench): Promise<Row[]> {
@@ -130,7 +148,7 @@ async function lapse(bench: Bench): Promise<Row[]> {
   let lateMs = 0
   do {
     invariant(systemClock.monotonicMs() < renewedAtMs + LAPSED_WITHIN_MS, 'Nothing lapses.')
-    for (const untilMs = systemClock.monotonicMs() + 6_000; systemClock.monotonicMs() < untilMs; ) {
+    for (const untilMs = systemClock.monotonicMs() + 6_000; systemClock.monotonicMs() < untilMs;) {
       const sentAtMs = systemClock.monotonicMs()
       await mustSucceed(probe, 'GET', '/healthz')
       lateMs = Math.max(lateMs, systemClock.monotonicMs() - sentAtMs)

@@ -70,7 +70,7 @@ async function measure(bench: Bench): Promise<Row[]> {
     },
     ...changeRows('death', steps),
     ...changeRows('join', steps),
-    lateRow('shards', 'shards were assigned', {
+    lateRow('shards were assigned', {
       lateMaxMs: most([first, ...steps], 'lateMaxMs'),
       details: { lateMaxMs: listOf([first, ...steps], 'lateMaxMs') },
     }),

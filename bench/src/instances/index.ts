@@ -9,9 +9,4 @@ import type { Scenario } from '../suite/scenario.ts'
 import { start100k } from './start.ts'
 import { longPolls, sseWatchers } from './watchers.ts'
 
-export const instanceScenarios: readonly Scenario[] = [
-  sseWatchers,
-  longPolls,
-  start100k,
-  million,
-]
+export const instanceScenarios: readonly Scenario[] = [sseWatchers, longPolls, start100k, million]

@@ -43,4 +43,3 @@ async function measure(bench: Bench): Promise<Row[]> {
   }
   return [row]
 }
-

@@ -43,8 +43,6 @@ export function registrationOf({ ttlMs, isBare = false }: Workload, n: number): 
   return `{"addresses":["${address}"],${more}"ttlMs":${ttlMs}}`
 }
 
-
-
 /** Returns the JSON body that renews `size` instances, starting at number `first`. */
 export function batchOf(workload: Workload, first: number, size: number): string {
   const instances = Array.from({ length: size }, (_, at) => ({
@@ -53,4 +51,3 @@ export function batchOf(workload: Workload, first: number, size: number): string
   }))
   return JSON.stringify({ instances })
 }
-

@@ -5,9 +5,8 @@
  * @module
  */
 
-import { freePort } from '@rollcall/runtime/testing'
+import { Child, freePort, type Core } from '@rollcall/runtime/testing'
 import { MEASURED_CORE } from '../suite/scenario.ts'
-import { Child, type Core } from '../tools/child.ts'
 import type { Tools } from '../tools/debian-packages.ts'
 import { untilEtcdAnswers } from '../tools/etcd.ts'
 import { Leftovers } from '../tools/leftovers.ts'
@@ -51,7 +50,7 @@ export async function startEtcdCluster(
       'log-level': 'error',
     }
     const args = Object.entries(options).map(([option, value]) => `--${option}=${value}`)
-    const child = new Child({ command: [etcd, ...args], core, env })
+    const child = new Child({ program: etcd, args, core, env })
     children.push(started.use(child))
   }
   for (const [at, child] of children.entries()) {

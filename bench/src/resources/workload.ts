@@ -60,8 +60,6 @@ export function batchOf(first: number, count: number, ns: string): string {
   return JSON.stringify({ ops })
 }
 
-
 export function resourcesPath(suffix = ''): string {
   return `${API_BASE}/resources/${TYPE}${suffix}`
 }
-

@@ -5,8 +5,8 @@
  */
 
 import { invariant } from '@rollcall/runtime'
+import type { Core } from '@rollcall/runtime/testing'
 import type { ArrivalReport } from '../drivers/arrivals.ts'
-import type { Core } from '../tools/child.ts'
 import { cpuUseOfAll, type CpuUse } from '../tools/cpu-time.ts'
 import { Driver } from '../tools/driver.ts'
 

@@ -11,6 +11,9 @@ import { MEASURED_CORE, type Bench } from './scenario.ts'
 export const CONNECTIONS = 64
 
 /** Starts a node for a scenario on the measured core. */
-export function ourNode({ command }: Bench, options: Omit<OurNodeOptions, 'core'> = {}): Promise<OurNode> {
+export function ourNode(
+  { command }: Bench,
+  options: Omit<OurNodeOptions, 'core'> = {},
+): Promise<OurNode> {
   return startOurNode({ core: MEASURED_CORE, command, ...options })
 }

@@ -35,8 +35,6 @@ const BYTES_TOLERATED = 16
 const UNDER_WAY = 64
 const KEY = 'bench/key'
 
-
-
 /** Renews `count` leases with each request. */
 export function keepAliveCall(count: number): PeerCall {
   const ids = Array.from({ length: count }, (_, at) => at + 1)

@@ -4,15 +4,11 @@
  * @module
  */
 
-import { killChildren } from './child.ts'
 import { removeTemporaryFolders } from './temporary-folder.ts'
 
 /** Cleans up when this process exits, and exits on signals. */
 export function exitClean(): void {
-  process.on('exit', () => {
-    killChildren()
-    removeTemporaryFolders()
-  })
+  process.on('exit', removeTemporaryFolders)
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(signal, () => {
       process.exit(1)

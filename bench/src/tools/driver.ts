@@ -6,7 +6,7 @@
  */
 
 import { fileURLToPath } from 'node:url'
-import { Child, type Core } from './child.ts'
+import { Child, type Core } from '@rollcall/runtime/testing'
 
 export class Driver implements AsyncDisposable {
   readonly child: Child
@@ -16,8 +16,8 @@ export class Driver implements AsyncDisposable {
   constructor(script: string, core: Core, input: object) {
     const file = fileURLToPath(new URL(`../drivers/${script}.ts`, import.meta.url))
     // Use the same Node options, so that the driver can also run TypeScript.
-    const command = [process.execPath, ...process.execArgv, file, JSON.stringify(input)] as const
-    this.child = new Child({ command: [...command], core })
+    const args = [...process.execArgv, file, JSON.stringify(input)]
+    this.child = new Child({ args, core, hasInput: true })
     this.#script = script
   }
 

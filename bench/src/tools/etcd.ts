@@ -5,8 +5,7 @@
  */
 
 import { systemClock } from '@rollcall/runtime'
-import { freePort } from '@rollcall/runtime/testing'
-import { Child, type Core } from './child.ts'
+import { Child, freePort, type Core } from '@rollcall/runtime/testing'
 import type { Tools } from './debian-packages.ts'
 import { grpcCall } from './grpc-call.ts'
 import { METHODS, serializableRange } from './grpc-frame.ts'
@@ -40,7 +39,7 @@ export async function startEtcd({ etcd, env }: Tools, core: Core): Promise<Etcd>
     'log-level': 'error',
   }
   const args = Object.entries(options).map(([name, value]) => `--${name}=${value}`)
-  const child = started.use(new Child({ command: [etcd, ...args], core, env }))
+  const child = started.use(new Child({ program: etcd, args, core, env }))
   await untilEtcdAnswers(url, child)
   const leftovers = started.move()
   const close = () => leftovers[Symbol.asyncDispose]()

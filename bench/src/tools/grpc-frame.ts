@@ -34,7 +34,6 @@ export function linearizableRange(key: string): Message {
   return { 1: key }
 }
 
-
 export function put(key: string, value: string | Uint8Array): Message {
   return { 1: key, 2: value }
 }
@@ -88,7 +87,6 @@ export function isLeader(answer: Buffer): boolean {
   const own = Buffer.isBuffer(header) ? fieldsOf(header).get(2) : undefined
   return own !== undefined && own === fields.get(4)
 }
-
 
 /** Encodes the fields in the order of their numbers. Numbers must be non-negative integers. */
 export function encode(message: Message): Buffer {

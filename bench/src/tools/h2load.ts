@@ -6,7 +6,7 @@
 
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { Child, type Core } from './child.ts'
+import { Child, type Core } from '@rollcall/runtime/testing'
 import { GRPC_HEADERS } from './grpc-call.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
@@ -54,7 +54,8 @@ export async function runH2load(options: H2loadOptions): Promise<H2loadResult> {
   const args = ['-t1', '-c', String(shape.connections), '-m', String(shape.streams), '-d', body]
   const time = ['-D', String(seconds)]
   await using child = new Child({
-    command: [program, ...args, ...time, ...headers, url],
+    program,
+    args: [...args, ...time, ...headers, url],
     core,
     env,
   })

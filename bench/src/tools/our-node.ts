@@ -5,7 +5,7 @@
  */
 
 import { systemClock } from '@rollcall/runtime'
-import { Child, type Core } from './child.ts'
+import { Child, ROOT, type Core } from '@rollcall/runtime/testing'
 import { Leftovers } from './leftovers.ts'
 import { parseMetrics, sampleOf } from './metrics.ts'
 import { COMMAND } from './paths.ts'
@@ -35,10 +35,7 @@ export interface OurNodeOptions {
 const READY_WITHIN_MS = 60_000
 /** Options of Node.js from the first line of the command. */
 const AS_COMMAND = ['--no-memory-reducer', '--no-parallel-scavenge']
-const COLLECTING = [
-  '--expose-gc',
-  `--import=${new URL('collect-garbage.mjs', import.meta.url).href}`,
-]
+const COLLECTING = [`--import=${ROOT}tests/src/support/collect-garbage.mjs`]
 const ASK_EVERY_MS = 20
 const never = new AbortController().signal
 const QUIET = ['--log-level', 'warn']
@@ -131,7 +128,7 @@ export function spawnOurNode(
   const args = ['server', '--id', id, '--http', http, '--data', data, ...(options.args ?? [])]
   const env = token === undefined ? {} : { ROLLCALL_TOKEN: token }
   const command = options.command ?? COMMAND
-  return new Child({ command: [process.execPath, ...nodeArgs, command, ...args, ...QUIET], core, env })
+  return new Child({ args: [...nodeArgs, command, ...args, ...QUIET], core, env })
 }
 
 /** Starts a node on loopback and waits until it is ready. */

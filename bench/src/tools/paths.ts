@@ -5,10 +5,7 @@
  */
 
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-
-/** The root of the checkout. */
-export const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
+import { ROOT } from '@rollcall/runtime/testing'
 
 /** Downloads and temporary files, which are never committed. */
 export const CACHE = join(ROOT, '.cache')

@@ -26,9 +26,14 @@ test('prints rows as a Markdown table without empty columns', () => {
 
 test('omits empty cells from a single row', () => {
   const { theirs: _, ratio: __, ...alone } = row
-  const targets = [{ text: '≥ 1', isMet: true }, { text: '≥ 3', isMet: false }]
+  const targets = [
+    { text: '≥ 1', isMet: true },
+    { text: '≥ 3', isMet: false },
+  ]
   expect(lineOf({ ...row, targets })).toContain('(10,000/s)  |  ≥ 1: met; ≥ 3: **missed**\n')
-  expect(lineOf({ ...alone, details: { p99Ms: 1.234 } })).toBe('renew  |  21,235/s\n    p99Ms: 1.23')
+  expect(lineOf({ ...alone, details: { p99Ms: 1.234 } })).toBe(
+    'renew  |  21,235/s\n    p99Ms: 1.23',
+  )
 })
 
 test('rounds numbers to their significant digits', () => {

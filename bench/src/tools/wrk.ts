@@ -7,7 +7,7 @@
 
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { Child, type Core } from './child.ts'
+import { Child, type Core } from '@rollcall/runtime/testing'
 import { temporaryFolder } from './temporary-folder.ts'
 
 export interface WrkOptions {
@@ -50,7 +50,7 @@ export async function runWrk(options: WrkOptions): Promise<WrkResult> {
   const file = join(folder.path, 'bench.lua')
   await writeFile(file, `${script}${REPORT}`)
   const args = ['-t1', `-c${connections}`, `-d${seconds}s`, '--timeout', '10s', '-s', file, url]
-  await using child = new Child({ command: [program, ...args], core, env })
+  await using child = new Child({ program, args, core, env })
   await child.succeed()
   return parseWrk(child.stdout.join('\n'))
 }

@@ -1,15 +1,14 @@
 import { setUpApp } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { start } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { TcpProxy, until } from '@rollcall/runtime/testing'
 import { LeaseKeeper, RollcallClient, type KvWatchEvent } from './index.ts'
-import { CuttingProxy } from './testing/cutting-proxy.ts'
 
 /** A registry, a proxy that can drop its responses, and a client of the proxy. */
 async function setUp() {
   const t = await setUpApp()
   const { port } = await t.listen()
-  const proxy = await CuttingProxy.open(port)
+  const proxy = await TcpProxy.open(`127.0.0.1:${port}`)
   const client = new RollcallClient({ servers: [proxy.url] })
   const direct = new RollcallClient({ servers: [`http://127.0.0.1:${port}`] })
   return {
@@ -161,7 +160,7 @@ test('a watch delivers every change once and in order across broken connections'
   for (let round = 1; round <= 6; round += 1) {
     // The proxy drops the next event, and the watcher misses the writes until it reconnects.
     if (round % 3 === 0) {
-      await until('the watch is there', () => (s.proxy.open > 0 ? true : undefined))
+      await until('the watch is there', () => (s.proxy.connections > 0 ? true : undefined))
       s.proxy.losing = 1
     }
     const { modRevision } = await s.direct.kv.put(`p/${round}`, String(round))

@@ -7,7 +7,7 @@
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { ROOT } from '../../../bench/src/tools/paths.ts'
+import { ROOT } from '@rollcall/runtime/testing'
 import type { Options } from './options.ts'
 
 const MATRIX = ['bookworm:1', 'bookworm:3', 'trixie:1', 'trixie:3'] as const

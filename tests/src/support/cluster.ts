@@ -9,10 +9,9 @@
  * @module
  */
 
-import { freePort, until } from '@rollcall/runtime/testing'
+import { freePort, TcpProxy, until } from '@rollcall/runtime/testing'
 import { rootsOf } from './cluster-status.ts'
 import { startServer, type Server, type ServerOptions } from './spawn-server.ts'
-import { TcpProxy } from './tcp-proxy.ts'
 import { temporaryFolder, type TemporaryFolder } from './temporary-folder.ts'
 
 const NAMES = ['a', 'b', 'c'] as const

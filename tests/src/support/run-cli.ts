@@ -4,7 +4,7 @@
  * @module
  */
 
-import { Child } from './child.ts'
+import { Child } from '@rollcall/runtime/testing'
 
 export const COMMAND = 'packages/cli/bin/rollcall.js'
 

@@ -5,8 +5,7 @@
  */
 
 import { systemClock } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
-import type { Child } from './child.ts'
+import { until, type Child } from '@rollcall/runtime/testing'
 import { descendantsOf, sendSignal } from './processes.ts'
 import { startCli } from './run-cli.ts'
 

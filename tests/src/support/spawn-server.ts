@@ -4,8 +4,7 @@
  * @module
  */
 
-import { freePort, until } from '@rollcall/runtime/testing'
-import type { Child, ChildEnd } from './child.ts'
+import { freePort, until, type Child, type ChildEnd } from '@rollcall/runtime/testing'
 import { call } from './http.ts'
 import { startCli } from './run-cli.ts'
 import { temporaryFolder, type TemporaryFolder } from './temporary-folder.ts'

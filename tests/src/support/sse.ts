@@ -6,7 +6,7 @@
 
 import type { ChangeEvent, Removal, SnapshotEvent } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { eventsIn, until } from '@rollcall/runtime/testing'
 import { Agent, request } from 'undici'
 
 /** The id of a `resync`. A watch that resumes with it starts over. */
@@ -101,38 +101,24 @@ export class EventStream implements AsyncDisposable {
   }
 
   async #read(body: AsyncIterable<Buffer>): Promise<void> {
-    const decoder = new TextDecoder()
-    let rest = ''
+    const onRetry = (ms: number) => {
+      this.retryMs = ms
+    }
     try {
-      for await (const chunk of body) {
-        const blocks = (rest + decoder.decode(chunk, { stream: true })).split('\n\n')
-        rest = blocks.pop() ?? ''
-        for (const block of blocks) this.#take(block)
+      for await (const { event = 'message', id, data } of eventsIn(body, onRetry)) {
+        const taken = {
+          event,
+          id,
+          data: JSON.parse(data) as unknown,
+          atMs: systemClock.monotonicMs(),
+        }
+        this.#events.push(taken)
+        this.#onEvent(taken)
       }
     } catch {
       // The server was killed or the test closed the connection.
     } finally {
       this.hasEnded = true
     }
-  }
-
-  #take(block: string): void {
-    const fields = new Map<string, string>()
-    for (const line of block.split('\n')) {
-      const [, name, value] = /^([a-z]+): ?(.*)$/.exec(line) ?? []
-      if (name !== undefined && value !== undefined) fields.set(name, value)
-    }
-    const retry = fields.get('retry')
-    if (retry !== undefined) this.retryMs = Number(retry)
-    const data = fields.get('data')
-    if (data === undefined) return
-    const taken = {
-      event: fields.get('event') ?? 'message',
-      id: fields.get('id'),
-      data: JSON.parse(data) as unknown,
-      atMs: systemClock.monotonicMs(),
-    }
-    this.#events.push(taken)
-    this.#onEvent(taken)
   }
 }

@@ -5,10 +5,7 @@
  * @module
  */
 
-import { once } from 'node:events'
-import { createServer, type IncomingMessage } from 'node:http'
-import { text } from 'node:stream/consumers'
-import type { AddressInfo } from 'node:net'
+import { StandIn, type Seen } from '@rollcall/runtime/testing'
 import {
   MACHINE_SERVICE,
   type HeartbeatsBody,
@@ -25,22 +22,23 @@ export class RegistryStandIn implements AsyncDisposable {
   hasNewerAgent = false
   /** The number of requests for its readiness. */
   readyAsked = 0
-  readonly #http = createServer((request, response) => {
-    void this.#answer(request).then(([status, body]) => {
+  readonly #http: StandIn
+
+  private constructor(http: StandIn) {
+    this.#http = http
+    http.script = (seen, response) => {
+      const [status, body] = this.#answer(seen)
       response.writeHead(status, { 'content-type': 'application/json' })
       response.end(body === undefined ? '' : JSON.stringify(body))
-    })
-  })
+    }
+  }
 
   static async open(): Promise<RegistryStandIn> {
-    const registry = new RegistryStandIn()
-    registry.#http.listen(0, '127.0.0.1')
-    await once(registry.#http, 'listening')
-    return registry
+    return new RegistryStandIn(await StandIn.open(() => {}, 0))
   }
 
   get port(): number {
-    return (this.#http.address() as AddressInfo).port
+    return this.#http.port
   }
 
   get url(): string {
@@ -48,18 +46,15 @@ export class RegistryStandIn implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#http.close()
-    this.#http.closeAllConnections()
-    await once(this.#http, 'close')
+    await this.#http[Symbol.asyncDispose]()
   }
 
-  async #answer(request: IncomingMessage): Promise<[status: number, body?: unknown]> {
-    const { pathname } = new URL(request.url ?? '', 'http://registry')
+  #answer(request: Seen): [status: number, body?: unknown] {
+    const { path: pathname, body = {} } = request
     if (pathname === '/readyz') {
       this.readyAsked += 1
       return [this.isReady ? 200 : 503, {}]
     }
-    const body: unknown = JSON.parse((await text(request)) || '{}')
     if (pathname === '/registry/v1/heartbeats') {
       const { instances } = body as HeartbeatsBody
       return [200, { renewed: instances.length, missing: [], superseded: [] }]

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { until } from '@rollcall/runtime/testing'
+import { instanceOf, until, type Seen } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { begin } from '../testing/run.ts'
-import { instanceOf, standIn, type Seen } from '../testing/stand-in.ts'
+import { standIn } from '../testing/stand-in.ts'
 
 /** On a busy machine. */
 const LONG = { timeout: 60_000 }

@@ -1,6 +1,7 @@
+import { instanceOf } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { run } from '../testing/run.ts'
-import { instanceOf, refusal, standIn } from '../testing/stand-in.ts'
+import { refusal, standIn } from '../testing/stand-in.ts'
 
 const summary = (service: string) => ({
   service,

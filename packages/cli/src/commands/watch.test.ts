@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { until } from '@rollcall/runtime/testing'
+import { instanceOf, until } from '@rollcall/runtime/testing'
 import { begin, run } from '../testing/run.ts'
-import { events, instanceOf, refusal, standIn } from '../testing/stand-in.ts'
+import { events, refusal, standIn } from '../testing/stand-in.ts'
 
 const snapshot = {
   service: 'orders',

@@ -1,8 +1,8 @@
 import type { Registration } from '@rollcall/client'
 import { expect, test } from 'vitest'
-import { until } from '@rollcall/runtime/testing'
+import { instanceOf, until, type Seen } from '@rollcall/runtime/testing'
 import { begin, run } from '../testing/run.ts'
-import { instanceOf, refusal, standIn, type Answer, type Seen } from '../testing/stand-in.ts'
+import { refusal, standIn, type Answer } from '../testing/stand-in.ts'
 
 /** Accepts every register and cancel. */
 function acceptAll({ method, body, path }: Seen): Answer {

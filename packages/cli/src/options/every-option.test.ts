@@ -8,12 +8,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { Seen } from '@rollcall/runtime/testing'
 import type { Command, Option } from 'commander'
 import { afterAll, expect, test } from 'vitest'
 import { commandPath } from '../command-path.ts'
 import { firstExample, parseOnly, runnableCommands, withOptions } from '../testing/command-tree.ts'
 import { begin } from '../testing/run.ts'
-import { refusal, standIn, type Answer, type Seen } from '../testing/stand-in.ts'
+import { refusal, standIn, type Answer } from '../testing/stand-in.ts'
 
 /** Options whose effect does not show in the first requests. Each needs a test of its own. */
 const LATER: readonly RegExp[] = [

@@ -1,10 +1,14 @@
 /**
- * Fakes of what the machine provides, for tests.
+ * What tests share: fakes of what the machine provides, processes, a proxy and a stand-in.
  *
  * @module
  */
 
+export { Child, FROM_SOURCE, ROOT, type ChildEnd, type ChildOptions, type Core } from './child.ts'
 export { collectGarbage } from './collect-garbage.ts'
+export { eventsIn, eventsOf, type EventSourceMessage } from './events.ts'
 export { FakeClock } from './fake-clock.ts'
 export { freePort } from './free-port.ts'
+export { instanceOf, StandIn, type Script, type Seen } from './stand-in.ts'
+export { TcpProxy } from './tcp-proxy.ts'
 export { until } from './until.ts'

@@ -4,14 +4,12 @@
  * @module
  */
 
-import { spawn, type ChildProcess } from 'node:child_process'
-import { once } from 'node:events'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { systemClock } from '@rollcall/runtime'
-import { freePort } from '@rollcall/runtime/testing'
+import { Child, freePort } from '@rollcall/runtime/testing'
 
 /** The Debian releases whose etcd is downloaded, with its version. */
 export const ETCD_VERSIONS = { bookworm: '3.4.23', trixie: '3.5.16' } as const
@@ -22,11 +20,6 @@ const READY_WITHIN_MS = 30_000
 /** For requests to the gateway, because a stopped member never answers. */
 const ANSWER_WITHIN_MS = 5_000
 const never = new AbortController().signal
-const running = new Set<ChildProcess>()
-
-process.on('exit', () => {
-  for (const child of running) child.kill('SIGKILL')
-})
 
 /** The etcd under test, such as `bookworm:3`. `npm run soak -- etcd` runs all. */
 const [release = 'trixie', members = '1'] = (process.env['ETCD_UNDER_TEST'] ?? '')
@@ -66,8 +59,7 @@ export class EtcdMember {
   readonly #healthUrl: string
   readonly #program: string
   readonly #args: readonly string[]
-  #child: ChildProcess | undefined
-  #output = ''
+  #child: Child | undefined
 
   constructor(urls: { client: string; health: string }, program: string, args: readonly string[]) {
     this.url = urls.client
@@ -77,28 +69,16 @@ export class EtcdMember {
   }
 
   start(): void {
-    const child = spawn(this.#program, this.#args, { stdio: ['ignore', 'pipe', 'pipe'] })
-    for (const output of [child.stdout, child.stderr]) {
-      output.on('data', (text: Buffer) => {
-        this.#output = (this.#output + text.toString()).slice(-4_000)
-      })
-    }
-    running.add(child)
-    child.once('exit', () => running.delete(child))
-    this.#child = child
+    this.#child = new Child({ program: this.#program, args: this.#args })
   }
 
   /** Pauses or continues the process. */
   signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
-    this.#child?.kill(signal)
+    this.#child?.signal(signal)
   }
 
   async kill(): Promise<void> {
-    const child = this.#child
-    if (!child || child.exitCode !== null || child.signalCode !== null) return
-    const ended = once(child, 'exit')
-    child.kill('SIGKILL')
-    await ended
+    await this.#child?.kill9()
   }
 
   async untilReady(): Promise<void> {
@@ -110,8 +90,8 @@ export class EtcdMember {
       } catch {
         // It is not ready yet.
       }
-      if (this.#child?.exitCode !== null || systemClock.monotonicMs() > deadlineMs) {
-        throw new Error(`etcd does not answer:\n${this.#output}`)
+      if (this.#child?.hasEnded !== false || systemClock.monotonicMs() > deadlineMs) {
+        throw new Error(`etcd does not answer:\n${this.#child?.output.slice(-4_000)}`)
       }
       await systemClock.sleep(50, never)
     }

@@ -6,6 +6,7 @@
 
 import { request, type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
 import { API_BASE } from '@rollcall/protocol'
+import { eventsOf } from '@rollcall/runtime/testing'
 import type { Json } from './app-harness.ts'
 import { soon } from './soon.ts'
 
@@ -66,7 +67,14 @@ function readerOf(response: IncomingMessage): WatchReader {
   const ended = new Promise<void>((resolve) => {
     response.once('close', resolve)
   })
-  const pending = () => eventsOf(text).slice(taken)
+  const pending = (): WatchEvent[] =>
+    eventsOf(text)
+      .slice(taken)
+      .map(({ event = '', id, data }) => ({
+        event,
+        data: JSON.parse(data) as Json,
+        ...(id !== undefined && { id }),
+      }))
   return {
     status: response.statusCode,
     headers: response.headers,
@@ -87,25 +95,4 @@ function readerOf(response: IncomingMessage): WatchReader {
       await ended
     },
   }
-}
-
-/** Returns complete events, which end with an empty line. */
-function eventsOf(text: string): WatchEvent[] {
-  const blocks = text.split('\n\n').slice(0, -1)
-  return blocks.filter((block) => !/^(retry)?:/.test(block)).map(eventOf)
-}
-
-function eventOf(block: string): WatchEvent {
-  const fields = block.split('\n').map((line): [string, string] => {
-    const at = line.indexOf(': ')
-    return [line.slice(0, at), line.slice(at + 2)]
-  })
-  const {
-    event = '',
-    id,
-    data = '',
-    ...others
-  } = Object.fromEntries(fields) as Record<string, string | undefined>
-  if (Object.keys(others).length > 0 || fields.length > 3) throw new Error(`No event: ${block}`)
-  return { event, data: JSON.parse(data) as Json, ...(id !== undefined && { id }) }
 }

@@ -6,9 +6,9 @@
  */
 
 import { systemClock } from '@rollcall/runtime'
+import { TcpProxy } from '@rollcall/runtime/testing'
 import { askEtcd, EtcdMembers, type EtcdMember } from '@rollcall/server/testing'
 import { startServer, type Server } from '../../support/spawn-server.ts'
-import { TcpProxy } from '../../support/tcp-proxy.ts'
 import { PeerProxy } from './peer-proxy.ts'
 import { MEMBERS } from './site.ts'
 

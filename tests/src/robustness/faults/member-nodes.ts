@@ -7,9 +7,8 @@
 
 import { API_BASE, type Cluster } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { TcpProxy, until } from '@rollcall/runtime/testing'
 import { callJson } from '../../support/http.ts'
-import { TcpProxy } from '../../support/tcp-proxy.ts'
 import { MemberNode } from './member-node.ts'
 import { MEMBERS } from './site.ts'
 

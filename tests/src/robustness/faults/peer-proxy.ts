@@ -7,8 +7,7 @@
 
 import { once } from 'node:events'
 import { connect, createServer, type Server, type Socket } from 'node:net'
-import { freePort } from '@rollcall/runtime/testing'
-import { TcpProxy } from '../../support/tcp-proxy.ts'
+import { freePort, TcpProxy } from '@rollcall/runtime/testing'
 
 /** etcd's peers send their id in every HTTP request. All requests of a connection have the same. */
 const SENDER = /\r\nx-server-from: ([0-9a-f]+)\r\n/i

@@ -8,7 +8,7 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { systemClock } from '@rollcall/runtime'
-import { ROOT } from '../../support/child.ts'
+import { ROOT } from '@rollcall/runtime/testing'
 import { describeFindings } from '../report/lines.ts'
 import { Clients } from './clients.ts'
 import { OperatedCluster } from './operated-cluster.ts'

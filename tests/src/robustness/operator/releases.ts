@@ -10,7 +10,7 @@ import { existsSync } from 'node:fs'
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { ROOT } from '../../support/child.ts'
+import { ROOT } from '@rollcall/runtime/testing'
 import { COMMAND } from '../../support/run-cli.ts'
 
 const COMMITS = { '0.1.0': 'b975bf7', '0.2.0': '5b69e2a' } as const

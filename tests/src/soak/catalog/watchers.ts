@@ -6,9 +6,9 @@
 
 import { API_BASE, type KvEvent, type KvList, type KvSnapshotEvent } from '@rollcall/protocol'
 import { LinkedSignal, systemClock } from '@rollcall/runtime'
+import { eventsIn, type EventSourceMessage } from '@rollcall/runtime/testing'
 import { PREFIX, type Part, type Soaked } from './part.ts'
 import { SeenKeys } from './seen-keys.ts'
-import { readEvents, type SseEvent } from './sse-events.ts'
 
 const WATCHERS = 3
 const BACK_AFTER_MS = 100
@@ -120,7 +120,7 @@ class Watcher {
     this.#line.abort()
   }
 
-  #take({ event, data, id }: SseEvent): void {
+  #take({ event, data, id }: EventSourceMessage): void {
     const { tally } = this.#soaked
     if (id !== undefined) this.#lastId = id
     if (event === 'kv') {
@@ -145,4 +145,16 @@ function differenceOf(listed: ReadonlyMap<string, number>, { keys }: SeenKeys): 
     if (!key.startsWith(ON_LEASES) && !listed.has(key)) return `has ${key}, which does not exist`
   }
   return undefined
+}
+
+/** Yields events until the stream ends or `signal` aborts. Rejects if the connection is lost or the answer is no stream. */
+async function* readEvents(
+  url: string,
+  lastId: string | undefined,
+  signal: AbortSignal,
+): AsyncIterable<EventSourceMessage> {
+  const from = lastId === undefined ? {} : { 'last-event-id': lastId }
+  const answer = await fetch(url, { headers: { accept: 'text/event-stream', ...from }, signal })
+  if (!answer.ok || !answer.body) throw new Error(`GET ${url}: ${answer.status}`)
+  yield* eventsIn(answer.body)
 }

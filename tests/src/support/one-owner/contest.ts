@@ -7,11 +7,9 @@
 import { appendFileSync, rmSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { sample, type Random } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
-import type { Child } from '../child.ts'
+import { TcpProxy, until, type Child } from '@rollcall/runtime/testing'
 import { runs } from '../processes.ts'
 import { startCli } from '../run-cli.ts'
-import { TcpProxy } from '../tcp-proxy.ts'
 import { FAULTS, turnsIn, type Turn } from './item-log.ts'
 
 const JOB = fileURLToPath(new URL('job.sh', import.meta.url))

@@ -1,9 +1,9 @@
 import { systemClock } from '@rollcall/runtime'
+import { TcpProxy } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Commit } from '../../catalog/engine.ts'
 import { contentOf, doAll, put, read, remove } from '../../testing/engine-contract/home.ts'
 import { etcdOfFile, runEtcdEngine } from '../../testing/etcd-engines.ts'
-import { MuteProxy } from '../../testing/mute-proxy.ts'
 import type { EtcdEngine } from './index.ts'
 
 const never = new AbortController().signal
@@ -13,7 +13,7 @@ const etcd = etcdOfFile('lost')
 async function setUp() {
   const { url } = etcd
   const prefix = etcd.newPrefix()
-  const proxy = await MuteProxy.before(url)
+  const proxy = await TcpProxy.open(new URL(url).host)
   const open = (node: string, endpoint: string) => runEtcdEngine({ url: endpoint, prefix, node })
   const engine = await open('n1', proxy.url)
   const witness = await open('n2', url)
@@ -40,10 +40,10 @@ test('finds the result of each commit in a batch whose answer was lost', async (
     { compares: [], then: [put('leased', '', lease.id)] },
     { compares: [], then: [put('refused', '', gone.id)] },
   ]
-  proxy.mute()
+  proxy.isMute = true
   const asked = Promise.allSettled(commits.map((commit) => engine.commit(commit)))
   await untilThere(witness, 'new')
-  proxy.breakOff()
+  proxy.breakAll()
   const answers = await asked
   const { entries } = await witness.range({ prefix: '', limit: 100 })
   const revision = entries.find(({ key }) => key === 'new')?.modRevision
@@ -63,10 +63,10 @@ test('finds the result of each commit in a batch whose answer was lost', async (
 test('a grant whose answer was lost is granted once', async () => {
   const { engine, proxy } = await setUp()
   const id = 4_242
-  proxy.mute()
+  proxy.isMute = true
   const granting = engine.leases.grant({ ttlMs: 9_000, id })
   await systemClock.sleep(300, never)
-  proxy.breakOff()
+  proxy.breakAll()
   expect(await granting).toEqual({ id, ttlMs: 9_000 })
   await expect(engine.leases.grant({ ttlMs: 9_000, id })).rejects.toMatchObject({
     code: 'already_exists',
@@ -75,12 +75,12 @@ test('a grant whose answer was lost is granted once', async () => {
 
 test('the outcome of a commit is unknown only if etcd stays silent, and later commits succeed', async () => {
   const { engine, witness, proxy } = await setUp()
-  proxy.mute()
+  proxy.isMute = true
   const lost = engine.commit({ compares: [], then: [put('a')] })
   await expect(lost).rejects.toMatchObject({ code: 'outcome_unknown' })
   expect(engine.status().broken).toBeDefined()
   await expect(doAll(engine, put('b'))).rejects.toMatchObject({ code: 'unavailable' })
-  proxy.breakOff()
+  proxy.breakAll()
   while (engine.status().broken !== undefined) await systemClock.sleep(50, never)
   await doAll(engine, put('c'))
   expect(await contentOf(witness)).toEqual({ a: '', c: '' })
@@ -88,10 +88,10 @@ test('the outcome of a commit is unknown only if etcd stays silent, and later co
 
 test('finds the result of a batch in flight even if etcd was unavailable meanwhile', async () => {
   const { engine, witness, proxy } = await setUp()
-  proxy.mute()
+  proxy.isMute = true
   const asked = engine.commit({ compares: [], then: [put('a')] })
   while (engine.status().broken === undefined) await systemClock.sleep(10, never)
-  proxy.breakOff()
+  proxy.breakAll()
   const first = await asked
   while (engine.status().broken !== undefined) await systemClock.sleep(10, never)
   const second = await engine.commit({ compares: [], then: [put('b')] })

@@ -1,11 +1,9 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { seededRandom, silentLog, systemClock } from '@rollcall/runtime'
+import { Child, FROM_SOURCE } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { contentOf, watched } from '../../testing/engine-contract/home.ts'
 import { Model } from '../../testing/engine-contract/model.ts'
@@ -39,24 +37,16 @@ test('a process that is killed at any moment keeps everything it has answered, a
 
 /** Kills the process right after this many answers. */
 async function runAndKill(folder: string, answered: Answered, answers: number): Promise<void> {
-  const loader = ['--import', 'tsx', '--conditions=rollcall-source']
-  const child = spawn(process.execPath, [...loader, SCRIPT, folder], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  })
-  onTestFinished(() => {
-    child.kill('SIGKILL')
-  })
-  const exited = once(child, 'exit')
+  await using child = new Child({ args: [...FROM_SOURCE, SCRIPT, folder] })
   let left = answers
-  for await (const line of createInterface({ input: child.stdout })) {
+  await child.line('its answers', () => --left === 0 || undefined)
+  const { signal } = await child.stop('SIGKILL')
+  for (const line of child.stdout) {
     const [writer = '', number, revision, succeeded] = line.split(' ')
     answered.numbers.set(writer, Number(number))
     answered.revision = Math.max(answered.revision, Number(revision))
     if (succeeded !== 'true') answered.refused += 1
-    left -= 1
-    if (left === 0) child.kill('SIGKILL')
   }
-  const [, signal] = (await exited) as [number | null, string | null]
   expect(signal).toBe('SIGKILL')
 }
 

@@ -1,5 +1,3 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
 import {
   mkdirSync,
   mkdtempSync,
@@ -14,7 +12,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { seededRandom, silentLog, start, systemClock } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { Child, FROM_SOURCE, until } from '@rollcall/runtime/testing'
 import { open as openDatabase } from 'lmdb'
 import { expect, onTestFinished, test } from 'vitest'
 import { contentOf, doAll, put, watched } from '../../testing/engine-contract/home.ts'
@@ -58,14 +56,8 @@ test('only this user can access the folder', async () => {
 
 test('rejects a folder that another process uses, and takes over that of a dead process', async () => {
   const { folder, open } = setUp()
-  const loader = ['--import', 'tsx', '--conditions=rollcall-source']
-  const child = spawn(process.execPath, [...loader, SCRIPT, folder], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  })
-  onTestFinished(() => {
-    child.kill('SIGKILL')
-  })
-  await once(child.stdout, 'data')
+  await using child = new Child({ args: [...FROM_SOURCE, SCRIPT, folder] })
+  await child.line('an answer', () => true)
   const { pid } = child
   await expect(open()).rejects.toMatchObject({
     code: 'unavailable',
@@ -74,9 +66,7 @@ test('rejects a folder that another process uses, and takes over that of a dead 
     ),
     details: { folder, pid },
   })
-  const exited = once(child, 'exit')
-  child.kill('SIGKILL')
-  await exited
+  await child.kill9()
   await using engine = await open()
   expect(await engine.revision()).toBeGreaterThan(0)
 })

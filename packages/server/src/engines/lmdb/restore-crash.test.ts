@@ -1,11 +1,9 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { seededRandom, silentLog, start, systemClock } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { Child, FROM_SOURCE, until } from '@rollcall/runtime/testing'
 import { open as openDatabase } from 'lmdb'
 import { expect, onTestFinished, test } from 'vitest'
 import { contentOf, doAll, put } from '../../testing/engine-contract/home.ts'
@@ -28,14 +26,8 @@ async function folderOfDead(when: string): Promise<string> {
     await using engine = await open(folder)
     await doAll(engine, ...Array.from({ length: OLD_KEYS }, (_, at) => put(`old/${at}`, 'old')))
   }
-  const loader = ['--import', 'tsx', '--conditions=rollcall-source']
-  const child = spawn(process.execPath, [...loader, SCRIPT, folder, String(NEW_KEYS), when], {
-    stdio: ['ignore', 'ignore', 'inherit'],
-  })
-  onTestFinished(() => {
-    child.kill('SIGKILL')
-  })
-  const [, signal] = (await once(child, 'exit')) as [number | null, string | null]
+  await using child = new Child({ args: [...FROM_SOURCE, SCRIPT, folder, String(NEW_KEYS), when] })
+  const { signal } = await child.ended
   expect(signal).toBe('SIGKILL')
   return folder
 }

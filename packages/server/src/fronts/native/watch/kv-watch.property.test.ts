@@ -1,4 +1,5 @@
 import type { KvEvent, KvSnapshotEvent } from '@rollcall/protocol'
+import { eventsOf, type EventSourceMessage } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../../testing/catalog-harness.ts'
@@ -20,7 +21,7 @@ class Client {
   #done = 0
 
   read(text: string): void {
-    for (const block of text.split('\n\n').slice(0, -1)) this.#event(block.split('\n'))
+    for (const event of eventsOf(text)) this.#event(event)
   }
 
   /** Reconnects. Events after the last id are sent again. */
@@ -28,13 +29,12 @@ class Client {
     this.#begun.clear()
   }
 
-  #event(lines: readonly string[]): void {
-    const fields = new Map(lines.map((line) => line.split(/: (.*)/s, 2) as [string, string]))
-    const data: unknown = JSON.parse(fields.get('data') ?? 'null')
-    if (fields.get('event') === 'resync') this.#begun.clear()
-    if (fields.get('event') === 'kv-snapshot') this.#page(data as KvSnapshotEvent)
-    if (fields.get('event') === 'kv') this.#changes(data as KvEvent)
-    this.id = fields.get('id') ?? this.id
+  #event({ event, id, data: text }: EventSourceMessage): void {
+    const data: unknown = JSON.parse(text)
+    if (event === 'resync') this.#begun.clear()
+    if (event === 'kv-snapshot') this.#page(data as KvSnapshotEvent)
+    if (event === 'kv') this.#changes(data as KvEvent)
+    this.id = id ?? this.id
   }
 
   #page({ prefix, entries, revision }: KvSnapshotEvent): void {

@@ -1,4 +1,5 @@
 import { hasCode, type NsEvent, type NsSnapshotEvent, type Resource } from '@rollcall/protocol'
+import { eventsOf, type EventSourceMessage } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Catalog } from '../../../catalog/index.ts'
@@ -32,7 +33,7 @@ class Client {
   }
 
   read(text: string): void {
-    for (const block of text.split('\n\n').slice(0, -1)) this.#event(block.split('\n'))
+    for (const event of eventsOf(text)) this.#event(event)
   }
 
   /** Reconnects. Events after the last id are sent again. */
@@ -44,13 +45,12 @@ class Client {
     return [[...this.namespaces].sort(), [...this.rows.values()].map(textOf).sort()]
   }
 
-  #event(lines: readonly string[]): void {
-    const fields = new Map(lines.map((line) => line.split(/: (.*)/s, 2) as [string, string]))
-    const data: unknown = JSON.parse(fields.get('data') ?? 'null')
-    if (fields.get('event') === 'resync') this.#begun.clear()
-    if (fields.get('event') === 'ns-snapshot') this.#page(data as NsSnapshotEvent)
-    if (fields.get('event') === 'ns') this.#change(data as NsEvent)
-    this.id = fields.get('id') ?? this.id
+  #event({ event, id, data: text }: EventSourceMessage): void {
+    const data: unknown = JSON.parse(text)
+    if (event === 'resync') this.#begun.clear()
+    if (event === 'ns-snapshot') this.#page(data as NsSnapshotEvent)
+    if (event === 'ns') this.#change(data as NsEvent)
+    this.id = id ?? this.id
   }
 
   #page({ path, namespaces, resources, templates, revision }: NsSnapshotEvent): void {

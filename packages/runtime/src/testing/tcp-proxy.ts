@@ -19,6 +19,11 @@ export class TcpProxy implements Cable, AsyncDisposable {
   delayMs = 0
   /** Whether it is cut. */
   isCut = false
+  /** Drops all answers, although the target handles the requests. */
+  isMute = false
+  /** How many of the next answers to drop, together with their connections. */
+  losing = 0
+  lost = 0
   readonly #server: Server
   readonly #sockets = new Set<Socket>()
   readonly #lanes = new Set<TcpLane>()
@@ -46,6 +51,10 @@ export class TcpProxy implements Cable, AsyncDisposable {
     return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`
   }
 
+  get url(): string {
+    return `http://${this.address}`
+  }
+
   /** The number of open connections. */
   get connections(): number {
     return this.#lanes.size / 2
@@ -64,8 +73,9 @@ export class TcpProxy implements Cable, AsyncDisposable {
     for (const socket of this.#waiting.splice(0)) this.#take(socket)
   }
 
-  /** Closes all connections, but accepts new ones. */
+  /** Closes all connections, but accepts new ones, whose answers it forwards. */
   breakAll(): void {
+    this.isMute = false
     for (const socket of this.#sockets) socket.resetAndDestroy()
   }
 
@@ -97,9 +107,19 @@ export class TcpProxy implements Cable, AsyncDisposable {
       [client, server],
       [server, client],
     ] as const) {
-      const lane = new TcpLane(this, { from, to }, () => this.#lanes.delete(lane))
+      const drops = () => from === server && this.#dropsAnswer(client)
+      const lane = new TcpLane(this, { from, to, drops }, () => this.#lanes.delete(lane))
       this.#lanes.add(lane)
     }
+  }
+
+  #dropsAnswer(client: Socket): boolean {
+    if (this.isMute || client.destroyed) return true
+    if (this.losing === 0) return false
+    this.losing -= 1
+    this.lost += 1
+    client.destroy()
+    return true
   }
 
   #keep(socket: Socket): void {

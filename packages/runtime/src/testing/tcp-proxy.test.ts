@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
-import { systemClock } from '@rollcall/runtime'
-import { freePort, until } from '@rollcall/runtime/testing'
+import { systemClock } from '../index.ts'
+import { freePort, until } from './index.ts'
 import { expect, test } from 'vitest'
 import { TcpProxy } from './tcp-proxy.ts'
 

@@ -5,7 +5,7 @@
  */
 
 import type { Socket } from 'node:net'
-import { systemClock } from '@rollcall/runtime'
+import { systemClock } from '../index.ts'
 
 /** The state of the proxy that a lane uses. */
 export interface Cable {
@@ -16,6 +16,8 @@ export interface Cable {
 interface Ends {
   readonly from: Socket
   readonly to: Socket
+  /** Decides for each piece of data whether it is lost. */
+  readonly drops: () => boolean
 }
 
 /** Data, a closed sending side (`end`), or a closed connection (`gone`). */
@@ -31,13 +33,13 @@ export class TcpLane {
   #isTimed = false
 
   /** Starts to read. Calls `onDone` when all data was forwarded and no more can arrive. */
-  constructor(cable: Cable, { from, to }: Ends, onDone: () => void) {
+  constructor(cable: Cable, { from, to, drops }: Ends, onDone: () => void) {
     this.#cable = cable
     this.#from = from
     this.#to = to
     this.#onDone = onDone
     from.on('data', (chunk) => {
-      this.#add(chunk)
+      if (!drops()) this.#add(chunk)
     })
     from.once('end', () => {
       this.#add('end')
