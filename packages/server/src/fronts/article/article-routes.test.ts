@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { ackOnDemand, setUpApp, soon, toldOthers, type Answer } from '../../testing/index.ts'
+import { setUpOnce } from '../../testing/set-up-once.ts'
 
 const NS = '1700000000000000000'
 const A = { env: 'dev', appid: 'testapp', hostname: 'host1' }
@@ -15,6 +16,8 @@ async function setUp() {
     t.ask(`POST /api/${path}`, { ...(body !== undefined && { body }), headers })
   return { t, post, [Symbol.asyncDispose]: () => t[Symbol.asyncDispose]() }
 }
+
+const unchanged = setUpOnce(setUp)
 
 function codeOf(answer: Answer): unknown {
   expect(answer.status).toBe(200)
@@ -145,7 +148,7 @@ describe('errors', () => {
     ['invalid JSON', 'cancel', '{'],
     ['a poisoned prototype', 'cancel', '{"__proto__":{}}'],
   ])('rejects %s with 400, without changes', async (_what, path, body) => {
-    await using s = await setUp()
+    const s = await unchanged()
     const before = s.t.plane.core.writes
     expect(codeOf(await s.post(path, body))).toBe(400)
     expect(s.t.plane.core.writes).toBe(before)

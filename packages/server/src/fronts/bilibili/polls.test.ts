@@ -1,6 +1,7 @@
 import { request } from 'node:http'
 import { describe, expect, test } from 'vitest'
 import { setUpApp, type Answer, type AppHarness, type Call } from '../../testing/index.ts'
+import { setUpOnce } from '../../testing/set-up-once.ts'
 import { A, bodyOf, callsOf, encoded, type Body, type Params } from './testing/calls.ts'
 
 const NOT_MODIFIED = '{"code":-304,"message":"-304","ttl":1}'
@@ -40,6 +41,8 @@ async function setUp(options?: Set) {
     [Symbol.asyncDispose]: () => t[Symbol.asyncDispose](),
   }
 }
+
+const unchanged = setUpOnce(setUp)
 
 function latestOf(body: Body, app = 'a'): bigint {
   return (body.data as Record<string, { latest_timestamp: bigint }>)[app]?.latest_timestamp ?? -1n
@@ -304,7 +307,7 @@ describe('errors', () => {
     ['poll without an app', 'poll', {}],
     ['poll without a hostname', 'poll', { appid: 'a', hostname: '' }],
   ])('rejects %s', async (_what, path, params) => {
-    await using s = await setUp()
+    const s = await unchanged()
     const { answered } = await s.begin(path, params)
     expect((await answered).text).toBe('{"code":-400,"message":"-400","ttl":1}')
   })

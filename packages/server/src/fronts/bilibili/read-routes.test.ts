@@ -1,6 +1,7 @@
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { setUpApp, setUpPlane, type AppHarness } from '../../testing/index.ts'
+import { setUpOnce } from '../../testing/set-up-once.ts'
 import { A, bodyOf, callsOf, type Params } from './testing/calls.ts'
 
 const NOT_FOUND = '{"code":-404,"message":"-404","ttl":1}'
@@ -16,6 +17,8 @@ async function setUp() {
     [Symbol.asyncDispose]: () => t[Symbol.asyncDispose](),
   }
 }
+
+const unchanged = setUpOnce(setUp)
 
 interface App {
   readonly instances: Readonly<Record<string, readonly { hostname: string }[]>>
@@ -39,6 +42,8 @@ describe('fetch', () => {
     return { ...s, fetch }
   }
 
+  const unchangedZones = setUpOnce(setUpZones)
+
   test.each<[string, Params, object]>([
     ['up', { status: '1' }, { z: ['up'], y: [] }],
     ['waiting', { status: '2' }, { z: ['waits'], y: ['far'] }],
@@ -47,7 +52,7 @@ describe('fetch', () => {
     ['one zone', { status: '3', zone: 'y' }, { y: ['far'] }],
     ['another env', { env: 'other' }, { z: ['other'] }],
   ])('filters by status and zone: %s', async (_what, params, hosts) => {
-    await using s = await setUpZones()
+    const s = await unchangedZones()
     const { code, message, ttl, data } = await s.fetch(params)
     expect([code, message, ttl, hostsOf(data)]).toEqual([0, '0', 1, hosts])
   })
@@ -57,7 +62,7 @@ describe('fetch', () => {
     ['an unknown zone', { zone: 'x' }],
     ['an unknown env', { env: 'x' }],
   ])('returns -404 for %s', async (_what, params) => {
-    await using s = await setUpZones()
+    const s = await unchangedZones()
     const answer = await s.get('fetch', { ...UP, ...params })
     expect([answer.status, answer.text]).toEqual([200, NOT_FOUND])
   })
@@ -68,7 +73,7 @@ describe('fetch', () => {
     ['a missing env', { env: '' }],
     ['a missing appid', { appid: '' }],
   ])('returns -400 for %s', async (_what, params) => {
-    await using s = await setUpZones()
+    const s = await unchangedZones()
     expect((await s.fetch(params)).code).toBe(-400)
   })
 
@@ -179,10 +184,12 @@ describe('the registry itself', () => {
     return s
   }
 
+  const unchangedSelf = setUpOnce(setUpSelf)
+
   test.each(['e', 'prod', 'default'])(
     'is found in env %s, which clients need to start',
     async (env) => {
-      await using s = await setUpSelf()
+      const s = await unchangedSelf()
       const query = { env, hostname: 'c', appid: 'infra.discovery', latest_timestamp: '0' }
       const { data, error } = bodyOf(await s.get('polls', query))
       expect(data).toMatchObject({
@@ -256,7 +263,7 @@ describe('callback', () => {
   test.each(['alert(1)', 'a b', '<script>', 'a..b', '1a', 'a'.repeat(65)])(
     'returns -400 for the invalid name %s',
     async (callback) => {
-      await using s = await setUp()
+      const s = await unchanged()
       const answer = await s.get('nodes', { callback })
       expect(answer.text).toBe('{"code":-400,"message":"-400","ttl":1}')
       expect(answer.headers['content-type']).toMatch(/^application\/json/)

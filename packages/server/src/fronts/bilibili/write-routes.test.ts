@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { ackOnDemand, setUpApp, soon, toldOthers, type AppHarness } from '../../testing/index.ts'
+import { setUpOnce } from '../../testing/set-up-once.ts'
 import { A, bodyOf, callsOf, encoded, type Params } from './testing/calls.ts'
 
 const SUCCESS = '{"code":0,"message":"0","ttl":1}'
@@ -10,6 +11,8 @@ async function setUp() {
   const t = await setUpApp()
   return { t, ...callsOf(t), [Symbol.asyncDispose]: () => t[Symbol.asyncDispose]() }
 }
+
+const unchanged = setUpOnce(setUp)
 
 function shownOf(t: AppHarness, id = 'h') {
   return t.shown({ env: 'e', zone: 'z', service: 'a', id })
@@ -190,6 +193,8 @@ describe('set', () => {
     return { ...s, set, status }
   }
 
+  const unchangedTwo = setUpOnce(setUpTwo)
+
   test('status overrides the client until it is set to the status of the client', async () => {
     await using s = await setUpTwo()
     expect(await s.set({ hostname: ['h', 'i'], status: ['2', '1'] })).toBe(0)
@@ -219,7 +224,7 @@ describe('set', () => {
     ['a missing hostname', { status: '2' }],
     ['metadata that is a list', { hostname: 'h', metadata: '[]' }],
   ])('returns -400 for %s, without changes', async (_what, params) => {
-    await using s = await setUpTwo()
+    const s = await unchangedTwo()
     const before = s.t.plane.core.writes
     expect(await s.set(params)).toBe(-400)
     expect(s.t.plane.core.writes).toBe(before)
@@ -333,7 +338,7 @@ describe('errors', () => {
       code: -400,
     },
   ])('$what: $code', async ({ path, params, code }) => {
-    await using s = await setUp()
+    const s = await unchanged()
     const before = s.t.plane.core.writes
     const answer = await s.post(path, params)
     expect([answer.status, answer.text]).toEqual([

@@ -3,6 +3,7 @@
  */
 
 import { expect, test } from 'vitest'
+import { setUpOnce } from '../../testing/set-up-once.ts'
 import { setUpLodastack, dataOf } from './testing/calls.ts'
 
 const OK = { status: 200, data: null, msg: 'success' }
@@ -35,6 +36,8 @@ async function setUpAgent() {
   const boot = () => s.register({ hostname: 'web-1', ip: '10.0.0.1,10.0.0.2', sn: 'SN1' })
   return { ...s, boot, report: (body: unknown) => s.json('POST /agent/report', body) }
 }
+
+const unchangedAgent = setUpOnce(setUpAgent)
 
 test('registers by rule, and gets the same answer again', async () => {
   await using s = await setUpAgent()
@@ -271,7 +274,7 @@ test.each<[string, unknown, string]>([
   ['addresses that are not a list', reportOf('a', { newiplist: 'x' }), 'newiplist must be a list'],
   ['a body that is not an object', [], 'The body must be a JSON object.'],
 ])('rejects a report with %s', async (_what, body, msg) => {
-  await using s = await setUpAgent()
+  const s = await unchangedAgent()
   const message = expect.stringContaining(msg)
   expect(await s.report(body)).toEqual({ status: 400, data: null, msg: message })
 })
@@ -283,7 +286,7 @@ test.each<[string, unknown, string]>([
   ['a value that is not a string', { hostname: 'a', cores: 4 }, '"cores" is not a string.'],
   ['a body that is not an object', 'a', 'body must be a flat object'],
 ])('rejects a machine with %s', async (_what, body, msg) => {
-  await using s = await setUpAgent()
+  const s = await unchangedAgent()
   const message = expect.stringContaining(msg)
   expect(await s.json('POST /agent/ns', body)).toEqual({ status: 400, data: null, msg: message })
 })

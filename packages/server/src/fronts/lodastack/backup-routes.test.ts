@@ -1,6 +1,7 @@
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import type { Answer, Call } from '../../testing/index.ts'
+import { setUpOnce } from '../../testing/set-up-once.ts'
 import { dataOf, setUpLodastack, unwrap } from './testing/calls.ts'
 
 const BINARY = { 'content-type': 'application/octet-stream' }
@@ -30,6 +31,8 @@ async function setUpContent() {
   }
   return { ...s, content, restore }
 }
+
+const unchangedContent = setUpOnce(setUpContent)
 
 test.each([
   { from: '/db/backup', to: 'POST /api/v1/db/restore' },
@@ -71,7 +74,7 @@ test('rejects a file in a form, and explains how to send it', async () => {
 test.each(['/db/restore', '/restore'])(
   'rejects GET %s with a path, and explains the alternative',
   async (path) => {
-    await using s = await setUpContent()
+    const s = await unchangedContent()
     const answer = await s.t.ask(`GET /api/v1${path}?file=/etc/passwd`)
     expect(answer.headers['allow']).toBe('POST, PUT')
     expect(unwrap(answer)).toEqual({

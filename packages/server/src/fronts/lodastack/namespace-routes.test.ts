@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { setUpOnce } from '../../testing/set-up-once.ts'
 import { setUpLodastack } from './testing/calls.ts'
 
 const OK = { status: 200, data: null, msg: 'success' }
@@ -114,6 +115,12 @@ test('deletes only an empty namespace', async () => {
 })
 
 describe('errors', () => {
+  const unchanged = setUpOnce(async () => {
+    const s = await setUpLodastack()
+    await s.grow(['a.loda', 0])
+    return s
+  })
+
   test.each<[string, string, Readonly<Record<string, string>>, number]>([
     ['an unknown namespace', 'GET /ns', { ns: 'none.loda' }, 404],
     ['an empty part', 'GET /ns', { ns: '.loda' }, 404],
@@ -138,8 +145,7 @@ describe('errors', () => {
     ['a rename of an unknown namespace', 'PUT /ns', { ns: 'none.loda', name: 'b' }, 404],
     ['a rename without a namespace', 'PUT /ns', { name: 'b' }, 400],
   ])('rejects %s', async (...[, line, fields, status]) => {
-    await using s = await setUpLodastack()
-    await s.grow(['a.loda', 0])
+    const s = await unchanged()
     const response = await s.query(line, fields)
     expect(response).toEqual({ status, data: null, msg: expect.stringMatching(/./) })
   })

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { setUpOnce } from '../../testing/set-up-once.ts'
 import { setUpLodastack, type Fields } from './testing/calls.ts'
 
 const OK = { status: 200, data: null, msg: 'success' }
@@ -11,6 +12,8 @@ async function setUpTree() {
   await s.add('b.loda', 'machine', { hostname: 'h2' })
   return s
 }
+
+const unchangedTree = setUpOnce(setUpTree)
 
 function machine(resourceid: string, update: Fields) {
   return { type: 'machine', resourceid, update }
@@ -101,6 +104,6 @@ test.each<[string, unknown]>([
   ['an update without an id', [{ type: 'machine', update: { a: 'b' } }]],
   ['an update without changes', [{ type: 'machine', resourceid: 'h1' }]],
 ])('rejects %s', async (_what, body) => {
-  await using s = await setUpTree()
+  const s = await unchangedTree()
   expect(await s.json('PUT /resource/list', body)).toMatchObject({ status: 400, data: null })
 })

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { setUpOnce } from '../../testing/set-up-once.ts'
 import { setUpLodastack } from './testing/calls.ts'
 
 async function setUpTree() {
@@ -11,6 +12,8 @@ async function setUpTree() {
   }
   return { ...s, ids }
 }
+
+const unchangedTree = setUpOnce(setUpTree)
 
 test('an inner namespace returns the resources of all leaves below', async () => {
   await using s = await setUpTree()
@@ -44,7 +47,7 @@ test.each([
   '/resource/search?ns=p.loda&type=machine&v=10.0.0.1',
   '/event/resource/search?ns=p.loda&type=machine&v=10.0.0.1',
 ])('GET %s returns the same as without its prefix', async (url) => {
-  await using s = await setUpTree()
+  const s = await unchangedTree()
   const plain = url.replace(/^\/(agent|router|alarm|event)\//, '/')
   const { status, text } = await s.t.ask(`GET /api/v1${url}`)
   expect([status, text]).toEqual([200, (await s.t.ask(`GET /api/v1${plain}`)).text])
@@ -81,7 +84,7 @@ describe('search', () => {
     ['text that is not a valid pattern', '+', 1],
     ['nothing for an unknown value', 'nothing', 0],
   ])('with fuzzy finds %s', async (_what, v, count) => {
-    await using s = await setUpTree()
+    const s = await unchangedTree()
     const found = await s.search({ ...machines, v, mod: 'fuzzy' })
     expect(Object.values(found).flat()).toHaveLength(count)
   })
@@ -101,7 +104,7 @@ describe('search', () => {
     ['a search without a namespace', { type: 'machine', v: 'x' }, 400],
     ['an unknown namespace', { ns: 'none.loda', type: 'machine', v: 'x' }, 404],
   ])('rejects %s', async (_what, fields, status) => {
-    await using s = await setUpTree()
+    const s = await unchangedTree()
     const response = await s.query('GET /resource/search', fields)
     expect(response).toMatchObject({ status, data: null })
   })
@@ -112,6 +115,6 @@ test.each<[string, Readonly<Record<string, string>>, number]>([
   ['without a type', { ns: 'loda' }, 400],
   ['of an unknown namespace', { ns: 'none.loda', type: 'machine' }, 404],
 ])('rejects a list %s', async (_what, fields, status) => {
-  await using s = await setUpTree()
+  const s = await unchangedTree()
   expect(await s.query('GET /resource', fields)).toMatchObject({ status, data: null })
 })

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { setUpOnce } from '../../testing/set-up-once.ts'
 import { setUpLodastack } from './testing/calls.ts'
 
 const OK = { status: 200, data: null, msg: 'success' }
@@ -8,6 +9,8 @@ async function setUpTree() {
   await s.grow(['p.loda', 1], ['a.p.loda', 0], ['b.p.loda', 0])
   return s
 }
+
+const unchangedTree = setUpOnce(setUpTree)
 
 const asKept = (given: object) => ({ ...given, _id: expect.any(String) })
 
@@ -59,7 +62,7 @@ describe('set', () => {
     ['a list as body', [1], 400],
     ['null as body', null, 400],
   ])('rejects %s', async (...[, body, status]) => {
-    await using s = await setUpTree()
+    const s = await unchangedTree()
     expect(await s.json('POST /resource', body)).toMatchObject({ status, data: null })
   })
 })
@@ -120,7 +123,7 @@ describe('add', () => {
     [{ measurement_type: 'API', name: 'a.b' }, expect.stringContaining('letters, digits')],
     [{ measurement_type: 'PROC', name: '' }, 'name is missing; every collect requires it.'],
   ])('rejects the collect %j', async (resource, msg) => {
-    await using s = await setUpTree()
+    const s = await unchangedTree()
     const response = await s.json('POST /resource/add', {
       ns: 'a.p.loda',
       type: 'collect',
@@ -150,7 +153,7 @@ describe('add', () => {
     ['collect', { hostname: 'x' }],
     ['machine', {}],
   ])('rejects a %s without its key: %j', async (type, resource) => {
-    await using s = await setUpTree()
+    const s = await unchangedTree()
     const response = await s.json('POST /resource/add', { ns: 'a.p.loda', type, resource })
     expect(response).toMatchObject({ status: 400, data: null })
   })
@@ -175,7 +178,7 @@ describe('update', () => {
     ['an update of only the id', { resourceid: 'x', update: { _id: 'y' } }, 400],
     ['a value that is not a string', { resourceid: 'x', update: { a: { b: 'c' } } }, 400],
   ])('rejects %s', async (...[, part, status]) => {
-    await using s = await setUpTree()
+    const s = await unchangedTree()
     const response = await s.json('PUT /resource', { ns: 'a.p.loda', type: 'machine', ...part })
     expect(response).toMatchObject({ status, data: null })
   })
@@ -262,7 +265,7 @@ describe('move and copy', () => {
     expect(await s.list('b.p.loda', 'collect')).toHaveLength(1)
   })
   test.each(['from', 'to'])('reports a missing %s by its name', async (field) => {
-    await using s = await setUpTree()
+    const s = await unchangedTree()
     const fields = { from: 'a.p.loda', to: 'b.p.loda', type: 'collect', resourceid: 'x' }
     const response = await s.query('PUT /resource/move', { ...fields, [field]: '' })
     expect(response).toEqual({ status: 400, data: null, msg: `${field} is missing.` })

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { setUpOnce } from '../../testing/set-up-once.ts'
 import { setUpRaftd } from './testing/calls.ts'
 
 async function setUpNodes() {
@@ -12,6 +13,8 @@ async function setUpNodes() {
   await s.keepAlive(other, 'nodeinfo', '{"node_id":3}')
   return { ...s, one, two, other }
 }
+
+const unchangedNodes = setUpOnce(setUpNodes)
 
 describe('kv', () => {
   test('finds a key in the leases of a prefix, by name, then key', async () => {
@@ -59,7 +62,7 @@ describe('kv', () => {
     ['a missing prefix', '/lease/kv/nodeinfo', {}],
     ['an empty prefix', '/lease/kv/nodeinfo', { prefix: '' }],
   ])('rejects %s with 400 null', async (_what, path, fields) => {
-    await using s = await setUpNodes()
+    const s = await unchangedNodes()
     const { status, text } = await s.post(path, fields)
     expect([status, text]).toEqual([400, 'null'])
   })

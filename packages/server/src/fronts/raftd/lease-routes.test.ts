@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest'
+import { setUpOnce } from '../../testing/set-up-once.ts'
 import { multipart, setUpRaftd } from './testing/calls.ts'
 
 const NO_LEASE = '"can not find this Lease"'
+
+const unchangedRaftd = setUpOnce(setUpRaftd)
 
 describe('grant', () => {
   test('returns the id as body and in a header', async () => {
@@ -37,7 +40,7 @@ describe('grant', () => {
     'ttl=ten&name=a',
     'ttl=86401&name=a',
   ])('rejects %s with 400 null', async (query) => {
-    await using s = await setUpRaftd()
+    const s = await unchangedRaftd()
     const { status, text } = await s.t.ask(`POST /lease/grant?${query}`)
     expect([status, text]).toEqual([400, 'null'])
   })
@@ -114,7 +117,7 @@ describe('keepalive', () => {
   test.each(['a', '0', '1.5', '9007199254740992', '99999999999999999999'])(
     'rejects the lease id %s with 400 null',
     async (id) => {
-      await using s = await setUpRaftd()
+      const s = await unchangedRaftd()
       const { status, text } = await s.keepAlive(id, 'a', '1')
       expect([status, text]).toEqual([400, 'null'])
     },
@@ -135,7 +138,7 @@ describe('a missing lease', () => {
   test.each(['keepalive', 'revoke', 'timetolive'])(
     '%s returns 404 with the message of the original',
     async (call) => {
-      await using s = await setUpRaftd()
+      const s = await unchangedRaftd()
       const { status, text } = await s.post(`/lease/${call}/4711`, { key: 'a', data: '1' })
       expect([status, text]).toEqual([404, NO_LEASE])
     },

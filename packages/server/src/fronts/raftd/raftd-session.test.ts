@@ -2,6 +2,7 @@ import { ERROR_CODES } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { setUpApp } from '../../testing/index.ts'
 import { PLAIN_STATUS_OF } from '../shared/plain-status.ts'
+import { setUpOnce } from '../../testing/set-up-once.ts'
 import { setUpRaftd } from './testing/calls.ts'
 
 // As bash passes them to curl: single quotes preserve backslashes.
@@ -10,6 +11,8 @@ const SERVICE_1 =
 const SERVICE_2 =
   'key=nodeinfo1&data={\\"http_addr\\":\\"127.0.0.1:9003\\",\\"tcp_addr\\":\\"127.0.0.1:9004\\",\\"node_id\\":2,\\"weight\\":2}'
 const FORM = { 'content-type': 'application/x-www-form-urlencoded' }
+
+const unchanged = setUpOnce(setUpApp)
 
 test("the session of raftd's README", async () => {
   await using s = await setUpRaftd()
@@ -56,7 +59,7 @@ test.each<[string, unknown]>([
   ['a field that is not a string', { httpAddr: 'a', raftAddr: 'b', id: 1 }],
   ['a list', ['a', 'b', 'c']],
 ])('returns 400 for a join with %s', async (_what, body) => {
-  await using t = await setUpApp()
+  const t = await unchanged()
   const { status, text } = await t.ask('POST /join', { ...(body !== undefined && { body }) })
   expect([status, text]).toEqual([400, 'null'])
 })
