@@ -14,9 +14,8 @@ import { clusterScenarios } from './cluster/index.ts'
 import { dashboardScenarios } from './dashboard/index.ts'
 import { groupScenarios } from './groups/index.ts'
 import { instanceScenarios } from './instances/index.ts'
-import type { Bench, Row, Scenario } from './suite/scenario.ts'
-import { parseOptions, selects, USAGE, type Options } from './options.ts'
-import { replicationScenarios } from './replication/index.ts'
+import { isSelected, type Bench, type Row, type Scenario } from './suite/scenario.ts'
+import { parseOptions, USAGE, type Options } from './options.ts'
 import { resourceScenarios } from './resources/index.ts'
 import { exitClean } from './tools/clean-exit.ts'
 import { debianTools } from './tools/debian-packages.ts'
@@ -27,7 +26,6 @@ import { zoneScenarios } from './zones/index.ts'
 const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   clients: clientScenarios,
   instances: instanceScenarios,
-  replication: replicationScenarios,
   catalog: catalogScenarios,
   cluster: clusterScenarios,
   groups: groupScenarios,
@@ -37,7 +35,7 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
 }
 
 exitClean()
-// A node that several scenarios share ends with this process.
+// Clients of etcd keep their connections open.
 process.exit(await main())
 
 async function main(): Promise<number> {
@@ -49,10 +47,10 @@ async function main(): Promise<number> {
   if (cpus().length < 2) throw new Error('The bench needs two cores: one measures the other.')
   if (options.build) build(note)
   const tools = await debianTools(note)
-  const { only, suite, ...given } = options
+  const { suite, ...given } = options
   const bench: Bench = { ...given, tools, note }
-  const chosen = (SUITES[suite] ?? []).filter(
-    ({ name }) => only.length === 0 || only.some((part) => selects(part, name)),
+  const chosen = (SUITES[suite] ?? []).filter(({ name, parts = [name] }) =>
+    parts.some((part) => isSelected(bench.only, part)),
   )
   const { rows, failed } = await runAll(chosen, bench)
   console.log(`\n${machineOf(tools)}\n\n${tableOf(rows)}`)
@@ -83,7 +81,7 @@ async function runAll(
 function readOptions(): Options | undefined {
   const suites = Object.entries(SUITES).map(([name, scenarios]) => [
     name,
-    scenarios.map((scenario) => scenario.name),
+    scenarios.flatMap((scenario) => scenario.parts ?? scenario.name),
   ])
   try {
     return parseOptions(

@@ -6,13 +6,11 @@
 
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import type { Bench } from './suite/scenario.ts'
+import { isSelected, type Bench } from './suite/scenario.ts'
 import { COMMAND } from './tools/paths.ts'
 
 export interface Options extends Omit<Bench, 'tools' | 'note'> {
   readonly suite: string
-  /** Names of scenarios; empty: all. */
-  readonly only: readonly string[]
   /** Compile first, so that the measured build matches the checkout. */
   readonly build: boolean
 }
@@ -20,7 +18,7 @@ export interface Options extends Omit<Bench, 'tools' | 'note'> {
 export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
 
   SUITE            clients, instances, catalog, groups, resources, dashboard: one node;
-                   replication, cluster: three; zones: 2 to 10 zones
+                   cluster: three; zones: 2 to 10 zones
   --only NAME,…    run these scenarios only; "read" also selects "read-sdk"
   --rounds N       how often the sides of a comparison take turns (3)
   --seconds N      the length of a turn in the suite clients (1)
@@ -29,11 +27,6 @@ export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
   --quick          short and small, to see that it works
   --no-build       measure what was compiled last
 `
-
-/** Returns whether a name of `--only` selects a scenario. */
-export function selects(part: string, name: string): boolean {
-  return name === part || name.startsWith(`${part}-`)
-}
 
 /** Parses the arguments. Throws an error with a message for users. */
 export function parseOptions(
@@ -59,7 +52,7 @@ export function parseOptions(
     throw new Error(`Name one suite: ${Object.keys(suites).join(', ')}.`)
   }
   const only = values.only.flatMap((list) => list.split(',')).filter((name) => name !== '')
-  const unknown = only.filter((part) => !names.some((name) => selects(part, name)))
+  const unknown = only.filter((part) => !names.some((name) => isSelected([part], name)))
   if (unknown.length > 0) {
     throw new Error(`${suite} has no scenario ${unknown.join(', ')}; it has ${names.join(', ')}.`)
   }

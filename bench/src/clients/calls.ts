@@ -7,10 +7,19 @@
 
 import { API_BASE } from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
-import type { Bench, Row, Scenario } from '../suite/scenario.ts'
+import { isSelected, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
 import { Leftovers } from '../tools/leftovers.ts'
 import type { OurNode } from '../tools/our-node.ts'
-import { ask, compare, startBare, underWrk, type Load, type Side } from './contest.ts'
+import {
+  ask,
+  compare,
+  startBare,
+  underWrk,
+  type Contest,
+  type Load,
+  type Rival,
+  type Side,
+} from './contest.ts'
 import { INSTANCE, jsonCall, registration, sendEach, SERVICE, startNode } from './node.ts'
 import { FORM_TYPE, requestOf, SERVICES, type Call, type Client, type Request } from './requests.ts'
 
@@ -101,8 +110,8 @@ const REGISTER_IN_BULK: Checked = {
 const BAREST = requestOf('barest', { method: 'GET', path: SERVICE })
 const CLIENTS = ['SDK', 'axios', 'Go', 'nginx'] as const
 
-/** Reads and renewals share one node, whose compiled code must serve all of them. */
-let shared: Promise<OurNode> | undefined
+/** The rows of a scenario, by the ends of their names. */
+type Cases = Readonly<Record<string, readonly [Client, Checked]>>
 
 export const callScenarios: readonly Scenario[] = [
   {
@@ -110,15 +119,21 @@ export const callScenarios: readonly Scenario[] = [
     about: 'read a service, with no query and no header but the token',
     run: barest,
   },
-  ...CLIENTS.map((client) => frequent('read', client, READ)),
-  frequent('read-bilibili', 'Go', FETCH),
-  ...CLIENTS.map((client) => frequent('renew', client, client === 'SDK' ? RENEW_BY_SDK : RENEW)),
-  frequent('renew-bilibili', 'Go', RENEW_BILIBILI),
-  ...CLIENTS.map((client) => frequent('get', client, GET)),
+  frequent('read', { ...byAll(READ), bilibili: ['Go', FETCH] }),
+  frequent('renew', {
+    ...byAll(RENEW),
+    sdk: ['SDK', RENEW_BY_SDK],
+    bilibili: ['Go', RENEW_BILIBILI],
+  }),
+  frequent('get', byAll(GET)),
   registering('register-sdk', 'SDK', REGISTER),
-  registering('register-bilibili-go', 'Go', REGISTER_BILIBILI),
+  registering('register-bilibili', 'Go', REGISTER_BILIBILI),
   { name: 'register-bulk', about: REGISTER_IN_BULK.what, run: registerInBulk },
 ]
+
+function byAll(call: Checked): Cases {
+  return Object.fromEntries(CLIENTS.map((client) => [client.toLowerCase(), [client, call]]))
+}
 
 async function filledNode(command: string): Promise<OurNode> {
   const node = await startNode(command)
@@ -136,7 +151,7 @@ async function loadOf(node: OurNode, request: Request, correct: RegExp): Promise
 }
 
 async function barestAt(bench: Bench, node: OurNode): Promise<Side> {
-  return underWrk(bench, node, await loadOf(node, BAREST, READ.answer))
+  return { ...underWrk(bench, node, await loadOf(node, BAREST, READ.answer)), warmUpSeconds: 2 }
 }
 
 /** Fails unless the node counts each call of a run, and returns the rate of instances. */
@@ -158,33 +173,40 @@ function counted(node: OurNode, side: Side & { requests: number }, call: Checked
 
 async function barest(bench: Bench): Promise<Row[]> {
   await using started = new Leftovers()
-  const node = await (shared ??= filledNode(bench.command))
+  const node = started.use(await filledNode(bench.command))
   const load = await loadOf(node, BAREST, READ.answer)
   const bare = started.use(await startBare(load.answer))
-  const rivals = [{ name: 'node:http', ...underWrk(bench, bare, load) }]
-  const other = bench.baseline && started.use(await filledNode(bench.baseline))
-  const baseline = other ? [{ name: 'baseline', target: 1, ...(await barestAt(bench, other)) }] : []
-  const ours = underWrk(bench, node, load)
-  const measure = 'read a service, barest request'
-  return [
-    await compare(bench, { measure, ours, rivals: [...baseline, ...rivals], warmUpSeconds: 2 }),
-  ]
+  const rivals: Rival[] = [{ name: 'node:http', side: underWrk(bench, bare, load) }]
+  if (bench.baseline !== undefined) {
+    const other = started.use(await filledNode(bench.baseline))
+    rivals.push({ name: 'baseline', target: 1, side: await barestAt(bench, other) })
+  }
+  const ours = await barestAt(bench, node)
+  return await compare(bench, { measure: 'read a service, barest request', ours, rivals })
 }
 
-function frequent(kind: string, client: Client, call: Checked): Scenario {
-  const measure = `${call.what}, ${client}`
+/** All clients of a call use one node, whose compiled code must serve each of them. */
+function frequent(name: string, cases: Cases): Scenario {
   const run = async (bench: Bench): Promise<Row[]> => {
-    const node = await (shared ??= filledNode(bench.command))
-    const load = await loadOf(node, requestOf(client, call), call.answer)
-    await using bare = await startBare(load.answer)
-    const rivals = [
-      { name: 'barest', target: 0.8, isWarm: true, ...(await barestAt(bench, node)) },
-      { name: 'node:http', target: 1.2, ...underWrk(bench, bare, load) },
-    ]
-    const ours = counted(node, underWrk(bench, node, load), call)
-    return [await compare(bench, { measure, ours, rivals })]
+    await using started = new Leftovers()
+    const node = started.use(await filledNode(bench.command))
+    const least = { name: 'barest', target: 0.8, side: await barestAt(bench, node) }
+    const contests: Contest[] = []
+    for (const [end, [client, call]] of Object.entries(cases)) {
+      if (!isSelected(bench.only, `${name}-${end}`)) continue
+      const load = await loadOf(node, requestOf(client, call), call.answer)
+      const side = underWrk(bench, started.use(await startBare(load.answer)), load)
+      const warmUpSeconds = contests.length === 0 ? 2 : 1
+      contests.push({
+        measure: `${call.what}, ${client}`,
+        ours: { ...counted(node, underWrk(bench, node, load), call), warmUpSeconds },
+        rivals: [least, { name: 'node:http', target: 1.2, side }],
+      })
+    }
+    return await compare(bench, ...contests)
   }
-  return { name: `${kind}-${client.toLowerCase()}`, about: measure, run }
+  const parts = Object.keys(cases).map((end) => `${name}-${end}`)
+  return { name, parts, about: parts.join(', '), run }
 }
 
 /** A load in which every request registers new instances. */
@@ -200,9 +222,9 @@ function registering(name: string, client: Client, call: Checked): Scenario {
     await using node = await startNode(bench.command)
     const load = await newInstances(node, client, call)
     await using bare = await startBare(load.answer)
-    const ours = counted(node, underWrk(bench, node, load), call)
-    const rivals = [{ name: 'node:http', target: 0.6, ...underWrk(bench, bare, load) }]
-    return [await compare(bench, { measure, ours, rivals, warmUpSeconds: 3 })]
+    const ours = { ...counted(node, underWrk(bench, node, load), call), warmUpSeconds: 3 }
+    const rivals = [{ name: 'node:http', target: 0.6, side: underWrk(bench, bare, load) }]
+    return await compare(bench, { measure, ours, rivals })
   }
   return { name, about: measure, run }
 }
@@ -212,8 +234,9 @@ async function registerInBulk(bench: Bench): Promise<Row[]> {
   const many = await newInstances(node, 'SDK', REGISTER_IN_BULK)
   const single = underWrk(bench, node, await newInstances(node, 'SDK', REGISTER))
   const bulk = underWrk(bench, node, { ...many, connections: BULK_CONNECTIONS })
-  const ours = counted(node, bulk, REGISTER_IN_BULK)
-  const rivals = [{ name: 'single requests', target: 5, ...counted(node, single, REGISTER) }]
+  const ours = { ...counted(node, bulk, REGISTER_IN_BULK), warmUpSeconds: 2 }
+  const side = { ...counted(node, single, REGISTER), warmUpSeconds: 3 }
+  const rivals = [{ name: 'single requests', target: 5, side }]
   const measure = `${REGISTER_IN_BULK.what}, SDK: instances`
-  return [await compare(bench, { measure, ours, rivals, warmUpSeconds: 3 })]
+  return await compare(bench, { measure, ours, rivals })
 }

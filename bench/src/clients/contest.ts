@@ -29,14 +29,15 @@ export interface Server {
 export interface Side {
   readonly pid: number
   readonly run: (seconds: number) => Promise<number>
+  /** V8 compiles on the measured core, for some seconds after a start. Default: 1. */
+  readonly warmUpSeconds?: number
 }
 
-export interface Rival extends Side {
+export interface Rival {
+  readonly side: Side
   readonly name: string
   /** The least ratio of our rate to this one. */
   readonly target?: number
-  /** It needs no warm-up, since it shares its code with our side. */
-  readonly isWarm?: boolean
 }
 
 export interface Answer {
@@ -129,36 +130,44 @@ export interface Contest {
   readonly measure: string
   readonly ours: Side
   readonly rivals: readonly Rival[]
-  readonly warmUpSeconds?: number
 }
 
-/** Warms up all sides, runs them in turn, and returns the medians of the rates and of the ratios. */
-export async function compare(bench: Bench, contest: Contest): Promise<Row> {
-  const { measure, ours, rivals, warmUpSeconds = 1 } = contest
-  const sides = [ours, ...rivals]
-  await ours.run(Math.max(warmUpSeconds, 2))
-  for (const rival of rivals) if (!rival.isWarm) await rival.run(warmUpSeconds)
-  const rates = sides.map((): number[] => [])
-  const cpuUs: number[] = []
+interface Turns {
+  readonly rates: number[]
+  readonly cpuUs: number[]
+}
+
+/** Warms up all sides, runs them in turn, and returns a row for each contest. Contests may share a rival. */
+export async function compare(bench: Bench, ...contests: readonly Contest[]): Promise<Row[]> {
+  const sides = contests.flatMap(({ ours, rivals }) => [ours, ...rivals.map(({ side }) => side)])
+  const turns = new Map(sides.map((side): [Side, Turns] => [side, { rates: [], cpuUs: [] }]))
+  for (const { run, warmUpSeconds = 1 } of turns.keys()) {
+    if (warmUpSeconds > 0) await run(warmUpSeconds)
+  }
   for (let round = 0; round < bench.rounds; round += 1) {
-    for (const [at, side] of sides.entries()) {
-      await untilIdle(ours.pid)
+    for (const [side, { rates, cpuUs }] of turns) {
       const cpu = cpuUse(side.pid)
       const rate = await side.run(bench.seconds)
-      rates[at]?.push(rate)
-      if (side === ours) cpuUs.push((cpu().process * 1e6) / rate)
+      rates.push(rate)
+      cpuUs.push((cpu().process * 1e6) / rate)
+      await untilIdle(side.pid)
     }
   }
-  const [our = [], ...their] = rates
-  const results = rivals.map(({ name, target }, at) => {
-    const rival = their[at] ?? []
-    const ratios = our.map((rate, round) => rate / (rival[round] ?? Number.NaN))
+  return contests.map((contest) => rowOf(contest, turns))
+}
+
+/** Returns the medians of the rates, and of the ratios within each round. */
+function rowOf({ measure, ours, rivals }: Contest, turns: ReadonlyMap<Side, Turns>): Row {
+  const { rates: our = [], cpuUs = [] } = turns.get(ours) ?? {}
+  const results = rivals.map(({ name, target, side }) => {
+    const their = turns.get(side)?.rates ?? []
+    const ratios = our.map((rate, round) => rate / (their[round] ?? Number.NaN))
     return {
       name,
       target,
       ratios,
       ratio: median(ratios),
-      rate: figureText(perSecond(median(rival))),
+      rate: figureText(perSecond(median(their))),
     }
   })
   return {
@@ -181,7 +190,7 @@ export function median(values: readonly number[]): number {
   return quantile(Float64Array.from(values).sort(), 0.5)
 }
 
-/** Work that our node does after a run, such as writing to disk, must not slow a rival down. */
+/** Work that a server does after its turn, such as writing to disk, must not slow the next side down. */
 async function untilIdle(pid: number): Promise<void> {
   for (let look = 0; look < IDLE.looksMax; look += 1) {
     const cpu = cpuUse(pid)

@@ -65,19 +65,18 @@ async function put(bench: Bench): Promise<Row[]> {
     }
     const run = async (seconds: number) =>
       (await repeated({ clients: CONNECTIONS, seconds }, act)).perSecond
-    return { pid, run, written }
+    return { pid, run, written, warmUpSeconds: 4 }
   }
   const ours = writers(node.pid, (key, bytes) => client.kv.put(key, bytes))
   const theirs = writers(etcd.pid, etcdPuts(etcd.url))
   const revision = async () => (await client.kv.put('revision', value)).modRevision
   const before = await revision()
   const measure = `durable put of ${VALUE_BYTES} B, through the SDK`
-  const rivals = [{ name: 'etcd', target: 1, ...theirs }]
-  // V8 compiles both clients for some seconds.
-  const row = await compare(bench, { measure, ours, rivals, warmUpSeconds: 4 })
+  const rivals = [{ name: 'etcd', target: 1, side: theirs }]
+  const rows = await compare(bench, { measure, ours, rivals })
   invariant((await revision()) - before > ours.written.count, 'Confirmed puts were not written.')
   await sawWrites(etcd, theirs.written.count)
-  return [row]
+  return rows
 }
 
 async function keepAlive(bench: Bench): Promise<Row[]> {
@@ -92,7 +91,10 @@ async function keepAlive(bench: Bench): Promise<Row[]> {
   const request = requestOf('SDK', { method: 'POST', path: `${API_BASE}/leases/${id}/keepalive` })
   const answer = await ask(node, request, 0)
   invariant(answer.text.includes(`"ttlMs":${TTL_MS}`), `A wrong answer: ${answer.text}`)
-  const ours = underWrk(bench, node, { request, answer, ids: () => ({ first: 0, count: 1 }) })
+  const ours = {
+    ...underWrk(bench, node, { request, answer, ids: () => ({ first: 0, count: 1 }) }),
+    warmUpSeconds: 3,
+  }
 
   const call = keepAliveCall(1)
   await call.prepare?.(etcd)
@@ -114,10 +116,8 @@ async function keepAlive(bench: Bench): Promise<Row[]> {
   for (const shape of SHAPES) tried.push({ shape, rate: await rateIn(shape, 1) })
   const { shape } = tried.reduce((best, one) => (one.rate > best.rate ? one : best))
   const run = (seconds: number) => rateIn(shape, seconds)
-  const rivals = [{ name: 'etcd', target: 1, pid: etcd.pid, run }]
-  return [
-    await compare(bench, { measure: 'keep-alive of a lease, SDK', ours, rivals, warmUpSeconds: 3 }),
-  ]
+  const rivals = [{ name: 'etcd', target: 1, side: { pid: etcd.pid, run, warmUpSeconds: 0 } }]
+  return await compare(bench, { measure: 'keep-alive of a lease, SDK', ours, rivals })
 }
 
 async function lapse(bench: Bench): Promise<Row[]> {

@@ -6,7 +6,7 @@
  * @module
  */
 
-import { startEtcdCluster } from '../replication/etcd-cluster.ts'
+import { startEtcdCluster } from '../tools/etcd.ts'
 import type { Bench } from '../suite/scenario.ts'
 import { grpcCall } from '../tools/grpc-call.ts'
 import { isLeader, METHODS } from '../tools/grpc-frame.ts'

@@ -13,6 +13,8 @@ export const MEASURED_CORE = 0
 export const DRIVER_CORE = 1
 
 export interface Bench {
+  /** Names of scenarios or of their parts; empty: all. */
+  readonly only: readonly string[]
   /** Short and small, to check that the bench works. The figures mean little. */
   readonly quick: boolean
   /** The `rollcall` command that is measured. */
@@ -51,7 +53,14 @@ export interface Row {
 export interface Scenario {
   readonly name: string
   readonly about: string
+  /** Names of rows that can be selected alone. */
+  readonly parts?: readonly string[]
   readonly run: (bench: Bench) => Promise<readonly Row[]>
+}
+
+/** Returns whether `--only` selects a name. `read` also selects `read-sdk`. */
+export function isSelected(only: readonly string[], name: string): boolean {
+  return only.length === 0 || only.some((start) => `${name}-`.startsWith(`${start}-`))
 }
 
 /** Compares our figure with one of a peer in the same unit. */

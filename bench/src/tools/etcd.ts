@@ -1,5 +1,5 @@
 /**
- * An etcd of one member with default settings.
+ * An etcd of one or three members with default settings.
  *
  * @module
  */
@@ -22,32 +22,56 @@ export interface Etcd extends AsyncDisposable {
   readonly pid: number
 }
 
-/** Starts etcd on loopback and waits until it answers. */
-export async function startEtcd({ etcd, env }: Tools, core: Core): Promise<Etcd> {
+/** Disposing of the cluster kills the members and removes their data. */
+export interface EtcdCluster extends AsyncDisposable {
+  /** The URL of each member for clients. */
+  readonly urls: readonly [string, string, string]
+  readonly pids: readonly number[]
+}
+
+/** Starts one member on loopback and waits until it answers. */
+export async function startEtcd(tools: Tools, core: Core): Promise<Etcd> {
+  const etcd = await startEtcdCluster(tools, core, ['bench'])
+  return { ...etcd, url: etcd.urls[0], pid: etcd.pids[0] ?? 0 }
+}
+
+/** Starts the members on loopback, and waits until each answers. */
+export async function startEtcdCluster(
+  { etcd, env }: Tools,
+  core: Core,
+  names: readonly string[] = ['a', 'b', 'c'],
+): Promise<EtcdCluster> {
   await using started = new Leftovers()
-  const data = started.use(await temporaryFolder()).path
-  const url = `http://127.0.0.1:${await freePort()}`
-  const peer = `http://127.0.0.1:${await freePort()}`
-  const options = {
-    name: 'bench',
-    'data-dir': data,
-    'listen-client-urls': url,
-    'advertise-client-urls': url,
-    'listen-peer-urls': peer,
-    'initial-advertise-peer-urls': peer,
-    'initial-cluster': `bench=${peer}`,
-    'log-level': 'error',
+  const freeUrl = async () => `http://127.0.0.1:${await freePort()}`
+  const places: { name: string; client: string; peer: string }[] = []
+  for (const name of names) places.push({ name, client: await freeUrl(), peer: await freeUrl() })
+  const children: Child[] = []
+  for (const { name, client, peer } of places) {
+    const options = {
+      name,
+      'data-dir': started.use(await temporaryFolder()).path,
+      'listen-client-urls': client,
+      'advertise-client-urls': client,
+      'listen-peer-urls': peer,
+      'initial-advertise-peer-urls': peer,
+      'initial-cluster': places.map((place) => `${place.name}=${place.peer}`).join(','),
+      'log-level': 'error',
+    }
+    const args = Object.entries(options).map(([option, value]) => `--${option}=${value}`)
+    children.push(started.use(new Child({ program: etcd, args, core, env })))
   }
-  const args = Object.entries(options).map(([name, value]) => `--${name}=${value}`)
-  const child = started.use(new Child({ program: etcd, args, core, env }))
-  await untilEtcdAnswers(url, child)
+  for (const [at, child] of children.entries())
+    await untilEtcdAnswers(places[at]?.client ?? '', child)
   const leftovers = started.move()
-  const close = () => leftovers[Symbol.asyncDispose]()
-  return { url, pid: child.pid, [Symbol.asyncDispose]: close }
+  return {
+    urls: places.map(({ client }) => client) as unknown as EtcdCluster['urls'],
+    pids: children.map(({ pid }) => pid),
+    [Symbol.asyncDispose]: () => leftovers[Symbol.asyncDispose](),
+  }
 }
 
 /** Waits until a member answers. Rejects if it ends or takes too long. */
-export async function untilEtcdAnswers(url: string, child: Child): Promise<void> {
+async function untilEtcdAnswers(url: string, child: Child): Promise<void> {
   const deadlineMs = systemClock.monotonicMs() + READY_WITHIN_MS
   for (;;) {
     try {
