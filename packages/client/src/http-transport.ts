@@ -191,7 +191,7 @@ export class HttpTransport {
   async #openOn(server: Server, call: Call): Promise<OpenStream> {
     const limits = this.#limited(server, call)
     try {
-      const response = await this.#send(server, call, limits)
+      const response = await this.#send(server, { streams: EVENTS, ...call }, limits)
       const type = response.header('content-type') ?? ''
       if (response.status !== 200 || !type.startsWith(call.streams ?? EVENTS)) {
         answerOf({ server, response, content: await limits.race(response.text()) })
@@ -229,6 +229,7 @@ export class HttpTransport {
       },
       body,
       signal,
+      isStreamed: call.streams !== undefined,
     })
     // undici ignores the signal while a request waits for its connection, so race against it.
     return limits.race(request).catch((error: unknown) => {
@@ -240,10 +241,12 @@ export class HttpTransport {
     const { clock } = this.#options
     const limits = new LinkedSignal(this.closing, call.signal)
     const ms = (call.timeoutMs ?? this.#options.timeoutMs) + (call.waitMs ?? 0)
-    const message = `${server.url} did not answer within ${ms} ms.`
-    const details = { server: server.url, mayBeDone: true }
     if (Number.isFinite(ms)) {
-      limits.limit(clock, ms, new RegistryError('unavailable', message, { details }))
+      limits.limit(clock, ms, () => {
+        const message = `${server.url} did not answer within ${ms} ms.`
+        const details = { server: server.url, mayBeDone: true }
+        return new RegistryError('unavailable', message, { details })
+      })
     }
     return limits
   }

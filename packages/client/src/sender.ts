@@ -14,6 +14,8 @@ export interface HttpRequest {
   readonly body: string | Uint8Array | AsyncIterable<Uint8Array> | null
   /** Aborts the request, and the response while it is read. */
   readonly signal: AbortSignal
+  /** False if the caller reads the whole response. A sender may then resolve only at its end. */
+  readonly isStreamed?: boolean
 }
 
 /** A response whose body can be read once, in one of three ways. */

@@ -5,6 +5,7 @@
  */
 
 import { Readable } from 'node:stream'
+import { reasonOf } from '@rollcall/runtime'
 import { Agent, type Dispatcher } from 'undici'
 import type { HttpRequest, HttpResponse, Sender } from './sender.ts'
 
@@ -21,10 +22,37 @@ export class UndiciSender implements Sender {
     this.#agent = new Agent({ connect, headersTimeout: 0, bodyTimeout: 0 })
   }
 
-  async send({ body, ...request }: HttpRequest): Promise<HttpResponse> {
-    const isStream = typeof body === 'object' && body !== null && Symbol.asyncIterator in body
-    const sent = isStream ? Readable.from(body, { objectMode: false }) : body
-    return new UndiciResponse(await this.#agent.request({ ...request, body: sent }))
+  async send({ body, isStreamed, ...request }: HttpRequest): Promise<HttpResponse> {
+    const isUpload = typeof body === 'object' && body !== null && Symbol.asyncIterator in body
+    if (!isUpload && isStreamed === false) return this.#exchange(request, body)
+    const sent = isUpload ? Readable.from(body, { objectMode: false }) : body
+    const response = await this.#agent.request({ ...request, body: sent })
+    return new UndiciResponse(response.statusCode, response.headers, response.body)
+  }
+
+  /** Collects the response without a stream, which would cost more than the rest of a small call. */
+  #exchange(
+    { origin, path, method, headers, signal }: Omit<HttpRequest, 'body'>,
+    body: string | Uint8Array | null,
+  ): Promise<HttpResponse> {
+    return new Promise((resolve, reject) => {
+      const chunks: Buffer[] = []
+      let response: HttpResponse
+      const handler: Dispatcher.DispatchHandler = {
+        onRequestStart(controller) {
+          const abort = () => controller.abort(reasonOf(signal))
+          if (signal.aborted) abort()
+          else signal.addEventListener('abort', abort)
+        },
+        onResponseStart(_controller, status, received) {
+          response = new UndiciResponse(status, received, chunks)
+        },
+        onResponseData: (_controller, chunk) => chunks.push(chunk),
+        onResponseEnd: () => resolve(response),
+        onResponseError: (_controller, error) => reject(error),
+      }
+      this.#agent.dispatch({ origin, path, method, headers, body }, handler)
+    })
   }
 
   async close(): Promise<void> {
@@ -32,19 +60,22 @@ export class UndiciSender implements Sender {
   }
 }
 
+/** A stream, or all its chunks. */
+type Body = Dispatcher.ResponseData['body'] | Buffer[]
+
 class UndiciResponse implements HttpResponse {
-  readonly #response: Dispatcher.ResponseData
+  readonly status: number
+  readonly #headers: Dispatcher.ResponseData['headers']
+  readonly #body: Body
 
-  constructor(response: Dispatcher.ResponseData) {
-    this.#response = response
-  }
-
-  get status(): number {
-    return this.#response.statusCode
+  constructor(status: number, headers: Dispatcher.ResponseData['headers'], body: Body) {
+    this.status = status
+    this.#headers = headers
+    this.#body = body
   }
 
   header(name: string): string | undefined {
-    const value = this.#response.headers[name]
+    const value = this.#headers[name]
     return typeof value === 'string' ? value : value?.[0]
   }
 
@@ -54,10 +85,13 @@ class UndiciResponse implements HttpResponse {
 
   /** Returns a `Buffer`, as programs for Node.js expect. */
   async bytes(): Promise<Buffer> {
-    return Buffer.from(await this.#response.body.arrayBuffer())
+    const body = this.#body
+    return Array.isArray(body) ? Buffer.concat(body) : Buffer.from(await body.arrayBuffer())
   }
 
   chunks(): AsyncIterable<Uint8Array> {
-    return this.#response.body as AsyncIterable<Uint8Array>
+    return (
+      Array.isArray(this.#body) ? Readable.from(this.#body) : this.#body
+    ) as AsyncIterable<Uint8Array>
   }
 }

@@ -23,6 +23,8 @@ export class LinkedSignal implements Disposable {
   readonly #controller = new AbortController()
   readonly #sources: readonly AbortSignal[]
   #stopTimer = () => {}
+  /** Cheaper than a listener of the signal for each race. */
+  readonly #racing: ((reason: Error) => void)[] = []
 
   constructor(...sources: readonly (AbortSignal | undefined)[]) {
     this.#sources = sources.filter((source) => source !== undefined)
@@ -38,13 +40,14 @@ export class LinkedSignal implements Disposable {
 
   abort(reason?: unknown): void {
     this.#controller.abort(reason)
+    for (const reject of this.#racing.splice(0)) reject(reasonOf(this.signal))
   }
 
-  /** Aborts with `reason` after `ms`. Replaces an earlier limit. */
-  limit(clock: Clock, ms: number, reason: Error): void {
+  /** Aborts with `reason` after `ms`. Replaces an earlier limit. A function spares the cost of an unused error. */
+  limit(clock: Clock, ms: number, reason: Error | (() => Error)): void {
     this.lift()
     this.#stopTimer = clock.after(ms, () => {
-      this.abort(reason)
+      this.abort(typeof reason === 'function' ? reason() : reason)
     })
   }
 
@@ -55,15 +58,12 @@ export class LinkedSignal implements Disposable {
 
   /** Settles like `work`, but rejects at once when the signal aborts, even if `work` ignores it. */
   race<T>(work: Promise<T>): Promise<T> {
-    const { signal } = this
-    const aborted = new Promise<never>((_, reject) => {
-      const onAbort = () => {
-        reject(reasonOf(signal))
-      }
-      if (signal.aborted) onAbort()
-      else signal.addEventListener('abort', onAbort, { once: true })
+    return new Promise((resolve, reject) => {
+      work.then(resolve, reject)
+      // Work that has already settled wins.
+      if (this.signal.aborted) queueMicrotask(() => reject(reasonOf(this.signal)))
+      else this.#racing.push(reject)
     })
-    return Promise.race([work, aborted])
   }
 
   /** Removes the listeners and the timer. */
