@@ -397,6 +397,10 @@ describe('a connection', () => {
       expect(await ask(raw('PUT', 'a', 'v'))).toBe('200')
     }
     expect(t.left()).toBe(rare.length)
+    // After an unusual head with a body, the parser also gets the next request.
+    await ask(raw('PUT', 'a', 'v').replace('Host', 'X-Name: ä\r\nHost'))
+    for (const value of ['1', '2', '3']) expect(await ask(raw('PUT', 'a', value))).toBe('200')
+    expect(t.left()).toBe(rare.length + 2)
     expect(await ask(raw('GET', 'a'), 'secreT')).toBe('401')
   })
 

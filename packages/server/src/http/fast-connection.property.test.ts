@@ -102,8 +102,12 @@ function answer(asked: IncomingMessage, response: ServerResponse): void {
 function watch(server: Server, seen: Seen[]): Server {
   const note = (asked: IncomingMessage, { shouldKeepAlive }: ServerResponse) => {
     const isRefused = asked.headersDistinct['host']?.length !== 1 || 'expect' in asked.headers
-    const isLast = !shouldKeepAlive || isRefused
-    const one = { head: headOf(asked), body: '', isLast, isComplete: () => asked.complete }
+    // Node.js drops the rest of the chunk after an upgrade that it ignores.
+    const isUpgrade = 'upgrade' in asked.headers && /upgrade/.test(asked.headers.connection ?? '')
+    const isLast = !shouldKeepAlive || isRefused || isUpgrade
+    // The node may refuse a request before its body.
+    const isComplete = () => asked.complete && !isRefused
+    const one = { head: headOf(asked), body: '', isLast, isComplete }
     seen.push(one)
     const push = asked.push.bind(asked)
     asked.push = (bytes: Buffer | null) => {
@@ -128,7 +132,7 @@ async function requestsIn(chunks: readonly string[], server: Server, seen: Seen[
   }
   const last = seen.findIndex(({ isLast }) => isLast)
   const found = seen.slice(0, last < 0 ? undefined : last + 1)
-  const requests = found.filter(({ isComplete, head }) => isComplete() && !head.includes('expect'))
+  const requests = found.filter(({ isComplete }) => isComplete())
   socket.destroy()
   return requests.map(({ head, body }) => [head, body])
 }
@@ -140,13 +144,14 @@ test(
     const seen: Seen[] = []
     let fast = 0
     const accept: HttpServerOptions['accept'] = (head) => {
-      if (head.url === '/rare' || 'expect' in head.headers) return undefined
+      if (head.url === '/rare' || 'expect' in head.headers || !('host' in head.headers))
+        return undefined
       return (bytes) => {
         if (head.url === '/declined') return undefined
         if (head.url === '/fails') return Promise.reject(new Error('on purpose'))
         fast += 1
         const body = bytes?.toString('latin1') ?? ''
-        const isLast = !head.keepsAlive || head.headers.host === undefined
+        const isLast = !head.keepsAlive
         seen.push({ head: headOf(head), body, isLast, isComplete: () => true })
         return head.url === '/later' ? Promise.resolve('answer') : 'answer'
       }

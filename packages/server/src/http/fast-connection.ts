@@ -37,6 +37,8 @@ const SILENCE_MAX_MS = 15_000
 /** A slower body goes to the parser, which has the time limits and their errors. */
 const BODY_WAIT_MS = 1_000
 const HELD_MAX_BYTES = 16_384
+/** The length of a request whose end only the parser knows. */
+const UNKNOWN = Number.POSITIVE_INFINITY
 const EMPTY_LINE = 0x0d_0a_0d_0a
 
 /** A frequent call whose body is still arriving. */
@@ -52,10 +54,11 @@ export class FastConnection {
   readonly #socket: Socket
   readonly #options: FastConnectionOptions
   #parse: ((bytes: Buffer) => void) | undefined
-  /** The rest of the request that the parser is reading. Infinite if only the parser knows its end. */
+  /** The rest of the request that the parser is reading. */
   #parserBytes = 0
   #unfinished: Unfinished | undefined
   #hasAsked = false
+  #isReleased = false
   /** Whether a request or an answer of the fast path is pending. */
   #isBusy = false
   /** The bytes that wait for it. Reading continues meanwhile, to notice that the client has left. */
@@ -90,11 +93,12 @@ export class FastConnection {
 
   /** Leaves the socket to another protocol. */
   release(): void {
-    this.#socket.off('data', this.#onData)
-    this.#leaveEvents()
+    this.#isReleased = true
+    this.#removeListeners()
   }
 
-  #leaveEvents(): void {
+  #removeListeners(): void {
+    this.#socket.off('data', this.#onData)
     this.#socket.off('end', this.#onEnd).off('timeout', this.cutOff).off('error', this.cutOff)
     this.#socket.setTimeout(0)
   }
@@ -125,7 +129,7 @@ export class FastConnection {
 
   #take(chunk: Buffer, hasCaughtUp: boolean = false): void {
     const socket: Socket & { readonly _paused?: boolean } = this.#socket
-    for (let bytes = chunk; socket.writable;) {
+    for (let bytes = chunk; socket.writable && !this.#isReleased;) {
       // The HTTP server sets `_paused` while its answers pile up, and accepts no bytes then.
       if (socket.isPaused() || socket._paused === true) {
         socket.pause().unshift(bytes)
@@ -144,10 +148,11 @@ export class FastConnection {
 
   /** Handles at most one request, and returns the number of bytes that it has taken. */
   #step(bytes: Buffer, hasCaughtUp: boolean): number {
+    if (this.#parserBytes === UNKNOWN) return this.#findEnd(bytes)
     if (this.#parserBytes > 0) return this.#toParser(bytes, this.#parserBytes)
     if (this.#unfinished) return this.#addToBody(this.#unfinished, bytes)
     const head = parsePlainHead(bytes)
-    if (!head) return this.#toParser(bytes, Number.POSITIVE_INFINITY)
+    if (!head) return this.#findEnd(bytes)
     const { accept, catchUp, clock } = this.#options
     const respond = this.#isParserIdle() ? accept(head, this.#socket) : undefined
     if (!respond) return this.#toParser(bytes, head.endAt)
@@ -246,6 +251,22 @@ export class FastConnection {
     if (this.#isLast) latestAnswer(socket)?.once('close', () => socket.destroySoon())
   }
 
+  /** Passes on bytes of unknown requests, and notices when the parser is certainly between two. */
+  #findEnd(bytes: Buffer): number {
+    const { length } = bytes
+    const isComplete = () => latestAnswer(this.#socket)?.req.complete
+    const wasInBody = isComplete() === false
+    const isAtEmptyLine = length >= 4 && bytes.readUInt32BE(length - 4) === EMPTY_LINE
+    if (!isAtEmptyLine && length > 1 && (wasInBody || parsePlainHead(bytes)?.endAt === length)) {
+      // The last byte goes alone, to see whether it completes a body.
+      return this.#toParser(bytes.subarray(0, -1), UNKNOWN)
+    }
+    this.#toParser(bytes, UNKNOWN)
+    // An empty line is never inside a head. If it is not inside a body either, no request has begun.
+    if ((isAtEmptyLine || (wasInBody && length === 1)) && isComplete()) this.#parserBytes = 0
+    return length
+  }
+
   /** Passes on the bytes of a request of which `restBytes` remain, and returns their number. */
   #toParser(bytes: Buffer, restBytes: number): number {
     const taken = Math.min(bytes.length, restBytes)
@@ -253,22 +274,13 @@ export class FastConnection {
     if (this.#socket.destroyed) return taken
     this.#parse ??= this.#attachParser()
     this.#parse(bytes.subarray(0, taken))
-    // An empty line is never inside a head. If it is not inside a body either, no request has begun.
-    if (
-      restBytes === Number.POSITIVE_INFINITY &&
-      taken >= 4 &&
-      bytes.readUInt32BE(taken - 4) === EMPTY_LINE &&
-      latestAnswer(this.#socket)?.req.complete === true
-    ) {
-      this.#parserBytes = 0
-    }
     return taken
   }
 
   /** From now on, the HTTP server handles the errors, the timeouts and the end of the socket. */
   #attachParser(): (bytes: Buffer) => void {
     const socket = this.#socket
-    this.release()
+    this.#removeListeners()
     this.#options.attachParser(socket)
     const parse = socket.listeners('data').at(-1) as (bytes: Buffer) => void
     // Adding a listener stops the parser from reading from the system directly.

@@ -18,6 +18,7 @@ export interface PlainHead {
   readonly keepsAlive: boolean
 }
 
+const HEAD_END = Buffer.from('\r\n\r\n')
 const HEAD_MAX_BYTES = 8_192
 /** No tabs, no folded lines, no bare CR or LF, no fragment, and nothing but ASCII. */
 const HEAD =
@@ -30,13 +31,16 @@ const REPEATABLE = /^(?:x-forwarded-[a-z]+|forwarded|via|tracestate|baggage)$/
 
 /** Parses the head with which `bytes` start. Returns undefined if it is incomplete or unusual. */
 export function parsePlainHead(bytes: Buffer): PlainHead | undefined {
-  const start = bytes.toString('latin1', 0, HEAD_MAX_BYTES)
-  const bodyAt = start.indexOf('\r\n\r\n') + 4
-  const text = start.slice(0, bodyAt)
+  const bodyAt = bytes.indexOf(HEAD_END) + HEAD_END.length
+  if (bodyAt < HEAD_END.length || bodyAt > HEAD_MAX_BYTES) return undefined
+  const text = bytes.toString('latin1', 0, bodyAt)
   const match = HEAD.exec(text)
   if (!match) return undefined
-  const [, method = '', url = '', minor] = match
-  const headers = headersOf(text, method.length + 1 + url.length + VERSION_BYTES)
+  const [, method = '', target = '', minor] = match
+  const urlAt = method.length + 1
+  // A write may store a part of its URL, and a slice would keep the whole head alive.
+  const url = method === 'GET' ? target : bytes.toString('latin1', urlAt, urlAt + target.length)
+  const headers = headersOf(text, urlAt + url.length + VERSION_BYTES)
   if (!headers || changesProtocol(headers)) return undefined
   if (headers.host === undefined && minor === '1') return undefined
   const length = headers['content-length']
