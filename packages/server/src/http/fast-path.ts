@@ -42,6 +42,11 @@ const CLOSE = 'Connection: close\r\n\r\n'
 /** A list of media types, none of which has the weight 0. */
 const WELCOMING = /^(?:[\w*/.+-]+(?:; ?q=(?:1|1\.0|0?\.[1-9]\d*))?(?:, ?|$))+$/
 const WITH_JSON = /(?:^|[, ])(?:\*\/\*|application\/json)(?:[,;]|$)/
+const USUAL_ACCEPTS: ReadonlySet<string> = new Set([
+  '*/*',
+  'application/json',
+  'application/json, text/plain, */*',
+])
 const HEADER_VALUE = /^[ -~]*$/
 
 export class FastPath {
@@ -172,5 +177,5 @@ export class FastPath {
 function isOrdinary(headers: IncomingHttpHeaders): boolean {
   const { accept = '*/*', expect } = headers
   if ((expect ?? headers['content-encoding']) !== undefined || isFromBrowser(headers)) return false
-  return accept === '*/*' || (WITH_JSON.test(accept) && WELCOMING.test(accept))
+  return USUAL_ACCEPTS.has(accept) || (WITH_JSON.test(accept) && WELCOMING.test(accept))
 }

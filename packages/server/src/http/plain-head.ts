@@ -28,6 +28,9 @@ const VERSION_BYTES = ' HTTP/1.1\r\n'.length
 const LENGTH = /^(?:0|[1-9][0-9]{0,9})$/
 /** Each proxy may add a line of these headers. */
 const REPEATABLE = /^(?:x-forwarded-[a-z]+|forwarded|via|tracestate|baggage)$/
+const NAMES_REMEMBERED = 256
+
+const names = new Map<string, string>()
 
 /** Parses the head with which `bytes` start. Returns undefined if it is incomplete or unusual. */
 export function parsePlainHead(bytes: Buffer): PlainHead | undefined {
@@ -56,7 +59,7 @@ function headersOf(text: string, from: number): IncomingHttpHeaders | undefined 
   for (let at = from; at < text.length - 2;) {
     const colon = text.indexOf(':', at)
     const end = text.indexOf('\r', colon)
-    const name = text.slice(at, colon).toLowerCase()
+    const name = nameOf(text.slice(at, colon))
     const value = text.slice(colon + 1, end).trim()
     const earlier = headers[name]
     if (earlier === undefined) headers[name] = value
@@ -65,6 +68,17 @@ function headersOf(text: string, from: number): IncomingHttpHeaders | undefined 
     at = end + 2
   }
   return headers
+}
+
+/** A name that has been a key before is much faster as a key than a new string. */
+function nameOf(spelling: string): string {
+  let name = names.get(spelling)
+  if (name === undefined) {
+    if (names.size === NAMES_REMEMBERED) names.clear()
+    name = spelling.toLowerCase()
+    names.set(spelling, name)
+  }
+  return name
 }
 
 /** Whether a header may change where the request ends, or what follows it. */

@@ -7,16 +7,10 @@
 
 import * as prometheus from 'prom-client'
 import { CATALOG_HISTOGRAMS } from './catalog-definitions.ts'
-import type { Counter, Gauge, Histogram, HttpObserver, LabelledGauge } from './handles.ts'
+import type { Counter, Gauge, Histogram, LabelledGauge } from './handles.ts'
+import { httpObserver } from './http-observer.ts'
 import { openLoopDelay } from './loop-delay.ts'
-import {
-  COUNTERS,
-  GAUGES,
-  HTTP_DURATIONS,
-  HTTP_REQUESTS,
-  LABELLED_GAUGES,
-  SPLIT_COUNTERS,
-} from './metrics.ts'
+import { COUNTERS, GAUGES, LABELLED_GAUGES, SPLIT_COUNTERS } from './metrics.ts'
 import type {
   HistogramDefinition,
   LabelledDefinition,
@@ -139,62 +133,32 @@ function histogram(
   }
 }
 
-/** Creates all children at once, so that a scrape shows 0 before the first event. */
+/** Counts in plain numbers, since labels are slow. A scrape shows 0 before the first event. */
 function split<V extends string>(
   registry: prometheus.Registry,
   { name, help, label, values }: SplitDefinition<V>,
 ): Readonly<Record<V, Counter>> {
-  const kept = new prometheus.Counter({ name, help, labelNames: [label], registers: [registry] })
-  const children = values.map((value): [V, Counter] => {
-    const child = kept.labels({ [label]: value })
-    child.inc(0)
-    return [
-      value,
-      {
-        inc: (n) => {
-          child.inc(n ?? 1)
-        },
+  const counts = values.map((value) => ({ value, count: 0 }))
+  const kept = new prometheus.Counter({
+    name,
+    help,
+    labelNames: [label],
+    registers: [],
+    collect() {
+      this.reset()
+      for (const { value, count } of counts) this.inc({ [label]: value }, count)
+    },
+  })
+  registry.registerMetric(kept)
+  const children = counts.map((child): [V, Counter] => [
+    child.value,
+    {
+      inc: (n) => {
+        child.count += n ?? 1
       },
-    ]
-  })
+    },
+  ])
   return Object.fromEntries(children) as Record<V, Counter>
-}
-
-const METHODS: ReadonlySet<string> = new Set('GET HEAD POST PUT PATCH DELETE OPTIONS'.split(' '))
-
-function httpObserver(registry: prometheus.Registry): HttpObserver {
-  const registers = [registry]
-  const requests = new prometheus.Counter({
-    name: HTTP_REQUESTS.name,
-    help: HTTP_REQUESTS.help,
-    labelNames: HTTP_REQUESTS.labels,
-    registers,
-  })
-  const durations = new prometheus.Histogram({
-    name: HTTP_DURATIONS.name,
-    help: HTTP_DURATIONS.help,
-    labelNames: HTTP_DURATIONS.labels,
-    buckets: [...HTTP_DURATIONS.buckets],
-    registers,
-  })
-  return {
-    observer({ method, route = 'unmatched', status }) {
-      const counted = requests.labels({ method, route, status })
-      const timed = durations.labels({ method, route })
-      return (durationMs) => {
-        counted.inc()
-        timed.observe(durationMs / 1_000)
-      }
-    },
-    observe(request) {
-      // Clients can send any method, and the label must not grow with them.
-      const method = METHODS.has(request.method) ? request.method : 'other'
-      const route = request.route ?? 'unmatched'
-      requests.inc({ method, route, status: request.status })
-      if (request.durationMs === undefined) return
-      durations.observe({ method, route }, request.durationMs / 1_000)
-    },
-  }
 }
 
 function each<K extends string, D, H>(

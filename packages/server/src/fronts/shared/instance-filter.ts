@@ -52,13 +52,24 @@ export interface InstanceFilter {
 }
 
 const EVERYTHING: InstanceFilter = { key: '', fits: () => true }
+/** The fast path passes the same object for the same query. */
+const filters = new WeakMap<FilterQuery, InstanceFilter>()
 
 /** Reads the filter from a validated query. */
 export function instanceFilter(
   query: FilterQuery,
   headers: IncomingHttpHeaders = {},
 ): InstanceFilter {
-  const { zone, status, tag, version, near = headers[HEADERS.zone]?.toString() } = query
+  const near = query.near ?? headers[HEADERS.zone]?.toString()
+  const known = filters.get(query)
+  if (known && known.near === near) return known
+  const filter = filterOf(query, near)
+  filters.set(query, filter)
+  return filter
+}
+
+function filterOf(query: FilterQuery, near: string | undefined): InstanceFilter {
+  const { zone, status, tag, version } = query
   const pairs = Object.entries(query)
     .filter(([name]) => name.startsWith(METADATA_PREFIX))
     .map(([name, value]): [string, string] => [name.slice(METADATA_PREFIX.length), String(value)])
