@@ -13,8 +13,9 @@ import type { FastifyInstance } from 'fastify'
 import { isFromBrowser, type Authorize, type Caller } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { KEEP_ALIVE_MS, type Respond, type Wire } from './fast-connection.ts'
-import { FastRoute, type Compile } from './fast-route.ts'
+import { FastRoute, type Compile, type Fields } from './fast-route.ts'
 import type { PlainAnswer, PlainRequest } from './frequent-calls.ts'
+import { Memo } from './memo.ts'
 import type { PlainHead } from './plain-head.ts'
 import type { Readiness } from './readiness.ts'
 
@@ -37,6 +38,13 @@ interface Served {
   readonly observers: Map<number, (durationMs: number) => void>
 }
 
+/** What a valid URL asks for. */
+interface Target {
+  readonly served: Served
+  readonly params: Fields
+  readonly query: Fields
+}
+
 const KEEP_ALIVE = `Connection: keep-alive\r\nKeep-Alive: timeout=${KEEP_ALIVE_MS / 1_000}\r\n\r\n`
 const CLOSE = 'Connection: close\r\n\r\n'
 /** A list of media types, none of which has the weight 0. */
@@ -54,6 +62,8 @@ export class FastPath {
   readonly #byMethod = new Map<string, Served[]>()
   /** The bytes of shared answers, which contain the date. */
   readonly #wires = new WeakMap<PlainAnswer, { readonly date: string; readonly wire: Buffer }>()
+  /** By the URL of a read. */
+  readonly #targets = new Memo<Target>(2_048)
   #second = -1
   #date = ''
 
@@ -84,30 +94,38 @@ export class FastPath {
   /** Returns how to answer a request once its body is there; undefined if the framework must. */
   accept(head: PlainHead, socket: Socket): Respond | undefined {
     const { method, url, headers } = head
-    for (const served of this.#byMethod.get(method) ?? []) {
-      const { route } = served
-      const match = route.match(url)
-      if (!match) continue
-      if (!isOrdinary(headers) || !route.suits(head)) return undefined
-      const operations = this.#operationsOf(head, route)
-      const params = operations && route.paramsOf(match)
-      const query = params && route.queryOf(match)
-      if (!query) return undefined
-      return (bytes) => {
-        const { clock, readiness } = this.#options
-        const startMs = clock.monotonicMs()
-        const parsed = readiness.isReady && route.bodyOf(bytes, headers)
-        if (!parsed) return undefined
-        const { body } = parsed
-        const request = { method, url, headers, params, query, body, socket, operations }
-        const finish = (answer: PlainAnswer) => {
-          const wire = this.#encode(answer, head)
-          this.#observer(served, answer.status)(clock.monotonicMs() - startMs)
-          return wire
-        }
-        const answer = route.call.handle(request)
-        return answer instanceof Promise ? answer.then(finish) : answer && finish(answer)
+    const target = (method === 'GET' ? this.#targets.get(url) : undefined) ?? this.#targetOf(head)
+    if (!target) return undefined
+    const { served, params, query } = target
+    const { route } = served
+    const operations = isOrdinary(headers) && route.suits(head) && this.#operationsOf(head, route)
+    if (!operations) return undefined
+    return (bytes) => {
+      const { clock, readiness } = this.#options
+      const startMs = clock.monotonicMs()
+      const parsed = readiness.isReady && route.bodyOf(bytes, headers)
+      if (!parsed) return undefined
+      const { body } = parsed
+      const request = { method, url, headers, params, query, body, socket, operations }
+      const finish = (answer: PlainAnswer) => {
+        const wire = this.#encode(answer, head)
+        this.#observer(served, answer.status)(clock.monotonicMs() - startMs)
+        return wire
       }
+      const answer = route.call.handle(request)
+      return answer instanceof Promise ? answer.then(finish) : answer && finish(answer)
+    }
+  }
+
+  #targetOf({ method, url }: PlainHead): Target | undefined {
+    for (const served of this.#byMethod.get(method) ?? []) {
+      const match = served.route.match(url)
+      if (!match) continue
+      const params = served.route.paramsOf(match)
+      const query = params && served.route.queryOf(match)
+      if (!query) return undefined
+      const target = { served, params, query }
+      return method === 'GET' ? this.#targets.offer(url, target) : target
     }
     return undefined
   }

@@ -7,12 +7,13 @@
 
 import type { IncomingHttpHeaders } from 'node:http'
 import type { FrequentCall } from './frequent-calls.ts'
+import { Memo } from './memo.ts'
 import type { PlainHead } from './plain-head.ts'
 
 /** Compiles the schema of a part of a request, as for the framework. Valid data gives `true`. */
 export type Compile = (part: { schema: object; httpPart: string }) => Validate
 type Validate = (data: unknown) => unknown
-type Fields = Record<string, string>
+export type Fields = Record<string, string>
 
 export interface FastRouteOptions {
   readonly call: FrequentCall
@@ -26,7 +27,6 @@ export interface FastRouteOptions {
 const BODY_MAX_BYTES = 65_536
 /** The framework rejects longer parameters of a path. */
 const PATH_MAX_LENGTH = 2_048
-const QUERIES_REMEMBERED = 256
 const MEDIA_TYPE = /^[\w.+-]+\/[\w.+-]+(?:; ?charset=[\w-]+)?$/
 const JSON_TYPE = /^application\/json(?:;|$)/
 const FORM_TYPE = /^application\/x-www-form-urlencoded(?:;|$)/
@@ -42,7 +42,7 @@ export class FastRoute {
   readonly #bodyMaxBytes: number
   readonly #checks: Record<'params' | 'querystring' | 'headers' | 'body', Validate | undefined>
   /** Valid queries by their text, which clients repeat. */
-  readonly #queries = new Map<string, Fields>()
+  readonly #queries = new Memo<Fields>(256)
 
   constructor({ call, url, bodyMaxBytes, compile }: FastRouteOptions) {
     this.call = call
@@ -99,10 +99,7 @@ export class FastRoute {
     const known = this.#queries.get(text)
     if (known) return known
     const query = fieldsOf(text)
-    if (!query || check(query) !== true) return undefined
-    if (this.#queries.size === QUERIES_REMEMBERED) this.#queries.clear()
-    this.#queries.set(text, query)
-    return query
+    return query && check(query) === true ? this.#queries.offer(text, query) : undefined
   }
 
   bodyOf(bytes: Buffer | undefined, headers: IncomingHttpHeaders): { body: unknown } | undefined {

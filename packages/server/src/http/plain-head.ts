@@ -5,6 +5,7 @@
  */
 
 import type { IncomingHttpHeaders } from 'node:http'
+import { Memo } from './memo.ts'
 
 export interface PlainHead {
   readonly method: string
@@ -28,12 +29,24 @@ const VERSION_BYTES = ' HTTP/1.1\r\n'.length
 const LENGTH = /^(?:0|[1-9][0-9]{0,9})$/
 /** Each proxy may add a line of these headers. */
 const REPEATABLE = /^(?:x-forwarded-[a-z]+|forwarded|via|tracestate|baggage)$/
-const NAMES_REMEMBERED = 256
+/** Longer heads usually contain a trace id, and do not repeat. */
+const SHORT_BYTES = 256
+const GET_INITIAL = 0x47
 
-const names = new Map<string, string>()
+const shortReads = new Memo<PlainHead>(2_048)
+const names = new Memo<string>(256)
 
 /** Parses the head with which `bytes` start. Returns undefined if it is incomplete or unusual. */
 export function parsePlainHead(bytes: Buffer): PlainHead | undefined {
+  if (bytes.length > SHORT_BYTES || bytes[0] !== GET_INITIAL) return parse(bytes)
+  const text = bytes.toString('latin1')
+  const known = shortReads.get(text)
+  if (known) return known
+  const head = parse(bytes)
+  return head && shortReads.offer(text, head)
+}
+
+function parse(bytes: Buffer): PlainHead | undefined {
   const bodyAt = bytes.indexOf(HEAD_END) + HEAD_END.length
   if (bodyAt < HEAD_END.length || bodyAt > HEAD_MAX_BYTES) return undefined
   const text = bytes.toString('latin1', 0, bodyAt)
@@ -72,13 +85,7 @@ function headersOf(text: string, from: number): IncomingHttpHeaders | undefined 
 
 /** A name that has been a key before is much faster as a key than a new string. */
 function nameOf(spelling: string): string {
-  let name = names.get(spelling)
-  if (name === undefined) {
-    if (names.size === NAMES_REMEMBERED) names.clear()
-    name = spelling.toLowerCase()
-    names.set(spelling, name)
-  }
-  return name
+  return names.get(spelling) ?? names.offer(spelling, spelling.toLowerCase())
 }
 
 /** Whether a header may change where the request ends, or what follows it. */

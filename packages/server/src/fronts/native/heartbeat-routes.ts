@@ -43,6 +43,7 @@ export const heartbeatRoutes: FastifyPluginAsync<HeartbeatRoutesOptions> = async
     url: '/heartbeats',
     bodyLimit: limits.heartbeatsBodyMaxBytes,
     schema: {
+      operationId: 'renewInstances',
       summary: 'Renew up to 10,000 instances at once',
       tags: ['instances'],
       querystring: HomesQuery,

@@ -57,6 +57,7 @@ const params = InstanceParams
 
 const SCHEMAS = {
   register: {
+    operationId: 'registerInstance',
     summary: 'Register an instance, or update its registration',
     tags,
     params,
@@ -65,6 +66,7 @@ const SCHEMAS = {
     response: { 200: Instance, 201: Instance, '4xx': Problem },
   },
   renew: {
+    operationId: 'renewInstance',
     summary: 'Renew an instance',
     tags,
     params,
@@ -72,6 +74,7 @@ const SCHEMAS = {
     response: { 204: Type.Null(), '4xx': Problem },
   },
   read: {
+    operationId: 'getInstance',
     summary: 'One instance',
     tags,
     params,
@@ -79,6 +82,7 @@ const SCHEMAS = {
     response: { 200: Instance, '4xx': Problem },
   },
   set: {
+    operationId: 'overrideInstance',
     summary: "Override an instance's status, metadata or weight as an operator",
     tags,
     params,
@@ -87,6 +91,7 @@ const SCHEMAS = {
     response: { 200: Instance, '4xx': Problem },
   },
   cancel: {
+    operationId: 'cancelInstance',
     summary: 'Cancel an instance',
     tags,
     params,

@@ -110,6 +110,7 @@ const Bytes = {
 
 const SCHEMAS = {
   read: {
+    operationId: 'getKey',
     summary: 'The value of a key, at once or when it changes',
     tags,
     params,
@@ -117,6 +118,7 @@ const SCHEMAS = {
     response: { 200: Bytes, 304: Type.Null(), '4xx': Problem },
   },
   put: {
+    operationId: 'putKey',
     summary: 'Set a key to the bytes of the body',
     tags,
     params,
@@ -126,6 +128,7 @@ const SCHEMAS = {
     response: { 200: KvPutAnswer, 412: Problem, '4xx': Problem },
   },
   remove: {
+    operationId: 'deleteKey',
     summary: 'Delete a key',
     tags,
     params,
@@ -134,12 +137,14 @@ const SCHEMAS = {
     response: { 204: Type.Null(), 412: Problem, '4xx': Problem },
   },
   list: {
+    operationId: 'listKeys',
     summary: 'Keys below a prefix, at once or when one changes',
     tags,
     querystring: ListQuery,
     response: { 200: KvList, 304: Type.Null(), '4xx': Problem },
   },
   removeAll: {
+    operationId: 'deleteKeys',
     summary: 'Delete up to 10,000 keys below a prefix',
     tags,
     querystring: PrefixQuery,

@@ -59,6 +59,7 @@ const querystring = NoQuery
 
 const SCHEMAS = {
   grant: {
+    operationId: 'grantLease',
     summary: 'Grant a lease',
     tags,
     querystring,
@@ -66,12 +67,14 @@ const SCHEMAS = {
     response: { 201: GrantAnswer, '4xx': Problem },
   },
   list: {
+    operationId: 'listLeases',
     summary: 'Leases, by name',
     tags,
     querystring: ListQuery,
     response: { 200: LeaseList, '4xx': Problem },
   },
   read: {
+    operationId: 'getLease',
     summary: 'One lease, with its keys',
     tags,
     params,
@@ -79,6 +82,7 @@ const SCHEMAS = {
     response: { 200: LeaseView, '4xx': Problem },
   },
   keepAlive: {
+    operationId: 'keepLeaseAlive',
     summary: 'Keep a lease alive for another ttl',
     tags,
     params,
@@ -86,6 +90,7 @@ const SCHEMAS = {
     response: { 200: RenewedLease, '4xx': Problem },
   },
   keepAllAlive: {
+    operationId: 'keepLeasesAlive',
     summary: 'Keep up to 10,000 leases alive at once',
     tags,
     querystring,
@@ -93,6 +98,7 @@ const SCHEMAS = {
     response: { 200: KeepAliveAnswer, '4xx': Problem },
   },
   revoke: {
+    operationId: 'revokeLease',
     summary: 'Revoke a lease and delete its keys',
     tags,
     params,

@@ -77,6 +77,7 @@ export const serviceRoutes: FastifyPluginAsync<ServiceRoutesOptions> = async (ap
     '/services',
     {
       schema: {
+        operationId: 'listServices',
         summary: 'Services that have instances, by env and name',
         tags,
         querystring: ListQuery,
@@ -90,6 +91,7 @@ export const serviceRoutes: FastifyPluginAsync<ServiceRoutesOptions> = async (ap
     method: 'GET',
     url: '/services/:service',
     schema: {
+      operationId: 'getService',
       summary: 'One service with its instances, at once or when it changes',
       tags,
       params: ServiceParams,
