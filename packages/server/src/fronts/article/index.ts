@@ -18,6 +18,7 @@ import { answerFailures, type Failed } from '../shared/answer-failures.ts'
 import { takeAsJson } from '../shared/body-parsers.ts'
 import { streamByName } from '../shared/by-name.ts'
 import { lastChangeOf, timesOf, type Seen } from '../shared/nanoseconds.ts'
+import { declareFrequent, sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { encodeWide, type WideJson } from '../shared/wide-json.ts'
 import { CODE_OF, OK, SERVER_ERROR } from './codes.ts'
@@ -30,6 +31,12 @@ export interface ArticleOptions {
 }
 
 const schema = { hide: true }
+const DONE: PlainAnswer = {
+  status: 200,
+  headers: { 'content-type': JSON_TYPE },
+  body: encodeWide(envelope(OK, '')),
+  isShared: true,
+}
 
 export const articleRoutes: FastifyPluginAsync<ArticleOptions> = async (app, options) => {
   await app.register(
@@ -45,18 +52,26 @@ export const articleRoutes: FastifyPluginAsync<ArticleOptions> = async (app, opt
 }
 
 function addWriteRoutes(api: FastifyInstance): void {
-  api.post('/register', { schema }, ({ body, operations }, reply) => {
-    const { instances } = operations
-    const request = new ArticleRequest(body)
-    const written = { ref: request.key(instances.place.zone), facts: request.facts() }
-    instances.register({ ...written, ...request.spreading() })
-    return send(reply, OK)
+  declareFrequent(api, {
+    method: 'POST',
+    url: '/register',
+    schema,
+    handle({ body, operations: { instances } }) {
+      const request = new ArticleRequest(body)
+      const written = { ref: request.key(instances.place.zone), facts: request.facts() }
+      instances.register({ ...written, ...request.spreading() })
+      return DONE
+    },
   })
 
-  api.post('/renew', { schema }, ({ body, operations }, reply) => {
-    const { instances } = operations
-    instances.renew(new ArticleRequest(body).key(instances.place.zone))
-    return send(reply, OK)
+  declareFrequent(api, {
+    method: 'POST',
+    url: '/renew',
+    schema,
+    handle({ body, operations: { instances } }) {
+      instances.renew(new ArticleRequest(body).key(instances.place.zone))
+      return DONE
+    },
   })
 
   api.post('/cancel', { schema }, async ({ body, operations }, reply) => {
@@ -66,7 +81,7 @@ function addWriteRoutes(api: FastifyInstance): void {
     const spreading = request.spreading()
     instances.cancel(key, undefined, spreading)
     if (spreading.local !== true) await instances.shipped(key)
-    return send(reply, OK)
+    return sendPlain(reply, DONE)
   })
 }
 
@@ -74,7 +89,7 @@ function addReadRoutes(api: FastifyInstance): void {
   api.post('/fetch', { schema }, ({ body, operations }, reply) => {
     const { instances } = operations
     const request = new ArticleRequest(body)
-    return send(reply, OK, fetched(instances, request.service(), request.wantedStatus()))
+    return send(reply, fetched(instances, request.service(), request.wantedStatus()))
   })
 
   api.post('/fetchall', { schema }, (request, reply) => {
@@ -88,7 +103,7 @@ function addReadRoutes(api: FastifyInstance): void {
   api.post('/nodes', { schema }, ({ body, operations }, reply) => {
     const { instances } = operations
     const env = new ArticleRequest(body).env()
-    return send(reply, OK, fetched(instances, { env, service: DISCOVERY_SERVICE }, UP))
+    return send(reply, fetched(instances, { env, service: DISCOVERY_SERVICE }, UP))
   })
 }
 
@@ -134,8 +149,8 @@ function fail(reply: FastifyReply, { failure }: Failed): FastifyReply {
   return asJson(reply).send(encodeWide(envelope(code, failure?.message ?? 'internal error')))
 }
 
-function send(reply: FastifyReply, code: number, data: WideJson = ''): FastifyReply {
-  return asJson(reply).send(encodeWide(envelope(code, '', data)))
+function send(reply: FastifyReply, data: WideJson): FastifyReply {
+  return asJson(reply).send(encodeWide(envelope(OK, '', data)))
 }
 
 function envelope(code: number, message: string, data: WideJson = '') {

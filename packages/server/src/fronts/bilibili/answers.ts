@@ -6,14 +6,24 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
-import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { FastifyReply } from 'fastify'
+import { sendPlain, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import { acceptsGzip, VARY } from '../shared/gzip.ts'
+import { JSON_TYPE } from '../shared/json-type.ts'
 import type { Encoded } from '../shared/service-bodies.ts'
 import { OK } from './codes.ts'
-import { JSON_TYPE } from '../shared/json-type.ts'
+
+type Asked = Pick<PlainRequest, 'url' | 'headers'>
 
 /** The answer is a script, so the callback must be only a name. */
 const CALLBACK = /^[A-Za-z_$][\w$]{0,63}(\.[A-Za-z_$][\w$]{0,63}){0,3}$/
+const SCRIPT = {
+  'content-type': 'application/javascript; charset=utf-8',
+  'x-content-type-options': 'nosniff',
+}
+
+/** By the bytes of the body, which are plain or compressed. */
+const sharedAnswers = new WeakMap<Buffer, PlainAnswer>()
 
 /** The envelope of all answers except `polls`. `data` is encoded JSON. */
 export function envelope(code: number, data?: string): string {
@@ -21,57 +31,44 @@ export function envelope(code: number, data?: string): string {
   return `{"code":${code},"message":"${code}","ttl":1${rest}}`
 }
 
-/** Sends a shared answer with the code `OK`. */
-export function sendShared(
-  request: FastifyRequest,
-  reply: FastifyReply,
-  answer: Encoded,
-): FastifyReply {
+/** Returns the answer with `code` in the header. The JSON must already contain it. */
+export function answerOf(request: Asked, code: number, json: string = envelope(code)): PlainAnswer {
   const callback = callbackOf(request)
-  withCode(reply, OK)
-  if (callback !== undefined) return sendCall(reply, callback, answer.json.toString())
-  void reply.header('vary', VARY)
-  const gzipped = acceptsGzip(request) ? answer.gzipped() : undefined
-  if (!gzipped) return reply.send(answer.json)
-  return reply.header('content-encoding', 'gzip').send(gzipped)
+  const headers = headersOf(code)
+  if (!CALLBACK.test(callback)) return { status: 200, headers, body: json }
+  return { status: 200, headers: { ...headers, ...SCRIPT }, body: `${callback}(${json})` }
 }
 
-/** Sends JSON with `code` in the header. The body must already contain it. */
-export function send(
-  request: FastifyRequest,
-  reply: FastifyReply,
-  { code, json }: { readonly code: number; readonly json: string },
-): FastifyReply {
-  const callback = callbackOf(request)
-  withCode(reply, code)
-  return callback === undefined ? reply.send(json) : sendCall(reply, callback, json)
+/** Returns the answer with the code `OK` that all clients of this body share. */
+export function sharedAnswerOf(request: Asked, encoded: Encoded): PlainAnswer {
+  if (callbackOf(request) !== '') return answerOf(request, OK, encoded.json.toString())
+  const gzipped = acceptsGzip(request) ? encoded.gzipped() : undefined
+  const body = gzipped ?? encoded.json
+  const known = sharedAnswers.get(body)
+  if (known) return known
+  const headers = { ...headersOf(OK), vary: VARY, ...(gzipped && { 'content-encoding': 'gzip' }) }
+  const answer = { status: 200, headers, body, isShared: true }
+  sharedAnswers.set(body, answer)
+  return answer
 }
 
-/** Sets the status and the headers of a JSON answer. */
-export function withCode(reply: FastifyReply, code: number): FastifyReply {
-  return reply.code(200).header('kratos-status-code', code).type(JSON_TYPE)
+export function send(reply: FastifyReply, code: number, json?: string): FastifyReply {
+  return sendPlain(reply, answerOf(reply.request, code, json))
+}
+
+export function headersOf(code: number): PlainAnswer['headers'] {
+  return { 'kratos-status-code': code, 'content-type': JSON_TYPE }
 }
 
 /** Throws `invalid_argument` for an invalid `callback`. */
-export function checkCallback(request: FastifyRequest): void {
-  const callback = callbackParameter(request)
+export function checkCallback(request: Asked): void {
+  const callback = callbackOf(request)
   if (callback === '' || CALLBACK.test(callback)) return
   throw invalidArgument('callback must be the name of a function.', { field: 'callback' })
 }
 
-/** Returns the callback of the request, if it is valid. */
-function callbackOf(request: FastifyRequest): string | undefined {
-  const callback = callbackParameter(request)
-  return CALLBACK.test(callback) ? callback : undefined
-}
-
-function callbackParameter({ url }: FastifyRequest): string {
+function callbackOf({ url }: Asked): string {
   const queryAt = url.indexOf('?')
   if (queryAt < 0 || !url.includes('callback=', queryAt)) return ''
   return new URLSearchParams(url.slice(queryAt + 1)).get('callback') ?? ''
-}
-
-function sendCall(reply: FastifyReply, callback: string, json: string): FastifyReply {
-  void reply.header('x-content-type-options', 'nosniff')
-  return reply.type('application/javascript; charset=utf-8').send(`${callback}(${json})`)
 }

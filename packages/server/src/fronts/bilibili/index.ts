@@ -15,7 +15,7 @@ import { answerFailures, type Failed } from '../shared/answer-failures.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 import type { ServiceBodies } from '../shared/service-bodies.ts'
-import { checkCallback, envelope, send } from './answers.ts'
+import { checkCallback, send } from './answers.ts'
 import { AppBodies } from './app-bodies.ts'
 import { CODE_OF, SERVER_ERROR } from './codes.ts'
 import { LatestTimes } from './latest-times.ts'
@@ -68,7 +68,6 @@ function takeAnyBody(api: FastifyInstance): void {
   })
 }
 
-function fail(reply: FastifyReply, { failure, request }: Failed): FastifyReply {
-  const code = failure ? CODE_OF[failure.code] : SERVER_ERROR
-  return send(request, reply, { code, json: envelope(code) })
+function fail(reply: FastifyReply, { failure }: Failed): FastifyReply {
+  return send(reply, failure ? CODE_OF[failure.code] : SERVER_ERROR)
 }

@@ -7,7 +7,8 @@
 import { invalidArgument, LIMITS } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { waitOnPurpose } from '../../http/request-order.ts'
-import { envelope, send, sendShared } from './answers.ts'
+import { sendPlain } from '../../http/frequent-calls.ts'
+import { send, sharedAnswerOf } from './answers.ts'
 import type { AppBodies } from './app-bodies.ts'
 import { NOT_FOUND, NOT_MODIFIED, OK } from './codes.ts'
 import { Parameters, parseInt64 } from './parameters.ts'
@@ -26,13 +27,13 @@ export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesO
     const service = parameters.name('appid')
     const since = new Map([[service, parameters.int64('latest_timestamp')]])
     const poll = readPoll(request, parameters, since)
-    if (!polls.body(poll, service).exists) return notFound(request, reply, service)
+    if (!polls.body(poll, service).exists) return notFound(reply, service)
     waitOnPurpose(reply.raw)
     const found = await polls.wait(reply, poll)
     const [body] = found?.changed ?? []
-    if (!body) return notModified(request, reply)
-    if (!body.exists) return notFound(request, reply, service)
-    return sendShared(request, reply, body)
+    if (!body) return send(reply, NOT_MODIFIED)
+    if (!body.exists) return notFound(reply, service)
+    return sendPlain(reply, sharedAnswerOf(request, body))
   })
 
   app.get('/polls', { schema }, async (request, reply) => {
@@ -41,12 +42,12 @@ export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesO
     const poll = readPoll(request, parameters, since)
     waitOnPurpose(reply.raw)
     const found = await polls.wait(reply, poll)
-    if (!found) return notModified(request, reply)
+    if (!found) return send(reply, NOT_MODIFIED)
     const { changed, missing } = found
     const answer = apps.join(`polls ${missing.join(' ')}`, changed, (byApp) =>
       encode(byApp, missing),
     )
-    return sendShared(request, reply, answer)
+    return sendPlain(reply, sharedAnswerOf(request, answer))
   })
 }
 
@@ -86,12 +87,8 @@ function readTimes(parameters: Parameters): ReadonlyMap<string, bigint> {
   return since
 }
 
-function notModified(request: FastifyRequest, reply: FastifyReply): FastifyReply {
-  return send(request, reply, { code: NOT_MODIFIED, json: envelope(NOT_MODIFIED) })
-}
-
 /** The original names the missing app only in this answer. */
-function notFound(request: FastifyRequest, reply: FastifyReply, app: string): FastifyReply {
+function notFound(reply: FastifyReply, app: string): FastifyReply {
   const json = JSON.stringify({ code: NOT_FOUND, message: `${app} not found` })
-  return send(request, reply, { code: NOT_FOUND, json })
+  return send(reply, NOT_FOUND, json)
 }

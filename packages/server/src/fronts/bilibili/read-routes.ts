@@ -5,7 +5,7 @@
  */
 
 import { DISCOVERY_SERVICE, LIMITS } from '@rollcall/protocol'
-import type { FastifyInstance, FastifyRequest } from 'fastify'
+import type { FastifyInstance } from 'fastify'
 import {
   effectiveStatus,
   type ClusterView,
@@ -13,7 +13,8 @@ import {
   type ShownInstance,
 } from '../../operations/index.ts'
 import { streamByName } from '../shared/by-name.ts'
-import { envelope, send, sendShared, withCode } from './answers.ts'
+import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
+import { answerOf, checkCallback, envelope, headersOf, send, sharedAnswerOf } from './answers.ts'
 import type { AppBodies, AppBody } from './app-bodies.ts'
 import { NOT_FOUND, OK } from './codes.ts'
 import { encodeInstance, UP, WAITING } from './instances.ts'
@@ -28,21 +29,30 @@ const SCHEME = /^[^/]*:\/\//
 const schema = { hide: true }
 
 export function addReadRoutes(app: FastifyInstance, apps: AppBodies): void {
-  app.get('/fetch', { schema }, (request, reply) => {
-    const parameters = new Parameters(request)
-    const read = reader(apps, request, parameters)
-    const body = read(parameters.name('appid'))
-    if (!body.exists) return send(request, reply, { code: NOT_FOUND, json: envelope(NOT_FOUND) })
-    return sendShared(request, reply, body)
+  declareFrequent(app, {
+    method: 'GET',
+    url: '/fetch',
+    schema,
+    handle(request) {
+      const parameters = new Parameters(request)
+      const read = reader(apps, request, parameters)
+      const body = read(parameters.name('appid'))
+      return body.exists ? sharedAnswerOf(request, body) : answerOf(request, NOT_FOUND)
+    },
   })
 
-  app.get('/fetchs', { schema }, (request, reply) => {
-    const parameters = new Parameters(request)
-    const read = reader(apps, request, parameters)
-    const names = new Set(parameters.names('appid', LIMITS.watchServicesMax))
-    const found = [...names].map(read).filter((body) => body.exists)
-    const answer = apps.join('fetchs', found, (byApp) => envelope(OK, byApp))
-    return sendShared(request, reply, answer)
+  declareFrequent(app, {
+    method: 'GET',
+    url: '/fetchs',
+    schema,
+    handle(request) {
+      const parameters = new Parameters(request)
+      const read = reader(apps, request, parameters)
+      const names = new Set(parameters.names('appid', LIMITS.watchServicesMax))
+      const found = [...names].map(read).filter((body) => body.exists)
+      const answer = apps.join('fetchs', found, (byApp) => envelope(OK, byApp))
+      return sharedAnswerOf(request, answer)
+    },
   })
 
   app.get('/fetch/all', { schema }, (request, reply) => {
@@ -50,17 +60,18 @@ export function addReadRoutes(app: FastifyInstance, apps: AppBodies): void {
     const [before = '', after = ''] = envelope(OK, '|').split('|')
     const encode = (shown: ShownInstance, latest: bigint) =>
       encodeInstance(shown, { latest, renewedAtMs: undefined })
-    return withCode(reply, OK).send(streamByName(instances, { before, after, encode }))
+    return reply.headers(headersOf(OK)).send(streamByName(instances, { before, after, encode }))
   })
 
   app.get('/nodes', { schema }, (request, reply) => {
     const { instances, cluster } = request.operations
     const data = JSON.stringify(nodes(instances, cluster))
-    return send(request, reply, { code: OK, json: envelope(OK, data) })
+    return send(reply, OK, envelope(OK, data))
   })
 }
 
-function reader(apps: AppBodies, request: FastifyRequest, parameters: Parameters) {
+function reader(apps: AppBodies, request: PlainRequest, parameters: Parameters) {
+  checkCallback(request)
   const env = parameters.name('env')
   const zone = parameters.optionalName('zone')
   const status = parameters.positive('status') & (UP | WAITING)

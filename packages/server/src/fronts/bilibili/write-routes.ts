@@ -8,7 +8,7 @@
  */
 
 import { hasCode, invalidArgument } from '@rollcall/protocol'
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { FastifyInstance } from 'fastify'
 import type {
   InstanceKey,
   Instances,
@@ -19,7 +19,8 @@ import type {
 } from '../../operations/index.ts'
 import { contentTimeOf } from '../shared/nanoseconds.ts'
 import { goneFirst } from '../shared/renewal-errors.ts'
-import { envelope, send } from './answers.ts'
+import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
+import { answerOf, checkCallback, envelope } from './answers.ts'
 import { CONFLICT, NOT_FOUND, OK } from './codes.ts'
 import { encodeNow, parseMetadata, parseStatus, readFacts, weightIn } from './instances.ts'
 import { Parameters } from './parameters.ts'
@@ -46,21 +47,26 @@ export function addWriteRoutes(app: FastifyInstance): void {
   const errorHandler = goneFirst((request) =>
     request.operations.instances.instance(keyIn(new Parameters(request))),
   )
-  for (const [path, operate] of Object.entries(OPERATIONS)) {
-    const options = operate === renew ? { schema, errorHandler } : { schema }
-    app.post(path, options, (request, reply) => answer(request, reply, operate))
+  for (const [url, operate] of Object.entries(OPERATIONS)) {
+    declareFrequent(app, {
+      method: 'POST',
+      url,
+      schema,
+      takes: 'form',
+      ...(operate === renew && { errorHandler }),
+      handle(request) {
+        checkCallback(request)
+        const outcome = operate(request.operations.instances, new Parameters(request))
+        if (outcome instanceof Promise) return outcome.then((done) => answer(request, done))
+        return answer(request, outcome)
+      },
+    })
   }
 }
 
-async function answer(
-  request: FastifyRequest,
-  reply: FastifyReply,
-  operate: Operation,
-): Promise<FastifyReply> {
-  const { instances } = request.operations
-  const { code, shown } = await operate(instances, new Parameters(request))
-  const data = shown && encodeNow(instances, shown)
-  return send(request, reply, { code, json: envelope(code, data) })
+function answer(request: PlainRequest, { code, shown }: Outcome): PlainAnswer {
+  const data = shown && encodeNow(request.operations.instances, shown)
+  return answerOf(request, code, envelope(code, data))
 }
 
 function register(instances: Instances, parameters: Parameters): Outcome {
