@@ -13,7 +13,7 @@ import type { HomeZone } from './zones/guest.ts'
 
 /** The part of a visible entry that readers of the plane use. */
 export interface ShownInstance {
-  readonly service: { readonly env: string; readonly name: string }
+  readonly service: Readonly<Pick<ServiceTable, 'env' | 'name' | 'changedAtMs' | 'changedSeq'>>
   readonly zone: string
   readonly id: string
   readonly record: LiveRecord

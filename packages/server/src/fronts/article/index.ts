@@ -17,10 +17,9 @@ import {
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
 import { takeAsJson } from '../shared/body-parsers.ts'
 import { streamByName } from '../shared/by-name.ts'
-import { lastChangeOf, timesOf, type Seen } from '../shared/nanoseconds.ts'
+import { encodeTimes, lastChangeOf, type Seen } from '../shared/nanoseconds.ts'
 import { declareFrequent, sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import type { Readiness } from '../../http/readiness.ts'
-import { encodeWide, type WideJson } from '../shared/wide-json.ts'
 import { CODE_OF, OK, SERVER_ERROR } from './codes.ts'
 import { ArticleRequest, OWN_APP, UP, WAITING } from './requests.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
@@ -34,7 +33,7 @@ const schema = { hide: true }
 const DONE: PlainAnswer = {
   status: 200,
   headers: { 'content-type': JSON_TYPE },
-  body: encodeWide(envelope(OK, '')),
+  body: envelope(OK, ''),
   isShared: true,
 }
 
@@ -94,9 +93,9 @@ function addReadRoutes(api: FastifyInstance): void {
 
   api.post('/fetchall', { schema }, (request, reply) => {
     const { instances } = request.operations
-    const [before = '', after = ''] = encodeWide(envelope(OK, '', '|')).split('"|"')
+    const [before = '', after = ''] = envelope(OK, '', '|').split('|')
     const encode = (shown: ShownInstance, latest: bigint) =>
-      encodeWide(present(shown, { latest, renewedAtMs: undefined }))
+      encodeInstance(shown, { latest, renewedAtMs: undefined })
     return asJson(reply).send(streamByName(instances, { before, after, encode }))
   })
 
@@ -108,36 +107,32 @@ function addReadRoutes(api: FastifyInstance): void {
 }
 
 /** Returns the instances of all zones in one list. Throws `service_not_found` if none has one of these statuses. */
-function fetched(instances: Instances, key: ServiceKey, status: number): WideJson {
+function fetched(instances: Instances, key: ServiceKey, status: number): string {
   // The registry nodes are visible in every env.
   const isRegistry = key.service === DISCOVERY_SERVICE
   const source = isRegistry ? { ...key, env: instances.place.env } : key
   const snapshot = instances.snapshot(source)
   const latest = lastChangeOf(snapshot)
-  const found: WideJson[] = []
+  const found: string[] = []
   for (const shown of snapshot.instances) {
     if ((statusOf(shown) & status) === 0) continue
     const { lastRenewedAtMs } = instances.instance({ ...source, zone: shown.zone, id: shown.id })
-    const as = isRegistry ? { env: key.env, appid: OWN_APP } : {}
-    found.push({ ...present(shown, { latest, renewedAtMs: lastRenewedAtMs }), ...as })
+    const as = isRegistry ? { env: key.env, name: OWN_APP } : shown.service
+    found.push(encodeInstance(shown, { latest, renewedAtMs: lastRenewedAtMs }, as))
   }
-  if (found.length > 0) return { instances: found, latest_timestamp: latest }
+  if (found.length > 0) return `{"instances":[${found.join(',')}],"latest_timestamp":${latest}}`
   const message = `"${key.service}" has no instance with this status in env "${key.env}".`
   throw new RegistryError('service_not_found', message)
 }
 
-function present(shown: ShownInstance, seen: Seen) {
-  const { service, id, record } = shown
-  const { addresses, version } = record.content
-  return {
-    env: service.env,
-    appid: service.name,
-    hostname: id,
-    addrs: addresses,
-    version,
-    status: statusOf(shown),
-    ...timesOf(shown, seen),
-  }
+function encodeInstance(
+  shown: ShownInstance,
+  seen: Seen,
+  { env, name }: { readonly env: string; readonly name: string } = shown.service,
+): string {
+  const { addresses, version } = shown.record.content
+  const fields = { env, appid: name, hostname: shown.id, addrs: addresses, version }
+  return `${JSON.stringify(fields).slice(0, -1)},"status":${statusOf(shown)},${encodeTimes(shown, seen)}}`
 }
 
 function statusOf({ record }: ShownInstance): number {
@@ -146,15 +141,16 @@ function statusOf({ record }: ShownInstance): number {
 
 function fail(reply: FastifyReply, { failure }: Failed): FastifyReply {
   const code = failure ? CODE_OF[failure.code] : SERVER_ERROR
-  return asJson(reply).send(encodeWide(envelope(code, failure?.message ?? 'internal error')))
+  return asJson(reply).send(envelope(code, failure?.message ?? 'internal error'))
 }
 
-function send(reply: FastifyReply, data: WideJson): FastifyReply {
-  return asJson(reply).send(encodeWide(envelope(OK, '', data)))
+function send(reply: FastifyReply, data: string): FastifyReply {
+  return asJson(reply).send(envelope(OK, '', data))
 }
 
-function envelope(code: number, message: string, data: WideJson = '') {
-  return { code, message, data }
+/** `data` is encoded JSON. */
+function envelope(code: number, message: string, data: string = '""'): string {
+  return `{"code":${code},"message":${JSON.stringify(message)},"data":${data}}`
 }
 
 function asJson(reply: FastifyReply): FastifyReply {

@@ -11,8 +11,7 @@ import {
   type Instances,
   type ShownInstance,
 } from '../../operations/index.ts'
-import { lastChangeOf, timesOf, type Seen } from '../shared/nanoseconds.ts'
-import { encodeWide } from '../shared/wide-json.ts'
+import { encodeTimes, lastChangeOf, type Seen } from '../shared/nanoseconds.ts'
 import type { Parameters } from './parameters.ts'
 
 /** Statuses are bits, so that a client can request both. */
@@ -22,6 +21,9 @@ export const WAITING = 2
 /** The registry has no regions, so a region is kept as a tag with this prefix. */
 const REGION_TAG = 'region='
 const WEIGHT = /^\d{1,7}$/
+
+/** An instance with its last renewal. */
+export type Found = ReturnType<Instances['instance']>
 
 /** Overrides for the shown env and zone of an instance. */
 export interface ShownAs {
@@ -45,27 +47,19 @@ export function encodeInstance(shown: ShownInstance, seen: Seen, as: ShownAs = {
   const { service, zone, id, record } = shown
   const { addresses, version, metadata, tags } = record.content
   const region = tags.find((tag) => tag.startsWith(REGION_TAG))?.slice(REGION_TAG.length) ?? ''
-  return encodeWide({
-    region,
-    zone: as.zone ?? zone,
-    env: as.env ?? service.env,
-    appid: service.name,
-    hostname: id,
-    addrs: addresses,
-    version,
-    metadata,
-    status: statusOf(shown),
-    ...timesOf(shown, seen),
-  })
+  // Every renewal returns this, so it builds no object. Names contain nothing that needs an escape.
+  return (
+    `{"region":${JSON.stringify(region)},"zone":"${as.zone ?? zone}","env":"${as.env ?? service.env}",` +
+    `"appid":"${service.name}","hostname":"${id}","addrs":${JSON.stringify(addresses)},` +
+    `"version":${JSON.stringify(version)},"metadata":${JSON.stringify(metadata)},` +
+    `"status":${statusOf(shown)},${encodeTimes(shown, seen)}}`
+  )
 }
 
 /** Encodes an instance as JSON, with its current times. */
-export function encodeNow(instances: Instances, shown: ShownInstance): string {
-  const { service, zone, id } = shown
-  const key = { env: service.env, service: service.name }
-  const { lastRenewedAtMs } = instances.instance({ ...key, zone, id })
-  const latest = lastChangeOf(instances.snapshot(key))
-  return encodeInstance(shown, { latest, renewedAtMs: lastRenewedAtMs })
+export function encodeNow({ instance, lastRenewedAtMs }: Found): string {
+  const latest = lastChangeOf(instance.service)
+  return encodeInstance(instance, { latest, renewedAtMs: lastRenewedAtMs })
 }
 
 /** Reads the facts of a registration. Throws `invalid_argument`. */
@@ -97,6 +91,8 @@ export function parseMetadata(text: string): Readonly<Record<string, string>> {
   if (typeof value !== 'object' || Array.isArray(value)) {
     throw invalidArgument('metadata must be a string with a JSON object.', { field: 'metadata' })
   }
+  if (Object.values(value).every((part) => typeof part === 'string'))
+    return value as Record<string, string>
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, asText(part)]))
 }
 

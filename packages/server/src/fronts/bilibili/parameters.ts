@@ -22,6 +22,7 @@ export interface Sources {
 /** Times are 64-bit integers, which do not fit a number. */
 const INT64 = /^\d{1,19}$/
 const UINT32 = /^\d{1,9}$/
+const PLAIN = /^[a-z]*$/
 const TRUE: ReadonlySet<string> = new Set(['1', 't', 'T', 'true', 'TRUE', 'True'])
 
 export class Parameters {
@@ -47,12 +48,11 @@ export class Parameters {
 
   /** Returns all values, split at commas, without empty ones. */
   list(name: string): string[] {
-    return this.texts(name).flatMap((text) =>
-      text
-        .split(',')
-        .map((item) => item.trim())
-        .filter((item) => item !== ''),
-    )
+    const items: string[] = []
+    for (const text of this.texts(name)) {
+      for (const item of text.split(',')) if (item.trim() !== '') items.push(item.trim())
+    }
+    return items
   }
 
   /** Returns a required name. Throws `invalid_argument`. */
@@ -83,7 +83,8 @@ export class Parameters {
 
   /** Returns a 64-bit integer; 0 if it is absent. Throws `invalid_argument`. */
   int64(name: string): bigint {
-    return parseInt64(name, this.text(name) || '0')
+    const text = this.text(name)
+    return text === '' ? 0n : parseInt64(name, text)
   }
 
   /** Returns a required positive integer. Throws `invalid_argument`. */
@@ -98,18 +99,20 @@ export class Parameters {
   }
 
   #addForm(text: string): void {
-    for (const [name, value] of new URLSearchParams(text)) this.#add(name, [value])
+    for (const [name, value] of new URLSearchParams(text)) this.#add(name, value)
   }
 
   #addFields(fields: object): void {
-    for (const [name, value] of Object.entries(fields)) this.#add(name, textsOf(value))
+    for (const [name, value] of Object.entries(fields)) {
+      for (const text of textsOf(value)) this.#add(name, text)
+    }
   }
 
-  #add(name: string, texts: readonly string[]): void {
+  #add(name: string, text: string): void {
     const key = plain(name)
     const known = this.#values.get(key)
-    if (known) known.push(...texts)
-    else this.#values.set(key, [...texts])
+    if (known) known.push(text)
+    else this.#values.set(key, [text])
   }
 }
 
@@ -127,7 +130,7 @@ function checkedName(name: string, text: string): string {
 }
 
 function plain(name: string): string {
-  return name.toLowerCase().replaceAll('_', '')
+  return PLAIN.test(name) ? name : name.toLowerCase().replaceAll('_', '')
 }
 
 function textsOf(value: unknown): readonly string[] {

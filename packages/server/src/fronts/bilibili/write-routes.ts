@@ -22,7 +22,14 @@ import { goneFirst } from '../shared/renewal-errors.ts'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import { answerOf, checkCallback, envelope } from './answers.ts'
 import { CONFLICT, NOT_FOUND, OK } from './codes.ts'
-import { encodeNow, parseMetadata, parseStatus, readFacts, weightIn } from './instances.ts'
+import {
+  encodeNow,
+  parseMetadata,
+  parseStatus,
+  readFacts,
+  weightIn,
+  type Found,
+} from './instances.ts'
 import { Parameters } from './parameters.ts'
 
 const SET_MAX = 1_000
@@ -31,7 +38,7 @@ const schema = { hide: true }
 /** The code and the instance of an answer. */
 interface Outcome {
   readonly code: number
-  readonly shown?: ShownInstance | undefined
+  readonly found?: Found | undefined
 }
 
 type Operation = (instances: Instances, parameters: Parameters) => Outcome | Promise<Outcome>
@@ -64,9 +71,8 @@ export function addWriteRoutes(app: FastifyInstance): void {
   }
 }
 
-function answer(request: PlainRequest, { code, shown }: Outcome): PlainAnswer {
-  const data = shown && encodeNow(request.operations.instances, shown)
-  return answerOf(request, code, envelope(code, data))
+function answer(request: PlainRequest, { code, found }: Outcome): PlainAnswer {
+  return answerOf(request, code, envelope(code, found && encodeNow(found)))
 }
 
 function register(instances: Instances, parameters: Parameters): Outcome {
@@ -74,7 +80,7 @@ function register(instances: Instances, parameters: Parameters): Outcome {
   const facts = readFacts(parameters)
   const newer = newerThan(instances, key, peerTime(parameters, 'dirty_timestamp'))
   if (newer) return newer
-  instances.register({ ref: key, facts, ...spreadingOf(parameters) })
+  instances.register({ ref: key, facts, local: parameters.flag('replication') })
   return { code: OK }
 }
 
@@ -82,14 +88,14 @@ function register(instances: Instances, parameters: Parameters): Outcome {
 function renew(instances: Instances, parameters: Parameters): Outcome {
   const key = keyIn(parameters)
   if (parameters.flag('replication')) {
-    const { instance: shown } = instances.instance(key)
+    const found = instances.instance(key)
     const theirs = parameters.int64('dirty_timestamp')
-    const ours = contentTimeOf(shown)
+    const ours = contentTimeOf(found.instance)
     if (theirs > ours) return { code: NOT_FOUND }
-    if (theirs < ours) return { code: CONFLICT, shown }
+    if (theirs < ours) return { code: CONFLICT, found }
   }
   instances.renew(key)
-  return { code: OK, shown: instances.instance(key).instance }
+  return { code: OK, found: instances.instance(key) }
 }
 
 async function cancel(instances: Instances, parameters: Parameters): Promise<Outcome> {
@@ -108,13 +114,13 @@ async function set(instances: Instances, parameters: Parameters): Promise<Outcom
   const time = peerTime(parameters, 'set_timestamp')
   const keys = ids.map((id) => ({ env, zone, service, id }))
   const known = keys.map((key) => {
-    const shown = lookUp(instances, key)
-    if (shown) return shown
+    const found = lookUp(instances, key)
+    if (found) return found
     throw invalidArgument(`There is no instance "${key.id}".`, { field: 'hostname' })
   })
-  const newer = known.find((shown) => time !== undefined && time < contentTimeOf(shown))
-  if (newer) return { code: CONFLICT, shown: newer }
-  const writes = known.map((shown, at) => {
+  const newer = known.find(({ instance }) => time !== undefined && time < contentTimeOf(instance))
+  if (newer) return { code: CONFLICT, found: newer }
+  const writes = known.map(({ instance: shown }, at) => {
     const ref = { env, zone, service, id: shown.id }
     return instances.setAnywhere(ref, overridden(shown, patches[at] ?? {}), spreadingOf(parameters))
   })
@@ -170,14 +176,14 @@ function newerThan(
   key: InstanceKey,
   time: bigint | undefined,
 ): Outcome | undefined {
-  const shown = time === undefined ? undefined : lookUp(instances, key)
-  if (!shown || time === undefined || time >= contentTimeOf(shown)) return undefined
-  return { code: CONFLICT, shown }
+  const found = time === undefined ? undefined : lookUp(instances, key)
+  if (!found || time === undefined || time >= contentTimeOf(found.instance)) return undefined
+  return { code: CONFLICT, found }
 }
 
-function lookUp(instances: Instances, key: InstanceKey): ShownInstance | undefined {
+function lookUp(instances: Instances, key: InstanceKey): Found | undefined {
   try {
-    return instances.instance(key).instance
+    return instances.instance(key)
   } catch (error) {
     if (hasCode(error, 'instance_not_found')) return undefined
     throw error
@@ -185,7 +191,8 @@ function lookUp(instances: Instances, key: InstanceKey): ShownInstance | undefin
 }
 
 function keyIn(parameters: Parameters): InstanceKey {
-  return { ...placeIn(parameters), id: parameters.name('hostname') }
+  const { env, zone, service } = placeIn(parameters)
+  return { env, zone, service, id: parameters.name('hostname') }
 }
 
 function placeIn(parameters: Parameters): ServiceKey & { readonly zone: string } {

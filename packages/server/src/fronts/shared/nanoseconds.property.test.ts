@@ -1,16 +1,15 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/index.ts'
-import { lastChangeOf, nanosecondsOf } from './nanoseconds.ts'
-import { encodeWide } from './wide-json.ts'
+import { digitsOf, lastChangeOf, nanosecondsOf } from './nanoseconds.ts'
 
 const key = { env: 'default', service: 'web' }
 
 test('converts milliseconds to nanoseconds without loss', () => {
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 8_640_000_000_000_000 }), (ms) => {
-      const text = encodeWide(nanosecondsOf(ms))
-      expect(text).toBe(ms === 0 ? '0' : `${ms}000000`)
+      const text = digitsOf(ms)
+      expect(text).toBe(String(nanosecondsOf(ms)))
       expect(BigInt(text) / 1_000_000n).toBe(BigInt(ms))
     }),
   )

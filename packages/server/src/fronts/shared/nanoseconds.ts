@@ -34,14 +34,18 @@ export interface Seen {
   readonly renewedAtMs: number | undefined
 }
 
-/** Returns the five times of an instance under the names that these protocols share. */
-export function timesOf(shown: ShownInstance, { latest, renewedAtMs }: Seen) {
-  const { registeredAtMs, upSinceMs } = shown.record.content
-  return {
-    reg_timestamp: nanosecondsOf(registeredAtMs),
-    up_timestamp: nanosecondsOf(upSinceMs),
-    renew_timestamp: renewedAtMs === undefined ? latest : nanosecondsOf(renewedAtMs),
-    dirty_timestamp: contentTimeOf(shown),
-    latest_timestamp: latest,
-  }
+/** Encodes the five times of an instance as fields of JSON, under the names that these protocols share. */
+export function encodeTimes(shown: ShownInstance, { latest, renewedAtMs }: Seen): string {
+  const { registeredAtMs, upSinceMs, contentVersion } = shown.record.content
+  const changed = String(latest)
+  return (
+    `"reg_timestamp":${digitsOf(registeredAtMs)},"up_timestamp":${digitsOf(upSinceMs)},` +
+    `"renew_timestamp":${renewedAtMs === undefined ? changed : digitsOf(renewedAtMs)},` +
+    `"dirty_timestamp":${digitsOf(wallMsOf(contentVersion))},"latest_timestamp":${changed}`
+  )
+}
+
+/** Returns the digits of `nanosecondsOf(ms)`, without the cost of a bigint. */
+export function digitsOf(ms: number): string {
+  return ms === 0 ? '0' : `${ms}000000`
 }
