@@ -64,8 +64,17 @@ export const RELEASE_MS = 60_000
 /** Events that are kept per instance for `explain`. */
 export const HISTORY_MAX = 64
 
-/** Maximum number of entries that one tick handles, since a mass lapse must not block the event loop. */
+/** Maximum number of entries that a walk through a table handles in one tick. */
 export const VISITS_PER_TICK = 20_000
+
+/** A sweep gives the event loop a turn after this time, so that a mass lapse delays no request. */
+export const SLICE_MS = 8
+
+/** Entries that a sweep handles between two readings of the clock. */
+export const STEP_ENTRIES = 64
+
+/** Protection decides after a sweep has visited this many entries, even if more are due. */
+export const SWEEP_VISITS_MAX = 262_144
 
 /** A cancel is answered when a peer has acknowledged it, or after this time. */
 export const SHIP_WAIT_MS = 200

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { LOST_MS, QUIET_MS, TICK_MS, VISITS_PER_TICK } from './constants.ts'
+import { LOST_MS, QUIET_MS, STEP_ENTRIES, SWEEP_VISITS_MAX, TICK_MS } from './constants.ts'
 import { deadlineOf, isStale, refresh, watchDeadline } from './deadline.ts'
 import { UNKNOWN, type Entry } from './entry.ts'
 import { attend, hide, orphanDue } from './orphans.ts'
@@ -12,17 +12,39 @@ import { isExcused } from './patience.ts'
 import type { PlaneCore } from './plane-core.ts'
 import { isLive, type Life } from './record/record.ts'
 
-/** Handles entries that are due and entries of changed homes. Protection then decides about lapsed entries. */
-export function sweep(core: PlaneCore): void {
-  const nowMs = core.time.nowMs()
-  core.homes.attend(VISITS_PER_TICK, (entry) => {
-    attend(core, entry, nowMs)
+/**
+ * Handles entries of changed homes and entries that are due. Protection then decides about all
+ * lapsed entries together. Yields after each step; anything may happen to the plane in between.
+ */
+export function* sweep(core: PlaneCore): Generator<void> {
+  const { homes, wheel, time } = core
+  const startMs = time.lastMs
+  yield* inSteps(core, attend, (visit) => {
+    homes.attend(STEP_ENTRIES, visit)
   })
-  core.wheel.sweep(nowMs, VISITS_PER_TICK, (entry) => {
-    fallDue(core, entry, nowMs)
+  yield* inSteps(core, fallDue, (visit) => {
+    wheel.sweep(startMs, STEP_ENTRIES, visit)
   })
-  core.protection.settle(nowMs)
-  core.lapseLog.tick(nowMs)
+  yield* core.protection.settle(time)
+  core.lapseLog.tick(time.lastMs)
+}
+
+/** Repeats `step` until it visits fewer entries than it may. */
+function* inSteps(
+  core: PlaneCore,
+  handle: (core: PlaneCore, entry: Entry, nowMs: number) => void,
+  step: (visit: (entry: Entry) => void) => void,
+): Generator<void> {
+  let visits = 0
+  const visit = (entry: Entry): void => {
+    visits += 1
+    handle(core, entry, core.time.lastMs)
+  }
+  for (let full = STEP_ENTRIES; full <= SWEEP_VISITS_MAX; full += STEP_ENTRIES) {
+    step(visit)
+    if (visits < full) return
+    yield
+  }
 }
 
 function fallDue(core: PlaneCore, entry: Entry, nowMs: number): void {

@@ -11,7 +11,7 @@ import type { ProtectionAction, ZoneView } from '@rollcall/protocol'
 import { cancel } from './cancel.ts'
 import { gapOf, type Gap } from './completeness.ts'
 import type { ChangeListener } from './change-feed.ts'
-import { SHIP_WAIT_MS, TICK_MS } from './constants.ts'
+import { SHIP_WAIT_MS, SLICE_MS, TICK_MS } from './constants.ts'
 import type { ShownInstance } from './entry.ts'
 import { explain, type Explanation, type ExplainQuery } from './explain.ts'
 import type { FactsRequest } from './record/facts.ts'
@@ -63,6 +63,9 @@ export class InstancePlane implements Actor {
   /** Records nothing before its `begin` is called. */
   readonly timeline: Timeline
   readonly #core: PlaneCore
+  /** A sweep that needs more than one turn of the event loop. */
+  #sweep: Generator<void> | undefined
+  #tickedAtMs = 0
 
   /** Starts empty. Deadlines only pass while `run` is active. */
   constructor(options: PlaneOptions) {
@@ -90,14 +93,27 @@ export class InstancePlane implements Actor {
 
   /** Handles lapses, protection and stalls until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    while (await this.#core.options.clock.sleep(TICK_MS, signal)) this.tick()
-    this.#core.lapseLog.flush()
+    const { options, time, lapseLog } = this.#core
+    let waitMs = TICK_MS
+    while (await options.clock.sleep(waitMs, signal)) {
+      this.tick()
+      waitMs = this.#sweep ? 0 : Math.max(0, this.#tickedAtMs + TICK_MS - time.lastMs)
+    }
+    lapseLog.flush()
   }
 
-  /** One step of `run`. */
+  /** One step of `run`: begins or continues a sweep, for about `SLICE_MS`. */
   tick(): void {
-    this.#core.neighbours.tick(this.#core.time.nowMs())
-    sweep(this.#core)
+    const { options, time, neighbours } = this.#core
+    const nowMs = time.nowMs()
+    if (!this.#sweep || nowMs - this.#tickedAtMs >= TICK_MS) {
+      this.#tickedAtMs = nowMs
+      neighbours.tick(nowMs)
+    }
+    const untilMs = options.clock.monotonicMs() + SLICE_MS
+    this.#sweep ??= sweep(this.#core)
+    while (this.#sweep.next().done !== true) if (options.clock.monotonicMs() >= untilMs) return
+    this.#sweep = undefined
   }
 
   /** Milliseconds since the end of the last stall of this process; infinite if there was none. */
@@ -238,7 +254,7 @@ export class InstancePlane implements Actor {
   ): { readonly protected: ProtectionState | null; readonly forbidden: boolean } {
     protect(this.#core, key, action)
     const service = this.#core.table.service(key)
-    if (service) this.#core.protection.review(service, this.#core.time.nowMs())
+    if (service) this.#core.protection.review(service, { lastMs: this.#core.time.nowMs() })
     return {
       protected: this.snapshot(key).protected,
       forbidden: service !== undefined && forbidsProtection(policyOf(service)),

@@ -8,7 +8,7 @@
  */
 
 import { sample, type Clock, type Random } from '@rollcall/runtime'
-import { HORIZON_MS, NODE_CEILING_MS, SERVICE_CEILING_TTLS } from '../constants.ts'
+import { HORIZON_MS, NODE_CEILING_MS, SERVICE_CEILING_TTLS, STEP_ENTRIES } from '../constants.ts'
 import { UNKNOWN, type Entry } from '../entry.ts'
 import { ALL, LossSet } from './loss-set.ts'
 import { POLICY_ID, type Override, type ProtectionPolicy } from '../record/record.ts'
@@ -37,6 +37,18 @@ export interface ProtectionState {
   readonly endsAtMs: number
 }
 
+/** The plane time, which advances between the steps of a sweep. */
+interface Time {
+  readonly lastMs: number
+}
+
+interface Decision {
+  readonly atMs: number
+  /** The removals that are left. */
+  allowed: number
+  readonly isCompensated: boolean
+}
+
 const SETTLE_ALL_MS = 1_000
 
 export class Protection {
@@ -46,6 +58,7 @@ export class Protection {
   /** Entries that lapsed since the last call of `settle`. */
   #fresh: Entry[] = []
   #settledAllMs = 0
+  #worked = 0
 
   constructor(options: ProtectionOptions) {
     this.#options = options
@@ -129,22 +142,29 @@ export class Protection {
     return this.#node.held.has(entry)
   }
 
-  /** Removes the lapsed entries that may be removed now, and marks the others as held. */
-  settle(nowMs: number): void {
+  /**
+   * Removes the lapsed entries that may be removed now, and marks the others as held. Yields after
+   * each step; entries may recover or end in between.
+   */
+  *settle(time: Time): Generator<void> {
     const fresh = this.#fresh
     this.#fresh = []
-    const { random } = this.#options
-    const services = [...this.#due(fresh, nowMs)]
+    const { random, hold } = this.#options
+    const services = [...this.#due(fresh, time.lastMs)]
     for (const service of sample(services, services.length, random)) {
-      this.#settleService(service, nowMs)
+      yield* this.#settleService(service, time)
       this.#tidy(service)
+      if (this.#endsStep()) yield
     }
-    for (const entry of fresh) if (this.isHeld(entry)) this.#options.hold(entry)
+    for (const entry of fresh) {
+      if (this.isHeld(entry)) hold(entry)
+      if (this.#endsStep()) yield
+    }
   }
 
   /** Judges one service at once, after a decision of an operator. */
-  review(service: ServiceTable, nowMs: number): void {
-    this.#settleService(service, nowMs)
+  review(service: ServiceTable, time: Time): void {
+    Array.from(this.#settleService(service, time))
     this.#tidy(service)
   }
 
@@ -153,6 +173,12 @@ export class Protection {
     if (nowMs - this.#settledAllMs < SETTLE_ALL_MS) return new Set(fresh.map((e) => e.service))
     this.#settledAllMs = nowMs
     return this.#holding
+  }
+
+  /** Counts one unit of work. */
+  #endsStep(): boolean {
+    this.#worked = (this.#worked + 1) % STEP_ENTRIES
+    return this.#worked === 0
   }
 
   /** Clears all lapses after a long stall, when no deadline is reliable. Returns the held entries. */
@@ -188,27 +214,40 @@ export class Protection {
     return { reason: 'isolated', sinceMs, held: isolated.size, endsAtMs: sinceMs + HORIZON_MS }
   }
 
-  #settleService(service: ServiceTable, nowMs: number): void {
+  *#settleService(service: ServiceTable, time: Time): Generator<void> {
     const losses = service.losses
     if (!losses) return
     const { leave, random } = this.#options
     const policy = policyOf(service)
-    const overruled = policy ? overruledBy(policy, losses, service.isolated) : []
-    for (const entry of overruled) {
-      this.#leave(entry, nowMs, true)
+    for (const entry of policy ? overruledBy(policy, losses, service.isolated) : []) {
+      if (!losses.held.has(entry) && service.isolated?.has(entry) !== true) continue
+      this.#leave(entry, time.lastMs, true)
       leave(entry)
+      if (this.#endsStep()) yield
     }
-    if (this.#options.isPaused()) return
-    // A replacement may have registered at another home, which the set of this node does not include.
-    const isCompensated = this.#options.isShared() && losses.isCompensated(nowMs)
-    const allowedByNode = isCompensated ? ALL : this.#node.allowance(nowMs)
-    const allowed = Math.min(losses.allowance(nowMs), allowedByNode)
+    let decision = this.#decide(losses, time.lastMs)
+    const { allowed } = decision
     if (allowed === 0) return
     const held = [...losses.held]
     for (const entry of allowed === ALL ? held : sample(held, allowed, random)) {
-      this.#leave(entry, nowMs, isCompensated)
+      // The decision of an earlier turn may be out of date.
+      if (decision.atMs !== time.lastMs) decision = this.#decide(losses, time.lastMs)
+      if (decision.allowed === 0) return
+      if (!losses.held.has(entry)) continue
+      decision.allowed -= 1
+      this.#leave(entry, time.lastMs, decision.isCompensated)
       leave(entry)
+      if (this.#endsStep()) yield
     }
+  }
+
+  /** How many lapsed entries of a service both sets allow to remove now. */
+  #decide(losses: LossSet, nowMs: number): Decision {
+    if (this.#options.isPaused()) return { atMs: nowMs, allowed: 0, isCompensated: false }
+    // A replacement may have registered at another home, which the set of this node does not include.
+    const isCompensated = this.#options.isShared() && losses.isCompensated(nowMs)
+    const allowedByNode = isCompensated ? ALL : this.#node.allowance(nowMs)
+    return { atMs: nowMs, allowed: Math.min(losses.allowance(nowMs), allowedByNode), isCompensated }
   }
 
   #leave(entry: Entry, nowMs: number, overruled: boolean): void {
