@@ -9,6 +9,7 @@
  */
 import { cpSync, existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { LIBRARIES, ON_DEMAND } from './bundle-on-demand.mjs'
 import { SEPARATOR, licensesOf } from './licenses.mjs'
 import { ROOT } from './run-step.mjs'
 import { SWAGGER_FILES, SWAGGER_LICENSES, swaggerLicenses } from './swagger-licenses.mjs'
@@ -105,7 +106,16 @@ async function bundle() {
     entryPoints: { index: `packages/client/src/${SDKS.index}.ts` },
   }
   const builds = await Promise.all([
-    build({ ...node, entryPoints: { main: 'packages/cli/src/main.ts' }, splitting: true }),
+    build({
+      ...node,
+      entryPoints: { main: 'packages/cli/src/main.ts' },
+      splitting: true,
+      plugins: [ONLY_AGENT, ON_DEMAND],
+      // V8 keeps the source in memory. Names and short lines keep stack traces readable.
+      minifyWhitespace: true,
+      lineLimit: 200,
+    }),
+    build({ ...node, ...AS_COMMONJS, banner: {}, entryPoints: LIBRARIES }),
     ...[sdk, browser].flatMap((each) => [build(each), build({ ...each, ...AS_COMMONJS })]),
   ])
   await bundleTypes()
@@ -154,6 +164,7 @@ function isUpToDate() {
   const sources = [
     'package-lock.json',
     'scripts/bundle.mjs',
+    'scripts/bundle-on-demand.mjs',
     'scripts/plain-types.mjs',
     'scripts/licenses.mjs',
     SWAGGER_LICENSES,

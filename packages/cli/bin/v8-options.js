@@ -16,6 +16,8 @@ import { setFlagsFromString } from 'node:v8'
  *   thread if no core is free.
  */
 const OPTIONS = ['--no-memory-reducer', '--no-parallel-scavenge']
+/** About the time in which a node loads its code and creates its routes. */
+const START_MS = 1_000
 const IS_NODE_20 = process.versions.node.startsWith('20.')
 
 /**
@@ -29,6 +31,7 @@ export function setClientOptions() {
 /** Sets the options of a registry node. It may replace the program of this process. */
 export function setNodeOptions() {
   const { execPath, execArgv, argv, env } = process
+  if (IS_NODE_20) postponeGrowth()
   if (OPTIONS.every((option) => execArgv.includes(option))) return
   // Node.js 22.15 and later. It would close the channel to a parent that used `fork`.
   const { execve } = /** @type {{ execve?: (...call: unknown[]) => never }} */ (process)
@@ -41,4 +44,13 @@ export function setNodeOptions() {
   setFlagsFromString(
     IS_NODE_20 ? '--gc-memory-reducer-start-delay-ms=-1000' : '--memory-reducer-gc-count=0',
   )
+}
+
+/**
+ * Most objects of the start survive, so V8 would grow its young generation to the maximum of 32 MiB
+ * and keep it. This way it grows only under load.
+ */
+function postponeGrowth() {
+  setFlagsFromString('--semi-space-growth-factor=1')
+  setTimeout(() => setFlagsFromString('--semi-space-growth-factor=2'), START_MS).unref()
 }

@@ -147,6 +147,8 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
     // Replaces the framework's handler, which would send a second answer.
     clientErrorHandler: answerWireError,
     logger: false,
+    // `validateStrictly` sets both compilers. Without these, the framework would load its own.
+    schemaController: { compilersFactory: { buildValidator: unused, buildSerializer: unused } },
   })
   app.addHook('preClose', async () => {
     for (const acceptor of peers) acceptor.close()
@@ -172,6 +174,10 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   await app.register(sentinelRoutes, options)
   answerOtherMethods()
   return app
+}
+
+function unused(): never {
+  throw new Error('The compilers of schemas are not set.')
 }
 
 function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void {
