@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { channel } from 'node:diagnostics_channel'
 import { setFlagsFromString } from 'node:v8'
 
 /**
@@ -16,8 +17,7 @@ import { setFlagsFromString } from 'node:v8'
  *   thread if no core is free.
  */
 const OPTIONS = ['--no-memory-reducer', '--no-parallel-scavenge']
-/** About the time in which a node loads its code and creates its routes. */
-const START_MS = 1_000
+const LISTENING = channel('rollcall.listening')
 const IS_NODE_20 = process.versions.node.startsWith('20.')
 
 /**
@@ -31,7 +31,7 @@ export function setClientOptions() {
 /** Sets the options of a registry node. It may replace the program of this process. */
 export function setNodeOptions() {
   const { execPath, execArgv, argv, env } = process
-  if (IS_NODE_20) postponeGrowth()
+  if (IS_NODE_20) startSmall()
   if (OPTIONS.every((option) => execArgv.includes(option))) return
   // Node.js 22.15 and later. It would close the channel to a parent that used `fork`.
   const { execve } = /** @type {{ execve?: (...call: unknown[]) => never }} */ (process)
@@ -47,10 +47,11 @@ export function setNodeOptions() {
 }
 
 /**
- * Most objects of the start survive, so V8 would grow its young generation to the maximum of 32 MiB
- * and keep it. This way it grows only under load.
+ * The code of the start runs once, so it gains nothing from the optimizing compiler. And most of its
+ * objects survive, so V8 would grow the young generation to its maximum of 32 MiB and keep it. Both
+ * are allowed again when the node listens: it has loaded its code by then, but not its instances.
  */
-function postponeGrowth() {
-  setFlagsFromString('--semi-space-growth-factor=1')
-  setTimeout(() => setFlagsFromString('--semi-space-growth-factor=2'), START_MS).unref()
+function startSmall() {
+  setFlagsFromString('--semi-space-growth-factor=1 --no-turbofan')
+  LISTENING.subscribe(() => setFlagsFromString('--semi-space-growth-factor=2 --turbofan'))
 }

@@ -29,6 +29,7 @@
  * @module
  */
 
+import { channel } from 'node:diagnostics_channel'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import {
@@ -157,6 +158,8 @@ export class RegistryNode implements Actor {
       return unlisten(app, clock, CLOSE_WITHIN_MS)
     })
     const url = await listen(app, config.http)
+    // The command waits for this to change an option of V8: see `cli/bin/v8-options.js`.
+    channel('rollcall.listening').publish({ url })
     cluster.listensAt(url)
     const warmStart = this.#createWarmStart({ folder: folder.path, instances, metrics })
     await warmStart.read(signal)

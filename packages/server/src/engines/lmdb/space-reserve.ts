@@ -9,7 +9,7 @@
  * @module
  */
 
-import { randomBytes } from 'node:crypto'
+import { randomFill } from 'node:crypto'
 import { statSync, truncateSync } from 'node:fs'
 import { appendFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -17,11 +17,13 @@ import { promisify } from 'node:util'
 import { diskSpace } from '../../catalog/engine/disk-space.ts'
 import type { Store, StoreWrite } from './store.ts'
 
-const randomBytesOf = promisify(randomBytes)
+const fillRandomly = promisify(randomFill)
 
 const RESERVE_MAX_BYTES = 4 * 1_024 * 1_024
 /** Of the space that a restore leaves free, which is a tenth of a small disk. */
 const RESERVE_SHARE = 0.25
+/** The reserve is written in parts, since its buffer would stay in the memory of an idle node. */
+const PART_BYTES = 256 * 1_024
 const PAGE_BYTES = 4_096
 /** The upper pages of all tables, and the list of free pages. */
 const OVERHEAD_BYTES = 128 * 1_024
@@ -94,8 +96,12 @@ function sizeOf(file: string): number {
 /** Returns false if the disk is full. */
 async function append(file: string, bytes: number): Promise<boolean> {
   try {
-    // A file system that compresses files would not allocate space for zeros.
-    await appendFile(file, await randomBytesOf(bytes), { mode: 0o600 })
+    const part = Buffer.allocUnsafe(Math.min(bytes, PART_BYTES))
+    for (let left = bytes; left > 0; left -= part.length) {
+      // A file system that compresses files would not allocate space for zeros.
+      await fillRandomly(part)
+      await appendFile(file, part.subarray(0, left), { mode: 0o600 })
+    }
     return true
   } catch {
     return false
