@@ -57,15 +57,15 @@ function maskArguments(args: readonly string[]): string[] {
   const program = args[0]?.split('/').at(-1) ?? ''
   const short = SHORT_OPTIONS.find(([name]) => name.test(program))?.[1]
   const masked: string[] = []
-  let roomBytes = COMMAND_MAX_BYTES
+  let freeBytes = COMMAND_MAX_BYTES
   let isValue = false
   for (const argument of args) {
     const shown: string =
       isValue && !argument.startsWith('--') ? MASK : maskArgument(argument, short)
     isValue = shown !== MASK && (argument === short || OPTION.test(argument))
     masked.push(shown)
-    roomBytes -= shown.length + 1
-    if (roomBytes < 0) break
+    freeBytes -= shown.length + 1
+    if (freeBytes < 0) break
   }
   return masked
 }

@@ -17,12 +17,12 @@ export function oneLine(text: string): string {
 /** Shortens a text to `maxBytes` of UTF-8, never inside a character. Marks the end with `…`. */
 export function cutToBytes(text: string, maxBytes: number): string {
   if (Buffer.byteLength(text) <= maxBytes) return text
-  const roomBytes = maxBytes - Buffer.byteLength(ELLIPSIS)
+  const freeBytes = maxBytes - Buffer.byteLength(ELLIPSIS)
   let cut = ''
   let usedBytes = 0
   for (const character of text) {
     usedBytes += Buffer.byteLength(character)
-    if (usedBytes > roomBytes) break
+    if (usedBytes > freeBytes) break
     cut += character
   }
   return cut + ELLIPSIS

@@ -5,7 +5,7 @@
  */
 
 import { Backoff, reasonOf } from '@rollcall/runtime'
-import type { RollcallClient } from './client.ts'
+import type { CommonClient } from './common-client.ts'
 import { worthAnotherTime } from './problems.ts'
 import type { Value } from './values.ts'
 import {
@@ -52,7 +52,7 @@ export interface OwnLead {
 }
 
 export interface LeadParts extends WhileFirstParts {
-  readonly client: Pick<RollcallClient, 'leases' | 'elections'>
+  readonly client: Pick<CommonClient, 'leases' | 'elections'>
 }
 
 /** See `RollcallClient.lead`. */
@@ -95,7 +95,7 @@ export async function lead<T>(
 }
 
 function queueOf(
-  { elections }: Pick<RollcallClient, 'elections'>,
+  { elections }: Pick<CommonClient, 'elections'>,
   name: string,
   value: Value | undefined,
 ): Queue {

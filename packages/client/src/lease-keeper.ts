@@ -23,7 +23,7 @@ import {
   type Logger,
   type Random,
 } from '@rollcall/runtime'
-import type { RollcallClient } from './client.ts'
+import type { CommonClient } from './common-client.ts'
 import { isRegistryError } from './problems.ts'
 
 /** The margin at the end of the ttl. */
@@ -39,7 +39,7 @@ const REVOKE_MAX_MS = 3_000
 const UNCONFIRMED = 'no renewal was confirmed in time'
 
 export interface LeaseKeeperOptions {
-  readonly client: Pick<RollcallClient, 'leases'>
+  readonly client: Pick<CommonClient, 'leases'>
   /** The lease as granted. */
   readonly lease: { readonly id: number; readonly ttlMs: number }
   /**

@@ -18,7 +18,7 @@ import {
   type Logger,
   type Random,
 } from '@rollcall/runtime'
-import type { RollcallClient } from './client.ts'
+import type { CommonClient } from './common-client.ts'
 import { LeaseKeeper } from './lease-keeper.ts'
 import { ownName } from './own-name.ts'
 import { isRegistryError, worthAnotherTime } from './problems.ts'
@@ -37,7 +37,7 @@ export interface WhileFirstOptions {
 }
 
 export interface WhileFirstParts {
-  readonly client: Pick<RollcallClient, 'leases'>
+  readonly client: Pick<CommonClient, 'leases'>
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger

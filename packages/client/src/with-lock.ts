@@ -5,7 +5,7 @@
  */
 
 import { Backoff } from '@rollcall/runtime'
-import type { RollcallClient } from './client.ts'
+import type { CommonClient } from './common-client.ts'
 import { worthAnotherTime } from './problems.ts'
 import { isEndOfLease, whileFirst, type Queue, type WhileFirstParts } from './while-first.ts'
 
@@ -42,7 +42,7 @@ export interface OwnLock {
 }
 
 export interface WithLockParts extends WhileFirstParts {
-  readonly client: Pick<RollcallClient, 'leases' | 'locks'>
+  readonly client: Pick<CommonClient, 'leases' | 'locks'>
 }
 
 /** See `RollcallClient.withLock`. */
@@ -74,7 +74,7 @@ export async function withLock<T>(
   }
 }
 
-function queueOf({ locks }: Pick<RollcallClient, 'locks'>, name: string): Queue {
+function queueOf({ locks }: Pick<CommonClient, 'locks'>, name: string): Queue {
   return {
     kind: 'lock',
     name,

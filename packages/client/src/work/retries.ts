@@ -6,11 +6,11 @@
 
 import type { ErrorCode, RegistryError } from '@rollcall/protocol'
 import { Backoff, type Clock, type Logger, type Random } from '@rollcall/runtime'
-import type { RollcallClient } from '../client.ts'
+import type { CommonClient } from '../common-client.ts'
 import { isRegistryError, worthAnotherTime } from '../problems.ts'
 
 export interface WorkParts {
-  readonly client: Pick<RollcallClient, 'leases' | 'groups'>
+  readonly client: Pick<CommonClient, 'leases' | 'groups'>
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger

@@ -5,7 +5,8 @@
  */
 
 import type { InstanceRef } from './record/instance-key.ts'
-import { UNKNOWN, type Entry } from './entry.ts'
+import type { Entry } from './entry.ts'
+import { UNKNOWN } from './constants.ts'
 import { instanceNotFound, resolve } from './find.ts'
 import { checkNewSession, checkSession, seniority } from './record/generation.ts'
 import { isLatest } from './memory.ts'

@@ -13,8 +13,7 @@ import { serviceKeyText, type ServiceKey } from './record/instance-key.ts'
 import type { RemovalReason } from '@rollcall/protocol'
 import { ChangeSet, type Changed } from './change-set.ts'
 import { COALESCE_MS } from './constants.ts'
-import type { Entry } from './entry.ts'
-import type { ServiceTable } from './service-table.ts'
+import type { Entry, ServiceTable } from './entry.ts'
 
 interface Change {
   readonly entry: Entry

@@ -6,7 +6,7 @@
  */
 
 import { COMPLETE_AFTER_MS } from './constants.ts'
-import type { PlaneCore } from './plane-core.ts'
+import type { Neighbours } from './neighbours.ts'
 
 /** Why instances may be missing. `starting`: they may not have arrived yet. `isolated`: this node is cut off. */
 export type Gap =
@@ -40,8 +40,15 @@ export class Completeness {
   }
 }
 
+/** The parts of the plane that decide. */
+interface Parts {
+  readonly completeness: Completeness
+  readonly neighbours: Pick<Neighbours, 'isolation'>
+  readonly time: { readonly lastMs: number }
+}
+
 /** Returns undefined when the instances of this node are complete. */
-export function gapOf({ completeness, neighbours, time }: PlaneCore): Gap | undefined {
+export function gapOf({ completeness, neighbours, time }: Parts): Gap | undefined {
   const forMs = completeness.startingForMs(time.lastMs)
   if (forMs !== undefined) return { reason: 'starting', forMs }
   return neighbours.isolation.isCutOff ? { reason: 'isolated' } : undefined

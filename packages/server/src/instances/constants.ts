@@ -47,7 +47,7 @@ export const LOSS_FREE = 3
 export const PROTECTED_SIZE_MIN = 10
 
 /** While a member is lost, a client that uses several nodes may be silent for this many ttls. */
-export const PATIENCE_TTLS = 3
+export const GRACE_TTLS = 3
 
 /** After this many renewals at one node, a client no longer counts as using several nodes. */
 export const ROAMING_RENEWALS = 30
@@ -78,3 +78,6 @@ export const SWEEP_VISITS_MAX = 262_144
 
 /** A cancel is answered when a peer has acknowledged it, or after this time. */
 export const SHIP_WAIT_MS = 200
+
+/** An unknown plane time. */
+export const UNKNOWN = -1

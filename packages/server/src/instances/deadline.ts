@@ -4,8 +4,8 @@
  * @module
  */
 
-import { REFRESH_MS } from './constants.ts'
-import { UNKNOWN, type Entry } from './entry.ts'
+import { REFRESH_MS, UNKNOWN } from './constants.ts'
+import type { Entry } from './entry.ts'
 import type { PlaneCore } from './plane-core.ts'
 import { isLive, vouched, type LiveRecord } from './record/record.ts'
 import { wallMsOf } from './record/stamp.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ServiceTable } from './service-table.ts'
+import { ServiceTable } from './entry.ts'
 
 test('more than a million changes in one millisecond continue in the next one, so that times only grow', () => {
   const service = new ServiceTable({ env: 'default', service: 'web' }, 0)

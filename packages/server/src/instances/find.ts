@@ -6,10 +6,9 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { InstanceKey, InstanceRef } from './record/instance-key.ts'
-import type { Entry } from './entry.ts'
+import type { Entry, Guest } from './entry.ts'
 import type { PlaneCore } from './plane-core.ts'
 import { isLive } from './record/record.ts'
-import type { Guest } from './zones/guest.ts'
 
 /**
  * Adds the zone to a reference without one: the zone in which the instance is live, or else the

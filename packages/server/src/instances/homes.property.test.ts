@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { liveRecord, looseEntry } from '../testing/replication-harness.ts'
-import type { Entry } from './entry.ts'
-import { Homes, type Standing } from './homes.ts'
+import type { Entry, Standing } from './entry.ts'
+import { Homes } from './homes.ts'
 import type { Origin } from './record/stamp.ts'
 
 const ORIGINS: readonly Origin[] = [

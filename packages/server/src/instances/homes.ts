@@ -9,24 +9,8 @@
  * @module
  */
 
-import type { Entry } from './entry.ts'
+import type { Entry, HomeGroup, Standing } from './entry.ts'
 import type { Origin } from './record/stamp.ts'
-
-/**
- * The state of a home, as this node sees it. `own`: the current incarnation of this node.
- * `trusted`: alive and synchronized. `doubted`: alive again, or not heard from yet. `lost`: without
- * heartbeats, or an earlier incarnation of a node.
- */
-export type Standing = 'own' | 'trusted' | 'doubted' | 'lost'
-
-export interface HomeGroup {
-  readonly origin: Origin
-  standing: Standing
-  head: Entry | null
-  size: number
-  /** The next entry of the walk after a change of standing. */
-  walker: Entry | null
-}
 
 export class Homes {
   readonly #groups = new Map<string, Map<number, HomeGroup>>()

@@ -15,7 +15,13 @@ export type { LoadTally } from './load.ts'
 export { InstancePlane, type BatchRenewal, type PlaneStats, type Registered } from './plane.ts'
 export type { PlaneLimits, PlaneOptions, Spreading } from './plane-core.ts'
 export type { ProtectionState } from './protection/protection.ts'
-export { effectiveStatus, statusOverride, statusReason, type LiveRecord } from './record/record.ts'
+export {
+  effectiveStatus,
+  statusOverride,
+  statusReason,
+  type LiveRecord,
+  type Patch,
+} from './record/record.ts'
 export type { RegisterRequest } from './register.ts'
 export type { Evidence } from './renew.ts'
 export {
@@ -37,7 +43,6 @@ export { noReplicationMetrics, type ReplicationMetrics } from './replication/rep
 export type { ReplicationState } from './replication/replication-state.ts'
 export { Replicator } from './replication/replicator.ts'
 export type { Resumption } from './resume.ts'
-export type { Patch } from './set.ts'
 export type { ListQuery, ServiceSnapshot, ServiceSummary } from './views.ts'
 export { wallMsOf } from './record/stamp.ts'
 export { WarmStart, type WarmStartOptions } from './warm-start/warm-start.ts'

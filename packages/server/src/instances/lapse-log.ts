@@ -7,9 +7,8 @@
  */
 
 import type { Clock, LogFields, Logger } from '@rollcall/runtime'
-import type { Entry } from './entry.ts'
+import type { Entry, ServiceTable } from './entry.ts'
 import type { Protection } from './protection/protection.ts'
-import type { ServiceTable } from './service-table.ts'
 
 const LOOK_EVERY_MS = 1_000
 const QUIET_MS = 5_000

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { LOST_MS, QUIET_MS, STEP_ENTRIES, SWEEP_VISITS_MAX, TICK_MS } from './constants.ts'
+import { LOST_MS, QUIET_MS, STEP_ENTRIES, SWEEP_VISITS_MAX, TICK_MS, UNKNOWN } from './constants.ts'
 import { deadlineOf, isStale, refresh, watchDeadline } from './deadline.ts'
-import { UNKNOWN, type Entry } from './entry.ts'
+import type { Entry } from './entry.ts'
 import { attend, hide, orphanDue } from './orphans.ts'
-import { isExcused } from './patience.ts'
+import { isExcused } from './grace.ts'
 import type { PlaneCore } from './plane-core.ts'
 import { isLive, type Life } from './record/record.ts'
 

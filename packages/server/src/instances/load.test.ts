@@ -1,9 +1,7 @@
 import { expect, test } from 'vitest'
 import { setUpPlane, type PlaneSetUp } from '../testing/index.ts'
-import { REFUSE_MS } from './constants.ts'
-import { UNKNOWN } from './entry.ts'
-import type { StoredInstance } from './load.ts'
-import { POLICY_ID } from './record/record.ts'
+import { REFUSE_MS, UNKNOWN } from './constants.ts'
+import { POLICY_ID, type StoredInstance } from './record/record.ts'
 import { stampAt, type Origin } from './record/stamp.ts'
 
 const TTL_MS = 90_000

@@ -8,23 +8,20 @@
  * @module
  */
 
-import type { InstanceKey } from './record/instance-key.ts'
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import { HORIZON_MS, REFUSE_MS } from './constants.ts'
+import { HORIZON_MS, REFUSE_MS, UNKNOWN } from './constants.ts'
 import { attend } from './orphans.ts'
-import { UNKNOWN, type Entry } from './entry.ts'
+import type { Entry } from './entry.ts'
 import type { PlaneCore } from './plane-core.ts'
 import { merge } from './record/merge.ts'
-import { EMPTY_RECORD, isLive, POLICY_ID, type InstanceRecord } from './record/record.ts'
+import {
+  EMPTY_RECORD,
+  isLive,
+  POLICY_ID,
+  type InstanceRecord,
+  type StoredInstance,
+} from './record/record.ts'
 import { compareStamps, stampAt, wallMsOf } from './record/stamp.ts'
-
-/** A record with its key. */
-export interface StoredInstance {
-  readonly key: InstanceKey
-  readonly record: InstanceRecord
-  /** True for a live record that its node did not show. */
-  readonly hidden?: boolean
-}
 
 export interface LoadTally {
   /** Records that the table lacked, or had in an earlier version. */
@@ -47,7 +44,7 @@ export function load(core: PlaneCore, instances: Iterable<StoredInstance>, downM
     const record = merge(before, currentParts(core, instance.record, before))
     if (record === before) continue
     if (!isWelcome(instance, lastStamp)) tally.refused += 1
-    else if (!hasRoom(core, record, before)) tally.leftOut += 1
+    else if (!fits(core, record, before)) tally.leftOut += 1
     else {
       const entry = known ?? core.table.take(instance.key, core.feed.revision)
       admit(core, entry, {
@@ -70,7 +67,7 @@ function isWelcome({ key, record }: StoredInstance, lastStamp: number): boolean 
   return stampsOf(record).every((at) => at <= lastStamp)
 }
 
-function hasRoom(core: PlaneCore, record: InstanceRecord, before: InstanceRecord): boolean {
+function fits(core: PlaneCore, record: InstanceRecord, before: InstanceRecord): boolean {
   return !isLive(record) || isLive(before) || core.liveCount < core.options.limits.instancesMax
 }
 

@@ -41,16 +41,19 @@ test.for([
   expect(kept).toEqual(counted)
 })
 
-test.for(['allow', 'forbid'] as const)('keeps instances that renew between two steps: %s', (action) => {
-  const it = setUp(300, 2_700)
-  it.plane.protect({ env: 'default', service: 'web' }, action)
-  turns(it, () => it.plane.stats().shown < 3_000)
-  const late = it.dead.filter((id) => it.shown({ id }))
-  expect(late.length).toBeGreaterThan(200)
-  for (const id of late) it.renew({ id })
-  expect(turns(it, () => false)).toBe(0)
-  expect(it.plane.stats()).toMatchObject({ shown: 2_700 + late.length, held: 0 })
-})
+test.for(['allow', 'forbid'] as const)(
+  'keeps instances that renew between two steps: %s',
+  (action) => {
+    const it = setUp(300, 2_700)
+    it.plane.protect({ env: 'default', service: 'web' }, action)
+    turns(it, () => it.plane.stats().shown < 3_000)
+    const late = it.dead.filter((id) => it.shown({ id }))
+    expect(late.length).toBeGreaterThan(200)
+    for (const id of late) it.renew({ id })
+    expect(turns(it, () => false)).toBe(0)
+    expect(it.plane.stats()).toMatchObject({ shown: 2_700 + late.length, held: 0 })
+  },
+)
 
 test('removals between two steps count for the quota of protection', () => {
   const it = setUp(1_000, 2_000)

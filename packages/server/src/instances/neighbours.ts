@@ -4,8 +4,10 @@
  * @module
  */
 
-import type { Entry } from './entry.ts'
-import type { Standing } from './homes.ts'
+import type { ZoneView } from '@rollcall/protocol'
+import type { Entry, Guest, Standing } from './entry.ts'
+import type { ServiceKey } from './record/instance-key.ts'
+import type { Patch } from './record/record.ts'
 import type { Origin } from './record/stamp.ts'
 
 /** How many members this node hears. */
@@ -58,4 +60,14 @@ export const NOBODY: Neighbours = {
   loaded() {},
   fenced() {},
   tick() {},
+}
+
+/** What the plane needs from the copies of other zones. */
+export interface OtherZones {
+  changed(entry: Entry): void
+  views(service?: ServiceKey): ZoneView[]
+  readonly writes: {
+    set(guest: Guest, patch: Patch): Promise<void>
+    cancel(guest: Guest, session: number | undefined): Promise<void>
+  }
 }

@@ -8,10 +8,10 @@
  * @module
  */
 
-import { QUIET_MS } from './constants.ts'
+import { QUIET_MS, UNKNOWN } from './constants.ts'
 import { watchDeadline } from './deadline.ts'
-import { UNKNOWN, type Entry } from './entry.ts'
-import { isExcused } from './patience.ts'
+import type { Entry } from './entry.ts'
+import { isExcused } from './grace.ts'
 import type { PlaneCore } from './plane-core.ts'
 import { isLive } from './record/record.ts'
 

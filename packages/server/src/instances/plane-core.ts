@@ -18,18 +18,18 @@ import {
 } from '@rollcall/protocol'
 import { ChangeFeed } from './change-feed.ts'
 import { Completeness } from './completeness.ts'
-import { HORIZON_MS, MEMBER_HORIZON_MS, QUIET_MS } from './constants.ts'
+import { HORIZON_MS, MEMBER_HORIZON_MS, QUIET_MS, UNKNOWN } from './constants.ts'
 import { Digest } from './digest.ts'
-import { UNKNOWN, type Entry } from './entry.ts'
+import type { Entry, Standing } from './entry.ts'
 import { hasSameFacts, sameToClients } from './record/likeness.ts'
 import { remember, withReason } from './history.ts'
-import { Homes, type Standing } from './homes.ts'
+import { Homes } from './homes.ts'
 import { HybridClock } from './record/hybrid-clock.ts'
 import type { InstanceMetrics } from './instance-metrics.ts'
 import { LapseLog } from './lapse-log.ts'
 import { Memory } from './memory.ts'
 import { merge } from './record/merge.ts'
-import { NOBODY, type Neighbours } from './neighbours.ts'
+import { NOBODY, type Neighbours, type OtherZones } from './neighbours.ts'
 import { PlaneTime } from './plane-time.ts'
 import { Protection } from './protection/protection.ts'
 import {
@@ -42,7 +42,6 @@ import {
 import { wallMsOf, type Origin } from './record/stamp.ts'
 import { Table } from './table.ts'
 import { TimingWheel } from './timing-wheel.ts'
-import type { Zones } from './zones/zones.ts'
 
 export interface PlaneLimits {
   /** Live instances on this node. */
@@ -93,7 +92,7 @@ export class PlaneCore {
   /** Set once in a cluster, before the plane is used. */
   neighbours: Neighbours = NOBODY
   /** Set together with `neighbours`. */
-  zones: Pick<Zones, 'changed' | 'views' | 'writes'> | undefined
+  zones: OtherZones | undefined
   /** Called when an instance appears or disappears, ends, or gets other content or another override. */
   onChange: (entry: Entry) => void = () => {}
   /**

@@ -8,7 +8,7 @@ import type { ServiceKey } from './record/instance-key.ts'
 import type { ServiceChanges } from './change-feed.ts'
 import type { PlaneCore } from './plane-core.ts'
 import { formatToken, parseToken } from './resume-token.ts'
-import type { ServiceTable } from './service-table.ts'
+import type { ServiceTable } from './entry.ts'
 
 /** `changes`: the changes since the token, possibly none; `start_over`: the watcher needs a snapshot. */
 export type Resumption =

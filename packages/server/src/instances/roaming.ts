@@ -1,13 +1,13 @@
 /**
  * Detects clients that send their renewals to several nodes, as behind a load balancer. While a
- * member is lost, renewals that it receives are missing here, so `patience.ts` gives these clients
+ * member is lost, renewals that it receives are missing here, so `grace.ts` gives these clients
  * more time.
  *
  * @module
  */
 
-import { ROAMING_RENEWALS } from './constants.ts'
-import { UNKNOWN, type Entry } from './entry.ts'
+import { ROAMING_RENEWALS, UNKNOWN } from './constants.ts'
+import type { Entry } from './entry.ts'
 
 /** Call this for each renewal that a client sends to this node, before `evidenceAtMs` changes. */
 export function noteDirect(entry: Entry, nowMs: number): void {

@@ -5,9 +5,8 @@
  */
 
 import type { GoneInstance, RollState, ServiceRoll } from '@rollcall/protocol'
-import type { Entry, ShownInstance } from './entry.ts'
+import type { Entry, ShownInstance, ServiceTable } from './entry.ts'
 import { effectiveStatus } from './record/record.ts'
-import type { ServiceTable } from './service-table.ts'
 
 const GONE_FOR_MS = 15 * 60_000
 const IDS_MAX = 100

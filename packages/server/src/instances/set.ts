@@ -6,7 +6,7 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { InstanceRef, ServiceKey } from './record/instance-key.ts'
-import type { InstanceStatus, ProtectionAction } from '@rollcall/protocol'
+import type { ProtectionAction } from '@rollcall/protocol'
 import type { Entry } from './entry.ts'
 import { isLatest } from './memory.ts'
 import { checkMetadata, isSameFacts } from './record/facts.ts'
@@ -20,15 +20,9 @@ import {
   type InstanceRecord,
   type LiveRecord,
   type Override,
+  type Patch,
 } from './record/record.ts'
 import { checkName } from './register.ts'
-
-/** A merge patch (RFC 7396): omitted fields stay unchanged, and null removes a value. */
-export interface Patch {
-  readonly statusOverride?: InstanceStatus | null
-  readonly metadata?: Readonly<Record<string, string | null>> | null
-  readonly weight?: number | null
-}
 
 /** Applies the whole patch or nothing. Throws `instance_not_found`, `limit_exceeded`, `forbidden`. */
 export function set(core: PlaneCore, ref: InstanceRef, patch: Patch & Spreading): Entry {

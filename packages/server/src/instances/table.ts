@@ -5,8 +5,7 @@
  */
 
 import { serviceKeyText, type InstanceKey, type ServiceKey } from './record/instance-key.ts'
-import type { Entry } from './entry.ts'
-import { ServiceTable } from './service-table.ts'
+import { type Entry, ServiceTable } from './entry.ts'
 
 interface Placed {
   readonly text: string

@@ -5,11 +5,10 @@
  */
 
 import type { ServiceKey } from './record/instance-key.ts'
-import type { ShownInstance } from './entry.ts'
+import type { ShownInstance, ServiceTable } from './entry.ts'
 import type { PlaneCore } from './plane-core.ts'
 import type { ProtectionState } from './protection/protection.ts'
 import { formatToken } from './resume-token.ts'
-import type { ServiceTable } from './service-table.ts'
 
 /** One service. `instances` reads the live table: consume it before you await. */
 export interface ServiceSnapshot extends ServiceKey {

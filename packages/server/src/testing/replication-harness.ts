@@ -6,8 +6,7 @@
  */
 
 import { seededRandom, silentLog } from '@rollcall/runtime'
-import { Entry } from '../instances/entry.ts'
-import type { Standing } from '../instances/homes.ts'
+import { Entry, type Standing, ServiceTable } from '../instances/entry.ts'
 import { InstancePlane, type InstanceKey } from '../instances/index.ts'
 import { noMetrics } from '../instances/instance-metrics.ts'
 import { NOBODY, type Neighbours, type Reach } from '../instances/neighbours.ts'
@@ -17,7 +16,6 @@ import type { PeerMessage } from '../instances/replication/messages.ts'
 import type { PeerTransport } from '../instances/replication/peer-transport.ts'
 import { noReplicationMetrics } from '../instances/replication/replication-metrics.ts'
 import { Replicator } from '../instances/replication/replicator.ts'
-import { ServiceTable } from '../instances/service-table.ts'
 import { stampAt, type Origin, type Stamp } from '../instances/record/stamp.ts'
 import type { ZoneSettings } from '../instances/zones/zones.ts'
 import { recordingLog } from './recording-log.ts'

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest'
 import { RELEASE_MS } from '../constants.ts'
-import { Entry } from '../entry.ts'
+import { Entry, ServiceTable } from '../entry.ts'
 import { ALL, LossSet } from './loss-set.ts'
-import { ServiceTable } from '../service-table.ts'
 
 const TTL_MS = 90_000
 const CEILING_MS = 10 * TTL_MS
@@ -10,7 +9,7 @@ const CEILING_MS = 10 * TTL_MS
 /** A set with `size` old members. */
 function setUp(size: number) {
   const service = new ServiceTable({ env: 'default', service: 'web' }, 0)
-  const set = new LossSet({ ttlMs: TTL_MS, ceilingMs: () => CEILING_MS })
+  const set = new LossSet<Entry>({ ttlMs: TTL_MS, ceilingMs: () => CEILING_MS })
   const members = Array.from({ length: size }, (_, at) => new Entry(service, 'z1', `i${at}`))
   for (const _ of members) set.join(0, false)
   const startMs = 10 * TTL_MS

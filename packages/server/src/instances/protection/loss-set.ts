@@ -10,8 +10,7 @@
  * @module
  */
 
-import { LOSS_FREE, LOSS_RATIO, PROTECTED_SIZE_MIN, RELEASE_MS } from '../constants.ts'
-import { UNKNOWN, type Entry } from '../entry.ts'
+import { LOSS_FREE, LOSS_RATIO, PROTECTED_SIZE_MIN, RELEASE_MS, UNKNOWN } from '../constants.ts'
 import { SlidingCount } from './sliding-count.ts'
 import { SlidingMax } from './sliding-max.ts'
 import type { Stamp } from '../record/stamp.ts'
@@ -26,7 +25,11 @@ export interface LossSetOptions {
 /** The allowance when all lapsed members may be removed. */
 export const ALL = Number.POSITIVE_INFINITY
 
-export class LossSet {
+interface Counted {
+  readonly bornAtMs: number
+}
+
+export class LossSet<Entry extends Counted> {
   /** Lapsed members that were not removed. */
   readonly held = new Set<Entry>()
   /** The last request of an operator to end the protection that this node has handled. */
@@ -183,7 +186,7 @@ export class LossSet {
     return Math.max(0, Math.ceil(release.count * share) - release.released)
   }
 
-  #uncount({ bornAtMs }: Entry, nowMs: number): void {
+  #uncount({ bornAtMs }: Counted, nowMs: number): void {
     if (bornAtMs !== UNKNOWN) this.#newcomers.remove(bornAtMs, nowMs)
   }
 

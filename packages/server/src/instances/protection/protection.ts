@@ -8,11 +8,16 @@
  */
 
 import { sample, type Clock, type Random } from '@rollcall/runtime'
-import { HORIZON_MS, NODE_CEILING_MS, SERVICE_CEILING_TTLS, STEP_ENTRIES } from '../constants.ts'
-import { UNKNOWN, type Entry } from '../entry.ts'
+import {
+  HORIZON_MS,
+  NODE_CEILING_MS,
+  SERVICE_CEILING_TTLS,
+  STEP_ENTRIES,
+  UNKNOWN,
+} from '../constants.ts'
+import type { Entry, ServiceTable } from '../entry.ts'
 import { ALL, LossSet } from './loss-set.ts'
 import { POLICY_ID, type Override, type ProtectionPolicy } from '../record/record.ts'
-import type { ServiceTable } from '../service-table.ts'
 import { compareStamps } from '../record/stamp.ts'
 
 export interface ProtectionOptions {
@@ -53,7 +58,7 @@ const SETTLE_ALL_MS = 1_000
 
 export class Protection {
   readonly #options: ProtectionOptions
-  readonly #node: LossSet
+  readonly #node: LossSet<Entry>
   readonly #holding = new Set<ServiceTable>()
   /** Entries that lapsed since the last call of `settle`. */
   #fresh: Entry[] = []
@@ -242,7 +247,7 @@ export class Protection {
   }
 
   /** How many lapsed entries of a service both sets allow to remove now. */
-  #decide(losses: LossSet, nowMs: number): Decision {
+  #decide(losses: LossSet<Entry>, nowMs: number): Decision {
     if (this.#options.isPaused()) return { atMs: nowMs, allowed: 0, isCompensated: false }
     // A replacement may have registered at another home, which the set of this node does not include.
     const isCompensated = this.#options.isShared() && losses.isCompensated(nowMs)
@@ -271,7 +276,7 @@ export interface Membership {
 const OF_SERVICE = 1
 const OF_NODE = 2
 
-function forgetBirth(entry: Entry, nowMs: number, node: LossSet): void {
+function forgetBirth(entry: Entry, nowMs: number, node: LossSet<Entry>): void {
   entry.service.losses?.age(entry, nowMs)
   if ((entry.countedIn & OF_NODE) !== 0) node.age(entry, nowMs)
   entry.bornAtMs = UNKNOWN
@@ -300,7 +305,7 @@ export function forbidsProtection(policy: Override | undefined): boolean {
  */
 function overruledBy(
   policy: Override,
-  losses: LossSet,
+  losses: LossSet<Entry>,
   isolated: Iterable<Entry> = [],
 ): readonly Entry[] {
   const held = [...losses.held, ...isolated]

@@ -7,10 +7,16 @@
  */
 
 import { INSTANCE_STATUSES, isName } from '@rollcall/protocol'
-import type { StoredInstance } from '../load.ts'
 import { areFacts } from './facts.ts'
 import type { InstanceKey } from './instance-key.ts'
-import { isLive, POLICY_ID, type Content, type Life, type Override } from './record.ts'
+import {
+  isLive,
+  POLICY_ID,
+  type Content,
+  type Life,
+  type Override,
+  type StoredInstance,
+} from './record.ts'
 import type { Origin, Stamp } from './stamp.ts'
 
 const STATUSES: readonly unknown[] = [...INSTANCE_STATUSES, null]

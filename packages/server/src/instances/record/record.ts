@@ -6,6 +6,7 @@
  */
 
 import type { InstanceStatus } from '@rollcall/protocol'
+import type { InstanceKey } from './instance-key.ts'
 import type { Facts } from './facts.ts'
 import type { Origin, Stamp } from './stamp.ts'
 
@@ -126,4 +127,19 @@ export function statusOverride({ override }: InstanceRecord): InstanceStatus | u
     return undefined
   }
   return value
+}
+
+/** A record with its key. */
+export interface StoredInstance {
+  readonly key: InstanceKey
+  readonly record: InstanceRecord
+  /** True for a live record that its node did not show. */
+  readonly hidden?: boolean
+}
+
+/** A merge patch (RFC 7396): omitted fields stay unchanged, and null removes a value. */
+export interface Patch {
+  readonly statusOverride?: InstanceStatus | null
+  readonly metadata?: Readonly<Record<string, string | null>> | null
+  readonly weight?: number | null
 }

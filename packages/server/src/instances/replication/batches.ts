@@ -3,12 +3,13 @@
  *
  * The first change after a quiet time is sent at once, and the changes of the next 5 ms together.
  * A heartbeat is sent every second in any case. If a peer cannot be reached directly, another peer
- * relays its records. Each heartbeat also tries the direct way, to notice when it works again.
+ * relays its records. Each heartbeat also tries the direct route, to notice when it works again.
  *
  * @module
  */
 
-import { UNKNOWN, type Entry } from '../entry.ts'
+import type { Entry } from '../entry.ts'
+import { UNKNOWN } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { BATCH_EVERY_MS } from './constants.ts'
 import type { AckMessage, BatchMessage, Beat } from './messages.ts'
@@ -16,11 +17,11 @@ import type { Taken } from './outbox.ts'
 import type { PeerLink } from './peer-link.ts'
 import type { Reunions } from './reunions.ts'
 import type { ReplicationMetrics } from './replication-metrics.ts'
-import type { Ways } from './ways.ts'
+import type { Routes } from './routes.ts'
 
 export interface BatchesOptions {
   readonly core: PlaneCore
-  readonly ways: Ways
+  readonly routes: Routes
   readonly reunions: Reunions
   readonly metrics: ReplicationMetrics
   /** Starts with the beat of this node. */
@@ -40,9 +41,9 @@ export class Batches {
 
   /** Queues a changed record for every peer. */
   wrote(entry: Entry, lifeOnly: boolean): void {
-    const { core, ways } = this.#options
-    for (const link of ways.links.values()) this.#mark(link, entry, lifeOnly)
-    if (ways.links.size > 0) this.#flushSoon(core.time.lastMs)
+    const { core, routes } = this.#options
+    for (const link of routes.links.values()) this.#mark(link, entry, lifeOnly)
+    if (routes.links.size > 0) this.#flushSoon(core.time.lastMs)
   }
 
   /** Queues the complete record of an entry for one peer. */
@@ -63,8 +64,8 @@ export class Batches {
 
   /** Calls `done` when every responding peer has the current state of an entry. */
   whenShippedToAll(entry: Entry, done: () => void): void {
-    const { core, ways } = this.#options
-    const isOwed = [...ways.links.values()].some((link) => {
+    const { core, routes } = this.#options
+    const isOwed = [...routes.links.values()].some((link) => {
       return !link.isSilent(core.time.lastMs) && link.outbox.has(entry)
     })
     if (!isOwed) done()
@@ -77,8 +78,8 @@ export class Batches {
 
   /** Sends the queued records to a peer. With `beat`, sends a message even if the queue is empty. */
   flush(link: PeerLink, nowMs: number, beat: boolean): void {
-    // Tries both ways while the direct way is uncertain.
-    const isRelayed = !link.isDirect(nowMs) && this.#options.ways.canRelay(link.node, nowMs)
+    // Tries both routes while the direct route is uncertain.
+    const isRelayed = !link.isDirect(nowMs) && this.#options.routes.canRelay(link.node, nowMs)
     let isOwed = beat
     for (;;) {
       const taken = link.outbox.take(nowMs)
@@ -122,13 +123,13 @@ export class Batches {
   #flushSoon(nowMs: number): void {
     if (this.#flushing) return
     this.#flushing = true
-    const { core, ways } = this.#options
-    const lastMs = Math.max(UNKNOWN, ...[...ways.links.values()].map((link) => link.batchedAtMs))
+    const { core, routes } = this.#options
+    const lastMs = Math.max(UNKNOWN, ...[...routes.links.values()].map((link) => link.batchedAtMs))
     const waitMs = lastMs === UNKNOWN ? 0 : Math.max(0, lastMs + BATCH_EVERY_MS - nowMs)
     core.options.clock.after(waitMs, () => {
       this.#flushing = false
       const laterMs = core.time.nowMs()
-      for (const link of ways.links.values()) {
+      for (const link of routes.links.values()) {
         if (link.outbox.size > 0) this.flush(link, laterMs, false)
       }
     })
@@ -139,7 +140,7 @@ export class Batches {
     { entries, records }: Taken,
     { nowMs, direct }: { readonly nowMs: number; readonly direct: boolean },
   ): boolean {
-    const { core, ways, beats } = this.#options
+    const { core, routes, beats } = this.#options
     this.#seq += 1
     const seq = this.#seq
     const message: BatchMessage = {
@@ -148,13 +149,15 @@ export class Batches {
       inc: core.stamps.origin.inc,
       wallMs: core.options.clock.wallMs(),
       beats: beats(),
-      direct: ways.direct(nowMs),
+      direct: routes.direct(nowMs),
       root: core.digest.root,
       records,
     }
-    const way = direct ? ways.sendDirect(link.node, message) : ways.send(link.node, message, nowMs)
-    if (way === 'none') return false
-    link.outbox.sent(seq, entries, { atMs: nowMs, direct: way === 'direct' })
+    const route = direct
+      ? routes.sendDirect(link.node, message)
+      : routes.send(link.node, message, nowMs)
+    if (route === 'none') return false
+    link.outbox.sent(seq, entries, { atMs: nowMs, direct: route === 'direct' })
     link.batchedAtMs = nowMs
     return true
   }

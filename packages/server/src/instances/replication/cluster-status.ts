@@ -5,7 +5,7 @@
  */
 
 import { RegistryError, type ZoneView } from '@rollcall/protocol'
-import { UNKNOWN } from '../entry.ts'
+import { UNKNOWN } from '../constants.ts'
 import { isLive } from '../record/record.ts'
 import { HEX, LANE_DIGITS } from './constants.ts'
 import { members as membersOf, membersSeen } from './membership.ts'
@@ -82,11 +82,11 @@ export class ClusterStatusView {
 
   /** Returns every member including this node, and former members until their tombstones expire. */
   members(): MemberStatus[] {
-    const { core, members: heard, ways, address, replacements } = this.#replicator
+    const { core, members: heard, routes, address, replacements } = this.#replicator
     const { node, zone } = core.options
     const nowMs = core.time.nowMs()
     const seen = [...membersSeen(core)].map((member): MemberStatus => {
-      const link = ways.links.get(member.node)
+      const link = routes.links.get(member.node)
       const self = member.node === node
       const silentMs = heard.silentMs(member.node, nowMs)
       const isAlive = self || heard.isAlive(member.node, nowMs)

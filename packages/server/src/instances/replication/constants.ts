@@ -13,7 +13,7 @@ export const BATCH_EVERY_MS = 5
 /** Records without an acknowledgement are sent again after this time. */
 export const RESEND_MS = 300
 
-/** A direct way counts as working for this time after an acknowledgement. */
+/** A direct route counts as working for this time after an acknowledgement. */
 export const ACK_FRESH_MS = 3_000
 
 /** A request of a sync is repeated after this time without an answer. */
@@ -46,8 +46,8 @@ export const HOPS_MAX = 2
 /** A node is not ready when its wall clock differs from its peers by more than this. */
 export const CLOCK_ALARM_MS = 900_000
 
-/** Maximum number of records in one batch. */
-export const BATCH_RECORDS_MAX = 1_000
+/** Maximum number of records in one batch. A peer may merge all batches in flight in one turn of its event loop. */
+export const BATCH_RECORDS_MAX = 500
 
 /** Approximate maximum size of a message with records. One record always fits. */
 export const BATCH_BYTES = 524_288

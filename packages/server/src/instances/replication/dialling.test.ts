@@ -12,7 +12,7 @@ import { PEER_VERSION } from './peer-version.ts'
 import { PeerLink } from './peer-link.ts'
 import { receive } from './receive.ts'
 import { noReplicationMetrics } from './replication-metrics.ts'
-import { Ways } from './ways.ts'
+import { Routes } from './routes.ts'
 
 /** Node `n1` at `10.0.0.1:80`, the address in its own record, with a dialled seed. */
 function setUp({ seeds = ['seed:1'], own = '10.0.0.1:80' } = {}) {
@@ -20,8 +20,8 @@ function setUp({ seeds = ['seed:1'], own = '10.0.0.1:80' } = {}) {
   const { core } = plane
   neighboursOf(plane)
   const transport = notedTransport()
-  const ways = new Ways({ node: 'n1', transport, metrics: noReplicationMetrics })
-  const dialling = new Dialling({ core, ways, transport, address: () => own, seeds })
+  const routes = new Routes({ node: 'n1', transport, metrics: noReplicationMetrics })
+  const dialling = new Dialling({ core, routes, transport, address: () => own, seeds })
   for (const seed of seeds) transport.connect(seed)
   const dropped: string[] = []
   return {
@@ -48,13 +48,13 @@ function setUp({ seeds = ['seed:1'], own = '10.0.0.1:80' } = {}) {
     },
     /** Opens a channel to a node. */
     open(node: string, address: string) {
-      const link = ways.links.get(node) ?? new PeerLink(node, 0)
+      const link = routes.links.get(node) ?? new PeerLink(node, 0)
       link.open.add(address)
-      ways.links.set(node, link)
+      routes.links.set(node, link)
       dialling.connected(node, link.open)
     },
     close(node: string, address: string) {
-      ways.links.get(node)?.open.delete(address)
+      routes.links.get(node)?.open.delete(address)
     },
   }
 }
@@ -177,9 +177,9 @@ function moveFrom(earlier: string, seeds: readonly string[]) {
   const { plane } = setUpPlane()
   neighboursOf(plane)
   const transport = notedTransport()
-  const ways = new Ways({ node: 'n1', transport, metrics: noReplicationMetrics })
+  const routes = new Routes({ node: 'n1', transport, metrics: noReplicationMetrics })
   const address = () => '10.0.0.9:80'
-  const dialling = new Dialling({ core: plane.core, ways, transport, seeds, address })
+  const dialling = new Dialling({ core: plane.core, routes, transport, seeds, address })
   for (const seed of seeds) transport.connect(seed)
   const nobody = () => {}
   plane.registerSelf({ addresses: [`http://${earlier}`] })

@@ -7,16 +7,16 @@
 import type { PlaneCore } from '../plane-core.ts'
 import { members } from './membership.ts'
 import type { PeerIdentity, PeerTransport } from './peer-transport.ts'
-import type { Ways } from './ways.ts'
+import type { Routes } from './routes.ts'
 
 /** How long this node waits for another node with its own id to answer. */
 const PROBE_MS = 1_000
 /** How long this node waits before it dials a new member, since a seed may already lead to it. */
-const PATIENCE_MS = 1_000
+const DIAL_AFTER_MS = 1_000
 
 export interface DiallingOptions {
   readonly core: PlaneCore
-  readonly ways: Ways
+  readonly routes: Routes
   readonly transport: PeerTransport
   /** The address of this node. */
   readonly address: () => string
@@ -25,7 +25,7 @@ export interface DiallingOptions {
 
 export class Dialling {
   readonly #core: PlaneCore
-  readonly #ways: Ways
+  readonly #routes: Routes
   readonly #transport: PeerTransport
   readonly #address: () => string
   readonly #seeds: ReadonlySet<string>
@@ -35,9 +35,9 @@ export class Dialling {
   readonly #dialled = new Map<string, Set<string>>()
   #probe: { readonly address: string; readonly sinceMs: number } | undefined
 
-  constructor({ core, ways, transport, address, seeds }: DiallingOptions) {
+  constructor({ core, routes, transport, address, seeds }: DiallingOptions) {
     this.#core = core
-    this.#ways = ways
+    this.#routes = routes
     this.#transport = transport
     this.#address = address
     this.#seeds = new Set(seeds)
@@ -45,7 +45,7 @@ export class Dialling {
 
   /** Dials a node that has connected to this node, unless there is a channel to it. */
   dialBack({ node, address }: PeerIdentity): void {
-    if (this.#ways.links.get(node)?.connected !== true) this.#dial(node, address)
+    if (this.#routes.links.get(node)?.connected !== true) this.#dial(node, address)
   }
 
   /** Stops dialling the other addresses of a node that was reached at `open`. */
@@ -84,11 +84,11 @@ export class Dialling {
 
   #reach(node: string, address: string, nowMs: number): void {
     // Created before there is a channel, since another peer may relay messages to it.
-    const link = this.#ways.linkTo(node, nowMs)
+    const link = this.#routes.linkTo(node, nowMs)
     const sinceMs = this.#known.get(node)
     if (sinceMs === undefined) this.#known.set(node, nowMs)
     // A seed may lead to it under another address.
-    else if (nowMs - sinceMs >= PATIENCE_MS && !link.connected) {
+    else if (nowMs - sinceMs >= DIAL_AFTER_MS && !link.connected) {
       this.#dial(node, address)
     }
   }
@@ -103,11 +103,11 @@ export class Dialling {
   #hangUp(node: string, address: string): void {
     this.#dialled.get(node)?.delete(address)
     // The address may now belong to another node, after a restart with another id.
-    const other = this.#ways.nodeAt(address)
+    const other = this.#routes.nodeAt(address)
     if (other !== undefined && other !== node) return
     for (const addresses of this.#dialled.values()) if (addresses.has(address)) return
     // The transport does not report the end of this channel. Without it, the node is dialled again when it returns.
-    this.#ways.links.get(node)?.open.delete(address)
+    this.#routes.links.get(node)?.open.delete(address)
     this.#transport.disconnect(address)
   }
 

@@ -15,7 +15,7 @@ import type { ForwardMessage } from './messages.ts'
 import { PeerLink } from './peer-link.ts'
 import { receive } from './receive.ts'
 import { noReplicationMetrics } from './replication-metrics.ts'
-import { Ways } from './ways.ts'
+import { Routes } from './routes.ts'
 
 const TTL_MS = 90_000
 const HOME: Origin = { node: 'n2', inc: 1 }
@@ -28,11 +28,11 @@ function setUp() {
   const neighbours = neighboursOf(harness.plane)
   const transport = notedTransport()
   const members = new Members(0)
-  const ways = new Ways({ node: 'n1', transport, metrics: noReplicationMetrics })
+  const routes = new Routes({ node: 'n1', transport, metrics: noReplicationMetrics })
   const metrics = { ...noReplicationMetrics, counts: { forwarded: 0 } }
   const forwarding = new Forwarding({
     core,
-    ways,
+    routes,
     metrics: { ...metrics, forwarded: (count) => void (metrics.counts.forwarded += count) },
   })
   neighbours.forget = (entry) => {
@@ -42,7 +42,7 @@ function setUp() {
     home.node === 'n1' ? 'lost' : members.standing(home, core.time.lastMs)
   const link = new PeerLink('n2', 0)
   link.open.add('n2:1')
-  ways.links.set('n2', link)
+  routes.links.set('n2', link)
   let counter = 0
   const hearHome = (inc = 1) => {
     counter += 1
@@ -79,7 +79,7 @@ function setUp() {
     ...harness,
     core,
     members,
-    ways,
+    routes,
     link,
     transport,
     forwarding,

@@ -6,7 +6,8 @@
  */
 
 import { keyOf } from '../digest.ts'
-import { UNKNOWN, type Entry } from '../entry.ts'
+import type { Entry } from '../entry.ts'
+import { UNKNOWN } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
 import { FORWARD_RENEWALS_MAX, HOPS_MAX } from './constants.ts'
@@ -14,11 +15,11 @@ import { Forwards, isOverdue, type Forward } from './forwards.ts'
 import type { ForwardMessage } from './messages.ts'
 import { claimRenewed, receiveRenewal } from './receive.ts'
 import type { ReplicationMetrics } from './replication-metrics.ts'
-import type { Ways } from './ways.ts'
+import type { Routes } from './routes.ts'
 
 export interface ForwardingOptions {
   readonly core: PlaneCore
-  readonly ways: Ways
+  readonly routes: Routes
   readonly metrics: ReplicationMetrics
 }
 
@@ -39,10 +40,10 @@ export class Forwarding {
 
   /** Queues a renewal of an entry. Returns false when its home cannot be reached. */
   take(entry: Entry, nowMs: number): boolean {
-    const { core, ways } = this.#options
+    const { core, routes } = this.#options
     const home = entry.record.life?.home
     if (!home || core.neighbours.standing(home) === 'lost') return false
-    if (!ways.hasRoute(home.node, nowMs)) return false
+    if (!routes.hasRoute(home.node, nowMs)) return false
     this.#forwards.add(entry, { renewedAtMs: nowMs, nowMs, hops: 0, isFresh: true })
     return true
   }
@@ -104,7 +105,7 @@ export class Forwarding {
     if (!isLost && !isOverdue(forward, ttlMs, nowMs)) return home.node
     this.#forwards.forget(entry)
     // Only the node that received the renewal of the client may claim the entry. A forwarding node does
-    // not know whether it was delivered by another way. A former home may claim it only if the new home
+    // not know whether it was delivered by another route. A former home may claim it only if the new home
     // is lost.
     const isOurs = forward.isFresh || (isLost && forward.hops === 0)
     if (isOurs && entry.evidenceAtMs !== UNKNOWN && nowMs - forward.renewedAtMs < ttlMs)
@@ -114,7 +115,7 @@ export class Forwarding {
 
   #send(path: string, load: Load, nowMs: number): void {
     const [hops, ...home] = path.split(' ')
-    const { ways, metrics } = this.#options
+    const { routes, metrics } = this.#options
     for (let at = 0; at < load.length; at += FORWARD_RENEWALS_MAX) {
       const items = load.slice(at, at + FORWARD_RENEWALS_MAX)
       this.#seq += 1
@@ -127,7 +128,7 @@ export class Forwarding {
           ageMs: Math.max(0, nowMs - renewedAtMs),
         })),
       }
-      if (ways.send(home.join(' '), message, nowMs) === 'none') continue
+      if (routes.send(home.join(' '), message, nowMs) === 'none') continue
       this.#forwards.sent(this.#seq, items, nowMs)
       metrics.forwarded(items.length)
     }

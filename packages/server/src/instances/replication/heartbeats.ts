@@ -12,12 +12,12 @@ import { BEAT_MS } from './constants.ts'
 import type { Members } from './members.ts'
 import { memberEntry } from './membership.ts'
 import type { Beat } from './messages.ts'
-import type { Ways } from './ways.ts'
+import type { Routes } from './routes.ts'
 
 export interface HeartbeatsOptions {
   readonly core: PlaneCore
   readonly members: Members
-  readonly ways: Ways
+  readonly routes: Routes
   readonly batches: Batches
 }
 
@@ -50,8 +50,8 @@ export class Heartbeats {
   }
 
   #beat(nowMs: number): void {
-    const { core, ways, batches } = this.#options
-    for (const link of ways.links.values()) {
+    const { core, routes, batches } = this.#options
+    for (const link of routes.links.values()) {
       if (link.isSilent(nowMs)) link.giveUp()
       batches.flush(link, nowMs, true)
     }
@@ -60,8 +60,8 @@ export class Heartbeats {
   }
 
   #resend(nowMs: number): void {
-    const { ways, batches } = this.#options
-    for (const link of ways.links.values()) {
+    const { routes, batches } = this.#options
+    for (const link of routes.links.values()) {
       if (link.outbox.size > 0 && !link.isSilent(nowMs)) batches.flush(link, nowMs, false)
     }
   }

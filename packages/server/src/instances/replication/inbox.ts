@@ -15,12 +15,12 @@ import { receive, type Reception } from './receive.ts'
 import type { Reunions } from './reunions.ts'
 import type { ReplicationMetrics } from './replication-metrics.ts'
 import type { Syncs } from './syncs.ts'
-import type { Ways } from './ways.ts'
+import type { Routes } from './routes.ts'
 
 export interface InboxOptions {
   readonly core: PlaneCore
   readonly members: Members
-  readonly ways: Ways
+  readonly routes: Routes
   readonly batches: Batches
   readonly forwarding: Forwarding
   readonly reunions: Reunions
@@ -39,14 +39,14 @@ export class Inbox {
 
   /** Handles a message of an authenticated peer, for this node or for relaying. */
   take(node: string, message: MemberMessage, syncs: Syncs): void {
-    const { core, ways, metrics } = this.#options
+    const { core, routes, metrics } = this.#options
     // First, since this call detects a stall, which must be handled before the message.
     const nowMs = core.time.nowMs()
     metrics.received(message.kind, 1)
     if (message.kind !== 'relay') this.#handle(node, message, { nowMs, syncs })
     else if (message.to === core.options.node) {
       this.#handle(message.from, message.message, { nowMs, syncs })
-    } else if (message.from === node) ways.passOn(node, message.to, message.message)
+    } else if (message.from === node) routes.passOn(node, message.to, message.message)
   }
 
   /** Merges a record of a peer. `isNews`: it is a new change, not part of a sync. */
@@ -77,8 +77,8 @@ export class Inbox {
     message: DirectMessage,
     { nowMs, syncs }: { readonly nowMs: number; readonly syncs: Syncs },
   ): void {
-    const { ways, batches, forwarding, beats } = this.#options
-    const link = ways.links.get(from)
+    const { routes, batches, forwarding, beats } = this.#options
+    const link = routes.links.get(from)
     switch (message.kind) {
       case 'batch':
         this.#batch(from, message, nowMs)
@@ -90,7 +90,7 @@ export class Inbox {
         // After a stall, this node does not know how old the message is. The sender will claim the entry.
         if (this.#options.isBooting()) break
         forwarding.received(message, nowMs)
-        ways.send(from, { kind: 'forward-ack', seq: message.seq }, nowMs)
+        routes.send(from, { kind: 'forward-ack', seq: message.seq }, nowMs)
         break
       case 'forward-ack':
         forwarding.acked(message.seq)
@@ -112,15 +112,15 @@ export class Inbox {
   }
 
   #batch(from: string, message: BatchMessage, nowMs: number): void {
-    const { core, ways } = this.#options
+    const { core, routes } = this.#options
     this.#hear(message.beats, nowMs)
     const missing: number[] = []
     message.records.forEach((record, at) => {
       if (this.receive(from, record, true) === 'incomplete') missing.push(at)
     })
     const { inc } = core.stamps.origin
-    ways.send(from, { kind: 'ack', seq: message.seq, inc, missing }, nowMs)
-    const link = ways.links.get(from)
+    routes.send(from, { kind: 'ack', seq: message.seq, inc, missing }, nowMs)
+    const link = routes.links.get(from)
     if (!link) return
     link.direct = new Set(message.direct)
     link.clockOffsetMs = message.wallMs - core.options.clock.wallMs()

@@ -26,10 +26,10 @@ function setUp(others: readonly string[]) {
   const isolation = new Isolation({ core, members, replacements, log })
   neighbours.isolation = isolation
   plane.registerSelf({ addresses: ['http://10.0.0.1:80'] })
-  const way = { isNews: true, isBooting: false, handOver() {} }
+  const route = { isNews: true, isBooting: false, handOver() {} }
   for (const node of others) {
     const record = liveRecord({ home: { node, inc: 1 } })
-    receive(core, { key: keyOfId(node, 'infra.discovery'), record }, way)
+    receive(core, { key: keyOfId(node, 'infra.discovery'), record }, route)
   }
   let counter = 0
   const nowMs = () => clock.monotonicMs()
@@ -53,7 +53,7 @@ function setUp(others: readonly string[]) {
       return isolation.isCutOff
     },
     bring(id: string) {
-      receive(core, { key: keyOfId(id), record: liveRecord() }, way)
+      receive(core, { key: keyOfId(id), record: liveRecord() }, route)
     },
   }
 }

@@ -12,11 +12,11 @@ import { hasLaterFacts } from '../record/record-codec.ts'
 import type { Batches } from './batches.ts'
 import type { PeerIdentity } from './peer-transport.ts'
 import { FIRST_PEER_VERSION } from './peer-version.ts'
-import type { Ways } from './ways.ts'
+import type { Routes } from './routes.ts'
 
 interface Parts {
   readonly core: PlaneCore
-  readonly ways: Ways
+  readonly routes: Routes
   readonly batches: Batches
 }
 
@@ -40,11 +40,11 @@ export class LaterFacts {
   }
 
   #tellAll(): void {
-    const { core, ways, batches } = this.#parts
+    const { core, routes, batches } = this.#parts
     for (const entry of core.table.entries()) {
       const { content } = entry.record
       if (!content || !hasLaterFacts(content)) continue
-      for (const link of ways.links.values()) batches.tell(link, entry)
+      for (const link of routes.links.values()) batches.tell(link, entry)
     }
   }
 }

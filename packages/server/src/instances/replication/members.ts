@@ -8,9 +8,8 @@
  * @module
  */
 
-import { LOST_MS } from '../constants.ts'
-import { UNKNOWN } from '../entry.ts'
-import type { Standing } from '../homes.ts'
+import { LOST_MS, UNKNOWN } from '../constants.ts'
+import type { Standing } from '../entry.ts'
 import type { Origin } from '../record/stamp.ts'
 import type { Beat } from './messages.ts'
 

@@ -55,7 +55,7 @@ export interface AckMessage {
   readonly missing: readonly number[]
 }
 
-/** Renewals that other nodes received, on their way to their home. */
+/** Renewals that other nodes received, on their route to their home. */
 export interface ForwardMessage {
   readonly kind: 'forward'
   readonly seq: number

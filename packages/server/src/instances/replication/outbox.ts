@@ -41,7 +41,7 @@ export interface Sent {
   /** True for each record of which only the life was sent. */
   readonly lifeOnly: readonly boolean[]
   readonly atMs: number
-  /** True when it was sent directly. Its acknowledgement then proves that the direct way works. */
+  /** True when it was sent directly. Its acknowledgement then proves that the direct route works. */
   readonly direct: boolean
 }
 

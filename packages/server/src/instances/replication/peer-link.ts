@@ -4,8 +4,7 @@
  * @module
  */
 
-import { LOST_MS } from '../constants.ts'
-import { UNKNOWN } from '../entry.ts'
+import { LOST_MS, UNKNOWN } from '../constants.ts'
 import { ACK_FRESH_MS } from './constants.ts'
 import { Outbox } from './outbox.ts'
 import type { PeerIdentity } from './peer-transport.ts'
@@ -19,7 +18,7 @@ export class PeerLink {
   readonly outbox = new Outbox()
   /** Plane time of the last acknowledgement of a direct message. */
   ackedAtMs = UNKNOWN
-  /** Plane time of the last acknowledgement by any way. */
+  /** Plane time of the last acknowledgement by any route. */
   heardAckAtMs: number
   /** Plane time at which the last batch was sent. */
   batchedAtMs = UNKNOWN
@@ -49,14 +48,14 @@ export class PeerLink {
     return this.open.size > 0
   }
 
-  /** True while acknowledgements show that the direct way works, and for a new link. */
+  /** True while acknowledgements show that the direct route works, and for a new link. */
   isDirect(nowMs: number): boolean {
     if (!this.connected) return false
     const lastMs = this.ackedAtMs === UNKNOWN ? this.#sinceMs : this.ackedAtMs
     return nowMs - lastMs < (this.ackedAtMs === UNKNOWN ? LOST_MS : ACK_FRESH_MS)
   }
 
-  /** True while a recent acknowledgement proves that the direct way works. */
+  /** True while a recent acknowledgement proves that the direct route works. */
   isProved(nowMs: number): boolean {
     return this.connected && this.ackedAtMs !== UNKNOWN && nowMs - this.ackedAtMs < ACK_FRESH_MS
   }

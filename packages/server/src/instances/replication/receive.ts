@@ -5,9 +5,9 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import { HORIZON_MS, MEMBER_HORIZON_MS, REFUSE_MS } from '../constants.ts'
+import { HORIZON_MS, MEMBER_HORIZON_MS, REFUSE_MS, UNKNOWN } from '../constants.ts'
 import { claim, watchDeadline } from '../deadline.ts'
-import { UNKNOWN, type Entry } from '../entry.ts'
+import type { Entry } from '../entry.ts'
 import { stampsOf } from '../load.ts'
 import { merge } from '../record/merge.ts'
 import { attend, hide } from '../orphans.ts'
@@ -21,7 +21,7 @@ import type { RecordRefusalCause } from './replication-metrics.ts'
 /** The result for a record. `incomplete`: this node needs the parts that the sender omitted. */
 export type Reception = 'merged' | 'known' | 'incomplete' | RecordRefusalCause
 
-export interface Way {
+export interface ReceiveOptions {
   /** True for new changes; false for the records of a sync. */
   readonly isNews: boolean
   /** While this node boots, it uses the hide times of its peers. */
@@ -34,7 +34,11 @@ export interface Way {
  * Merges a record. If this node has seen a renewal within the ttl, it refutes an eviction, and its
  * clients never see the eviction.
  */
-export function receive(core: PlaneCore, shipped: ShippedRecord, way: Way): Reception {
+export function receive(
+  core: PlaneCore,
+  shipped: ShippedRecord,
+  options: ReceiveOptions,
+): Reception {
   const { key, record } = shipped
   const nowMs = core.time.lastMs
   const refusal = refuse(core, shipped)
@@ -46,7 +50,7 @@ export function receive(core: PlaneCore, shipped: ShippedRecord, way: Way): Rece
   const before = entry.record
   const merged = merge(before, record)
   if (merged === before) {
-    const marks = way.isBooting ? marksOf(core, before, shipped) : undefined
+    const marks = options.isBooting ? marksOf(core, before, shipped) : undefined
     if (marks) {
       mark(core, entry, marks)
       attend(core, entry, nowMs)
@@ -54,7 +58,7 @@ export function receive(core: PlaneCore, shipped: ShippedRecord, way: Way): Rece
     return isPartial(before) ? 'incomplete' : 'known'
   }
   if (refutes(entry, merged, nowMs)) refute(core, entry, merged)
-  else settle(core, { entry, merged, shipped }, way)
+  else settle(core, { entry, merged, shipped }, options)
   return isPartial(entry.record) ? 'incomplete' : 'merged'
 }
 
@@ -115,7 +119,7 @@ interface Arrival {
 function settle(
   core: PlaneCore,
   { entry, merged, shipped }: Arrival,
-  { isNews, isBooting, handOver }: Way,
+  { isNews, isBooting, handOver }: ReceiveOptions,
 ): void {
   const before = entry.record
   const nowMs = core.time.lastMs

@@ -95,15 +95,15 @@ test('a member that was alive together with this node counts despite an equal ad
   const { plane } = setUpPlane()
   const { core } = plane
   neighboursOf(plane)
-  const way = { isNews: true, isBooting: false, handOver() {} }
+  const route = { isNews: true, isBooting: false, handOver() {} }
   for (const node of ['n2', 'n3']) {
     const record = liveRecord({ home: { node, inc: 1 } })
-    receive(core, { key: keyOfId(node, 'infra.discovery'), record }, way)
+    receive(core, { key: keyOfId(node, 'infra.discovery'), record }, route)
   }
   const members = new Members(0)
-  const ways = { nodeAt: () => undefined }
+  const routes = { nodeAt: () => undefined }
   const address = () => '10.0.0.1:80'
-  const replacements = new Replacements({ core, members, ways, address, log: silentLog })
+  const replacements = new Replacements({ core, members, routes, address, log: silentLog })
   members.hear({ node: 'n2', inc: 1, counter: 1, ageMs: 0 }, 0)
   replacements.tick(0)
   replacements.tick(LOST_MS)

@@ -9,12 +9,12 @@ import type { Logger } from '@rollcall/runtime'
 import type { PlaneCore } from '../plane-core.ts'
 import type { Members } from './members.ts'
 import { members as membersOf, type KnownMember } from './membership.ts'
-import type { Ways } from './ways.ts'
+import type { Routes } from './routes.ts'
 
 export interface ReplacementsOptions {
   readonly core: PlaneCore
   readonly members: Members
-  readonly ways: Pick<Ways, 'nodeAt'>
+  readonly routes: Pick<Routes, 'nodeAt'>
   /** The address of this node. */
   readonly address: () => string
   readonly log: Logger
@@ -60,13 +60,13 @@ export class Replacements {
   }
 
   #nodeAt({ node, address }: KnownMember, nowMs: number): string | undefined {
-    const { core, members, ways } = this.#options
+    const { core, members, routes } = this.#options
     // Members that were alive together with this node have the same address only by a wrong
     // configuration, for example if all nodes advertise 127.0.0.1.
     if (address === this.#options.address()) {
       return this.#met.has(node) ? undefined : core.options.node
     }
-    const other = ways.nodeAt(address)
+    const other = routes.nodeAt(address)
     return other !== undefined && members.isAlive(other, nowMs) ? other : undefined
   }
 }

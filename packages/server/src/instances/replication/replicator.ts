@@ -3,7 +3,7 @@
  * tick, and implements the port `Neighbours` of the plane.
  *
  *     plane ──wrote──▶ batches ─┐             ┌─▶ receive ──▶ plane
- *       │ ──forward─▶ forwarding ├─▶ ways ⇄ peers
+ *       │ ──forward─▶ forwarding ├─▶ routes ⇄ peers
  *       └ ─standing?─ members    ├─ syncs     └─▶ members, forwarding, syncs
  *                     boot ──────┘
  *
@@ -12,8 +12,7 @@
  * @module
  */
 
-import type { Entry } from '../entry.ts'
-import type { Standing } from '../homes.ts'
+import type { Entry, Standing } from '../entry.ts'
 import type { Neighbours } from '../neighbours.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
@@ -43,13 +42,13 @@ import type { ReplicatorOptions } from './replicator-options.ts'
 import { BEGINNING, isSameState, stateOf, type ReplicationState } from './replication-state.ts'
 import { beginSyncs } from './sync-plan.ts'
 import { Syncs, type EndedSync } from './syncs.ts'
-import { Ways } from './ways.ts'
+import { Routes } from './routes.ts'
 
 export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   readonly members: Members
   readonly replacements: Replacements
   readonly isolation: Isolation
-  readonly ways: Ways
+  readonly routes: Routes
   readonly batches: Batches
   readonly forwarding: Forwarding
   readonly syncs: Syncs
@@ -86,41 +85,41 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
       isReady,
     })
     this.members = new Members(core.time.nowMs())
-    this.ways = new Ways({ node: core.options.node, transport: this.#transport, metrics })
-    const { members, ways } = this
+    this.routes = new Routes({ node: core.options.node, transport: this.#transport, metrics })
+    const { members, routes } = this
     const beats = () => this.#heartbeats.all()
-    this.replacements = new Replacements({ ...options, core, members, ways })
+    this.replacements = new Replacements({ ...options, core, members, routes })
     const { replacements } = this
     this.isolation = new Isolation({ core, members, replacements, log: options.log })
     this.#membershipLog = new MembershipLog({ ...options, core, members })
-    this.#dialling = new Dialling({ ...options, core, ways, transport: this.#transport })
-    this.#reunions = new Reunions({ members, ways, log: options.log })
+    this.#dialling = new Dialling({ ...options, core, routes, transport: this.#transport })
+    this.#reunions = new Reunions({ members, routes, log: options.log })
     const reunions = this.#reunions
-    this.batches = new Batches({ core, ways, reunions, metrics, beats })
-    this.forwarding = new Forwarding({ core, ways, metrics })
+    this.batches = new Batches({ core, routes, reunions, metrics, beats })
+    this.forwarding = new Forwarding({ core, routes, metrics })
     const { batches, forwarding } = this
-    this.#heartbeats = new Heartbeats({ core, members, ways, batches })
-    this.#laterFacts = new LaterFacts({ core, ways, batches })
+    this.#heartbeats = new Heartbeats({ core, members, routes, batches })
+    this.#laterFacts = new LaterFacts({ core, routes, batches })
     this.#meetings = new Meetings(core, options)
     const isBooting = () => this.#boot !== undefined
-    const parts = { core, members, ways, batches, forwarding, reunions, metrics }
+    const parts = { core, members, routes, batches, forwarding, reunions, metrics }
     this.#inbox = new Inbox({ ...parts, beats, isBooting })
     this.syncs = new Syncs({
       core,
       send: (node, message) => {
-        this.ways.send(node, message, core.time.lastMs)
+        this.routes.send(node, message, core.time.lastMs)
       },
       receive: (record, node) => this.#inbox.receive(node, record, false),
       differed: (node, entries) => {
         reunions.sent(node, entries)
       },
       tell: (node, entry) => {
-        const link = ways.links.get(node)
+        const link = routes.links.get(node)
         if (link) batches.tell(link, entry)
       },
       isBooting: () => isBooting() || core.memory.isLoading,
       memory: () => this.#meetings.report(),
-      direct: () => this.members.known(this.ways.direct(core.time.lastMs), core.time.lastMs),
+      direct: () => this.members.known(this.routes.direct(core.time.lastMs), core.time.lastMs),
       ended: (sync) => {
         this.#synced(sync)
       },
@@ -201,7 +200,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
 
   whenShipped(entry: Entry, done: () => void): () => void {
     const nowMs = this.core.time.lastMs
-    for (const link of this.ways.links.values()) {
+    for (const link of this.routes.links.values()) {
       if (!link.isSilent(nowMs)) return this.batches.whenShipped(entry, done)
     }
     done()
@@ -221,7 +220,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.members.startOver(nowMs)
     this.forwarding.clear()
     this.syncs.clear()
-    const links = [...this.ways.links.values()]
+    const links = [...this.routes.links.values()]
     if (!this.#isStarted || links.length === 0) return
     this.core.completeness.startOver(nowMs)
     this.#meetings.startOver()
@@ -263,7 +262,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   }
 
   takenAt(peer: PeerIdentity): string | undefined {
-    return this.ways.takenAt(peer, this.core.time.nowMs())
+    return this.routes.takenAt(peer, this.core.time.nowMs())
   }
 
   idTaken(address: string): void {
@@ -295,11 +294,11 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   }
 
   disconnected(address: string, node: string): void {
-    const link = this.ways.links.get(node)
+    const link = this.routes.links.get(node)
     link?.open.delete(address)
     if (link?.connected === true) return
     this.#boot?.gone(node)
-    if (!this.#dialling.isMember(node)) this.ways.links.delete(node)
+    if (!this.#dialling.isMember(node)) this.routes.links.delete(node)
   }
 
   refused(address: string, reason: string, isBusy = false): void {
@@ -314,7 +313,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   // Events of the parts
 
   #synced({ node, outcome, startedAtMs, whole, direct, memory }: EndedSync): void {
-    const link = this.ways.links.get(node)
+    const link = this.routes.links.get(node)
     this.#options.metrics.synced(outcome)
     if (outcome === 'failed' || outcome === 'unready') {
       if (outcome === 'failed') this.#boot?.failed(node)
@@ -350,7 +349,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   }
 
   #link(address: string, peer: PeerIdentity, nowMs: number): void {
-    const link = this.ways.linkTo(peer.node, nowMs)
+    const link = this.routes.linkTo(peer.node, nowMs)
     const isNew = !link.connected
     link.open.add(address)
     link.peer = peer
@@ -365,7 +364,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     const ended = memberEntry(this.core, node)?.record.life?.home.inc
     this.members.leave(node, ended ?? this.members.incarnationOf(node))
     // An open channel may already belong to its next process, and would not be reported again.
-    if (this.ways.links.get(node)?.connected !== true) this.ways.links.delete(node)
+    if (this.routes.links.get(node)?.connected !== true) this.routes.links.delete(node)
     this.#laterFacts.left(node)
   }
 
@@ -382,7 +381,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     const state = stateOf({
       isBooting: this.#boot !== undefined,
       isRemoved: this.#isRemoved,
-      clock: clockAlarm(this.ways.links.values()),
+      clock: clockAlarm(this.routes.links.values()),
     })
     if (isSameState(state, this.#state)) return
     this.#state = state

@@ -10,7 +10,7 @@ import type { Logger } from '@rollcall/runtime'
 import type { Entry } from '../entry.ts'
 import { isLive, type InstanceRecord } from '../record/record.ts'
 import type { Members } from './members.ts'
-import type { Ways } from './ways.ts'
+import type { Routes } from './routes.ts'
 
 /** Instances of which one side had a newer state since the loss. */
 interface Differences {
@@ -27,7 +27,7 @@ const SETTLE_MS = 2_000
 
 export interface ReunionsOptions {
   readonly members: Members
-  readonly ways: Ways
+  readonly routes: Routes
   readonly log: Logger
 }
 
@@ -66,11 +66,11 @@ export class Reunions {
   }
 
   tick(nowMs: number): void {
-    const { members, ways, log } = this.#options
+    const { members, routes, log } = this.#options
     for (const node of this.#differences.keys()) {
-      if (!ways.links.has(node)) this.#differences.delete(node)
+      if (!routes.links.has(node)) this.#differences.delete(node)
     }
-    for (const { node, outbox } of ways.links.values()) {
+    for (const { node, outbox } of routes.links.values()) {
       const differences = this.#differences.get(node)
       const isLost = members.silentMs(node, nowMs) !== undefined && !members.isAlive(node, nowMs)
       if (isLost && !differences) {

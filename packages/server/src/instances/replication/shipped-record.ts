@@ -5,7 +5,8 @@
  */
 
 import { keyOf } from '../digest.ts'
-import { UNKNOWN, type Entry } from '../entry.ts'
+import type { Entry } from '../entry.ts'
+import { UNKNOWN } from '../constants.ts'
 import { isLive, type InstanceRecord } from '../record/record.ts'
 import type { ShippedRecord } from './messages.ts'
 

@@ -7,14 +7,14 @@ import { PeerLink } from './peer-link.ts'
 import { noReplicationMetrics } from './replication-metrics.ts'
 import { beginSyncs } from './sync-plan.ts'
 import { Syncs } from './syncs.ts'
-import { Ways } from './ways.ts'
+import { Routes } from './routes.ts'
 
 /** Node `n1` at 20 s, with recently acknowledged links to `n2` and `n3`. */
 function setUp() {
   const { core } = setUpPlane().plane
   const nowMs = 20_000
   const members = new Members(0)
-  const ways = new Ways({
+  const routes = new Routes({
     node: 'n1',
     transport: notedTransport(),
     metrics: noReplicationMetrics,
@@ -37,7 +37,7 @@ function setUp() {
     const made = new PeerLink(node, nowMs)
     made.open.add(`${node}:1`)
     made.ackedAtMs = nowMs
-    ways.links.set(node, made)
+    routes.links.set(node, made)
     return made
   }
   return {
@@ -53,7 +53,7 @@ function setUp() {
       members.synced(node, nowMs)
     },
     begin(atMs = nowMs) {
-      beginSyncs({ core, members, ways, syncs }, atMs)
+      beginSyncs({ core, members, routes, syncs }, atMs)
       return begun
     },
   }

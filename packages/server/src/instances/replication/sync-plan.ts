@@ -13,12 +13,12 @@ import type { Members } from './members.ts'
 import { memberEntry } from './membership.ts'
 import type { PeerLink } from './peer-link.ts'
 import type { Syncs } from './syncs.ts'
-import type { Ways } from './ways.ts'
+import type { Routes } from './routes.ts'
 
 export interface SyncPlanOptions {
   readonly core: PlaneCore
   readonly members: Members
-  readonly ways: Ways
+  readonly routes: Routes
   readonly syncs: Syncs
 }
 
@@ -30,13 +30,13 @@ const LOOK = {
 
 /** Begins the syncs that are due, unless one with the same peer is running. */
 export function beginSyncs(options: SyncPlanOptions, nowMs: number): void {
-  const { members, ways, syncs } = options
+  const { members, routes, syncs } = options
   for (const node of members.doubted(nowMs)) {
-    const guide = guideTo(ways, node, nowMs)
+    const guide = guideTo(routes, node, nowMs)
     if (guide && nowMs >= guide.syncAgainAtMs) syncs.start(guide.node, true)
   }
   const look = lacksMember(options, nowMs) ? LOOK.lacksMember : LOOK.usual
-  for (const link of ways.links.values()) {
+  for (const link of routes.links.values()) {
     const isDue = link.needsSync && !link.isSilent(nowMs) && nowMs >= link.syncAgainAtMs
     // Cleared before the sync, since changes that are dropped during it need another one.
     if (isDue && !syncs.isRunning(link.node)) {
@@ -59,10 +59,10 @@ function lacksMember({ core, members }: SyncPlanOptions, nowMs: number): boolean
 }
 
 /** Returns a peer that has all changes of a node: the node itself, or a peer that reaches it directly. */
-function guideTo(ways: Ways, node: string, nowMs: number): PeerLink | undefined {
-  const own = ways.links.get(node)
+function guideTo(routes: Routes, node: string, nowMs: number): PeerLink | undefined {
+  const own = routes.links.get(node)
   if (own?.isDirect(nowMs) === true && nowMs >= own.syncAgainAtMs) return own
-  for (const link of ways.links.values()) {
+  for (const link of routes.links.values()) {
     if (link.isDirect(nowMs) && link.direct.has(node)) return link
   }
   return own

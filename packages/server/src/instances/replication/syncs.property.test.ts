@@ -37,14 +37,14 @@ function setUp(loses: (nth: number) => boolean = () => false) {
     neighboursOf(harness.plane)
     const told = new Set<Entry>()
     const ended: EndedSync[] = []
-    const way = { isNews: false, isBooting: false, handOver() {} }
+    const route = { isNews: false, isBooting: false, handOver() {} }
     const syncs = new Syncs({
       core,
       send(_node, message) {
         sent += 1
         if (!loses(sent)) wire.push({ from: name, text: encodeMessage(message) })
       },
-      receive: (record) => receive(core, record, way),
+      receive: (record) => receive(core, record, route),
       differed: () => {},
       tell: (_node, entry) => void told.add(entry),
       isBooting: () => false,

@@ -15,11 +15,11 @@ function setUp({ isBooting = false } = {}) {
   const sent: { readonly to: string; readonly message: DirectMessage }[] = []
   const told: string[] = []
   const ended: EndedSync[] = []
-  const way = { isNews: false, isBooting, handOver() {} }
+  const route = { isNews: false, isBooting, handOver() {} }
   const syncs = new Syncs({
     core,
     send: (to, message) => void sent.push({ to, message }),
-    receive: (record) => receive(core, record, way),
+    receive: (record) => receive(core, record, route),
     differed: () => {},
     tell: (_node, { id }) => void told.push(id),
     isBooting: () => isBooting,
@@ -42,7 +42,7 @@ function setUp({ isBooting = false } = {}) {
     ended,
     last,
     put(id: string, record = liveRecord()) {
-      receive(core, { key: keyOfId(id), record }, way)
+      receive(core, { key: keyOfId(id), record }, route)
     },
     pass(ms: number) {
       for (let left = ms; left > 0; left -= 100) {

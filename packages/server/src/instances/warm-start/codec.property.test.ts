@@ -1,7 +1,6 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { StoredInstance } from '../load.ts'
-import { POLICY_ID, type Content } from '../record/record.ts'
+import { POLICY_ID, type Content, type StoredInstance } from '../record/record.ts'
 import { CLIENT, type Origin } from '../record/stamp.ts'
 import { decodeHeader, encodeHeader, encodeInstance, InstanceDecoder } from './codec.ts'
 

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { StoredInstance } from '../load.ts'
+import type { StoredInstance } from '../record/record.ts'
 import { NO_MEMORY, type KeptMemory } from '../memory.ts'
 import type { InstanceKey } from '../record/instance-key.ts'
 import { OriginPool, type OriginWriter } from '../record/origins.ts'

@@ -9,11 +9,10 @@
 
 import { isSystemError } from '@rollcall/runtime'
 import type { InstanceKey } from '../record/instance-key.ts'
-import type { StoredInstance } from '../load.ts'
 import type { KeptMemory } from '../memory.ts'
 import { merge } from '../record/merge.ts'
 import { parseJson } from '../record/part-reader.ts'
-import { isLive } from '../record/record.ts'
+import { isLive, type StoredInstance } from '../record/record.ts'
 import { encodeJournalHeader, InstanceDecoder, memoryIn, type Header } from './codec.ts'
 import { chunksOf } from './disk.ts'
 import { journalFile, type WarmStartFiles } from './files.ts'

@@ -8,10 +8,9 @@
  * @module
  */
 
-import type { StoredInstance } from '../load.ts'
 import { parseJson, PartReader } from '../record/part-reader.ts'
 import { laterFactsOf, hasLaterFacts, withLaterFacts } from '../record/record-codec.ts'
-import type { Content } from '../record/record.ts'
+import type { Content, StoredInstance } from '../record/record.ts'
 
 /** The facts of one version of one instance. */
 export interface LaterFacts {

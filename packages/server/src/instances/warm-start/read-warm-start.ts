@@ -5,7 +5,7 @@
  */
 
 import { isSystemError, type Clock, type Logger } from '@rollcall/runtime'
-import type { StoredInstance } from '../load.ts'
+import type { StoredInstance } from '../record/record.ts'
 import { HORIZON_MS, QUIET_MS } from '../constants.ts'
 import type { KeptMemory } from '../memory.ts'
 import { InstanceDecoder, NO_SNAPSHOT, type Header } from './codec.ts'

@@ -6,7 +6,7 @@
  */
 
 import { createHash, type Hash } from 'node:crypto'
-import type { StoredInstance } from '../load.ts'
+import type { StoredInstance } from '../record/record.ts'
 import { decodeHeader, encodeEnd, InstanceDecoder, type Header } from './codec.ts'
 import { chunksOf, systemDisk, type Disk, type DiskFile } from './disk.ts'
 import { LineSplitter, NEWLINE } from './line-splitter.ts'

@@ -10,9 +10,8 @@
 import { createHash, type Hash } from 'node:crypto'
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import type { Entry } from '../entry.ts'
-import type { StoredInstance } from '../load.ts'
 import { RecordCheck } from '../record/record-check.ts'
-import { isLive, POLICY_ID } from '../record/record.ts'
+import { isLive, POLICY_ID, type StoredInstance } from '../record/record.ts'
 import { encodeEnd, encodeHeader, LINE_MAX_BYTES, type Header } from './codec.ts'
 
 export type Kind = 'listed' | 'unlisted'

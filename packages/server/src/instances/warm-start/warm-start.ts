@@ -15,7 +15,8 @@ import {
   type Logger,
   type Random,
 } from '@rollcall/runtime'
-import type { LoadTally, StoredInstance } from '../load.ts'
+import type { LoadTally } from '../load.ts'
+import type { StoredInstance } from '../record/record.ts'
 import type { InstancePlane } from '../plane.ts'
 import { wallMsOf } from '../record/stamp.ts'
 import { Segments, type SegmentLimits } from '../timeline/segments.ts'

@@ -11,7 +11,7 @@
 
 import type { Clock } from '@rollcall/runtime'
 import type { Entry } from '../entry.ts'
-import type { StoredInstance } from '../load.ts'
+import type { StoredInstance } from '../record/record.ts'
 import { hasLaterFacts } from '../record/record-codec.ts'
 import { encodeChange, encodeInstance, type Header } from './codec.ts'
 import type { DiskFile } from './disk.ts'

@@ -5,37 +5,10 @@
  * @module
  */
 
-import { Entry } from '../entry.ts'
+import type { Guest, HomeZone, Place } from '../entry.ts'
 import { shownStatus, type ChangeNote, type PlaneCore } from '../plane-core.ts'
 import { sameToClients } from '../record/likeness.ts'
-import { EMPTY_RECORD, statusOverride, type InstanceRecord } from '../record/record.ts'
-import type { Copy } from './messages.ts'
-
-/** The zone that holds a guest, as this node sees it. Immutable. */
-export interface HomeZone {
-  readonly zone: string
-  /** `expired`: unreachable for longer than the operator's limit. */
-  readonly state: 'reachable' | 'unreachable' | 'expired' | 'removed'
-  /** Epoch milliseconds of its last news; 0 while it is reachable. */
-  readonly unreachableSinceMs: number
-}
-
-export class Guest extends Entry {
-  declare homeZone: HomeZone
-  /** The latest state from its zone. `record` is the state that readers here have seen. */
-  copy: Copy = { record: EMPTY_RECORD, isListed: false, heldSinceMs: 0 }
-  /** The last stream that contained it. */
-  stream = 0
-  readonly mirror: { readonly homeZone: HomeZone; shownCount: number }
-
-  constructor({ service, zone, id }: Place, mirror: Guest['mirror']) {
-    super(service, zone, id)
-    this.mirror = mirror
-    this.homeZone = mirror.homeZone
-  }
-}
-
-type Place = Pick<Entry, 'service' | 'zone' | 'id'>
+import { statusOverride, type InstanceRecord } from '../record/record.ts'
 
 /**
  * Updates what readers see under one key. A client that moves between sites is held by two of them

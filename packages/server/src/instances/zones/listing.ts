@@ -6,12 +6,11 @@
 
 import { gapOf, type Gap } from '../completeness.ts'
 import { keyOf } from '../digest.ts'
-import type { Entry } from '../entry.ts'
+import { type Entry, Guest } from '../entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { EMPTY_RECORD } from '../record/record.ts'
 import { OVERLAP_MS } from './constants.ts'
-import { Guest } from './guest.ts'
 import type { KeyedCopy } from './messages.ts'
 
 export interface Listing {

@@ -4,13 +4,23 @@
  * @module
  */
 
+import type { PlaneCore } from '../plane-core.ts'
+import type { MemberMessage } from '../replication/messages.ts'
 import type { PeerListener, PeerTransport } from '../replication/peer-transport.ts'
-import type { Replicator } from '../replication/replicator.ts'
 import { isZoneMessage } from './messages.ts'
+import type { Zones } from './zones.ts'
+
+/** The replication inside the zone. */
+interface Inner extends Omit<PeerListener, 'received'> {
+  readonly core: PlaneCore
+  readonly zones: Zones
+  readonly isStarted: boolean
+  received(node: string, message: MemberMessage): void
+}
 
 /** Nodes of other zones never become members, and their ids may equal those of members. */
 export function shareChannels(
-  inner: Replicator,
+  inner: Inner,
   create: (listener: PeerListener) => PeerTransport,
 ): PeerTransport {
   const { zone } = inner.core.options

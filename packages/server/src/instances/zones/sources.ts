@@ -11,7 +11,6 @@ import { hashRecord } from '../digest.ts'
 import { EMPTY_RECORD } from '../record/record.ts'
 import { RETRY_SOURCE_MS, SOURCE_SILENT_MS, UNREACHABLE_MS } from './constants.ts'
 import type { Contacts } from './contacts.ts'
-import type { Follower } from './follower.ts'
 import type { ZoneNote } from './messages.ts'
 
 export interface SourcesOptions {
@@ -22,7 +21,13 @@ export interface SourcesOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>
 }
 
-type Progress = Pick<Follower, 'source' | 'phase' | 'currentAtMs' | 'changedAtMs'>
+/** The state of the follower. */
+interface Progress {
+  readonly source: string | undefined
+  readonly phase: 'opening' | 'syncing' | 'synced' | undefined
+  readonly currentAtMs: number
+  readonly changedAtMs: number
+}
 
 export class Sources {
   readonly #options: SourcesOptions

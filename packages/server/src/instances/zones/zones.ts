@@ -189,7 +189,7 @@ export class Zones {
     const { core, settings, metrics } = this.#options
     if (zone === core.options.zone) return undefined
     const isFull = this.others.size >= ZONES_MAX
-    if (isFull && (isRemoval(epoch) || !this.#makeRoomFor(zone))) return undefined
+    if (isFull && (isRemoval(epoch) || !this.#makeSpaceFor(zone))) return undefined
     const other = new OtherZone({
       zone,
       core,
@@ -209,7 +209,7 @@ export class Zones {
   }
 
   /** Forgets one removed zone. Returns false if there is none. */
-  #makeRoomFor(zone: string): boolean {
+  #makeSpaceFor(zone: string): boolean {
     for (const other of this.others.values()) {
       if (other.isRemoved && other.mirror.isEmpty) return this.others.delete(other.zone)
     }

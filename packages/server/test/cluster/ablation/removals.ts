@@ -19,7 +19,7 @@ import { Outbox } from '../../../src/instances/replication/outbox.ts'
 import * as receiving from '../../../src/instances/replication/receive.ts'
 import { Replicator } from '../../../src/instances/replication/replicator.ts'
 import * as plans from '../../../src/instances/replication/sync-plan.ts'
-import { Ways } from '../../../src/instances/replication/ways.ts'
+import { Routes } from '../../../src/instances/replication/routes.ts'
 import { replace } from './replace.ts'
 
 /** A home is a node, not an incarnation: after a restart it is still the home of its earlier instances. */
@@ -179,8 +179,8 @@ export function noSessions(): void {
 
 /** Messages without a direct way are dropped. */
 export function noRelay(is: (message: DirectMessage) => boolean = () => true): void {
-  replace(Ways.prototype, 'send', (original) => {
-    return function (this: Ways, ...[to, message, nowMs]) {
+  replace(Routes.prototype, 'send', (original) => {
+    return function (this: Routes, ...[to, message, nowMs]) {
       return is(message) ? this.sendDirect(to, message) : original.call(this, to, message, nowMs)
     }
   })

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { UNKNOWN } from '../../../src/instances/entry.ts'
+import { UNKNOWN } from '../../../src/instances/constants.ts'
 import { find } from '../../../src/instances/find.ts'
 import * as aging from '../../../src/instances/aged.ts'
 import * as memories from '../../../src/instances/memory.ts'
@@ -83,7 +83,7 @@ export function trustsOwnTable(): void {
   replace(memories, 'isLatest', () => () => true)
 }
 
-function dropsHideTime(when: (way: receiving.Way, isKnown: boolean) => boolean): void {
+function dropsHideTime(when: (way: receiving.ReceiveOptions, isKnown: boolean) => boolean): void {
   replace(receiving, 'receive', (original) => (core, shipped, way) => {
     const { key, record } = shipped
     return original(
@@ -180,7 +180,7 @@ function dropsLinks(when: (link: PeerLink, hasLeft: boolean) => boolean): void {
   replace(Replicator.prototype, 'tick', (original) => {
     return function (this: Replicator, nowMs) {
       original.call(this, nowMs)
-      const { links } = this.ways
+      const { links } = this.routes
       for (const link of links.values())
         if (when(link, left.has(link.node))) links.delete(link.node)
       left.clear()

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { PATIENCE_TTLS } from '../../../src/instances/constants.ts'
+import { GRACE_TTLS } from '../../../src/instances/constants.ts'
 import {
   isRunning,
   isServing,
@@ -113,7 +113,7 @@ function wrongIn(where: Case, { fromMs, toMs }: Shown, stalls: Stalls): Violatio
   }
   const wasAbsent = views.at(fromMs - 0.001) === undefined
   const wasServing = isServing(history.condition(node).at(fromMs - 0.001))
-  const lateMs = fromMs - signMs - where.ttlMs - DIRECT_EXTRA_MS - patienceMs(where, signMs, fromMs)
+  const lateMs = fromMs - signMs - where.ttlMs - DIRECT_EXTRA_MS - graceMs(where, signMs, fromMs)
   const isOfDisk = isLoadedElsewhere(where, signMs, fromMs)
   const isBack = wasAbsent && wasServing && fromMs > heldMs && !isLearnt(where, fromMs) && !isOfDisk
   if (isBack && lateMs > stalls.back(where, signMs, fromMs)) {
@@ -236,7 +236,7 @@ function* stallsOf(history: History, node: string): Iterable<DeadSpan> {
 }
 
 /** Further time for a client that used several nodes while a node was missing. */
-function patienceMs({ history, one, ttlMs }: Case, signMs: number, untilMs: number): number {
+function graceMs({ history, one, ttlMs }: Case, signMs: number, untilMs: number): number {
   const fromMs = Math.max(0, signMs - AFTERMATH_MS)
   const isMissing = history.nodes.some((node) => {
     const others = history.nodes.filter((other) => other !== node)
@@ -247,11 +247,11 @@ function patienceMs({ history, one, ttlMs }: Case, signMs: number, untilMs: numb
   })
   const used = one.clientEvents.filter(({ kind, atMs }) => kind === 'accepted' && atMs <= signMs)
   const nodes = new Set(used.map((event) => ('node' in event ? event.node : '')))
-  return isMissing && nodes.size > 1 ? (PATIENCE_TTLS - 1) * ttlMs : 0
+  return isMissing && nodes.size > 1 ? (GRACE_TTLS - 1) * ttlMs : 0
 }
 
 function boundMs(where: Case, signMs: number, untilMs: number): number {
-  return silenceMs(where, signMs, untilMs) + patienceMs(where, signMs, untilMs)
+  return silenceMs(where, signMs, untilMs) + graceMs(where, signMs, untilMs)
 }
 
 function silenceMs(where: Case, signMs: number, untilMs: number): number {

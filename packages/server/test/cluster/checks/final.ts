@@ -38,7 +38,7 @@ export function takeFinal(world: WorldView): Final {
     shown.set(name, visible)
     sizes.set(name, process.plane.core.digest.records)
     roots.set(name, process.plane.core.digest.root.join())
-    for (const link of process.replicator.ways.links.values()) {
+    for (const link of process.replicator.routes.links.values()) {
       if (link.connected) outbox.set(`${name} ${link.node}`, link.outbox.size)
     }
   }

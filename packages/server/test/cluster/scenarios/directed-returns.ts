@@ -117,7 +117,7 @@ export const deadPeerQueue: Scenario = {
     settled(world, 3, 'A')
     world.at(5, () => world.crash('B'))
     world.expect(15, 'A queues nothing for B', () => {
-      return world.nodes.get('A')?.process?.replicator.ways.links.get('B')?.outbox.size === 0
+      return world.nodes.get('A')?.process?.replicator.routes.links.get('B')?.outbox.size === 0
     })
   },
 }

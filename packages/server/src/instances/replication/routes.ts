@@ -10,19 +10,19 @@ import type { PeerIdentity, PeerTransport } from './peer-transport.ts'
 import type { ReplicationMetrics } from './replication-metrics.ts'
 
 /** How a message was sent; `none`: it was dropped. */
-export type Way = 'direct' | 'relayed' | 'none'
+export type Route = 'direct' | 'relayed' | 'none'
 
-export interface WaysOptions {
+export interface RoutesOptions {
   readonly node: string
   readonly transport: Pick<PeerTransport, 'send'>
   readonly metrics: ReplicationMetrics
 }
 
-export class Ways {
+export class Routes {
   readonly links = new Map<string, PeerLink>()
-  readonly #options: WaysOptions
+  readonly #options: RoutesOptions
 
-  constructor(options: WaysOptions) {
+  constructor(options: RoutesOptions) {
     this.#options = options
   }
 
@@ -45,8 +45,8 @@ export class Ways {
     return undefined
   }
 
-  /** Sends a message directly or through a relay. Tries the direct way when neither is known to work. */
-  send(to: string, message: DirectMessage, nowMs: number): Way {
+  /** Sends a message directly or through a relay. Tries the direct route when neither is known to work. */
+  send(to: string, message: DirectMessage, nowMs: number): Route {
     const link = this.links.get(to)
     if (link?.isDirect(nowMs) === true) return this.sendDirect(to, message)
     const relay = this.#relayTo(to, nowMs)
@@ -56,7 +56,7 @@ export class Ways {
     return transport.send(relay, { kind: 'relay', from: node, to, message }) ? 'relayed' : 'none'
   }
 
-  sendDirect(to: string, message: DirectMessage): Way {
+  sendDirect(to: string, message: DirectMessage): Route {
     const { transport, metrics } = this.#options
     if (!transport.send(to, message)) return 'none'
     metrics.sent(message.kind, 1)

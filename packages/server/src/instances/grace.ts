@@ -7,7 +7,7 @@
  * @module
  */
 
-import { PATIENCE_TTLS, QUIET_MS } from './constants.ts'
+import { GRACE_TTLS, QUIET_MS } from './constants.ts'
 import type { Entry } from './entry.ts'
 import type { PlaneCore } from './plane-core.ts'
 import { forbidsProtection, policyOf } from './protection/protection.ts'
@@ -25,7 +25,7 @@ export function isExcused(
     return true
   }
   const ttlMs = entry.record.content?.ttlMs ?? 0
-  const untilMs = dueAtMs + (PATIENCE_TTLS - 1) * ttlMs
+  const untilMs = dueAtMs + (GRACE_TTLS - 1) * ttlMs
   if (!missesMember || entry.roaming === 0 || nowMs >= untilMs) return false
   core.wheel.schedule(entry, untilMs)
   return true

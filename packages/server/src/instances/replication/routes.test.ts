@@ -3,7 +3,7 @@ import { notedTransport } from '../../testing/replication-harness.ts'
 import type { DirectMessage } from './messages.ts'
 import { PeerLink } from './peer-link.ts'
 import { noReplicationMetrics } from './replication-metrics.ts'
-import { Ways } from './ways.ts'
+import { Routes } from './routes.ts'
 
 const MESSAGE: DirectMessage = { kind: 'forward-ack', seq: 7 }
 const NOW_MS = 60_000
@@ -20,15 +20,15 @@ function setUp(links: Readonly<Record<string, LinkState>>) {
   const transport = notedTransport()
   const counted: string[] = []
   const metrics = { ...noReplicationMetrics, sent: (kind: string) => void counted.push(kind) }
-  const ways = new Ways({ node: 'n1', transport, metrics })
+  const routes = new Routes({ node: 'n1', transport, metrics })
   for (const [node, { open = true, ackAgeMs, direct = [] }] of Object.entries(links)) {
     const link = new PeerLink(node, 0)
     if (open) link.open.add(`${node}:1`)
     if (ackAgeMs !== undefined) link.ackedAtMs = NOW_MS - ackAgeMs
     link.direct = new Set(direct)
-    ways.links.set(node, link)
+    routes.links.set(node, link)
   }
-  return { ways, transport, counted, send: () => ways.send('n2', MESSAGE, NOW_MS) }
+  return { routes, transport, counted, send: () => routes.send('n2', MESSAGE, NOW_MS) }
 }
 
 const RELAYED = { kind: 'relay', from: 'n1', to: 'n2', message: MESSAGE }
@@ -38,7 +38,7 @@ test('sends directly after a recent acknowledgement', () => {
   expect(it.send()).toBe('direct')
   expect(it.transport.sent).toEqual([{ to: 'n2', message: MESSAGE }])
   expect(it.counted).toEqual(['forward-ack'])
-  expect(it.ways.hasRoute('n2', NOW_MS)).toBe(true)
+  expect(it.routes.hasRoute('n2', NOW_MS)).toBe(true)
 })
 
 test('sends through another peer after 3 s without an acknowledgement', () => {
@@ -46,7 +46,7 @@ test('sends through another peer after 3 s without an acknowledgement', () => {
   expect(it.send()).toBe('relayed')
   expect(it.transport.sent).toEqual([{ to: 'n3', message: RELAYED }])
   expect(it.counted).toEqual(['relay'])
-  expect(it.ways.hasRoute('n2', NOW_MS)).toBe(true)
+  expect(it.routes.hasRoute('n2', NOW_MS)).toBe(true)
 })
 
 test.each([
@@ -56,10 +56,10 @@ test.each([
   { why: 'its channel is closed', n3: { open: false, ackAgeMs: 0, direct: ['n2'] } },
 ])('does not use a peer as a relay when $why', ({ n3 }) => {
   const it = setUp({ n2: { ackAgeMs: 9_000 }, n3 })
-  // Tries the direct way when no way is known to work.
+  // Tries the direct route when no route is known to work.
   expect(it.send()).toBe('direct')
   expect(it.transport.sent).toEqual([{ to: 'n2', message: MESSAGE }])
-  expect(it.ways.hasRoute('n2', NOW_MS)).toBe(false)
+  expect(it.routes.hasRoute('n2', NOW_MS)).toBe(false)
 })
 
 test('never uses the receiver as its own relay', () => {
@@ -77,18 +77,18 @@ test('uses a new link for 5 s without an acknowledgement, but not as a relay', (
   const it = setUp({})
   const fresh = new PeerLink('n2', NOW_MS - 4_999)
   fresh.open.add('n2:1')
-  it.ways.links.set('n2', fresh)
+  it.routes.links.set('n2', fresh)
   expect(fresh.isDirect(NOW_MS)).toBe(true)
   expect(fresh.isProved(NOW_MS)).toBe(false)
   expect(fresh.isDirect(NOW_MS + 1)).toBe(false)
-  expect(it.ways.direct(NOW_MS)).toEqual([])
+  expect(it.routes.direct(NOW_MS)).toEqual([])
 })
 
 test('sends and counts nothing without a channel', () => {
   const it = setUp({ n2: { ackAgeMs: 0 } })
   it.transport.shut.add('n2')
   expect(it.send()).toBe('none')
-  it.ways.passOn('n3', 'n2', MESSAGE)
+  it.routes.passOn('n3', 'n2', MESSAGE)
   expect(it.counted).toEqual([])
   it.transport.shut.clear()
   it.transport.shut.add('n3')
@@ -99,7 +99,7 @@ test('sends and counts nothing without a channel', () => {
 
 test('a relayed message names its sender, and is only sent directly', () => {
   const it = setUp({ n2: { ackAgeMs: 9_000 }, n3: { ackAgeMs: 0, direct: ['n2'] } })
-  it.ways.passOn('n4', 'n2', MESSAGE)
+  it.routes.passOn('n4', 'n2', MESSAGE)
   expect(it.transport.sent).toEqual([{ to: 'n2', message: { ...RELAYED, from: 'n4' } }])
 })
 
@@ -110,5 +110,5 @@ test('reports the peers with a recent direct acknowledgement', () => {
     n4: {},
     n5: { open: false, ackAgeMs: 0 },
   })
-  expect(it.ways.direct(NOW_MS)).toEqual(['n2'])
+  expect(it.routes.direct(NOW_MS)).toEqual(['n2'])
 })
