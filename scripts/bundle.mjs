@@ -7,7 +7,15 @@
  *
  * @module
  */
-import { cpSync, existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { basename, join } from 'node:path'
 import { LIBRARIES, ON_DEMAND } from './bundle-on-demand.mjs'
 import { SEPARATOR, licensesOf } from './licenses.mjs'
@@ -19,6 +27,8 @@ const OUT = join(ROOT, 'dist')
 const SDKS = { index: 'index', browser: 'browser/index' }
 /** Written last, so that the next run repeats an interrupted one. */
 const LICENSES = join(OUT, 'third-party-licenses.txt')
+
+const PACKAGE_FOLDER = /^.*node_modules\/(?:@[^/]+\/)?[^/]+\//
 
 /** CommonJS packages in an ES module still look for these names. */
 const COMMONJS_NAMES = `
@@ -118,6 +128,7 @@ async function bundle() {
     build({ ...node, ...AS_COMMONJS, banner: {}, entryPoints: LIBRARIES }),
     ...[sdk, browser].flatMap((each) => [build(each), build({ ...each, ...AS_COMMONJS })]),
   ])
+  nameSources(builds[0].metafile)
   await bundleTypes()
   // The pages of the API description: see `http/api-pages.ts`.
   cpSync(join(ROOT, SWAGGER_FILES), join(OUT, 'static'), {
@@ -129,6 +140,20 @@ async function bundle() {
   const { bundleDashboard } = await import('./bundle-dashboard.mjs')
   files.push(...(await bundleDashboard(join(OUT, 'ui'), manual())))
   writeFileSync(LICENSES, [...licensesOf(ROOT, files), swaggerLicenses()].join(SEPARATOR))
+}
+
+/**
+ * Lists the bundled packages at the end of each file, in place of the comments that esbuild omits
+ * together with the indentation.
+ *
+ * @param {import('esbuild').Metafile} metafile
+ */
+function nameSources({ outputs }) {
+  for (const [file, { inputs }] of Object.entries(outputs)) {
+    const folders = Object.keys(inputs).flatMap((path) => PACKAGE_FOLDER.exec(path) ?? [])
+    const lines = [...new Set(folders)].map((folder) => `// ${folder}\n`)
+    appendFileSync(join(ROOT, file), lines.join(''))
+  }
 }
 
 /** One file without imports for each SDK, so that it works with every setting of `moduleResolution`. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { readFileSync, readdirSync } from 'node:fs'
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -30,7 +30,7 @@ test('the licence file names each package in the bundle, in its version', () => 
   const code = readdirSync(join(ROOT, 'dist'))
     .filter((name) => /\.c?js$/.test(name))
     .map((name) => read('dist', name))
-  // The bundler starts each module with its path.
+  // The bundler names each module, or at least its package, in a comment.
   const paths = code.join('\n').match(/(?<=^\/\/ )(node_modules\/(@[^/]+\/)?[^/]+\/)+/gm)
   const ofPages = Object.keys(manifestOf('packages/dashboard').dependencies)
     .filter((name) => !name.startsWith('@rollcall/'))
@@ -81,6 +81,20 @@ test('a node runs without the memory reducer and parallel scavenges, unlike othe
   expect(helpersMs.length).toBeGreaterThan(0)
   // The first collection may precede the command.
   expect(helpersMs.slice(1).filter((ms) => Number(ms) > 0)).toEqual([])
+})
+
+test('a node loads a rare library only when a request needs it', async () => {
+  await using folder = await temporaryFolder()
+  const atExit = `process.on('exit', () => console.log('loaded:', ...Object.keys(require('module')._cache)))`
+  const preload = join(folder.path, 'preload.cjs')
+  writeFileSync(preload, atExit)
+  const options = ['--http', '127.0.0.1:0', '--data', join(folder.path, 'data')]
+  await using node = new Child({ args: ['--require', preload, COMMAND, 'server', ...options] })
+  const url = await node.line('its address', (line) => /listening on (\S+)/.exec(line)?.[1])
+  const answer = await fetch(`${url}/registry/v1/search?mode=regex&q=(`)
+  expect(await answer.text()).toContain('is not a valid RE2 pattern')
+  await node.stop()
+  expect(node.stdout.join().match(/lib-[\w-]+\.cjs/g)).toEqual(['lib-re2js.cjs'])
 })
 
 test('the SDK for CommonJS has the exports of the module, and shares its errors', async () => {

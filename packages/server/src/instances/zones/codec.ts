@@ -7,11 +7,10 @@
 import type { PartReader } from '../record/part-reader.ts'
 import { LAST_WALL_MS } from '../record/record-check.ts'
 import { isLive } from '../record/record.ts'
-import { BATCH_RECORDS_MAX } from '../replication/constants.ts'
 import type { NameWriter } from '../replication/name-lists.ts'
 import { readShipped, shippedParts, type MessageParts } from '../replication/shipped-codec.ts'
 import { readRuns, runsOf } from '../replication/sum-runs.ts'
-import { SELECTED_MAX, ZONES_MAX } from './constants.ts'
+import { SELECTED_MAX, ZONES_MAX, COPIES_MAX } from './constants.ts'
 import type { KeyedCopy, OfStream, ServiceName, ZoneMessage, ZoneNote } from './messages.ts'
 import { BUCKETS } from './sums.ts'
 
@@ -71,8 +70,8 @@ export const ZONE_READERS: Readers = {
       isSynced: reader.flag(fields[6]),
       isLast: reader.flag(fields[7]),
       isIsolated: reader.flag(fields[8]),
-      copies: reader.list(fields[9], BATCH_RECORDS_MAX, (item) => readCopy(item, message)),
-      names: reader.list(fields[10], BATCH_RECORDS_MAX, (item) => readName(item, reader)),
+      copies: reader.list(fields[9], COPIES_MAX, (item) => readCopy(item, message)),
+      names: reader.list(fields[10], COPIES_MAX, (item) => readName(item, reader)),
       sweep: fields[11] === null ? undefined : reader.list(fields[11], BUCKETS, readBucket),
     }
   },

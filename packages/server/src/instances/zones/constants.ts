@@ -27,3 +27,6 @@ export const ZONES_MAX = 64
 
 /** Maximum number of items in a selection of services. */
 export const SELECTED_MAX = 1_024
+
+/** Maximum number of instances in one message. Receivers of all releases reject more. */
+export const COPIES_MAX = 1_000

@@ -7,7 +7,8 @@
 import { VISITS_PER_TICK } from '../constants.ts'
 import { Entry } from '../entry.ts'
 import { serviceKeyText, type ServiceKey } from '../record/instance-key.ts'
-import { BATCH_BYTES, BATCH_RECORDS_MAX } from '../replication/constants.ts'
+import { BATCH_BYTES } from '../replication/constants.ts'
+import { COPIES_MAX } from './constants.ts'
 import { roughBytes } from '../replication/shipped-codec.ts'
 import { copyOf, type Listing } from './listing.ts'
 import type { FollowMessage, KeyedCopy, PageMessage, ServiceName } from './messages.ts'
@@ -66,7 +67,7 @@ export class Stream {
         copies.push(copy)
         bytes += roughBytes(copy)
       } else names.push(this.#name(item))
-      if (copies.length + names.length === BATCH_RECORDS_MAX || bytes >= BATCH_BYTES) break
+      if (copies.length + names.length === COPIES_MAX || bytes >= BATCH_BYTES) break
     }
     const { gap } = this.listing
     const isLast = !this.hasNews
