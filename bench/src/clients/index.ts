@@ -8,7 +8,8 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { RollcallClient } from '@rollcall/client'
+import { pathToFileURL } from 'node:url'
+import type * as Sdk from '@rollcall/client'
 import { API_BASE, LIMITS } from '@rollcall/protocol'
 import { invariant, systemClock } from '@rollcall/runtime'
 import { keyOf, KEYS, VALUE_BYTES } from '../catalog/workload.ts'
@@ -56,6 +57,9 @@ async function put(bench: Bench): Promise<Row[]> {
   leaveMeasuredCore()
   await using node = await startNode(bench.command)
   await using etcd = await startEtcd(bench.tools, MEASURED_CORE)
+  // The built SDK, as users get it: from source, tsx would slow down each of its closures.
+  const built = new URL('../../../dist/index.js', pathToFileURL(bench.command))
+  const { RollcallClient } = (await import(built.href)) as typeof Sdk
   await using client = new RollcallClient({ servers: [node.url], token: TOKEN })
   const value = Buffer.alloc(VALUE_BYTES, 'x')
   const writers = (pid: number, write: (key: string, bytes: Buffer) => Promise<unknown>) => {

@@ -1,9 +1,9 @@
 import { createServer, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { FakeClock, until } from '@rollcall/runtime/testing'
+import { FakeClock, StandIn, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { RollcallClient, type ClientOptions } from './index.ts'
-import { FarSide, deadPort, json, problem } from './testing/far-side.ts'
+import { deadPort, json, problem } from './testing/stand-in.ts'
 
 const WAIT = { everyMs: 2 }
 const ANSWER = { generation: 2, revision: 9, count: 1, replacedWrites: 0, tookMs: 5 }
@@ -45,7 +45,7 @@ async function readAll(client: RollcallClient): Promise<string> {
 }
 
 test('sends a file with its size, and reads the progress', async () => {
-  await using far = await FarSide.open((seen, response) => {
+  await using far = await StandIn.open((seen, response) => {
     const status = { state: 'idle', generation: 2, progress: null }
     json(response, 200, seen.method === 'POST' ? ANSWER : status)
   })
@@ -87,11 +87,11 @@ test('throws an error response that arrives during the upload', async () => {
 
 test('throws outcome_unknown if the response is lost, and tries no other server', async () => {
   let asked = 0
-  await using far = await FarSide.open((_, response) => {
+  await using far = await StandIn.open((_, response) => {
     asked += 1
     response.destroy()
   })
-  await using other = await FarSide.open((_, response) => {
+  await using other = await StandIn.open((_, response) => {
     asked += 100
     json(response, 200, ANSWER)
   })
@@ -105,7 +105,7 @@ test('throws outcome_unknown if the response is lost, and tries no other server'
 })
 
 test('sends the file from its start to the next server if one is unreachable', async () => {
-  await using far = await FarSide.open((_, response) => {
+  await using far = await StandIn.open((_, response) => {
     json(response, 200, ANSWER)
   })
   await using client = clientOf(far.url, {
@@ -119,7 +119,7 @@ test('sends the file from its start to the next server if one is unreachable', a
 test('applies no timeout to a restore', async () => {
   const clock = new FakeClock()
   let answer = () => {}
-  await using far = await FarSide.open((_, response) => {
+  await using far = await StandIn.open((_, response) => {
     answer = () => {
       json(response, 200, ANSWER)
     }
@@ -140,7 +140,7 @@ test.each([
       response.end('{"k":1}\n{"end":true,"count":1,"sha256":"00","revision":9}\n'),
   ],
 ])('rejects a backup that %s', async (_, send) => {
-  await using far = await FarSide.open((_seen, response) => {
+  await using far = await StandIn.open((_seen, response) => {
     response.writeHead(200, TYPE)
     send(response)
   })
@@ -149,7 +149,7 @@ test.each([
 })
 
 test('rejects a backup whose connection breaks', async () => {
-  await using far = await FarSide.open((_, response) => {
+  await using far = await StandIn.open((_, response) => {
     response.writeHead(200, TYPE)
     response.write('{"k":1}\n', () => response.destroy())
   })
@@ -159,7 +159,7 @@ test('rejects a backup whose connection breaks', async () => {
 
 test('gives up a server that stops sending in the middle of a backup', async () => {
   const clock = new FakeClock()
-  await using far = await FarSide.open((_, response) => {
+  await using far = await StandIn.open((_, response) => {
     response.writeHead(200, TYPE)
     response.write('{"k":1}\n')
   })
@@ -179,7 +179,7 @@ test('gives up a server that stops sending in the middle of a backup', async () 
 })
 
 test('throws the error response to a backup', async () => {
-  await using far = await FarSide.open((_, response) => {
+  await using far = await StandIn.open((_, response) => {
     problem(response, 503, { code: 'unavailable' })
   })
   await using client = clientOf(far.url)

@@ -1,10 +1,10 @@
-import { until } from '@rollcall/runtime/testing'
+import { instanceOf, StandIn, until, type Script } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { RollcallClient, type ClientOptions } from './index.ts'
-import { FarSide, instanceOf, json, problem, queryOf, type Script } from './testing/far-side.ts'
+import { json, problem, queryOf } from './testing/stand-in.ts'
 
 async function setUp(script: Script, options: ClientOptions = {}) {
-  const far = await FarSide.open(script)
+  const far = await StandIn.open(script)
   const client = new RollcallClient({ servers: [far.url], ...options })
   return {
     far,

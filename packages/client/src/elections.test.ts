@@ -1,6 +1,7 @@
+import { StandIn } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { RollcallClient } from './index.ts'
-import { FarSide, send, type SentEvent } from './testing/far-side.ts'
+import { send, type SentEvent } from './testing/stand-in.ts'
 
 const led = (candidate: string, token: number, revision = token): SentEvent => ({
   event: 'leader',
@@ -14,7 +15,7 @@ const led = (candidate: string, token: number, revision = token): SentEvent => (
 })
 
 test('a watch yields each leader, and omits those of a node that is behind', async () => {
-  await using far = await FarSide.open((_, response) => {
+  await using far = await StandIn.open((_, response) => {
     send(response, led('a', 5), led('b', 7), led('a', 5), led('b', 7, 9), led('b', 7), led('c', 8))
   })
   await using client = new RollcallClient({ servers: [far.url] })

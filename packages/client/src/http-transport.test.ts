@@ -1,23 +1,23 @@
 import { describe, expect, test } from 'vitest'
 import { RegistryError } from '@rollcall/protocol'
-import { FakeClock, until } from '@rollcall/runtime/testing'
+import { FakeClock, instanceOf, StandIn, until, type Script } from '@rollcall/runtime/testing'
 import { CLIENTS } from './testing/clients.ts'
-import { FarSide, deadPort, instanceOf, json, problem, type Script } from './testing/far-side.ts'
+import { deadPort, json, problem } from './testing/stand-in.ts'
 
 const at = { service: 'orders', id: 'a' }
 const fine: Script = (_, response) => json(response, 200, instanceOf())
 const hung: Script = () => {}
 
 describe.each(CLIENTS)('%s', (_, RollcallClient) => {
-  function setUp(...servers: readonly (FarSide | string)[]) {
+  function setUp(...servers: readonly (StandIn | string)[]) {
     const clock = new FakeClock()
     const urls = servers.map((server) => (typeof server === 'string' ? server : server.url))
     return { clock, client: new RollcallClient({ servers: urls, clock, timeoutMs: 1_000 }) }
   }
 
   test('switches to the next server when one is unreachable, and stays there', async () => {
-    await using first = await FarSide.open(fine)
-    await using second = await FarSide.open(fine)
+    await using first = await StandIn.open(fine)
+    await using second = await StandIn.open(fine)
     const { client } = setUp(first, second)
     await using _ = client
     await client.instance(at)
@@ -26,7 +26,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
     await client.instance(at)
     expect(second.seen).toHaveLength(1)
 
-    await using again = await FarSide.open(fine, first.port)
+    await using again = await StandIn.open(fine, first.port)
     await client.instance(at)
     expect(again.seen).toHaveLength(0)
     expect(second.seen).toHaveLength(2)
@@ -35,8 +35,8 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   test.each(['not_ready', 'shutting_down', 'unavailable'])(
     'switches to the next server when one is %s',
     async (code) => {
-      await using first = await FarSide.open((_, response) => problem(response, 503, { code }))
-      await using second = await FarSide.open(fine)
+      await using first = await StandIn.open((_, response) => problem(response, 503, { code }))
+      await using second = await StandIn.open(fine)
       const { client } = setUp(first, second)
       await using _ = client
 
@@ -47,10 +47,10 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   )
 
   test('tries no other server after an error response', async () => {
-    await using first = await FarSide.open((_, response) => {
+    await using first = await StandIn.open((_, response) => {
       problem(response, 404, { code: 'instance_not_found' })
     })
-    await using second = await FarSide.open(fine)
+    await using second = await StandIn.open(fine)
     const { client } = setUp(first, second)
     await using _ = client
 
@@ -59,8 +59,8 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('switches to the next server after a timeout', async () => {
-    await using first = await FarSide.open(hung)
-    await using second = await FarSide.open(fine)
+    await using first = await StandIn.open(hung)
+    await using second = await StandIn.open(fine)
     const { client, clock } = setUp(first, second)
     await using _ = client
 
@@ -73,12 +73,12 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('switches to the next server when a response ends early', async () => {
-    await using first = await FarSide.open((_, response) => {
+    await using first = await StandIn.open((_, response) => {
       response.writeHead(200, { 'content-length': '100' }).write('{"a":', () => {
         response.destroy()
       })
     })
-    await using second = await FarSide.open(fine)
+    await using second = await StandIn.open(fine)
     const { client } = setUp(first, second)
     await using _ = client
 
@@ -86,7 +86,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('adds the wait of a long poll to the timeout', async () => {
-    await using far = await FarSide.open(hung)
+    await using far = await StandIn.open(hung)
     const { client, clock } = setUp(far)
     await using _ = client
     let ended = false
@@ -104,7 +104,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
 
   test('names every server that it tried and the reason of each failure', async () => {
     const dead = `http://127.0.0.1:${await deadPort()}`
-    await using unready = await FarSide.open((_, response) => {
+    await using unready = await StandIn.open((_, response) => {
       problem(response, 503, { code: 'not_ready' })
     })
     const { client } = setUp(dead, unready)
@@ -119,7 +119,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('throws the error response of the only server', async () => {
-    await using far = await FarSide.open((_, response) => {
+    await using far = await StandIn.open((_, response) => {
       problem(response, 503, { code: 'not_ready', details: { reason: 'boot' } })
     })
     const { client } = setUp(far)
@@ -132,8 +132,8 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('tries no other server after an abort by the caller', async () => {
-    await using first = await FarSide.open(hung)
-    await using second = await FarSide.open(fine)
+    await using first = await StandIn.open(hung)
+    await using second = await StandIn.open(fine)
     const { client } = setUp(first, second)
     await using _ = client
     const stopping = new AbortController()
@@ -150,7 +150,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('close aborts pending requests and rejects later ones', async () => {
-    await using far = await FarSide.open(hung)
+    await using far = await StandIn.open(hung)
     const { client } = setUp(far)
 
     const poll = client.service('orders', { waitMs: 60_000 })
@@ -164,7 +164,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('accepts a server URL with a path', async () => {
-    await using far = await FarSide.open(fine)
+    await using far = await StandIn.open(fine)
     const { client } = setUp(`${far.url}/registry-of-all/`)
     await using _ = client
 

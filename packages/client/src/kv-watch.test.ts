@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { FakeClock, until } from '@rollcall/runtime/testing'
+import { FakeClock, StandIn, until, type Script } from '@rollcall/runtime/testing'
 import { RollcallClient, type KvWatchEvent, type KvWatchQuery } from './index.ts'
-import { FarSide, queryOf, send, type Script, type SentEvent } from './testing/far-side.ts'
+import { queryOf, send, type SentEvent } from './testing/stand-in.ts'
 
 const page = (id: string, more = false): SentEvent => ({
   event: 'kv-snapshot',
@@ -64,13 +64,13 @@ function inTurn(...scripts: readonly (readonly SentEvent[])[]): Script {
   }
 }
 
-const asked = (far: FarSide, at: number) => {
+const asked = (far: StandIn, at: number) => {
   const seen = far.seen[at]
   return seen && { ...queryOf(seen), id: seen.headers['last-event-id'] }
 }
 
 test('yields the existing keys page by page, then each change with its value', async () => {
-  await using far = await FarSide.open(inTurn([page('1', true), page('2'), change('3')]))
+  await using far = await StandIn.open(inTurn([page('1', true), page('2'), change('3')]))
   await using s = setUp(far.url)
 
   await s.until('all came', () => s.events.length === 3)
@@ -88,7 +88,7 @@ test('yields the existing keys page by page, then each change with its value', a
 })
 
 test('resumes after the last event when the connection breaks', async () => {
-  await using far = await FarSide.open(inTurn([page('1'), change('2')], [change('3', 6)]))
+  await using far = await StandIn.open(inTurn([page('1'), change('2')], [change('3', 6)]))
   await using s = setUp(far.url)
   await s.until('two came', () => s.events.length === 2)
   far.cut()
@@ -100,7 +100,7 @@ test('resumes after the last event when the connection breaks', async () => {
 test('skips a revision that arrives again after a reconnect', async () => {
   const { data } = change('2')
   const without: SentEvent = { event: 'kv', data }
-  await using far = await FarSide.open(inTurn([page('1'), without], [change('2'), change('3', 6)]))
+  await using far = await StandIn.open(inTurn([page('1'), without], [change('2'), change('3', 6)]))
   await using s = setUp(far.url)
   await s.until('two came', () => s.events.length === 2)
   far.cut()
@@ -110,7 +110,7 @@ test('skips a revision that arrives again after a reconnect', async () => {
 })
 
 test('restarts the snapshot if the connection breaks between its pages', async () => {
-  await using far = await FarSide.open(inTurn([page('1', true)], [page('1', true), page('2')]))
+  await using far = await StandIn.open(inTurn([page('1', true)], [page('1', true), page('2')]))
   await using s = setUp(far.url)
   await s.until('a page came', () => s.events.length === 1)
   far.cut()
@@ -120,7 +120,7 @@ test('restarts the snapshot if the connection breaks between its pages', async (
 })
 
 test('reads no snapshot when it starts from a revision, until the server starts over', async () => {
-  await using far = await FarSide.open(
+  await using far = await StandIn.open(
     inTurn([], [change('1')], [resync, page('2', true)], [page('2')]),
   )
   await using s = setUp(far.url, { from: 4 })

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { seededRandom } from '@rollcall/runtime'
-import { FakeClock, until } from '@rollcall/runtime/testing'
+import { FakeClock, StandIn, until, type Script } from '@rollcall/runtime/testing'
 import { RollcallClient } from './index.ts'
-import { FarSide, deadPort, json, problem, type Script } from './testing/far-side.ts'
+import { deadPort, json, problem } from './testing/stand-in.ts'
 
 const put = { key: 'a', modRevision: 3, createRevision: 3, created: true }
 const done: Script = (_, response) => {
@@ -49,11 +49,11 @@ async function settled<T>(clock: FakeClock, work: Promise<T>): Promise<T> {
   return work
 }
 
-const keysOf = (far: FarSide) => far.seen.map(({ headers }) => headers['idempotency-key'])
+const keysOf = (far: StandIn) => far.seen.map(({ headers }) => headers['idempotency-key'])
 
 test('repeats a write with its key on the same server if the response is lost', async () => {
-  await using first = await FarSide.open(inTurn(cut, cut, done))
-  await using second = await FarSide.open(done)
+  await using first = await StandIn.open(inTurn(cut, cut, done))
+  await using second = await StandIn.open(done)
   const { clock, client } = setUp(first.url, second.url)
   await using _ = client
 
@@ -66,7 +66,7 @@ test('repeats a write with its key on the same server if the response is lost', 
 })
 
 test('sends a new key with each write unless the caller sets one', async () => {
-  await using far = await FarSide.open(done)
+  await using far = await StandIn.open(done)
   const { client } = setUp(far.url)
   await using _ = client
 
@@ -80,10 +80,10 @@ test('sends a new key with each write unless the caller sets one', async () => {
 })
 
 test('sends a write to the next server if the first cannot have applied it', async () => {
-  await using unready = await FarSide.open((_, response) => {
+  await using unready = await StandIn.open((_, response) => {
     problem(response, 503, { code: 'not_ready' })
   })
-  await using fine = await FarSide.open(done)
+  await using fine = await StandIn.open(done)
   const { client } = setUp(`http://127.0.0.1:${await deadPort()}`, unready.url, fine.url)
   await using _ = client
 
@@ -100,8 +100,8 @@ test.each<[string, Script, string]>([
     'outcome_unknown',
   ],
 ])('throws outcome_unknown with the key if the server %s', async (_what, script, why) => {
-  await using first = await FarSide.open(script)
-  await using second = await FarSide.open(done)
+  await using first = await StandIn.open(script)
+  await using second = await StandIn.open(done)
   const { clock, client } = setUp(first.url, second.url)
   await using _ = client
 
@@ -116,11 +116,11 @@ test.each<[string, Script, string]>([
 })
 
 test('throws outcome_unknown if the server disappears after it received the write', async () => {
-  const far = await FarSide.open((_, response) => {
+  const far = await StandIn.open((_, response) => {
     response.destroy()
     void far[Symbol.asyncDispose]()
   })
-  await using second = await FarSide.open(done)
+  await using second = await StandIn.open(done)
   const { clock, client } = setUp(far.url, second.url)
   await using _ = client
 
@@ -130,7 +130,7 @@ test('throws outcome_unknown if the server disappears after it received the writ
 })
 
 test('throws the error response to a repeated write', async () => {
-  await using far = await FarSide.open(
+  await using far = await StandIn.open(
     inTurn(cut, (_, response) => problem(response, 409, { code: 'revision_conflict' })),
   )
   const { clock, client } = setUp(far.url)
@@ -142,7 +142,7 @@ test('throws the error response to a repeated write', async () => {
 
 test('reports at once that a write was applied if its results are lost', async () => {
   const applied = { code: 'outcome_unknown', details: { revision: 7 } }
-  await using far = await FarSide.open(
+  await using far = await StandIn.open(
     inTurn(cut, (_, response) => problem(response, 504, applied)),
   )
   const { clock, client } = setUp(far.url)
@@ -154,7 +154,7 @@ test('reports at once that a write was applied if its results are lost', async (
 })
 
 test('the caller can abort the repetition', async () => {
-  await using far = await FarSide.open(cut)
+  await using far = await StandIn.open(cut)
   const { client } = setUp(far.url)
   await using _ = client
   const stopping = new AbortController()
@@ -168,8 +168,8 @@ test('the caller can abort the repetition', async () => {
 })
 
 test('sends a failed read to the next server', async () => {
-  await using first = await FarSide.open(cut)
-  await using second = await FarSide.open((_, response) => {
+  await using first = await StandIn.open(cut)
+  await using second = await StandIn.open((_, response) => {
     json(response, 200, { entries: [], next: null, revision: 1 })
   })
   const { client } = setUp(first.url, second.url)

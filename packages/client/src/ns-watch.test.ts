@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { FakeClock, until } from '@rollcall/runtime/testing'
+import { FakeClock, StandIn, until, type Script } from '@rollcall/runtime/testing'
 import { RollcallClient, type NamespaceWatchEvent, type NamespaceWatchQuery } from './index.ts'
-import { FarSide, problem, queryOf, send, type Script, type SentEvent } from './testing/far-side.ts'
+import { problem, queryOf, send, type SentEvent } from './testing/stand-in.ts'
 
 const namespaceAt = (path: string) => ({
   id: path,
@@ -78,13 +78,13 @@ function inTurn(...scripts: readonly (readonly SentEvent[])[]): Script {
   }
 }
 
-const asked = (far: FarSide, at: number) => {
+const asked = (far: StandIn, at: number) => {
   const seen = far.seen[at]
   return seen && { ...queryOf(seen), id: seen.headers['last-event-id'] }
 }
 
 test('yields the existing content page by page, then each complete revision', async () => {
-  await using far = await FarSide.open(
+  await using far = await StandIn.open(
     inTurn([page('a', true), page('b'), created(5, 'c', true), created(5, 'd'), created(6, 'e')]),
   )
   await using s = setUp(far.url)
@@ -94,7 +94,7 @@ test('yields the existing content page by page, then each complete revision', as
 })
 
 test('delivers a revision once if the connection breaks in the middle of it', async () => {
-  await using far = await FarSide.open(
+  await using far = await StandIn.open(
     inTurn([page('a'), created(5, 'b', true)], [created(5, 'b', true), created(5, 'c')]),
   )
   await using s = setUp(far.url)
@@ -108,7 +108,7 @@ test('delivers a revision once if the connection breaks in the middle of it', as
 test('skips a revision that arrives again after a reconnect', async () => {
   const { data } = created(5, 'b')
   const without: SentEvent = { event: 'ns', data }
-  await using far = await FarSide.open(
+  await using far = await StandIn.open(
     inTurn([page('a'), without], [created(5, 'b'), created(6, 'c')]),
   )
   await using s = setUp(far.url)
@@ -120,7 +120,7 @@ test('skips a revision that arrives again after a reconnect', async () => {
 })
 
 test('restarts the snapshot if the connection breaks between its pages', async () => {
-  await using far = await FarSide.open(
+  await using far = await StandIn.open(
     inTurn([page('a', true), created(5, 'x')], [page('a', true), page('b')]),
   )
   await using s = setUp(far.url)
@@ -132,7 +132,7 @@ test('restarts the snapshot if the connection breaks between its pages', async (
 })
 
 test('reads no snapshot when it starts from a revision, until the server starts over', async () => {
-  await using far = await FarSide.open(inTurn([created(5, 'a')], [resync, page('b')]))
+  await using far = await StandIn.open(inTurn([created(5, 'a')], [resync, page('b')]))
   await using s = setUp(far.url, { path: '', from: 4 })
   await s.until('a change came', 1)
   far.cut()
@@ -145,7 +145,7 @@ test('reads no snapshot when it starts from a revision, until the server starts 
 })
 
 test('throws for a missing namespace instead of retrying', async () => {
-  await using far = await FarSide.open((_, response) => {
+  await using far = await StandIn.open((_, response) => {
     problem(response, 404, { code: 'namespace_not_found' })
   })
   await using s = setUp(far.url)

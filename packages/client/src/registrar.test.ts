@@ -1,18 +1,16 @@
 import { expect, test } from 'vitest'
 import type { HeartbeatItem, RegisterBody, RegistrationsBody } from '@rollcall/protocol'
 import { silentLog, start, type Logger } from '@rollcall/runtime'
-import { FakeClock, until } from '@rollcall/runtime/testing'
-import { Registrar, RollcallClient, type Registration } from './index.ts'
 import {
-  FarSide,
-  deadPort,
+  FakeClock,
   instanceOf,
-  json,
-  pathOf,
-  problem,
+  StandIn,
+  until,
   type Script,
   type Seen,
-} from './testing/far-side.ts'
+} from '@rollcall/runtime/testing'
+import { Registrar, RollcallClient, type Registration } from './index.ts'
+import { deadPort, json, pathOf, problem } from './testing/stand-in.ts'
 
 const SESSION = 1_700_000_000_000
 // Fake time runs ahead of the sockets, which must not cause timeouts.
@@ -43,7 +41,7 @@ function registrationOf(id: string, body: Partial<Registration['body']> = {}): R
 }
 
 async function setUp(script: Script = healthy, log: Logger = silentLog) {
-  const far = await FarSide.open(script)
+  const far = await StandIn.open(script)
   const clock = new FakeClock(SESSION)
   const client = new RollcallClient({ servers: [far.url], clock, timeoutMs: PATIENT_MS })
   const registered: string[] = []
@@ -107,7 +105,7 @@ test('registers all entries in one session and renews them in one request after 
 })
 
 test('jitter only makes renewals earlier', async () => {
-  await using far = await FarSide.open(healthy)
+  await using far = await StandIn.open(healthy)
   const clock = new FakeClock(SESSION)
   await using client = new RollcallClient({ servers: [far.url], clock, timeoutMs: PATIENT_MS })
   const registrar = new Registrar({ client, clock, random: () => 0.999 })
@@ -316,7 +314,7 @@ test('retries without a limit until a server answers', async () => {
   for (let round = 0; round < 20; round += 1) await clock.advance(5_000)
   expect(settled).toBe(false)
 
-  await using far = await FarSide.open(healthy, port)
+  await using far = await StandIn.open(healthy, port)
   await until('it is registered', async () => {
     await clock.advance(500)
     return settled || undefined
@@ -469,7 +467,7 @@ test('registers thousands of instances at an older node, sixteen at a time', asy
 })
 
 test('run() rejects with the error of a callback', async () => {
-  await using far = await FarSide.open(healthy)
+  await using far = await StandIn.open(healthy)
   await using client = new RollcallClient({ servers: [far.url] })
   const bug = new TypeError('a bug')
   const registrar = new Registrar({

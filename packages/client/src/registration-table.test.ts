@@ -1,8 +1,8 @@
+import { instanceOf } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { RegistryError } from '@rollcall/protocol'
 import { RegistrationTable, type Entry, type Registration } from './registration-table.ts'
 import { OF_RENEWALS, batchesOf } from './batches.ts'
-import { instanceOf } from './testing/far-side.ts'
 
 const SESSION = 1_700_000_000_000
 

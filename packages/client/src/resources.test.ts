@@ -1,9 +1,10 @@
+import { StandIn, type Script } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { RollcallClient } from './index.ts'
-import { FarSide, json, problem, queryOf, type Script } from './testing/far-side.ts'
+import { json, problem, queryOf } from './testing/stand-in.ts'
 
 async function setUp(script: Script) {
-  const far = await FarSide.open(script)
+  const far = await StandIn.open(script)
   const client = new RollcallClient({ servers: [far.url] })
   return {
     far,

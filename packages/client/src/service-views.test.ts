@@ -1,8 +1,8 @@
 import { RegistryError, type Instance, type ServiceView } from '@rollcall/protocol'
+import { instanceOf } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import type { Answer } from './answers.ts'
 import { ServiceViews } from './service-views.ts'
-import { instanceOf } from './testing/far-side.ts'
 
 const instances = (ids: string): Instance[] => ids.split('').map((id) => instanceOf({ id }))
 

@@ -1,18 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import type { Random } from '@rollcall/runtime'
-import { FakeClock, until } from '@rollcall/runtime/testing'
+import { FakeClock, instanceOf, StandIn, until, type Script } from '@rollcall/runtime/testing'
 import type { WatchEvent, WatchQuery } from './index.ts'
 import { CLIENTS } from './testing/clients.ts'
-import {
-  FarSide,
-  deadPort,
-  instanceOf,
-  problem,
-  queryOf,
-  send,
-  type Script,
-  type SentEvent,
-} from './testing/far-side.ts'
+import { deadPort, problem, queryOf, send, type SentEvent } from './testing/stand-in.ts'
 
 const snapshot = (id: string, service = 'orders'): SentEvent => ({
   event: 'snapshot',
@@ -94,7 +85,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
     }
 
   test('requests services with filters and yields the events in order', async () => {
-    await using far = await FarSide.open(sends(snapshot('1'), ping, change('2'), resync))
+    await using far = await StandIn.open(sends(snapshot('1'), ping, change('2'), resync))
     await using s = setUp([far.url], {
       services: ['orders', 'a b'],
       env: 'prod',
@@ -114,7 +105,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('resumes after the last event when the connection breaks', async () => {
-    await using far = await FarSide.open(
+    await using far = await StandIn.open(
       inTurn(sends(snapshot('1'), change('2'), ping), sends(change('3'))),
     )
     await using s = setUp([far.url], { after: '0' })
@@ -129,7 +120,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('resumes after the last event when the server ends the response', async () => {
-    await using far = await FarSide.open(
+    await using far = await StandIn.open(
       inTurn(
         (_, response) => {
           send(response, snapshot('1'))
@@ -145,7 +136,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('starts over if the connection breaks between a resync and its snapshot', async () => {
-    await using far = await FarSide.open(
+    await using far = await StandIn.open(
       inTurn(sends(snapshot('1'), resync, change('2')), sends(snapshot('3'))),
     )
     await using s = setUp([far.url])
@@ -157,7 +148,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('increases the delay after each failure and resets it after an event', async () => {
-    await using far = await FarSide.open(sends(change('1')))
+    await using far = await StandIn.open(sends(change('1')))
     await using s = setUp([far.url], { after: '0', random: () => 0.999 })
 
     for (let round = 1; round <= 4; round += 1) {
@@ -176,8 +167,8 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('reconnects to the same server after a broken connection', async () => {
-    await using first = await FarSide.open(sends(snapshot('1')))
-    await using second = await FarSide.open(sends(resync, snapshot('9')))
+    await using first = await StandIn.open(sends(snapshot('1')))
+    await using second = await StandIn.open(sends(resync, snapshot('9')))
     await using s = setUp([first.url, second.url])
 
     await s.until('the snapshot', () => s.events.length === 1)
@@ -187,8 +178,8 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('connects to the next server with the last event id after a bye', async () => {
-    await using first = await FarSide.open(sends(snapshot('1'), bye))
-    await using second = await FarSide.open(sends(resync, snapshot('9')))
+    await using first = await StandIn.open(sends(snapshot('1'), bye))
+    await using second = await StandIn.open(sends(resync, snapshot('9')))
     await using s = setUp([first.url, second.url])
 
     await s.until('the second snapshot', () => s.events.length === 3, 100)
@@ -198,8 +189,8 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('connects to the next server after 45 s of silence, not earlier', async () => {
-    await using first = await FarSide.open(sends(snapshot('1')))
-    await using second = await FarSide.open(sends(resync, snapshot('9')))
+    await using first = await StandIn.open(sends(snapshot('1')))
+    await using second = await StandIn.open(sends(resync, snapshot('9')))
     await using s = setUp([first.url, second.url])
     await s.until('the snapshot', () => s.events.length === 1)
 
@@ -212,7 +203,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
 
   test('pings keep an idle watch connected', async () => {
     let open: Parameters<Script>[1] | undefined
-    await using far = await FarSide.open((_, response) => {
+    await using far = await StandIn.open((_, response) => {
       open = response
       send(response, snapshot('1'))
     })
@@ -228,7 +219,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('does not treat a slow consumer as silence', async () => {
-    await using far = await FarSide.open(sends(snapshot('1'), change('2')))
+    await using far = await StandIn.open(sends(snapshot('1'), change('2')))
     const clock = new FakeClock()
     await using client = new RollcallClient({ servers: [far.url], clock })
     const stopping = new AbortController()
@@ -243,7 +234,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('starts over when the server rejects the event id', async () => {
-    await using far = await FarSide.open(
+    await using far = await StandIn.open(
       inTurn(
         (_, response) => {
           send(response, snapshot('1'))
@@ -268,7 +259,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
     const port = await deadPort()
     await using s = setUp([`http://127.0.0.1:${port}`])
     await s.clock.advance(60_000)
-    await using _ = await FarSide.open(sends(snapshot('1')), port)
+    await using _ = await StandIn.open(sends(snapshot('1')), port)
 
     await s.until('the snapshot', () => s.events.length === 1, 1_000)
     expect(s.summary()).toEqual(['snapshot 1'])
@@ -279,7 +270,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
     [401, 'unauthenticated'],
     [403, 'forbidden'],
   ])('throws errors that a retry cannot fix: %i %s', async (status, code) => {
-    await using far = await FarSide.open((_, response) => problem(response, status, { code }))
+    await using far = await StandIn.open((_, response) => problem(response, status, { code }))
     await using s = setUp([far.url])
 
     await expect(s.watched).rejects.toMatchObject({ code })
@@ -287,10 +278,10 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('tries another server when one has too many watchers', async () => {
-    await using first = await FarSide.open((_, response) => {
+    await using first = await StandIn.open((_, response) => {
       problem(response, 429, { code: 'too_many_watchers' })
     })
-    await using second = await FarSide.open(sends(snapshot('1')))
+    await using second = await StandIn.open(sends(snapshot('1')))
     await using s = setUp([first.url, second.url])
 
     await s.until('the snapshot', () => s.events.length === 1)
@@ -298,7 +289,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
   })
 
   test('ignores unknown events', async () => {
-    await using far = await FarSide.open(
+    await using far = await StandIn.open(
       sends({ event: 'from-the-future', id: 'f', data: {} }, snapshot('1')),
     )
     await using s = setUp([far.url])
@@ -311,7 +302,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
     'ends without an error on %s and closes its connection',
     async (how) => {
       let closed = false
-      await using far = await FarSide.open((_, response) => {
+      await using far = await StandIn.open((_, response) => {
         response.on('close', () => {
           closed = true
         })
@@ -330,7 +321,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
 
   test('closes the connection when the consumer leaves the loop', async () => {
     let closed = false
-    await using far = await FarSide.open((_, response) => {
+    await using far = await StandIn.open((_, response) => {
       response.on('close', () => {
         closed = true
       })
@@ -353,7 +344,7 @@ describe.each(CLIENTS)('%s', (_, RollcallClient) => {
     }
     const gone = { zone: 'z1', id: 'c', reason: 'cancelled' }
     const removal = { ...(change('2').data as object), removed: [gone] }
-    await using far = await FarSide.open(
+    await using far = await StandIn.open(
       inTurn(
         (_, response) => {
           send(response, listed('1', 'a', 'b', 'c'), { event: 'change', id: '2', data: removal })

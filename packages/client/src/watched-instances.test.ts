@@ -1,5 +1,5 @@
+import { instanceOf } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { instanceOf } from './testing/far-side.ts'
 import { WatchedInstances } from './watched-instances.ts'
 
 const [a, b, other] = [{ id: 'a' }, { id: 'b' }, { id: 'a', service: 'billing' }].map(instanceOf)

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { BACKUP_TYPE } from '@rollcall/protocol'
+import { StandIn } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { FarSide } from '../testing/far-side.ts'
 import { connect } from './index.ts'
 
 const LINES = '{"version":1}\n{"key":"größe"}\n'
@@ -9,7 +9,7 @@ const sha256 = createHash('sha256').update(LINES).digest('hex')
 const WHOLE = `${LINES}${JSON.stringify({ end: true, count: 1, sha256, revision: 7 })}\n`
 
 async function download(text: string) {
-  await using far = await FarSide.open((_, response) => {
+  await using far = await StandIn.open((_, response) => {
     response.writeHead(200, { 'content-type': BACKUP_TYPE }).end(text)
   })
   await using registry = connect({ server: far.url })

@@ -1,5 +1,6 @@
+import { instanceOf, StandIn } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
-import { FarSide, instanceOf, json } from '../testing/far-side.ts'
+import { json } from '../testing/stand-in.ts'
 import { connect } from './index.ts'
 
 const at = { service: 'orders', id: 'a' }
@@ -11,7 +12,7 @@ test.each([
   ['/ops/registry/', `/ops/registry${PATH}`],
   ['..', `/tools${PATH}`],
 ])('with the server %j, a page calls %s on its own origin', async (server, path) => {
-  await using far = await FarSide.open((_, response) => json(response, 200, instanceOf()))
+  await using far = await StandIn.open((_, response) => json(response, 200, instanceOf()))
   vi.stubGlobal('location', { href: `${far.url}/tools/ui/index.html?a=b#c` })
   try {
     await using registry = connect(server === undefined ? {} : { server })
@@ -32,7 +33,7 @@ test.each([undefined, '/', '127.0.0.1:80', 'registry'])(
 )
 
 test('throws the error of an invalid header, without a retry', async () => {
-  await using far = await FarSide.open((_, response) => json(response, 200, {}))
+  await using far = await StandIn.open((_, response) => json(response, 200, {}))
   await using registry = connect({ server: far.url })
   const put = registry.client.kv.put('a', 'b', { idempotencyKey: 'a\nb' })
   await expect(put).rejects.toBeInstanceOf(TypeError)

@@ -1,6 +1,6 @@
+import { instanceOf } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { seededRandom } from '@rollcall/runtime'
-import { instanceOf } from '../testing/far-side.ts'
 import { Balancer } from './balancer.ts'
 
 const a = instanceOf({ id: 'a' })

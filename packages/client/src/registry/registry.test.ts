@@ -1,16 +1,16 @@
 import { hasCode, type RegisterBody } from '@rollcall/protocol'
 import { seededRandom, silentLog } from '@rollcall/runtime'
-import { FakeClock, until } from '@rollcall/runtime/testing'
+import { FakeClock, instanceOf, StandIn, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { RollcallClient } from '../client.ts'
-import { FarSide, instanceOf, json, pathOf, problem, send } from '../testing/far-side.ts'
+import { json, pathOf, problem, send } from '../testing/stand-in.ts'
 import { Registry } from './registry.ts'
 
 const SERVICE = '/registry/v1/services/orders/instances/o-1'
 
 /** A registry that lists one instance of each service, and refuses instances with the tag `bad`. */
 async function setUp(listening: readonly string[] = ['http://10.0.0.1:80']) {
-  const far = await FarSide.open((seen, response) => {
+  const far = await StandIn.open((seen, response) => {
     const body = seen.body as RegisterBody
     if (pathOf(seen) === '/registry/v1/watch') {
       const service = new URL(seen.target, far.url).searchParams.get('service') ?? ''

@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream'
 import { silentLog } from '@rollcall/runtime'
-import { FakeClock, until } from '@rollcall/runtime/testing'
+import { FakeClock, instanceOf, StandIn, until, type Script } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { RollcallClient } from '../client.ts'
-import { FarSide, deadPort, instanceOf, send, type Script } from '../testing/far-side.ts'
+import { deadPort, send } from '../testing/stand-in.ts'
 import { Services } from './services.ts'
 
 const hangs: Script = () => {}
@@ -12,13 +12,13 @@ const TIMEOUT = new DOMException('The time is over.', 'TimeoutError')
 
 /** A service of two instances. The balancer chooses `first` unless it has a reason not to. */
 async function setUp(script: Script, addressesOf = (url: string) => [url]) {
-  const first = await FarSide.open(script)
-  const second = await FarSide.open((_, response) => response.end('second'))
+  const first = await StandIn.open(script)
+  const second = await StandIn.open((_, response) => response.end('second'))
   const instances = [
     instanceOf({ id: 'first', addresses: addressesOf(first.url) }),
     instanceOf({ id: 'second', addresses: [second.url] }),
   ]
-  const registry = await FarSide.open((_, response) => {
+  const registry = await StandIn.open((_, response) => {
     const data = { service: 'orders', env: 'prod', instances }
     send(response, { event: 'snapshot', id: '1', data })
   })

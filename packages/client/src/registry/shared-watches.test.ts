@@ -1,7 +1,6 @@
 import { RegistryError, type SnapshotEvent } from '@rollcall/protocol'
-import { until } from '@rollcall/runtime/testing'
+import { instanceOf, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { instanceOf } from '../testing/far-side.ts'
 import type { WatchEvent, WatchQuery } from '../watch.ts'
 import { SharedWatches, type ServiceEvent } from './shared-watches.ts'
 

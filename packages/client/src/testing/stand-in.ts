@@ -7,8 +7,6 @@
 import type { ServerResponse } from 'node:http'
 import { StandIn, type Seen } from '@rollcall/runtime/testing'
 
-export { instanceOf, StandIn as FarSide, type Script, type Seen } from '@rollcall/runtime/testing'
-
 /** Returns a port on which nothing listens. */
 export async function deadPort(): Promise<number> {
   await using far = await StandIn.open(() => {})
