@@ -44,6 +44,10 @@ export default defineConfig({
         test: {
           ...COMMON,
           name: 'unit',
+          // The slowest takes 6 s. A wait gives up before its test, and says what it waited for.
+          testTimeout: 60_000,
+          hookTimeout: 60_000,
+          env: { TEST_WAIT_MS: '40000' },
           include: [
             'packages/*/src/**/*.test.ts',
             'scripts/**/*.test.ts',

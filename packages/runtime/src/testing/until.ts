@@ -5,7 +5,7 @@
  */
 
 export interface UntilOptions {
-  /** Default: 100 s, which detects a hang. A busy machine may take ten times as long as an idle one. */
+  /** Default: `TEST_WAIT_MS` or 100 s, which detects a hang. A busy machine may take ten times as long as an idle one. */
   readonly withinMs?: number
   /** Default: 25 ms, and up to 100 ms in a long wait, whose requests would slow other tests. */
   readonly everyMs?: number
@@ -15,7 +15,7 @@ export interface UntilOptions {
 export async function until<T>(
   what: string,
   ask: () => T | undefined | Promise<T | undefined>,
-  { withinMs = 100_000, everyMs }: UntilOptions = {},
+  { withinMs = Number(process.env['TEST_WAIT_MS'] ?? 100_000), everyMs }: UntilOptions = {},
 ): Promise<T> {
   const startedMs = performance.now()
   let problem: unknown
