@@ -109,7 +109,6 @@ const URL_MAX_LENGTH = 49_152
 /** Creates the server with all routes. It does not listen yet. */
 export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   const options = {
-    ...given.operationsOf(CALLERS.root),
     ...given,
     log: withoutRepeats(given.log, given.clock),
     bodies: new ServiceBodies(),

@@ -5,16 +5,9 @@
  * @module
  */
 
-import { API_BASE, type Diagnosis } from '@rollcall/protocol'
+import { API_BASE } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
-import type {
-  Catalog,
-  CatalogMembers,
-  ClusterView,
-  GroupCoordinator,
-  Instances,
-} from '../../operations/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import type { ServiceBodies } from '../shared/service-bodies.ts'
 import type { Waiters } from '../../http/waiters.ts'
@@ -33,15 +26,9 @@ import { serviceRoutes } from './service-routes.ts'
 export interface NativeOptions {
   readonly node: string
   readonly version: string
-  readonly instances: Instances
-  readonly cluster: ClusterView
-  readonly catalog: Catalog
-  readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>
-  readonly catalogMembers?: CatalogMembers | undefined
   readonly bodies: ServiceBodies
   readonly readiness: Readiness
   readonly waiters: Waiters
-  readonly diagnose: () => Promise<Diagnosis>
   readonly waits: PollWaits
   readonly clock: Clock
   readonly log: Logger

@@ -32,6 +32,7 @@ interface Route {
 }
 
 const schema = {
+  operationId: 'registerInstances',
   summary: 'Register up to 1,000 instances at once',
   tags: ['instances'],
   querystring: FullQuery,

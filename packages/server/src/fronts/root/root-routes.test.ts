@@ -115,6 +115,7 @@ describe('openapi.json', () => {
     'GET /registry/v1/services/{service}/timeline': ['200 4XX', false],
     'GET /registry/v1/overview': ['200 4XX', false],
     'GET /registry/v1/instances': ['200 4XX', false],
+    'PUT /registry/v1/instances': ['200 4XX', true],
     'GET /registry/v1/watch': ['200 4XX', false],
     'GET /registry/v1/cluster': ['200 4XX', false],
     'GET /registry/v1/doctor': ['200 4XX', false],
