@@ -14,14 +14,18 @@ import {
 } from '../../operations/index.ts'
 import { streamByName } from '../shared/by-name.ts'
 import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
+import { Memo } from '../../http/memo.ts'
 import { answerOf, checkCallback, envelope, headersOf, send, sharedAnswerOf } from './answers.ts'
-import type { AppBodies, AppBody } from './app-bodies.ts'
+import type { AppBodies, AppBody, AppQuery } from './app-bodies.ts'
 import { NOT_FOUND, OK } from './codes.ts'
 import { encodeInstance, UP, WAITING } from './instances.ts'
 import { Parameters } from './parameters.ts'
 
 /** A C++ client that expects `instances` to be a list, but cannot be configured to request one. */
 const FLAT_CLIENT = /^brpc\//
+/** Clients repeat their URLs, so the parameters of short ones are remembered. */
+const URLS_REMEMBERED = 2_048
+const REMEMBERED_MAX_LENGTH = 256
 const NODE_UP = 0
 const NODE_LOST = 1
 const SCHEME = /^[^/]*:\/\//
@@ -29,14 +33,19 @@ const SCHEME = /^[^/]*:\/\//
 const schema = { hide: true }
 
 export function addReadRoutes(app: FastifyInstance, apps: AppBodies): void {
+  const queries = new Memo<AppQuery>(URLS_REMEMBERED)
+  const queryOf = (request: PlainRequest): AppQuery => {
+    const parameters = new Parameters(request)
+    const query = reader(request, parameters)(parameters.name('appid'))
+    return request.url.length > REMEMBERED_MAX_LENGTH ? query : queries.offer(request.url, query)
+  }
+
   declareFrequent(app, {
     method: 'GET',
     url: '/fetch',
     schema,
     handle(request) {
-      const parameters = new Parameters(request)
-      const read = reader(apps, request, parameters)
-      const body = read(parameters.name('appid'))
+      const body = read(apps, request, queries.get(request.url) ?? queryOf(request))
       return body.exists ? sharedAnswerOf(request, body) : answerOf(request, NOT_FOUND)
     },
   })
@@ -47,9 +56,11 @@ export function addReadRoutes(app: FastifyInstance, apps: AppBodies): void {
     schema,
     handle(request) {
       const parameters = new Parameters(request)
-      const read = reader(apps, request, parameters)
+      const queryFor = reader(request, parameters)
       const names = new Set(parameters.names('appid', LIMITS.watchServicesMax))
-      const found = [...names].map(read).filter((body) => body.exists)
+      const found = [...names]
+        .map((name) => read(apps, request, queryFor(name)))
+        .filter((body) => body.exists)
       const answer = apps.join('fetchs', found, (byApp) => envelope(OK, byApp))
       return sharedAnswerOf(request, answer)
     },
@@ -70,14 +81,18 @@ export function addReadRoutes(app: FastifyInstance, apps: AppBodies): void {
   })
 }
 
-function reader(apps: AppBodies, request: PlainRequest, parameters: Parameters) {
+function reader(request: PlainRequest, parameters: Parameters): (service: string) => AppQuery {
   checkCallback(request)
   const env = parameters.name('env')
   const zone = parameters.optionalName('zone')
   const status = parameters.positive('status') & (UP | WAITING)
-  const isFlat = parameters.flag('flat') || FLAT_CLIENT.test(request.headers['user-agent'] ?? '')
-  return (service: string): AppBody =>
-    apps.get(request.operations.instances, { env, service, zone, status, isFlat })
+  const isFlat = parameters.flag('flat')
+  return (service) => ({ env, service, zone, status, isFlat })
+}
+
+function read(apps: AppBodies, { operations, headers }: PlainRequest, query: AppQuery): AppBody {
+  const isFlat = FLAT_CLIENT.test(headers['user-agent'] ?? '')
+  return apps.get(operations.instances, isFlat ? { ...query, isFlat } : query)
 }
 
 /** Returns the registry nodes of the zone of this node, as addresses without a scheme. */
