@@ -7,7 +7,9 @@
 import { Client, credentials } from '@grpc/grpc-js'
 import { systemClock } from '@rollcall/runtime'
 import { encode, METHODS, put, type Message } from '../tools/grpc-frame.ts'
-import type { Put } from './writers.ts'
+
+/** Resolves once the put is confirmed. */
+export type Put = (key: string, value: Buffer) => Promise<void>
 
 /** Connects with the first put. Each put waits for its answer without a limit, unless `withinMs` is given. */
 export function etcdPuts(url: string, withinMs?: number): Put {

@@ -9,8 +9,7 @@ import { systemClock } from '@rollcall/runtime'
 import { keyOf, kvPath } from '../catalog/workload.ts'
 import { Connections } from './connections.ts'
 import { input, report } from './conversation.ts'
-import { etcdPuts } from './etcd-puts.ts'
-import type { Put } from './writers.ts'
+import { etcdPuts, type Put } from './etcd-puts.ts'
 
 export interface Outage {
   readonly server: 'ours' | 'etcd'

@@ -20,9 +20,6 @@ export interface Writing {
   readonly seconds: number
 }
 
-/** Resolves once the put is confirmed. */
-export type Put = (key: string, value: Buffer) => Promise<void>
-
 const { url, writers, keys, valueBytes, warmUpSeconds, seconds } = input() as Writing
 const value = Buffer.alloc(valueBytes, 'x')
 const put = etcdPuts(url)
