@@ -47,7 +47,7 @@ test('an old process cannot cancel its successor, and gets no error', () => {
   expect(it.ids()).toEqual(['a'])
 })
 
-test('a cancel of a newer process ends the instance in the generation of that process', () => {
+test('a cancel of a newer process ends the instance in the lifetime of that process', () => {
   const it = setUp()
   it.register({}, {}, it.session)
   it.plane.cancel(it.ref(), it.session + 1)
@@ -80,7 +80,7 @@ test('a cancel that overtook its registration leaves a tombstone that rejects it
   expect(it.ids()).toEqual(['a'])
 })
 
-test('no message of a cancelled generation brings the instance back', () => {
+test('no message of a cancelled lifetime brings the instance back', () => {
   const it = setUp()
   it.register({}, {}, it.session)
   const live = it.record()

@@ -1,5 +1,5 @@
 /**
- * Cancels an instance. Afterwards, no message of the same generation can bring it back.
+ * Cancels an instance. Afterwards, no message of the same lifetime can bring it back.
  *
  * @module
  */
@@ -8,12 +8,12 @@ import type { InstanceRef } from './record/instance-key.ts'
 import type { Entry } from './entry.ts'
 import { UNKNOWN } from './constants.ts'
 import { instanceNotFound, resolve } from './find.ts'
-import { checkNewSession, checkSession, seniority } from './record/generation.ts'
+import { checkNewSession, checkSession, seniority } from './record/lifetime.ts'
 import { isLatest } from './memory.ts'
 import type { PlaneCore, Spreading } from './plane-core.ts'
 import type { Life } from './record/record.ts'
 import { checkName } from './register.ts'
-import { generationOf, type Stamp } from './record/stamp.ts'
+import { lifetimeOf, type Stamp } from './record/stamp.ts'
 
 /**
  * Has no effect, and does not throw, for a session that is older than the registered one. For a
@@ -35,10 +35,10 @@ export function cancel(
   if (standing === 'older') return
   if (session !== undefined && standing === 'newer') {
     checkNewSession(session, core.options.clock.wallMs())
-    const generation = generationOf(session)
+    const lifetime = lifetimeOf(session)
     end(core, entry ?? core.table.take(key, core.feed.revision), {
       life,
-      generation,
+      lifetime,
       nowMs,
       local,
       detail: BY_CLIENT,
@@ -48,10 +48,10 @@ export function cancel(
   }
   if (!entry || !life || life.cancelled) throw instanceNotFound(key)
   const detail = session === undefined ? BY_OTHERS : BY_CLIENT
-  // A later generation may be on the disk of another node. Without a session, the cancel means that one too.
-  const isOpen = session === undefined && !isLatest(core, life.generation)
-  const generation = isOpen ? core.stamps.next(life.generation) : life.generation
-  end(core, entry, { life, generation, nowMs, local, detail })
+  // A later lifetime may be on the disk of another node. Without a session, the cancel means that one too.
+  const isOpen = session === undefined && !isLatest(core, life.lifetime)
+  const lifetime = isOpen ? core.stamps.next(life.lifetime) : life.lifetime
+  end(core, entry, { life, lifetime, nowMs, local, detail })
 }
 
 const BY_CLIENT = 'by its client'
@@ -60,7 +60,7 @@ const BY_OTHERS = 'by an operator, or by a client without a session'
 
 interface Ending extends Spreading {
   readonly life: Life | null
-  readonly generation: Stamp
+  readonly lifetime: Stamp
   readonly nowMs: number
   readonly detail: string
 }
@@ -68,9 +68,9 @@ interface Ending extends Spreading {
 function end(
   core: PlaneCore,
   entry: Entry,
-  { life, generation, nowMs, local, detail }: Ending,
+  { life, lifetime, nowMs, local, detail }: Ending,
 ): void {
-  const tomb = tombOf(core, life, generation)
+  const tomb = tombOf(core, life, lifetime)
   core.write(entry, { life: tomb, local }, { event: 'cancelled', detail, reason: 'cancelled' })
   core.neighbours.forget(entry)
   entry.hidden = false
@@ -79,10 +79,10 @@ function end(
   core.options.metrics.cancelled()
 }
 
-/** Returns the life that cancels a generation. */
-export function tombOf(core: PlaneCore, life: Life | null, generation: Stamp): Life {
+/** Returns the life that cancels a lifetime. */
+export function tombOf(core: PlaneCore, life: Life | null, lifetime: Stamp): Life {
   return {
-    generation,
+    lifetime,
     cancelled: true,
     lifeVersion: core.stamps.next(life?.lifeVersion),
     evicted: false,

@@ -194,12 +194,12 @@ export function hashRecord(
     take(Math.floor(at / WORD))
     take(stamp ? originHash(stamp.by) : 0)
   }
-  takeStamp(life?.generation)
+  takeStamp(life?.lifetime)
   takeStamp(life?.lifeVersion)
   take((life?.cancelled === true ? 1 : 0) + (life?.evicted === true ? 2 : 0))
   // Nodes may have different content for the same tombstone.
   const isLife = life !== null && !life.cancelled && !life.evicted
-  takeStamp(isLife ? content?.generation : undefined)
+  takeStamp(isLife ? content?.lifetime : undefined)
   takeStamp(isLife ? content?.contentVersion : undefined)
   takeStamp(override?.over)
   return [key % BUCKETS, [finish(a), finish(b)]]

@@ -33,7 +33,7 @@ test('evicts an instance without renewals within ttl + 2 s, with the same versio
   expect(it.ids()).toEqual([])
   expect(it.record({ id: 'i0' })?.life).toMatchObject({
     lifeVersion: before?.life?.lifeVersion,
-    generation: before?.life?.generation,
+    lifetime: before?.life?.lifetime,
     evicted: true,
     cancelled: false,
   })

@@ -23,7 +23,7 @@ function stored(id: string, about: StoredOf = {}): StoredInstance {
     key: { env: 'default', service, zone: 'z1', id },
     record: {
       life: {
-        generation: stamp,
+        lifetime: stamp,
         cancelled: false,
         lifeVersion: stamp,
         evicted: false,
@@ -31,7 +31,7 @@ function stored(id: string, about: StoredOf = {}): StoredInstance {
         tombAtMs: 0,
       },
       content: {
-        generation: stamp,
+        lifetime: stamp,
         contentVersion: stamp,
         clientVersion: stamp,
         statusReason: '',

@@ -85,8 +85,7 @@ function currentParts(
 
 /** A client may use its session again after the tombstone was dropped. That is another life. */
 function isSameLife({ life }: InstanceRecord, known: InstanceRecord): boolean {
-  if (!life || !known.life || compareStamps(life.generation, known.life.generation) !== 0)
-    return false
+  if (!life || !known.life || compareStamps(life.lifetime, known.life.lifetime) !== 0) return false
   return (known.content?.registeredAtMs ?? 0) <= wallMsOf(life.lifeVersion)
 }
 
@@ -125,8 +124,8 @@ function admit(core: PlaneCore, entry: Entry, { record, nowMs, silentMs }: Admis
 /** Returns every stamp of a record, and the incarnation of its home. */
 export function stampsOf({ life, content, override }: InstanceRecord): number[] {
   const stamps: number[] = []
-  if (life) stamps.push(life.generation.at, life.lifeVersion.at, life.home.inc)
-  if (content) stamps.push(content.generation.at, content.contentVersion.at)
+  if (life) stamps.push(life.lifetime.at, life.lifeVersion.at, life.home.inc)
+  if (content) stamps.push(content.lifetime.at, content.contentVersion.at)
   if (override) stamps.push(override.over.at)
   return stamps
 }

@@ -16,7 +16,7 @@ import type { ShownInstance } from './entry.ts'
 import { explain, type Explanation, type ExplainQuery } from './explain.ts'
 import type { FactsRequest } from './record/facts.ts'
 import { find, findGuests, findShown, instanceNotFound, resolve } from './find.ts'
-import { superseded } from './record/generation.ts'
+import { superseded } from './record/lifetime.ts'
 import { lastRenewedWallMs, leave, onStall, sweep } from './lapse.ts'
 import { NOBODY, type Neighbours } from './neighbours.ts'
 import { load, type LoadTally } from './load.ts'
@@ -158,7 +158,7 @@ export class InstancePlane implements Actor {
     const renewal = renew(this.#core, ref, evidence)
     if (renewal.outcome === 'missing') throw instanceNotFound(ref)
     const { life } = renewal.entry.record
-    if (renewal.outcome === 'superseded' && life) throw superseded(ref, life.generation)
+    if (renewal.outcome === 'superseded' && life) throw superseded(ref, life.lifetime)
     return { home: life?.home.node ?? '' }
   }
 

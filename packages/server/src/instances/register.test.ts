@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { recount, setUpPlane, toldOthers } from '../testing/index.ts'
 import { REFRESH_MS } from './constants.ts'
-import { compareStamps, generationOf, sessionOf, wallMsOf } from './record/stamp.ts'
+import { compareStamps, lifetimeOf, sessionOf, wallMsOf } from './record/stamp.ts'
 
 const failure = (code: string): unknown => expect.objectContaining({ code })
 const HORIZON_MS = 7_200_000
@@ -20,7 +20,7 @@ test('a first registration begins a life with this node as its home', () => {
   expect(instance).toMatchObject({ zone: 'z1', id: 'a', revision: 1, heldSinceMs: 0 })
   expect(instance.record.life).toMatchObject({ cancelled: false, evicted: false, tombAtMs: 0 })
   expect(instance.record.life.home).toBe(it.plane.core.stamps.origin)
-  expect(instance.record.life.generation).toBe(instance.record.life.lifeVersion)
+  expect(instance.record.life.lifetime).toBe(instance.record.life.lifeVersion)
   expect(instance.record.content).toMatchObject({
     version: '1',
     status: 'starting',
@@ -65,7 +65,7 @@ test.each([
   const after = instance.record
   expect(created).toBe(false)
   expect(it.revision()).toBe(2)
-  expect(after.life.generation).toBe(before.life.generation)
+  expect(after.life.lifetime).toBe(before.life.lifetime)
   expect(
     compareStamps(after.content.contentVersion, before.content.contentVersion),
   ).toBeGreaterThan(0)
@@ -110,10 +110,10 @@ test('keeps the time since which the instance is up until its status changes', (
   expect(up()).toBe(startMs + 2_000)
 })
 
-test('the session of the client is the generation of the life', () => {
+test('the session of the client is the lifetime of the life', () => {
   const it = setUp()
   const { instance } = it.register({}, {}, it.session)
-  expect(instance.record.life.generation).toEqual(generationOf(it.session))
+  expect(instance.record.life.lifetime).toEqual(lifetimeOf(it.session))
 })
 
 test('a newer process replaces its predecessor, even with the same content, and begins a new life', () => {
@@ -123,7 +123,7 @@ test('a newer process replaces its predecessor, even with the same content, and 
   const { created, instance } = it.register({}, {}, it.session + 5_000)
   expect(created).toBe(false)
   expect(it.revision()).toBe(2)
-  expect(instance.record.life.generation).toEqual(generationOf(it.session + 5_000))
+  expect(instance.record.life.lifetime).toEqual(lifetimeOf(it.session + 5_000))
   expect(instance.record.content.registeredAtMs).toBe(it.clock.wallMs())
   expect(instance.record.content.upSinceMs).toBe(it.clock.wallMs())
   expect(it.events()).toEqual(['registered', 'replaced'])
@@ -148,23 +148,23 @@ test('rejects a registration of a cancelled session, but accepts a later session
   expect(it.register({}, {}, it.session + 1).created).toBe(true)
 })
 
-test('accepts a registration of an evicted session in the same generation', () => {
+test('accepts a registration of an evicted session in the same lifetime', () => {
   const it = setUp()
   it.register({}, {}, it.session)
   it.run(92_000)
   expect(it.ids()).toEqual([])
   const { created, instance } = it.register({}, {}, it.session)
   expect(created).toBe(true)
-  expect(instance.record.life.generation).toEqual(generationOf(it.session))
+  expect(instance.record.life.lifetime).toEqual(lifetimeOf(it.session))
 })
 
-test('a registration without a session after the end of a life begins a newer generation', () => {
+test('a registration without a session after the end of a life begins a newer lifetime', () => {
   const it = setUp()
-  const first = it.register({}, {}, it.session + 50_000).instance.record.life.generation
+  const first = it.register({}, {}, it.session + 50_000).instance.record.life.lifetime
   it.plane.cancel(it.ref())
   const { created, instance } = it.register()
   expect(created).toBe(true)
-  expect(compareStamps(instance.record.life.generation, first)).toBeGreaterThan(0)
+  expect(compareStamps(instance.record.life.lifetime, first)).toBeGreaterThan(0)
 })
 
 test('a client that got `superseded` can register with the returned session plus one', () => {
@@ -215,7 +215,7 @@ test('versions stay near the clock of the node when a session is hours ahead', (
   it.plane.cancel(it.ref())
   const { created, instance } = it.register()
   expect(created).toBe(true)
-  expect(sessionOf(instance.record.life.generation)).toBe(aheadMs)
+  expect(sessionOf(instance.record.life.lifetime)).toBe(aheadMs)
   expect(isNear()).toBe(true)
 })
 

@@ -12,7 +12,7 @@ import type { Entry } from './entry.ts'
 import { UNKNOWN } from './constants.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from './record/facts.ts'
 import { find, keyOf } from './find.ts'
-import { checkNewSession, checkSession, seniority, superseded } from './record/generation.ts'
+import { checkNewSession, checkSession, seniority, superseded } from './record/lifetime.ts'
 import { isLatest } from './memory.ts'
 import type { PlaneCore, Spreading } from './plane-core.ts'
 import {
@@ -25,7 +25,7 @@ import {
   type LiveRecord,
 } from './record/record.ts'
 import { renewEntry } from './renew.ts'
-import { CLIENT, compareStamps, generationOf, type Stamp } from './record/stamp.ts'
+import { CLIENT, compareStamps, lifetimeOf, type Stamp } from './record/stamp.ts'
 
 export interface RegisterRequest extends Spreading {
   readonly ref: InstanceRef
@@ -53,15 +53,15 @@ export function register(core: PlaneCore, request: RegisterRequest) {
   const standing = seniority(session, known)
   if (known && (standing === 'older' || (standing === 'same' && known.cancelled))) {
     metrics.registered('superseded')
-    throw superseded(ref, known.generation)
+    throw superseded(ref, known.lifetime)
   }
   if (session !== undefined && standing === 'newer') checkNewSession(session, clock.wallMs())
   const entry = core.takeForLife(keyOf(core, ref, found), found)
-  const generation = session !== undefined ? generationOf(session) : undefined
+  const lifetime = session !== undefined ? lifetimeOf(session) : undefined
   const outcome = admit(core, {
     entry,
     facts,
-    generation,
+    lifetime,
     newer: standing === 'newer',
     nowMs,
     local,
@@ -77,10 +77,10 @@ export function registerSelf(core: PlaneCore, facts: FactsRequest): void {
   const complete = completeFacts(facts, core.options.limits.defaultTtlMs)
   const entry = core.takeForLife(key, core.table.find(key))
   const nowMs = core.time.nowMs()
-  // A new generation, since the goodbye of an earlier process may still be on its way.
+  // A new lifetime, since the goodbye of an earlier process may still be on its way.
   const newer = isLive(entry.record) && !core.isHome(entry)
-  const generation = newer ? core.stamps.next(entry.record.life?.generation) : undefined
-  admit(core, { entry, facts: complete, generation, newer, nowMs })
+  const lifetime = newer ? core.stamps.next(entry.record.life?.lifetime) : undefined
+  admit(core, { entry, facts: complete, lifetime, newer, nowMs })
   entry.hideAtMs = UNKNOWN
   core.wheel.cancel(entry)
   if (entry.hidden) core.reveal(entry, nowMs)
@@ -90,7 +90,7 @@ export function registerSelf(core: PlaneCore, facts: FactsRequest): void {
 interface Admission extends Spreading {
   readonly entry: Entry
   readonly facts: Facts
-  readonly generation: Stamp | undefined
+  readonly lifetime: Stamp | undefined
   /** The session of the client is newer than the registered one. */
   readonly newer: boolean
   readonly nowMs: number
@@ -113,11 +113,11 @@ function admit(core: PlaneCore, admission: Admission): RegisterOutcome {
   return 'changed'
 }
 
-function beginLife(core: PlaneCore, { entry, facts, generation, nowMs, local }: Admission): void {
+function beginLife(core: PlaneCore, { entry, facts, lifetime, nowMs, local }: Admission): void {
   const { life, content } = entry.record
   const wallMs = core.options.clock.wallMs()
   const stamp = core.stamps.next(life?.lifeVersion, content?.contentVersion)
-  const begun = generation ?? generationAfter(core, stamp, life)
+  const begun = lifetime ?? lifetimeAfter(core, stamp, life)
   const upSinceMs = facts.status === 'up' ? wallMs : 0
   core.wheel.cancel(entry)
   entry.hidden = false
@@ -128,7 +128,7 @@ function beginLife(core: PlaneCore, { entry, facts, generation, nowMs, local }: 
     {
       life: newLife(core, begun, stamp),
       content: contentOf(facts, {
-        generation: begun,
+        lifetime: begun,
         contentVersion: stamp,
         clientVersion: stamp,
         unknownFacts: NO_FACTS,
@@ -143,31 +143,31 @@ function beginLife(core: PlaneCore, { entry, facts, generation, nowMs, local }: 
 }
 
 /**
- * Returns the generation of a life without a session. The session of an earlier life may be hours
- * ahead. Then only the generation follows it, so that versions keep the order of the writes.
+ * Returns the lifetime of a life without a session. The session of an earlier life may be hours
+ * ahead. Then only the lifetime follows it, so that versions keep the order of the writes.
  */
-function generationAfter(core: PlaneCore, stamp: Stamp, earlier: Life | null): Stamp {
-  const isLater = earlier === null || compareStamps(stamp, earlier.generation) > 0
-  return isLater ? stamp : core.stamps.next(earlier.generation)
+function lifetimeAfter(core: PlaneCore, stamp: Stamp, earlier: Life | null): Stamp {
+  const isLater = earlier === null || compareStamps(stamp, earlier.lifetime) > 0
+  return isLater ? stamp : core.stamps.next(earlier.lifetime)
 }
 
 function replaceContent(core: PlaneCore, admission: Admission, record: LiveRecord): void {
   const { entry, facts, newer, nowMs, local } = admission
   const { life, content } = record
   const stamp = core.stamps.next(life.lifeVersion, content.contentVersion)
-  const given = newer ? admission.generation : undefined
-  // The cancel of this generation may be on the disk of another node. It must not end a later registration.
-  const isDoubtful = life.generation.by.node !== CLIENT.node && !isLatest(core, life.generation)
-  const isNewLife = isDoubtful && admission.generation === undefined
-  const generation = given ?? (isNewLife ? generationAfter(core, stamp, life) : life.generation)
+  const given = newer ? admission.lifetime : undefined
+  // The cancel of this lifetime may be on the disk of another node. It must not end a later registration.
+  const isDoubtful = life.lifetime.by.node !== CLIENT.node && !isLatest(core, life.lifetime)
+  const isNewLife = isDoubtful && admission.lifetime === undefined
+  const lifetime = given ?? (isNewLife ? lifetimeAfter(core, stamp, life) : life.lifetime)
   const wasHidden = entry.hidden
   const wallMs = core.options.clock.wallMs()
   core.write(
     entry,
     {
-      life: newLife(core, generation, stamp),
+      life: newLife(core, lifetime, stamp),
       content: contentOf(facts, {
-        generation,
+        lifetime,
         contentVersion: stamp,
         clientVersion: stamp,
         unknownFacts: NO_FACTS,
@@ -197,9 +197,9 @@ function carriedOver(
   }
 }
 
-function newLife(core: PlaneCore, generation: Stamp, lifeVersion: Stamp): Life {
+function newLife(core: PlaneCore, lifetime: Stamp, lifeVersion: Stamp): Life {
   return {
-    generation,
+    lifetime,
     cancelled: false,
     lifeVersion,
     evicted: false,

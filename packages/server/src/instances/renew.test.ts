@@ -153,7 +153,7 @@ test('refreshes the version of a long life every half hour, without a visible ch
   const after = it.record()
   if (!before?.life || !after?.life) throw new Error('the instance has ended')
   expect(compareStamps(after.life.lifeVersion, before.life.lifeVersion)).toBeGreaterThan(0)
-  expect(after.life).toMatchObject({ generation: before.life.generation, home: before.life.home })
+  expect(after.life).toMatchObject({ lifetime: before.life.lifetime, home: before.life.home })
   expect(after.content).toBe(before.content)
   expect(it.plane.stats().revision).toBe(1)
   it.keepAlive(['a'], 3 * REFRESH_MS)

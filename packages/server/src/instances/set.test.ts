@@ -40,7 +40,7 @@ test('patched content has a new version in the same life', () => {
   const before = it.register().instance.record
   const after = it.plane.set(it.ref(), { weight: 3 }).record
   expect(after.life).toBe(before.life)
-  expect(after.content.generation).toBe(before.content.generation)
+  expect(after.content.lifetime).toBe(before.content.lifetime)
   expect(
     compareStamps(after.content.contentVersion, before.content.contentVersion),
   ).toBeGreaterThan(0)

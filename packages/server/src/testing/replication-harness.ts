@@ -59,7 +59,7 @@ function stampOf(wallMs: number, by: Origin): Stamp {
 /** Creates the record of a live instance. */
 export function liveRecord(written: Written = {}): InstanceRecord {
   const { home = HOME, genMs = WALL_MS, verMs = genMs, cverMs = genMs, by = home } = written
-  const generation = stampOf(genMs, HOME)
+  const lifetime = stampOf(genMs, HOME)
   const facts = {
     hostname: 'h',
     addresses: ['http://10.0.0.1:80'],
@@ -72,7 +72,7 @@ export function liveRecord(written: Written = {}): InstanceRecord {
     statusReason: '',
   }
   const life: Life = {
-    generation,
+    lifetime,
     cancelled: false,
     lifeVersion: stampOf(verMs, by),
     evicted: false,
@@ -82,7 +82,7 @@ export function liveRecord(written: Written = {}): InstanceRecord {
   const times = { registeredAtMs: genMs, upSinceMs: genMs }
   const contentVersion = stampOf(cverMs, by)
   const content = contentOf(facts, {
-    generation,
+    lifetime,
     contentVersion,
     clientVersion: contentVersion,
     unknownFacts: [],

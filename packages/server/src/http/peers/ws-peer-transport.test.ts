@@ -472,7 +472,7 @@ test.each([
 
 const STAMP = { at: 1, by: { node: 'a', inc: 1 } }
 const CONTENT = contentOf(completeFacts({ addresses: [] }, 90_000), {
-  generation: STAMP,
+  lifetime: STAMP,
   contentVersion: STAMP,
   clientVersion: STAMP,
   registeredAtMs: 1,

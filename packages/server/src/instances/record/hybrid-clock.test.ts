@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { FOLLOW_MS } from '../constants.ts'
 import { HybridClock } from './hybrid-clock.ts'
-import { compareStamps, generationOf, sessionOf, stampAt, wallMsOf, type Stamp } from './stamp.ts'
+import { compareStamps, lifetimeOf, sessionOf, stampAt, wallMsOf, type Stamp } from './stamp.ts'
 
 function setUp() {
   const clock = new FakeClock()
@@ -88,14 +88,14 @@ test('orders equal numbers by node, then by incarnation; the same write is equal
   expect(compareStamps({ at: 8, by: by('a') }, { at, by: by('z') })).toBeGreaterThan(0)
 })
 
-test('converts a session to a generation and back, and the next session is newer', () => {
+test('converts a session to a lifetime and back, and the next session is newer', () => {
   const session = 1_700_000_000_123
-  const generation = generationOf(session)
-  expect(sessionOf(generation)).toBe(session)
-  const inside = { at: generation.at + 2_047, by: by('z', 9) }
+  const lifetime = lifetimeOf(session)
+  expect(sessionOf(lifetime)).toBe(session)
+  const inside = { at: lifetime.at + 2_047, by: by('z', 9) }
   expect(sessionOf(inside)).toBe(session)
-  expect(compareStamps(generationOf(session + 1), inside)).toBeGreaterThan(0)
-  expect(Number.isSafeInteger(generationOf(4_000_000_000_000).at)).toBe(true)
+  expect(compareStamps(lifetimeOf(session + 1), inside)).toBeGreaterThan(0)
+  expect(Number.isSafeInteger(lifetimeOf(4_000_000_000_000).at)).toBe(true)
 })
 
 test('two nodes that follow the same clock create different numbers', () => {

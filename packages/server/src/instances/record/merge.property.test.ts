@@ -11,21 +11,21 @@ const text = ({ at, by }: Stamp) => `${at}/${by.node}/${by.inc}`
 
 // Derived from the stamp, since two writes with one stamp are the same write.
 const life: fc.Arbitrary<Life> = fc
-  .record({ generation: stamp, cancelled: fc.boolean(), lifeVersion: stamp, evicted: fc.boolean() })
+  .record({ lifetime: stamp, cancelled: fc.boolean(), lifeVersion: stamp, evicted: fc.boolean() })
   .map((parts) => ({
     ...parts,
     home: parts.lifeVersion.by,
     tombAtMs: parts.cancelled || parts.evicted ? 1_000 + parts.lifeVersion.at : 0,
   }))
 const content: fc.Arbitrary<Content> = fc
-  .record({ generation: stamp, contentVersion: stamp, isWhole: fc.boolean() })
+  .record({ lifetime: stamp, contentVersion: stamp, isWhole: fc.boolean() })
   .map(({ isWhole, ...parts }) => ({
     ...parts,
     clientVersion: parts.contentVersion,
     // A node of the first release drops them from the same version.
     statusReason: '',
     unknownFacts: isWhole ? ['new'] : [],
-    hostname: `h ${text(parts.generation)} ${text(parts.contentVersion)}`,
+    hostname: `h ${text(parts.lifetime)} ${text(parts.contentVersion)}`,
     addresses: [],
     version: '',
     weight: 1,
@@ -92,22 +92,22 @@ test('merges each part independently of the others', () => {
   )
 })
 
-test('a cancel wins over everything of its generation and of earlier ones, however late it arrives', () => {
+test('a cancel wins over everything of its lifetime and of earlier ones, however late it arrives', () => {
   fc.assert(
-    fc.property(record, fc.array(record, { maxLength: 6 }), stamp, (one, others, generation) => {
+    fc.property(record, fc.array(record, { maxLength: 6 }), stamp, (one, others, lifetime) => {
       const tomb: Life = {
-        generation,
+        lifetime,
         cancelled: true,
-        lifeVersion: { at: 1, by: generation.by },
+        lifeVersion: { at: 1, by: lifetime.by },
         evicted: false,
-        home: generation.by,
+        home: lifetime.by,
         tombAtMs: 1,
       }
       const late = others.filter(
-        (each) => !each.life || compareStamps(each.life.generation, generation) <= 0,
+        (each) => !each.life || compareStamps(each.life.lifetime, lifetime) <= 0,
       )
       const cancelled = merge(one, { life: tomb, content: null, override: null })
-      if (one.life && compareStamps(one.life.generation, generation) > 0) return
+      if (one.life && compareStamps(one.life.lifetime, lifetime) > 0) return
       expect(isLive(late.reduce(merge, cancelled))).toBe(false)
     }),
   )

@@ -24,12 +24,12 @@ export function merge(left: InstanceRecord, right: InstanceRecord): InstanceReco
 }
 
 /**
- * A cancel wins over every version of its generation, even over later ones. An eviction only wins
+ * A cancel wins over every version of its lifetime, even over later ones. An eviction only wins
  * over the version that it marks.
  */
 export function compareLives(left: Life, right: Life): number {
   return (
-    compareStamps(left.generation, right.generation) ||
+    compareStamps(left.lifetime, right.lifetime) ||
     Number(left.cancelled) - Number(right.cancelled) ||
     compareStamps(left.lifeVersion, right.lifeVersion) ||
     Number(left.evicted) - Number(right.evicted)
@@ -42,7 +42,7 @@ export function compareLives(left: Life, right: Life): number {
  */
 function compareContents(left: Content, right: Content): number {
   return (
-    compareStamps(left.generation, right.generation) ||
+    compareStamps(left.lifetime, right.lifetime) ||
     compareStamps(left.contentVersion, right.contentVersion) ||
     Number(hasLaterFacts(left)) - Number(hasLaterFacts(right))
   )

@@ -63,13 +63,13 @@ export class RecordCheck {
     return true
   }
 
-  #isLife({ generation, lifeVersion, home }: Life): boolean {
-    return this.#isStamp(generation) && this.#isStamp(lifeVersion) && this.#isOrigin(home)
+  #isLife({ lifetime, lifeVersion, home }: Life): boolean {
+    return this.#isStamp(lifetime) && this.#isStamp(lifeVersion) && this.#isOrigin(home)
   }
 
   #isContent(content: Content): boolean {
     return (
-      this.#isStamp(content.generation) &&
+      this.#isStamp(content.lifetime) &&
       this.#isStamp(content.contentVersion) &&
       this.#isStamp(content.clientVersion) &&
       isWallTime(content.registeredAtMs) &&

@@ -44,10 +44,10 @@ const EVICTED = 2
 
 /** The fields of a life that has not ended. */
 export function liveParts(life: Life, origins: OriginWriter): unknown[] {
-  const { generation, lifeVersion, home } = life
+  const { lifetime, lifeVersion, home } = life
   return [
-    generation.at,
-    origins.origin(generation.by),
+    lifetime.at,
+    origins.origin(lifetime.by),
     lifeVersion.at,
     origins.origin(lifeVersion.by),
     origins.origin(home),
@@ -114,10 +114,10 @@ export function readRecord(parts: readonly unknown[], source: RecordSource): Ins
 }
 
 function firstParts(content: Content, origins: OriginWriter): unknown[] {
-  const { generation, contentVersion, registeredAtMs, upSinceMs } = content
+  const { lifetime, contentVersion, registeredAtMs, upSinceMs } = content
   const parts: unknown[] = [
-    generation.at,
-    origins.origin(generation.by),
+    lifetime.at,
+    origins.origin(lifetime.by),
     contentVersion.at,
     origins.origin(contentVersion.by),
     registeredAtMs,
@@ -147,7 +147,7 @@ function readLife(part: unknown, source: RecordSource): Life {
   // Only an ended life has an end time.
   if (marks === 0 && tombAtMs !== 0) reader.refuse()
   return {
-    generation: readStamp(fields, 0, source),
+    lifetime: readStamp(fields, 0, source),
     cancelled: (marks & CANCELLED) !== 0,
     lifeVersion: readStamp(fields, 2, source),
     evicted: (marks & EVICTED) !== 0,
@@ -162,7 +162,7 @@ function readContent(part: unknown, source: RecordSource): Content {
   const contentVersion = readStamp(fields, 2, source)
   const hasClientVersion = fields.length > CONTENT_FIELDS
   const content = contentOf(firstFactsOf(fields), {
-    generation: readStamp(fields, 0, source),
+    lifetime: readStamp(fields, 0, source),
     contentVersion,
     clientVersion: hasClientVersion ? readStamp(fields, CONTENT_FIELDS, source) : contentVersion,
     registeredAtMs: fields[4] as number,

@@ -13,7 +13,7 @@ import type { Origin, Stamp } from './stamp.ts'
 /** Whether the instance is alive, and which node is its home. */
 export interface Life {
   /** Identifies one life of one client process. Claims, refreshes and evictions keep it. */
-  readonly generation: Stamp
+  readonly lifetime: Stamp
   readonly cancelled: boolean
   readonly lifeVersion: Stamp
   /** Applies to `lifeVersion` only, so that any later version wins over the eviction. */
@@ -26,7 +26,7 @@ export interface Life {
 
 /** The facts of the client, with their version and the times of this life. */
 export interface Content extends Facts {
-  readonly generation: Stamp
+  readonly lifetime: Stamp
   readonly contentVersion: Stamp
   /** The version of the last registration. It equals `contentVersion`, unless an operator has patched the content since. */
   readonly clientVersion: Stamp
@@ -82,7 +82,7 @@ export function contentOf(facts: Facts, version: Omit<Content, keyof Facts>): Co
     status: facts.status,
     ttlMs: facts.ttlMs,
     statusReason: facts.statusReason,
-    generation: version.generation,
+    lifetime: version.lifetime,
     contentVersion: version.contentVersion,
     clientVersion: version.clientVersion,
     registeredAtMs: version.registeredAtMs,
@@ -98,11 +98,11 @@ export function isPatched({ contentVersion, clientVersion }: Content): boolean {
 
 /** Returns the same life with a new version and a new home. */
 export function vouched(
-  { generation, cancelled, evicted, tombAtMs }: Life,
+  { lifetime, cancelled, evicted, tombAtMs }: Life,
   lifeVersion: Stamp,
   home: Origin,
 ): Life {
-  return { generation, cancelled, lifeVersion, evicted, home, tombAtMs }
+  return { lifetime, cancelled, lifeVersion, evicted, home, tombAtMs }
 }
 
 export function isLive(record: InstanceRecord): record is LiveRecord {

@@ -19,7 +19,7 @@ export interface Stamp {
   readonly by: Origin
 }
 
-/** The origin of generations from client sessions. Equal sessions have the same generation on every node. */
+/** The origin of lifetimes from client sessions. Equal sessions have the same lifetime on every node. */
 export const CLIENT: Origin = { node: '', inc: 0 }
 
 const COUNTERS_PER_MS = 2_048
@@ -34,14 +34,14 @@ export function stampAt(wallMs: number): number {
   return wallMs * COUNTERS_PER_MS
 }
 
-/** The generation of a client's session. */
-export function generationOf(session: number): Stamp {
+/** The lifetime of a client's session. */
+export function lifetimeOf(session: number): Stamp {
   return { at: session * COUNTERS_PER_MS, by: CLIENT }
 }
 
-/** The session of a generation. A client with a greater session is newer. */
-export function sessionOf(generation: Stamp): number {
-  return Math.floor(generation.at / COUNTERS_PER_MS)
+/** The session of a lifetime. A client with a greater session is newer. */
+export function sessionOf(lifetime: Stamp): number {
+  return Math.floor(lifetime.at / COUNTERS_PER_MS)
 }
 
 /** Returns 0 for the same write. */

@@ -53,7 +53,7 @@ export function addressOf(url: string): string {
 export function endMember(core: PlaneCore, entry: Entry): void {
   const { life } = entry.record
   if (!life) return
-  const tomb = tombOf(core, life, life.generation)
+  const tomb = tombOf(core, life, life.lifetime)
   core.write(entry, { life: tomb }, { event: 'cancelled', reason: 'cancelled' })
   core.bury(entry, core.time.lastMs)
 }

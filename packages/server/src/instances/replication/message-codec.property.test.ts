@@ -24,7 +24,7 @@ const origin: fc.Arbitrary<Origin> = fc.oneof(
 )
 const stamp = plain({ at: number, by: origin })
 const status = fc.constantFrom('up', 'starting', 'out_of_service', 'down')
-const vouching = { generation: stamp, lifeVersion: stamp, home: origin }
+const vouching = { lifetime: stamp, lifeVersion: stamp, home: origin }
 const life = fc.oneof(
   plain({
     ...vouching,
@@ -37,7 +37,7 @@ const life = fc.oneof(
   ),
 )
 const unpatched = plain({
-  generation: stamp,
+  lifetime: stamp,
   contentVersion: stamp,
   registeredAtMs: wallMs,
   upSinceMs: wallMs,
@@ -252,9 +252,9 @@ test('messages of a channel share objects for equal origins', () => {
         expect(read).toHaveLength(batch.length)
         for (const { record } of read) {
           const { life, content, override } = record
-          if (life) met.push(life.generation.by, life.lifeVersion.by, life.home)
+          if (life) met.push(life.lifetime.by, life.lifeVersion.by, life.home)
           if (content)
-            met.push(content.generation.by, content.contentVersion.by, content.clientVersion.by)
+            met.push(content.lifetime.by, content.contentVersion.by, content.clientVersion.by)
           if (override) met.push(override.over.by)
         }
       }

@@ -10,7 +10,7 @@ import { roughBytes } from './shipped-codec.ts'
 const N1: Origin = { node: 'n1', inc: 7 }
 const KEY = { env: 'default', service: 'web', zone: 'z1', id: 'a' }
 const LIFE: Life = {
-  generation: { at: 5, by: CLIENT },
+  lifetime: { at: 5, by: CLIENT },
   cancelled: false,
   lifeVersion: { at: 9, by: N1 },
   evicted: false,
@@ -18,7 +18,7 @@ const LIFE: Life = {
   tombAtMs: 0,
 }
 const CONTENT: Content = {
-  generation: { at: 5, by: CLIENT },
+  lifetime: { at: 5, by: CLIENT },
   contentVersion: { at: 9, by: N1 },
   clientVersion: { at: 9, by: N1 },
   registeredAtMs: 1,

@@ -79,7 +79,7 @@ test('the clock follows received stamps', () => {
 
 test.each([
   { when: 'its version', written: { verMs: WALL_MS + REFUSE_MS + 1 } },
-  { when: 'its generation', written: { genMs: WALL_MS + REFUSE_MS + 1 } },
+  { when: 'its lifetime', written: { genMs: WALL_MS + REFUSE_MS + 1 } },
   { when: 'its content', written: { cverMs: WALL_MS + REFUSE_MS + 1 } },
 ])('rejects a record with a stamp more than a day ahead: $when', ({ written }) => {
   const it = setUp()

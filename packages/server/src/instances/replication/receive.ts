@@ -206,7 +206,7 @@ function noteOf(
     if (life.cancelled) return { event: 'cancelled', detail, reason: 'cancelled' }
     if (life.evicted) return { event: 'evicted', detail, reason: 'evicted' }
     if (!isLive(before)) return { event: 'registered', detail }
-    if (life.generation.at !== before.life.generation.at) return { event: 'replaced', detail }
+    if (life.lifetime.at !== before.life.lifetime.at) return { event: 'replaced', detail }
     if (life.home.node !== before.life.home.node) return { event: 'claimed', detail }
   }
   if (content && content !== before.content) {

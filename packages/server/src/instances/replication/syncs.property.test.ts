@@ -114,18 +114,18 @@ const record: fc.Arbitrary<InstanceRecord> = fc
       'cancelled' as const,
       'evicted' as const,
     ),
-    generation: fc.nat(1),
+    lifetime: fc.nat(1),
     lifeVersion: fc.nat(2),
     contentVersion: fc.nat(2),
     over: fc.option(fc.nat(2)),
   })
-  .map(({ how, generation, lifeVersion, contentVersion, over }) => {
+  .map(({ how, lifetime, lifeVersion, contentVersion, over }) => {
     const written = {
-      genMs: WALL_MS - 10 + generation,
+      genMs: WALL_MS - 10 + lifetime,
       verMs: WALL_MS + lifeVersion,
       cverMs: WALL_MS + contentVersion,
       // Two writes with one stamp are the same write.
-      version: `${generation} ${contentVersion}`,
+      version: `${lifetime} ${contentVersion}`,
       home: { node: 'n5', inc: 1 },
     }
     const one = how === 'live' ? liveRecord(written) : endedRecord(how, written)

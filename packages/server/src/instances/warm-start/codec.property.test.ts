@@ -15,7 +15,7 @@ const origin: fc.Arbitrary<Origin> = fc.oneof(
 const stamp = fc.record({ at: number, by: origin })
 const status = fc.constantFrom('up', 'starting', 'out_of_service', 'down')
 const life = fc.record({
-  generation: stamp,
+  lifetime: stamp,
   cancelled: fc.constant(false),
   lifeVersion: stamp,
   evicted: fc.constant(false),
@@ -23,7 +23,7 @@ const life = fc.record({
   tombAtMs: fc.constant(0),
 })
 const unpatched = fc.record({
-  generation: stamp,
+  lifetime: stamp,
   contentVersion: stamp,
   registeredAtMs: fc.nat({ max: 8_640_000_000_000_000 }),
   upSinceMs: fc.nat({ max: 8_640_000_000_000_000 }),
@@ -97,8 +97,8 @@ test('shares objects for equal origins, and returns the latest incarnation of a 
       const distinct = new Set(homes.map(({ node, inc }) => `${node} ${inc}`))
       expect(new Set(homes).size).toBe(distinct.size)
       const met = instances.flatMap(({ record: { life: l, content: c, override: o } }) => [
-        ...(l ? [l.generation.by, l.lifeVersion.by, l.home] : []),
-        ...(c ? [c.generation.by, c.contentVersion.by, c.clientVersion.by] : []),
+        ...(l ? [l.lifetime.by, l.lifeVersion.by, l.home] : []),
+        ...(c ? [c.lifetime.by, c.contentVersion.by, c.clientVersion.by] : []),
         ...(o ? [o.over.by] : []),
       ])
       const last = Math.max(0, ...met.filter(({ node }) => node === 'n1').map(({ inc }) => inc))

@@ -9,7 +9,7 @@ import { RegistryError } from '@rollcall/protocol'
 import { tombOf } from '../cancel.ts'
 import { keyOf } from '../digest.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { checkSession, seniority } from '../record/generation.ts'
+import { checkSession, seniority } from '../record/lifetime.ts'
 import { merge } from '../record/merge.ts'
 import { EMPTY_RECORD, isLive, type InstanceRecord, type Patch } from '../record/record.ts'
 import { receive } from '../replication/receive.ts'
@@ -46,7 +46,7 @@ export class GuestWrites {
     checkSession(session)
     const { life } = guest.copy.record
     if (!life || (session !== undefined && seniority(session, life) !== 'same')) return
-    await this.#write(guest, { life: tombOf(this.#options.core, life, life.generation) })
+    await this.#write(guest, { life: tombOf(this.#options.core, life, life.lifetime) })
   }
 
   async #write(guest: Guest, parts: Partial<InstanceRecord>): Promise<void> {

@@ -30,7 +30,7 @@ export function count(
   const { life, content, override } = copy.record
   if (!copy.isListed || !life) return
   const [bucket, [a, b]] = hashRecord(key, {
-    life: { ...life, lifeVersion: life.generation },
+    life: { ...life, lifeVersion: life.lifetime },
     content,
     override,
   })

@@ -125,7 +125,7 @@ export function oneWhole(): void {
   })
 }
 
-/** The later version of a life wins, even over a cancel of its generation. */
+/** The later version of a life wins, even over a cancel of its lifetime. */
 export function byVersionAlone(): void {
   replace(merging, 'merge', () => mergeByVersion)
 }

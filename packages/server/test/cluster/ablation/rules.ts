@@ -71,7 +71,7 @@ export const RULES: readonly Rule[] = [
     violated: 'override',
   },
   {
-    rule: 'a cancel outranks every version of its generation',
+    rule: 'a cancel outranks every version of its lifetime',
     remove: removals.byVersionAlone,
     scenario: links.claimedAhead,
     violated: 'I4 cancelled shown',

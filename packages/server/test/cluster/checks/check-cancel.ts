@@ -32,7 +32,7 @@ function cancelledShown(where: Case, cancel: Cancellation): Violation[] {
   const place = { node, key: one.key, request: cancel }
   const found: Violation[] = []
   for (const { fromMs, toMs, view } of shownWhiles(where, span)) {
-    if (view.generation > cancel.generation) continue
+    if (view.lifetime > cancel.lifetime) continue
     const after = (ms: number): string =>
       `${Math.round(ms - cancel.atMs)} ms after ${cancel.node} accepted its cancel`
     const wasAbsent = views.at(fromMs - 0.001) === undefined

@@ -130,15 +130,15 @@ function wrongIn(where: Case, { fromMs, toMs }: Shown, stalls: Stalls): Violatio
  */
 function isLearnt({ history, one, node, views }: Case, atMs: number): boolean {
   const startedMs = history.condition(node).since(atMs, ({ isUp }) => isUp) ?? 0
-  const generation = views.at(atMs)?.generation
+  const lifetime = views.at(atMs)?.lifetime
   for (const [ms, view] of views.entries()) {
-    if (view?.generation === generation && ms >= startedMs && ms < atMs) return false
+    if (view?.lifetime === lifetime && ms >= startedMs && ms < atMs) return false
   }
   return history.nodes.some(
     (other) =>
       other !== node &&
       isRunning(history.condition(other).at(atMs)) &&
-      one.views.get(other)?.at(atMs)?.generation === generation &&
+      one.views.get(other)?.at(atMs)?.lifetime === lifetime &&
       canArrive(history, [other, node], atMs),
   )
 }

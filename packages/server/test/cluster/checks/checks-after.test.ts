@@ -78,7 +78,7 @@ test('only a lost disk or a kill within 200 ms excuses a lost cancel', () => {
     history.path('A', 'B').set(10_500, 'none')
     renew(key, 'A', { fromMs: 1_000, toMs: 10_000 })
     const cancel = { atMs: 11_000, process: 1, op: 'cancel', node: 'A' } as const
-    say(key, { ...cancel, kind: 'accepted', generation: 1, contentVersion: 1, version: '' })
+    say(key, { ...cancel, kind: 'accepted', lifetime: 1, contentVersion: 1, version: '' })
     history.condition('A').set(diedMs, { ...UP, isUp: false, isReady: false })
     history.condition('A').set(13_000, UP)
     history.path('A', 'B').set(13_000, 'direct')

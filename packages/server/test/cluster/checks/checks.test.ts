@@ -172,13 +172,13 @@ test('finds dead instances that return', () => {
 })
 
 test('accepts a life that is new to a node, but not the return of a known one', () => {
-  const learns = (generation: number) => {
+  const learns = (lifetime: number) => {
     const { history, key } = setUp()
     history.path('A', 'B').set(10, 'none')
     history.path('A', 'B').set(22_500, 'direct')
     renew(key, 'A', { fromMs: 1_000, toMs: 10_000 })
     crash(key, 11_000)
-    const view = { ...SHOWN, generation }
+    const view = { ...SHOWN, lifetime }
     show(key, 'A', [1_000, view], [24_000, undefined])
     show(key, 'B', [1_050, SHOWN], [19_600, undefined], [23_000, view], [23_500, undefined])
     return found(history)
@@ -211,7 +211,7 @@ function cancelled(shownAgain: readonly (readonly [number, View | undefined])[])
   renew(key, 'A', { fromMs: 1_000, toMs: 10_000 })
   say(key, { atMs: 11_000, process: 1, kind: 'leaving' })
   const cancel = { atMs: 11_050, process: 1, op: 'cancel', node: 'A' } as const
-  say(key, { ...cancel, kind: 'accepted', generation: 1, contentVersion: 1, version: '' })
+  say(key, { ...cancel, kind: 'accepted', lifetime: 1, contentVersion: 1, version: '' })
   say(key, { ...cancel, kind: 'answered' })
   say(key, { atMs: 11_060, process: 1, kind: 'left', acknowledged: true })
   show(key, 'A', [1_000, SHOWN], [11_050, undefined])
@@ -235,7 +235,7 @@ test('a restarted node must learn the cancel that it accepted, when it is connec
     const { history, key } = setUp()
     renew(key, 'A', { fromMs: 1_000, toMs: 10_000 })
     const cancel = { atMs: 11_050, process: 1, op: 'cancel', node: 'A' } as const
-    say(key, { ...cancel, kind: 'accepted', generation: 1, contentVersion: 1, version: '' })
+    say(key, { ...cancel, kind: 'accepted', lifetime: 1, contentVersion: 1, version: '' })
     say(key, { atMs: 11_060, process: 1, kind: 'left', acknowledged: true })
     const down = { ...UP, isUp: false, isReady: false }
     if (diedMs !== undefined) history.condition('A').set(diedMs, down)
@@ -276,17 +276,17 @@ test('a node can know a request after it was connected to a node with the reques
 })
 
 test('ignores renewals of an ended life on nodes that know its end', () => {
-  const missing = (generation: number) => {
+  const missing = (lifetime: number) => {
     const { history, key } = setUp()
     history.keys.delete('web k')
     const without = history.addKey('web k', false)
     say(without, ...key.clientEvents)
     renew(without, 'A', { fromMs: 1_000, toMs: 10_000 })
     const other = { atMs: 11_000, process: 0, node: 'B', version: '' } as const
-    say(without, { ...other, kind: 'accepted', op: 'cancel', generation, contentVersion: 1 })
+    say(without, { ...other, kind: 'accepted', op: 'cancel', lifetime, contentVersion: 1 })
     for (let atMs = 13_000; atMs < 40_000; atMs += 3_000) {
       const fact = { atMs, process: 1, node: 'A', op: 'renew' } as const
-      say(without, { ...fact, kind: 'accepted', generation: 1, contentVersion: 1, version: '' })
+      say(without, { ...fact, kind: 'accepted', lifetime: 1, contentVersion: 1, version: '' })
       say(without, { ...fact, kind: 'answered' })
     }
     show(without, 'A', [1_000, SHOWN])
@@ -321,7 +321,7 @@ test('a client without a session may have registered with two clocks, and the la
   const explained = (hasSession: boolean, contentVersion: number) => {
     const { history } = setUp()
     const key = history.addKey('web two', hasSession)
-    const fact = { process: 1, op: 'register', generation: 1, kind: 'accepted' } as const
+    const fact = { process: 1, op: 'register', lifetime: 1, kind: 'accepted' } as const
     say(key, { ...fact, atMs: 5_000, node: 'A', contentVersion, version: 'v2' })
     say(key, { ...fact, atMs: 6_000, node: 'B', contentVersion: 10, version: 'v3' })
     show(key, 'A', [6_500, { ...SHOWN, version: 'v2' }])
@@ -430,7 +430,7 @@ test('ignores a registration that its client has given up, unless it wins withou
     key.clientEvents.splice(14, 0, {
       ...late,
       kind: 'accepted',
-      generation: 1,
+      lifetime: 1,
       contentVersion: 2,
     })
     for (const node of ['A', 'B']) show(key, node, [1_000, { ...SHOWN, version }])

@@ -50,15 +50,11 @@ function textOf(record: InstanceRecord): string {
   const { life, content, override } = record
   const parts: (string | number | boolean)[] = []
   if (life) {
-    parts.push(stamp(life.generation), stamp(life.lifeVersion), life.cancelled, life.evicted)
+    parts.push(stamp(life.lifetime), stamp(life.lifeVersion), life.cancelled, life.evicted)
     parts.push(`${life.home.node}#${life.home.inc}`)
   }
   if (content && isLive(record))
-    parts.push(
-      stamp(content.generation),
-      stamp(content.contentVersion),
-      content.unknownFacts.join(),
-    )
+    parts.push(stamp(content.lifetime), stamp(content.contentVersion), content.unknownFacts.join())
   if (override) parts.push(stamp(override.over), String(override.value))
   return parts.join(' ')
 }

@@ -52,13 +52,13 @@ function hasTwoClocks(violation: Violation, history: History): boolean {
   const shown = one.views.get(node)?.last?.version
   if (!last) return false
   return registered.some(
-    ({ atMs, node: taker, version, generation, contentVersion }) =>
+    ({ atMs, node: taker, version, lifetime, contentVersion }) =>
       atMs < last.atMs &&
       (taker !== last.node || hasLostDisk(history, taker, { fromMs: atMs, toMs: last.atMs })) &&
       version === shown &&
-      (generation === last.generation
+      (lifetime === last.lifetime
         ? contentVersion > last.contentVersion
-        : generation > last.generation),
+        : lifetime > last.lifetime),
   )
 }
 
@@ -107,9 +107,9 @@ function hasLearnedOfClaim(violation: Violation, history: History): boolean {
   const homes = one.homes.get(node)
   const [before, after] = [homes?.at(atMs - 0.001), homes?.at(atMs + SAMPLED_MS)]
   if (before === undefined || after === undefined || before === after) return false
-  const generation = one.views.get(node)?.at(atMs)?.generation
+  const lifetime = one.views.get(node)?.at(atMs)?.lifetime
   return history.nodes.some(
-    (other) => other !== node && one.views.get(other)?.at(atMs)?.generation === generation,
+    (other) => other !== node && one.views.get(other)?.at(atMs)?.lifetime === lifetime,
   )
 }
 

@@ -8,8 +8,8 @@ import { Timeline } from './timeline.ts'
 
 /** The visible state of a key on a node; undefined while the node does not show it. */
 export interface View {
-  /** The stamp numbers of the generation and of the content. */
-  readonly generation: number
+  /** The stamp numbers of the lifetime and of the content. */
+  readonly lifetime: number
   readonly contentVersion: number
   readonly version: string
   /** The effective status. */
@@ -43,12 +43,12 @@ export type ClientEvent = { readonly atMs: number; readonly process: number } & 
   | { readonly kind: 'leaving' }
   /** Its cancel was acknowledged, or it gave up. */
   | { readonly kind: 'left'; readonly acknowledged: boolean }
-  /** A node accepted a request. `generation` and `contentVersion` are from the record after it. */
+  /** A node accepted a request. `lifetime` and `contentVersion` are from the record after it. */
   | {
       readonly kind: 'accepted'
       readonly op: OpName
       readonly node: string
-      readonly generation: number
+      readonly lifetime: number
       readonly contentVersion: number
       readonly version: string
     }
@@ -226,7 +226,7 @@ function sameCondition(left: Condition, right: Condition): boolean {
 function sameView(left: View | undefined, right: View | undefined): boolean {
   if (!left || !right) return left === right
   return (
-    left.generation === right.generation &&
+    left.lifetime === right.lifetime &&
     left.contentVersion === right.contentVersion &&
     left.version === right.version &&
     left.status === right.status &&

@@ -78,7 +78,7 @@ export class ClusterRecorder {
       views.get(name)?.set(
         this.#queue.nowMs,
         view && {
-          generation: view.record.life.generation.at,
+          lifetime: view.record.life.lifetime.at,
           contentVersion: view.record.content.contentVersion.at,
           version: view.record.content.version,
           status: effectiveStatus(view.record),

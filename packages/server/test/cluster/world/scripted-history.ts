@@ -11,7 +11,7 @@ import { History, type ClientEvent, type Condition, type KeyHistory, type View }
 export const BOUNDS = { heartbeatMs: 3_000, ttlMs: 9_000 }
 export const UP: Condition = { isUp: true, isStalled: false, isReady: true, isIsolated: false }
 export const SHOWN: View = {
-  generation: 1,
+  lifetime: 1,
   contentVersion: 1,
   version: 'v1',
   status: 'up',
@@ -48,7 +48,7 @@ export function renew(
     const fact = { atMs, process: 1, node, op: atMs === fromMs ? 'register' : 'renew' } as const
     say(
       key,
-      { ...fact, kind: 'accepted', generation: 1, contentVersion: 1, version: 'v1' },
+      { ...fact, kind: 'accepted', lifetime: 1, contentVersion: 1, version: 'v1' },
       { ...fact, kind: 'answered' },
     )
   }

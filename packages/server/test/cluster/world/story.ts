@@ -41,9 +41,9 @@ function tellKey(one: KeyHistory, say: (ms: number, text: string) => void): void
       renewedAt = place
     } else renewedAt = ''
     const what = 'op' in event ? `${event.op} ${kind} at ${event.node}` : kind
-    const generation =
-      kind === 'accepted' ? ` (generation ${event.generation % 100_000_000} ${event.version})` : ''
-    say(event.atMs, `client ${process}: ${what}${generation}`)
+    const lifetime =
+      kind === 'accepted' ? ` (lifetime ${event.lifetime % 100_000_000} ${event.version})` : ''
+    say(event.atMs, `client ${process}: ${what}${lifetime}`)
   }
   for (const { atMs, node, value } of one.overrides) say(atMs, `operator at ${node}: ${value}`)
   for (const ms of one.loads) say(ms, `${one.key} is loaded from disk`)
@@ -73,5 +73,5 @@ function conditionText({ isUp, isReady, isStalled, isIsolated }: Condition): str
 function viewText(view: View | undefined): string {
   if (!view) return 'nothing'
   const held = view.held ? ' held' : ''
-  return `${view.version} ${view.status}${held} (generation ${view.generation % 100_000_000})`
+  return `${view.version} ${view.status}${held} (lifetime ${view.lifetime % 100_000_000})`
 }

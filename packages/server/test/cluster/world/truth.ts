@@ -27,7 +27,7 @@ export interface Cancellation {
   readonly atMs: number
   readonly node: string
   /** It ends this life and all earlier ones. */
-  readonly generation: number
+  readonly lifetime: number
   /** The time of the next accepted registration, or infinity. */
   readonly untilMs: number
   /** True when the client received the answer. */
@@ -41,10 +41,10 @@ export function liveSpans(history: KeyHistory, heartbeatMs: number, endMs: numbe
   const spans: LiveSpan[] = []
   const lapseMs = 1.1 * heartbeatMs + 300
   let newest = -1
-  // "A cancel absorbs everything of its generation, however late": renewals of an ended life do not
+  // "A cancel absorbs everything of its lifetime, however late": renewals of an ended life do not
   // count, even at a node that does not know the cancel yet.
   const ended = new Set<number>()
-  let generation = 0
+  let lifetime = 0
   let open: { fromMs: number; node: string; sinceMs: number } | undefined
   const close = (atMs: number) => {
     if (open) spans.push({ ...open, toMs: Math.min(atMs, open.fromMs + lapseMs) })
@@ -59,11 +59,11 @@ export function liveSpans(history: KeyHistory, heartbeatMs: number, endMs: numbe
       const ends = event.op === 'cancel' && (event.process === newest || !history.hasSession)
       if (ends) {
         close(event.atMs)
-        ended.add(event.generation)
-      } else if (event.process === newest) generation = event.generation
+        ended.add(event.lifetime)
+      } else if (event.process === newest) lifetime = event.lifetime
     } else if (event.process !== newest) {
       continue
-    } else if (event.kind === 'answered' && event.op !== 'cancel' && !ended.has(generation)) {
+    } else if (event.kind === 'answered' && event.op !== 'cancel' && !ended.has(lifetime)) {
       const isOnTime = open !== undefined && event.atMs - open.fromMs <= lapseMs
       const sinceMs = isOnTime && open ? open.sinceMs : event.atMs
       close(event.atMs)
@@ -110,13 +110,13 @@ export function cancellations({ clientEvents }: KeyHistory): Cancellation[] {
     const isAnswered = later.some(
       (each) => each.kind === 'left' && each.process === event.process && each.acknowledged,
     )
-    const { atMs, node, generation } = event
+    const { atMs, node, lifetime } = event
     const untilMs = next?.atMs ?? Number.POSITIVE_INFINITY
-    return [{ atMs, node, generation, untilMs, answered: isAnswered }]
+    return [{ atMs, node, lifetime, untilMs, answered: isAnswered }]
   })
 }
 
 /** Ignores late registrations of the cancelled life. */
 function isRegistration(event: ClientEvent, cancel: Accepted): boolean {
-  return event.kind === 'accepted' && event.op !== 'cancel' && event.generation > cancel.generation
+  return event.kind === 'accepted' && event.op !== 'cancel' && event.lifetime > cancel.lifetime
 }

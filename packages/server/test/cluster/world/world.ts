@@ -418,7 +418,7 @@ export class ClusterWorld {
           const version = op === 'register' ? request.version : ''
           const fact = { atMs: queue.nowMs, process: id, kind: 'accepted' as const }
           const stamps = {
-            generation: life.generation.at,
+            lifetime: life.lifetime.at,
             contentVersion: content?.contentVersion.at ?? 0,
           }
           history.clientEvents.push({ ...fact, op, node, ...stamps, version })

@@ -8,15 +8,15 @@ import { RegistryError, invalidArgument } from '@rollcall/protocol/errors'
 import { LIMITS } from '@rollcall/protocol'
 import type { InstanceRef } from './instance-key.ts'
 import type { Life } from './record.ts'
-import { compareStamps, generationOf, sessionOf, type Stamp } from './stamp.ts'
+import { compareStamps, lifetimeOf, sessionOf, type Stamp } from './stamp.ts'
 
-/** The generation of a client, compared with the registered one; `none` without a session. */
+/** The lifetime of a client, compared with the registered one; `none` without a session. */
 export type Seniority = 'none' | 'older' | 'same' | 'newer'
 
 export function seniority(session: number | undefined, life: Life | null): Seniority {
   if (session === undefined) return 'none'
   if (life === null) return 'newer'
-  const order = compareStamps(generationOf(session), life.generation)
+  const order = compareStamps(lifetimeOf(session), life.lifetime)
   if (order === 0) return 'same'
   return order < 0 ? 'older' : 'newer'
 }
@@ -39,8 +39,8 @@ export function checkNewSession(session: number, wallMs: number): void {
   throw invalidArgument(message, { field: 'session', session, nodeTime: wallMs })
 }
 
-/** The error for an old process of an instance. `generation` is the registered one. */
-export function superseded({ service, id }: InstanceRef, generation: Stamp): RegistryError {
+/** The error for an old process of an instance. `lifetime` is the registered one. */
+export function superseded({ service, id }: InstanceRef, lifetime: Stamp): RegistryError {
   const message = `A newer process has registered instance "${id}" of "${service}", or this session was cancelled; stop this process, or register with a greater session.`
-  return new RegistryError('superseded', message, { details: { session: sessionOf(generation) } })
+  return new RegistryError('superseded', message, { details: { session: sessionOf(lifetime) } })
 }
