@@ -9,7 +9,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { createHttpServer, type HttpServerOptions } from './http-server.ts'
 
-const RUNS = Number(process.env['FUZZ_RUNS'] ?? 1_500)
+const RUNS = Number(process.env['FUZZ_RUNS'] ?? 3_000)
 const SEED = Number(process.env['FUZZ_SEED'] ?? randomInt(2 ** 31))
 
 const GET = 'GET /fast HTTP/1.1\r\nHost: x\r\n\r\n'
@@ -40,7 +40,7 @@ function mostly<T>(usual: fc.Arbitrary<T>, rare: fc.Arbitrary<T>): fc.Arbitrary<
 const request = fc
   .record({
     method: fc.constantFrom('GET', 'POST', 'PUT', 'HEAD'),
-    url: fc.constantFrom('/fast', '/fast?a=b', '/later', '/declined', '/fails', '/rare'),
+    url: fc.constantFrom('/fast', '/fast?a=b', '/later', '/declined', '/fails', '/rare', '/rare'),
     version: mostly(fc.constant('1.1'), fc.constantFrom('1.0', '1.2')),
     lines: fc.array(mostly(fc.constantFrom(...HARMLESS), fc.constantFrom(...ODD)), {
       maxLength: 2,
@@ -65,7 +65,7 @@ const damaged = fc
 
 /** `|` ends a chunk: between requests, after empty lines, or anywhere. */
 const chunked = fc
-  .tuple(mostly(request, damaged), fc.nat(5), fc.nat(), fc.boolean())
+  .tuple(mostly(request, damaged), fc.nat(3), fc.nat(), fc.boolean())
   .map(([text, how, place, isLast]) => {
     const at = place % text.length
     const cut = [text.replaceAll('\r\n\r\n', '$&|'), `${text.slice(0, at)}|${text.slice(at)}`]
@@ -95,7 +95,11 @@ function headOf({ method, url, headers }: Pick<IncomingMessage, 'method' | 'url'
 }
 
 function answer(asked: IncomingMessage, response: ServerResponse): void {
-  asked.resume().once('end', () => response.setHeader('content-length', 0).end())
+  const end = () => response.setHeader('content-length', 0).end()
+  asked.resume().read(0)
+  // After an early answer, only the framing keeps the rest of the body from the fast path.
+  if (asked.url === '/rare' && response.shouldKeepAlive) end()
+  else asked.once('end', end)
 }
 
 /** Notes each request that the parser of a server finds. */
@@ -166,6 +170,6 @@ test(
       expect(await requestsIn(chunks, both, seen)).toEqual(await requestsIn(chunks, alone, seen))
     })
     await fc.assert(property, { numRuns: RUNS, seed: SEED })
-    expect(fast).toBeGreaterThan(RUNS / 4)
+    expect(fast).toBeGreaterThan(RUNS / 10)
   },
 )

@@ -109,14 +109,15 @@ export class FastRoute {
   }
 
   #parse(bytes: Buffer, type: string = 'application/octet-stream'): unknown {
-    if (!MEDIA_TYPE.test(type)) return undefined
+    const isJson = type === 'application/json'
+    if (!isJson && !MEDIA_TYPE.test(type)) return undefined
     const { takes } = this.call
     // A copy, so that a stored value does not keep the whole chunk alive.
     if (takes === 'bytes') return Buffer.from(bytes)
     const text = bytes.toString()
     if (text.includes('\uFFFD')) return undefined
     if (takes === 'form' && FORM_TYPE.test(type)) return text
-    if (!JSON_TYPE.test(type) || RISKY_JSON.test(text)) return undefined
+    if (!(isJson || JSON_TYPE.test(type)) || RISKY_JSON.test(text)) return undefined
     try {
       return JSON.parse(text)
     } catch {

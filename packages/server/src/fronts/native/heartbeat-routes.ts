@@ -17,7 +17,7 @@ import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
 import { declareFrequent } from '../../http/frequent-calls.ts'
-import { jsonAnswer } from '../shared/json-type.ts'
+import { JSON_HEADERS, jsonAnswer } from '../shared/json-type.ts'
 import { logRefusal } from '../../http/refusal-log.ts'
 import { refusal } from '../../http/problem.ts'
 
@@ -61,6 +61,10 @@ export const heartbeatRoutes: FastifyPluginAsync<HeartbeatRoutesOptions> = async
       // Changes the body in place to avoid up to ten thousand copies.
       for (const item of items) item.env ??= env
       const { missing, superseded, homes } = instances.renewMany(items)
+      if (homes.size === items.length && request.query.homes !== '1') {
+        const body = `{"renewed":${homes.size},"missing":[],"superseded":[]}`
+        return { status: 200, headers: JSON_HEADERS, body }
+      }
       const named = (indexes: readonly number[]): InstanceRef[] =>
         indexes.flatMap((at) => {
           const item = items[at]

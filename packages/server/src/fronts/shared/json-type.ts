@@ -3,7 +3,7 @@ import type { PlainAnswer } from '../../http/frequent-calls.ts'
 /** The content type of JSON that is sent as text or bytes, equal to the one that the framework sets. */
 export const JSON_TYPE = 'application/json; charset=utf-8'
 
-const JSON_HEADERS = { 'content-type': JSON_TYPE }
+export const JSON_HEADERS: PlainAnswer['headers'] = { 'content-type': JSON_TYPE }
 
 /** Returns an answer with `value` as its JSON body. */
 export function jsonAnswer(value: unknown, status: number = 200): PlainAnswer {
