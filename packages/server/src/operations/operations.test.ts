@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import { CALLERS } from '../security/index.ts'
 import { setUpApp } from '../testing/index.ts'
-import { OPEN } from './rules.ts'
 import { TABLE } from './table.ts'
 
 const REF = { env: 'default', service: 'web', id: 'a' }
@@ -51,7 +50,9 @@ test('a caller without rights is refused, with the area and the names that it to
 })
 
 test('only facts about the node are open to everybody', () => {
-  const open = rowsOf(TABLE).flatMap(([path, rule]) => (rule === OPEN ? path.at(-1) : []))
+  const open = rowsOf(TABLE).flatMap(([path, rule]) =>
+    typeof rule === 'string' ? path.at(-1) : [],
+  )
   expect([...new Set(open)].join(' ')).toBe(
     'place gap token deliveredToken status readNow readable subscribe onRestart rootName node planOf countsOf hasOthers mark own isSecretRequired',
   )

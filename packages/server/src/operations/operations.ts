@@ -6,7 +6,7 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import type { Caller } from '../security/index.ts'
-import { OPEN, type Offered, type Rule } from './rules.ts'
+import { FACT, OPEN, type Offered, type Rule } from './rules.ts'
 import { TABLE, type Planes } from './table.ts'
 
 /** What one caller can do. A call throws `unauthenticated` if the caller may not make it. */
@@ -35,13 +35,14 @@ export function oncePer<Key extends object, T>(create: (key: Key) => T): (key: K
 function offer(part: Part, rules: Part, caller: Caller): Part {
   const offered: Record<string, unknown> = {}
   for (const [name, rule] of Object.entries(rules)) {
-    const value = part[name]
-    if (typeof value === 'function') {
-      const method = (...args: readonly unknown[]): unknown => (part[name] as Method)(...args)
-      offered[name] = rule === OPEN ? method : decided(method, rule as Rule<unknown[]>, caller)
-    } else if (rule === OPEN) {
+    const method = (...args: readonly unknown[]): unknown => (part[name] as Method)(...args)
+    if (rule === FACT) {
+      // Read on demand: it may change, or be unavailable now.
       Object.defineProperty(offered, name, { enumerable: true, get: () => part[name] })
-    } else offered[name] = value && offer(value as Part, rule as Part, caller)
+    } else if (rule === OPEN) offered[name] = method
+    else if (typeof part[name] === 'function') {
+      offered[name] = decided(method, rule as Rule<unknown[]>, caller)
+    } else offered[name] = part[name] && offer(part[name] as Part, rule as Part, caller)
   }
   return offered
 }

@@ -24,14 +24,16 @@ export interface Rule<Args extends readonly unknown[]> {
   readonly touches: (...args: Args) => Touched | readonly Touched[]
 }
 
-/** For facts about the node that are part of many answers, and show no content. */
+/** For methods that tell about the node, are part of many answers, and show no content. */
 export const OPEN = 'open'
+/** The same for properties. */
+export const FACT = 'fact'
 
 /** Has the shape of `T`, with a rule for each method that callers may use. */
 export type Rules<T> = {
-  readonly [K in keyof T]?:
-    | typeof OPEN
-    | (T[K] extends (...args: infer Args) => unknown ? Rule<Args> : Rules<NonNullable<T[K]>>)
+  readonly [K in keyof T]?: T[K] extends (...args: infer Args) => unknown
+    ? typeof OPEN | Rule<Args>
+    : typeof FACT | Rules<NonNullable<T[K]>>
 }
 
 /** The part of `T` that has rules in `R`. */

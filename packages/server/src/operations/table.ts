@@ -12,7 +12,7 @@ import type { InstancePlane } from '../instances/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import type { CatalogMembers } from './catalog-members.ts'
 import type { ClusterView } from './cluster-view.ts'
-import { ALL, OPEN, area, type Rules, type Touched } from './rules.ts'
+import { ALL, FACT, OPEN, area, type Rules, type Touched } from './rules.ts'
 
 /** The parts of a node that operations call. */
 export interface Planes {
@@ -45,8 +45,8 @@ const group = (place: { readonly group: string }): Touched => place.group
 const inNs = ({ ns = '' }: { readonly ns?: string | undefined }): Touched => below(ns)
 
 const instances = {
-  place: OPEN,
-  gap: OPEN,
+  place: FACT,
+  gap: FACT,
   token: OPEN,
   deliveredToken: OPEN,
   register: services.writes(({ ref }) => ref.service),
@@ -138,7 +138,7 @@ const catalog = {
     reports: { acknowledge: coordination.writes(group), report: coordination.writes(group) },
   },
   namespaces: {
-    rootName: OPEN,
+    rootName: FACT,
     onRestart: OPEN,
     create: namespaces.writes(itself),
     change: namespaces.writes(below),
@@ -193,9 +193,9 @@ export const TABLE = {
     names: sentinel.reads(all),
   },
   // These only compute from a group that the caller has read.
-  coordinator: { node: OPEN, planOf: OPEN, countsOf: OPEN },
+  coordinator: { node: FACT, planOf: OPEN, countsOf: OPEN },
   cluster: {
-    hasOthers: OPEN,
+    hasOthers: FACT,
     removeMember: operator.writes(itself),
     removeZone: operator.writes(itself),
     status: operator.reads(all),
@@ -203,9 +203,9 @@ export const TABLE = {
     zones: operator.reads(all),
   },
   catalogMembers: {
-    mark: OPEN,
-    own: OPEN,
-    isSecretRequired: OPEN,
+    mark: FACT,
+    own: FACT,
+    isSecretRequired: FACT,
     add: operator.writes(({ id }) => id),
     promote: operator.writes(itself),
     remove: operator.writes(itself),
