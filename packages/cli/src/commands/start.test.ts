@@ -82,5 +82,5 @@ test('the agent uses the token of the configuration file, and the env of the nod
   await running.code
 
   expect(registration.headers.authorization).toBe('Bearer of-the-file')
-  expect(registration.query).toEqual({})
+  expect(JSON.stringify([registration.query, registration.body])).not.toContain('"env"')
 })

@@ -104,7 +104,12 @@ async function effectsOf(words: readonly string[]) {
 
 function textOf({ method, path, query, headers, body }: Seen): string {
   const { authorization, 'x-rollcall-min-revision': revision } = headers
-  // A process gives itself a session and a random name, and the agent reports what it finds.
+  // The agent reports what it finds, in one request or in several.
+  if (method === 'PUT' && /\/v1\/instances$|\/infra\.machine\//.test(path)) {
+    const [{ env, zone } = query] = (body as { instances?: (typeof query)[] }).instances ?? []
+    return JSON.stringify({ authorization, env, zone })
+  }
+  // A process gives itself a session and a random name.
   const content = path.includes('/instances/this-machine') ? undefined : body
   return JSON.stringify({ method, path, query, authorization, revision, content })
     .replace(/"session":\d+/, '')

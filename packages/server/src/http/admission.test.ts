@@ -9,7 +9,7 @@ const PAGE = 'https://page.example'
 /** Paths that no route answers: reserved for files, unknown, and not encoded correctly. */
 const NOWHERE = ['GET /', 'GET /ui/app.js', 'POST /nothing/here', 'GET /key/%zz']
 const FILES = /^(GET|HEAD) \/($|ui\b)/
-const HEALTH = /^\w+ \/(healthz|readyz)$/
+const HEALTH = /^(\w+ \/(healthz|readyz)|OPTIONS \/)$/
 const A = '/registry/v1/services/web/instances/a'
 
 /** Requests of a page of another site, and of a page with DNS rebinding. */

@@ -51,7 +51,8 @@ test('needs no token to read the start page and the files under /ui/', () => {
   }
   for (const path of ['/', '/ui', '/ui/', '/ui/app.js']) {
     expect([open('GET', path), open('HEAD', path)]).toEqual([true, true])
-    expect([open('POST', path), open('OPTIONS', path)]).toEqual([false, false])
+    // Load balancers check the health with OPTIONS /.
+    expect([open('POST', path), open('OPTIONS', path)]).toEqual([false, path === '/'])
   }
   for (const path of ['//', '/UI/', '/uix', '/x/ui/', 'ui/', '/registry/v1/kv/ui/']) {
     expect([path, open('GET', path)]).toEqual([path, false])
