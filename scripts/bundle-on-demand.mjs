@@ -51,7 +51,7 @@ export const ON_DEMAND = {
     }))
     build.onLoad({ filter: /./, namespace: 'on-demand' }, ({ path }) => {
       const file = BUILT_IN.test(path) ? path : `./${fileOf(path)}.cjs`
-      const names = JSON.stringify(Object.keys(resolver(path)))
+      const names = JSON.stringify(Object.keys(/** @type {object} */ (resolver(path))))
       return {
         contents: `
           let library
