@@ -1,15 +1,15 @@
 /**
  * A registry node: creates all parts, and runs them as one actor.
  *
- *      requests ──▶ http/app ─┬─▶ native/ ──┐            ┌─ warm-start/ ⇄ <data>/instances*.ndjson
- *                             ├─▶ watch/  ──┼─▶ instances/ ─▶ change feed ─▶ watchers, long polls
- *                             └─▶ root/     │      ▲   ▲
- *                             │             │      │   └── clock: a tick every 250 ms
- *                             │             │      bridges/  presence of machines, Sentinel
- *                             │             │      ▼   │
- *                             │             ╰─▶ catalog/ ⇄ engines/ ⇄ <data>/catalog
- *      readiness ◀── this file ──▶ waiters         │
- *      peers ⇄ http/peers ⇄ replication ───────────┘
+ *      requests ─▶ http/ ─▶ fronts/                      ┌─ warm-start/ ⇄ <data>/instances*.ndjson
+ *                             ╰─▶ operations/ ─┬─▶ instances/ ─▶ change feed ─▶ watchers, long polls
+ *                                              │   ▲   ▲
+ *                                              │   │   └── clock: a tick every 250 ms
+ *                                              │   bridges/  presence of machines, Sentinel
+ *                                              │   ▼
+ *                                              ╰─▶ catalog/ ⇄ engines/ ⇄ <data>/catalog
+ *      peers ⇄ http/peers ⇄ replication ⇄ instances/
+ *      readiness ◀── this file ──▶ waiters
  *
  * Start:
  * 1. Open the engine of the catalog. A foreign or damaged folder ends the start here. The view is
