@@ -13,6 +13,8 @@ interface Held {
   readonly ttlMs: number
   sequence: number
   deadlineMs: number
+  /** The sequence at which it last got the grace after a pause. */
+  gracedSequence: number
 }
 
 /** A lease whose deadline has passed, with the sequence at that time. */
@@ -27,8 +29,6 @@ export class LeaseBook {
   /** At most one entry for each lease. Its time may be too early, never too late. */
   readonly #deadlines = new DeadlineHeap()
   #sequence = 0
-  /** All deadlines are this much later than noted. */
-  #postponedMs = 0
 
   constructor(clock: Clock) {
     this.#clock = clock
@@ -44,8 +44,8 @@ export class LeaseBook {
 
   /** Adds a lease with its full ttl. */
   add({ id, ttlMs }: Lease): void {
-    const deadlineMs = this.#nowMs() + ttlMs
-    this.#held.set(id, { ttlMs, sequence: this.#nextSequence(), deadlineMs })
+    const deadlineMs = this.#clock.monotonicMs() + ttlMs
+    this.#held.set(id, { ttlMs, sequence: this.#nextSequence(), deadlineMs, gracedSequence: 0 })
     this.#deadlines.push({ id, atMs: deadlineMs })
   }
 
@@ -54,13 +54,21 @@ export class LeaseBook {
     const held = this.#held.get(id)
     if (!held) return undefined
     held.sequence = this.#nextSequence()
-    held.deadlineMs = this.#nowMs() + held.ttlMs
+    held.deadlineMs = this.#clock.monotonicMs() + held.ttlMs
     return { id, ttlMs: held.ttlMs }
   }
 
-  /** Makes all leases last longer. */
-  postpone(byMs: number): void {
-    this.#postponedMs += byMs
+  /**
+   * Gives each lease the time of a pause back, up to its full ttl: it may have been renewed since.
+   * Adds `graceMs` only once for each renewal, so that repeated pauses do not pile it up.
+   */
+  postpone(pausedMs: number, graceMs: number): void {
+    const nowMs = this.#clock.monotonicMs()
+    for (const held of this.#held.values()) {
+      const lostMs = Math.min(pausedMs, nowMs + held.ttlMs - held.deadlineMs)
+      held.deadlineMs += Math.max(0, lostMs) + (held.gracedSequence === held.sequence ? 0 : graceMs)
+      held.gracedSequence = held.sequence
+    }
   }
 
   /** Gives every lease its full ttl. */
@@ -82,7 +90,7 @@ export class LeaseBook {
   state(id: number): LeaseState | undefined {
     const held = this.#held.get(id)
     if (!held) return undefined
-    const remainingMs = Math.max(0, Math.ceil(held.deadlineMs - this.#nowMs()))
+    const remainingMs = Math.max(0, Math.ceil(held.deadlineMs - this.#clock.monotonicMs()))
     return { id, ttlMs: held.ttlMs, remainingMs }
   }
 
@@ -98,15 +106,14 @@ export class LeaseBook {
   /** Returns when the next lease may end; undefined if there are no leases. */
   nextMs(): number | undefined {
     this.#settleFirst()
-    const first = this.#deadlines.first
-    return first && first.atMs + this.#postponedMs
+    return this.#deadlines.first?.atMs
   }
 
   /** Removes and returns the next lease that is due. Call `again` if it does not end. */
   takeDue(): Due | undefined {
     this.#settleFirst()
     const first = this.#deadlines.first
-    if (!first || first.atMs > this.#nowMs()) return undefined
+    if (!first || first.atMs > this.#clock.monotonicMs()) return undefined
     this.#deadlines.pop()
     const held = this.#held.get(first.id)
     return held && { id: first.id, sequence: held.sequence }
@@ -116,10 +123,6 @@ export class LeaseBook {
   again({ id }: Due): void {
     const held = this.#held.get(id)
     if (held) this.#deadlines.push({ id, atMs: held.deadlineMs })
-  }
-
-  #nowMs(): number {
-    return this.#clock.monotonicMs() - this.#postponedMs
   }
 
   #nextSequence(): number {

@@ -70,6 +70,29 @@ test('detects a pause right before a deadline', async () => {
   expect(ended).toEqual([])
 })
 
+test('repeated pauses delay a lease by their length and one grace', async () => {
+  const { clock, book, ended } = setUp()
+  book.add({ id: 1, ttlMs: TTL_MS })
+  for (let pause = 0; pause < 20; pause += 1) {
+    await clock.advance(250)
+    clock.stall(1_250)
+    await clock.advance(0)
+  }
+  await clock.advance(2 * TTL_MS)
+  // Of each pause, the 250 ms until the next check cannot be told from running time.
+  expect(ended).toEqual([[1, TTL_MS + 20 * 1_000 + 500]])
+})
+
+test('a lease that is renewed right after a pause does not get its length as well', async () => {
+  const { clock, book, ended } = setUp()
+  book.add({ id: 1, ttlMs: TTL_MS })
+  await clock.advance(5_000)
+  clock.stall(60_000)
+  book.renew(1)
+  await clock.advance(TTL_MS + 500)
+  expect(ended).toEqual([[1, 65_000 + TTL_MS + 500]])
+})
+
 test('retries later if leases cannot be ended', async () => {
   const { clock, book, ended, state } = setUp()
   book.add({ id: 1, ttlMs: TTL_MS })

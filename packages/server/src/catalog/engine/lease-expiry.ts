@@ -9,7 +9,7 @@ import type { Clock } from '@rollcall/runtime'
 import type { Due, LeaseBook } from './lease-book.ts'
 
 /** The interval at which the event loop is checked. */
-const LOOK_MS = 250
+const CHECK_EVERY_MS = 250
 /** A longer delay means that the process was paused. */
 const STALL_MS = 250
 /** Additional time after a pause, to read the renewals that wait in the sockets. */
@@ -38,12 +38,12 @@ export async function expireLeases(
     // Timers run before sockets are read, so read waiting renewals first.
     if (!(await clock.sleep(0, signal))) return
     const pausedMs = clock.monotonicMs() - sinceMs - waitMs
-    if (pausedMs > STALL_MS) book.postpone(pausedMs + GRACE_MS)
-    waitMs = LOOK_MS
+    if (pausedMs > STALL_MS) book.postpone(pausedMs, GRACE_MS)
+    waitMs = CHECK_EVERY_MS
     const canEnd = await end(takeDue(book))
     const nextMs = book.nextMs()
     if (canEnd && nextMs !== undefined) {
-      waitMs = Math.min(LOOK_MS, Math.max(0, nextMs - clock.monotonicMs()))
+      waitMs = Math.min(CHECK_EVERY_MS, Math.max(0, nextMs - clock.monotonicMs()))
     }
   }
 }
