@@ -8,6 +8,7 @@
  */
 
 import type { Socket } from 'node:net'
+import { setImmediate } from 'node:timers'
 import type { Clock } from '@rollcall/runtime'
 import type { CatchUp } from './catch-up.ts'
 import { startsTls } from './node-connections.ts'
@@ -40,6 +41,8 @@ const HELD_MAX_BYTES = 16_384
 /** The length of a request whose end only the parser knows. */
 const UNKNOWN = Number.POSITIVE_INFINITY
 const EMPTY_LINE = 0x0d_0a_0d_0a
+/** More answers in a batch would keep their clients idle. */
+const BATCH_MAX = 32
 
 /** A frequent call whose body is still arriving. */
 interface Unfinished {
@@ -48,6 +51,20 @@ interface Unfinished {
   readonly head: PlainHead
   readonly respond: Respond
   readonly cancelTimer: () => void
+}
+
+/** Sockets with answers that wait for the end of this turn of the event loop. */
+const batch: Socket[] = []
+
+/** Writing answers in a row wakes their readers less often than writing each between two requests. */
+function joinBatch(socket: Socket): void {
+  if (batch.length === BATCH_MAX) writeBatch()
+  if (batch.push(socket) === 1) setImmediate(writeBatch)
+  socket.cork()
+}
+
+function writeBatch(): void {
+  for (const socket of batch.splice(0)) socket.uncork()
 }
 
 export class FastConnection {
@@ -78,6 +95,7 @@ export class FastConnection {
   /** Closes the connection after its pending answer, and resolves when the fast path has none. */
   async close(): Promise<void> {
     this.#isLast = true
+    writeBatch()
     this.#stopWaitingForBody()
     if (this.#isBusy) {
       await new Promise<void>((resolve) => {
@@ -234,8 +252,10 @@ export class FastConnection {
 
   #send(wire: Wire, keepsAlive: boolean): void {
     const socket = this.#socket
+    const isLast = this.#isLast || !keepsAlive
+    if (!isLast) joinBatch(socket)
     const isAccepted = socket.write(wire)
-    if (this.#isLast || !keepsAlive) socket.destroySoon()
+    if (isLast) socket.destroySoon()
     if (isAccepted) return
     this.#isBusy = true
     socket
@@ -272,6 +292,8 @@ export class FastConnection {
     const taken = Math.min(bytes.length, restBytes)
     this.#parserBytes = restBytes - taken
     if (this.#socket.destroyed) return taken
+    // The parser may destroy the socket, together with an answer that waits.
+    if (this.#socket.writableCorked > 0) writeBatch()
     this.#parse ??= this.#attachParser()
     this.#parse(bytes.subarray(0, taken))
     return taken
