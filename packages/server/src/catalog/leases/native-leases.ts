@@ -102,16 +102,20 @@ export class NativeLeases {
     if (ids.length > idsPerKeepAlive) {
       throw limitExceeded('leases in one keep-alive', idsPerKeepAlive, ids.length)
     }
-    const metas = await this.#find(ids)
-    const asked = metas.flatMap((meta) => (meta ? engineLeasesOf(this.#core, meta) : []))
+    let metas = this.#known(ids)
+    if (metas.length < ids.length) {
+      // Another node may have granted them just now.
+      await this.#core.readable({ consistency: 'linearizable' })
+      metas = this.#known(ids)
+    }
+    const asked: number[] = []
+    for (const meta of metas) for (const id of engineLeasesOf(this.#core, meta)) asked.push(id)
     const renewed = new Set<number>()
     for (const lease of await this.#core.options.engine.leases.keepAlive(asked)) {
       if (lease) renewed.add(lease.id)
     }
     return {
-      renewed: metas.flatMap((meta) =>
-        meta && renewed.has(meta.id) ? [{ id: meta.id, ttlMs: meta.ttlMs }] : [],
-      ),
+      renewed: metas.filter(({ id }) => renewed.has(id)).map(({ id, ttlMs }) => ({ id, ttlMs })),
       missing: ids.filter((id) => !renewed.has(id)),
     }
   }
@@ -130,14 +134,10 @@ export class NativeLeases {
     return { revision, isBehind: await this.#core.isBehind(revision) }
   }
 
-  /** Returns undefined for ids that are not leases of users, even in the current view. */
-  async #find(ids: readonly number[]): Promise<(LeaseMeta | undefined)[]> {
+  /** Leaves out the ids that the view does not know as leases of users. */
+  #known(ids: readonly number[]): LeaseMeta[] {
     const { leases } = this.#core.tables
-    const metas = ids.map((id) => leases.get(id))
-    if (!metas.includes(undefined)) return metas
-    await this.#core.readable({ consistency: 'linearizable' })
-    const now = this.#core.tables.leases
-    return ids.map((id) => now.get(id))
+    return ids.map((id) => leases.get(id)).filter((meta) => meta !== undefined)
   }
 }
 

@@ -8,7 +8,7 @@ import { RegistryError, type ZoneView } from '@rollcall/protocol'
 import { UNKNOWN } from '../constants.ts'
 import { isLive } from '../record/record.ts'
 import { HEX, LANE_DIGITS } from './constants.ts'
-import { members as membersOf, membersSeen } from './membership.ts'
+import { hasOtherMembers, membersSeen } from './membership.ts'
 import type { Replicator } from './replicator.ts'
 
 /** The part of `GET /cluster` about the instance plane. */
@@ -58,9 +58,7 @@ export class ClusterStatusView {
   }
 
   get hasOthers(): boolean {
-    const { core } = this.#replicator
-    for (const { node } of membersOf(core)) if (node !== core.options.node) return true
-    return false
+    return hasOtherMembers(this.#replicator.core)
   }
 
   status(): ClusterStatus {

@@ -23,6 +23,16 @@ export function* members(core: PlaneCore): Iterable<KnownMember> {
   for (const member of membersSeen(core)) if (isLive(member.entry.record)) yield member
 }
 
+/** Whether `members` has another node. Every answer of the catalog asks, so a lone node only counts. */
+export function hasOtherMembers(core: PlaneCore): boolean {
+  const { node } = core.options
+  let records = 0
+  for (const service of core.table.named(DISCOVERY_SERVICE)) records += service.records
+  if (records === 1 && memberEntry(core, node)) return false
+  for (const member of members(core)) if (member.node !== node) return true
+  return false
+}
+
 /** Also includes nodes that have left. */
 export function* membersSeen(core: PlaneCore): Iterable<KnownMember> {
   const { zone } = core.options
