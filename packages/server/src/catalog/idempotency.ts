@@ -206,7 +206,9 @@ function idempotencyConflict(key: string): RegistryError {
 const BYTES = '$base64'
 
 function encode(record: Record): Uint8Array {
-  return Buffer.from(JSON.stringify(record, bytesByName))
+  // A replacer is slow, and most answers have only plain fields.
+  const isFlat = Object.values(record.answer ?? {}).every((field) => typeof field !== 'object')
+  return Buffer.from(JSON.stringify(record, isFlat ? undefined : bytesByName))
 }
 
 /** `Buffer.toJSON` runs before the replacer, so read the original value. */

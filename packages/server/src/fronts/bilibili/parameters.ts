@@ -12,6 +12,7 @@ import {
   formOfPattern,
   NAME_PATTERN,
 } from '@rollcall/protocol'
+import { Memo } from '../../http/memo.ts'
 
 export interface Sources {
   readonly url: string
@@ -24,6 +25,9 @@ const INT64 = /^\d{1,19}$/
 const UINT32 = /^\d{1,9}$/
 const PLAIN = /^[a-z]*$/
 const TRUE: ReadonlySet<string> = new Set(['1', 't', 'T', 'true', 'TRUE', 'True'])
+
+/** The plain forms of the names that handlers ask for. */
+const askedNames = new Memo<string>(64)
 
 export class Parameters {
   readonly #values = new Map<string, string[]>()
@@ -43,7 +47,7 @@ export class Parameters {
 
   /** Returns all values as sent. */
   texts(name: string): readonly string[] {
-    return this.#values.get(plain(name)) ?? []
+    return this.#values.get(askedNames.get(name) ?? askedNames.offer(name, plain(name))) ?? []
   }
 
   /** Returns all values, split at commas, without empty ones. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { HEADERS, LIMITS, invalidArgument } from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
 import type { Idempotency } from '../../operations/index.ts'
@@ -25,8 +25,9 @@ export function idempotencyOf(
 }
 
 function digestOf({ method, url, body }: Pick<FastifyRequest, 'method' | 'url' | 'body'>): string {
-  const hash = createHash('sha256').update(`${method} ${url}\n`)
+  const line = `${method} ${url}\n`
+  if (Buffer.isBuffer(body))
+    return hash('sha256', Buffer.concat([Buffer.from(line), body]), 'base64')
   // The parsed body, so that different whitespace does not make a different request.
-  if (body !== undefined) hash.update(Buffer.isBuffer(body) ? body : JSON.stringify(body))
-  return hash.digest('base64')
+  return hash('sha256', body === undefined ? line : line + JSON.stringify(body), 'base64')
 }
