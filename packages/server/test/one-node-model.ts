@@ -110,7 +110,7 @@ export class NodeModel {
     for (const [key, known] of this.#known) {
       this.#checkOne(key, known, { instance: shown.get(key), overruled })
     }
-    for (const key of shown.keys()) must(this.#known.has(key), `${key} was never registered`)
+    for (const key of shown.keys()) if (!this.#known.has(key)) fail(`${key} was never registered`)
     this.#noteSizes(shown)
     // The quota only matters when an instance was removed.
     if (this.#departures.at(-1)?.atMs !== this.nowMs) return
@@ -124,9 +124,9 @@ export class NodeModel {
     { instance, overruled }: { instance: ShownInstance | undefined; overruled: string | undefined },
   ): void {
     const deadlineMs = known.ttlFromMs + TTL_MS
-    if (known.isCancelled) must(!instance, `I2: ${key} was cancelled and is shown`)
+    if (known.isCancelled && instance) fail(`I2: ${key} was cancelled and is shown`)
     if (!known.isLive) {
-      must(!instance, `${key} was removed and is shown`)
+      if (instance) fail(`${key} was removed and is shown`)
       return
     }
     if (!instance) {
@@ -135,9 +135,10 @@ export class NodeModel {
       return
     }
     const isHeld = instance.heldSinceMs > 0
-    must(!isHeld || this.nowMs >= deadlineMs, `I3: ${key} is held before its deadline`)
-    const isLate = this.nowMs > deadlineMs + SWEPT_WITHIN_MS
-    must(!isLate || isHeld, `I4: ${key} is shown ${this.nowMs - deadlineMs} ms after its deadline`)
+    if (isHeld && this.nowMs < deadlineMs) fail(`I3: ${key} is held before its deadline`)
+    const lateMs = this.nowMs - deadlineMs
+    if (lateMs > SWEPT_WITHIN_MS && !isHeld)
+      fail(`I4: ${key} is shown ${lateMs} ms after its deadline`)
     this.#checkHeld(key, known, isHeld)
   }
 
@@ -226,7 +227,12 @@ export class NodeModel {
 
 /** Throws unless `isSo`. */
 export function must(isSo: boolean, otherwise: string): asserts isSo {
-  if (!isSo) throw new Error(otherwise)
+  if (!isSo) fail(otherwise)
+}
+
+/** For checks of every step, where `must` would spend most of the time on unused messages. */
+function fail(message: string): never {
+  throw new Error(message)
 }
 
 function forget(list: { readonly atMs: number }[], beforeMs: number): void {

@@ -10,19 +10,21 @@ import { must } from './one-node-model.ts'
 const WEB = { env: 'default', service: 'web' }
 
 /** The properties of an instance that clients can see. */
-function look({ record, heldSinceMs, revision }: ShownInstance): string {
-  const { content, override } = record
-  return `${content.version} ${content.weight} ${override?.value ?? content.status} ${heldSinceMs} @${revision}`
+type Look = readonly unknown[]
+
+function look({ zone, record, heldSinceMs, revision }: ShownInstance): Look {
+  const { version, weight, status } = record.content
+  return [zone, version, weight, record.override?.value ?? status, heldSinceMs, revision]
 }
 
-function viewOf(instances: Iterable<ShownInstance>): Map<string, string> {
-  return new Map([...instances].map((each) => [`${each.zone} ${each.id}`, look(each)]))
+function viewOf(instances: Iterable<ShownInstance>): Map<string, Look> {
+  return new Map([...instances].map((each) => [each.id, look(each)]))
 }
 
 export class Watcher {
   readonly #plane: InstancePlane
   readonly #name: string
-  #view = new Map<string, string>()
+  #view = new Map<string, Look>()
   #revision = 0
   #token: string | undefined
   #unsubscribe: (() => void) | undefined
@@ -59,12 +61,15 @@ export class Watcher {
   /** Compares the view with the plane when no changes are pending. */
   checkView(): void {
     if (!this.isConnected) return
-    const truth = viewOf(this.#plane.snapshot(WEB).instances)
+    const instances = [...this.#plane.snapshot(WEB).instances]
     const isSame =
-      truth.size === this.#view.size &&
-      [...truth].every(([place, seen]) => this.#view.get(place) === seen)
+      instances.length === this.#view.size &&
+      instances.every((each) => {
+        const seen = this.#view.get(each.id)
+        return look(each).every((value, at) => value === seen?.[at])
+      })
     if (isSame) return
-    const both = JSON.stringify({ view: [...this.#view], truth: [...truth] })
+    const both = JSON.stringify({ view: [...this.#view], truth: [...viewOf(instances)] })
     throw new Error(`I5: watcher ${this.#name} differs from the node: ${both}`)
   }
 
@@ -88,10 +93,10 @@ export class Watcher {
       const place = `${entry.zone} ${entry.id}`
       must(!received.has(place), `I5: watcher ${this.#name} receives ${place} twice`)
       received.add(place)
-      if (entry.isShown()) this.#view.set(place, look(entry))
+      if (entry.isShown()) this.#view.set(entry.id, look(entry))
       else {
         must(reason !== undefined, `${place} was removed without a reason`)
-        this.#view.delete(place)
+        this.#view.delete(entry.id)
       }
     }
     this.#revision = Math.max(this.#revision, revision)
