@@ -1,6 +1,6 @@
 import { silentLog, type LogFields } from '@rollcall/runtime'
-import { request, type Dispatcher } from 'undici'
-import { describe, expect, test } from 'vitest'
+import { Pool, type Dispatcher } from 'undici'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { dial, openWatch, setUpApp, type AppHarness, type AppSetUp } from '../testing/index.ts'
 
 const TOKEN = 'correct-horse'
@@ -43,12 +43,13 @@ async function setUpWire(setUp: AppSetUp) {
   const t = await setUpApp(setUp)
   t.register({ service: 'x', id: 'x' })
   await t.catalog.catalog.kv.put('x', Buffer.from('1'))
-  const { url } = await t.listen()
+  const pool = new Pool((await t.listen()).url, { connections: 8 })
+  onTestFinished(() => pool.destroy())
   const send = (lines: readonly string[], headers: Readonly<Record<string, string>> = {}) =>
     Promise.all(
       lines.map(async (line) => {
         const [method, path = ''] = ending(line).split(' ') as [Dispatcher.HttpMethod, string?]
-        const answer = await request(url + path, { method, headers })
+        const answer = await pool.request({ method, path, headers })
         const { statusCode: status, body } = answer
         return { line, status, headers: answer.headers, text: await body.text() }
       }),

@@ -23,7 +23,7 @@ export interface Timed<T> {
 export const NOT_DUE = -1
 
 export class TimingWheel<T extends Timed<T>> {
-  readonly #heads = new Array<T | null>(SLOTS).fill(null)
+  readonly #heads = new Array<T | null | undefined>(SLOTS)
   /** The first slot that was not swept completely. */
   #slot: number
 

@@ -8,12 +8,14 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import type { FastifyInstance } from 'fastify'
 
 const CREATED = 'fastify.initialization'
+const DISPLAY_NAME = Symbol.for('fastify.display-name')
 
 /** Builds an app and lists its routes, such as `GET /registry/v1/kv/x`, with `x` for each parameter. */
 export function withRoutes<T>(build: () => T): { readonly built: T; readonly routes: string[] } {
   const routes: string[] = []
   const listen = (message: unknown) => {
     const { fastify } = message as { readonly fastify: FastifyInstance }
+    namePlugins(fastify)
     fastify.addHook('onRoute', ({ method, url }) => {
       const path = url.replaceAll(/:\w+|\*/g, 'x')
       routes.push(...[method].flat().map((each) => `${each} ${path}`))
@@ -25,4 +27,14 @@ export function withRoutes<T>(build: () => T): { readonly built: T; readonly rou
   } finally {
     unsubscribe(CREATED, listen)
   }
+}
+
+/** Without a name, the framework searches all loaded modules for each plugin. */
+function namePlugins(app: FastifyInstance): void {
+  app.register = new Proxy(app.register, {
+    apply(register, parent, args: [{ name: string; [DISPLAY_NAME]?: string }]): unknown {
+      args[0][DISPLAY_NAME] ??= args[0].name || 'routes'
+      return Reflect.apply(register, parent, args)
+    },
+  })
 }

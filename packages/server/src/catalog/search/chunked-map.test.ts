@@ -17,11 +17,8 @@ test('a map stays sorted after any changes', () => {
     fc.property(setUps, ({ added, every, start, count }) => {
       const map = new ChunkedMap<number, string>(numbersBelow)
       const model = new Map<number, string>()
-      for (const [at, key] of added.entries()) {
-        const value = `${at}`
-        expect(map.getOrAdd(key, value)).toBe(model.get(key) ?? value)
-        if (!model.has(key)) model.set(key, value)
-      }
+      for (const [at, key] of added.entries()) if (!model.has(key)) model.set(key, `${at}`)
+      expect(added.filter((key, at) => map.getOrAdd(key, `${at}`) !== model.get(key))).toEqual([])
       for (const key of [...model.keys()].filter((one) => one % every !== 0)) {
         map.delete(key)
         model.delete(key)
