@@ -1,5 +1,19 @@
-import { defineConfig } from 'vitest/config'
+import { defineConfig, type Plugin } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
+
+/** Runs at the end of a module. V8 gives fast properties to an object that is used as a prototype. */
+const SETTLE_EXPORTS = `
+;for (const [name, value] of Object.entries(__vite_ssr_exports__)) {
+  if (value !== undefined) Object.defineProperty(__vite_ssr_exports__, name, { value, writable: true })
+}
+for (const name in Object.create(__vite_ssr_exports__));`
+
+/** Vitest makes each export a getter, which V8 cannot inline. No module assigns to its exports. */
+const plainExports: Plugin = {
+  name: 'plain-exports',
+  enforce: 'post',
+  transform: (code, id) => (id.endsWith('.ts') ? { code: code + SETTLE_EXPORTS, map: null } : null),
+}
 
 // Packages resolve each other to their sources, so that tests need no build.
 const fromSource = {
@@ -41,6 +55,7 @@ export default defineConfig({
     projects: [
       {
         ...fromSource,
+        plugins: [plainExports],
         test: {
           ...COMMON,
           name: 'unit',
@@ -59,6 +74,7 @@ export default defineConfig({
       },
       {
         ...fromSource,
+        plugins: [plainExports],
         test: {
           ...COMMON,
           name: 'simulator',
