@@ -3,6 +3,7 @@
  * Installs the packages and builds the project. Takes a moment if everything is up to date.
  *
  * `npm start` and tests with real processes run it first; `node scripts/setup.mjs` runs it alone.
+ * `node scripts/setup.mjs etcd chromium` only downloads these programs.
  *
  * @module
  */
@@ -134,10 +135,12 @@ function read(path) {
   return existsSync(file) ? readFileSync(file, 'utf8') : undefined
 }
 
-const [, script] = process.argv
+const [, script, ...names] = process.argv
 if (script !== undefined && realpathSync(script) === fileURLToPath(import.meta.url)) {
   try {
-    setUp()
+    if (names.length === 0) setUp()
+    for (const name of /** @type {const} */ (['etcd', 'chromium']))
+      if (names.includes(name)) fetchProgram(name)
   } catch (error) {
     if (!(error instanceof StepFailure)) throw error
     process.exitCode = 1

@@ -12,7 +12,7 @@ import { dirname, join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { Child, describeEnd, stopRequests } from './child.mjs'
 import { ROOT, StepFailure, formatSeconds } from './run-step.mjs'
-import { fetchProgram, setUp } from './setup.mjs'
+import { setUp } from './setup.mjs'
 import { formatTable, sumUp, tallyCheck, tallyTests } from './tally.mjs'
 import { THEMES, reportOf, selectThemes } from './themes.mjs'
 
@@ -30,14 +30,21 @@ async function main() {
     process.stderr.write(`There is no theme "${selected}". There are: ${names.join(', ')}.\n`)
     return 2
   }
-  const rows = [runSetup(selected)]
+  const rows = [runSetup()]
   if (rows.every((row) => row.failed === 0)) {
     const leftMs = Math.max(0, BUDGET_MS - Math.ceil(performance.now()))
     const stop = stopRequests({
       afterMs: leftMs,
       reason: `the end of the ${BUDGET_MS / 60_000} minutes`,
     })
-    const run = (/** @type {import('./themes.mjs').Theme} */ theme) => runTheme(theme, stop)
+    // The downloads run beside the first stages, which do not need them.
+    const programs = selected.flatMap(({ needs = [] }) => needs)
+    const fetched =
+      programs.length > 0 ? runToEnd({ args: ['scripts/setup.mjs', ...programs] }, stop) : undefined
+    const run = async (/** @type {import('./themes.mjs').Theme} */ theme) => {
+      if (theme.needs) await fetched
+      return runTheme(theme, stop)
+    }
     for (const stage of new Set(selected.map((theme) => theme.stage))) {
       rows.push(...(await Promise.all(selected.filter((theme) => theme.stage === stage).map(run))))
     }
@@ -45,19 +52,14 @@ async function main() {
   return close(rows)
 }
 
-/**
- * @param {readonly import('./themes.mjs').Theme[]} selected
- * @returns {import('./tally.mjs').Row}
- */
-function runSetup(selected) {
+/** @returns {import('./tally.mjs').Row} */
+function runSetup() {
   announce('setup')
   const sinceMs = performance.now()
   /** @param {import('./tally.mjs').Tally} tally */
   const row = (tally) => ({ theme: 'setup', durationMs: performance.now() - sinceMs, ...tally })
   try {
     setUp()
-    for (const program of new Set(selected.flatMap(({ needs = [] }) => needs)))
-      fetchProgram(program)
     return row(tallyCheck('success', true))
   } catch (error) {
     if (error instanceof StepFailure) return row(tallyCheck(`"${error.message}"`, false))
@@ -90,7 +92,7 @@ async function runTheme(theme, stop) {
 }
 
 /**
- * @param {import('./themes.mjs').Theme} theme
+ * @param {Pick<import('./themes.mjs').Theme, 'args'>} theme
  * @param {AbortSignal} stop
  */
 async function runToEnd(theme, stop) {
