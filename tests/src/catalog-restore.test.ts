@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { API_BASE, type KvSnapshotEvent } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
-import { expect, test } from 'vitest'
+import { beforeAll, describe, expect, test } from 'vitest'
 import { backupFile, type BackupContent } from './support/backup-file.ts'
 import { Bystander } from './support/bystander.ts'
 import { CatalogClient, done } from './support/catalog-client.ts'
@@ -36,32 +36,44 @@ async function fill(url: string): Promise<void> {
   expect(await restoreWhole(url, backupFile(OLD))).toMatchObject({ status: 200 })
 }
 
-test.each(MOMENTS)(
-  'a node that is killed when it $name has exactly the old or the new content',
-  async ({ reach, leaves }) => {
-    await using folder = await temporaryFolder()
-    const data = folder.path
-    {
-      await using server = await startServer({ data })
-      await fill(server.url)
-      await untilIdle(server.url)
-      await using restoring = new Restoring(server.url, newFile.length)
-      await reach(restoring, newFile)
-      await server.kill9()
-    }
-    await using server = await startServer({ data })
-    await using client = new CatalogClient(server.url)
-    const found = await held(client)
-    expect(leaves).toContain(found)
-    expect(await readdir(data)).not.toContain(SPOOL)
-    await untilIdle(server.url)
-    expect(await held(client)).toBe(found)
-    // Writes and another restore still work.
-    done(await client.put('after', 'it'))
+/** Each test leaves a node that runs and has the old content, for the next one. */
+describe('a node that is killed', () => {
+  let data: string
+  let server: Server
+
+  beforeAll(async () => {
+    const folder = await temporaryFolder()
+    data = folder.path
+    server = await startServer({ data })
     await fill(server.url)
-    expect(await held(client)).toBe('old')
-  },
-)
+    return async () => {
+      for (const part of [server, folder]) await part[Symbol.asyncDispose]()
+    }
+  })
+
+  test.each(MOMENTS)(
+    'when it $name has exactly the old or the new content',
+    async ({ reach, leaves }) => {
+      await untilIdle(server.url)
+      {
+        await using restoring = new Restoring(server.url, newFile.length)
+        await reach(restoring, newFile)
+        await server.kill9()
+      }
+      server = await startServer({ data })
+      await using client = new CatalogClient(server.url)
+      const found = await held(client)
+      expect(leaves).toContain(found)
+      expect(await readdir(data)).not.toContain(SPOOL)
+      await untilIdle(server.url)
+      expect(await held(client)).toBe(found)
+      // Writes and another restore still work.
+      done(await client.put('after', 'it'))
+      await fill(server.url)
+      expect(await held(client)).toBe('old')
+    },
+  )
+})
 
 test.each(MOMENTS)('a node that gets SIGTERM when it $name stops in time', async ({ reach }) => {
   await using server = await startServer()

@@ -8,7 +8,7 @@
 import type { RestoreStatus } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { askEtcd, EtcdMembers } from '@rollcall/server/testing'
-import { expect, test } from 'vitest'
+import { beforeAll, describe, expect, test } from 'vitest'
 import { backupFile, type BackupContent } from './support/backup-file.ts'
 import { CatalogClient, done } from './support/catalog-client.ts'
 import { held as heldOf, MOMENTS, OLD, untilIdle } from './support/restore-moments.ts'
@@ -20,32 +20,47 @@ const NEW: BackupContent = { prefix: 'new/', keys: 15_000, value: 'n'.repeat(150
 const newFile = backupFile(NEW)
 const held = (client: CatalogClient) => heldOf(client, NEW)
 
-test.each(MOMENTS)(
-  'a node that is killed when it $name leaves exactly the old or the new content',
-  async ({ reach, leaves }) => {
-    await using etcd = await EtcdMembers.start({ members: 1 })
-    await using witness = await nodeOn(etcd, 'n2')
-    await using other = new CatalogClient(witness.url)
-    {
-      await using server = await nodeOn(etcd, 'n1')
-      await fill(server.url)
-      await using restoring = new Restoring(server.url, newFile.length)
-      await reach(restoring, newFile)
-      await server.kill9()
-    }
-    // After a restart, the node removes its leftovers at once.
-    await using server = await nodeOn(etcd, 'n1')
-    await using client = new CatalogClient(server.url)
-    const found = await held(client)
-    expect(leaves).toContain(found)
-    await untilHeld(other, found)
-    await untilOnly(etcd, found === 'old' ? OLD.keys : NEW.keys)
-    done(await other.put('after', 'it'))
+/** Each test leaves a node that runs and has the old content, for the next one. */
+describe('a node that is killed', () => {
+  let etcd: EtcdMembers
+  let witness: Server
+  let server: Server
+
+  beforeAll(async () => {
+    etcd = await EtcdMembers.start({ members: 1 })
+    witness = await nodeOn(etcd, 'n2')
+    server = await nodeOn(etcd, 'n1')
     await fill(server.url)
-    for (const node of [client, other]) await untilHeld(node, 'old')
-    await untilOnly(etcd, OLD.keys)
-  },
-)
+    return async () => {
+      for (const part of [server, witness, etcd]) await part[Symbol.asyncDispose]()
+    }
+  })
+
+  test.each(MOMENTS)(
+    'when it $name leaves exactly the old or the new content',
+    async ({ reach, leaves }) => {
+      await using other = new CatalogClient(witness.url)
+      await untilIdle(server.url)
+      {
+        await using killed = server
+        await using restoring = new Restoring(killed.url, newFile.length)
+        await reach(restoring, newFile)
+        await killed.kill9()
+      }
+      // After a restart, the node removes its leftovers at once.
+      server = await nodeOn(etcd, 'n1')
+      await using client = new CatalogClient(server.url)
+      const found = await held(client)
+      expect(leaves).toContain(found)
+      await untilHeld(other, found)
+      await untilOnly(etcd, found === 'old' ? OLD.keys : NEW.keys)
+      done(await other.put('after', 'it'))
+      await fill(server.url)
+      for (const node of [client, other]) await untilHeld(node, 'old')
+      await untilOnly(etcd, OLD.keys)
+    },
+  )
+})
 
 test.concurrent('another node can restore after a node was killed during a restore', async () => {
   await using etcd = await EtcdMembers.start({ members: 1 })

@@ -84,20 +84,22 @@ export const MOMENTS: readonly Moment[] = [
   },
   {
     name: 'switches to the new content',
-    reach: (restoring, newFile) => {
+    reach: async (restoring, newFile) => {
+      const old = await restoring.status()
       restoring.send(newFile)
       const isFlipping = ({ state, generation }: RestoreStatus) =>
-        state === 'flipping' || generation > 2
+        state === 'flipping' || generation > old.generation
       return restoring.untilIt('flips', isFlipping)
     },
     leaves: ['old', 'new'],
   },
   {
     name: 'deletes the old content',
-    reach: (restoring, newFile) => {
+    reach: async (restoring, newFile) => {
+      const old = await restoring.status()
       restoring.send(newFile)
       return restoring.untilIt('cleans', ({ state, generation }) => {
-        return state === 'cleaning' && generation > 2
+        return state === 'cleaning' && generation > old.generation
       })
     },
     leaves: ['new'],

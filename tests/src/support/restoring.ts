@@ -7,6 +7,7 @@
 import { once } from 'node:events'
 import { request, type ClientRequest, type IncomingMessage } from 'node:http'
 import { text } from 'node:stream/consumers'
+import { setTimeout } from 'node:timers/promises'
 import { API_BASE, type Problem, type RestoreAnswer, type RestoreStatus } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { Client } from 'undici'
@@ -53,11 +54,15 @@ export class Restoring implements AsyncDisposable {
     return (await body.json()) as RestoreStatus
   }
 
-  /** Polls without a delay. */
+  /** Polls without a delay in the last steps of a restore, which are short. */
   async untilIt(what: string, isSo: (status: RestoreStatus) => boolean): Promise<RestoreStatus> {
     const look = async () => {
       const status = await this.status()
-      return isSo(status) ? status : undefined
+      if (isSo(status)) return status
+      const { state, progress } = status
+      const isLate = state === 'writing' ? (progress ?? 0) > 0.5 : state === 'flipping'
+      if (!isLate) await setTimeout(10)
+      return undefined
     }
     return until(`the restore ${what}`, look, { everyMs: 0 })
   }
