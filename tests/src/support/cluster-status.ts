@@ -5,15 +5,15 @@
  */
 
 import { API_BASE, type Cluster, type Member, type MemberList } from '@rollcall/protocol'
-import { call, callJson } from './http.ts'
+import { call, callJson, REPEATED } from './http.ts'
 
 export function clusterOf(url: string): Promise<Cluster> {
-  return callJson<Cluster>(`${url}${API_BASE}/cluster`)
+  return callJson<Cluster>(`${url}${API_BASE}/cluster`, REPEATED)
 }
 
 /** The members by id, as a node sees them. */
 export async function membersOf(url: string): Promise<ReadonlyMap<string, Member>> {
-  const { members } = await callJson<MemberList>(`${url}${API_BASE}/cluster/members`)
+  const { members } = await callJson<MemberList>(`${url}${API_BASE}/cluster/members`, REPEATED)
   return new Map(members.map((member) => [member.id, member]))
 }
 
@@ -29,7 +29,7 @@ export async function statesOf(url: string): Promise<Readonly<Record<string, str
 export function rootsOf(urls: readonly string[]): Promise<readonly string[]> {
   return Promise.all(
     urls.map(async (url) => {
-      const { status } = await call(`${url}/readyz`)
+      const { status } = await call(`${url}/readyz`, REPEATED)
       if (status !== 200) return ''
       return (await clusterOf(url)).instances.root
     }),

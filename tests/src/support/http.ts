@@ -1,14 +1,19 @@
 /**
- * Plain HTTP requests, each on a new connection.
+ * Plain HTTP requests, by default each on a new connection.
  *
  * @module
  */
 
 import { API_BASE, type RegisterBody } from '@rollcall/protocol'
-import { request, type Dispatcher } from 'undici'
+import { Agent, request, type Dispatcher } from 'undici'
 
 /** Longer than any response takes. Long polls add their wait. */
 const ANSWER_WITHIN_MS = 100_000
+
+const KEPT = new Agent()
+
+/** For reads that tests repeat: a new connection doubles the CPU time of a request. */
+export const REPEATED = { isRepeated: true }
 
 export interface CallOptions {
   readonly method?: Dispatcher.HttpMethod
@@ -16,6 +21,8 @@ export interface CallOptions {
   readonly body?: unknown
   readonly headers?: Readonly<Record<string, string>>
   readonly waitMs?: number
+  /** Tries an open connection first. */
+  readonly isRepeated?: boolean
 }
 
 export interface Answer {
@@ -27,15 +34,19 @@ export interface Answer {
 
 /** Sends a request and returns the response, whatever its status. */
 export async function call(url: string, options: CallOptions = {}): Promise<Answer> {
-  const { method = 'GET', body, headers = {}, waitMs = 0 } = options
+  const { method = 'GET', body, headers = {}, waitMs = 0, isRepeated = false } = options
   const json = body === undefined ? {} : { 'content-type': 'application/json' }
-  const answer = await request(url, {
+  const asked = {
     method,
     headers: { ...json, ...headers },
     body: body === undefined ? null : JSON.stringify(body),
     headersTimeout: ANSWER_WITHIN_MS + waitMs,
-    reset: true,
-  })
+  }
+  const anew = () => request(url, { ...asked, reset: true })
+  // The connection may belong to a node that has ended.
+  const answer = await (isRepeated
+    ? request(url, { ...asked, dispatcher: KEPT }).catch(anew)
+    : anew())
   return { status: answer.statusCode, headers: answer.headers, text: await answer.body.text() }
 }
 

@@ -6,7 +6,8 @@
 
 import { API_BASE, type Cluster as ClusterView } from '@rollcall/protocol'
 import { freePort, until } from '@rollcall/runtime/testing'
-import { call, callJson } from './http.ts'
+import { clusterOf } from './cluster-status.ts'
+import { call, callJson, REPEATED } from './http.ts'
 import { startServer, type Server } from './spawn-server.ts'
 import { temporaryFolder, type TemporaryFolder } from './temporary-folder.ts'
 
@@ -99,7 +100,7 @@ export class MemberNodes implements AsyncDisposable {
 
   /** Returns the status of a read from the view of a node. */
   async statusOf(id: string, key: string): Promise<number> {
-    return (await call(`${this.server(id).url}${API_BASE}/kv/${key}`)).status
+    return (await call(`${this.server(id).url}${API_BASE}/kv/${key}`, REPEATED)).status
   }
 
   /** Waits until a node has logged a message, and returns that line. */
@@ -133,7 +134,7 @@ export class MemberNodes implements AsyncDisposable {
   /** Reads the newest value through a node. */
   async read(id: string, key: string): Promise<unknown> {
     const url = `${this.server(id).url}${API_BASE}/kv/${key}?consistency=linearizable`
-    return await callJson(url)
+    return await callJson(url, REPEATED)
   }
 
   /** Waits until a node reports so many voters, all of which run. */
@@ -148,7 +149,7 @@ export class MemberNodes implements AsyncDisposable {
   }
 
   async clusterOf(id: string): Promise<ClusterView> {
-    return await callJson(`${this.server(id).url}${API_BASE}/cluster`)
+    return await clusterOf(this.server(id).url)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -7,7 +7,7 @@
 import type { ServiceView } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
-import { call, serviceUrl } from './http.ts'
+import { call, REPEATED, serviceUrl } from './http.ts'
 
 const EVERY_MS = 50
 
@@ -100,7 +100,7 @@ export async function idsAt(
 ): Promise<ReadonlySet<string> | undefined> {
   let answer
   try {
-    answer = await call(serviceUrl(url, service))
+    answer = await call(serviceUrl(url, service), REPEATED)
   } catch {
     return undefined // it is stopped, or stands still
   }

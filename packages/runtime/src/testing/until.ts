@@ -7,7 +7,7 @@
 export interface UntilOptions {
   /** Default: `TEST_WAIT_MS` or 100 s, which detects a hang. A busy machine may take ten times as long as an idle one. */
   readonly withinMs?: number
-  /** Default: 25 ms, and up to 100 ms in a long wait, whose requests would slow other tests. */
+  /** Default: 25 ms, and up to 250 ms in a long wait, whose requests would slow other tests. */
   readonly everyMs?: number
 }
 
@@ -32,7 +32,7 @@ export async function until<T>(
       throw new Error(`Timed out after ${withinMs} ms, waiting until ${what}.`, { cause: problem })
     }
     await new Promise((resolve) => {
-      setTimeout(resolve, everyMs ?? Math.min(100, Math.max(25, waitedMs / 10)))
+      setTimeout(resolve, everyMs ?? Math.min(250, Math.max(25, waitedMs / 10)))
     })
   }
 }
