@@ -4,6 +4,7 @@
  * @module
  */
 
+export { AREAS, LEVELS, type AccessRule, type Area, type Level } from './access.ts'
 export { API_BASE, BACKUP_TYPE, HEADERS } from './api.ts'
 export { RESTORE_STATES, RestoreAnswer, RestoreStatus, type RestoreState } from './backup.ts'
 export {

@@ -5,6 +5,8 @@
  */
 
 export { loadConfig, type Config } from './config/index.ts'
+export { readAccessFile } from './node/access.ts'
+export { describeNeed, hashToken, type AccessList, type Need } from './security/index.ts'
 export { RegistryNode, type NodeOptions } from './node/node.ts'
 export {
   checkConfig,

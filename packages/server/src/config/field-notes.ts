@@ -50,3 +50,14 @@ export function limit(defaultValue: number, notes: LimitNotes, range: LimitRange
   const { minimum = 1, maximum = Number.MAX_SAFE_INTEGER } = range
   return Type.Integer({ default: defaultValue, minimum, maximum, ...notes })
 }
+
+/** The path of a file or directory. No control characters: it ends up in log lines and on terminals. */
+export function path(about: OptionNotes, defaultValue?: string) {
+  return Type.String({
+    ...(defaultValue !== undefined && { default: defaultValue }),
+    maxLength: 4_096,
+    pattern: '^[^\\u0000-\\u001f\\u007f-\\u009f]+$',
+    form: 'a path of at most 4096 characters, none of them a control character',
+    ...about,
+  })
+}

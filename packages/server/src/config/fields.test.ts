@@ -26,7 +26,7 @@ test('gives limits a variable and no flag', () => {
 test('has every option in the order of the reference', () => {
   const flags = FIELDS.flatMap(({ flagName }) => flagName ?? [])
   const contract =
-    '--id --http --data --env --zone --peers --zone-services --zone-hide-after-ms --advertise --engine --raft --join --etcd-bin --etcd --etcd-prefix --etcd-user --etcd-ca --etcd-cert --etcd-key --root-name --cluster-secret --old-cluster-secret --token --origins --insecure --log-level'
+    '--id --http --data --env --zone --peers --zone-services --zone-hide-after-ms --advertise --engine --raft --join --etcd-bin --etcd --etcd-prefix --etcd-user --etcd-ca --etcd-cert --etcd-key --root-name --cluster-secret --old-cluster-secret --token --access --trusted-proxies --origins --insecure --log-level'
   expect(flags).toEqual(contract.split(' '))
 })
 

@@ -123,6 +123,7 @@ function configOf(chosen: ReadonlyMap<string, Chosen>): Config {
     join: Object.freeze(settings.join),
     etcd: Object.freeze(settings.etcd),
     origins: Object.freeze(settings.origins),
+    trustedProxies: Object.freeze(settings.trustedProxies),
     zoneServices: Object.freeze(settings.zoneServices),
     limits: Object.freeze(settings.limits),
   })

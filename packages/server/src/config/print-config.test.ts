@@ -13,7 +13,7 @@ test('prints every value with its origin', () => {
     ROLLCALL_PEERS: 'a:1,[::1]:2',
   }
   const text = printConfig(load({ http: '[::1]:0' }, env))
-  expect(text.split('\n').slice(0, 26)).toEqual([
+  expect(text.split('\n').slice(0, 28)).toEqual([
     'id: "web-1" # default',
     'http: "[::1]:0" # flag',
     'data: "./.rollcall" # default',
@@ -37,6 +37,8 @@ test('prints every value with its origin', () => {
     '# clusterSecret: not set (default)',
     '# oldClusterSecret: not set (default)',
     '# token: not set (default)',
+    '# access: not set (default)',
+    'trustedProxies: [] # default',
     'origins: [] # default',
     'insecure: false # default',
     'logLevel: "info" # default',

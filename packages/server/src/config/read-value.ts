@@ -5,6 +5,7 @@
  */
 
 import { Value } from 'typebox/value'
+import { parseProxy } from './access-schema.ts'
 import { parseEtcdUrl } from './etcd-schema.ts'
 import { SECRET_MASK, type ConfigField } from './fields.ts'
 import { shown, type RawSetting } from './layer.ts'
@@ -27,6 +28,7 @@ const ITEMS: Readonly<Record<string, (text: string) => string | undefined>> = {
   join: parsePeerAddress,
   etcd: parseEtcdUrl,
   origins: parseOrigin,
+  trustedProxies: parseProxy,
   zoneServices: parseZoneRule,
 }
 

@@ -7,8 +7,9 @@
 
 import { LIMITS, NAME_PATTERN } from '@rollcall/protocol'
 import { Type, type Static, type TStringOptions } from 'typebox'
+import { ACCESS_FIELDS } from './access-schema.ts'
 import { ETCD_FIELDS } from './etcd-schema.ts'
-import { notes, type OptionNotes } from './field-notes.ts'
+import { notes, path, type OptionNotes } from './field-notes.ts'
 import { LimitsSchema } from './limits-schema.ts'
 import { MachinesSchema } from './machines-schema.ts'
 import { MEMBER_FIELDS } from './member-schema.ts'
@@ -46,22 +47,20 @@ export const ConfigSchema = Type.Object(
       { default: '127.0.0.1:7070' },
       {
         description:
-          'Address at which this node listens. With port 0 the node chooses a free port and prints it. On any address other than loopback, the node starts only with `token` or `insecure`. In a YAML file, an address in brackets needs quotes.',
+          'Address at which this node listens. With port 0 the node chooses a free port and prints it. On any address other than loopback, the node starts only with `token`, `access` or `insecure`. In a YAML file, an address in brackets needs quotes.',
         placeholder: 'HOST:PORT',
         form: LISTEN_ADDRESS_FORM,
         changing: 'Clients have to use the new address.',
       },
     ),
-    data: text(
-      // No control characters: the path ends up in log lines and on terminals.
-      { default: './.rollcall', maxLength: 4_096, pattern: '^[^\\u0000-\\u001f\\u007f-\\u009f]+$' },
+    data: path(
       {
         description:
           'Directory for data that must survive a restart, relative to the working directory.',
         placeholder: 'DIR',
-        form: 'a path of at most 4096 characters, none of them a control character',
         changing: 'The node starts without data, unless you move the old directory.',
       },
+      './.rollcall',
     ),
     env: text(
       { default: 'default', ...NAME },
@@ -165,6 +164,7 @@ export const ConfigSchema = Type.Object(
         secret: true,
       }),
     ),
+    ...ACCESS_FIELDS,
     origins: Type.Array(Type.String(), {
       default: [],
       maxItems: ORIGINS_MAX,
@@ -180,9 +180,10 @@ export const ConfigSchema = Type.Object(
     insecure: Type.Boolean({
       default: false,
       ...notes({
-        description: 'Allows the node to listen on an address other than loopback without `token`.',
+        description:
+          'Allows the node to listen on an address other than loopback without `token` or `access`.',
         changing:
-          'When true and `token` is not set, every client that reaches the address can change the registry. Every node can join, unless `clusterSecret` is set.',
+          'When true and neither `token` nor `access` is set, every client that reaches the address can change the registry. Every node can join, unless `clusterSecret` is set.',
       }),
     }),
     logLevel: Type.Enum([...LOG_LEVELS], {
@@ -219,6 +220,7 @@ export interface Config extends Readonly<
     | 'join'
     | 'etcd'
     | 'origins'
+    | 'trustedProxies'
     | 'zoneServices'
     | 'machines'
     | 'sentinel'
@@ -234,6 +236,7 @@ export interface Config extends Readonly<
   readonly etcd: readonly string[]
   /** Without duplicates, as browsers send them in the `Origin` header. */
   readonly origins: readonly string[]
+  readonly trustedProxies: readonly string[]
   readonly zoneServices: readonly string[]
   readonly machines: ConfigMachines
   readonly sentinel: ConfigSentinel

@@ -18,7 +18,7 @@ import {
   type NodeCertificate,
 } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
-import { createAdmission, type Admit } from '../http/admission.ts'
+import { createAdmission, type AdmissionOptions, type Admit } from '../http/admission.ts'
 import { articleRoutes } from './article/index.ts'
 import { bilibiliRoutes, type TrafficPlans } from './bilibili/index.ts'
 import { parseJsonBodies } from './shared/body-parsers.ts'
@@ -85,6 +85,7 @@ export interface AppOptions {
   readonly certificate?: (() => Promise<NodeCertificate>) | undefined
   readonly admitBrowser: AdmitBrowser
   readonly authorize: Authorize
+  readonly accessFile?: AdmissionOptions['accessFile']
   readonly readiness: Readiness
   readonly waiters: Waiters
   /** Sent to the clients of `bilibili/`. */

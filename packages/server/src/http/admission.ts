@@ -1,6 +1,6 @@
 /**
  * Decides first whether a request is allowed: by the origin of the page that sent it, then by its
- * token. This applies to every route of every protocol, and to paths without a route.
+ * credentials. This applies to every route of every protocol, and to paths without a route.
  *
  * @module
  */
@@ -16,12 +16,16 @@ import {
   type Authorize,
   type Caller,
 } from '../security/index.ts'
+import { credentialsOf } from './credentials.ts'
+import { OpenRequests } from './open-requests.ts'
 import { isNode } from './node-connections.ts'
 import { logRefusal } from './refusal-log.ts'
 
 export interface AdmissionOptions {
   readonly admitBrowser: AdmitBrowser
   readonly authorize: Authorize
+  /** Reports when `authorize` may have other answers. */
+  readonly accessFile?: { onChange(listener: () => void): void } | undefined
   readonly log: Logger
   /** Sends the error. It has the same form in every protocol, so the error handlers of routes are bypassed. */
   readonly refuse: (error: RegistryError, request: FastifyRequest, reply: FastifyReply) => void
@@ -36,9 +40,13 @@ export type Admit = (request: FastifyRequest, reply: FastifyReply) => Caller | u
 
 /** Creates the check, which must run before everything else that handles a request. */
 export function createAdmission(options: AdmissionOptions): Admit {
-  const { admitBrowser, authorize, log, refuse } = options
+  const { admitBrowser, authorize, accessFile, log, refuse } = options
+  const open = new OpenRequests(authorize)
+  accessFile?.onChange(() => {
+    open.review()
+  })
   return (request, reply) => {
-    const { method, headers, raw, routeOptions } = request
+    const { headers, raw, routeOptions } = request
     const [requested = ''] = request.url.split('?', 1)
     try {
       if (isFromBrowser(headers)) protect(reply.raw)
@@ -48,11 +56,12 @@ export function createAdmission(options: AdmissionOptions): Admit {
         answerPreflight(request, reply)
         return undefined
       }
-      // Check the matched route, not the URL: another spelling of a path must not bypass the check.
-      const path = routeOptions.url ?? requested
       // The certificate of a node proves the cluster secret, which allows more than the token.
-      if (isNode(raw)) return CALLERS.node
-      return authorize({ method, path, authorizationHeader: headers.authorization })
+      if (isNode(raw)) return { ...CALLERS.node, address: raw.socket.remoteAddress }
+      const credentials = credentialsOf(request, routeOptions.url ?? requested, raw.socket)
+      const caller = authorize(credentials)
+      if (accessFile) open.add({ request: raw, response: reply.raw, credentials, caller })
+      return caller
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
       logRefusal(log, raw, error)

@@ -12,6 +12,7 @@ import { invariant, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { isFromBrowser, type Authorize, type Caller } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
+import { credentialsOf } from './credentials.ts'
 import { KEEP_ALIVE_MS, type Respond, type Wire } from './fast-connection.ts'
 import { FastRoute, type Compile, type Fields } from './fast-route.ts'
 import type { PlainAnswer, PlainRequest } from './frequent-calls.ts'
@@ -98,12 +99,12 @@ export class FastPath {
     if (!target) return undefined
     const { served, params, query } = target
     const { route } = served
-    const operations = isOrdinary(headers) && route.suits(head) && this.#operationsOf(head, route)
-    if (!operations) return undefined
+    if (!isOrdinary(headers) || !route.suits(head)) return undefined
     return (bytes) => {
       const { clock, readiness } = this.#options
       const startMs = clock.monotonicMs()
-      const parsed = readiness.isReady && route.bodyOf(bytes, headers)
+      const operations = readiness.isReady && this.#operationsOf(head, route, socket)
+      const parsed = operations && route.bodyOf(bytes, headers)
       if (!parsed) return undefined
       const { body } = parsed
       const request = { method, url, headers, params, query, body, socket, operations }
@@ -131,11 +132,14 @@ export class FastPath {
   }
 
   /** Identifies the caller of each request anew, since a proxy sends many over one connection. */
-  #operationsOf(head: PlainHead, route: FastRoute): PlainRequest['operations'] | undefined {
+  #operationsOf(
+    head: PlainHead,
+    route: FastRoute,
+    socket: Socket,
+  ): PlainRequest['operations'] | undefined {
     const { authorize, operationsOf } = this.#options
-    const authorizationHeader = head.headers.authorization
     try {
-      return operationsOf(authorize({ method: head.method, path: route.url, authorizationHeader }))
+      return operationsOf(authorize(credentialsOf(head, route.url, socket)))
     } catch {
       // The framework rejects the request again, and sends the error.
       return undefined

@@ -30,7 +30,6 @@
  */
 
 import { channel } from 'node:diagnostics_channel'
-import { hostname } from 'node:os'
 import { join } from 'node:path'
 import {
   start,
@@ -42,6 +41,7 @@ import {
 } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import type { Config } from '../config/index.ts'
+import { admissionOf, openAccessFile, type AccessFile } from './access.ts'
 import { gaugeBridges } from './bridge-gauges.ts'
 import { createBridges } from './bridges.ts'
 import { DataFolder } from './data-folder.ts'
@@ -60,7 +60,7 @@ import { gaugeMember } from './members/gauges.ts'
 import { openMemberCatalog, type MemberCatalog } from './members/index.ts'
 import { gaugeInstances } from './gauges.ts'
 import { fitToFiles, openFilesMax } from './open-files.ts'
-import { assertSafeToListen, createAuthorize, createBrowserRule } from '../security/index.ts'
+import { assertSafeToListen } from '../security/index.ts'
 import { createMetrics, instanceMetrics, type Metrics } from '../telemetry/index.ts'
 import { createOperations, type Planes } from '../operations/index.ts'
 import { serverVersion } from '../version.ts'
@@ -86,6 +86,7 @@ export class RegistryNode implements Actor {
   readonly #startedMs: number
   readonly #certificate: ReturnType<typeof certificateSource>
   #members: MemberCatalog | undefined
+  #access: AccessFile | undefined
 
   /** Throws `invalid_argument` when the configuration is not safe for its address. */
   constructor(options: NodeOptions) {
@@ -108,6 +109,14 @@ export class RegistryNode implements Actor {
 
   /** Runs until `signal` aborts. Rejects when it cannot start, or when a part of it fails. */
   async run(signal: AbortSignal): Promise<void> {
+    this.#access = await openAccessFile(this.#options.config, this.#options)
+    await using access = this.#access && start(this.#access)
+    const ended = [access].flatMap((part) => part?.ended ?? [])
+    await this.#runParts(signal, Promise.race(ended))
+  }
+
+  /** `filesFailed` rejects if the node can no longer follow its files. */
+  async #runParts(signal: AbortSignal, filesFailed: Promise<void>): Promise<void> {
     const { config, clock, log } = this.#options
     await using folder = await DataFolder.open(config.data, log)
     const checking = { config, folder: folder.path, clock }
@@ -171,7 +180,7 @@ export class RegistryNode implements Actor {
     await using channels = start(cluster)
     members?.follow(cluster)
     const parts = [planning, keeping, ticking, channels, catalog].map(({ ended }) => ended)
-    const failed = Promise.race([...parts, ...(joiningEnded ? [joiningEnded] : [])])
+    const failed = Promise.race([...parts, filesFailed, ...(joiningEnded ? [joiningEnded] : [])])
     const caughtUp = this.#catchUp({ cluster, warmStart, catalog }, signal)
     if (!(await Promise.race([caughtUp, failed]))) return
     // Declared last, so that it ends first: the table must not change while it is written.
@@ -291,16 +300,10 @@ export class RegistryNode implements Actor {
   #createApp(parts: Planes & Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers'>) {
     const { instances, metrics, trafficPlans, peers = [] } = parts
     const { config, clock, log } = this.#options
-    const { http, advertise, origins, token } = config
     return createApp({
       node: config.id,
       version: serverVersion(),
-      admitBrowser: createBrowserRule({
-        hosts: [http.host, hostname(), ...(advertise === undefined ? [] : [advertise])],
-        origins,
-        hasToken: token !== undefined,
-      }),
-      authorize: createAuthorize(token),
+      ...admissionOf(config, this.#access),
       readiness: this.#readiness,
       waiters: this.#waiters,
       certificate: this.#certificate,

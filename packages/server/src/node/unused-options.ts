@@ -30,6 +30,7 @@ const RULES: Readonly<Partial<Record<keyof Config, Rule>>> = {
     const isMemberOpen = raft !== undefined && !isLoopback(hostOf(raft)) && !usesTls(config)
     if (!insecure || isMemberOpen) return undefined
     if (token !== undefined) return 'the node has a token, which clients still need'
+    if (config.access !== undefined) return 'the access file still decides what clients may do'
     return isLoopback(http.host)
       ? `other machines cannot reach ${http.host}; set --http`
       : undefined

@@ -6,8 +6,8 @@
 
 import type { Operations } from './operations.ts'
 
-export { createOperations, oncePer, type Operations } from './operations.ts'
-export type { Planes } from './table.ts'
+export { createOperations, oncePerRights, type Operations } from './operations.ts'
+export type { Planes } from './planes.ts'
 
 // The parts of the operations.
 export type Instances = Operations['instances']

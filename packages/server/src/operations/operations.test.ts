@@ -18,7 +18,6 @@ function rowsOf(rules: object, path: readonly string[] = []): [readonly string[]
 test('a caller has the operations of the table, and no other method of a plane', async () => {
   await using t = await setUpApp()
   const { instances, catalog } = t.operationsOf(CALLERS.root)
-  expect(t.operationsOf(CALLERS.root).catalog).toBe(catalog)
   await catalog.kv.put('a', VALUE)
   expect(t.catalog.catalog.kv.get('a')).toBeDefined()
   expect(instances.place).toBe(t.plane.place)
@@ -35,7 +34,13 @@ test('a caller without rights is refused, with the area and the names that it to
       .catch((error: unknown) => error)
   expect(await refusalOf(() => instances.cancel(REF))).toMatchObject({
     code: 'unauthenticated',
-    details: { principal: 'anonymous', area: 'services', writes: true, touches: ['web'] },
+    details: {
+      principal: 'anonymous',
+      area: 'services',
+      may: 'write',
+      name: 'web',
+      env: 'default',
+    },
   })
   expect(t.ids()).toEqual(['a'])
   const txn = {
@@ -44,7 +49,7 @@ test('a caller without rights is refused, with the area and the names that it to
     otherwise: [{ get: { key: 'b' } }, { delete: { key: 'c' } }],
   }
   expect(await refusalOf(() => catalog.txn(txn))).toMatchObject({
-    details: { area: 'keys', touches: [{ prefix: 'p/' }, 'a', { prefix: 'q/' }, 'b', 'c'] },
+    details: { area: 'keys', may: 'read', name: 'p/', below: 'all' },
   })
   expect(catalog.status()).toMatchObject({ state: 'ok', keys: 0 })
 })

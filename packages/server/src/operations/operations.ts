@@ -1,59 +1,91 @@
 /**
- * Offers the operations of the table to each caller.
+ * Offers the operations of the table to a caller.
  *
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol'
-import type { Caller } from '../security/index.ts'
+import type { Caller, Need, Rights } from '../security/index.ts'
+import { decide, demand } from './decide.ts'
+import type { Planes } from './planes.ts'
 import { FACT, OPEN, type Offered, type Rule } from './rules.ts'
-import { TABLE, type Planes } from './table.ts'
+import { TABLE } from './table.ts'
 
-/** What one caller can do. A call throws `unauthenticated` if the caller may not make it. */
-export type Operations = Offered<Planes, typeof TABLE>
+/**
+ * What one caller can do. A call that the caller may not make throws `forbidden`, or
+ * `unauthenticated` for an anonymous caller. The parts are getters, so a spread does not copy them.
+ */
+export type Operations = Offered<Planes, typeof TABLE> & {
+  readonly caller: Caller
+  /** Refuses before the first of several calls, which must be allowed whole or not at all. */
+  readonly demand: (operation: string, needs: Iterable<Need>) => void
+}
 
 type Part = Readonly<Record<string, unknown>>
 type Method = (...args: readonly unknown[]) => unknown
+type Offer = new (caller: Caller) => { readonly caller: Caller }
 
-/** Returns the same operations for the same caller. */
 export function createOperations(planes: Planes): (caller: Caller) => Operations {
-  return oncePer((caller: Caller) => offer({ ...planes }, TABLE, caller) as Operations)
+  const Offered = offerOf(planes, { part: { ...planes }, rules: TABLE, path: '' })
+  define(Offered, 'demand', (caller): Operations['demand'] => (operation, needs) => {
+    for (const need of needs) demand({ caller, operation }, need)
+  })
+  return (caller) => new Offered(caller) as Operations
 }
 
-/**
- * Remembers one result for each key. With `Operations` as the key, a front keeps state, such as the
- * topics of watches, that only callers with the same rights share.
- */
-export function oncePer<Key extends object, T>(create: (key: Key) => T): (key: Key) => T {
-  const known = new WeakMap<Key, T>()
-  return (key) => {
-    if (!known.has(key)) known.set(key, create(key))
-    return known.get(key) as T
+/** Remembers one result for callers with the same rights, such as the topics of their watches. */
+export function oncePerRights<T>(
+  create: (operations: Operations) => T,
+): (operations: Operations) => T {
+  const known = new WeakMap<Rights, T>()
+  return (operations) => {
+    const { rights } = operations.caller
+    if (!known.has(rights)) known.set(rights, create(operations))
+    return known.get(rights) as T
   }
 }
 
-function offer(part: Part, rules: Part, caller: Caller): Part {
-  const offered: Record<string, unknown> = {}
-  for (const [name, rule] of Object.entries(rules)) {
-    const method = (...args: readonly unknown[]): unknown => (part[name] as Method)(...args)
-    if (rule === FACT) {
-      // Read on demand: it may change, or be unavailable now.
-      Object.defineProperty(offered, name, { enumerable: true, get: () => part[name] })
-    } else if (rule === OPEN) offered[name] = method
+interface Branch {
+  readonly part: Part
+  readonly rules: Part
+  readonly path: string
+}
+
+/** Each request gets its own operations. With a class, that costs one small object for each part. */
+function offerOf(planes: Planes, { part, rules, path }: Branch): Offer {
+  class Offered {
+    readonly caller: Caller
+
+    constructor(caller: Caller) {
+      this.caller = caller
+    }
+  }
+  for (const [name, entry] of Object.entries(rules)) {
+    const operation = path + name
+    const method: Method = (...args) => (part[name] as Method)(...args)
+    if (entry === FACT) define(Offered, name, () => part[name])
+    else if (entry === OPEN) define(Offered, name, () => method)
     else if (typeof part[name] === 'function') {
-      offered[name] = decided(method, rule as Rule<unknown[]>, caller)
-    } else offered[name] = part[name] && offer(part[name] as Part, rule as Part, caller)
+      const rule = entry as Rule<readonly unknown[]>
+      define(Offered, name, (caller): Method => {
+        if (caller.rights.isAll) return method
+        return (...args) => decide({ planes, caller, operation, rule, method }, args)
+      })
+    } else if (part[name] !== undefined) {
+      const Inner = offerOf(planes, {
+        part: part[name] as Part,
+        rules: entry as Part,
+        path: `${operation}.`,
+      })
+      define(Offered, name, (caller) => new Inner(caller))
+    }
   }
-  return offered
+  return Offered
 }
 
-/** The one place that decides whether a caller may make a call. */
-function decided(method: Method, rule: Rule<unknown[]>, { principal, mayAll }: Caller): Method {
-  if (mayAll) return method
-  return (...args) => {
-    const { area, writes } = rule
-    const message = `The caller "${principal}" may not ${writes ? 'write' : 'read'} ${area}; send the header "Authorization: Bearer <token>".`
-    const details = { principal, area, writes, touches: [rule.touches(...args)].flat() }
-    throw new RegistryError('unauthenticated', message, { details })
-  }
+function define(offer: Offer, name: string, valueFor: (caller: Caller) => unknown): void {
+  Object.defineProperty(offer.prototype, name, {
+    get(this: InstanceType<Offer>) {
+      return valueFor(this.caller)
+    },
+  })
 }

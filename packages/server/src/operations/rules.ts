@@ -4,24 +4,35 @@
  * @module
  */
 
-export type Area =
-  | 'services'
-  | 'keys'
-  | 'leases'
-  | 'namespaces'
-  | 'coordination'
-  | 'sentinel'
-  | 'metrics'
-  | 'operator'
+import type { Area } from '@rollcall/protocol'
+import type { Caller, Need } from '../security/index.ts'
+import type { Planes } from './planes.ts'
 
-/** A name, or all names that start with a prefix. */
-export type Touched = string | { readonly prefix: string }
+/** A name, or a need whose area and level are those of the rule unless it has its own. */
+export type Touched = string | (Partial<Need> & Pick<Need, 'name'>)
 
-export interface Rule<Args extends readonly unknown[]> {
+/** What the variant of an operation for limited rights works with. */
+export interface Scope {
+  readonly planes: Planes
+  readonly caller: Caller
+  /** Whether the caller has a right. */
+  readonly may: (touched: Touched) => boolean
+  /** Refuses the call unless the caller has a right. */
+  readonly demand: (touched: Touched) => void
+}
+
+export interface Rule<Args extends readonly unknown[], Result = unknown> {
   readonly area: Area
-  readonly writes: boolean
-  /** Returns what a call with these arguments touches. */
+  readonly may: Need['may']
+  /** Whether it only keeps something alive, which is no change for the audit log. */
+  readonly isRenewal: boolean
+  /** Returns the rights that a call with these arguments needs. */
   readonly touches: (...args: Args) => Touched | readonly Touched[]
+  /**
+   * Replaces the method for a caller who has these rights, but not all rights. It omits what the
+   * caller may not read, or checks rights that depend on the stored data.
+   */
+  readonly limited: ((scope: Scope, ...args: Args) => Result) | undefined
 }
 
 /** For methods that tell about the node, are part of many answers, and show no content. */
@@ -31,8 +42,8 @@ export const FACT = 'fact'
 
 /** Has the shape of `T`, with a rule for each method that callers may use. */
 export type Rules<T> = {
-  readonly [K in keyof T]?: T[K] extends (...args: infer Args) => unknown
-    ? typeof OPEN | Rule<Args>
+  readonly [K in keyof T]?: T[K] extends (...args: infer Args) => infer Result
+    ? typeof OPEN | Rule<Args, Result>
     : typeof FACT | Rules<NonNullable<T[K]>>
 }
 
@@ -45,14 +56,23 @@ export type Offered<T, R> = T extends undefined
         : Offered<T[K], R[K]>
     }
 
-export const ALL: Touched = { prefix: '' }
+export const itself = (name: string | number): Touched => String(name)
+/** All names that start with a prefix. */
+export const below = (name: string): Touched => ({ name, below: 'all' })
+/** At least one name that starts with a prefix. */
+export const someBelow = (name: string): Touched => ({ name, below: 'some' })
+export const all = (): Touched => below('')
+export const some = (): Touched => someBelow('')
 
-type Declare = <Args extends readonly unknown[]>(touches: Rule<Args>['touches']) => Rule<Args>
+type Declare = <Args extends readonly unknown[], Result>(
+  touches: Rule<Args>['touches'],
+  limited?: (scope: Scope, ...args: Args) => NoInfer<Result>,
+) => Rule<Args, Result>
 
-/** Returns the two ways to declare an operation of an area. */
-export function area(name: Area): { readonly reads: Declare; readonly writes: Declare } {
-  return {
-    reads: (touches) => ({ area: name, writes: false, touches }),
-    writes: (touches) => ({ area: name, writes: true, touches }),
-  }
+/** Returns the ways to declare an operation of an area. */
+export function area(name: Area): Readonly<Record<'reads' | 'writes' | 'renews', Declare>> {
+  const declare =
+    (may: Need['may'], isRenewal = false): Declare =>
+    (touches, limited) => ({ area: name, may, isRenewal, touches, limited })
+  return { reads: declare('read'), writes: declare('write'), renews: declare('write', true) }
 }

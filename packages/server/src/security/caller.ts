@@ -1,22 +1,50 @@
 /**
- * Who is calling. With one token, a caller may do either everything or nothing.
+ * Who is calling, and the policies and callers that exist without a file.
  *
  * @module
  */
 
+import { AREAS, type Area, type Level } from '@rollcall/protocol'
+import { Policy, Rights } from './rights.ts'
+
 export interface Caller {
   readonly principal: string
-  readonly mayAll: boolean
+  /** What has identified the principal. */
+  readonly by: 'token' | 'certificate' | 'network' | 'secret' | 'nothing'
+  /** Principals with the same policies have the same object, which can serve as a key. */
+  readonly rights: Rights
+  /** The IP address of the client, also behind a trusted proxy. */
+  readonly address: string | undefined
 }
 
-/** There is one object for each principal, so that callers can be compared and used as keys. */
+const OPERATOR = whole('operator', AREAS, 'write')
+
+export const BUILT_IN_POLICIES: ReadonlyMap<string, Policy> = new Map([
+  [
+    'reader',
+    whole(
+      'reader',
+      AREAS.filter((area) => area !== 'operator'),
+      'read',
+    ),
+  ],
+  ['agent', whole('agent', ['services'], 'write')],
+  ['operator', OPERATOR],
+])
+
+const ALL = new Rights([OPERATOR])
+
 export const CALLERS = {
-  /** Has sent the token. */
-  root: { principal: 'root', mayAll: true },
+  /** Has sent the token of `--token`. */
+  root: { principal: 'root', by: 'token', rights: ALL, address: undefined },
   /** Has proved the cluster secret. */
-  node: { principal: 'node', mayAll: true },
-  /** Calls a node that has no token. */
-  anyone: { principal: 'anonymous', mayAll: true },
-  /** Calls a route that needs no token, on a node that has one. */
-  anonymous: { principal: 'anonymous', mayAll: false },
+  node: { principal: 'node', by: 'secret', rights: ALL, address: undefined },
+  /** Calls a node that has neither a token nor an access file. */
+  anyone: { principal: 'anonymous', by: 'nothing', rights: ALL, address: undefined },
+  /** Calls a route that is open to everybody. */
+  anonymous: { principal: 'anonymous', by: 'nothing', rights: new Rights([]), address: undefined },
 } as const satisfies Record<string, Caller>
+
+function whole(policy: string, areas: readonly Area[], may: Level): Policy {
+  return new Policy(areas.map((area) => ({ policy, area, prefix: '', may })))
+}

@@ -4,7 +4,17 @@
  * @module
  */
 
-export { bearerToken, createAuthorize, type Authorize, type Credentials } from './bearer.ts'
+export { parseAccessFile } from './access-file.ts'
+export { hashToken, type AccessList, type Principal } from './access-list.ts'
+export { describeNeed } from './describe-need.ts'
+export type { Decision, Need, Rights } from './rights.ts'
+export {
+  bearerToken,
+  createAuthorize,
+  type AccessOptions,
+  type Authorize,
+  type Credentials,
+} from './authorize.ts'
 export {
   createBrowserRule,
   isFromBrowser,

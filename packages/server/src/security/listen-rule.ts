@@ -1,6 +1,6 @@
 /**
- * Secure by default: a node that other machines can reach needs a token, unless its operator sets
- * `insecure`. A node with a token only admits nodes that prove the cluster secret.
+ * Secure by default: a node that other machines can reach needs a token or an access file, unless
+ * its operator sets `insecure`. Such a node only admits nodes that prove the cluster secret.
  *
  * @module
  */
@@ -13,6 +13,8 @@ import { assertLongSecret } from './certificate.ts'
 export interface ListenChoice {
   readonly http: { readonly host: string; readonly port: number }
   readonly token?: string | undefined
+  /** The path of the access file. */
+  readonly access?: string | undefined
   /** Addresses of other nodes. */
   readonly peers?: readonly string[]
   /** The address of the member of etcd that the node runs. */
@@ -53,11 +55,11 @@ export function assertSafeToListen(choice: ListenChoice): void {
   }
   const [option] = clusterOptions(choice)
   if (option !== undefined && !mayAdmitPeers(choice)) {
-    const message = `Refusing to start with --token and ${option} but without --cluster-secret: nodes do not accept the token from each other. Set the same --cluster-secret on every node.`
+    const message = `Refusing to start with ${isMissing(choice.token) ? '--access' : '--token'} and ${option} but without --cluster-secret: nodes do not accept the token from each other. Set the same --cluster-secret on every node.`
     throw invalidArgument(message, details)
   }
-  if (!isLoopback(http.host) && !insecure && isMissing(choice.token)) {
-    const message = `Refusing to listen on ${http.host}, which other machines can reach: set a secret with --token, or allow everyone with --insecure.`
+  if (!isLoopback(http.host) && !insecure && !isGuarded(choice)) {
+    const message = `Refusing to listen on ${http.host}, which other machines can reach: set a secret with --token, name the clients with --access, or allow everyone with --insecure.`
     throw invalidArgument(message, details)
   }
   if (usesTls(choice)) assertLongSecret(clusterSecret)
@@ -94,8 +96,12 @@ function clusterOptions({ peers = [], raft, join = [] }: ListenChoice): string[]
  * rejects all of them. Otherwise any process that reaches the port could join, and then read and
  * change everything without the token.
  */
-export function mayAdmitPeers({ token, clusterSecret }: ListenChoice): boolean {
-  return isMissing(token) || !isMissing(clusterSecret)
+export function mayAdmitPeers(choice: ListenChoice): boolean {
+  return !isGuarded(choice) || !isMissing(choice.clusterSecret)
+}
+
+function isGuarded({ token, access }: ListenChoice): boolean {
+  return !isMissing(token) || access !== undefined
 }
 
 function isMissing(secret: string | undefined): boolean {

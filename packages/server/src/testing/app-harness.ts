@@ -19,6 +19,7 @@ import { Waiters } from '../http/waiters.ts'
 import type { PlaneLimits } from '../instances/index.ts'
 import { createAuthorize, createBrowserRule } from '../security/index.ts'
 import { createMetrics, instanceMetrics, type Metrics } from '../telemetry/index.ts'
+import { ChangingAccess } from './access.ts'
 import { setUpCatalog, type CatalogHarness } from './catalog-harness.ts'
 import { setUpPlane, type PlaneHarness } from './plane-harness.ts'
 import { withRoutes } from './route-list.ts'
@@ -28,6 +29,9 @@ import { threeMembers, type ThreeMembers } from './three-members.ts'
 
 export interface AppSetUp {
   readonly token?: string
+  /** The text of an access file. `accessText` writes one. */
+  readonly access?: string
+  readonly trustedProxies?: readonly string[]
   /** Sites with pages that may call the node. The node has the name `n1.test`. */
   readonly origins?: readonly string[]
   readonly limits?: Partial<HttpLimits & PlaneLimits & { readonly watchersMax: number }>
@@ -65,6 +69,8 @@ export interface AppHarness extends PlaneHarness, AsyncDisposable {
   readonly operationsOf: AppOptions['operationsOf']
   /** Every route of every protocol as a line for `ask`: `GET /registry/v1/kv/x`. */
   readonly routes: readonly string[]
+  /** Undefined without `access`. */
+  readonly accessFile: ChangingAccess | undefined
   readonly readiness: Readiness
   readonly waiters: Waiters
   readonly metrics: Metrics
@@ -102,6 +108,9 @@ const REPORT_TTL_MS = 1_800_000
 /** Creates the server of an empty, ready node: node `n1`, env `default`, zone `z1`, in a cluster of three. */
 export async function setUpApp(setUp: AppSetUp = {}) {
   const { token, origins = [], limits, log = silentLog, certificate, peers, rootName } = setUp
+  const { access, trustedProxies = [] } = setUp
+  const accessFile = access === undefined ? undefined : new ChangingAccess(access)
+  const hasToken = token !== undefined && !accessFile
   const metrics = createMetrics({ ofProcess: false })
   const harness = setUpPlane({
     metrics: instanceMetrics(metrics),
@@ -143,8 +152,9 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     certificate,
     trafficPlans: setUp.trafficPlans,
     ...(peers && { peers }),
-    admitBrowser: createBrowserRule({ hosts: ['n1.test'], origins, hasToken: token !== undefined }),
-    authorize: createAuthorize(token),
+    admitBrowser: createBrowserRule({ hosts: ['n1.test'], origins, hasToken }),
+    authorize: createAuthorize(token, { file: accessFile, trustedProxies }),
+    accessFile,
     readiness,
     waiters,
     metrics,
@@ -160,6 +170,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     ...harness,
     app,
     operationsOf,
+    accessFile,
     routes,
     readiness,
     waiters,
@@ -175,6 +186,7 @@ type Parts = PlaneHarness &
     AppHarness,
     | 'app'
     | 'operationsOf'
+    | 'accessFile'
     | 'routes'
     | 'readiness'
     | 'waiters'

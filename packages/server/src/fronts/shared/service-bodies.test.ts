@@ -29,7 +29,7 @@ test('does not give a cached body to a caller that may not read it', async () =>
   const readAs = (caller: keyof typeof CALLERS) =>
     bodies.get(t.operationsOf(CALLERS[caller]).instances, key, instanceFilter({}))
   expect(readAs('root').known).toBe(true)
-  expect(() => readAs('anonymous')).toThrow('may not read services')
+  expect(() => readAs('anonymous')).toThrow('may not read the service "web"')
 })
 
 test('the answers of all fronts count towards one limit', () => {

@@ -7,7 +7,8 @@
 import { API_BASE, FoundInstances, HEADERS, Problem, type Instance } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import { Slices, type Operations } from '../../../operations/index.ts'
+import { Slices } from '../../../operations/index.ts'
+import type { Rights } from '../../../security/index.ts'
 import { BYE, openEventStream, PREAMBLE } from '../../../http/event-stream.ts'
 import type { Readiness } from '../../../http/readiness.ts'
 import type { Waiters } from '../../../http/waiters.ts'
@@ -57,7 +58,7 @@ const SCHEMAS = {
 
 export const overviewRoutes: FastifyPluginAsync<OverviewRoutesOptions> = async (app, options) => {
   const { node, readiness, waiters, clock } = options
-  const overviews = new Map<Operations, Overview>()
+  const overviews = new Map<Rights, Overview>()
   app.addHook('onRequest', async (request) => {
     readiness.check()
     mustAccept(request)
@@ -71,16 +72,17 @@ export const overviewRoutes: FastifyPluginAsync<OverviewRoutesOptions> = async (
       const leave = waiters.enter(() => raw.end(BYE))
       openEventStream(reply, { [HEADERS.node]: node })
       raw.write(PREAMBLE)
-      const { operations } = request
-      const overview = overviews.get(operations) ?? new Overview({ ...operations, clock })
-      overviews.set(operations, overview)
+      const { caller, instances, catalog, cluster } = request.operations
+      const overview =
+        overviews.get(caller.rights) ?? new Overview({ instances, catalog, cluster, clock })
+      overviews.set(caller.rights, overview)
       const viewer = overview.add(raw)
       whenGone(request.raw, raw, () => {
         leave()
         overview.viewers.delete(viewer)
         if (overview.viewers.size > 0) return
         overview.close()
-        overviews.delete(operations)
+        overviews.delete(caller.rights)
       })
     },
   )
@@ -89,12 +91,15 @@ export const overviewRoutes: FastifyPluginAsync<OverviewRoutesOptions> = async (
     `${API_BASE}/instances`,
     { schema: SCHEMAS.find },
     async ({ operations, query }) => ({
-      instances: await find({ ...operations, clock }, query.q.toLowerCase()),
+      instances: await find({ instances: operations.instances, clock }, query.q.toLowerCase()),
     }),
   )
 }
 
-async function find({ instances, clock }: OverviewOptions, sought: string): Promise<Instance[]> {
+async function find(
+  { instances, clock }: Pick<OverviewOptions, 'instances' | 'clock'>,
+  sought: string,
+): Promise<Instance[]> {
   const matches = (text: string): boolean => text.toLowerCase().includes(sought)
   const found: Instance[] = []
   const slices = new Slices(clock)

@@ -9,7 +9,7 @@ import { API_BASE, Problem } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type } from 'typebox'
-import { oncePer, type Catalog, type Operations } from '../../../operations/index.ts'
+import { oncePerRights, type Catalog, type Operations } from '../../../operations/index.ts'
 import type { Metrics } from '../../../telemetry/index.ts'
 import { instanceFilter } from '../../shared/instance-filter.ts'
 import { refusal } from '../../../http/problem.ts'
@@ -46,7 +46,7 @@ export const watchRoutes: FastifyPluginAsync<WatchOptions> = async (app, options
   const { bodies, clock, readiness, metrics } = options
   // Only watchers with the same rights share frames.
   const hubs: WatchHub[] = []
-  const hubOf = oncePer(({ instances }: Operations) => {
+  const hubOf = oncePerRights(({ instances }: Operations) => {
     const hub = new WatchHub({ instances, bodies, clock })
     hubs.push(hub)
     return hub

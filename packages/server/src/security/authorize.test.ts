@@ -1,6 +1,6 @@
 import { hasCode } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { createAuthorize } from './bearer.ts'
+import { createAuthorize } from './authorize.ts'
 
 const TOKEN = 'correct-horse'
 

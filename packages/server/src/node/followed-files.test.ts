@@ -1,0 +1,44 @@
+import { mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { invalidArgument } from '@rollcall/protocol'
+import { silentLog } from '@rollcall/runtime'
+import { FakeClock } from '@rollcall/runtime/testing'
+import { expect, onTestFinished, test } from 'vitest'
+import { FollowedFiles } from './followed-files.ts'
+
+test('follows a replaced link, waits for its writer, and keeps the last good version', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'rollcall-followed-'))
+  onTestFinished(() => rm(folder, { recursive: true }))
+  const path = join(folder, 'file')
+  const link = async (name: string, content: string | Buffer) => {
+    await writeFile(join(folder, name), content)
+    await symlink(name, `${path}.new`)
+    await rename(`${path}.new`, path)
+  }
+  const parse = ([text = '']: readonly string[]) => {
+    if (text === 'broken') throw invalidArgument('It is broken.')
+    return text
+  }
+  const options = { what: 'the list', paths: [path], parse, clock: new FakeClock(), log: silentLog }
+  await expect(FollowedFiles.open(options)).rejects.toThrow(`Cannot read the list ${path} (ENOENT)`)
+  await link('1', '\uFEFFone')
+  const file = await FollowedFiles.open(options)
+  const seen = [file.current]
+  file.onChange((text) => seen.push(text))
+  const lookTwice = () => file.look().then(() => file.look())
+  await link('2', 'tw')
+  await file.look()
+  await writeFile(path, Buffer.from('\uFEFFtwo', 'utf16le'))
+  await lookTwice()
+  await link('3', 'broken')
+  await lookTwice()
+  expect([file.current, file.problem]).toEqual(['two', 'It is broken.'])
+  await rm(path)
+  await lookTwice()
+  expect(file.problem).toContain('ENOENT')
+  await link('4', 'four')
+  await lookTwice()
+  await lookTwice()
+  expect([seen, file.problem]).toEqual([['one', 'two', 'four'], undefined])
+})

@@ -1,0 +1,77 @@
+/**
+ * The one place that decides whether a caller may make a call.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol'
+import { describeNeed, type Caller, type Need } from '../security/index.ts'
+import type { Planes } from './planes.ts'
+import type { Rule, Scope, Touched } from './rules.ts'
+
+export interface Attempt {
+  readonly caller: Caller
+  /** The path of its row in the table, such as `catalog.kv.put`. */
+  readonly operation: string
+}
+
+export interface Call extends Attempt {
+  readonly planes: Planes
+  readonly rule: Rule<readonly unknown[]>
+  readonly method: (...args: readonly unknown[]) => unknown
+}
+
+/** Makes the call if the caller has every right that it needs. */
+export function decide(call: Call, args: readonly unknown[]): unknown {
+  const { rule, method } = call
+  const touched = rule.touches(...args)
+  if (isList(touched)) for (const one of touched) demand(call, needOf(rule, one))
+  else demand(call, needOf(rule, touched))
+  return rule.limited ? rule.limited(scopeOf(call), ...args) : method(...args)
+}
+
+export function demand({ caller }: Attempt, need: Need): void {
+  if (!caller.rights.allows(need)) throw refusalOf(caller, need)
+}
+
+function scopeOf(call: Call): Scope {
+  const { planes, caller, rule } = call
+  return {
+    planes,
+    caller,
+    may: (touched) => caller.rights.allows(needOf(rule, touched)),
+    demand: (touched) => {
+      demand(call, needOf(rule, touched))
+    },
+  }
+}
+
+function needOf({ area, may }: Call['rule'], touched: Touched): Need {
+  if (typeof touched === 'string')
+    return { area, may, name: touched, env: undefined, below: undefined }
+  const { name, env, below } = touched
+  return { area: touched.area ?? area, may: touched.may ?? may, name, env, below }
+}
+
+function isList(touched: Touched | readonly Touched[]): touched is readonly Touched[] {
+  return Array.isArray(touched)
+}
+
+function refusalOf({ principal, by }: Caller, need: Need): RegistryError {
+  const { area, may, name, env, below } = need
+  const details = {
+    principal,
+    area,
+    may,
+    name,
+    ...(env !== undefined && { env }),
+    ...(below && { below }),
+  }
+  const refused = `The principal "${principal}" may not ${describeNeed(need)}`
+  if (by === 'nothing') {
+    const message = `${refused}; send the header "Authorization: Bearer <token>".`
+    return new RegistryError('unauthenticated', message, { details })
+  }
+  const message = `${refused}; ask an operator for a rule with "area: ${area}" and "may: ${may}" in the access file.`
+  return new RegistryError('forbidden', message, { details })
+}

@@ -1,0 +1,26 @@
+/**
+ * The parts of a node that operations call.
+ *
+ * @module
+ */
+
+import type { Diagnosis } from '@rollcall/protocol'
+import type { GroupCoordinator, SentinelDirectory } from '../bridges/index.ts'
+import type { Catalog } from '../catalog/index.ts'
+import type { InstancePlane } from '../instances/index.ts'
+import type { Metrics } from '../telemetry/index.ts'
+import type { CatalogMembers } from './catalog-members.ts'
+import type { ClusterView } from './cluster-view.ts'
+
+export interface Planes {
+  readonly instances: InstancePlane
+  readonly catalog: Catalog
+  readonly sentinel: SentinelDirectory
+  readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>
+  readonly cluster: ClusterView
+  /** Undefined unless the nodes run the members of the catalog. */
+  readonly catalogMembers: CatalogMembers | undefined
+  /** Checks the node and its cluster for risks. */
+  readonly diagnose: () => Promise<Diagnosis>
+  readonly metrics: Pick<Metrics, 'text'>
+}

@@ -1,0 +1,167 @@
+/**
+ * Reads the text of an access file. A mistake could grant too much, so the reader guesses nothing.
+ *
+ * @module
+ */
+
+import {
+  AREAS,
+  invalidArgument,
+  isName,
+  LEVELS,
+  type AccessRule,
+  type Area,
+} from '@rollcall/protocol'
+import { AccessList, ANONYMOUS, type Principal } from './access-list.ts'
+import { BUILT_IN_POLICIES, CALLERS } from './caller.ts'
+import { parseNetwork } from './networks.ts'
+import { Policy, Rights } from './rights.ts'
+import { YamlReader, type Item } from './yaml-reader.ts'
+
+const PROBLEMS_SHOWN = 20
+const RESERVED: readonly string[] = [CALLERS.root.principal, CALLERS.node.principal]
+/** Areas without names. */
+const WHOLE: ReadonlySet<Area> = new Set(['metrics', 'operator'])
+const NAME_FORM = '1 to 128 of A-Z a-z 0-9 . _ - : /'
+
+type Parse = (text: string) => string | undefined
+
+const CREDENTIALS = {
+  tokens: {
+    parse: (text) => (/^sha256:[\da-f]{64}$/i.test(text) ? text.toLowerCase() : undefined),
+    form: 'sha256:HEX, not the token itself; "rollcall access token NAME" prints an entry',
+  },
+  certificate: {
+    parse: (text) => (/^[^*\p{C}]{1,2048}$/u.test(text) ? text.toLowerCase() : undefined),
+    form: 'a name in a client certificate, without wildcards',
+  },
+  networks: { parse: parseNetwork, form: 'an IP address or a network such as 10.1.0.0/16' },
+} satisfies Record<string, { readonly parse: Parse; readonly form: string }>
+
+/** Throws `invalid_argument` with the problems and their lines. No message contains a token. */
+export function parseAccessFile(path: string, text: string): AccessList {
+  const yaml = new YamlReader(path, text)
+  // The parser misreads the text after a syntax error, which would add false problems.
+  const principals = yaml.problems.length === 0 ? new AccessReader(yaml).read() : []
+  const { length } = yaml.problems
+  if (length === 0) return new AccessList(principals)
+  const problems = yaml.problems.slice(0, PROBLEMS_SHOWN)
+  const count = length === 1 ? 'a problem' : `${length} problems`
+  throw invalidArgument(`The access file has ${count}: ${problems.join('; ')}.`, { problems })
+}
+
+class AccessReader {
+  readonly #yaml: YamlReader
+  readonly #policies = new Map(BUILT_IN_POLICIES)
+  /** By the names of their policies. */
+  readonly #rights = new Map<string, Rights>()
+  /** The principal of each token, certificate and network. */
+  readonly #owners = new Map<string, string>()
+
+  constructor(yaml: YamlReader) {
+    this.#yaml = yaml
+  }
+
+  read(): readonly Principal[] {
+    const yaml = this.#yaml
+    const { principals, policies } = yaml.fields(yaml.root, 'the file', ['principals', 'policies'])
+    // An empty file is more likely an interrupted copy than the wish to refuse everybody.
+    if (!principals.node)
+      yaml.report(principals, '"principals" is missing; write "principals: {}" for none')
+    for (const [name, item] of yaml.entries(policies, '"policies"')) this.#readPolicy(name, item)
+    const entries = [...yaml.entries(principals, '"principals"')]
+    return entries.map(([name, item]) => this.#principal(name, item))
+  }
+
+  #readPolicy(name: string, item: Item): void {
+    const yaml = this.#yaml
+    if (!isName(name)) yaml.report(item, `the name of a policy must be ${NAME_FORM}`)
+    if (BUILT_IN_POLICIES.has(name))
+      yaml.report(item, `the policy "${name}" is built in; choose another name`)
+    const rules = yaml.list(item).flatMap((rule) => this.#rule(name, rule) ?? [])
+    this.#policies.set(name, new Policy(rules))
+  }
+
+  #rule(policy: string, item: Item): AccessRule | undefined {
+    const yaml = this.#yaml
+    const fields = yaml.fields(item, 'a rule', ['area', 'prefix', 'env', 'may'])
+    const area = yaml.text(fields.area, oneOf(AREAS), `"area" must be one of ${AREAS.join(', ')}`)
+    const may = yaml.text(fields.may, oneOf(LEVELS), `"may" must be one of ${LEVELS.join(', ')}`)
+    if (area === undefined || may === undefined) return undefined
+    const prefix = this.#prefix(area, fields.prefix)
+    // An empty value must not mean every env.
+    if (fields.env.isMissing) return { policy, area, prefix, may }
+    const parseEnv: Parse = (text) => (area === 'services' && isName(text) ? text : undefined)
+    const env = yaml.text(
+      fields.env,
+      parseEnv,
+      '"env" must be the name of an env, in a rule for services; omit it for all envs',
+    )
+    return { policy, area, prefix, env: env ?? '', may }
+  }
+
+  #prefix(area: Area, item: Item): string {
+    const yaml = this.#yaml
+    if (WHOLE.has(area) && !item.node) return ''
+    const prefix =
+      yaml.text(item, String, `"prefix" must be text; write prefix: '' for all names`) ?? ''
+    if (prefix.endsWith('*')) yaml.report(item, 'a prefix has no wildcard; omit the "*"')
+    else if (WHOLE.has(area) && prefix !== '')
+      yaml.report(item, `the area ${area} has no names; omit "prefix"`)
+    return area === 'namespaces' ? prefix.replaceAll(/^\/|\/$/g, '') : prefix
+  }
+
+  #principal(name: string, item: Item): Principal {
+    const yaml = this.#yaml
+    if (!isName(name)) yaml.report(item, `the name of a principal must be ${NAME_FORM}`)
+    if (RESERVED.includes(name))
+      yaml.report(item, `the principal "${name}" is built in; choose another name`)
+    const fields = yaml.fields(item, 'a principal', [
+      'tokens',
+      'certificate',
+      'networks',
+      'policies',
+    ])
+    const read = (key: keyof typeof CREDENTIALS) =>
+      yaml.list(fields[key]).flatMap((one) => this.#credential(name, key, one) ?? [])
+    return {
+      name,
+      tokens: read('tokens'),
+      certificates: read('certificate'),
+      networks: read('networks'),
+      rights: this.#rightsOf(fields.policies),
+    }
+  }
+
+  #credential(name: string, key: keyof typeof CREDENTIALS, item: Item): string | undefined {
+    const yaml = this.#yaml
+    const { parse, form } = CREDENTIALS[key]
+    const text = yaml.text(item, parse, `an entry of "${key}" must be ${form}`)
+    if (text === undefined) return undefined
+    if (name === ANONYMOUS)
+      yaml.report(item, `"${name}" is every caller that no other principal matches; omit "${key}"`)
+    const owner = this.#owners.get(`${key} ${text}`) ?? name
+    if (owner !== name)
+      yaml.report(item, `"${owner}" has the same entry in "${key}"; give it to one principal`)
+    this.#owners.set(`${key} ${text}`, owner)
+    return text
+  }
+
+  #rightsOf(item: Item): Rights {
+    const yaml = this.#yaml
+    const known: Parse = (name) => (this.#policies.has(name) ? name : undefined)
+    const problem = `a policy must be defined under "policies", or be one of ${[...BUILT_IN_POLICIES.keys()].join(', ')}`
+    const names = [
+      ...new Set(yaml.list(item).flatMap((one) => yaml.text(one, known, problem) ?? [])),
+    ].sort()
+    const key = names.join(' ')
+    const rights =
+      this.#rights.get(key) ?? new Rights(names.flatMap((name) => this.#policies.get(name) ?? []))
+    this.#rights.set(key, rights)
+    return rights
+  }
+}
+
+function oneOf<Word extends string>(words: readonly Word[]): (text: string) => Word | undefined {
+  return (text) => words.find((word) => word === text)
+}

@@ -1,0 +1,67 @@
+/**
+ * The principals of one version of the access file, by what identifies them.
+ *
+ * @module
+ */
+
+import { CALLERS } from './caller.ts'
+import { Networks } from './networks.ts'
+import { digestOf, type Rights } from './rights.ts'
+
+export interface Principal {
+  readonly name: string
+  /** `sha256:HEX` */
+  readonly tokens: readonly string[]
+  /** Names in client certificates, in lower case. */
+  readonly certificates: readonly string[]
+  /** `ADDRESS/BITS` */
+  readonly networks: readonly string[]
+  readonly rights: Rights
+}
+
+export const ANONYMOUS = CALLERS.anonymous.principal
+
+/** Returns the form in which the file has a token. */
+export function hashToken(token: string): string {
+  return `sha256:${digestOf(token)}`
+}
+
+export class AccessList {
+  readonly principals: ReadonlyMap<string, Principal>
+  /** Equal for files that differ only in comments, layout and the order of principals. */
+  readonly digest: string
+  readonly networks: Networks<Principal>
+  readonly #byHash: ReadonlyMap<string, Principal>
+  readonly #byCertificate: ReadonlyMap<string, Principal>
+  /** Saves the hash. It has only valid tokens, and ends with this version of the file. */
+  readonly #byToken = new Map<string, Principal>()
+
+  constructor(principals: readonly Principal[]) {
+    const by = (field: 'tokens' | 'certificates' | 'networks') =>
+      new Map(principals.flatMap((one) => one[field].map((text) => [text, one] as const)))
+    this.principals = new Map(principals.map((one) => [one.name, one]))
+    this.digest = digestOf(
+      principals.map((one) => JSON.stringify({ ...one, rights: one.rights.digest })).sort(),
+    )
+    this.networks = new Networks(by('networks'))
+    this.#byHash = by('tokens')
+    this.#byCertificate = by('certificates')
+  }
+
+  byToken(token: string): Principal | undefined {
+    const known = this.#byToken.get(token)
+    if (known) return known
+    const found = this.#byHash.get(hashToken(token))
+    if (found) this.#byToken.set(token, found)
+    return found
+  }
+
+  /** Returns the principal of the first name that has one. */
+  byCertificate(names: readonly string[]): Principal | undefined {
+    for (const name of names) {
+      const found = this.#byCertificate.get(name.toLowerCase())
+      if (found) return found
+    }
+    return undefined
+  }
+}

@@ -1,0 +1,120 @@
+/**
+ * Finds out who is calling: by the token, else by the client certificate, else by the network. Only
+ * the health routes and the files of the dashboard are open to everybody.
+ *
+ * @module
+ */
+
+import { timingSafeEqual } from 'node:crypto'
+import { RegistryError } from '@rollcall/protocol'
+import { ANONYMOUS, type AccessList, type Principal } from './access-list.ts'
+import { CALLERS, type Caller } from './caller.ts'
+import { clientAddress, Networks, parseNetwork } from './networks.ts'
+
+/** Routes that need no token, since they only show whether the node is alive and ready. */
+const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz'])
+/** Static files without data of the registry. The sign-in page has to load without a token. */
+const FILES = /^\/($|ui$|ui\/)/
+
+export interface Credentials {
+  /** Only GET and HEAD read files. Omitted when the path is not a file. */
+  readonly method?: string
+  /** The path of the matching route, or else the path of the request without its query. */
+  readonly path: string
+  /** The `Authorization` header. */
+  readonly authorizationHeader: string | undefined
+  /** The names in the verified certificate of the client. */
+  readonly certificateNames?: readonly string[] | undefined
+  /** The IP address of the connection. */
+  readonly address?: string | undefined
+  /** The `X-Forwarded-For` header. */
+  readonly forwardedFor?: string | undefined
+}
+
+/** Returns the caller. Throws `unauthenticated`, with the address of the client in `details`. */
+export type Authorize = (credentials: Credentials) => Caller
+
+export interface AccessOptions {
+  /** Has the current version of the access file. */
+  readonly file?: { readonly current: AccessList } | undefined
+  /** Addresses and networks. */
+  readonly trustedProxies?: readonly string[]
+}
+
+/** Without a token and without an access file, every request is allowed. */
+export function createAuthorize(token: string | undefined, options: AccessOptions = {}): Authorize {
+  const { file, trustedProxies = [] } = options
+  const root = token === undefined ? undefined : Buffer.from(token)
+  const networks = trustedProxies.flatMap((text) => parseNetwork(text) ?? [])
+  const proxies = new Networks(networks.map((network) => [network, true] as const))
+  return (credentials) => {
+    const address = clientAddress(credentials.address, credentials.forwardedFor, proxies)
+    if (!root && !file) return at(address, CALLERS.anyone)
+    if (isOpen(credentials)) return at(address, CALLERS.anonymous)
+    const { authorizationHeader, certificateNames } = credentials
+    const list = file?.current
+    if (authorizationHeader === undefined) {
+      const caller = list && withoutToken(list, certificateNames, address)
+      if (caller) return caller
+    }
+    const shown = bearerToken(authorizationHeader)
+    if (shown === undefined) throw unauthenticated(NO_TOKEN, address)
+    const principal = list?.byToken(shown)
+    if (principal) return callerOf(principal, 'token', address)
+    if (root && isSame(Buffer.from(shown), root)) return at(address, CALLERS.root)
+    throw unauthenticated(list ? UNKNOWN_TOKEN : WRONG_TOKEN, address)
+  }
+}
+
+const NO_TOKEN = 'This node needs a token; send the header "Authorization: Bearer <token>".'
+const NOT_VALID = 'The token in the header "Authorization" is not valid for this node'
+const WRONG_TOKEN = `${NOT_VALID}; send the token with which the node was started.`
+const UNKNOWN_TOKEN = `${NOT_VALID}; send a token whose hash is in the access file of the node.`
+
+/** Returns undefined for an anonymous caller who may do nothing. */
+function withoutToken(
+  list: AccessList,
+  certificateNames: Credentials['certificateNames'],
+  address: string | undefined,
+): Caller | undefined {
+  const certified = certificateNames && list.byCertificate(certificateNames)
+  if (certified) return callerOf(certified, 'certificate', address)
+  const local = list.networks.find(address)
+  if (local) return callerOf(local, 'network', address)
+  const anonymous = list.principals.get(ANONYMOUS)
+  return anonymous?.rights.isNone === false ? callerOf(anonymous, 'nothing', address) : undefined
+}
+
+function callerOf(
+  { name, rights }: Principal,
+  by: Caller['by'],
+  address: string | undefined,
+): Caller {
+  return { principal: name, by, rights, address }
+}
+
+function at(address: string | undefined, { principal, by, rights }: Caller): Caller {
+  return { principal, by, rights, address }
+}
+
+function unauthenticated(message: string, address: string | undefined): RegistryError {
+  return new RegistryError('unauthenticated', message, {
+    details: address === undefined ? {} : { address },
+  })
+}
+
+/** Reads the token from an `Authorization` header; undefined when the scheme is not Bearer. */
+export function bearerToken(header: string | undefined): string | undefined {
+  return header === undefined ? undefined : /^Bearer +([!-~]+) *$/i.exec(header)?.[1]
+}
+
+function isOpen({ method, path }: Credentials): boolean {
+  if (HEALTH_PATHS.has(path) || (method === 'OPTIONS' && path === '/')) return true
+  return (method === 'GET' || method === 'HEAD') && FILES.test(path)
+}
+
+/** Compares as many bytes whatever was sent, so that the time reveals nothing about the token. */
+function isSame(shown: Buffer, expected: Buffer): boolean {
+  const isAsLong = shown.length === expected.length
+  return timingSafeEqual(isAsLong ? shown : expected, expected) && isAsLong
+}

@@ -1,0 +1,47 @@
+/**
+ * Access files for tests, in which the token of a principal is its name.
+ *
+ * @module
+ */
+
+import type { AccessRule } from '@rollcall/protocol'
+import { hashToken, parseAccessFile, type AccessList } from '../security/index.ts'
+
+/** Gives each principal a policy of its own. `anonymous` has no token. */
+export function accessText(
+  rules: Readonly<Record<string, readonly Omit<AccessRule, 'policy'>[]>>,
+): string {
+  const principals = Object.keys(rules).map((name) => {
+    const tokens = name === 'anonymous' ? [] : [hashToken(name)]
+    return [name, { tokens, policies: [`of-${name}`] }] as const
+  })
+  const policies = Object.entries(rules).map(([name, own]) => [`of-${name}`, own] as const)
+  return JSON.stringify({
+    principals: Object.fromEntries(principals),
+    policies: Object.fromEntries(policies),
+  })
+}
+
+/** The part of a call that makes it one of a principal of `accessText`. */
+export function as(principal: string): { readonly headers: Readonly<Record<string, string>> } {
+  return { headers: { authorization: `Bearer ${principal}` } }
+}
+
+/** An access file without a disk. */
+export class ChangingAccess {
+  current: AccessList
+  readonly #listeners: (() => void)[] = []
+
+  constructor(text: string) {
+    this.current = parseAccessFile('access.yaml', text)
+  }
+
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
+  write(text: string): void {
+    this.current = parseAccessFile('access.yaml', text)
+    for (const listener of this.#listeners) listener()
+  }
+}
