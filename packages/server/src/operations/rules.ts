@@ -65,8 +65,8 @@ export const all = (): Touched => below('')
 export const some = (): Touched => someBelow('')
 
 type Declare = <Args extends readonly unknown[], Result>(
-  touches: Rule<Args>['touches'],
-  limited?: (scope: Scope, ...args: Args) => NoInfer<Result>,
+  touches: NoInfer<Rule<Args>['touches']>,
+  limited?: NoInfer<(scope: Scope, ...args: Args) => Result>,
 ) => Rule<Args, Result>
 
 /** Returns the ways to declare an operation of an area. */

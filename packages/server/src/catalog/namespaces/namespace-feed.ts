@@ -16,6 +16,8 @@ import {
 export interface NamespaceChanges {
   readonly revision: number
   readonly changes: readonly NamespaceChange[]
+  /** The subscriber may not see all of a move, and has to read the tree again. */
+  readonly isIncomplete?: true
 }
 
 type Listener = (changes: NamespaceChanges) => void

@@ -1,8 +1,13 @@
+import { limitExceeded } from '@rollcall/protocol/errors'
+import { NAMESPACE_LIMITS } from '../limits.ts'
 import { invariant } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import { invalidParent, namespaceNotFound, placeName } from '../refusals.ts'
 import type { NamespaceNode } from './namespace-table.ts'
 import { presentNode, type Namespace } from './present-node.ts'
+
+/** Limits a call to some namespaces, as if the others did not exist. */
+export type AmongPaths = (path: string) => boolean
 
 export interface NamespaceTree extends Namespace {
   /** Sorted by name. Empty below the requested depth. */
@@ -64,15 +69,23 @@ export class NamespaceReads {
     return presentNode(node, this.path(node), this.rootName)
   }
 
-  tree(node: NamespaceNode, depth: number): NamespaceTree {
+  /** Throws `limit_exceeded`, since the answer contains the whole tree. */
+  tree(top: NamespaceNode, depth: number, among?: AmongPaths): NamespaceTree {
     const { namespaces, resources, templates } = this.#core.tables
-    const held = node.kind === 'leaf' ? resources : templates
-    const children = depth > 0 ? Array.from(namespaces.children(node.id)) : []
-    return {
-      ...this.present(node),
-      children: children.map((child) => this.tree(child, depth - 1)),
-      resources: held.counts(node.id),
+    const { treeNodes } = NAMESPACE_LIMITS
+    let count = 0
+    const isShown = (node: NamespaceNode) => among?.(this.path(node)) ?? true
+    const treeOf = (node: NamespaceNode, levels: number): NamespaceTree => {
+      count += 1
+      if (count > treeNodes) throw limitExceeded('namespaces in one tree', treeNodes, count)
+      const children = levels > 0 ? Array.from(namespaces.children(node.id)).filter(isShown) : []
+      return {
+        ...this.present(node),
+        children: children.map((child) => treeOf(child, levels - 1)),
+        resources: (node.kind === 'leaf' ? resources : templates).counts(node.id),
+      }
     }
+    return treeOf(top, depth)
   }
 
   *below(node: NamespaceNode): Generator<Namespace, void, undefined> {

@@ -1,16 +1,14 @@
-import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { invalidArgument } from '@rollcall/protocol/errors'
 import type { WriteOptions, IdempotentWrites } from '../idempotency.ts'
 import type { Written, CatalogCore } from '../catalog-core.ts'
 import type { RestartReason } from '../kv-feed.ts'
-import { NAMESPACE_LIMITS } from '../limits.ts'
-import type { NamespaceTree, NamespaceReads } from './namespace-reads.ts'
+import type { AmongPaths, NamespaceTree, NamespaceReads } from './namespace-reads.ts'
 import type { Namespace } from './present-node.ts'
 import type { NamespaceChanges } from './namespace-feed.ts'
 import { changeNamespace, type NamespacePatch } from './change-namespace.ts'
 import type { NamespaceWritten } from './namespace-write.ts'
 import { createNamespace, type NewNamespace } from './create-namespace.ts'
 import { deleteNamespace } from './delete-namespace.ts'
-import type { NamespaceNode } from './namespace-table.ts'
 import type { TemplateCopies } from './template-copies.ts'
 
 export interface NamespacesOptions {
@@ -59,12 +57,10 @@ export class Namespaces {
    * Returns a namespace with so many levels below it. Throws `limit_exceeded` if these are more than
    * 10,000 namespaces.
    */
-  tree(path: string, depth: number): NamespaceTree {
+  tree(path: string, depth: number, among?: AmongPaths): NamespaceTree {
     if (!(depth >= 0))
       throw invalidArgument('The depth must be a number from 0.', { field: 'depth' })
-    const node = this.#reads.get(path)
-    this.#checkSize(node, depth)
-    return this.#reads.tree(node, depth)
+    return this.#reads.tree(this.#reads.get(path), depth, among)
   }
 
   /** Returns the namespace and its subtree, sorted by path. */
@@ -131,12 +127,5 @@ export class Namespaces {
   /** Calls `listener` when changes are lost, so that subscribers have to read everything again. */
   onRestart(listener: (reason: RestartReason) => void): () => void {
     return this.#core.view.namespaceFeed.onRestart(listener)
-  }
-
-  /** The answer contains the whole tree, so its size has a limit. */
-  #checkSize(node: NamespaceNode, depth: number): void {
-    const { treeNodes } = NAMESPACE_LIMITS
-    const count = this.#core.tables.namespaces.countBelow(node, { depth, limit: treeNodes + 1 })
-    if (count > treeNodes) throw limitExceeded('namespaces in one tree', treeNodes, count)
   }
 }

@@ -6,6 +6,7 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol/errors'
+import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import type { NamespaceNode, NamespaceTable } from '../namespaces/namespace-table.ts'
 import { presentRow, type Resource } from './present-row.ts'
 import type { ResourceTable } from './resource-table.ts'
@@ -14,6 +15,7 @@ export interface PageQuery {
   readonly type: string
   readonly after: string | undefined
   readonly limit: number
+  readonly among: AmongPaths | undefined
 }
 
 export interface Page {
@@ -36,11 +38,12 @@ const BETWEEN = ' '
 
 /** Reads namespaces one after another until the page is full. */
 export function pageOf(table: ResourceTable, places: Iterable<Place>, query: PageQuery): Page {
-  const { type, limit } = query
+  const { type, limit, among } = query
   const cursor = parseCursor(query.after)
   const resources: Resource[] = []
   let last: Cursor | undefined
   for (const { node, path } of places) {
+    if (among?.(path) === false) continue
     const afterKey = cursor?.path === path ? cursor.key : undefined
     for (const row of table.rows(type, node.id, afterKey)) {
       if (resources.length === limit) return { resources, next: last && printCursor(last) }

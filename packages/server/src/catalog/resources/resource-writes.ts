@@ -9,7 +9,7 @@ import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
-import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
+import type { AmongPaths, NamespaceReads } from '../namespaces/namespace-reads.ts'
 import type { NamespaceNode } from '../namespaces/namespace-table.ts'
 import { resourceNotFound, revisionConflict } from '../refusals.ts'
 import { drawUuid } from '../uuid.ts'
@@ -56,6 +56,7 @@ export interface WritePlace {
   readonly family: ListFamily
   /** Undefined: every namespace. */
   readonly ns: string | undefined
+  readonly among?: AmongPaths | undefined
 }
 
 export function addResource(place: WritePlace, resource: NewResource): Decide {
@@ -181,11 +182,13 @@ function insert(
 
 /** Returns every row of an id in the scope. Throws `resource_not_found`. */
 function rowsOf(place: WritePlace, draft: RowDraft, id: string): readonly ResourceRow[] {
-  const { core, reads, family, ns } = place
+  const { core, reads, family, ns, among } = place
   const table = family === FAMILY.resource ? core.tables.resources : core.tables.templates
   const { type } = draft.type
   const node = ns === undefined ? undefined : reads.get(ns)
-  const rows = table.byId(type, id).filter(({ nsId }) => !node || nsId === node.id)
+  const rows = table
+    .byId(type, id)
+    .filter(({ nsId }) => (!node || nsId === node.id) && among?.(reads.pathOf(nsId)) !== false)
   if (rows.length === 0) {
     throw resourceNotFound(ns === undefined ? { type, id } : { type, id, ns })
   }

@@ -2,7 +2,7 @@ import { invalidArgument } from '@rollcall/protocol/errors'
 import type { WriteOptions, IdempotentWrites } from '../idempotency.ts'
 import type { CatalogCore } from '../catalog-core.ts'
 import { FAMILY, keyOfPrimary, type ListFamily } from '../key-schema.ts'
-import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
+import type { AmongPaths, NamespaceReads } from '../namespaces/namespace-reads.ts'
 import { checkRevision } from '../refusals.ts'
 import {
   addResource,
@@ -35,6 +35,7 @@ export interface ResourceTarget {
   readonly id: string
   /** Undefined: every namespace that has the id. */
   readonly ns?: string | undefined
+  readonly among?: AmongPaths | undefined
   readonly template?: boolean | undefined
 }
 
@@ -67,14 +68,18 @@ export class Resources {
    * all leaves below.
    */
   list(
-    query: ResourcePlace & { readonly after?: string | undefined; readonly limit: number },
+    query: ResourcePlace & {
+      readonly after?: string | undefined
+      readonly limit: number
+      readonly among?: AmongPaths
+    },
   ): Page {
-    const { type, ns, template = false, after, limit } = query
+    const { type, ns, template = false, after, limit, among } = query
     if (!(limit >= 1)) throw invalidArgument('The limit must be at least 1.', { field: 'limit' })
     const { core, reads } = this.#options
     const { namespaces, resources, templates } = core.tables
     const node = reads.get(ns)
-    const page = { type, after, limit }
+    const page = { type, after, limit, among }
     return template
       ? pageOf(templates, [{ node, path: ns }], page)
       : pageOf(resources, leavesFrom(namespaces, node, after), page)
@@ -138,7 +143,10 @@ export class Resources {
     if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
     return this.#write(
       { type, template, options, ids: [id] },
-      mergeResource(this.#at(target.ns, template), { id, properties, ifRevision }),
+      mergeResource(
+        { ...this.#at(target.ns, template), among: target.among },
+        { id, properties, ifRevision },
+      ),
     )
   }
 
@@ -146,7 +154,7 @@ export class Resources {
     const { type, id, template } = target
     return this.#write(
       { type, template, options, ids: [id] },
-      deleteResource(this.#at(target.ns, template), id),
+      deleteResource({ ...this.#at(target.ns, template), among: target.among }, id),
     )
   }
 

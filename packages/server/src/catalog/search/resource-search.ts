@@ -4,6 +4,7 @@ import { SEARCH_LIMITS } from '../limits.ts'
 import { namespaceNotFound, unavailable } from '../refusals.ts'
 import { Gate, Work, type Ending, type SearchWork } from './work.ts'
 import { SearchRun, type SearchHit, type SearchPage } from './search-run.ts'
+import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
 import type { ViewTables } from '../view/tables.ts'
 import { valueMatcher, type SearchMode } from './matcher.ts'
@@ -23,6 +24,7 @@ export interface SearchQuery {
   readonly mode: SearchMode
   readonly after?: string | undefined
   readonly limit: number
+  readonly among?: AmongPaths | undefined
 }
 
 /** A place in base 36. */
@@ -69,12 +71,12 @@ export class ResourceSearch {
     if (source.behind > SEARCH_LIMITS.behind) {
       throw unavailable('Recent changes are still being indexed; try again in a moment.')
     }
-    const { ns, type, key, value, mode, after, limit } = query
+    const { ns, type, key, value, mode, after, limit, among } = query
     const node = namespaces.find(ns)
     if (!node) throw namespaceNotFound(ns)
     const run = new SearchRun({
       source,
-      scope: new Scope({ namespaces, resources, node, type }),
+      scope: new Scope({ namespaces, resources, node, type, among }),
       matcher: valueMatcher(mode, value),
       key,
       page: new Page(after === undefined ? -1 : parseCursor(after), limit),

@@ -1,3 +1,4 @@
+import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import type { NamespaceNode, NamespaceTable } from '../namespaces/namespace-table.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
 import type { ResourceTable } from '../resources/resource-table.ts'
@@ -9,6 +10,7 @@ export interface ScopeOptions {
   readonly node: NamespaceNode
   /** Undefined: every type. */
   readonly type: string | undefined
+  readonly among?: AmongPaths | undefined
 }
 
 /** The part of the tree that a search covers, for one type or all. */
@@ -18,16 +20,18 @@ export class Scope {
 
   constructor(options: ScopeOptions) {
     this.#options = options
-    this.#isWhole = options.node === options.namespaces.root
+    this.#isWhole = options.node === options.namespaces.root && !options.among
   }
 
   has({ nsId, type }: ResourceRow): boolean {
-    const { namespaces, node, type: wanted } = this.#options
+    const { namespaces, node, type: wanted, among } = this.#options
     if (wanted !== undefined && type !== wanted) return false
     if (this.#isWhole) return true
     const holder = namespaces.get(nsId)
     // Within one revision, a row may exist longer than its namespace.
-    return holder !== undefined && namespaces.place(holder).line.includes(node.id)
+    if (!holder) return false
+    const { line, path } = namespaces.place(holder)
+    return line.includes(node.id) && among?.(path) !== false
   }
 
   /**

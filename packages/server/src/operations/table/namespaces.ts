@@ -4,55 +4,156 @@
  * @module
  */
 
-import type { Catalog, ResourceOperation } from '../../catalog/index.ts'
-import { all, area, below, FACT, itself, OPEN, some, type Rules, type Touched } from '../rules.ts'
+import { MACHINE_SERVICE } from '@rollcall/protocol'
+import type {
+  Catalog,
+  Machines,
+  NamespacePatch,
+  Namespaces,
+  ResourceOperation,
+  Resources,
+  ResourceTarget,
+} from '../../catalog/index.ts'
+import {
+  area,
+  below,
+  FACT,
+  itself,
+  OPEN,
+  some,
+  someBelow,
+  type Rules,
+  type Scope,
+  type Touched,
+} from '../rules.ts'
+import { changesView, isShown, readablePart, treeView, viewOf } from './namespace-views.ts'
 
-const namespaces = area('namespaces')
+const { reads, writes } = area('namespaces')
 const operator = area('operator')
 
-const inNs = ({ ns = '' }: { readonly ns?: string | undefined }): Touched => below(ns)
+const inNs = ({ ns }: { readonly ns?: string | undefined } = {}): Touched => ns ?? some()
+const treeOf = ({ planes }: Scope): Namespaces => planes.catalog.namespaces
+
+const namespaces = {
+  rootName: FACT,
+  onRestart: OPEN,
+  create: writes((parent, { name }) => childOf(parent, name)),
+  change: writes(changed),
+  delete: writes(below),
+  get: reads(someBelow, (scope, path) => readablePart(scope, treeOf(scope).get(path))),
+  find: reads(some, (scope, path) => viewOf(scope, treeOf(scope).find(path))),
+  byId: reads(some, (scope, id) => viewOf(scope, treeOf(scope).byId(id))),
+  below: reads(someBelow, (scope, path) =>
+    [...treeOf(scope).below(path)].flatMap((one) => viewOf(scope, one) ?? []),
+  ),
+  tree: reads(someBelow, (scope, path, depth) =>
+    treeView(
+      scope,
+      treeOf(scope).tree(path, depth, (one) => isShown(scope, one)),
+    ),
+  ),
+  subscribe: reads(someBelow, (scope, path, listener) =>
+    treeOf(scope).subscribe(path, (changes) => {
+      const seen = changesView(scope, changes)
+      if (seen) listener(seen)
+    }),
+  ),
+  changesSince: reads(someBelow, (scope, path, revision) =>
+    treeOf(scope)
+      .changesSince(path, revision)
+      ?.flatMap((changes) => changesView(scope, changes) ?? []),
+  ),
+} satisfies Rules<Namespaces>
+
+const resources = {
+  add: writes(inNs),
+  replace: writes(inNs),
+  merge: writes(inNs, (scope, target, ...rest) =>
+    scope.planes.catalog.resources.merge(amongReadable(scope, target), ...rest),
+  ),
+  delete: writes(inNs, (scope, target, options) =>
+    scope.planes.catalog.resources.delete(amongReadable(scope, target), options),
+  ),
+  batch: writes((_type, operations) => [...operations.map(nsOf), some()]),
+  copy: writes(({ from, to }) => [{ name: from, may: 'read' }, to]),
+  move: writes(({ from, to }) => [from, to]),
+  list: reads(
+    ({ ns }) => someBelow(ns),
+    ({ planes, may }, query) => planes.catalog.resources.list({ ...query, among: may }),
+  ),
+  byId: reads(
+    (_type, _id, place) => inNs(place),
+    ({ planes, may }, ...args) =>
+      planes.catalog.resources.byId(...args).filter(({ ns }) => may(ns)),
+  ),
+  byKey: reads((_type, ns) => itself(ns)),
+} satisfies Rules<Resources>
+
+/** An instance of this service adds its machine to the tree too, so reports need the same right. */
+const REPORT = { area: 'services', may: 'write', name: MACHINE_SERVICE } as const
+const reportsOf = ({ planes }: Scope): Touched => ({ ...REPORT, env: planes.instances.place.env })
+const inSomeEnv = (): Touched => ({ ...REPORT, below: 'some' })
+
+const machines = {
+  register: writes(inSomeEnv, (scope, ...args) => {
+    scope.demand(reportsOf(scope))
+    return scope.planes.catalog.machines.register(...args)
+  }),
+  rename: writes(inSomeEnv, (scope, ...args) => {
+    scope.demand(reportsOf(scope))
+    return scope.planes.catalog.machines.rename(...args)
+  }),
+  // An agent learns the namespaces of a machine, as it does from `register`.
+  find: reads(
+    () => [],
+    (scope, hostname) => {
+      const rows = scope.planes.catalog.machines.find(hostname)
+      return scope.may(reportsOf(scope)) ? rows : rows.filter(({ ns }) => scope.may(ns))
+    },
+  ),
+} satisfies Rules<Machines>
 
 export const tree = {
-  namespaces: {
-    rootName: FACT,
-    onRestart: OPEN,
-    create: namespaces.writes(itself),
-    change: namespaces.writes(below),
-    delete: namespaces.writes(below),
-    get: namespaces.reads(itself),
-    find: namespaces.reads(itself),
-    byId: namespaces.reads(all),
-    below: namespaces.reads(below),
-    tree: namespaces.reads(below),
-    subscribe: namespaces.reads(below),
-    changesSince: namespaces.reads(below),
-  },
-  resources: {
-    add: namespaces.writes(inNs),
-    replace: namespaces.writes(inNs),
-    merge: namespaces.writes(inNs),
-    delete: namespaces.writes(inNs),
-    batch: namespaces.writes((_type, operations) => operations.map(nsOf)),
-    copy: namespaces.writes(({ from, to }) => [from, to]),
-    move: namespaces.writes(({ from, to }) => [from, to]),
-    list: namespaces.reads(inNs),
-    byId: namespaces.reads((_type, _id, place = {}) => inNs(place)),
-    byKey: namespaces.reads((_type, ns) => ns),
-  },
-  // The rules of the namespaces decide where a machine is.
-  machines: {
-    register: namespaces.writes(all),
-    rename: namespaces.writes(all),
-    find: namespaces.reads(all),
-  },
-  search: namespaces.reads(inNs),
+  namespaces,
+  resources,
+  machines,
+  search: reads(
+    ({ ns }) => someBelow(ns),
+    async ({ planes, may }, query, ending) => {
+      const page = await planes.catalog.search({ ...query, among: may }, ending)
+      // The real number would tell whether hidden resources have a value.
+      return { ...page, scanned: page.hits.length }
+    },
+  ),
   types: {
     put: operator.writes(itself),
     delete: operator.writes(itself),
-    get: namespaces.reads(some),
-    list: namespaces.reads(some),
+    get: reads(some),
+    list: reads(some),
   },
 } satisfies Rules<Catalog>
+
+/** A rename or a move takes the whole subtree to other paths. */
+function changed(path: string, { name, parent }: NamespacePatch): readonly Touched[] {
+  if (name === undefined && parent === undefined) return [path]
+  const slash = path.lastIndexOf('/')
+  const target = childOf(parent ?? path.slice(0, Math.max(slash, 0)), name ?? path.slice(slash + 1))
+  return [below(path), below(target)]
+}
+
+function childOf(parent: string, name: string): string {
+  return parent === '' ? name : `${parent}/${name}`
+}
+
+/** A write by id concerns the rows that the caller can read, and must be allowed for each of them. */
+function amongReadable({ may, demand }: Scope, target: ResourceTarget): ResourceTarget {
+  const among = (ns: string): boolean => {
+    if (!may({ name: ns, may: 'read' })) return false
+    demand(ns)
+    return true
+  }
+  return { ...target, among }
+}
 
 function nsOf(operation: ResourceOperation): Touched {
   if ('add' in operation) return operation.add.ns

@@ -31,7 +31,12 @@ export class PathSet {
    * Returns the changes of a revision that concern the watch, if any. `moved_in`: a namespace moved
    * to a watched path with its whole subtree, which the watchers do not know.
    */
-  of({ revision, changes }: NamespaceChanges): NamespaceChanges | 'moved_in' | undefined {
+  of({
+    revision,
+    changes,
+    isIncomplete,
+  }: NamespaceChanges): NamespaceChanges | 'moved_in' | undefined {
+    if (isIncomplete) return 'moved_in'
     const ours = changes.filter((change) => this.#concerns(change))
     if (ours.some((change) => this.#movesIn(change))) return 'moved_in'
     return ours.length === 0 ? undefined : { revision, changes: ours }
