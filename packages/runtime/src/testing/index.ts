@@ -4,6 +4,7 @@
  * @module
  */
 
+export { createAuthority, type TestAuthority, type TestCertificate } from './authority.ts'
 export { Child, FROM_SOURCE, ROOT, type ChildEnd, type ChildOptions, type Core } from './child.ts'
 export { collectGarbage } from './collect-garbage.ts'
 export { eventsIn, eventsOf, type EventSourceMessage } from './events.ts'
