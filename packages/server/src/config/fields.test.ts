@@ -26,7 +26,7 @@ test('gives limits a variable and no flag', () => {
 test('has every option in the order of the reference', () => {
   const flags = FIELDS.flatMap(({ flagName }) => flagName ?? [])
   const contract =
-    '--id --http --data --env --zone --peers --zone-services --zone-hide-after-ms --advertise --engine --raft --join --etcd-bin --etcd --etcd-prefix --etcd-user --etcd-ca --etcd-cert --etcd-key --root-name --cluster-secret --old-cluster-secret --token --access --trusted-proxies --origins --insecure --log-level'
+    '--id --http --data --env --zone --peers --zone-services --zone-hide-after-ms --advertise --engine --raft --join --etcd-bin --etcd --etcd-prefix --etcd-user --etcd-ca --etcd-cert --etcd-key --root-name --cluster-secret --old-cluster-secret --token --access --trusted-proxies --origins --insecure --log-level --audit-log --backup-dir --backup-every --backup-keep'
   expect(flags).toEqual(contract.split(' '))
 })
 
@@ -46,6 +46,7 @@ test('has the limits of the contract, with its defaults', () => {
     changeRingSize: 100_000,
     timelineKeepMs: 86_400_000,
     timelineMaxBytes: 67_108_864,
+    auditMaxBytes: 268_435_456,
     waitMaxMs: 300_000,
     pageMax: 1_000,
     connectionsMax: 65_536,

@@ -5,6 +5,7 @@
  */
 
 export type { Environment } from './env-layer.ts'
+export { backupEveryMs } from './backup-schema.ts'
 export { CONFIG_FILE_OPTION, FIELDS } from './fields.ts'
 export { readConfigFile } from './file-layer.ts'
 export { parseListenAddress } from './listen-address.ts'

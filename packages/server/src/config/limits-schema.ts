@@ -131,6 +131,17 @@ export const LimitsSchema = Type.Object(
       raising: 'The timeline uses more space in the data directory, and answers take longer.',
       lowering: 'Busy nodes drop events before `limits.timelineKeepMs`.',
     }),
+    auditMaxBytes: limit(
+      256 * MIB,
+      {
+        description:
+          'Largest size of all files of the audit log. Changes get three quarters, and refusals one. A line needs about 200 bytes.',
+        unit: 'bytes',
+        raising: 'The audit log uses more disk space.',
+        lowering: 'The node deletes old lines sooner.',
+      },
+      { minimum: 1 * MIB },
+    ),
     waitMaxMs: limit(
       LIMITS.waitMaxMs,
       {

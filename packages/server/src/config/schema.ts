@@ -8,6 +8,8 @@
 import { LIMITS, NAME_PATTERN } from '@rollcall/protocol'
 import { Type, type Static, type TStringOptions } from 'typebox'
 import { ACCESS_FIELDS } from './access-schema.ts'
+import { AUDIT_FIELDS } from './audit-schema.ts'
+import { BACKUP_FIELDS } from './backup-schema.ts'
 import { ETCD_FIELDS } from './etcd-schema.ts'
 import { notes, path, type OptionNotes } from './field-notes.ts'
 import { LimitsSchema } from './limits-schema.ts'
@@ -195,6 +197,8 @@ export const ConfigSchema = Type.Object(
           '`debug` slows down busy nodes; `error` hides problems that the node worked around.',
       }),
     }),
+    ...AUDIT_FIELDS,
+    ...BACKUP_FIELDS,
     machines: MachinesSchema,
     sentinel: SentinelSchema,
     limits: LimitsSchema,

@@ -17,6 +17,9 @@ const forHttps: Rule = ({ etcd }) => {
   return etcd.length === 0 ? WITHOUT_ETCD : 'no address of --etcd starts with https:'
 }
 
+const forBackups: Rule = ({ backupDir }) =>
+  backupDir === undefined ? 'it needs --backup-dir' : undefined
+
 const RULES: Readonly<Partial<Record<keyof Config, Rule>>> = {
   engine: (config) => (usesEtcd(config) ? 'the catalog is stored in etcd' : undefined),
   etcdBin: ({ raft }) => (raft === undefined ? 'only a node with --raft runs etcd' : undefined),
@@ -25,6 +28,8 @@ const RULES: Readonly<Partial<Record<keyof Config, Rule>>> = {
   etcdCa: forHttps,
   etcdCert: forHttps,
   etcdKey: forHttps,
+  backupEvery: forBackups,
+  backupKeep: forBackups,
   insecure: (config) => {
     const { insecure, http, raft, token } = config
     const isMemberOpen = raft !== undefined && !isLoopback(hostOf(raft)) && !usesTls(config)

@@ -8,6 +8,7 @@
  * @module
  */
 
+import { AUDIT_AND_BACKUP_COUNTERS, BACKUP_GAUGES } from './audit-backup-definitions.ts'
 import { CATALOG_COUNTERS, CATALOG_GAUGES, CATALOG_SPLIT_COUNTERS } from './catalog-definitions.ts'
 import type { LabelledDefinition, MetricDefinition, SplitDefinition } from './definition.ts'
 
@@ -143,6 +144,7 @@ export const GAUGES = {
     help: 'Delay of timers in the event loop: 99th percentile since the last scrape.',
   },
   ...CATALOG_GAUGES,
+  ...BACKUP_GAUGES,
 } as const satisfies Record<string, MetricDefinition>
 
 /** Gauges with a value for each peer or worker group. Those that were removed have none. */
@@ -281,6 +283,7 @@ export const COUNTERS = {
     help: 'Size of the messages to nodes of other zones.',
   },
   ...CATALOG_COUNTERS,
+  ...AUDIT_AND_BACKUP_COUNTERS,
 } as const satisfies Record<string, MetricDefinition>
 
 export const SPLIT_COUNTERS = {

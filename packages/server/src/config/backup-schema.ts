@@ -1,0 +1,53 @@
+/**
+ * The options of scheduled backups.
+ *
+ * @module
+ */
+
+import { Type } from 'typebox'
+import { limit, notes, path } from './field-notes.ts'
+
+const MS_PER_UNIT: Readonly<Record<string, number>> = {
+  s: 1_000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+}
+
+export const BACKUP_FIELDS = {
+  backupDir: Type.Optional(
+    path({
+      description:
+        'Directory to which the node writes backups of the catalog, best on another disk than `data`. Nodes may share it.',
+      placeholder: 'DIR',
+      defaultText: 'none',
+      changing: 'The backups in the old directory stay, and are no longer deleted.',
+    }),
+  ),
+  backupEvery: Type.String({
+    default: '6h',
+    pattern: '^[1-9][0-9]{0,5}[smhd]$',
+    ...notes({
+      description: 'Time between two backups in `backupDir`.',
+      placeholder: 'DURATION',
+      form: 'a whole number with one of the units s, m, h or d, such as 6h',
+      changing: 'A restore loses the changes of up to this time.',
+    }),
+  }),
+  backupKeep: limit(
+    28,
+    {
+      description: 'Backups of this node that stay in `backupDir`. The node deletes older ones.',
+      placeholder: 'COUNT',
+      unit: 'files',
+      raising: 'The backups use more disk space.',
+      lowering: 'A mistake has to be noticed sooner, while a backup from before it exists.',
+    },
+    { maximum: 10_000 },
+  ),
+}
+
+/** `backupEvery` must have passed the schema. */
+export function backupEveryMs({ backupEvery }: { readonly backupEvery: string }): number {
+  return Number.parseInt(backupEvery, 10) * (MS_PER_UNIT[backupEvery.slice(-1)] ?? Number.NaN)
+}
