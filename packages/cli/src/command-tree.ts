@@ -33,6 +33,7 @@ import { addServices } from './commands/services.ts'
 import { addStart } from './commands/start.ts'
 import { addTxn } from './commands/txn.ts'
 import { addWatch } from './commands/watch.ts'
+import { addWhoami } from './commands/whoami.ts'
 import { addWork } from './commands/work.ts'
 import type { CommandContext } from './context.ts'
 import { addHelpTexts } from './help/help-texts.ts'
@@ -61,6 +62,7 @@ const TOPICS: Readonly<Record<string, readonly AddCommand[]>> = {
   'Keys and leases': [addKv, addTxn, addLease],
   'Namespaces and resources': [addNs, addResource, addSearch],
   'Operate a cluster': [addMembers, addDoctor, addBackup, addRestore],
+  Access: [addWhoami],
   Help: [addCompletion, addHelp],
 }
 

@@ -13,6 +13,7 @@ import {
   type FoundInstances,
   type HeartbeatItem,
   type HeartbeatsAnswer,
+  type Identity,
   type Instance,
   type MemberList,
   type MemberRemoval,
@@ -215,9 +216,8 @@ export class CommonClient implements AsyncDisposable {
   async services(
     query: { env?: string; prefix?: string; limit?: number; cursor?: string } = {},
   ): Promise<ServiceList> {
-    const path = withQuery(`${API_BASE}/services`, { ...query, env: query.env ?? this.#env })
-    const answer = await this.#call('GET', path)
-    return answer.body as ServiceList
+    const env = query.env ?? this.#env
+    return await this.#get(withQuery(`${API_BASE}/services`, { ...query, env }))
   }
 
   /** Iterates over all services and fetches pages on demand. */
@@ -244,14 +244,13 @@ export class CommonClient implements AsyncDisposable {
 
   /** Reads one instance. */
   async instance(at: InstanceAt): Promise<Instance> {
-    const answer = await this.#call('GET', this.#instance(at))
-    return answer.body as Instance
+    return await this.#get(this.#instance(at))
   }
 
   /** Finds up to 20 instances of any service by a part of their id, hostname or address. */
   async findInstances(text: string): Promise<Instance[]> {
-    const answer = await this.#call('GET', withQuery(`${API_BASE}/instances`, { q: text }))
-    return (answer.body as FoundInstances).instances
+    const path = withQuery(`${API_BASE}/instances`, { q: text })
+    return (await this.#get<FoundInstances>(path)).instances
   }
 
   /** Explains why a service or an instance is listed or missing. */
@@ -262,9 +261,7 @@ export class CommonClient implements AsyncDisposable {
     id?: string
   }): Promise<Explanation> {
     const { service, id } = query
-    const path = withQuery(`${API_BASE}/explain`, { service, id, ...this.#where(query) })
-    const answer = await this.#call('GET', path)
-    return answer.body as Explanation
+    return await this.#get(withQuery(`${API_BASE}/explain`, { service, id, ...this.#where(query) }))
   }
 
   /**
@@ -276,9 +273,7 @@ export class CommonClient implements AsyncDisposable {
     query: { env?: string; at?: number; since?: number } = {},
   ): Promise<ServiceTimeline> {
     const { env = this.#env, at, since } = query
-    const path = withQuery(`${servicePath(service)}/timeline`, { env, at, since })
-    const answer = await this.#call('GET', path)
-    return answer.body as ServiceTimeline
+    return await this.#get(withQuery(`${servicePath(service)}/timeline`, { env, at, since }))
   }
 
   /** Ends, forbids or allows the protection of a service. */
@@ -312,27 +307,27 @@ export class CommonClient implements AsyncDisposable {
     return everyHit(this.#catalog, query)
   }
 
+  /** Reads the principal of this client, and its rules. */
+  whoami(): Promise<Identity> {
+    return this.#get(`${API_BASE}/whoami`)
+  }
+
   /** Reads the state of the cluster, as the node that answers sees it. */
-  async cluster(): Promise<Cluster> {
-    const answer = await this.#call('GET', `${API_BASE}/cluster`)
-    return answer.body as Cluster
+  cluster(): Promise<Cluster> {
+    return this.#get(`${API_BASE}/cluster`)
   }
 
   /** Lets the node that answers check itself and its cluster for risks. */
-  async diagnose(): Promise<Diagnosis> {
-    const answer = await this.#call('GET', `${API_BASE}/doctor`)
-    return answer.body as Diagnosis
+  diagnose(): Promise<Diagnosis> {
+    return this.#get(`${API_BASE}/doctor`)
   }
 
   /** Reads the members of the cluster, as the node that answers sees them. */
-  async members(): Promise<MemberList> {
-    const answer = await this.#call('GET', `${API_BASE}/cluster/members`)
-    return answer.body as MemberList
+  members(): Promise<MemberList> {
+    return this.#get(`${API_BASE}/cluster/members`)
   }
 
-  /**
-   * Removes a member. `planes` is empty if it was dead; a live member leaves these planes itself.
-   */
+  /** Removes a member. `planes` is empty if it was dead; a live member leaves these planes itself. */
   async removeMember(id: string): Promise<MemberRemoval> {
     const answer = await this.#call('DELETE', memberPath(id))
     return answer.status === 202 ? (answer.body as MemberRemoval) : { planes: [] }
@@ -387,6 +382,10 @@ export class CommonClient implements AsyncDisposable {
 
   #call(method: Call['method'], path: string, more: Omit<Call, 'method' | 'path'> = {}) {
     return this.#transport.call({ method, path, ...more })
+  }
+
+  async #get<Body>(path: string): Promise<Body> {
+    return (await this.#call('GET', path)).body as Body
   }
 
   #instance(at: InstanceAt, query: Query = {}): string {

@@ -15,6 +15,7 @@ export { RegistryError, hasCode } from '@rollcall/protocol'
 export type {
   ErrorCode,
   Explanation,
+  Identity,
   Instance,
   InstanceStatus,
   Namespace,

@@ -101,6 +101,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   backup: ['rollcall backup catalog.ndjson', 'rollcall backup | gzip > catalog.ndjson.gz'],
   restore: ['rollcall restore catalog.ndjson', 'rollcall restore catalog.ndjson --dry-run'],
 
+  whoami: ['rollcall whoami'],
+
   completion: [
     'source <(rollcall completion bash)    # in ~/.bashrc',
     'source <(rollcall completion zsh)     # in ~/.zshrc, after compinit',

@@ -16,8 +16,11 @@ export interface Registry extends AsyncDisposable {
 }
 
 /** Opens a registry on loopback, of one node or of three. */
-export async function openRegistry({ nodes = 1 }: { nodes?: 1 | 3 } = {}): Promise<Registry> {
-  const t = await setUpApp({ limits: { bodyMaxBytes: 1_024 * 1_024 } })
+export async function openRegistry({
+  nodes = 1,
+  ...access
+}: { nodes?: 1 | 3; access?: string } = {}): Promise<Registry> {
+  const t = await setUpApp({ ...access, limits: { bodyMaxBytes: 1_024 * 1_024 } })
   if (nodes === 1) for (const id of ['n2', 'n3']) t.cluster.removeMember(id)
   const { url } = await t.listen()
   const at = (options: RunOptions = {}): RunOptions => ({

@@ -22,6 +22,7 @@ import { mustCheck } from './preconditions.ts'
 import { protectionRoutes } from './protection-routes.ts'
 import { registrationRoutes } from './registration-routes.ts'
 import { serviceRoutes } from './service-routes.ts'
+import { addWhoami } from './whoami-routes.ts'
 
 export interface NativeOptions {
   readonly node: string
@@ -51,6 +52,7 @@ export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, optio
         mustCheck(request)
         done()
       })
+      addWhoami(api)
       await api.register(clusterRoutes, options)
       await api.register(async (ready) => {
         ready.addHook('onRequest', (_request, _reply, done) => {

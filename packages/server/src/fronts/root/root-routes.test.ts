@@ -6,6 +6,7 @@ import { operationsOf, setUpApp } from '../../testing/index.ts'
 const LOOKS: ReadonlySet<string> = new Set([
   'GET /registry/v1/cluster',
   'GET /registry/v1/doctor',
+  'GET /registry/v1/whoami',
   'GET /registry/v1/cluster/members',
   'GET /registry/v1/cluster/leader',
 ])
@@ -118,6 +119,7 @@ describe('openapi.json', () => {
     'PUT /registry/v1/instances': ['200 4XX', true],
     'GET /registry/v1/watch': ['200 4XX', false],
     'GET /registry/v1/cluster': ['200 4XX', false],
+    'GET /registry/v1/whoami': ['200 4XX', false],
     'GET /registry/v1/doctor': ['200 4XX', false],
     'GET /registry/v1/cluster/members': ['200 4XX', false],
     'DELETE /registry/v1/cluster/zones/{zone}': ['204 4XX', false],

@@ -1,0 +1,34 @@
+import { accessText } from '@rollcall/server/testing'
+import { expect, test } from 'vitest'
+import { openRegistry } from '../testing/registry.ts'
+
+const RULE = { area: 'services', prefix: 'pay-', env: 'prod', may: 'write' } as const
+
+test('prints the principal and its rules, and the address of a refused client', async () => {
+  await using registry = await openRegistry({ access: accessText({ pay: [RULE], idle: [] }) })
+  const whoami = (...words: string[]) => registry.run(['whoami', ...words])
+  expect((await whoami('--token', 'pay')).out).toEqual([
+    'This client is "pay", identified by its token, from 127.0.0.1. Its rules:',
+    expect.stringMatching(/^AREA +PREFIX +ENV +MAY +POLICY$/),
+    expect.stringMatching(/^services +pay- +prod +write +of-pay$/),
+  ])
+  expect(JSON.parse((await whoami('--token', 'pay', '--json')).text)).toEqual({
+    principal: 'pay',
+    by: 'token',
+    address: '127.0.0.1',
+    allRights: false,
+    rules: [{ ...RULE, policy: 'of-pay' }],
+  })
+  expect((await whoami('--token', 'idle')).text).toMatch(/"idle".* It has no rights\.$/)
+  expect(await whoami()).toMatchObject({
+    code: 1,
+    err: [expect.stringMatching(/needs a token.* sees this client at 127\.0\.0\.1\.$/)],
+  })
+})
+
+test('everybody has all rights on a node without a token or an access file', async () => {
+  await using registry = await openRegistry()
+  expect((await registry.run(['whoami'])).out).toEqual([
+    'This client is "anonymous", without credentials, from 127.0.0.1. It has all rights.',
+  ])
+})

@@ -1,0 +1,56 @@
+/**
+ * `rollcall whoami`: prints the principal for which a node takes this client, and its rules.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import { RegistryError, type AccessRule, type Identity } from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
+import type { CommandContext } from '../context.ts'
+import { isRegistryError } from '../errors.ts'
+import { jsonLine, tableLines } from '../output.ts'
+
+const HEADINGS = ['AREA', 'PREFIX', 'ENV', 'MAY', 'POLICY']
+
+export function addWhoami(program: Command, context: CommandContext): void {
+  const command = program
+    .command('whoami')
+    .description('print the principal of this client, what has identified it, and its rules')
+  withClientOptions(command).action(async (flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    const identity = await connection.client.whoami().catch((error: unknown) => {
+      throw explained(error)
+    })
+    const { io } = context
+    if (connection.json) return io.out(jsonLine(identity))
+    io.out(sentence(identity))
+    if (identity.allRights || identity.rules.length === 0) return
+    for (const line of tableLines(HEADINGS, identity.rules.map(rowOf), io)) io.out(line)
+  })
+}
+
+function sentence({ principal, by, address, allRights, rules }: Identity): string {
+  const how = by === 'nothing' ? 'without credentials' : `identified by its ${by}`
+  const from = address === null ? '' : `, from ${address}`
+  const limited = rules.length === 0 ? 'It has no rights.' : 'Its rules:'
+  return `This client is "${principal}", ${how}${from}. ${allRights ? 'It has all rights.' : limited}`
+}
+
+function rowOf({ area, prefix, env, may, policy }: AccessRule): string[] {
+  return [area, prefix || '(all)', env ?? (area === 'services' ? '(all)' : '-'), may, policy]
+}
+
+/** The address shows why a network of the access file does not match. */
+function explained(error: unknown): unknown {
+  if (!isRegistryError(error)) return error
+  const { code, details } = error
+  const { address } = details
+  if (code === 'route_not_found') {
+    const message = 'The node is older than this command, and has no principals; update it.'
+    return new RegistryError('unavailable', message, { cause: error })
+  }
+  if (typeof address !== 'string') return error
+  const message = `${error.message} The node sees this client at ${address}.`
+  return new RegistryError(code, message, { details, cause: error })
+}

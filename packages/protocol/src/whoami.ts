@@ -1,0 +1,29 @@
+/**
+ * What a node knows about its caller.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { AREAS, LEVELS } from './access.ts'
+
+const Rule = Type.Object({
+  policy: Type.String({ description: 'The name of the policy that has this rule.' }),
+  area: Type.Enum([...AREAS]),
+  prefix: Type.String(),
+  env: Type.Optional(Type.String({ description: 'Absent if the rule applies to every env.' })),
+  may: Type.Enum([...LEVELS]),
+})
+
+export const Identity = Type.Object({
+  principal: Type.String(),
+  by: Type.Enum(['token', 'certificate', 'network', 'secret', 'nothing'], {
+    description: 'What has identified the principal.',
+  }),
+  address: Type.Union([Type.String(), Type.Null()], {
+    description: 'The IP address of the client, as the node sees it.',
+  }),
+  allRights: Type.Boolean({ description: 'Whether every call is allowed.' }),
+  rules: Type.Array(Rule),
+})
+export type Identity = Static<typeof Identity>
