@@ -5,7 +5,7 @@
  * @module
  */
 
-import { hostname } from 'node:os'
+import { hostname, networkInterfaces } from 'node:os'
 import { resolve } from 'node:path'
 import { RegistryError } from '@rollcall/protocol'
 import { isSystemError, systemClock, systemRandom } from '@rollcall/runtime'
@@ -130,7 +130,23 @@ export const serverOptions: readonly ServerOption[] = [
 ]
 
 function load({ flags, env, warn }: CommandSources): LoadedConfig {
-  const loaded = loadConfig({ flags, env, readFile: readConfigFile, hostname: hostname() })
+  const loaded = loadConfig({
+    flags,
+    env,
+    readFile: readConfigFile,
+    hostname: hostname(),
+    machineAddresses,
+  })
   for (const sentence of unusedOptions(loaded)) warn?.(sentence)
   return loaded
+}
+
+function machineAddresses(): readonly string[] {
+  try {
+    const all = Object.values(networkInterfaces()).flatMap((ofOne) => ofOne ?? [])
+    return all.filter(({ internal }) => !internal).map(({ address }) => address)
+  } catch {
+    // A sandbox may forbid the call. The node then needs `advertise`, and says so.
+    return []
+  }
 }

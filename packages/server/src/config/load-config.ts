@@ -12,6 +12,7 @@ import { fileLayer } from './file-layer.ts'
 import { flagLayer, type Flags } from './flag-layer.ts'
 import type { Layer, Origin, RawSetting } from './layer.ts'
 import { parseListenAddress, parsePeerAddress } from './listen-address.ts'
+import { ownAddress } from './own-address.ts'
 import { isMisfit, readText, readTyped, type ConfigValue } from './read-value.ts'
 import type { Config, Settings } from './schema.ts'
 
@@ -22,6 +23,8 @@ export interface ConfigSources {
   readonly readFile: (path: string) => string
   /** The name of the machine, the default of `id`. */
   readonly hostname: string
+  /** Returns the IP addresses of the machine, for the default of `advertise`. Default: none. */
+  readonly machineAddresses?: () => readonly string[]
 }
 
 export interface LoadedConfig {
@@ -55,7 +58,7 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
     }
   }
   if (problems.length > 0) throw invalidConfig(problems)
-  return { config: configOf(chosen), origins: originsOf(chosen) }
+  return { config: configOf(chosen, sources), origins: originsOf(chosen) }
 }
 
 function defaultsLayer(hostname: string, given: readonly Layer[]): Layer {
@@ -104,7 +107,10 @@ function invalidConfig(problems: readonly string[]): RegistryError {
   return invalidArgument(`The configuration has ${count}: ${problems.join('; ')}.`, { problems })
 }
 
-function configOf(chosen: ReadonlyMap<string, Chosen>): Config {
+function configOf(
+  chosen: ReadonlyMap<string, Chosen>,
+  { machineAddresses = () => [] }: ConfigSources,
+): Config {
   const tree: Record<string, unknown> = {}
   for (const { key, path } of FIELDS) {
     const value = chosen.get(key)?.value
@@ -114,7 +120,9 @@ function configOf(chosen: ReadonlyMap<string, Chosen>): Config {
   const settings = tree as Settings
   const http = parseListenAddress(settings.http)
   if (http === undefined) throw new Error('A checked address cannot be read again.')
-  const advertise = settings.advertise && parsePeerAddress(settings.advertise)
+  const advertise = settings.advertise
+    ? parsePeerAddress(settings.advertise)
+    : ownAddress({ ...settings, http, machineAddresses })
   return Object.freeze({
     ...settings,
     ...(advertise !== undefined && { advertise }),

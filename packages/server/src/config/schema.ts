@@ -103,10 +103,10 @@ export const ConfigSchema = Type.Object(
         {},
         {
           description:
-            'Address at which other nodes and clients reach this node, if it differs from `http`: behind a forwarded port, or when the node listens on all interfaces.',
+            'Address at which other nodes and clients reach this node, if it differs from `http`: behind a forwarded port, or when the node listens on all interfaces. Such a node needs no `advertise` if exactly one entry of `join` has its port, and as the host its `id` (with or without a domain) or an IP address of its machine.',
           placeholder: 'HOST:PORT',
           form: PEER_ADDRESS_FORM,
-          defaultText: 'the address at which it listens',
+          defaultText: 'that entry of `join`, or else the address at which it listens',
           changing: 'Other nodes use the new address once the node has started.',
         },
       ),

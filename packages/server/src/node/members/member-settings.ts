@@ -93,6 +93,6 @@ function advertisedRaft({ raft = '', advertise }: MemberSettingsOptions['config'
   if (!ALL_INTERFACES.has(hostname)) return raft
   if (advertise !== undefined) return `${new URL(`http://${advertise}`).hostname}:${port}`
   throw invalidArgument(
-    `--raft ${raft} names all interfaces, which other nodes cannot use as an address; add --advertise HOST:PORT.`,
+    `--raft ${raft} names all interfaces, which other nodes cannot use as an address; add --advertise HOST:PORT, or list this node in --join by its id or its IP address.`,
   )
 }
