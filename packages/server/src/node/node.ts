@@ -45,6 +45,7 @@ import { admissionOf, openAccessFile, type AccessFile } from './access.ts'
 import { gaugeBridges } from './bridge-gauges.ts'
 import { createBridges } from './bridges.ts'
 import { DataFolder } from './data-folder.ts'
+import { gaugeDisk } from './disk-gauges.ts'
 import { diagnose, logRisks } from './doctor.ts'
 import { createApp, type AppOptions } from '../fronts/app.ts'
 import { TrafficPlanFile } from './traffic-plan-file.ts'
@@ -215,6 +216,7 @@ export class RegistryNode implements Actor {
     parts: Pick<NodeCatalogOptions, 'folder' | 'metrics' | 'members'>,
   ): Promise<NodeCatalog> {
     const { config, clock, random, log } = this.#options
+    gaugeDisk(parts.metrics, parts.folder)
     return NodeCatalog.open({ ...parts, config, clock, random, log, readiness: this.#readiness })
   }
 

@@ -138,6 +138,16 @@ export const GAUGES = {
     unit: '0 or 1',
     help: '1 while this node hears fewer than half of the members, and therefore removes no instances for two hours.',
   },
+  diskFree: {
+    name: 'rollcall_disk_free_bytes',
+    unit: 'bytes',
+    help: 'Space that the node can still use on the disk of its data folder; 0 if it cannot be read.',
+  },
+  diskSize: {
+    name: 'rollcall_disk_size_bytes',
+    unit: 'bytes',
+    help: 'Size of the disk of the data folder.',
+  },
   eventLoopDelay: {
     name: 'rollcall_event_loop_delay_seconds',
     unit: 'seconds',
