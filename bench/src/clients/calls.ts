@@ -45,7 +45,7 @@ const KEY = `${API_BASE}/kv/config/orders-{service}`
 const APP = 'appid=orders-{service}&env=default'
 const ITEM = { env: 'default', service: 'orders-{service}', id: 'i-{id}' }
 
-const READ: Checked = {
+export const READ: Checked = {
   what: 'read a service',
   method: 'GET',
   path: `${SERVICE}?status=up&env=default`,
@@ -64,7 +64,7 @@ const RENEW: Checked = {
   answer: /^$/,
   counter: RENEWED,
 }
-const RENEW_BY_SDK: Checked = {
+export const RENEW_BY_SDK: Checked = {
   ...RENEW,
   ...jsonCall('POST', `${API_BASE}/heartbeats`, { instances: [ITEM] }),
   answer: /"renewed":1,/,
@@ -135,8 +135,8 @@ function byAll(call: Checked): Cases {
   return Object.fromEntries(CLIENTS.map((client) => [client.toLowerCase(), [client, call]]))
 }
 
-async function filledNode(command: string): Promise<OurNode> {
-  const node = await startNode(command)
+export async function filledNode(command: string, args?: readonly string[]): Promise<OurNode> {
+  const node = await startNode(command, args)
   await sendEach(node, REGISTER, INSTANCES)
   const body = { type: 'application/octet-stream', text: `{service}${'x'.repeat(253)}` }
   await sendEach(node, { method: 'PUT', path: KEY, body }, SERVICES)
@@ -144,7 +144,7 @@ async function filledNode(command: string): Promise<OurNode> {
 }
 
 /** Returns the load with a request, after it has checked one answer. */
-async function loadOf(node: OurNode, request: Request, correct: RegExp): Promise<Load> {
+export async function loadOf(node: OurNode, request: Request, correct: RegExp): Promise<Load> {
   const answer = await ask(node, request, 7)
   invariant(correct.test(answer.text), `${request.path} got a wrong answer: ${answer.text}`)
   return { request, answer, ids: () => ({ first: 0, count: INSTANCES }) }
@@ -155,7 +155,7 @@ async function barestAt(bench: Bench, node: OurNode): Promise<Side> {
 }
 
 /** Fails unless the node counts each call of a run, and returns the rate of instances. */
-function counted(node: OurNode, side: Side & { requests: number }, call: Checked): Side {
+export function counted(node: OurNode, side: Side & { requests: number }, call: Checked): Side {
   const { counter, each = 1 } = call
   if (counter === undefined) return side
   const uncounted = async () => side.requests * each - (await node.sample(counter))

@@ -31,6 +31,7 @@ import { runH2load, SHAPES, type Shape } from '../tools/h2load.ts'
 import { callScenarios } from './calls.ts'
 import { ask, compare, median, underWrk } from './contest.ts'
 import { INSTANCE, jsonCall, registration, sendEach, startNode, TTL_MS } from './node.ts'
+import { securedScenarios } from './secured.ts'
 import { filled, requestOf, TOKEN } from './requests.ts'
 
 const LAPSING = 100_000
@@ -42,6 +43,7 @@ const AT_REST_AFTER_MS = 2_000
 
 export const clientScenarios: readonly Scenario[] = [
   ...callScenarios,
+  ...securedScenarios,
   { name: 'put', about: 'durable puts through the SDK, and through a client of etcd', run: put },
   { name: 'keep-alive', about: 'one keep-alive of a lease in each request', run: keepAlive },
   { name: 'lapse', about: '100,000 instances lapse at once', run: lapse },

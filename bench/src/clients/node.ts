@@ -18,8 +18,8 @@ export const INSTANCE = `${SERVICE}/instances/i-{id}`
 export const TTL_MS = 3_600_000
 
 /** Starts a command as a user does, with a token. */
-export function startNode(command: string): Promise<OurNode> {
-  return startOurNode({ core: MEASURED_CORE, command, token: TOKEN, collects: false })
+export function startNode(command: string, args: readonly string[] = []): Promise<OurNode> {
+  return startOurNode({ core: MEASURED_CORE, command, args, token: TOKEN, collects: false })
 }
 
 export function jsonCall(method: string, path: string, value: unknown): Call {
