@@ -17,6 +17,10 @@ import { FollowedFiles, readFiles, type FollowedFilesOptions } from './followed-
 
 export type AccessFile = FollowedFiles<AccessList>
 
+/** The key in the metadata of a node's own instance by which nodes compare their files. */
+export const ACCESS_DIGEST = 'access'
+const DIGEST_CHARACTERS = 12
+
 type Following = Pick<FollowedFilesOptions<AccessList>, 'clock' | 'log'>
 
 /** Reads an access file once. Rejects with `invalid_argument`. */
@@ -47,6 +51,10 @@ export function admissionOf(
     authorize: createAuthorize(token, { file, trustedProxies }),
     accessFile: file,
   }
+}
+
+export function accessMetadata(file: AccessFile | undefined): Readonly<Record<string, string>> {
+  return file ? { [ACCESS_DIGEST]: file.current.digest.slice(0, DIGEST_CHARACTERS) } : {}
 }
 
 function sourceOf(path: string): Omit<FollowedFilesOptions<AccessList>, keyof Following> {

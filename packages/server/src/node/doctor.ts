@@ -12,8 +12,14 @@ import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
 import { needsRepair } from '../engines/etcd/member/version-check.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
-import type { InstancePlane } from '../instances/index.ts'
-import { accessRisks, addressRisks } from './checks/access.ts'
+import type { InstancePlane, ShownInstance } from '../instances/index.ts'
+import { ACCESS_DIGEST } from './access.ts'
+import {
+  accessFileRisks,
+  accessRisks,
+  addressRisks,
+  differentAccessRisks,
+} from './checks/access.ts'
 import { catalogRisks, etcdRisks, quotaRisks } from './checks/catalog.ts'
 import { certificateRisks, readCertificates } from './checks/certificates.ts'
 import { diskRisks, readDisk } from './checks/disk.ts'
@@ -49,7 +55,9 @@ export async function logRisks(options: DoctorOptions, log: Logger): Promise<voi
 export async function diagnose(options: DoctorOptions, parts: ClusterParts): Promise<Diagnosis> {
   const own = await findOwn(options)
   const ofRelease = await findInRelease(options.folder, parts)
-  const checked = checkedOf({ ...own, ...findInCluster(options.config, parts, ofRelease) })
+  const digests = ofNodes(parts.instances, ({ metadata }) => metadata[ACCESS_DIGEST])
+  const access = [...(own.access ?? []), ...differentAccessRisks(digests)]
+  const checked = checkedOf({ ...own, access, ...findInCluster(options.config, parts, ofRelease) })
   return { node: options.config.id, nowMs: Math.round(options.clock.wallMs()), ...checked }
 }
 
@@ -60,7 +68,7 @@ export async function findOwn({ config, folder, clock }: DoctorOptions): Promise
   return {
     files: fileRisks(config.limits, openFilesMax()),
     disk: diskRisks(disk),
-    access: accessRisks(config),
+    access: [...accessRisks(config), ...(await accessFileRisks(config.access))],
     address: addressRisks(config),
     ...(certificates.length > 0 && {
       certificates: certificateRisks(certificates, clock.wallMs()),
@@ -101,13 +109,16 @@ function findInCluster(
     }),
     ...(hasOthers && {
       clocks: clockRisks(members),
-      versions: versionRisks(versionsOf(instances)),
+      versions: versionRisks(ofNodes(instances, ({ version }) => version)),
     }),
   }
 }
 
-/** Each node registers itself with its version. */
-function versionsOf(plane: ClusterParts['instances']): Map<string, string> {
+/** Each node registers itself with its version, and with the digest of its access file. */
+function ofNodes<T>(
+  plane: ClusterParts['instances'],
+  valueOf: (content: ShownInstance['record']['content']) => T,
+): Map<string, T> {
   const { own } = plane.snapshot({ env: plane.place.env, service: DISCOVERY_SERVICE })
-  return new Map(Array.from(own, ({ id, record }) => [id, record.content.version]))
+  return new Map(Array.from(own, ({ id, record }) => [id, valueOf(record.content)]))
 }

@@ -41,7 +41,7 @@ import {
 } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import type { Config } from '../config/index.ts'
-import { admissionOf, openAccessFile, type AccessFile } from './access.ts'
+import { accessMetadata, admissionOf, openAccessFile, type AccessFile } from './access.ts'
 import { gaugeBridges } from './bridge-gauges.ts'
 import { createBridges } from './bridges.ts'
 import { DataFolder } from './data-folder.ts'
@@ -227,7 +227,12 @@ export class RegistryNode implements Actor {
   ): Promise<void> {
     const { config, clock, log, onReady } = this.#options
     const version = serverVersion()
-    instances.registerSelf({ addresses: [cluster.url], version })
+    const register = (): void => {
+      const metadata = accessMetadata(this.#access)
+      if (!signal.aborted) instances.registerSelf({ addresses: [cluster.url], version, metadata })
+    }
+    register()
+    this.#access?.onChange(register)
     await cluster.hasZones(signal)
     if (signal.aborted) return
     this.#readiness.allow('instances')

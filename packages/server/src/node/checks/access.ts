@@ -4,12 +4,14 @@
  * @module
  */
 
+import { RegistryError } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
 import { isLoopback } from '../../security/index.ts'
+import { readAccessFile } from '../access.ts'
 
 const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 
-type Access = Pick<Config, 'http' | 'token' | 'clusterSecret' | 'oldClusterSecret'>
+type Access = Pick<Config, 'http' | 'token' | 'access' | 'clusterSecret' | 'oldClusterSecret'>
 
 const OLD_SECRET =
   'The node still accepts the old cluster secret; when all nodes have the new one, restart them one after the other without --old-cluster-secret.'
@@ -18,8 +20,8 @@ export function accessRisks(config: Access): string[] {
   return [...exposureRisks(config), ...(config.oldClusterSecret === undefined ? [] : [OLD_SECRET])]
 }
 
-function exposureRisks({ http, token, clusterSecret }: Access): string[] {
-  if (isLoopback(http.host) || token !== undefined) return []
+function exposureRisks({ http, token, access, clusterSecret }: Access): string[] {
+  if (isLoopback(http.host) || (token ?? access) !== undefined) return []
   const risks = [
     `The node listens on ${http.host} without a token, so every client that reaches it can change the registry; set --token.`,
   ]
@@ -29,6 +31,30 @@ function exposureRisks({ http, token, clusterSecret }: Access): string[] {
     )
   }
   return risks
+}
+
+/** Checks the version on disk, which a node may have refused. */
+export async function accessFileRisks(path: string | undefined): Promise<string[]> {
+  try {
+    if (path !== undefined) await readAccessFile(path)
+    return []
+  } catch (error) {
+    if (!(error instanceof RegistryError)) throw error
+    return [`${error.message} A running node keeps its last good file, but cannot start again.`]
+  }
+}
+
+/** Takes the digest of the access file of each node; undefined for a node without one. */
+export function differentAccessRisks(digests: ReadonlyMap<string, string | undefined>): string[] {
+  const nodesOf = new Map<string | undefined, string[]>()
+  for (const [node, digest] of digests) nodesOf.set(digest, [...(nodesOf.get(digest) ?? []), node])
+  if (nodesOf.size < 2) return []
+  const groups = [...nodesOf].map(
+    ([digest, nodes]) => `${digest ?? 'none'} on ${nodes.sort().join(', ')}`,
+  )
+  return [
+    `The nodes have different access files (${groups.sort().join('; ')}), so the rights of a client depend on the node; give all nodes the same file.`,
+  ]
 }
 
 export function addressRisks({ http, advertise }: Pick<Config, 'http' | 'advertise'>): string[] {

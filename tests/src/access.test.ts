@@ -1,0 +1,56 @@
+/** The access file on real nodes. */
+
+import { createHash } from 'node:crypto'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Diagnosis } from '@rollcall/protocol'
+import { until } from '@rollcall/runtime/testing'
+import { expect, test } from 'vitest'
+import { startServer, type Server } from './support/spawn-server.ts'
+import { temporaryFolder } from './support/temporary-folder.ts'
+
+const entry = (name: string, policy: string) =>
+  `  ${name}: { tokens: 'sha256:${createHash('sha256').update(name).digest('hex')}', policies: ${policy} }\n`
+const OPERATORS = `principals:\n${entry('ops', 'operator')}`
+const BOTH = OPERATORS + entry('team', 'reader')
+
+const get = (node: Server, path: string, token: string) =>
+  fetch(`${node.url}/registry/v1${path}`, { headers: { authorization: `Bearer ${token}` } })
+
+async function risksAt(node: Server): Promise<string> {
+  const { risks } = (await (await get(node, '/doctor', 'ops')).json()) as Diagnosis
+  return risks.flatMap(({ check, message }) => (check === 'access' ? message : [])).join()
+}
+
+test('nodes follow their access files, and doctor reports a difference and a broken file', async () => {
+  await using folder = await temporaryFolder()
+  const [fileA, fileB] = [join(folder.path, 'a.yaml'), join(folder.path, 'b.yaml')]
+  await Promise.all([writeFile(fileA, BOTH), writeFile(fileB, `# The same.\n${BOTH}`)])
+  const env = { ROLLCALL_CLUSTER_SECRET: 'a secret that is long enough'.replaceAll(' ', '-') }
+  await using a = await startServer({ env, args: ['--id', 'a', '--access', fileA] })
+  await using b = await startServer({
+    env,
+    args: ['--id', 'b', '--access', fileB, '--peers', a.http],
+  })
+  expect(await risksAt(b)).toBe('')
+  const watch = await get(a, '/watch?service=web', 'team')
+  expect(watch.status).toBe(200)
+
+  await writeFile(fileA, OPERATORS)
+  await expect(watch.text()).rejects.toThrow('terminated')
+  const statuses = [a, b].map(async (node) => (await get(node, '/services', 'team')).status)
+  expect(await Promise.all(statuses)).toEqual([401, 200])
+  const differing = await until(
+    'the other node knows it',
+    async () => (await risksAt(b)) || undefined,
+  )
+  expect(differing).toMatch(/different access files \(\w+ on [ab]; \w+ on [ab]\)/)
+
+  await writeFile(fileB, OPERATORS.replace('policies', 'polices'))
+  await until('the node has read it', () => b.stderr.find((line) => line.includes('last good one')))
+  expect(await risksAt(b)).toContain('b.yaml:2: a principal has the key "polices"')
+  expect((await get(b, '/services', 'team')).status).toBe(200)
+
+  await writeFile(fileB, OPERATORS)
+  await until('the files are equal', async () => (await risksAt(a)) === '' || undefined)
+})
