@@ -16,6 +16,7 @@ export type {
   Snapshot,
 } from './engine.ts'
 export type { Idempotency } from './idempotency.ts'
+export { KeySelection } from './key-selection.ts'
 export type { KvChanges } from './kv-feed.ts'
 export type { Kv, KvCondition, KvPutAnswer } from './kv.ts'
 export { keyNotFound, leaseNotFound } from './refusals.ts'

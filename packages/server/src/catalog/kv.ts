@@ -12,7 +12,8 @@ import type {
   OperationResult,
 } from './engine.ts'
 import { compareKeys } from './key-order.ts'
-import { kvKey } from './key-schema.ts'
+import { kvKey, userKey } from './key-schema.ts'
+import type { KeySelection } from './key-selection.ts'
 import { useLeases } from './leases/lease-use.ts'
 import { Lost, untilWon } from './lost-races.ts'
 import {
@@ -75,12 +76,15 @@ export class Kv {
     readonly prefix: string
     readonly after?: string | undefined
     readonly limit: number
+    /** Default: all keys. */
+    readonly among?: KeySelection | undefined
   }): KvPage {
     const stored = kvKey(query.prefix)
     const after = query.after === undefined ? undefined : kvKey(query.after)
     const from = after === undefined || compareKeys(after, stored) < 0 ? stored : after
+    const { among } = query
     const entries: KeyValue[] = []
-    for (const held of this.#core.tables.kv.from(from)) {
+    for (const held of among ? this.#selected(from, among) : this.#core.tables.kv.from(from)) {
       if (held.key === after) continue
       if (!held.key.startsWith(stored)) break
       if (entries.length === query.limit) return { entries, more: true }
@@ -185,6 +189,22 @@ export class Kv {
   /** Calls `listener` when changes are lost, so that subscribers have to read everything again. */
   onRestart(listener: (reason: RestartReason) => void): () => void {
     return this.#core.view.feed.onRestart(listener)
+  }
+
+  *#selected(stored: string, among: KeySelection): Generator<HeldKey, void, undefined> {
+    let from: string | undefined = userKey(stored)
+    while (from !== undefined) {
+      const range = this.#core.tables.kv.from(kvKey(from))
+      from = undefined
+      for (const held of range) {
+        const key = userKey(held.key)
+        if (among.has(key)) yield held
+        else {
+          from = among.after(key)
+          break
+        }
+      }
+    }
   }
 
   /**

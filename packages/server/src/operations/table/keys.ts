@@ -5,7 +5,18 @@
  */
 
 import type { Catalog, Txn, TxnOperation } from '../../catalog/index.ts'
-import { all, area, below, itself, OPEN, type Rules, type Touched } from '../rules.ts'
+import {
+  all,
+  area,
+  below,
+  itself,
+  OPEN,
+  some,
+  someBelow,
+  type Rules,
+  type Touched,
+} from '../rules.ts'
+import { changesView, readableKeys } from './key-views.ts'
 
 const keys = area('keys')
 const leases = area('operator')
@@ -19,9 +30,21 @@ export const keysAndLeases = {
     deletePrefix: keys.writes(below),
     get: keys.reads(itself),
     peek: keys.reads(itself),
-    list: keys.reads(({ prefix }) => below(prefix)),
-    subscribe: keys.reads(below),
-    changesSince: keys.reads(below),
+    list: keys.reads(
+      ({ prefix }) => someBelow(prefix),
+      (scope, query) => scope.planes.catalog.kv.list({ ...query, among: readableKeys(scope) }),
+    ),
+    subscribe: keys.reads(someBelow, (scope, prefix, listener) =>
+      scope.planes.catalog.kv.subscribe(prefix, (changes) => {
+        const seen = changesView(scope, changes)
+        if (seen) listener(seen)
+      }),
+    ),
+    changesSince: keys.reads(someBelow, (scope, prefix, revision) =>
+      scope.planes.catalog.kv
+        .changesSince(prefix, revision)
+        ?.flatMap((changes) => changesView(scope, changes) ?? []),
+    ),
   },
   leases: {
     grant: leases.writes(all),
@@ -40,11 +63,13 @@ export const keysAndLeases = {
   },
 } satisfies Rules<Catalog>
 
+/** Both branches count, so that a refusal does not reveal the result of a compare. */
 function keysOf({ compares, then, otherwise }: Txn): readonly Touched[] {
   const compared = compares.map((one): Touched =>
     'key' in one ? { name: one.key, may: 'read' } : { name: one.prefix, below: 'all', may: 'read' },
   )
-  return [...compared, ...[...then, ...otherwise].map(keyOf)]
+  const touched = [...compared, ...[...then, ...otherwise].map(keyOf)]
+  return touched.length > 0 ? touched : [some()]
 }
 
 function keyOf(operation: TxnOperation): Touched {

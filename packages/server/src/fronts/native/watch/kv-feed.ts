@@ -18,7 +18,9 @@ export class KvFeed implements CatalogFeed {
   readonly #catalog: Catalog
   readonly #prefixes: PrefixSet
 
+  /** Throws if the caller may read no key below one of the prefixes, before a stream is open. */
   constructor(catalog: Catalog, prefixes: PrefixSet) {
+    for (const prefix of prefixes.prefixes) catalog.kv.list({ prefix, limit: 0 })
     this.#catalog = catalog
     this.#prefixes = prefixes
   }
