@@ -142,6 +142,15 @@ describe('a page that has pointed its own name at this node', () => {
   })
 })
 
+test('over TLS, the certificate decides about the host name, and other sites are still refused', () => {
+  const host = 'registry.example.org'
+  const from = (origin: string, socket: object) => () =>
+    createBrowserRule(rule)({ method: 'POST', headers: { host, origin }, socket })
+  expect(from(`http://${host}`, {})).toThrow('for the host name')
+  expect(from(`https://${host}`, { encrypted: true })).not.toThrow()
+  expect(from('https://other.example.org', { encrypted: true })).toThrow('from pages of')
+})
+
 test.each<[string, Headers]>([
   ['curl', { accept: '*/*', 'user-agent': 'curl/8.5.0' }],
   [

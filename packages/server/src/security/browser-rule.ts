@@ -6,7 +6,8 @@
  * `Sec-Fetch-Site`) that a page can neither remove nor change.
  *
  * The `Host` header is checked too. A site can point its own name at the address of a node, and
- * its pages then count as pages of that node. This does not work with an IP address or `localhost`.
+ * its pages then count as pages of that node. This does not work with an IP address or `localhost`,
+ * or with TLS, where the browser checks the name against the certificate of the node.
  *
  * @module
  */
@@ -27,6 +28,7 @@ export interface BrowserRuleOptions {
 export interface BrowserRequest {
   readonly method?: string | undefined
   readonly headers: IncomingHttpHeaders
+  readonly socket?: object
 }
 
 /**
@@ -47,11 +49,13 @@ export function isFromBrowser(headers: IncomingHttpHeaders): boolean {
 export function createBrowserRule(options: BrowserRuleOptions): AdmitBrowser {
   const { hosts, origins, hasToken } = options
   const names = new Set([...hosts, ...origins].map((each) => parse(each)?.hostname))
-  return ({ method, headers }) => {
+  return ({ method, headers, socket }) => {
     const { host = '', origin } = headers
     if (!isMarked(headers) && (hasToken || !looksUnmarked(headers))) return undefined
     const name = parse(host)?.hostname
-    if (name === undefined || !(isAlwaysOwn(name) || names.has(name))) throw wrongHost(host)
+    const isCertified = socket !== undefined && 'encrypted' in socket
+    if (name === undefined || !(isCertified || isAlwaysOwn(name) || names.has(name)))
+      throw wrongHost(host)
     if (origin !== undefined && origins.includes(origin)) return origin
     if (isOwnPage(headers) || isTopLevelNavigation({ method, headers })) return undefined
     throw wrongOrigin(origin)
