@@ -18,3 +18,4 @@ export {
 } from './sentinel/directory.ts'
 export type { ListedMachine } from './sentinel/listing.ts'
 export { SENTINEL_ENV, type Heartbeat, type SentinelMachine } from './sentinel/machine.ts'
+export { EVERY_APP } from './groups/shard-lists.ts'

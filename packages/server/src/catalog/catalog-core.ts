@@ -41,6 +41,8 @@ export interface CatalogOptions {
   readonly metrics: CatalogMetrics
   /** The name of the root namespace in foreign protocols. */
   readonly rootName?: string | undefined
+  /** Whether the node tells principals apart. Otherwise it stores no name of one. */
+  readonly hasPrincipals?: boolean | undefined
   /** Stores a backup while it is being restored. No other plane may use the folder. */
   readonly spoolFolder: string
 }

@@ -7,7 +7,7 @@ import { Locks } from './elections/locks.ts'
 import type { EngineCluster } from './engine.ts'
 import { Groups } from './groups/groups.ts'
 import { Holds } from './holds.ts'
-import { IdempotentWrites, type WriteOptions } from './idempotency.ts'
+import { IdempotentWrites } from './idempotency.ts'
 import { FAMILY } from './key-schema.ts'
 import { Kv } from './kv.ts'
 import { KeyedLeases } from './leases/keyed-leases.ts'
@@ -22,7 +22,7 @@ import { Resources } from './resources/resources.ts'
 import { RowWriter } from './resources/row-writer.ts'
 import { ResourceSearch } from './search/resource-search.ts'
 import { SentinelMachines } from './sentinel/sentinel-machines.ts'
-import { TxnRunner, type Txn, type TxnAnswer } from './txn.ts'
+import { TxnRunner, type Txn, type TxnAnswer, type TxnOptions } from './txn.ts'
 import { ViewFollower } from './view/follower.ts'
 import { WriteQueue } from './write-queue.ts'
 
@@ -133,7 +133,7 @@ export class Catalog implements Actor {
   }
 
   /** Checks several conditions on the users' keys and applies several operations, as one commit. */
-  txn(txn: Txn, options?: WriteOptions): Promise<TxnAnswer> {
+  txn(txn: Txn, options?: TxnOptions): Promise<TxnAnswer> {
     return this.#txns.run(txn, options)
   }
 

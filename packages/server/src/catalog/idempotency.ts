@@ -28,6 +28,8 @@ export interface Idempotency {
   readonly key: string
   /** Equal for equal requests: a digest of method, path and body. */
   readonly request: string
+  /** Each principal has its own keys. Undefined: those of a node without principals. */
+  readonly principal?: string | undefined
 }
 
 export interface WriteOptions {
@@ -128,19 +130,21 @@ export class IdempotentWrites {
 
   /** Joins the same request if it is still running, or if its answer is still being stored. */
   async #joined<Answer extends Written>(
-    { key, request }: Idempotency,
+    idempotency: Idempotency,
     act: () => Promise<Answered<Answer>>,
   ): Promise<Answer> {
+    const { key, request } = idempotency
     checkIdempotencyKey(key)
-    const running = this.#running.get(key)
+    const stored = this.#keyOf(idempotency)
+    const running = this.#running.get(stored)
     if (running) {
       if (running.request !== request) throw idempotencyConflict(key)
       return running.answer as Promise<Answer>
     }
     const done = act()
     const answer = done.then((answered) => answered.answer)
-    this.#running.set(key, { request, answer })
-    const forget = () => this.#running.delete(key)
+    this.#running.set(stored, { request, answer })
+    const forget = () => this.#running.delete(stored)
     void done.then(async ({ kept }) => {
       await kept
       forget()
@@ -155,8 +159,9 @@ export class IdempotentWrites {
     return this.#leases.use((lease) => act({ kind: 'put', key, value: encode({ request }), lease }))
   }
 
-  #keyOf({ key }: Idempotency): string {
-    return requestKey(this.#core.options.node, key)
+  #keyOf({ key, principal }: Idempotency): string {
+    const { node, hasPrincipals } = this.#core.options
+    return requestKey(node, key, hasPrincipals ? principal : undefined)
   }
 
   async #repeated<Answer extends Written>(

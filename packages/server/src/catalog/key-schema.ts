@@ -15,6 +15,7 @@
  * k/<key>                     a user's key
  * l/<id>/!meta                a lease: name, ttl, state, kind
  * l/<id>/k/<key>              a key inside a raftd lease, under an engine lease of its own
+ * o/<id>                      the principal that owns a lease; attached to it
  * e/<name>/<candidate>        a candidacy; the order of the queue is that of the create revisions
  * g/<group>/spec              a worker group: its shards and its settings
  * g/<group>/gen               the number of its last publication
@@ -24,6 +25,7 @@
  * g/<group>/c/<shard>         the checkpoint of a shard
  * d/<group>/<member>          the state of a member that was drained; it outlives the membership
  * q/<node>/<key>              the record of an idempotent request
+ * q/<node>%40<principal>/<key>  the same for a principal of the access file
  * x/<app>/<ip:port>           a machine that runs a Sentinel client
  * ```
  *
@@ -34,6 +36,7 @@
 export const FAMILY = {
   kv: 'k',
   lease: 'l',
+  owner: 'o',
   election: 'e',
   group: 'g',
   drain: 'd',
@@ -74,6 +77,14 @@ export function leaseInnerKey(id: number, key: string): string {
   return leasePrefix(id) + INNER + key
 }
 
+export function ownerKey(id: number): string {
+  return `${FAMILY.owner}/${id}`
+}
+
+export function parseOwnerKey(stored: string): number {
+  return Number(stored.slice(FAMILY.owner.length + 1))
+}
+
 export type LeaseKey =
   | { readonly kind: 'meta'; readonly id: number }
   | { readonly kind: 'inner'; readonly id: number; readonly key: string }
@@ -87,6 +98,9 @@ export function parseLeaseKey(stored: string): LeaseKey | undefined {
   if (rest === META) return { kind: 'meta', id }
   return rest.startsWith(INNER) ? { kind: 'inner', id, key: rest.slice(INNER.length) } : undefined
 }
+
+/** The names of the users' elections start with these. */
+export const QUEUE_PREFIXES = { lock: 'lock/', election: 'election/' } as const
 
 /** The prefix of all candidacies of an election, also used as the `serial` of commits. */
 export function electionPrefix(name: string): string {
@@ -170,8 +184,10 @@ export function parseDrainKey(
   return { group: unescapeName(group), member }
 }
 
-export function requestKey(node: string, key: string): string {
-  return `${FAMILY.request}/${escapeName(node)}/${key}`
+/** No escaped name contains `%40`, so the keys of different principals never meet. */
+export function requestKey(node: string, key: string, principal?: string): string {
+  const of = principal === undefined ? '' : `%40${escapeName(principal)}`
+  return `${FAMILY.request}/${escapeName(node)}${of}/${key}`
 }
 
 /** A machine that runs a Sentinel client. */

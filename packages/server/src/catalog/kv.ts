@@ -14,6 +14,7 @@ import type {
 import { compareKeys } from './key-order.ts'
 import { kvKey, userKey } from './key-schema.ts'
 import type { KeySelection } from './key-selection.ts'
+import type { AmongLeases } from './leases/find-lease.ts'
 import { useLeases } from './leases/lease-use.ts'
 import { Lost, untilWon } from './lost-races.ts'
 import {
@@ -33,7 +34,7 @@ export interface KvCondition {
   readonly check?: ((modRevision: number) => void) | undefined
 }
 
-export interface KvPut extends KvCondition, WriteOptions {
+export interface KvPut extends KvCondition, WriteOptions, AmongLeases {
   readonly lease?: number | undefined
 }
 
@@ -114,7 +115,7 @@ export class Kv {
     }
     const perform = async (marks: readonly Operation[]) => {
       const write = async (condition: KvCondition) => {
-        const used = lease === undefined ? [] : await useLeases(this.#core, [lease])
+        const used = lease === undefined ? [] : await useLeases(this.#core, [lease], options)
         const commit = putCommit(stored, value, { ...condition, lease })
         return this.#core.commit({ ...commit, then: [...commit.then, ...used, ...marks] })
       }

@@ -12,6 +12,7 @@ import type { Compare, Operation, OperationResult, KeyValue } from './engine.ts'
 import { firstBelow } from './engine/first-below.ts'
 import { kvKey, userKey } from './key-schema.ts'
 import { presentEntry } from './kv-feed.ts'
+import type { AmongLeases } from './leases/find-lease.ts'
 import { useLeases } from './leases/lease-use.ts'
 import { KV_LIMITS, TXN_LIMITS } from './limits.ts'
 import { checkDeletePrefix, checkKey, checkRevision, checkText, checkValue } from './refusals.ts'
@@ -42,6 +43,8 @@ export interface Txn {
   readonly otherwise: readonly TxnOperation[]
 }
 
+export type TxnOptions = WriteOptions & AmongLeases
+
 export interface TxnAnswer extends Written {
   readonly succeeded: boolean
   readonly results: readonly TxnResult[]
@@ -56,16 +59,16 @@ export class TxnRunner {
     this.#idempotent = idempotent
   }
 
-  async run(txn: Txn, { idempotency }: WriteOptions = {}): Promise<TxnAnswer> {
+  async run(txn: Txn, options: TxnOptions = {}): Promise<TxnAnswer> {
     checkOperations(txn.then.length + txn.otherwise.length)
     const compares = txn.compares.map(toCompare)
     const then = toBranch(txn.then)
     const otherwise = toBranch(txn.otherwise)
-    return this.#idempotent.once(idempotency, async (marks) => {
+    return this.#idempotent.once(options.idempotency, async (marks) => {
       const result = await this.#core.commit({
         compares,
-        then: [...then, ...(await this.#usedBy(txn.then)), ...marks],
-        otherwise: [...otherwise, ...(await this.#usedBy(txn.otherwise)), ...marks],
+        then: [...then, ...(await this.#usedBy(txn.then, options)), ...marks],
+        otherwise: [...otherwise, ...(await this.#usedBy(txn.otherwise, options)), ...marks],
       })
       const { revision, succeeded } = result
       // The results of added operations come last.
@@ -75,11 +78,14 @@ export class TxnRunner {
     })
   }
 
-  async #usedBy(operations: readonly TxnOperation[]): Promise<readonly Operation[]> {
+  async #usedBy(
+    operations: readonly TxnOperation[],
+    how: AmongLeases,
+  ): Promise<readonly Operation[]> {
     const leases = operations.flatMap((operation) =>
       'put' in operation && operation.put.lease !== undefined ? [operation.put.lease] : [],
     )
-    return leases.length === 0 ? [] : useLeases(this.#core, leases)
+    return leases.length === 0 ? [] : useLeases(this.#core, leases, how)
   }
 }
 

@@ -33,6 +33,7 @@ export interface NodeCatalogOptions {
     | 'engine'
     | 'peers'
     | 'rootName'
+    | 'access'
     | 'etcd'
     | 'etcdPrefix'
     | 'etcdUser'
@@ -82,6 +83,7 @@ export class NodeCatalog implements AsyncDisposable {
     this.catalog = new Catalog({
       node: config.id,
       rootName: config.rootName,
+      hasPrincipals: config.access !== undefined,
       engine,
       clock,
       random,

@@ -120,7 +120,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
   const readiness = new Readiness()
   const waiters = new Waiters(limits?.watchersMax ?? 1_000)
   const cluster = threeMembers()
-  const catalog = await setUpCatalog(rootName === undefined ? {} : { rootName })
+  const catalog = await setUpCatalog({ rootName, hasPrincipals: !!accessFile })
   const served = (await setUp.catalogOf?.(catalog)) ?? catalog.catalog
   const sentinel = createDirectory({ instances: plane, catalog: served, clock })
   const coordinator = new GroupCoordinator({

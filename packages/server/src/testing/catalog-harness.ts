@@ -19,7 +19,8 @@ export interface CatalogSetUp {
   readonly seed?: number
   readonly node?: string
   /** The name of the root namespace in foreign protocols. */
-  readonly rootName?: string
+  readonly rootName?: string | undefined
+  readonly hasPrincipals?: boolean
   /** A clock that the test shares with other parts. */
   readonly clock?: FakeClock
   readonly metrics?: Partial<CatalogMetrics>
@@ -50,6 +51,7 @@ export async function setUpCatalog(setUp: CatalogSetUp = {}): Promise<CatalogHar
     const catalog = new Catalog({
       node: of,
       rootName,
+      hasPrincipals: setUp.hasPrincipals,
       engine,
       clock,
       random,

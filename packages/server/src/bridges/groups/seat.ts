@@ -20,6 +20,8 @@ export interface SeatOptions {
 }
 
 const ELECTION = 'node/groups'
+/** No principal of an access file can have this name. */
+const OWNER = 'node'
 const TTL_MS = 5_000
 const LOOK_EVERY_MS = 1_000
 
@@ -75,7 +77,8 @@ export class Seat implements Actor {
     const renewed = await this.#renewed()
     // After a restore, the lease may exist without the candidacy.
     if (renewed !== undefined && elections.queue(ELECTION).some(isOwn)) return
-    const lease = renewed ?? (await leases.grant({ ttlMs: TTL_MS, name: `groups ${node}` })).id
+    const request = { ttlMs: TTL_MS, name: `groups ${node}`, owner: OWNER }
+    const lease = renewed ?? (await leases.grant(request)).id
     // A node that has restarted may still be in the queue with its previous lease.
     const candidate = String(lease)
     const value = Buffer.from(node)

@@ -42,7 +42,8 @@ type Affinity = GroupSpec['affinity']
 /** Shortest interval between two versions of the lists of machines. */
 const READ_EVERY_MS = 1_000
 const PAGE = 1_000
-const EVERY_APP = '*'
+/** The Sentinel source that stands for all applications. */
+export const EVERY_APP = '*'
 /** Machines with these states get no work. */
 const ABSENT: ReadonlySet<string | undefined> = new Set(['dead', 'offline'])
 

@@ -13,6 +13,7 @@ import {
   LEASE_PREFIX,
   leaseInnerKey,
   leaseMetaKey,
+  ownerKey,
   parseDrainKey,
   parseGroupKey,
   parseLeaseKey,
@@ -36,6 +37,7 @@ type Check = (entry: BackupEntry) => EntryFault | undefined
 const CHECKS: ReadonlyMap<string, Check> = new Map([
   [FAMILY.kv, checkKv],
   [FAMILY.lease, checkLease],
+  [FAMILY.owner, checkOwner],
   [FAMILY.group, checkGroup],
   [FAMILY.drain, checkDrain],
   [FAMILY.type, checkType],
@@ -67,6 +69,11 @@ function checkLease({ key, value, lease }: BackupEntry): EntryFault | undefined 
   if (place.kind === 'inner') return lease === 0 ? 'lease' : undefined
   if (lease !== id) return 'lease'
   return isMeta(value) ? undefined : 'value'
+}
+
+function checkOwner({ key, value, lease }: BackupEntry): EntryFault | undefined {
+  if (lease === 0 || key !== ownerKey(lease)) return 'lease'
+  return value.length > 0 ? undefined : 'value'
 }
 
 function checkType({ key, value }: BackupEntry): EntryFault | undefined {

@@ -37,6 +37,8 @@ function decodeCandidacy(stored: Uint8Array): Pick<Candidacy, 'sinceMs' | 'value
 export class ElectionTable implements Reducer {
   readonly family = FAMILY.election
   readonly #queues = new OrderedMap<string, Queue>(undefined, compareKeys)
+  /** The stored keys of the candidacies under each lease. */
+  readonly #byLease = new Map<number, Set<string>>()
 
   put(entry: KeyValue): void {
     const key = parseCandidacyKey(entry.key)
@@ -45,6 +47,8 @@ export class ElectionTable implements Reducer {
     if (queue.size === 0) this.#queues.set(key.name, queue)
     const { createRevision: token, modRevision, value, lease } = entry
     const { candidate } = key
+    this.#unlist(entry.key, queue.get(candidate))
+    this.#byLease.set(lease, (this.#byLease.get(lease) ?? new Set()).add(entry.key))
     queue.put({ candidate, token, modRevision, lease, ...decodeCandidacy(value) })
   }
 
@@ -52,6 +56,7 @@ export class ElectionTable implements Reducer {
     const key = parseCandidacyKey(stored)
     if (!key) return
     const queue = this.#queues.get(key.name)
+    this.#unlist(stored, queue?.get(key.candidate))
     queue?.delete(key.candidate)
     if (queue?.size === 0) this.#queues.delete(key.name)
   }
@@ -64,6 +69,20 @@ export class ElectionTable implements Reducer {
   *from(name: string): Generator<readonly [string, readonly Candidacy[]], void, undefined> {
     for (const [found, queue] of this.#queues.entries(name)) yield [found, queue.sorted()]
   }
+
+  /** Returns the elections with a candidacy that ends with a lease. */
+  under(lease: number): string[] {
+    return [...(this.#byLease.get(lease) ?? [])].flatMap(
+      (key) => parseCandidacyKey(key)?.name ?? [],
+    )
+  }
+
+  #unlist(stored: string, candidacy: Candidacy | undefined): void {
+    if (!candidacy) return
+    const keys = this.#byLease.get(candidacy.lease)
+    keys?.delete(stored)
+    if (keys?.size === 0) this.#byLease.delete(candidacy.lease)
+  }
 }
 
 class Queue {
@@ -73,6 +92,10 @@ class Queue {
 
   get size(): number {
     return this.#candidates.size
+  }
+
+  get(candidate: string): Candidacy | undefined {
+    return this.#candidates.get(candidate)
   }
 
   put(candidacy: Candidacy): void {

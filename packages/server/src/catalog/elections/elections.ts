@@ -12,12 +12,13 @@ import type { Written, CatalogCore } from '../catalog-core.ts'
 import type { CommitResult, KeyValue, Operation, OperationResult } from '../engine.ts'
 import type { IdempotentWrites, WriteOptions } from '../idempotency.ts'
 import { candidacyKey, electionPrefix } from '../key-schema.ts'
+import type { AmongLeases } from '../leases/find-lease.ts'
 import { checkHolderTtl, useLeases } from '../leases/lease-use.ts'
 import { ELECTION_LIMITS } from '../limits.ts'
 import { checkKey, checkRevision, checkText, checkValue } from '../refusals.ts'
 import { encodeCandidacy, type Candidacy } from './election-table.ts'
 
-export interface CampaignRequest extends WriteOptions {
+export interface CampaignRequest extends WriteOptions, AmongLeases {
   readonly name: string
   readonly candidate: string
   /** A native lease. The candidacy ends with it. */
@@ -73,7 +74,7 @@ export class Elections {
     const serial = electionPrefix(name)
     const stored = encodeCandidacy({ sinceMs: this.#core.options.clock.wallMs(), value })
     try {
-      const marks = await useLeases(this.#core, [lease])
+      const marks = await useLeases(this.#core, [lease], request)
       checkHolderTtl(this.#core, lease)
       this.#checkLimits(name, candidate)
       const commit = {

@@ -12,7 +12,6 @@ import { Queues } from './queues.ts'
 export class Leaders extends Queues {
   constructor(core: CatalogCore, elections: Elections) {
     super(core, elections, {
-      prefix: 'election/',
       noun: 'election',
       notHolder: ({ name, candidate, token }) => {
         const message = `"${candidate}" does not lead "${name}" with token ${token}; stop what only the leader may do, and campaign again.`

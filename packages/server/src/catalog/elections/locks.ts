@@ -13,7 +13,6 @@ import { Queues } from './queues.ts'
 export class Locks extends Queues {
   constructor(core: CatalogCore, elections: Elections) {
     super(core, elections, {
-      prefix: 'lock/',
       noun: 'lock',
       notHolder: ({ name, candidate: owner, token }) => {
         const message = `"${owner}" does not hold lock "${name}" with token ${token}; stop what the lock protects, and acquire it again.`

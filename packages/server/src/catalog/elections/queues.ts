@@ -9,6 +9,7 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
+import { QUEUE_PREFIXES } from '../key-schema.ts'
 import { unavailable } from '../refusals.ts'
 import type { Candidacy } from './election-table.ts'
 import type {
@@ -20,8 +21,6 @@ import type {
 } from './elections.ts'
 
 export interface QueueUse {
-  /** Separates the names from those of other uses. */
-  readonly prefix: string
   /** What a name stands for, in messages. */
   readonly noun: 'lock' | 'election'
   /** The error for a candidate that is not in the queue with its token. */
@@ -47,11 +46,13 @@ export interface QueueSummary {
 export class Queues {
   readonly #core: CatalogCore
   readonly #use: QueueUse
+  readonly #prefix: string
   protected readonly elections: Elections
 
   constructor(core: CatalogCore, elections: Elections, use: QueueUse) {
     this.#core = core
     this.#use = use
+    this.#prefix = QUEUE_PREFIXES[use.noun]
     this.elections = elections
   }
 
@@ -92,7 +93,7 @@ export class Queues {
 
   /** Returns the candidates in the view, in their order. */
   queue(name: string): readonly Candidacy[] {
-    return this.elections.queue(this.#use.prefix + name)
+    return this.elections.queue(this.#prefix + name)
   }
 
   /** Returns the candidate in the view that leads, or holds the lock. */
@@ -106,9 +107,11 @@ export class Queues {
     /** The last name of the previous page. */
     readonly after: string | undefined
     readonly limit: number
+    /** Selects the names. Default: all. */
+    readonly among?: ((name: string) => boolean) | undefined
   }): { readonly queues: readonly QueueSummary[]; readonly more: boolean } {
-    const { namePrefix, after, limit } = query
-    const { prefix } = this.#use
+    const { namePrefix, after, limit, among } = query
+    const prefix = this.#prefix
     const queues: QueueSummary[] = []
     for (const [stored, queue] of this.#core.tables.elections.from(
       prefix + (after ?? namePrefix),
@@ -116,7 +119,7 @@ export class Queues {
       if (!stored.startsWith(prefix + namePrefix)) break
       const name = stored.slice(prefix.length)
       const [first] = queue
-      if (name === after || !first) continue
+      if (name === after || !first || among?.(name) === false) continue
       if (queues.length === limit) return { queues, more: true }
       queues.push({ name, first, waiting: queue.length - 1 })
     }
@@ -125,11 +128,11 @@ export class Queues {
 
   /** Calls `listener` after each change of the queue in the view. */
   subscribe(name: string, listener: () => void): () => void {
-    return this.elections.subscribe(this.#use.prefix + name, listener)
+    return this.elections.subscribe(this.#prefix + name, listener)
   }
 
   protected stored<Request extends { readonly name: string }>(request: Request): Request {
-    return { ...request, name: this.#use.prefix + request.name }
+    return { ...request, name: this.#prefix + request.name }
   }
 
   protected mustBeDone(request: ResignRequest, written: CandidateWritten): CandidateWritten {

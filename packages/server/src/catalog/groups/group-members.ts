@@ -9,6 +9,7 @@ import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Commit, CommitResult, Operation } from '../engine.ts'
 import type { WriteOptions } from '../idempotency.ts'
 import { drainKey, groupPartKey, groupSpecKey } from '../key-schema.ts'
+import type { AmongLeases } from '../leases/find-lease.ts'
 import type { LeaseMeta } from '../leases/lease-meta.ts'
 import { checkHolderTtl, useLeases } from '../leases/lease-use.ts'
 import { commitOrLose, Lost, untilWon } from '../lost-races.ts'
@@ -25,7 +26,14 @@ import {
   type WorkerState,
 } from './group-records.ts'
 import type { WorkerEntry } from './group-table.ts'
-import { groupOf, put, unchanged, writeGroup, type GroupWriteParts } from './group-writes.ts'
+import {
+  groupOf,
+  put,
+  unchanged,
+  writeGroup,
+  type GroupWriteParts,
+  type SourceCheck,
+} from './group-writes.ts'
 import { ackOf } from './release.ts'
 
 export interface WorkerPlace {
@@ -33,7 +41,8 @@ export interface WorkerPlace {
   readonly member: string
 }
 
-export interface JoinRequest extends WorkerPlace, Omit<WorkerRecord, 'state'>, WriteOptions {
+export interface JoinRequest
+  extends WorkerPlace, Omit<WorkerRecord, 'state'>, WriteOptions, AmongLeases, SourceCheck {
   /** Default: the state that the group remembers for this name, else `active`. */
   readonly state?: WorkerState | undefined
   /** A native lease. The membership ends with it. */
@@ -68,10 +77,11 @@ export class GroupMembers {
     checkName('member name', member)
     checkMember(request)
     try {
-      const used = await useLeases(this.#core, [lease])
+      const used = await useLeases(this.#core, [lease], request)
       checkHolderTtl(this.#core, lease)
       const attempt = async (marks: readonly Operation[]) => {
-        const { members } = groupOf(this.#core, group)
+        const { members, spec } = groupOf(this.#core, group)
+        if (spec) request.checkSource?.(spec.source)
         const known = members.get(member)
         if (known && known.lease !== lease) throw alreadyMember(request)
         if (!known) checkMemberLimit(members.size)

@@ -9,11 +9,17 @@ import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
 import type { Idempotency, IdempotentWrites } from '../idempotency.ts'
 import { untilWon, type Lost } from '../lost-races.ts'
+import type { ShardSource } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
 
 export interface GroupWriteParts {
   readonly core: CatalogCore
   readonly idempotent: IdempotentWrites
+}
+
+export interface SourceCheck {
+  /** Throws if the write must not happen to a group that has this source now. */
+  readonly checkSource?: ((source: ShardSource) => void) | undefined
 }
 
 export interface GroupWrite<Answer> {

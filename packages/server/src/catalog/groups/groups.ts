@@ -25,7 +25,14 @@ import { checkName, encodeSpec } from './group-checks.ts'
 import { GroupMembers } from './group-members.ts'
 import { encodeRecord, type GenerationRecord, type GroupSpec } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
-import { groupOf, put, unchanged, writeGroup, type GroupWriteParts } from './group-writes.ts'
+import {
+  groupOf,
+  put,
+  unchanged,
+  writeGroup,
+  type GroupWriteParts,
+  type SourceCheck,
+} from './group-writes.ts'
 import { WorkerReports } from './member-reports.ts'
 import { publicationOf, type Publication } from './publication.ts'
 import { ackOf } from './release.ts'
@@ -33,6 +40,10 @@ import { ShardBudget } from './shard-budget.ts'
 
 /** Checkpoints that one commit deletes. */
 const SLICE = 4_000
+
+export interface GroupPut extends WriteOptions, SourceCheck {
+  readonly ifRevision?: number | undefined
+}
 
 export class Groups {
   readonly members: GroupMembers
@@ -80,14 +91,15 @@ export class Groups {
   put(
     name: string,
     spec: GroupSpec,
-    { ifRevision, idempotency }: WriteOptions & { readonly ifRevision?: number | undefined } = {},
+    { ifRevision, idempotency, checkSource }: GroupPut = {},
   ): Promise<Written & { readonly created: boolean }> {
     checkName('group name', name)
     const value = encodeSpec(spec)
     const claims: Disposable[] = []
     const attempt = async (marks: readonly Operation[]) => {
       const { groups } = this.#core.tables
-      const actual = groups.get(name)?.specRevision ?? 0
+      const { spec: before, specRevision: actual = 0 } = groups.get(name) ?? {}
+      if (before) checkSource?.(before.source)
       if (ifRevision !== undefined && ifRevision !== actual) {
         throw revisionConflict({ key: name, expected: ifRevision, actual })
       }

@@ -15,7 +15,8 @@ import { compareKeys } from '../key-order.ts'
 import { leaseInnerKey, leaseMetaKey } from '../key-schema.ts'
 import { LEASE_LIMITS } from '../limits.ts'
 import { checkKey, checkText, checkValue, leaseNotFound } from '../refusals.ts'
-import { leaseFromElsewhere } from './lease-use.ts'
+import { isAmong, knownLease, leaseFromElsewhere, type AmongLeases } from './find-lease.ts'
+import { putOwner, type Owned } from './lease-owners.ts'
 import { checkTtl, KEYED_GRACE_MS } from './ttl.ts'
 
 type FoundEntry = KeyedLeaseEntry & { readonly lease: LeaseSummary }
@@ -31,10 +32,12 @@ export class KeyedLeases {
     this.#core = core
   }
 
-  async grant(request: {
-    readonly ttlMs: number
-    readonly name: string
-  }): Promise<LeaseSummary & Written> {
+  async grant(
+    request: {
+      readonly ttlMs: number
+      readonly name: string
+    } & Owned,
+  ): Promise<LeaseSummary & Written> {
     const { ttlMs, name } = request
     checkTtl(ttlMs, LEASE_LIMITS.ttlMs - KEYED_GRACE_MS)
     checkText('lease name', name, LEASE_LIMITS.nameBytes)
@@ -50,7 +53,8 @@ export class KeyedLeases {
       state: 'CREATE',
       createdMs: clock.wallMs(),
     }
-    const { revision } = await this.#core.commit({ compares: [], then: [putMeta(meta)] })
+    const then = [putMeta(meta), ...putOwner(this.#core.options, id, request)]
+    const { revision } = await this.#core.commit({ compares: [], then })
     return { ...summarize(meta), revision, isBehind: await this.#core.isBehind(revision) }
   }
 
@@ -58,10 +62,14 @@ export class KeyedLeases {
    * Sets a key in the lease and gives it a full ttl. Writes nothing if the value is unchanged.
    * Rejects with `lease_not_found`.
    */
-  async keepAlive(id: number, { key, value }: KeyedLeaseEntry): Promise<void> {
+  async keepAlive(
+    id: number,
+    { key, value }: KeyedLeaseEntry,
+    how: AmongLeases = {},
+  ): Promise<void> {
     checkKey(key)
     checkValue(value)
-    const meta = await this.#meta(id)
+    const meta = await this.#meta(id, how)
     const before = this.#core.tables.leases.inner(id).get(key)
     // Renew before the write, so that the key has a full ttl afterwards.
     const [own, ofKey] = await this.#core.options.engine.leases.keepAlive(
@@ -74,15 +82,15 @@ export class KeyedLeases {
   }
 
   /** Gives every key of the lease a full ttl. Rejects with `lease_not_found`. */
-  async refreshAll(id: number): Promise<void> {
-    const meta = await this.#meta(id)
+  async refreshAll(id: number, how: AmongLeases = {}): Promise<void> {
+    const meta = await this.#meta(id, how)
     const [own] = await this.#core.options.engine.leases.keepAlive(engineLeasesOf(this.#core, meta))
     if (!own) throw leaseNotFound(id)
   }
 
   /** Rejects with `lease_not_found`. */
-  async revoke(id: number): Promise<void> {
-    await this.#meta(id)
+  async revoke(id: number, how: AmongLeases = {}): Promise<void> {
+    await this.#meta(id, how)
     const { revision } = await endKeyedLease(this.#core, id)
     await this.#core.isBehind(revision)
   }
@@ -90,25 +98,29 @@ export class KeyedLeases {
   /** Rejects with `lease_not_found`. */
   async get(
     id: number,
+    how: AmongLeases = {},
   ): Promise<
     LeaseSummary & { readonly remainingMs: number; readonly keys: readonly TimedEntry[] }
   > {
-    const meta = this.#core.tables.leases.get(id)
+    const meta = knownLease(this.#core, id, how)
     if (meta?.kind !== 'raftd') throw leaseNotFound(id)
     return { ...summarize(meta), ...(await keyedLeaseState(this.#core, meta)) }
   }
 
   /** Returns keys sorted by lease name, then key. Without `key`, returns every key. */
-  find(query: {
-    readonly namePrefix: string
-    readonly key: string | undefined
-    readonly match: 'exact' | 'prefix'
-  }): readonly FoundEntry[] {
+  find(
+    query: {
+      readonly namePrefix: string
+      readonly key: string | undefined
+      readonly match: 'exact' | 'prefix'
+    } & AmongLeases,
+  ): readonly FoundEntry[] {
     const { namePrefix, key = '', match } = query
     const { leases } = this.#core.tables
     const isExact = query.key !== undefined && match === 'exact'
     const found: FoundEntry[] = []
     for (const meta of leases.named(namePrefix)) {
+      if (!isAmong(this.#core, meta, query)) continue
       const inner = leases.inner(meta.id)
       const keys = isExact
         ? [key]
@@ -122,8 +134,8 @@ export class KeyedLeases {
     return found
   }
 
-  async #meta(id: number): Promise<LeaseMeta> {
-    const meta = this.#core.tables.leases.get(id) ?? (await leaseFromElsewhere(this.#core, id))
+  async #meta(id: number, how: AmongLeases): Promise<LeaseMeta> {
+    const meta = knownLease(this.#core, id, how) ?? (await leaseFromElsewhere(this.#core, id, how))
     if (meta.kind !== 'raftd') throw leaseNotFound(id)
     return meta
   }

@@ -8,8 +8,8 @@ import { invalidArgument } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
 import { HOLDER_CLUSTER_TTL_MS } from '../limits.ts'
-import { leaseNotFound } from '../refusals.ts'
-import { putUsed, type LeaseMeta } from './lease-meta.ts'
+import { knownLease, leaseFromElsewhere, type AmongLeases } from './find-lease.ts'
+import { putUsed } from './lease-meta.ts'
 
 /**
  * Returns the operations that a commit needs to attach keys to leases: they mark a lease that is
@@ -19,10 +19,11 @@ import { putUsed, type LeaseMeta } from './lease-meta.ts'
 export async function useLeases(
   core: CatalogCore,
   leases: Iterable<number>,
+  how: AmongLeases,
 ): Promise<readonly Operation[]> {
   const marks: Operation[] = []
   for (const id of new Set(leases)) {
-    const meta = core.tables.leases.get(id) ?? (await leaseFromElsewhere(core, id))
+    const meta = knownLease(core, id, how) ?? (await leaseFromElsewhere(core, id, how))
     if (meta.kind === 'raftd') {
       const message = `Lease ${id} was granted through raftd's protocol, and accepts keys only through that protocol.`
       throw invalidArgument(message, { field: 'lease', lease: id })
@@ -30,14 +31,6 @@ export async function useLeases(
     if (meta.state === 'CREATE') marks.push(putUsed(meta))
   }
   return marks
-}
-
-/** Finds a lease that another node may just have granted. Waits until the view is current. */
-export async function leaseFromElsewhere(core: CatalogCore, id: number): Promise<LeaseMeta> {
-  await core.readable({ consistency: 'linearizable' })
-  const meta = core.tables.leases.get(id)
-  if (!meta) throw leaseNotFound(id)
-  return meta
 }
 
 /**

@@ -7,7 +7,8 @@ import { userKey } from '../key-schema.ts'
 import { LEASE_LIMITS } from '../limits.ts'
 import { checkText, leaseNotFound, unavailable } from '../refusals.ts'
 import { endKeyedLease, engineLeasesOf, keyedLeaseState } from './keyed-lease.ts'
-import { leaseFromElsewhere } from './lease-use.ts'
+import { isAmong, knownLease, leaseFromElsewhere, type AmongLeases } from './find-lease.ts'
+import { putOwner, type Owned } from './lease-owners.ts'
 import { checkTtl } from './ttl.ts'
 
 export interface LeaseDetail extends LeaseSummary {
@@ -46,7 +47,7 @@ export class NativeLeases {
    * may be empty.
    */
   async grant(
-    request: { readonly ttlMs: number; readonly name?: string | undefined } & WriteOptions,
+    request: { readonly ttlMs: number; readonly name?: string | undefined } & Owned & WriteOptions,
   ): Promise<LeaseSummary & Written> {
     const { ttlMs, name = '', idempotency } = request
     checkTtl(ttlMs)
@@ -59,7 +60,7 @@ export class NativeLeases {
         const meta: LeaseMeta = { ...granted, name, kind: 'native', state: 'CREATE', createdMs }
         const { revision } = await this.#core.commit({
           compares: [],
-          then: [putMeta(meta), ...marks],
+          then: [putMeta(meta), ...putOwner(this.#core.options, meta.id, request), ...marks],
         })
         return { meta, revision }
       }
@@ -69,13 +70,16 @@ export class NativeLeases {
   }
 
   /** Returns leases of both kinds, sorted by name, then id. */
-  list(query: {
-    readonly namePrefix: string
-    readonly after?: { readonly name: string; readonly id: number } | undefined
-    readonly limit: number
-  }): { readonly leases: readonly LeaseSummary[]; readonly more: boolean } {
+  list(
+    query: {
+      readonly namePrefix: string
+      readonly after?: { readonly name: string; readonly id: number } | undefined
+      readonly limit: number
+    } & AmongLeases,
+  ): { readonly leases: readonly LeaseSummary[]; readonly more: boolean } {
     const leases: LeaseSummary[] = []
     for (const meta of this.#core.tables.leases.named(query.namePrefix, query.after)) {
+      if (!isAmong(this.#core, meta, query)) continue
       if (leases.length === query.limit) return { leases, more: true }
       leases.push(summarize(meta))
     }
@@ -83,8 +87,8 @@ export class NativeLeases {
   }
 
   /** Rejects with `lease_not_found`. */
-  async get(id: number): Promise<LeaseDetail> {
-    const meta = this.#core.tables.leases.get(id)
+  async get(id: number, how: AmongLeases = {}): Promise<LeaseDetail> {
+    const meta = knownLease(this.#core, id, how)
     if (!meta) throw leaseNotFound(id)
     if (meta.kind === 'raftd') {
       const { remainingMs, keys } = await keyedLeaseState(this.#core, meta)
@@ -97,16 +101,16 @@ export class NativeLeases {
   }
 
   /** Renews up to 10,000 leases of either kind. */
-  async keepAlive(ids: readonly number[]): Promise<KeepAliveAnswer> {
+  async keepAlive(ids: readonly number[], how: AmongLeases = {}): Promise<KeepAliveAnswer> {
     const { idsPerKeepAlive } = LEASE_LIMITS
     if (ids.length > idsPerKeepAlive) {
       throw limitExceeded('leases in one keep-alive', idsPerKeepAlive, ids.length)
     }
-    let metas = this.#known(ids)
+    let metas = this.#known(ids, how)
     if (metas.length < ids.length) {
       // Another node may have granted them just now.
       await this.#core.readable({ consistency: 'linearizable' })
-      metas = this.#known(ids)
+      metas = this.#known(ids, how)
     }
     const asked: number[] = []
     for (const meta of metas) for (const id of engineLeasesOf(this.#core, meta)) asked.push(id)
@@ -121,8 +125,11 @@ export class NativeLeases {
   }
 
   /** Ends a lease of either kind. Rejects with `lease_not_found`. */
-  async revoke(id: number): Promise<Written> {
-    const meta = this.#core.tables.leases.get(id) ?? (await leaseFromElsewhere(this.#core, id))
+  async revoke(id: number, how: AmongLeases = {}): Promise<Written> {
+    // Without an owner, the holdings decide, and another node may just have added one.
+    const isSettled = !how.among || this.#core.tables.owners.get(id) !== undefined
+    const known = isSettled ? knownLease(this.#core, id, how) : undefined
+    const meta = known ?? (await leaseFromElsewhere(this.#core, id, how))
     const { leases } = this.#core.options.engine
     await this.#beforeRevoke(meta).catch((error: unknown) => {
       // A revoke is one of the ways to make room.
@@ -135,9 +142,8 @@ export class NativeLeases {
   }
 
   /** Leaves out the ids that the view does not know as leases of users. */
-  #known(ids: readonly number[]): LeaseMeta[] {
-    const { leases } = this.#core.tables
-    return ids.map((id) => leases.get(id)).filter((meta) => meta !== undefined)
+  #known(ids: readonly number[], how: AmongLeases): LeaseMeta[] {
+    return ids.map((id) => knownLease(this.#core, id, how)).filter((meta) => meta !== undefined)
   }
 }
 

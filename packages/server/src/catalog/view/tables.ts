@@ -5,6 +5,7 @@ import { inSlices } from '../engine/slices.ts'
 import { DrainTable } from '../groups/drains.ts'
 import { GroupTable } from '../groups/group-table.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
+import { OwnerTable } from '../leases/lease-owners.ts'
 import { LeaseTable } from '../leases/lease-table.ts'
 import { HostIndex } from '../machines/host-index.ts'
 import { NamespaceTable } from '../namespaces/namespace-table.ts'
@@ -20,6 +21,7 @@ import type { Reducer } from './reducer.ts'
 export class ViewTables {
   readonly kv = new KvTable()
   readonly leases = new LeaseTable()
+  readonly owners = new OwnerTable()
   readonly elections = new ElectionTable()
   readonly groups = new GroupTable()
   readonly drains = new DrainTable()
@@ -45,10 +47,11 @@ export class ViewTables {
     this.templates = new ResourceTable(FAMILY.template, [heard(FAMILY.template)])
     if (!clock) this.resources.addIndex(this.search)
     const { kv, leases, elections, groups, namespaces, resources, templates, types } = this
-    const { sentinel, drains } = this
+    const { sentinel, drains, owners } = this
     const tables = [
       kv,
       leases,
+      owners,
       elections,
       groups,
       drains,

@@ -112,7 +112,12 @@ export const leaseRoutes: FastifyPluginAsync<LeaseRoutesOptions> = async (app, o
 
   app.post<{ Body: GrantBody }>('/leases', { schema: SCHEMAS.grant }, async (request, reply) => {
     const idempotency = idempotencyOf(request)
-    const granted = await request.operations.catalog.leases.grant({ ...request.body, idempotency })
+    const { catalog, caller } = request.operations
+    const granted = await catalog.leases.grant({
+      ...request.body,
+      owner: caller.principal,
+      idempotency,
+    })
     tellWritten(reply, granted)
     const { id, name, ttlMs, state } = granted
     return reply.code(201).send({ id, name, ttlMs, state } satisfies GrantAnswer)

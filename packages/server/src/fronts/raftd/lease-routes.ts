@@ -26,7 +26,11 @@ export function addLeaseRoutes(api: FastifyInstance): void {
     const ttlMs = secondsOf(fields.text('ttl').trim()) * 1_000
     const name = fields.required('name').trim()
     if (name === '') throw invalidArgument('name must not be blank.', { field: 'name' })
-    const { id } = await keyedLeases.grant({ ttlMs, name })
+    const { id } = await keyedLeases.grant({
+      ttlMs,
+      name,
+      owner: request.operations.caller.principal,
+    })
     // The body is only the id, for scripts. The header identifies it unambiguously.
     return sendJson(reply.header('x-lease-id', id), String(id))
   })

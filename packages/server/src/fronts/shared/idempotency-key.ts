@@ -8,12 +8,13 @@ import { hash } from 'node:crypto'
 import { HEADERS, LIMITS, invalidArgument } from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
 import type { Idempotency } from '../../operations/index.ts'
+import { CALLERS } from '../../security/index.ts'
 
 const KEY = new RegExp(`^[!-~]{1,${LIMITS.idempotencyKeyMaxLength}}$`)
 
 /** Returns the key of a request with a digest that detects its reuse for another request; undefined without a key. */
 export function idempotencyOf(
-  request: Pick<FastifyRequest, 'method' | 'url' | 'headers' | 'body'>,
+  request: Pick<FastifyRequest, 'method' | 'url' | 'headers' | 'body' | 'operations'>,
 ): Idempotency | undefined {
   const key = request.headers[HEADERS.idempotencyKey]
   if (key === undefined) return undefined
@@ -21,7 +22,10 @@ export function idempotencyOf(
     const message = `Idempotency-Key must be 1 to ${LIMITS.idempotencyKeyMaxLength} visible ASCII characters, given once.`
     throw invalidArgument(message, { field: `headers.${HEADERS.idempotencyKey}` })
   }
-  return { key, request: digestOf(request) }
+  const { principal } = request.operations.caller
+  // The token keeps its keys when the node gets an access file.
+  const isRoot = principal === CALLERS.root.principal
+  return { key, request: digestOf(request), principal: isRoot ? undefined : principal }
 }
 
 function digestOf({ method, url, body }: Pick<FastifyRequest, 'method' | 'url' | 'body'>): string {

@@ -4,42 +4,106 @@
  * @module
  */
 
-import type { Catalog, Queues } from '../../catalog/index.ts'
-import { all, area, below, itself, type Rules, type Touched } from '../rules.ts'
+import { EVERY_APP, SENTINEL_ENV } from '../../bridges/index.ts'
+import type { Catalog, GroupEntry, Groups, Queues, ShardSource } from '../../catalog/index.ts'
+import { area, itself, some, someBelow, type Rules, type Scope, type Touched } from '../rules.ts'
+import { usable } from './lease-rights.ts'
 
-const coordination = area('coordination')
+const { reads, writes } = area('coordination')
 
 const named = ({ name }: { readonly name: string }): Touched => name
 const group = (place: { readonly group: string }): Touched => place.group
+const groupsOf = ({ planes }: Scope): Groups => planes.catalog.groups
 
-const queues = {
-  enter: coordination.writes(named),
-  leave: coordination.writes(named),
-  first: coordination.reads(itself),
-  queue: coordination.reads(itself),
-  subscribe: coordination.reads(itself),
-  position: coordination.reads(named),
-  isWaiting: coordination.reads(named),
-  list: coordination.reads(({ namePrefix }) => below(namePrefix)),
-} satisfies Rules<Queues>
+const queues = (use: 'leaders' | 'locks') =>
+  ({
+    enter: writes(named, (scope, request) =>
+      scope.planes.catalog[use].enter({ ...request, among: usable(scope) }),
+    ),
+    leave: writes(named),
+    first: reads(itself),
+    queue: reads(itself),
+    subscribe: reads(itself),
+    position: reads(named),
+    isWaiting: reads(named),
+    list: reads(
+      ({ namePrefix }) => someBelow(namePrefix),
+      ({ planes, may }, query) => planes.catalog[use].list({ ...query, among: may }),
+    ),
+  }) satisfies Rules<Queues>
+
+const groups = {
+  // Assignments and checkpoints outlive a change of the source, so the old source counts too.
+  put: writes(itself, (scope, ...[name, spec, options]) => {
+    const checkSource = sourceCheck(scope)
+    checkSource(spec.source)
+    return groupsOf(scope).put(name, spec, { ...options, checkSource })
+  }),
+  delete: writes(itself),
+  saveCheckpoint: writes(group),
+  get: reads(itself, readableGroup),
+  drainsOf: reads(itself),
+  subscribe: reads(itself),
+  from: reads(some, readableGroups),
+  members: {
+    join: writes(group, (scope, request) =>
+      groupsOf(scope).members.join({
+        ...request,
+        among: usable(scope),
+        checkSource: sourceCheck(scope),
+      }),
+    ),
+    edit: writes(group),
+    leave: writes(group),
+    assignmentAfter: reads(group, (scope, membership, generation) => {
+      readableGroup(scope, membership.group)
+      return groupsOf(scope).members.assignmentAfter(membership, generation)
+    }),
+  },
+  reports: { acknowledge: writes(group), report: writes(group) },
+} satisfies Rules<Groups>
 
 export const queuesAndGroups = {
-  leaders: { ...queues, proclaim: coordination.writes(named) },
-  locks: { ...queues, enterIfFree: coordination.writes(named), held: coordination.reads(itself) },
-  groups: {
-    put: coordination.writes(itself),
-    delete: coordination.writes(itself),
-    saveCheckpoint: coordination.writes(group),
-    get: coordination.reads(itself),
-    drainsOf: coordination.reads(itself),
-    subscribe: coordination.reads(itself),
-    from: coordination.reads(all),
-    members: {
-      join: coordination.writes(group),
-      edit: coordination.writes(group),
-      leave: coordination.writes(group),
-      assignmentAfter: coordination.reads(group),
-    },
-    reports: { acknowledge: coordination.writes(group), report: coordination.writes(group) },
+  leaders: { ...queues('leaders'), proclaim: writes(named) },
+  locks: {
+    ...queues('locks'),
+    enterIfFree: writes(named, (scope, request) =>
+      scope.planes.catalog.locks.enterIfFree({ ...request, among: usable(scope) }),
+    ),
+    held: reads(itself),
   },
+  groups,
 } satisfies Rules<Catalog>
+
+function readableGroup(scope: Scope, name: string): GroupEntry {
+  const entry = groupsOf(scope).get(name)
+  if (entry.spec) sourceCheck(scope)(entry.spec.source)
+  return entry
+}
+
+function* readableGroups(scope: Scope, from: string): Iterable<readonly [string, GroupEntry]> {
+  for (const [name, entry] of groupsOf(scope).from(from)) {
+    const needs = entry.spec ? needsOf(scope, entry.spec.source) : []
+    if ([name, ...needs].every(scope.may)) yield [name, entry]
+  }
+}
+
+function sourceCheck(scope: Scope): (source: ShardSource) => void {
+  return (source) => {
+    for (const need of needsOf(scope, source)) scope.demand(need)
+  }
+}
+
+/** The shards of a source show the ids and addresses of its instances or machines. */
+function needsOf({ planes }: Scope, source: ShardSource): readonly Touched[] {
+  const may = 'read'
+  if ('machines' in source)
+    return [{ area: 'namespaces', may, name: source.machines, below: 'all' }]
+  if ('service' in source) {
+    const { service: name, env = planes.instances.place.env } = source
+    return [{ area: 'services', may, name, env }]
+  }
+  if (!('sentinel' in source)) return []
+  const app = { area: 'services', may, name: source.sentinel, env: SENTINEL_ENV } as const
+  return [source.sentinel === EVERY_APP ? { ...app, name: '', below: 'all' } : app]
+}

@@ -5,27 +5,22 @@
  */
 
 import type { Catalog, Txn, TxnOperation } from '../../catalog/index.ts'
-import {
-  all,
-  area,
-  below,
-  itself,
-  OPEN,
-  some,
-  someBelow,
-  type Rules,
-  type Touched,
-} from '../rules.ts'
+import { area, below, itself, OPEN, some, someBelow, type Rules, type Touched } from '../rules.ts'
 import { changesView, readableKeys } from './key-views.ts'
+import { usable } from './lease-rights.ts'
+import { keyedLeases, leases } from './leases.ts'
 
 const keys = area('keys')
-const leases = area('operator')
 
 export const keysAndLeases = {
-  txn: keys.writes(keysOf),
+  txn: keys.writes(keysOf, (scope, txn, options) =>
+    scope.planes.catalog.txn(txn, { ...options, among: usable(scope) }),
+  ),
   kv: {
     onRestart: OPEN,
-    put: keys.writes(itself),
+    put: keys.writes(itself, (scope, ...[key, value, options]) =>
+      scope.planes.catalog.kv.put(key, value, { ...options, among: usable(scope) }),
+    ),
     delete: keys.writes(itself),
     deletePrefix: keys.writes(below),
     get: keys.reads(itself),
@@ -46,21 +41,8 @@ export const keysAndLeases = {
         ?.flatMap((changes) => changesView(scope, changes) ?? []),
     ),
   },
-  leases: {
-    grant: leases.writes(all),
-    keepAlive: leases.renews((ids) => ids.map(itself)),
-    revoke: leases.writes(itself),
-    get: leases.reads(itself),
-    list: leases.reads(all),
-  },
-  keyedLeases: {
-    grant: leases.writes(all),
-    keepAlive: leases.renews(itself),
-    refreshAll: leases.renews(itself),
-    revoke: leases.writes(itself),
-    get: leases.reads(itself),
-    find: leases.reads(all),
-  },
+  leases,
+  keyedLeases,
 } satisfies Rules<Catalog>
 
 /** Both branches count, so that a refusal does not reveal the result of a compare. */

@@ -1,0 +1,64 @@
+/**
+ * Finds the leases that exist for a caller.
+ *
+ * @module
+ */
+
+import type { CatalogCore } from '../catalog-core.ts'
+import { QUEUE_PREFIXES, userKey } from '../key-schema.ts'
+import { leaseNotFound } from '../refusals.ts'
+import type { LeaseKind, LeaseMeta } from './lease-meta.ts'
+
+/** Something that ends with a native lease. `internal` is a candidacy of a node. */
+export interface Holding {
+  readonly kind: 'key' | 'queue' | 'group' | 'internal'
+  readonly name: string
+}
+
+export interface LeaseFacts {
+  readonly name: string
+  readonly kind: LeaseKind
+  readonly owner: string | undefined
+  readonly holdings: () => Iterable<Holding>
+}
+
+export type LeaseFilter = (lease: LeaseFacts) => boolean
+
+export interface AmongLeases {
+  /** The call treats all other leases like those that have ended. Default: all leases. */
+  readonly among?: LeaseFilter | undefined
+}
+
+export function isAmong(core: CatalogCore, meta: LeaseMeta, { among }: AmongLeases): boolean {
+  if (!among) return true
+  const { id, name, kind } = meta
+  const owner = core.tables.owners.get(id)
+  return among({ name, kind, owner, holdings: () => holdingsOf(core, id) })
+}
+
+/** Returns a lease of the view. */
+export function knownLease(core: CatalogCore, id: number, how: AmongLeases): LeaseMeta | undefined {
+  const meta = core.tables.leases.get(id)
+  return meta && isAmong(core, meta, how) ? meta : undefined
+}
+
+/** Finds a lease that another node may just have granted. Waits until the view is current. */
+export async function leaseFromElsewhere(
+  core: CatalogCore,
+  id: number,
+  how: AmongLeases,
+): Promise<LeaseMeta> {
+  await core.readable({ consistency: 'linearizable' })
+  const meta = knownLease(core, id, how)
+  if (!meta) throw leaseNotFound(id)
+  return meta
+}
+
+function* holdingsOf({ tables }: CatalogCore, id: number): Iterable<Holding> {
+  for (const stored of tables.kv.ofLease(id)) yield { kind: 'key', name: userKey(stored) }
+  for (const { group } of tables.groups.under(id)) yield { kind: 'group', name: group }
+  for (const name of tables.elections.under(id)) {
+    const prefix = Object.values(QUEUE_PREFIXES).find((one) => name.startsWith(one))
+    yield prefix ? { kind: 'queue', name: name.slice(prefix.length) } : { kind: 'internal', name }
+  }
+}

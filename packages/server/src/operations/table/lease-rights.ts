@@ -1,0 +1,60 @@
+/**
+ * The leases that exist for a caller with limited rights.
+ *
+ * @module
+ */
+
+import type { Holding, LeaseFacts, LeaseFilter } from '../../catalog/index.ts'
+import type { Need } from '../../security/index.ts'
+import type { Scope } from '../rules.ts'
+
+const AREA_OF = {
+  key: 'keys',
+  queue: 'coordination',
+  group: 'coordination',
+  internal: 'operator',
+} as const satisfies Record<Holding['kind'], Need['area']>
+
+/** Leases serve keys and coordination, so a right for any name in one of them is enough. */
+export function demandLeases(scope: Scope, may: Need['may']): void {
+  if (!mayLease(scope, may)) scope.demand({ area: 'keys', may, name: '', below: 'some' })
+}
+
+/** The leases that the caller may renew, and attach something to. */
+export function usable(scope: Scope): LeaseFilter {
+  const { principal, rights } = scope.caller
+  return ({ kind, name, owner, holdings }) => {
+    if (owner !== undefined && owner !== principal) return false
+    if (kind === 'raftd') return rights.allows({ area: 'keys', may: 'write', name })
+    if (owner !== undefined) return true
+    for (const held of holdings()) {
+      if (!rights.allows({ area: AREA_OF[held.kind], may: 'write', name: held.name })) return false
+    }
+    return mayLease(scope, 'write')
+  }
+}
+
+/** The leases that the caller may read, or revoke. Refuses a caller who could have none. */
+export function managed(scope: Scope, may: Need['may']): LeaseFilter {
+  if (scope.may({ area: 'operator', may, name: '', below: 'all' })) return () => true
+  demandLeases(scope, may)
+  const isUsable = usable(scope)
+  return may === 'write' ? isUsable : (lease) => isPublished(scope, lease) || isUsable(lease)
+}
+
+/** Clients of raftd find each other by the names of their leases, which count as keys. */
+export function isPublished({ may }: Scope, { kind, name }: LeaseFacts): boolean {
+  return kind === 'raftd' && may({ area: 'keys', may: 'read', name })
+}
+
+const MAY_LEASE = { read: new WeakMap<object, boolean>(), write: new WeakMap<object, boolean>() }
+
+/** Remembered, since it reads all rules of the caller, and each keep-alive asks. */
+function mayLease({ caller: { rights } }: Scope, may: Need['may']): boolean {
+  const known = MAY_LEASE[may].get(rights)
+  if (known !== undefined) return known
+  const areas = ['keys', 'coordination'] as const
+  const isAllowed = areas.some((area) => rights.allows({ area, may, name: '', below: 'some' }))
+  MAY_LEASE[may].set(rights, isAllowed)
+  return isAllowed
+}
