@@ -77,6 +77,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
     operationsOf: createOperations({
       instances: plane,
       cluster: threeMembers(),
+      health: () => expect.unreachable(),
       catalog: catalog.catalog,
       sentinel: createDirectory({ instances: plane, catalog: catalog.catalog, clock }),
       coordinator: {

@@ -21,6 +21,7 @@ import {
   type LiveRecord,
 } from './record/record.ts'
 import { similarNames } from './similar.ts'
+import { inEnvOrder } from './table.ts'
 import { whyAbsent } from './zones/guest.ts'
 import { whereToAsk } from './zones/selection.ts'
 
@@ -28,6 +29,8 @@ export interface ExplainQuery extends ServiceKey {
   readonly zone?: string | undefined
   /** Omit it to ask for the service, which is judged by its best instance. */
   readonly id?: string | undefined
+  /** Limits the other services that the explanation names. */
+  readonly among?: ((key: ServiceKey) => boolean) | undefined
 }
 
 export interface Place {
@@ -208,7 +211,8 @@ function rank(entry: Entry | undefined): number {
 
 function placesElsewhere(core: PlaneCore, query: ExplainQuery): Place[] {
   const places: Place[] = []
-  for (const service of core.table.named(query.service)) {
+  for (const service of inEnvOrder([...core.table.named(query.service)])) {
+    if (query.among?.({ env: service.env, service: service.name }) === false) continue
     for (const entry of service.withGuests(query.id)) {
       const asked = service.env === query.env && (query.zone ?? entry.zone) === entry.zone
       if (asked || !entry.isShown()) continue

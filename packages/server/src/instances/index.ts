@@ -54,3 +54,4 @@ export {
 } from './record/instance-key.ts'
 export { whereToAsk } from './zones/selection.ts'
 export { ZoneFile } from './zones/zone-file.ts'
+export { inEnvOrder } from './table.ts'

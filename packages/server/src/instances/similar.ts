@@ -7,10 +7,16 @@
 import type { SimilarName } from '@rollcall/protocol'
 import type { PlaneCore } from './plane-core.ts'
 import type { ServiceKey } from './record/instance-key.ts'
+import { inEnvOrder } from './table.ts'
 
 const SIMILAR_MAX = 5
 /** Most shorter names differ from each other by one character. */
 const MISTYPED_LENGTH_MIN = 4
+
+interface Asked extends ServiceKey {
+  readonly id?: string | undefined
+  readonly among?: ((key: ServiceKey) => boolean) | undefined
+}
 
 interface Found {
   readonly name: SimilarName
@@ -20,12 +26,13 @@ interface Found {
 /** Returns the closest visible names: instances if one is similar to the id, otherwise services. */
 export function similarNames(
   core: PlaneCore,
-  { env, service, id }: ServiceKey & { readonly id?: string | undefined },
+  { env, service, id, among = () => true }: Asked,
 ): readonly SimilarName[] {
-  const instances = id === undefined ? [] : [...similarInstances(core, service, id)]
+  const shown = (all: Iterable<Found>): Found[] => [...all].filter(({ name }) => among(name))
+  const instances = id === undefined ? [] : shown(similarInstances(core, service, id))
   const isKnown = (core.table.service({ env, service })?.shownCount ?? 0) > 0
-  const found = instances.length > 0 || isKnown ? instances : [...similarServices(core, service)]
-  return found
+  const found = instances.length > 0 || isKnown ? instances : shown(similarServices(core, service))
+  return inEnvOrder(found.map((one) => ({ ...one, env: one.name.env })))
     .sort((left, right) => rank(left, env) - rank(right, env))
     .slice(0, SIMILAR_MAX)
     .map(({ name }) => name)

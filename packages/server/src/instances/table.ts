@@ -118,3 +118,8 @@ function firstAfter(sorted: readonly Placed[], bound: string): number {
   }
   return low
 }
+
+/** Sorts in place, and keeps the order within an env. */
+export function inEnvOrder<T extends { readonly env: string }>(items: T[]): T[] {
+  return items.sort((left, right) => Number(left.env > right.env) - Number(left.env < right.env))
+}

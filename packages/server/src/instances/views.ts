@@ -9,6 +9,7 @@ import type { ShownInstance, ServiceTable } from './entry.ts'
 import type { PlaneCore } from './plane-core.ts'
 import type { ProtectionState } from './protection/protection.ts'
 import { formatToken } from './resume-token.ts'
+import { inEnvOrder } from './table.ts'
 
 /** One service. `instances` reads the live table: consume it before you await. */
 export interface ServiceSnapshot extends ServiceKey {
@@ -70,6 +71,8 @@ export interface ListQuery {
   readonly isOwn?: boolean
   /** Starts after this service. */
   readonly after?: ServiceKey | undefined
+  /** Omits the services for which it returns false. */
+  readonly among?: ((key: ServiceKey) => boolean) | undefined
 }
 
 /** Lists services with a visible instance, by env and name. Reads the live table: consume it before you await. */
@@ -82,6 +85,7 @@ export function* list(core: PlaneCore, query: ListQuery): Iterable<ServiceSummar
     const isAfter = after === undefined || isLater(service, after)
     const count = query.isOwn ? service.ownCount : service.shownCount
     if (!isAfter || !service.name.startsWith(prefix) || count === 0) continue
+    if (query.among?.({ env: service.env, service: service.name }) === false) continue
     yield summarize(core, service, nowMs)
   }
 }
@@ -122,5 +126,5 @@ export function elsewhere(core: PlaneCore, { env, service }: ServiceKey) {
     if (other.env === env || other.shownCount === 0) continue
     found.push({ env: other.env, zones: [...other.shownByZone().keys()].sort() })
   }
-  return found
+  return inEnvOrder(found)
 }

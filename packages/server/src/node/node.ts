@@ -63,7 +63,7 @@ import { gaugeInstances } from './gauges.ts'
 import { fitToFiles, openFilesMax } from './open-files.ts'
 import { assertSafeToListen } from '../security/index.ts'
 import { createMetrics, instanceMetrics, type Metrics } from '../telemetry/index.ts'
-import { createOperations, type Planes } from '../operations/index.ts'
+import { createOperations, healthOf, type Planes } from '../operations/index.ts'
 import { serverVersion } from '../version.ts'
 
 export interface NodeOptions {
@@ -304,7 +304,9 @@ export class RegistryNode implements Actor {
     return new TrafficPlanFile({ path: join(folder, 'scheduler.json'), clock, log })
   }
 
-  #createApp(parts: Planes & Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers'>) {
+  #createApp(
+    parts: Omit<Planes, 'health'> & Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers'>,
+  ) {
     const { instances, metrics, trafficPlans, peers = [] } = parts
     const { config, clock, log } = this.#options
     return createApp({
@@ -321,7 +323,7 @@ export class RegistryNode implements Actor {
       metrics,
       trafficPlans,
       peers,
-      operationsOf: createOperations(parts),
+      operationsOf: createOperations({ ...parts, health: () => healthOf(parts.cluster) }),
       sinceStallMs: () => instances.sinceStallMs(),
     })
   }

@@ -30,3 +30,24 @@ export interface ClusterView {
   /** Throws `member_not_found`, or `not_empty` while nodes of the zone run. */
   removeZone(zone: string): void
 }
+
+/** The part of the cluster that clients need to choose a node, and to judge its answers. */
+export interface ClusterHealth {
+  readonly members: number
+  readonly alive: number
+  readonly isIsolated: boolean
+  /** The ids of the members that this node does not reach. */
+  readonly lost: readonly string[]
+  readonly unreachableZones: readonly string[]
+}
+
+export function healthOf(cluster: ClusterView): ClusterHealth {
+  const { members, alive, minority } = cluster.status()
+  return {
+    members,
+    alive,
+    isIsolated: minority,
+    lost: cluster.members().flatMap(({ id, state }) => (state === 'lost' ? id : [])),
+    unreachableZones: cluster.zones().flatMap(({ zone, reachable }) => (reachable ? [] : zone)),
+  }
+}

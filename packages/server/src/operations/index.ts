@@ -7,6 +7,8 @@
 import type { Operations } from './operations.ts'
 
 export { createOperations, oncePerRights, type Operations } from './operations.ts'
+export { healthOf } from './cluster-view.ts'
+export { toOperate, toReadSome, toWrite } from './needs.ts'
 export type { Planes } from './planes.ts'
 
 // The parts of the operations.
@@ -109,4 +111,4 @@ export type {
   ShownInstance,
   Spreading,
 } from '../instances/index.ts'
-export type { ClusterNode } from './cluster-view.ts'
+export type { ClusterHealth, ClusterNode } from './cluster-view.ts'

@@ -10,7 +10,7 @@ import type { Catalog } from '../catalog/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import type { CatalogMembers } from './catalog-members.ts'
-import type { ClusterView } from './cluster-view.ts'
+import type { ClusterHealth, ClusterView } from './cluster-view.ts'
 
 export interface Planes {
   readonly instances: InstancePlane
@@ -18,6 +18,7 @@ export interface Planes {
   readonly sentinel: SentinelDirectory
   readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>
   readonly cluster: ClusterView
+  readonly health: () => ClusterHealth
   /** Undefined unless the nodes run the members of the catalog. */
   readonly catalogMembers: CatalogMembers | undefined
   /** Checks the node and its cluster for risks. */

@@ -11,6 +11,7 @@ import { all, area, FACT, itself, OPEN, type Rules } from './rules.ts'
 import { queuesAndGroups } from './table/coordination.ts'
 import { keysAndLeases } from './table/keys.ts'
 import { tree } from './table/namespaces.ts'
+import { catalogState } from './table/node.ts'
 import { instances, sentinel } from './table/services.ts'
 
 const operator = area('operator')
@@ -19,10 +20,7 @@ export const TABLE = {
   instances,
   sentinel,
   catalog: {
-    status: OPEN,
-    readNow: OPEN,
-    readable: OPEN,
-    subscribe: OPEN,
+    ...catalogState,
     ...keysAndLeases,
     ...queuesAndGroups,
     ...tree,
@@ -34,6 +32,7 @@ export const TABLE = {
   },
   // These only compute from a group that the caller has read.
   coordinator: { node: FACT, planOf: OPEN, countsOf: OPEN },
+  health: OPEN,
   cluster: {
     hasOthers: FACT,
     removeMember: operator.writes(itself),

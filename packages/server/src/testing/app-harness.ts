@@ -13,7 +13,7 @@ import { GroupCoordinator } from '../bridges/index.ts'
 import { createApp, type AppOptions, type HttpLimits } from '../fronts/app.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { LONG_BODY_CHARS } from '../fronts/shared/body-parsers.ts'
-import { createOperations } from '../operations/index.ts'
+import { createOperations, healthOf } from '../operations/index.ts'
 import { Readiness } from '../http/readiness.ts'
 import { Waiters } from '../http/waiters.ts'
 import type { PlaneLimits } from '../instances/index.ts'
@@ -137,6 +137,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     sentinel,
     coordinator,
     cluster,
+    health: () => healthOf(cluster),
     catalogMembers: undefined,
     metrics,
     diagnose: async () => {

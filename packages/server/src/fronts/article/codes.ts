@@ -1,5 +1,6 @@
 /**
- * The error codes of this protocol. They are in the body; the HTTP status is always 200.
+ * The error codes of this protocol. They are in the body; the HTTP status is 200 unless the caller
+ * lacks a right.
  *
  * @module
  */

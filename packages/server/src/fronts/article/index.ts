@@ -139,7 +139,10 @@ function statusOf({ record }: ShownInstance): number {
   return effectiveStatus(record) === 'up' ? UP : WAITING
 }
 
-function fail(reply: FastifyReply, { failure }: Failed): FastifyReply {
+function fail(reply: FastifyReply, { failure, refusal }: Failed): FastifyReply {
+  if (refusal) {
+    return asJson(reply).code(refusal.status).send(envelope(refusal.status, refusal.message))
+  }
   const code = failure ? CODE_OF[failure.code] : SERVER_ERROR
   return asJson(reply).send(envelope(code, failure?.message ?? 'internal error'))
 }

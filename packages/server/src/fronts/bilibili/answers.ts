@@ -1,5 +1,5 @@
 /**
- * The answers of this protocol: always HTTP 200, with the code in the body and in a header. JSONP is
+ * The answers of this protocol: HTTP 200, with the code in the body and in a header. JSONP is
  * supported.
  *
  * @module

@@ -15,7 +15,7 @@ import { answerFailures, type Failed } from '../shared/answer-failures.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 import type { ServiceBodies } from '../shared/service-bodies.ts'
-import { checkCallback, send } from './answers.ts'
+import { checkCallback, headersOf, send } from './answers.ts'
 import { AppBodies } from './app-bodies.ts'
 import { CODE_OF, SERVER_ERROR } from './codes.ts'
 import { LatestTimes } from './latest-times.ts'
@@ -68,6 +68,9 @@ function takeAnyBody(api: FastifyInstance): void {
   })
 }
 
-function fail(reply: FastifyReply, { failure }: Failed): FastifyReply {
-  return send(reply, failure ? CODE_OF[failure.code] : SERVER_ERROR)
+function fail(reply: FastifyReply, { failure, refusal }: Failed): FastifyReply {
+  const code = failure ? CODE_OF[failure.code] : SERVER_ERROR
+  if (!refusal) return send(reply, code)
+  const body = JSON.stringify({ code, message: refusal.message, ttl: 1 })
+  return reply.code(refusal.status).headers(headersOf(code)).send(body)
 }

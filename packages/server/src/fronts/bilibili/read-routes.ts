@@ -8,7 +8,7 @@ import { DISCOVERY_SERVICE, LIMITS } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import {
   effectiveStatus,
-  type ClusterView,
+  type ClusterHealth,
   type Instances,
   type ShownInstance,
 } from '../../operations/index.ts'
@@ -75,8 +75,8 @@ export function addReadRoutes(app: FastifyInstance, apps: AppBodies): void {
   })
 
   app.get('/nodes', { schema }, (request, reply) => {
-    const { instances, cluster } = request.operations
-    const data = JSON.stringify(nodes(instances, cluster))
+    const { instances, health } = request.operations
+    const data = JSON.stringify(nodes(instances, health()))
     return send(reply, OK, envelope(OK, data))
   })
 }
@@ -96,15 +96,13 @@ function read(apps: AppBodies, { operations, headers }: PlainRequest, query: App
 }
 
 /** Returns the registry nodes of the zone of this node, as addresses without a scheme. */
-function nodes(instances: Instances, cluster: ClusterView) {
+function nodes(instances: Instances, { lost }: ClusterHealth) {
   const { env, zone } = instances.place
   const known = [...instances.snapshot({ env, service: DISCOVERY_SERVICE }).instances]
-  const members = cluster.members()
-  const lost = new Set(members.filter(({ state }) => state === 'lost').map(({ id }) => id))
   return known
     .filter((shown) => shown.zone === zone)
     .flatMap(({ id, record, heldSinceMs }) => {
-      const isUp = effectiveStatus(record) === 'up' && heldSinceMs === 0 && !lost.has(id)
+      const isUp = effectiveStatus(record) === 'up' && heldSinceMs === 0 && !lost.includes(id)
       const status = isUp ? NODE_UP : NODE_LOST
       return record.content.addresses.map((address) => {
         const [addr = ''] = address.replace(SCHEME, '').split('/', 1)

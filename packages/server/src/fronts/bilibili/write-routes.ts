@@ -9,13 +9,14 @@
 
 import { hasCode, invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
-import type {
-  InstanceKey,
-  Instances,
-  Patch,
-  ServiceKey,
-  ShownInstance,
-  Spreading,
+import {
+  toWrite,
+  type InstanceKey,
+  type Instances,
+  type Patch,
+  type ServiceKey,
+  type ShownInstance,
+  type Spreading,
 } from '../../operations/index.ts'
 import { contentTimeOf } from '../shared/nanoseconds.ts'
 import { goneFirst } from '../shared/renewal-errors.ts'
@@ -43,18 +44,19 @@ interface Outcome {
 
 type Operation = (instances: Instances, parameters: Parameters) => Outcome | Promise<Outcome>
 
-const OPERATIONS: Readonly<Record<string, Operation>> = {
-  '/register': register,
-  '/renew': renew,
-  '/cancel': cancel,
-  '/set': set,
+/** With the names of their rows in the table of operations. */
+const OPERATIONS: Readonly<Record<string, readonly [string, Operation]>> = {
+  '/register': ['instances.register', register],
+  '/renew': ['instances.renew', renew],
+  '/cancel': ['instances.cancelAnywhere', cancel],
+  '/set': ['instances.setAnywhere', set],
 }
 
 export function addWriteRoutes(app: FastifyInstance): void {
   const errorHandler = goneFirst((request) =>
     request.operations.instances.instance(keyIn(new Parameters(request))),
   )
-  for (const [url, operate] of Object.entries(OPERATIONS)) {
+  for (const [url, [name, operate]] of Object.entries(OPERATIONS)) {
     declareFrequent(app, {
       method: 'POST',
       url,
@@ -63,7 +65,13 @@ export function addWriteRoutes(app: FastifyInstance): void {
       ...(operate === renew && { errorHandler }),
       handle(request) {
         checkCallback(request)
-        const outcome = operate(request.operations.instances, new Parameters(request))
+        const { operations } = request
+        const parameters = new Parameters(request)
+        // These read first, and may answer without a write.
+        if (operate === set || parameters.flag('replication')) {
+          operations.demand(name, [toWrite(placeIn(parameters))])
+        }
+        const outcome = operate(operations.instances, parameters)
         if (outcome instanceof Promise) return outcome.then((done) => answer(request, done))
         return answer(request, outcome)
       },

@@ -5,6 +5,7 @@
  */
 
 import type { FastifyInstance } from 'fastify'
+import { toOperate } from '../../operations/index.ts'
 import { sendData } from './answers.ts'
 
 const schema = { hide: true }
@@ -22,6 +23,7 @@ export function addStatusRoutes(api: FastifyInstance): void {
   })
 
   api.get('/stats', { schema }, (request, reply) => {
+    request.operations.demand('catalog.status', [toOperate('read')])
     const { catalog } = request.operations
     const { state, revision, viewRevision, keys, leases, sizeBytes, quotaBytes } = catalog.status()
     const sizes = { keys, leases, sizeBytes, quotaBytes: quotaBytes ?? null }

@@ -9,11 +9,12 @@
 import { CatalogAdmission, ClusterLeader, Name, NewLeader, Problem } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type {
-  CatalogMembers,
-  ClusterView,
-  Operations,
-  EngineCluster,
+import {
+  toOperate,
+  type CatalogMembers,
+  type ClusterView,
+  type Operations,
+  type EngineCluster,
 } from '../../operations/index.ts'
 import { notACluster } from '../shared/not-a-cluster.ts'
 import { refusal } from '../../http/problem.ts'
@@ -95,6 +96,7 @@ export const catalogClusterRoutes: FastifyPluginAsync<CatalogClusterRoutesOption
   const { node, readiness } = options
 
   app.get('/cluster/leader', { schema: SCHEMAS.leader }, ({ operations }): ClusterLeader => {
+    operations.demand('catalog.status', [toOperate('read')])
     const { catalog, catalogMembers } = operations
     const { cluster: etcd } = catalog.status()
     if (!etcd)
@@ -130,7 +132,7 @@ export const catalogClusterRoutes: FastifyPluginAsync<CatalogClusterRoutesOption
       '/cluster/leader/transfer',
       { schema: SCHEMAS.transfer },
       async ({ operations, body }): Promise<NewLeader> => ({
-        leader: await membersOf(operations).transfer(body.to),
+        leader: await membersOf(operations, 'transfer').transfer(body.to),
       }),
     )
 
@@ -138,9 +140,9 @@ export const catalogClusterRoutes: FastifyPluginAsync<CatalogClusterRoutesOption
       '/cluster/members',
       { schema: SCHEMAS.join },
       async ({ operations, body: { id, raft }, raw }, reply) => {
-        if (membersOf(operations).isSecretRequired && !isNode(raw))
-          throw refusal('forbidden', NODES_ONLY)
-        return reply.code(201).send(await membersOf(operations).add({ id, raft }))
+        const members = membersOf(operations, 'add')
+        if (members.isSecretRequired && !isNode(raw)) throw refusal('forbidden', NODES_ONLY)
+        return reply.code(201).send(await members.add({ id, raft }))
       },
     )
 
@@ -148,7 +150,7 @@ export const catalogClusterRoutes: FastifyPluginAsync<CatalogClusterRoutesOption
       '/cluster/members/:id/promote',
       { schema: SCHEMAS.promote },
       async ({ operations, params: { id } }) => {
-        await membersOf(operations).promote(id)
+        await membersOf(operations, 'promote').promote(id)
         return {}
       },
     )
@@ -157,7 +159,7 @@ export const catalogClusterRoutes: FastifyPluginAsync<CatalogClusterRoutesOption
       '/cluster/members/recover',
       { schema: SCHEMAS.recover },
       async ({ operations }, reply) => {
-        await membersOf(operations).recover()
+        await membersOf(operations, 'recover').recover()
         return reply.code(202).send({})
       },
     )
@@ -180,7 +182,9 @@ function httpOf(cluster: ClusterView, id: string): string | null {
   return address === undefined ? null : `http://${address}`
 }
 
-function membersOf({ catalog, catalogMembers }: Operations): CatalogMembers {
+function membersOf(operations: Operations, method: keyof CatalogMembers): CatalogMembers {
+  const { catalog, catalogMembers } = operations
+  operations.demand(`catalogMembers.${method}`, [toOperate('write')])
   if (!catalogMembers) throw notACluster(catalog)
   return catalogMembers
 }

@@ -19,6 +19,7 @@ import type { FastifyPluginAsync, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
 import { problemOf } from '../../http/problem.ts'
 import { logRefusal } from '../../http/refusal-log.ts'
+import { toWrite } from '../../operations/index.ts'
 import { presentInstance } from '../shared/present-instance.ts'
 
 const FullQuery = Type.Object(
@@ -49,6 +50,10 @@ export const registrationRoutes: FastifyPluginAsync<{ readonly log: Logger }> = 
     if (items.length > LIMITS.registrationsMax) {
       throw limitExceeded('registrations in one request', LIMITS.registrationsMax, items.length)
     }
+    const { operations } = request
+    const { place } = operations.instances
+    const needs = items.map(({ service, env = place.env }) => toWrite({ service, env }))
+    operations.demand('instances.register', needs)
     let refused = 0
     const results = items.map((item) => {
       try {

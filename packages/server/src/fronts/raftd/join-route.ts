@@ -8,6 +8,7 @@
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
+import { toOperate } from '../../operations/index.ts'
 import { takeAsJson } from '../shared/body-parsers.ts'
 import { notACluster } from '../shared/not-a-cluster.ts'
 
@@ -19,6 +20,7 @@ export function addJoinRoute(api: FastifyInstance, clock: Clock): void {
   takeAsJson(api, { types: '*', clock })
 
   api.post('/join', { schema: { hide: true } }, ({ body, operations }, reply) => {
+    operations.demand('catalog.status', [toOperate('read')])
     const { catalog, catalogMembers } = operations
     const { id, httpAddr, raftAddr } = readJoin(body)
     if (!catalogMembers) throw notACluster(catalog)

@@ -1,5 +1,6 @@
 /**
- * The answers of this protocol: `{success, code, msg, data}`. The HTTP status is always 200.
+ * The answers of this protocol: `{success, code, msg, data}`. The HTTP status is 200 unless the
+ * caller lacks a right.
  *
  * @module
  */
@@ -7,6 +8,7 @@
 import { Readable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
 import type { ListedMachine, SentinelApp, SentinelDirectory } from '../../operations/index.ts'
+import type { Failed } from '../shared/answer-failures.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 
 /** The code of invalid requests. */
@@ -20,12 +22,19 @@ export function fail(reply: FastifyReply, msg: string, code = INVALID): FastifyR
   return send(reply, { success: false, code, msg, data: null })
 }
 
+export function refuse(
+  reply: FastifyReply,
+  { status, message }: NonNullable<Failed['refusal']>,
+): FastifyReply {
+  return send(reply, { success: false, code: INVALID, msg: message, data: null }, status)
+}
+
 /** Streams all applications with their machines, so that the answer is never whole in memory. */
 export function sendApps(reply: FastifyReply, directory: SentinelDirectory): FastifyReply {
   return reply
     .code(200)
     .type(JSON_TYPE)
-    .send(Readable.from(encodeApps(directory)))
+    .send(Readable.from(encodeApps(directory, directory.names())))
 }
 
 export function presentMachine(machine: ListedMachine) {
@@ -43,9 +52,9 @@ export function presentMachine(machine: ListedMachine) {
   }
 }
 
-function* encodeApps(directory: SentinelDirectory): Iterable<string> {
+function* encodeApps(directory: SentinelDirectory, names: readonly string[]): Iterable<string> {
   let separator = '{"success":true,"code":0,"msg":"success","data":['
-  for (const name of directory.names()) {
+  for (const name of names) {
     const app = directory.find(name)
     if (!app) continue
     yield separator + JSON.stringify(presentApp(app))
@@ -74,6 +83,6 @@ interface Envelope {
   readonly data: unknown
 }
 
-function send(reply: FastifyReply, envelope: Envelope): FastifyReply {
-  return reply.code(200).type(JSON_TYPE).send(JSON.stringify(envelope))
+function send(reply: FastifyReply, envelope: Envelope, status = 200): FastifyReply {
+  return reply.code(status).type(JSON_TYPE).send(JSON.stringify(envelope))
 }

@@ -7,11 +7,12 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyPluginAsync, FastifyRequest } from 'fastify'
+import { SENTINEL_ENV, toWrite } from '../../operations/index.ts'
 import { isFromBrowser } from '../../security/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeForms } from '../shared/form-fields.ts'
-import { fail, presentMachine, sendApps, succeed } from './answers.ts'
+import { fail, presentMachine, refuse, sendApps, succeed } from './answers.ts'
 import { addressOf, heartbeatOf } from './requests.ts'
 
 export interface SentinelOptions {
@@ -29,7 +30,8 @@ export const sentinelRoutes: FastifyPluginAsync<SentinelOptions> = async (app, o
     takeForms(api)
     answerFailures(api, {
       ...options,
-      answer: (reply, { failure }) => fail(reply, failure?.message ?? 'internal error'),
+      answer: (reply, { failure, refusal }) =>
+        refusal ? refuse(reply, refusal) : fail(reply, failure?.message ?? 'internal error'),
     })
     addWrites(api)
     addReads(api)
@@ -55,6 +57,7 @@ function addWrites(api: FastifyInstance): void {
     handler: async (request, reply) => {
       const { sentinel } = request.operations
       const { app } = request.params
+      request.operations.demand('sentinel.remove', [toWrite({ env: SENTINEL_ENV, service: app })])
       if (!sentinel.find(app)) return succeed(reply)
       const address = addressOf(request)
       const isRemoved = address !== undefined && (await sentinel.remove(app, address))

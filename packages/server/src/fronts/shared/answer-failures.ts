@@ -7,6 +7,7 @@
 import type { RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { expectedFailure } from '../../http/foreign-errors.ts'
+import { CHALLENGE, STATUS_OF } from '../../http/problem.ts'
 import type { Readiness } from '../../http/readiness.ts'
 
 /** A request that failed. */
@@ -14,6 +15,11 @@ export interface Failed {
   readonly request: FastifyRequest
   /** Undefined for a bug. */
   readonly failure: RegistryError | undefined
+  /**
+   * Defined if the caller lacks a right. A protocol that otherwise always answers with 200 must send
+   * this status, since clients that ignore the body would take the answer for a success.
+   */
+  readonly refusal: { readonly status: number; readonly message: string } | undefined
 }
 
 export interface AnswerFailuresOptions {
@@ -35,6 +41,14 @@ export function answerFailures(
     done()
   })
   api.setErrorHandler((error, request, reply) => {
-    return answer(reply, { request, failure: expectedFailure(error, request) })
+    const failure = expectedFailure(error, request)
+    if (failure?.code === 'unauthenticated') void reply.header('www-authenticate', CHALLENGE)
+    return answer(reply, { request, failure, refusal: failure && refusalIn(failure) })
   })
+}
+
+/** A reserved name is `forbidden` too, but for every principal. */
+function refusalIn({ code, message, details }: RegistryError): Failed['refusal'] {
+  const isRefused = code === 'unauthenticated' || (code === 'forbidden' && 'principal' in details)
+  return isRefused ? { status: STATUS_OF[code], message } : undefined
 }

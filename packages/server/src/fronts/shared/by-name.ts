@@ -27,10 +27,7 @@ export interface ByName {
  * machines of Sentinel clients, whose addresses do not accept the requests of the service.
  */
 export function streamByName(instances: Instances, byName: ByName): Readable {
-  return Readable.from(chunks(instances, byName))
-}
-
-function* chunks(instances: Instances, { before, after, encode }: ByName): Iterable<string> {
+  // Before the stream, so that a refusal can still be the answer.
   const named = new Map<string, ServiceKey[]>()
   for (const { env, service } of instances.list({})) {
     if (env === SENTINEL_ENV) continue
@@ -38,6 +35,14 @@ function* chunks(instances: Instances, { before, after, encode }: ByName): Itera
     if (keys) keys.push({ env, service })
     else named.set(service, [{ env, service }])
   }
+  return Readable.from(chunks(instances, named, byName))
+}
+
+function* chunks(
+  instances: Instances,
+  named: ReadonlyMap<string, readonly ServiceKey[]>,
+  { before, after, encode }: ByName,
+): Iterable<string> {
   let separator = `${before}{`
   for (const [name, keys] of named) {
     const parts: string[] = []

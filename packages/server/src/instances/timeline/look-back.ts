@@ -6,7 +6,7 @@
 
 import { invalidArgument } from '@rollcall/protocol/errors'
 import type { ServiceTimeline, TimelineEvent } from '@rollcall/protocol'
-import { explain } from '../explain.ts'
+import { explain, type ExplainQuery } from '../explain.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { sentencesOf, timeText } from './sentences.ts'
@@ -15,7 +15,7 @@ import type { Span, StatusChange } from './status-change.ts'
 import type { Timeline } from './timeline.ts'
 
 /** Times are epoch milliseconds. By default, the last hour. */
-export interface TimelineQuery extends ServiceKey {
+export interface TimelineQuery extends ServiceKey, Pick<ExplainQuery, 'among'> {
   /** Judges the minute from this time, compared with the hour around it. */
   readonly at?: number | undefined
   /** Judges the moment after the greatest loss since this time. */
@@ -35,7 +35,7 @@ export async function lookBack(
   { core, timeline }: Source,
   query: TimelineQuery,
 ): Promise<Omit<ServiceTimeline, 'node'>> {
-  const { env, service } = query
+  const { env, service, among } = query
   const span = spanOf(query, timeline.completeSinceMs, core.options.clock.wallMs())
   const table = core.table.service(query)
   const now = { instanceCount: table?.shownCount ?? 0, upCount: table?.upCount ?? 0 }
@@ -45,7 +45,7 @@ export async function lookBack(
   const { moment, peak, missing } = shortage
   const sentences = sentencesOf(query, shortage)
   const isUnknown = changes.length === 0 && recorded.start.instanceCount === 0
-  if (isUnknown) sentences.push(explain(core, { env, service }).sentence)
+  if (isUnknown) sentences.push(explain(core, { env, service, among }).sentence)
   sentences.push(...(await gapsOf({ core, timeline }, span)))
   return {
     env,

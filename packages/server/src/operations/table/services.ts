@@ -4,9 +4,10 @@
  * @module
  */
 
+import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import { SENTINEL_ENV, type SentinelDirectory } from '../../bridges/index.ts'
-import type { InstancePlane, ServiceKey } from '../../instances/index.ts'
-import { all, area, below, FACT, OPEN, type Rules, type Touched } from '../rules.ts'
+import { inEnvOrder, type InstancePlane, type ServiceKey } from '../../instances/index.ts'
+import { area, FACT, OPEN, some, type Rules, type Scope, type Touched } from '../rules.ts'
 
 const services = area('services')
 
@@ -27,27 +28,55 @@ export const instances = {
   cancel: services.writes(service),
   cancelAnywhere: services.writes(service),
   protect: services.writes(service),
-  instance: services.reads(service),
+  instance: services.reads(serviceOrNodes),
+  snapshot: services.reads(serviceOrNodes),
+  revisionOf: services.reads(serviceOrNodes),
+  resume: services.reads(serviceOrNodes),
+  subscribe: services.reads(serviceOrNodes),
+  flush: services.reads(serviceOrNodes),
+  zonesWith: services.reads(serviceOrNodes),
   resolve: services.reads(service),
   shipped: services.reads(service),
-  snapshot: services.reads(service),
-  revisionOf: services.reads(service),
   roll: services.reads(service),
-  resume: services.reads(service),
-  subscribe: services.reads(service),
-  flush: services.reads(service),
-  explain: services.reads(service),
-  lookBack: services.reads(service),
-  elsewhere: services.reads(service),
-  zonesWith: services.reads(service),
-  list: services.reads(({ prefix = '' }) => below(prefix)),
-  serviceKeys: services.reads(all),
-  subscribeAll: services.reads(all),
+  explain: services.reads(service, (scope, query) =>
+    scope.planes.instances.explain({ ...query, among: readableBy(scope) }),
+  ),
+  lookBack: services.reads(service, (scope, query) =>
+    scope.planes.instances.lookBack({ ...query, among: readableBy(scope) }),
+  ),
+  elsewhere: services.reads(serviceOrNodes, ({ planes, may }, key) =>
+    planes.instances.elsewhere(key).filter(({ env }) => may({ name: key.service, env })),
+  ),
+  list: services.reads(
+    ({ prefix = '', env }) => ({ name: prefix, env, below: 'some' }),
+    (scope, query) => scope.planes.instances.list({ ...query, among: readableBy(scope) }),
+  ),
+  // The order of the table would show in which env a hidden service came first.
+  serviceKeys: services.reads(some, (scope) =>
+    inEnvOrder([...scope.planes.instances.serviceKeys()].filter(readableBy(scope))),
+  ),
+  subscribeAll: services.reads(some, ({ planes, may }, listener) =>
+    planes.instances.subscribeAll((key) => {
+      if (may(service(key))) listener(key)
+    }),
+  ),
 } satisfies Rules<InstancePlane>
 
 export const sentinel = {
   beat: services.renews((heartbeat) => app(heartbeat.app)),
   remove: services.writes(app),
   find: services.reads(app),
-  names: services.reads(() => ({ name: '', env: SENTINEL_ENV, below: 'all' })),
+  names: services.reads(
+    () => ({ name: '', env: SENTINEL_ENV, below: 'some' }),
+    ({ planes, may }) => planes.sentinel.names().filter((name) => may(app(name))),
+  ),
 } satisfies Rules<SentinelDirectory>
+
+/** Clients find the nodes in `infra.discovery`, so the right to read any service includes it. */
+function serviceOrNodes(key: ServiceKey): Touched {
+  return key.service === DISCOVERY_SERVICE ? some() : service(key)
+}
+
+function readableBy({ may }: Scope): (key: ServiceKey) => boolean {
+  return (key) => may(service(key))
+}

@@ -7,7 +7,7 @@
 import { API_BASE, FoundInstances, HEADERS, Problem, type Instance } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import { Slices } from '../../../operations/index.ts'
+import { Slices, type Instances } from '../../../operations/index.ts'
 import type { Rights } from '../../../security/index.ts'
 import { BYE, openEventStream, PREAMBLE } from '../../../http/event-stream.ts'
 import type { Readiness } from '../../../http/readiness.ts'
@@ -72,9 +72,9 @@ export const overviewRoutes: FastifyPluginAsync<OverviewRoutesOptions> = async (
       const leave = waiters.enter(() => raw.end(BYE))
       openEventStream(reply, { [HEADERS.node]: node })
       raw.write(PREAMBLE)
-      const { caller, instances, catalog, cluster } = request.operations
-      const overview =
-        overviews.get(caller.rights) ?? new Overview({ instances, catalog, cluster, clock })
+      const { operations } = request
+      const { caller } = operations
+      const overview = overviews.get(caller.rights) ?? new Overview({ operations, clock })
       overviews.set(caller.rights, overview)
       const viewer = overview.add(raw)
       whenGone(request.raw, raw, () => {
@@ -97,7 +97,7 @@ export const overviewRoutes: FastifyPluginAsync<OverviewRoutesOptions> = async (
 }
 
 async function find(
-  { instances, clock }: Pick<OverviewOptions, 'instances' | 'clock'>,
+  { instances, clock }: { readonly instances: Instances } & Pick<OverviewOptions, 'clock'>,
   sought: string,
 ): Promise<Instance[]> {
   const matches = (text: string): boolean => text.toLowerCase().includes(sought)

@@ -1,19 +1,18 @@
 /**
- * Follows both planes for all viewers. It exists only while there are viewers, so a node without them
+ * Follows both planes for the viewers with equal rights. It exists only while there are viewers, so a node without them
  * does no work for it.
  *
  * @module
  */
 
 import type { ServerResponse } from 'node:http'
-import type { NodeStatus } from '@rollcall/protocol'
+import type { Area, NodeStatus } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import {
   serviceKeyText,
-  type Catalog,
-  type ClusterView,
-  type Instances,
+  toReadSome,
   type KvChanges,
+  type Operations,
   type ServiceKey,
 } from '../../../operations/index.ts'
 import { News } from './news.ts'
@@ -21,9 +20,8 @@ import { Rolls } from './rolls.ts'
 import { Viewer } from './viewer.ts'
 
 export interface OverviewOptions {
-  readonly instances: Instances
-  readonly catalog: Catalog
-  readonly cluster: ClusterView
+  /** Those of any viewer, since all have the same rights. */
+  readonly operations: Operations
   readonly clock: Clock
 }
 
@@ -47,12 +45,16 @@ export class Overview {
   #cancel = (): void => {}
 
   constructor(options: OverviewOptions) {
-    const { instances, catalog } = options
+    const { instances, catalog } = options.operations
     this.#options = options
     this.#rolls = new Rolls(instances)
     this.#subscriptions = [
-      instances.subscribeAll((key) => this.#serviceChanged(key)),
-      catalog.kv.subscribe('', (changes) => this.#keysChanged(changes)),
+      ...this.#ifReadable('services', () => [
+        instances.subscribeAll((key) => this.#serviceChanged(key)),
+      ]),
+      ...this.#ifReadable('keys', () => [
+        catalog.kv.subscribe('', (changes) => this.#keysChanged(changes)),
+      ]),
       catalog.subscribe((part) => {
         this.#news.parts.add(part)
         this.#deliverSoon()
@@ -62,10 +64,10 @@ export class Overview {
   }
 
   add(raw: ServerResponse): Viewer {
-    const { instances, clock } = this.#options
+    const { operations, clock } = this.#options
     const viewer = new Viewer({
       raw,
-      services: instances.serviceKeys(),
+      services: this.#ifReadable('services', () => operations.instances.serviceKeys()),
       rolls: this.#rolls,
       status: () => this.#status,
       clock,
@@ -78,6 +80,11 @@ export class Overview {
   close(): void {
     this.#cancel()
     for (const unsubscribe of this.#subscriptions) unsubscribe()
+  }
+
+  /** A viewer may have no right at all in an area. */
+  #ifReadable<T>(area: Area, read: () => Iterable<T>): Iterable<T> {
+    return this.#options.operations.caller.rights.allows(toReadSome(area)) ? read() : []
   }
 
   #serviceChanged(key: ServiceKey): void {
@@ -117,7 +124,7 @@ export class Overview {
     this.#news = new News()
     this.#isDue = false
     this.#deliverIn(LOOK_EVERY_MS)
-    this.#status = JSON.stringify(statusOf(this.#options))
+    this.#status = JSON.stringify(statusOf(this.#options.operations))
     for (const text of news.services.keys()) this.#rolls.forget(text)
     for (const viewer of this.viewers) {
       viewer.news.add(news)
@@ -129,10 +136,9 @@ export class Overview {
   }
 }
 
-function statusOf({ instances, cluster, catalog }: OverviewOptions): NodeStatus {
+function statusOf({ instances, health, catalog }: Operations): NodeStatus {
   const { node, env, zone } = instances.place
-  const { members, alive, minority: isolated } = cluster.status()
-  const unreachableZones = cluster.zones().flatMap((other) => (other.reachable ? [] : other.zone))
+  const { members, alive, isIsolated: isolated, unreachableZones } = health()
   const { state, keys, leases } = catalog.status()
   return {
     node,

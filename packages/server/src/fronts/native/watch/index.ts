@@ -9,7 +9,12 @@ import { API_BASE, Problem } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type } from 'typebox'
-import { oncePerRights, type Catalog, type Operations } from '../../../operations/index.ts'
+import {
+  oncePerRights,
+  toReadSome,
+  type Catalog,
+  type Operations,
+} from '../../../operations/index.ts'
 import type { Metrics } from '../../../telemetry/index.ts'
 import { instanceFilter } from '../../shared/instance-filter.ts'
 import { refusal } from '../../../http/problem.ts'
@@ -45,14 +50,12 @@ export interface WatchOptions {
 export const watchRoutes: FastifyPluginAsync<WatchOptions> = async (app, options) => {
   const { bodies, clock, readiness, metrics } = options
   // Only watchers with the same rights share frames.
-  const hubs: WatchHub[] = []
-  const hubOf = oncePerRights(({ instances }: Operations) => {
-    const hub = new WatchHub({ instances, bodies, clock })
-    hubs.push(hub)
-    return hub
-  })
+  const hubs = new Set<WatchHub>()
+  const hubOf = oncePerRights(
+    ({ instances }: Operations) => new WatchHub({ instances, bodies, clock, active: hubs }),
+  )
   const total = (count: (hub: WatchHub) => number) => () =>
-    hubs.reduce((sum, hub) => sum + count(hub), 0)
+    [...hubs].reduce((sum, hub) => sum + count(hub), 0)
   metrics.watchers.collect(total((hub) => hub.count))
   metrics.kvWatchers.collect(total((hub) => hub.countOf('kv')))
   metrics.nsWatchers.collect(total((hub) => hub.countOf('ns')))
@@ -85,11 +88,25 @@ export const watchRoutes: FastifyPluginAsync<WatchOptions> = async (app, options
       },
     },
     (request, reply) => {
+      checkRights(request.operations, request.query)
       const begin = () => watch(options, hubOf(request.operations), { request, reply })
       const { headers } = request
       return isEventSource(headers) ? watchWhenReady(options, { request, reply }, begin) : begin()
     },
   )
+}
+
+/**
+ * Topics read with the operations of their first watcher, and only once the stream is open. So each
+ * watcher is checked here, before it gets a status.
+ */
+function checkRights(operations: Operations, query: WatchQuery): void {
+  const { instances } = operations
+  for (const key of keysOf(query, instances.place.env)) instances.revisionOf(key)
+  const prefixes = [query.kv ?? []].flat().map((prefix) => toReadSome('keys', prefix))
+  operations.demand('catalog.kv.subscribe', prefixes)
+  const paths = [query.ns ?? []].flat().map((path) => toReadSome('namespaces', path))
+  operations.demand('catalog.namespaces.subscribe', paths)
 }
 
 interface Exchange {

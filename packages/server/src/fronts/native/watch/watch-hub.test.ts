@@ -8,7 +8,8 @@ import { WatchStream } from './watch-stream.ts'
 
 function setUp() {
   const { plane: instances, clock } = setUpPlane()
-  const hub = new WatchHub({ instances, bodies: new ServiceBodies(), clock })
+  const active = new Set<WatchHub>()
+  const hub = new WatchHub({ instances, bodies: new ServiceBodies(), clock, active })
   const topics = (service: string) => hub.topics([{ env: 'default', service }], instanceFilter({}))
   const enter = (service: string) => {
     const stream = new WatchStream({
@@ -23,8 +24,17 @@ function setUp() {
     stream.subscribe()
     return exit
   }
-  return { clock, hub, enter, topic: (service: string) => topics(service)[0] }
+  return { clock, hub, active, enter, topic: (service: string) => topics(service)[0] }
 }
+
+test('the node holds a hub only while it has streams', () => {
+  const { enter, active } = setUp()
+  const sizes = [enter('web'), enter('api')].map((exit) => {
+    exit()
+    return active.size
+  })
+  expect(sizes).toEqual([1, 0])
+})
 
 test('watchers of the same service share a topic', () => {
   const { enter, topic } = setUp()

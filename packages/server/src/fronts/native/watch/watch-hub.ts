@@ -1,5 +1,5 @@
 /**
- * All watchers of a node: their topics, their streams and the pings.
+ * The watchers with equal rights: their topics, their streams and the pings.
  *
  * @module
  */
@@ -29,6 +29,8 @@ export interface WatchHubOptions {
   readonly instances: Instances
   readonly bodies: ServiceBodies
   readonly clock: Clock
+  /** Contains the hub while it has streams. */
+  readonly active: Set<WatchHub>
 }
 
 export class WatchHub {
@@ -89,11 +91,13 @@ export class WatchHub {
   /** Adds a stream. The returned function stops and removes it. */
   enter(stream: WatchStream): () => void {
     this.#streams.add(stream)
+    this.#options.active.add(this)
     if (!this.#cancelPing) this.#pingLater()
     return () => {
       stream.stop()
       this.#streams.delete(stream)
       if (this.#streams.size > 0) return
+      this.#options.active.delete(this)
       this.#services.clear()
       this.#ofCatalog.clear()
       this.#cancelPing?.()

@@ -1,0 +1,23 @@
+/**
+ * Rights that a front demands before its first call, so that a request is refused before it has any
+ * effect, and whatever the node contains.
+ *
+ * @module
+ */
+
+import type { Area } from '@rollcall/protocol'
+import type { ServiceKey } from '../instances/index.ts'
+import type { Need } from '../security/index.ts'
+
+export function toWrite({ service, env }: ServiceKey): Need {
+  return { area: 'services', may: 'write', name: service, env }
+}
+
+/** For at least one name with this prefix. */
+export function toReadSome(area: Area, prefix: string = ''): Need {
+  return { area, may: 'read', name: prefix, below: 'some' }
+}
+
+export function toOperate(may: Need['may']): Need {
+  return { area: 'operator', may, name: '', below: 'all' }
+}
