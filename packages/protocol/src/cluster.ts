@@ -172,7 +172,8 @@ export type MemberState = (typeof MEMBER_STATES)[number]
 export const Member = Type.Object({
   id: Type.String(),
   http: Type.String({
-    description: 'Its HTTP address, `http://host:port`; empty if this node does not know it.',
+    description:
+      'Its address for clients, `http://host:port` or `https://host:port`; empty if this node does not know it.',
   }),
   zone: Type.String(),
   incarnation: Type.Integer({ description: 'The last known incarnation; 0 if unknown.' }),
@@ -240,7 +241,8 @@ export const ClusterLeader = Type.Object({
     description: 'The node that leads the catalog; null for an external etcd.',
   }),
   http: Type.Union([Type.String(), Type.Null()], {
-    description: 'The HTTP address of the leader, `http://host:port`; null for an external etcd.',
+    description:
+      'The address of the leader, `http://host:port` or `https://host:port`; null for an external etcd.',
   }),
   memberId: Type.Union([Type.String(), Type.Null()], {
     description:

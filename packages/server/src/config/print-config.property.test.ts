@@ -56,7 +56,7 @@ function valueOf(field: ConfigField): fc.Arbitrary<string | number | boolean> {
   if (key === 'trustedProxies') return fc.ipV4().map((address) => `${address}/8,::1`)
   if (key === 'etcdPrefix') return fc.stringMatching(/^(\/[A-Za-z0-9._-]{1,20}){1,5}$/)
   if (key === 'etcdUser') return fc.stringMatching(/^[!-9;-~]{1,9}:[!-~]{1,9}$/)
-  if (key === 'data' || /^etcd(Ca|Cert|Key|Bin)$/.test(key)) return path
+  if (key === 'data' || /^(etcd|tls)(Ca|ClientCa|Cert|Key|Bin)$/.test(key)) return path
   if (key === 'backupEvery') return fc.stringMatching(/^[1-9][0-9]{0,5}[smhd]$/)
   if (key === 'rootName') return fc.stringMatching(/^[a-z0-9-]{1,64}$/)
   if (secret) return fc.stringMatching(/^[!-~]{5,40}$/)

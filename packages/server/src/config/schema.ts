@@ -18,6 +18,7 @@ import { MEMBER_FIELDS } from './member-schema.ts'
 import { LISTEN_ADDRESS_FORM, PEER_ADDRESS_FORM, type ListenAddress } from './listen-address.ts'
 import { ORIGIN_FORM } from './origin.ts'
 import { SentinelSchema } from './sentinel-schema.ts'
+import { TLS_FIELDS } from './tls-schema.ts'
 import { ZONE_FIELDS } from './zone-schema.ts'
 
 /** The storage engines of a catalog that belongs to one node. */
@@ -167,6 +168,7 @@ export const ConfigSchema = Type.Object(
       }),
     ),
     ...ACCESS_FIELDS,
+    ...TLS_FIELDS,
     origins: Type.Array(Type.String(), {
       default: [],
       maxItems: ORIGINS_MAX,

@@ -19,6 +19,7 @@ import {
 } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { createAdmission, type AdmissionOptions, type Admit } from '../http/admission.ts'
+import type { ClientTls } from '../http/client-connections.ts'
 import { articleRoutes } from './article/index.ts'
 import { bilibiliRoutes, type TrafficPlans } from './bilibili/index.ts'
 import { parseJsonBodies } from './shared/body-parsers.ts'
@@ -83,6 +84,8 @@ export interface AppOptions {
   readonly peers?: readonly PeerAcceptor[]
   /** Returns the certificate of this node. Undefined: other nodes cannot connect with TLS. */
   readonly certificate?: (() => Promise<NodeCertificate>) | undefined
+  /** Undefined: clients cannot connect with TLS. */
+  readonly tls?: ClientTls | undefined
   readonly admitBrowser: AdmitBrowser
   readonly authorize: Authorize
   readonly accessFile?: AdmissionOptions['accessFile']

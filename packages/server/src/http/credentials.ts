@@ -7,6 +7,7 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import type { Socket } from 'node:net'
 import type { Credentials } from '../security/index.ts'
+import { certificateNamesOf } from './client-connections.ts'
 
 /** `path` is that of the matching route: another spelling of a URL must not bypass a check. */
 export function credentialsOf(
@@ -18,6 +19,7 @@ export function credentialsOf(
     method,
     path,
     authorizationHeader: headers.authorization,
+    certificateNames: certificateNamesOf(socket),
     address: socket.remoteAddress,
     forwardedFor: headers['x-forwarded-for']?.toString(),
   }

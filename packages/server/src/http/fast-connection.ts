@@ -11,9 +11,9 @@ import type { Socket } from 'node:net'
 import { setImmediate } from 'node:timers'
 import type { Clock } from '@rollcall/runtime'
 import type { CatchUp } from './catch-up.ts'
-import { startsTls } from './node-connections.ts'
 import { parsePlainHead, type PlainHead } from './plain-head.ts'
 import { failNext, latestAnswer } from './request-order.ts'
+import { startsTls } from './tls-connections.ts'
 
 /** A complete answer. */
 export type Wire = Buffer | string
@@ -25,8 +25,8 @@ export interface FastConnectionOptions {
   readonly accept: (head: PlainHead, socket: Socket) => Respond | undefined
   /** Gives the socket to the HTTP server, which adds a listener for its data. */
   readonly attachParser: (socket: Socket) => void
-  /** Takes over a paused connection that starts with TLS. */
-  readonly acceptTls: (socket: Socket) => void
+  /** Takes over a paused connection that starts with TLS. Omitted inside of TLS. */
+  readonly acceptTls?: (socket: Socket) => void
   readonly catchUp: CatchUp
   readonly clock: Pick<Clock, 'after'>
 }
@@ -133,7 +133,7 @@ export class FastConnection {
   readonly #onData = (chunk: Buffer): void => {
     if (!this.#hasAsked) {
       this.#hasAsked = true
-      if (startsTls(chunk)) {
+      if (this.#options.acceptTls && startsTls(chunk)) {
         this.release()
         this.#socket.pause().unshift(chunk)
         this.#options.acceptTls(this.#socket)

@@ -13,23 +13,25 @@ import {
 } from 'node:http'
 import type { DropArgument, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { HEADERS } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { HEADERS, type RegistryError } from '@rollcall/protocol'
 import { CatchUp } from './catch-up.ts'
 import { FastConnection, KEEP_ALIVE_MS, type FastConnectionOptions } from './fast-connection.ts'
 import { isUploadingLong, isWorkingLong } from './long-requests.ts'
-import { NodeConnections, type NodeConnectionsOptions } from './node-connections.ts'
 import { PROBLEM_TYPE, problemOf, refusal } from './problem.ts'
+import { logRefusal } from './refusal-log.ts'
 import { inOrder } from './request-order.ts'
+import { TlsConnections, type TlsConnectionsOptions } from './tls-connections.ts'
+import { refusalOfRequest, refusalOfUpgrade } from './transport-rule.ts'
 import { endAfterAnswer, expectEarlyAnswer, inviteBodyWhenRead } from './unread-bodies.ts'
 import { upgradesOnlyAt, type PeerAcceptor } from './upgrades.ts'
-import { UPLOAD_STUCK, type AnswerWireError } from './wire-errors.ts'
+import { answerText, UPLOAD_STUCK, type AnswerWireError } from './wire-errors.ts'
 
 /** Enough for the longest URL: a watch of 256 services with long names. */
 export const HEADERS_MAX_BYTES = 65_536
 const HOST = /^host$/i
+const NOT_ONE_HOST = refusal('invalid_argument', 'Send exactly one "Host" header.')
 
-export interface HttpServerOptions extends NodeConnectionsOptions {
+export interface HttpServerOptions extends TlsConnectionsOptions {
   readonly connectionsMax: number
   /**
    * Closes a connection without traffic for this time, since its client no longer reads. Must exceed
@@ -44,7 +46,6 @@ export interface HttpServerOptions extends NodeConnectionsOptions {
   /** Accept the connections of other nodes. Without them, the server ignores upgrades. */
   readonly peers: readonly PeerAcceptor[]
   readonly answerWireError: AnswerWireError
-  readonly clock: Pick<Clock, 'after'>
 }
 
 /** Creates a server that passes to `listener` what the fast path does not answer. It does not listen yet. */
@@ -52,7 +53,9 @@ export function createHttpServer(options: HttpServerOptions, listener: RequestLi
   const { connectionsMax, stuckAfterMs, peers, answerWireError, log } = options
   const catchUp = new CatchUp(options)
   const take = inOrder(catchUp, (request, response) => {
-    if (!hasOneHost(request)) refuseHost(options.node, response)
+    const unwanted = refusalOfRequest(request, options.tls)
+    if (unwanted) logRefusal(log, request, unwanted)
+    if (unwanted ?? !hasOneHost(request)) refuse(options.node, response, unwanted ?? NOT_ONE_HOST)
     else if (hasOtherExpectation(request)) response.writeHead(417).end()
     else listener(request, response)
   })
@@ -103,29 +106,45 @@ function takeConnections(
   server: Server,
   options: HttpServerOptions & { readonly catchUp: CatchUp },
 ): void {
-  const { peers, clock } = options
+  const { peers, tls, node, clock, log } = options
   const [parse] = server.listeners('connection')
   server.removeAllListeners('connection')
   const attachParser = (socket: Socket) => {
     endAfterAnswer(socket, clock)
     parse?.call(server, socket)
   }
-  const nodes = new NodeConnections(options, attachParser)
   const connections = new Map<Duplex, FastConnection>()
-  const acceptTls = (socket: Socket) => {
-    connections.delete(socket)
-    nodes.accept(socket)
-  }
-  const shared = { ...options, attachParser, acceptTls }
-  server.on('connection', (socket: Socket) => {
-    connections.set(socket, new FastConnection(socket, shared))
+  const serve = (socket: Socket, how: FastConnectionOptions) => {
+    connections.set(socket, new FastConnection(socket, how))
     socket.on('close', () => connections.delete(socket))
+  }
+  const inside = { ...options, attachParser }
+  const client = (socket: Socket) => {
+    serve(socket, inside)
+  }
+  const secure = new TlsConnections(options, { node: attachParser, client })
+  const outside: FastConnectionOptions = {
+    ...inside,
+    ...(tls?.allowsPlain === false && { accept: () => undefined }),
+    acceptTls: (socket) => {
+      connections.delete(socket)
+      secure.accept(socket)
+    },
+  }
+  server.on('connection', (socket: Socket) => {
+    serve(socket, outside)
   })
   if (peers.length > 0) {
     server.on('upgrade', (request, socket, head) => {
       connections.get(socket)?.release()
       connections.delete(socket)
-      peers.find(({ path }) => path === request.url)?.accept(request, socket, head)
+      const refused = refusalOfUpgrade(request, tls)
+      if (refused) {
+        logRefusal(log, request, refused)
+        socket
+          .on('error', () => socket.destroy())
+          .end(answerText(node, refused), () => socket.destroy())
+      } else peers.find(({ path }) => path === request.url)?.accept(request, socket, head)
     })
   }
   const closeIdle = server.closeIdleConnections.bind(server)
@@ -138,7 +157,7 @@ function takeConnections(
   const closeAll = server.closeAllConnections.bind(server)
   server.closeAllConnections = () => {
     for (const connection of connections.values()) connection.cutOff()
-    nodes.cutOff()
+    secure.cutOff()
     for (const acceptor of peers) acceptor.cutOff()
     closeAll()
   }
@@ -150,8 +169,8 @@ function hasOneHost({ rawHeaders, httpVersion }: IncomingMessage): boolean {
   return length === 1 || (length === 0 && httpVersion !== '1.1')
 }
 
-function refuseHost(node: string, response: ServerResponse): void {
-  const problem = problemOf(refusal('invalid_argument', 'Send exactly one "Host" header.'))
+function refuse(node: string, response: ServerResponse, error: RegistryError): void {
+  const problem = problemOf(error)
   const headers = { [HEADERS.node]: node, 'content-type': PROBLEM_TYPE, connection: 'close' }
   response.writeHead(problem.status, headers).end(JSON.stringify(problem))
 }

@@ -20,9 +20,14 @@ export interface ListenAt {
 }
 
 /** Listens and returns the URL. Throws `unavailable` if the address cannot be used. */
-export async function listen(app: FastifyInstance, { host, port }: ListenAt): Promise<string> {
+export async function listen(
+  app: FastifyInstance,
+  { host, port }: ListenAt,
+  scheme: 'http' | 'https' = 'http',
+): Promise<string> {
   try {
-    return await app.listen({ host, port, backlog: BACKLOG })
+    const url = await app.listen({ host, port, backlog: BACKLOG })
+    return url.replace(/^http/, scheme)
   } catch (error) {
     const reason = REASONS[(error as NodeJS.ErrnoException).code ?? '']
     if (reason === undefined) throw error

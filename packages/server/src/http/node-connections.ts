@@ -1,14 +1,14 @@
 /**
- * TLS connections of other nodes, on the port of the clients. The first byte of a connection
- * distinguishes them. Both ends have a certificate of the authority of their cluster, which proves the
- * cluster secret (`security/certificate.ts`). The requests are handled like all others.
+ * TLS connections of other nodes, on the port of the clients. Both ends have a certificate of the
+ * authority of their cluster, which proves the cluster secret (`security/certificate.ts`). The requests
+ * are handled like all others.
  *
  * @module
  */
 
 import type { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
-import { createServer, TLSSocket, type Server } from 'node:tls'
+import { createServer, type Server, type TLSSocket } from 'node:tls'
 import { RegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import { TLS_REASONS, tlsBetweenNodes, type NodeCertificate } from '../security/index.ts'
@@ -16,39 +16,33 @@ import { TLS_REASONS, tlsBetweenNodes, type NodeCertificate } from '../security/
 export interface NodeConnectionsOptions {
   /** Returns the certificate of this node. Undefined: the node has no cluster secret. */
   readonly certificate?: (() => Promise<NodeCertificate>) | undefined
-  /** The limit for the whole handshake. Default: 15 s. */
-  readonly handshakeWithinMs?: number
+  readonly handshakeWithinMs: number
   readonly log: Logger
 }
 
-/** The type of the first record of a TLS connection; no HTTP request starts with this byte. */
-const HANDSHAKE = 0x16
-const HANDSHAKE_WITHIN_MS = 15_000
 /** Alerts of TLS from which the other node concludes the reason (`security/tls.ts`). */
 const ALERTS = { access_denied: 49, unknown_ca: 48 } as const
 
 const NO_SECRET =
-  'the connection uses TLS, which only nodes with the same --cluster-secret do, and this node has none; if the other end is a client, use http:// instead of https://'
+  'the connection uses TLS, which nodes with a --cluster-secret do, and this node has none; if the other end is a client, use http:// instead of https://, or set --tls-cert'
 const NO_CERTIFICATE =
-  'the connection uses TLS without the certificate of a node; clients must use http:// instead of https://'
+  'the connection uses TLS without the certificate of a node; clients must use http:// instead of https://, unless the node has --tls-cert'
 /** Usually because it does not trust the certificate of this node, which the other end reports. */
 const ENDED =
-  'the other end closed the connection during the TLS handshake; if it is a node, start both with the same --cluster-secret; if it is a client, use http:// instead of https://'
+  'the other end closed the connection during the TLS handshake; if it is a node, start both with the same --cluster-secret; if it is a client, use http:// instead of https://, or set --tls-cert'
 const STALLED = 'the TLS handshake was not complete in time; check the network between the nodes'
 
-export function startsTls(bytes: Buffer): boolean {
-  return bytes[0] === HANDSHAKE
-}
+/** Verified by a server that trusts only the authority of the cluster. A client can be `authorized` too. */
+const verified = new WeakSet<Socket>()
 
 /** Whether a request comes from a node that has proved the cluster secret with its certificate. */
 export function isNode({ socket }: Pick<IncomingMessage, 'socket'>): boolean {
-  return socket instanceof TLSSocket && socket.authorized
+  return verified.has(socket)
 }
 
 export class NodeConnections {
   readonly #options: NodeConnectionsOptions
   readonly #serve: (socket: Socket) => void
-  readonly #open = new Set<Socket>()
   #server: Promise<Server> | undefined
 
   /** Passes each connection to `serve` after its handshake. */
@@ -59,17 +53,9 @@ export class NodeConnections {
 
   /** Takes over a paused connection that starts with TLS. */
   accept(socket: Socket): void {
-    this.#open.add(socket)
-    socket.once('close', () => this.#open.delete(socket))
-    socket.on('error', () => socket.destroy())
     const { certificate } = this.#options
     if (certificate) void this.#shakeHands(socket, certificate)
     else this.#refuse(socket, 'access_denied', NO_SECRET)
-  }
-
-  /** Closes all connections immediately. */
-  cutOff(): void {
-    for (const socket of this.#open) socket.destroy()
   }
 
   async #shakeHands(
@@ -79,8 +65,6 @@ export class NodeConnections {
     this.#server ??= certificate().then((own) => this.#createServer(own))
     try {
       const server = await this.#server
-      // An end of the connection must end the handshake.
-      socket.allowHalfOpen = false
       if (!socket.destroyed) server.emit('connection', socket)
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
@@ -93,10 +77,11 @@ export class NodeConnections {
       {
         ...tlsBetweenNodes(certificate),
         requestCert: true,
-        handshakeTimeout: this.#options.handshakeWithinMs ?? HANDSHAKE_WITHIN_MS,
+        handshakeTimeout: this.#options.handshakeWithinMs,
       },
       (socket) => {
         socket.allowHalfOpen = true
+        verified.add(socket)
         this.#serve(socket)
       },
     )

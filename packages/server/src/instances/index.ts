@@ -31,7 +31,7 @@ export {
 } from './replication/cluster-status.ts'
 export type { BootEnd } from './replication/boot.ts'
 export { encodeMessage, MessageDecoder } from './replication/message-codec.ts'
-export { commonVersion, PEER_VERSION } from './replication/peer-version.ts'
+export { commonVersion, PEER_VERSION, TLS_PEER_VERSION } from './replication/peer-version.ts'
 export type { PeerMessage } from './replication/messages.ts'
 export {
   peerName,

@@ -28,7 +28,7 @@ import {
   type InstancePlane,
   type PeerListener,
 } from '../instances/index.ts'
-import { mayAdmitPeers, usesTls, type NodeCertificate } from '../security/index.ts'
+import { isLongSecret, mayAdmitPeers, usesTls, type NodeCertificate } from '../security/index.ts'
 import { replicationMetrics, type Metrics } from '../telemetry/index.ts'
 import { withStoppedVoters } from './stopped-voters.ts'
 
@@ -63,6 +63,8 @@ export class NodeCluster {
   readonly #zoneFile: ZoneFile
   #address = ''
   #hasClashed = false
+  /** The address of a linked node that cannot connect to a node with `--tls-cert`. */
+  #older: string | undefined
   #booted: (end: BootEnd) => void = () => {}
   #clash: (error: unknown) => void = () => {}
 
@@ -114,7 +116,7 @@ export class NodeCluster {
 
   /** Call it as soon as the port is open: peers may connect at once, and the greeting has the address. */
   listensAt(url: string): void {
-    this.#address = this.#options.config.advertise ?? new URL(url).host
+    this.#address = this.#options.config.advertise ?? url.replace(/^.*\/\//, '')
   }
 
   /**
@@ -123,6 +125,8 @@ export class NodeCluster {
    */
   async boot(signal: AbortSignal): Promise<BootEnd | undefined> {
     await this.#zoneFile.read()
+    // Otherwise it would use up the time in which peers have to answer.
+    if (this.#options.seeds.length > 0) await this.#certificate?.()
     const end = await new Promise<BootEnd | undefined>((resolve, reject) => {
       this.#booted = resolve
       this.#clash = reject
@@ -131,12 +135,14 @@ export class NodeCluster {
       })
       this.#replicator.start()
     })
+    this.#assertNoOlder()
     return end
   }
 
   /** Resolves when the node also has the instances of other zones, or cannot get them now. */
-  hasZones(signal: AbortSignal): Promise<void> {
-    return this.#replicator.zones.caughtUp(signal)
+  async hasZones(signal: AbortSignal): Promise<void> {
+    await this.#replicator.zones.caughtUp(signal)
+    this.#assertNoOlder()
   }
 
   /** True while this node hears fewer than half of the members. */
@@ -144,9 +150,11 @@ export class NodeCluster {
     return this.#replicator.isolation.isCutOff
   }
 
-  /** The address for peers, and for clients that discover nodes. */
-  get url(): string {
-    return `http://${this.#address}`
+  /** The addresses for peers, and for clients that discover nodes; the preferred one first. */
+  get urls(): string[] {
+    const { tlsCert, tlsAllowPlain } = this.#options.config
+    const schemes = tlsCert === undefined ? ['http'] : ['https', ...(tlsAllowPlain ? ['http'] : [])]
+    return schemes.map((scheme) => `${scheme}://${this.#address}`)
   }
 
   /** Keeps the channels open until `signal` aborts. Rejects when another node with this id appears. */
@@ -171,14 +179,39 @@ export class NodeCluster {
     })
   }
 
+  /** Undefined if the node has no secret that is long enough. */
+  get #certificate(): NodeClusterOptions['certificate'] {
+    const { config, certificate } = this.#options
+    return isLongSecret(config.clusterSecret) ? certificate : undefined
+  }
+
+  #noteOlder(address: string, hasGreeted: boolean): void {
+    const { config, log } = this.#options
+    if (config.tlsCert === undefined || !(hasGreeted || config.peers.includes(address))) return
+    if (this.#older !== address) log.warn({ address }, 'a peer is too old for --tls-cert')
+    this.#older = address
+  }
+
+  /** Only a start fails. A running node must not end because another one goes back a release. */
+  #assertNoOlder(): void {
+    const address = this.#older
+    if (address === undefined) return
+    const message = `Refusing to start with --tls-cert: the node at ${address} runs a release before 0.3.0, which cannot connect to such a node. Upgrade all nodes of all linked zones first.`
+    throw invalidArgument(message, { address })
+  }
+
   #createTransport(listener: PeerListener): WsPeerTransport {
-    const { config, certificate, clock, random, log, metrics } = this.#options
+    const { config, clock, random, log, metrics } = this.#options
     return createPeerTransport({
       listener,
       secret: config.clusterSecret,
       oldSecret: config.oldClusterSecret,
       isSecretRequired: !mayAdmitPeers(config),
-      certificate: usesTls(config) ? certificate : undefined,
+      certificate: this.#certificate,
+      mayFallBack: !usesTls(config),
+      onOlder: (address, hasGreeted) => {
+        this.#noteOlder(address, hasGreeted)
+      },
       clock,
       random,
       log,

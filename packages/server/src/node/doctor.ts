@@ -21,7 +21,13 @@ import {
   differentAccessRisks,
 } from './checks/access.ts'
 import { catalogRisks, etcdRisks, quotaRisks } from './checks/catalog.ts'
-import { certificateRisks, readCertificates } from './checks/certificates.ts'
+import {
+  certificateRisks,
+  readCertificates,
+  readTlsState,
+  tlsRisks,
+  type TlsState,
+} from './checks/certificates.ts'
 import { diskRisks, readDisk } from './checks/disk.ts'
 import { checkedOf, type Findings } from './checks/findings.ts'
 import { memberRisks, releaseRisks } from './checks/members.ts'
@@ -35,6 +41,8 @@ export interface DoctorOptions {
   /** The data folder. */
   readonly folder: string
   readonly clock: Pick<Clock, 'wallMs'>
+  /** Of a running node. */
+  readonly tls?: TlsState | undefined
 }
 
 export interface ClusterParts {
@@ -62,7 +70,8 @@ export async function diagnose(options: DoctorOptions, parts: ClusterParts): Pro
 }
 
 /** Checks the configuration and the machine. */
-export async function findOwn({ config, folder, clock }: DoctorOptions): Promise<Findings> {
+export async function findOwn(options: DoctorOptions): Promise<Findings> {
+  const { config, folder, clock, tls = await readTlsState(config) } = options
   const disk = await readDisk(folder)
   const certificates = await readCertificates(config)
   return {
@@ -70,8 +79,11 @@ export async function findOwn({ config, folder, clock }: DoctorOptions): Promise
     disk: diskRisks(disk),
     access: [...accessRisks(config), ...(await accessFileRisks(config.access))],
     address: addressRisks(config),
-    ...(certificates.length > 0 && {
-      certificates: certificateRisks(certificates, clock.wallMs()),
+    ...((certificates.length > 0 || tls) && {
+      certificates: [
+        ...certificateRisks(certificates, clock.wallMs()),
+        ...(tls ? tlsRisks(config, tls, clock.wallMs()) : []),
+      ],
     }),
   }
 }

@@ -59,6 +59,8 @@ import { NodeCluster } from './cluster.ts'
 import { catalogMembersOf } from './members/catalog-members.ts'
 import { gaugeMember } from './members/gauges.ts'
 import { openMemberCatalog, type MemberCatalog } from './members/index.ts'
+import { gaugeFiles, type NodeFiles } from './file-gauges.ts'
+import { openTlsFiles } from './tls-files.ts'
 import { gaugeInstances } from './gauges.ts'
 import { fitToFiles, openFilesMax } from './open-files.ts'
 import { assertSafeToListen } from '../security/index.ts'
@@ -88,6 +90,7 @@ export class RegistryNode implements Actor {
   readonly #certificate: ReturnType<typeof certificateSource>
   #members: MemberCatalog | undefined
   #access: AccessFile | undefined
+  #tls: NodeFiles['tls']
 
   /** Throws `invalid_argument` when the configuration is not safe for its address. */
   constructor(options: NodeOptions) {
@@ -112,7 +115,9 @@ export class RegistryNode implements Actor {
   async run(signal: AbortSignal): Promise<void> {
     this.#access = await openAccessFile(this.#options.config, this.#options)
     await using access = this.#access && start(this.#access)
-    const ended = [access].flatMap((part) => part?.ended ?? [])
+    this.#tls = await openTlsFiles(this.#options.config, this.#options)
+    await using tls = this.#tls && start(this.#tls)
+    const ended = [access, tls].flatMap((part) => part?.ended ?? [])
     await this.#runParts(signal, Promise.race(ended))
   }
 
@@ -120,7 +125,7 @@ export class RegistryNode implements Actor {
   async #runParts(signal: AbortSignal, filesFailed: Promise<void>): Promise<void> {
     const { config, clock, log } = this.#options
     await using folder = await DataFolder.open(config.data, log)
-    const checking = { config, folder: folder.path, clock }
+    const checking = { config, folder: folder.path, clock, tls: this.#tls }
     await logRisks(checking, log)
     const metrics = createMetrics()
     await using _metrics = atEnd(async () => {
@@ -167,7 +172,7 @@ export class RegistryNode implements Actor {
       this.#waiters.drain()
       return unlisten(app, clock, CLOSE_WITHIN_MS)
     })
-    const url = await listen(app, config.http)
+    const url = await listen(app, config.http, this.#tls ? 'https' : 'http')
     // The command waits for this to change an option of V8: see `cli/bin/v8-options.js`.
     channel('rollcall.listening').publish({ url })
     cluster.listensAt(url)
@@ -229,7 +234,7 @@ export class RegistryNode implements Actor {
     const version = serverVersion()
     const register = (): void => {
       const metadata = accessMetadata(this.#access)
-      if (!signal.aborted) instances.registerSelf({ addresses: [cluster.url], version, metadata })
+      if (!signal.aborted) instances.registerSelf({ addresses: cluster.urls, version, metadata })
     }
     register()
     this.#access?.onChange(register)
@@ -309,10 +314,12 @@ export class RegistryNode implements Actor {
   ) {
     const { instances, metrics, trafficPlans, peers = [] } = parts
     const { config, clock, log } = this.#options
+    gaugeFiles(metrics, { access: this.#access, tls: this.#tls })
     return createApp({
       node: config.id,
       version: serverVersion(),
       ...admissionOf(config, this.#access),
+      tls: this.#tls && { files: this.#tls, allowsPlain: config.tlsAllowPlain },
       readiness: this.#readiness,
       waiters: this.#waiters,
       certificate: this.#certificate,

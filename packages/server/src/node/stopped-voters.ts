@@ -60,6 +60,7 @@ function forgottenMember(id: string, zone: string): ClusterNode {
   return {
     id,
     address: '',
+    scheme: 'http',
     zone,
     incarnation: 0,
     self: false,

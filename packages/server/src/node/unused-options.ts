@@ -30,6 +30,10 @@ const RULES: Readonly<Partial<Record<keyof Config, Rule>>> = {
   etcdKey: forHttps,
   backupEvery: forBackups,
   backupKeep: forBackups,
+  tlsClientCa: ({ access }) =>
+    access === undefined ? 'only the file of --access gives rights to certificates' : undefined,
+  tlsAllowPlain: ({ tlsAllowPlain, tlsCert }) =>
+    tlsAllowPlain && tlsCert === undefined ? 'it needs --tls-cert' : undefined,
   insecure: (config) => {
     const { insecure, http, raft, token } = config
     const isMemberOpen = raft !== undefined && !isLoopback(hostOf(raft)) && !usesTls(config)

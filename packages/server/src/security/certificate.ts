@@ -61,7 +61,7 @@ export async function issueCertificate(
   const keys = await webcrypto.subtle.generateKey(ECDSA, true, ['sign', 'verify'])
   const trusted = [await certifyAuthority(authority.publicKey, authority)]
   const chain = [await certifyNode(keys.publicKey, authority, hosts)]
-  if (oldSecret.length >= SECRET_MIN_LENGTH) {
+  if (isLongSecret(oldSecret)) {
     const old = await deriveKeys(oldSecret)
     trusted.push(await certifyAuthority(old.publicKey, old))
     chain.push(await certifyAuthority(authority.publicKey, old))
@@ -74,9 +74,13 @@ export async function issueCertificate(
   }
 }
 
+export function isLongSecret(secret: string = ''): boolean {
+  return secret.length >= SECRET_MIN_LENGTH
+}
+
 /** Throws `invalid_argument` if the secret could be guessed from the certificates of its cluster. */
 export function assertLongSecret(secret: string): void {
-  if (secret.length >= SECRET_MIN_LENGTH) return
+  if (isLongSecret(secret)) return
   const message = `The cluster secret has fewer than ${SECRET_MIN_LENGTH} characters, which is too short for the certificates of the nodes. Create one with "openssl rand -hex 32", and set it on every node with --cluster-secret.`
   throw invalidArgument(message)
 }

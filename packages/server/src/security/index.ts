@@ -23,8 +23,18 @@ export {
   type BrowserRuleOptions,
 } from './browser-rule.ts'
 export { CALLERS, type Caller } from './caller.ts'
-export { issueCertificate, type NodeCertificate } from './certificate.ts'
-export { TLS_REASONS, tlsBetweenNodes, tlsFailureOf, tlsReasonOf, type TlsFailure } from './tls.ts'
+export { isLongSecret, issueCertificate, type NodeCertificate } from './certificate.ts'
+export { isIssuedBy, namesOf } from './client-certificate.ts'
+export {
+  NODE_PROTOCOL,
+  TLS_REASONS,
+  tlsBetweenNodes,
+  tlsFailureOf,
+  tlsReasonOf,
+  tlsToNode,
+  type TlsFailure,
+} from './tls.ts'
+export { parseTlsFiles, type TlsFiles } from './tls-files.ts'
 export {
   assertSafeToListen,
   hostOf,

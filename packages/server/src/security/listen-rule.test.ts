@@ -112,9 +112,11 @@ test('refuses a member of etcd on a reachable address without a cluster secret',
   expect(listen({ raft: '[::1]:7071' })).not.toThrow()
 })
 
-test('only nodes with a member or an address to join connect with TLS', () => {
+test('nodes with a member, an address to join or only TLS for clients require TLS of others', () => {
   const choice = { http: { host: '127.0.0.1', port: 7070 }, insecure: false, clusterSecret: SECRET }
   expect(usesTls({ ...choice, peers: ['10.0.0.1:7070'], join: [] })).toBe(false)
+  expect(usesTls({ ...choice, tlsCert: 'node.pem' })).toBe(true)
+  expect(usesTls({ ...choice, tlsCert: 'node.pem', tlsAllowPlain: true })).toBe(false)
   expect(usesTls({ ...choice, raft: '10.0.0.1:7071' })).toBe(true)
   expect(usesTls({ ...choice, join: ['10.0.0.1:7070'] })).toBe(true)
   expect(usesTls({ ...choice, join: ['10.0.0.1:7070'], clusterSecret: undefined })).toBe(false)

@@ -24,6 +24,10 @@ export interface ListenChoice {
   readonly clusterSecret?: string | undefined
   readonly oldClusterSecret?: string | undefined
   readonly insecure: boolean
+  readonly tlsCert?: string | undefined
+  readonly tlsKey?: string | undefined
+  readonly tlsClientCa?: string | undefined
+  readonly tlsAllowPlain?: boolean
 }
 
 const loopback = new BlockList()
@@ -43,7 +47,8 @@ export function isLoopback(host: string): boolean {
  * - that belongs to a cluster and has a token, but no cluster secret;
  * - on a reachable address with neither a token nor `insecure`;
  * - with a member of etcd on a reachable address, with neither a cluster secret nor `insecure`;
- * - whose cluster secret is too short for the certificates that it needs.
+ * - whose cluster secret is too short for the certificates that it needs;
+ * - with an incomplete set of options for TLS.
  */
 export function assertSafeToListen(choice: ListenChoice): void {
   const { http, raft, clusterSecret = '', insecure } = choice
@@ -62,6 +67,7 @@ export function assertSafeToListen(choice: ListenChoice): void {
     const message = `Refusing to listen on ${http.host}, which other machines can reach: set a secret with --token, name the clients with --access, or allow everyone with --insecure.`
     throw invalidArgument(message, details)
   }
+  assertWholeTls(choice)
   if (usesTls(choice)) assertLongSecret(clusterSecret)
   else if (raft !== undefined && !isLoopback(hostOf(raft)) && !insecure) {
     const message = `Refusing to run a member of etcd on ${raft}, which other machines can reach: set a secret with --cluster-secret, or allow everyone with --insecure.`
@@ -69,12 +75,33 @@ export function assertSafeToListen(choice: ListenChoice): void {
   }
 }
 
+function assertWholeTls(choice: ListenChoice): void {
+  const { tlsCert, tlsKey, tlsClientCa, clusterSecret } = choice
+  if (tlsCert === undefined && (tlsKey ?? tlsClientCa) !== undefined) {
+    const given = tlsKey === undefined ? '--tls-client-ca' : '--tls-key'
+    throw invalidArgument(
+      `Refusing to start with ${given} but without --tls-cert: the node would not use TLS. Name the certificate of the node with --tls-cert.`,
+    )
+  }
+  const [option] = clusterOptions(choice)
+  if (option !== undefined && isTlsOnly(choice) && isMissing(clusterSecret)) {
+    throw invalidArgument(
+      `Refusing to start with --tls-cert and ${option} but without --cluster-secret, from which nodes derive the certificates for each other. Set the same --cluster-secret on every node.`,
+    )
+  }
+}
+
 /**
- * True when the node connects to other nodes with TLS. Nodes with only `peers` do not, because they
- * may belong to a cluster with older releases.
+ * True when the node connects to other nodes only with TLS. Other nodes with a secret prefer it, but
+ * may belong to a cluster with release 0.1.0.
  */
-export function usesTls({ raft, join = [], clusterSecret }: ListenChoice): boolean {
-  return !isMissing(clusterSecret) && (raft !== undefined || join.length > 0)
+export function usesTls(choice: ListenChoice): boolean {
+  const { raft, join = [], clusterSecret } = choice
+  return !isMissing(clusterSecret) && (raft !== undefined || join.length > 0 || isTlsOnly(choice))
+}
+
+function isTlsOnly({ tlsCert, tlsAllowPlain }: ListenChoice): boolean {
+  return tlsCert !== undefined && tlsAllowPlain !== true
 }
 
 /** Returns the host of `HOST:PORT`; an IPv6 address without its brackets. */

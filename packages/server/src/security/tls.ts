@@ -21,6 +21,14 @@ export function tlsBetweenNodes({ ca, cert, key }: NodeCertificate) {
   } as const
 }
 
+/** A node offers this protocol (ALPN) to get the certificate for nodes. No host name contains it. */
+export const NODE_PROTOCOL = 'rollcall-node/1'
+
+/** Returns the options for a connection to the HTTP port of another node. */
+export function tlsToNode(certificate: NodeCertificate) {
+  return { ...tlsBetweenNodes(certificate), ALPNProtocols: [NODE_PROTOCOL] }
+}
+
 const TLS_FAILURES = ['no_tls', 'no_secret', 'other_secret'] as const
 /** Why TLS between two nodes fails, apart from lost connections. */
 export type TlsFailure = (typeof TLS_FAILURES)[number]

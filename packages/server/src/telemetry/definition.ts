@@ -11,9 +11,9 @@ export interface MetricDefinition {
   readonly help: string
 }
 
-/** A gauge whose label names a peer or a worker group. */
+/** A gauge whose label names a peer, a worker group, a zone or a kind of file. */
 export interface LabelledDefinition extends MetricDefinition {
-  readonly label: 'peer' | 'group' | 'zone'
+  readonly label: 'peer' | 'group' | 'zone' | 'file'
 }
 
 /** A counter with one child for each value of one label. */

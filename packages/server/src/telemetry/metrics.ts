@@ -219,6 +219,18 @@ export const LABELLED_GAUGES = {
     label: 'group',
     help: 'Shards of the worker group on which the work fails and is retried. `rollcall group get` shows the errors.',
   },
+  certificateExpiry: {
+    name: 'rollcall_tls_certificate_expiry_timestamp_seconds',
+    unit: 'seconds',
+    label: 'file',
+    help: 'When the certificates in use expire, in Unix time: the first one of `tls-cert`, and the last one of `tls-client-ca`. Absent without the option.',
+  },
+  fileProblems: {
+    name: 'rollcall_file_problems',
+    unit: '0 or 1',
+    label: 'file',
+    help: '1 while the file of `access` or a file of `tls` is unusable, so that the node uses the last good version and could not start again. Absent without the option.',
+  },
 } as const satisfies Record<string, LabelledDefinition>
 
 export const COUNTERS = {

@@ -38,6 +38,7 @@ export interface AppSetUp {
   readonly log?: Logger
   /** For TLS connections of other nodes. */
   readonly certificate?: AppOptions['certificate']
+  readonly tls?: AppOptions['tls']
   readonly peers?: AppOptions['peers']
   readonly trafficPlans?: AppOptions['trafficPlans']
   /** The name of the root namespace in foreign protocols. */
@@ -151,6 +152,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     operationsOf,
     sinceStallMs: () => plane.sinceStallMs(),
     certificate,
+    tls: setUp.tls,
     trafficPlans: setUp.trafficPlans,
     ...(peers && { peers }),
     admitBrowser: createBrowserRule({ hosts: ['n1.test'], origins, hasToken }),

@@ -19,6 +19,7 @@ export interface ThreeMembers extends ClusterView {
 const ALIVE: MemberStatus = {
   id: 'n1',
   address: '127.0.0.1:7070',
+  scheme: 'http',
   zone: 'z1',
   incarnation: 3_481_600_000_000_000,
   self: true,

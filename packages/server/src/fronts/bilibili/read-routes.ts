@@ -104,9 +104,8 @@ function nodes(instances: Instances, { lost }: ClusterHealth) {
     .flatMap(({ id, record, heldSinceMs }) => {
       const isUp = effectiveStatus(record) === 'up' && heldSinceMs === 0 && !lost.includes(id)
       const status = isUp ? NODE_UP : NODE_LOST
-      return record.content.addresses.map((address) => {
-        const [addr = ''] = address.replace(SCHEME, '').split('/', 1)
-        return { addr, status, zone }
-      })
+      // A node that also allows plain HTTP has its address with both schemes.
+      const addrs = record.content.addresses.map((url) => url.replace(SCHEME, '').split('/', 1)[0])
+      return Array.from(new Set(addrs), (addr = '') => ({ addr, status, zone }))
     })
 }

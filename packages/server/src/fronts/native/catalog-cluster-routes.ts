@@ -178,8 +178,8 @@ function leaderOf({ leader, members }: EngineCluster): {
 }
 
 function httpOf(cluster: ClusterView, id: string): string | null {
-  const address = cluster.members().find((member) => member.id === id)?.address
-  return address === undefined ? null : `http://${address}`
+  const node = cluster.members().find((member) => member.id === id)
+  return node ? `${node.scheme}://${node.address}` : null
 }
 
 function membersOf(operations: Operations, method: keyof CatalogMembers): CatalogMembers {

@@ -265,7 +265,7 @@ function presentMember(member: ClusterNode, { catalog, catalogMembers }: Operati
   const instances = { state, ...replaced, lastHeardMs, outbox, lag, digestEqual, clockOffsetMs }
   const etcd = catalogMembers && catalog.status().cluster
   const ofCatalog = etcd ? presentCatalogMember(id, failingStopped(etcd, [member])) : null
-  const http = address && `http://${address}`
+  const http = address && `${member.scheme}://${address}`
   const stopped = member.isStopped ? { stopped: true as const } : {}
   return {
     id,

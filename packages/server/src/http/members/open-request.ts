@@ -6,7 +6,7 @@
 
 import { request as requestPlain, type ClientRequest, type RequestOptions } from 'node:http'
 import { request as requestSecure } from 'node:https'
-import { tlsBetweenNodes, tlsReasonOf, type NodeCertificate } from '../../security/index.ts'
+import { tlsReasonOf, tlsToNode, type NodeCertificate } from '../../security/index.ts'
 
 /** The other node. */
 export interface OtherNode {
@@ -24,7 +24,7 @@ export function openRequest(
 ): ClientRequest {
   const all = { ...options, agent: false }
   return certificate
-    ? requestSecure(`https://${address}${path}`, { ...all, ...tlsBetweenNodes(certificate) })
+    ? requestSecure(`https://${address}${path}`, { ...all, ...tlsToNode(certificate) })
     : requestPlain(`http://${address}${path}`, all)
 }
 

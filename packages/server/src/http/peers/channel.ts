@@ -25,6 +25,8 @@ export type ChannelEnd =
       readonly byOther: boolean
       /** The text of the other node; for `id_taken`, the address of the node with the same id. */
       readonly text?: string
+      /** Whether the handshake of TLS has failed. */
+      readonly isInTls?: boolean
     }
 
 export interface ChannelEvents {
@@ -144,7 +146,8 @@ export class Channel {
  */
 function endOf(error: NodeJS.ErrnoException): ChannelEnd {
   const failure = tlsFailureOf(error)
-  if (failure) return { kind: 'refused', reason: REFUSAL_BY_TLS[failure], byOther: false }
+  if (failure)
+    return { kind: 'refused', reason: REFUSAL_BY_TLS[failure], byOther: false, isInTls: true }
   const { code = '' } = error
   if (TOO_BIG.has(code)) return { kind: 'refused', reason: 'too_big', byOther: false }
   if (code.startsWith('WS_ERR_')) return { kind: 'refused', reason: 'garbage', byOther: false }

@@ -8,11 +8,12 @@ import { Backoff, type Actor, type Clock, type Logger, type Random } from '@roll
 import { WebSocket, type ClientOptions } from 'ws'
 import {
   peerName,
+  TLS_PEER_VERSION,
   type PeerIdentity,
   type PeerListener,
   type PeerMessage,
 } from '../../instances/index.ts'
-import { tlsBetweenNodes, type NodeCertificate } from '../../security/index.ts'
+import { tlsToNode, type NodeCertificate } from '../../security/index.ts'
 import { Channel, type ChannelEnd } from './channel.ts'
 import { encodeMessage } from './codec.ts'
 import {
@@ -30,9 +31,17 @@ import type { PeerRefusal } from './refusals.ts'
 /** The events of a dial. */
 export type DialListener = Omit<PeerListener, 'takenAt' | 'accepted' | 'received'>
 
-export interface DialOptions extends SecretRule {
+/** How a node dials. */
+export interface DialRule extends SecretRule {
   /** Returns the certificate of this node. Undefined: it dials without TLS. */
   readonly certificate?: (() => Promise<NodeCertificate>) | undefined
+  /** Whether it dials again without TLS if the other node cannot use it. */
+  readonly mayFallBack?: boolean
+  /** Reports a node from before `--tls-cert`. Without a greeting, it may also be another HTTP server. */
+  readonly onOlder?: ((address: string, hasGreeted: boolean) => void) | undefined
+}
+
+export interface DialOptions extends DialRule {
   readonly listener: DialListener
   readonly clock: Clock
   readonly random: Random
@@ -91,28 +100,30 @@ export class Dial implements Actor {
     // Report events only after the call that started the dial has returned.
     if (!(await clock.sleep(0, signal))) return
     const certificate = await this.#options.certificate?.()
-    const url = urlOf(this.#address, certificate ? 'wss' : 'ws')
-    if (!url) {
+    const url = `://${this.#address}${PEER_PATH}`
+    if (!ADDRESS.test(this.#address) || !URL.canParse(`ws${url}`)) {
       this.#refused('the address does not have the form HOST:PORT')
       return
     }
     // The library passes these options on to Node.js, but declares one of them differently.
-    const tls = certificate && (tlsBetweenNodes(certificate) as unknown as ClientOptions)
+    const tls = certificate && (tlsToNode(certificate) as unknown as ClientOptions)
     do {
-      if (await this.#attempt({ url, tls }, signal)) backoff.reset()
+      let end = await this.#attempt({ url, tls }, signal)
+      if (end === 'fall_back' && !signal.aborted) end = await this.#attempt({ url }, signal)
+      if (end === 'was_open') backoff.reset()
     } while (await clock.sleep(backoff.nextMs(), signal))
   }
 
-  /** Dials once and keeps the channel. Resolves when it has ended: true if it was open and not refused. */
-  #attempt({ url, tls }: Target, signal: AbortSignal): Promise<boolean> {
-    const { listener, clock, metrics } = this.#options
+  /** Dials once and keeps the channel. Resolves when it has ended. */
+  #attempt({ url, tls }: Target, signal: AbortSignal): Promise<AttemptEnd> {
+    const { listener, clock, metrics, mayFallBack } = this.#options
     let isReached = false
     const onReached = () => {
       isReached = true
       if (!signal.aborted) listener.reached(this.#address, true)
     }
     const handshake = new Handshake('dialler', listener.identity(), this.#options)
-    const socket = new WebSocket(url, {
+    const socket = new WebSocket(`${tls ? 'wss' : 'ws'}${url}`, {
       ...tls,
       perMessageDeflate: false,
       maxPayload: HANDSHAKE_MAX_BYTES,
@@ -130,19 +141,22 @@ export class Dial implements Actor {
         const node = this.node
         this.#open = undefined
         const isRefused = end.kind === 'refused'
+        if (isRefused && end.isInTls === true && mayFallBack === true) {
+          resolve('fall_back')
+          return
+        }
         if (isRefused && !end.byOther) metrics.refused(end.reason)
         if (!signal.aborted) {
           if (node !== undefined) listener.disconnected(this.#address, node)
-          if (isRefused) this.#refused(handshake.explain(end.reason), MAY_PASS.has(end.reason))
-          if (isRefused && end.reason === 'id_taken') this.#idTaken(end.text ?? '')
+          if (isRefused) this.#report(end, handshake)
           if (!isReached) listener.reached(this.#address, false)
         }
-        resolve(node !== undefined && !isRefused)
+        resolve(node !== undefined && !isRefused ? 'was_open' : 'failed')
       }
       const received = (text: string) => {
         // An accepter sends its messages over its own outgoing channel, never over this one.
         if (this.#open) channel.refuse('garbage')
-        else this.#take(handshake.take(text), channel)
+        else this.#take(handshake.take(text), channel, tls !== undefined)
       }
       const channel = new Channel(socket, clock, { received, ended })
       socket.on('open', () => {
@@ -161,7 +175,7 @@ export class Dial implements Actor {
     })
   }
 
-  #take(step: HandshakeStep, channel: Channel): void {
+  #take(step: HandshakeStep, channel: Channel, isSecure: boolean): void {
     if (step.kind === 'send') channel.send(step.text)
     else if (step.kind === 'refuse') channel.refuse(step.reason)
     else {
@@ -170,8 +184,21 @@ export class Dial implements Actor {
       this.#reported = undefined
       this.#takenSinceMs = undefined
       channel.opened()
-      this.#options.listener.connected(this.#address, step.peer)
+      const { certificate, onOlder, listener, log } = this.#options
+      const address = this.#address
+      if (certificate && !isSecure) log.info({ address }, 'the channel to a peer is not encrypted')
+      if (step.peer.version < TLS_PEER_VERSION) onOlder?.(address, true)
+      listener.connected(address, step.peer)
     }
+  }
+
+  #report(
+    { reason, text = '' }: Extract<ChannelEnd, { kind: 'refused' }>,
+    handshake: Handshake,
+  ): void {
+    if (reason === 'no_tls') this.#options.onOlder?.(this.#address, false)
+    this.#refused(handshake.explain(reason), MAY_PASS.has(reason))
+    if (reason === 'id_taken') this.#idTaken(text)
   }
 
   #idTaken(address: string): void {
@@ -188,11 +215,9 @@ export class Dial implements Actor {
 }
 
 interface Target {
-  readonly url: URL
-  readonly tls: ClientOptions | undefined
+  /** Without the scheme. */
+  readonly url: string
+  readonly tls?: ClientOptions | undefined
 }
 
-function urlOf(address: string, scheme: 'ws' | 'wss'): URL | undefined {
-  const text = `${scheme}://${address}${PEER_PATH}`
-  return ADDRESS.test(address) && URL.canParse(text) ? new URL(text) : undefined
-}
+type AttemptEnd = 'was_open' | 'failed' | 'fall_back'

@@ -7,16 +7,12 @@
 
 import { untilAborted, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import type { PeerListener, PeerMessage, PeerTransport } from '../../instances/index.ts'
-import type { NodeCertificate } from '../../security/index.ts'
-import { Dial } from './dial.ts'
+import { Dial, type DialRule } from './dial.ts'
 import type { PeerAcceptor } from '../upgrades.ts'
 import { ChannelAcceptor } from './channel-acceptor.ts'
-import type { SecretRule } from './handshake.ts'
 import type { PeerRefusal } from './refusals.ts'
 
-export interface PeerTransportOptions extends SecretRule {
-  /** Returns the certificate of this node. Undefined: it dials without TLS. It accepts both. */
-  readonly certificate?: (() => Promise<NodeCertificate>) | undefined
+export interface PeerTransportOptions extends DialRule {
   readonly listener: PeerListener
   readonly clock: Clock
   readonly random: Random

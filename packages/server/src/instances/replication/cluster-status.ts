@@ -8,7 +8,7 @@ import { RegistryError, type ZoneView } from '@rollcall/protocol'
 import { UNKNOWN } from '../constants.ts'
 import { isLive } from '../record/record.ts'
 import { HEX, LANE_DIGITS } from './constants.ts'
-import { hasOtherMembers, membersSeen } from './membership.ts'
+import { hasOtherMembers, membersSeen, type Scheme } from './membership.ts'
 import type { Replicator } from './replicator.ts'
 
 /** The part of `GET /cluster` about the instance plane. */
@@ -33,6 +33,7 @@ export interface MemberStatus {
   readonly id: string
   /** `host:port` */
   readonly address: string
+  readonly scheme: Scheme
   readonly zone: string
   readonly incarnation: number
   readonly self: boolean
@@ -94,6 +95,7 @@ export class ClusterStatusView {
       return {
         id: member.node,
         address: self ? address : member.address,
+        scheme: member.scheme,
         zone,
         incarnation: self ? core.stamps.origin.inc : heard.incarnationOf(member.node),
         self,

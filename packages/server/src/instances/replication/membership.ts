@@ -11,10 +11,14 @@ import type { Entry } from '../entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
 
+/** How clients reach a node. */
+export type Scheme = 'http' | 'https'
+
 export interface KnownMember {
   readonly node: string
   /** `host:port` */
   readonly address: string
+  readonly scheme: Scheme
   readonly entry: Entry
 }
 
@@ -39,8 +43,8 @@ export function* membersSeen(core: PlaneCore): Iterable<KnownMember> {
   for (const service of core.table.named(DISCOVERY_SERVICE)) {
     for (const entry of service.entries()) {
       if (entry.zone !== zone || !entry.record.life) continue
-      const address = addressOf(entry.record.content?.addresses[0] ?? '')
-      yield { node: entry.id, address, entry }
+      const url = entry.record.content?.addresses[0] ?? ''
+      yield { node: entry.id, address: addressOf(url), scheme: schemeOf(url), entry }
     }
   }
 }
@@ -57,6 +61,10 @@ export function memberEntry(core: PlaneCore, node: string): Entry | undefined {
 /** `http://host:port` → `host:port` */
 export function addressOf(url: string): string {
   return /^(?:[a-z]+:\/\/)?([^/]*)/.exec(url)?.[1] ?? ''
+}
+
+export function schemeOf(url: string): Scheme {
+  return url.startsWith('https:') ? 'https' : 'http'
 }
 
 /** Ends the membership of a node that leaves or is removed. */

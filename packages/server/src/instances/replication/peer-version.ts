@@ -5,7 +5,8 @@
  * - 2: the first release. A record has exactly the fields of that release.
  * - 3: content may have facts that were added later, known to the reader or not.
  * - 4: the messages of `../zones/`.
- * - 5: the answer to a digest has the memory of its node.
+ * - 5: the answer to a digest has the memory of its node. A node names its protocol in the
+ *   handshake of TLS.
  *
  * @module
  */
@@ -13,6 +14,7 @@
 export const FIRST_PEER_VERSION = 2
 export const ZONES_PEER_VERSION = 4
 export const MEMORY_PEER_VERSION = 5
+export const TLS_PEER_VERSION = 5
 export const PEER_VERSION = 5
 
 /**

@@ -5,7 +5,7 @@
  */
 
 import { DISCOVERY_SERVICE, type ZoneView } from '@rollcall/protocol'
-import { addressOf } from '../replication/membership.ts'
+import { addressOf, schemeOf, type Scheme } from '../replication/membership.ts'
 import { UNREACHABLE_MS } from './constants.ts'
 import type { Contact, Contacts } from './contacts.ts'
 import { Follower } from './follower.ts'
@@ -117,19 +117,18 @@ export class OtherZone {
       instances: mirror.shownCount - this.#nodes().filter((node) => node.isShown()).length,
       services: [...selection],
       via: follower.phase === 'opening' ? null : (follower.source?.replace(' ', '/') ?? null),
-      nodes: nodes.map(({ node, address }) => ({ id: node, http: `http://${address}` })),
+      nodes: nodes.map(({ node, scheme, address }) => ({
+        id: node,
+        http: `${scheme}://${address}`,
+      })),
     }
   }
 
   /** The nodes of the zone, including those that have recently stopped. */
-  contacts(): (Contact & { readonly isListed: boolean })[] {
+  contacts(): (Contact & { readonly scheme: Scheme; readonly isListed: boolean })[] {
     return this.#nodes().map(({ id: node, copy: { record, isListed } }) => {
-      return {
-        zone: this.zone,
-        node,
-        address: addressOf(record.content?.addresses[0] ?? ''),
-        isListed,
-      }
+      const url = record.content?.addresses[0] ?? ''
+      return { zone: this.zone, node, address: addressOf(url), scheme: schemeOf(url), isListed }
     })
   }
 

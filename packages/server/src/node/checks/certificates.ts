@@ -1,12 +1,15 @@
 /**
- * Checks when the configured certificates expire.
+ * Checks when the configured certificates expire, and whether the files of TLS are usable.
  *
  * @module
  */
 
 import { X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
+import { hasCode } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
+import type { TlsFiles } from '../../security/index.ts'
+import { readTlsFiles, type TlsPaths } from '../tls-files.ts'
 
 const DAY_MS = 86_400_000
 const WARN_BEFORE_MS = 30 * DAY_MS
@@ -16,6 +19,37 @@ export interface CertificateFile {
   readonly path: string
   /** Undefined if the file does not contain a readable certificate. */
   readonly expiresMs: number | undefined
+}
+
+export interface TlsState {
+  /** Undefined if no version was usable. */
+  readonly current: TlsFiles | undefined
+  readonly problem: string | undefined
+}
+
+/** Reads the files of TLS without a node. Undefined without `--tls-cert`. */
+export async function readTlsState(paths: TlsPaths): Promise<TlsState | undefined> {
+  try {
+    const current = await readTlsFiles(paths)
+    return current && { current, problem: undefined }
+  } catch (error) {
+    if (!hasCode(error, 'invalid_argument')) throw error
+    return { current: undefined, problem: error.message }
+  }
+}
+
+export function tlsRisks(
+  { tlsCert = '', tlsClientCa = '' }: TlsPaths,
+  { current, problem }: TlsState,
+  nowMs: number,
+): string[] {
+  const expiring = [
+    { option: '--tls-cert', path: tlsCert, expiresMs: current?.expiresMs },
+    { option: '--tls-client-ca', path: tlsClientCa, expiresMs: current?.authoritiesExpireMs },
+  ].filter(({ expiresMs }) => expiresMs !== undefined)
+  const kept = current ? ' The node uses the last good files, and could not start again.' : ''
+  const unusable = problem === undefined ? [] : [problem + kept]
+  return [...unusable, ...certificateRisks(expiring, nowMs, 'replace it')]
 }
 
 /** Reads the certificates for etcd. */
@@ -30,14 +64,18 @@ export async function readCertificates({
   return files
 }
 
-export function certificateRisks(files: readonly CertificateFile[], nowMs: number): string[] {
+export function certificateRisks(
+  files: readonly CertificateFile[],
+  nowMs: number,
+  remedy: string = 'replace it, and restart the node',
+): string[] {
   return files.flatMap(({ option, path, expiresMs }) => {
     const named = `The certificate of ${option}, "${path}",`
     if (expiresMs === undefined) return `${named} cannot be read; check the file.`
     if (expiresMs - nowMs > WARN_BEFORE_MS) return []
     const day = new Date(expiresMs).toISOString().slice(0, 10)
     const verb = expiresMs <= nowMs ? 'expired' : 'expires'
-    return `${named} ${verb} on ${day}; replace it, and restart the node.`
+    return `${named} ${verb} on ${day}; ${remedy}.`
   })
 }
 

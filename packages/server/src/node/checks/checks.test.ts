@@ -15,6 +15,7 @@ const OPEN = { http: { host: '0.0.0.0', port: 7070 } }
 const SELF: MemberStatus = {
   id: 'n1',
   address: 'n1:7070',
+  scheme: 'http',
   zone: 'z',
   incarnation: 1,
   self: true,

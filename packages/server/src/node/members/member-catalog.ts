@@ -49,7 +49,7 @@ import { SocketFolder } from './socket-folder.ts'
 
 export interface MemberCatalogOptions {
   readonly config: MemberSettingsOptions['config'] &
-    Pick<Config, 'zone' | 'join' | 'peers' | 'etcdPrefix' | 'token' | 'clusterSecret'>
+    Pick<Config, 'zone' | 'join' | 'peers' | 'etcdPrefix' | 'token' | 'clusterSecret' | 'tlsCert'>
   /** The data folder of the node. */
   readonly folder: string
   /** What the node remembers of its cluster. Has no value before the node has joined one. */
@@ -225,13 +225,14 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   async recover(): Promise<void> {
     const [hasMajority, round] = await Promise.all([this.#memory.refresh(), this.neighbours.ask()])
     const reports = round.reports.filter(({ mark }) => mark?.token === this.mark?.token)
-    const { id } = this.#options.config
+    const { id, tlsCert } = this.#options.config
+    const scheme = tlsCert === undefined ? 'http' : 'https'
     const own = this.local?.view
     // etcd decides by the list of the member, and ends for good if that gives it no vote.
     const voters = (this.local?.members ?? []).flatMap(({ ID, name, isLearner }) => {
       return isLearner ? [] : nameOf(ID) === own?.memberId ? id : name
     })
-    assertMayRecover({ id, own, hasMajority, voters, reports })
+    assertMayRecover({ id, scheme, own, hasMajority, voters, reports })
     await this.local?.keeper.recover()
   }
 

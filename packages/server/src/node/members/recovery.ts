@@ -9,6 +9,8 @@ import type { Report } from './reports.ts'
 
 export interface RecoveryFacts {
   readonly id: string
+  /** Of this node, and so most likely of the others. Default: `http`. */
+  readonly scheme?: string
   /** The member of this node; undefined without `--raft`. */
   readonly own: OwnMemberView | undefined
   /** Whether the catalog has just answered a read that needs a majority. */
@@ -25,7 +27,8 @@ export function assertMayRecover(facts: RecoveryFacts): void {
   if (problem !== undefined) throw new RegistryError('precondition_failed', problem)
 }
 
-function problemOf({ id, own, hasMajority, voters, reports }: RecoveryFacts): string | undefined {
+function problemOf(facts: RecoveryFacts): string | undefined {
+  const { id, scheme = 'http', own, hasMajority, voters, reports } = facts
   if (hasMajority) {
     return 'The catalog has a majority and needs no recovery, which would lose writes. To get rid of a lost member, use "rollcall members remove".'
   }
@@ -44,7 +47,7 @@ function problemOf({ id, own, hasMajority, voters, reports }: RecoveryFacts): st
   const revisionOf = ({ member }: Pick<Report, 'member'>): number => member?.revision ?? 0
   const [best] = up.toSorted((one, other) => revisionOf(other) - revisionOf(one))
   if (!best || revisionOf(best) <= revisionOf({ member: own })) return undefined
-  return `The node "${best.node}" has newer writes (revision ${revisionOf(best)}, against ${own.revision ?? 0} here); recover there, with --server http://${best.address}.`
+  return `The node "${best.node}" has newer writes (revision ${revisionOf(best)}, against ${own.revision ?? 0} here); recover there, with --server ${scheme}://${best.address}.`
 }
 
 function isUp({ state }: OwnMemberView): boolean {

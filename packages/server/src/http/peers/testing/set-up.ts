@@ -23,6 +23,7 @@ import { createPeerTransport, type PeerRefusal, type WsPeerTransport } from '../
 
 export interface NodeSetUp {
   readonly node: string
+  readonly zone?: string
   readonly secret?: string
   readonly isSecretRequired?: boolean
   readonly inc?: number
@@ -60,7 +61,7 @@ export interface TestNode extends AsyncDisposable {
   connect(address: string): Promise<void>
 }
 
-/** Starts a node of zone `z1` that listens and runs. */
+/** Starts a node, by default of zone `z1`, that listens and runs. */
 export async function startNode(setUp: NodeSetUp) {
   const {
     node,
@@ -89,7 +90,7 @@ export async function startNode(setUp: NodeSetUp) {
   server.listen(port, '127.0.0.1')
   await once(server, 'listening')
   const address = `127.0.0.1:${port}`
-  const identity = { node, zone: 'z1', inc, address, version }
+  const identity = { node, zone: setUp.zone ?? 'z1', inc, address, version }
   const listener: PeerListener = {
     identity: () => identity,
     connected: (...what) => events.connected.push(what),

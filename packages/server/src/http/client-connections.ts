@@ -1,0 +1,98 @@
+/**
+ * TLS connections of clients. They share no authority and no session with those of nodes.
+ *
+ * @module
+ */
+
+import type { Socket } from 'node:net'
+import { createServer, type Server, type TLSSocket } from 'node:tls'
+import type { Logger } from '@rollcall/runtime'
+import { isIssuedBy, namesOf, type TlsFiles } from '../security/index.ts'
+
+/** How a node with `--tls-cert` serves its clients. */
+export interface ClientTls {
+  readonly files: { readonly current: TlsFiles; onChange(listener: () => void): void }
+  readonly allowsPlain: boolean
+}
+
+export interface ClientConnectionsOptions {
+  readonly files: ClientTls['files']
+  readonly handshakeWithinMs: number
+  readonly log: Logger
+}
+
+const DISTRUST =
+  'a client must trust the authority of --tls-cert and use one of its names, and a node must run release 0.3.0 or later'
+
+const namesBySocket = new WeakMap<Socket, readonly string[]>()
+
+/** The names of the certificate of a connection; undefined unless a client authority has issued it. */
+export function certificateNamesOf(socket: Socket): readonly string[] | undefined {
+  return namesBySocket.get(socket)
+}
+
+export class ClientConnections {
+  readonly #options: ClientConnectionsOptions
+  readonly #serve: (socket: Socket) => void
+  /** The connections with a verified certificate. */
+  readonly #certified = new Set<TLSSocket>()
+  #server: Server
+
+  /** Passes each connection to `serve` after its handshake. */
+  constructor(options: ClientConnectionsOptions, serve: (socket: Socket) => void) {
+    const { files } = options
+    this.#options = options
+    this.#serve = serve
+    let used = files.current
+    this.#server = this.#createServer(used)
+    files.onChange(() => {
+      for (const socket of this.#certified) if (!this.#isTrusted(socket, used)) socket.destroy()
+      used = files.current
+      // A new server resumes no session, which would keep the verdict of the old authorities.
+      this.#server = this.#createServer(used)
+    })
+  }
+
+  /** Takes over a paused connection that starts with TLS. */
+  accept(socket: Socket): void {
+    this.#server.emit('connection', socket)
+  }
+
+  #createServer(files: TlsFiles): Server {
+    const { handshakeWithinMs: handshakeTimeout, log } = this.#options
+    const requestCert = files.authorities.length > 0
+    const options = { ...files.context, requestCert, rejectUnauthorized: false, handshakeTimeout }
+    const server = createServer(options, (socket) => {
+      this.#admit(socket, files)
+    })
+    return server.on('tlsClientError', (error: Error & { readonly reason?: string }, socket) => {
+      const reason = `The TLS handshake failed (${error.reason ?? error.message}); ${DISTRUST}.`
+      log.warn({ reason, from: socket.remoteAddress }, 'refused a connection')
+      socket.destroy()
+    })
+  }
+
+  #admit(socket: TLSSocket, files: TlsFiles): void {
+    // The identity of a connection never changes.
+    socket.disableRenegotiation()
+    socket.allowHalfOpen = true
+    // A resumed session without a certificate counts as authorized, and has no names.
+    const names = socket.authorized ? namesOf(socket.getPeerCertificate()) : []
+    // The files may have changed during the handshake.
+    if (names.length > 0 && this.#isTrusted(socket, files)) {
+      namesBySocket.set(socket, names)
+      this.#certified.add(socket)
+      socket.once('close', () => this.#certified.delete(socket))
+    }
+    this.#serve(socket)
+  }
+
+  /** Whether a certificate that was verified with the files `earlier` still has its authority. */
+  #isTrusted(socket: TLSSocket, earlier: TlsFiles): boolean {
+    const { authorities } = this.#options.files.current
+    const hasAll = earlier.authorities.every((old) =>
+      authorities.some(({ fingerprint256 }) => fingerprint256 === old.fingerprint256),
+    )
+    return hasAll || (!socket.destroyed && isIssuedBy(socket.getPeerCertificate(true), authorities))
+  }
+}

@@ -1,0 +1,130 @@
+/**
+ * Reads the certificate, the key and the client authorities with which a node serves TLS to clients.
+ *
+ * @module
+ */
+
+import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto'
+import { createSecureContext, type SecureContextOptions } from 'node:tls'
+import { invalidArgument, type RegistryError } from '@rollcall/protocol'
+
+export interface PemFile {
+  /** For messages, such as `--tls-cert`. */
+  readonly option: string
+  readonly path: string
+  readonly text: string
+}
+
+export interface PemFiles {
+  readonly cert: PemFile
+  readonly key: PemFile
+  readonly clientCa?: PemFile | undefined
+}
+
+export interface TlsFiles {
+  readonly context: SecureContextOptions
+  readonly certificate: X509Certificate
+  /** When the first certificate of the chain expires. */
+  readonly expiresMs: number
+  /** Empty without a client CA. */
+  readonly authorities: readonly X509Certificate[]
+  /** When the last authority expires. Undefined without a client CA. */
+  readonly authoritiesExpireMs: number | undefined
+}
+
+const BEGIN_CERTIFICATE = /^-----BEGIN (?:TRUSTED )?CERTIFICATE-----/
+const BEGIN_KEY = /^-----BEGIN [A-Z ]*PRIVATE KEY-----/
+const ENCRYPTED = /-----BEGIN ENCRYPTED PRIVATE KEY-----|^Proc-Type: 4,ENCRYPTED/m
+/** DER starts with a sequence, whose tag is the character 0, and contains control characters. */
+const DER = /^0[^]{0,8}\p{Cc}/u
+/** OpenSSL's setting "trusted for the authentication of clients", which follows a certificate. */
+const TRUSTED_FOR_CLIENTS = Buffer.from('300c300a06082b06010505070302', 'hex')
+
+/** Throws `invalid_argument` with the option and the path of a file that is unusable. */
+export function parseTlsFiles({ cert, key, clientCa }: PemFiles): TlsFiles {
+  const found = certificatesOf(cert)
+  const privateKey = keyOf(key)
+  const certificate = found.find((each) => each.checkPrivateKey(privateKey))
+  if (!certificate) {
+    const problem = `its key does not belong to a certificate in ${cert.path}; use the files of one pair`
+    throw unusable(key, problem)
+  }
+  const chain = [certificate, ...found.filter((each) => each !== certificate)]
+  const authorities = clientCa ? certificatesOf(clientCa) : []
+  const context = {
+    cert: chain.join(''),
+    key: privateKey.export({ type: 'pkcs8', format: 'pem' }),
+    // Without a list, Node.js would trust the public authorities.
+    ca: authorities.map(asAnchor),
+    minVersion: 'TLSv1.2',
+  } as const
+  attempt(cert, 'TLS does not accept it', () => createSecureContext(context))
+  return {
+    context,
+    certificate,
+    expiresMs: Math.min(...chain.map(expiryOf)),
+    authorities,
+    authoritiesExpireMs: clientCa && Math.max(...authorities.map(expiryOf)),
+  }
+}
+
+function certificatesOf(file: PemFile): X509Certificate[] {
+  const blocks = blocksOf(file, BEGIN_CERTIFICATE)
+  if (blocks.length === 0) throw missing(file, 'certificate', 'x509')
+  return blocks.map((block, at) =>
+    attempt(file, `its certificate number ${at + 1} is damaged or incomplete`, () => {
+      return new X509Certificate(block)
+    }),
+  )
+}
+
+function keyOf(file: PemFile): KeyObject {
+  if (ENCRYPTED.test(file.text)) {
+    throw unusable(file, 'its key is encrypted; remove the passphrase with "openssl pkey"')
+  }
+  const [block] = blocksOf(file, BEGIN_KEY)
+  if (block !== undefined) {
+    return attempt(file, 'its key is damaged or incomplete', () => createPrivateKey(block))
+  }
+  if (file.option === '--tls-key') throw missing(file, 'private key', 'pkey')
+  throw unusable(file, 'it contains no private key; name the file of the key with --tls-key')
+}
+
+function blocksOf({ text }: PemFile, begin: RegExp): string[] {
+  return text.split(/(?=-----BEGIN )/).filter((block) => begin.test(block))
+}
+
+/**
+ * OpenSSL trusts only roots by default. An operator who names an intermediate authority would have
+ * to add its root, and with it every other authority below that root.
+ */
+function asAnchor({ raw }: X509Certificate): string {
+  const lines = Buffer.concat([raw, TRUSTED_FOR_CLIENTS])
+    .toString('base64')
+    .replaceAll(/.{1,64}/g, '$&\n')
+  return `-----BEGIN TRUSTED CERTIFICATE-----\n${lines}-----END TRUSTED CERTIFICATE-----\n`
+}
+
+function expiryOf({ validTo }: X509Certificate): number {
+  return Date.parse(validTo)
+}
+
+function attempt<T>(file: PemFile, problem: string, read: () => T): T {
+  try {
+    return read()
+  } catch (error) {
+    const { reason = 'not valid' } = error as { readonly reason?: string }
+    throw unusable(file, `${problem} (${reason}); replace the file`)
+  }
+}
+
+function missing(file: PemFile, what: string, command: string): RegistryError {
+  const problem = DER.test(file.text)
+    ? `it is DER or PKCS #12, not PEM; convert it with "openssl ${command} -inform der" or "openssl pkcs12 -nodes"`
+    : `it contains no ${what} as PEM; check that it is the right file`
+  return unusable(file, problem)
+}
+
+function unusable({ option, path }: PemFile, problem: string): RegistryError {
+  return invalidArgument(`Cannot use ${option} ${path}: ${problem}.`, { path })
+}
