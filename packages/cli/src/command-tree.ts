@@ -5,6 +5,7 @@
  */
 
 import { Command } from 'commander'
+import { addAccess } from './commands/access.ts'
 import { addAgent } from './commands/agent.ts'
 import { addBackup } from './commands/backup.ts'
 import { addCancel } from './commands/cancel.ts'
@@ -62,7 +63,7 @@ const TOPICS: Readonly<Record<string, readonly AddCommand[]>> = {
   'Keys and leases': [addKv, addTxn, addLease],
   'Namespaces and resources': [addNs, addResource, addSearch],
   'Operate a cluster': [addMembers, addDoctor, addBackup, addRestore],
-  Access: [addWhoami],
+  Access: [addWhoami, addAccess],
   Help: [addCompletion, addHelp],
 }
 

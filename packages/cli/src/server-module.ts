@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Risk } from '@rollcall/protocol'
+import type { Need, Rights, Risk } from '@rollcall/protocol'
 
 /** Options by their names in camel case (`logLevel`), with unparsed values; switches are true. */
 export type ServerFlags = Record<string, string | boolean | undefined>
@@ -35,7 +35,25 @@ export interface RunOptions extends ServerSources {
   readonly signal: AbortSignal
 }
 
+export interface FilePrincipal {
+  readonly name: string
+  readonly tokens: readonly string[]
+  readonly certificates: readonly string[]
+  readonly networks: readonly string[]
+  readonly rights: Rights
+}
+
+export interface AccessFile {
+  readonly principals: ReadonlyMap<string, FilePrincipal>
+  readonly unusedPolicies: readonly string[]
+}
+
 export interface ServerModule {
+  /** Rejects with `invalid_argument`, which has the `problems` of a readable file in its details. */
+  readAccessFile(path: string): Promise<AccessFile>
+  hashToken(token: string): string
+  /** Completes "may …". */
+  describeNeed(need: Need): string
   readonly serverOptions: readonly ServerOption[]
   /** Runs a node until `signal` aborts; resolves to the exit code. */
   runServer(options: RunOptions): Promise<number>

@@ -8,7 +8,7 @@ import type { Diagnosis } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
 import type { ServerModule } from '../server-module.ts'
-import { run } from '../testing/run.ts'
+import { NO_ACCESS, run } from '../testing/run.ts'
 import { refusal, standIn, type Answer } from '../testing/stand-in.ts'
 
 const RISKS: Diagnosis['risks'] = [
@@ -78,6 +78,7 @@ test('checks the given configuration if no node answers', async () => {
   await using silent = await deadEnd()
   const given: unknown[] = []
   const server: ServerModule = {
+    ...NO_ACCESS,
     serverOptions: [],
     runServer: () => Promise.reject(new Error('not for this')),
     printConfig: () => Promise.reject(new Error('not for this')),

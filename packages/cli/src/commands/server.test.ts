@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest'
 import { RegistryError } from '@rollcall/protocol'
 import type { ServerModule } from '../server-module.ts'
-import { begin, run } from '../testing/run.ts'
+import { begin, NO_ACCESS, run } from '../testing/run.ts'
 
 type Called = Parameters<ServerModule['runServer']>[0] | Parameters<ServerModule['printConfig']>[0]
 
 function setUp(runServer: ServerModule['runServer'] = () => Promise.resolve(0)) {
   const called: Called[] = []
   const server: ServerModule = {
+    ...NO_ACCESS,
     serverOptions: [
       { flag: '--http', argument: 'HOST:PORT', description: 'Where.', env: 'ROLLCALL_HTTP' },
       { flag: '--log-level', argument: 'LEVEL', description: 'What.', env: 'ROLLCALL_LOG_LEVEL' },

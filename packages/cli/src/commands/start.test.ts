@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { expect, test, vi } from 'vitest'
 import type { ServerModule } from '../server-module.ts'
-import { begin, run } from '../testing/run.ts'
+import { begin, NO_ACCESS, run } from '../testing/run.ts'
 import { refusal, standIn } from '../testing/stand-in.ts'
 
 type Started = Parameters<ServerModule['runServer']>[0]
@@ -9,6 +9,7 @@ type Started = Parameters<ServerModule['runServer']>[0]
 function setUp(runServer: ServerModule['runServer'] = () => Promise.resolve(0)) {
   const started: Started[] = []
   const server: ServerModule = {
+    ...NO_ACCESS,
     serverOptions: [
       { flag: '--config', argument: 'FILE', description: 'Where.', env: 'ROLLCALL_CONFIG' },
       { flag: '--log-level', argument: 'LEVEL', description: 'What.', env: 'ROLLCALL_LOG_LEVEL' },

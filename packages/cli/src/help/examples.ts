@@ -102,6 +102,15 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   restore: ['rollcall restore catalog.ndjson', 'rollcall restore catalog.ndjson --dry-run'],
 
   whoami: ['rollcall whoami'],
+  'access token': [
+    'rollcall access token payments',
+    'rollcall access token web-1 --policy agent > web-1.token',
+  ],
+  'access check': ['rollcall access check access.yaml'],
+  'access explain': [
+    'rollcall access explain access.yaml payments write services pay-api --env prod',
+    'rollcall access explain access.yaml payments write keys config/ --prefix',
+  ],
 
   completion: [
     'source <(rollcall completion bash)    # in ~/.bashrc',

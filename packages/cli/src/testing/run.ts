@@ -36,6 +36,17 @@ export interface RunOptions {
   readonly columns?: number
 }
 
+const notForThis = (): never => {
+  throw new Error('not for this')
+}
+
+/** The part of a fake server that the commands of a node do not use. */
+export const NO_ACCESS = {
+  readAccessFile: notForThis,
+  hashToken: notForThis,
+  describeNeed: notForThis,
+}
+
 /** Nothing listens there. The default server could be a registry of the developer. */
 const NO_SERVER = { ROLLCALL_SERVER: 'http://127.0.0.1:1' }
 

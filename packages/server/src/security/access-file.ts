@@ -42,15 +42,17 @@ const CREDENTIALS = {
 export function parseAccessFile(path: string, text: string): AccessList {
   const yaml = new YamlReader(path, text)
   // The parser misreads the text after a syntax error, which would add false problems.
-  const principals = yaml.problems.length === 0 ? new AccessReader(yaml).read() : []
+  const reader = new AccessReader(yaml)
+  const principals = yaml.problems.length === 0 ? reader.read() : []
   const { length } = yaml.problems
-  if (length === 0) return new AccessList(principals)
+  if (length === 0) return new AccessList(principals, [...reader.unusedPolicies])
   const problems = yaml.problems.slice(0, PROBLEMS_SHOWN)
   const count = length === 1 ? 'a problem' : `${length} problems`
   throw invalidArgument(`The access file has ${count}: ${problems.join('; ')}.`, { problems })
 }
 
 class AccessReader {
+  readonly unusedPolicies = new Set<string>()
   readonly #yaml: YamlReader
   readonly #policies = new Map(BUILT_IN_POLICIES)
   /** By the names of their policies. */
@@ -80,6 +82,7 @@ class AccessReader {
       yaml.report(item, `the policy "${name}" is built in; choose another name`)
     const rules = yaml.list(item).flatMap((rule) => this.#rule(name, rule) ?? [])
     this.#policies.set(name, new Policy(rules))
+    this.unusedPolicies.add(name)
   }
 
   #rule(policy: string, item: Item): AccessRule | undefined {
@@ -154,6 +157,7 @@ class AccessReader {
     const names = [
       ...new Set(yaml.list(item).flatMap((one) => yaml.text(one, known, problem) ?? [])),
     ].sort()
+    for (const name of names) this.unusedPolicies.delete(name)
     const key = names.join(' ')
     const rights =
       this.#rights.get(key) ?? new Rights(names.flatMap((name) => this.#policies.get(name) ?? []))

@@ -31,12 +31,15 @@ export class AccessList {
   /** Equal for files that differ only in comments, layout and the order of principals. */
   readonly digest: string
   readonly networks: Networks<Principal>
+  /** The policies of the file that no principal has. */
+  readonly unusedPolicies: readonly string[]
   readonly #byHash: ReadonlyMap<string, Principal>
   readonly #byCertificate: ReadonlyMap<string, Principal>
   /** Saves the hash. It has only valid tokens, and ends with this version of the file. */
   readonly #byToken = new Map<string, Principal>()
 
-  constructor(principals: readonly Principal[]) {
+  constructor(principals: readonly Principal[], unusedPolicies: readonly string[] = []) {
+    this.unusedPolicies = unusedPolicies
     const by = (field: 'tokens' | 'certificates' | 'networks') =>
       new Map(principals.flatMap((one) => one[field].map((text) => [text, one] as const)))
     this.principals = new Map(principals.map((one) => [one.name, one]))

@@ -1,0 +1,103 @@
+/**
+ * `rollcall access explain`: says which rule of an access file decides a request.
+ *
+ * @module
+ */
+
+import { Argument, type Command } from 'commander'
+import {
+  AREAS,
+  invalidArgument,
+  type AccessRule,
+  type Area,
+  type Decision,
+  type Need,
+} from '@rollcall/protocol'
+import { registrySettings, wantsJson } from '../client-options.ts'
+import type { CommandContext } from '../context.ts'
+import { EXIT } from '../errors.ts'
+import { jsonLine } from '../output.ts'
+import type { AccessFile } from '../server-module.ts'
+
+interface Flags {
+  readonly env?: string
+  readonly prefix?: true
+  readonly json?: true
+}
+
+type Arguments = [file: string, principal: string, may: Need['may'], area: Area, name?: string]
+
+const WITHOUT_NAMES: readonly Area[] = ['metrics', 'operator']
+
+const HELP = `
+Exits with 0 if the request is allowed, and with 1 if it is refused.`
+
+export function addAccessExplain(access: Command, context: CommandContext): void {
+  const command = access
+    .command('explain')
+    .description('say which rule of an access file allows or refuses a request')
+    .argument('<file>', 'the access file')
+    .argument('<principal>', 'who makes the request')
+    .addArgument(new Argument('<may>', 'what it does').choices(['read', 'write']))
+    .addArgument(new Argument('<area>', 'the area of the name').choices(AREAS))
+    .argument('[name]', 'a service, key, namespace, lock or other name; default: all names')
+    .option('--env <ENV>', 'the env of a service (env: ROLLCALL_ENV, default: default)')
+    .option('--prefix', 'ask for all names that start with the name, as a prefix delete does')
+    .option('--json', 'print JSON (env: ROLLCALL_JSON)')
+    .addHelpText('after', HELP)
+  command.action(async () => {
+    const [file, principal, ...asked] = command.processedArgs as Arguments
+    const flags = command.opts<Flags>()
+    const need = needOf(asked, flags, context)
+    const server = await context.loadServer()
+    const { isAllowed, rule } = decide(await server.readAccessFile(file), principal, need)
+    const { out } = context.io
+    if (!isAllowed) context.exitWith(EXIT.failed)
+    if (flags.json ?? wantsJson(context.env)) {
+      return out(jsonLine({ allowed: isAllowed, principal, ...need, rule: rule ?? null }))
+    }
+    out(`"${principal}" ${isAllowed ? 'may' : 'may not'} ${server.describeNeed(need)}.`)
+    if (rule) out(`This rule of the policy "${rule.policy}" decides: ${ruleText(rule)}`)
+    else if (isAllowed) out('It is built in, and has all rights.')
+    else out(`No rule of its policies matches${need.below ? ' all of them' : ''}.`)
+  })
+}
+
+function needOf(
+  [may, area, name]: readonly [Need['may'], Area, (string | undefined)?],
+  flags: Flags,
+  context: CommandContext,
+): Need {
+  if (flags.env !== undefined && area !== 'services') {
+    context.warn('--env has no effect, since only services have an env.')
+  }
+  if (WITHOUT_NAMES.includes(area)) {
+    if (name === undefined) return { area, may, name: '' }
+    throw invalidArgument(`The area ${area} has no names; omit "${name}".`)
+  }
+  const { env = 'default' } = registrySettings(flags, context.env)
+  return {
+    area,
+    may,
+    name: (area === 'namespaces' ? name?.replaceAll(/^\/|\/$/g, '') : name) ?? '',
+    ...(area === 'services' && { env }),
+    ...((flags.prefix ?? name === undefined) && { below: 'all' }),
+  }
+}
+
+function decide({ principals }: AccessFile, principal: string, need: Need): Decision {
+  if (principal === 'root') return { isAllowed: true, rule: undefined }
+  const rights = principals.get(principal)?.rights
+  if (rights) return rights.decide(need)
+  if (principal === 'anonymous') return { isAllowed: false, rule: undefined }
+  const names = [...principals.keys()]
+  const known = names.length > 0 && names.length <= 20 ? `; use one of ${names.join(', ')}` : ''
+  throw invalidArgument(`The access file has no principal "${principal}"${known}.`)
+}
+
+/** As in the file. */
+function ruleText({ area, prefix, env, may }: AccessRule): string {
+  const quoted = `'${prefix.replaceAll("'", "''")}'`
+  const named = WITHOUT_NAMES.includes(area) ? '' : `, prefix: ${quoted}`
+  return `{ area: ${area}${named}${env === undefined ? '' : `, env: ${env}`}, may: ${may} }`
+}

@@ -1,0 +1,98 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import * as server from '@rollcall/server'
+import { afterAll, expect, test } from 'vitest'
+import { openRegistry } from '../testing/registry.ts'
+import { run } from '../testing/run.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'rollcall-access-'))
+const file = join(folder, 'access.yaml')
+afterAll(() => {
+  rmSync(folder, { recursive: true })
+})
+
+const access = (...words: string[]) => run(['access', ...words], { server })
+
+const TEAM = `principals:
+  pay: { networks: [10.1.0.0/16], policies: [pay, reader] }
+policies:
+  pay:
+    - { area: services, prefix: pay-, env: prod, may: write }
+    - { area: keys, prefix: pay/, may: write }
+    - { area: keys, prefix: pay/root, may: none }
+    - { area: namespaces, prefix: bank/pay, may: write }
+`
+
+test.each(['pay', 'team:', '-a'])('a node accepts the token and the entry of %s', async (name) => {
+  const { out, err } = await access('token', '--policy', 'reader, agent', '--', name)
+  expect(out).toEqual([expect.stringMatching(/^rollcall_[\w-]{43}$/)])
+  await using registry = await openRegistry({ access: `principals:\n${err.at(-1)}` })
+  const { text } = await registry.run(['whoami', '--token', out.join('')])
+  expect(text).toContain(`is "${name}"`)
+  expect(text).toMatch(/write +agent\n.*read +reader/)
+})
+
+test('each token is new, and is refused to built-in and invalid names', async () => {
+  const make = async () => JSON.parse((await access('token', 'pay', '--json')).text) as object
+  const first = await make()
+  expect(first).toMatchObject({ entry: expect.stringMatching(/^pay: .*policies: \[pay\] }$/) })
+  expect(await make()).not.toEqual(first)
+  for (const name of ['root', 'anonymous', 'a b']) {
+    expect(await access('token', name)).toMatchObject({ code: 2, out: [] })
+  }
+})
+
+test('check prints problems with their lines, and tells them from a missing file', async () => {
+  writeFileSync(file, TEAM.replace('pay-,', 'pay-*,').replace('may: none', 'may: deny'))
+  expect(await access('check', file)).toMatchObject({
+    code: 1,
+    out: [
+      expect.stringContaining('access.yaml:5: a prefix has no wildcard'),
+      expect.stringContaining('access.yaml:7: "may" must be'),
+      `A node would reject ${file}.`,
+    ],
+  })
+  expect((await access('check', join(folder, 'none'))).code).toBe(2)
+})
+
+test('check gives hints for a valid file', async () => {
+  writeFileSync(file, TEAM)
+  expect(await access('check', file)).toMatchObject({ code: 0, out: [`${file} is valid.`] })
+  writeFileSync(
+    file,
+    `principals:
+  idle: { certificate: idle }
+  lost: { policies: [reader] }
+  world: { networks: [0.0.0.0/0], policies: [agent] }
+  anonymous: { policies: [reader] }
+policies: { old: [] }`,
+  )
+  const { code, text } = await access('check', file, '--json')
+  const hints = [/"idle" may do nothing/, /No caller can be "lost"/, /write as "world"/, /"old"/]
+  expect([code, JSON.parse(text)]).toEqual([
+    0,
+    { valid: true, problems: [], hints: hints.map((hint): unknown => expect.stringMatching(hint)) },
+  ])
+})
+
+test.each([
+  ['pay write services pay-api --env prod', 0, "prefix: 'pay-', env: prod, may: write }"],
+  ['pay write services pay-api', 1, 'in env "default".\nThis rule of the policy "reader"'],
+  ['pay read keys pay/root/a', 1, "prefix: 'pay/root', may: none }"],
+  ['pay write keys pay/', 0, 'may write the key "pay/"'],
+  ['pay write keys pay/ --prefix', 1, "'pay/root'"],
+  ['pay read keys', 1, 'may not read every key.'],
+  ['pay write namespaces /bank/pay/db', 0, "'bank/pay'"],
+  ['pay write namespaces bank/payroll', 1, '"reader"'],
+  ['pay read operator', 1, 'No rule'],
+  ['pay read metrics --json', 0, '"rule":{"policy":"reader","area":"metrics"'],
+  ['anonymous read services a', 1, 'No rule'],
+  ['root write operator', 0, 'all rights'],
+  ['pai read keys a', 2, 'use one of pay.'],
+  ['pay read metrics a', 2, 'has no names'],
+])('explain %s', async (line, expected, part) => {
+  writeFileSync(file, TEAM)
+  const { code, text, err } = await access('explain', file, ...line.split(' '))
+  expect([code, text + err.join('')]).toEqual([expected, expect.stringContaining(part)])
+})

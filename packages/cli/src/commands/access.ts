@@ -1,0 +1,103 @@
+/**
+ * `rollcall access`: makes tokens, and checks and explains an access file. It needs no node.
+ *
+ * @module
+ */
+
+import { randomBytes } from 'node:crypto'
+import type { Command } from 'commander'
+import { invalidArgument, isName } from '@rollcall/protocol'
+import { hintsOf } from '../access-hints.ts'
+import { wantsJson } from '../client-options.ts'
+import type { CommandContext } from '../context.ts'
+import { EXIT, isRegistryError } from '../errors.ts'
+import { jsonLine } from '../output.ts'
+import { addAccessExplain } from './access-explain.ts'
+
+interface Flags {
+  readonly json?: true
+  readonly policy?: string
+}
+
+/** Lets scanners for secrets find a token, and keeps it from looking like its hash. */
+const TOKEN_START = 'rollcall_'
+const TOKEN_BYTES = 32
+const WITHOUT_TOKENS = ['root', 'node', 'anonymous']
+
+const TOKEN_HELP = `
+Standard output has only the token, and standard error has the entry. The file gets the hash of the
+token, so nothing can show the token again.`
+
+const CHECK_HELP = `
+Exits with 1 if a node would reject the file. Hints do not change the exit code.`
+
+export function addAccess(program: Command, context: CommandContext): void {
+  const access = program
+    .command('access')
+    .description('make tokens, and check and explain an access file, without a node')
+  addToken(access, context)
+  addCheck(access, context)
+  addAccessExplain(access, context)
+}
+
+function addToken(access: Command, context: CommandContext): void {
+  access
+    .command('token')
+    .description('make a random token, and print it with its entry for the access file')
+    .argument('<principal>', 'who gets the token, such as a team')
+    .option('--policy <NAME,…>', 'the policies in the entry; default: one named like the principal')
+    .option('--json', 'print JSON (env: ROLLCALL_JSON)')
+    .addHelpText('after', TOKEN_HELP)
+    .action(async (principal: string, flags: Flags) => {
+      const { io, env } = context
+      if (WITHOUT_TOKENS.includes(principal)) {
+        throw invalidArgument(`The principal "${principal}" is built in; choose another name.`)
+      }
+      const policies = (flags.policy ?? principal).split(',').map((name) => name.trim())
+      const [name, ...listed] = [principal, ...policies].map(yamlName)
+      const token = TOKEN_START + randomBytes(TOKEN_BYTES).toString('base64url')
+      const hash = (await context.loadServer()).hashToken(token)
+      const entry = `${name}: { tokens: ['${hash}'], policies: [${listed.join(', ')}] }`
+      if (flags.json ?? wantsJson(env)) return io.out(jsonLine({ principal, token, hash, entry }))
+      io.out(token)
+      io.err('Add this line below "principals:" in the access file, or the hash to its entry:')
+      io.err(`  ${entry}`)
+    })
+}
+
+function yamlName(name: string): string {
+  if (isName(name)) return /^\w[\w./-]*$/.test(name) ? name : `'${name}'`
+  throw invalidArgument(`"${name}" is not a valid name; use 1 to 128 of A-Z a-z 0-9 . _ - : /`)
+}
+
+function addCheck(access: Command, context: CommandContext): void {
+  access
+    .command('check')
+    .description('check an access file, and print its problems with their lines')
+    .argument('<file>', 'the access file')
+    .option('--json', 'print JSON (env: ROLLCALL_JSON)')
+    .addHelpText('after', CHECK_HELP)
+    .action(async (file: string, flags: Flags) => {
+      const { out } = context.io
+      const { problems, hints } = await findingsIn(file, context)
+      const valid = problems.length === 0
+      if (!valid) context.exitWith(EXIT.failed)
+      if (flags.json ?? wantsJson(context.env)) return out(jsonLine({ valid, problems, hints }))
+      for (const line of [...problems, ...hints.map((hint) => `Hint: ${hint}`)]) out(line)
+      out(valid ? `${file} is valid.` : `A node would reject ${file}.`)
+    })
+}
+
+async function findingsIn(
+  file: string,
+  { loadServer }: CommandContext,
+): Promise<{ readonly problems: readonly string[]; readonly hints: readonly string[] }> {
+  const server = await loadServer()
+  try {
+    return { problems: [], hints: hintsOf(await server.readAccessFile(file)) }
+  } catch (error) {
+    const problems = isRegistryError(error) && error.details['problems']
+    if (!Array.isArray(problems)) throw error
+    return { problems: problems.map(String), hints: [] }
+  }
+}
