@@ -11,6 +11,7 @@ const LOOK_EVERY_MS = 2_000
 function setUp() {
   const clock = new FakeClock()
   const told: string[] = []
+  const warnings: string[] = []
   const puts: Registration[] = []
   const changes: Changes[] = []
   const machine = { survey: surveyOf([socketOn(80)]), looks: 0, pending: Promise.resolve() }
@@ -30,7 +31,7 @@ function setUp() {
     },
     clock,
     random: () => 0.5,
-    log: silentLog,
+    log: { ...silentLog, warn: (_facts, message) => warnings.push(message) },
     onChanges: (change) => changes.push(change),
   })
   const lose = (service: string, code: 'superseded' | 'forbidden') => {
@@ -38,7 +39,7 @@ function setUp() {
     if (registration) self.lost(registration, new RegistryError(code, 'Gone.'))
     return registration
   }
-  return { clock, told, changes, machine, self, lose }
+  return { clock, told, warnings, changes, machine, self, lose }
 }
 
 test('registers the machine and its services at once, and nothing again without changes', async () => {
@@ -145,4 +146,19 @@ test('ignores the result of a survey that was running at the stop', async () => 
   await ended
   expect(machine.looks).toBe(1)
   expect(told).toEqual([])
+})
+
+test('repeats a forbidden registration until it is confirmed, and reports it once', async () => {
+  const { clock, told, warnings, self, lose } = setUp()
+  await using _ = start(self)
+  await clock.advance(0)
+  for (const count of [3, 4]) {
+    lose('api', 'forbidden')
+    await clock.advance(5 * LOOK_EVERY_MS)
+    expect([told.length, told.at(-1)]).toEqual([count, 'put api box:80'])
+  }
+  const registration = lose('api', 'forbidden')
+  if (registration) self.registered(registration)
+  await clock.advance(10 * LOOK_EVERY_MS)
+  expect([told.length, warnings]).toEqual([4, ['lost a registration']])
 })

@@ -16,6 +16,9 @@ const LOOK_EVERY_MS = 2_000
 /** Random share of the interval, so that many agents do not write at the same time. */
 const JITTER_RATIO = 0.1
 
+/** An operator may correct the access file meanwhile. */
+const RETRY_REFUSED_MS = 10_000
+
 /** The changes since the last survey. After the first survey, `appeared` has all registrations. */
 export interface Changes {
   readonly survey: Survey
@@ -43,6 +46,8 @@ interface Known {
 export class SelfRegistration implements Actor {
   readonly #options: SelfRegistrationOptions
   readonly #superseded = new Set<string>()
+  /** When to repeat each registration that the principal may not make. */
+  readonly #refused = new Map<string, number>()
   #known = new Map<string, Known>()
   #isReplaced = false
 
@@ -64,9 +69,12 @@ export class SelfRegistration implements Actor {
    * agent then cancels its other registrations and stays idle, since both would overwrite each other.
    */
   lost(registration: Registration, error: RegistryError): void {
-    const { log, registrar } = this.#options
+    const { log, registrar, clock } = this.#options
     const { service, id } = registration
-    log.warn({ service, id, code: error.code }, 'lost a registration')
+    const isKnown = this.#refused.delete(keyOf(registration))
+    const isRefused = hasCode(error, 'forbidden') || hasCode(error, 'unauthenticated')
+    if (isRefused) this.#refused.set(keyOf(registration), clock.monotonicMs() + RETRY_REFUSED_MS)
+    if (!(isRefused && isKnown)) log.warn({ service, id, code: error.code }, 'lost a registration')
     if (!hasCode(error, 'superseded')) return
     this.#superseded.add(keyOf(registration))
     this.#known.delete(keyOf(registration))
@@ -75,6 +83,20 @@ export class SelfRegistration implements Actor {
     for (const known of this.#known.values()) registrar.remove(known.registration)
     this.#known.clear()
     log.warn({ id }, 'a newer agent runs on this machine; cancelled all registrations')
+  }
+
+  /** Handles a registration that the registry has confirmed. */
+  registered(registration: Registration): void {
+    this.#refused.delete(keyOf(registration))
+  }
+
+  #repeatRefused(): void {
+    const { registrar, clock } = this.#options
+    for (const [key, atMs] of this.#refused) {
+      const known = this.#known.get(key)
+      if (!known) this.#refused.delete(key)
+      else if (clock.monotonicMs() >= atMs) registrar.put(known.registration)
+    }
   }
 
   #update(survey: Survey, signal: AbortSignal): void {
@@ -95,6 +117,7 @@ export class SelfRegistration implements Actor {
       .map(([, { registration }]) => registration)
     for (const registration of gone) registrar.remove(registration)
     this.#known = wanted
+    this.#repeatRefused()
     if (appeared.length + changed.length + gone.length === 0) return
     const counts = { appeared: appeared.length, changed: changed.length, gone: gone.length }
     log.info(counts, 'the services of this machine changed')

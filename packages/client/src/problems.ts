@@ -66,6 +66,20 @@ export function mayBeDone({ code, details }: RegistryError): boolean {
   return code === 'outcome_unknown' || details['mayBeDone'] === true
 }
 
+/**
+ * Returns whether an error refuses the right to this service. A batch or a watch of several services
+ * is refused whole, for the first such service.
+ */
+export function refusesService(
+  error: unknown,
+  { service, env }: { readonly service: string; readonly env?: string },
+): boolean {
+  if (!isRegistryError(error) || !['forbidden', 'unauthenticated'].includes(error.code))
+    return false
+  const { area, name, env: refused = env } = error.details
+  return area === 'services' && name === service && refused === (env ?? refused)
+}
+
 function foreign(status: number, server: string): RegistryError {
   // A proxy may have given up on a node that still processes the request.
   const lost = status === 502 || status === 504

@@ -7,14 +7,18 @@
 import {
   RegistryError,
   hasCode,
+  type HeartbeatsAnswer,
   type Instance,
   type RegisterBody,
   type RegistrationResult,
 } from '@rollcall/protocol'
+import type { LogFields } from '@rollcall/runtime'
 import type { RollcallClient } from './client.ts'
 import type { InstanceAt } from './paths.ts'
-import { isRegistryError } from './problems.ts'
-import type { Entry } from './registration-table.ts'
+import { isRegistryError, refusesService } from './problems.ts'
+import type { Entry, Renewable } from './registration-table.ts'
+
+type Outcome<T> = { readonly value: T } | { readonly error: RegistryError }
 
 /** Nodes of earlier releases reject `statusReason`. They must still receive the status. */
 export async function registerAtAnyRelease(
@@ -31,6 +35,23 @@ export async function registerAtAnyRelease(
   }
 }
 
+/** Renews a batch. Reports each entry that the principal may not write, and renews the others. */
+export async function renewAllowed(
+  client: RollcallClient,
+  batch: readonly Renewable[],
+  onRefused: (entry: Entry, error: RegistryError) => void,
+): Promise<Outcome<HeartbeatsAnswer>> {
+  for (let left = batch; left.length > 0;) {
+    const outcome = await outcomeOf(client.renewMany(left.map(({ item }) => item)))
+    if ('value' in outcome) return outcome
+    const refused = new Set(left.filter(({ item }) => refusesService(outcome.error, item)))
+    if (refused.size === 0) return outcome
+    for (const { entry } of refused) onRefused(entry, outcome.error)
+    left = left.filter((one) => !refused.has(one))
+  }
+  return { value: { renewed: 0, missing: [], superseded: [] } }
+}
+
 /** A proxy may answer with a page of its own. */
 export function resultsIn(answer: unknown): readonly RegistrationResult[] {
   const results = (answer as { results?: unknown } | null | undefined)?.results
@@ -38,9 +59,7 @@ export function resultsIn(answer: unknown): readonly RegistrationResult[] {
 }
 
 /** Returns expected failures as a value and throws all others. */
-export async function outcomeOf<T>(
-  call: Promise<T>,
-): Promise<{ readonly value: T } | { readonly error: RegistryError }> {
+export async function outcomeOf<T>(call: Promise<T>): Promise<Outcome<T>> {
   try {
     return { value: await call }
   } catch (error) {
@@ -53,4 +72,13 @@ export async function outcomeOf<T>(
 export function cancelledByOther({ registration: { service, id }, session }: Entry): RegistryError {
   const message = `An operator has cancelled instance "${id}" of "${service}". Restart its process to register it again.`
   return new RegistryError('superseded', message, { details: { session, cancelled: true } })
+}
+
+export function factsOf({ code, message }: RegistryError): LogFields {
+  return { code, reason: message }
+}
+
+export function supersededBy({ service, id }: InstanceAt): RegistryError {
+  const message = `A newer process has registered instance "${id}" of "${service}".`
+  return new RegistryError('superseded', message, { details: { service, id } })
 }

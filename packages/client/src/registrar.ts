@@ -7,11 +7,11 @@
  * @module
  */
 
-import {
+import type {
+  HeartbeatsAnswer,
+  Instance,
+  RegistrationItem,
   RegistryError,
-  type HeartbeatsAnswer,
-  type Instance,
-  type RegistrationItem,
 } from '@rollcall/protocol'
 import {
   Backoff,
@@ -22,7 +22,6 @@ import {
   withoutRepeats,
   type Actor,
   type Clock,
-  type LogFields,
   type Logger,
   type Random,
 } from '@rollcall/runtime'
@@ -31,8 +30,16 @@ import { Bell } from './bell.ts'
 import type { RollcallClient } from './client.ts'
 import { eachOf } from './each-of.ts'
 import type { InstanceAt } from './paths.ts'
-import { errorOf, isRegistryError, worthAnotherServer, worthAnotherTime } from './problems.ts'
-import { cancelledByOther, outcomeOf, registerAtAnyRelease, resultsIn } from './registrar-calls.ts'
+import { errorOf, worthAnotherServer, worthAnotherTime } from './problems.ts'
+import {
+  cancelledByOther,
+  factsOf,
+  outcomeOf,
+  registerAtAnyRelease,
+  renewAllowed,
+  resultsIn,
+  supersededBy,
+} from './registrar-calls.ts'
 import { Settling } from './settling.ts'
 import {
   RegistrationTable,
@@ -41,6 +48,7 @@ import {
   type Registration,
   type Renewable,
 } from './registration-table.ts'
+import { adviceIn } from './unanswered.ts'
 
 /**
  * Concurrent requests. More for cancels, since a node may delay each by 200 ms to wait for a peer.
@@ -97,6 +105,7 @@ export class Registrar implements Actor {
   #singlyUntilMs = 0
   /** Since when no server answers. */
   #unavailableSinceMs: number | undefined
+  #advice: string | undefined
 
   constructor(options: RegistrarOptions) {
     const { client, clock = systemClock, random = systemRandom, log = silentLog } = options
@@ -205,13 +214,14 @@ export class Registrar implements Actor {
     const startedMs = this.#clock.monotonicMs()
     for (const batch of batchesOf(this.#table.renewable(), OF_RENEWALS, ({ item }) => item)) {
       if (signal.aborted) return
-      try {
-        this.#renewed(batch, await this.#client.renewMany(batch.map(({ item }) => item)))
-      } catch (error) {
-        if (!isRegistryError(error)) throw error
-        this.#retry(error)
+      const outcome = await renewAllowed(this.#client, batch, (entry, error) => {
+        this.#lose(entry, error)
+      })
+      if ('error' in outcome) {
+        this.#retry(outcome.error)
         return
       }
+      this.#renewed(batch, outcome.value)
     }
     this.#answered()
     this.#renewAtMs = Infinity
@@ -341,6 +351,7 @@ export class Registrar implements Actor {
     if (this.#unavailableSinceMs === undefined) return
     const afterMs = Math.round(this.#clock.monotonicMs() - this.#unavailableSinceMs)
     this.#unavailableSinceMs = undefined
+    this.#advice = undefined
     this.#log.info({ afterMs }, 'a registry server is available again')
   }
 
@@ -351,9 +362,11 @@ export class Registrar implements Actor {
       // Concurrent failures count as one.
       if (nowMs < this.#pausedUntilMs) return false
       this.#pausedUntilMs = nowMs + this.#backoff.nextMs()
-      if (this.#unavailableSinceMs === undefined) {
-        this.#log.warn(factsOf(error), 'no registry server is available, retrying')
-      }
+      // A server may return with a certificate that waiting will not fix.
+      const advice = adviceIn(error) ?? this.#advice
+      const isNews = this.#unavailableSinceMs === undefined || advice !== this.#advice
+      if (isNews) this.#log.warn(factsOf(error), 'no registry server is available, retrying')
+      this.#advice = advice
       this.#unavailableSinceMs ??= nowMs
       return false
     }
@@ -379,13 +392,4 @@ export class Registrar implements Actor {
     const count = this.#table.pending.size
     if (count > 0) this.#log.warn({ count }, 'could not cancel registrations, which will expire')
   }
-}
-
-function factsOf({ code, message }: RegistryError): LogFields {
-  return { code, reason: message }
-}
-
-export function supersededBy({ service, id }: InstanceAt): RegistryError {
-  const message = `A newer process has registered instance "${id}" of "${service}".`
-  return new RegistryError('superseded', message, { details: { service, id } })
 }

@@ -14,7 +14,8 @@ import { unlessAbsent } from '../absence.ts'
 import type { RollcallClient } from '../client.ts'
 import type { InstanceAt, Where } from '../paths.ts'
 import { isRegistryError, worthAnotherTime } from '../problems.ts'
-import { supersededBy, type Registrar } from '../registrar.ts'
+import { supersededBy } from '../registrar-calls.ts'
+import type { Registrar } from '../registrar.ts'
 import { keyOf, type Registration } from '../registration-table.ts'
 
 /** Finds a process that started at the same time, long before a renewal would. */

@@ -175,10 +175,17 @@ export class Service {
 
   #follow(): Promise<void> {
     this.#following ??= new Promise((resolve, reject) => {
-      this.#watch(resolve).then(reject, (error: unknown) => {
-        // The next call tries again. After the end, the last list stays in use.
-        if (!this.#options.closing.aborted) this.#following = undefined
+      let isResolved = false
+      const onListed = () => {
+        isResolved = true
+        resolve()
+      }
+      this.#watch(onListed).then(reject, (error: unknown) => {
         reject(error)
+        // After the end, the last list stays in use. Otherwise the next call tries again.
+        if (this.#options.closing.aborted) return
+        this.#following = undefined
+        if (isResolved) this.#report(error, 'cannot follow a service')
       })
     })
     return this.#following

@@ -11,6 +11,7 @@
 import { LIMITS, type Instance } from '@rollcall/protocol'
 import type { CommonClient } from '../common-client.ts'
 import type { Filters } from '../paths.ts'
+import { refusesService } from '../problems.ts'
 import type { WatchEvent } from '../watch.ts'
 
 /** More connections than this are joined. */
@@ -128,7 +129,14 @@ export class SharedWatches {
     }
     this.#connections.delete(connection)
     if (this.#joining === connection) this.#joining = undefined
-    for (const each of followed) if (each.source === connection) each.end(failure)
+    const own = followed.filter(({ source }) => source === connection)
+    // The node refuses a whole watch for one service, which must not end the others.
+    const refused = followed.find(({ service }) => refusesService(failure, { service }))
+    const others = refused ? own.filter((each) => each !== refused) : []
+    for (const each of own) if (!others.includes(each)) each.end(failure)
+    if (others.length === 0) return
+    const next = this.#open(others)
+    for (const each of others) each.source = next
   }
 
   #deliver(connection: Connection, followed: Followed, event: ServiceEvent): void {
