@@ -58,7 +58,7 @@ const AS_COMMONJS = {
 }
 
 /**
- * Replaces the entry point of undici. The SDK needs only `Agent#request`, and each client command
+ * Replaces the entry point of undici. The SDK needs only `Agent` and its connector, and each command
  * would otherwise load fetch, WebSocket, caches and mocks too.
  *
  * @type {import('esbuild').Plugin}
@@ -71,6 +71,7 @@ const ONLY_AGENT = {
         import Agent from './lib/dispatcher/agent.js'
         import request from './lib/api/api-request.js'
         Agent.prototype.request = request
+        export { default as buildConnector } from './lib/core/connect.js'
         export { Agent }`,
     }))
   },

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { Registrar, RollcallClient } from '@rollcall/client'
+import { Registrar, RollcallClient, type TlsOptions } from '@rollcall/client'
 import {
   Backoff,
   silentLog,
@@ -21,7 +21,7 @@ import type { FormatTable } from './report.ts'
 import { SelfRegistration } from './self-registration.ts'
 import { machineSurveyor } from './surveyor.ts'
 
-export interface AgentOptions {
+export interface AgentOptions extends TlsOptions {
   /** Registry nodes, such as `http://127.0.0.1:7070`; at least one. */
   readonly servers: readonly string[]
   readonly token?: string | undefined
@@ -65,12 +65,15 @@ export async function runAgent(options: AgentOptions): Promise<void> {
     random: options.random ?? systemRandom,
   }
   const { servers, token, env, zone, signal, log, clock, random, hostname } = context
-  const { withArguments = false } = context
+  const { withArguments = false, ca, clientCert, clientKey } = context
   await using client = new RollcallClient({
     servers,
     log,
     clock,
     random,
+    ca,
+    clientCert,
+    clientKey,
     ...(token !== undefined && { token }),
     ...(env !== undefined && { env }),
     ...(zone !== undefined && { zone }),
@@ -90,6 +93,9 @@ export async function runAgent(options: AgentOptions): Promise<void> {
     log,
     clock,
     random,
+    onRegistered: (registration) => {
+      self.registered(registration)
+    },
     onLost: (registration, error) => {
       self.lost(registration, error)
       announcer.lost(registration, error)

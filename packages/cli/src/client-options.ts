@@ -5,7 +5,7 @@
  */
 
 import type { Command } from 'commander'
-import type { RollcallClient } from '@rollcall/client'
+import type { RollcallClient, TlsOptions } from '@rollcall/client'
 import { invalidArgument } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { Context, Environment } from './context.ts'
@@ -20,6 +20,9 @@ const GROUP = 'Registry options:'
 export interface RegistryFlags {
   readonly server?: string
   readonly token?: string
+  readonly ca?: string
+  readonly clientCert?: string
+  readonly clientKey?: string
   readonly env?: string
   readonly zone?: string
 }
@@ -30,7 +33,7 @@ export interface ClientFlags extends RegistryFlags {
   readonly timeout?: number
 }
 
-export interface RegistrySettings {
+export interface RegistrySettings extends TlsOptions {
   readonly servers: readonly string[]
   readonly token: string | undefined
   readonly env: string | undefined
@@ -52,6 +55,9 @@ export function withRegistryOptions(command: Command): Command {
       `registry nodes, tried in turn (env: ROLLCALL_SERVER, default: ${DEFAULT_SERVER})`,
     )
     .option('--token <SECRET>', 'authenticates the client (env: ROLLCALL_TOKEN)')
+    .option('--ca <FILE>', 'authorities of https servers, as PEM (env: ROLLCALL_CA)')
+    .option('--client-cert <FILE>', 'identifies the client, as PEM (env: ROLLCALL_CLIENT_CERT)')
+    .option('--client-key <FILE>', 'the key of --client-cert (env: ROLLCALL_CLIENT_KEY)')
     .option('--env <ENV>', "environment; default: the node's (env: ROLLCALL_ENV)")
     .option('--zone <ZONE>', "zone; default: the node's, or all in lists (env: ROLLCALL_ZONE)")
 }
@@ -75,8 +81,17 @@ export function registrySettings(flags: RegistryFlags, env: Environment): Regist
       .map((url) => url.trim())
       .filter((url) => url !== ''),
     token: flags.token ?? setIn(env, 'ROLLCALL_TOKEN'),
+    ...tlsSettings(flags, env),
     env: flags.env ?? setIn(env, 'ROLLCALL_ENV'),
     zone: flags.zone ?? setIn(env, 'ROLLCALL_ZONE'),
+  }
+}
+
+export function tlsSettings(flags: RegistryFlags, env: Environment): TlsOptions {
+  return {
+    ca: flags.ca ?? setIn(env, 'ROLLCALL_CA'),
+    clientCert: flags.clientCert ?? setIn(env, 'ROLLCALL_CLIENT_CERT'),
+    clientKey: flags.clientKey ?? setIn(env, 'ROLLCALL_CLIENT_KEY'),
   }
 }
 

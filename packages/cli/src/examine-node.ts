@@ -62,7 +62,8 @@ function silenceText(error: Error, url: string): string {
   if (hasCode(error, 'route_not_found')) {
     return `The node at ${url} is older than this command and cannot check itself; update it.`
   }
-  if (!hasCode(error, 'unavailable')) return error.message
+  const hasAdvice = url.startsWith('https:') && isRegistryError(error) && 'advice' in error.details
+  if (hasAdvice || !hasCode(error, 'unavailable')) return error.message
   return `${error.message} Start the node, or correct --server.`
 }
 

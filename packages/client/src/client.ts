@@ -5,12 +5,13 @@
  */
 
 import { setMaxListeners } from 'node:events'
-import { systemClock } from '@rollcall/runtime'
+import { systemClock, type Logger } from '@rollcall/runtime'
 import { Backups } from './backups.ts'
-import { CommonClient, partsOf, type CommonOptions } from './common-client.ts'
+import { CommonClient, partsOf, type CommonOptions, type Platform } from './common-client.ts'
 import { Duties } from './duties.ts'
 import { lead, type LeadOptions, type OwnLead } from './lead.ts'
 import type { WatchOptions } from './reconnecting.ts'
+import { TLS_OPTIONS, type TlsOptions } from './tls-options.ts'
 import { UndiciSender } from './undici-sender.ts'
 import { withLock, type OwnLock, type WithLockOptions } from './with-lock.ts'
 import { work, type WorkOptions } from './work/work.ts'
@@ -19,7 +20,7 @@ export { DEFAULT_TIMEOUT_MS, type ServiceQuery } from './common-client.ts'
 
 const DEFAULT_SERVER = 'http://127.0.0.1:7070'
 
-export interface ClientOptions extends CommonOptions {
+export interface ClientOptions extends CommonOptions, TlsOptions {
   /**
    * The client uses one server until it fails, then the next. Default: port 7070 of this machine.
    */
@@ -35,11 +36,13 @@ export class RollcallClient extends CommonClient {
   readonly #parts: WatchOptions
   readonly #duties: Duties
 
-  /** Does not connect yet. Throws `invalid_argument` for a malformed server or token. */
+  /** Does not connect yet. Throws `invalid_argument` for a malformed server, token or certificate. */
   constructor(options: ClientOptions = {}) {
     const { servers = [DEFAULT_SERVER] } = options
-    const createSender = (timeoutMs: number) => new UndiciSender(timeoutMs)
+    const createSender: Platform['createSender'] = (given) =>
+      new UndiciSender({ ...given, tls: options })
     const parts = partsOf(options, { servers, clock: systemClock, createSender })
+    warnAboutPlain(servers, options, parts.log)
     // Each pending request adds a listener, and there may be many.
     setMaxListeners(0, parts.transport.closing)
     super(options, parts)
@@ -104,4 +107,13 @@ export class RollcallClient extends CommonClient {
     await this.#duties.close()
     await super.close()
   }
+}
+
+/** The user of a CA, a certificate or another `https` server expects encryption. */
+function warnAboutPlain(servers: readonly string[], tls: TlsOptions, log: Logger): void {
+  const plain = servers.filter((url) => new URL(url).protocol === 'http:')
+  const hasTls = TLS_OPTIONS.some((field) => tls[field] !== undefined)
+  if (plain.length === 0 || (plain.length === servers.length && !hasTls)) return
+  const reason = `Calls to ${plain.join(', ')} are not encrypted, and show no client certificate; use https://.`
+  log.warn({ reason }, 'a registry server is used without TLS')
 }

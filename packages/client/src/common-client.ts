@@ -103,7 +103,7 @@ export interface ServiceQuery extends Filters {
 export interface Platform {
   readonly servers: readonly string[]
   readonly clock: Clock
-  readonly createSender: (timeoutMs: number) => Sender
+  readonly createSender: (parts: { timeoutMs: number; clock: Clock; log: Logger }) => Sender
 }
 
 /**
@@ -115,7 +115,7 @@ export function partsOf(options: CommonOptions, platform: Platform): WatchOption
   const { token, timeoutMs = DEFAULT_TIMEOUT_MS } = options
   const { clock = platform.clock, random = systemRandom } = options
   const log = withoutRepeats(options.log ?? silentLog, clock)
-  const sender = createSender(timeoutMs)
+  const sender = createSender({ timeoutMs, clock, log })
   const transport = new HttpTransport({ sender, servers, token, timeoutMs, clock, random, log })
   return { transport, clock, random, log }
 }

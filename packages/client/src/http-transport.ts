@@ -15,7 +15,7 @@ import { askAgain } from './lost-answers.ts'
 import { isRegistryError, mayBeDone, worthAnotherServer } from './problems.ts'
 import type { HttpRequest, HttpResponse, Sender } from './sender.ts'
 import { Servers, type Server } from './servers.ts'
-import { noServer, unreachable, type Failure } from './unanswered.ts'
+import { adviceIn, noServer, unreachable, type Failure } from './unanswered.ts'
 
 const EVENTS = 'text/event-stream'
 
@@ -135,6 +135,7 @@ export class HttpTransport {
         if (answer.status === status) return true
       } catch (error) {
         if (!isRegistryError(error)) throw error
+        this.#advise(error)
       }
     }
     return false
@@ -161,7 +162,10 @@ export class HttpTransport {
     const failures: Failure[] = []
     for (const server of this.#servers.inTurn()) {
       try {
-        return await attempt(server)
+        const result = await attempt(server)
+        // A connection that was merely lost is no reason to warn.
+        for (const { error } of failures) if (!mayBeDone(error)) this.#advise(error)
+        return result
       } catch (error) {
         const isAborted = this.closing.aborted || signal?.aborted === true
         if (isAborted || !isRegistryError(error) || !worthAnotherServer(error)) throw error
@@ -171,6 +175,12 @@ export class HttpTransport {
       }
     }
     throw noServer(failures)
+  }
+
+  /** Logs a failure that the caller does not get. */
+  #advise(error: RegistryError): void {
+    const reason = adviceIn(error)
+    if (reason !== undefined) this.#options.log.warn({ reason }, 'cannot use a registry server')
   }
 
   async #exchange(server: Server, call: Call): Promise<Answer> {

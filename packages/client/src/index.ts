@@ -89,6 +89,7 @@ export type { Registered, RegisterOptions, UpdateOptions } from './registry/regi
 export type { Registry } from './registry/registry.ts'
 export type { ChangeListener, Picked, Service } from './registry/service.ts'
 export type { SearchQuery } from './search.ts'
+export type { TlsOptions } from './tls-options.ts'
 export type { Txn, TxnAnswer, TxnCompare, TxnOperation, TxnResult } from './txn.ts'
 export type { Value } from './values.ts'
 export type { WatchEvent, WatchQuery } from './watch.ts'

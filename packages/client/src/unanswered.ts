@@ -8,6 +8,7 @@ import { RegistryError } from '@rollcall/protocol'
 import { isError, reasonOf } from '@rollcall/runtime'
 import { isRegistryError } from './problems.ts'
 import type { Server } from './servers.ts'
+import { tlsAdviceOf } from './tls-advice.ts'
 
 /** With these codes, the connection failed before the request was sent. */
 const NEVER_SENT: ReadonlySet<string> = new Set([
@@ -33,10 +34,20 @@ export function unreachable(server: Server, error: unknown, signal: AbortSignal)
   if (signal.aborted) return reasonOf(signal)
   const reason = shortReason(error)
   if (isError(error) && reason === INVALID_REQUEST) return error
+  const { advice, isUnsent = NEVER_SENT.has(reason) } = tlsAdviceOf(server, reason, error) ?? {}
   return new RegistryError('unavailable', `${server.url} failed: ${reason}.`, {
     cause: error,
-    details: { server: server.url, ...(NEVER_SENT.has(reason) ? {} : { mayBeDone: true }) },
+    details: {
+      server: server.url,
+      ...(!isUnsent && { mayBeDone: true }),
+      ...(advice !== undefined && { advice }),
+    },
   })
+}
+
+/** Returns what to do about a failure that waiting will not fix, such as one of TLS. */
+export function adviceIn({ details: { advice } }: RegistryError): string | undefined {
+  return typeof advice === 'string' ? advice : undefined
 }
 
 /** Returns the error response of a single server, or one `unavailable` that names all servers. */
@@ -45,10 +56,11 @@ export function noServer(failures: readonly Failure[]): RegistryError {
   if (failures.length === 1 && first && first.error.cause === undefined) return first.error
   const tried = failures.map(({ server, error }) => `${server.url} (${shortReason(error)})`)
   const causes = failures.map(({ error }) => error)
-  const message = `No registry server answered; tried ${tried.join(', ')}.`
+  const advice = causes.map(adviceIn).find((one) => one !== undefined)
+  const message = `No registry server answered; tried ${tried.join(', ')}.${advice ? ` ${advice}` : ''}`
   return new RegistryError('unavailable', message, {
     cause: causes.length === 1 ? causes[0] : new AggregateError(causes, message),
-    details: { servers: failures.map(({ server }) => server.url) },
+    details: { servers: failures.map(({ server }) => server.url), ...(advice && { advice }) },
   })
 }
 

@@ -8,6 +8,7 @@ import { Readable } from 'node:stream'
 import { reasonOf } from '@rollcall/runtime'
 import { Agent, type Dispatcher } from 'undici'
 import type { HttpRequest, HttpResponse, Sender } from './sender.ts'
+import { createConnector, type ConnectorOptions } from './tls-connector.ts'
 
 /** The timeout for the connection alone; the response may take longer. */
 const CONNECT_WITHIN_MS = 3_000
@@ -16,8 +17,9 @@ const CONNECT_WITHIN_MS = 3_000
 export class UndiciSender implements Sender {
   readonly #agent: Agent
 
-  constructor(timeoutMs: number) {
-    const connect = { timeout: Math.min(CONNECT_WITHIN_MS, timeoutMs) }
+  constructor(options: ConnectorOptions) {
+    const timeoutMs = Math.min(CONNECT_WITHIN_MS, options.timeoutMs)
+    const connect = createConnector({ ...options, timeoutMs })
     // `HttpTransport` applies the timeouts; those of the agent would interrupt long polls.
     this.#agent = new Agent({ connect, headersTimeout: 0, bodyTimeout: 0 })
   }

@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import { invariant, LinkedSignal, systemClock, untilAborted } from '@rollcall/runtime'
-import { isOn } from '../client-options.ts'
+import { isOn, tlsSettings } from '../client-options.ts'
 import type { CommandContext, Environment } from '../context.ts'
 import { lineLog } from '../line-log.ts'
 import { tableLines } from '../output.ts'
@@ -96,21 +96,22 @@ async function runAgentAt(url: string, { token, context, sinceMs, signal }: Besi
     import('@rollcall/agent'),
     import('@rollcall/client'),
   ])
-  await using client = new RollcallClient({ servers: [url] })
+  const log = lineLog(io, { json: false })
+  const access = { servers: [url], log, ...(url.startsWith('https:') && tlsSettings({}, env)) }
+  await using client = new RollcallClient(access)
   while (!(await client.ready())) {
     if (!(await systemClock.sleep(ASK_EVERY_MS, signal))) return
   }
   const tookMs = systemClock.monotonicMs() - sinceMs
   io.out(`server: ready at ${url} in ${(tookMs / 1_000).toFixed(1)} s`)
   await runAgent({
-    servers: [url],
+    ...access,
     token,
     hostname,
     withArguments: isOn(env, 'ROLLCALL_PUBLISH_ARGUMENTS'),
     signal,
     print: io.out,
     table: (headings, rows) => tableLines(headings, rows, io),
-    log: lineLog(io, { json: false }),
   })
 }
 

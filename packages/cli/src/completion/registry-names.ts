@@ -48,9 +48,10 @@ export async function registryNames(
   query: NameQuery,
   context: Context,
 ): Promise<readonly string[]> {
-  const { server, token, env, zone } = query.values
+  const { server, token, ca, clientCert, clientKey, env, zone } = query.values
+  const flags = present({ server, token, ca, clientCert, clientKey, env, zone })
   try {
-    await using connection = await connect(present({ server, token, env, zone }), context)
+    await using connection = await connect(flags, context)
     const cancel = systemClock.after(WITHIN_MS, () => void connection.client.close())
     return [...new Set(await LOOKUPS[query.kind](connection.client, query).finally(cancel))]
   } catch (error) {

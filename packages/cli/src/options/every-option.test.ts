@@ -20,8 +20,8 @@ import { refusal, standIn, type Answer } from '../testing/stand-in.ts'
 const LATER: readonly RegExp[] = [
   // `examples.test.ts` checks the output of each command.
   / --json$/,
-  // All commands pass both to the same client: `client-options.test.ts`.
-  / --(server|timeout)$/,
+  // All commands pass these to the same client: `client-options.test.ts`.
+  / --(server|timeout|ca|client-cert|client-key)$/,
   /^(lock|leader|work|register|lease run) --grace$/,
   /^agent --publish-arguments$/,
   /^group get --shards$/,

@@ -76,7 +76,7 @@ function sourceOf(field: string, command: Command): string | undefined {
     const option = command.options.find((one) => one.attributeName() === name)
     if (option === undefined) continue
     if (command.getOptionValueSource(option.attributeName()) === 'cli') return option.long
-    if (isGlobal(option)) return `ROLLCALL_${option.name().toUpperCase()}`
+    if (isGlobal(option)) return `ROLLCALL_${option.name().toUpperCase().replaceAll('-', '_')}`
   }
   return undefined
 }

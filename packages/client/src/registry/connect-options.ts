@@ -32,8 +32,11 @@ const OPTIONS = [
 ] as const satisfies readonly (keyof CommonConnectOptions)[]
 
 /** Throws `invalid_argument` for an unknown option or a wrong number. */
-export function checkConnectOptions(options: CommonConnectOptions): void {
-  checkOptions('connect()', options, OPTIONS)
+export function checkConnectOptions(
+  options: CommonConnectOptions,
+  ofPlatform: readonly string[] = [],
+): void {
+  checkOptions('connect()', options, [...OPTIONS, ...ofPlatform])
   const { timeoutMs, spillBelow = 0 } = options
   if (!(spillBelow >= 0 && spillBelow <= 1)) {
     throw invalidArgument(

@@ -8,13 +8,14 @@ import process from 'node:process'
 import { systemClock, systemRandom } from '@rollcall/runtime'
 import { DEFAULT_TIMEOUT_MS, RollcallClient } from '../client.ts'
 import { thisHost } from '../listing/host.ts'
+import { TLS_OPTIONS, type TlsOptions } from '../tls-options.ts'
 import { checkConnectOptions, type CommonConnectOptions } from './connect-options.ts'
 import { consoleLog } from './console-log.ts'
 import { Registry } from './registry.ts'
 import { signOffAtSignals } from './sign-off.ts'
 
 /** Each option has an environment variable, such as `ROLLCALL_SERVER`, for the case that it is absent. */
-export interface ConnectOptions extends CommonConnectOptions {
+export interface ConnectOptions extends CommonConnectOptions, TlsOptions {
   /** One or several URLs; the others are used when one fails. Default: port 7070 of this machine. */
   readonly server?: string | readonly string[]
 }
@@ -24,7 +25,7 @@ export interface ConnectOptions extends CommonConnectOptions {
  * registrations are cancelled, and it hands over its locks, leads and shards.
  */
 export function connect(options: ConnectOptions = {}): Registry {
-  checkConnectOptions(options)
+  checkConnectOptions(options, TLS_OPTIONS)
   const { timeoutMs = DEFAULT_TIMEOUT_MS, log = consoleLog } = options
   const server = options.server ?? setting('SERVER')
   const token = options.token ?? setting('TOKEN')
@@ -34,6 +35,9 @@ export function connect(options: ConnectOptions = {}): Registry {
   const client = new RollcallClient({
     timeoutMs,
     log,
+    ca: options.ca ?? setting('CA'),
+    clientCert: options.clientCert ?? setting('CLIENT_CERT'),
+    clientKey: options.clientKey ?? setting('CLIENT_KEY'),
     ...(server !== undefined && { servers }),
     ...(token !== undefined && { token }),
     ...(env !== undefined && { env }),
@@ -53,7 +57,7 @@ export function connect(options: ConnectOptions = {}): Registry {
 }
 
 /** An empty variable counts as absent. */
-function setting(name: 'SERVER' | 'TOKEN' | 'ENV' | 'ZONE'): string | undefined {
+function setting(name: string): string | undefined {
   const value = process.env[`ROLLCALL_${name}`]
   return value === '' ? undefined : value
 }

@@ -12,7 +12,9 @@ export type Environment = Readonly<Record<string, string | undefined>>
 /** Variables that are not options of a node: the name of the file, and the options of client commands. */
 const NOT_OPTIONS: ReadonlySet<string> = new Set([
   CONFIG_FILE_OPTION.envName,
-  ...['SERVER', 'JSON', 'TIMEOUT', 'PUBLISH_ARGUMENTS'].map((name) => ENV_PREFIX + name),
+  ...['SERVER', 'JSON', 'TIMEOUT', 'PUBLISH_ARGUMENTS', 'CA', 'CLIENT_CERT', 'CLIENT_KEY'].map(
+    (name) => ENV_PREFIX + name,
+  ),
 ])
 
 /** Variables that `rollcall lock` and others give to the programs that they run. */

@@ -1,0 +1,67 @@
+/**
+ * Says what to do about a failure of TLS.
+ *
+ * @module
+ */
+
+import { isError } from '@rollcall/runtime'
+import type { Server } from './servers.ts'
+
+/** By the code of the error. The server has handled no request after any of these. */
+const ADVICE: readonly (readonly [code: RegExp, advice: (url: string) => string])[] = [
+  [
+    /SELF_SIGNED_CERT|^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|^CERT_SIGNATURE_FAILURE/,
+    (url) =>
+      `The certificate of ${url} is from an unknown authority; set ROLLCALL_CA or the option "ca" to the certificate of that authority. If the node has no --tls-cert, use http://.`,
+  ],
+  [
+    /^ERR_TLS_CERT_ALTNAME_INVALID$/,
+    (url) =>
+      `The certificate of ${url} is for other names; use one of them, or add this one to it.`,
+  ],
+  [
+    /^CERT_(HAS_EXPIRED|NOT_YET_VALID)$/,
+    (url) =>
+      `The certificate of ${url} has expired or is not valid yet; renew it, or correct the clock of this machine.`,
+  ],
+  [
+    /^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/,
+    (url) => `${url} does not speak TLS; use http://, or start the node with --tls-cert.`,
+  ],
+  [
+    /^ERR_SSL_.*ALERT_.*(CERTIFICATE|UNKNOWN_CA)/,
+    (url) =>
+      `${url} demands a valid client certificate of an authority that it trusts; set ROLLCALL_CLIENT_CERT and ROLLCALL_CLIENT_KEY, or their options.`,
+  ],
+  [
+    /^(CERT_|INVALID_(CA|PURPOSE)$|PATH_LENGTH_EXCEEDED$)/,
+    (url) => `The certificate of ${url} is not valid for a server; replace it.`,
+  ],
+]
+
+export interface TlsAdvice {
+  readonly advice: string
+  /** False if the server may have handled the request. */
+  readonly isUnsent: boolean
+}
+
+/** Returns undefined if the failure does not point to TLS. `code` is that of `error`. */
+export function tlsAdviceOf({ url }: Server, code: string, error: unknown): TlsAdvice | undefined {
+  if (url.startsWith('http:')) {
+    const advice = `${url} closed the connection without an answer; if it serves TLS, use https://.`
+    return isClosedUnanswered(error) ? { advice, isUnsent: false } : undefined
+  }
+  const advice = ADVICE.find(([pattern]) => pattern.test(code))?.[1](url)
+  if (advice !== undefined) return { advice, isUnsent: true }
+  if (!isError(error) || !error.message.includes('before secure TLS connection')) return undefined
+  return {
+    advice: `${url} closed the connection during the handshake; if it does not serve TLS, use http://.`,
+    isUnsent: true,
+  }
+}
+
+/** undici adds the counters of the socket to its error. */
+function isClosedUnanswered(error: unknown): boolean {
+  const { socket } = (error ?? {}) as { readonly socket?: { readonly bytesRead?: number } }
+  return socket?.bytesRead === 0
+}

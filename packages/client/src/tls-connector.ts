@@ -1,0 +1,137 @@
+/**
+ * Opens connections with the authorities and the certificate of a client. Each new connection reads
+ * their files again, so that a renewed certificate needs no restart.
+ *
+ * @module
+ */
+
+import { X509Certificate } from 'node:crypto'
+import { readFileSync, statSync } from 'node:fs'
+import { createSecureContext } from 'node:tls'
+import { isDeepStrictEqual } from 'node:util'
+import { invalidArgument, type RegistryError } from '@rollcall/protocol'
+import { isError, type Clock, type Logger } from '@rollcall/runtime'
+import { buildConnector } from 'undici'
+import { isRegistryError } from './problems.ts'
+import { TLS_OPTIONS, type TlsOptions } from './tls-options.ts'
+
+type Field = keyof TlsOptions
+type Texts = Readonly<Partial<Record<Field, string>>>
+
+export interface ConnectorOptions {
+  readonly tls: TlsOptions
+  readonly timeoutMs: number
+  readonly clock: Pick<Clock, 'wallMs'>
+  readonly log: Logger
+}
+
+interface Loaded {
+  readonly texts: Texts
+  /** Has its own TLS sessions. A resumed one would keep the identity of an old certificate. */
+  readonly connect: buildConnector.connector
+  readonly expiresMs: number
+}
+
+const NOUNS: Readonly<Record<Field, string>> = {
+  ca: 'CA',
+  clientCert: 'client certificate',
+  clientKey: 'client key',
+}
+const FILE_MAX_BYTES = 4 * 1_024 * 1_024
+const CERTIFICATE = /-----BEGIN (TRUSTED )?CERTIFICATE-----[^-]+-----END [A-Z ]+-----/g
+
+/** Throws `invalid_argument` if the options are unusable now. Later it keeps the last good ones. */
+export function createConnector(options: ConnectorOptions): buildConnector.connector {
+  const { tls, timeoutMs, clock, log } = options
+  if (TLS_OPTIONS.every((field) => tls[field] === undefined)) {
+    return buildConnector({ timeout: timeoutMs })
+  }
+  let loaded = load(readAll(tls), timeoutMs)
+  return (target, callback) => {
+    try {
+      const texts = readAll(tls)
+      if (!isDeepStrictEqual(texts, loaded.texts)) loaded = load(texts, timeoutMs)
+    } catch (error) {
+      if (!isRegistryError(error)) throw error
+      log.warn({ reason: error.message }, 'cannot use a changed file; keeping the last good one')
+    }
+    if (loaded.expiresMs < clock.wallMs()) {
+      const reason = `It was valid until ${new Date(loaded.expiresMs).toISOString()}; renew it.`
+      log.warn({ reason }, 'the client certificate has expired')
+    }
+    loaded.connect(target, callback)
+  }
+}
+
+function readAll(tls: TlsOptions): Texts {
+  const texts: Partial<Record<Field, string>> = {}
+  for (const field of TLS_OPTIONS) {
+    const given = tls[field]
+    if (given === undefined) continue
+    const isPath = typeof given === 'string' && !given.includes('-----BEGIN')
+    texts[field] = textOf(isPath ? readFile(given, field) : given)
+  }
+  return texts
+}
+
+function readFile(path: string, field: Field): Uint8Array {
+  let reason = 'it is not a small regular file'
+  try {
+    // A pipe could block the process, and cannot be read twice.
+    const stats = statSync(path)
+    if (stats.isFile() && stats.size <= FILE_MAX_BYTES) return readFileSync(path)
+  } catch (error) {
+    reason = isError(error) && 'code' in error ? String(error.code) : 'not a path'
+  }
+  // A key in another encoding must not appear in a log.
+  const shown = /^[\w+/=\s]{100,}$/.test(path) ? '' : ` ${path}`
+  throw unusable(field, `${shown} cannot be read (${reason}); give the path of a PEM file, or PEM`)
+}
+
+/** PowerShell writes UTF-16, and YAML indents. OpenSSL reads neither. */
+function textOf(content: string | Uint8Array): string {
+  const text =
+    typeof content === 'string'
+      ? content
+      : new TextDecoder(content[0] === 0xff ? 'utf-16le' : 'utf8').decode(content)
+  return text.replaceAll(/^[ \t]+/gm, '')
+}
+
+function load(texts: Texts, timeout: number): Loaded {
+  const { ca, clientCert: cert, clientKey: key = cert } = texts
+  if (ca !== undefined) firstCertificate(ca, 'ca')
+  if (cert === undefined && key !== undefined) {
+    throw unusable('clientKey', ' has no certificate; set the client certificate too')
+  }
+  const own = cert === undefined ? undefined : firstCertificate(cert, 'clientCert')
+  if (key !== undefined && !key.includes('PRIVATE KEY-----')) {
+    throw texts.clientKey === undefined
+      ? unusable('clientCert', ' has no key; set the client key too')
+      : unusable('clientKey', ' contains no private key in PEM format')
+  }
+  try {
+    const secureContext = createSecureContext({ ca, cert, key })
+    const expiresMs = own ? Date.parse(own.validTo) : Infinity
+    return { texts, connect: buildConnector({ timeout, secureContext }), expiresMs }
+  } catch (error) {
+    const code = isError(error) && 'code' in error ? String(error.code) : 'unknown'
+    const fix = 'it must be the key of the client certificate, without a passphrase'
+    throw unusable('clientKey', ` is unusable (${code}); ${fix}`)
+  }
+}
+
+/** Checks all certificates, since Node.js skips broken authorities without an error. */
+function firstCertificate(text: string, field: Field): X509Certificate {
+  let first: X509Certificate | undefined
+  try {
+    ;[first] = (text.match(CERTIFICATE) ?? []).map((pem) => new X509Certificate(pem))
+  } catch {
+    throw unusable(field, ' contains a damaged certificate; copy it again')
+  }
+  if (first) return first
+  throw unusable(field, ' contains no certificate in PEM format ("-----BEGIN CERTIFICATE-----")')
+}
+
+function unusable(field: Field, problem: string): RegistryError {
+  return invalidArgument(`The ${NOUNS[field]}${problem}.`, { field })
+}
