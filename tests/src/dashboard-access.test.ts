@@ -4,10 +4,12 @@
  * @module
  */
 
+import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { readdirSync, readFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { gzipSync } from 'node:zlib'
@@ -64,14 +66,51 @@ test('behind a token and a path prefix, the token stays in its tab and out of al
   }
   await tab.getByRole('link', { name: 'billing' }).click()
   await sees(tab, 'http://127.0.0.1:8080')
-  await sees(await openTab(context, url), 'This node needs its token')
+  await sees(await openTab(context, url), 'This node needs a token')
   expect(JSON.stringify([paths, tab.url(), await context.storageState()])).not.toContain(TOKEN)
   expect(paths.filter((path) => !path.startsWith('/tools/rollcall/'))).toEqual([])
   await press(tab, 'Sign out')
-  await sees(tab, 'This node needs its token')
+  await sees(tab, 'This node needs a token')
   for (const path of ['..%2Fmain.js', '%2Fetc/a.js', 'nothing.js']) {
     expect((await call(`${server.url}/ui/${path}`)).status).toBe(404)
   }
+})
+
+test('the pages name the principal and offer what it may do, also after a change', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'rollcall-dashboard-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, 'access.yaml')
+  const text = `principals:
+  office: { networks: [127.0.0.1], policies: [keys] }
+  payments: { tokens: ['sha256:${createHash('sha256').update('pay').digest('hex')}'], policies: [pay] }
+policies:
+  keys: [{ area: keys, prefix: '', may: read }]
+  pay: [{ area: services, prefix: pay-, may: write }, { area: services, prefix: web, may: read }]`
+  writeFileSync(file, text)
+  await using server = await startServer({ args: ['--token', TOKEN, '--access', file] })
+  for (const service of ['pay-api', 'web', 'hidden']) await register(server.url, service)
+  const tab = await openTab(await browser.newContext(), `${server.url}/ui/`)
+  const links = async () =>
+    (await tab.locator('nav a').allInnerTexts()).join().replace(/ ?\s\d+/g, '')
+  const buttons = () => tab.locator('.head button').allInnerTexts()
+  await sees(tab, 'office by network')
+  expect(await tab.locator('h1').innerText()).toBe('Keys')
+  expect([await links(), await buttons()]).toEqual(['Keys,Leases,Manual', []])
+
+  await press(tab, 'Sign in')
+  await tab.getByLabel('Token').fill('pay')
+  await press(tab, 'Sign in')
+  await sees(tab, 'pay-api')
+  expect([await links(), await tab.getByText('hidden').count()]).toEqual(['Services,Manual', 0])
+  await tab.goto(`${server.url}/ui/#backup`)
+  await sees(tab, 'No access')
+  await tab.goto(`${server.url}/ui/#instance?service=web&id=a`)
+  await sees(tab, 'http://127.0.0.1:8080')
+  expect(await buttons()).toEqual([])
+  writeFileSync(file, text.replace('web, may: read', 'web, may: write'))
+  await sees(tab, 'Take out of service')
+  await press(tab, 'Sign out')
+  await sees(tab, 'office by network')
 })
 
 test('seven tabs share one stream, which outlives the first tab and a restart of the node', async () => {

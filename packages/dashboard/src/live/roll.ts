@@ -6,6 +6,7 @@
 
 import type { CatalogPart, KeyChange, NodeStatus, ServiceRoll } from '@rollcall/protocol'
 import { keyOf, merge, serve, type HubEvent } from './hub.ts'
+import { readIdentity } from './identity.ts'
 import { ACCESS } from './session.ts'
 import { Store } from './store.ts'
 
@@ -37,9 +38,14 @@ export function useRollOf(key: Pick<ServiceRoll, 'env' | 'service'>): ServiceRol
 
 export function followNode(): void {
   const port = openHub()
-  port.addEventListener('message', ({ data }: MessageEvent<string>) =>
-    take(JSON.parse(data) as HubEvent),
-  )
+  let taken = Promise.resolve()
+  port.addEventListener('message', ({ data }: MessageEvent<string>) => {
+    const event = JSON.parse(data) as HubEvent
+    // The node ends the stream when the rights change, so they are read for each connection.
+    const isStart = event.kind === 'refused' || (event.kind === 'services' && event.isAll)
+    if (isStart) taken = taken.then(readIdentity)
+    taken = taken.then(() => take(event))
+  })
   port.start()
   port.postMessage(ACCESS)
   addEventListener('pagehide', () => port.postMessage(null))

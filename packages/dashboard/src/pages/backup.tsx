@@ -5,6 +5,7 @@
  */
 
 import { useState, type ReactNode } from 'react'
+import { useMay, writing } from '../live/identity.ts'
 import { status } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useEvery, useRead } from '../live/use-read.ts'
@@ -25,6 +26,7 @@ const SAVE_MS = 60_000
 export function BackupPage(): ReactNode {
   const [doing, setDoing] = useState('')
   const [error, setError] = useState<Error>()
+  const mayRestore = useMay()(writing('operator', ''))
   const begin = (what: string, work: () => Promise<void>): void => {
     if (doing) return
     setDoing(what)
@@ -62,12 +64,16 @@ export function BackupPage(): ReactNode {
       >
         Download a backup
       </button>
-      <h2>Restore</h2>
-      <p>The node checks the file first. Nothing changes before you confirm.</p>
-      <label>
-        Backup file
-        <input type="file" onChange={({ target }) => choose(target)} />
-      </label>
+      {mayRestore && (
+        <>
+          <h2>Restore</h2>
+          <p>The node checks the file first. Nothing changes before you confirm.</p>
+          <label>
+            Backup file
+            <input type="file" onChange={({ target }) => choose(target)} />
+          </label>
+        </>
+      )}
       {doing && (
         <label className="progress">
           {doing}

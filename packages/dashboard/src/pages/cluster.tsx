@@ -6,6 +6,7 @@
 
 import type { CatalogView, Member, ZoneView } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
+import { writing } from '../live/identity.ts'
 import { status } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useEvery, useRead } from '../live/use-read.ts'
@@ -183,6 +184,7 @@ function RemoveMember({ id, stopped, planes }: Member): ReactNode {
       : ''
   return (
     <Action
+      needs={writing('operator', '')}
       label="Remove"
       effect={`${id} no longer counts as a member, on any node.${catalog} Remove it only if it will not return.`}
       run={async () => {
@@ -196,6 +198,7 @@ function RemoveMember({ id, stopped, planes }: Member): ReactNode {
 function RemoveZone({ zone, instances }: ZoneView): ReactNode {
   return (
     <Action
+      needs={writing('operator', '')}
       label="Remove"
       effect={`This removes zone ${zone} and ${count(instances, 'instance')} from all nodes of this zone. It returns if its nodes connect again.`}
       run={async () => {

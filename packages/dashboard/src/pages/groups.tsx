@@ -12,6 +12,7 @@ import type {
   ShardView,
 } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
+import { writing } from '../live/identity.ts'
 import { useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useEvery, useList, useRead } from '../live/use-read.ts'
@@ -225,12 +226,14 @@ function Drain({
   }
   return state === 'active' ? (
     <Action
+      needs={writing('coordination', group)}
       label="Drain"
       effect={`${quoted(id)} hands over ${count(shards, 'shard')}, as far as other workers can take them.`}
       run={() => set('draining')}
     />
   ) : (
     <Action
+      needs={writing('coordination', group)}
       label="Activate"
       effect={`${quoted(id)} gets its share of the shards again.`}
       run={() => set('active')}

@@ -6,6 +6,7 @@
 
 import type { Explanation, Instance } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
+import { writing } from '../live/identity.ts'
 import { useRollOf } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useEvery, useRead } from '../live/use-read.ts'
@@ -122,6 +123,7 @@ function Actions({
   readonly upCount: number
 }): ReactNode {
   const { id, service, status, statusOverride, weight, heldSince, unreachableSince } = instance
+  const needs = writing('services', service, { env: instance.env })
   const isCounted = status === 'up' && !heldSince && !unreachableSince
   const left = `${service} then has ${count(upCount - Number(isCounted), 'instance')} up.`
   const override = async (value: 'out_of_service' | null): Promise<string> => {
@@ -132,18 +134,21 @@ function Actions({
     <>
       {statusOverride ? (
         <Action
+          needs={needs}
           label="Put back in service"
           effect={`${id} gets the status that its client reports. If that is up, it receives requests again.`}
           run={() => override(null)}
         />
       ) : (
         <Action
+          needs={needs}
           label="Take out of service"
           effect={`Clients stop sending requests to ${id} until you put it back. ${left}`}
           run={() => override('out_of_service')}
         />
       )}
       <Action
+        needs={needs}
         label="Change weight"
         effect={`Clients divide their requests by weight. ${id} keeps the new one until its client registers again.`}
         fields={[{ label: 'Weight', kind: 'number', value: weight }]}
@@ -152,6 +157,7 @@ function Actions({
         }
       />
       <Action
+        needs={needs}
         label="Delete"
         effect={`This cancels ${id}. ${left} If its client still runs, it may register again.`}
         run={async () => {

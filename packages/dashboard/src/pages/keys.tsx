@@ -6,6 +6,7 @@
 
 import type { KvEntry, ListedKey } from '@rollcall/client/browser'
 import type { ReactNode } from 'react'
+import { writing } from '../live/identity.ts'
 import { keyChanges, status, useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useList, useRead } from '../live/use-read.ts'
@@ -46,6 +47,7 @@ export function KeysPage({ q: prefix = '' }: Params): ReactNode {
         <>
           <Filter label="Keys that start with" />
           <Action
+            needs={writing('keys', prefix, { below: 'some' })}
             label="Add key"
             effect="This creates one key. It never replaces an existing one."
             fields={[
@@ -135,6 +137,7 @@ function Actions({
     <>
       {text !== undefined && (
         <Action
+          needs={writing('keys', key)}
           label="Edit"
           effect={`This replaces the value of ${condition}`}
           fields={[{ label: 'Value', kind: 'lines', value: text }]}
@@ -150,6 +153,7 @@ function Actions({
         />
       )}
       <Action
+        needs={writing('keys', key)}
         label="Delete"
         effect={`This deletes ${condition}`}
         run={async () => {

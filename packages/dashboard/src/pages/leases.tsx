@@ -6,6 +6,7 @@
 
 import type { LeaseSummary } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
+import { useMay, writing } from '../live/identity.ts'
 import { status, useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useEvery, useList, useRead } from '../live/use-read.ts'
@@ -60,6 +61,12 @@ export function LeasePage({ id = '' }: Params): ReactNode {
     () => api().leases.get(Number(id)),
     [useVersion('leases'), useVersion('keys'), useEvery(REMAINING_MS)],
   )
+  // Only an operator sees the leases of other principals.
+  const may = useMay()
+  const own = (['keys', 'coordination'] as const).map((area) =>
+    writing(area, '', { below: 'some' }),
+  )
+  const revoking = own.find(may) ?? writing('operator', '')
   return (
     <Page
       title={lease?.name || `Lease ${id}`}
@@ -71,6 +78,7 @@ export function LeasePage({ id = '' }: Params): ReactNode {
       actions={
         lease && (
           <Action
+            needs={revoking}
             label="Revoke"
             effect={`This ends the lease and deletes ${count(lease.keys.length, 'key')}. Its locks, leads and shards go to other processes, possibly before its holder has stopped.`}
             run={async () => {

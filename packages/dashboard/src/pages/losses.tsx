@@ -6,6 +6,7 @@
 
 import type { GoneInstance, ServiceRoll } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
+import { writing } from '../live/identity.ts'
 import { api } from '../live/session.ts'
 import { now } from '../live/use-read.ts'
 import { Action } from '../parts/action.tsx'
@@ -70,6 +71,7 @@ export function Protection({
       </span>
       {!isIsolated && (
         <Action
+          needs={writing('services', service, { env })}
           label="Let them go"
           effect={`This ends the protection of ${service}, and removes ${held}. Those that still run return when their clients register again.`}
           run={async () => {

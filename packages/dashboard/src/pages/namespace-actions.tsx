@@ -6,6 +6,7 @@
 
 import type { NamespaceKind, NamespaceTree } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
+import { useMay, writing } from '../live/identity.ts'
 import { api } from '../live/session.ts'
 import { Action, ask } from '../parts/action.tsx'
 import { to } from '../parts/route.ts'
@@ -28,10 +29,13 @@ export function contentOf({ kind, resources }: NamespaceTree): string {
 
 export function NamespaceActions({ tree }: { readonly tree: NamespaceTree }): ReactNode {
   const { path } = tree
+  const whole = writing('namespaces', path, { below: 'all' })
+  const mayMove = useMay()(whole)
   return (
     <>
       {tree.kind === 'inner' && (
         <Action
+          needs={writing('namespaces', path, { below: 'some' })}
           label="Add namespace"
           effect={`The new namespace gets a copy of ${contentOf(tree)}. A leaf contains resources, and an inner one further namespaces.`}
           fields={[{ label: 'Name' }, { label: 'Kind', kind: ['leaf', 'inner'] }]}
@@ -40,9 +44,10 @@ export function NamespaceActions({ tree }: { readonly tree: NamespaceTree }): Re
           }
         />
       )}
-      {path && <button onClick={() => void askToMove(tree)}>Move</button>}
+      {path && mayMove && <button onClick={() => void askToMove(tree)}>Move</button>}
       {path && (
         <Action
+          needs={whole}
           label="Delete"
           effect={`This deletes ${path} with ${contentOf(tree)}. It is refused while it contains namespaces or machines.`}
           run={async () => {

@@ -6,6 +6,7 @@
 
 import type { Resource } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
+import { writing } from '../live/identity.ts'
 import { useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useRead, type ListRead } from '../live/use-read.ts'
@@ -108,6 +109,7 @@ export function AddResource({
 }): ReactNode {
   return (
     <Action
+      needs={writing('namespaces', ns)}
       label={template ? 'Add template' : 'Add resource'}
       effect={
         template
@@ -128,6 +130,7 @@ function Actions(resource: Placed): ReactNode {
   return (
     <>
       <Action
+        needs={writing('namespaces', ns)}
         label="Edit"
         effect={`This replaces the properties of ${name}, if it still has the revision ${ifRevision}.`}
         fields={[fieldOf(properties)]}
@@ -139,6 +142,7 @@ function Actions(resource: Placed): ReactNode {
       />
       {!template && (
         <Action
+          needs={writing('namespaces', ns)}
           label="Move"
           effect={`This moves ${name} from ${ns} to another leaf. It keeps its id.`}
           fields={[{ label: 'Namespace', value: ns }]}
@@ -150,6 +154,7 @@ function Actions(resource: Placed): ReactNode {
         />
       )}
       <Action
+        needs={writing('namespaces', ns)}
         label="Delete"
         effect={`This deletes ${name} from ${ns || 'the root'}. Other namespaces keep theirs.`}
         run={async () => {

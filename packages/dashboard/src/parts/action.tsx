@@ -5,7 +5,9 @@
  */
 
 import { hasCode } from '@rollcall/client/browser'
+import type { Need } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
+import { useMay } from '../live/identity.ts'
 import { Store } from '../live/store.ts'
 import { closeDialog, openDialog } from './dialog.tsx'
 import { Failure } from './page.tsx'
@@ -37,8 +39,9 @@ export function ask(plan: Plan): void {
   openDialog(plan.label, <Form {...plan} />)
 }
 
-export function Action(plan: Plan): ReactNode {
-  return <button onClick={() => ask(plan)}>{plan.label}</button>
+/** Shows nothing to a principal without the right that the action needs. */
+export function Action({ needs, ...plan }: Plan & { readonly needs: Need }): ReactNode {
+  return useMay()(needs) && <button onClick={() => ask(plan)}>{plan.label}</button>
 }
 
 export function Outcome(): ReactNode {

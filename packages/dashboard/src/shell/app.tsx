@@ -4,9 +4,10 @@
  * @module
  */
 
+import type { Area } from '@rollcall/protocol'
 import { Fragment, type ReactNode } from 'react'
+import { readingSome, useMay } from '../live/identity.ts'
 import { roll, status, trouble } from '../live/roll.ts'
-import { ACCESS, setToken } from '../live/session.ts'
 import { BackupPage } from '../pages/backup.tsx'
 import { ClusterPage } from '../pages/cluster.tsx'
 import { GroupPage, GroupsPage } from '../pages/groups.tsx'
@@ -26,7 +27,7 @@ import { route, to, type PageName, type Params } from '../parts/route.ts'
 import { State } from '../parts/squares.tsx'
 import { count, number } from '../parts/text.tsx'
 import { openSearch } from './search.tsx'
-import { SignIn } from './sign-in.tsx'
+import { Account, isSigningIn, SignIn } from './sign-in.tsx'
 
 /** Each page, and the entry of the navigation to which it belongs. */
 const PAGES: Readonly<Record<PageName, readonly [(params: Params) => ReactNode, PageName]>> = {
@@ -47,25 +48,37 @@ const PAGES: Readonly<Record<PageName, readonly [(params: Params) => ReactNode, 
   backup: [BackupPage, 'backup'],
 }
 
-const ENTRIES: readonly (readonly [page: PageName, text: string, heading?: string])[] = [
-  ['services', 'Services'],
-  ['machines', 'Machines'],
-  ['namespaces', 'Namespaces', 'Catalog'],
-  ['keys', 'Keys'],
-  ['leases', 'Leases'],
-  ['leaders', 'Leaders and locks', 'Coordination'],
-  ['groups', 'Worker groups'],
-  ['cluster', 'Cluster', 'Registry'],
-  ['backup', 'Backup'],
+type Entry = readonly [page: PageName, text: string, heading: string, areas: readonly Area[]]
+
+/** An entry is offered to a principal that may read something in one of its areas. */
+const ENTRIES: readonly Entry[] = [
+  ['services', 'Services', '', ['services']],
+  ['machines', 'Machines', '', ['namespaces']],
+  ['namespaces', 'Namespaces', 'Catalog', ['namespaces']],
+  ['keys', 'Keys', 'Catalog', ['keys']],
+  ['leases', 'Leases', 'Catalog', ['keys', 'coordination', 'operator']],
+  ['leaders', 'Leaders and locks', 'Coordination', ['coordination']],
+  ['groups', 'Worker groups', 'Coordination', ['coordination']],
+  ['cluster', 'Cluster', 'Registry', ['operator']],
+  ['backup', 'Backup', 'Registry', ['operator']],
 ]
 
+function useEntries(): readonly Entry[] {
+  const may = useMay()
+  return ENTRIES.filter(([, , , areas]) => areas.map(readingSome).some(may))
+}
+
 export function App(): ReactNode {
-  const { page, params, visit } = route.use()
+  const { page: asked, params, visit } = route.use()
+  const offered = useEntries().map(([name]) => name)
+  const page = location.hash === '' ? (offered[0] ?? asked) : asked
   const problem = trouble.use()
   const env = status.useOnly((node) => node?.env ?? 'default')
   const hasAnswered = roll.useOnly((all) => all !== undefined) || problem !== undefined
-  if (problem?.kind === 'refused' && problem.needsToken) return <SignIn />
-  const [Current, entry] = Object.hasOwn(PAGES, page) ? PAGES[page as PageName] : [UnknownPage]
+  const needsToken = problem?.kind === 'refused' && problem.needsToken
+  if (isSigningIn.use() || needsToken) return <SignIn isNeeded={needsToken} />
+  const [Named, entry] = Object.hasOwn(PAGES, page) ? PAGES[page as PageName] : [UnknownPage]
+  const Current = entry === undefined || offered.includes(entry) ? Named : ForbiddenPage
   return (
     <div className="shell">
       <Navigation current={entry} />
@@ -85,19 +98,20 @@ export function App(): ReactNode {
 function Navigation({ current }: { readonly current: PageName | undefined }): ReactNode {
   const node = status.use()
   const isLive = trouble.use() === undefined
+  const entries = useEntries()
   const counts: Partial<Record<PageName, number>> = node
     ? { keys: node.keys, leases: node.leases, cluster: node.members }
     : {}
   return (
     <header>
-      <a className="brand" href={to('services')}>
+      <a className="brand" href={to(entries[0]?.[0] ?? 'services')}>
         <img src="icon.svg" alt="" width={20} height={20} />
         Rollcall
       </a>
       <nav>
-        {ENTRIES.map(([page, text, heading]) => (
+        {entries.map(([page, text, heading], at) => (
           <Fragment key={page}>
-            {heading && <small>{heading}</small>}
+            {heading && heading !== entries[at - 1]?.[2] && <small>{heading}</small>}
             <a href={to(page)} aria-current={page === current && 'page'}>
               {text} {counts[page] !== undefined && <span>{number(counts[page])}</span>}
             </a>
@@ -107,7 +121,7 @@ function Navigation({ current }: { readonly current: PageName | undefined }): Re
       </nav>
       <div className="health">
         {node && isLive && (
-          <a href={to('cluster')}>
+          <a href={entries.some(([page]) => page === 'cluster') ? to('cluster') : undefined}>
             <State state={node.alive === node.members ? 'up' : 'held'}>
               {node.alive} of {count(node.members, 'node')} alive
             </State>
@@ -116,7 +130,7 @@ function Navigation({ current }: { readonly current: PageName | undefined }): Re
             </small>
           </a>
         )}
-        {ACCESS.token !== undefined && <button onClick={() => setToken()}>Sign out</button>}
+        <Account />
       </div>
     </header>
   )
@@ -141,5 +155,14 @@ function Warning(): ReactNode {
 function UnknownPage(): ReactNode {
   return (
     <Page title="Unknown page" lead="Check the address, or choose a page from the navigation." />
+  )
+}
+
+function ForbiddenPage(): ReactNode {
+  return (
+    <Page
+      title="No access"
+      lead="Your principal may not read this page. Sign in with another token, or ask an operator for a rule in the access file."
+    />
   )
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { hasCode } from '@rollcall/client/browser'
 import { useState, type ReactNode } from 'react'
 import { roll } from '../live/roll.ts'
 import { api } from '../live/session.ts'
@@ -101,11 +102,10 @@ async function askNode(
     findKeys(text),
   ])
   const hits = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []))
-  return {
-    text,
-    hits,
-    error: answers.find((answer) => answer.status === 'rejected')?.reason as Error | undefined,
-  }
+  const errors = answers.flatMap((one) => (one.status === 'rejected' ? [one.reason as Error] : []))
+  // An area without rights has no hits.
+  const error = errors.find((one) => !hasCode(one, 'forbidden') && !hasCode(one, 'unauthenticated'))
+  return { text, hits, error }
 }
 
 async function findInstances(text: string): Promise<Hit[]> {
