@@ -8,10 +8,12 @@ import type { InstanceRef } from './record/instance-key.ts'
 import type { Entry } from './entry.ts'
 import { UNKNOWN } from './constants.ts'
 import { instanceNotFound, resolve } from './find.ts'
+import { byPrincipal } from './history.ts'
 import { checkNewSession, checkSession, seniority } from './record/lifetime.ts'
 import { isLatest } from './memory.ts'
-import type { PlaneCore, Spreading } from './plane-core.ts'
-import type { Life } from './record/record.ts'
+import type { PlaneCore } from './plane-core.ts'
+import type { Spreading } from './spreading.ts'
+import { signed, type Life } from './record/record.ts'
 import { checkName } from './register.ts'
 import { lifetimeOf, type Stamp } from './record/stamp.ts'
 
@@ -23,7 +25,7 @@ import { lifetimeOf, type Stamp } from './record/stamp.ts'
 export function cancel(
   core: PlaneCore,
   ref: InstanceRef,
-  { session, local }: { readonly session: number | undefined } & Spreading,
+  { session, local, principal }: { readonly session: number | undefined } & Spreading,
 ): void {
   checkName(ref)
   const nowMs = core.time.nowMs()
@@ -41,22 +43,28 @@ export function cancel(
       lifetime,
       nowMs,
       local,
-      detail: BY_CLIENT,
+      principal,
+      detail: detailOf(session, principal),
     })
     if (!life) throw instanceNotFound(key)
     return
   }
   if (!entry || !life || life.cancelled) throw instanceNotFound(key)
-  const detail = session === undefined ? BY_OTHERS : BY_CLIENT
+  const detail = detailOf(session, principal)
   // A later lifetime may be on the disk of another node. Without a session, the cancel means that one too.
   const isOpen = session === undefined && !isLatest(core, life.lifetime)
   const lifetime = isOpen ? core.stamps.next(life.lifetime) : life.lifetime
-  end(core, entry, { life, lifetime, nowMs, local, detail })
+  end(core, entry, { life, lifetime, nowMs, local, principal, detail })
 }
 
 const BY_CLIENT = 'by its client'
 /** The SDK sends a session; operators and clients of foreign protocols do not. */
 const BY_OTHERS = 'by an operator, or by a client without a session'
+
+function detailOf(session: number | undefined, principal: string | undefined): string {
+  if (principal === undefined) return session === undefined ? BY_OTHERS : BY_CLIENT
+  return session === undefined ? byPrincipal(principal) : `${BY_CLIENT}, principal "${principal}"`
+}
 
 interface Ending extends Spreading {
   readonly life: Life | null
@@ -68,9 +76,9 @@ interface Ending extends Spreading {
 function end(
   core: PlaneCore,
   entry: Entry,
-  { life, lifetime, nowMs, local, detail }: Ending,
+  { life, lifetime, nowMs, local, principal, detail }: Ending,
 ): void {
-  const tomb = tombOf(core, life, lifetime)
+  const tomb = signed(tombOf(core, life, lifetime), principal)
   core.write(entry, { life: tomb, local }, { event: 'cancelled', detail, reason: 'cancelled' })
   core.neighbours.forget(entry)
   entry.hidden = false

@@ -8,7 +8,7 @@ import type { ServiceKey } from './record/instance-key.ts'
 import type { SimilarName, Verdict, ZoneView } from '@rollcall/protocol'
 import { gapOf, type Gap } from './completeness.ts'
 import type { Entry, ShownInstance } from './entry.ts'
-import { reasonText, type History } from './history.ts'
+import { byPrincipal, reasonText, type History } from './history.ts'
 import { lastRenewedWallMs } from './lapse.ts'
 import { whyHidden } from './orphans.ts'
 import type { PlaneCore } from './plane-core.ts'
@@ -81,7 +81,7 @@ function judge(core: PlaneCore, entry: Entry): Judgement {
   if (entry.isShown()) return judgeShown(core, entry)
   const when = new Date(record.life?.tombAtMs ?? 0).toISOString()
   if (record.life?.cancelled === true) {
-    const because = `was cancelled at ${when} (${lastDetail(entry)}). Its client must register it again.`
+    const because = `was cancelled at ${when} (${cancelDetail(entry)}). Its client must register it again.`
     return { verdict: 'cancelled', because }
   }
   if (record.life?.evicted === true) {
@@ -134,8 +134,11 @@ function judgeShown(core: PlaneCore, entry: ShownInstance & Entry): Judgement {
 }
 
 function whoSetStatus(record: LiveRecord): string {
-  if (statusOverride(record) !== undefined)
-    return 'an operator has overridden the status of its client'
+  if (statusOverride(record) !== undefined) {
+    const principal = record.override?.principal
+    const who = principal === undefined ? 'an operator' : `principal "${principal}"`
+    return `${who} has overridden the status of its client`
+  }
   const { statusReason } = record.content
   return statusReason === '' ? 'its client set it' : `its client ${reasonText(statusReason)}`
 }
@@ -229,6 +232,13 @@ function subject({ service, id }: ExplainQuery): string {
 
 function ttlText({ content }: InstanceRecord): string {
   return content ? `the ttl of ${content.ttlMs} ms` : 'its ttl'
+}
+
+/** The history begins anew after a restart, but the record keeps its principal. */
+function cancelDetail(entry: Entry): string {
+  const principal = entry.record.life?.principal
+  const isLast = entry.history.at(-1)?.event === 'cancelled'
+  return principal === undefined || isLast ? lastDetail(entry) : byPrincipal(principal)
 }
 
 function lastDetail({ history }: Entry): string {

@@ -6,7 +6,7 @@
 
 import type { HistoryEventName } from '@rollcall/protocol'
 import { HISTORY_MAX } from './constants.ts'
-import type { InstanceRecord } from './record/record.ts'
+import type { InstanceRecord, Life, Override } from './record/record.ts'
 
 export interface HistoryEvent {
   /** Epoch milliseconds. */
@@ -23,6 +23,26 @@ export const NO_HISTORY: History = []
 /** Quotes the reason for a status, which is the text of a client and may contain control characters. */
 export function reasonText(statusReason: string): string {
   return `reports ${JSON.stringify(statusReason)}`
+}
+
+export function byPrincipal(principal: string): string {
+  return `by principal "${principal}"`
+}
+
+/** Adds the principal of a cancel or of an override to a detail. */
+export function withPrincipal(detail: string, { principal }: Life | Override): string {
+  return principal === undefined ? detail : `${detail} ${byPrincipal(principal)}`.trimStart()
+}
+
+/** Returns `principal "NAME"` if a detail has it. It comes before any text of a client. */
+export function principalIn(detail: string): string | undefined {
+  return /^[^;]*?(principal "[^"]+")/.exec(detail)?.[1]
+}
+
+export function overrideNote(override: Override): Omit<HistoryEvent, 'atMs'> {
+  const detail = withPrincipal(override.value ?? '', override)
+  const event = override.value === null ? 'override_lifted' : 'override_set'
+  return detail === '' ? { event } : { event, detail }
 }
 
 /** Adds the reason of a new registration, so that it is still known when the instance has recovered. */

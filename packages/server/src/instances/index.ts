@@ -13,7 +13,8 @@ export type { FactsRequest } from './record/facts.ts'
 export type { InstanceMetrics } from './instance-metrics.ts'
 export type { LoadTally } from './load.ts'
 export { InstancePlane, type BatchRenewal, type PlaneStats, type Registered } from './plane.ts'
-export type { PlaneLimits, PlaneOptions, Spreading } from './plane-core.ts'
+export type { PlaneLimits, PlaneOptions } from './plane-core.ts'
+export type { Spreading, ZoneWrite } from './spreading.ts'
 export type { ProtectionState } from './protection/protection.ts'
 export {
   effectiveStatus,

@@ -67,7 +67,7 @@ export interface OtherZones {
   changed(entry: Entry): void
   views(service?: ServiceKey): ZoneView[]
   readonly writes: {
-    set(guest: Guest, patch: Patch): Promise<void>
-    cancel(guest: Guest, session: number | undefined): Promise<void>
+    set(guest: Guest, patch: Patch, principal?: string): Promise<void>
+    cancel(guest: Guest, session: number | undefined, principal?: string): Promise<void>
   }
 }

@@ -30,6 +30,7 @@ import { LapseLog } from './lapse-log.ts'
 import { Memory } from './memory.ts'
 import { merge } from './record/merge.ts'
 import { NOBODY, type Neighbours, type OtherZones } from './neighbours.ts'
+import type { Spreading, ZoneWrite } from './spreading.ts'
 import { PlaneTime } from './plane-time.ts'
 import { Protection } from './protection/protection.ts'
 import {
@@ -71,11 +72,6 @@ export interface ChangeNote {
   readonly reason?: RemovalReason
 }
 
-export interface Spreading {
-  /** True: do not replicate the write, since the caller sends it to the other nodes. */
-  readonly local?: boolean | undefined
-}
-
 export class PlaneCore {
   readonly options: PlaneOptions
   readonly table = new Table()
@@ -100,6 +96,7 @@ export class PlaneCore {
    * or disappears, and when protection begins or stops to hold it.
    */
   onStatus: (entry: Entry, before: InstanceStatus | undefined, note?: ChangeNote) => void = () => {}
+  onZoneWrite: (write: ZoneWrite) => void = () => {}
   /** Oldest first. */
   readonly tombstones = new Set<Entry>()
   liveCount = 0

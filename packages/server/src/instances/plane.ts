@@ -21,7 +21,8 @@ import { lastRenewedWallMs, leave, onStall, sweep } from './lapse.ts'
 import { NOBODY, type Neighbours } from './neighbours.ts'
 import { load, type LoadTally } from './load.ts'
 import type { StoredInstance, Patch } from './record/record.ts'
-import { PlaneCore, type PlaneOptions, type Spreading } from './plane-core.ts'
+import { PlaneCore, type PlaneOptions } from './plane-core.ts'
+import type { Spreading } from './spreading.ts'
 import { forbidsProtection, policyOf, type ProtectionState } from './protection/protection.ts'
 import { checkName, register, registerSelf, type RegisterRequest } from './register.ts'
 import { renew, renewLive, renewMany, type Evidence } from './renew.ts'
@@ -33,6 +34,8 @@ import { Timeline } from './timeline/timeline.ts'
 import { elsewhere, list, snapshot, type ListQuery } from './views.ts'
 
 export interface Registered {
+  /** True if the instance was registered with the same content. */
+  readonly isRenewal: boolean
   /** True when the registration began a new life. */
   readonly created: boolean
   readonly instance: ShownInstance
@@ -135,7 +138,8 @@ export class InstancePlane implements Actor {
   /** Throws `superseded`, `invalid_argument`, `limit_exceeded`, `ambiguous_zone`, `forbidden`. */
   register(request: RegisterRequest): Registered {
     const { outcome, entry } = register(this.#core, request)
-    return { created: outcome === 'created', instance: shown(entry, request.ref) }
+    const instance = shown(entry, request.ref)
+    return { created: outcome === 'created', isRenewal: outcome === 'renewed', instance }
   }
 
   /** Registers the node itself as an instance of the registry. */
@@ -176,8 +180,8 @@ export class InstancePlane implements Actor {
   }
 
   /** Throws `instance_not_found`, `ambiguous_zone`, `forbidden`, `invalid_argument`. */
-  cancel(ref: InstanceRef, session?: number, { local }: Spreading = {}): void {
-    cancel(this.#core, ref, { session, local })
+  cancel(ref: InstanceRef, session?: number, { local, principal }: Spreading = {}): void {
+    cancel(this.#core, ref, { session, local, principal })
   }
 
   /**
@@ -202,8 +206,8 @@ export class InstancePlane implements Actor {
   }
 
   /** Applies an operator's patch. Throws `instance_not_found`, `limit_exceeded`, `forbidden`. */
-  set(ref: InstanceRef, patch: Patch, { local }: Spreading = {}): ShownInstance {
-    return shown(set(this.#core, ref, { ...patch, local }), ref)
+  set(ref: InstanceRef, patch: Patch, { local, principal }: Spreading = {}): ShownInstance {
+    return shown(set(this.#core, ref, { ...patch, local, principal }), ref)
   }
 
   /** Like `set`, but a reference with a zone may also mean an instance of another site. */
@@ -214,7 +218,7 @@ export class InstancePlane implements Actor {
   ): Promise<ShownInstance> {
     const guest = this.#guestsOf(ref, spreading).find(({ hidden }) => !hidden)
     if (!guest) return this.set(ref, patch, spreading)
-    await this.#core.zones?.writes.set(guest, patch)
+    await this.#core.zones?.writes.set(guest, patch, spreading.principal)
     return shown(guest, ref)
   }
 
@@ -226,7 +230,11 @@ export class InstancePlane implements Actor {
   ): Promise<void> {
     const guests = this.#guestsOf(ref, spreading)
     const there = () =>
-      Promise.all(guests.map(async (guest) => this.#core.zones?.writes.cancel(guest, session)))
+      Promise.all(
+        guests.map(async (guest) =>
+          this.#core.zones?.writes.cancel(guest, session, spreading.principal),
+        ),
+      )
     if (guests.some(({ hidden }) => !hidden)) {
       await there()
       return

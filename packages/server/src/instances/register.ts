@@ -14,7 +14,8 @@ import { completeFacts, isSameFacts, type Facts, type FactsRequest } from './rec
 import { find, keyOf } from './find.ts'
 import { checkNewSession, checkSession, seniority, superseded } from './record/lifetime.ts'
 import { isLatest } from './memory.ts'
-import type { PlaneCore, Spreading } from './plane-core.ts'
+import type { PlaneCore } from './plane-core.ts'
+import type { Spreading } from './spreading.ts'
 import {
   contentOf,
   isLive,

@@ -8,14 +8,17 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import type { InstanceRef, ServiceKey } from './record/instance-key.ts'
 import type { ProtectionAction } from '@rollcall/protocol'
 import type { Entry } from './entry.ts'
+import { byPrincipal, overrideNote } from './history.ts'
 import { isLatest } from './memory.ts'
 import { checkMetadata, isSameFacts } from './record/facts.ts'
 import { find, instanceNotFound } from './find.ts'
-import type { ChangeNote, PlaneCore, Spreading } from './plane-core.ts'
+import type { ChangeNote, PlaneCore } from './plane-core.ts'
+import type { Spreading } from './spreading.ts'
 import {
   EMPTY_RECORD,
   POLICY_ID,
   contentOf,
+  signed,
   type Content,
   type InstanceRecord,
   type LiveRecord,
@@ -32,9 +35,11 @@ export function set(core: PlaneCore, ref: InstanceRef, patch: Patch & Spreading)
   if (entry?.isShown() !== true) throw instanceNotFound(ref)
   const { content, override } = patchedParts(core, entry.record, patch)
   if (!content && !override) return entry
-  const { local } = patch
-  if (content && override) core.remember(entry, PATCHED)
-  const note = override ? overrideNote(override) : PATCHED
+  const { local, principal } = patch
+  const detail = principal === undefined ? 'by an operator' : byPrincipal(principal)
+  const patched: ChangeNote = { event: 'content_set', detail }
+  if (content && override) core.remember(entry, patched)
+  const note = override ? overrideNote(override) : patched
   core.write(entry, { content, override, local }, note)
   return entry
 }
@@ -43,15 +48,14 @@ export function set(core: PlaneCore, ref: InstanceRef, patch: Patch & Spreading)
 export function patchedParts(
   core: PlaneCore,
   record: LiveRecord,
-  patch: Patch,
+  patch: Patch & Spreading,
 ): Omit<InstanceRecord, 'life'> {
+  const override = patchedOverride(core, record, patch.statusOverride)
   return {
     content: patchedContent(core, record, patch) ?? null,
-    override: patchedOverride(core, record, patch.statusOverride) ?? null,
+    override: override ? signed(override, patch.principal) : null,
   }
 }
-
-const PATCHED: ChangeNote = { event: 'content_set', detail: 'by an operator' }
 
 /** Ends the current protection of a service, forbids it, or allows it again. */
 export function protect(core: PlaneCore, key: ServiceKey, action: ProtectionAction): void {
@@ -85,10 +89,6 @@ function patchedOverride(
   return isSame && isLatest(core, override?.over)
     ? undefined
     : { over: core.stamps.next(override?.over), value }
-}
-
-function overrideNote({ value }: Override): ChangeNote {
-  return value === null ? { event: 'override_lifted' } : { event: 'override_set', detail: value }
 }
 
 /** Returns undefined when the patch does not change the content. Throws `limit_exceeded`. */

@@ -15,7 +15,7 @@
 
 import { together, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
-import type { InstancePlane } from '../../instances/index.ts'
+import type { InstancePlane, Spreading } from '../../instances/index.ts'
 import { AppChanges } from './app-changes.ts'
 import type { HealthOptions } from './health.ts'
 import { Keeper } from './keeper.ts'
@@ -155,14 +155,18 @@ export class SentinelDirectory implements Actor {
    * Removes a machine until its next heartbeat. Returns false if it does not exist. Rejects with the
    * errors of the catalog.
    */
-  async remove(app: string, address: MachineAddress): Promise<boolean> {
+  async remove(
+    app: string,
+    address: MachineAddress,
+    { principal }: Spreading = {},
+  ): Promise<boolean> {
     const { instances, catalog } = this.#options
     const id = idOf(address)
     const shown = Array.from(this.#shown(app)).filter((instance) => instance.id === id)
     const isStored = catalog.sentinel.apps.get(app)?.has(id) === true
     for (const { zone } of shown) {
       const ref = { env: SENTINEL_ENV, zone, service: app, id }
-      instances.cancel(ref)
+      instances.cancel(ref, undefined, { principal })
       // Otherwise, another node could still see the machine, and write its record again.
       await instances.shipped(ref)
     }

@@ -22,6 +22,8 @@ export interface Life {
   readonly home: Origin
   /** Epoch milliseconds of the cancel or eviction; 0 while alive. */
   readonly tombAtMs: number
+  /** The principal that cancelled it, if known. Only for `explain`: merges and digests ignore it. */
+  readonly principal?: string
 }
 
 /** The facts of the client, with their version and the times of this life. */
@@ -45,6 +47,8 @@ export type ProtectionPolicy = 'protection_ended' | 'protection_forbidden'
 export interface Override {
   readonly over: Stamp
   readonly value: InstanceStatus | ProtectionPolicy | null
+  /** The principal that decided, if known. Only for `explain`: merges and digests ignore it. */
+  readonly principal?: string
 }
 
 /** A part is null before its first write. */
@@ -88,6 +92,30 @@ export function contentOf(facts: Facts, version: Omit<Content, keyof Facts>): Co
     registeredAtMs: version.registeredAtMs,
     upSinceMs: version.upSinceMs,
     unknownFacts: version.unknownFacts,
+  }
+}
+
+/** Returns a cancelled life or an override with its principal. */
+export function signed<Part extends Life | Override>(
+  part: Part,
+  principal: string | undefined,
+): Part {
+  return principal === undefined ? part : { ...part, principal }
+}
+
+/** The principals of the cancel and of the override of a record. */
+export type Principals = readonly [cancel: string | undefined, override: string | undefined]
+
+export function withPrincipals(
+  record: InstanceRecord,
+  [ofCancel, ofOverride]: Principals,
+): InstanceRecord {
+  if ((ofCancel ?? ofOverride) === undefined) return record
+  const { life, content, override } = record
+  return {
+    life: life && signed(life, ofCancel),
+    content,
+    override: override && signed(override, ofOverride),
   }
 }
 

@@ -14,14 +14,14 @@ import { readMessage } from './message-readers.ts'
 import { bodyOf } from './message-writers.ts'
 import type { PeerMessage } from './messages.ts'
 import { NameWriter, readPlaces } from './name-lists.ts'
-import { FIRST_PEER_VERSION, PEER_VERSION } from './peer-version.ts'
+import { PEER_VERSION } from './peer-version.ts'
 
 /** The number of nodes times their recent incarnations. */
 const ORIGINS_MAX = 4_096
 
 /** Writes a message for a reader of `version`. */
 export function encodeMessage(message: PeerMessage, version: number = PEER_VERSION): string {
-  const names = new NameWriter(version > FIRST_PEER_VERSION)
+  const names = new NameWriter(version)
   const body = bodyOf(message, names, version)
   return JSON.stringify([body, names.places, names.origins])
 }

@@ -9,6 +9,7 @@ import type { InstanceKey } from '../record/instance-key.ts'
 import type { OriginWriter } from '../record/origins.ts'
 import type { PartReader } from '../record/part-reader.ts'
 import type { Origin } from '../record/stamp.ts'
+import { FIRST_PEER_VERSION, PRINCIPALS_PEER_VERSION } from './peer-version.ts'
 
 export type Place = Omit<InstanceKey, 'id'>
 
@@ -19,6 +20,7 @@ const LISTED_MAX = 20_000
 export class NameWriter implements OriginWriter {
   /** True when the reader accepts facts that the first release does not know. */
   readonly takesLaterFacts: boolean
+  readonly takesPrincipals: boolean
   readonly places: (readonly [env: string, service: string, zone: string])[] = []
   readonly origins: (readonly [node: string, inc: number])[] = []
   readonly #places = new Map<string, number>()
@@ -26,8 +28,10 @@ export class NameWriter implements OriginWriter {
   /** A cache, since most stamps share the object of their origin. */
   readonly #met = new Map<Origin, number>()
 
-  constructor(takesLaterFacts: boolean) {
-    this.takesLaterFacts = takesLaterFacts
+  /** `version`: that of the reader. */
+  constructor(version: number) {
+    this.takesLaterFacts = version > FIRST_PEER_VERSION
+    this.takesPrincipals = version >= PRINCIPALS_PEER_VERSION
   }
 
   place({ env, service, zone }: Place): number {

@@ -6,7 +6,7 @@
  * - 3: content may have facts that were added later, known to the reader or not.
  * - 4: the messages of `../zones/`.
  * - 5: the answer to a digest has the memory of its node. A node names its protocol in the
- *   handshake of TLS.
+ *   handshake of TLS. Cancels, overrides and the writes to other zones may name their principal.
  *
  * @module
  */
@@ -15,6 +15,7 @@ export const FIRST_PEER_VERSION = 2
 export const ZONES_PEER_VERSION = 4
 export const MEMORY_PEER_VERSION = 5
 export const TLS_PEER_VERSION = 5
+export const PRINCIPALS_PEER_VERSION = 5
 export const PEER_VERSION = 5
 
 /**

@@ -8,6 +8,7 @@ import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import { HORIZON_MS, MEMBER_HORIZON_MS, REFUSE_MS, UNKNOWN } from '../constants.ts'
 import { claim, watchDeadline } from '../deadline.ts'
 import type { Entry } from '../entry.ts'
+import { overrideNote, withPrincipal } from '../history.ts'
 import { stampsOf } from '../load.ts'
 import { merge } from '../record/merge.ts'
 import { attend, hide } from '../orphans.ts'
@@ -203,7 +204,8 @@ function noteOf(
 ): ChangeNote | undefined {
   if (life && life !== before.life) {
     const detail = `at node "${life.lifeVersion.by.node}"`
-    if (life.cancelled) return { event: 'cancelled', detail, reason: 'cancelled' }
+    if (life.cancelled)
+      return { event: 'cancelled', detail: withPrincipal(detail, life), reason: 'cancelled' }
     if (life.evicted) return { event: 'evicted', detail, reason: 'evicted' }
     if (!isLive(before)) return { event: 'registered', detail }
     if (life.lifetime.at !== before.life.lifetime.at) return { event: 'replaced', detail }
@@ -212,10 +214,7 @@ function noteOf(
   if (content && content !== before.content) {
     return { event: 'content_set', detail: `at node "${content.contentVersion.by.node}"` }
   }
-  if (!override || override === before.override) return undefined
-  return override.value === null
-    ? { event: 'override_lifted' }
-    : { event: 'override_set', detail: override.value }
+  return override && override !== before.override ? overrideNote(override) : undefined
 }
 
 /** Applies a forwarded renewal. Returns true when it has to be forwarded to another home. */

@@ -1,6 +1,6 @@
 /**
- * Encodes the records in messages: the key, the parts of the record that the receiver needs, and the
- * hide time of a record with a lost home.
+ * Encodes the records in messages: the key, the parts of the record that the receiver needs, the
+ * hide time of a record with a lost home, and the principals of a cancel and an override.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import {
   wholeContentParts,
   type RecordSource,
 } from '../record/record-codec.ts'
-import { POLICY_ID } from '../record/record.ts'
+import { POLICY_ID, withPrincipals } from '../record/record.ts'
 import type { ShippedRecord } from './messages.ts'
 import type { NameWriter, Place } from './name-lists.ts'
 
@@ -51,7 +51,7 @@ export function roughBytes({ key, record: { content } }: ShippedRecord): number 
 export function shippedParts({ key, record, orphan }: ShippedRecord, names: NameWriter): unknown[] {
   const { life, content, override } = record
   const parts = names.takesLaterFacts ? wholeContentParts : contentParts
-  return [
+  const fields: unknown[] = [
     names.place(key),
     key.id,
     life ? lifeParts(life, names) : OMITTED,
@@ -59,19 +59,27 @@ export function shippedParts({ key, record, orphan }: ShippedRecord, names: Name
     override ? overrideParts(override, names) : OMITTED,
     orphan ? [orphan.hideInMs, orphan.hidden ? 1 : 0] : OMITTED,
   ]
+  if (names.takesPrincipals && (life?.principal ?? override?.principal) !== undefined)
+    fields.push(life?.principal ?? OMITTED, override?.principal ?? OMITTED)
+  return fields
 }
 
 /** The result is only valid while the reader is sound. */
 export function readShipped(part: unknown, message: MessageParts): ShippedRecord {
   const { reader, check } = message
-  const fields = reader.fields(part, 6)
+  const fields = reader.fields(part, 6, 8)
   const key = readKey(fields[0], fields[1], message)
-  const record = readRecord(fields.slice(2, 5), message)
+  const principals = [readPrincipal(fields[6], message), readPrincipal(fields[7], message)] as const
+  const record = withPrincipals(readRecord(fields.slice(2, 5), message), principals)
   if (reader.isSound && !check.isValid({ key, record })) reader.refuse()
   if (fields[5] === OMITTED) return { key, record }
   const orphan = reader.fields(fields[5], 2)
   const hideInMs = reader.number(orphan[0])
   return { key, record, orphan: { hideInMs, hidden: reader.flag(orphan[1]) } }
+}
+
+function readPrincipal(part: unknown, { reader }: MessageParts): string | undefined {
+  return part === undefined || part === OMITTED ? undefined : reader.name(part)
 }
 
 /** Reads the key of an instance or of a policy. */

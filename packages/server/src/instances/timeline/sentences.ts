@@ -4,6 +4,7 @@
  * @module
  */
 
+import { principalIn } from '../history.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import type { Shortage } from './shortage.ts'
 import type { StatusChange } from './status-change.ts'
@@ -42,7 +43,7 @@ function byReason(missing: readonly StatusChange[], momentMs: number) {
 function reasonOf({ atMs, event, detail, after }: StatusChange, momentMs: number): string {
   if (atMs > momentMs) return 'not registered yet'
   if (after !== undefined) {
-    const by = event.startsWith('override') ? 'an operator' : 'the client'
+    const by = event.startsWith('override') ? (principalIn(detail) ?? 'an operator') : 'the client'
     return `visible with the status "${after}", which ${by} had set`
   }
   if (event === 'evicted') return 'evicted, because no renewal arrived within the ttl'

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { StoredInstance } from '../record/record.ts'
+import { withPrincipals, type InstanceRecord, type StoredInstance } from '../record/record.ts'
 import { NO_MEMORY, type KeptMemory } from '../memory.ts'
 import type { InstanceKey } from '../record/instance-key.ts'
 import { OriginPool, type OriginWriter } from '../record/origins.ts'
@@ -113,8 +113,20 @@ function encode({ key, record }: StoredInstance, parts: PartWriters): string {
     life && parts.life(life, origins),
     content && parts.content(content, origins),
     override && overrideParts(override, origins),
-    origins.pairs,
+    origins.withPrincipals(record),
   ])
+}
+
+/**
+ * Earlier releases reject a file with a further field, but accept origins that no stamp uses. So a
+ * principal is stored as two origins: one of these marks with the incarnation 0, and its name with 1.
+ */
+const CANCELLED_BY = 'principal:cancel'
+const OVERRIDDEN_BY = 'principal:override'
+
+function principalAfter(mark: string, origins: readonly Origin[]): string | undefined {
+  const at = origins.findIndex(({ node, inc }) => inc === 0 && node === mark)
+  return at < 0 ? undefined : origins[at + 1]?.node
 }
 
 /** A line has one or two origins, for which a search is faster than a map. */
@@ -126,6 +138,13 @@ class LineOrigins implements OriginWriter {
       if (known[1] === inc && known[0] === node) return at
     }
     return this.pairs.push([node, inc]) - 1
+  }
+
+  /** Returns the list. Call it after the last stamp. */
+  withPrincipals({ life, override }: InstanceRecord): unknown[] {
+    if (life?.principal) this.pairs.push([CANCELLED_BY, 0], [life.principal, 1])
+    if (override?.principal) this.pairs.push([OVERRIDDEN_BY, 0], [override.principal, 1])
+    return this.pairs
   }
 }
 
@@ -159,7 +178,10 @@ export class InstanceDecoder {
     const reader = new PartReader()
     const parts = reader.fields(parseJson(line), 8)
     const origins = this.#origins.read(parts[7], reader)
-    const record = readRecord([parts[4], parts[5], parts[6]], { reader, origins })
+    const record = withPrincipals(readRecord([parts[4], parts[5], parts[6]], { reader, origins }), [
+      principalAfter(CANCELLED_BY, origins),
+      principalAfter(OVERRIDDEN_BY, origins),
+    ])
     if (!reader.isSound) return undefined
     const { env, service, zone } = this.#placeOf(parts as readonly string[])
     return { key: { env, service, zone, id: parts[3] as string }, record }

@@ -45,7 +45,10 @@ export const ZONE_WRITERS: Writers = {
   'zone-notes': ({ notes }) => [
     notes.map(({ zone, epoch, isRelay, ageMs = null }) => [zone, epoch, Number(isRelay), ageMs]),
   ],
-  'zone-write': (message, writer) => [shippedParts(message, writer)],
+  'zone-write': (message, writer) => [
+    shippedParts(message, writer),
+    ...(writer.takesPrincipals && message.principal !== undefined ? [message.principal] : []),
+  ],
 }
 
 export const ZONE_READERS: Readers = {
@@ -88,8 +91,15 @@ export const ZONE_READERS: Readers = {
     notes: reader.list(reader.fields(part, 2)[1], ZONES_MAX, (item) => readNote(item, reader)),
   }),
   'zone-write'(part, message) {
-    const { key, record } = readShipped(message.reader.fields(part, 2)[1], message)
-    return { kind: 'zone-write', key, record }
+    const { reader } = message
+    const [, shipped, principal] = reader.fields(part, 2, 3)
+    const { key, record } = readShipped(shipped, message)
+    return {
+      kind: 'zone-write',
+      key,
+      record,
+      ...(principal !== undefined && { principal: reader.name(principal) }),
+    }
   },
 }
 

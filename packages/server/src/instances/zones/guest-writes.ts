@@ -11,7 +11,7 @@ import { keyOf } from '../digest.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { checkSession, seniority } from '../record/lifetime.ts'
 import { merge } from '../record/merge.ts'
-import { EMPTY_RECORD, isLive, type InstanceRecord, type Patch } from '../record/record.ts'
+import { EMPTY_RECORD, isLive, signed, type InstanceRecord, type Patch } from '../record/record.ts'
 import { receive } from '../replication/receive.ts'
 import { patchedParts } from '../set.ts'
 import type { Contacts } from './contacts.ts'
@@ -36,20 +36,23 @@ export class GuestWrites {
     this.#options = options
   }
 
-  async set(guest: Guest, patch: Patch): Promise<void> {
+  async set(guest: Guest, patch: Patch, principal?: string): Promise<void> {
     const { record } = guest.copy
-    if (isLive(record)) await this.#write(guest, patchedParts(this.#options.core, record, patch))
+    if (!isLive(record)) return
+    const parts = patchedParts(this.#options.core, record, { ...patch, principal })
+    await this.#write(guest, parts, principal)
   }
 
   /** Has no effect for the session of another process. */
-  async cancel(guest: Guest, session: number | undefined): Promise<void> {
+  async cancel(guest: Guest, session: number | undefined, principal?: string): Promise<void> {
     checkSession(session)
     const { life } = guest.copy.record
     if (!life || (session !== undefined && seniority(session, life) !== 'same')) return
-    await this.#write(guest, { life: tombOf(this.#options.core, life, life.lifetime) })
+    const tomb = signed(tombOf(this.#options.core, life, life.lifetime), principal)
+    await this.#write(guest, { life: tomb }, principal)
   }
 
-  async #write(guest: Guest, parts: Partial<InstanceRecord>): Promise<void> {
+  async #write(guest: Guest, parts: Partial<InstanceRecord>, principal?: string): Promise<void> {
     const { core, contacts, send } = this.#options
     const { zone, state } = guest.homeZone
     const record = { ...EMPTY_RECORD, ...parts }
@@ -64,7 +67,7 @@ export class GuestWrites {
           details: { zone },
         })
       }
-      send(node, { kind: 'zone-write', key: keyOf(guest), record })
+      send(node, { kind: 'zone-write', key: keyOf(guest), record, ...(principal && { principal }) })
       for (let waitedMs = 0; waitedMs < ATTEMPT_MS && !isDone(); waitedMs += LOOK_EVERY_MS) {
         await new Promise<void>((resolve) => core.options.clock.after(LOOK_EVERY_MS, resolve))
       }
@@ -73,9 +76,11 @@ export class GuestWrites {
 }
 
 /** Applies the write of another zone, and replicates it. Such a write can end a life, but not begin one. */
-export function receiveWrite(core: PlaneCore, message: WriteMessage): void {
+export function receiveWrite(core: PlaneCore, message: WriteMessage, from: string): void {
   const entry = core.table.find(message.key)
   if (!entry || !core.isJudged(entry) || message.record.life?.cancelled === false) return
   const way = { isNews: true, isBooting: false, handOver: () => {} }
-  if (receive(core, message, way) === 'merged') core.neighbours.wrote(entry, false)
+  if (receive(core, message, way) !== 'merged') return
+  core.neighbours.wrote(entry, false)
+  core.onZoneWrite({ ...message, from })
 }

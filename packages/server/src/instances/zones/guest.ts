@@ -6,6 +6,7 @@
  */
 
 import type { Guest, HomeZone, Place } from '../entry.ts'
+import { overrideNote, withPrincipal } from '../history.ts'
 import { shownStatus, type ChangeNote, type PlaneCore } from '../plane-core.ts'
 import { sameToClients } from '../record/likeness.ts'
 import { statusOverride, type InstanceRecord } from '../record/record.ts'
@@ -65,10 +66,8 @@ function changeNote(
   const detail = `in zone "${homeZone.zone}"`
   const isSame = sameToClients(before.record, record)
   if (!before.wasShown) return { event: isSame ? 'shown' : 'registered', detail }
-  const override = statusOverride(record)
-  if (override !== statusOverride(before.record)) {
-    return override ? { event: 'override_set', detail: override } : { event: 'override_lifted' }
-  }
+  if (statusOverride(record) !== statusOverride(before.record))
+    return record.override ? overrideNote(record.override) : { event: 'override_lifted' }
   if (!isSame) return { event: 'content_set', detail }
   if (homeZone.state === 'unreachable')
     return { event: 'held', detail: `zone "${homeZone.zone}" is unreachable` }
@@ -77,7 +76,8 @@ function changeNote(
 
 function removalNote({ record: { life }, homeZone }: Guest, as: string): ChangeNote {
   const detail = `in zone "${homeZone.zone}"`
-  if (life?.cancelled) return { event: 'cancelled', detail, reason: 'cancelled' }
+  if (life?.cancelled)
+    return { event: 'cancelled', detail: withPrincipal(detail, life), reason: 'cancelled' }
   if (life?.evicted) return { event: 'evicted', detail, reason: 'evicted' }
   const why = as === 'replaced' ? 'its client has registered at another site' : whyAbsent(homeZone)
   return { event: 'hidden', detail: why, reason: 'hidden' }

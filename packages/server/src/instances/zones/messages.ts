@@ -96,6 +96,8 @@ export interface WriteMessage {
   readonly kind: 'zone-write'
   readonly key: InstanceKey
   readonly record: InstanceRecord
+  /** The principal that the sender has authorized. */
+  readonly principal?: string
 }
 
 export type ZoneMessage =

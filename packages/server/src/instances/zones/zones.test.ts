@@ -103,6 +103,27 @@ test('a write without a zone never changes an instance of another site, but a re
   expect(Array.from(e1.plane.snapshot(WEB).own, ({ zone }) => zone)).toEqual(['east'])
 })
 
+test('every node of both zones names the principal of a forwarded write', async () => {
+  const { e1, e2, w1, w2, run, settle } = setUp()
+  const ref = { ...WEB, ...WEST, id: 'a' }
+  const nodes = [e1, e2, w1, w2]
+  const received: unknown[] = []
+  for (const { plane } of nodes)
+    plane.core.onZoneWrite = ({ from, principal }) => received.push([from, principal])
+  put(w1, 'a')
+  run(50)
+  await settle(e2.plane.setAnywhere(ref, { weight: 7 }, { principal: 'wanda' }))
+  await settle(e2.plane.setAnywhere(ref, { statusOverride: 'down' }, { principal: 'dora' }))
+  for (const { plane } of nodes) {
+    const { sentence, history } = plane.explain(ref)
+    expect(sentence).toContain('principal "dora" has overridden')
+    expect(history.at(-1)?.detail).toBe('down by principal "dora"')
+  }
+  await settle(e2.plane.cancelAnywhere(ref, undefined, { principal: 'carl' }))
+  for (const { plane } of nodes) expect(plane.explain(ref).sentence).toContain('principal "carl"')
+  expect(received).toEqual(['wanda', 'dora', 'carl'].map((principal) => ['east e2', principal]))
+})
+
 test('a patch or a cancel with a zone goes to the site that holds the instance', async () => {
   const { e2, w1, w2, run, cut, settle } = setUp()
   const ref = { ...WEB, ...WEST, id: 'a' }

@@ -167,7 +167,7 @@ export class Zones {
           for (const note of message.notes) this.learn(note)?.sources.noted(from, note)
         break
       case 'zone-write':
-        if (this.#options.isReady()) receiveWrite(core, message)
+        if (this.#options.isReady()) receiveWrite(core, message, from)
     }
   }
 
