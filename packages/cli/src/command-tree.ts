@@ -7,6 +7,7 @@
 import { Command } from 'commander'
 import { addAccess } from './commands/access.ts'
 import { addAgent } from './commands/agent.ts'
+import { addAudit } from './commands/audit.ts'
 import { addBackup } from './commands/backup.ts'
 import { addCancel } from './commands/cancel.ts'
 import { addCompletion } from './commands/completion.ts'
@@ -63,7 +64,7 @@ const TOPICS: Readonly<Record<string, readonly AddCommand[]>> = {
   'Keys and leases': [addKv, addTxn, addLease],
   'Namespaces and resources': [addNs, addResource, addSearch],
   'Operate a cluster': [addMembers, addDoctor, addBackup, addRestore],
-  Access: [addWhoami, addAccess],
+  Access: [addWhoami, addAccess, addAudit],
   Help: [addCompletion, addHelp],
 }
 

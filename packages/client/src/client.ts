@@ -5,11 +5,13 @@
  */
 
 import { setMaxListeners } from 'node:events'
+import { API_BASE, type AuditAnswer, type AuditLine, type AuditQuery } from '@rollcall/protocol'
 import { systemClock, type Logger } from '@rollcall/runtime'
 import { Backups } from './backups.ts'
 import { CommonClient, partsOf, type CommonOptions, type Platform } from './common-client.ts'
 import { Duties } from './duties.ts'
 import { lead, type LeadOptions, type OwnLead } from './lead.ts'
+import { withQuery } from './paths.ts'
 import type { WatchOptions } from './reconnecting.ts'
 import { TLS_OPTIONS, type TlsOptions } from './tls-options.ts'
 import { UndiciSender } from './undici-sender.ts'
@@ -92,6 +94,13 @@ export class RollcallClient extends CommonClient {
   work(group: string, options: WorkOptions): Promise<void> {
     const parts = { ...this.#parts, client: this }
     return this.#duties.run(options, (signal) => work(parts, { ...options, group, signal }))
+  }
+
+  /** Reads the newest lines of the audit log of the node that answers, oldest first. */
+  async audit(query: AuditQuery = {}): Promise<AuditLine[]> {
+    const path = withQuery(`${API_BASE}/audit`, { ...query })
+    const answer = await this.#parts.transport.call({ method: 'GET', path })
+    return (answer.body as AuditAnswer).lines
   }
 
   /**

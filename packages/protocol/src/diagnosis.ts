@@ -17,6 +17,8 @@ export const CHECKS = [
   'versions',
   'catalog',
   'etcd',
+  'audit',
+  'backups',
 ] as const
 export type CheckName = (typeof CHECKS)[number]
 

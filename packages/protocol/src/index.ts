@@ -30,6 +30,7 @@ export {
   type EtcdRole,
   type MemberState,
 } from './cluster.ts'
+export { AUDIT_LINES_MAX, AuditAnswer, AuditLine, type AuditQuery } from './audit.ts'
 export { CHECKS, Diagnosis, Risk, type CheckName } from './diagnosis.ts'
 export {
   CampaignAnswer,

@@ -135,7 +135,7 @@ export const LimitsSchema = Type.Object(
       256 * MIB,
       {
         description:
-          'Largest size of all files of the audit log. Changes get three quarters, and refusals one. A line needs about 200 bytes.',
+          'Largest size of all files of the audit log. Refusals never displace changes. A line needs about 200 bytes.',
         unit: 'bytes',
         raising: 'The audit log uses more disk space.',
         lowering: 'The node deletes old lines sooner.',

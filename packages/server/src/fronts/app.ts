@@ -20,6 +20,7 @@ import {
 import type { Metrics } from '../telemetry/index.ts'
 import { createAdmission, type AdmissionOptions, type Admit } from '../http/admission.ts'
 import type { ClientTls } from '../http/client-connections.ts'
+import { auditRefusal } from '../http/audit-refusal.ts'
 import { articleRoutes } from './article/index.ts'
 import { bilibiliRoutes, type TrafficPlans } from './bilibili/index.ts'
 import { parseJsonBodies } from './shared/body-parsers.ts'
@@ -89,6 +90,7 @@ export interface AppOptions {
   readonly admitBrowser: AdmitBrowser
   readonly authorize: Authorize
   readonly accessFile?: AdmissionOptions['accessFile']
+  readonly audit?: AdmissionOptions['audit']
   readonly readiness: Readiness
   readonly waiters: Waiters
   /** Sent to the clients of `bilibili/`. */
@@ -184,7 +186,7 @@ function unused(): never {
 }
 
 function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void {
-  const { log, metrics, node } = options
+  const { log, metrics, node, audit } = options
   app.decorateRequest('operations')
   app.addHook('onRequest', (_request, reply, done) => {
     void reply.header(HEADERS.node, node)
@@ -216,6 +218,7 @@ function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void
   })
   app.addHook('onError', async (request, _reply, error) => {
     logFailure(log, request, error)
+    if (audit) auditRefusal(audit, { request, caller: request.operations.caller, error })
   })
   app.setErrorHandler((error, request, reply) => {
     answerError(options, { error, request, reply })

@@ -2,6 +2,7 @@ import type { ErrorCode, Problem } from '@rollcall/protocol'
 import { afterAll, describe, expect, test } from 'vitest'
 import {
   operationsOf,
+  memoryAudit,
   setUpApp,
   type AppHarness,
   type Call,
@@ -72,7 +73,7 @@ test('every operation has rows and a valid call, and there are no others', () =>
 })
 
 test('the valid calls succeed, so that each row fails only for its own error', async () => {
-  await using other = await setUpApp()
+  await using other = await setUpApp({ auditLog: memoryAudit() })
   other.cluster.hidesOthers = true
   await fill(other)
   let token: unknown

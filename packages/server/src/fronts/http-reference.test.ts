@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { RESYNC_REASONS, REMOVAL_REASONS, VERDICTS } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { NOT_A_CLUSTER } from '../testing/bad-catalog-rows.ts'
-import { grantShards, openWatch, operationsOf, setUpApp } from '../testing/index.ts'
+import { memoryAudit, grantShards, openWatch, operationsOf, setUpApp } from '../testing/index.ts'
 import { openEvents } from '../testing/watch-reader.ts'
 
 const text = readFileSync(new URL('../../../../docs/reference/http.md', import.meta.url), 'utf8')
@@ -57,7 +57,7 @@ test('it has every verdict and every reason', () => {
 })
 
 test('its examples work', async () => {
-  await using t = await setUpApp()
+  await using t = await setUpApp({ auditLog: memoryAudit() })
   const { port } = await t.listen()
   t.cluster.hidesOthers = true
   let lease = ''

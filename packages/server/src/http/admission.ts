@@ -13,9 +13,11 @@ import {
   CALLERS,
   isFromBrowser,
   type AdmitBrowser,
+  type Audit,
   type Authorize,
   type Caller,
 } from '../security/index.ts'
+import { auditRefusal } from './audit-refusal.ts'
 import { credentialsOf } from './credentials.ts'
 import { OpenRequests } from './open-requests.ts'
 import { isNode } from './node-connections.ts'
@@ -26,6 +28,7 @@ export interface AdmissionOptions {
   readonly authorize: Authorize
   /** Reports when `authorize` may have other answers. */
   readonly accessFile?: { onChange(listener: () => void): void } | undefined
+  readonly audit?: Audit | undefined
   readonly log: Logger
   /** Sends the error. It has the same form in every protocol, so the error handlers of routes are bypassed. */
   readonly refuse: (error: RegistryError, request: FastifyRequest, reply: FastifyReply) => void
@@ -40,7 +43,7 @@ export type Admit = (request: FastifyRequest, reply: FastifyReply) => Caller | u
 
 /** Creates the check, which must run before everything else that handles a request. */
 export function createAdmission(options: AdmissionOptions): Admit {
-  const { admitBrowser, authorize, accessFile, log, refuse } = options
+  const { admitBrowser, authorize, accessFile, audit, log, refuse } = options
   const open = new OpenRequests(authorize)
   accessFile?.onChange(() => {
     open.review()
@@ -65,9 +68,22 @@ export function createAdmission(options: AdmissionOptions): Admit {
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
       logRefusal(log, raw, error)
+      if (audit) auditRefusal(audit, { request, caller: senderOf(request, authorize), error })
       refuse(error, request, reply)
       return undefined
     }
+  }
+}
+
+/** Identifies the sender of a refused request as far as possible. A refused page may have a principal. */
+function senderOf(request: FastifyRequest, authorize: Authorize): Caller {
+  const credentials = credentialsOf(request, request.routeOptions.url ?? '', request.raw.socket)
+  try {
+    return authorize(credentials)
+  } catch (error) {
+    if (!(error instanceof RegistryError)) throw error
+    const by = credentials.authorizationHeader === undefined ? 'nothing' : 'token'
+    return { ...CALLERS.anonymous, by, address: error.details['address'] as string | undefined }
   }
 }
 

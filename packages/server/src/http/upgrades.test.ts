@@ -10,7 +10,7 @@ import { createDirectory } from '../testing/sentinel-harness.ts'
 import { threeMembers } from '../testing/three-members.ts'
 import { PEER_VERSION, type PeerListener } from '../instances/index.ts'
 import { createMetrics } from '../telemetry/index.ts'
-import { createAuthorize, createBrowserRule, issueCertificate } from '../security/index.ts'
+import { Audit, createAuthorize, createBrowserRule, issueCertificate } from '../security/index.ts'
 import { createOperations } from '../operations/index.ts'
 import { createApp } from '../fronts/app.ts'
 import { createPeerTransport } from './peers/index.ts'
@@ -87,6 +87,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
       },
       diagnose: () => Promise.reject(new Error('not for this')),
       catalogMembers: undefined,
+      audit: new Audit({ log: undefined, refusals: metrics.accessRefusals, hasPrincipals: false }),
       metrics,
     }),
     sinceStallMs: () => plane.sinceStallMs(),

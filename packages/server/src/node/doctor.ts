@@ -49,6 +49,8 @@ export interface ClusterParts {
   readonly instances: Pick<InstancePlane, 'place' | 'snapshot'>
   readonly cluster: ClusterView
   readonly catalog: Pick<Catalog, 'status'>
+  /** The audit log and the scheduled backups. */
+  readonly records: { findings(): Promise<Findings> }
   /** Set if the catalog is in a cluster of members. */
   readonly members: Pick<MemberCatalog, 'own' | 'tls'> | undefined
 }
@@ -61,7 +63,7 @@ export async function logRisks(options: DoctorOptions, log: Logger): Promise<voi
 
 /** Checks the node and its cluster. */
 export async function diagnose(options: DoctorOptions, parts: ClusterParts): Promise<Diagnosis> {
-  const own = await findOwn(options)
+  const own = { ...(await findOwn(options)), ...(await parts.records.findings()) }
   const ofRelease = await findInRelease(options.folder, parts)
   const digests = ofNodes(parts.instances, ({ metadata }) => metadata[ACCESS_DIGEST])
   const access = [...(own.access ?? []), ...differentAccessRisks(digests)]

@@ -63,6 +63,7 @@ import { gaugeFiles, type NodeFiles } from './file-gauges.ts'
 import { openTlsFiles } from './tls-files.ts'
 import { gaugeInstances } from './gauges.ts'
 import { fitToFiles, openFilesMax } from './open-files.ts'
+import { openSafekeeping } from './safekeeping.ts'
 import { assertSafeToListen } from '../security/index.ts'
 import { createMetrics, instanceMetrics, type Metrics } from '../telemetry/index.ts'
 import { createOperations, healthOf, type Planes } from '../operations/index.ts'
@@ -149,23 +150,20 @@ export class RegistryNode implements Actor {
       log,
     })
     gaugeBridges(metrics, bridges, catalog.catalog)
+    const planes = { instances, catalog: catalog.catalog }
+    const records = await openSafekeeping({ ...checking, ...planes, clock, log, metrics })
+    await using recording = start(records)
     const app = await this.#createApp({
-      instances,
+      ...planes,
+      audit: records.audit,
       metrics,
       trafficPlans: planFile.plans,
       sentinel: bridges.sentinel,
       cluster: cluster.view,
-      catalog: catalog.catalog,
       coordinator: bridges.coordinator,
       catalogMembers: members && catalogMembersOf(members, this.#options.clock),
       peers: [cluster.acceptor, ...(members ? [members.acceptor] : [])],
-      diagnose: () =>
-        diagnose(checking, {
-          instances,
-          cluster: cluster.view,
-          catalog: catalog.catalog,
-          members,
-        }),
+      diagnose: () => diagnose(checking, { ...planes, cluster: cluster.view, members, records }),
     })
     await using _port = atEnd(() => {
       // Browsers may wait for a node that stops before it was ready.
@@ -185,7 +183,9 @@ export class RegistryNode implements Actor {
     await using ticking = start(instances)
     await using channels = start(cluster)
     members?.follow(cluster)
-    const parts = [planning, keeping, ticking, channels, catalog].map(({ ended }) => ended)
+    const parts = [planning, keeping, ticking, channels, catalog, recording].map(
+      ({ ended }) => ended,
+    )
     const failed = Promise.race([...parts, filesFailed, ...(joiningEnded ? [joiningEnded] : [])])
     const caughtUp = this.#catchUp({ cluster, warmStart, catalog }, signal)
     if (!(await Promise.race([caughtUp, failed]))) return
@@ -193,6 +193,7 @@ export class RegistryNode implements Actor {
     await using _serving = atEnd(() => this.#leave(app, cluster))
     await this.#serve({ instances, cluster }, url, signal)
     catalog.serve()
+    records.beginBackups()
     await using following = start(bridges.all)
     await Promise.race([untilAborted(signal), failed, following.ended])
   }
@@ -320,6 +321,7 @@ export class RegistryNode implements Actor {
       version: serverVersion(),
       ...admissionOf(config, this.#access),
       tls: this.#tls && { files: this.#tls, allowsPlain: config.tlsAllowPlain },
+      audit: parts.audit,
       readiness: this.#readiness,
       waiters: this.#waiters,
       certificate: this.#certificate,

@@ -5,8 +5,10 @@
  */
 
 import type { Caller, Need, Rights } from '../security/index.ts'
+import { AUDITED, SIGNED, type Describe } from './audited.ts'
 import { decide, demand } from './decide.ts'
 import type { Planes } from './planes.ts'
+import { describeBy, recorded } from './record.ts'
 import { FACT, OPEN, type Offered, type Rule } from './rules.ts'
 import { TABLE } from './table.ts'
 
@@ -25,9 +27,11 @@ type Method = (...args: readonly unknown[]) => unknown
 type Offer = new (caller: Caller) => { readonly caller: Caller }
 
 export function createOperations(planes: Planes): (caller: Caller) => Operations {
-  const Offered = offerOf(planes, { part: { ...planes }, rules: TABLE, path: '' })
+  const Offered = offerOf(planes, { part: { ...planes }, rules: TABLE, audited: AUDITED, path: '' })
   define(Offered, 'demand', (caller): Operations['demand'] => (operation, needs) => {
-    for (const need of needs) demand({ caller, operation }, need)
+    recorded({ audit: planes.audit, caller, operation, describe: undefined }, [], () => {
+      for (const need of needs) demand({ caller, operation }, need)
+    })
   })
   return (caller) => new Offered(caller) as Operations
 }
@@ -47,11 +51,12 @@ export function oncePerRights<T>(
 interface Branch {
   readonly part: Part
   readonly rules: Part
+  readonly audited: Part | undefined
   readonly path: string
 }
 
 /** Each request gets its own operations. With a class, that costs one small object for each part. */
-function offerOf(planes: Planes, { part, rules, path }: Branch): Offer {
+function offerOf(planes: Planes, { part, rules, audited, path }: Branch): Offer {
   class Offered {
     readonly caller: Caller
 
@@ -66,20 +71,47 @@ function offerOf(planes: Planes, { part, rules, path }: Branch): Offer {
     else if (entry === OPEN) define(Offered, name, () => method)
     else if (typeof part[name] === 'function') {
       const rule = entry as Rule<readonly unknown[]>
-      define(Offered, name, (caller): Method => {
-        if (caller.rights.isAll) return method
-        return (...args) => decide({ planes, caller, operation, rule, method }, args)
-      })
+      const describe = (audited?.[name] as Describe | undefined) ?? describeBy(rule)
+      define(Offered, name, methodOf(planes, { operation, rule, method, describe }))
     } else if (part[name] !== undefined) {
       const Inner = offerOf(planes, {
         part: part[name] as Part,
         rules: entry as Part,
+        audited: audited?.[name] as Part | undefined,
         path: `${operation}.`,
       })
       define(Offered, name, (caller) => new Inner(caller))
     }
   }
   return Offered
+}
+
+interface Row {
+  readonly operation: string
+  readonly rule: Rule<readonly unknown[]>
+  readonly method: Method
+  readonly describe: Describe | undefined
+}
+
+/** A call with all rights and without a line in the audit log is the method of the plane itself. */
+function methodOf(planes: Planes, row: Row): (caller: Caller) => Method {
+  const { operation, rule, method } = row
+  const { audit } = planes
+  const describe = audit.hasLog ? row.describe : undefined
+  const isSigned = audit.hasPrincipals && SIGNED.has(operation)
+  return (caller) => {
+    const { isAll } = caller.rights
+    if (isAll && !describe && !isSigned) return method
+    return (...given) => {
+      const args = isSigned ? signed(given, caller) : given
+      const call = { planes, audit, caller, operation, rule, method, describe }
+      return recorded(call, args, () => (isAll ? method(...args) : decide(call, args)))
+    }
+  }
+}
+
+function signed([first, second, options]: readonly unknown[], { principal }: Caller): unknown[] {
+  return [first, second, { ...(options as object | undefined), principal }]
 }
 
 function define(offer: Offer, name: string, valueFor: (caller: Caller) => unknown): void {

@@ -8,6 +8,7 @@ import type { Diagnosis } from '@rollcall/protocol'
 import type { GroupCoordinator, SentinelDirectory } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
+import type { Audit } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import type { CatalogMembers } from './catalog-members.ts'
 import type { ClusterHealth, ClusterView } from './cluster-view.ts'
@@ -23,5 +24,6 @@ export interface Planes {
   readonly catalogMembers: CatalogMembers | undefined
   /** Checks the node and its cluster for risks. */
   readonly diagnose: () => Promise<Diagnosis>
+  readonly audit: Audit
   readonly metrics: Pick<Metrics, 'text'>
 }

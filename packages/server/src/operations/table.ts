@@ -51,6 +51,7 @@ export const TABLE = {
     transfer: operator.writes(all),
     recover: operator.writes(all),
   },
+  audit: { recent: operator.reads(all) },
   diagnose: operator.reads(all),
   metrics: { text: area('metrics').reads(all) },
 } satisfies Rules<Planes>

@@ -43,3 +43,11 @@ export {
   usesTls,
   type ListenChoice,
 } from './listen-rule.ts'
+export {
+  Audit,
+  isChange,
+  isRefusal,
+  type AuditEvent,
+  type AuditSubject,
+  type AuditWriter,
+} from './audit.ts'

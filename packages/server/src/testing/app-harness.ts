@@ -17,7 +17,7 @@ import { createOperations, healthOf } from '../operations/index.ts'
 import { Readiness } from '../http/readiness.ts'
 import { Waiters } from '../http/waiters.ts'
 import type { PlaneLimits } from '../instances/index.ts'
-import { createAuthorize, createBrowserRule } from '../security/index.ts'
+import { Audit, createAuthorize, createBrowserRule, type AuditWriter } from '../security/index.ts'
 import { createMetrics, instanceMetrics, type Metrics } from '../telemetry/index.ts'
 import { ChangingAccess } from './access.ts'
 import { setUpCatalog, type CatalogHarness } from './catalog-harness.ts'
@@ -31,6 +31,7 @@ export interface AppSetUp {
   readonly token?: string
   /** The text of an access file. `accessText` writes one. */
   readonly access?: string
+  readonly auditLog?: AuditWriter
   readonly trustedProxies?: readonly string[]
   /** Sites with pages that may call the node. The node has the name `n1.test`. */
   readonly origins?: readonly string[]
@@ -132,7 +133,13 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     clock: catalog.clock,
     log,
   })
+  const audit = new Audit({
+    log: setUp.auditLog,
+    refusals: metrics.accessRefusals,
+    hasPrincipals: access !== undefined,
+  })
   const operationsOf = createOperations({
+    audit,
     instances: plane,
     catalog: served,
     sentinel,
@@ -158,6 +165,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     admitBrowser: createBrowserRule({ hosts: ['n1.test'], origins, hasToken }),
     authorize: createAuthorize(token, { file: accessFile, trustedProxies }),
     accessFile,
+    audit,
     readiness,
     waiters,
     metrics,

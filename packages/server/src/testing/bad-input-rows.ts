@@ -48,6 +48,7 @@ export const SOUND: Readonly<Record<string, SoundCall>> = {
   [`GET ${BASE}/services/{service}/timeline`]: {},
   [`GET ${BASE}/watch`]: { query: 'service=web' },
   [`GET ${BASE}/overview`]: {},
+  [`GET ${BASE}/audit`]: {},
   [`GET ${BASE}/instances`]: { query: 'q=a' },
   [`GET ${BASE}/cluster`]: {},
   [`GET ${BASE}/doctor`]: {},
@@ -374,6 +375,7 @@ export const ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`GET ${BASE}/whoami`]: [],
   [`GET ${BASE}/cluster/members`]: [],
   [`GET ${BASE}/overview`]: [],
+  [`GET ${BASE}/audit`]: [bad('no lines', `GET ${BASE}/audit?limit=0`)],
   [`GET ${BASE}/instances`]: [bad('no text', `GET ${BASE}/instances?q=`)],
   [`DELETE ${BASE}/cluster/zones/{zone}`]: [
     bad('an unknown zone', `DELETE ${BASE}/cluster/zones/north`, 'member_not_found'),

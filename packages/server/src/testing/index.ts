@@ -24,3 +24,4 @@ export {
   type EtcdMember,
   type EtcdRelease,
 } from './etcd-members.ts'
+export { memoryAudit } from './memory-audit.ts'

@@ -59,14 +59,14 @@ export class KeyedLeases {
   }
 
   /**
-   * Sets a key in the lease and gives it a full ttl. Writes nothing if the value is unchanged.
-   * Rejects with `lease_not_found`.
+   * Sets a key in the lease and gives it a full ttl. Returns false, and writes nothing, if the value
+   * is unchanged. Rejects with `lease_not_found`.
    */
   async keepAlive(
     id: number,
     { key, value }: KeyedLeaseEntry,
     how: AmongLeases = {},
-  ): Promise<void> {
+  ): Promise<boolean> {
     checkKey(key)
     checkValue(value)
     const meta = await this.#meta(id, how)
@@ -79,6 +79,8 @@ export class KeyedLeases {
     if (!before || !ofKey) await this.#add(meta, { key, value })
     else if (Buffer.compare(before.value, value) !== 0)
       await this.#change(meta, { ...before, value })
+    else return false
+    return true
   }
 
   /** Gives every key of the lease a full ttl. Rejects with `lease_not_found`. */

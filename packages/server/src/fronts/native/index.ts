@@ -12,6 +12,7 @@ import type { Readiness } from '../../http/readiness.ts'
 import type { ServiceBodies } from '../shared/service-bodies.ts'
 import type { Waiters } from '../../http/waiters.ts'
 import { mustAccept } from '../shared/accepts.ts'
+import { auditRoutes } from './audit-routes.ts'
 import { catalogRoutes } from './catalog-routes.ts'
 import { clusterRoutes } from './cluster-routes.ts'
 import { explainRoutes } from './explain-routes.ts'
@@ -54,6 +55,7 @@ export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, optio
       })
       addWhoami(api)
       await api.register(clusterRoutes, options)
+      await api.register(auditRoutes)
       await api.register(async (ready) => {
         ready.addHook('onRequest', (_request, _reply, done) => {
           readiness.check()

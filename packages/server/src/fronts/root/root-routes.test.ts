@@ -1,6 +1,6 @@
 import { Ajv, type AnySchema } from 'ajv'
 import { describe, expect, test } from 'vitest'
-import { operationsOf, setUpApp } from '../../testing/index.ts'
+import { memoryAudit, operationsOf, setUpApp } from '../../testing/index.ts'
 
 /** These routes also work on a node that is not ready. */
 const LOOKS: ReadonlySet<string> = new Set([
@@ -9,6 +9,7 @@ const LOOKS: ReadonlySet<string> = new Set([
   'GET /registry/v1/whoami',
   'GET /registry/v1/cluster/members',
   'GET /registry/v1/cluster/leader',
+  'GET /registry/v1/audit',
 ])
 
 test('the process is alive and ready', async () => {
@@ -43,7 +44,7 @@ describe('a node that is not ready', () => {
   })
 
   test('returns 503 with Retry-After on every native route except reads of the cluster', async () => {
-    await using t = await setUpApp()
+    await using t = await setUpApp({ auditLog: memoryAudit() })
     t.readiness.block('instances', 'they are being loaded')
     const native = (await operationsOf(t.app)).filter(
       ({ name, path }) => path.startsWith('/registry/v1') && !LOOKS.has(name),
@@ -118,6 +119,7 @@ describe('openapi.json', () => {
     'GET /registry/v1/instances': ['200 4XX', false],
     'PUT /registry/v1/instances': ['200 4XX', true],
     'GET /registry/v1/watch': ['200 4XX', false],
+    'GET /registry/v1/audit': ['200 4XX', false],
     'GET /registry/v1/cluster': ['200 4XX', false],
     'GET /registry/v1/whoami': ['200 4XX', false],
     'GET /registry/v1/doctor': ['200 4XX', false],

@@ -1,0 +1,153 @@
+/**
+ * The four files of an audit log. Each holds up to a quarter of the limit.
+ *
+ *     FILE ─▶ FILE.old ─ only its changes ─▶ FILE.changes ─▶ FILE.changes.old ─▶ deleted
+ *
+ * So refusals never delete a change. Every write opens FILE by its name, so another program may
+ * move or truncate it at any time.
+ *
+ * @module
+ */
+
+import { mkdir, open, rename, rm, stat, type FileHandle } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { invalidArgument, RegistryError, type AuditLine, type AuditQuery } from '@rollcall/protocol'
+import { isSystemError } from '@rollcall/runtime'
+import type { AuditSink } from './audit-log.ts'
+import { isLineOfChange } from './line.ts'
+import { linesOf, newestLines } from './read-lines.ts'
+
+const PIECE_MAX_LENGTH = 1_048_576
+const NEWLINE = 0x0a
+
+export class AuditFiles implements AuditSink {
+  readonly name: string
+  readonly pieceLength: number
+  readonly #fileMaxBytes: number
+  readonly #old: string
+  readonly #changes: string
+  readonly #oldChanges: string
+  /** A reader must not open the files while they are renamed. */
+  #turn: Promise<unknown> = Promise.resolve()
+
+  /** Rejects with `invalid_argument` if the file cannot be used, except when the disk is full. */
+  static async open(path: string, maxBytes: number): Promise<AuditFiles> {
+    try {
+      await mkdir(dirname(path), { recursive: true, mode: 0o700 })
+      if ((await unlessMissing(stat(path)))?.isFile() === false) {
+        throw invalidArgument(
+          `The audit log ${path} is not a regular file; name a file, or stdout.`,
+        )
+      }
+      await using file = await open(path, 'a+', 0o600)
+      await endLine(file)
+    } catch (error) {
+      if (!isSystemError(error)) throw error
+      if (error.code !== 'ENOSPC' && error.code !== 'EDQUOT') {
+        const message = `Cannot write the audit log ${path} (${error.code}); check its path and permissions.`
+        throw invalidArgument(message, { path })
+      }
+    }
+    return new AuditFiles(path, maxBytes)
+  }
+
+  private constructor(path: string, maxBytes: number) {
+    this.name = path
+    this.#fileMaxBytes = maxBytes / 4
+    // A character has up to three bytes.
+    this.pieceLength = Math.min(PIECE_MAX_LENGTH, this.#fileMaxBytes / 8)
+    // Not numbers, which logrotate uses.
+    this.#old = `${path}.old`
+    this.#changes = `${path}.changes`
+    this.#oldChanges = `${path}.changes.old`
+  }
+
+  async write(bytes: Buffer): Promise<number> {
+    if ((await sizeOf(this.name)) + bytes.length > this.#fileMaxBytes)
+      await this.#inTurn(() => this.#rotate())
+    await using file = await open(this.name, 'a', 0o600)
+    const { bytesWritten } = await file.write(bytes)
+    await file.datasync()
+    return bytesWritten
+  }
+
+  async recent(query: AuditQuery): Promise<AuditLine[]> {
+    const files: FileHandle[] = []
+    try {
+      await this.#inTurn(async () => {
+        for (const path of [this.name, this.#old, this.#changes, this.#oldChanges]) {
+          const file = await unlessMissing(open(path, 'r'))
+          if (file) files.push(file)
+        }
+      })
+      return await newestLines(files, query)
+    } catch (error) {
+      if (!isSystemError(error)) throw error
+      const message = `Cannot read the audit log (${error.message}); check its disk and permissions.`
+      throw new RegistryError('unavailable', message, { cause: error })
+    } finally {
+      await Promise.all(files.map((file) => file.close()))
+    }
+  }
+
+  #inTurn(act: () => Promise<void>): Promise<void> {
+    const acted = this.#turn.then(act)
+    this.#turn = acted.catch(() => {})
+    return acted
+  }
+
+  async #rotate(): Promise<void> {
+    await this.#keepChanges()
+    await rm(this.#old, { force: true })
+    await unlessMissing(rename(this.name, this.#old))
+  }
+
+  /** Appends the changes of FILE.old to FILE.changes: all of them, or none. */
+  async #keepChanges(): Promise<void> {
+    await using old = await unlessMissing(open(this.#old, 'r'))
+    if (!old) return
+    let bytes = 0
+    for await (const text of changesOf(old)) bytes += Buffer.byteLength(text)
+    if (bytes === 0) return
+    if ((await sizeOf(this.#changes)) + bytes > this.#fileMaxBytes)
+      await unlessMissing(rename(this.#changes, this.#oldChanges))
+    await using kept = await open(this.#changes, 'a+', 0o600)
+    await endLine(kept)
+    const { size } = await kept.stat()
+    try {
+      for await (const text of changesOf(old)) await kept.appendFile(text)
+      await kept.datasync()
+    } catch (error) {
+      await kept.truncate(size)
+      throw error
+    }
+  }
+}
+
+async function* changesOf(file: FileHandle): AsyncIterable<string> {
+  for await (const lines of linesOf(file)) {
+    const changes = lines.filter(isLineOfChange)
+    if (changes.length > 0) yield `${changes.join('\n')}\n`
+  }
+}
+
+/** Ends a line that a crash has torn, so that it does not spoil the next one. */
+async function endLine(file: FileHandle): Promise<void> {
+  const { size } = await file.stat()
+  if (size === 0) return
+  const { buffer } = await file.read(Buffer.alloc(1), 0, 1, size - 1)
+  if (buffer[0] !== NEWLINE) await file.appendFile('\n')
+}
+
+async function sizeOf(path: string): Promise<number> {
+  return (await unlessMissing(stat(path)))?.size ?? 0
+}
+
+async function unlessMissing<T>(acting: Promise<T>): Promise<T | undefined> {
+  try {
+    return await acting
+  } catch (error) {
+    if (isSystemError(error) && error.code === 'ENOENT') return undefined
+    throw error
+  }
+}

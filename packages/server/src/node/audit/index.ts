@@ -1,0 +1,60 @@
+/**
+ * The audit log that the configuration of a node asks for.
+ *
+ * @module
+ */
+
+import { join, resolve } from 'node:path'
+import type { Clock, Logger } from '@rollcall/runtime'
+import type { Config } from '../../config/index.ts'
+import type { ZoneWrite } from '../../instances/index.ts'
+import type { AuditEvent } from '../../security/index.ts'
+import type { Metrics } from '../../telemetry/index.ts'
+import { AuditFiles } from './audit-files.ts'
+import { AuditLog } from './audit-log.ts'
+import { stdoutSink } from './stdout-sink.ts'
+
+export type { AuditLog } from './audit-log.ts'
+
+export interface AuditParts {
+  readonly config: Pick<Config, 'id' | 'access' | 'auditLog' | 'limits'>
+  /** The data folder. */
+  readonly folder: string
+  readonly clock: Clock
+  readonly log: Logger
+  readonly metrics: Pick<Metrics, 'auditDropped'>
+}
+
+/** Undefined if the log is off. Rejects with `invalid_argument`. */
+export async function openAuditLog(parts: AuditParts): Promise<AuditLog | undefined> {
+  const { config, folder, clock, log, metrics } = parts
+  const target = config.auditLog ?? (config.access ? join(folder, 'audit.log') : 'off')
+  if (target === 'off') return undefined
+  const sink = ['stdout', '/dev/stdout', '-'].includes(target)
+    ? stdoutSink
+    : await AuditFiles.open(resolve(target), config.limits.auditMaxBytes)
+  return new AuditLog({ node: config.id, sink, clock, log, dropped: metrics.auditDropped })
+}
+
+/** The node that received the request has authorized it, and has logged the address of the client. */
+export function eventOf({ from, key, record, principal = 'unknown' }: ZoneWrite): AuditEvent {
+  const { life, override } = record
+  return {
+    principal,
+    by: 'zone',
+    operation: life ? 'instances.cancel' : 'instances.set',
+    name: key.service,
+    env: key.env,
+    id: key.id,
+    action: override ? (override.value ?? 'lift') : undefined,
+    via: from,
+    result: 'ok',
+  }
+}
+
+export function auditRisks({ problem }: Pick<AuditLog, 'problem'>): string[] {
+  if (problem === undefined) return []
+  return [
+    `The node cannot write its audit log (${problem}), and drops lines once its buffer is full. Free space on the disk, or correct the permissions.`,
+  ]
+}

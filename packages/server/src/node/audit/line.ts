@@ -1,0 +1,66 @@
+/**
+ * One line of the audit log.
+ *
+ * @module
+ */
+
+import type { AuditLine } from '@rollcall/protocol'
+import { isChange, type AuditEvent } from '../../security/index.ts'
+
+/** As long as the longest key. Only invalid names are longer. */
+const TEXT_MAX_LENGTH = 1_024
+/** JSON allows these, but they end lines in some readers, or control terminals. */
+const UNSAFE = /[\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2066-\u2069]/g
+/** Quotes inside texts are escaped, so a text cannot imitate the field. */
+const RESULT = /,"result":"(\w+)"/
+
+/** Returns the fields from `principal` on, with the end of the line. Equal events have equal texts. */
+export function fieldsOf(event: AuditEvent): string {
+  const fields = {
+    principal: event.principal,
+    by: event.by,
+    address: event.address,
+    operation: event.operation,
+    name: bounded(event.name),
+    env: bounded(event.env),
+    type: bounded(event.type),
+    id: bounded(event.id),
+    to: bounded(event.to),
+    action: event.action,
+    needs: event.needs,
+    origin: bounded(event.origin),
+    via: event.via,
+    result: event.result,
+    repeated: event.repeated,
+  } satisfies Record<Exclude<keyof AuditLine, 'time' | 'node'>, unknown>
+  return `${JSON.stringify(fields).slice(1).replaceAll(UNSAFE, escaped)}\n`
+}
+
+/** Returns the text before `fieldsOf`. */
+export function startOf(wallMs: number, node: string): string {
+  return `{"time":"${new Date(wallMs).toISOString()}","node":${JSON.stringify(node)},`
+}
+
+export function isLineOfChange(line: string): boolean {
+  return isChange(RESULT.exec(line)?.[1] ?? '')
+}
+
+/** Returns undefined for a line that a crash has torn, or that another program wrote. */
+export function parseLine(line: string): AuditLine | undefined {
+  if (!line.startsWith('{"time":') || !RESULT.test(line)) return undefined
+  try {
+    return JSON.parse(line) as AuditLine
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined
+    throw error
+  }
+}
+
+function bounded(text: string | undefined): string | undefined {
+  if (text === undefined || text === '') return undefined
+  return text.length > TEXT_MAX_LENGTH ? `${text.slice(0, TEXT_MAX_LENGTH)}…` : text
+}
+
+function escaped(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+}

@@ -1,0 +1,58 @@
+/**
+ * The records that a node keeps for its operators: the audit log, and scheduled backups.
+ *
+ * @module
+ */
+
+import { resolve } from 'node:path'
+import { together, untilAborted, type Actor } from '@rollcall/runtime'
+import type { Catalog } from '../catalog/index.ts'
+import { backupEveryMs, type Config } from '../config/index.ts'
+import type { InstancePlane } from '../instances/index.ts'
+import { Audit } from '../security/index.ts'
+import type { Metrics } from '../telemetry/index.ts'
+import { auditRisks, eventOf, openAuditLog, type AuditParts } from './audit/index.ts'
+import { BackupFolder } from './backups/backup-folder.ts'
+import { ScheduledBackups } from './backups/scheduled-backups.ts'
+import type { Findings } from './checks/findings.ts'
+
+export interface SafekeepingParts extends AuditParts {
+  readonly config: Config
+  readonly metrics: Metrics
+  readonly catalog: Catalog
+  readonly instances: InstancePlane
+}
+
+/** Stop it after the port has closed, so that the last requests are in the audit log. */
+export interface Safekeeping extends Actor {
+  readonly audit: Audit
+  /** Call it when the node is ready. */
+  beginBackups(): void
+  findings(): Promise<Findings>
+}
+
+/** Rejects with `invalid_argument` if the audit log cannot be written. */
+export async function openSafekeeping(parts: SafekeepingParts): Promise<Safekeeping> {
+  const { config, metrics, instances } = parts
+  const log = await openAuditLog(parts)
+  const backups = backupsOf(parts)
+  instances.core.onZoneWrite = (write) => log?.write(eventOf(write))
+  const hasPrincipals = config.access !== undefined
+  return {
+    ...together({ run: untilAborted }, ...[log, backups].flatMap((part) => part ?? [])),
+    audit: new Audit({ log, refusals: metrics.accessRefusals, hasPrincipals }),
+    beginBackups: () => backups?.begin(),
+    findings: async () => ({
+      ...(log && { audit: auditRisks(log) }),
+      ...(backups && { backups: await backups.risks() }),
+    }),
+  }
+}
+
+function backupsOf(parts: SafekeepingParts): ScheduledBackups | undefined {
+  const { config } = parts
+  if (config.backupDir === undefined) return undefined
+  const folder = new BackupFolder(resolve(config.backupDir), config)
+  const everyMs = backupEveryMs(config)
+  return new ScheduledBackups({ ...parts, folder, everyMs, keep: config.backupKeep })
+}

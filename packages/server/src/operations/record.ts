@@ -1,0 +1,81 @@
+/**
+ * Reports the result of a call to the audit log.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol'
+import { isChange, isRefusal, type Audit, type AuditSubject } from '../security/index.ts'
+import type { Describe } from './audited.ts'
+import type { Attempt } from './decide.ts'
+import type { Rule } from './rules.ts'
+
+export interface Recording extends Attempt {
+  readonly audit: Audit
+  /** Undefined if only a refusal is recorded. */
+  readonly describe: Describe | undefined
+}
+
+/** Returns the description of a write by the names in its rule; undefined for reads and renewals. */
+export function describeBy(rule: Rule<readonly unknown[]>): Describe | undefined {
+  if (rule.may !== 'write' || rule.isRenewal) return undefined
+  return (args) => {
+    const [first = ''] = [rule.touches(...args)].flat()
+    const { name, env } = typeof first === 'string' ? { name: first, env: undefined } : first
+    return [{ name, env }]
+  }
+}
+
+/** Returns what `run` returns, so that its caller waits no longer than without a log. */
+export function recorded(call: Recording, args: readonly unknown[], run: () => unknown): unknown {
+  let result: unknown
+  try {
+    result = run()
+  } catch (error) {
+    failed(call, args, error)
+    throw error
+  }
+  if (result instanceof Promise) {
+    result.then(
+      (value) => {
+        succeeded(call, args, value)
+      },
+      (error: unknown) => {
+        failed(call, args, error)
+      },
+    )
+  } else succeeded(call, args, result)
+  return result
+}
+
+function succeeded(call: Recording, args: readonly unknown[], value: unknown): void {
+  for (const subject of call.describe?.(args, value) ?? []) {
+    call.audit.record({ ...attemptOf(call), ...subject, result: 'ok' })
+  }
+}
+
+function failed(call: Recording, args: readonly unknown[], error: unknown): void {
+  const subjects = call.describe?.(args, undefined) ?? []
+  if (isRefusal(error)) {
+    call.audit.refused(error, { ...attemptOf(call), ...refusedOf(subjects, error) })
+    return
+  }
+  const result = error instanceof RegistryError ? error.code : 'internal'
+  for (const subject of isChange(result) ? subjects : subjects.slice(0, 1)) {
+    call.audit.record({ ...attemptOf(call), ...subject, result })
+  }
+}
+
+function attemptOf({ caller: { principal, by, address }, operation }: Recording) {
+  return { principal, by, address, operation }
+}
+
+/** Of the names of a call, a refusal is about the one whose right is missing. */
+function refusedOf(subjects: readonly AuditSubject[], { details }: RegistryError): AuditSubject {
+  const { area, may, name, env } = details as Partial<Record<string, string>>
+  if (area === undefined) return subjects[0] ?? {}
+  const needs = `${area}:${may}`
+  if (name === '') return { ...subjects[0], needs }
+  const named = subjects.find((subject) => subject.name === name)
+  return { ...named, name, env: env ?? named?.env, needs }
+}

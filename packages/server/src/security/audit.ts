@@ -1,0 +1,81 @@
+/**
+ * Receives the changes and refusals of callers. It counts the refusals, and passes both to the
+ * audit log if the node has one.
+ *
+ * @module
+ */
+
+import { RegistryError, type AuditLine, type AuditQuery } from '@rollcall/protocol'
+
+type Field = Exclude<keyof AuditLine, 'time' | 'node' | 'principal' | 'by' | 'operation' | 'result'>
+
+/** What a call concerns. Never a value. */
+export type AuditSubject = { readonly [K in Field]?: AuditLine[K] | undefined }
+
+export interface AuditAttempt extends AuditSubject {
+  readonly principal: string
+  readonly by: string
+  readonly operation: string
+}
+
+export interface AuditEvent extends AuditAttempt {
+  readonly result: string
+}
+
+export interface AuditWriter {
+  /** Never throws, and never waits. */
+  write(event: AuditEvent): void
+  recent(query: AuditQuery): Promise<AuditLine[]>
+}
+
+export interface AuditOptions {
+  readonly log: AuditWriter | undefined
+  readonly refusals: { inc(): void }
+  /** Whether the node has an access file. Without it, the name of a principal tells nothing. */
+  readonly hasPrincipals: boolean
+}
+
+/** A write with one of these results has changed something, or may have. */
+const CHANGING: ReadonlySet<string> = new Set(['ok', 'outcome_unknown', 'internal'])
+
+export function isChange(result: string): boolean {
+  return CHANGING.has(result)
+}
+
+export function isRefusal(error: unknown): error is RegistryError {
+  if (!(error instanceof RegistryError)) return false
+  return error.code === 'forbidden' || error.code === 'unauthenticated'
+}
+
+export class Audit {
+  readonly hasLog: boolean
+  readonly hasPrincipals: boolean
+  readonly #options: AuditOptions
+  readonly #recorded = new WeakSet<RegistryError>()
+
+  constructor(options: AuditOptions) {
+    this.#options = options
+    this.hasLog = options.log !== undefined
+    this.hasPrincipals = options.hasPrincipals
+  }
+
+  record(event: AuditEvent): void {
+    this.#options.log?.write(event)
+  }
+
+  /** An error passes several layers. Only the first, which knows most about the call, records it. */
+  refused(error: RegistryError, attempt: AuditAttempt): void {
+    if (this.#recorded.has(error)) return
+    this.#recorded.add(error)
+    this.#options.refusals.inc()
+    this.record({ ...attempt, result: error.code })
+  }
+
+  /** Rejects with `precondition_failed` unless the log is in a file. */
+  async recent(query: AuditQuery): Promise<AuditLine[]> {
+    const { log } = this.#options
+    if (log) return await log.recent(query)
+    const message = 'This node has no audit log; start it with --access or with --audit-log FILE.'
+    throw new RegistryError('precondition_failed', message)
+  }
+}
