@@ -21,6 +21,8 @@ export interface AnnouncerOptions {
 export class Announcer {
   readonly #options: AnnouncerOptions
   readonly #refusals = new Set<string>()
+  /** The rejected registrations, until the table is printed without them. */
+  #omitted: Set<Registration> | undefined = new Set()
   #isFirst = true
 
   constructor(options: AnnouncerOptions) {
@@ -38,7 +40,9 @@ export class Announcer {
     this.#isFirst = false
     registrar.settled().then(
       () => {
-        for (const line of reportLines(survey, appeared, table)) print(line)
+        const listed = appeared.filter((one, at) => at === 0 || this.#omitted?.has(one) !== true)
+        this.#omitted = undefined
+        for (const line of reportLines(survey, listed, table)) print(line)
         for (const line of ['', ...lookAtLines(lookAt)]) print(line)
       },
       () => {
@@ -49,6 +53,7 @@ export class Announcer {
 
   /** Prints the first rejected registration for each error code. The log has all of them. */
   lost(registration: Registration, { code, message }: RegistryError): void {
+    this.#omitted?.add(registration)
     if (this.#refusals.has(code)) return
     this.#refusals.add(code)
     this.#options.print(`The registry rejected ${briefly(registration)}: ${message}`)

@@ -25,7 +25,8 @@ const ADVICE: readonly (readonly [code: RegExp, advice: (url: string) => string]
       `The certificate of ${url} has expired or is not valid yet; renew it, or correct the clock of this machine.`,
   ],
   [
-    /^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/,
+    // A node without a certificate and without a cluster secret answers with this alert.
+    /^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG|TLSV1_ALERT_ACCESS_DENIED)$/,
     (url) => `${url} does not speak TLS; use http://, or start the node with --tls-cert.`,
   ],
   [

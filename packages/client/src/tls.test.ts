@@ -4,11 +4,13 @@ import { createServer, type ServerOptions } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import type { TLSSocket } from 'node:tls'
 import { silentLog, type Logger } from '@rollcall/runtime'
 import { createAuthority, StandIn } from '@rollcall/runtime/testing'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { connect, RollcallClient, type ClientOptions } from './index.ts'
+import { problem } from './testing/stand-in.ts'
 
 const authority = await createAuthority()
 const { ca } = authority
@@ -28,12 +30,13 @@ function file(name: string, content: string | Uint8Array): string {
   return join(folder, name)
 }
 
-/** Answers with the name in the certificate of the client, and closes the connection. */
+/** Answers with the name in a valid certificate and closes the connection, or else refuses and keeps it. */
 async function serve(options: ServerOptions = {}): Promise<string> {
   const settings = { ...own, ca, requestCert: true, rejectUnauthorized: false, ...options }
   const server = createServer(settings, ({ socket }, response) => {
     const { subject } = (socket as TLSSocket).getPeerCertificate() as { subject?: { CN: string } }
-    response.setHeader('connection', 'close').end(JSON.stringify({ principal: subject?.CN }))
+    if (!(socket as TLSSocket).authorized) problem(response, 401, { code: 'unauthenticated' })
+    else response.setHeader('connection', 'close').end(JSON.stringify({ principal: subject?.CN }))
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   onTestFinished(() => server.close().closeAllConnections())
@@ -80,6 +83,20 @@ test('the next connection has a renewed certificate, but not half of one', async
   expect(await name()).toBe('renewed')
 })
 
+test('a connection whose certificate is refused does not hide a renewed one', async () => {
+  const { cert, key } = await authority.client('old', PAST)
+  const { name } = open({ servers: [await serve()], ca, clientCert: file('b.pem', cert + key) })
+  const attempt = async () => {
+    // The pool reuses a connection only from the next turn on.
+    await setImmediate()
+    return await name().catch(() => 'refused')
+  }
+  expect(await attempt()).toBe('refused')
+  file('b.pem', renewed.cert + renewed.key)
+  await attempt()
+  expect(await attempt()).toBe('renewed')
+})
+
 test.each([
   [{ ca: join(folder, 'none') }, /CA .*none cannot be read \(ENOENT\)/],
   [{ ca: folder }, /not a small regular file/],
@@ -121,10 +138,14 @@ test('warns about a skipped server, an expired certificate and a server without 
   const { cert, key } = await authority.client('old', PAST)
   const servers = [await serve(await authority.server(PAST)), await serve(), 'http://127.0.0.1:1']
   const { name, warnings } = open({ servers, ca, clientCert: cert, clientKey: key })
-  await name()
+  await expect(name()).rejects.toMatchObject({ code: 'unauthenticated' })
   expect(warnings).toEqual([
     expect.stringContaining('Calls to http://127.0.0.1:1 are not encrypted'),
     expect.stringContaining('client certificate has expired: It was valid until 2021'),
-    expect.stringContaining(`cannot use a registry server: The certificate of ${servers[0]}`),
+  ])
+  const other = open({ servers: servers.slice(0, 2), ca, clientCert: pay.cert + pay.key })
+  expect([await other.name(), other.warnings]).toEqual([
+    'pay',
+    [expect.stringContaining(`cannot use a registry server: The certificate of ${servers[0]}`)],
   ])
 })

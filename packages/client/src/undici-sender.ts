@@ -13,18 +13,38 @@ import { createConnector, type ConnectorOptions } from './tls-connector.ts'
 /** The timeout for the connection alone; the response may take longer. */
 const CONNECT_WITHIN_MS = 3_000
 
+/** `reset` closes the connection after the response. */
+type Request = HttpRequest & { readonly reset?: true }
+
 /** Has its own connection pool, which `close` destroys. */
 export class UndiciSender implements Sender {
   readonly #agent: Agent
+  readonly #hasCertificate: boolean
+  /**
+   * True after a refusal. A connection keeps its certificate, so one that stays open would hide a
+   * renewed certificate forever.
+   */
+  #closesNext = false
 
   constructor(options: ConnectorOptions) {
+    this.#hasCertificate = options.tls.clientCert !== undefined
     const timeoutMs = Math.min(CONNECT_WITHIN_MS, options.timeoutMs)
     const connect = createConnector({ ...options, timeoutMs })
     // `HttpTransport` applies the timeouts; those of the agent would interrupt long polls.
     this.#agent = new Agent({ connect, headersTimeout: 0, bodyTimeout: 0 })
   }
 
-  async send({ body, isStreamed, ...request }: HttpRequest): Promise<HttpResponse> {
+  send(request: HttpRequest): Promise<HttpResponse> {
+    return this.#hasCertificate ? this.#sendWithCertificate(request) : this.#send(request)
+  }
+
+  async #sendWithCertificate(request: HttpRequest): Promise<HttpResponse> {
+    const response = await this.#send(this.#closesNext ? { ...request, reset: true } : request)
+    this.#closesNext = response.status === 401 || response.status === 403
+    return response
+  }
+
+  async #send({ body, isStreamed, ...request }: Request): Promise<HttpResponse> {
     const isUpload = typeof body === 'object' && body !== null && Symbol.asyncIterator in body
     if (!isUpload && isStreamed === false) return this.#exchange(request, body)
     const sent = isUpload ? Readable.from(body, { objectMode: false }) : body
@@ -34,7 +54,7 @@ export class UndiciSender implements Sender {
 
   /** Collects the response without a stream, which would cost more than the rest of a small call. */
   #exchange(
-    { origin, path, method, headers, signal }: Omit<HttpRequest, 'body'>,
+    { signal, ...request }: Omit<Request, 'body'>,
     body: string | Uint8Array | null,
   ): Promise<HttpResponse> {
     return new Promise((resolve, reject) => {
@@ -53,7 +73,7 @@ export class UndiciSender implements Sender {
         onResponseEnd: () => resolve(response),
         onResponseError: (_controller, error) => reject(error),
       }
-      this.#agent.dispatch({ origin, path, method, headers, body }, handler)
+      this.#agent.dispatch({ ...request, body }, handler)
     })
   }
 

@@ -1,3 +1,4 @@
+import { createAuthority } from '@rollcall/runtime/testing'
 import { accessText } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { openRegistry } from '../testing/registry.ts'
@@ -24,6 +25,13 @@ test('prints the principal and its rules, and the address of a refused client', 
     code: 1,
     err: [expect.stringMatching(/needs a token.* sees this client at 127\.0\.0\.1\.$/)],
   })
+})
+
+test('says that a certificate has not identified the client', async () => {
+  await using registry = await openRegistry({ access: accessText({ anonymous: [RULE] }) })
+  const { cert, key } = await (await createAuthority()).client('pay')
+  const { err } = await registry.run(['whoami'], { env: { ROLLCALL_CLIENT_CERT: cert + key } })
+  expect(err.at(-1)).toContain('does not identify this client by its certificate')
 })
 
 test('everybody has all rights on a node without a token or an access file', async () => {

@@ -5,13 +5,20 @@
  */
 
 import type { Command } from 'commander'
-import { RegistryError, type AccessRule, type Identity } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
+import { hasCode, RegistryError, type AccessRule, type Identity } from '@rollcall/protocol'
+import {
+  connect,
+  registrySettings,
+  withClientOptions,
+  type ClientFlags,
+} from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { isRegistryError } from '../errors.ts'
 import { jsonLine, tableLines } from '../output.ts'
 
 const HEADINGS = ['AREA', 'PREFIX', 'ENV', 'MAY', 'POLICY']
+const UNKNOWN_CERTIFICATE =
+  'The node does not identify this client by its certificate. That must be valid, from an authority in --tls-client-ca, and have a name that is in the access file.'
 
 export function addWhoami(program: Command, context: CommandContext): void {
   const command = program
@@ -19,9 +26,13 @@ export function addWhoami(program: Command, context: CommandContext): void {
     .description('print the principal of this client, what has identified it, and its rules')
   withClientOptions(command).action(async (flags: ClientFlags) => {
     await using connection = await connect(flags, context)
+    const { token, clientCert } = registrySettings(flags, context.env)
+    const byCertificate = clientCert !== undefined && token === undefined
     const identity = await connection.client.whoami().catch((error: unknown) => {
+      if (byCertificate && hasCode(error, 'unauthenticated')) context.warn(UNKNOWN_CERTIFICATE)
       throw explained(error)
     })
+    if (byCertificate && identity.by !== 'certificate') context.warn(UNKNOWN_CERTIFICATE)
     const { io } = context
     if (connection.json) return io.out(jsonLine(identity))
     io.out(sentence(identity))
