@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync } from 'node:zlib'
 import { invariant } from '@rollcall/runtime'
-import { Child } from '@rollcall/runtime/testing'
+import { Child, type TestCertificate } from '@rollcall/runtime/testing'
 import { CONNECTIONS } from '../suite/measures.ts'
 import { DRIVER_CORE, MEASURED_CORE, perSecond, type Bench, type Row } from '../suite/scenario.ts'
 import { cpuUse } from '../tools/cpu-time.ts'
@@ -70,12 +70,16 @@ export async function ask({ url }: Server, request: Request, n: number): Promise
   return { status, headers: response.headers, body, text, bytes: head.length + body.length }
 }
 
-/** Starts a bare `node:http` that gives this answer to every request. */
-export async function startBare(answer: Answer): Promise<Server & AsyncDisposable> {
+/** Starts a bare `node:http` or `node:https` that gives this answer to every request. */
+export async function startBare(
+  answer: Answer,
+  tls?: TestCertificate,
+): Promise<Server & AsyncDisposable> {
   const own = Object.entries(answer.headers).filter(
     ([name]) => !/^(date|connection|keep-alive)$/.test(name),
   )
   const given = {
+    tls,
     status: answer.status,
     headers: Object.fromEntries(own),
     base64: answer.body.toString('base64'),

@@ -7,10 +7,12 @@
 import { createHash } from 'node:crypto'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { createAuthority } from '@rollcall/runtime/testing'
+import { Leftovers } from '../tools/leftovers.ts'
 import type { Bench, Row, Scenario } from '../suite/scenario.ts'
 import { temporaryFolder } from '../tools/temporary-folder.ts'
 import { counted, filledNode, loadOf, READ, RENEW_BY_SDK } from './calls.ts'
-import { compare, underWrk, type Contest } from './contest.ts'
+import { compare, startBare, underWrk, type Contest } from './contest.ts'
 import { filled, requestOf, SERVICES, TOKEN, type Request } from './requests.ts'
 
 /** Each service has its own principal. Its token is as long as that of `root`. */
@@ -31,6 +33,7 @@ const CALLS = [READ, RENEW_BY_SDK]
 
 export const securedScenarios: readonly Scenario[] = [
   { name: 'rights', about: '1,000 principals with 10,000 rules, beside one token', run: rights },
+  { name: 'tls', about: 'reads and renewals over TLS, beside a bare node:https', run: tls },
 ]
 
 async function rights(bench: Bench): Promise<Row[]> {
@@ -54,6 +57,27 @@ async function rights(bench: Bench): Promise<Row[]> {
           side: { ...counted(plain, theirs, call), warmUpSeconds: 2 },
         },
       ],
+    })
+  }
+  return await compare(bench, ...contests)
+}
+
+async function tls(bench: Bench): Promise<Row[]> {
+  await using started = new Leftovers()
+  const file = join(started.use(await temporaryFolder()).path, 'node.pem')
+  const { cert, key } = await (await createAuthority()).server()
+  await writeFile(file, cert + key)
+  const args = ['--tls-cert', file, '--tls-key', file, '--tls-allow-plain']
+  const node = started.use(await filledNode(bench.command, args))
+  const secure = { pid: node.pid, url: node.url.replace('http:', 'https:') }
+  const contests: Contest[] = []
+  for (const call of CALLS) {
+    const load = await loadOf(node, requestOf('SDK', call), call.answer)
+    const bare = started.use(await startBare(load.answer, { cert, key }))
+    contests.push({
+      measure: `${call.what}, SDK, over TLS`,
+      ours: { ...counted(node, underWrk(bench, secure, load), call), warmUpSeconds: 2 },
+      rivals: [{ name: 'node:https', target: 1, side: underWrk(bench, bare, load) }],
     })
   }
   return await compare(bench, ...contests)

@@ -137,7 +137,9 @@ export async function startOurNode(options: OurNodeOptions): Promise<OurNode> {
   const data = options.data ?? started.use(await temporaryFolder()).path
   const sinceMs = systemClock.monotonicMs()
   const child = started.use(spawnOurNode({ ...options, data }))
-  const listening = (line: string) => /^listening on (http:\S+)$/.exec(line)?.[1]
+  // A node with TLS must allow plain clients too, for the calls that prepare and check a run.
+  const listening = (line: string) =>
+    /^listening on (http\S+)$/.exec(line)?.[1]?.replace('https:', 'http:')
   const url = await child.line('where it listens', listening, READY_WITHIN_MS)
   await options.onListening?.(url)
   await untilReady(url, child)
