@@ -92,8 +92,12 @@ async function expiryOf({ hostname, port }: URL): Promise<number | undefined> {
   const host = hostname.replace(/^\[|\]$/g, '')
   const socket = connectTls({ host, port: Number(port || 443), rejectUnauthorized: false })
   try {
-    await once(socket, 'secureConnect', { signal: AbortSignal.timeout(CONNECT_WITHIN_MS) })
-    return Date.parse(socket.getPeerCertificate().valid_to)
+    const signal = AbortSignal.timeout(CONNECT_WITHIN_MS)
+    await once(socket, 'secureConnect', { signal })
+    const expiresMs = Date.parse(socket.getPeerCertificate().valid_to)
+    // Otherwise the node would log a failed handshake.
+    await once(socket.end(), 'finish', { signal })
+    return expiresMs
   } catch {
     // The request to the node reports the failure.
     return undefined

@@ -106,7 +106,7 @@ function catalogText(member: Member['planes']['catalog'] | undefined): string {
 function rowOf({ id, http, zone, self, stopped, planes }: Member): string[] {
   const { state, replacedBy, outbox, lag, digestEqual, clockOffsetMs } = planes.instances
   const shownState = replacedBy === undefined ? state : 'replaced'
-  const address = http.replace(/^https?:\/\//, '') || '-'
+  const address = http.replace('http://', '') || '-'
   if (stopped) return [id, address, zone, 'stopped', '-', '-', '-', '-', '-']
   const place = [id, address, zone, shownState]
   // These values describe peers; the node that answers has none for itself.

@@ -31,6 +31,11 @@ export function certificateNamesOf(socket: Socket): readonly string[] | undefine
   return namesBySocket.get(socket)
 }
 
+/** A closed connection has no address, unless it was read before, as `accept` does. */
+function addressOf(socket: Socket & { readonly _parent?: Socket }): string | undefined {
+  return socket.remoteAddress ?? socket._parent?.remoteAddress
+}
+
 export class ClientConnections {
   readonly #options: ClientConnectionsOptions
   readonly #serve: (socket: Socket) => void
@@ -55,7 +60,8 @@ export class ClientConnections {
 
   /** Takes over a paused connection that starts with TLS. */
   accept(socket: Socket): void {
-    this.#server.emit('connection', socket)
+    if (socket.remoteAddress === undefined) socket.destroy()
+    else this.#server.emit('connection', socket)
   }
 
   #createServer(files: TlsFiles): Server {
@@ -67,7 +73,7 @@ export class ClientConnections {
     })
     return server.on('tlsClientError', (error: Error & { readonly reason?: string }, socket) => {
       const reason = `The TLS handshake failed (${error.reason ?? error.message}); ${DISTRUST}.`
-      log.warn({ reason, from: socket.remoteAddress }, 'refused a connection')
+      log.warn({ reason, from: addressOf(socket) }, 'refused a connection')
       socket.destroy()
     })
   }
