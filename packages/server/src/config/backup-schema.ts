@@ -29,7 +29,7 @@ export const BACKUP_FIELDS = {
     pattern: '^[1-9][0-9]{0,5}[smhd]$',
     ...notes({
       description: 'Time between two backups in `backupDir`.',
-      placeholder: 'DURATION',
+      placeholder: 'INTERVAL',
       form: 'a whole number with one of the units s, m, h or d, such as 6h',
       changing: 'A restore loses the changes of up to this time.',
     }),

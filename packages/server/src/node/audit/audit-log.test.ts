@@ -18,7 +18,7 @@ async function setUp(options: Partial<AuditLogOptions> = {}, content = '') {
   if (content !== '') await writeFile(path, content)
   const { log, lines: logged } = recordingLog()
   const dropped = { count: 0, inc: (n = 1) => (dropped.count += n) }
-  const sink = await AuditFiles.open(path, MAX_BYTES)
+  const sink = await AuditFiles.open(path, MAX_BYTES + 8 * content.length)
   const clock = new FakeClock()
   const audit = new AuditLog({ node: 'n1', sink, clock, log, dropped, ...options })
   const names = async (query = {}) =>

@@ -32,8 +32,9 @@ export interface AuditLogOptions {
   readonly waitingMaxLength?: number
 }
 
-export const WRITE_EVERY_MS = 200
-export const REPEATS_WITHIN_MS = 60_000
+const WRITE_EVERY_MS = 200
+const PAUSE_PER_FAILED_MS = 20
+const REPEATS_WITHIN_MS = 60_000
 const WAITING_MAX_LENGTH = 32 * 1_024 * 1_024
 /** How long a stop waits for a sink that accepts nothing, such as a full pipe. */
 const STOP_ATTEMPTS = 20
@@ -71,12 +72,17 @@ export class AuditLog implements Actor, AuditWriter {
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options
     let sinceMs = clock.monotonicMs()
-    while (await clock.sleep(WRITE_EVERY_MS, signal)) {
+    let pauseMs = WRITE_EVERY_MS
+    while (await clock.sleep(pauseMs, signal)) {
       if (clock.monotonicMs() - sinceMs >= REPEATS_WITHIN_MS) {
         sinceMs = clock.monotonicMs()
         this.#summarize()
       }
+      const startMs = clock.monotonicMs()
       await this.flush()
+      // A rotation that fails on a full disk has read a whole file first.
+      const failedMs = this.problem === undefined ? 0 : clock.monotonicMs() - startMs
+      pauseMs = Math.min(WRITE_EVERY_MS + PAUSE_PER_FAILED_MS * failedMs, REPEATS_WITHIN_MS)
     }
     this.#summarize()
     await this.flush()

@@ -1,0 +1,36 @@
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Diagnosis } from '@rollcall/protocol'
+import { seededRandom, silentLog, start, systemClock } from '@rollcall/runtime'
+import { until } from '@rollcall/runtime/testing'
+import { expect, onTestFinished, test } from 'vitest'
+import { loadConfig } from '../config/index.ts'
+import { accessText, as } from '../testing/index.ts'
+import { RegistryNode } from './node.ts'
+
+test('a node with an access file logs its last request before it stops, and makes a backup', async () => {
+  const data = await mkdtemp(join(tmpdir(), 'rollcall-safekeeping-'))
+  onTestFinished(() => rm(data, { recursive: true }))
+  const [access, backupDir] = [join(data, 'access.yaml'), join(data, 'backups')]
+  await writeFile(access, accessText({ ops: [{ area: 'operator', prefix: '', may: 'read' }] }))
+  const flags = { data, access, backupDir, http: '127.0.0.1:0', engine: 'memory' }
+  const { config } = loadConfig({ flags, env: {}, readFile: () => '', hostname: 'n1' })
+  let url: string | undefined
+  const parts = { config, clock: systemClock, random: seededRandom(1), log: silentLog }
+  {
+    await using _node = start(new RegistryNode({ ...parts, onReady: (at) => (url = at) }))
+    const api = `${await until('the node is ready', () => url)}/registry/v1`
+    const names = () => readdir(backupDir).catch((): string[] => [])
+    await until('a backup exists', async () =>
+      (await names()).find((one) => one.endsWith('.ndjson')),
+    )
+    const { checks } = (await (await fetch(`${api}/doctor`, as('ops'))).json()) as Diagnosis
+    expect(checks).toEqual(expect.arrayContaining(['audit', 'backups']))
+    await (await fetch(`${api}/services`, as('wrong'))).text()
+  }
+  expect(JSON.parse(await readFile(join(data, 'audit.log'), 'utf8'))).toMatchObject({
+    node: 'n1',
+    result: 'unauthenticated',
+  })
+})
