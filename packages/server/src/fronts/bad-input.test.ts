@@ -1,17 +1,10 @@
 import type { ErrorCode, Problem } from '@rollcall/protocol'
 import { afterAll, describe, expect, test } from 'vitest'
-import {
-  operationsOf,
-  memoryAudit,
-  setUpApp,
-  type AppHarness,
-  type Call,
-  type Operation,
-  grantShards,
-} from '../testing/index.ts'
+import { memoryAudit, operationsOf, setUpApp, type Call, type Operation } from '../testing/index.ts'
 import { NOT_A_CLUSTER } from '../testing/bad-catalog-rows.ts'
 import { BAD_NAMES, ROWS, SOUND } from '../testing/bad-input-rows.ts'
 import type { SoundCall } from '../testing/bad-common-rows.ts'
+import { fill, lineOf, Sequence } from '../testing/sound-calls.ts'
 import { STATUS_OF } from '../http/problem.ts'
 
 const STREAM = /\/(watch|overview)$/
@@ -76,22 +69,13 @@ test('the valid calls succeed, so that each row fails only for its own error', a
   await using other = await setUpApp({ auditLog: memoryAudit() })
   other.cluster.hidesOthers = true
   await fill(other)
-  let token: unknown
-  let inc: unknown
+  const sequence = new Sequence(other)
   for (const [name, sound] of Object.entries(SOUND)) {
     if (STREAM.test(name) || NOT_A_CLUSTER.has(name)) continue
-    other.register()
-    await other.catalog.catalog.kv.put('a', Buffer.from('v'))
-    const { id } = await other.catalog.catalog.leases.grant({ ttlMs: 5_000 })
-    const line = lineOf(name, isOfLease(name) ? { ...sound, path: { id: String(id) } } : sound)
-    const call = callOf(withIds(sound, { lease: id, token, inc }))
-    const answer = await other.ask(line.replace('inc=7', `inc=${String(inc)}`), call)
+    const { line, body } = await sequence.prepare(name, sound)
+    const answer = await other.ask(line, { body })
     expect(`${name} ${answer.status}`).toMatch(/ 20[014]$/)
-    if (/\/(acquire|campaign)$/.test(name)) token = answer.body['token']
-    if (name.startsWith('PUT') && name.endsWith('/{member}')) {
-      inc = answer.body['inc']
-      token = await grantShards(other, 'g')
-    }
+    await sequence.learn(name, answer.text)
   }
 })
 
@@ -106,28 +90,6 @@ describe.each(operations)('$name rejects', (operation) => {
     if (field !== undefined) expect(problem.details).toMatchObject({ field })
   })
 })
-
-/** The content of the catalog for the rows. */
-async function fill({ catalog: { catalog } }: AppHarness): Promise<void> {
-  await catalog.kv.put('a', Buffer.from('v'))
-  await catalog.namespaces.create('', { name: 'shop', kind: 'inner' })
-  await catalog.namespaces.create('shop', { name: 'db', kind: 'leaf' })
-  await catalog.namespaces.create('shop', { name: 'parts', kind: 'inner' })
-  const machine = { id: 'm-1', properties: { hostname: 'h1' } }
-  await catalog.resources.add({ type: 'machine', ns: 'pool' }, machine)
-}
-
-/** Replaces the lease and the token of a call with existing ones. */
-function withIds(sound: SoundCall, ids: Readonly<Record<string, unknown>>): SoundCall {
-  const { body } = sound
-  if (typeof body !== 'object' || body === null) return sound
-  const known = Object.entries(ids).filter(([field]) => field in body)
-  return { ...sound, body: { ...body, ...Object.fromEntries(known) } }
-}
-
-function isOfLease(name: string): boolean {
-  return name.includes('/leases/{id}')
-}
 
 interface RowOfAny extends Call {
   readonly what: string
@@ -306,20 +268,4 @@ function hasQuery({ query }: SoundCall): boolean {
 
 function callOf({ body }: SoundCall): Call {
   return body === undefined ? {} : { body }
-}
-
-/** Returns the request line of an operation with its path parameters and query. */
-function lineOf(name: string, { path = {}, query }: SoundCall): string {
-  const filled = name.replaceAll(
-    /\{(\w+)\}/g,
-    (_, param: string) => path[param] ?? DEFAULTS[param] ?? '',
-  )
-  return query === undefined ? filled : `${filled}?${query}`
-}
-
-const DEFAULTS: Readonly<Record<string, string>> = {
-  service: 'web',
-  id: 'a',
-  name: 'g',
-  member: 'm',
 }

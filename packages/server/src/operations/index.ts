@@ -8,7 +8,7 @@ import type { Operations } from './operations.ts'
 
 export { createOperations, oncePerRights, type Operations } from './operations.ts'
 export { healthOf } from './cluster-view.ts'
-export { toOperate, toReadSome, toWrite } from './needs.ts'
+export { toOperate, toReadSome, toWrite, toWriteSome } from './needs.ts'
 export type { Planes } from './planes.ts'
 
 // The parts of the operations.

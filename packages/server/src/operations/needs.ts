@@ -13,6 +13,10 @@ export function toWrite({ service, env }: ServiceKey): Need {
   return { area: 'services', may: 'write', name: service, env }
 }
 
+export function toWriteSome(area: Area): Need {
+  return { area, may: 'write', name: '', below: 'some' }
+}
+
 /** For at least one name with this prefix. */
 export function toReadSome(area: Area, prefix: string = ''): Need {
   return { area, may: 'read', name: prefix, below: 'some' }

@@ -13,7 +13,7 @@ import { GroupCoordinator } from '../bridges/index.ts'
 import { createApp, type AppOptions, type HttpLimits } from '../fronts/app.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { LONG_BODY_CHARS } from '../fronts/shared/body-parsers.ts'
-import { createOperations, healthOf } from '../operations/index.ts'
+import { createOperations, healthOf, type Operations, type Planes } from '../operations/index.ts'
 import { Readiness } from '../http/readiness.ts'
 import { Waiters } from '../http/waiters.ts'
 import type { PlaneLimits } from '../instances/index.ts'
@@ -44,6 +44,9 @@ export interface AppSetUp {
   readonly trafficPlans?: AppOptions['trafficPlans']
   /** The name of the root namespace in foreign protocols. */
   readonly rootName?: string
+  readonly catalogMembers?: Planes['catalogMembers']
+  /** Lets a test observe the operations of each request. */
+  readonly observe?: (operations: Operations) => Operations
   /** Returns the served catalog. By default, the catalog of the harness. */
   readonly catalogOf?: (harness: CatalogHarness) => Promise<Catalog>
 }
@@ -146,7 +149,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     coordinator,
     cluster,
     health: () => healthOf(cluster),
-    catalogMembers: undefined,
+    catalogMembers: setUp.catalogMembers,
     metrics,
     diagnose: async () => {
       const nowMs = await Promise.resolve(clock.wallMs())
@@ -156,7 +159,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
   const options: AppOptions = {
     node: plane.place.node,
     version: '0.0.0-test',
-    operationsOf,
+    operationsOf: (caller) => setUp.observe?.(operationsOf(caller)) ?? operationsOf(caller),
     sinceStallMs: () => plane.sinceStallMs(),
     certificate,
     tls: setUp.tls,

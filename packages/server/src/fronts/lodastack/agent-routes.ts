@@ -4,8 +4,9 @@
  * @module
  */
 
-import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { invalidArgument, MACHINE_SERVICE, RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
+import { toWrite } from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { sendData, sendDone, sendPieces } from './answers.ts'
 import { Body, propertiesOf } from './bodies.ts'
@@ -38,6 +39,8 @@ export function addAgentWrites(api: FastifyInstance, options: ReportsOptions): v
     handler: async ({ body, operations }, reply) => {
       const { machines } = operations.catalog
       const report = readReport(new Body(body))
+      const { env } = operations.instances.place
+      operations.demand('instances.register', [toWrite({ env, service: MACHINE_SERVICE })])
       if (tellsOfChange(report)) await changeMachine(machines, report)
       new Reports(operations, options).keep(report)
       return sendDone(reply)

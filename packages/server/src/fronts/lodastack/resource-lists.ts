@@ -9,6 +9,7 @@ import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import {
   MACHINE,
+  toWriteSome,
   type Catalog,
   type Resource,
   type ResourceOperation,
@@ -22,8 +23,9 @@ import { pathOf, typeOf } from './ns.ts'
 const schema = { hide: true }
 
 export function addResourceLists(api: FastifyInstance, bodyLimit: number): void {
-  const update = async ({ body, operations: { catalog } }: FastifyRequest, reply: FastifyReply) => {
-    const items = bodiesOf(body)
+  const update = async (request: FastifyRequest, reply: FastifyReply) => {
+    const catalog = writableCatalog(request)
+    const items = bodiesOf(request.body)
     const kind = typeOfAll(items)
     const operations = items.flatMap((item) => updatesOf(catalog, item, kind))
     await catalog.resources.batch(kind.type, operations, { template: kind.template })
@@ -33,16 +35,19 @@ export function addResourceLists(api: FastifyInstance, bodyLimit: number): void 
   // The path in the original's documentation.
   api.put('/machine/status', { schema, bodyLimit }, update)
 
-  api.delete(
-    '/resource/list',
-    { schema, bodyLimit },
-    async ({ body, operations: { catalog } }, reply) => {
-      const items = bodiesOf(body)
-      const { type, template } = typeOfAll(items)
-      await catalog.resources.batch(type, deletesOf(catalog, items), { template })
-      return sendDone(reply)
-    },
-  )
+  api.delete('/resource/list', { schema, bodyLimit }, async (request, reply) => {
+    const catalog = writableCatalog(request)
+    const items = bodiesOf(request.body)
+    const { type, template } = typeOfAll(items)
+    await catalog.resources.batch(type, deletesOf(catalog, items), { template })
+    return sendDone(reply)
+  })
+}
+
+/** Otherwise a caller without rights would be told that its machines do not exist. */
+function writableCatalog({ operations }: FastifyRequest): Catalog {
+  operations.demand('catalog.resources.batch', [toWriteSome('namespaces')])
+  return operations.catalog
 }
 
 function typeOfAll(items: readonly Body[]): ReturnType<typeof typeOf> {

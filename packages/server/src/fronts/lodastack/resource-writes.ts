@@ -93,6 +93,9 @@ export function addResourceForms(api: FastifyInstance): void {
     if (names.length === 0) {
       throw invalidArgument('measurements does not name a collect.', { field: 'measurements' })
     }
+    request.operations.demand('catalog.resources.batch', [
+      { area: 'namespaces', may: 'write', name: ns },
+    ])
     const known = names.flatMap((name) => resources.byKey(COLLECT, ns, name) ?? [])
     const operations = known.map(({ id }): ResourceOperation => ({ delete: { ns, id } }))
     if (operations.length > 0) await resources.batch(COLLECT, operations)

@@ -87,6 +87,10 @@ export const electionReads: FastifyPluginAsync<ElectionReadsOptions> = async (ap
       const { after, wait } = request.query
       await readable(request, reply)
       if (request.method === 'GET' && request.accepts().type([...ANSWERS]) === EVENTS) {
+        // Before the stream opens, while the request can still be refused.
+        request.operations.demand('catalog.leaders.subscribe', [
+          { area: 'coordination', may: 'read', name },
+        ])
         // The client may have disconnected while we awaited; `whenGone` would not fire for it.
         if (request.raw.socket.destroyed) reply.hijack()
         else new LeaderStreams(leaders, options).open(name, request, reply)

@@ -19,7 +19,7 @@ import type { FastifyPluginAsync, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
 import { problemOf } from '../../http/problem.ts'
 import { logRefusal } from '../../http/refusal-log.ts'
-import { toWrite } from '../../operations/index.ts'
+import { toWrite, toWriteSome } from '../../operations/index.ts'
 import { presentInstance } from '../shared/present-instance.ts'
 
 const FullQuery = Type.Object(
@@ -53,7 +53,7 @@ export const registrationRoutes: FastifyPluginAsync<{ readonly log: Logger }> = 
     const { operations } = request
     const { place } = operations.instances
     const needs = items.map(({ service, env = place.env }) => toWrite({ service, env }))
-    operations.demand('instances.register', needs)
+    operations.demand('instances.register', needs.length > 0 ? needs : [toWriteSome('services')])
     let refused = 0
     const results = items.map((item) => {
       try {

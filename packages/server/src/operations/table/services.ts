@@ -22,7 +22,7 @@ export const instances = {
   register: services.writes(({ ref }) => service(ref)),
   renew: services.renews(service),
   renewLive: services.renews(service),
-  renewMany: services.renews((items) => items.map(service)),
+  renewMany: services.renews((items) => (items.length > 0 ? items.map(service) : some())),
   set: services.writes(service),
   setAnywhere: services.writes(service),
   cancel: services.writes(service),

@@ -1,0 +1,282 @@
+import { Agent, request as sendRequest, type IncomingMessage } from 'node:http'
+import { Agent as TlsAgent } from 'node:https'
+import { text as textOf } from 'node:stream/consumers'
+import { AREAS, type Area, type Level } from '@rollcall/protocol'
+import { createAuthority, until } from '@rollcall/runtime/testing'
+import { expect, test } from 'vitest'
+import type { CatalogMembers } from '../operations/catalog-members.ts'
+import { TABLE } from '../operations/table.ts'
+import { hashToken, parseAccessFile, parseTlsFiles, type AccessList } from '../security/index.ts'
+import { EVERY_ROUTE, OPEN_ROUTES, type RouteCall } from '../testing/every-route.ts'
+import { as, memoryAudit, setUpApp, soon, type AppHarness } from '../testing/index.ts'
+import { fill, Sequence } from '../testing/sound-calls.ts'
+
+/** The entry of each kind of principal in the access file. */
+const KINDS = {
+  token: { tokens: [hashToken('token')] },
+  certificate: { certificate: 'pay.example.org' },
+  network: { networks: ['127.0.0.1/32'] },
+  anonymous: {},
+}
+type Kind = keyof typeof KINDS
+
+const authority = await createAuthority()
+const [server, client] = await Promise.all([
+  authority.server(),
+  authority.client('pay.example.org'),
+])
+const file = (text: string) => ({ option: '', path: '', text })
+const files = parseTlsFiles({
+  cert: file(server.cert),
+  key: file(server.key),
+  clientCa: file(authority.ca),
+})
+
+/** A member list that accepts every change, for the routes that need one. */
+const MEMBERS: CatalogMembers = {
+  mark: undefined,
+  own: undefined,
+  isSecretRequired: false,
+  add: () => Promise.resolve({ memberId: '4', clusterToken: 't', initialCluster: [] }),
+  promote: () => Promise.resolve(),
+  remove: () => Promise.resolve(false),
+  transfer: () => Promise.resolve('n2'),
+  recover: () => Promise.resolve(),
+}
+
+function rowsOf(rules: object, before = ''): string[] {
+  return Object.entries(rules).flatMap(([name, rule]: [string, object | string]) =>
+    typeof rule === 'string' || 'area' in rule ? before + name : rowsOf(rule, `${before}${name}.`),
+  )
+}
+
+/** Adds the rows that the fronts use to `used`. */
+function recording<T extends object>(part: T, used: Set<string>, before = ''): T {
+  return new Proxy(part, {
+    get(target, name) {
+      const value: unknown = Reflect.get(target, name)
+      const path = before + String(name)
+      if (!ROWS.some((row) => row.startsWith(`${path}.`))) used.add(path)
+      else if (value) return recording(value, used, `${path}.`)
+      return value
+    },
+  })
+}
+
+const ROWS = rowsOf(TABLE)
+
+function accessOf(kind: Kind, areas: readonly Area[], may: Level): string {
+  const rules = areas.map((area) => ({ area, prefix: '', may }))
+  return JSON.stringify({
+    principals: { [kind]: { ...KINDS[kind], policies: ['own'] } },
+    policies: { own: rules },
+  })
+}
+
+function stateOf({ plane, catalog, cluster }: AppHarness): string {
+  return JSON.stringify([plane.stats(), plane.core.writes, catalog.catalog.status(), cluster.ids()])
+}
+
+interface Sent {
+  readonly line: string
+  readonly body: unknown
+}
+
+/** A node on a real port, and a client that is a principal of this kind. */
+async function setUp(kind: Kind) {
+  const used = new Set<string>()
+  const isTls = kind === 'certificate'
+  const t = await setUpApp({
+    token: 'of root',
+    access: accessOf(kind, [], 'none'),
+    ...(isTls && { tls: { files: { current: files, onChange() {} }, allowsPlain: false } }),
+    auditLog: memoryAudit(),
+    catalogMembers: MEMBERS,
+    observe: (operations) => recording(operations, used),
+  })
+  t.cluster.hidesOthers = true
+  t.plane.registerSelf({ addresses: ['http://10.0.0.9:7070'] })
+  await fill(t)
+  const { port } = await t.listen()
+  const to = {
+    host: '127.0.0.1',
+    port,
+    protocol: isTls ? 'https:' : 'http:',
+    agent: isTls
+      ? new TlsAgent({ keepAlive: true, ca: authority.ca, ...client })
+      : new Agent({ keepAlive: true }),
+  }
+  const lists = new Map<string, AccessList>()
+  let slowCount = 0
+  t.app.server.prependListener('request', () => (slowCount += 1))
+
+  /** Keeps open requests, unlike a change of the file, so that later callers meet their state. */
+  const grant = (areas: readonly Area[], may: Level) => {
+    const text = accessOf(kind, areas, may)
+    const current = lists.get(text) ?? parseAccessFile('access.yaml', text)
+    lists.set(text, current)
+    Object.assign(t.accessFile ?? {}, { current })
+  }
+
+  const send = async ({ line, body }: Sent, call: RouteCall, waits = false) => {
+    const [method, path] = line.split(' ')
+    const payload = typeof body === 'string' ? body : JSON.stringify(body)
+    const headers = {
+      ...(body !== undefined && { 'content-type': 'application/json' }),
+      'content-length': Buffer.byteLength(payload ?? ''),
+      ...(kind === 'token' && as('token').headers),
+      ...call.headers,
+    }
+    const [slowBefore, waiting] = [slowCount, t.waiters.count]
+    const request = sendRequest({ ...to, method, path, headers })
+    request.on('error', () => {}).end(payload)
+    let isAnswered = false
+    const answered = new Promise<IncomingMessage>((resolve) => {
+      request.once('response', (response) => {
+        isAnswered = true
+        resolve(response)
+      })
+    })
+    const isWaiting = () => !isAnswered && t.waiters.count > waiting
+    if (waits) await soon(`${line} waits`, () => isAnswered || isWaiting())
+    const hasWaited = waits && isWaiting()
+    if (hasWaited) await t.clock.advance(1_000)
+    // A restore waits on the clock of the catalog.
+    const isRestored = async () => {
+      await t.catalog.clock.advance(10)
+      return isAnswered || undefined
+    }
+    if (/^P.*\/restore$/.test(line)) await until('the restore ends', isRestored, { everyMs: 1 })
+    const answer = await answered
+    const isStream = answer.headers['content-type']?.startsWith('text/event-stream') === true
+    if (isStream) answer.on('error', () => {}).resume()
+    return {
+      status: answer.statusCode ?? 0,
+      text: isStream ? '' : await textOf(answer),
+      hasWaited,
+      isFast: slowCount === slowBefore,
+      challenge: answer.headers['www-authenticate'],
+    }
+  }
+  return Object.assign(t, { used, grant, send })
+}
+
+type Walker = Awaited<ReturnType<typeof setUp>>
+
+/** Returns what is wrong with the answers to callers who lack the right. */
+async function refusalFaults(t: Walker, kind: Kind, { sent, call }: Step): Promise<string[]> {
+  const { name, areas, instead = [], may } = call
+  if (OPEN_ROUTES.includes(name)) return []
+  const lacking: (readonly [readonly Area[], Level])[] = areas.map((area) => [
+    AREAS.filter((other) => other !== area && !instead.includes(other)),
+    'write',
+  ])
+  lacking.push([[], 'none'])
+  if (may === 'write') lacking.push([AREAS, 'read'])
+  const faults: string[] = []
+  for (const [granted, level] of lacking) {
+    t.grant(granted, level)
+    const before = stateOf(t)
+    const { status, text, challenge } = await t.send(sent, call)
+    const isRefused =
+      kind === 'anonymous' ? status === 401 && challenge !== undefined : status === 403
+    // Without any right, an anonymous caller is asked for a token before the route.
+    const namesRight =
+      text.includes(`principal \\"${kind}\\" may not `) ||
+      (kind === 'anonymous' && level === 'none')
+    const who = `${sent.line} with ${level} in [${granted.join()}]`
+    if (!isRefused || !namesRight) faults.push(`${who}: ${status} ${text.slice(0, 200)}`)
+    if (stateOf(t) !== before) faults.push(`${who} has changed the node`)
+  }
+  return faults
+}
+
+interface Step {
+  readonly sent: Sent
+  readonly call: RouteCall
+}
+
+async function walk(t: Walker, kind: Kind) {
+  const sequence = new Sequence(t)
+  const faults: string[] = []
+  const fast = new Set<string>()
+  let lease = ''
+  for (const call of EVERY_ROUTE) {
+    const { name, areas, may, outcome, waits = false } = call
+    const sent = await sequence.prepare(name, { path: { lease }, ...call })
+    // A read is refused after it was served, when its answer may be cached.
+    if (may === 'write') faults.push(...(await refusalFaults(t, kind, { sent, call })))
+    t.grant(areas.length > 0 ? areas : ['sentinel'], call.servedWith ?? may)
+    const { status, text, isFast, hasWaited } = await t.send(sent, call, waits)
+    const isServed =
+      outcome === undefined ? status < 300 : status === outcome && hasWaited === waits
+    if (!isServed) faults.push(`${sent.line} with its right: ${status} ${text.slice(0, 200)}`)
+    else if (status < 300) await sequence.learn(name, text)
+    if (name === 'POST /lease/grant') lease = text
+    if (isFast) fast.add(name)
+    if (may === 'read') faults.push(...(await refusalFaults(t, kind, { sent, call })))
+  }
+  return { faults, fast }
+}
+
+test.each(Object.keys(KINDS) as Kind[])(
+  'every route serves a principal by %s only with its right',
+  async (kind) => {
+    await using t = await setUp(kind)
+    const { faults, fast } = await walk(t, kind)
+    expect.soft(faults).toEqual([])
+    expect.soft(ROWS.filter((row) => !t.used.has(row))).toEqual([])
+    expect([...fast]).toEqual(
+      expect.arrayContaining([
+        'GET /registry/v1/services/{service}',
+        'POST /registry/v1/heartbeats',
+        'PUT /registry/v1/kv/{key}',
+        'GET /discovery/fetch',
+        'POST /api/renew',
+      ]),
+    )
+  },
+)
+
+test('the network of Sentinel clients reaches only their machines and the nodes', async () => {
+  await using t = await setUp('network')
+  const legacy = [{ area: 'services', prefix: '', env: 'infra.sentinel', may: 'write' }]
+  const principals = { old: { ...KINDS.network, policies: ['legacy'] } }
+  t.accessFile?.write(JSON.stringify({ principals, policies: { legacy } }))
+  const sequence = new Sequence(t)
+  const served = new Set<string>()
+  for (const call of EVERY_ROUTE.filter(({ name }) => !OPEN_ROUTES.includes(name))) {
+    const sent = await sequence.prepare(call.name, { path: { lease: '7' }, ...call })
+    const { status, text } = await t.send(sent, call)
+    if (status === 403) continue
+    served.add(sent.line.replace(/^\w+ |\?.*/g, ''))
+    expect(text).not.toContain('"web"')
+  }
+  expect([...served].sort()).toEqual([
+    '/api/fetchall',
+    '/api/nodes',
+    '/app/briefinfos.json',
+    '/app/names.json',
+    '/app/shop/machine/remove.json',
+    '/app/shop/machines.json',
+    '/discovery/fetch/all',
+    '/discovery/nodes',
+    '/registry/machine',
+    // The search, and requests in bulk without an item.
+    '/registry/v1/heartbeats',
+    '/registry/v1/instances',
+  ])
+})
+
+test('every route has a call with its right, unless it is open or only rejects its method', async () => {
+  await using t = await setUpApp()
+  const names = [...EVERY_ROUTE.map(({ name }) => name), ...OPEN_ROUTES]
+  const known = new Set(names.map((name) => name.replaceAll(/\{\w+\}/g, 'x')))
+  const unknown: string[] = []
+  for (const route of t.routes) {
+    // The framework answers HEAD with the handler of GET.
+    if (known.has(route) || known.has(route.replace(/^HEAD/, 'GET'))) continue
+    if ((await t.ask(route)).status !== 405) unknown.push(route)
+  }
+  expect(unknown).toEqual([])
+})

@@ -1,0 +1,238 @@
+/**
+ * A valid call for every route of every protocol, with the right that it needs. The calls succeed in
+ * this order, on a node with the content of `sound-calls.ts`.
+ *
+ * @module
+ */
+
+import type { Area } from '@rollcall/protocol'
+import { fileOf } from './backup-files.ts'
+import type { SoundCall } from './bad-common-rows.ts'
+import { SOUND } from './bad-input-rows.ts'
+
+export interface RouteCall extends SoundCall {
+  /** The method and the path, with its parameters in braces. */
+  readonly name: string
+  /** The call needs a right in all of them. Without any, every principal may make it. */
+  readonly areas: readonly Area[]
+  /** A right in one of these would also be enough. */
+  readonly instead?: readonly Area[]
+  readonly may: 'read' | 'write'
+  /** The level with which it succeeds, if that is higher. */
+  readonly servedWith?: 'write'
+  readonly headers?: Readonly<Record<string, string>>
+  /** For a caller with the right. Default: a success. */
+  readonly outcome?: number
+  /** Whether it is a long poll that lasts for its whole second. */
+  readonly waits?: boolean
+}
+
+const BASE = '/registry/v1'
+
+/** The routes that show no data, or only what the rights of the caller allow. */
+export const OPEN_ROUTES: readonly string[] = [
+  'GET /healthz',
+  'GET /readyz',
+  'OPTIONS /',
+  'GET /',
+  'GET /ui',
+  'GET /ui/{path}',
+  'GET /openapi.json',
+  'GET /docs',
+  'GET /docs/{path}',
+  `GET ${BASE}/overview`,
+  `GET ${BASE}/whoami`,
+]
+
+/** The first match decides. */
+const NATIVE_AREAS: readonly (readonly [RegExp, Area])[] = [
+  [/^(PUT|DELETE) \/types/, 'operator'],
+  [/ \/(cluster|doctor|backup|restore|audit)/, 'operator'],
+  [/ \/(services|instances|heartbeats|explain|watch)/, 'services'],
+  [/ \/(kv|txn|leases)/, 'keys'],
+  [/ \/(locks|elections|groups)/, 'coordination'],
+  [/ \/(namespaces|types|resources|search)/, 'namespaces'],
+  [/ \/metrics/, 'metrics'],
+]
+const LEASES = { instead: ['coordination', 'operator'] } as const
+
+function native(name: string, sound: SoundCall): RouteCall {
+  const areas = NATIVE_AREAS.find(([pattern]) => pattern.test(name.replace(BASE, '')))?.[1]
+  const may = /^GET |\/(check|txn)$/.test(name) ? 'read' : 'write'
+  if (!areas && !OPEN_ROUTES.includes(name)) throw new Error(`${name} has no area.`)
+  return {
+    ...sound,
+    name,
+    areas: areas ? [areas] : [],
+    may,
+    // A lease exists only for the callers that may use it.
+    ...(name.includes('/leases') && { ...LEASES, servedWith: 'write' }),
+  }
+}
+
+type More = Partial<RouteCall>
+
+/** `lines` has one or more methods, the path and the query: `GET,POST /a?b=c`. */
+function calls(areas: Area | readonly Area[], may: RouteCall['may']) {
+  return (lines: string, more: More = {}): RouteCall[] => {
+    const [methods = '', path = '', query] = lines.split(/[ ?]/)
+    return methods.split(',').map((method) => ({
+      name: `${method} ${path}`,
+      areas: [areas].flat(),
+      may,
+      ...(query !== undefined && { query }),
+      ...more,
+    }))
+  }
+}
+
+const of = (area: Area) => ({ reads: calls(area, 'read'), writes: calls(area, 'write') })
+const [services, keys, tree] = [of('services'), of('keys'), of('namespaces')]
+const [coordination, operator] = [of('coordination'), of('operator')]
+
+const APP = 'env=default&zone=z1&appid=web&hostname=a&status=1'
+const BILIBILI = [
+  services.writes(`POST /discovery/register?${APP}&addrs=http://a:80`),
+  services.writes(`POST /discovery/renew?${APP}`),
+  services.writes(`POST /discovery/renew?${APP}&replication=true`),
+  services.writes(`POST /discovery/set?${APP}`),
+  ...['fetch', 'fetchs', 'fetch/all', 'poll', 'polls', 'nodes'].map((call) =>
+    services.reads(`GET /discovery/${call}?${APP}&latest_timestamp=0`),
+  ),
+  services.writes(`POST /discovery/cancel?${APP}`),
+]
+
+const body = { env: 'default', appid: 'web', hostname: 'a', addrs: ['http://a:80'], status: 1 }
+const ARTICLE = [
+  ...['register', 'renew', 'cancel'].map((call) => services.writes(`POST /api/${call}`, { body })),
+  ...['fetch', 'fetchall', 'nodes'].map((call) => services.reads(`POST /api/${call}`, { body })),
+]
+
+const ANY = 'GET,POST,PUT,PATCH,DELETE'
+const MACHINE = 'app=shop&ip=10.0.0.1&port=8719'
+const SENTINEL = [
+  services.writes(`${ANY} /registry/machine?${MACHINE}`),
+  ...['names', 'briefinfos'].map((list) => services.reads(`GET /app/${list}.json`)),
+  services.reads('GET /app/{app}/machines.json', { path: { app: 'shop' } }),
+  services.writes(`${ANY} /app/{app}/machine/remove.json?${MACHINE}`, { path: { app: 'shop' } }),
+]
+
+const RAFTD = [
+  keys.writes('PUT,DELETE /key/{key}', { path: { key: 'a' } }),
+  keys.reads('GET /key/{key}', { path: { key: 'a' } }),
+  keys.writes('POST /lease/grant?ttl=60&name=n'),
+  keys.writes('POST /lease/keepalive/{lease}?key=k&data=v'),
+  keys.writes('POST /lease/keepalive/{lease}'),
+  keys.reads('GET,POST /lease/timetolive/{lease}', LEASES),
+  keys.reads('GET,POST /lease/kv/{key}?prefix=n', { path: { key: 'k' } }),
+  keys.reads('GET /lease/list', LEASES),
+  keys.writes('POST /lease/revoke/{lease}', LEASES),
+  operator.reads('POST /join', {
+    body: { id: 'n4', httpAddr: 'h:1', raftAddr: 'h:2' },
+    outcome: 404,
+  }),
+]
+
+const V1 = '/api/v1'
+const DB = { ns: 'db.shop.root', type: 'machine' }
+const IN_DB = 'ns=db.shop.root&type=machine'
+const update = { os: 'linux' }
+const BOTH = ['services', 'namespaces'] as const
+const LODASTACK = [
+  tree.writes(`POST ${V1}/ns?ns=shop.root&name=old&type=0`),
+  tree.writes(`PUT ${V1}/ns?ns=old.shop.root&name=older`),
+  tree.writes(`DELETE ${V1}/ns?ns=older.shop.root`),
+  ...['', '/router', '/alarm', '/event'].map((at) => tree.reads(`GET ${V1}${at}/ns`)),
+  ...['', '/agent', '/router', '/alarm', '/event'].map((at) =>
+    tree.reads(`GET ${V1}${at}/resource?${IN_DB}`),
+  ),
+  ...['', '/event'].map((at) => tree.reads(`GET ${V1}${at}/resource/search?${IN_DB}&v=h`)),
+  tree.writes(`POST ${V1}/resource`, {
+    body: { ...DB, resourcelist: ['1', '2'].map((n) => ({ _id: `r${n}`, hostname: `g${n}` })) },
+  }),
+  tree.writes(`POST ${V1}/resource/add`, { body: { ...DB, resource: { hostname: 'g3' } } }),
+  tree.writes(`PUT ${V1}/resource`, { body: { ...DB, resourceid: 'r1', update } }),
+  ...['resource/list', 'machine/status'].map((path) =>
+    tree.writes(`PUT ${V1}/${path}`, { body: [{ ...DB, resourceid: 'g1', update }] }),
+  ),
+  tree.writes(`PUT ${V1}/resource/copy?type=machine&from=db.shop.root&to=pool.root&resourceid=r1`),
+  tree.writes(`PUT ${V1}/resource/move?type=machine&from=db.shop.root&to=pool.root&resourceid=r2`),
+  tree.writes(`DELETE ${V1}/resource?${IN_DB}&resourceid=r1`),
+  tree.writes(`DELETE ${V1}/resource/list`, { body: [{ type: 'machine', resourceid: 'g3' }] }),
+  tree.writes(`DELETE ${V1}/resource/collect?${IN_DB}&measurements=PROC.nginx.cpu`),
+  services.writes(`POST ${V1}/agent/ns`, { body: { hostname: 'g4', ip: '10.0.0.4' } }),
+  services.writes(`POST,PUT ${V1}/agent/report`, {
+    body: { oldhostname: 'g4', newhostname: 'g5', newiplist: ['10.0.0.4'] },
+  }),
+  services.writes(`PUT ${BASE}/services/{service}/instances/{id}`, {
+    path: { service: 'infra.machine', id: 'g6' },
+    body: { addresses: ['tcp://10.0.0.6:22'] },
+  }),
+  services.writes(`POST ${V1}/agent/report`, { body: { newhostname: 'g6' } }),
+  services.reads(`GET ${V1}/agents`),
+  services.reads(`GET ${V1}/agent?ip=10.0.0.4`),
+  calls(BOTH, 'read')(`GET ${V1}/agent?ns=pool.root`),
+  ...['peer', 'stats', 'backup', 'db/backup'].map((path) => operator.reads(`GET ${V1}/${path}`)),
+]
+
+/** Routes that the description omits, waits and resumed watches, which use other operations than the plain calls. */
+const LASTING = [
+  // The root cannot be changed.
+  tree.writes(`PATCH ${BASE}/namespaces`, { body: { comment: 'c' }, outcome: 403 }),
+  tree.writes(`DELETE ${BASE}/namespaces`, { outcome: 403 }),
+  services.reads(`GET ${BASE}/overview`),
+  services.reads(`GET ${BASE}/watch?service=web`),
+  services.reads(`GET ${BASE}/watch?service=web&after=1.1.n0`),
+  services.reads(`GET ${BASE}/services/{service}`, { path: { service: 'none' }, outcome: 404 }),
+  ...['', '&from=1'].flatMap((from) => [
+    keys.reads(`GET ${BASE}/watch?kv=a${from}`),
+    tree.reads(`GET ${BASE}/watch?ns=shop${from}`),
+  ]),
+  calls(BOTH, 'read')(`GET ${BASE}/watch?service=web&ns=shop`),
+  keys.writes(`POST ${BASE}/txn`, { body: { then: [{ delete: { key: 'a' } }] } }),
+  services.writes(`PUT ${BASE}/instances`, {
+    body: { instances: [{ service: 'b', id: 'b', addresses: ['http://b:80'] }] },
+  }),
+  services.writes(`POST ${BASE}/heartbeats`, { body: { instances: [] } }),
+  services.writes(`POST ${BASE}/heartbeats`, { body: { instances: [{ service: 'a', id: 'a' }] } }),
+  services.writes(`POST ${BASE}/services/{service}/instances/{id}/heartbeat`),
+  keys.reads(`GET ${BASE}/kv/{key}`, { path: { key: 'a' }, headers: { 'if-none-match': '"1"' } }),
+  coordination.reads(`GET ${BASE}/elections/{name}`, { headers: { accept: 'text/event-stream' } }),
+  coordination.reads(`GET ${BASE}/elections/{name}?after=0&wait=1s`, { outcome: 304, waits: true }),
+  ...(
+    [
+      ['a', '', 200],
+      ['b', '', 409],
+      ['c', '?wait=1s', 409],
+    ] as const
+  ).map(([owner, query, outcome]) =>
+    coordination.writes(`POST ${BASE}/locks/{name}/acquire${query}`, {
+      body: { owner, lease: 7 },
+      waits: query !== '',
+      outcome,
+    }),
+  ),
+  ...['a', 'b'].map((candidate) =>
+    coordination.writes(`POST ${BASE}/elections/{name}/campaign?wait=1s`, {
+      path: { name: 'other' },
+      body: { candidate, lease: 7 },
+      outcome: 200,
+      waits: candidate === 'b',
+    }),
+  ),
+  coordination.writes(`PUT ${BASE}/groups/{name}`, { body: { source: { count: 1 } } }),
+  coordination.writes(`PUT ${BASE}/groups/{name}/members/{member}`, { body: { lease: 7 } }),
+  coordination.reads(
+    `GET ${BASE}/groups/{name}/members/{member}/assignment?inc=7&after=999999&wait=1s`,
+    { outcome: 304, waits: true },
+  ),
+]
+
+const RESTORES = ['restore', 'db/restore'].map((path) =>
+  operator.writes(`POST,PUT ${V1}/${path}`, { body: fileOf([]).toString() }),
+)
+
+export const EVERY_ROUTE: readonly RouteCall[] = [
+  ...Object.entries(SOUND).map(([name, sound]) => native(name, sound)),
+  ...[BILIBILI, ARTICLE, SENTINEL, RAFTD, LODASTACK, LASTING, RESTORES].flat(2),
+]

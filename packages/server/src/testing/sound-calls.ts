@@ -1,0 +1,74 @@
+/**
+ * Turns the valid calls of `bad-input-rows.ts` into requests that succeed, if sent in their order.
+ *
+ * @module
+ */
+
+import type { AppHarness, Json } from './app-harness.ts'
+import type { SoundCall } from './bad-common-rows.ts'
+import { grantShards } from './grant-shards.ts'
+
+export class Sequence {
+  readonly #t: AppHarness
+  #token: unknown = 7
+  #inc: unknown = 7
+
+  constructor(t: AppHarness) {
+    this.#t = t
+  }
+
+  /** Creates the instance, key and lease that a call may need, and returns its request. */
+  async prepare(name: string, sound: SoundCall): Promise<{ line: string; body: unknown }> {
+    const { kv, leases } = this.#t.catalog.catalog
+    this.#t.register()
+    await kv.put('a', Buffer.from('v'))
+    const { id } = await leases.grant({ ttlMs: 5_000 })
+    const isOfLease = name.includes('/leases/{id}')
+    const line = lineOf(name, isOfLease ? { ...sound, path: { id: String(id) } } : sound)
+    const { body } = withIds(sound, { lease: id, token: this.#token, inc: this.#inc })
+    return { line: line.replace('inc=7', `inc=${String(this.#inc)}`), body }
+  }
+
+  /** Keeps the parts of an answer that later calls need. */
+  async learn(name: string, answer: string): Promise<void> {
+    if (/\/(acquire|campaign)$/.test(name)) this.#token = (JSON.parse(answer) as Json)['token']
+    if (name.startsWith('PUT') && name.endsWith('/{member}')) {
+      this.#inc = (JSON.parse(answer) as Json)['inc']
+      this.#token = await grantShards(this.#t, 'g')
+    }
+  }
+}
+
+/** The content of the catalog for the rows. */
+export async function fill({ catalog: { catalog } }: AppHarness): Promise<void> {
+  await catalog.kv.put('a', Buffer.from('v'))
+  await catalog.namespaces.create('', { name: 'shop', kind: 'inner' })
+  await catalog.namespaces.create('shop', { name: 'db', kind: 'leaf' })
+  await catalog.namespaces.create('shop', { name: 'parts', kind: 'inner' })
+  const machine = { id: 'm-1', properties: { hostname: 'h1' } }
+  await catalog.resources.add({ type: 'machine', ns: 'pool' }, machine)
+}
+
+/** Replaces the lease and the token of a call with existing ones. */
+function withIds(sound: SoundCall, ids: Readonly<Record<string, unknown>>): SoundCall {
+  const { body } = sound
+  if (typeof body !== 'object' || body === null || Array.isArray(body)) return sound
+  const known = Object.entries(ids).filter(([field]) => field in body)
+  return { ...sound, body: { ...body, ...Object.fromEntries(known) } }
+}
+
+/** Returns the request line of an operation with its path parameters and query. */
+export function lineOf(name: string, { path = {}, query }: SoundCall): string {
+  const filled = name.replaceAll(
+    /\{(\w+)\}/g,
+    (_, param: string) => path[param] ?? DEFAULTS[param] ?? '',
+  )
+  return query === undefined ? filled : `${filled}?${query}`
+}
+
+const DEFAULTS: Readonly<Record<string, string>> = {
+  service: 'web',
+  id: 'a',
+  name: 'g',
+  member: 'm',
+}
