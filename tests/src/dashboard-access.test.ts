@@ -90,12 +90,11 @@ policies:
   await using server = await startServer({ args: ['--token', TOKEN, '--access', file] })
   for (const service of ['pay-api', 'web', 'hidden']) await register(server.url, service)
   const tab = await openTab(await browser.newContext(), `${server.url}/ui/`)
-  const links = async () =>
-    (await tab.locator('nav a').allInnerTexts()).join().replace(/ ?\s\d+/g, '')
+  const links = async () => (await tab.locator('nav a').allInnerTexts()).join().replace(/\s+/g, ' ')
   const buttons = () => tab.locator('.head button').allInnerTexts()
   await sees(tab, 'office by network')
   expect(await tab.locator('h1').innerText()).toBe('Keys')
-  expect([await links(), await buttons()]).toEqual(['Keys,Leases,Manual', []])
+  expect([await links(), await buttons()]).toEqual(['Keys 0,Leases,Manual', []])
 
   await press(tab, 'Sign in')
   await tab.getByLabel('Token').fill('pay')

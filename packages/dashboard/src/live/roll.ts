@@ -6,7 +6,7 @@
 
 import type { CatalogPart, KeyChange, NodeStatus, ServiceRoll } from '@rollcall/protocol'
 import { keyOf, merge, serve, type HubEvent } from './hub.ts'
-import { readIdentity } from './identity.ts'
+import { readIdentity, useMay } from './identity.ts'
 import { ACCESS } from './session.ts'
 import { Store } from './store.ts'
 
@@ -30,6 +30,16 @@ const versions = new Store<Readonly<Partial<Record<CatalogPart, number>>>>({})
 /** Returns a number that grows when a part of the catalog changes. */
 export function useVersion(part: CatalogPart): number {
   return versions.useOnly((all) => all[part] ?? 0)
+}
+
+/** Undefined for a principal that may not read all of them, to which the node reports 0. */
+export function useTotal(of: 'keys' | 'leases'): number | undefined {
+  const may = useMay()
+  const total = status.useOnly((node) => node?.[of])
+  const areas = of === 'keys' ? (['operator', 'keys'] as const) : (['operator'] as const)
+  return areas.some((area) => may({ area, may: 'read', name: '', below: 'all' }))
+    ? total
+    : undefined
 }
 
 export function useRollOf(key: Pick<ServiceRoll, 'env' | 'service'>): ServiceRoll | undefined {

@@ -7,7 +7,7 @@
 import type { KvEntry, ListedKey } from '@rollcall/client/browser'
 import type { ReactNode } from 'react'
 import { writing } from '../live/identity.ts'
-import { keyChanges, status, useVersion } from '../live/roll.ts'
+import { keyChanges, useTotal, useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useList, useRead } from '../live/use-read.ts'
 import { Action } from '../parts/action.tsx'
@@ -32,6 +32,7 @@ const COLUMNS: readonly Column<ListedKey>[] = [
 ]
 
 export function KeysPage({ q: prefix = '' }: Params): ReactNode {
+  const total = useTotal('keys')
   const keys = useList(
     () => api().kv.every({ prefix, keysOnly: true }),
     [prefix, useVersion('keys')],
@@ -39,10 +40,11 @@ export function KeysPage({ q: prefix = '' }: Params): ReactNode {
   return (
     <Page
       title="Keys"
-      lead={`The catalog has ${count(
-        status.useOnly((node) => node?.keys ?? 0),
-        'key',
-      )}.`}
+      lead={
+        total === undefined
+          ? 'The keys that you may read.'
+          : `The catalog has ${count(total, 'key')}.`
+      }
       actions={
         <>
           <Filter label="Keys that start with" />

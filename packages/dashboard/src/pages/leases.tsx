@@ -7,7 +7,7 @@
 import type { LeaseSummary } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { useMay, writing } from '../live/identity.ts'
-import { status, useVersion } from '../live/roll.ts'
+import { useTotal, useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useEvery, useList, useRead } from '../live/use-read.ts'
 import { Action } from '../parts/action.tsx'
@@ -38,11 +38,13 @@ export function LeaseLink({ id }: { readonly id: number }): ReactNode {
 
 export function LeasesPage({ q: name = '' }: Params): ReactNode {
   const leases = useList(() => api().leases.every({ name }), [name, useVersion('leases')])
-  const all = status.useOnly((node) => node?.leases ?? 0)
+  const all = useTotal('leases')
+  const scope =
+    all === undefined ? 'The leases that you may read' : `The catalog has ${count(all, 'lease')}`
   return (
     <Page
       title="Leases"
-      lead={`The catalog has ${count(all, 'lease')}. Keys, locks and shards end with their lease.`}
+      lead={`${scope}. Keys, locks and shards end with their lease.`}
       actions={<Filter label="Names that start with" />}
     >
       <Table

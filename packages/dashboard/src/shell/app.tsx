@@ -7,7 +7,7 @@
 import type { Area } from '@rollcall/protocol'
 import { Fragment, type ReactNode } from 'react'
 import { readingSome, useMay } from '../live/identity.ts'
-import { roll, status, trouble } from '../live/roll.ts'
+import { roll, status, trouble, useTotal } from '../live/roll.ts'
 import { BackupPage } from '../pages/backup.tsx'
 import { ClusterPage } from '../pages/cluster.tsx'
 import { GroupPage, GroupsPage } from '../pages/groups.tsx'
@@ -99,9 +99,11 @@ function Navigation({ current }: { readonly current: PageName | undefined }): Re
   const node = status.use()
   const isLive = trouble.use() === undefined
   const entries = useEntries()
-  const counts: Partial<Record<PageName, number>> = node
-    ? { keys: node.keys, leases: node.leases, cluster: node.members }
-    : {}
+  const counts: Partial<Record<PageName, number | undefined>> = {
+    keys: useTotal('keys'),
+    leases: useTotal('leases'),
+    cluster: node?.members,
+  }
   return (
     <header>
       <a className="brand" href={to(entries[0]?.[0] ?? 'services')}>
@@ -117,6 +119,7 @@ function Navigation({ current }: { readonly current: PageName | undefined }): Re
             </a>
           </Fragment>
         ))}
+        {entries.at(-1)?.[2] !== 'Registry' && <small>Registry</small>}
         <a href="manual/README.html">Manual</a>
       </nav>
       <div className="health">
