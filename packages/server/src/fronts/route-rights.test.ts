@@ -32,6 +32,9 @@ const files = parseTlsFiles({
   clientCa: file(authority.ca),
 })
 
+/** Names the request that hangs, which the timeout of the test would not. */
+const SILENCE_MAX_MS = 10_000
+
 /** A member list that accepts every change, for the routes that need one. */
 const MEMBERS: CatalogMembers = {
   mark: undefined,
@@ -131,7 +134,10 @@ async function setUp(kind: Kind) {
     const request = sendRequest({ ...to, method, path, headers })
     request.on('error', () => {}).end(payload)
     let isAnswered = false
-    const answered = new Promise<IncomingMessage>((resolve) => {
+    const answered = new Promise<IncomingMessage>((resolve, reject) => {
+      request.setTimeout(SILENCE_MAX_MS, () => {
+        reject(new Error(`${line} has no answer.`))
+      })
       request.once('response', (response) => {
         isAnswered = true
         resolve(response)
