@@ -51,6 +51,25 @@ test.each<[Partial<Credentials>, string]>([
   expect(identify(credentials)).toBe(expected)
 })
 
+test('names a certificate that no principal has', () => {
+  const authorize = createAuthorize(undefined, {
+    file: { current: parseAccessFile('a.yaml', FILE) },
+  })
+  const credentials = {
+    path: '/metrics',
+    authorizationHeader: undefined,
+    certificateNames: ['shop'],
+  }
+  expect(() => authorize(credentials)).toThrow('No principal has the certificate "shop"')
+})
+
+test('reads the line ends of every system', () => {
+  const digests = ['\n', '\r\n', '\r'].map(
+    (end) => parseAccessFile('a.yaml', FILE.replaceAll('\n', end)).digest,
+  )
+  expect(new Set(digests).size).toBe(1)
+})
+
 test('admits anonymous callers only if they have a right', () => {
   expect(identify({}, 'principals: { anonymous: { policies: [reader] } }')).toBe(
     'anonymous by nothing',

@@ -58,7 +58,10 @@ export function createAuthorize(token: string | undefined, options: AccessOption
       if (caller) return caller
     }
     const shown = bearerToken(authorizationHeader)
-    if (shown === undefined) throw unauthenticated(NO_TOKEN, address)
+    if (shown === undefined) {
+      const name = list && authorizationHeader === undefined ? certificateNames?.[0] : undefined
+      throw unauthenticated(name === undefined ? NO_TOKEN : unknownCertificate(name), address)
+    }
     const principal = list?.byToken(shown)
     if (principal) return callerOf(principal, 'token', address)
     if (root && isSame(Buffer.from(shown), root)) return at(address, CALLERS.root)
@@ -70,6 +73,10 @@ const NO_TOKEN = 'This node needs a token; send the header "Authorization: Beare
 const NOT_VALID = 'The token in the header "Authorization" is not valid for this node'
 const WRONG_TOKEN = `${NOT_VALID}; send the token with which the node was started.`
 const UNKNOWN_TOKEN = `${NOT_VALID}; send a token whose hash is in the access file of the node.`
+
+function unknownCertificate(name: string): string {
+  return `No principal has the certificate ${JSON.stringify(name)}; add the name to the access file of the node, or send a token.`
+}
 
 /** Returns undefined for an anonymous caller who may do nothing. */
 function withoutToken(

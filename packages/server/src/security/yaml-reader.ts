@@ -41,7 +41,7 @@ export class YamlReader {
       uniqueKeys: false,
       prettyErrors: false,
     }
-    this.#document = parseDocument(text, options)
+    this.#document = parseDocument(text.replaceAll(/\r\n?/g, '\n'), options)
     const { errors, warnings, contents } = this.#document
     for (const { code, pos } of [...errors, ...warnings]) {
       // The message of an error may quote a secret from the text. Its code does not.
