@@ -60,6 +60,11 @@ export const CATALOG_GAUGES = {
     unit: 'bytes',
     help: 'Disk space that the catalog uses.',
   },
+  memberConfigured: {
+    name: 'rollcall_member_configured',
+    unit: '0 or 1',
+    help: '1 on a node with `--raft`, whose etcd should run.',
+  },
   memberRunning: {
     name: 'rollcall_member_running',
     unit: '0 or 1',

@@ -9,10 +9,16 @@ import type { MemberCatalog } from './member-catalog.ts'
 
 type UsedMetrics = Pick<
   Metrics,
-  'memberRunning' | 'memberRestarts' | 'memberBytes' | 'memberQuota' | 'memberAlarms'
+  | 'memberConfigured'
+  | 'memberRunning'
+  | 'memberRestarts'
+  | 'memberBytes'
+  | 'memberQuota'
+  | 'memberAlarms'
 >
 
 export function gaugeMember(metrics: UsedMetrics, catalog: Pick<MemberCatalog, 'own'>): void {
+  metrics.memberConfigured.collect(() => Number(catalog.own !== undefined))
   metrics.memberRunning.collect(() => Number(catalog.own?.state === 'running'))
   metrics.memberRestarts.collect(() => catalog.own?.restarts ?? 0)
   metrics.memberBytes.collect(() => catalog.own?.database?.sizeBytes ?? 0)
