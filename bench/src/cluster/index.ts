@@ -7,5 +7,6 @@
 import type { Scenario } from '../suite/scenario.ts'
 import { failover } from './failover.ts'
 import { ownMembers } from './own-members.ts'
+import { sizing } from './sizing.ts'
 
-export const clusterScenarios: readonly Scenario[] = [ownMembers, failover]
+export const clusterScenarios: readonly Scenario[] = [ownMembers, failover, sizing]

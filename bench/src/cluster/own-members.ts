@@ -65,7 +65,7 @@ async function measure(bench: Bench): Promise<Row[]> {
 }
 
 /** Starts the nodes one after the other, since etcd adds one member at a time. */
-async function startThree(started: Leftovers): Promise<[OurNode, OurNode, OurNode]> {
+export async function startThree(started: Leftovers): Promise<[OurNode, OurNode, OurNode]> {
   const start = async (id: string, join: readonly string[]): Promise<OurNode> => {
     const args = ['--raft', `127.0.0.1:${await freePort()}`, ...join]
     return started.use(await startOurNode({ core: CORES, id, args }))
@@ -76,7 +76,7 @@ async function startThree(started: Leftovers): Promise<[OurNode, OurNode, OurNod
 }
 
 /** The ids of the processes that a process has started, such as its etcd. */
-function childrenOf(pid: number): number[] {
+export function childrenOf(pid: number): number[] {
   const text = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8')
   return text.split(' ').filter(Boolean).map(Number)
 }

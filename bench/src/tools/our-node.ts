@@ -52,6 +52,7 @@ export interface Memory {
 export class OurNode implements AsyncDisposable {
   readonly url: string
   readonly child: Child
+  readonly data: string
   /** The time from the start of the process until it reports that it is ready. */
   readonly readyAfterMs: number
   readonly #leftovers: Leftovers
@@ -60,12 +61,14 @@ export class OurNode implements AsyncDisposable {
   constructor(parts: {
     readonly url: string
     readonly child: Child
+    readonly data: string
     readonly readyAfterMs: number
     readonly leftovers: Leftovers
     readonly token: string | undefined
   }) {
     this.url = parts.url
     this.child = parts.child
+    this.data = parts.data
     this.readyAfterMs = parts.readyAfterMs
     this.#leftovers = parts.leftovers
     this.#token = parts.token
@@ -144,7 +147,14 @@ export async function startOurNode(options: OurNodeOptions): Promise<OurNode> {
   await options.onListening?.(url)
   await untilReady(url, child)
   const readyAfterMs = systemClock.monotonicMs() - sinceMs
-  return new OurNode({ url, child, readyAfterMs, leftovers: started.move(), token: options.token })
+  return new OurNode({
+    url,
+    child,
+    data,
+    readyAfterMs,
+    leftovers: started.move(),
+    token: options.token,
+  })
 }
 
 /** Waits until the node is ready. It listens before it has loaded its data. */
