@@ -97,7 +97,10 @@ export default defineConfig({
           name: 'process',
           globalSetup: 'scripts/setup.mjs',
           include: ['tests/src/**/*.test.ts'],
-          exclude: [...ALONE, 'tests/src/{robustness/validation,robustness/operator,soak}/**'],
+          exclude: [
+            ...ALONE,
+            'tests/src/{conformance,robustness/validation,robustness/operator,soak}/**',
+          ],
         },
       },
       {
@@ -107,6 +110,17 @@ export default defineConfig({
           name: 'alone',
           globalSetup: 'scripts/setup.mjs',
           include: ALONE,
+          fileParallelism: false,
+        },
+      },
+      {
+        ...fromSource,
+        test: {
+          ...COMMON,
+          // Needs the programs of other projects, and root. Not part of `npm test`.
+          name: 'conformance',
+          globalSetup: 'scripts/setup.mjs',
+          include: ['tests/src/conformance/**/*.test.ts'],
           fileParallelism: false,
         },
       },

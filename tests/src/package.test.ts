@@ -5,7 +5,7 @@
  */
 
 import { execFile } from 'node:child_process'
-import { realpath, writeFile } from 'node:fs/promises'
+import { readdir, realpath, writeFile } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -29,6 +29,10 @@ test.each(['archive', 'git'])(
     await using folder = await temporaryFolder()
     const cwd = folder.path
     await install(cwd, from === 'git' ? `git+file://${ROOT}` : await archiveIn(cwd))
+    const shipped = join(cwd, 'node_modules/rollcall/deploy')
+    expect(await readdir(shipped, { recursive: true })).toEqual(
+      await readdir(join(ROOT, 'deploy'), { recursive: true }),
+    )
 
     await using npx = new Child({
       args: [

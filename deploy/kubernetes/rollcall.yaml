@@ -1,0 +1,139 @@
+# Three nodes, in any namespace. docs/production.md has the commands that create the ConfigMap
+# "rollcall" and the Secrets "rollcall-cluster" and "rollcall-tls".
+
+# For clients: leads to the nodes that are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: rollcall
+  labels: { app.kubernetes.io/name: rollcall }
+spec:
+  selector: { app.kubernetes.io/name: rollcall }
+  ports:
+    - { name: https, port: 7070, targetPort: https }
+---
+# Gives each node a name that survives a change of its IP address.
+apiVersion: v1
+kind: Service
+metadata:
+  name: rollcall-nodes
+  labels: { app.kubernetes.io/name: rollcall }
+spec:
+  clusterIP: None
+  # Nodes have to find each other before they are ready.
+  publishNotReadyAddresses: true
+  selector: { app.kubernetes.io/name: rollcall }
+  ports:
+    - { name: https, port: 7070, targetPort: https }
+    - { name: raft, port: 7071, targetPort: raft }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: rollcall
+  labels: { app.kubernetes.io/name: rollcall }
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app.kubernetes.io/name: rollcall }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: rollcall
+  labels: { app.kubernetes.io/name: rollcall }
+spec:
+  serviceName: rollcall-nodes
+  replicas: 3
+  # A new catalog needs all nodes, and an existing one needs most of them.
+  podManagementPolicy: Parallel
+  # During an update, a member catches up before the next one stops.
+  minReadySeconds: 15
+  selector:
+    matchLabels: { app.kubernetes.io/name: rollcall }
+  template:
+    metadata:
+      labels: { app.kubernetes.io/name: rollcall }
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 30
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
+      affinity:
+        podAntiAffinity:
+          # Two nodes on one machine would take the majority with them.
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: { app.kubernetes.io/name: rollcall }
+      containers:
+        - name: rollcall
+          image: registry.example.org/rollcall:0.3.0
+          args: [server, --config, /etc/rollcall/rollcall.yaml]
+          env:
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef: { fieldPath: metadata.namespace }
+            # One entry for each replica.
+            - name: ROLLCALL_JOIN
+              value: rollcall-0.rollcall-nodes.$(NAMESPACE).svc:7070,rollcall-1.rollcall-nodes.$(NAMESPACE).svc:7070,rollcall-2.rollcall-nodes.$(NAMESPACE).svc:7070
+          envFrom:
+            - secretRef: { name: rollcall-cluster }
+          ports:
+            - { name: https, containerPort: 7070 }
+            - { name: raft, containerPort: 7071 }
+          startupProbe:
+            httpGet: { path: /healthz, port: https, scheme: HTTPS }
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 150
+          # Without ?catalog=1: service discovery needs no majority, and must stay reachable.
+          readinessProbe:
+            httpGet: { path: /readyz, port: https, scheme: HTTPS }
+            periodSeconds: 5
+            timeoutSeconds: 5
+          livenessProbe:
+            httpGet: { path: /healthz, port: https, scheme: HTTPS }
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          # No limit for the CPU: a throttled member causes elections.
+          resources:
+            requests: { cpu: '1', memory: 2Gi }
+            limits: { memory: 2Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            # No subPath: such files would never be updated.
+            - { name: config, mountPath: /etc/rollcall, readOnly: true }
+            - { name: data, mountPath: /var/lib/rollcall }
+            - { name: backups, mountPath: /var/backups/rollcall }
+            - { name: tmp, mountPath: /tmp }
+      volumes:
+        - name: config
+          projected:
+            defaultMode: 288 # 0440
+            sources:
+              - configMap: { name: rollcall }
+              - secret: { name: rollcall-tls }
+        - name: tmp
+          emptyDir: { medium: Memory, sizeLimit: 64Mi }
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 20Gi }
+    - metadata: { name: backups }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 10Gi }

@@ -1,0 +1,607 @@
+# "promtool test rules alerts.test.yaml". Each alert has a case in which it fires, and a similar
+# one in which it does not.
+rule_files: [alerts.yaml]
+tests:
+  - name: RollcallDown fires
+    interval: 1m
+    input_series:
+      - series: up{job="rollcall", instance="n1"}
+        values: '0x60'
+      - series: up{job="rollcall", instance="n2"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall }
+            exp_annotations:
+              summary: Prometheus reaches no node of Rollcall.
+              description: The page "Targets" of Prometheus shows the reason. Check the nodes, the certificate and the token.
+
+  - name: RollcallDown is quiet
+    interval: 1m
+    input_series:
+      - series: up{job="rollcall", instance="n1"}
+        values: '0x60'
+      - series: up{job="rollcall", instance="n2"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallDown
+
+  - name: RollcallNodeDown fires
+    interval: 1m
+    input_series:
+      - series: up{job="rollcall", instance="n1"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallNodeDown
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: Prometheus does not reach n1.
+              description: Start the node, or correct the target.
+
+  - name: RollcallNodeDown is quiet
+    interval: 1m
+    input_series:
+      - series: up{job="rollcall", instance="n1"}
+        values: '1x25 0x3 1x30'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallNodeDown
+
+  - name: RollcallNodeLost fires
+    interval: 1m
+    input_series:
+      - series: rollcall_members{job="rollcall", instance="n1"}
+        values: '3x60'
+      - series: rollcall_members_alive{job="rollcall", instance="n1"}
+        values: '2x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallNodeLost
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall }
+            exp_annotations:
+              summary: rollcall has lost a node.
+              description: '"rollcall members" names the node. Start it, or remove it with "rollcall members remove".'
+
+  - name: RollcallNodeLost is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_members{job="rollcall", instance="n1"}
+        values: '3x60'
+      - series: rollcall_members_alive{job="rollcall", instance="n1"}
+        values: '3x26 2x3'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallNodeLost
+
+  - name: RollcallQuorumLost fires
+    interval: 1m
+    input_series:
+      - series: rollcall_catalog_broken{job="rollcall", instance="n1"}
+        values: '1x60'
+      - series: rollcall_catalog_broken{job="rollcall", instance="n2"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallQuorumLost
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall }
+            exp_annotations:
+              summary: No node of rollcall can write to the catalog.
+              description: Keys, leases and locks fail; service discovery continues. Start the stopped nodes. "rollcall doctor" names other causes.
+
+  - name: RollcallQuorumLost is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_catalog_broken{job="rollcall", instance="n1"}
+        values: '1x60'
+      - series: rollcall_catalog_broken{job="rollcall", instance="n2"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallQuorumLost
+
+  - name: RollcallCatalogUnavailable fires
+    interval: 1m
+    input_series:
+      - series: rollcall_catalog_broken{job="rollcall", instance="n1"}
+        values: '1x60'
+      - series: rollcall_catalog_broken{job="rollcall", instance="n2"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallCatalogUnavailable
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: n1 cannot write to the catalog, but other nodes can.
+              description: Run "rollcall doctor" against this node.
+
+  - name: RollcallCatalogUnavailable is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_catalog_broken{job="rollcall", instance="n1"}
+        values: '1x60'
+      - series: rollcall_catalog_broken{job="rollcall", instance="n2"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallCatalogUnavailable
+
+  - name: RollcallMemberDown fires
+    interval: 1m
+    input_series:
+      - series: rollcall_member_running{job="rollcall", instance="n1"}
+        values: '0x60'
+      - series: rollcall_member_configured{job="rollcall", instance="n1"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallMemberDown
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: The etcd of n1 does not run.
+              description: The node uses the other members, but one more failure may stop the catalog. "rollcall doctor" names the cause.
+
+  - name: RollcallMemberDown is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_member_running{job="rollcall", instance="n1"}
+        values: '0x60'
+      - series: rollcall_member_configured{job="rollcall", instance="n1"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallMemberDown
+
+  - name: RollcallNodeIsolated fires
+    interval: 1m
+    input_series:
+      - series: rollcall_minority{job="rollcall", instance="n1"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallNodeIsolated
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: n1 reaches fewer than half of the nodes.
+              description: It serves the last known instances, and removes none for two hours. Check the other nodes and the network.
+
+  - name: RollcallNodeIsolated is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_minority{job="rollcall", instance="n1"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallNodeIsolated
+
+  - name: RollcallPeerLags fires
+    interval: 1m
+    input_series:
+      - series: rollcall_peer_lag_seconds{job="rollcall", instance="n1", peer="n2"}
+        values: '20x60'
+      - series: rollcall_peer_silence_seconds{job="rollcall", instance="n1", peer="n2"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallPeerLags
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1, peer: n2 }
+            exp_annotations:
+              summary: n2 does not acknowledge the changes of n1.
+              description: Check the load of that node, and the network.
+
+  - name: RollcallPeerLags is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_peer_lag_seconds{job="rollcall", instance="n1", peer="n2"}
+        values: '20x60'
+      - series: rollcall_peer_silence_seconds{job="rollcall", instance="n1", peer="n2"}
+        values: '20x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallPeerLags
+
+  - name: RollcallZoneUnreachable fires
+    interval: 1m
+    input_series:
+      - series: rollcall_zone_reachable{job="rollcall", instance="n1", zone="west"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallZoneUnreachable
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, zone: west }
+            exp_annotations:
+              summary: rollcall receives no changes of the zone west.
+              description: It serves the last known instances of that zone. Check its nodes and the network.
+
+  - name: RollcallZoneUnreachable is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_zone_reachable{job="rollcall", instance="n1", zone="west"}
+        values: '0x60'
+      - series: rollcall_zone_reachable{job="rollcall", instance="n2", zone="west"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallZoneUnreachable
+
+  - name: RollcallNodeStalled fires
+    interval: 1m
+    input_series:
+      - series: rollcall_self_fences_total{job="rollcall", instance="n1"}
+        values: '0x25 1x30'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallNodeStalled
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: n1 stalled for more than 5 seconds.
+              description: Check its machine for swapping, pauses and limits of the CPU.
+
+  - name: RollcallNodeStalled is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_self_fences_total{job="rollcall", instance="n1"}
+        values: '0x5 1x50'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallNodeStalled
+
+  - name: RollcallProtectionActive fires
+    interval: 1m
+    input_series:
+      - series: rollcall_protected_services{job="rollcall", instance="n1"}
+        values: '2x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallProtectionActive
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall }
+            exp_annotations:
+              summary: rollcall keeps instances that no longer renew.
+              description: Too many have missed their deadline at once, so clients may get dead addresses. "rollcall protection" lists the services.
+
+  - name: RollcallProtectionActive is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_protected_services{job="rollcall", instance="n1"}
+        values: '0x27 2x2'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallProtectionActive
+
+  - name: RollcallShardsFail fires
+    interval: 1m
+    input_series:
+      - series: rollcall_group_failing_shards{job="rollcall", instance="n1", group="fetchers"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallShardsFail
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, group: fetchers }
+            exp_annotations:
+              summary: Work of the group fetchers fails.
+              description: '"rollcall group get" shows the errors.'
+
+  - name: RollcallShardsFail is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_group_failing_shards{job="rollcall", instance="n1", group="fetchers"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallShardsFail
+
+  - name: RollcallCertificateExpiresSoon fires
+    interval: 1m
+    input_series:
+      - series: rollcall_tls_certificate_expiry_timestamp_seconds{job="rollcall", instance="n1", file="tls-cert"}
+        values: '864000x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallCertificateExpiresSoon
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1, file: tls-cert }
+            exp_annotations:
+              summary: The certificate of tls-cert on n1 expires within 14 days.
+              description: Replace the file; the node needs no restart.
+
+  - name: RollcallCertificateExpiresSoon is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_tls_certificate_expiry_timestamp_seconds{job="rollcall", instance="n1", file="tls-cert"}
+        values: '1296000x60'
+      - series: rollcall_tls_certificate_expiry_timestamp_seconds{job="rollcall", instance="n2", file="tls-cert"}
+        values: '86400x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallCertificateExpiresSoon
+
+  - name: RollcallCertificateExpires fires
+    interval: 1m
+    input_series:
+      - series: rollcall_tls_certificate_expiry_timestamp_seconds{job="rollcall", instance="n1", file="tls-cert"}
+        values: '86400x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallCertificateExpires
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall, instance: n1, file: tls-cert }
+            exp_annotations:
+              summary: The certificate of tls-cert on n1 expires within two days, or has expired.
+              description: Replace the file; the node needs no restart.
+
+  - name: RollcallCertificateExpires is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_tls_certificate_expiry_timestamp_seconds{job="rollcall", instance="n1", file="tls-cert"}
+        values: '864000x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallCertificateExpires
+
+  - name: RollcallFileUnusable fires
+    interval: 1m
+    input_series:
+      - series: rollcall_file_problems{job="rollcall", instance="n1", file="access"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallFileUnusable
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall, instance: n1, file: access }
+            exp_annotations:
+              summary: n1 cannot use its access file.
+              description: The node uses the last good version, so revoked tokens may still work, and it could not start again. Its log names the problem.
+
+  - name: RollcallFileUnusable is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_file_problems{job="rollcall", instance="n1", file="tls"}
+        values: '0x28 1x1'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallFileUnusable
+
+  - name: RollcallBackupOld fires
+    interval: 1m
+    input_series:
+      - series: rollcall_backup_last_success_timestamp_seconds{job="rollcall", instance="n1"}
+        values: '60x60'
+      - series: rollcall_backup_interval_seconds{job="rollcall", instance="n1"}
+        values: '300x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallBackupOld
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: n1 has no backup from its last two intervals.
+              description: Its log names the reason. Check the space and the permissions of --backup-dir.
+
+  - name: RollcallBackupOld is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_backup_last_success_timestamp_seconds{job="rollcall", instance="n1"}
+        values: '0+60x60'
+      - series: rollcall_backup_interval_seconds{job="rollcall", instance="n1"}
+        values: '300x60'
+      - series: rollcall_backup_last_success_timestamp_seconds{job="rollcall", instance="n2"}
+        values: '0x60'
+      - series: rollcall_backup_interval_seconds{job="rollcall", instance="n2"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallBackupOld
+
+  - name: RollcallBackupFails fires
+    interval: 1m
+    input_series:
+      - series: rollcall_backup_failures_total{job="rollcall", instance="n1"}
+        values: '0x5 1x50'
+      - series: rollcall_backup_last_success_timestamp_seconds{job="rollcall", instance="n1"}
+        values: '0x60'
+      - series: rollcall_backup_interval_seconds{job="rollcall", instance="n1"}
+        values: '300x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallBackupFails
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: The backup of n1 has failed.
+              description: Its log names the reason.
+
+  - name: RollcallBackupFails is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_backup_failures_total{job="rollcall", instance="n1"}
+        values: '0x5 1x50'
+      - series: rollcall_backup_last_success_timestamp_seconds{job="rollcall", instance="n1"}
+        values: '0+60x60'
+      - series: rollcall_backup_interval_seconds{job="rollcall", instance="n1"}
+        values: '300x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallBackupFails
+
+  - name: RollcallRequestsRefused fires
+    interval: 1m
+    input_series:
+      - series: rollcall_access_refusals_total{job="rollcall", instance="n1"}
+        values: '0+12x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallRequestsRefused
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall }
+            exp_annotations:
+              summary: rollcall keeps refusing requests.
+              description: A client has a wrong token or lacks a right. The audit log names its address and its principal.
+
+  - name: RollcallRequestsRefused is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_access_refusals_total{job="rollcall", instance="n1"}
+        values: '0x27 500x30'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallRequestsRefused
+
+  - name: RollcallPeersRefused fires
+    interval: 1m
+    input_series:
+      - series: rollcall_peer_refusals_total{job="rollcall", instance="n1", reason="wrong_secret"}
+        values: '0+30x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallPeersRefused
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1, reason: wrong_secret }
+            exp_annotations:
+              summary: n1 keeps refusing another node (wrong_secret).
+              description: Its log has the address. Check the cluster secret, the id and the release of that node.
+
+  - name: RollcallPeersRefused is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_peer_refusals_total{job="rollcall", instance="n1", reason="wrong_secret"}
+        values: '0x27 1x30'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallPeersRefused
+
+  - name: RollcallAuditIncomplete fires
+    interval: 1m
+    input_series:
+      - series: rollcall_audit_dropped_total{job="rollcall", instance="n1"}
+        values: '0x25 9x30'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallAuditIncomplete
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: Lines are missing in the audit log of n1.
+              description: Check the space, the speed and the permissions of its disk.
+
+  - name: RollcallAuditIncomplete is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_audit_dropped_total{job="rollcall", instance="n1"}
+        values: '9x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallAuditIncomplete
+
+  - name: RollcallDiskFills fires
+    interval: 1m
+    input_series:
+      - series: rollcall_disk_free_bytes{job="rollcall", instance="n1"}
+        values: '2000000000x60'
+      - series: rollcall_disk_size_bytes{job="rollcall", instance="n1"}
+        values: '20000000000x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallDiskFills
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: Less than 15 % of the data disk of n1 is free.
+              description: Free some space, or enlarge the disk.
+
+  - name: RollcallDiskFills is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_disk_free_bytes{job="rollcall", instance="n1"}
+        values: '4000000000x60'
+      - series: rollcall_disk_size_bytes{job="rollcall", instance="n1"}
+        values: '20000000000x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallDiskFills
+
+  - name: RollcallDiskFull fires
+    interval: 1m
+    input_series:
+      - series: rollcall_disk_free_bytes{job="rollcall", instance="n1"}
+        values: '100000000x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallDiskFull
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: Less than 512 MiB of the data disk of n1 are free.
+              description: The member of the catalog stops when the disk is full. Free some space, or enlarge the disk.
+
+  - name: RollcallDiskFull is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_disk_free_bytes{job="rollcall", instance="n1"}
+        values: '2000000000x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallDiskFull
+
+  - name: RollcallCatalogFills fires
+    interval: 1m
+    input_series:
+      - series: rollcall_member_database_bytes{job="rollcall", instance="n1"}
+        values: '90x60'
+      - series: rollcall_member_quota_bytes{job="rollcall", instance="n1"}
+        values: '100x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallCatalogFills
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: The database of n1 uses more than 80 % of its quota.
+              description: 'Delete keys, or rewrite them less often: the database keeps an hour of history.'
+
+  - name: RollcallCatalogFills is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_member_database_bytes{job="rollcall", instance="n1"}
+        values: '0x60'
+      - series: rollcall_member_quota_bytes{job="rollcall", instance="n1"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallCatalogFills
+
+  - name: RollcallCatalogAlarm fires
+    interval: 1m
+    input_series:
+      - series: rollcall_member_alarms{job="rollcall", instance="n1"}
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallCatalogAlarm
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall }
+            exp_annotations:
+              summary: The database of rollcall is full or damaged.
+              description: Writes fail. "rollcall doctor" says what to do.
+
+  - name: RollcallCatalogAlarm is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_member_alarms{job="rollcall", instance="n1"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallCatalogAlarm

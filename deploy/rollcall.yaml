@@ -1,0 +1,18 @@
+# The configuration of a node, the same on all nodes: with systemd, Compose and Kubernetes.
+# The cluster secret (ROLLCALL_CLUSTER_SECRET) and the list of nodes (ROLLCALL_JOIN) come from the
+# environment. The id of a node is the name of its machine, by which it finds itself in that list.
+http: 0.0.0.0:7070
+raft: 0.0.0.0:7071
+data: /var/lib/rollcall
+
+# The node reads these files again when they change.
+access: /etc/rollcall/access.yaml
+tlsCert: /etc/rollcall/tls.crt
+tlsKey: /etc/rollcall/tls.key
+# To identify clients by their certificates too:
+# tlsClientCa: /etc/rollcall/ca.crt
+
+# The backups of one week.
+backupDir: /var/backups/rollcall
+backupEvery: 6h
+backupKeep: 28

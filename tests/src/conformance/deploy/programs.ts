@@ -1,0 +1,51 @@
+/**
+ * Runs the programs of this machine, and downloads others from Debian into `.cache/debian`.
+ *
+ * @module
+ */
+
+import { existsSync } from 'node:fs'
+import { rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { Child, ROOT, type ChildOptions } from '@rollcall/runtime/testing'
+import { Apt, ownSources } from '../../../../scripts/debian/apt.ts'
+
+/** Returns the output. Rejects with it if the command fails. */
+export async function run(
+  [program = '', ...args]: readonly string[],
+  options: Pick<ChildOptions, 'cwd' | 'env'> = {},
+): Promise<string> {
+  await using child = new Child({ program, args, ...options })
+  await child.succeed()
+  return child.output
+}
+
+/** Returns the folder with the files of a package of Debian 12. Installs nothing. */
+export function debianPackage(name: string): Promise<string> {
+  return cached(name, async (folder) => {
+    const { main } = await ownSources()
+    const apt = await Apt.open(`${folder}.apt`, [{ ...main, suite: 'bookworm' }])
+    await apt.unpack([name], folder)
+    await rm(`${folder}.apt`, { recursive: true })
+  })
+}
+
+/** Returns the folder with a minimal system of a release of Debian. Needs root. */
+export function debianRoot(release: string): Promise<string> {
+  return cached(`root-${release}`, async (folder) => {
+    const tool = await debianPackage('debootstrap')
+    await run([join(tool, 'usr/sbin/debootstrap'), '--variant=minbase', release, folder], {
+      env: { DEBOOTSTRAP_DIR: join(tool, 'usr/share/debootstrap') },
+    })
+  })
+}
+
+async function cached(name: string, create: (folder: string) => Promise<void>): Promise<string> {
+  const folder = join(ROOT, '.cache/debian', name)
+  if (existsSync(folder)) return folder
+  // An interrupted debootstrap may have left /proc mounted.
+  await run(['rm', '-rf', '--one-file-system', `${folder}.new`])
+  await create(`${folder}.new`)
+  await rename(`${folder}.new`, folder)
+  return folder
+}

@@ -1,0 +1,63 @@
+/**
+ * The files in `deploy/` fit the product. `conformance/deploy/` runs them.
+ *
+ * @module
+ */
+
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { ROOT } from '@rollcall/runtime/testing'
+import { loadConfig } from '@rollcall/server'
+import { expect, test } from 'vitest'
+import { alertRules, dashboardQueries, deployed, DEPLOYMENTS } from './support/deployments.ts'
+import { startServer } from './support/spawn-server.ts'
+
+test.each(Object.entries(DEPLOYMENTS))(
+  'the nodes of %s share one line, and each finds its address and its volumes',
+  (_name, nodesOf) => {
+    const nodes = nodesOf()
+    const addresses = nodes.map(({ dnsName }) => `${dnsName}:7070`)
+    expect(new Set(addresses).size).toBe(3)
+    for (const { hostname, dnsName, args, env, volumes } of nodes) {
+      expect({ args, env }).toEqual({
+        args: ['server', '--config', '/etc/rollcall/rollcall.yaml'],
+        env: nodes[0]?.env,
+      })
+      const readFile = () => deployed('rollcall.yaml')
+      const { config } = loadConfig({ flags: { config: args[2] }, env, readFile, hostname })
+      expect(config).toMatchObject({ advertise: `${dnsName}:7070`, join: addresses })
+      expect(volumes).toEqual([config.data, config.backupDir])
+    }
+  },
+)
+
+test('a node has each metric that an alert or the dashboard queries', async () => {
+  await using server = await startServer()
+  const page = await (await fetch(`${server.url}/metrics`)).text()
+  const known = [...page.matchAll(/^# TYPE (\S+) (\S+)$/gm)].map(([, name, type]) =>
+    type === 'histogram' ? `${name}_bucket` : name,
+  )
+  const queries = [...alertRules().map(({ expr }) => expr), ...dashboardQueries()]
+  const used = queries.join(' ').match(/\b(rollcall|process|nodejs)_\w+/g) ?? []
+  expect(used).toContain('rollcall_catalog_broken')
+  expect(used.filter((name) => !known.includes(name))).toEqual([])
+})
+
+test('each alert has its tests and its row in the manual', () => {
+  const tests = deployed('prometheus/alerts.test.yaml')
+  const manual = readFileSync(join(ROOT, 'docs/monitoring.md'), 'utf8')
+  const alerts = alertRules().map(({ alert }) => alert)
+  const isTested = (alert: string) =>
+    tests.includes(`${alert} fires`) && tests.includes(`${alert} is quiet`)
+  expect(alerts.filter((alert) => !isTested(alert))).toEqual([])
+  expect(new Set(manual.match(/(?<=`)Rollcall[A-Z]\w+/g))).toEqual(new Set(alerts))
+})
+
+test('the files and their manual name the version of the package', () => {
+  const read = (file: string) => readFileSync(join(ROOT, file), 'utf8')
+  const { version } = JSON.parse(read('package.json')) as { version: string }
+  const files = ['docker/Dockerfile', 'docker/compose.yaml', 'kubernetes/rollcall.yaml']
+  for (const text of [...files.map(deployed), read('docs/production.md')]) {
+    expect(new Set(text.match(/(?<=rollcall[:-])\d+\.\d+\.\d+/g))).toEqual(new Set([version]))
+  }
+})

@@ -1,0 +1,133 @@
+/**
+ * Reads from the files in `deploy/` how they start their nodes, and what they ask Prometheus.
+ *
+ * @module
+ */
+
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { ROOT } from '@rollcall/runtime/testing'
+import { parse, parseAllDocuments } from 'yaml'
+
+type Env = Readonly<Record<string, string>>
+
+export interface DeployedNode {
+  readonly hostname: string
+  /** The name that leads other nodes to it. */
+  readonly dnsName: string
+  /** The words after `rollcall`. */
+  readonly args: readonly string[]
+  /** Without the secret. */
+  readonly env: Env
+  /** The folders that it may write and that survive it. */
+  readonly volumes: readonly string[]
+}
+
+interface ComposeService {
+  readonly hostname: string
+  readonly command: readonly string[]
+  readonly environment: Env
+  readonly volumes: readonly string[]
+}
+
+interface Container {
+  readonly args: readonly string[]
+  readonly env: readonly { readonly name: string; readonly value?: string }[]
+  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[]
+}
+
+interface StatefulSet {
+  readonly kind: string
+  readonly metadata: { readonly name: string }
+  readonly spec: {
+    readonly replicas: number
+    readonly serviceName: string
+    readonly template: { readonly spec: { readonly containers: readonly [Container] } }
+    readonly volumeClaimTemplates: readonly { readonly metadata: { readonly name: string } }[]
+  }
+}
+
+export const DEPLOY = join(ROOT, 'deploy')
+export const DEPLOYMENTS = { systemd: systemdNodes, compose: composeNodes, kubernetes: podNodes }
+/** That of the manual. */
+const NAMESPACE = 'rollcall'
+
+export function deployed(file: string): string {
+  return readFileSync(join(DEPLOY, file), 'utf8')
+}
+
+/** Returns the first block of shell commands below a heading of `docs/production.md`. */
+export function manualCommands(heading: string): string {
+  const manual = readFileSync(join(ROOT, 'docs/production.md'), 'utf8')
+  const [, section = ''] = manual.split(`# ${heading}\n`)
+  const commands = /^```sh\n(.*?)^```/ms.exec(section)?.[1]
+  if (commands === undefined) throw new Error(`The manual has no commands below "${heading}".`)
+  return commands
+}
+
+/** Returns the words of a setting of a unit. */
+export function unitSetting(unit: string, name: string): readonly string[] {
+  const line = new RegExp(`^${name}=(.*)$`, 'm').exec(deployed(`systemd/${unit}`))
+  return line?.[1]?.split(' ') ?? []
+}
+
+export function alertRules(): readonly { readonly alert: string; readonly expr: string }[] {
+  type Rules = { groups: { rules: { alert: string; expr: string }[] }[] }
+  return (parse(deployed('prometheus/alerts.yaml')) as Rules).groups.flatMap(({ rules }) => rules)
+}
+
+export function dashboardQueries(): readonly string[] {
+  type Dashboard = { panels: { targets?: { expr: string }[] }[] }
+  const { panels } = JSON.parse(deployed('grafana/dashboard.json')) as Dashboard
+  return panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr))
+}
+
+function systemdNodes(): readonly DeployedNode[] {
+  const setting = (name: string) => unitSetting('rollcall.service', name)
+  const list =
+    /ROLLCALL_JOIN=([^\s"']+)/.exec(manualCommands('2. Create the configuration'))?.[1] ?? ''
+  return list.split(',').map((address) => {
+    const [hostname = ''] = address.split(':')
+    return {
+      hostname,
+      dnsName: hostname,
+      args: setting('ExecStart').slice(1),
+      env: { ROLLCALL_JOIN: list },
+      volumes: [`/var/lib/${setting('StateDirectory').join('')}`, ...setting('ReadWritePaths')],
+    }
+  })
+}
+
+function composeNodes(): readonly DeployedNode[] {
+  type File = { services: Record<string, ComposeService> }
+  const { services } = parse(deployed('docker/compose.yaml'), { merge: true }) as File
+  return Object.entries(services).map(([dnsName, { hostname, command, environment, volumes }]) => ({
+    hostname,
+    dnsName,
+    args: command,
+    env: environment,
+    volumes: volumes.flatMap((volume) => /^\w+:([^:]+)$/.exec(volume)?.[1] ?? []),
+  }))
+}
+
+function podNodes(): readonly DeployedNode[] {
+  const set = parseAllDocuments(deployed('kubernetes/rollcall.yaml'))
+    .map((document) => document.toJS() as StatefulSet)
+    .find(({ kind }) => kind === 'StatefulSet')
+  if (!set) throw new Error('The manifest has no StatefulSet.')
+  const { replicas, serviceName, template, volumeClaimTemplates } = set.spec
+  const [{ args, env, volumeMounts }] = template.spec.containers
+  const values = env.map(
+    ({ name, value = NAMESPACE }) => [name, value.replaceAll('$(NAMESPACE)', NAMESPACE)] as const,
+  )
+  const claims = volumeClaimTemplates.map(({ metadata }) => metadata.name)
+  return Array.from({ length: replicas }, (_, index) => ({
+    hostname: `${set.metadata.name}-${index}`,
+    dnsName: `${set.metadata.name}-${index}.${serviceName}.${NAMESPACE}.svc`,
+    args,
+    env: Object.fromEntries(values),
+    volumes: volumeMounts.flatMap(({ name, mountPath }) =>
+      claims.includes(name) ? mountPath : [],
+    ),
+  }))
+}
