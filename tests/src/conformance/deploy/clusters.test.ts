@@ -75,6 +75,8 @@ class Site {
     for (const volume of node.volumes) {
       const outside = (mounts[volume] = join(path, node.hostname, volume))
       await mkdir(outside, { recursive: true })
+      // As on a new block device.
+      await mkdir(join(outside, 'lost+found'), { recursive: true, mode: 0o700 })
       await run(['chown', image.user, outside])
     }
     const machine = await network.add(node.hostname)
@@ -141,7 +143,9 @@ test.each(['compose', 'kubernetes'] as const)(
     await site.rollcall(['kv', 'put', 'color', 'green'])
     for (const { hostname, volumes } of nodes) {
       const backups = join(path, hostname, volumes.at(-1) ?? '')
-      await until(`${hostname} has a backup`, async () => (await readdir(backups))[0])
+      await until(`${hostname} has a backup`, async () =>
+        (await readdir(backups)).find((file) => file.endsWith('.ndjson')),
+      )
     }
 
     for (const child of first) expect(await stop(child, 'SIGTERM')).toMatchObject({ code: 0 })
