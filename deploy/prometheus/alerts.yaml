@@ -1,6 +1,7 @@
 # Alerts for Rollcall. Each job of Prometheus is one cluster; see scrape.yaml.
 groups:
   - name: rollcall
+    interval: 15s
     rules:
       - alert: RollcallDown
         expr: max by (job) (up{job=~"rollcall.*"}) == 0 or absent(up{job=~"rollcall.*"})

@@ -208,11 +208,11 @@ test('the units start a cluster and an agent, and Prometheus answers each query 
     const filled = query.replaceAll('$job', 'rollcall').replaceAll('$instance', '.*')
     await untilResult(filled.replaceAll('$__rate_interval', '1m'))
   }
-  await untilResult('absent(ALERTS{alertstate="firing"})')
 
   await stop(first, 'SIGKILL')
   await writeFile(join(path, 'config/access.yaml'), 'principals: [')
-  for (const alert of ['RollcallNodeDown', 'RollcallNodeLost', 'RollcallFileUnusable']) {
-    await untilResult(`ALERTS{alertname="${alert}"}`)
-  }
+  const alerts = ['RollcallNodeDown', 'RollcallNodeLost', 'RollcallFileUnusable']
+  for (const alert of alerts) await untilResult(`ALERTS{alertname="${alert}"}`)
+  // The disk is that of this machine.
+  await untilResult(`absent(ALERTS{alertname!~"${alerts.join('|')}|RollcallDisk.*"})`)
 })
