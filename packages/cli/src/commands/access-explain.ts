@@ -7,6 +7,7 @@
 import { Argument, type Command } from 'commander'
 import {
   AREAS,
+  DISCOVERY_SERVICE,
   invalidArgument,
   type AccessRule,
   type Area,
@@ -88,7 +89,16 @@ function needOf(
 function decide({ principals }: AccessFile, principal: string, need: Need): Decision {
   if (principal === 'root') return { isAllowed: true, rule: undefined }
   const rights = principals.get(principal)?.rights
-  if (rights) return rights.decide(need)
+  // The right to read any service includes the addresses of the nodes.
+  const isNodes =
+    need.area === 'services' &&
+    need.may === 'read' &&
+    need.name === DISCOVERY_SERVICE &&
+    !need.below
+  if (rights)
+    return rights.decide(
+      isNodes ? { area: 'services', may: 'read', name: '', below: 'some' } : need,
+    )
   if (principal === 'anonymous') return { isAllowed: false, rule: undefined }
   const names = [...principals.keys()]
   const known = names.length > 0 && names.length <= 20 ? `; use one of ${names.join(', ')}` : ''

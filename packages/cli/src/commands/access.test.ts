@@ -19,6 +19,7 @@ const TEAM = `principals:
 policies:
   pay:
     - { area: services, prefix: pay-, env: prod, may: write }
+    - { area: services, prefix: infra., may: none }
     - { area: keys, prefix: pay/, may: write }
     - { area: keys, prefix: pay/root, may: none }
     - { area: namespaces, prefix: bank/pay, may: write }
@@ -79,6 +80,8 @@ policies: { old: [] }`,
 test.each([
   ['pay write services pay-api --env prod', 0, "prefix: 'pay-', env: prod, may: write }"],
   ['pay write services pay-api', 1, 'in env "default".\nThis rule of the policy "reader"'],
+  ['pay read services infra.machine', 1, "'infra.'"],
+  ['pay read services infra.discovery', 0, '"reader"'],
   ['pay read keys pay/root/a', 1, "prefix: 'pay/root', may: none }"],
   ['pay write keys pay/', 0, 'may write the key "pay/"'],
   ['pay write keys pay/ --prefix', 1, "'pay/root'"],
