@@ -19,10 +19,10 @@ const TEAM = `principals:
 policies:
   pay:
     - { area: services, prefix: pay-, env: prod, may: write }
-    - { area: services, prefix: infra., may: none }
     - { area: keys, prefix: pay/, may: write }
     - { area: keys, prefix: pay/root, may: none }
     - { area: namespaces, prefix: bank/pay, may: write }
+    - { area: services, prefix: infra., may: none }
 `
 
 test.each(['pay', 'team:', '-a'])('a node accepts the token and the entry of %s', async (name) => {
