@@ -24,7 +24,10 @@ test.each([
   ['d', 'words drain deregister doctor'],
   ['--server http://127.0.0.1:1 kv --json d', 'words delete'],
   ['--se', 'words --server'],
-  ['kv put --', 'words --if-revision --lease --server --token --ca --client-cert --client-key --json --timeout --help'],
+  [
+    'kv put --',
+    'words --if-revision --lease --server --token --ca --client-cert --client-key --json --timeout --help',
+  ],
   ['instances a --status s', 'words starting'],
   ['instances a --status=s', 'words --status=starting'],
   ['protection a ', 'words end forbid allow'],

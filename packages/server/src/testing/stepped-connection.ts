@@ -15,6 +15,11 @@ export class SteppedConnection extends Writable {
     this.#waiting = done
   }
 
+  /** Finds on every Node.js what only hangs on newer ones. */
+  override cork(): void {
+    throw new Error('A corked answer may never emit "drain".')
+  }
+
   /** Reads the waiting data. Returns false when there was none. */
   take(): boolean {
     const done = this.#waiting

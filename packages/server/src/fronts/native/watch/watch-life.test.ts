@@ -19,8 +19,11 @@ async function setUp(options: AppSetUp = {}) {
   })
 }
 
-/** An instance whose change exceeds the buffer of a socket. */
-const LARGE = { metadata: { k: 'x'.repeat(4_000) } }
+/** Ten of these exceed the buffer of a socket, which has 64 KiB from Node.js 22 on. */
+const LARGE = {
+  metadata: { k: 'x'.repeat(4_000) },
+  addresses: Array.from({ length: 16 }, (_, at) => `http://h${at}:80/${'x'.repeat(200)}`),
+}
 
 function registerLarge(t: AppHarness, ids: string, count: number): void {
   for (let at = 0; at < count; at += 1) t.register({ id: `${ids}${at}` }, LARGE)

@@ -15,7 +15,10 @@ import type { Opening, Topic, TopicFrame } from './topic.ts'
 import { NOTHING_ID } from './watch-id.ts'
 
 export interface WatchStreamOptions {
-  /** The answer to the request. */
+  /**
+   * The answer to the request. It joins the writes of a turn by itself. Do not cork it: Node.js 24 may
+   * then never emit `drain`.
+   */
   readonly raw: Writable
   readonly topics: readonly Topic[]
   /**
@@ -159,13 +162,9 @@ export class WatchStream {
 
   /** Sends the planned steps as long as the client accepts them. Continues after `drain`. */
   #goOn(): void {
-    if (this.#plan.length === 0) return
-    const { raw } = this.#options
-    raw.cork()
     for (let step = this.#plan[0]; step; step = this.#plan[0]) {
       if (!this.#take(step)) break
     }
-    raw.uncork()
   }
 
   /** Sends one step of the plan. Returns whether another may follow at once. */
@@ -206,12 +205,9 @@ export class WatchStream {
     const { earlier, event, eventWithId, revision } = frame
     if (revision !== undefined) this.#sent.set(topic.part, revision)
     if (mayResume && topics.length === 1) return raw.write(eventWithId)
-    raw.cork()
     if (earlier) raw.write(earlier)
     if (mayResume) raw.write(idLine(deliveredToken(this.#sent)))
-    const taken = raw.write(event)
-    raw.uncork()
-    return taken
+    return raw.write(event)
   }
 }
 
