@@ -75,12 +75,12 @@ test('a node runs without the memory reducer and parallel scavenges, unlike othe
   const restart = `${node.pid} --no-memory-reducer --no-parallel-scavenge`
   expect([node.stdout.includes(restart), isReducing(node)]).toEqual([canRestart, false])
   expect(client.stdout.join()).not.toContain('--no-memory-reducer')
-  const helpersMs = node.stdout.flatMap(
-    (line) => /background\.scavenge\.parallel"?[=:]([\d.]+)/.exec(line)?.[1] ?? [],
-  )
+  const helpersMs = node.stdout
+    .slice(Math.max(0, node.stdout.indexOf(restart)))
+    .flatMap((line) => /background\.scavenge\.parallel"?[=:]([\d.]+)/.exec(line)?.[1] ?? [])
   expect(helpersMs.length).toBeGreaterThan(0)
-  // The first collection may precede the command.
-  expect(helpersMs.slice(1).filter((ms) => Number(ms) > 0)).toEqual([])
+  // Without a restart, the first collection may precede the command.
+  expect(helpersMs.slice(canRestart ? 0 : 1).filter((ms) => Number(ms) > 0)).toEqual([])
 })
 
 test('a node loads a rare library only when a request needs it', async () => {

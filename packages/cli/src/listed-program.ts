@@ -13,7 +13,7 @@ import type { HealthCheck } from './health-check.ts'
 
 const PORT_EVERY_MS = 200
 /** A program that cannot listen has usually ended by then. */
-const PORT_PATIENCE_MS = 10_000
+const PORT_WAIT_MS = 10_000
 
 export interface ListedProgram {
   readonly service: string
@@ -70,9 +70,9 @@ async function untilPortIsOurs(program: ListedProgram, signal: AbortSignal): Pro
   if (!occupied) return
   const { port, address } = occupied
   warn(
-    `Port ${port.number} is already in use. ${service} is registered when the other process has left, or if the command still runs in ${PORT_PATIENCE_MS / 1_000} s.`,
+    `Port ${port.number} is already in use. ${service} is registered when the other process has left, or if the command still runs in ${PORT_WAIT_MS / 1_000} s.`,
   )
-  const untilMs = clock.monotonicMs() + PORT_PATIENCE_MS
+  const untilMs = clock.monotonicMs() + PORT_WAIT_MS
   let hadPredecessor = false
   do {
     const [found, hasPredecessor] = await Promise.all([port.find(), listing.hasPredecessor()])

@@ -15,7 +15,7 @@ export interface TestCertificate {
   readonly key: string
 }
 
-export interface CertificateWish {
+export interface CertificateOptions {
   /** The common name. */
   readonly name?: string
   /** Alternative names: IP addresses, host names and URIs. */
@@ -30,8 +30,8 @@ export interface TestAuthority {
   /** The certificate of the root authority, as PEM. */
   readonly ca: string
   /** By default for `localhost`, `127.0.0.1` and `::1`. */
-  server(wish?: CertificateWish): Promise<TestCertificate>
-  client(name: string, wish?: CertificateWish): Promise<TestCertificate>
+  server(options?: CertificateOptions): Promise<TestCertificate>
+  client(name: string, options?: CertificateOptions): Promise<TestCertificate>
   intermediate(name: string): Promise<TestAuthority>
 }
 
@@ -54,31 +54,31 @@ const LOOPBACK = ['localhost', '127.0.0.1', '::1']
 /** Creates a root authority with the common name `name`. */
 export async function createAuthority(
   name: string = 'Test authority',
-  wish: CertificateWish = {},
+  options: CertificateOptions = {},
 ): Promise<TestAuthority> {
-  const root = await issue('authority', { ...wish, name })
+  const root = await issue('authority', { ...options, name })
   return authorityOf(root.cert, { ...root, cert: '' })
 }
 
 function authorityOf(ca: string, issuer: Holder): TestAuthority {
-  const leaf = async (usage: Usage, wish: CertificateWish) => {
-    const { cert, key } = await issue(usage, wish, issuer)
+  const leaf = async (usage: Usage, options: CertificateOptions) => {
+    const { cert, key } = await issue(usage, options, issuer)
     return { cert, key }
   }
   return {
     ca,
-    server: (wish) => leaf('serverAuth', { names: LOOPBACK, ...wish }),
-    client: (name, wish) => leaf('clientAuth', { ...wish, name }),
+    server: (options) => leaf('serverAuth', { names: LOOPBACK, ...options }),
+    client: (name, options) => leaf('clientAuth', { ...options, name }),
     intermediate: async (name) => authorityOf(ca, await issue('authority', { name }, issuer)),
   }
 }
 
 /** Without an issuer, the certificate signs itself. */
-async function issue(usage: Usage, wish: CertificateWish, issuer?: Holder): Promise<Holder> {
+async function issue(usage: Usage, options: CertificateOptions, issuer?: Holder): Promise<Holder> {
   await import('reflect-metadata')
   const x509 = await import('@peculiar/x509')
-  const { name = 'Test server', names = [], isRsa = false } = wish
-  const { notBefore = new Date('2020-01-01'), notAfter = new Date('2120-01-01') } = wish
+  const { name = 'Test server', names = [], isRsa = false } = options
+  const { notBefore = new Date('2020-01-01'), notAfter = new Date('2120-01-01') } = options
   const keys = await webcrypto.subtle.generateKey(isRsa ? RSA : EC, true, ['sign', 'verify'])
   const subject = `CN=${name}`
   const signer = issuer ?? { subject, keys, cert: '' }

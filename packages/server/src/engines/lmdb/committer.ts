@@ -23,7 +23,7 @@ import type { StoredState } from './state.ts'
 import type { Store, StoreWrite } from './store.ts'
 
 /** After this time without an answer, the disk counts as not responding. */
-const PATIENCE_MS = 10_000
+const DISK_TIMEOUT_MS = 10_000
 /**
  * Approximate number of keys to read ahead for a group. Only a group with many deletes needs more.
  */
@@ -337,7 +337,7 @@ export class Committer {
   async #keep(writes: readonly StoreWrite[], onSilence = () => {}): Promise<void> {
     const { store, io, health } = this.#options
     let isSilent = false
-    const cancel = io.after(PATIENCE_MS, () => {
+    const cancel = io.after(DISK_TIMEOUT_MS, () => {
       isSilent = true
       health.set(notResponding())
       onSilence()
@@ -368,7 +368,7 @@ function isFreeing(decided: readonly Decided[]): boolean {
 }
 
 function notResponding() {
-  const message = `The disk has not responded for ${PATIENCE_MS} ms; check it.`
+  const message = `The disk has not responded for ${DISK_TIMEOUT_MS} ms; check it.`
   return { reason: 'not_responding', message } as const
 }
 
