@@ -91,9 +91,10 @@ export class Contest implements AsyncDisposable {
   }
 
   /** Lasts until every process has lost its lease. Only the owner of a lock may give up. */
-  cutAll(): Promise<void> {
-    return this.#withFaults(async () => {
-      const [all, owner] = [this.#running(), this.#owner()]
+  async cutAll(): Promise<void> {
+    const [all, owner] = [this.#running(), this.#owner()]
+    // The first worker to return may get all shards. It can hand some over only after the faults.
+    await this.#withFaults(async () => {
       const from = all.map(({ child }) => child.stderr.length)
       for (const { proxy } of all) proxy.cut()
       const hasLost = ({ child }: Wrapper, at: number) =>
@@ -101,10 +102,9 @@ export class Contest implements AsyncDisposable {
       await until('all have lost their leases', () => all.every(hasLost) || undefined)
       for (const { proxy } of all) proxy.mend()
       if (this.#isLock()) await owner.child.waitForEnd()
-      await this.#settle()
-      const ended = all.filter((one) => one.child.hasEnded && !(this.#isLock() && one === owner))
-      if (ended.length > 0) throw new Error(`${ended[0]?.name} has not survived the outage.`)
     })
+    const ended = all.filter((one) => one.child.hasEnded && !(this.#isLock() && one === owner))
+    if (ended.length > 0) throw new Error(`${ended[0]?.name} has not survived the outage.`)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
