@@ -13,7 +13,7 @@ import type { Config } from '../config/index.ts'
 import { needsRepair } from '../engines/etcd/member/version-check.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
 import type { InstancePlane, ShownInstance } from '../instances/index.ts'
-import { ACCESS_DIGEST } from './access.ts'
+import { ACCESS_DIGEST, type AccessFile } from './access.ts'
 import {
   accessFileRisks,
   accessRisks,
@@ -41,6 +41,8 @@ export interface DoctorOptions {
   /** The data folder. */
   readonly folder: string
   readonly clock: Pick<Clock, 'wallMs'>
+  /** The access file of a running node. */
+  readonly access?: AccessFile | undefined
   /** Of a running node. */
   readonly tls?: TlsState | undefined
 }
@@ -79,7 +81,7 @@ export async function findOwn(options: DoctorOptions): Promise<Findings> {
   return {
     files: fileRisks(config.limits, openFilesMax()),
     disk: diskRisks(disk),
-    access: [...accessRisks(config), ...(await accessFileRisks(config.access))],
+    access: [...accessRisks(config), ...(await accessFileRisks(config.access, options.access))],
     address: addressRisks(config),
     ...((certificates.length > 0 || tls) && {
       certificates: [

@@ -126,7 +126,7 @@ export class RegistryNode implements Actor {
   async #runParts(signal: AbortSignal, filesFailed: Promise<void>): Promise<void> {
     const { config, clock, log } = this.#options
     await using folder = await DataFolder.open(config.data, log)
-    const checking = { config, folder: folder.path, clock, tls: this.#tls }
+    const checking = { config, folder: folder.path, clock, tls: this.#tls, access: this.#access }
     await logRisks(checking, log)
     const metrics = createMetrics()
     await using _metrics = atEnd(async () => {

@@ -7,7 +7,7 @@
 import { RegistryError } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
 import { isLoopback } from '../../security/index.ts'
-import { readAccessFile } from '../access.ts'
+import { readAccessFile, type AccessFile } from '../access.ts'
 
 const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 
@@ -33,14 +33,23 @@ function exposureRisks({ http, token, access, clusterSecret }: Access): string[]
   return risks
 }
 
-/** Checks the version on disk, which a node may have refused. */
-export async function accessFileRisks(path: string | undefined): Promise<string[]> {
+/** A running node knows the problem of its file, and would pause while it reads the file again. */
+export async function accessFileRisks(
+  path: string | undefined,
+  followed: Pick<AccessFile, 'problem'> | undefined,
+): Promise<string[]> {
+  const problem = followed ? followed.problem : await problemOf(path)
+  if (problem === undefined) return []
+  return [`${problem} A running node keeps its last good file, but cannot start again.`]
+}
+
+async function problemOf(path: string | undefined): Promise<string | undefined> {
   try {
     if (path !== undefined) await readAccessFile(path)
-    return []
+    return undefined
   } catch (error) {
     if (!(error instanceof RegistryError)) throw error
-    return [`${error.message} A running node keeps its last good file, but cannot start again.`]
+    return error.message
   }
 }
 
