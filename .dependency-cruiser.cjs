@@ -23,12 +23,14 @@ const mayImport = (name, from, allowed) => ({
 const rows = [
   mayImport('protocol', pkg('protocol'), []),
   mayImport('runtime', pkg('runtime'), [protocolErrors]),
+  mayImport('checks', pkg('checks'), [pkg('protocol'), pkg('runtime')]),
   mayImport('instances', server('instances'), [pkg('runtime'), pkg('protocol')]),
   mayImport('catalog', server('catalog'), [pkg('runtime'), protocolErrors]),
   mayImport('engines', server('engines'), [enginePort, pkg('runtime'), protocolErrors]),
   mayImport('bridges', bridges, [
     planeIndex('instances'),
     planeIndex('catalog'),
+    pkg('checks'),
     pkg('runtime'),
     pkg('protocol'),
   ]),
@@ -64,9 +66,10 @@ const rows = [
     '^packages/client/(src|dist)/browser/index\\.',
     pkg('protocol'),
   ]),
-  mayImport('agent', pkg('agent'), [pkg('client'), pkg('protocol'), pkg('runtime')]),
+  mayImport('agent', pkg('agent'), [pkg('checks'), pkg('client'), pkg('protocol'), pkg('runtime')]),
   mayImport('cli', pkg('cli'), [
     pkg('agent'),
+    pkg('checks'),
     pkg('client'),
     pkg('protocol'),
     pkg('runtime'),

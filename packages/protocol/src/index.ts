@@ -30,6 +30,16 @@ export {
   type EtcdRole,
   type MemberState,
 } from './cluster.ts'
+export {
+  Check,
+  CHECK_DEFAULTS,
+  CHECKS_METADATA_KEY,
+  checksText,
+  endpointOf,
+  hasOwnHost,
+  shownTarget,
+  type Endpoint,
+} from './check.ts'
 export { AUDIT_LINES_MAX, AuditAnswer, AuditLine, type AuditQuery } from './audit.ts'
 export { CHECKS, Diagnosis, Risk, type CheckName } from './diagnosis.ts'
 export {

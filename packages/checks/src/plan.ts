@@ -1,0 +1,51 @@
+/**
+ * Completes a check with its defaults and its endpoint. No I/O.
+ *
+ * @module
+ */
+
+import { CHECK_DEFAULTS, endpointOf, type Check, type Endpoint } from '@rollcall/protocol'
+
+export interface Timing {
+  readonly intervalMs: number
+  readonly timeoutMs: number
+  readonly failures: number
+  readonly successes: number
+}
+
+/** Passes if the program exits with 0. The API has no form for it, so only local files define it. */
+export interface CommandCheck extends Partial<Timing> {
+  readonly target?: never
+  /** The program and its arguments. No shell reads them. */
+  readonly command: readonly [string, ...string[]]
+  /** Added to the environment of this process. */
+  readonly variables?: Readonly<Record<string, string>>
+}
+
+export interface NetworkSubject extends Endpoint {
+  /** Replaces `host` in the request and for the certificate. */
+  readonly name?: string | undefined
+  readonly skipVerify?: boolean | undefined
+}
+
+export interface CommandSubject extends Pick<CommandCheck, 'command' | 'variables'> {
+  readonly kind: 'command'
+}
+
+export interface PlannedCheck extends Timing {
+  readonly subject: NetworkSubject | CommandSubject
+}
+
+/** `address` is the first address of the instance. Throws `invalid_argument`. */
+export function planCheck(check: Check | CommandCheck, address: string | undefined): PlannedCheck {
+  return {
+    subject:
+      check.target === undefined
+        ? { kind: 'command', command: check.command, variables: check.variables ?? {} }
+        : { ...endpointOf(check.target, address), name: check.host, skipVerify: check.skipVerify },
+    intervalMs: check.intervalMs ?? CHECK_DEFAULTS.intervalMs,
+    timeoutMs: check.timeoutMs ?? CHECK_DEFAULTS.timeoutMs,
+    failures: check.failures ?? CHECK_DEFAULTS.failures,
+    successes: check.successes ?? CHECK_DEFAULTS.successes,
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * A health check as users write it, in the API, in the rules of the agent and in `--check`.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { invalidArgument } from './errors.ts'
+import { LIMITS } from './limits.ts'
+
+/** The metadata of an instance that names its checks, separated by spaces. */
+export const CHECKS_METADATA_KEY = 'rollcall.checks'
+
+export const CHECK_DEFAULTS = {
+  intervalMs: 10_000,
+  timeoutMs: 3_000,
+  failures: 2,
+  successes: 1,
+} as const
+
+const TARGET_FORMS =
+  '"tcp", "http:/PATH", "https:/PATH", "grpc", "grpc:/SERVICE", "grpcs", or a URL with one of these schemes'
+
+const duration = (minimum: number, maximum: number, description: string) =>
+  Type.Optional(Type.Integer({ minimum, maximum, description }))
+const threshold = (description: string) =>
+  Type.Optional(Type.Integer({ minimum: 1, maximum: LIMITS.checkThresholdMax, description }))
+
+export const Check = Type.Object(
+  {
+    target: Type.String({
+      minLength: 1,
+      maxLength: LIMITS.checkTargetMaxLength,
+      description: `${TARGET_FORMS}. Without a host, it is the first address of the instance.`,
+    }),
+    intervalMs: duration(LIMITS.checkIntervalMinMs, LIMITS.checkIntervalMaxMs, 'Default 10 s.'),
+    timeoutMs: duration(LIMITS.checkTimeoutMinMs, LIMITS.checkTimeoutMaxMs, 'Default 3 s.'),
+    failures: threshold('Failures in a row that set `down`; default 2.'),
+    successes: threshold('Successes in a row that set `up` again; default 1.'),
+    host: Type.Optional(
+      Type.String({
+        maxLength: LIMITS.hostnameMaxLength,
+        pattern: '^[A-Za-z0-9._-]+$',
+        description: 'The name for the `Host` header and for the certificate.',
+      }),
+    ),
+    skipVerify: Type.Optional(Type.Boolean({ description: 'Accept any certificate.' })),
+  },
+  { additionalProperties: false },
+)
+export type Check = Static<typeof Check>
+
+/** What a check connects to. */
+export interface Endpoint {
+  readonly kind: 'tcp' | 'http' | 'grpc'
+  readonly isTls: boolean
+  /** A name or an IP address, without brackets. */
+  readonly host: string
+  readonly port: number
+  /** For HTTP the path with its query, for gRPC the name of the service. */
+  readonly path: string
+}
+
+const SCHEMES: ReadonlyMap<string, Pick<Endpoint, 'kind' | 'isTls'> & { port?: number }> = new Map([
+  ['tcp', { kind: 'tcp', isTls: false }],
+  ['http', { kind: 'http', isTls: false, port: 80 }],
+  ['https', { kind: 'http', isTls: true, port: 443 }],
+  ['grpc', { kind: 'grpc', isTls: false }],
+  ['grpcs', { kind: 'grpc', isTls: true }],
+])
+
+const AUTHORITY = /^[^:/]+:\/\/([^/?#]*)/
+
+/** Whether a target names its own host, instead of using the address of the instance. */
+export function hasOwnHost(target: string): boolean {
+  return AUTHORITY.test(target)
+}
+
+/** `address` is the first address of the instance. Throws `invalid_argument`. */
+export function endpointOf(target: string, address: string | undefined): Endpoint {
+  const [, name = '', rest = ''] = /^([a-z]+)(?::(?:\/\/[^/?#]*|(?=\/))(.*))?$/s.exec(target) ?? []
+  const scheme = SCHEMES.get(name)
+  const authority = AUTHORITY.exec(hasOwnHost(target) ? target : (address ?? ''))?.[1]
+  const refuse = (why: string): Error =>
+    invalidArgument(`The check "${shownTarget(target)}" ${why}`)
+  if (scheme && authority === undefined) throw refuse('needs an address. Give one, or use a URL.')
+  // A URL omits the default port of the schemes that it knows, so the port is read from the text.
+  const text = `http://${authority}${rest}`
+  if (!scheme || !authority || !URL.canParse(text)) {
+    throw refuse(`is not known. Use ${TARGET_FORMS}.`)
+  }
+  if (authority.includes('@')) throw refuse('cannot send a user or a password. Use a URL without.')
+  const url = new URL(text)
+  const port = Number(/:(\d+)$/.exec(authority)?.[1] ?? scheme.port ?? 0)
+  if (port === 0) throw refuse('needs a port from 1 to 65535.')
+  const { kind, isTls } = scheme
+  if (kind === 'tcp' && url.pathname !== '/') throw refuse('cannot have a path. Use "http:/PATH".')
+  const path = kind === 'http' ? url.pathname + url.search : url.pathname.slice(1)
+  return { kind, isTls, host: url.hostname.replace(/^\[|\]$/g, ''), port, path }
+}
+
+/** A target without the parts that may be secret. */
+export function shownTarget(target: string): string {
+  return target.replace(/[?#].*/s, '').replace(/\/\/[^/]*@/, '//')
+}
+
+/** The value of `CHECKS_METADATA_KEY`. A check without a target is a command, which is not shown. */
+export function checksText(checks: readonly { readonly target?: string }[]): string {
+  return checks
+    .map(({ target = 'command' }) => shownTarget(target).replaceAll(' ', '%20').slice(0, 128))
+    .join(' ')
+}
