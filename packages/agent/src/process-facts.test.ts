@@ -40,7 +40,17 @@ test('reads all facts of a process, but only the program of its command line', (
     exe: '/home/ada/orders-and-invoices (deleted)',
     uid: 33,
   })
-  const facts = { pid: 7, name: 'orders-and-invoices', user: 'www-data' }
+  tree.write('7/cgroup', '0::/system.slice/orders.service\n')
+  const name = 'orders-and-invoices'
+  const facts = {
+    pid: 7,
+    name,
+    application: name,
+    executable: name,
+    user: 'www-data',
+    unit: 'orders.service',
+    commandLine: '/home/ada/orders-and-invoices --token x',
+  }
 
   expect(read(tree, 7)).toEqual({ ...facts, command: 'orders-and-invoices' })
   expect(read(tree, 7, { withArguments: true })).toEqual({
@@ -67,7 +77,7 @@ test.each([
   const comm = cmdline.join(' ').startsWith('hunter2') ? 'srv' : cmdline.join(' ').slice(0, 15)
   tree.run(7, { comm, cmdline, exe: '/srv/hunter2/bin/srv' })
 
-  expect(JSON.stringify(read(tree, 7))).not.toContain('hunter')
+  expect(JSON.stringify({ ...read(tree, 7), commandLine: undefined })).not.toContain('hunter')
 })
 
 test('omits facts that cannot be read', () => {
@@ -75,7 +85,7 @@ test('omits facts that cannot be read', () => {
   tree.run(7, { comm: 'srv' })
   tree.run(8, {})
 
-  expect(read(tree, 7)).toEqual({ pid: 7, name: 'srv' })
+  expect(read(tree, 7)).toEqual({ pid: 7, name: 'srv', application: 'srv' })
   expect(read(tree, 8)).toBeUndefined()
   expect(read(tree, 9)).toBeUndefined()
 })

@@ -7,6 +7,7 @@
 import { basename } from 'node:path'
 import { commandText } from './command-line.ts'
 import { oneLine } from './plain-text.ts'
+import { parseCgroup } from './proc-cgroup.ts'
 import type { ProcReader } from './proc-reader.ts'
 import { processName } from './service-name.ts'
 import { userName } from './users.ts'
@@ -16,6 +17,12 @@ export interface ProcessFacts {
   readonly pid: number
   /** The complete name, even if the kernel has shortened it. */
   readonly name: string
+  /** The application that an interpreter runs, such as `orders`; for other programs, `name`. */
+  readonly application: string
+  /** The file name of its program, such as `python3.11`. */
+  readonly executable?: string
+  /** All arguments, joined by spaces, with their secrets. Only for matching: never publish it. */
+  readonly commandLine?: string
   /**
    * The file name of its program, or its command line with masked secrets, if arguments are
    * published.
@@ -23,6 +30,16 @@ export interface ProcessFacts {
   readonly command?: string
   /** The effective user, by name if `/etc/passwd` contains it. */
   readonly user?: string
+  /** Its systemd service, with the suffix: `orders.service`. */
+  readonly unit?: string
+  readonly container?: Container
+}
+
+/** The container of a process. */
+export interface Container {
+  /** 64 hexadecimal digits. */
+  readonly id: string
+  readonly name?: string
 }
 
 /** Splits the text of `/proc/<pid>/cmdline`, in which a zero byte ends each argument. */
@@ -73,9 +90,16 @@ export function readProcess(
   const program = readProgram(proc, pid)
   const uid = parseEffectiveUid(proc.text(`${pid}/status`) ?? '')
   const command = withArguments ? args : program === undefined ? [] : [program]
+  const { unit, containerId } = parseCgroup(proc.text(`${pid}/cgroup`) ?? '')
+  const name = processName(kernelName, { title: args[0], program })
   return {
     pid,
-    name: processName(kernelName, { title: args[0], program }),
+    name,
+    application: name,
+    ...(program !== undefined && { executable: program }),
+    ...(args.length > 0 && { commandLine: args.join(' ') }),
+    ...(unit !== undefined && { unit }),
+    ...(containerId !== undefined && { container: { id: containerId } }),
     ...(command.length > 0 && { command: commandText(command) }),
     ...(uid !== undefined && { user: oneLine(userName(uid, users)) }),
   }

@@ -25,7 +25,8 @@ export function socketOn(
   { address = '0.0.0.0', ...facts }: Partial<ListeningSocket['process'] & { address: string }> = {},
 ): ListeningSocket {
   const process = { pid: 100, name: 'api', command: '/opt/api -v', user: 'www', ...facts }
-  return { address, port, inode: `${process.pid}${port}`, process }
+  const inode = `${process.pid}${port}`
+  return { address, port, inode, process: { application: process.name, ...process } }
 }
 
 export function surveyOf(sockets: readonly ListeningSocket[], withoutProcess = 0): Survey {
