@@ -55,7 +55,7 @@ test('registers a socket under the name of its process', () => {
 })
 
 test('omits unknown facts from the metadata', () => {
-  const process = { pid: 7, name: 'api' }
+  const process = { pid: 7, name: 'api', application: 'api' }
   const [api] = servicesOf([{ address: '::1', port: 1, inode: '9', process }])
   expect(api?.body.metadata).toEqual({ pid: '7', bind: '::1' })
 })
