@@ -8,6 +8,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { Check } from './check.ts'
 import { LIMITS } from './limits.ts'
 import { ADDRESS_PATTERN, NAME_PATTERN } from './names.ts'
 
@@ -65,6 +66,23 @@ export const RegisterBody = Type.Object(
     ),
     ttlMs: Type.Optional(TtlMs),
     session: Type.Optional(Session),
+    persistent: Type.Optional(
+      Type.Boolean({
+        description:
+          'The instance needs no renewals, and stays until a cancel without a session. `session` is ignored.',
+      }),
+    ),
+    checks: Type.Optional(
+      Type.Array(Check, { description: 'Up to 8, which the nodes run. Needs `persistent`.' }),
+    ),
+    removeAfterDownMs: Type.Optional(
+      Type.Integer({
+        minimum: LIMITS.checkIntervalMinMs,
+        maximum: Number.MAX_SAFE_INTEGER,
+        description:
+          'Cancels the instance when its checks have failed for so long. Needs `checks`.',
+      }),
+    ),
   },
   closed,
 )
@@ -104,6 +122,9 @@ export const Instance = Type.Object({
     Type.String({ description: 'Why its client has set the status; absent during an override.' }),
   ),
   statusOverride: Type.Optional(InstanceStatus),
+  persistent: Type.Optional(
+    Type.Boolean({ description: 'True if it stays without renewals; otherwise absent.' }),
+  ),
   ttlMs: Type.Integer(),
   registeredAt: Type.Integer({
     description: 'Epoch milliseconds; when its current process first registered it.',
