@@ -5,3 +5,7 @@
  */
 
 export { planCheck, type CommandCheck, type PlannedCheck } from './plan.ts'
+export { isSameHealth, UNCHECKED, type Health } from './health.ts'
+export { Prober, type ProbeOptions, type ProbeRules } from './prober.ts'
+export type { Problem } from './problem.ts'
+export { CheckRunner, type CheckOptions } from './runner.ts'

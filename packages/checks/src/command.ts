@@ -1,0 +1,50 @@
+/**
+ * Runs the program of a command check.
+ *
+ * @module
+ */
+
+import { spawn } from 'node:child_process'
+import { basename } from 'node:path'
+import process from 'node:process'
+import type { Attempt } from './attempt.ts'
+import type { CommandSubject } from './plan.ts'
+import { problem, problemOfError, type Problem } from './problem.ts'
+
+/** Neither the arguments nor the output are published: both may contain secrets. */
+export async function runCommand(
+  { command: [program, ...words], variables }: CommandSubject,
+  attempt: Attempt,
+): Promise<Problem | undefined> {
+  const what = `the command ${basename(program)}`
+  try {
+    return await attempt.wait((resolve, reject) => {
+      const child = spawn(program, words, {
+        env: { ...process.env, ...variables },
+        stdio: 'ignore',
+        // Its own process group, so that a timeout also ends the programs that a script has started.
+        detached: process.platform !== 'win32',
+        windowsHide: true,
+      })
+      attempt.hold(child, () => {
+        if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return
+        if (process.platform === 'win32') child.kill('SIGKILL')
+        else killGroup(child.pid)
+      })
+      child.on('error', reject).on('exit', (code, signal) => {
+        const end = code === null ? `was ended by ${signal}` : `exits with ${code}`
+        resolve(code === 0 ? undefined : problem(`${what} ${end}`))
+      })
+    })
+  } catch (error) {
+    return problemOfError(`${what} fails`, error)
+  }
+}
+
+function killGroup(pid: number): void {
+  try {
+    process.kill(-pid, 'SIGKILL')
+  } catch {
+    // It has just ended, or runs as another user.
+  }
+}

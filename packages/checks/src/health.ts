@@ -1,0 +1,54 @@
+/**
+ * What the results of the checks of one instance mean for its status. No I/O.
+ *
+ * @module
+ */
+
+import { LIMITS } from '@rollcall/protocol'
+import type { Timing } from './plan.ts'
+import type { Problem } from './problem.ts'
+
+export type Health =
+  { readonly status: 'up' } | { readonly status: 'starting' | 'down'; readonly reason: string }
+
+const UP: Health = { status: 'up' }
+export const UNCHECKED: Health = { status: 'starting', reason: 'the first check has not ended' }
+
+/** The health that follows from one check. */
+export interface Standing {
+  readonly health: Health
+  /** The last results in a row that differ from `health`. */
+  readonly against: number
+}
+
+/** A check that has no result yet passes with its first success, and fails at its threshold. */
+export function afterResult(
+  before: Standing,
+  problem: Problem | undefined,
+  { failures, successes }: Pick<Timing, 'failures' | 'successes'>,
+): Standing {
+  if (problem?.isOwnFault === true) return before
+  const { health } = before
+  const against = before.against + 1
+  if (!problem) {
+    const isTooEarly = health.status === 'down' && against < successes
+    return isTooEarly ? { health, against } : { health: UP, against: 0 }
+  }
+  const reason = problem.reason.slice(0, LIMITS.statusReasonMaxLength)
+  if (health.status === 'down' || against >= failures) {
+    return { health: { status: 'down', reason }, against: 0 }
+  }
+  return { health: health.status === 'up' ? health : { status: 'starting', reason }, against }
+}
+
+/** An instance is up if all of its checks are. */
+export function worstOf(healths: readonly Health[]): Health {
+  const down = healths.find(({ status }) => status === 'down')
+  return down ?? healths.find(({ status }) => status !== 'up') ?? UP
+}
+
+export function isSameHealth(a: Health, b: Health): boolean {
+  return a.status === 'up' || b.status === 'up'
+    ? a.status === b.status
+    : a.status === b.status && a.reason === b.reason
+}

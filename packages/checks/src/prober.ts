@@ -1,0 +1,151 @@
+/**
+ * Runs a check once.
+ *
+ * @module
+ */
+
+import { isIP, type Socket } from 'node:net'
+import { endpointOf } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import { Attempt } from './attempt.ts'
+import { runCommand } from './command.ts'
+import { authorityOf, connectToOne, discard, secure } from './connection.ts'
+import { askHealth } from './grpc.ts'
+import { HostNames, systemLookup, type Lookup } from './host-names.ts'
+import { get } from './http.ts'
+import type { NetworkSubject, PlannedCheck } from './plan.ts'
+import { problem, problemOfError, type Problem } from './problem.ts'
+
+const REDIRECTS_MAX = 20
+const REDIRECT_STATUSES = new Set([301, 302, 303, 307, 308])
+const STOPPED = 'the check was stopped'
+
+export interface ProbeRules {
+  /** Returns why an IP address must not be called. Asked before each connection. */
+  readonly refusal?: ((address: string, port: number) => string | undefined) | undefined
+  readonly followsRedirects?: boolean | undefined
+}
+
+export interface ProbeOptions extends ProbeRules {
+  readonly signal?: AbortSignal | undefined
+}
+
+interface Run extends ProbeRules {
+  readonly attempt: Attempt
+  readonly timeoutMs: number
+  /** The target that the user has named, also after a redirect. */
+  readonly shown: string
+  readonly redirects: number
+}
+
+export class Prober {
+  readonly #clock: Clock
+  readonly #names: HostNames
+  /** One listener for each signal: Node.js searches all listeners when one is added. */
+  readonly #attempts = new WeakMap<AbortSignal, Set<Attempt>>()
+
+  constructor(clock: Clock, lookup: Lookup = systemLookup) {
+    this.#clock = clock
+    this.#names = new HostNames(clock, lookup)
+  }
+
+  /** Resolves to undefined if the check passes. Never rejects, and takes at most its timeout. */
+  async probe(
+    { subject, timeoutMs }: Pick<PlannedCheck, 'subject' | 'timeoutMs'>,
+    { signal, refusal, followsRedirects }: ProbeOptions = {},
+  ): Promise<Problem | undefined> {
+    const attempt = this.#begin(timeoutMs, signal)
+    if (subject.kind === 'command') {
+      return await runCommand(subject, attempt).finally(() => attempt.finish())
+    }
+    const shown = shownUrl(subject)
+    try {
+      const run = { attempt, timeoutMs, shown, redirects: 0, refusal, followsRedirects }
+      return await this.#call(subject, run)
+    } catch (error) {
+      return problemOfError(`${shown} does not answer`, error)
+    } finally {
+      attempt.finish()
+    }
+  }
+
+  #begin(timeoutMs: number, signal: AbortSignal | undefined): Attempt {
+    const others = signal && this.#attemptsOf(signal)
+    const timeOut = () => attempt.breakOff(new Error(`timeout after ${timeoutMs / 1_000} s`))
+    // After a stall of this process, timers run before the answers that have arrived meanwhile.
+    const cancel = this.#clock.after(timeoutMs, () => this.#clock.after(0, timeOut), 'background')
+    const attempt: Attempt = new Attempt(() => {
+      cancel()
+      others?.delete(attempt)
+    })
+    others?.add(attempt)
+    if (signal?.aborted === true) attempt.breakOff(new Error(STOPPED))
+    return attempt
+  }
+
+  #attemptsOf(signal: AbortSignal): Set<Attempt> {
+    const known = this.#attempts.get(signal)
+    if (known) return known
+    const attempts = new Set<Attempt>()
+    this.#attempts.set(signal, attempts)
+    signal.addEventListener('abort', () => {
+      for (const attempt of attempts) attempt.breakOff(new Error(STOPPED))
+    })
+    return attempts
+  }
+
+  async #call(subject: NetworkSubject, run: Run): Promise<Problem | undefined> {
+    const { attempt, shown, refusal } = run
+    const { host, port } = subject
+    const addresses =
+      isIP(host) === 0
+        ? await attempt.wait<readonly string[]>((resolve, reject) => {
+            this.#names.addressesOf(host, run.timeoutMs / 3).then(resolve, reject)
+          })
+        : [host]
+    const refusals = addresses.map((address) => refusal?.(address, port))
+    const allowed = addresses.filter((_, index) => refusals[index] === undefined)
+    if (allowed.length === 0) return problem(`${shown} is not called: ${refusals[0]}`)
+    const plain = await connectToOne(allowed, port, attempt)
+    const socket = subject.isTls ? await secure(plain, subject, attempt) : plain
+    if (subject.kind === 'http') return await this.#judgeHttp(socket, subject, run)
+    if (subject.kind === 'grpc') {
+      const fault = await askHealth(socket, subject, attempt)
+      return fault === undefined ? undefined : problem(`${shown} ${fault}`)
+    }
+    discard(socket.end(), socket)
+    return undefined
+  }
+
+  async #judgeHttp(
+    socket: Socket,
+    subject: NetworkSubject,
+    run: Run,
+  ): Promise<Problem | undefined> {
+    const { status, location } = await get(socket, subject, run.attempt)
+    if (status >= 200 && status < 300) return undefined
+    const answers = `${run.shown} answers ${status}`
+    if (!REDIRECT_STATUSES.has(status) || location === undefined) return problem(answers)
+    if (run.followsRedirects !== true) return problem(`${answers}, and redirects are not followed`)
+    const next = redirected(subject, location)
+    if (!next) return problem(`${answers}, with a location that is no HTTP URL`)
+    if (run.redirects === REDIRECTS_MAX) return problem(`${run.shown} redirects without end`)
+    return await this.#call(next, { ...run, redirects: run.redirects + 1 })
+  }
+}
+
+function shownUrl(subject: NetworkSubject): string {
+  const { kind, isTls, path } = subject
+  const shownPath = kind === 'grpc' && path !== '' ? `/${path}` : path.replace(/\?.*/s, '')
+  return `${kind}${isTls ? 's' : ''}://${authorityOf(subject)}${shownPath}`
+}
+
+function redirected(from: NetworkSubject, location: string): NetworkSubject | undefined {
+  if (!URL.canParse(location, shownUrl(from))) return undefined
+  const url = new URL(location, shownUrl(from))
+  if (!/^https?:$/.test(url.protocol) || url.port === '0') return undefined
+  const next = endpointOf(url.origin + url.pathname + url.search, undefined)
+  // The name stands for the same machine, whatever it resolves to.
+  const isSameHost = next.host === from.host || next.host === from.name
+  return isSameHost ? { ...from, ...next, host: from.host } : next
+}

@@ -1,0 +1,123 @@
+/**
+ * Repeats the checks of many instances. Each check has its own timer, so none waits for another.
+ *
+ * @module
+ */
+
+import type { Clock, Random } from '@rollcall/runtime'
+import {
+  afterResult,
+  isSameHealth,
+  UNCHECKED,
+  worstOf,
+  type Health,
+  type Standing,
+} from './health.ts'
+import type { PlannedCheck } from './plan.ts'
+import type { ProbeOptions, Prober, ProbeRules } from './prober.ts'
+
+/** Checks that are added together begin this far apart, at most over their interval. */
+const BEGIN_EVERY_MS = 1
+
+export interface RunnerOptions<Key> {
+  readonly prober: Pick<Prober, 'probe'>
+  readonly clock: Clock
+  readonly random: Random
+  /** Called when the status or its reason changes. Must not throw. */
+  readonly onChange: (key: Key, health: Health) => void
+}
+
+export interface CheckOptions extends ProbeRules {
+  /** The health until the results differ, such as the one that another node has found. */
+  readonly from?: Health | undefined
+}
+
+interface Repeated {
+  readonly check: PlannedCheck
+  standing: Standing
+  cancel: () => void
+}
+
+interface Entry<Key> {
+  readonly key: Key
+  readonly text: string
+  readonly checks: readonly Repeated[]
+  options: ProbeOptions
+  health: Health
+}
+
+export class CheckRunner<Key> {
+  readonly #options: RunnerOptions<Key>
+  readonly #entries = new Map<Key, Entry<Key>>()
+  readonly #closing = new AbortController()
+  #lastBeginMs = -Infinity
+
+  constructor(options: RunnerOptions<Key>) {
+    this.#options = options
+  }
+
+  /** The same checks keep their timers and results. Others start from the present health. */
+  set(key: Key, planned: readonly PlannedCheck[], { from, ...rules }: CheckOptions = {}): void {
+    const options = { ...rules, signal: this.#closing.signal }
+    if (options.signal.aborted) return
+    const text = JSON.stringify(planned)
+    const before = this.#entries.get(key)
+    if (before?.text === text) {
+      before.options = options
+      return
+    }
+    this.delete(key)
+    const standing = { health: from ?? before?.health ?? UNCHECKED, against: 0 }
+    const checks = planned.map((check) => ({ check, standing, cancel: () => {} }))
+    const entry = { key, text, checks, options, health: healthOf(checks) }
+    this.#entries.set(key, entry)
+    for (const repeated of checks)
+      this.#schedule(entry, repeated, this.#firstWaitMs(repeated.check))
+  }
+
+  delete(key: Key): void {
+    for (const { cancel } of this.#entries.get(key)?.checks ?? []) cancel()
+    this.#entries.delete(key)
+  }
+
+  healthOf(key: Key): Health | undefined {
+    return this.#entries.get(key)?.health
+  }
+
+  /** Stops all checks, also those that are running. */
+  close(): void {
+    for (const key of this.#entries.keys()) this.delete(key)
+    this.#closing.abort()
+  }
+
+  #firstWaitMs({ intervalMs }: PlannedCheck): number {
+    const { clock, random } = this.#options
+    const nowMs = clock.monotonicMs()
+    const waitMs = Math.max(0, this.#lastBeginMs + BEGIN_EVERY_MS - nowMs)
+    if (waitMs >= intervalMs) return random() * intervalMs
+    this.#lastBeginMs = nowMs + waitMs
+    return waitMs
+  }
+
+  #schedule(entry: Entry<Key>, repeated: Repeated, waitMs: number): void {
+    repeated.cancel = this.#options.clock.after(waitMs, () => void this.#run(entry, repeated))
+  }
+
+  async #run(entry: Entry<Key>, repeated: Repeated): Promise<void> {
+    const { prober, clock, onChange } = this.#options
+    const { check } = repeated
+    const startedMs = clock.monotonicMs()
+    const problem = await prober.probe(check, entry.options)
+    if (this.#entries.get(entry.key) !== entry) return
+    repeated.standing = afterResult(repeated.standing, problem, check)
+    this.#schedule(entry, repeated, startedMs + check.intervalMs - clock.monotonicMs())
+    const health = healthOf(entry.checks)
+    if (isSameHealth(health, entry.health)) return
+    entry.health = health
+    onChange(entry.key, health)
+  }
+}
+
+function healthOf(checks: readonly Repeated[]): Health {
+  return worstOf(checks.map(({ standing }) => standing.health))
+}
