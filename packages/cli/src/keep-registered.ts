@@ -9,6 +9,7 @@ import process from 'node:process'
 import type { Registration } from '@rollcall/client'
 import {
   Listings,
+  machineToName,
   OwnPort,
   checkName,
   idsWithPort,
@@ -126,6 +127,7 @@ function open(
     service,
     ids: id === undefined ? [host.hostname, ...others] : [id],
     addresses,
+    machine: machineToName(host, port !== undefined),
     onLost,
     onRegistered: (instance, { status, statusReason }) => {
       // Scripts take the first line for the sign that the program is ready.

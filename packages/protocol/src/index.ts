@@ -165,6 +165,14 @@ export {
   NewNamespace,
   type NamespaceKind,
 } from './namespace.ts'
+export {
+  isLoopback,
+  isLoopbackAddress,
+  MACHINE_METADATA_KEY,
+  reachableAddresses,
+  statedMachine,
+  type Whereabouts,
+} from './reach.ts'
 export { Health, NotReady, Problem } from './problem.ts'
 export { ResourceType, ResourceTypeList, TypeBody } from './resource-type.ts'
 export {

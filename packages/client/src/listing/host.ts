@@ -6,6 +6,7 @@
 
 import { connect } from 'node:net'
 import { hostname } from 'node:os'
+import { isLoopbackAddress } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { ownAddress } from '../registry/own-address.ts'
 
@@ -26,9 +27,17 @@ export async function thisHost(server: string | undefined): Promise<Host> {
   return {
     hostname: hostname(),
     address: await ownAddress(server),
-    hasRemoteRegistry: server !== undefined && !/\/\/(localhost\b|127\.|\[::1\])/.test(server),
+    hasRemoteRegistry: server !== undefined && !isLoopbackAddress(server),
     probe,
   }
+}
+
+/**
+ * Returns the machine that an instance names beside a loopback address. An address that a user gives
+ * to a registry on loopback needs none.
+ */
+export function machineToName(host: Host, isOwnPort: boolean): string | undefined {
+  return isOwnPort || host.hasRemoteRegistry ? host.hostname : undefined
 }
 
 /** Closes its connection in order, since a reset ends a server that does not handle socket errors. */

@@ -5,7 +5,7 @@
  * @module
  */
 
-export { thisHost, type Host, type Probe } from './host.ts'
+export { machineToName, thisHost, type Host, type Probe } from './host.ts'
 export type { Listing, ListingOptions } from './listing.ts'
 export { Listings } from './listings.ts'
 export { OwnPort } from './own-port.ts'

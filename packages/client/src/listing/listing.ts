@@ -8,7 +8,13 @@
  * @module
  */
 
-import type { Instance, RegistryError } from '@rollcall/protocol'
+import {
+  isLoopbackAddress,
+  LIMITS,
+  MACHINE_METADATA_KEY,
+  type Instance,
+  type RegistryError,
+} from '@rollcall/protocol'
 import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
 import { unlessAbsent } from '../absence.ts'
 import type { RollcallClient } from '../client.ts'
@@ -34,6 +40,8 @@ export interface ListingOptions extends Where {
   readonly ids: readonly [string, ...string[]]
   /** All that this process may publish. A process with one of them is a predecessor or a successor. */
   readonly addresses: readonly string[]
+  /** The hostname of this machine, which is published with a loopback address. */
+  readonly machine?: string | undefined
   onRegistered?(instance: Instance, sent: Body): void
   /** The instance is not listed for this process now. Not called again until it has been listed. */
   onLost(error: RegistryError): void
@@ -54,6 +62,8 @@ export class Listing {
   readonly #options: ListingOptions
   readonly #parts: Parts
   readonly #ending: LinkedSignal
+  /** The content of the caller for each content that was sent. */
+  readonly #offered = new WeakMap<Body, Body>()
   #id: string
   #body: Body | undefined
   /** Whether the content may replace that of an instance with other addresses. */
@@ -129,7 +139,7 @@ export class Listing {
     this.#confirmed = instance
     this.#isReported = false
     if (isFirst && this.#options.ids.length > 1) this.#enter('taken', (s) => this.#confirm(s))
-    this.#options.onRegistered?.(instance, body)
+    this.#options.onRegistered?.(instance, this.#offered.get(body) ?? body)
   }
 
   /** Called by `Listings`. */
@@ -137,7 +147,7 @@ export class Listing {
     if (error.code !== 'superseded') this.#enter('refused', (s) => this.#retry(s))
     else if (error.details['cancelled'] === true) this.#enter('cancelled')
     else this.#enter('displaced', (s) => this.#recover(s))
-    this.#options.onRefused?.(body, error)
+    this.#options.onRefused?.(this.#offered.get(body) ?? body, error)
     if (this.#state !== 'displaced') this.#report(error)
   }
 
@@ -223,7 +233,10 @@ export class Listing {
 
   #send(): void {
     const body = this.#body
-    if (body && !this.signal.aborted) this.#parts.registrar.put({ ...this.#at(), body })
+    if (!body || this.signal.aborted) return
+    const sent = withMachine(body, this.#options.machine)
+    this.#offered.set(sent, body)
+    this.#parts.registrar.put({ ...this.#at(), body: sent })
   }
 
   /** Ends the work of the former state. */
@@ -273,4 +286,14 @@ export class Listing {
     const where = { ...(env !== undefined && { env }), ...(zone !== undefined && { zone }) }
     return { service, id: this.#id, ...where }
   }
+}
+
+/** Adds nothing to metadata that would then exceed its limits. */
+function withMachine(body: Body, machine: string | undefined): Body {
+  if (machine === undefined || !body.addresses.some(isLoopbackAddress)) return body
+  const metadata = { [MACHINE_METADATA_KEY]: machine, ...body.metadata }
+  const pairs = Object.entries(metadata)
+  const bytes = Buffer.byteLength(pairs.flat().join(''))
+  const fits = pairs.length <= LIMITS.metadataMaxPairs && bytes <= LIMITS.metadataMaxBytes
+  return fits ? { ...body, metadata } : body
 }

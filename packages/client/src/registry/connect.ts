@@ -4,6 +4,7 @@
  * @module
  */
 
+import { hostname } from 'node:os'
 import process from 'node:process'
 import { systemClock, systemRandom } from '@rollcall/runtime'
 import { DEFAULT_TIMEOUT_MS, RollcallClient } from '../client.ts'
@@ -51,6 +52,7 @@ export function connect(options: ConnectOptions = {}): Registry {
     spillBelow: options.spillBelow,
     ...(env !== undefined && { env }),
     ...(zone !== undefined && { zone }),
+    hostname: hostname(),
     host: () => thisHost(servers[0]),
     signOffWith: (signOff) => signOffAtSignals(process, signOff),
   })

@@ -4,8 +4,6 @@
  * @module
  */
 
-import type { Instance } from '@rollcall/protocol'
-
 /** Methods that may be sent again, to another instance. */
 const REPEATABLE = new Set(['GET', 'HEAD', 'OPTIONS', 'PUT', 'DELETE'])
 const REDIRECTS = new Set([301, 302, 303, 307, 308])
@@ -23,7 +21,7 @@ export type Attempt =
   | { readonly kind: 'unsent' | 'broken' | 'timed_out' | 'withdrawn'; readonly error: unknown }
 
 /** Returns where an instance answers HTTP. The agent registers `tcp://`, whatever the protocol. */
-export function httpAddress({ addresses }: Instance): string | undefined {
+export function httpAddress(addresses: readonly string[]): string | undefined {
   const named = addresses.find((address) => /^https?:/i.test(address))
   if (named !== undefined) return named
   const isPlain = addresses.every((address) => /^tcp:/i.test(address))

@@ -6,6 +6,7 @@
 
 import { createSocket } from 'node:dgram'
 import { networkInterfaces } from 'node:os'
+import { isLoopback } from '@rollcall/protocol'
 
 const LOOPBACK = '127.0.0.1'
 
@@ -38,10 +39,6 @@ function addressTowards(host: string): Promise<string | undefined> {
       end(error ? undefined : socket.address().address)
     })
   })
-}
-
-function isLoopback(address: string): boolean {
-  return address.startsWith('127.') || address === '::1'
 }
 
 function inUrl(address: string): string {

@@ -11,7 +11,7 @@ import {
   type RegisterBody,
 } from '@rollcall/protocol'
 import { start, type Running } from '@rollcall/runtime'
-import type { Host } from '../listing/host.ts'
+import { machineToName, type Host } from '../listing/host.ts'
 import { idsWithPort } from '../listing/ids.ts'
 import type { Listing, ListingOptions } from '../listing/listing.ts'
 import { Listings, type ListingsOptions } from '../listing/listings.ts'
@@ -110,6 +110,7 @@ export class Registrations implements AsyncDisposable {
       ...(zone !== undefined && { zone }),
       ids: id === undefined ? defaultIds(host.hostname, own?.onCard ?? addresses[0], port) : [id],
       addresses: own?.urls ?? addresses,
+      machine: machineToName(host, own !== undefined),
     })
     const content: Content = { wanted: { hostname: host.hostname, ...rest, addresses } }
     const refusal = await this.#put(service, listing, content.wanted)

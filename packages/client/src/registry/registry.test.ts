@@ -87,7 +87,7 @@ test('corrects the address of a service that listens on loopback after it has re
   expect(at.sent()).toMatchObject([
     { addresses: ['http://10.0.0.1:80'] },
     { addresses: ['http://10.0.0.1:80'] },
-    { addresses: ['http://[::1]:80'], version: '2' },
+    { addresses: ['http://[::1]:80'], version: '2', metadata: { 'rollcall.machine': 'h' } },
   ])
 })
 

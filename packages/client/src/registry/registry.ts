@@ -26,6 +26,8 @@ const SIGN_OFF_WAIT_MS = 2_000
 
 export interface RegistryParts extends Where, RegistrationsOptions {
   readonly spillBelow?: number | undefined
+  /** Of this machine. */
+  readonly hostname?: string
   /** Called with the first registration, lock, lead or work; disposed with the registry. */
   readonly signOffWith: (signOff: () => Promise<void>) => SignOff
 }

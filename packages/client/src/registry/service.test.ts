@@ -53,6 +53,35 @@ async function setUp(script: Script, addressesOf = (url: string) => [url]) {
   }
 }
 
+test('offers loopback addresses unless they are known to be on another machine', async () => {
+  const LOCAL = 'http://127.0.0.1:1'
+  const far = { addresses: [LOCAL], hostname: 'far', tags: ['agent'] }
+  const all = {
+    here: { ...far, hostname: 'here' },
+    invented: { ...far, tags: [] },
+    named: { ...far, metadata: { 'rollcall.machine': 'here' } },
+    both: { ...far, addresses: [LOCAL, 'http://10.0.0.5:1'] },
+    far,
+  }
+  await using registry = await StandIn.open((_, response) => {
+    for (const [service, facts] of Object.entries(all)) {
+      const data = { service, env: 'prod', instances: [instanceOf({ id: 'a', ...facts })] }
+      send(response, { event: 'snapshot', id: '1', data })
+    }
+  })
+  const clock = new FakeClock()
+  await using client = new RollcallClient({ servers: [registry.url], clock })
+  const parts = { client, clock, random: () => 0, log: silentLog, timeoutMs: 1 }
+  const services = new Services({ ...parts, hostname: 'here' })
+  const picked = Object.keys(all).map((name) => services.get(name, {}).pick())
+  const outcomes = await Promise.all(picked.map((each) => each.then((p) => p.address, String)))
+  const refusal: unknown = expect.stringMatching(/only its own machine "far" can reach\. Let the/)
+  expect(outcomes).toEqual([LOCAL, LOCAL, LOCAL, 'http://10.0.0.5:1', refusal])
+  expect(await services.get('far', {}).fetch('/').catch(String)).toEqual(refusal)
+  expect(await services.get('far', {}).instances()).toHaveLength(1)
+  services.close()
+})
+
 test('avoids an instance after the timeout of a caller', async () => {
   await using s = await setUp(hangs)
   const signal = AbortSignal.timeout(1)

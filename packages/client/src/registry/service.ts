@@ -5,7 +5,7 @@
  * @module
  */
 
-import { RegistryError, type Instance } from '@rollcall/protocol'
+import { reachableAddresses, RegistryError, statedMachine, type Instance } from '@rollcall/protocol'
 import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
 import { placeOf } from '../missing-instances.ts'
 import type { Balancer } from './balancer.ts'
@@ -24,7 +24,7 @@ const BROKEN_STATUS = new Set([502, 503, 504])
 
 /** An instance that was chosen for a request. */
 export interface Picked {
-  /** Its first address, such as `http://10.0.0.5:8080`. */
+  /** Its first address that this machine can use, such as `http://10.0.0.5:8080`. */
   readonly address: string
   readonly instance: Instance
   /** Call this if the request failed, so that the next ones use other instances for a while. */
@@ -40,6 +40,8 @@ export interface ServiceOptions {
   readonly log: Logger
   /** How long the first list may take. */
   readonly timeoutMs: number
+  /** Of this machine. Undefined in a browser, which gets all addresses. */
+  readonly hostname?: string
   /** Ends the watches. */
   readonly closing: AbortSignal
   /** Sends one request to an instance. Default: as Node.js does. */
@@ -77,7 +79,7 @@ export class Service {
   async pick(): Promise<Picked> {
     await this.#listed()
     const { balancer, clock } = this.#options
-    const { address, instance } = this.#choose(({ addresses }) => addresses[0], [])
+    const { address, instance } = this.#choose(([first]) => first, [])
     const pickedMs = clock.monotonicMs()
     return {
       address,
@@ -130,15 +132,17 @@ export class Service {
     }
   }
 
-  #choose(
-    addressOf: (instance: Instance) => string | undefined,
-    tried: readonly Instance[],
-  ): Omit<Picked, 'failed'> {
-    const { balancer, clock } = this.#options
+  #choose(among: AddressChoice, tried: readonly Instance[]): Omit<Picked, 'failed'> {
+    const { balancer, clock, hostname } = this.#options
+    const addressOf = (instance: Instance): string | undefined => {
+      const isElsewhere = (): boolean =>
+        hostname !== undefined && (statedMachine(instance) ?? hostname) !== hostname
+      return among(reachableAddresses(instance.addresses, isElsewhere))
+    }
     const addressed = [...this.#instances.values()].filter((each) => addressOf(each) !== undefined)
     const instance = balancer.choose(addressed, clock.monotonicMs(), tried)
     const address = instance && addressOf(instance)
-    if (instance === undefined || address === undefined) throw this.#noneUsable()
+    if (instance === undefined || address === undefined) throw this.#noneUsable(among)
     return { address, instance }
   }
 
@@ -218,17 +222,27 @@ export class Service {
     this.#options.log.error({ service: this.name, reason }, message)
   }
 
-  #noneUsable(): RegistryError {
+  #noneUsable(among: AddressChoice): RegistryError {
     const { name } = this
     const count = this.#instances.size
     const found = count === 0 ? 'is registered' : `of ${count} is up`
-    const up = [...this.#instances.values()].find(({ status }) => status === 'up')
+    const ups = [...this.#instances.values()].filter(({ status }) => status === 'up')
+    const details = { service: name }
+    const hidden = ups.find(({ addresses }) => among(addresses) !== undefined)
+    if (hidden) {
+      const why = `"${hidden.id}" listens at ${among(hidden.addresses)}, which only its own machine "${statedMachine(hidden)}" can reach`
+      const message = `No instance of "${name}" that is up can be reached from this machine; ${why}. Let the program listen on all addresses, and register an address of its network card.`
+      return new RegistryError('service_not_found', message, { details })
+    }
+    const [up] = ups
     const message = up
       ? `No instance of "${name}" that is up has an address for this call; "${up.id}" has ${up.addresses.join(', ') || 'none'}. Register one such as http://10.0.0.5:8080.`
       : `No instance of "${name}" ${found}; "rollcall explain ${name}" shows why.`
-    return new RegistryError('service_not_found', message, { details: { service: name } })
+    return new RegistryError('service_not_found', message, { details })
   }
 }
+
+type AddressChoice = (addresses: readonly string[]) => string | undefined
 
 interface Outgoing {
   readonly url: string

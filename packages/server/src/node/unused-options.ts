@@ -4,8 +4,9 @@
  * @module
  */
 
+import { isLoopback } from '@rollcall/protocol'
 import { FIELDS, type Config, type LoadedConfig } from '../config/index.ts'
-import { hostOf, isLoopback, usesTls } from '../security/index.ts'
+import { hostOf, usesTls } from '../security/index.ts'
 
 /** Returns why an option has no effect, or undefined if it has one. */
 type Rule = (config: Config) => string | undefined

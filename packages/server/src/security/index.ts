@@ -38,7 +38,6 @@ export { parseTlsFiles, type TlsFiles } from './tls-files.ts'
 export {
   assertSafeToListen,
   hostOf,
-  isLoopback,
   mayAdmitPeers,
   usesTls,
   type ListenChoice,

@@ -5,8 +5,7 @@
  * @module
  */
 
-import { BlockList, isIP } from 'node:net'
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, isLoopback } from '@rollcall/protocol'
 import { assertLongSecret } from './certificate.ts'
 
 /** The part of the configuration that the rule checks. */
@@ -28,17 +27,6 @@ export interface ListenChoice {
   readonly tlsKey?: string | undefined
   readonly tlsClientCa?: string | undefined
   readonly tlsAllowPlain?: boolean
-}
-
-const loopback = new BlockList()
-loopback.addSubnet('127.0.0.0', 8, 'ipv4')
-loopback.addAddress('::1', 'ipv6')
-
-/** True when only this machine can reach a host: 127.0.0.0/8, ::1 and the name localhost. */
-export function isLoopback(host: string): boolean {
-  const version = isIP(host)
-  if (version === 0) return host.toLowerCase() === 'localhost'
-  return loopback.check(host, version === 4 ? 'ipv4' : 'ipv6')
 }
 
 /**

@@ -4,9 +4,8 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol'
+import { isLoopback, RegistryError } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
-import { isLoopback } from '../../security/index.ts'
 import { readAccessFile, type AccessFile } from '../access.ts'
 
 const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '::'])

@@ -1,0 +1,54 @@
+/**
+ * Decides which addresses of an instance are of use to a caller. A loopback address works only on
+ * the machine of the instance. `docs/services.md` has the rule.
+ *
+ * @module
+ */
+
+import type { Instance } from './instance.ts'
+
+/** The metadata with the real hostname of the machine, since `hostname` may be any name. */
+export const MACHINE_METADATA_KEY = 'rollcall.machine'
+
+const OCTET = '(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)'
+const LOOPBACK_NAME_OR_IPV4 = new RegExp(`^(?:localhost|127(?:\\.${OCTET}){3})$`, 'i')
+/** As a URL writes them: `::1`, and 127.0.0.0/8 mapped to IPv6. */
+const LOOPBACK_IPV6 = /^\[::(?:1|ffff:7f[0-9a-f]{2}:[0-9a-f]{1,4})\]$/
+const HOST = /^[^:/]+:\/\/(?:[^/@]*@)?(\[[^\]]*\]|[^:/?#]*)/
+
+/** Whether a host is 127.0.0.0/8, `::1` or `localhost`. IPv6 may be in brackets. */
+export function isLoopback(host: string): boolean {
+  if (!host.includes(':')) return LOOPBACK_NAME_OR_IPV4.test(host)
+  const ip = /^\[?([0:][0-9a-f:.]*)(?:%[^\]]*)?\]?$/i.exec(host)?.[1]
+  const url = `http://[${ip}]`
+  return ip !== undefined && URL.canParse(url) && LOOPBACK_IPV6.test(new URL(url).hostname)
+}
+
+/** Whether the host of `scheme://host:port` is loopback. */
+export function isLoopbackAddress(address: string): boolean {
+  return isLoopback(HOST.exec(address)?.[1] ?? '')
+}
+
+/** The parts of an instance that say where it runs. */
+export interface Whereabouts extends Pick<Instance, 'hostname'> {
+  readonly addresses: readonly string[]
+  readonly tags: readonly string[]
+  readonly metadata: Readonly<Record<string, string>>
+}
+
+/** Returns the hostname of the machine of an instance, if the instance states it reliably. */
+export function statedMachine({ hostname, tags, metadata }: Whereabouts): string | undefined {
+  return metadata[MACHINE_METADATA_KEY] ?? (tags.includes('agent') ? hostname : undefined)
+}
+
+/**
+ * Omits the loopback addresses if the caller is known to be on another machine. `isElsewhere` is
+ * called only for an instance with such addresses. Returns the same array if nothing is omitted.
+ */
+export function reachableAddresses(
+  addresses: readonly string[],
+  isElsewhere: () => boolean,
+): readonly string[] {
+  if (!addresses.some(isLoopbackAddress) || !isElsewhere()) return addresses
+  return addresses.filter((address) => !isLoopbackAddress(address))
+}

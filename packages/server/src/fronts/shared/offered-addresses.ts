@@ -1,0 +1,117 @@
+/**
+ * The addresses that a node offers to a caller as a place to connect to: loopback is omitted for a
+ * caller on another machine. `docs/services.md` has the rule.
+ *
+ * @module
+ */
+
+import { hostname, networkInterfaces } from 'node:os'
+import {
+  isLoopback,
+  isLoopbackAddress,
+  MACHINE_SERVICE,
+  reachableAddresses,
+  RegistryError,
+  statedMachine,
+  type Whereabouts,
+} from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import type { Instances, ShownInstance } from '../../operations/index.ts'
+
+export interface Machine {
+  readonly hostname: string
+  /** IP addresses. */
+  readonly addresses: readonly string[]
+}
+
+export interface OfferedAddressesOptions {
+  /** With all rights, since a caller need not be allowed to read `infra.machine`. */
+  readonly instances: Pick<Instances, 'elsewhere' | 'instance'>
+  readonly clock: Pick<Clock, 'monotonicMs'>
+  /** The machine of the node. Default: as the system reports it. */
+  readonly ownMachine?: (() => Machine) | undefined
+}
+
+const REMEMBER_MS = 1_000
+/** A name that no env has, so `elsewhere` returns all envs. */
+const NO_ENV = ''
+
+/** Create one and keep it: it remembers the machines for a second. */
+export class OfferedAddresses {
+  readonly #options: OfferedAddressesOptions
+  /** The addresses by hostname; undefined for a name that is no machine. */
+  readonly #machines = new Map<string, readonly string[] | undefined>()
+  #own: Machine | undefined
+  #untilMs = 0
+
+  constructor(options: OfferedAddressesOptions) {
+    this.#options = options
+  }
+
+  /** Returns the addresses of an instance for a caller with this IP address, in their order. */
+  of({ record: { content } }: ShownInstance, caller: string | undefined): readonly string[] {
+    return this.among(content, caller)
+  }
+
+  /** Like `of`, for anything with addresses. */
+  among(instance: Whereabouts, caller: string | undefined): readonly string[] {
+    return reachableAddresses(instance.addresses, () => this.#isElsewhere(instance, caller))
+  }
+
+  #isElsewhere(instance: Whereabouts, caller: string | undefined): boolean {
+    const own = this.#ownMachine()
+    const ip = caller?.replace(/^::ffff:(?=.*\.)/i, '') ?? ''
+    const isWithNode = isLoopback(ip) || own.addresses.includes(ip)
+    const stated = statedMachine(instance)
+    const name = stated ?? instance.hostname
+    if (name === own.hostname) return !isWithNode
+    const addresses = this.#addressesOf(name)
+    // A machine without a network has registered 127.0.0.1, which identifies no caller.
+    if (addresses) return isLoopback(ip) || !addresses.includes(ip)
+    if (stated !== undefined) return true
+    // The machine is unknown, but the other addresses work from everywhere.
+    return !isWithNode && !instance.addresses.every(isLoopbackAddress)
+  }
+
+  #ownMachine(): Machine {
+    const { clock, ownMachine = thisMachine } = this.#options
+    const nowMs = clock.monotonicMs()
+    if (this.#own && nowMs < this.#untilMs) return this.#own
+    this.#untilMs = nowMs + REMEMBER_MS
+    this.#machines.clear()
+    return (this.#own = ownMachine())
+  }
+
+  #addressesOf(id: string): readonly string[] | undefined {
+    if (this.#machines.has(id)) return this.#machines.get(id)
+    const { instances } = this.#options
+    let found: string[] | undefined
+    for (const { env, zones } of instances.elsewhere({ env: NO_ENV, service: MACHINE_SERVICE })) {
+      for (const zone of zones) {
+        try {
+          const { instance } = instances.instance({ env, zone, service: MACHINE_SERVICE, id })
+          found = [...(found ?? []), ...hostsOfMachine(instance.record.content.metadata)]
+        } catch (error) {
+          if (!(error instanceof RegistryError)) throw error
+        }
+      }
+    }
+    this.#machines.set(id, found)
+    return found
+  }
+}
+
+/** Reads the IP addresses of a machine: `addresses` from our agent, and `ip` from lodastack's. */
+export function hostsOfMachine(facts: Readonly<Record<string, string>>): string[] {
+  return `${facts['addresses'] ?? ''},${facts['ip'] ?? ''}`.split(/[\s,]+/).filter(Boolean)
+}
+
+function thisMachine(): Machine {
+  try {
+    const cards = Object.values(networkInterfaces()).flatMap((all) => all ?? [])
+    return { hostname: hostname(), addresses: cards.map(({ address }) => address) }
+  } catch {
+    // A sandbox may forbid the list of network cards.
+    return { hostname: hostname(), addresses: [] }
+  }
+}
