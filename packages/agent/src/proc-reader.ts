@@ -6,7 +6,17 @@
  * @module
  */
 
-import { closeSync, openSync, readFileSync, readSync, readdirSync, readlinkSync } from 'node:fs'
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  openSync,
+  readFileSync,
+  readSync,
+  readdirSync,
+  readlinkSync,
+  statSync,
+} from 'node:fs'
 import { join } from 'node:path'
 
 export interface ProcReader {
@@ -18,16 +28,14 @@ export interface ProcReader {
   names(path: string): readonly string[] | undefined
   /** Reads the target of a symbolic link. */
   link(path: string): string | undefined
+  /** Returns undefined for anything else, such as a pipe or a device. */
+  kind(path: string): 'file' | 'folder' | undefined
+  /** Reads the start of a regular file. Safe for a path that another user controls. */
+  head(path: string, maxBytes: number): string | undefined
 }
 
-const UNREADABLE: ReadonlySet<unknown> = new Set([
-  'ENOENT',
-  'ESRCH',
-  'EACCES',
-  'EPERM',
-  'ENOTDIR',
-  'EINVAL',
-])
+/** Errors of the agent itself. Any other error of the system only concerns one file. */
+const OWN_FAULTS: ReadonlySet<unknown> = new Set(['EISDIR', 'EMFILE', 'ENFILE', 'ENOMEM'])
 
 const CHUNK_BYTES = 65_536
 const LISTENING = ' 0A '
@@ -44,6 +52,29 @@ export function procReader(root = '/proc'): ProcReader {
     listenerTable: (path) => unlessUnreadable(() => readListenerTable(join(root, path))),
     names: (path) => unlessUnreadable(() => readdirSync(join(root, path))),
     link: (path) => unlessUnreadable(() => readlinkSync(join(root, path))),
+    kind: (path) => unlessUnreadable(() => kindOf(join(root, path))),
+    head: (path, maxBytes) => unlessUnreadable(() => readHead(join(root, path), maxBytes)),
+  }
+}
+
+function kindOf(path: string): 'file' | 'folder' | undefined {
+  const stats = statSync(path)
+  if (stats.isFile()) return 'file'
+  return stats.isDirectory() ? 'folder' : undefined
+}
+
+/** Reads at most the stated size, which is 0 for files such as `/proc/<pid>/environ`. */
+function readHead(path: string, maxBytes: number): string | undefined {
+  // Opening a device may have effects, and opening a pipe would block.
+  if (kindOf(path) !== 'file') return undefined
+  const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW)
+  try {
+    const stats = fstatSync(file)
+    if (!stats.isFile()) return undefined
+    const bytes = Buffer.allocUnsafe(Math.min(stats.size, maxBytes))
+    return bytes.toString('utf8', 0, readSync(file, bytes))
+  } finally {
+    closeSync(file)
   }
 }
 
@@ -74,7 +105,8 @@ function unlessUnreadable<T>(read: () => T): T | undefined {
   try {
     return read()
   } catch (error) {
-    if (error instanceof Error && 'code' in error && UNREADABLE.has(error.code)) return undefined
+    const isOfSystem = error instanceof Error && 'errno' in error && 'code' in error
+    if (isOfSystem && !OWN_FAULTS.has(error.code)) return undefined
     throw error
   }
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { procReader } from './proc-reader.ts'
-import { parseCmdline, parseEffectiveUid, readProcess } from './process-facts.ts'
+import { ProcessReader, parseCmdline, parseEffectiveUid } from './process-facts.ts'
 import { ProcTree } from './testing/proc-tree.ts'
 import { parsePasswd, userName } from './users.ts'
 
@@ -91,5 +91,6 @@ test('omits facts that cannot be read', () => {
 })
 
 function read(tree: ProcTree, pid: number, { withArguments = false } = {}) {
-  return readProcess(procReader(tree.root), pid, { users: parsePasswd(PASSWD), withArguments })
+  const proc = procReader(tree.root)
+  return new ProcessReader({ proc, state: proc, withArguments }).read(pid, parsePasswd(PASSWD))
 }

@@ -1,10 +1,5 @@
 /**
- * Derives the name of a service from the name of its process.
- *
- * A service has the name of its process, so `nginx` in `ps` or `ss` is `nginx` in the registry. This
- * includes interpreters: `node server.js` is the service `node`, and the port in the id distinguishes
- * its instances. Names from script paths would mostly be `index`, `main` or `dist`, and would change
- * when a file moves.
+ * Finds the name of a process as `ps` and `ss` show it, and makes any name valid for a service.
  *
  * @module
  */

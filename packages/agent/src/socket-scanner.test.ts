@@ -9,7 +9,11 @@ const LOOPBACK_8080 = '0100007F:1F90'
 const ANY_8081 = '00000000:1F91'
 const ANY6_8080 = '00000000000000000000000000000000:1F90'
 
-const OPTIONS = { breathe: () => Promise.resolve(), withArguments: false }
+const OPTIONS = {
+  breathe: () => Promise.resolve(),
+  withArguments: false,
+  state: procReader('/nonexistent'),
+}
 
 /** Counts the listed folders of open files, which are the cost of a walk. */
 function setUp(root: string) {
@@ -74,6 +78,17 @@ test('assigns a shared socket to the process that opened it', async () => {
   const { scanner } = setUp(tree.root)
 
   expect(owners(await scanner.scan())).toEqual([[8080, '127.0.0.1', 999, 'master']])
+})
+
+test('prefers the parent to a worker with a lower pid', async () => {
+  using tree = new ProcTree()
+  tree.listen('tcp', [[LOOPBACK_8080, '11']])
+  tree.run(300, { comm: 'worker', sockets: ['11'] })
+  tree.write('300/stat', '300 (worker) S 32000 0')
+  tree.run(32_000, { comm: 'master', sockets: ['11'] })
+  const { scanner } = setUp(tree.root)
+
+  expect(owners(await scanner.scan())).toEqual([[8080, '127.0.0.1', 32_000, 'master']])
 })
 
 test('assigns a socket of systemd to the service that uses it', async () => {

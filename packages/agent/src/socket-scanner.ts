@@ -11,8 +11,13 @@
 
 import { endianness } from 'node:os'
 import { parseListeners, type Listener } from './proc-net.ts'
-import type { ProcReader } from './proc-reader.ts'
-import { readKernelName, readProcess, type ProcessFacts } from './process-facts.ts'
+import {
+  ProcessReader,
+  readKernelName,
+  readOrigin,
+  type ProcessFacts,
+  type ProcessReaderOptions,
+} from './process-facts.ts'
 
 /** A listening socket with its process. */
 export interface ListeningSocket extends Listener {
@@ -29,14 +34,16 @@ export interface SocketScan {
   readonly readable: boolean
 }
 
-export interface SocketScannerOptions {
-  readonly proc: ProcReader
+export interface SocketScannerOptions extends ProcessReaderOptions {
   /** Returns the names of users. Called once per walk. */
   readonly users: () => ReadonlyMap<number, string>
   /** Yields to other work. Awaited regularly during a walk. */
   readonly breathe: () => Promise<void>
-  /** True to read the arguments of processes. */
-  readonly withArguments: boolean
+}
+
+interface Held {
+  readonly inode: string
+  readonly fd: string
 }
 
 interface Owner {
@@ -58,12 +65,14 @@ const SOCKET_ACTIVATOR = 'systemd'
 /** Remembers the owners of sockets between scans. Scans must not overlap. */
 export class SocketScanner {
   readonly #options: SocketScannerOptions
+  readonly #processes: ProcessReader
   readonly #owners = new Map<string, Owner>()
   readonly #missed = new Map<string, number>()
   #linksRead = 0
 
   constructor(options: SocketScannerOptions) {
     this.#options = options
+    this.#processes = new ProcessReader(options)
   }
 
   /** Skips everything that it cannot read. */
@@ -117,15 +126,16 @@ export class SocketScanner {
    */
   async #find(inodes: readonly string[]): Promise<void> {
     if (inodes.length === 0) return
-    const { proc, users, withArguments } = this.#options
+    const { proc } = this.#options
     const sought = new Map(inodes.map((inode) => [socketLink(inode), inode]))
-    const wanted = { users: users(), withArguments }
+    const users = this.#options.users()
     const pids = (proc.names('') ?? []).filter((name) => /^\d+$/.test(name)).map(Number)
+    this.#processes.keep(new Set(pids))
     for (const pid of pids.sort((left, right) => left - right)) {
-      const held = await this.#heldBy(pid, sought)
+      const held = await this.#ownedBy(pid, sought)
       if (held.length === 0) continue
       const kernelName = readKernelName(proc, pid)
-      const facts = readProcess(proc, pid, wanted)
+      const facts = this.#processes.read(pid, users)
       if (kernelName === undefined || facts === undefined) continue
       for (const { inode, fd } of held) {
         this.#owners.set(inode, { fd, kernelName, facts })
@@ -136,13 +146,19 @@ export class SocketScanner {
     }
   }
 
-  async #heldBy(
-    pid: number,
-    sought: ReadonlyMap<string, string>,
-  ): Promise<{ inode: string; fd: string }[]> {
+  /** After the pids have wrapped around, a worker may have a lower pid than its parent. */
+  async #ownedBy(pid: number, sought: ReadonlyMap<string, string>): Promise<Held[]> {
+    const held = await this.#heldBy(pid, sought)
+    if (held.length === 0) return held
+    const { parent } = readOrigin(this.#options.proc, pid)
+    const inherited = parent > pid ? await this.#heldBy(parent, sought) : []
+    return held.filter(({ inode }) => !inherited.some((other) => other.inode === inode))
+  }
+
+  async #heldBy(pid: number, sought: ReadonlyMap<string, string>): Promise<Held[]> {
     const { proc, breathe } = this.#options
     const fds = proc.names(`${pid}/fd`) ?? []
-    const held: { inode: string; fd: string }[] = []
+    const held: Held[] = []
     for (const fd of fds) {
       this.#linksRead += 1
       if (this.#linksRead % LINKS_PER_BREATH === 0) await breathe()

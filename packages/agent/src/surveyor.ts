@@ -29,7 +29,13 @@ export function machineSurveyor({
   const proc = procReader()
   const osRelease = etc.text('os-release')
   const users = () => parsePasswd(etc.text('passwd') ?? '')
-  const scanner = new SocketScanner({ proc, users, breathe, withArguments })
+  const scanner = new SocketScanner({
+    proc,
+    state: procReader('/var'),
+    users,
+    breathe,
+    withArguments,
+  })
   return async () => {
     const facts = readMachineFacts(osRelease)
     const machine = hostname === undefined ? facts : { ...facts, hostname }

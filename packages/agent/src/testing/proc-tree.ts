@@ -15,6 +15,8 @@ export interface FakeProcess {
   /** The path of its program. */
   readonly exe?: string
   readonly uid?: number
+  /** Its working folder, below the files in `<pid>/root`. */
+  readonly cwd?: string
   /** Inodes of the sockets it holds, as file descriptors from 3 on. */
   readonly sockets?: readonly string[]
 }
@@ -33,6 +35,13 @@ export class ProcTree implements Disposable {
     writeFileSync(file, text)
   }
 
+  /** Creates a symbolic link and its folders. */
+  link(path: string, target: string): void {
+    const file = join(this.root, path)
+    mkdirSync(dirname(file), { recursive: true })
+    symlinkSync(target, file)
+  }
+
   /** Writes the table of listening sockets: `[local address in hexadecimal, inode]`. */
   listen(table: 'tcp' | 'tcp6', sockets: readonly (readonly [local: string, inode: string])[]) {
     const lines = sockets.map(([local, inode], at) => listenLine(at, { local, inode }))
@@ -40,7 +49,7 @@ export class ProcTree implements Disposable {
   }
 
   /** Starts a process, or replaces it. */
-  run(pid: number, { comm, cmdline, exe, uid, sockets = [] }: FakeProcess): void {
+  run(pid: number, { comm, cmdline, exe, uid, cwd, sockets = [] }: FakeProcess): void {
     this.end(pid)
     mkdirSync(join(this.root, `${pid}/fd`), { recursive: true })
     symlinkSync('/dev/null', join(this.root, `${pid}/fd/0`))
@@ -48,6 +57,7 @@ export class ProcTree implements Disposable {
       symlinkSync(`socket:[${inode}]`, join(this.root, `${pid}/fd/${at + 3}`))
     }
     if (exe !== undefined) symlinkSync(exe, join(this.root, `${pid}/exe`))
+    if (cwd !== undefined) symlinkSync(cwd, join(this.root, `${pid}/cwd`))
     if (comm !== undefined) this.write(`${pid}/comm`, `${comm}\n`)
     if (cmdline) this.write(`${pid}/cmdline`, cmdline.map((argument) => `${argument}\0`).join(''))
     if (uid !== undefined) {

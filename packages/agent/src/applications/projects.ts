@@ -1,0 +1,91 @@
+/**
+ * Names an application after its script, or after the project that contains the script.
+ *
+ * @module
+ */
+
+import { posix } from 'node:path'
+import { fieldOf, parseJson } from '../json-fields.ts'
+import type { ProcessFiles } from './process-files.ts'
+import { firstSpecific, isLauncher, isSpecific, joined, withRole, withoutVersion } from './words.ts'
+
+/** What the rules of a language know about a process. */
+export interface Launch {
+  /** The arguments after the interpreter. */
+  readonly args: readonly string[]
+  readonly files: ProcessFiles
+  /** The files in which a project of this language states its name. */
+  readonly manifests: readonly string[]
+}
+
+/** The folder below one of these has the name of a user or of a release. */
+const HOMES = /^\/(?:var\/|usr\/|export\/)?home$/
+const RELEASES = /^(?:releases|versions|deployments|builds|revisions)$/
+
+/** The folder below one of these is one of several applications of a project. */
+const MEMBERS = /^(?:apps|services|packages)$/
+
+const FOLDERS_MAX = 16
+
+/** Returns the name of a file without its folders and extension. */
+export function stemOf(path: string): string {
+  return posix.basename(path).replace(/\.[a-z]{1,5}$/, '')
+}
+
+/** Returns the name of a script; for a name such as `index.js`, that of its project. */
+export function nameOfScript(path: string, launch: Launch): string | undefined {
+  const stem = stemOf(path)
+  if (isLauncher(stem)) return nameOfProject('.', launch)
+  if (launch.files.kind(path) === 'folder') return nameOfProject(path, launch)
+  if (isSpecific(stem)) return withoutVersion(stem)
+  return withRole(nameOfProject(posix.dirname(launch.files.resolve(path)), launch), [stem])
+}
+
+/** Returns the name in the nearest manifest, or else that of the nearest specific folder. */
+export function nameOfProject(path: string, launch: Launch): string | undefined {
+  const passed: string[] = []
+  for (const folder of foldersFrom(launch.files.resolve(path))) {
+    const stated = statedName(folder, launch)
+    if (stated !== undefined) return withMember(stated, passed)
+    const isRelease = RELEASES.test(posix.basename(posix.dirname(folder)))
+    if (!isRelease) passed.push(posix.basename(folder))
+  }
+  return firstSpecific(passed)
+}
+
+/** Returns the name that a manifest in this folder states, if it is specific. */
+export function statedName(folder: string, { files, manifests }: Launch): string | undefined {
+  for (const manifest of manifests) {
+    const text = files.text(posix.join(folder, manifest)) ?? ''
+    const name = manifest.endsWith('.json') ? fieldOf(parseJson(text), 'name') : tomlName(text)
+    // The scope of `@shop/api` is needed, that of `@acme/orders` is not.
+    const words = typeof name === 'string' ? name.replace(/^@/, '').split('/').reverse() : []
+    const specific = firstSpecific(words)
+    if (specific !== undefined) return specific
+  }
+  return undefined
+}
+
+function tomlName(text: string): string | undefined {
+  const table = text.split(/^\[/m).find((part) => /^(?:project|tool\.poetry)\]/.test(part))
+  return /^name *= *["']([\w.-]+)["']/m.exec(table ?? '')?.[1]
+}
+
+/** Lists a folder and its parents, up to a home folder or the root. */
+function foldersFrom(path: string): string[] {
+  const folders: string[] = []
+  for (let folder = path; folder !== '/'; folder = posix.dirname(folder)) {
+    if (HOMES.test(posix.dirname(folder)) || folders.length === FOLDERS_MAX) break
+    folders.push(folder)
+  }
+  return folders
+}
+
+/** Keeps `shop/orders/index.js` and `shop/dist/apps/billing/main.js` apart. */
+function withMember(project: string, passed: readonly string[]): string | undefined {
+  const member = passed.find((folder, at) => {
+    const parent = passed[at + 1]
+    return isSpecific(folder) && (parent === undefined || MEMBERS.test(parent))
+  })
+  return member === undefined ? withRole(project, passed) : joined(project, withoutVersion(member))
+}

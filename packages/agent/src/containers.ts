@@ -1,0 +1,69 @@
+/**
+ * Finds the names of containers in the files of their runtimes. The socket of a runtime would give
+ * the agent control over the machine.
+ *
+ * @module
+ */
+
+import { fieldOf, itemsOf, parseJson } from './json-fields.ts'
+import type { ProcReader } from './proc-reader.ts'
+
+/** The container of a process. */
+export interface Container {
+  /** 64 hexadecimal digits. */
+  readonly id: string
+  readonly name?: string
+}
+
+const DOCKER = 'lib/docker/containers'
+const PODMAN = 'lib/containers/storage/overlay-containers/containers.json'
+/** The kubelet has a link `POD_NAMESPACE_CONTAINER-ID.log` here for each container. */
+const KUBERNETES = 'log/containers'
+
+const FILE_MAX_BYTES = 4 * 2 ** 20
+
+/** Adds the name to an id, if it can be read. `state` reads below `/var`. */
+export function containerOf(state: ProcReader, id: string): Container {
+  const name =
+    kubernetesName(state, id) ?? dockerName(dockerRecord(state, id)) ?? podmanName(state, id)
+  return { id, ...(name !== undefined && { name }) }
+}
+
+/** Returns the running container of Docker that has an IP address. */
+export function containerAt(state: ProcReader, address: string): Container | undefined {
+  for (const id of state.names(DOCKER) ?? []) {
+    const record = dockerRecord(state, id)
+    const hasAddress = itemsOf(fieldOf(record, 'NetworkSettings', 'Networks')).some((network) =>
+      ['IPAddress', 'GlobalIPv6Address'].some((key) => fieldOf(network, key) === address),
+    )
+    if (!hasAddress || fieldOf(record, 'State', 'Running') !== true) continue
+    const name = dockerName(record)
+    return { id, ...(name !== undefined && { name }) }
+  }
+  return undefined
+}
+
+function dockerRecord(state: ProcReader, id: string): unknown {
+  return parseJson(state.head(`${DOCKER}/${id}/config.v2.json`, FILE_MAX_BYTES))
+}
+
+function dockerName(record: unknown): string | undefined {
+  const name = fieldOf(record, 'Name')
+  return typeof name === 'string' ? name.replace(/^\//, '') : undefined
+}
+
+function podmanName(state: ProcReader, id: string): string | undefined {
+  const all = itemsOf(parseJson(state.head(PODMAN, FILE_MAX_BYTES)))
+  const name = fieldOf(
+    all.find((record) => fieldOf(record, 'id') === id),
+    'names',
+    '0',
+  )
+  return typeof name === 'string' ? name : undefined
+}
+
+function kubernetesName(state: ProcReader, id: string): string | undefined {
+  const end = `-${id}.log`
+  const link = state.names(KUBERNETES)?.find((name) => name.endsWith(end))
+  return link?.slice(0, -end.length).split('_')[2]
+}

@@ -1,0 +1,29 @@
+/**
+ * Reads JSON that other programs have written, and that may have any form.
+ *
+ * @module
+ */
+
+/** Returns undefined for a text that is not JSON. */
+export function parseJson(text: string | undefined): unknown {
+  if (text === undefined || text === '') return undefined
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
+
+/** Returns the value at a path of keys, or undefined. */
+export function fieldOf(value: unknown, ...keys: readonly string[]): unknown {
+  return keys.reduce((part, key) => (isObject(part) ? part[key] : undefined), value)
+}
+
+/** Returns the items of an array or the values of an object. */
+export function itemsOf(value: unknown): unknown[] {
+  return isObject(value) ? Object.values(value) : []
+}
+
+function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null
+}
