@@ -2,8 +2,7 @@ import { RegistryError } from '@rollcall/protocol'
 import { silentLog } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
 import { Announcer } from './announcer.ts'
-import { registrationsOf } from './registrations.ts'
-import { socketOn, surveyOf } from './testing/surveys.ts'
+import { registrationsOf, socketOn, surveyOf } from './testing/surveys.ts'
 
 test('the table omits what the registry has rejected', async () => {
   const lines: string[] = []
@@ -16,7 +15,10 @@ test('the table omits what the registry has rejected', async () => {
   const survey = surveyOf([socketOn(80), socketOn(81)])
   const appeared = registrationsOf(survey)
   const settled = Promise.resolve()
-  announcer.changes({ survey, appeared, changed: [], gone: [] }, { settled: () => settled })
+  announcer.changes(
+    { survey, appeared, changed: [], gone: [], turned: [] },
+    { settled: () => settled },
+  )
   for (const one of appeared.slice(0, 2)) announcer.lost(one, new RegistryError('forbidden', 'No.'))
   await settled
   expect(lines.filter((line) => line.startsWith('row'))).toEqual(['row box:81'])

@@ -7,6 +7,7 @@
 import type { Registrar, Registration } from '@rollcall/client'
 import type { RegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
+import { oneLine } from './plain-text.ts'
 import { lookAtLines, reportLines, type FormatTable } from './report.ts'
 import type { Changes } from './self-registration.ts'
 
@@ -30,10 +31,17 @@ export class Announcer {
   }
 
   /** Prints changes: the first as a table, after the registry has confirmed it. */
-  changes({ survey, appeared, gone }: Changes, registrar: Pick<Registrar, 'settled'>): void {
+  changes(
+    { survey, appeared, gone, turned }: Changes,
+    registrar: Pick<Registrar, 'settled'>,
+  ): void {
     const { print, table, log, lookAt } = this.#options
     if (!this.#isFirst) {
-      for (const registration of appeared) print(`+ ${briefly(registration)}`)
+      for (const registration of appeared)
+        print(`+ ${briefly(registration)}${failure(registration)}`)
+      for (const registration of turned) {
+        print(`~ ${briefly(registration)}${failure(registration) || ' is up'}`)
+      }
       for (const registration of gone) print(`- ${briefly(registration)}`)
       return
     }
@@ -58,6 +66,10 @@ export class Announcer {
     this.#refusals.add(code)
     this.#options.print(`The registry rejected ${briefly(registration)}: ${message}`)
   }
+}
+
+function failure({ body }: Registration): string {
+  return body.status === 'down' ? ` is down: ${oneLine(body.statusReason ?? '')}` : ''
 }
 
 function briefly({ service, id, body }: Registration): string {

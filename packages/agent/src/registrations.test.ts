@@ -1,9 +1,8 @@
 import { ADDRESS_PATTERN, LIMITS, isName } from '@rollcall/protocol'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { registrationsOf } from './registrations.ts'
 import type { ListeningSocket } from './socket-scanner.ts'
-import { MACHINE, socketOn, surveyOf } from './testing/surveys.ts'
+import { MACHINE, registrationsOf, socketOn, surveyOf } from './testing/surveys.ts'
 
 function servicesOf(sockets: readonly ListeningSocket[], machine = MACHINE) {
   return registrationsOf({ ...surveyOf(sockets), machine }).slice(1)

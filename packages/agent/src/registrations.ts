@@ -4,9 +4,19 @@
  * @module
  */
 
+import type { CommandCheck } from '@rollcall/checks'
 import type { Registration } from '@rollcall/client'
-import { LIMITS, MACHINE_SERVICE } from '@rollcall/protocol'
+import {
+  CHECKS_METADATA_KEY,
+  checksText,
+  isLoopback,
+  LIMITS,
+  MACHINE_SERVICE,
+  type Check,
+} from '@rollcall/protocol'
+import type { AgentRule } from '@rollcall/protocol/agent-rules'
 import type { MachineFacts } from './machine-facts.ts'
+import { ruleFor } from './matching.ts'
 import { cutToBytes } from './plain-text.ts'
 import { serviceName, toName } from './service-name.ts'
 import type { ListeningSocket, SocketScan } from './socket-scanner.ts'
@@ -38,23 +48,68 @@ const HOST_MAX_LENGTH = LIMITS.nameMaxLength - ':65535'.length
 const ANY_IPV4 = '0.0.0.0'
 const ANY_IPV6 = '::'
 
-/** Returns the registration of the machine, then those of its services in order of their ports. */
-export function registrationsOf({ machine, scan }: Survey): Registration[] {
-  const groups = new Map<string, [ListeningSocket, ...ListeningSocket[]]>()
+/** How listeners become instances. */
+export interface Naming {
+  /** The first that matches takes a listener. */
+  readonly rules: readonly AgentRule[]
+  /** True to name a listener after its process, not after its application. */
+  readonly withProgramNames?: boolean | undefined
+}
+
+/** A registration, and the checks that decide its status. */
+export interface Offer {
+  readonly registration: Registration
+  readonly checks: readonly (Check | CommandCheck)[]
+  /** True if the checks are from the registry. */
+  readonly isRemote: boolean
+}
+
+/** A listener, and what the rules make of it. */
+export interface Taken {
+  readonly socket: ListeningSocket
+  readonly rule: AgentRule | undefined
+  /** Undefined if it is ignored. */
+  readonly service: string | undefined
+}
+
+type Group = [Taken, ...Taken[]]
+
+export function take(socket: ListeningSocket, { rules, withProgramNames }: Naming): Taken {
+  const rule = ruleFor(rules, socket)
+  if (rule?.ignore === true) return { socket, rule, service: undefined }
+  const { name, application } = socket.process
+  const service = rule?.name ?? serviceName(withProgramNames === true ? name : application)
+  return { socket, rule, service }
+}
+
+/** Returns the offer of the machine, then those of its services in order of their ports. */
+export function offersOf({ machine, scan }: Survey, naming: Naming): Offer[] {
+  const groups = new Map<string, { readonly service: string; readonly group: Group }>()
   for (const socket of scan.sockets) {
-    const key = `${serviceName(socket.process.name)} ${socket.port}`
-    const group = groups.get(key)
-    if (group) group.push(socket)
-    else groups.set(key, [socket])
+    const taken = take(socket, naming)
+    const { service } = taken
+    if (service === undefined) continue
+    const key = `${service} ${socket.port}`
+    const known = groups.get(key)
+    if (known) known.group.push(taken)
+    else groups.set(key, { service, group: [taken] })
   }
-  return [ofMachine(machine), ...[...groups.values()].map((group) => ofSockets(machine, group))]
+  return [
+    { registration: ofMachine(machine), checks: [], isRemote: false },
+    ...[...groups.values()].map(({ service, group }) => ofSockets(machine, service, group)),
+  ]
+}
+
+/** The id of the instance of a machine, which is its name in the namespaces. */
+export function machineId({ hostname }: MachineFacts): string {
+  return toName(hostname, HOST_MAX_LENGTH)
 }
 
 function ofMachine(machine: MachineFacts): Registration {
   const { hostname, addresses, cores, memoryBytes, os, kernel, arch } = machine
   return {
     service: MACHINE_SERVICE,
-    id: toName(hostname, HOST_MAX_LENGTH),
+    id: machineId(machine),
     body: {
       // Addresses need a port, which a machine does not have. Its hosts are in the metadata.
       addresses: [],
@@ -76,33 +131,42 @@ function ofMachine(machine: MachineFacts): Registration {
 
 /**
  * Creates one instance for all sockets of a service on a port: IPv4 and IPv6, several addresses, or
- * several processes that share the port. Uses the name and user of the process with the lowest pid.
+ * several processes that share the port. Uses the facts and the rule of the lowest pid.
  */
-function ofSockets(
-  machine: MachineFacts,
-  sockets: readonly [ListeningSocket, ...ListeningSocket[]],
-): Registration {
-  const { port } = sockets[0]
-  const processes = sockets.map(({ process }) => process).sort((a, b) => a.pid - b.pid)
-  const { name, command, user } = processes[0] ?? sockets[0].process
-  const bound = sockets.map(({ address }) => address)
+function ofSockets(machine: MachineFacts, service: string, group: Readonly<Group>): Offer {
+  const byPid = group.toSorted((a, b) => a.socket.process.pid - b.socket.process.pid)
+  const { socket, rule } = byPid[0] ?? group[0]
+  const { port } = socket
+  const { pid, command, user } = socket.process
+  const { scheme = 'tcp', tags = [], metadata, ttlMs = SOCKET_TTL_MS, checks = [] } = rule ?? {}
+  const bound = group.map((taken) => taken.socket.address)
+  const hosts = hostsOf(bound, machine.addresses)
   const isLocal = bound.every((address) => isLoopback(address))
-  return {
-    service: serviceName(name),
-    id: `${toName(machine.hostname, HOST_MAX_LENGTH)}:${port}`,
-    body: {
-      addresses: hostsOf(bound, machine.addresses).map((host) => tcpAddress(host, port)),
-      hostname: machine.hostname,
-      status: 'up',
-      tags: isLocal ? ['agent', 'loopback'] : ['agent'],
-      ttlMs: SOCKET_TTL_MS,
-      metadata: {
-        pid: listed(processes.map(({ pid }) => String(pid))),
-        ...(command !== undefined && { command }),
-        ...(user !== undefined && { user: cutToBytes(user, TEXT_MAX_BYTES) }),
-        bind: listed(bound),
-      },
+  const id = `${machineId(machine)}:${port}`
+  const body: Registration['body'] = {
+    addresses: hosts.map((host) => addressOf(scheme, host, port)),
+    hostname: machine.hostname,
+    status: 'up',
+    tags: [...new Set(['agent', ...(isLocal ? ['loopback'] : []), ...tags])],
+    ttlMs,
+    metadata: {
+      ...metadata,
+      pid: listed(byPid.map((taken) => String(taken.socket.process.pid))),
+      ...(command !== undefined && { command }),
+      ...(user !== undefined && { user: cutToBytes(user, TEXT_MAX_BYTES) }),
+      bind: listed(bound),
+      ...(checks.length > 0 && { [CHECKS_METADATA_KEY]: checksText(checks) }),
     },
+  }
+  const variables = {
+    ROLLCALL_CHECK_ADDRESS: hosts[0] ?? '',
+    ROLLCALL_CHECK_PORT: String(port),
+    ROLLCALL_CHECK_PID: String(pid),
+  }
+  return {
+    registration: { service, id, body },
+    checks: checks.map((check) => (check.target === undefined ? { ...check, variables } : check)),
+    isRemote: rule?.isRemote ?? false,
   }
 }
 
@@ -121,12 +185,8 @@ function hostsOf(bound: readonly string[], ofMachine: readonly string[]): string
   return [...new Set(hosts)].slice(0, LIMITS.addressesMax)
 }
 
-function tcpAddress(host: string, port: number): string {
-  return host.includes(':') ? `tcp://[${host}]:${port}` : `tcp://${host}:${port}`
-}
-
-function isLoopback(address: string): boolean {
-  return address === '::1' || address.startsWith('127.')
+function addressOf(scheme: string, host: string, port: number): string {
+  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 
 function listed(items: readonly string[]): string {

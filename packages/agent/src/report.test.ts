@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { registrationsOf, type Survey } from './registrations.ts'
+import type { Survey } from './registrations.ts'
 import { lookAtLines, reportLines } from './report.ts'
-import { socketOn, surveyOf } from './testing/surveys.ts'
+import { registrationsOf, socketOn, surveyOf } from './testing/surveys.ts'
 
 function report(survey: Survey) {
   return reportLines(survey, registrationsOf(survey), (headings, rows) =>

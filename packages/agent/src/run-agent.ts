@@ -5,6 +5,7 @@
  * @module
  */
 
+import { Prober } from '@rollcall/checks'
 import { Registrar, RollcallClient, type TlsOptions } from '@rollcall/client'
 import {
   Backoff,
@@ -18,6 +19,7 @@ import {
 } from '@rollcall/runtime'
 import { Announcer } from './announcer.ts'
 import type { FormatTable } from './report.ts'
+import { openRuleFile } from './rule-file.ts'
 import { SelfRegistration } from './self-registration.ts'
 import { machineSurveyor } from './surveyor.ts'
 
@@ -43,6 +45,10 @@ export interface AgentOptions extends TlsOptions {
    * only secrets in well-known forms are masked. Default: false.
    */
   readonly withArguments?: boolean
+  /** The path of a file with rules. */
+  readonly config?: string | undefined
+  /** True to name services after their processes, not after their applications. */
+  readonly withProgramNames?: boolean
 }
 
 type Context = Required<Pick<AgentOptions, 'log' | 'clock' | 'random'>> & AgentOptions
@@ -55,7 +61,7 @@ const SILENT_WAIT_MS = 3_000
 
 /**
  * Runs the agent until `signal` aborts. Then cancels its registrations, for at most 3 s, and
- * resolves. Never stops trying to reach the servers.
+ * resolves. Never stops trying to reach the servers. Rejects with `invalid_argument` for a wrong file.
  */
 export async function runAgent(options: AgentOptions): Promise<void> {
   const context: Context = {
@@ -66,6 +72,7 @@ export async function runAgent(options: AgentOptions): Promise<void> {
   }
   const { servers, token, env, zone, signal, log, clock, random, hostname } = context
   const { withArguments = false, ca, clientCert, clientKey } = context
+  const file = await openRuleFile(options.config, context)
   await using client = new RollcallClient({
     servers,
     log,
@@ -104,6 +111,8 @@ export async function runAgent(options: AgentOptions): Promise<void> {
   const self: SelfRegistration = new SelfRegistration({
     registrar,
     survey: machineSurveyor({ breathe, hostname, withArguments }),
+    naming: () => ({ rules: file?.current ?? [], withProgramNames: options.withProgramNames }),
+    prober: new Prober(clock),
     clock,
     random,
     log,
@@ -111,7 +120,7 @@ export async function runAgent(options: AgentOptions): Promise<void> {
       announcer.changes(changes, registrar)
     },
   })
-  await together(registrar, self).run(signal)
+  await together(registrar, self, ...(file ? [file] : [])).run(signal)
 }
 
 /** Returns false when the agent was stopped before a server was ready. */

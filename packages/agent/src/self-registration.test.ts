@@ -1,3 +1,4 @@
+import { Prober } from '@rollcall/checks'
 import type { InstanceAt, Registration } from '@rollcall/client'
 import { RegistryError } from '@rollcall/protocol'
 import { silentLog, start } from '@rollcall/runtime'
@@ -29,6 +30,8 @@ function setUp() {
       await machine.pending
       return machine.survey
     },
+    naming: () => ({ rules: [] }),
+    prober: new Prober(clock),
     clock,
     random: () => 0.5,
     log: { ...silentLog, warn: (_facts, message) => warnings.push(message) },

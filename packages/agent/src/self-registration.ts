@@ -1,20 +1,25 @@
 /**
  * Surveys the machine every two seconds, and passes added, changed and removed services to the
- * registrar, which also renews them.
+ * registrar, which also renews them. Results of checks are passed on between the surveys.
  *
  * @module
  */
 
+import type { Prober } from '@rollcall/checks'
 import type { Registrar, Registration } from '@rollcall/client'
 import { MACHINE_SERVICE, hasCode, type RegistryError } from '@rollcall/protocol'
 import type { Actor, Clock, Logger, Random } from '@rollcall/runtime'
-import { registrationsOf, type Survey } from './registrations.ts'
+import { CheckedOffers } from './checked-offers.ts'
+import { offersOf, type Naming, type Survey } from './registrations.ts'
 
 /** A survey costs a few milliseconds. */
 const LOOK_EVERY_MS = 2_000
 
 /** Random share of the interval, so that many agents do not write at the same time. */
 const JITTER_RATIO = 0.1
+
+/** Results of checks within this time are passed on together. */
+const GATHER_MS = 20
 
 /** An operator may correct the access file meanwhile. */
 const RETRY_REFUSED_MS = 10_000
@@ -25,11 +30,16 @@ export interface Changes {
   readonly appeared: readonly Registration[]
   readonly changed: readonly Registration[]
   readonly gone: readonly Registration[]
+  /** Those of `changed` that have another status. */
+  readonly turned: readonly Registration[]
 }
 
 export interface SelfRegistrationOptions {
   readonly registrar: Pick<Registrar, 'put' | 'remove'>
   readonly survey: () => Promise<Survey>
+  /** Returns the rules that apply now. */
+  readonly naming: () => Naming
+  readonly prober: Pick<Prober, 'probe'>
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
@@ -48,19 +58,33 @@ export class SelfRegistration implements Actor {
   readonly #superseded = new Set<string>()
   /** When to repeat each registration that the principal may not make. */
   readonly #refused = new Map<string, number>()
+  readonly #offers: CheckedOffers
+  #survey: Survey | undefined
+  #cancelGathering: (() => void) | undefined
   #known = new Map<string, Known>()
   #isReplaced = false
 
   constructor(options: SelfRegistrationOptions) {
     this.#options = options
+    const { prober, clock, random } = options
+    const onChange = (): void => {
+      this.#cancelGathering ??= clock.after(GATHER_MS, () => {
+        this.#update()
+      })
+    }
+    this.#offers = new CheckedOffers({ prober, clock, random, onChange })
   }
 
   /** Runs surveys until `signal` aborts. The registrar cancels the registrations afterwards. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, random } = this.#options
-    do {
-      if (!this.#isReplaced) this.#update(await this.#options.survey(), signal)
-    } while (await clock.sleep(LOOK_EVERY_MS * (1 + JITTER_RATIO * (2 * random() - 1)), signal))
+    try {
+      do {
+        if (!this.#isReplaced) this.#take(await this.#options.survey(), signal)
+      } while (await clock.sleep(LOOK_EVERY_MS * (1 + JITTER_RATIO * (2 * random() - 1)), signal))
+    } finally {
+      this.#stopChecks()
+    }
   }
 
   /**
@@ -80,6 +104,7 @@ export class SelfRegistration implements Actor {
     this.#known.delete(keyOf(registration))
     if (service !== MACHINE_SERVICE) return
     this.#isReplaced = true
+    this.#stopChecks()
     for (const known of this.#known.values()) registrar.remove(known.registration)
     this.#known.clear()
     log.warn({ id }, 'a newer agent runs on this machine; cancelled all registrations')
@@ -99,18 +124,37 @@ export class SelfRegistration implements Actor {
     }
   }
 
-  #update(survey: Survey, signal: AbortSignal): void {
+  #stopChecks(): void {
+    this.#cancelGathering?.()
+    this.#offers.close()
+  }
+
+  #take(survey: Survey, signal: AbortSignal): void {
     // The agent may have been stopped or replaced during the survey.
     if (signal.aborted || this.#isReplaced) return
+    this.#survey = survey
+    this.#offers.set(offersOf(survey, this.#options.naming()), survey.machine.addresses)
+    this.#update()
+  }
+
+  #update(): void {
+    this.#cancelGathering?.()
+    this.#cancelGathering = undefined
+    const survey = this.#survey
+    if (!survey) return
     const { registrar, onChanges, log } = this.#options
-    const wanted = this.#wanted(survey)
+    const wanted = this.#wanted()
     const appeared: Registration[] = []
     const changed: Registration[] = []
+    const turned: Registration[] = []
     for (const [key, { registration, text }] of wanted) {
       const before = this.#known.get(key)
       if (before?.text === text) continue
       registrar.put(registration)
       ;(before ? changed : appeared).push(registration)
+      if (before && before.registration.body.status !== registration.body.status) {
+        turned.push(registration)
+      }
     }
     const gone = [...this.#known]
       .filter(([key]) => !wanted.has(key))
@@ -121,15 +165,22 @@ export class SelfRegistration implements Actor {
     if (appeared.length + changed.length + gone.length === 0) return
     const counts = { appeared: appeared.length, changed: changed.length, gone: gone.length }
     log.info(counts, 'the services of this machine changed')
-    onChanges?.({ survey, appeared, changed, gone })
+    onChanges?.({ survey, appeared, changed, gone, turned })
   }
 
-  #wanted(survey: Survey): Map<string, Known> {
+  /**
+   * An instance stays as it is until its checks have a verdict. Registering it as `starting` would
+   * take it out of the traffic after a change of its rule, or after a crash of the agent.
+   */
+  #wanted(): Map<string, Known> {
     const wanted = new Map<string, Known>()
-    for (const registration of registrationsOf(survey)) {
+    for (const { registration, isDecided } of this.#offers.judged()) {
       const key = keyOf(registration)
       if (this.#superseded.has(key)) continue
-      wanted.set(key, { registration, text: JSON.stringify(registration) })
+      const known = isDecided
+        ? { registration, text: JSON.stringify(registration) }
+        : this.#known.get(key)
+      if (known) wanted.set(key, known)
     }
     return wanted
   }

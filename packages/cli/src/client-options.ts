@@ -126,6 +126,6 @@ function parseTimeout(text: string, what: string): number {
 }
 
 /** An empty variable counts as unset. */
-function setIn(env: Environment, name: string): string | undefined {
+export function setIn(env: Environment, name: string): string | undefined {
   return env[name] === '' ? undefined : env[name]
 }

@@ -4,20 +4,15 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
-
-const DURATION = /^(\d{1,12})(ms|s|m)?$/
-
-const MS_PER_UNIT: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 }
+import { durationMsOf, invalidArgument } from '@rollcall/protocol'
 
 /** Parses a duration, by default in milliseconds. `what` names the option in the error. */
 export function parseDuration(text: string, what: string): number {
-  const [, count, unit = 'ms'] = DURATION.exec(text) ?? []
-  const perUnit = MS_PER_UNIT[unit]
-  if (count === undefined || perUnit === undefined) {
+  const ms = durationMsOf(text)
+  if (ms === undefined) {
     throw invalidArgument(`${what} must be a duration such as 10s, 5m or 1500ms, not "${text}".`)
   }
-  return Number(count) * perUnit
+  return ms
 }
 
 /** Returns a warning for a duration without a unit. `start` is what precedes it, such as `--ttl `. */

@@ -40,6 +40,7 @@ export {
   shownTarget,
   type Endpoint,
 } from './check.ts'
+export { durationMsOf } from './duration.ts'
 export { AUDIT_LINES_MAX, AuditAnswer, AuditLine, type AuditQuery } from './audit.ts'
 export { CHECKS, Diagnosis, Risk, type CheckName } from './diagnosis.ts'
 export {

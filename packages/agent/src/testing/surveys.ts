@@ -4,8 +4,9 @@
  * @module
  */
 
+import type { Registration } from '@rollcall/client'
 import type { MachineFacts } from '../machine-facts.ts'
-import type { Survey } from '../registrations.ts'
+import { offersOf, type Survey } from '../registrations.ts'
 import type { ListeningSocket } from '../socket-scanner.ts'
 
 /** A machine with an IPv4 and an IPv6 address. */
@@ -31,4 +32,9 @@ export function socketOn(
 
 export function surveyOf(sockets: readonly ListeningSocket[], withoutProcess = 0): Survey {
   return { machine: MACHINE, scan: { sockets, withoutProcess, readable: true } }
+}
+
+/** The registrations of a survey without rules. */
+export function registrationsOf(survey: Survey): Registration[] {
+  return offersOf(survey, { rules: [] }).map(({ registration }) => registration)
 }

@@ -8,6 +8,7 @@ import type { Command } from 'commander'
 import {
   isOn,
   registrySettings,
+  setIn,
   withRegistryOptions,
   type RegistryFlags,
 } from '../client-options.ts'
@@ -16,6 +17,8 @@ import { lineLog } from '../line-log.ts'
 import { tableLines } from '../output.ts'
 
 interface AgentFlags extends RegistryFlags {
+  readonly config?: string
+  readonly programNames?: true
   readonly publishArguments?: true
 }
 
@@ -23,6 +26,14 @@ export function addAgent(program: Command, context: CommandContext): void {
   const command = program
     .command('agent')
     .description('register this machine and the services that listen on it, until interrupted')
+    .option(
+      '--config <FILE>',
+      'rules that name, check or ignore listeners, as YAML or JSON; changes apply without a restart (env: ROLLCALL_AGENT_CONFIG)',
+    )
+    .option(
+      '--program-names',
+      'name a service after its program, such as node or java, not after its application (env: ROLLCALL_PROGRAM_NAMES)',
+    )
     .option(
       '--publish-arguments',
       'publish the command line of each service, not only its program. Every reader of the registry sees it, with any password that is not in a well-known form (env: ROLLCALL_PUBLISH_ARGUMENTS)',
@@ -35,6 +46,8 @@ export function addAgent(program: Command, context: CommandContext): void {
       ...registrySettings(flags, env),
       hostname,
       withArguments: flags.publishArguments ?? isOn(env, 'ROLLCALL_PUBLISH_ARGUMENTS'),
+      config: flags.config ?? setIn(env, 'ROLLCALL_AGENT_CONFIG'),
+      withProgramNames: flags.programNames ?? isOn(env, 'ROLLCALL_PROGRAM_NAMES'),
       signal: lifetime.signal,
       print: io.out,
       table: (headings, rows) => tableLines(headings, rows, io),

@@ -109,6 +109,7 @@ async function runAgentAt(url: string, { token, context, sinceMs, signal }: Besi
     token,
     hostname,
     withArguments: isOn(env, 'ROLLCALL_PUBLISH_ARGUMENTS'),
+    withProgramNames: isOn(env, 'ROLLCALL_PROGRAM_NAMES'),
     signal,
     print: io.out,
     table: (headings, rows) => tableLines(headings, rows, io),

@@ -19,7 +19,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'rollcall server --id n2 --http 127.0.0.1:8002 --raft 127.0.0.1:8102 --join 127.0.0.1:8001',
   ],
   'config print': ['rollcall config print --config rollcall.yaml'],
-  agent: ['rollcall agent', 'rollcall agent --server http://10.0.0.5:7070,http://10.0.0.6:7070'],
+  agent: [
+    'rollcall agent',
+    'rollcall agent --server http://10.0.0.5:7070,http://10.0.0.6:7070',
+    'rollcall agent --config /etc/rollcall/agent.yaml',
+  ],
 
   register: [
     'rollcall register orders o-1 --address http://10.0.0.7:8080',

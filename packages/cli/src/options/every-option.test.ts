@@ -23,7 +23,7 @@ const LATER: readonly RegExp[] = [
   // All commands pass these to the same client: `client-options.test.ts`.
   / --(server|timeout|ca|client-cert|client-key)$/,
   /^(lock|leader|work|register|lease run) --grace$/,
-  /^agent --publish-arguments$/,
+  /^agent --(publish-arguments|config|program-names|dry-run)$/,
   /^group get --shards$/,
   /^search --limit$/,
   /^lock --wait$/,

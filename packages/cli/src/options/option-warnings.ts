@@ -20,7 +20,7 @@ interface Given {
 }
 
 /** Switches in the environment that only the command line reads. */
-const SWITCHES = ['ROLLCALL_JSON', 'ROLLCALL_PUBLISH_ARGUMENTS']
+const SWITCHES = ['ROLLCALL_JSON', 'ROLLCALL_PROGRAM_NAMES', 'ROLLCALL_PUBLISH_ARGUMENTS']
 
 /** Makes each command warn before it runs, and hides the options that it does not use from its help. */
 export function warnAboutOptions(

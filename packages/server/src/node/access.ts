@@ -5,6 +5,7 @@
  */
 
 import { hostname } from 'node:os'
+import { FollowedFiles, readFiles, type FollowedFilesOptions } from '@rollcall/runtime/files'
 import type { Config } from '../config/index.ts'
 import type { AppOptions } from '../fronts/app.ts'
 import {
@@ -13,7 +14,6 @@ import {
   parseAccessFile,
   type AccessList,
 } from '../security/index.ts'
-import { FollowedFiles, readFiles, type FollowedFilesOptions } from './followed-files.ts'
 
 export type AccessFile = FollowedFiles<AccessList>
 

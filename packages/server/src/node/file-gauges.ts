@@ -4,9 +4,9 @@
  * @module
  */
 
+import type { FollowedFiles } from '@rollcall/runtime/files'
 import type { TlsFiles } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
-import type { FollowedFiles } from './followed-files.ts'
 
 export interface NodeFiles {
   readonly access: Pick<FollowedFiles<unknown>, 'problem'> | undefined

@@ -4,9 +4,9 @@
  * @module
  */
 
+import { FollowedFiles, readFiles, type FollowedFilesOptions } from '@rollcall/runtime/files'
 import type { Config } from '../config/index.ts'
 import { parseTlsFiles, type TlsFiles } from '../security/index.ts'
-import { FollowedFiles, readFiles, type FollowedFilesOptions } from './followed-files.ts'
 
 export type TlsPaths = Pick<Config, 'tlsCert' | 'tlsKey' | 'tlsClientCa'>
 

@@ -4,21 +4,13 @@
  * @module
  */
 
-import {
-  AREAS,
-  invalidArgument,
-  isName,
-  LEVELS,
-  type AccessRule,
-  type Area,
-} from '@rollcall/protocol'
+import { AREAS, isName, LEVELS, type AccessRule, type Area } from '@rollcall/protocol'
+import { YamlReader, type Item } from '@rollcall/protocol/yaml'
 import { AccessList, ANONYMOUS, type Principal } from './access-list.ts'
 import { BUILT_IN_POLICIES, CALLERS } from './caller.ts'
 import { parseNetwork } from './networks.ts'
 import { Policy, Rights } from './rights.ts'
-import { YamlReader, type Item } from './yaml-reader.ts'
 
-const PROBLEMS_SHOWN = 20
 const RESERVED: readonly string[] = [CALLERS.root.principal, CALLERS.node.principal]
 /** Areas without names. */
 const WHOLE: ReadonlySet<Area> = new Set(['metrics', 'operator'])
@@ -44,11 +36,8 @@ export function parseAccessFile(path: string, text: string): AccessList {
   // The parser misreads the text after a syntax error, which would add false problems.
   const reader = new AccessReader(yaml)
   const principals = yaml.problems.length === 0 ? reader.read() : []
-  const { length } = yaml.problems
-  if (length === 0) return new AccessList(principals, [...reader.unusedPolicies])
-  const problems = yaml.problems.slice(0, PROBLEMS_SHOWN)
-  const count = length === 1 ? 'a problem' : `${length} problems`
-  throw invalidArgument(`The access file has ${count}: ${problems.join('; ')}.`, { problems })
+  yaml.demandNoProblems('The access file')
+  return new AccessList(principals, [...reader.unusedPolicies])
 }
 
 class AccessReader {

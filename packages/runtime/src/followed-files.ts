@@ -1,13 +1,16 @@
 /**
- * Files that a node reads again when they change, also behind a replaced symbolic link. It polls,
+ * Files that a process reads again when they change, also behind a replaced symbolic link. It polls,
  * since notifications are unreliable on the mounts that are typical for configuration.
  *
  * @module
  */
 
 import { readFile, stat } from 'node:fs/promises'
-import { invalidArgument, RegistryError } from '@rollcall/protocol'
-import { isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
+import type { Actor } from './actors.ts'
+import type { Clock } from './clock.ts'
+import type { Logger } from './logger.ts'
+import { isSystemError } from './system-error.ts'
 
 const LOOK_EVERY_MS = 200
 const FILE_MAX_BYTES = 8 * 1_024 * 1_024
@@ -18,6 +21,7 @@ export interface FollowedFilesOptions<T> {
   readonly paths: readonly string[]
   /** Gets one text for each path. Throws a `RegistryError` if they are unusable. */
   readonly parse: (texts: readonly string[]) => T
+  readonly lookEveryMs?: number
   readonly clock: Pick<Clock, 'sleep'>
   readonly log: Logger
 }
@@ -51,7 +55,8 @@ export class FollowedFiles<T> implements Actor {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    while (await this.#options.clock.sleep(LOOK_EVERY_MS, signal)) await this.look()
+    const { clock, lookEveryMs = LOOK_EVERY_MS } = this.#options
+    while (await clock.sleep(lookEveryMs, signal)) await this.look()
   }
 
   /** Reads a change once two looks in a row have seen it, so that its writer can finish. */

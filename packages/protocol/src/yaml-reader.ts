@@ -14,6 +14,9 @@ import {
   type Document,
   type Node,
 } from 'yaml'
+import { invalidArgument } from './errors.ts'
+
+const PROBLEMS_SHOWN = 20
 
 /** A value of the file. A missing one has the position of its parent. */
 export interface Item {
@@ -27,12 +30,12 @@ export interface Item {
 export class YamlReader {
   readonly problems: string[] = []
   readonly root: Item
-  readonly #path: string
+  readonly #path: string | undefined
   readonly #lines = new LineCounter()
   readonly #document: Document.Parsed
 
-  /** `path` is only for messages. */
-  constructor(path: string, text: string) {
+  /** `path` is only for messages. Without it, they name no line. */
+  constructor(path: string | undefined, text: string) {
     this.#path = path
     // With this schema, `2024` and `no` stay text. `entries` finds repeated keys much faster.
     const options = {
@@ -50,8 +53,22 @@ export class YamlReader {
     this.root = this.#item(contents, 0)
   }
 
-  report({ offset }: Pick<Item, 'offset'>, problem: string): void {
-    this.problems.push(`${this.#path}:${this.#lines.linePos(offset).line}: ${problem}`)
+  /** Returns `PATH:LINE`. */
+  placeOf({ offset }: Pick<Item, 'offset'>): string {
+    return `${this.#path}:${this.#lines.linePos(offset).line}`
+  }
+
+  report(item: Pick<Item, 'offset'>, problem: string): void {
+    this.problems.push(this.#path === undefined ? problem : `${this.placeOf(item)}: ${problem}`)
+  }
+
+  /** Throws `invalid_argument` with the problems so far. `subject` starts the sentence. */
+  demandNoProblems(subject: string): void {
+    const { length } = this.problems
+    if (length === 0) return
+    const problems = this.problems.slice(0, PROBLEMS_SHOWN)
+    const count = length === 1 ? 'a problem' : `${length} problems`
+    throw invalidArgument(`${subject} has ${count}: ${problems.join('; ')}.`, { problems })
   }
 
   entries(item: Item, what: string): Map<string, Item> {

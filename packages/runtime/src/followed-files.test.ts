@@ -1,11 +1,11 @@
 import { mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { invalidArgument } from '@rollcall/protocol'
-import { silentLog } from '@rollcall/runtime'
-import { FakeClock } from '@rollcall/runtime/testing'
+import { invalidArgument } from '@rollcall/protocol/errors'
 import { expect, onTestFinished, test } from 'vitest'
 import { FollowedFiles } from './followed-files.ts'
+import { silentLog } from './logger.ts'
+import { FakeClock } from './testing/fake-clock.ts'
 
 test('follows a replaced link, waits for its writer, and keeps the last good version', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'rollcall-followed-'))

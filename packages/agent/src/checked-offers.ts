@@ -1,0 +1,69 @@
+/**
+ * Runs the checks of listeners, and gives each registration the status that they have found.
+ *
+ * @module
+ */
+
+import { CheckRunner, planCheck, type Prober, type ProbeRules } from '@rollcall/checks'
+import type { Registration } from '@rollcall/client'
+import type { Clock, Random } from '@rollcall/runtime'
+import { refusalOfOtherMachines } from './own-machine.ts'
+import type { Offer } from './registrations.ts'
+
+export interface CheckedOffersOptions {
+  readonly prober: Pick<Prober, 'probe'>
+  readonly clock: Clock
+  readonly random: Random
+  /** Called when the result of `judged` may have changed. */
+  readonly onChange: () => void
+}
+
+export interface Judged {
+  readonly registration: Registration
+  /** False until its checks have passed, or have failed often enough. */
+  readonly isDecided: boolean
+}
+
+export class CheckedOffers {
+  readonly #runner: CheckRunner<string>
+  #offers: readonly { readonly registration: Registration; readonly key?: string }[] = []
+
+  constructor(options: CheckedOffersOptions) {
+    this.#runner = new CheckRunner(options)
+  }
+
+  /** Replaces all offers. `addresses` are those of the machine. */
+  set(offers: readonly Offer[], addresses: readonly string[]): void {
+    const remote: ProbeRules = {
+      refusal: refusalOfOtherMachines(addresses),
+      followsRedirects: false,
+    }
+    const before = this.#offers
+    this.#offers = offers.map(({ registration, checks, isRemote }) => {
+      if (checks.length === 0) return { registration }
+      const planned = checks.map((check) => planCheck(check, registration.body.addresses[0]))
+      // Without the service, so that the results outlast a change of its name, tags or metadata.
+      const key = JSON.stringify([registration.id, isRemote, planned])
+      this.#runner.set(key, planned, isRemote ? remote : {})
+      return { registration, key }
+    })
+    const keys = new Set(this.#offers.map(({ key }) => key))
+    for (const { key } of before) if (key !== undefined && !keys.has(key)) this.#runner.delete(key)
+  }
+
+  judged(): readonly Judged[] {
+    return this.#offers.map(({ registration, key }) => {
+      const health = key === undefined ? undefined : this.#runner.healthOf(key)
+      if (health?.status !== 'down') {
+        return { registration, isDecided: key === undefined || health?.status === 'up' }
+      }
+      const body = { ...registration.body, status: health.status, statusReason: health.reason }
+      return { registration: { ...registration, body }, isDecided: true }
+    })
+  }
+
+  /** Stops all checks. */
+  close(): void {
+    this.#runner.close()
+  }
+}

@@ -1,0 +1,9 @@
+/**
+ * The rules of the agent, as a file and as resources. It is an entry of its own, since it needs a
+ * parser for YAML.
+ *
+ * @module
+ */
+
+export { parseRuleFile, parseRuleResource } from './parse.ts'
+export type { AgentRule, Conditions, RuleCheck } from './rule.ts'
