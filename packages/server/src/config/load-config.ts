@@ -133,6 +133,7 @@ function configOf(
     origins: Object.freeze(settings.origins),
     trustedProxies: Object.freeze(settings.trustedProxies),
     zoneServices: Object.freeze(settings.zoneServices),
+    dnsDomain: Object.freeze(settings.dnsDomain),
     limits: Object.freeze(settings.limits),
   })
 }

@@ -47,7 +47,8 @@ const origins = fc
 
 function valueOf(field: ConfigField): fc.Arbitrary<string | number | boolean> {
   const { key, kind, schema, secret } = field
-  if (key === 'http') return http
+  if (key === 'http' || key === 'dns') return http
+  if (key === 'dnsDomain') return fc.stringMatching(/^[a-z]{1,9}(,[a-z]{1,9}\.org)?$/)
   if (key === 'peers' || key === 'join') return peers
   if (key === 'advertise' || key === 'raft') return advertise
   if (key === 'etcd') return etcd

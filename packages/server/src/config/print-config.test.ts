@@ -13,7 +13,7 @@ test('prints every value with its origin', () => {
     ROLLCALL_PEERS: 'a:1,[::1]:2',
   }
   const text = printConfig(load({ http: '[::1]:0' }, env))
-  expect(text.split('\n').slice(0, 36)).toEqual([
+  expect(text.split('\n').slice(0, 40)).toEqual([
     'id: "web-1" # default',
     'http: "[::1]:0" # flag',
     'data: "./.rollcall" # default',
@@ -50,6 +50,10 @@ test('prints every value with its origin', () => {
     '# backupDir: not set (default)',
     'backupEvery: "6h" # default',
     'backupKeep: 28 # default',
+    '# dns: not set (default)',
+    'dnsDomain: ["rollcall"] # default',
+    'dnsTtl: 0 # default',
+    '# dnsRate: not set (default)',
   ])
   expect(text.match(/^limits:$/gm)).toHaveLength(1)
   expect(text).toContain('\nmachines:\n  presence: true # default\n')

@@ -6,6 +6,7 @@
 
 import { Value } from 'typebox/value'
 import { parseProxy } from './access-schema.ts'
+import { parseDomain } from './dns-schema.ts'
 import { parseEtcdUrl } from './etcd-schema.ts'
 import { SECRET_MASK, type ConfigField } from './fields.ts'
 import { shown, type RawSetting } from './layer.ts'
@@ -18,6 +19,7 @@ export type ConfigValue = string | number | boolean | readonly string[]
 /** Parsers of the fields that hold one address. */
 const ADDRESSES: Readonly<Record<string, (text: string) => unknown>> = {
   http: parseListenAddress,
+  dns: parseListenAddress,
   advertise: parsePeerAddress,
   raft: parsePeerAddress,
 }
@@ -28,6 +30,7 @@ const ITEMS: Readonly<Record<string, (text: string) => string | undefined>> = {
   join: parsePeerAddress,
   etcd: parseEtcdUrl,
   origins: parseOrigin,
+  dnsDomain: parseDomain,
   trustedProxies: parseProxy,
   zoneServices: parseZoneRule,
 }

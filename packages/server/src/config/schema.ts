@@ -10,6 +10,7 @@ import { Type, type Static, type TStringOptions } from 'typebox'
 import { ACCESS_FIELDS } from './access-schema.ts'
 import { AUDIT_FIELDS } from './audit-schema.ts'
 import { BACKUP_FIELDS } from './backup-schema.ts'
+import { DNS_FIELDS } from './dns-schema.ts'
 import { ETCD_FIELDS } from './etcd-schema.ts'
 import { notes, path, type OptionNotes } from './field-notes.ts'
 import { LimitsSchema } from './limits-schema.ts'
@@ -201,6 +202,7 @@ export const ConfigSchema = Type.Object(
     }),
     ...AUDIT_FIELDS,
     ...BACKUP_FIELDS,
+    ...DNS_FIELDS,
     machines: MachinesSchema,
     sentinel: SentinelSchema,
     limits: LimitsSchema,
@@ -228,6 +230,7 @@ export interface Config extends Readonly<
     | 'origins'
     | 'trustedProxies'
     | 'zoneServices'
+    | 'dnsDomain'
     | 'machines'
     | 'sentinel'
     | 'limits'
@@ -244,6 +247,7 @@ export interface Config extends Readonly<
   readonly origins: readonly string[]
   readonly trustedProxies: readonly string[]
   readonly zoneServices: readonly string[]
+  readonly dnsDomain: readonly string[]
   readonly machines: ConfigMachines
   readonly sentinel: ConfigSentinel
   readonly limits: ConfigLimits

@@ -29,18 +29,23 @@ export async function listen(
     const url = await app.listen({ host, port, backlog: BACKLOG })
     return url.replace(/^http/, scheme)
   } catch (error) {
-    const reason = REASONS[(error as NodeJS.ErrnoException).code ?? '']
-    if (reason === undefined) throw error
-    const message = `Cannot listen on ${host}:${port}: ${reason}.`
-    throw new RegistryError('unavailable', message, { details: { host, port }, cause: error })
+    throw listenFailure(error, { host, port }, '--http')
   }
 }
 
+/** Explains an error of `listen` that a user can correct with `option`. Returns any other error as it is. */
+export function listenFailure(error: unknown, { host, port }: ListenAt, option: string): unknown {
+  const reason = REASONS[(error as NodeJS.ErrnoException).code ?? '']
+  if (reason === undefined) return error
+  const message = `Cannot listen on ${host}:${port}: ${reason} with ${option}.`
+  return new RegistryError('unavailable', message, { details: { host, port }, cause: error })
+}
+
 const REASONS: Readonly<Record<string, string>> = {
-  EADDRINUSE: 'another process uses the port; stop it, or choose another port with --http',
-  EADDRNOTAVAIL: 'this machine does not have the address; choose another with --http',
-  EACCES: 'permission denied; choose a port above 1023 with --http',
-  ENOTFOUND: 'the host name does not resolve; choose another with --http',
+  EADDRINUSE: 'another process uses the port; stop it, or choose another port',
+  EADDRNOTAVAIL: 'this machine does not have the address; choose another',
+  EACCES: 'permission denied; choose a port above 1023',
+  ENOTFOUND: 'the host name does not resolve; choose another',
 }
 
 /** Stops accepting requests, answers the pending ones, and closes the remaining connections after `withinMs`. */

@@ -46,6 +46,7 @@ import { gaugeBridges } from './bridge-gauges.ts'
 import { createBridges } from './bridges.ts'
 import { DataFolder } from './data-folder.ts'
 import { gaugeDisk } from './disk-gauges.ts'
+import { openDns } from './dns.ts'
 import { diagnose, logRisks } from './doctor.ts'
 import { createApp, type AppOptions } from '../fronts/app.ts'
 import { TrafficPlanFile } from './traffic-plan-file.ts'
@@ -310,13 +311,16 @@ export class RegistryNode implements Actor {
     return new TrafficPlanFile({ path: join(folder, 'scheduler.json'), clock, log })
   }
 
-  #createApp(
-    parts: Omit<Planes, 'health'> & Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers'>,
+  /** DNS has the same operations, and closes with the server. */
+  async #createApp(
+    parts: Omit<Planes, 'health' | 'metrics'> &
+      Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers'>,
   ) {
     const { instances, metrics, trafficPlans, peers = [] } = parts
     const { config, clock, log } = this.#options
     gaugeFiles(metrics, { access: this.#access, tls: this.#tls })
-    return createApp({
+    const operationsOf = createOperations({ ...parts, health: () => healthOf(parts.cluster) })
+    const app = await createApp({
       node: config.id,
       version: serverVersion(),
       ...admissionOf(config, this.#access),
@@ -332,9 +336,13 @@ export class RegistryNode implements Actor {
       metrics,
       trafficPlans,
       peers,
-      operationsOf: createOperations({ ...parts, health: () => healthOf(parts.cluster) }),
+      operationsOf,
       sinceStallMs: () => instances.sinceStallMs(),
     })
+    const shared = { access: this.#access, readiness: this.#readiness, operationsOf, metrics }
+    const dns = await openDns({ ...this.#options, ...shared })
+    if (dns) app.addHook('onClose', async () => dns[Symbol.asyncDispose]())
+    return app
   }
 }
 

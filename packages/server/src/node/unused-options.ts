@@ -5,6 +5,7 @@
  */
 
 import { isLoopback } from '@rollcall/protocol'
+import { isDeepStrictEqual } from 'node:util'
 import { FIELDS, type Config, type LoadedConfig } from '../config/index.ts'
 import { hostOf, usesTls } from '../security/index.ts'
 
@@ -21,6 +22,8 @@ const forHttps: Rule = ({ etcd }) => {
 const forBackups: Rule = ({ backupDir }) =>
   backupDir === undefined ? 'it needs --backup-dir' : undefined
 
+const forDns: Rule = ({ dns }) => (dns === undefined ? 'it needs --dns' : undefined)
+
 const RULES: Readonly<Partial<Record<keyof Config, Rule>>> = {
   engine: (config) => (usesEtcd(config) ? 'the catalog is stored in etcd' : undefined),
   etcdBin: ({ raft }) => (raft === undefined ? 'only a node with --raft runs etcd' : undefined),
@@ -31,14 +34,18 @@ const RULES: Readonly<Partial<Record<keyof Config, Rule>>> = {
   etcdKey: forHttps,
   backupEvery: forBackups,
   backupKeep: forBackups,
+  dnsDomain: forDns,
+  dnsTtl: forDns,
+  dnsRate: forDns,
   tlsClientCa: ({ access }) =>
     access === undefined ? 'only the file of --access gives rights to certificates' : undefined,
   tlsAllowPlain: ({ tlsAllowPlain, tlsCert }) =>
     tlsAllowPlain && tlsCert === undefined ? 'it needs --tls-cert' : undefined,
   insecure: (config) => {
-    const { insecure, http, raft, token } = config
+    const { insecure, http, raft, token, dns } = config
     const isMemberOpen = raft !== undefined && !isLoopback(hostOf(raft)) && !usesTls(config)
-    if (!insecure || isMemberOpen) return undefined
+    const isDnsOpen = dns !== undefined && !isLoopback(hostOf(dns)) && config.access === undefined
+    if (!insecure || isMemberOpen || isDnsOpen) return undefined
     if (token !== undefined) return 'the node has a token, which clients still need'
     if (config.access !== undefined) return 'the access file still decides what clients may do'
     return isLoopback(http.host)
@@ -54,7 +61,7 @@ const RULES: Readonly<Partial<Record<keyof Config, Rule>>> = {
 export function unusedOptions({ config, origins }: LoadedConfig): readonly string[] {
   return FIELDS.flatMap(({ key, flagName = key, defaultValue }) => {
     const name = key as keyof Config
-    const isInFile = origins[key] === 'file' && config[name] !== defaultValue
+    const isInFile = origins[key] === 'file' && !isDeepStrictEqual(config[name], defaultValue)
     const reason = isInFile || origins[key] === 'flag' ? RULES[name]?.(config) : undefined
     const label = isInFile ? `${key} in the configuration file` : flagName
     return reason === undefined ? [] : [`${label} has no effect: ${reason}.`]

@@ -11,6 +11,8 @@ import { assertLongSecret } from './certificate.ts'
 /** The part of the configuration that the rule checks. */
 export interface ListenChoice {
   readonly http: { readonly host: string; readonly port: number }
+  /** The address for DNS. */
+  readonly dns?: string | undefined
   readonly token?: string | undefined
   /** The path of the access file. */
   readonly access?: string | undefined
@@ -34,6 +36,7 @@ export interface ListenChoice {
  * - with an old cluster secret, but no other one that replaces it;
  * - that belongs to a cluster and has a token, but no cluster secret;
  * - on a reachable address with neither a token nor `insecure`;
+ * - with DNS on a reachable address, with neither an access file nor `insecure`;
  * - with a member of etcd on a reachable address, with neither a cluster secret nor `insecure`;
  * - whose cluster secret is too short for the certificates that it needs;
  * - with an incomplete set of options for TLS.
@@ -55,12 +58,20 @@ export function assertSafeToListen(choice: ListenChoice): void {
     const message = `Refusing to listen on ${http.host}, which other machines can reach: set a secret with --token, name the clients with --access, or allow everyone with --insecure.`
     throw invalidArgument(message, details)
   }
+  assertSafeDns(choice)
   assertWholeTls(choice)
   if (usesTls(choice)) assertLongSecret(clusterSecret)
   else if (raft !== undefined && !isLoopback(hostOf(raft)) && !insecure) {
     const message = `Refusing to run a member of etcd on ${raft}, which other machines can reach: set a secret with --cluster-secret, or allow everyone with --insecure.`
     throw invalidArgument(message, details)
   }
+}
+
+function assertSafeDns({ dns, access, insecure }: ListenChoice): void {
+  if (dns === undefined || isLoopback(hostOf(dns)) || access !== undefined || insecure) return
+  throw invalidArgument(
+    `Refusing to answer DNS queries on ${dns}, which other machines can reach: queries carry no token, so name the networks that may ask with --access, or allow everyone with --insecure.`,
+  )
 }
 
 function assertWholeTls(choice: ListenChoice): void {

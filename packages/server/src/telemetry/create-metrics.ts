@@ -45,6 +45,7 @@ export function createMetrics({ ofProcess = true }: MetricsOptions = {}) {
     peerRefusals: split(registry, SPLIT_COUNTERS.peerRefusals),
     peerRecordsRefused: split(registry, SPLIT_COUNTERS.peerRecordsRefused),
     peerSyncs: split(registry, SPLIT_COUNTERS.peerSyncs),
+    dnsQueries: split(registry, SPLIT_COUNTERS.dnsQueries),
     catalogRefusals: split(registry, SPLIT_COUNTERS.catalogRefusals),
     catalogViews: split(registry, SPLIT_COUNTERS.catalogViews),
     http: httpObserver(registry),

@@ -11,6 +11,7 @@
 import { AUDIT_AND_BACKUP_COUNTERS, BACKUP_GAUGES } from './audit-backup-definitions.ts'
 import { CATALOG_COUNTERS, CATALOG_GAUGES, CATALOG_SPLIT_COUNTERS } from './catalog-definitions.ts'
 import type { LabelledDefinition, MetricDefinition, SplitDefinition } from './definition.ts'
+import { DNS_COUNTERS, DNS_SPLIT_COUNTERS } from './dns-definitions.ts'
 
 /** How a registration ended. `renewed`: its content was unchanged. */
 export const REGISTER_OUTCOMES = ['created', 'changed', 'renewed', 'superseded'] as const
@@ -306,6 +307,7 @@ export const COUNTERS = {
   },
   ...CATALOG_COUNTERS,
   ...AUDIT_AND_BACKUP_COUNTERS,
+  ...DNS_COUNTERS,
 } as const satisfies Record<string, MetricDefinition>
 
 export const SPLIT_COUNTERS = {
@@ -373,6 +375,7 @@ export const SPLIT_COUNTERS = {
     values: SYNC_ENDS,
   },
   ...CATALOG_SPLIT_COUNTERS,
+  ...DNS_SPLIT_COUNTERS,
 } as const satisfies Record<string, SplitDefinition>
 
 export const HTTP_REQUESTS = {

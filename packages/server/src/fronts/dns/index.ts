@@ -1,0 +1,89 @@
+/**
+ * The DNS front: services, machines and namespaces over UDP and TCP. `docs/dns.md` has the names.
+ *
+ * @module
+ */
+
+import { createSocket, type Socket } from 'node:dgram'
+import { lookup } from 'node:dns/promises'
+import { once } from 'node:events'
+import { createServer, type AddressInfo, type Server } from 'node:net'
+import { isSystemError, withoutRepeats } from '@rollcall/runtime'
+import { listenFailure, type ListenAt } from '../../http/listener.ts'
+import { Responder, type ResponderOptions } from './responder.ts'
+import { TcpConnections } from './tcp-connections.ts'
+
+/** With port 0, the port that is free for TCP may be in use for UDP. */
+const FREE_PORT_ATTEMPTS = 10
+/** Responses that wait for the kernel. Further queries are dropped, and their clients repeat them. */
+const SEND_QUEUE_MAX = 1_024
+/** Holds the queries that arrive while the node does other work. The kernel may grant less. */
+const RECEIVE_BUFFER_BYTES = 2 * 1_024 * 1_024
+
+export interface DnsOptions extends ResponderOptions {
+  readonly listenAt: ListenAt
+}
+
+export interface DnsServer extends AsyncDisposable {
+  readonly port: number
+}
+
+interface Ports {
+  readonly udp: Socket
+  readonly tcp: Server
+}
+
+/** Listens on UDP and TCP. Rejects with `unavailable` if the address cannot be used. */
+export async function serveDns(options: DnsOptions): Promise<DnsServer> {
+  const { listenAt, clock } = options
+  const responder = new Responder(options)
+  const connections = new TcpConnections(responder, clock)
+  const { udp, tcp } = await openPorts(listenAt, connections).catch((error: unknown) => {
+    responder[Symbol.dispose]()
+    throw listenFailure(error, listenAt, '--dns')
+  })
+  const log = withoutRepeats(options.log, clock)
+  const failed = (error: Error): void => {
+    log.warn({ reason: error.message }, 'a DNS socket reported an error')
+  }
+  udp.on('error', failed)
+  tcp.on('error', failed)
+  udp.on('message', (message, { address, port }) => {
+    if (port === 0 || udp.getSendQueueCount() >= SEND_QUEUE_MAX) return
+    const response = responder.respond(message, address, 'udp')
+    if (response) udp.send(response, port, address)
+  })
+  return {
+    port: udp.address().port,
+    async [Symbol.asyncDispose]() {
+      const closed = [once(udp.close(), 'close'), once(tcp.close(), 'close')]
+      connections.closeAll()
+      await Promise.all(closed)
+      responder[Symbol.dispose]()
+    },
+  }
+}
+
+async function openPorts({ host, port }: ListenAt, connections: TcpConnections): Promise<Ports> {
+  const { address, family } = await lookup(host)
+  for (let attempt = 1; ; attempt += 1) {
+    const tcp = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+      connections.accept(socket)
+    })
+    await once(tcp.listen({ host: address, port }), 'listening')
+    const udp = createSocket({
+      type: family === 6 ? 'udp6' : 'udp4',
+      recvBufferSize: RECEIVE_BUFFER_BYTES,
+    })
+    try {
+      await once(udp.bind((tcp.address() as AddressInfo).port, address), 'listening')
+      return { udp, tcp }
+    } catch (error) {
+      udp.close()
+      tcp.close()
+      connections.closeAll()
+      const isTaken = isSystemError(error) && error.code === 'EADDRINUSE'
+      if (port !== 0 || !isTaken || attempt === FREE_PORT_ATTEMPTS) throw error
+    }
+  }
+}

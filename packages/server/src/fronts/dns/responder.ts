@@ -1,0 +1,119 @@
+/**
+ * Turns a message into its response: limits the rate, finds out who is calling, and asks the authority.
+ *
+ * @module
+ */
+
+import { isLoopback } from '@rollcall/protocol'
+import { withoutRepeats, type Logger } from '@rollcall/runtime'
+import type { Readiness } from '../../http/readiness.ts'
+import type { Operations } from '../../operations/index.ts'
+import { CALLERS, type Authorize, type Caller } from '../../security/index.ts'
+import type { Metrics } from '../../telemetry/index.ts'
+import { Authority, type AuthorityOptions } from './authority.ts'
+import { QueryRate } from './query-rate.ts'
+import { TYPES } from './records.ts'
+import { unlessRefused } from './spellings.ts'
+import {
+  PLAIN_UDP_BYTES,
+  readQuery,
+  ResponseWriter,
+  UNFRAGMENTED_BYTES,
+  type Query,
+  type Reply,
+} from './wire.ts'
+
+const DEFAULT_RATE = 10_000
+const TCP_MAX_BYTES = 0xff_ff
+/** Loopback does not fragment. macOS sends no larger packets than 9,216 bytes. */
+const LOOPBACK_UDP_BYTES = 8_192
+const CLASSES = { internet: 1, any: 255 } as const
+const REFUSED: Reply = { rcode: 'refused' }
+
+export type Transport = 'udp' | 'tcp'
+
+export interface ResponderOptions extends Omit<AuthorityOptions, 'all'> {
+  /** Queries a second for each source. By default, only other machines have a limit. */
+  readonly rate: number | undefined
+  readonly authorize: Authorize
+  readonly operationsOf: (caller: Caller) => Operations
+  readonly readiness: Pick<Readiness, 'isReady'>
+  readonly metrics: Pick<Metrics, 'dnsQueries' | 'dnsTruncated'>
+  readonly log: Logger
+}
+
+export class Responder implements Disposable {
+  readonly #options: ResponderOptions
+  readonly #authority: Authority
+  readonly #writer: ResponseWriter
+  readonly #log: Logger
+  /** Separate, so that forged packets cannot use up the rate of a source over TCP. */
+  readonly #rates = { udp: new QueryRate(), tcp: new QueryRate() }
+
+  constructor(options: ResponderOptions) {
+    this.#options = options
+    this.#authority = new Authority({ ...options, all: options.operationsOf(CALLERS.node) })
+    this.#writer = new ResponseWriter(options.random)
+    this.#log = withoutRepeats(options.log, options.clock)
+  }
+
+  [Symbol.dispose](): void {
+    this.#authority[Symbol.dispose]()
+  }
+
+  /** Returns undefined if the message gets no response. Never throws. */
+  respond(message: Buffer, source: string, transport: Transport): Buffer | undefined {
+    const { metrics, clock, rate = isLoopback(source) ? Infinity : DEFAULT_RATE } = this.#options
+    const excess = this.#rates[transport].count(source, clock.monotonicMs()) - rate
+    if (excess > 0) return this.#limited(message, transport, excess)
+    const query = readQuery(message)
+    if (!query) {
+      metrics.dnsQueries.ignored.inc()
+      return undefined
+    }
+    const reply = this.#reply(query, source)
+    const response = this.#writer.write(query, reply, maxBytesOf(query, source, transport))
+    metrics.dnsQueries[outcomeOf(reply)].inc()
+    if (response.readUInt8(2) & 2) metrics.dnsTruncated.inc()
+    return response
+  }
+
+  /** Every second packet gets an empty, truncated response, which leads a real client to TCP. */
+  #limited(message: Buffer, transport: Transport, excess: number): Buffer | undefined {
+    this.#options.metrics.dnsQueries.limited.inc()
+    if (transport === 'udp' && excess % 2 === 0) return undefined
+    const query = readQuery(message)
+    const reply: Reply = transport === 'udp' ? { rcode: 'noerror', isTruncated: true } : REFUSED
+    return query && this.#writer.write(query, reply, PLAIN_UDP_BYTES)
+  }
+
+  #reply(query: Query, address: string): Reply {
+    const { authorize, operationsOf, readiness } = this.#options
+    const { fault, klass, type } = query
+    if (fault) return { rcode: fault }
+    if (klass !== CLASSES.internet && klass !== CLASSES.any) return REFUSED
+    const domain = this.#authority.domainOf(query)
+    if (!domain || type === TYPES.axfr || type === TYPES.ixfr) return REFUSED
+    try {
+      const credentials = { path: '', authorizationHeader: undefined, address }
+      const caller = unlessRefused(() => authorize(credentials))
+      if (!caller) return REFUSED
+      if (!readiness.isReady) return { rcode: 'servfail' }
+      return this.#authority.answer(query, domain, operationsOf(caller))
+    } catch (error) {
+      this.#log.error({ err: error }, 'failed to answer a DNS query')
+      return { rcode: 'servfail' }
+    }
+  }
+}
+
+function maxBytesOf({ edns }: Query, source: string, transport: Transport): number {
+  if (transport === 'tcp') return TCP_MAX_BYTES
+  const path = isLoopback(source) ? LOOPBACK_UDP_BYTES : UNFRAGMENTED_BYTES
+  return Math.max(PLAIN_UDP_BYTES, Math.min(edns?.maxBytes ?? 0, path))
+}
+
+function outcomeOf({ rcode, answers }: Reply): keyof Metrics['dnsQueries'] {
+  if (rcode === 'noerror') return answers ? 'answered' : 'nodata'
+  return rcode === 'formerr' || rcode === 'notimp' || rcode === 'badvers' ? 'invalid' : rcode
+}

@@ -1,0 +1,133 @@
+/**
+ * The names of services.
+ *
+ * @module
+ */
+
+import { isLoopbackAddress } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import type { Instances, Operations, ServiceKey, ShownInstance } from '../../operations/index.ts'
+import { OfferedAddresses } from '../shared/offered-addresses.ts'
+import { fold, readingsOf, type Name } from './names.ts'
+import { createRecordCache, type Cached } from './record-cache.ts'
+import { NO_RECORDS, type RecordSet } from './records.ts'
+import { serviceRecords, UNUSABLE } from './service-records.ts'
+import { Spellings, unlessRefused } from './spellings.ts'
+
+/** The plane does not report when it forgets a service, so the index starts over after it has doubled. */
+const INDEX_SLACK = 1_000
+/** Whether a caller is on the machine of an instance can change without a change of the service. */
+const PER_ADDRESS_MS = 1_000
+
+export interface Asking {
+  readonly operations: Operations
+  readonly domain: string
+}
+
+interface Wanted {
+  readonly key: ServiceKey
+  readonly selector: string | undefined
+  readonly zone: string | undefined
+}
+
+interface Index {
+  /** By the folded env. */
+  readonly envs: Map<string, Spellings<ServiceKey>>
+  readonly keys: Set<string>
+  sizeMax: number
+}
+
+export class ServiceNames implements Disposable {
+  readonly #all: Instances
+  readonly #ttl: number
+  readonly #clock: Clock
+  readonly #offered: OfferedAddresses
+  readonly #cache = createRecordCache()
+  readonly #unsubscribe: () => void
+  #index: Index | undefined
+
+  /** `all` has every right, and serves only to find spellings and machines. */
+  constructor(all: Instances, { ttl, clock }: { readonly ttl: number; readonly clock: Clock }) {
+    this.#clock = clock
+    this.#offered = new OfferedAddresses({ instances: all, clock })
+    this.#all = all
+    this.#ttl = ttl
+    this.#unsubscribe = all.subscribeAll((key) => {
+      if (!this.#index) return
+      add(this.#index, key)
+      if (this.#index.keys.size > this.#index.sizeMax) this.#index = undefined
+    })
+  }
+
+  [Symbol.dispose](): void {
+    this.#unsubscribe()
+  }
+
+  /** Returns undefined if the name does not exist for the caller. */
+  find({ head, env, zone }: Name, asking: Asking): RecordSet | undefined {
+    if (head.length === 0 || (head.length === 1 && head[0]?.startsWith('_'))) return NO_RECORDS
+    this.#index ??= indexOf(this.#all.serviceKeys())
+    const spellings = this.#index.envs.get(fold(env ?? this.#all.place.env))
+    if (!spellings) return undefined
+    const exists = (key: ServiceKey): boolean =>
+      this.#read({ key, selector: undefined, zone }, asking) !== undefined
+    let isAbove = false
+    for (const { service, selector } of readingsOf(head)) {
+      const keys = spellings.find(service)
+      // A tag that one service lacks must not lead to another one with a similar name.
+      const key = keys.length > 1 ? keys.find(exists) : keys[0]
+      const records = key && this.#read({ key, selector, zone }, asking)
+      if (records && records !== UNUSABLE) return records
+      const isWhole = selector === undefined || head.at(-1)?.startsWith('_') === true
+      isAbove ||= isWhole && spellings.hasBelow(service, exists)
+      if (records) break
+    }
+    return isAbove ? NO_RECORDS : undefined
+  }
+
+  #read(wanted: Wanted, asking: Asking): RecordSet | undefined {
+    const { key, selector, zone } = wanted
+    const { instances, caller } = asking.operations
+    const revision = unlessRefused(() => instances.revisionOf(key))
+    // Revision 0: no instance has ever been visible.
+    if (revision === undefined || revision === 0) return undefined
+    const id = JSON.stringify([key.env, key.service, asking.domain, selector, zone])
+    const ownId = (): string =>
+      `${id}${caller.address} ${Math.floor(this.#clock.monotonicMs() / PER_ADDRESS_MS)}`
+    let cached = this.#cache.get(id)
+    if (cached?.isPerAddress) cached = this.#cache.get(ownId())
+    if (cached?.revision === revision) return cached.records
+    const { records, isPerAddress } = this.#encode(wanted, asking)
+    if (isPerAddress) this.#cache.set(id, { revision, records: undefined, isPerAddress })
+    this.#cache.set(isPerAddress ? ownId() : id, { revision, records })
+    return records
+  }
+
+  #encode({ key, selector, zone }: Wanted, asking: Asking): Omit<Cached, 'revision'> {
+    const { instances, caller } = asking.operations
+    const shown = [...instances.snapshot(key).instances]
+    const offered = (one: ShownInstance): readonly string[] => this.#offered.of(one, caller.address)
+    const ownZone = instances.place.zone
+    const selection = { selector, zone, ownZone, domain: asking.domain, ttl: this.#ttl, offered }
+    const isPerAddress = shown.some(({ record }) =>
+      record.content.addresses.some(isLoopbackAddress),
+    )
+    return { records: serviceRecords(shown, selection), isPerAddress }
+  }
+}
+
+function indexOf(keys: Iterable<ServiceKey>): Index {
+  const index: Index = { envs: new Map(), keys: new Set(), sizeMax: 0 }
+  for (const key of keys) add(index, key)
+  index.sizeMax = 2 * index.keys.size + INDEX_SLACK
+  return index
+}
+
+function add({ envs, keys }: Index, key: ServiceKey): void {
+  const text = `${key.env} ${key.service}`
+  if (keys.has(text)) return
+  keys.add(text)
+  const spellings = envs.get(fold(key.env)) ?? new Spellings<ServiceKey>()
+  envs.set(fold(key.env), spellings)
+  spellings.add(key.service, key)
+}

@@ -1,0 +1,92 @@
+/**
+ * DNS over TCP: each message follows its length, and a connection carries any number of queries.
+ *
+ * @module
+ */
+
+import type { Socket } from 'node:net'
+import type { Clock } from '@rollcall/runtime'
+import type { Responder } from './responder.ts'
+
+export const CONNECTIONS_MAX = 256
+/** Only a whole query extends this time, so a client cannot hold a connection with single bytes. */
+export const IDLE_MS = 10_000
+const QUERY_MAX_BYTES = 4_096
+/** Queries of one connection in one turn of the event loop. */
+const BATCH = 32
+
+export class TcpConnections {
+  readonly #responder: Responder
+  readonly #clock: Clock
+  /** In the order of their last queries. */
+  readonly #open = new Set<Socket>()
+
+  constructor(responder: Responder, clock: Clock) {
+    this.#responder = responder
+    this.#clock = clock
+  }
+
+  /** At the limit, closes the connection that has been idle for longest. */
+  accept(socket: Socket): void {
+    const [idlest] = this.#open
+    if (idlest && this.#open.size >= CONNECTIONS_MAX) {
+      this.#open.delete(idlest)
+      idlest.destroy()
+    }
+    this.#open.add(socket)
+    // An error is followed by `close`.
+    socket.on('error', () => {})
+    void this.#serve(socket)
+  }
+
+  closeAll(): void {
+    for (const socket of this.#open) socket.destroy()
+  }
+
+  async #serve(socket: Socket): Promise<void> {
+    const source = socket.remoteAddress ?? ''
+    const close = (): void => void socket.destroy()
+    let cancel = this.#clock.after(IDLE_MS, close)
+    socket.once('close', () => {
+      cancel()
+      this.#open.delete(socket)
+    })
+    let count = 0
+    try {
+      for await (const message of messagesOf(socket)) {
+        const response = this.#responder.respond(message, source, 'tcp')
+        if (!response || !this.#open.delete(socket)) break
+        this.#open.add(socket)
+        cancel()
+        cancel = this.#clock.after(IDLE_MS, close)
+        // The next query waits, so that a client that does not read cannot fill the memory.
+        await written(socket, response)
+        count += 1
+        if (count % BATCH === 0) await new Promise<void>((resolve) => this.#clock.after(0, resolve))
+      }
+    } catch {
+      // The connection was reset or closed. `respond` does not throw.
+    }
+    close()
+  }
+}
+
+/** Ends at a message that is too long for a query. */
+async function* messagesOf(socket: Socket): AsyncIterable<Buffer> {
+  let rest: Buffer = Buffer.alloc(0)
+  for await (const chunk of socket as AsyncIterable<Buffer>) {
+    rest = rest.length > 0 ? Buffer.concat([rest, chunk]) : chunk
+    while (rest.length >= 2) {
+      const length = rest.readUInt16BE(0)
+      if (length > QUERY_MAX_BYTES) return
+      if (rest.length < 2 + length) break
+      yield rest.subarray(2, 2 + length)
+      rest = rest.subarray(2 + length)
+    }
+  }
+}
+
+function written(socket: Socket, response: Buffer): Promise<unknown> {
+  const length = Buffer.from([response.length >> 8, response.length & 0xff])
+  return new Promise((resolve) => socket.write(Buffer.concat([length, response]), resolve))
+}
