@@ -58,6 +58,7 @@ import {
   type Filters,
   type InstanceAt,
   type Query,
+  type Where,
 } from './paths.ts'
 import { OVERVIEW, type OverviewEvent } from './overview.ts'
 import { follow, type WatchOptions } from './reconnecting.ts'
@@ -253,13 +254,13 @@ export class CommonClient implements AsyncDisposable {
     return (await this.#get<FoundInstances>(path)).instances
   }
 
+  /** Reads up to 1,000 instances with this hostname, of any service and env. */
+  instancesOn(hostname: string): Promise<FoundInstances> {
+    return this.#get(withQuery(`${API_BASE}/instances`, { hostname }))
+  }
+
   /** Explains why a service or an instance is listed or missing. */
-  async explain(query: {
-    service: string
-    env?: string
-    zone?: string
-    id?: string
-  }): Promise<Explanation> {
+  async explain(query: Where & { service: string; id?: string }): Promise<Explanation> {
     const { service, id } = query
     return await this.#get(withQuery(`${API_BASE}/explain`, { service, id, ...this.#where(query) }))
   }

@@ -8,9 +8,6 @@ import { Type, type Static } from 'typebox'
 import { invalidArgument } from './errors.ts'
 import { LIMITS } from './limits.ts'
 
-/** The metadata of an instance that names its checks, separated by spaces. */
-export const CHECKS_METADATA_KEY = 'rollcall.checks'
-
 export const CHECK_DEFAULTS = {
   intervalMs: 10_000,
   timeoutMs: 3_000,

@@ -33,7 +33,6 @@ export {
 export {
   Check,
   CHECK_DEFAULTS,
-  CHECKS_METADATA_KEY,
   checksText,
   endpointOf,
   hasOwnHost,
@@ -140,6 +139,7 @@ export {
 } from './lock.ts'
 export {
   ADDRESS_PATTERN,
+  CHECKS_METADATA_KEY,
   DISCOVERY_SERVICE,
   MACHINE_SERVICE,
   LEASE_ID_PATTERN,

@@ -34,3 +34,6 @@ export const LEASE_ID_PATTERN = '^[1-9][0-9]{0,15}$'
 export const RESERVED_PREFIX = 'infra.'
 export const MACHINE_SERVICE = 'infra.machine'
 export const DISCOVERY_SERVICE = 'infra.discovery'
+
+/** The metadata of an instance that names its checks, separated by spaces. */
+export const CHECKS_METADATA_KEY = 'rollcall.checks'

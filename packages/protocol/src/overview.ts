@@ -19,6 +19,10 @@ export interface RollGroup {
   readonly count: number
   /** Up to 100 of them. */
   readonly ids: readonly string[]
+  /** Up to 1,000 of their machines. Only in the states `down`, `held` and `unreachable`. */
+  readonly hostnames?: readonly string[]
+  /** Up to 3 different values of their `statusReason`. Only in the same states. */
+  readonly reasons?: readonly string[]
 }
 
 export interface GoneInstance {
@@ -86,5 +90,10 @@ export interface CatalogEvent {
   readonly omitted: number
 }
 
-export const FoundInstances = Type.Object({ instances: Type.Array(Instance) })
+export const FoundInstances = Type.Object({
+  instances: Type.Array(Instance),
+  more: Type.Optional(
+    Type.Boolean({ description: 'With `hostname`: whether it has further instances.' }),
+  ),
+})
 export type FoundInstances = Static<typeof FoundInstances>

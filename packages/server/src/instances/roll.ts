@@ -4,27 +4,39 @@
  * @module
  */
 
-import type { GoneInstance, RollState, ServiceRoll } from '@rollcall/protocol'
+import type { GoneInstance, RollGroup, RollState, ServiceRoll } from '@rollcall/protocol'
 import type { Entry, ShownInstance, ServiceTable } from './entry.ts'
-import { effectiveStatus } from './record/record.ts'
+import { effectiveStatus, statusReason } from './record/record.ts'
 
 const GONE_FOR_MS = 15 * 60_000
 const IDS_MAX = 100
 const VERSIONS_MAX = 3
+const HOSTNAMES_MAX = 1_000
+const REASONS_MAX = 3
+const FAILING: ReadonlySet<RollState> = new Set(['down', 'held', 'unreachable'])
 
 export interface Roll extends Pick<ServiceRoll, 'versions' | 'groups' | 'gone'> {
   /** The wall time at which it changes without an event. */
   readonly expiresAtMs: number
 }
 
+interface Tally {
+  readonly zone: string
+  readonly state: RollState
+  count: number
+  readonly ids: string[]
+  readonly failing: ShownInstance[]
+}
+
 export function rollOf(service: ServiceTable | undefined, wallMs: number): Roll {
-  const groups = new Map<string, { zone: string; state: RollState; count: number; ids: string[] }>()
-  const add = ({ zone, id }: Pick<Entry, 'zone' | 'id'>, state: RollState): void => {
+  const groups = new Map<string, Tally>()
+  const add = ({ zone, id }: Pick<Entry, 'zone' | 'id'>, state: RollState): Tally => {
     const key = `${zone} ${state}`
-    const group = groups.get(key) ?? { zone, state, count: 0, ids: [] }
+    const group = groups.get(key) ?? { zone, state, count: 0, ids: [], failing: [] }
     if (group.count === 0) groups.set(key, group)
     group.count += 1
     if (group.count <= IDS_MAX) group.ids.push(id)
+    return group
   }
   const [shown, absent]: [ShownInstance[], Entry[]] = [[], []]
   for (const entry of service?.withGuests() ?? []) {
@@ -32,14 +44,28 @@ export function rollOf(service: ServiceTable | undefined, wallMs: number): Roll 
     else absent.push(entry)
   }
   const versions = versionsOf(shown)
-  for (const instance of shown) add(instance, stateOf(instance, versions[0]))
+  for (const instance of shown) {
+    const group = add(instance, stateOf(instance, versions[0]))
+    if (FAILING.has(group.state)) group.failing.push(instance)
+  }
   const gone = goneSince(absent, wallMs - GONE_FOR_MS)
   for (const instance of gone) add(instance, 'gone')
   return {
     versions: versions.filter((version) => version !== '').slice(0, VERSIONS_MAX),
-    groups: [...groups.values()],
+    groups: Array.from(groups.values(), groupOf),
     gone: gone.slice(0, IDS_MAX),
     expiresAtMs: (gone.at(-1)?.at ?? Infinity) + GONE_FOR_MS,
+  }
+}
+
+function groupOf({ failing, ...group }: Tally): RollGroup {
+  if (failing.length === 0) return group
+  const distinct = (textOf: (instance: ShownInstance) => string): string[] =>
+    [...new Set(failing.map(textOf))].filter((text) => text !== '')
+  return {
+    ...group,
+    hostnames: distinct(({ record }) => record.content.hostname).slice(0, HOSTNAMES_MAX),
+    reasons: distinct(({ record }) => statusReason(record)).slice(0, REASONS_MAX),
   }
 }
 

@@ -4,10 +4,18 @@
  * @module
  */
 
-import { API_BASE, FoundInstances, HEADERS, Problem, type Instance } from '@rollcall/protocol'
+import {
+  API_BASE,
+  FoundInstances,
+  HEADERS,
+  invalidArgument,
+  LIMITS,
+  Problem,
+  type Instance,
+} from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import { Slices, type Instances } from '../../../operations/index.ts'
+import { Slices, type Instances, type ShownInstance } from '../../../operations/index.ts'
 import type { Rights } from '../../../security/index.ts'
 import { BYE, openEventStream, PREAMBLE } from '../../../http/event-stream.ts'
 import type { Readiness } from '../../../http/readiness.ts'
@@ -24,15 +32,25 @@ export interface OverviewRoutesOptions extends Pick<OverviewOptions, 'clock'> {
 }
 
 const FOUND_MAX = 20
+const OF_MACHINE_MAX = 1_000
 
 const closed = { additionalProperties: false } as const
 const FindQuery = Type.Object(
   {
-    q: Type.String({
-      minLength: 1,
-      maxLength: 512,
-      description: 'A part of an id, a hostname or an address, in any letter case.',
-    }),
+    q: Type.Optional(
+      Type.String({
+        minLength: 1,
+        maxLength: 512,
+        description: 'A part of an id, a hostname or an address, in any letter case.',
+      }),
+    ),
+    hostname: Type.Optional(
+      Type.String({
+        minLength: 1,
+        maxLength: LIMITS.hostnameMaxLength,
+        description: `Instead of \`q\`: a whole hostname, in any letter case. Finds up to ${OF_MACHINE_MAX} instances.`,
+      }),
+    ),
   },
   closed,
 )
@@ -49,7 +67,7 @@ const SCHEMAS = {
   },
   find: {
     operationId: 'findInstances',
-    summary: `Up to ${FOUND_MAX} instances of any service and env`,
+    summary: `Up to ${FOUND_MAX} instances of any service and env, or those of a machine`,
     tags: ['instances'],
     querystring: FindQuery,
     response: { 200: FoundInstances, '4xx': Problem },
@@ -90,25 +108,43 @@ export const overviewRoutes: FastifyPluginAsync<OverviewRoutesOptions> = async (
   app.get<{ Querystring: Static<typeof FindQuery> }>(
     `${API_BASE}/instances`,
     { schema: SCHEMAS.find },
-    async ({ operations, query }) => ({
-      instances: await find({ instances: operations.instances, clock }, query.q.toLowerCase()),
-    }),
+    async ({ operations, query: { q, hostname } }): Promise<FoundInstances> => {
+      const source = { instances: operations.instances, clock }
+      if (q !== undefined && hostname === undefined)
+        return { instances: await find(source, containing(q), FOUND_MAX) }
+      if (q !== undefined || hostname === undefined)
+        throw invalidArgument('Give either the parameter "q" or the parameter "hostname".')
+      const found = await find(source, onMachine(hostname), OF_MACHINE_MAX + 1)
+      return { instances: found.slice(0, OF_MACHINE_MAX), more: found.length > OF_MACHINE_MAX }
+    },
   )
+}
+
+type Test = (shown: ShownInstance) => boolean
+
+function containing(part: string): Test {
+  const sought = part.toLowerCase()
+  const matches = (text: string): boolean => text.toLowerCase().includes(sought)
+  return ({ id, record: { content } }) =>
+    matches(id) || matches(content.hostname) || content.addresses.some(matches)
+}
+
+function onMachine(hostname: string): Test {
+  const sought = hostname.toLowerCase()
+  return ({ record }) => record.content.hostname.toLowerCase() === sought
 }
 
 async function find(
   { instances, clock }: { readonly instances: Instances } & Pick<OverviewOptions, 'clock'>,
-  sought: string,
+  isSought: Test,
+  limit: number,
 ): Promise<Instance[]> {
-  const matches = (text: string): boolean => text.toLowerCase().includes(sought)
   const found: Instance[] = []
   const slices = new Slices(clock)
   for (const key of instances.serviceKeys()) {
     for (const shown of instances.snapshot(key).instances) {
-      const { hostname, addresses } = shown.record.content
-      if (matches(shown.id) || matches(hostname) || addresses.some(matches))
-        found.push(presentInstance(shown))
-      if (found.length === FOUND_MAX) return found
+      if (isSought(shown)) found.push(presentInstance(shown))
+      if (found.length === limit) return found
       if (slices.isOver()) await slices.pause()
     }
   }

@@ -56,6 +56,37 @@ test('sends many services in pages, limits the ids of each, and finds the other 
   expect((await t.api('GET /instances?q=big')).body['instances']).toHaveLength(20)
 })
 
+test('names the machines and the reasons of failing instances only', async () => {
+  await using t = await setUpApp()
+  t.register({ id: 'well' }, { hostname: 'web-9' })
+  for (const [at, statusReason] of ['a', 'a', 'b', 'c', 'd'].entries())
+    t.register({ id: `i${at}` }, { hostname: `web-${at % 2}`, status: 'down', statusReason })
+  const { services } = (await (await follow(t)).next('services')) as RollEvent
+  expect(services[0]?.groups.map(({ hostnames, reasons }) => [hostnames, reasons])).toEqual([
+    [undefined, undefined],
+    [
+      ['web-0', 'web-1'],
+      ['a', 'b', 'c'],
+    ],
+  ])
+})
+
+test('lists the instances of one machine, and says when there are more', async () => {
+  await using t = await setUpApp({ limits: { instancesMax: 10_000 } })
+  t.register({ service: 'db' }, { hostname: 'Web-1' })
+  for (let at = 0; at < 1_001; at += 1) t.register({ id: `i${at}` }, { hostname: 'web-10' })
+  expect((await t.api('GET /instances?hostname=wEB-1')).body).toMatchObject({
+    instances: [{ service: 'db' }],
+    more: false,
+  })
+  expect((await t.api('GET /instances?hostname=web-10')).body).toMatchObject({
+    instances: { length: 1_000 },
+    more: true,
+  })
+  for (const query of ['', '?q=a&hostname=b'])
+    expect((await t.api(`GET /instances${query}`)).status).toBe(400)
+})
+
 test('reports changes of the catalog within a limit, and stops its timer with the last viewer', async () => {
   await using t = await setUpApp()
   const { stream, next } = await follow(t)
