@@ -27,7 +27,7 @@ afterAll(() => browser.close())
 const register = (url: string, service: string) =>
   callJson(instanceUrl(url, service, 'a'), {
     method: 'PUT',
-    body: registration(),
+    body: registration({ hostname: 'host-1' }),
     headers: { authorization: `Bearer ${TOKEN}` },
   })
 
@@ -103,6 +103,8 @@ policies:
   expect([await links(), await tab.getByText('hidden').count()]).toEqual(['Services,Manual', 0])
   await tab.goto(`${server.url}/ui/#backup`)
   await sees(tab, 'No access')
+  await tab.goto(`${server.url}/ui/#machine?name=host-1`)
+  expect(await act(tab, 'Drain all')).toMatch(/→ Drained 1 instance.*may not write them: web\./)
   await tab.goto(`${server.url}/ui/#instance?service=web&id=a`)
   await sees(tab, 'http://127.0.0.1:8080')
   expect(await buttons()).toEqual([])

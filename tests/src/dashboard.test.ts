@@ -25,6 +25,7 @@ afterAll(async () => {
   for (const part of [client, browser, server]) await part[Symbol.asyncDispose]()
 })
 
+const POLL = { timeout: 8_000 }
 const open = (page = '') => openTab(context, `${server.url}/ui/#${page}`)
 const valueOf = async (key: string) => new TextDecoder().decode((await client.kv.get(key))?.value)
 
@@ -49,6 +50,64 @@ test('the reason for a status is shown at the service and at the instance', asyn
   await tab.getByRole('row').filter({ hasText: statusReason }).getByRole('link').click()
   await tab.getByRole('definition').filter({ hasText: statusReason }).waitFor()
   await client.cancel(at)
+})
+
+test('a failing service moves up, but no row moves under the pointer', async () => {
+  const at = { service: 'search-index', id: 'late' }
+  const tab = await open()
+  const row = (hasText: string) => tab.getByRole('row').filter({ hasText })
+  const index = async () => Number(await row('search-index').getAttribute('data-index'))
+  const top = async () => (await row('session-cache').boundingBox())?.y ?? 0
+  await row('session-cache').hover()
+  const before = { index: await index(), top: await top() }
+  await client.register(at, registration({ status: 'down', statusReason: 'no answer in 3 s' }))
+  await sees(tab, 'no answer in 3 s')
+  expect(await index()).toBe(before.index)
+  await expect.poll(async () => Math.abs((await top()) - before.top), POLL).toBeLessThan(2)
+  await tab.mouse.move(0, 0)
+  await expect.poll(index, POLL).toBeLessThan(before.index)
+  await client.cancel(at)
+})
+
+test('on a phone, the menu leads to a failing machine, which is drained and put back', async () => {
+  const hostname = 'db-6'
+  const overrides = async () =>
+    (await client.instancesOn(hostname)).instances
+      .map(({ id, statusOverride }) => `${id} ${statusOverride}`)
+      .sort()
+  await client.register({ service: 'pg', id: 'a' }, registration({ hostname }))
+  await client.register({ service: 'pg', id: 'b' }, registration({ hostname }))
+  await client.register({ service: 'bouncer', id: 'c' }, registration({ hostname, status: 'down' }))
+  await client.patch({ service: 'pg', id: 'b' }, { statusOverride: 'out_of_service' })
+  await client.namespaces.create('', { name: 'backups', kind: 'leaf' })
+  await client.resources.add({ type: 'machine', ns: 'backups' }, { properties: { hostname } })
+  const tab = await open()
+  await tab.setViewportSize({ width: 375, height: 700 })
+  await press(tab, 'Menu')
+  await tab.getByRole('link', { name: 'Machines' }).click()
+  await sees(tab, '12 of 12 machines online')
+  await tab
+    .locator('tr[data-index="0"]', { hasText: 'failing: bouncer' })
+    .getByRole('link')
+    .first()
+    .click()
+  expect(await act(tab, 'Drain all')).toMatch(
+    /No instance is then up in pg.* → Drained 2 instances/,
+  )
+  expect(await overrides()).toEqual(['a out_of_service', 'b out_of_service', 'c out_of_service'])
+  await sees(tab, '3 out of service')
+  expect(await act(tab, 'Undo the drain')).toContain('→ Put back 2 instances')
+  expect(await overrides()).toEqual(['a undefined', 'b out_of_service', 'c undefined'])
+})
+
+test('filters find the words of keys, leases and namespaces that the node does not search', async () => {
+  const tab = await open('keys?q=CHECKOUT')
+  await sees(tab, 'flags/new-checkout')
+  await tab.goto(`${server.url}/ui/#leases?q=${lease}`)
+  await sees(tab, 'holder')
+  await tab.goto(`${server.url}/ui/#namespaces?q=online+shop`)
+  await sees(tab, 'The online shop')
+  await sees(tab, 'machine in shop/db')
 })
 
 test('a shard is shown at both workers while it moves', async () => {
@@ -89,12 +148,13 @@ test('a failing shard is shown with its last error', async () => {
 })
 
 test('axe finds nothing, and nothing is wider than the screen: narrow and dark, wide and light', async () => {
-  const [machine] = (await client.resources.list({ type: 'machine' })).resources
+  const [machine] = (await client.resources.list({ type: 'machine', ns: 'shop' })).resources
   const pages = {
     services: 'Let them go',
     'service?service=orders': 'not here?',
     'instance?service=orders&id=o-1': 'Metadata',
     machines: 'db-1',
+    'machine?name=web-3': 'checked by',
     'namespaces?ns=shop': 'warnAt',
     [`resource?type=machine&ns=${machine?.ns}&id=${machine?.id}`]: 'Revision',
     keys: 'flags/',

@@ -5,7 +5,7 @@
  */
 
 import type { RollcallClient } from '@rollcall/client'
-import type { RegisterBody } from '@rollcall/protocol'
+import { CHECKS_METADATA_KEY, type RegisterBody } from '@rollcall/protocol'
 import { systemClock, untilAborted } from '@rollcall/runtime'
 
 const DAY_MS = 86_400_000
@@ -52,6 +52,18 @@ export async function fillSample(client: RollcallClient): Promise<void> {
       )
     }
   }
+  await client.register(
+    { service: 'reviews', id: 'r-1' },
+    {
+      addresses: ['http://10.5.0.3:8090'],
+      hostname: 'web-3',
+      version: '1.2.0',
+      status: 'down',
+      statusReason: 'http://10.5.0.3:8090/health answers 503',
+      metadata: { [CHECKS_METADATA_KEY]: 'http:/health' },
+      ttlMs: DAY_MS,
+    },
+  )
   await client.cancel({ service: 'search-index', id: 's-2' })
   await client.patch({ service: 'search-index', id: 's-7' }, { statusOverride: 'out_of_service' })
 

@@ -5,12 +5,15 @@
  */
 
 import { useEffect, useRef, useState } from 'react'
+import { everyMatch, matcher, type Texts } from '../model/filter.ts'
 import { connections, status } from './roll.ts'
 import { Store } from './store.ts'
 
 const PAUSE_MS = 50
 const REST_FACTOR = 3
 const PAGE = 500
+/** The entries of a list in the catalog that a page reads to filter or sort them. */
+export const SCAN_MAX = 10_000
 
 /** Has neither before the first answer. */
 export interface Read<Value> {
@@ -21,6 +24,19 @@ export interface Read<Value> {
 export interface ListRead<Item> extends Read<readonly Item[]> {
   /** Reads more items; undefined if there are none. */
   readonly more?: (() => void) | undefined
+  /** What a filter finds after the first `SCAN_MAX` entries; undefined if the list is shorter. */
+  readonly beyondScan?: string | undefined
+}
+
+type Every<Item> = () => AsyncIterable<Item> | Iterable<Item>
+
+export interface Filtered<Item> {
+  readonly typed: string
+  readonly all: Every<Item>
+  /** The node's own search, and the words for what it finds. */
+  readonly indexed: readonly [every: Every<Item>, finds: string]
+  readonly textsOf: (item: Item) => Texts
+  readonly keyOf: (item: Item) => string | number
 }
 
 /** The wall time, once a second. */
@@ -69,10 +85,11 @@ export function useRead<Value>(
 
 /** Reads the first items of a list of any length. */
 export function useList<Item>(
-  every: () => AsyncIterable<Item> | Iterable<Item>,
+  every: Every<Item>,
   versions: readonly unknown[],
+  first: number = PAGE,
 ): ListRead<Item> {
-  const [limit, setLimit] = useState(PAGE)
+  const [limit, setLimit] = useState(first)
   const { value, error } = useRead(async () => {
     const items: Item[] = []
     for await (const item of every()) {
@@ -86,4 +103,27 @@ export function useList<Item>(
     error,
     more: value?.hasMore ? () => setLimit(4 * limit) : undefined,
   }
+}
+
+/** Like `useList`, for the items that a filter finds. */
+export function useFiltered<Item>(
+  { typed, all, indexed: [indexed, finds], textsOf, keyOf }: Filtered<Item>,
+  versions: readonly unknown[],
+): ListRead<Item> {
+  const [cutFor, setCutFor] = useState<string>()
+  const list = useList(
+    () =>
+      typed === ''
+        ? all()
+        : everyMatch({
+            indexed: indexed(),
+            all: all(),
+            matches: matcher(typed, textsOf),
+            keyOf,
+            limit: SCAN_MAX,
+            onCut: () => setCutFor(typed),
+          }),
+    [typed, ...versions],
+  )
+  return { ...list, beyondScan: cutFor === typed ? finds : undefined }
 }

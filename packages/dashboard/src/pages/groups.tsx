@@ -16,6 +16,7 @@ import { writing } from '../live/identity.ts'
 import { useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useEvery, useList, useRead } from '../live/use-read.ts'
+import { byRank } from '../model/order.ts'
 import { Action } from '../parts/action.tsx'
 import { Card, Facts, Page } from '../parts/page.tsx'
 import { to, type Params } from '../parts/route.ts'
@@ -60,13 +61,18 @@ const IDLE: readonly Column<ShardView>[] = [
   { title: 'Reason', cell: ({ reason }) => reason && REASONS[reason] },
 ]
 
+function rankOf({ failing = 0, unassigned }: GroupSummary): number {
+  if (failing > 0) return 0
+  return unassigned > 0 ? 1 : 2
+}
+
 export function GroupsPage(): ReactNode {
   const groups = useList(() => api().groups.every(), [useVersion('groups'), useEvery(IDLE_MS)])
   return (
     <Page title="Worker groups" lead="A group divides its shards among its workers.">
       <Table
         label="Worker groups"
-        rows={groups}
+        rows={{ ...groups, value: groups.value && byRank(groups.value, rankOf) }}
         columns={GROUPS}
         keyOf={({ name }) => name}
         empty={

@@ -10,10 +10,11 @@ import { writing } from '../live/identity.ts'
 import { useRollOf } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useEvery, useRead } from '../live/use-read.ts'
+import { checksOf, isOnLoopback, ON_LOOPBACK, stateOf, total } from '../model/health.ts'
 import { Action } from '../parts/action.tsx'
 import { Card, Facts, Page } from '../parts/page.tsx'
 import { to, type Params } from '../parts/route.ts'
-import { State, total } from '../parts/squares.tsx'
+import { State } from '../parts/squares.tsx'
 import { Ago, Command, count, span, words } from '../parts/text.tsx'
 
 /** Heartbeats are no changes, so the time of the last one is read at this interval. */
@@ -60,14 +61,6 @@ export function InstancePage({ env = '', service = '', zone, id = '' }: Params):
   )
 }
 
-export function InstanceState({
-  instance: { status, heldSince, unreachableSince },
-}: {
-  readonly instance: Instance
-}): ReactNode {
-  return <State state={unreachableSince ? 'unreachable' : heldSince ? 'held' : status} />
-}
-
 export function History({ events }: { readonly events: Explanation['history'] }): ReactNode {
   return (
     <ol className="events">
@@ -89,20 +82,32 @@ export function History({ events }: { readonly events: Explanation['history'] })
 function Details({ instance }: { readonly instance: Instance }): ReactNode {
   const { addresses, hostname, version, zone, weight, tags, ttlMs, home, homeZone, metadata } =
     instance
+  const checks = checksOf(instance)
+  const tracker = homeZone ? `zone ${homeZone}` : `node ${home}`
   return (
     <>
       <Facts
         of={{
-          Status: <InstanceState instance={instance} />,
+          Status: <State state={stateOf(instance)} />,
           Reason: instance.statusReason,
-          Addresses: <code>{addresses.join(' ')}</code>,
-          Machine: hostname ? <a href={to('machines', { q: hostname })}>{hostname}</a> : undefined,
+          Checks: checks.length > 0 ? <code>{checks.join(', ')}</code> : undefined,
+          Addresses: (
+            <>
+              <code>{addresses.join(' ')}</code>
+              {isOnLoopback(instance) && <small>{ON_LOOPBACK}</small>}
+            </>
+          ),
+          Machine: hostname ? (
+            <a href={to('machine', { name: hostname })}>{hostname}</a>
+          ) : undefined,
           Version: version || undefined,
           Zone: zone,
           Weight: weight,
           Tags: tags.join(', ') || undefined,
           Registered: <Ago at={instance.registeredAt} />,
-          Heartbeats: `due within ${span(ttlMs)}, tracked by ${homeZone ? `zone ${homeZone}` : `node ${home}`}`,
+          Heartbeats: instance.persistent
+            ? `none: it is persistent, and kept by ${tracker} until it is cancelled`
+            : `due within ${span(ttlMs)}, tracked by ${tracker}`,
         }}
       />
       {Object.keys(metadata).length > 0 && (
@@ -122,9 +127,9 @@ function Actions({
   readonly instance: Instance
   readonly upCount: number
 }): ReactNode {
-  const { id, service, status, statusOverride, weight, heldSince, unreachableSince } = instance
+  const { id, service, statusOverride, weight, persistent } = instance
   const needs = writing('services', service, { env: instance.env })
-  const isCounted = status === 'up' && !heldSince && !unreachableSince
+  const isCounted = stateOf(instance) === 'up'
   const left = `${service} then has ${count(upCount - Number(isCounted), 'instance')} up.`
   const override = async (value: 'out_of_service' | null): Promise<string> => {
     const patched = await api().patch(instance, { statusOverride: value })
@@ -158,8 +163,8 @@ function Actions({
       />
       <Action
         needs={needs}
-        label="Delete"
-        effect={`This cancels ${id}. ${left} If its client still runs, it may register again.`}
+        label={persistent ? 'Cancel registration' : 'Delete'}
+        effect={`This cancels ${id}. ${left} ${persistent ? 'Its checks end, and it does not return by itself.' : 'If its client still runs, it may register again.'}`}
         run={async () => {
           await api().cancel(instance)
           return `Cancelled ${id}.`

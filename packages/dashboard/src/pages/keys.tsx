@@ -9,7 +9,8 @@ import type { ReactNode } from 'react'
 import { writing } from '../live/identity.ts'
 import { keyChanges, useTotal, useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
-import { useList, useRead } from '../live/use-read.ts'
+import { useFiltered, useRead } from '../live/use-read.ts'
+import { matcher } from '../model/filter.ts'
 import { Action } from '../parts/action.tsx'
 import { Card, Filter, Page } from '../parts/page.tsx'
 import { to, type Params } from '../parts/route.ts'
@@ -31,11 +32,17 @@ const COLUMNS: readonly Column<ListedKey>[] = [
   { title: 'Revision', width: '11rem', look: 'end wide', cell: ({ modRevision }) => modRevision },
 ]
 
-export function KeysPage({ q: prefix = '' }: Params): ReactNode {
+export function KeysPage({ q = '' }: Params): ReactNode {
   const total = useTotal('keys')
-  const keys = useList(
-    () => api().kv.every({ prefix, keysOnly: true }),
-    [prefix, useVersion('keys')],
+  const keys = useFiltered<ListedKey>(
+    {
+      typed: q,
+      all: () => api().kv.every({ keysOnly: true }),
+      indexed: [() => api().kv.every({ prefix: q, keysOnly: true }), 'the start of a key'],
+      textsOf: ({ key, lease }) => [key, lease || undefined],
+      keyOf: ({ key }) => key,
+    },
+    [useVersion('keys')],
   )
   return (
     <Page
@@ -47,13 +54,13 @@ export function KeysPage({ q: prefix = '' }: Params): ReactNode {
       }
       actions={
         <>
-          <Filter label="Keys that start with" />
+          <Filter label="Filter keys" />
           <Action
-            needs={writing('keys', prefix, { below: 'some' })}
+            needs={writing('keys', '', { below: 'some' })}
             label="Add key"
             effect="This creates one key. It never replaces an existing one."
             fields={[
-              { label: 'Key', value: prefix },
+              { label: 'Key', value: q },
               { label: 'Value', kind: 'lines' },
             ]}
             run={async (key, value) => {
@@ -65,7 +72,7 @@ export function KeysPage({ q: prefix = '' }: Params): ReactNode {
           />
         </>
       }
-      aside={<Changes matches={(key) => key.startsWith(prefix)} />}
+      aside={<Changes matches={matcher<string>(q, (key) => [key])} />}
     >
       <Table
         label="Keys"

@@ -9,7 +9,7 @@ import type { ReactNode } from 'react'
 import { useMay, writing } from '../live/identity.ts'
 import { useTotal, useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
-import { useEvery, useList, useRead } from '../live/use-read.ts'
+import { useEvery, useFiltered, useRead } from '../live/use-read.ts'
 import { Action } from '../parts/action.tsx'
 import { Filter, Page } from '../parts/page.tsx'
 import { to, type Params } from '../parts/route.ts'
@@ -37,7 +37,16 @@ export function LeaseLink({ id }: { readonly id: number }): ReactNode {
 }
 
 export function LeasesPage({ q: name = '' }: Params): ReactNode {
-  const leases = useList(() => api().leases.every({ name }), [name, useVersion('leases')])
+  const leases = useFiltered<LeaseSummary>(
+    {
+      typed: name,
+      all: () => api().leases.every(),
+      indexed: [() => api().leases.every({ name }), 'the start of a name'],
+      textsOf: (lease) => [lease.name, lease.id, lease.kind, span(lease.ttlMs)],
+      keyOf: ({ id }) => id,
+    },
+    [useVersion('leases')],
+  )
   const all = useTotal('leases')
   const scope =
     all === undefined ? 'The leases that you may read' : `The catalog has ${count(all, 'lease')}`
@@ -45,7 +54,7 @@ export function LeasesPage({ q: name = '' }: Params): ReactNode {
     <Page
       title="Leases"
       lead={`${scope}. Keys, locks and shards end with their lease.`}
-      actions={<Filter label="Names that start with" />}
+      actions={<Filter label="Filter leases" />}
     >
       <Table
         label="Leases"

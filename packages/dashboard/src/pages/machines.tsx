@@ -5,16 +5,25 @@
  */
 
 import type { Resource, RollState } from '@rollcall/protocol'
-import type { ReactNode } from 'react'
-import { useVersion } from '../live/roll.ts'
+import { useMemo, type ReactNode } from 'react'
+import { roll, useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
-import { useList } from '../live/use-read.ts'
+import { SCAN_MAX, useList } from '../live/use-read.ts'
+import { matcher } from '../model/filter.ts'
+import {
+  machinesOf,
+  rankOfMachine,
+  textsOfMachine,
+  withFailures,
+  type ListedMachine,
+  type Machine,
+} from '../model/machines.ts'
+import { byRank } from '../model/order.ts'
 import { Card, Filter, Page } from '../parts/page.tsx'
 import { to, type Params } from '../parts/route.ts'
 import { State } from '../parts/squares.tsx'
 import { Table, type Column } from '../parts/table.tsx'
-import { Command, count, number } from '../parts/text.tsx'
-import { nameOf, toResource } from './resources.tsx'
+import { Command, count, number, some } from '../parts/text.tsx'
 
 const type = 'machine'
 const STATES = new Map<string | undefined, RollState>([
@@ -22,37 +31,70 @@ const STATES = new Map<string | undefined, RollState>([
   ['dead', 'gone'],
 ])
 
-const COLUMNS: readonly Column<Resource>[] = [
-  { title: 'Machine', cell: (machine) => <a href={toResource(machine)}>{nameOf(machine)}</a> },
+const COLUMNS: readonly Column<ListedMachine>[] = [
+  {
+    title: 'Machine',
+    cell: ({ hostname }) => <a href={to('machine', { name: hostname })}>{hostname}</a>,
+  },
   {
     title: 'Status',
-    cell: ({ properties: { status } }) =>
-      status && <State state={STATES.get(status) ?? 'out_of_service'}>{status}</State>,
+    width: 'clamp(12rem, 20vw, 24rem)',
+    cell: (machine) => (
+      <>
+        <MachineState machine={machine} />
+        {machine.failing.length > 0 && (
+          <small className="reason">failing: {some(machine.failing)}</small>
+        )}
+      </>
+    ),
   },
-  { title: 'Address', look: 'wide', cell: ({ properties: { ip } }) => <code>{ip}</code> },
-  { title: 'Namespace', cell: ({ ns }) => <a href={to('namespaces', { ns })}>{ns}</a> },
+  { title: 'Address', look: 'wide', cell: ({ addresses }) => <code>{addresses.join(' ')}</code> },
+  {
+    title: 'Namespaces',
+    look: 'wide',
+    cell: ({ resources }) =>
+      resources.flatMap(({ ns }, at) => [
+        at > 0 && ', ',
+        <a key={ns} href={to('namespaces', { ns })}>
+          {ns}
+        </a>,
+      ]),
+  },
 ]
 
-export function MachinesPage({ q }: Params): ReactNode {
-  const machines = useList<Resource>(
-    () =>
-      q ? api().everyHit({ type, value: q, mode: 'contains' }) : api().resources.every({ type }),
-    [q, useVersion('namespaces')],
+export function MachineState({ machine: { status } }: { readonly machine: Machine }): ReactNode {
+  return status && <State state={STATES.get(status) ?? 'out_of_service'}>{status}</State>
+}
+
+export function MachinesPage({ q = '' }: Params): ReactNode {
+  const version = useVersion('namespaces')
+  const { value, error, more } = useList<Resource>(
+    () => api().resources.every({ type }),
+    [version],
+    SCAN_MAX,
   )
-  const { value, more } = machines
-  const online = value?.filter(({ properties }) => properties['status'] === 'online').length ?? 0
+  // The node searches the machines that the page has not read.
+  const sought = more ? q : ''
+  const { value: hits } = useList<Resource>(
+    () => (sought ? api().everyHit({ type, value: sought, mode: 'contains' }) : []),
+    [sought, version],
+  )
+  const known = useMemo(
+    () =>
+      value &&
+      machinesOf([...value, ...(hits ?? [])]).sort((left, right) =>
+        left.hostname < right.hostname ? -1 : 1,
+      ),
+    [value, hits],
+  )
+  const services = roll.use()
+  const machines = known && withFailures(known, services?.values() ?? [])
+  const rows = machines && byRank(machines.filter(matcher(q, textsOfMachine)), rankOfMachine)
   return (
     <Page
       title="Machines"
-      lead={
-        value && (
-          <>
-            <b>{number(online)}</b> of {more && 'the first '}
-            {count(value.length, 'machine')} online.
-          </>
-        )
-      }
-      actions={<Filter label="Search machines" />}
+      lead={machines && <Lead machines={machines} isAll={!more} />}
+      actions={<Filter label="Filter machines" />}
       aside={
         <Card title="Add a machine">
           <p>The agent registers its machine, and the services that listen there.</p>
@@ -62,11 +104,29 @@ export function MachinesPage({ q }: Params): ReactNode {
     >
       <Table
         label="Machines"
-        rows={machines}
+        rows={{ value: rows, error, more }}
         columns={COLUMNS}
-        keyOf={toResource}
+        keyOf={({ hostname }) => hostname}
         empty="No machine matches."
       />
     </Page>
+  )
+}
+
+function Lead({
+  machines,
+  isAll,
+}: {
+  readonly machines: readonly ListedMachine[]
+  readonly isAll: boolean
+}): ReactNode {
+  const online = machines.filter(({ status }) => status === 'online').length
+  const failing = machines.filter((machine) => machine.failing.length > 0).length
+  return (
+    <>
+      <b>{number(online)}</b> of {!isAll && 'the first '}
+      {count(machines.length, 'machine')} online.{' '}
+      {failing > 0 && <b>Services fail on {count(failing, 'machine')}.</b>}
+    </>
   )
 }

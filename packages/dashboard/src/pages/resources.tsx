@@ -10,6 +10,7 @@ import { writing } from '../live/identity.ts'
 import { useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useRead, type ListRead } from '../live/use-read.ts'
+import type { Texts } from '../model/filter.ts'
 import { Action, type Field } from '../parts/action.tsx'
 import { Card, Facts, Page } from '../parts/page.tsx'
 import { to, type Params } from '../parts/route.ts'
@@ -24,6 +25,10 @@ export function nameOf({ id, properties: { hostname, name } }: Resource): string
 
 export function toResource({ type, ns, id, template }: Placed): string {
   return to('resource', { type, ns, id, template: template ? '1' : '' })
+}
+
+export function textsOfResource({ type, ns, properties }: Resource): Texts {
+  return [`${type} in ${ns}`, ...Object.entries(properties).map((pair) => pair.join('='))]
 }
 
 export function Resources({
@@ -91,6 +96,11 @@ export function ResourcePage({ type = '', ns = '', id = '', ...params }: Params)
         resource && (
           <Card title="In the catalog">
             <Facts of={{ Id: id, Revision: resource.revision }} />
+            {type === 'machine' && !template && (
+              <p>
+                <a href={to('machine', { name: nameOf(resource) })}>Services on this machine</a>
+              </p>
+            )}
           </Card>
         )
       }

@@ -4,44 +4,50 @@
  * @module
  */
 
-import type { Instance } from '@rollcall/protocol'
+import { RESERVED_PREFIX, type Instance } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { useRollOf } from '../live/roll.ts'
 import { api, SERVER } from '../live/session.ts'
 import { useRead } from '../live/use-read.ts'
+import { matcher } from '../model/filter.ts'
+import { listed, rankOfInstance, textsOfInstance, total } from '../model/health.ts'
+import { byRank } from '../model/order.ts'
+import { Marks, Status } from '../parts/instance.tsx'
 import { Card, Filter, Page } from '../parts/page.tsx'
 import { to, toInstance, type Params } from '../parts/route.ts'
-import { listed, Squares, total } from '../parts/squares.tsx'
+import { Squares } from '../parts/squares.tsx'
 import { Table, type Column } from '../parts/table.tsx'
 import { Ago, Command, count, number } from '../parts/text.tsx'
-import { History, InstanceState } from './instance.tsx'
+import { History } from './instance.tsx'
 import { GoneLately, Protection } from './losses.tsx'
+import { RegisterPersistent } from './persistent.tsx'
 
 const COLUMNS: readonly Column<Instance>[] = [
-  { title: 'Instance', cell: (instance) => <a href={toInstance(instance)}>{instance.id}</a> },
   {
-    title: 'Address',
-    width: '26%',
-    look: 'wide',
-    cell: ({ addresses }) => <code>{addresses[0]}</code>,
-  },
-  { title: 'Version', cell: ({ version }) => <bdi>{version}</bdi> },
-  { title: 'Zone', look: 'wide', cell: ({ zone }) => zone },
-  {
-    title: 'Status',
-    width: '10rem',
+    title: 'Instance',
     cell: (instance) => (
       <>
-        <InstanceState instance={instance} />
-        {instance.statusReason && (
-          <small>
-            <bdi>{instance.statusReason}</bdi>
-          </small>
-        )}
+        <a href={toInstance(instance)}>{instance.id}</a>
+        <small>
+          <bdi>{instance.addresses[0]}</bdi>
+        </small>
+        <Marks instance={instance} />
       </>
     ),
   },
-  { title: 'Registered', look: 'end wide', cell: ({ registeredAt }) => <Ago at={registeredAt} /> },
+  {
+    title: 'Status',
+    width: 'clamp(11rem, 15vw, 24rem)',
+    cell: (instance) => <Status instance={instance} />,
+  },
+  { title: 'Version', width: '14%', look: 'wide', cell: ({ version }) => <bdi>{version}</bdi> },
+  { title: 'Zone', width: '11%', look: 'wide', cell: ({ zone }) => zone },
+  {
+    title: 'Registered',
+    width: '6rem',
+    look: 'end wide',
+    cell: ({ registeredAt }) => <Ago at={registeredAt} />,
+  },
 ]
 
 export function ServicePage({ env = '', service = '', q = '' }: Params): ReactNode {
@@ -52,9 +58,7 @@ export function ServicePage({ env = '', service = '', q = '' }: Params): ReactNo
     async () => last && { id: last.id, ...(await api().explain({ env, service, ...last })) },
     [last?.at, last?.id],
   )
-  const rows = value?.instances.filter(({ id, zone, version, status, addresses }) =>
-    [id, zone, version, status, ...addresses].some((text) => text.includes(q)),
-  )
+  const rows = value && byRank(value.instances.filter(matcher(q, textsOfInstance)), rankOfInstance)
   const zones = new Set(value?.instances.map(({ zone }) => zone))
   return (
     <Page
@@ -74,7 +78,14 @@ export function ServicePage({ env = '', service = '', q = '' }: Params): ReactNo
           </>
         )
       }
-      actions={<Filter label="Filter instances" />}
+      actions={
+        <>
+          <Filter label="Filter instances" />
+          {!service.startsWith(RESERVED_PREFIX) && (
+            <RegisterPersistent env={env} service={service} />
+          )}
+        </>
+      }
       aside={
         <>
           {why && (
@@ -83,15 +94,7 @@ export function ServicePage({ env = '', service = '', q = '' }: Params): ReactNo
               <History events={why.history.slice(-5)} />
             </Card>
           )}
-          <Card title="Use it">
-            <Command verb="instances" args={[service]} env={env} />
-            {roll && (
-              <code className="command">
-                curl '{SERVER}/registry/v1/services/{encodeURIComponent(roll.service)}?env=
-                {roll.env}'
-              </code>
-            )}
-          </Card>
+          <UseIt env={env} service={service} isKnown={roll !== undefined} />
           {roll && last && <GoneLately services={[roll]} limit={100} />}
         </>
       }
@@ -107,8 +110,29 @@ export function ServicePage({ env = '', service = '', q = '' }: Params): ReactNo
         rows={{ value: rows, error }}
         columns={COLUMNS}
         keyOf={({ zone, id }) => `${zone} ${id}`}
-        empty="No instance is listed."
+        empty={q ? 'No instance matches.' : 'No instance is listed.'}
       />
     </Page>
+  )
+}
+
+function UseIt({
+  env,
+  service,
+  isKnown,
+}: {
+  readonly env: string
+  readonly service: string
+  readonly isKnown: boolean
+}): ReactNode {
+  return (
+    <Card title="Use it">
+      <Command verb="instances" args={[service]} env={env} />
+      {isKnown && (
+        <code className="command">
+          curl '{SERVER}/registry/v1/services/{encodeURIComponent(service)}?env={env}'
+        </code>
+      )}
+    </Card>
   )
 }

@@ -4,15 +4,27 @@
  * @module
  */
 
-import type { ServiceRoll } from '@rollcall/protocol'
+import type { RollState, ServiceRoll } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { roll } from '../live/roll.ts'
+import { matcher } from '../model/filter.ts'
+import {
+  FAILING,
+  listed,
+  rankOfService,
+  reasonsOf,
+  STATE_NAMES,
+  textsOfService,
+  total,
+} from '../model/health.ts'
+import { byRank } from '../model/order.ts'
 import { Card, Choice, Filter, Page } from '../parts/page.tsx'
 import { to, type Params } from '../parts/route.ts'
-import { Legend, listed, Squares, total } from '../parts/squares.tsx'
+import { Legend, Squares } from '../parts/squares.tsx'
 import { Table, type Column } from '../parts/table.tsx'
-import { Ago, Command, count, number, words } from '../parts/text.tsx'
+import { Ago, Command, count, number } from '../parts/text.tsx'
 import { GoneLately, Protection } from './losses.tsx'
+import { RegisterPersistent } from './persistent.tsx'
 
 const NOTICES_MAX = 3
 
@@ -26,7 +38,19 @@ const COLUMNS: readonly Column<ServiceRoll>[] = [
       </a>
     ),
   },
-  { title: 'Instances', cell: (service) => <Squares roll={service} /> },
+  {
+    title: 'Instances',
+    cell: (service) => (
+      <>
+        <Squares roll={service} />
+        {reasonsOf(service).map((reason) => (
+          <small key={reason} className="reason">
+            <bdi>{reason}</bdi>
+          </small>
+        ))}
+      </>
+    ),
+  },
   {
     title: 'Versions',
     width: '8.5rem',
@@ -49,21 +73,14 @@ export function ServicesPage({ env = '', zone = '', q = '', state }: Params): Re
   const services = zone === '' ? ofEnv : ofEnv.flatMap((service) => inZone(service, zone))
   const groups = services.flatMap((service) => service.groups)
   const rows = services
-    .filter(({ service }) => service.toLowerCase().includes(q.toLowerCase()))
+    .filter(matcher(q, textsOfService))
     .filter((service) => !state || service.groups.some((group) => group.state === state))
-    .sort((left, right) => rank(left) - rank(right) || (left.service < right.service ? -1 : 1))
-  const gone = total(groups, 'gone')
+    .sort((left, right) => (left.service < right.service ? -1 : 1))
   const href = (of: string): string => to('services', { env, zone, state: of })
   return (
     <Page
       title="Services"
-      lead={
-        <>
-          <b>{number(total(groups, 'up', 'older'))}</b> of {count(listed(groups), 'instance')} in{' '}
-          {count(services.length, 'service')} are up.{' '}
-          {gone > 0 && <a href={href('gone')}>{number(gone)} left in the last 15 minutes.</a>}
-        </>
-      }
+      lead={<Lead services={services} goneHref={href('gone')} />}
       actions={
         <>
           <Filter label="Filter services" />
@@ -75,6 +92,7 @@ export function ServicesPage({ env = '', zone = '', q = '', state }: Params): Re
             all="all zones"
             options={ofEnv.flatMap((service) => service.groups.map((group) => group.zone))}
           />
+          <RegisterPersistent env={env} />
         </>
       }
       aside={
@@ -95,12 +113,13 @@ export function ServicesPage({ env = '', zone = '', q = '', state }: Params): Re
       <Legend groups={groups} href={href} />
       {state && (
         <p>
-          Only services with the state “{words(state)}”. <a href={href('')}>Show all</a>
+          Only services with the state “{STATE_NAMES[state as RollState] ?? state}”.{' '}
+          <a href={href('')}>Show all</a>
         </p>
       )}
       <Table
         label="Services"
-        rows={{ value: rows }}
+        rows={{ value: byRank(rows, rankOfService) }}
         columns={COLUMNS}
         keyOf={({ service }) => service}
         empty="No service matches."
@@ -109,9 +128,28 @@ export function ServicesPage({ env = '', zone = '', q = '', state }: Params): Re
   )
 }
 
-/** Protected services come first, and those of the registry itself last. */
-function rank(service: ServiceRoll): number {
-  return service.protected ? -1 : Number(service.service.startsWith('infra.'))
+function Lead({
+  services,
+  goneHref,
+}: {
+  readonly services: readonly ServiceRoll[]
+  readonly goneHref: string
+}): ReactNode {
+  const groups = services.flatMap((service) => service.groups)
+  const gone = total(groups, 'gone')
+  const failing = services.filter((service) => total(service.groups, ...FAILING) > 0).length
+  return (
+    <>
+      <b>{number(total(groups, 'up', 'older'))}</b> of {count(listed(groups), 'instance')} in{' '}
+      {count(services.length, 'service')} are up.{' '}
+      {failing > 0 && (
+        <b>
+          {count(failing, 'service')} {failing === 1 ? 'has' : 'have'} failures.{' '}
+        </b>
+      )}
+      {gone > 0 && <a href={goneHref}>{number(gone)} left in the last 15 minutes.</a>}
+    </>
+  )
 }
 
 function inZone(service: ServiceRoll, zone: string): ServiceRoll[] {

@@ -15,6 +15,9 @@ import { Failure } from './page.tsx'
 export interface Field {
   readonly label: string
   readonly value?: string | number
+  /** An example, shown while the field is empty. */
+  readonly example?: string
+  readonly isRequired?: boolean
   /** Default: one line of text. A list gives the choices. */
   readonly kind?: 'number' | 'lines' | readonly string[]
 }
@@ -81,12 +84,14 @@ function Form({ label, effect, fields = [], run, progress }: Plan): ReactNode {
       }}
     >
       <p>{effect}</p>
-      {fields.map((field) => (
-        <label key={field.label}>
-          {field.label}
-          <Input {...field} />
-        </label>
-      ))}
+      <div className={fields.length > 3 ? 'pairs' : undefined}>
+        {fields.map((field) => (
+          <label key={field.label}>
+            {field.label}
+            <Input {...field} />
+          </label>
+        ))}
+      </div>
       {isRunning ? progress : <Failure error={error} />}
       <div className="actions">
         <button type="button" onClick={closeDialog}>
@@ -100,10 +105,19 @@ function Form({ label, effect, fields = [], run, progress }: Plan): ReactNode {
   )
 }
 
-function Input({ value, kind }: Field): ReactNode {
+function Input({ value, kind, example, isRequired }: Field): ReactNode {
   if (kind === 'lines') return <textarea rows={10} spellCheck={false} defaultValue={value} />
   if (kind === 'number') return <input type="number" min={0} required defaultValue={value} />
-  if (kind === undefined) return <input spellCheck={false} defaultValue={value} />
+  if (kind === undefined)
+    return (
+      <input
+        spellCheck={false}
+        autoCapitalize="none"
+        required={isRequired}
+        placeholder={example}
+        defaultValue={value}
+      />
+    )
   return (
     <select>
       {kind.map((choice) => (

@@ -65,11 +65,16 @@ export function Failure({
 }): ReactNode {
   return (
     error && (
-      <p className="notice" role="alert">
+      <p className="notice" role="alert" ref={showInDialog}>
         {error.message}
       </p>
     )
   )
+}
+
+/** The end of a long form may be outside the screen. */
+function showInDialog(element: HTMLElement | null): void {
+  if (element?.closest('dialog')) element.scrollIntoView({ block: 'center' })
 }
 
 export function Card({

@@ -11,6 +11,7 @@ export type PageName =
   | 'service'
   | 'instance'
   | 'machines'
+  | 'machine'
   | 'namespaces'
   | 'resource'
   | 'keys'

@@ -6,30 +6,12 @@
 
 import type { RollGroup, RollState, ServiceRoll } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
+import { STATE_NAMES, total } from '../model/health.ts'
 import { to, toInstance } from './route.ts'
 import { number } from './text.tsx'
 
-/** In the order of the squares. */
-const NAMES: Readonly<Record<RollState, string>> = {
-  up: 'up',
-  older: 'up, older version',
-  starting: 'starting',
-  held: 'kept by protection',
-  unreachable: 'zone unreachable',
-  out_of_service: 'out of service',
-  down: 'down',
-  gone: 'gone lately',
-}
-const STATES = Object.keys(NAMES) as readonly RollState[]
+const STATES = Object.keys(STATE_NAMES) as readonly RollState[]
 const SQUARES_MAX = 100
-
-export function total(groups: readonly RollGroup[], ...states: readonly RollState[]): number {
-  return groups.reduce((sum, { state, count }) => sum + (states.includes(state) ? count : 0), 0)
-}
-
-export function listed(groups: readonly RollGroup[]): number {
-  return groups.reduce((sum, { state, count }) => sum + (state === 'gone' ? 0 : count), 0)
-}
 
 /** A click on a square is a shortcut. With the keyboard, the page of the service leads to the same places. */
 export function Squares({
@@ -48,7 +30,7 @@ export function Squares({
         <i
           key={`${zone} ${id}`}
           className={`square ${state}`}
-          title={`${id} in ${zone}: ${NAMES[state]}`}
+          title={`${id} in ${zone}: ${STATE_NAMES[state]}`}
           onClick={() => location.assign(toInstance({ env, service, zone, id }))}
         />
       ))
@@ -66,7 +48,7 @@ export function Squares({
     <div
       className="squares"
       role="img"
-      aria-label={states.map((state) => `${total(groups, state)} ${NAMES[state]}`).join('; ')}
+      aria-label={states.map((state) => `${total(groups, state)} ${STATE_NAMES[state]}`).join('; ')}
     >
       {states.flatMap(squaresOf)}
     </div>
@@ -75,7 +57,7 @@ export function Squares({
 
 export function State({
   state,
-  children = NAMES[state],
+  children = STATE_NAMES[state],
 }: {
   readonly state: RollState
   readonly children?: ReactNode
@@ -104,7 +86,7 @@ export function Legend({
       {totals.map(([state, sum]) => (
         <a key={state} href={href(state)}>
           <State state={state}>
-            {number(sum)} {NAMES[state]}
+            {number(sum)} {STATE_NAMES[state]}
           </State>
         </a>
       ))}

@@ -6,8 +6,10 @@
 
 import { useWindowVirtualizer } from '@tanstack/react-virtual'
 import { memo, useLayoutEffect, useRef, useState, type ReactNode } from 'react'
-import type { ListRead } from '../live/use-read.ts'
+import { SCAN_MAX, type ListRead } from '../live/use-read.ts'
 import { Failure } from './page.tsx'
+import { useSteadyRows } from './steady-rows.ts'
+import { number } from './text.tsx'
 
 export interface Column<Row> {
   readonly title: string
@@ -29,9 +31,21 @@ interface TableProps<Row> {
 const ROW_PX = 44
 
 export function Table<Row>(props: TableProps<Row>): ReactNode {
-  const { value, error, more } = props.rows
+  const { value, error, more, beyondScan } = props.rows
   if (!value) return <Failure error={error} />
-  if (value.length === 0) return <p className="empty">{props.empty}</p>
+  const cut = beyondScan && (
+    <p className="empty">
+      The list is long. After its first {number(SCAN_MAX)} entries, the filter finds only{' '}
+      {beyondScan}.
+    </p>
+  )
+  if (value.length === 0)
+    return (
+      <>
+        <p className="empty">{props.empty}</p>
+        {cut}
+      </>
+    )
   return (
     <>
       <table aria-label={props.label} aria-rowcount={value.length + 1}>
@@ -44,18 +58,20 @@ export function Table<Row>(props: TableProps<Row>): ReactNode {
             ))}
           </tr>
         </thead>
-        <Body {...props} all={value} />
+        <Body {...props} latest={value} />
       </table>
       {more && <button onClick={more}>Show more</button>}
+      {cut}
     </>
   )
 }
 
 function Body<Row>({
-  all,
+  latest,
   columns,
   keyOf,
-}: TableProps<Row> & { readonly all: readonly Row[] }): ReactNode {
+}: TableProps<Row> & { readonly latest: readonly Row[] }): ReactNode {
+  const { all, hold, release } = useSteadyRows(latest, keyOf)
   const body = useRef<HTMLTableSectionElement>(null)
   const [top, setTop] = useState(0)
   // Anything above the table may change its height.
@@ -74,7 +90,7 @@ function Body<Row>({
   })
   const items = list.getVirtualItems()
   return (
-    <tbody ref={body}>
+    <tbody ref={body} onPointerMove={hold} onPointerLeave={release}>
       <tr aria-hidden style={{ height: (items[0]?.start ?? top) - top }} />
       {items.map(({ index }) => {
         const row = all[index] as Row

@@ -17,6 +17,12 @@ export function count(value: number, noun: string): string {
   return `${number(value)} ${noun}${value === 1 ? '' : 's'}`
 }
 
+/** `a, b, c and 2 more` */
+export function some(names: readonly string[], limit = 3): string {
+  const shown = names.slice(0, limit).join(', ')
+  return names.length > limit ? `${shown} and ${number(names.length - limit)} more` : shown
+}
+
 export function span(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1_000))
   if (seconds < 120) return `${seconds} s`

@@ -5,7 +5,7 @@
  */
 
 import type { Area } from '@rollcall/protocol'
-import { Fragment, type ReactNode } from 'react'
+import { Fragment, useState, type ReactNode } from 'react'
 import { readingSome, useMay } from '../live/identity.ts'
 import { roll, status, trouble, useTotal } from '../live/roll.ts'
 import { BackupPage } from '../pages/backup.tsx'
@@ -15,6 +15,7 @@ import { InstancePage } from '../pages/instance.tsx'
 import { KeyPage, KeysPage } from '../pages/keys.tsx'
 import { LeadersPage } from '../pages/leaders.tsx'
 import { LeasePage, LeasesPage } from '../pages/leases.tsx'
+import { MachinePage } from '../pages/machine.tsx'
 import { MachinesPage } from '../pages/machines.tsx'
 import { NamespacesPage } from '../pages/namespaces.tsx'
 import { ResourcePage } from '../pages/resources.tsx'
@@ -35,6 +36,7 @@ const PAGES: Readonly<Record<PageName, readonly [(params: Params) => ReactNode, 
   service: [ServicePage, 'services'],
   instance: [InstancePage, 'services'],
   machines: [MachinesPage, 'machines'],
+  machine: [MachinePage, 'machines'],
   namespaces: [NamespacesPage, 'namespaces'],
   resource: [ResourcePage, 'namespaces'],
   keys: [KeysPage, 'keys'],
@@ -78,7 +80,12 @@ export function App(): ReactNode {
   const needsToken = problem?.kind === 'refused' && problem.needsToken
   if (isSigningIn.use() || needsToken) return <SignIn isNeeded={needsToken} />
   const [Named, entry] = Object.hasOwn(PAGES, page) ? PAGES[page as PageName] : [UnknownPage]
-  const Current = entry === undefined || offered.includes(entry) ? Named : ForbiddenPage
+  // The page of a machine also lists services.
+  const isOffered =
+    entry === undefined ||
+    offered.includes(entry) ||
+    (page === 'machine' && offered.includes('services'))
+  const Current = isOffered ? Named : ForbiddenPage
   return (
     <div className="shell">
       <Navigation current={entry} />
@@ -99,18 +106,27 @@ function Navigation({ current }: { readonly current: PageName | undefined }): Re
   const node = status.use()
   const isLive = trouble.use() === undefined
   const entries = useEntries()
+  const [isOpen, setOpen] = useState(false)
   const counts: Partial<Record<PageName, number | undefined>> = {
     keys: useTotal('keys'),
     leases: useTotal('leases'),
     cluster: node?.members,
   }
   return (
-    <header>
+    <header className={isOpen ? 'open' : undefined}>
       <a className="brand" href={to(entries[0]?.[0] ?? 'services')}>
         <img src="icon.svg" alt="" width={20} height={20} />
         Rollcall
       </a>
-      <nav>
+      <button
+        className="menu"
+        aria-expanded={isOpen}
+        aria-controls="pages"
+        onClick={() => setOpen(!isOpen)}
+      >
+        Menu
+      </button>
+      <nav id="pages" onClick={() => setOpen(false)}>
         {entries.map(([page, text, heading], at) => (
           <Fragment key={page}>
             {heading && heading !== entries[at - 1]?.[2] && <small>{heading}</small>}

@@ -9,6 +9,7 @@ import { useState, type ReactNode } from 'react'
 import { roll } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useRead } from '../live/use-read.ts'
+import { machinesOf } from '../model/machines.ts'
 import { readSubtree } from '../pages/namespace-actions.tsx'
 import { nameOf, toResource } from '../pages/resources.tsx'
 import { closeDialog, openDialog } from '../parts/dialog.tsx'
@@ -119,11 +120,21 @@ async function findInstances(text: string): Promise<Hit[]> {
 
 async function findResources(value: string): Promise<Hit[]> {
   const { hits } = await api().search({ value, mode: 'contains', limit })
-  return hits.map((hit) => ({
-    name: nameOf(hit),
-    kind: `${hit.type} in ${hit.ns}`,
-    href: toResource(hit),
-  }))
+  const machines = machinesOf(hits.filter(({ type }) => type === 'machine'))
+  return [
+    ...machines.map(({ hostname: name, resources }) => ({
+      name,
+      kind: `machine in ${resources.map(({ ns }) => ns).join(', ')}`,
+      href: to('machine', { name }),
+    })),
+    ...hits
+      .filter(({ type }) => type !== 'machine')
+      .map((hit) => ({
+        name: nameOf(hit),
+        kind: `${hit.type} in ${hit.ns}`,
+        href: toResource(hit),
+      })),
+  ]
 }
 
 async function findKeys(prefix: string): Promise<Hit[]> {

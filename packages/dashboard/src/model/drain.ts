@@ -1,0 +1,96 @@
+/**
+ * Takes all instances of a machine out of service, and back.
+ *
+ * @module
+ */
+
+import {
+  RESERVED_PREFIX,
+  type Instance,
+  type InstanceStatus,
+  type ServiceRoll,
+} from '@rollcall/protocol'
+import { stateOf, total } from './health.ts'
+
+export interface Override {
+  /** As it was before the change. */
+  readonly instance: Instance
+  readonly to: InstanceStatus | null
+}
+
+export interface Applied {
+  readonly done: readonly Override[]
+  readonly failed: readonly (Override & { readonly message: string })[]
+}
+
+/** A browser has six connections to a host, and the stream needs one. */
+const AT_ONCE = 4
+
+export function keyOfInstance({ env, service, zone, id }: Instance): string {
+  return `${env} ${service} ${zone} ${id}`
+}
+
+/** The instances of the registry itself are no services of a machine. */
+export function isService({ service }: Instance): boolean {
+  return !service.startsWith(RESERVED_PREFIX)
+}
+
+export function isDrained({ statusOverride }: Instance): boolean {
+  return statusOverride === 'out_of_service'
+}
+
+export function drainOf(instances: readonly Instance[]): Override[] {
+  return instances
+    .filter((instance) => isService(instance) && !isDrained(instance))
+    .map((instance) => ({ instance, to: 'out_of_service' }))
+}
+
+/** Restores the overrides from before a drain, in the instances that are still drained. */
+export function undoOf(instances: readonly Instance[], drain: readonly Override[]): Override[] {
+  const before = new Map(drain.map(({ instance }) => [keyOfInstance(instance), instance]))
+  return instances.filter(isDrained).flatMap((instance) => {
+    const earlier = before.get(keyOfInstance(instance))
+    return earlier ? [{ instance, to: earlier.statusOverride ?? null }] : []
+  })
+}
+
+export function returnOf(instances: readonly Instance[]): Override[] {
+  return instances
+    .filter((instance) => isService(instance) && isDrained(instance))
+    .map((instance) => ({ instance, to: null }))
+}
+
+/** The services that have no instance up after a drain, but have one now. */
+export function emptiedBy(drain: readonly Override[], services: Iterable<ServiceRoll>): string[] {
+  const lost = new Map<string, number>()
+  for (const { instance } of drain) {
+    const key = `${instance.env} ${instance.service}`
+    if (stateOf(instance) === 'up') lost.set(key, (lost.get(key) ?? 0) + 1)
+  }
+  return [...services]
+    .filter(
+      ({ env, service, groups }) =>
+        (lost.get(`${env} ${service}`) ?? -1) >= total(groups, 'up', 'older'),
+    )
+    .map(({ service }) => service)
+}
+
+/** Tries all overrides, also after a failure. */
+export async function applyAll(
+  overrides: readonly Override[],
+  apply: (override: Override) => Promise<unknown>,
+): Promise<Applied> {
+  const done: Override[] = []
+  const failed: Applied['failed'][number][] = []
+  const left = overrides.values()
+  const work = async (): Promise<void> => {
+    for (const override of left) {
+      await apply(override).then(
+        () => done.push(override),
+        ({ message }: Error) => failed.push({ ...override, message }),
+      )
+    }
+  }
+  await Promise.all(Array.from({ length: AT_ONCE }, work))
+  return { done, failed }
+}

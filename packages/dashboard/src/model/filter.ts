@@ -1,0 +1,48 @@
+/**
+ * What the text in a filter finds.
+ *
+ * @module
+ */
+
+export type Texts = readonly (string | number | undefined)[]
+
+/** A row matches if each word is part of one of its texts, in any letter case. */
+export function matcher<Row>(typed: string, textsOf: (row: Row) => Texts): (row: Row) => boolean {
+  const words = typed.toLowerCase().match(/\S+/g)
+  if (!words) return () => true
+  return (row) => {
+    const text = textsOf(row).join('\n').toLowerCase()
+    return words.every((word) => text.includes(word))
+  }
+}
+
+export interface Sources<Row> {
+  /** The rows that the node finds in a list of any length. */
+  readonly indexed: AsyncIterable<Row> | Iterable<Row>
+  readonly all: AsyncIterable<Row> | Iterable<Row>
+  readonly matches: (row: Row) => boolean
+  readonly keyOf: (row: Row) => string | number
+  /** How many of `all` are read. */
+  readonly limit: number
+  /** Called if `all` has more rows than that. */
+  readonly onCut: () => void
+}
+
+/** Yields the rows that the node finds, and then the other rows that match. */
+export async function* everyMatch<Row>(sources: Sources<Row>): AsyncIterable<Row> {
+  const { indexed, all, matches, keyOf, limit, onCut } = sources
+  const found = new Set<string | number>()
+  for await (const row of indexed) {
+    found.add(keyOf(row))
+    yield row
+  }
+  let read = 0
+  for await (const row of all) {
+    if (read === limit) {
+      onCut()
+      return
+    }
+    read += 1
+    if (matches(row) && !found.has(keyOf(row))) yield row
+  }
+}

@@ -1,0 +1,100 @@
+/**
+ * The states of services and instances: their names, which of them come first, and the words that find them.
+ *
+ * @module
+ */
+
+import {
+  CHECKS_METADATA_KEY,
+  isLoopbackAddress,
+  RESERVED_PREFIX,
+  type Instance,
+  type RollGroup,
+  type RollState,
+  type ServiceRoll,
+} from '@rollcall/protocol'
+import type { Texts } from './filter.ts'
+
+/** In the order of the squares. */
+export const STATE_NAMES: Readonly<Record<RollState, string>> = {
+  up: 'up',
+  older: 'up, older version',
+  starting: 'starting',
+  held: 'kept by protection',
+  unreachable: 'zone unreachable',
+  out_of_service: 'out of service',
+  down: 'down',
+  gone: 'gone lately',
+}
+export const FAILING: readonly RollState[] = ['down', 'unreachable', 'held']
+export const ON_LOOPBACK = 'loopback: only its own machine can use it'
+
+const WORST_FIRST: readonly RollState[] = [...FAILING, 'starting', 'out_of_service', 'up']
+
+export function total(groups: readonly RollGroup[], ...states: readonly RollState[]): number {
+  return groups.reduce((sum, { state, count }) => sum + (states.includes(state) ? count : 0), 0)
+}
+
+export function listed(groups: readonly RollGroup[]): number {
+  return groups.reduce((sum, { state, count }) => sum + (state === 'gone' ? 0 : count), 0)
+}
+
+/**
+ * Failing without an instance that is up; failing in part; in doubt; healthy; a service of the
+ * registry itself. A cancelled instance is no failure.
+ */
+export function rankOfService({ service, groups, gone }: ServiceRoll): number {
+  const hasUp = total(groups, 'up', 'older') > 0
+  const hasLost = gone.some(({ reason }) => reason !== 'cancelled')
+  if (total(groups, ...FAILING) > 0) return hasUp ? 1 : 0
+  if (!hasUp && hasLost) return 0
+  if (hasLost || (!hasUp && listed(groups) > 0)) return 2
+  return service.startsWith(RESERVED_PREFIX) ? 4 : 3
+}
+
+export function reasonsOf({ groups }: ServiceRoll): string[] {
+  return [...new Set(groups.flatMap(({ reasons = [] }) => reasons))]
+}
+
+export function textsOfService({ service, versions, groups }: ServiceRoll): Texts {
+  return [
+    service,
+    ...versions,
+    ...groups.flatMap(({ zone, state, reasons = [] }) => [zone, STATE_NAMES[state], ...reasons]),
+  ]
+}
+
+export function stateOf({ status, heldSince, unreachableSince }: Instance): RollState {
+  return unreachableSince ? 'unreachable' : heldSince ? 'held' : status
+}
+
+export function rankOfInstance(instance: Instance): number {
+  return WORST_FIRST.indexOf(stateOf(instance))
+}
+
+export function checksOf({ metadata }: Instance): string[] {
+  return metadata[CHECKS_METADATA_KEY]?.match(/\S+/g) ?? []
+}
+
+export function isOnLoopback({ addresses }: Instance): boolean {
+  return addresses.length > 0 && addresses.every(isLoopbackAddress)
+}
+
+/** What sets an instance apart from those that a client renews and that all machines reach. */
+export function marksOf(instance: Instance): string[] {
+  return [
+    ...(instance.persistent ? ['persistent'] : []),
+    ...(isOnLoopback(instance) ? [ON_LOOPBACK] : []),
+  ]
+}
+
+export function textsOfInstance(instance: Instance): Texts {
+  const { id, hostname, zone, version, status, statusReason, addresses, tags } = instance
+  return [
+    [id, hostname, zone, version, status, statusReason, STATE_NAMES[stateOf(instance)]],
+    addresses,
+    tags,
+    checksOf(instance),
+    marksOf(instance),
+  ].flat()
+}

@@ -1,0 +1,71 @@
+/**
+ * Machines. The catalog has one resource for each namespace of a machine; the hostname joins them.
+ *
+ * @module
+ */
+
+import type { Resource, ServiceRoll } from '@rollcall/protocol'
+import type { Texts } from './filter.ts'
+
+export interface Machine {
+  readonly hostname: string
+  readonly status: string | undefined
+  readonly addresses: readonly string[]
+  /** One for each namespace. */
+  readonly resources: readonly Resource[]
+}
+
+export interface ListedMachine extends Machine {
+  /** The services with a failing instance on it. */
+  readonly failing: readonly string[]
+}
+
+/** In the order of their first resources. */
+export function machinesOf(resources: readonly Resource[]): Machine[] {
+  const groups = new Map<string, Map<string, Resource>>()
+  for (const resource of resources) {
+    const hostname = resource.properties['hostname'] ?? resource.id
+    const group = groups.get(hostname) ?? new Map<string, Resource>()
+    groups.set(hostname, group.set(resource.ns, resource))
+  }
+  return Array.from(groups, ([hostname, group]) => machineOf(hostname, [...group.values()]))
+}
+
+/** As in the node, a machine that is offline in one namespace is offline. */
+function machineOf(hostname: string, resources: readonly Resource[]): Machine {
+  const valuesOf = (name: string): string[] => [
+    ...new Set(resources.flatMap(({ properties }) => properties[name] || [])),
+  ]
+  const statuses = valuesOf('status')
+  const status = ['offline', 'dead', 'online'].find((one) => statuses.includes(one)) ?? statuses[0]
+  return { hostname, status, addresses: valuesOf('ip'), resources }
+}
+
+export function withFailures(
+  machines: readonly Machine[],
+  services: Iterable<ServiceRoll>,
+): ListedMachine[] {
+  const failing = new Map<string, Set<string>>()
+  for (const { service, groups } of services) {
+    for (const hostname of groups.flatMap(({ hostnames = [] }) => hostnames)) {
+      const key = hostname.toLowerCase()
+      failing.set(key, (failing.get(key) ?? new Set<string>()).add(service))
+    }
+  }
+  return machines.map((machine) => ({
+    ...machine,
+    failing: [...(failing.get(machine.hostname.toLowerCase()) ?? [])].sort(),
+  }))
+}
+
+export function rankOfMachine({ failing, status }: ListedMachine): number {
+  if (failing.length > 0) return 0
+  return status === 'dead' ? 1 : 2
+}
+
+export function textsOfMachine({ failing, resources }: ListedMachine): Texts {
+  return [
+    ...failing.map((service) => `failing: ${service}`),
+    ...resources.flatMap(({ id, ns, properties }) => [id, ns, ...Object.values(properties)]),
+  ]
+}

@@ -1,0 +1,65 @@
+/**
+ * Keeps the rows of a table in place under the pointer, so that a click reaches the intended one.
+ *
+ * @module
+ */
+
+import { useEffect, useMemo, useRef, useState, type PointerEvent } from 'react'
+import { inOrderOf } from '../model/order.ts'
+import { route, type Route } from './route.ts'
+
+/** A pointer that rests longer must not keep a failure out of sight. */
+const HOLD_MS = 10_000
+
+export interface SteadyRows<Row> {
+  readonly all: readonly Row[]
+  readonly hold: (event: PointerEvent) => void
+  readonly release: () => void
+}
+
+/** The row under the pointer, and its place on the screen. */
+interface Anchor {
+  readonly row: Element
+  readonly top: number
+  readonly scrollY: number
+}
+
+/** A changed filter sorts the rows at once. */
+export function useSteadyRows<Row>(
+  latest: readonly Row[],
+  keyOf: (row: Row) => string | number,
+): SteadyRows<Row> {
+  const [held, setHeld] = useState<{ readonly rows: readonly Row[]; readonly at: Route }>()
+  const timer = useRef<ReturnType<typeof setTimeout>>(undefined)
+  const anchor = useRef<Anchor>(undefined)
+  const at = route.use()
+  const earlier = held?.at === at ? held.rows : undefined
+  const isHeld = earlier !== undefined
+  // A row above may grow by a reason, or leave.
+  useEffect(() => {
+    const observer = new ResizeObserver(() => {
+      const { current } = anchor
+      if (!current?.row.isConnected || current.scrollY !== scrollY) return
+      scrollBy(0, current.row.getBoundingClientRect().top - current.top)
+      anchor.current = anchorAt(current.row)
+    })
+    if (isHeld) observer.observe(document.body)
+    return () => observer.disconnect()
+  }, [isHeld])
+  const all = useMemo(() => inOrderOf(earlier ?? latest, latest, keyOf), [earlier, latest])
+  const release = (): void => {
+    anchor.current = undefined
+    setHeld(undefined)
+  }
+  const hold = ({ target }: PointerEvent): void => {
+    if (!isHeld) setHeld({ rows: latest, at })
+    anchor.current = anchorAt((target as Element).closest('tr'))
+    clearTimeout(timer.current)
+    timer.current = setTimeout(release, HOLD_MS)
+  }
+  return { all, hold, release }
+}
+
+function anchorAt(row: Element | null): Anchor | undefined {
+  return row ? { row, top: row.getBoundingClientRect().top, scrollY } : undefined
+}
