@@ -19,3 +19,6 @@ export {
 export type { ListedMachine } from './sentinel/listing.ts'
 export { SENTINEL_ENV, type Heartbeat, type SentinelMachine } from './sentinel/machine.ts'
 export { EVERY_APP } from './groups/shard-lists.ts'
+export { CallingNodes, type CallingNodesOptions } from './calls/calling-nodes.ts'
+export { isDefinition } from './checks/define.ts'
+export { PersistentInstances, type PersistentOptions } from './checks/persistent-instances.ts'

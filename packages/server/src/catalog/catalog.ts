@@ -1,6 +1,7 @@
 import type { Actor } from '@rollcall/runtime'
 import { Backups } from './backup/backups.ts'
 import { CatalogCore, type CatalogOptions, type ReadPoint, type ReadQuery } from './catalog-core.ts'
+import { Definitions } from './definitions/definitions.ts'
 import { Elections } from './elections/elections.ts'
 import { Leaders } from './elections/leaders.ts'
 import { Locks } from './elections/locks.ts'
@@ -76,6 +77,7 @@ export class Catalog implements Actor {
   readonly machines: Machines
   readonly types: ResourceTypes
   readonly sentinel: SentinelMachines
+  readonly definitions: Definitions
   readonly search: ResourceSearch['search']
   readonly #core: CatalogCore
   readonly #idempotent: IdempotentWrites
@@ -105,6 +107,7 @@ export class Catalog implements Actor {
     this.types = new ResourceTypes({ core, idempotent, reads, queue, holds })
     this.machines = new Machines({ core, idempotent, reads, writer })
     this.sentinel = new SentinelMachines(core)
+    this.definitions = new Definitions(core)
     this.search = new ResourceSearch(core).search
     this.#txns = new TxnRunner(core, idempotent)
   }

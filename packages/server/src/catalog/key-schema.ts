@@ -27,6 +27,8 @@
  * q/<node>/<key>              the record of an idempotent request
  * q/<node>%40<principal>/<key>  the same for a principal of the access file
  * x/<app>/<ip:port>           a machine that runs a Sentinel client
+ * p/<env>/<service>/<zone>/<id>        the definition of a persistent instance
+ * p/<env>/<service>/<zone>/<id>/edits  what operators have changed of it
  * ```
  *
  * @module
@@ -48,6 +50,7 @@ export const FAMILY = {
   type: 'y',
   host: 'h',
   sentinel: 'x',
+  definition: 'p',
 } as const
 
 export const KV_PREFIX = `${FAMILY.kv}/`
@@ -206,6 +209,32 @@ export function parseSentinelKey(stored: string): SentinelPlace | undefined {
   const slash = stored.indexOf('/', 2)
   if (slash < 0) return undefined
   return { app: unescapeName(stored.slice(2, slash)), id: stored.slice(slash + 1) }
+}
+
+/** A persistent instance. */
+export interface DefinedPlace {
+  readonly env: string
+  readonly service: string
+  readonly zone: string
+  readonly id: string
+}
+
+export function definitionKey({ env, service, zone, id }: DefinedPlace): string {
+  return [FAMILY.definition, ...[env, service, zone, id].map(escapeName)].join('/')
+}
+
+export function editsKey(place: DefinedPlace): string {
+  return `${definitionKey(place)}/edits`
+}
+
+/** Returns undefined for a key with another format. */
+export function parseDefinitionKey(
+  stored: string,
+): { readonly place: DefinedPlace; readonly part: 'definition' | 'edits' } | undefined {
+  const [, env = '', service = '', zone = '', id = ''] = stored.split('/').map(unescapeName)
+  const place = { env, service, zone, id }
+  if (stored === definitionKey(place)) return { place, part: 'definition' }
+  return stored === editsKey(place) ? { place, part: 'edits' } : undefined
 }
 
 /** Resources, or templates. */

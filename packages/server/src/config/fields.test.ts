@@ -26,7 +26,7 @@ test('gives limits a variable and no flag', () => {
 test('has every option in the order of the reference', () => {
   const flags = FIELDS.flatMap(({ flagName }) => flagName ?? [])
   const contract =
-    '--id --http --data --env --zone --peers --zone-services --zone-hide-after-ms --advertise --engine --raft --join --etcd-bin --etcd --etcd-prefix --etcd-user --etcd-ca --etcd-cert --etcd-key --root-name --cluster-secret --old-cluster-secret --token --access --trusted-proxies --tls-cert --tls-key --tls-client-ca --tls-allow-plain --origins --insecure --log-level --audit-log --backup-dir --backup-every --backup-keep --dns --dns-domain --dns-ttl --dns-rate'
+    '--id --http --data --env --zone --peers --zone-services --zone-hide-after-ms --advertise --engine --raft --join --etcd-bin --etcd --etcd-prefix --etcd-user --etcd-ca --etcd-cert --etcd-key --root-name --cluster-secret --old-cluster-secret --token --access --trusted-proxies --call-networks --tls-cert --tls-key --tls-client-ca --tls-allow-plain --origins --insecure --log-level --audit-log --backup-dir --backup-every --backup-keep --dns --dns-domain --dns-ttl --dns-rate'
   expect(flags).toEqual(contract.split(' '))
 })
 
@@ -39,6 +39,8 @@ test('has the limits of the contract, with its defaults', () => {
     catalogBodyMaxBytes: 2_097_152,
     restoreBodyMaxBytes: 8_589_934_592,
     instancesMax: 2_000_000,
+    persistentMax: 100_000,
+    checkSocketsMax: 8_192,
     tombstonesMax: 1_000_000,
     watchersMax: 50_000,
     watcherQueueMaxChanges: 1_000,

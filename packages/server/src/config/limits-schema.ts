@@ -73,6 +73,23 @@ export const LimitsSchema = Type.Object(
       },
       { maximum: HALF_MAP_MAX },
     ),
+    persistentMax: limit(
+      100_000,
+      {
+        description: 'Persistent instances in the catalog.',
+        unit: 'instances',
+        raising: 'Each node holds all definitions in memory, and runs its share of their checks.',
+        lowering: 'New persistent instances beyond it are rejected with 413 `limit_exceeded`.',
+      },
+      { maximum: HALF_MAP_MAX },
+    ),
+    checkSocketsMax: limit(8_192, {
+      description:
+        'Checks of this node that wait for an answer. The node lowers it to a quarter of the files that it may open.',
+      unit: 'sockets',
+      raising: 'Targets that hang use that many file descriptors.',
+      lowering: 'Checks are skipped while many targets hang, those that have failed before first.',
+    }),
     tombstonesMax: limit(
       1_000_000,
       {

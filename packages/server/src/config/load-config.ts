@@ -132,6 +132,7 @@ function configOf(
     etcd: Object.freeze(settings.etcd),
     origins: Object.freeze(settings.origins),
     trustedProxies: Object.freeze(settings.trustedProxies),
+    callNetworks: Object.freeze(settings.callNetworks),
     zoneServices: Object.freeze(settings.zoneServices),
     dnsDomain: Object.freeze(settings.dnsDomain),
     limits: Object.freeze(settings.limits),

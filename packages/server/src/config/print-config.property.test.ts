@@ -54,7 +54,8 @@ function valueOf(field: ConfigField): fc.Arbitrary<string | number | boolean> {
   if (key === 'etcd') return etcd
   if (key === 'zoneServices') return name.map((text) => `*=,${text}=${text}*`)
   if (key === 'origins') return origins
-  if (key === 'trustedProxies') return fc.ipV4().map((address) => `${address}/8,::1`)
+  if (key === 'trustedProxies' || key === 'callNetworks')
+    return fc.ipV4().map((address) => `${address}/8,::1`)
   if (key === 'etcdPrefix') return fc.stringMatching(/^(\/[A-Za-z0-9._-]{1,20}){1,5}$/)
   if (key === 'etcdUser') return fc.stringMatching(/^[!-9;-~]{1,9}:[!-~]{1,9}$/)
   if (key === 'data' || /^(etcd|tls)(Ca|ClientCa|Cert|Key|Bin)$/.test(key)) return path

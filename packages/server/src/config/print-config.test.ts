@@ -13,7 +13,7 @@ test('prints every value with its origin', () => {
     ROLLCALL_PEERS: 'a:1,[::1]:2',
   }
   const text = printConfig(load({ http: '[::1]:0' }, env))
-  expect(text.split('\n').slice(0, 40)).toEqual([
+  expect(text.split('\n').slice(0, 41)).toEqual([
     'id: "web-1" # default',
     'http: "[::1]:0" # flag',
     'data: "./.rollcall" # default',
@@ -39,6 +39,7 @@ test('prints every value with its origin', () => {
     '# token: not set (default)',
     '# access: not set (default)',
     'trustedProxies: [] # default',
+    'callNetworks: [] # default',
     '# tlsCert: not set (default)',
     '# tlsKey: not set (default)',
     '# tlsClientCa: not set (default)',

@@ -32,6 +32,7 @@ const ITEMS: Readonly<Record<string, (text: string) => string | undefined>> = {
   origins: parseOrigin,
   dnsDomain: parseDomain,
   trustedProxies: parseProxy,
+  callNetworks: parseProxy,
   zoneServices: parseZoneRule,
 }
 

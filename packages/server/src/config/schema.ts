@@ -11,6 +11,7 @@ import { ACCESS_FIELDS } from './access-schema.ts'
 import { AUDIT_FIELDS } from './audit-schema.ts'
 import { BACKUP_FIELDS } from './backup-schema.ts'
 import { DNS_FIELDS } from './dns-schema.ts'
+import { CALL_FIELDS } from './call-schema.ts'
 import { ETCD_FIELDS } from './etcd-schema.ts'
 import { notes, path, type OptionNotes } from './field-notes.ts'
 import { LimitsSchema } from './limits-schema.ts'
@@ -169,6 +170,7 @@ export const ConfigSchema = Type.Object(
       }),
     ),
     ...ACCESS_FIELDS,
+    ...CALL_FIELDS,
     ...TLS_FIELDS,
     origins: Type.Array(Type.String(), {
       default: [],
@@ -229,6 +231,7 @@ export interface Config extends Readonly<
     | 'etcd'
     | 'origins'
     | 'trustedProxies'
+    | 'callNetworks'
     | 'zoneServices'
     | 'dnsDomain'
     | 'machines'
@@ -246,6 +249,7 @@ export interface Config extends Readonly<
   /** Without duplicates, as browsers send them in the `Origin` header. */
   readonly origins: readonly string[]
   readonly trustedProxies: readonly string[]
+  readonly callNetworks: readonly string[]
   readonly zoneServices: readonly string[]
   readonly dnsDomain: readonly string[]
   readonly machines: ConfigMachines

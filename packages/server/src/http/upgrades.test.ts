@@ -80,6 +80,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
       health: () => expect.unreachable(),
       catalog: catalog.catalog,
       sentinel: createDirectory({ instances: plane, catalog: catalog.catalog, clock }),
+      persistent: { register: () => expect.unreachable() },
       coordinator: {
         node: undefined,
         planOf: () => expect.unreachable(),

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { invalidArgument } from '@rollcall/protocol/errors'
 import type { InstanceRef } from './record/instance-key.ts'
 import type { Entry } from './entry.ts'
 import { UNKNOWN } from './constants.ts'
@@ -13,7 +14,7 @@ import { checkNewSession, checkSession, seniority } from './record/lifetime.ts'
 import { isLatest } from './memory.ts'
 import type { PlaneCore } from './plane-core.ts'
 import type { Spreading } from './spreading.ts'
-import { signed, type Life } from './record/record.ts'
+import { isLive, signed, type Life } from './record/record.ts'
 import { checkName } from './register.ts'
 import { lifetimeOf, type Stamp } from './record/stamp.ts'
 
@@ -35,6 +36,10 @@ export function cancel(
   const life = entry?.record.life ?? null
   const standing = seniority(session, life)
   if (standing === 'older') return
+  if (session !== undefined && entry?.record.content?.persistence && isLive(entry.record)) {
+    const message = `Instance "${key.id}" of "${key.service}" is persistent, and belongs to no session. Cancel it without one.`
+    throw invalidArgument(message, { field: 'session' })
+  }
   if (session !== undefined && standing === 'newer') {
     checkNewSession(session, core.options.clock.wallMs())
     const lifetime = lifetimeOf(session)

@@ -20,6 +20,7 @@ import {
   type InstanceRecord,
   type LiveRecord,
 } from './record/record.ts'
+import type { Checker } from './record/persistence.ts'
 import { similarNames } from './similar.ts'
 import { inEnvOrder } from './table.ts'
 import { whyAbsent } from './zones/guest.ts'
@@ -63,7 +64,7 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
     : judgeAbsence(query, { elsewhere, similar, zones, gap: gapOf(core) })
   return {
     verdict,
-    sentence: `${subject(query)} ${because}`,
+    sentence: `${subject(query)} ${because}${entry?.isShown() ? persistenceText(entry.record) : ''}`,
     instance: entry?.isShown() === true ? entry : undefined,
     elsewhere,
     similar,
@@ -139,8 +140,22 @@ function whoSetStatus(record: LiveRecord): string {
     const who = principal === undefined ? 'an operator' : `principal "${principal}"`
     return `${who} has overridden the status of its client`
   }
-  const { statusReason } = record.content
+  const { statusReason, persistence } = record.content
+  if (persistence && persistence.checker !== 'none') return statusReason
   return statusReason === '' ? 'its client set it' : `its client ${reasonText(statusReason)}`
+}
+
+function persistenceText({ life, content: { persistence, status } }: LiveRecord): string {
+  if (!persistence) return ''
+  const home = `node "${life.home.node}"`
+  const texts: Record<Checker, string> = {
+    none: 'has no checks, and stays until it is cancelled',
+    home: `and ${home} checks it`,
+    asked: `and its checks fail on ${home}, which waits for a second node to confirm that`,
+    second: `and its checks fail on ${home}, ${status === 'up' ? 'but pass' : 'and also'} on node "${persistence.second}"`,
+    nobody: 'but its checks call loopback, and no node runs on its machine, so its status is old',
+  }
+  return ` It is persistent, ${texts[persistence.checker]}.`
 }
 
 interface Surroundings {

@@ -53,7 +53,7 @@ export function withReason<Note extends { readonly detail?: string }>(
 ): Note {
   if (!content || content.statusReason === '') return note
   if (content.clientVersion.at === before?.clientVersion.at) return note
-  const reported = `the client ${reasonText(content.statusReason)}`
+  const reported = `${content.persistence ? 'a check' : 'the client'} ${reasonText(content.statusReason)}`
   return { ...note, detail: note.detail === undefined ? reported : `${note.detail}; ${reported}` }
 }
 

@@ -9,7 +9,9 @@ export type { ServiceChanges } from './change-feed.ts'
 export type { Changed } from './change-set.ts'
 export type { ShownInstance } from './entry.ts'
 export type { Explanation, ExplainQuery, Place } from './explain.ts'
-export type { FactsRequest } from './record/facts.ts'
+export { cancelledRevision } from './persistent.ts'
+export type { Checker } from './record/persistence.ts'
+export type { Facts, FactsRequest } from './record/facts.ts'
 export type { InstanceMetrics } from './instance-metrics.ts'
 export type { LoadTally } from './load.ts'
 export { InstancePlane, type BatchRenewal, type PlaneStats, type Registered } from './plane.ts'
@@ -18,8 +20,11 @@ export type { Spreading, ZoneWrite } from './spreading.ts'
 export type { ProtectionState } from './protection/protection.ts'
 export {
   effectiveStatus,
+  isLive,
+  isPatched,
   statusOverride,
   statusReason,
+  type InstanceRecord,
   type LiveRecord,
   type Patch,
 } from './record/record.ts'

@@ -96,6 +96,8 @@ export class PlaneCore {
    * or disappears, and when protection begins or stops to hold it.
    */
   onStatus: (entry: Entry, before: InstanceStatus | undefined, note?: ChangeNote) => void = () => {}
+  /** Like `onChange`, for entries that are or were persistent. */
+  onPersistent: (entry: Entry) => void = () => {}
   onZoneWrite: (write: ZoneWrite) => void = () => {}
   /** Oldest first. */
   readonly tombstones = new Set<Entry>()
@@ -373,6 +375,8 @@ export class PlaneCore {
     const hasEnded = !live && entry.record.life !== before.record.life
     if (shown !== before.shown || hasEnded || !hasSameFacts(before.record, entry.record)) {
       this.onChange(entry)
+      if (entry.record.content?.persistence ?? before.record.content?.persistence)
+        this.onPersistent(entry)
     }
     const isSameHold = entry.heldSinceMs > 0 === before.heldMs > 0
     if (!isSameHold || shownStatus(entry) !== statusBefore) this.onStatus(entry, statusBefore, note)

@@ -7,7 +7,7 @@
 
 import type { Actor } from '@rollcall/runtime'
 import type { InstanceKey, InstanceRef, ServiceKey } from './record/instance-key.ts'
-import type { ProtectionAction, ZoneView } from '@rollcall/protocol'
+import { DISCOVERY_SERVICE, type ProtectionAction, type ZoneView } from '@rollcall/protocol'
 import { cancel } from './cancel.ts'
 import { gapOf, type Gap } from './completeness.ts'
 import type { ChangeListener } from './change-feed.ts'
@@ -19,6 +19,7 @@ import { find, findGuests, findShown, instanceNotFound, resolve } from './find.t
 import { superseded } from './record/lifetime.ts'
 import { lastRenewedWallMs, leave, onStall, sweep } from './lapse.ts'
 import { NOBODY, type Neighbours } from './neighbours.ts'
+import { cancelledRevision, PersistentRecords } from './persistent.ts'
 import { load, type LoadTally } from './load.ts'
 import type { StoredInstance, Patch } from './record/record.ts'
 import { PlaneCore, type PlaneOptions } from './plane-core.ts'
@@ -66,6 +67,7 @@ export interface PlaneStats {
 export class InstancePlane implements Actor {
   /** Records nothing before its `begin` is called. */
   readonly timeline: Timeline
+  readonly persistent: PersistentRecords
   readonly #core: PlaneCore
   /** A sweep that needs more than one turn of the event loop. */
   #sweep: Generator<void> | undefined
@@ -82,6 +84,7 @@ export class InstancePlane implements Actor {
       },
     })
     this.#core = core
+    this.persistent = new PersistentRecords(core)
     this.timeline = new Timeline(options)
   }
 
@@ -147,6 +150,13 @@ export class InstancePlane implements Actor {
     registerSelf(this.#core, facts)
   }
 
+  /** The metadata that a node of this zone has registered for itself. */
+  metadataOfNode(node: string): Readonly<Record<string, string>> {
+    const services = [...this.#core.table.named(DISCOVERY_SERVICE)]
+    const entries = services.map((service) => service.get(this.place.zone, node))
+    return entries.find((entry) => entry?.isShown())?.record.content?.metadata ?? {}
+  }
+
   /** Completes a reference to the key of its instance. Throws `ambiguous_zone`. */
   resolve(ref: InstanceRef): InstanceKey {
     return resolve(this.#core, ref)
@@ -186,11 +196,14 @@ export class InstancePlane implements Actor {
 
   /**
    * Resolves when a peer has the current state of an instance, so that it survives the loss of this
-   * node. Resolves at once without peers, and after 200 ms in any case.
+   * node. Resolves at once without peers, and after 200 ms in any case. The cancel of a persistent
+   * instance also waits for the catalog.
    */
   async shipped(ref: InstanceRef): Promise<void> {
     const { neighbours, options } = this.#core
     const entry = find(this.#core, ref)
+    const revision = entry && cancelledRevision(entry.record)
+    if (revision !== undefined) await this.persistent.undefine(this.resolve(ref), revision)
     if (!entry || neighbours === NOBODY) return
     await new Promise<void>((resolve) => {
       let forget = () => {}
@@ -241,7 +254,12 @@ export class InstancePlane implements Actor {
     }
     // First, since the zone is unknown once the instance is cancelled.
     const key = this.resolve(ref)
-    this.cancel(key, session, spreading)
+    const removal = session === undefined ? this.persistent.undefine(key) : undefined
+    if (removal) await removal
+    // The definition may have had no record yet, or another node may have ended it meanwhile.
+    if (!removal || this.persistent.recordOf(key).life?.cancelled === false) {
+      this.cancel(key, session, spreading)
+    }
     // A site that the client has left may be unreachable. The instance lapses there by itself.
     if (spreading.local !== true) await Promise.allSettled([this.shipped(key), there()])
   }

@@ -40,7 +40,7 @@ export type RegisterOutcome = 'created' | 'changed' | 'renewed'
 
 /**
  * Throws `invalid_argument`, `limit_exceeded`, `ambiguous_zone`, `forbidden` for a reserved name,
- * and `superseded` when a newer process owns the instance.
+ * `already_exists` for a persistent instance, and `superseded` when a newer process owns the instance.
  */
 export function register(core: PlaneCore, request: RegisterRequest) {
   const { ref, session, local } = request
@@ -52,6 +52,7 @@ export function register(core: PlaneCore, request: RegisterRequest) {
   const found = find(core, ref)
   const known = found?.record.life ?? null
   const standing = seniority(session, known)
+  if (found?.record.content?.persistence && isLive(found.record)) throw isPersistent(ref)
   if (known && (standing === 'older' || (standing === 'same' && known.cancelled))) {
     metrics.registered('superseded')
     throw superseded(ref, known.lifetime)
@@ -97,7 +98,7 @@ interface Admission extends Spreading {
   readonly nowMs: number
 }
 
-function admit(core: PlaneCore, admission: Admission): RegisterOutcome {
+export function admit(core: PlaneCore, admission: Admission): RegisterOutcome {
   const { entry, facts, newer, nowMs } = admission
   const { record } = entry
   if (!isLive(record)) {
@@ -213,6 +214,11 @@ function keepAlive(core: PlaneCore, entry: Entry, nowMs: number): void {
   core.neighbours.forget(entry)
   core.renewed(entry, nowMs)
   watchDeadline(core, entry)
+}
+
+function isPersistent({ service, env, id }: InstanceRef): RegistryError {
+  const message = `Instance "${id}" of "${service}" is persistent. Register it as persistent, cancel it first, or choose another id.`
+  return new RegistryError('already_exists', message, { details: { service, env, id } })
 }
 
 /** Rejects names under `infra.`, except for machines, which agents register. */

@@ -1,5 +1,5 @@
 /**
- * Connects the gauges of machines and worker groups.
+ * Connects the gauges of machines, persistent instances and worker groups.
  *
  * @module
  */
@@ -10,15 +10,25 @@ import type { Bridges } from './bridges.ts'
 
 type UsedMetrics = Pick<
   Metrics,
-  'machinesHeldBack' | 'groupMembers' | 'groupDesiredMembers' | 'groupUnassigned' | 'groupFailing'
+  | 'machinesHeldBack'
+  | 'groupMembers'
+  | 'groupDesiredMembers'
+  | 'groupUnassigned'
+  | 'groupFailing'
+  | 'persistentInstances'
+  | 'persistentKept'
+  | 'persistentRefused'
 >
 
 export function gaugeBridges(
   metrics: UsedMetrics,
-  { presence, coordinator }: Pick<Bridges, 'presence' | 'coordinator'>,
+  { presence, coordinator, persistent }: Pick<Bridges, 'presence' | 'coordinator' | 'persistent'>,
   { groups }: Pick<Catalog, 'groups'>,
 ): void {
   metrics.machinesHeldBack.collect(() => presence.heldBack)
+  metrics.persistentInstances.collect(() => persistent.counts().defined)
+  metrics.persistentKept.collect(() => persistent.counts().kept)
+  metrics.persistentRefused.collect(() => persistent.counts().refused)
   metrics.groupMembers.collect(() =>
     Array.from(groups.from(''), ([name, { members }]) => [name, members.size] as const),
   )

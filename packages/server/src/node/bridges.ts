@@ -4,21 +4,36 @@
  * @module
  */
 
-import { together, type Actor, type Clock, type Logger } from '@rollcall/runtime'
-import { GroupCoordinator, MachinePresence, SentinelDirectory } from '../bridges/index.ts'
+import { hostname } from 'node:os'
+import { Prober, systemLookup } from '@rollcall/checks'
+import { together, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import {
+  CallingNodes,
+  GroupCoordinator,
+  MachinePresence,
+  PersistentInstances,
+  SentinelDirectory,
+} from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
+import type { ClusterView } from '../operations/cluster-view.ts'
+import type { Metrics } from '../telemetry/index.ts'
+import { followCallRule } from './calls.ts'
+import { openFilesMax } from './open-files.ts'
 
 export interface BridgesOptions {
-  readonly config: Pick<Config, 'id' | 'machines' | 'sentinel'>
+  readonly config: Config
   readonly instances: InstancePlane
   readonly catalog: Catalog
   /**
    * Whether this node would receive heartbeats: it serves requests and is connected to most peers.
    */
   readonly isHearing: () => boolean
+  readonly cluster: ClusterView
+  readonly metrics: Pick<Metrics, 'checks'>
   readonly clock: Clock
+  readonly random: Random
   readonly log: Logger
 }
 
@@ -26,8 +41,15 @@ export interface Bridges {
   readonly presence: MachinePresence
   readonly sentinel: SentinelDirectory
   readonly coordinator: GroupCoordinator
+  readonly callers: CallingNodes
+  readonly persistent: PersistentInstances
   readonly all: Actor
 }
+
+/** The share of the open files that checks may use. */
+const CHECK_FILES = 0.25
+/** A registration waits no longer for a name. The rule judges its address at each check anyway. */
+const LOOKUP_MS = 1_000
 
 export function createBridges(options: BridgesOptions): Bridges {
   const { config, ...parts } = options
@@ -44,6 +66,31 @@ export function createBridges(options: BridgesOptions): Bridges {
   })
   const sentinel = new SentinelDirectory({ ...parts, settings: config.sentinel })
   const coordinator = new GroupCoordinator({ ...parts, node: config.id, sentinel })
-  const all = together(machines, sentinel, coordinator)
-  return { presence: machines, sentinel, coordinator, all }
+  const { callers, persistent } = createChecks(options)
+  const all = together(machines, sentinel, coordinator, persistent)
+  return { presence: machines, sentinel, coordinator, callers, persistent, all }
+}
+
+function createChecks(options: BridgesOptions): Pick<Bridges, 'callers' | 'persistent'> {
+  const { config, metrics, clock } = options
+  const parts = { ...options, machine: hostname() }
+  const { persistentMax, checkSocketsMax } = config.limits
+  const callers = new CallingNodes(parts)
+  const persistent = new PersistentInstances({
+    ...options,
+    nodes: callers,
+    rule: followCallRule(parts),
+    prober: new Prober(clock),
+    addressesOf: (name) =>
+      new Promise((resolve, reject) => {
+        const cancel = clock.after(LOOKUP_MS, () => resolve([]), 'background')
+        void systemLookup(name).then(resolve, reject).finally(cancel)
+      }),
+    definitionsMax: persistentMax,
+    socketsMax: Math.min(checkSocketsMax, Math.floor(openFilesMax() * CHECK_FILES)),
+    onCheck: (outcome) => {
+      metrics.checks[outcome].inc()
+    },
+  })
+  return { callers, persistent }
 }

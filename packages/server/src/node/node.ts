@@ -43,7 +43,7 @@ import type { FastifyInstance } from 'fastify'
 import type { Config } from '../config/index.ts'
 import { accessMetadata, admissionOf, openAccessFile, type AccessFile } from './access.ts'
 import { gaugeBridges } from './bridge-gauges.ts'
-import { createBridges } from './bridges.ts'
+import { createBridges, type Bridges, type BridgesOptions } from './bridges.ts'
 import { DataFolder } from './data-folder.ts'
 import { gaugeDisk } from './disk-gauges.ts'
 import { openDns } from './dns.ts'
@@ -142,16 +142,8 @@ export class RegistryNode implements Actor {
     const instances = this.#createPlane(metrics)
     const cluster = this.#createCluster({ folder: folder.path, plane: instances, metrics, members })
     const planFile = this.#createPlanFile(folder.path)
-    const bridges = createBridges({
-      config,
-      instances,
-      catalog: catalog.catalog,
-      isHearing: () => this.#readiness.isReady && !cluster.isIsolated,
-      clock,
-      log,
-    })
-    gaugeBridges(metrics, bridges, catalog.catalog)
     const planes = { instances, catalog: catalog.catalog }
+    const bridges = this.#createBridges({ ...planes, metrics }, cluster)
     const records = await openSafekeeping({ ...checking, ...planes, clock, log, metrics })
     await using recording = start(records)
     const app = await this.#createApp({
@@ -160,6 +152,7 @@ export class RegistryNode implements Actor {
       metrics,
       trafficPlans: planFile.plans,
       sentinel: bridges.sentinel,
+      persistent: bridges.persistent,
       cluster: cluster.view,
       coordinator: bridges.coordinator,
       catalogMembers: members && catalogMembersOf(members, this.#options.clock),
@@ -192,7 +185,7 @@ export class RegistryNode implements Actor {
     if (!(await Promise.race([caughtUp, failed]))) return
     // Declared last, so that it ends first: the table must not change while it is written.
     await using _serving = atEnd(() => this.#leave(app, cluster))
-    await this.#serve({ instances, cluster }, url, signal)
+    await this.#serve({ instances, cluster, callers: bridges.callers }, url, signal)
     catalog.serve()
     records.beginBackups()
     await using following = start(bridges.all)
@@ -228,18 +221,23 @@ export class RegistryNode implements Actor {
   }
 
   async #serve(
-    { instances, cluster }: Pick<CatchingUp, 'instances' | 'cluster'>,
+    {
+      instances,
+      cluster,
+      callers,
+    }: Pick<CatchingUp, 'instances' | 'cluster'> & Pick<Bridges, 'callers'>,
     url: string,
     signal: AbortSignal,
   ): Promise<void> {
     const { config, clock, log, onReady } = this.#options
     const version = serverVersion()
     const register = (): void => {
-      const metadata = accessMetadata(this.#access)
+      const metadata = { ...accessMetadata(this.#access), ...callers.metadata }
       if (!signal.aborted) instances.registerSelf({ addresses: cluster.urls, version, metadata })
     }
     register()
     this.#access?.onChange(register)
+    callers.onMetadata(register)
     await cluster.hasZones(signal)
     if (signal.aborted) return
     this.#readiness.allow('instances')
@@ -304,6 +302,16 @@ export class RegistryNode implements Actor {
     })
     gaugeInstances(metrics, instances)
     return instances
+  }
+
+  #createBridges(
+    parts: Pick<BridgesOptions, 'instances' | 'catalog'> & { readonly metrics: Metrics },
+    cluster: NodeCluster,
+  ): Bridges {
+    const isHearing = () => this.#readiness.isReady && !cluster.isIsolated
+    const bridges = createBridges({ ...this.#options, ...parts, cluster: cluster.view, isHearing })
+    gaugeBridges(parts.metrics, bridges, parts.catalog)
+    return bridges
   }
 
   #createPlanFile(folder: string): TrafficPlanFile {

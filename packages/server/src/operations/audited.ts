@@ -79,6 +79,9 @@ export const AUDITED: Descriptions<Planes> = {
     cancelAnywhere: instance,
     protect: ([{ service, env }, action]) => [{ name: service, env, action }],
   },
+  persistent: {
+    register: ([{ ref }], registered) => (registered?.isRenewal ? [] : instance([ref])),
+  },
   sentinel: {
     remove: ([app, { ip, port }], isRemoved) =>
       isRemoved === false ? [] : [{ name: app, env: SENTINEL_ENV, id: `${ip}:${port}` }],

@@ -29,7 +29,8 @@ export type ClusterView = Operations['cluster']
 export type CatalogMembers = NonNullable<Operations['catalogMembers']>
 
 // Their arguments and results, and pure functions of these.
-export { SENTINEL_ENV } from '../bridges/index.ts'
+export { directAddress } from '../security/index.ts'
+export { isDefinition, SENTINEL_ENV } from '../bridges/index.ts'
 export type { Heartbeat, ListedMachine, SentinelApp, ShardCounts } from '../bridges/index.ts'
 export {
   ackOf,
@@ -104,6 +105,7 @@ export type {
   InstanceRef,
   Patch,
   ProtectionState,
+  Registered,
   ServiceChanges,
   ServiceKey,
   ServiceSnapshot,

@@ -5,7 +5,7 @@
  */
 
 import type { Diagnosis } from '@rollcall/protocol'
-import type { GroupCoordinator, SentinelDirectory } from '../bridges/index.ts'
+import type { GroupCoordinator, PersistentInstances, SentinelDirectory } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
 import type { Audit } from '../security/index.ts'
@@ -16,6 +16,7 @@ import type { ClusterHealth, ClusterView } from './cluster-view.ts'
 export interface Planes {
   readonly instances: InstancePlane
   readonly catalog: Catalog
+  readonly persistent: Pick<PersistentInstances, 'register'>
   readonly sentinel: SentinelDirectory
   readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>
   readonly cluster: ClusterView

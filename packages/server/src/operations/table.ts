@@ -12,12 +12,13 @@ import { queuesAndGroups } from './table/coordination.ts'
 import { keysAndLeases } from './table/keys.ts'
 import { tree } from './table/namespaces.ts'
 import { catalogState } from './table/node.ts'
-import { instances, sentinel } from './table/services.ts'
+import { instances, persistent, sentinel } from './table/services.ts'
 
 const operator = area('operator')
 
 export const TABLE = {
   instances,
+  persistent,
   sentinel,
   catalog: {
     ...catalogState,

@@ -50,3 +50,4 @@ export {
   type AuditSubject,
   type AuditWriter,
 } from './audit.ts'
+export { CallRule, directAddress, isLoopbackIp, type CallSettings } from './call-rule.ts'

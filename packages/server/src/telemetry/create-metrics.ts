@@ -48,6 +48,7 @@ export function createMetrics({ ofProcess = true }: MetricsOptions = {}) {
     dnsQueries: split(registry, SPLIT_COUNTERS.dnsQueries),
     catalogRefusals: split(registry, SPLIT_COUNTERS.catalogRefusals),
     catalogViews: split(registry, SPLIT_COUNTERS.catalogViews),
+    checks: split(registry, SPLIT_COUNTERS.checks),
     http: httpObserver(registry),
   }
   const loopDelay = ofProcess ? openLoopDelay() : undefined

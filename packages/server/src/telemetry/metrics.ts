@@ -9,6 +9,7 @@
  */
 
 import { AUDIT_AND_BACKUP_COUNTERS, BACKUP_GAUGES } from './audit-backup-definitions.ts'
+import { CHECK_COUNTERS, CHECK_GAUGES } from './check-definitions.ts'
 import { CATALOG_COUNTERS, CATALOG_GAUGES, CATALOG_SPLIT_COUNTERS } from './catalog-definitions.ts'
 import type { LabelledDefinition, MetricDefinition, SplitDefinition } from './definition.ts'
 import { DNS_COUNTERS, DNS_SPLIT_COUNTERS } from './dns-definitions.ts'
@@ -156,6 +157,7 @@ export const GAUGES = {
   },
   ...CATALOG_GAUGES,
   ...BACKUP_GAUGES,
+  ...CHECK_GAUGES,
 } as const satisfies Record<string, MetricDefinition>
 
 /** Gauges with a value for each peer or worker group. Those that were removed have none. */
@@ -376,6 +378,7 @@ export const SPLIT_COUNTERS = {
   },
   ...CATALOG_SPLIT_COUNTERS,
   ...DNS_SPLIT_COUNTERS,
+  ...CHECK_COUNTERS,
 } as const satisfies Record<string, SplitDefinition>
 
 export const HTTP_REQUESTS = {

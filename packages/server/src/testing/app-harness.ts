@@ -9,7 +9,11 @@ import { API_BASE } from '@rollcall/protocol'
 import { silentLog, type Logger } from '@rollcall/runtime'
 import { until, type FakeClock } from '@rollcall/runtime/testing'
 import type { FastifyInstance, InjectOptions, LightMyRequestResponse } from 'fastify'
-import { GroupCoordinator } from '../bridges/index.ts'
+import {
+  GroupCoordinator,
+  type PersistentInstances,
+  type PersistentOptions,
+} from '../bridges/index.ts'
 import { createApp, type AppOptions, type HttpLimits } from '../fronts/app.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { LONG_BODY_CHARS } from '../fronts/shared/body-parsers.ts'
@@ -22,6 +26,7 @@ import { createMetrics, instanceMetrics, type Metrics } from '../telemetry/index
 import { ChangingAccess } from './access.ts'
 import { setUpCatalog, type CatalogHarness } from './catalog-harness.ts'
 import { setUpPlane, type PlaneHarness } from './plane-harness.ts'
+import { createPersistent } from './persistent-harness.ts'
 import { withRoutes } from './route-list.ts'
 import { soon } from './soon.ts'
 import { createDirectory } from './sentinel-harness.ts'
@@ -45,6 +50,7 @@ export interface AppSetUp {
   /** The name of the root namespace in foreign protocols. */
   readonly rootName?: string
   readonly catalogMembers?: Planes['catalogMembers']
+  readonly persistent?: Partial<PersistentOptions>
   /** Lets a test observe the operations of each request. */
   readonly observe?: (operations: Operations) => Operations
   /** Returns the served catalog. By default, the catalog of the harness. */
@@ -84,6 +90,8 @@ export interface AppHarness extends PlaneHarness, AsyncDisposable {
   readonly catalog: CatalogHarness
   /** Assigns the shards of worker groups when a test starts it. Has the clock of the catalog. */
   readonly coordinator: GroupCoordinator
+  /** Checks and renews persistent instances when a test starts it. They need `cluster.hidesOthers`. */
+  readonly persistent: PersistentInstances
   /** Calls a route of the native API: `api('GET /services/web')`. */
   api(line: string, call?: Call): Promise<Answer>
   /** Calls any route by its full path. */
@@ -136,6 +144,13 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     clock: catalog.clock,
     log,
   })
+  const persistent = createPersistent({
+    instances: plane,
+    catalog: served,
+    cluster,
+    clock,
+    ...setUp.persistent,
+  })
   const audit = new Audit({
     log: setUp.auditLog,
     refusals: metrics.accessRefusals,
@@ -146,6 +161,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     instances: plane,
     catalog: served,
     sentinel,
+    persistent,
     coordinator,
     cluster,
     health: () => healthOf(cluster),
@@ -192,6 +208,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     cluster,
     catalog,
     coordinator,
+    persistent,
   })
 }
 
@@ -208,6 +225,7 @@ type Parts = PlaneHarness &
     | 'cluster'
     | 'catalog'
     | 'coordinator'
+    | 'persistent'
   >
 
 function harnessOf(parts: Parts): AppHarness {

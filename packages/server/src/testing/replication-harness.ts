@@ -70,6 +70,7 @@ export function liveRecord(written: Written = {}): InstanceRecord {
     status: 'up' as const,
     ttlMs: written.ttlMs ?? 90_000,
     statusReason: '',
+    persistence: null,
   }
   const life: Life = {
     lifetime,

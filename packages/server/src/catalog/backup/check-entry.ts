@@ -7,6 +7,7 @@
  * @module
  */
 
+import { isName } from '@rollcall/protocol'
 import {
   FAMILY,
   KV_PREFIX,
@@ -14,6 +15,7 @@ import {
   leaseInnerKey,
   leaseMetaKey,
   ownerKey,
+  parseDefinitionKey,
   parseDrainKey,
   parseGroupKey,
   parseLeaseKey,
@@ -21,6 +23,7 @@ import {
   parseTypeKey,
   sentinelKey,
 } from '../key-schema.ts'
+import { isDefinitionRecord } from '../definitions/definition-record.ts'
 import { isDrainRecord } from '../groups/drains.ts'
 import { isGroupRecord } from '../groups/group-checks.ts'
 import { isMeta } from '../leases/lease-meta.ts'
@@ -42,6 +45,7 @@ const CHECKS: ReadonlyMap<string, Check> = new Map([
   [FAMILY.drain, checkDrain],
   [FAMILY.type, checkType],
   [FAMILY.sentinel, checkSentinel],
+  [FAMILY.definition, checkDefinition],
 ])
 
 const ANY_FAMILY = /^[a-z]\//
@@ -86,6 +90,12 @@ function checkSentinel({ key, value }: BackupEntry): EntryFault | undefined {
   const place = parseSentinelKey(key)
   if (!place || place.app === '' || sentinelKey(place) !== key) return 'key'
   return isSentinelRecord(value) ? undefined : 'value'
+}
+
+function checkDefinition({ key, value }: BackupEntry): EntryFault | undefined {
+  const parsed = parseDefinitionKey(key)
+  if (!parsed || !Object.values({ ...parsed.place }).every(isName)) return 'key'
+  return isDefinitionRecord(parsed.part, value) ? undefined : 'value'
 }
 
 function checkGroup({ key, value }: BackupEntry): EntryFault | undefined {

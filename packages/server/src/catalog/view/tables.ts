@@ -1,4 +1,5 @@
 import type { Clock } from '@rollcall/runtime'
+import { DefinitionTable } from '../definitions/definition-table.ts'
 import { ElectionTable } from '../elections/election-table.ts'
 import type { Change, KeyValue } from '../engine.ts'
 import { inSlices } from '../engine/slices.ts'
@@ -33,6 +34,7 @@ export class ViewTables {
   readonly templates: ResourceTable
   readonly types = new TypeTable()
   readonly sentinel = new SentinelTable()
+  readonly definitions = new DefinitionTable()
   readonly #changed = new ChangedRows()
   readonly #byFamily: ReadonlyMap<string, Reducer>
 
@@ -60,6 +62,7 @@ export class ViewTables {
       templates,
       types,
       sentinel,
+      this.definitions,
     ]
     this.#byFamily = new Map(tables.map((table): [string, Reducer] => [table.family, table]))
   }

@@ -15,8 +15,18 @@ import {
 } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
-import type { InstanceRef } from '../../operations/index.ts'
+import {
+  declareFrequent,
+  sendPlain,
+  type PlainAnswer,
+  type PlainRequest,
+} from '../../http/frequent-calls.ts'
+import {
+  directAddress,
+  isDefinition,
+  type InstanceRef,
+  type Registered,
+} from '../../operations/index.ts'
 import { jsonAnswer } from '../shared/json-type.ts'
 import { presentInstance } from '../shared/present-instance.ts'
 import type { Readiness } from '../../http/readiness.ts'
@@ -104,16 +114,26 @@ function at({ operations, params, query }: PlainRequest<About<PlaceQuery>>): Ins
   return refOf(operations.instances.place, params, query)
 }
 
+function answerOf({ created, instance }: Registered): PlainAnswer {
+  return jsonAnswer(presentInstance(instance), created ? 201 : 200)
+}
+
 export const instanceRoutes: FastifyPluginAsync<InstanceRoutesOptions> = async (app, options) => {
   declareFrequent<About<PlaceQuery, RegisterBody>>(app, {
     method: 'PUT',
     url: PATH,
     schema: SCHEMAS.register,
     handle: (request) => {
+      if (isDefinition(request.body)) return undefined
       const { session, ...facts } = request.body
       const { instances } = request.operations
-      const { created, instance } = instances.register({ ref: at(request), facts, session })
-      return jsonAnswer(presentInstance(instance), created ? 201 : 200)
+      return answerOf(instances.register({ ref: at(request), facts, session }))
+    },
+    otherwise: async (request, reply) => {
+      const { operations, body, socket, headers } = request
+      const from = directAddress(socket.remoteAddress, headers)
+      const registered = await operations.persistent.register({ ref: at(request), body, from })
+      return sendPlain(reply, answerOf(registered))
     },
   })
 

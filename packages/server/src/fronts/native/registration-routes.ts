@@ -19,7 +19,13 @@ import type { FastifyPluginAsync, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
 import { problemOf } from '../../http/problem.ts'
 import { logRefusal } from '../../http/refusal-log.ts'
-import { toWrite, toWriteSome } from '../../operations/index.ts'
+import {
+  directAddress,
+  isDefinition,
+  toWrite,
+  toWriteSome,
+  type Registered,
+} from '../../operations/index.ts'
 import { presentInstance } from '../shared/present-instance.ts'
 
 const FullQuery = Type.Object(
@@ -45,7 +51,7 @@ export const registrationRoutes: FastifyPluginAsync<{ readonly log: Logger }> = 
   app,
   { log },
 ) => {
-  app.put<Route>('/instances', { schema }, (request): RegistrationsAnswer => {
+  app.put<Route>('/instances', { schema }, async (request): Promise<RegistrationsAnswer> => {
     const items = request.body.instances
     if (items.length > LIMITS.registrationsMax) {
       throw limitExceeded('registrations in one request', LIMITS.registrationsMax, items.length)
@@ -54,19 +60,28 @@ export const registrationRoutes: FastifyPluginAsync<{ readonly log: Logger }> = 
     const { place } = operations.instances
     const needs = items.map(({ service, env = place.env }) => toWrite({ service, env }))
     operations.demand('instances.register', needs.length > 0 ? needs : [toWriteSome('services')])
-    let refused = 0
-    const results = items.map((item) => {
-      try {
-        return register(request, item)
-      } catch (error) {
-        if (!(error instanceof RegistryError)) throw error
-        logRefusal(log, request.raw, error)
-        refused += 1
-        const problem = problemOf(error)
-        return { status: problem.status, problem }
+    const refusal = (error: unknown): RegistrationResult => {
+      if (!(error instanceof RegistryError)) throw error
+      logRefusal(log, request.raw, error)
+      const problem = problemOf(error)
+      return { status: problem.status, problem }
+    }
+    const results: RegistrationResult[] = []
+    const defining: Promise<unknown>[] = []
+    for (const [at, item] of items.entries()) {
+      if (isDefinition(item)) {
+        const defined = define(request, item).catch(refusal)
+        defining.push(defined.then((result) => (results[at] = result)))
+        continue
       }
-    })
-    return { refused, results }
+      try {
+        results[at] = register(request, item)
+      } catch (error) {
+        results[at] = refusal(error)
+      }
+    }
+    await Promise.all(defining)
+    return { refused: results.filter(({ problem }) => problem).length, results }
   })
 }
 
@@ -74,7 +89,24 @@ function register(request: FastifyRequest<Route>, item: RegistrationItem): Regis
   const { instances } = request.operations
   const { service, id, env = instances.place.env, zone, session } = item
   const ref = { env, service, zone, id }
-  const { created, instance } = instances.register({ ref, facts: item, session })
+  return resultOf(request, instances.register({ ref, facts: item, session }))
+}
+
+async function define(
+  request: FastifyRequest<Route>,
+  item: RegistrationItem,
+): Promise<RegistrationResult> {
+  const { instances, persistent } = request.operations
+  const { service, id, env = instances.place.env, zone, ...body } = item
+  const from = directAddress(request.socket.remoteAddress, request.headers)
+  const ref = { env, service, zone, id }
+  return resultOf(request, await persistent.register({ ref, body, from }))
+}
+
+function resultOf(
+  request: FastifyRequest<Route>,
+  { created, instance }: Registered,
+): RegistrationResult {
   const status = created ? 201 : 200
   const contentVersion = instance.record.content.contentVersion.at
   if (request.query.full !== '1') return { status, contentVersion }

@@ -33,6 +33,7 @@ export function presentInstance(shown: ShownInstance, lastRenewedAtMs?: number):
     status: effectiveStatus(record),
     ...(reason !== '' && { statusReason: reason }),
     ...(override !== undefined && { statusOverride: override }),
+    ...(content.persistence && { persistent: true }),
     ttlMs: content.ttlMs,
     registeredAt: content.registeredAtMs,
     upSince: content.upSinceMs,

@@ -16,6 +16,7 @@ import {
   LIMITS,
   type InstanceStatus,
 } from '@rollcall/protocol'
+import { isPersistence, isSamePersistence, type Persistence } from './persistence.ts'
 
 interface Fact<T> {
   /** The default when the client, a file or another node omits the value. */
@@ -59,6 +60,11 @@ export const FACTS = {
   }),
   ttlMs: fact<number>({ absent: LIMITS.ttlDefaultMs, check: checkTtl, isValid: isTtl }),
   statusReason: text('status reason characters', LIMITS.statusReasonMaxLength),
+  persistence: fact<Persistence | null>({
+    absent: null,
+    isValid: isPersistence,
+    isEqual: isSamePersistence,
+  }),
 }
 
 export type Facts = {

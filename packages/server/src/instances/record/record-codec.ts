@@ -76,9 +76,12 @@ export function wholeContentParts(content: Content, origins: OriginWriter): unkn
   return parts
 }
 
-/** The facts that a reader of the first release does not know, in their order. */
+/** The facts that a reader of the first release does not know, in their order, without absent ones at the end. */
 export function laterFactsOf(content: Content): readonly unknown[] {
-  return [...LATER_FACTS.map((name) => content[name]), ...content.unknownFacts]
+  const facts = LATER_FACTS.map((name) => content[name])
+  if (content.unknownFacts.length > 0) return [...facts, ...content.unknownFacts]
+  const last = LATER_FACTS.findLastIndex((name) => content[name] !== FACTS[name].absent)
+  return facts.slice(0, last + 1)
 }
 
 /** The inverse of `laterFactsOf`: returns the content with these facts. */

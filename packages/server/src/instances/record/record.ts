@@ -86,6 +86,7 @@ export function contentOf(facts: Facts, version: Omit<Content, keyof Facts>): Co
     status: facts.status,
     ttlMs: facts.ttlMs,
     statusReason: facts.statusReason,
+    persistence: facts.persistence,
     lifetime: version.lifetime,
     contentVersion: version.contentVersion,
     clientVersion: version.clientVersion,

@@ -5,7 +5,11 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import { SENTINEL_ENV, type SentinelDirectory } from '../../bridges/index.ts'
+import {
+  SENTINEL_ENV,
+  type PersistentInstances,
+  type SentinelDirectory,
+} from '../../bridges/index.ts'
 import { inEnvOrder, type InstancePlane, type ServiceKey } from '../../instances/index.ts'
 import { area, FACT, OPEN, some, type Rules, type Scope, type Touched } from '../rules.ts'
 
@@ -61,6 +65,10 @@ export const instances = {
     }),
   ),
 } satisfies Rules<InstancePlane>
+
+export const persistent = {
+  register: services.writes(({ ref }) => service(ref)),
+} satisfies Rules<PersistentInstances>
 
 export const sentinel = {
   beat: services.renews((heartbeat) => app(heartbeat.app)),

@@ -1,0 +1,80 @@
+/**
+ * The nodes of the zone that can call machines. Each says so in the metadata of its own instance,
+ * so a node of an earlier release is never among them.
+ *
+ * @module
+ */
+
+import type { Catalog } from '../../catalog/index.ts'
+import type { InstancePlane, MemberStatus } from '../../instances/index.ts'
+import type { CallingNode } from './division.ts'
+
+export interface CallingNodesOptions {
+  readonly instances: Pick<InstancePlane, 'place' | 'metadataOfNode'>
+  readonly catalog: Pick<Catalog, 'status' | 'readNow'>
+  readonly cluster: {
+    readonly hasOthers: boolean
+    members(): readonly Pick<MemberStatus, 'id' | 'state'>[]
+  }
+  /** The host name of this machine. */
+  readonly machine: string
+}
+
+/** Longer than an election of etcd, which should move no work. */
+const STALE_AFTER_MS = 10_000
+
+export class CallingNodes {
+  readonly #options: CallingNodesOptions
+  #self: CallingNode
+  #live: readonly CallingNode[]
+  #announce: () => void = () => {}
+
+  constructor(options: CallingNodesOptions) {
+    this.#options = options
+    this.#self = { id: options.instances.place.node, machine: options.machine, isStale: false }
+    this.#live = [this.#self]
+  }
+
+  /** As of the last `look`, with this node. */
+  get live(): readonly CallingNode[] {
+    return this.#live
+  }
+
+  /** Whether the other nodes have other catalogs. Then this node does all of its work itself. */
+  get areSeparate(): boolean {
+    const { cluster, catalog } = this.#options
+    return cluster.hasOthers && catalog.status().engine !== 'etcd'
+  }
+
+  /** For the own instance of this node. */
+  get metadata(): Readonly<Record<string, string>> {
+    const { machine, isStale } = this.#self
+    return { calls: isStale ? 'stale' : 'current', machine }
+  }
+
+  /** Calls `announce` when `metadata` has changed. */
+  onMetadata(announce: () => void): void {
+    this.#announce = announce
+  }
+
+  /** Returns whether `live` has changed. */
+  look(): boolean {
+    const { catalog, cluster } = this.#options
+    const point = catalog.readNow()
+    const isStale = !point || (point.staleMs ?? 0) > STALE_AFTER_MS
+    if (isStale !== this.#self.isStale) {
+      this.#self = { ...this.#self, isStale }
+      this.#announce()
+    }
+    const members = this.areSeparate ? [] : cluster.members()
+    const others = members.filter(({ id, state }) => state === 'alive' && id !== this.#self.id)
+    const before = this.#live
+    this.#live = [this.#self, ...others.flatMap(({ id }) => this.#announced(id))]
+    return JSON.stringify(before) !== JSON.stringify(this.#live)
+  }
+
+  #announced(id: string): CallingNode[] {
+    const { calls, machine = '' } = this.#options.instances.metadataOfNode(id)
+    return calls === undefined ? [] : [{ id, machine, isStale: calls === 'stale' }]
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * Keeps the persistent instances of the catalog in the instance plane. It reviews an instance when
+ * one of the planes, its health or the set of nodes has changed, and when it is due.
+ *
+ * @module
+ */
+
+import { CheckRunner, type Prober } from '@rollcall/checks'
+import { withoutRepeats, type Actor, type Random } from '@rollcall/runtime'
+import type { InstanceKey } from '../../instances/index.ts'
+import { Duty, textOf, type DutyParts } from './duty.ts'
+import { withinSockets, type SocketOptions } from './sockets.ts'
+
+export interface KeeperOptions extends Omit<DutyParts, 'runner' | 'failureLog'>, SocketOptions {
+  readonly prober: Pick<Prober, 'probe'>
+  readonly random: Random
+}
+
+const TICK_MS = 1_000
+/** Collects changes. It also slows two nodes that both believe to be the first, and disagree. */
+const GATHER_MS = 20
+const REVIEWS_PER_TURN = 200
+
+export class Keeper implements Actor {
+  readonly #parts: DutyParts
+  readonly #duties = new Map<string, Duty>()
+  readonly #pending = new Set<Duty>()
+  #isRunning = false
+  #cancelTurn: (() => void) | undefined
+
+  /** Create it before the plane loads its records, so that it finds those without a definition. */
+  constructor(options: KeeperOptions) {
+    const { instances, clock, random } = options
+    const failureLog = withoutRepeats(options.log, clock)
+    const prober = withinSockets(options.prober, { ...options, log: failureLog })
+    const onChange = (duty: Duty): void => {
+      this.#mark(duty.key)
+    }
+    const runner = new CheckRunner<Duty>({ prober, clock, random, onChange })
+    this.#parts = { ...options, runner, failureLog }
+    instances.persistent.follow((key) => {
+      this.#mark(key)
+    })
+  }
+
+  /** The instances that this node renews, and those of them whose checks it may not run. */
+  counts(): { readonly kept: number; readonly refused: number } {
+    const kept = [...this.#duties.values()].filter(({ isFirst }) => isFirst)
+    return { kept: kept.length, refused: kept.filter(({ isRefused }) => isRefused).length }
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { definitions, nodes, runner, clock } = this.#parts
+    nodes.look()
+    const unfollow = definitions.follow((key) => {
+      if (key) this.#mark(key).settle()
+      else this.#markAll()
+    })
+    this.#isRunning = true
+    try {
+      this.#turn()
+      while (await clock.sleep(TICK_MS, signal)) {
+        if (nodes.look()) this.#markAll()
+        const nowMs = clock.monotonicMs()
+        for (const duty of this.#duties.values()) if (duty.dueAtMs <= nowMs) this.#mark(duty.key)
+      }
+    } finally {
+      this.#isRunning = false
+      this.#cancelTurn?.()
+      unfollow()
+      runner.close()
+    }
+  }
+
+  #markAll(): void {
+    for (const { place } of this.#parts.definitions.all()) this.#mark(place)
+    for (const duty of this.#duties.values()) this.#pending.add(duty)
+    this.#turnAfter(0)
+  }
+
+  #mark(key: InstanceKey): Duty {
+    const text = textOf(key)
+    const duty = this.#duties.get(text) ?? new Duty(key, this.#parts)
+    this.#duties.set(text, duty)
+    this.#pending.add(duty)
+    this.#turnAfter(GATHER_MS)
+    return duty
+  }
+
+  #turnAfter(ms: number): void {
+    if (!this.#isRunning) return
+    this.#cancelTurn ??= this.#parts.clock.after(ms, () => {
+      this.#turn()
+    })
+  }
+
+  #turn(): void {
+    const duties: Duty[] = []
+    for (const duty of this.#pending) if (duties.push(duty) === REVIEWS_PER_TURN) break
+    this.#cancelTurn = undefined
+    if (this.#pending.size > duties.length) this.#turnAfter(0)
+    for (const duty of duties) {
+      this.#pending.delete(duty)
+      if (!duty.review()) this.#duties.delete(textOf(duty.key))
+    }
+  }
+}

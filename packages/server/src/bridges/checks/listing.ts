@@ -1,0 +1,89 @@
+/**
+ * How a definition, the edits of operators and a verdict become one record, and back. Pure.
+ *
+ * @module
+ */
+
+import { UNCHECKED, type Health } from '@rollcall/checks'
+import { CHECKS_METADATA_KEY, checksText } from '@rollcall/protocol'
+import type { Definition, Edits, StoredDefinition } from '../../catalog/index.ts'
+import {
+  isPatched,
+  statusOverride,
+  type Facts,
+  type FactsRequest,
+  type InstanceRecord,
+} from '../../instances/index.ts'
+import type { Verdict } from './verdict.ts'
+
+export function factsOf(definition: Definition): FactsRequest {
+  const { checks, metadata } = definition
+  if (!checks) return definition
+  return { ...definition, metadata: { ...metadata, [CHECKS_METADATA_KEY]: checksText(checks) } }
+}
+
+/** Returns the verdict in a record. A new definition keeps it if it checks the same targets. */
+export function verdictIn(
+  { life, content }: InstanceRecord,
+  { definition, revision }: StoredDefinition,
+): Verdict {
+  const { checks, addresses } = definition
+  const unchecked: Verdict = { health: UNCHECKED, checker: checks ? 'home' : 'none' }
+  if (!checks || !content?.persistence || life?.cancelled !== false) return unchecked
+  const { revision: written, ...checking } = content.persistence
+  const hasSameTargets =
+    content.addresses[0] === addresses[0] &&
+    content.metadata[CHECKS_METADATA_KEY] === checksText(checks)
+  if (checking.checker === 'none' || (written !== revision && !hasSameTargets)) return unchecked
+  const { status, statusReason: reason } = content
+  const health: Health =
+    status === 'up' ? { status } : { status: status === 'down' ? status : 'starting', reason }
+  return { ...checking, health }
+}
+
+/** Returns the edits in a record where it has newer ones than the catalog, and else those of the catalog. */
+export function editsIn(record: InstanceRecord, defined: Facts, stored: StoredEdits): Edits {
+  const { statusOverride: storedStatus, ...storedFacts } = stored.edits
+  const { life, content, override } = record
+  const status = override ? statusOverride(record) : storedStatus
+  const isCurrent = life?.cancelled === false && content?.persistence?.revision === stored.revision
+  return {
+    ...(status && { statusOverride: status }),
+    ...(isCurrent && isPatched(content) ? differences(defined, content) : storedFacts),
+  }
+}
+
+interface StoredEdits {
+  readonly edits: Edits
+  /** The revision of the definition. */
+  readonly revision: number
+}
+
+export function listed(defined: Facts, { edits, revision }: StoredEdits, verdict: Verdict): Facts {
+  const { health, ...checking } = verdict
+  const pairs = Object.entries({ ...defined.metadata, ...edits.metadata })
+  const metadata = Object.fromEntries(
+    pairs.filter((pair): pair is [string, string] => pair[1] !== null),
+  )
+  return {
+    ...defined,
+    weight: edits.weight ?? defined.weight,
+    metadata: edits.metadata ? metadata : defined.metadata,
+    ...(checking.checker !== 'none' && {
+      status: health.status,
+      statusReason: health.status === 'up' ? '' : health.reason,
+    }),
+    persistence: { revision, ...checking },
+  }
+}
+
+function differences(defined: Facts, patched: Facts): Edits {
+  const keys = Object.keys({ ...defined.metadata, ...patched.metadata })
+  const pairs = keys
+    .filter((key) => key !== CHECKS_METADATA_KEY && patched.metadata[key] !== defined.metadata[key])
+    .map((key) => [key, patched.metadata[key] ?? null] as const)
+  return {
+    ...(patched.weight !== defined.weight && { weight: patched.weight }),
+    ...(pairs.length > 0 && { metadata: Object.fromEntries(pairs) }),
+  }
+}

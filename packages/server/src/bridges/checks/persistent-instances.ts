@@ -1,0 +1,103 @@
+/**
+ * Instances that need no client: their definition is in the catalog, and their health in the
+ * instance plane. `docs/adr/0025-persistent-instances.md` has the reasons.
+ *
+ * @module
+ */
+
+import { RegistryError, type RegisterBody } from '@rollcall/protocol'
+import type { Actor } from '@rollcall/runtime'
+import type { Catalog } from '../../catalog/index.ts'
+import {
+  isLive,
+  type InstanceKey,
+  type InstanceRef,
+  type Registered,
+} from '../../instances/index.ts'
+import { define } from './define.ts'
+import { textOf } from './duty.ts'
+import { Keeper, type KeeperOptions } from './keeper.ts'
+import { factsOf, verdictIn } from './listing.ts'
+import { publish } from './publish.ts'
+
+export interface PersistentOptions extends Omit<KeeperOptions, 'definitions' | 'catalog'> {
+  readonly catalog: Pick<Catalog, 'definitions' | 'readNow'>
+  readonly definitionsMax: number
+  /** Resolves a name. Rejects if it is unknown now. */
+  readonly addressesOf: (name: string) => Promise<readonly string[]>
+}
+
+export interface PersistentRequest {
+  readonly ref: InstanceRef
+  readonly body: RegisterBody
+  /** See `directAddress`. */
+  readonly from: string | undefined
+}
+
+export class PersistentInstances implements Actor {
+  readonly #options: PersistentOptions & KeeperOptions
+  readonly #keeper: Keeper
+  /** The end of the last registration of each instance. */
+  readonly #registering = new Map<string, Promise<unknown>>()
+
+  constructor(options: PersistentOptions) {
+    const { definitions } = options.catalog
+    const { persistent } = options.instances
+    this.#options = { ...options, definitions }
+    this.#keeper = new Keeper(this.#options)
+    persistent.undefine = (key, ifRevision) => {
+      const record = persistent.recordOf(key)
+      const isMarked = isLive(record) && record.content.persistence !== null
+      return isMarked || definitions.get(key) ? definitions.remove(key, ifRevision) : undefined
+    }
+  }
+
+  run(signal: AbortSignal): Promise<void> {
+    return this.#keeper.run(signal)
+  }
+
+  counts(): ReturnType<Keeper['counts']> & { readonly defined: number } {
+    return { ...this.#keeper.counts(), defined: this.#options.definitions.size }
+  }
+
+  /**
+   * Stores the definition, and shows the instance. Rejects with `invalid_argument`, `limit_exceeded`,
+   * `forbidden`, `ambiguous_zone`, `catalog_not_shared`, or because the catalog is unavailable.
+   */
+  async register(request: PersistentRequest): Promise<Registered> {
+    const key = this.#options.instances.resolve(request.ref)
+    const text = textOf(key)
+    const register = () => this.#register(key, request)
+    const registered = this.#registering.get(text)?.then(register, register) ?? register()
+    this.#registering.set(text, registered)
+    try {
+      return await registered
+    } finally {
+      if (this.#registering.get(text) === registered) this.#registering.delete(text)
+    }
+  }
+
+  async #register(key: InstanceKey, { body, from }: PersistentRequest): Promise<Registered> {
+    const { instances, definitions, nodes, rule, definitionsMax } = this.#options
+    const { persistent } = instances
+    const addressesOf = (name: string) => this.#options.addressesOf(name).catch(() => [])
+    const definition = await define(body, { rule: rule(), from, addressesOf })
+    persistent.complete(key, factsOf(definition))
+    persistent.checkRoom(key)
+    if (nodes.areSeparate) throw catalogNotShared()
+    const before = persistent.recordOf(key)
+    // A cancel that the catalog still lacks must not end this registration.
+    const cancelled = before.life?.cancelled === true ? before.content?.persistence : undefined
+    if (cancelled) await persistent.undefine(key, cancelled.revision)
+    const { outcome, stored } = await definitions.put(key, definition, definitionsMax)
+    const verdict = verdictIn(persistent.recordOf(key), stored)
+    const { instance } = publish(this.#options, stored, verdict)
+    return { created: outcome === 'created', isRenewal: outcome === 'same', instance }
+  }
+}
+
+function catalogNotShared(): RegistryError {
+  const message =
+    'Each node of this cluster has its own catalog, so a persistent instance would end with one node. Start the nodes with --raft and --join to share one catalog.'
+  return new RegistryError('catalog_not_shared', message)
+}

@@ -1,0 +1,34 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { Definitions, Edits, StoredDefinition } from '../../catalog/index.ts'
+import type { InstancePlane, ShownInstance } from '../../instances/index.ts'
+import { editsIn, factsOf, listed } from './listing.ts'
+import type { Verdict } from './verdict.ts'
+
+export interface Published {
+  readonly instance: ShownInstance
+  /** The edits of operators, if the catalog lacks some of them. */
+  readonly unsaved: Edits | undefined
+}
+
+/** Writes the record of a definition, unless it is current. Throws `limit_exceeded`, `forbidden`. */
+export function publish(
+  planes: { readonly instances: InstancePlane; readonly definitions: Definitions },
+  stored: StoredDefinition,
+  verdict: Verdict,
+): Published {
+  const { instances, definitions } = planes
+  const { place, definition, createRevision, revision } = stored
+  const record = instances.persistent.recordOf(place)
+  const defined = instances.persistent.complete(place, factsOf(definition))
+  const saved = definitions.editsOf(place)
+  const edits = editsIn(record, defined, { edits: saved, revision })
+  const isSaved = isDeepStrictEqual(edits, saved)
+  const instance = instances.persistent.write(place, {
+    facts: listed(defined, { edits, revision }, verdict),
+    isNew: (record.content?.persistence?.revision ?? 0) < createRevision,
+    isPatched: !isSaved,
+  })
+  const { statusOverride } = edits
+  if (statusOverride && !record.override) instances.set(place, { statusOverride })
+  return { instance, unsaved: isSaved ? undefined : edits }
+}

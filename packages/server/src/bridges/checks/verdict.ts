@@ -1,0 +1,38 @@
+/**
+ * What a node publishes about an instance, given its own results. Pure.
+ *
+ * The first node always checks. When its checks fail, it asks the second node, whose results then
+ * decide until the checks of the first pass again. So one node that cannot reach a target changes
+ * no status.
+ *
+ * @module
+ */
+
+import type { Health } from '@rollcall/checks'
+import type { Checker } from '../../instances/index.ts'
+
+export interface Verdict {
+  readonly health: Health
+  readonly checker: Checker
+  readonly second?: string
+}
+
+/** `none`: there is no second node. `silent`: it has not answered in time. */
+export type Second = 'present' | 'silent' | 'none'
+
+export function needsSecond({ checker }: Verdict): boolean {
+  return checker === 'asked' || checker === 'second'
+}
+
+export function verdictOfFirst(published: Verdict, own: Health, second: Second): Verdict {
+  if (own.status === 'starting') {
+    return published.health.status === 'starting' ? { health: own, checker: 'home' } : published
+  }
+  if (own.status === 'up' || second === 'none') return { health: own, checker: 'home' }
+  if (published.checker === 'second') return published
+  return { health: second === 'silent' ? own : published.health, checker: 'asked' }
+}
+
+export function verdictOfSecond(published: Verdict, own: Health, node: string): Verdict {
+  return own.status === 'starting' ? published : { health: own, checker: 'second', second: node }
+}

@@ -1,0 +1,40 @@
+import type { KeyValue } from '../engine.ts'
+import { definitionKey, FAMILY, parseDefinitionKey, type DefinedPlace } from '../key-schema.ts'
+import type { Reducer } from '../view/reducer.ts'
+import { decode, type Definition, type Edits } from './definition-record.ts'
+
+export interface StoredDefinition {
+  readonly place: DefinedPlace
+  readonly definition: Definition
+  /** The revision of its first registration, or of the restore that has brought it. */
+  readonly createRevision: number
+  /** The revision of its last change, which edits are not. */
+  readonly revision: number
+}
+
+/** Definitions and their edits, both by the key of the definition. */
+export class DefinitionTable implements Reducer {
+  readonly family = FAMILY.definition
+  readonly definitions = new Map<string, StoredDefinition>()
+  readonly edits = new Map<string, Edits>()
+  onChange: (place: DefinedPlace) => void = () => {}
+
+  put({ key, value, createRevision, modRevision: revision }: KeyValue): void {
+    const parsed = parseDefinitionKey(key)
+    if (!parsed) return
+    const { place, part } = parsed
+    if (part === 'edits') this.edits.set(definitionKey(place), decode(value) as Edits)
+    else {
+      const definition = decode(value) as Definition
+      this.definitions.set(key, { place, definition, createRevision, revision })
+    }
+    this.onChange(place)
+  }
+
+  delete(key: string): void {
+    const parsed = parseDefinitionKey(key)
+    if (!parsed) return
+    this[parsed.part === 'edits' ? 'edits' : 'definitions'].delete(definitionKey(parsed.place))
+    this.onChange(parsed.place)
+  }
+}

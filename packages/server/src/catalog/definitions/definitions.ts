@@ -1,0 +1,139 @@
+import { isDeepStrictEqual } from 'node:util'
+import { limitExceeded } from '@rollcall/protocol/errors'
+import type { CatalogCore } from '../catalog-core.ts'
+import type { Compare, Operation } from '../engine.ts'
+import { definitionKey, editsKey, FAMILY, type DefinedPlace } from '../key-schema.ts'
+import { commitOrLose, Lost, untilWon } from '../lost-races.ts'
+import { encode, lastingEdits, type Definition, type Edits } from './definition-record.ts'
+import type { DefinitionTable, StoredDefinition } from './definition-table.ts'
+
+export interface Defined {
+  readonly outcome: 'created' | 'changed' | 'same'
+  readonly stored: StoredDefinition
+}
+
+const NO_EDITS: Edits = Object.freeze({})
+
+/** The definitions of persistent instances. Reads find none before the first view exists. */
+export class Definitions {
+  readonly #core: CatalogCore
+  /** New definitions whose commit is on its way. */
+  #creating = 0
+
+  constructor(core: CatalogCore) {
+    this.#core = core
+  }
+
+  get size(): number {
+    return this.#table?.definitions.size ?? 0
+  }
+
+  all(): Iterable<StoredDefinition> {
+    return this.#table?.definitions.values() ?? []
+  }
+
+  get(place: DefinedPlace): StoredDefinition | undefined {
+    return this.#table?.definitions.get(definitionKey(place))
+  }
+
+  editsOf(place: DefinedPlace): Edits {
+    return this.#table?.edits.get(definitionKey(place)) ?? NO_EDITS
+  }
+
+  /**
+   * Calls `listener` during each change, and without a place when any may have changed. It must not
+   * read the view yet. There is one listener at a time.
+   */
+  follow(listener: (place?: DefinedPlace) => void): () => void {
+    let followed: DefinitionTable | undefined
+    const look = (): void => {
+      if (this.#table === followed) return
+      followed = this.#table
+      if (followed) followed.onChange = listener
+      listener()
+    }
+    look()
+    const unsubscribe = this.#core.view.keyFeed.subscribe(`${FAMILY.definition}/`, look)
+    return () => {
+      unsubscribe()
+      if (followed) followed.onChange = () => {}
+    }
+  }
+
+  /** Rejects with `limit_exceeded` for a new definition beyond `countMax`. */
+  put(place: DefinedPlace, definition: Definition, countMax: number): Promise<Defined> {
+    return untilWon(this.#core, place.id, async (): Promise<Defined | Lost> => {
+      const before = this.get(place)
+      if (!before) return await this.#create(place, definition, countMax)
+      if (!isDeepStrictEqual(before.definition, definition)) {
+        return await this.#write(place, definition, before)
+      }
+      const { revision } = await this.#core.readable({ consistency: 'linearizable' })
+      return this.get(place) === before ? { outcome: 'same', stored: before } : new Lost(revision)
+    })
+  }
+
+  /** Has no effect if the definition has changed since. */
+  async edit({ place, revision }: StoredDefinition, edits: Edits): Promise<void> {
+    await this.#commit([isAt(place, revision)], [editsWrite(place, edits)])
+  }
+
+  /** With `ifRevision`, it has no effect on a definition that has changed since. */
+  async remove(place: DefinedPlace, ifRevision?: number): Promise<void> {
+    const compares = ifRevision === undefined ? [] : [isAt(place, ifRevision)]
+    const removal: Operation = { kind: 'delete', key: definitionKey(place) }
+    await this.#commit(compares, [removal, editsWrite(place, NO_EDITS)])
+  }
+
+  get #table(): DefinitionTable | undefined {
+    const { view } = this.#core
+    return view.isBuilt ? view.tables.definitions : undefined
+  }
+
+  async #create(place: DefinedPlace, definition: Definition, max: number): Promise<Defined | Lost> {
+    const count = this.size + this.#creating + 1
+    if (count > max) throw limitExceeded('persistent instances', max, count)
+    this.#creating += 1
+    try {
+      return await this.#write(place, definition, undefined)
+    } finally {
+      this.#creating -= 1
+    }
+  }
+
+  async #write(
+    place: DefinedPlace,
+    definition: Definition,
+    before: StoredDefinition | undefined,
+  ): Promise<Defined | Lost> {
+    const edits = this.editsOf(place)
+    const lasting = before ? lastingEdits(edits, before.definition, definition) : NO_EDITS
+    const revision = await commitOrLose(this.#core, {
+      compares: [isAt(place, before?.revision ?? 0)],
+      then: [
+        { kind: 'put', key: definitionKey(place), value: encode(definition) },
+        ...(isDeepStrictEqual(edits, lasting) ? [] : [editsWrite(place, lasting)]),
+      ],
+    })
+    if (revision instanceof Lost) return revision
+    await this.#core.isBehind(revision)
+    const createRevision = before?.createRevision ?? revision
+    const stored = { place, definition, createRevision, revision }
+    return { outcome: before ? 'changed' : 'created', stored }
+  }
+
+  async #commit(compares: readonly Compare[], then: readonly Operation[]): Promise<void> {
+    const { revision } = await this.#core.commit({ compares, then })
+    await this.#core.isBehind(revision)
+  }
+}
+
+function isAt(place: DefinedPlace, revision: number): Compare {
+  return { kind: 'revision', key: definitionKey(place), of: 'mod', is: '=', revision }
+}
+
+function editsWrite(place: DefinedPlace, edits: Edits): Operation {
+  const key = editsKey(place)
+  const isEmpty = Object.keys(edits).length === 0
+  return isEmpty ? { kind: 'delete', key } : { kind: 'put', key, value: encode(edits) }
+}

@@ -1,0 +1,103 @@
+import { expect, test } from 'vitest'
+import { CALL_SETTINGS } from '../testing/persistent-harness.ts'
+import { CallRule, directAddress, type CallSettings } from './call-rule.ts'
+
+const OPEN = { listensOnlyOnLoopback: false }
+const EVERYWHERE = { networks: ['0.0.0.0/0', '::/0'] }
+const LAN = { networks: ['10.1.0.0/16', 'fd01::/64'] }
+const CLUSTER = {
+  ...EVERYWHERE,
+  registry: [
+    { host: '0.0.0.0', port: 7070 },
+    { host: '10.0.0.2', port: 2380 },
+    { host: 'localhost', port: 2379 },
+    { host: 'n3.test', port: 7071 },
+  ],
+}
+
+type Row = [from: string | undefined, to: string, port: number, Partial<CallSettings>]
+
+function refusalOf([from, to, port, settings]: Row): string | undefined {
+  const rule = new CallRule({ ...CALL_SETTINGS, ...settings })
+  return rule.refusal(rule.originOf(from), to, port)
+}
+
+test.for<Row>([
+  ['10.0.0.5', '10.0.0.5', 80, {}],
+  ['::ffff:10.0.0.5', '10.0.0.5', 80, {}],
+  ['10.0.0.5', '::ffff:a00:5', 80, {}],
+  ['fd00::5', 'FD00:0:0::5', 80, {}],
+  ['10.0.0.5', '10.1.2.3', 80, LAN],
+  [undefined, '::ffff:10.1.2.3', 80, LAN],
+  [undefined, 'fd01::9', 80, LAN],
+  ['127.0.0.1', '127.0.0.9', 80, {}],
+  ['::1', '127.0.0.1', 80, {}],
+  ['127.0.0.1', '::1', 80, {}],
+  ['10.0.0.1', '127.0.0.1', 80, { ...OPEN, networks: ['127.0.0.1'] }],
+  ['10.0.0.5', '10.0.0.5', 7070, CLUSTER],
+  ['10.0.0.5', '10.0.0.2', 2381, CLUSTER],
+])('a registration from %s lets the node call %s, port %d, with %j', (row) => {
+  expect(refusalOf(row)).toBeUndefined()
+})
+
+const NEVER = [
+  '169.254.169.254',
+  '::ffff:169.254.169.254',
+  '::ffff:a9fe:a9fe',
+  '::a9fe:a9fe',
+  '64:ff9b::a9fe:a9fe',
+  'fe80::1',
+  'fe80::1%eth0',
+  'fd00:ec2::254',
+  '100.100.100.200',
+  '0.0.0.0',
+  '0.1.2.3',
+  '::',
+  '::ffff:0.0.0.0',
+  '224.0.0.1',
+  'ff02::1',
+  '255.255.255.255',
+]
+
+test.for<[...Row, says: string]>([
+  ['10.0.0.5', '10.0.0.6', 80, {}, 'came from 10.0.0.5'],
+  ['10.0.0.5', '10.2.0.1', 80, LAN, 'came from 10.0.0.5'],
+  ['127.0.0.1', '10.0.0.1', 80, {}, 'came from 127.0.0.1'],
+  [undefined, '10.0.0.5', 80, {}, 'through a proxy'],
+  ['10.0.0.5', '10.0.0.5', 80, { trustedProxies: ['10.0.0.0/24'] }, 'through a proxy'],
+  [undefined, '127.0.0.1', 80, EVERYWHERE, 'through a proxy'],
+  ['10.0.0.5', '127.0.0.1', 80, EVERYWHERE, 'from another machine'],
+  ['10.0.0.5', '::ffff:127.0.0.1', 80, EVERYWHERE, 'from another machine'],
+  ['10.0.0.5', '::1', 80, EVERYWHERE, 'from another machine'],
+  ['127.0.0.1', '127.0.0.1', 80, OPEN, 'other machines can reach this node'],
+  ['127.0.0.1', '127.0.0.2', 7070, {}, 'belongs to the registry'],
+  ['127.0.0.1', '::1', 7070, CLUSTER, 'belongs to the registry'],
+  ['10.0.0.1', '10.0.0.1', 7070, CLUSTER, 'belongs to the registry'],
+  ['127.0.0.1', '127.0.0.1', 2379, CLUSTER, 'belongs to the registry'],
+  ['10.0.0.2', '::ffff:10.0.0.2', 2380, CLUSTER, 'belongs to the registry'],
+  ['10.0.0.5', '10.0.0.3', 7071, CLUSTER, 'belongs to the registry'],
+  ...NEVER.map((ip): [...Row, string] => [ip, ip, 80, EVERYWHERE, 'cannot allow']),
+])('a registration from %s does not let the node call %s, port %d, with %j', (row) => {
+  const [from, to, port, settings, says] = row
+  const refusal = refusalOf([from, to, port, settings])
+  expect(refusal).toContain(says)
+  expect(refusal).toContain('--call-networks')
+})
+
+test('only a node on the registering machine calls loopback', () => {
+  const origin = new CallRule(CALL_SETTINGS).originOf('127.0.0.1')
+  const other = new CallRule({ ...CALL_SETTINGS, ...EVERYWHERE, machine: 'there' })
+  expect(other.refusal(origin, '127.0.0.1', 80)).toContain('from another machine')
+})
+
+test('a name is refused, since only its address can be judged', () => {
+  expect(refusalOf(['10.0.0.5', 'db.test', 80, EVERYWHERE])).toContain('no IP address')
+})
+
+test.for(['x-forwarded-for', 'x-forwarded-proto', 'forwarded', 'x-real-ip', 'via'])(
+  'the header %s counts as a proxy, also when it is empty',
+  (name) => {
+    expect(directAddress('10.0.0.5', { host: 'n1' })).toBe('10.0.0.5')
+    expect(directAddress('10.0.0.5', { host: 'n1', [name]: '' })).toBeUndefined()
+  },
+)

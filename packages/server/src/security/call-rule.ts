@@ -1,0 +1,132 @@
+/**
+ * The addresses that a node may call for a registrant. Without this rule, the right to register
+ * would let a client reach everything that the node reaches. Pure.
+ *
+ * @module
+ */
+
+import { isIP } from 'node:net'
+import ipaddr from 'ipaddr.js'
+import { Networks, parseNetwork } from './networks.ts'
+
+/** Where a registration came from. It is empty for one through a proxy. */
+export interface CallOrigin {
+  readonly address?: string
+  /** The host name of the node that accepted it, if it came from the machine of that node. */
+  readonly machine?: string
+}
+
+export interface CallSettings {
+  /** The networks of `--call-networks`. */
+  readonly networks: readonly string[]
+  readonly trustedProxies: readonly string[]
+  readonly listensOnlyOnLoopback: boolean
+  /** The host name of this machine. */
+  readonly machine: string
+  /** The IP addresses of this machine. */
+  readonly ownAddresses: readonly string[]
+  /** Where the nodes and their etcd listen. A host is an IP address or a name. */
+  readonly registry: readonly { readonly host: string; readonly port: number }[]
+}
+
+const FORWARDING = /^(?:forwarded|via|x-real-ip|x-forwarded-.*)$/
+/** Includes IPv4 link-local addresses behind NAT64, and metadata services in other ranges. */
+const NEVER = networksOf([
+  '0.0.0.0/8',
+  '169.254.0.0/16',
+  '224.0.0.0/4',
+  '255.255.255.255',
+  '100.100.100.200',
+  'fe80::/10',
+  'ff00::/8',
+  '64:ff9b::a9fe:0/112',
+  'fd00:ec2::254',
+])
+/** Has `::` and the obsolete form of IPv4 in IPv6, but also `::1`. */
+const LOW_IPV6 = networksOf(['::/96'])
+const LOOPBACK = networksOf(['127.0.0.0/8', '::1'])
+
+/** Returns the address of a client, or undefined if its request has passed a proxy. */
+export function directAddress(
+  connected: string | undefined,
+  headers: Readonly<Record<string, unknown>>,
+): string | undefined {
+  return Object.keys(headers).some((name) => FORWARDING.test(name)) ? undefined : connected
+}
+
+export function isLoopbackIp(address: string): boolean {
+  return LOOPBACK.find(plain(address)) === true
+}
+
+export class CallRule {
+  readonly #settings: CallSettings
+  readonly #networks: Networks<true>
+  readonly #proxies: Networks<true>
+  readonly #own: ReadonlySet<string | undefined>
+
+  constructor(settings: CallSettings) {
+    this.#settings = settings
+    this.#networks = networksOf(settings.networks)
+    this.#proxies = networksOf(settings.trustedProxies)
+    this.#own = new Set([...settings.ownAddresses, '0.0.0.0', '::'].map(plain))
+  }
+
+  /** `direct` is the result of `directAddress`. */
+  originOf(direct: string | undefined): CallOrigin {
+    const address = plain(direct)
+    if (address === undefined || this.#proxies.find(address)) return {}
+    return this.#isHere(address) ? { address, machine: this.#settings.machine } : { address }
+  }
+
+  /** Returns why this node must not call an address, or undefined if it may. Names are refused. */
+  refusal(origin: CallOrigin, address: string, port: number): string | undefined {
+    const ip = plain(address)
+    if (ip === undefined) return `${address} is no IP address`
+    const isLoopback = LOOPBACK.find(ip) === true
+    if (!isLoopback && (NEVER.find(ip) ?? LOW_IPV6.find(ip))) {
+      return `${ip} is a link-local, unspecified, multicast or metadata address, which --call-networks cannot allow`
+    }
+    if (this.#isRegistry(ip, port)) {
+      return `port ${port} of ${ip} belongs to the registry or its etcd, which --call-networks cannot allow`
+    }
+    if (isLoopback) return this.#loopbackRefusal(origin, ip)
+    if (ip === origin.address || this.#networks.find(ip)) return undefined
+    const came = origin.address === undefined ? 'through a proxy' : `from ${origin.address}`
+    return `the registration came ${came}, and ${ip} is not in --call-networks`
+  }
+
+  #loopbackRefusal(origin: CallOrigin, ip: string): string | undefined {
+    const { machine, listensOnlyOnLoopback } = this.#settings
+    if (origin.machine !== machine) {
+      const came = origin.address === undefined ? 'through a proxy' : 'from another machine'
+      return `the registration came ${came}, and a node calls ${ip} only for its own machine, even with --call-networks`
+    }
+    if (listensOnlyOnLoopback || this.#networks.find(ip)) return undefined
+    return `other machines can reach this node, and ${ip} is not in --call-networks`
+  }
+
+  /** A name may resolve to any address, so its port is refused everywhere. */
+  #isRegistry(ip: string, port: number): boolean {
+    return this.#settings.registry.some((listener) => {
+      if (listener.port !== port) return false
+      const host = plain(listener.host === 'localhost' ? '127.0.0.1' : listener.host)
+      return host === undefined || host === ip || (this.#isHere(host) && this.#isHere(ip))
+    })
+  }
+
+  #isHere(ip: string): boolean {
+    return this.#own.has(ip) || LOOPBACK.find(ip) === true
+  }
+}
+
+/** Returns the one notation of an IP address, with IPv4 in IPv6 as IPv4; undefined for other texts. */
+function plain(address: string | undefined): string | undefined {
+  const version = isIP(address ?? '')
+  if (address === undefined || version === 0) return undefined
+  return version === 4 ? address : ipaddr.process(address.replace(/%.*/, '')).toString()
+}
+
+function networksOf(texts: readonly string[]): Networks<true> {
+  const networks = texts.flatMap((text) => parseNetwork(text) ?? [])
+  return new Networks(networks.map((network) => [network, true] as const))
+}

@@ -1,0 +1,35 @@
+/**
+ * The metrics of persistent instances.
+ *
+ * @module
+ */
+
+import type { MetricDefinition, SplitDefinition } from './definition.ts'
+
+export const CHECK_GAUGES = {
+  persistentInstances: {
+    name: 'rollcall_persistent_instances',
+    unit: 'instances',
+    help: 'Definitions of persistent instances in the catalog.',
+  },
+  persistentKept: {
+    name: 'rollcall_persistent_instances_kept',
+    unit: 'instances',
+    help: 'Persistent instances that this node renews and checks.',
+  },
+  persistentRefused: {
+    name: 'rollcall_persistent_instances_refused',
+    unit: 'instances',
+    help: 'Persistent instances of this node with a check whose address it may not call.',
+  },
+} as const satisfies Record<string, MetricDefinition>
+
+export const CHECK_COUNTERS = {
+  checks: {
+    name: 'rollcall_checks_total',
+    unit: 'checks',
+    help: 'Checks that this node has run. A skipped one has no result, because the node lacked a socket.',
+    label: 'outcome',
+    values: ['passed', 'failed', 'skipped'],
+  },
+} as const satisfies Record<string, SplitDefinition>
