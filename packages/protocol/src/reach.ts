@@ -38,7 +38,8 @@ export interface Whereabouts extends Pick<Instance, 'hostname'> {
 
 /** Returns the hostname of the machine of an instance, if the instance states it reliably. */
 export function statedMachine({ hostname, tags, metadata }: Whereabouts): string | undefined {
-  return metadata[MACHINE_METADATA_KEY] ?? (tags.includes('agent') ? hostname : undefined)
+  const name = metadata[MACHINE_METADATA_KEY] ?? (tags.includes('agent') ? hostname : '')
+  return name === '' ? undefined : name
 }
 
 /**

@@ -176,6 +176,12 @@ function hasOwnRules({ path }: Operation, name: string): boolean {
   return name === 'type' || name === 'shard' || path.includes('/resources/')
 }
 
+const TARGETS = 'GET /registry/v1/prometheus/targets'
+const LISTS = new Set(['GET /registry/v1/services', TARGETS])
+const REPEATABLE: Readonly<Record<string, readonly string[]>> = {
+  'GET /registry/v1/watch': ['service', 'kv', 'ns'],
+  [TARGETS]: ['service', 'status', 'tag'],
+}
 const NAMES = new Set(['service', 'env', 'zone', 'id'])
 
 function queryRows(operation: Operation): RowOfAny[] {
@@ -196,7 +202,7 @@ function queryRows(operation: Operation): RowOfAny[] {
     },
   ]
   for (const { name } of params) {
-    const isMany = operation.path.endsWith('/watch') && ['service', 'kv', 'ns'].includes(name)
+    const isMany = REPEATABLE[operation.name]?.includes(name) === true
     const value = NAMES.has(name) ? 'web' : '1'
     if (!isMany) {
       rows.push({
@@ -208,7 +214,7 @@ function queryRows(operation: Operation): RowOfAny[] {
     if (!NAMES.has(name)) continue
     for (const bad of BAD_NAMES) {
       // A list accepts it for all envs.
-      if (operation.name === 'GET /registry/v1/services' && bad.name === '*') continue
+      if (LISTS.has(operation.name) && name === 'env' && bad.name === '*') continue
       rows.push({
         what: `${name} ${bad.what}`,
         code: 'invalid_argument',

@@ -57,6 +57,7 @@ const READS: readonly (readonly [line: string, body?: unknown])[] = [
       (query) => [1, 2, 4].map((limit) => `/services?${query}&limit=${limit}`),
     ),
     '/instances?q=10.0',
+    '/prometheus/targets?env=*',
     ...NAMES.flatMap((name) => [
       `/services/${name}`,
       `/services/${name}?wait=0s`,

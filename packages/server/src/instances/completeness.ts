@@ -15,6 +15,8 @@ export type Gap =
 export class Completeness {
   #sinceMs: number
   #isComplete = false
+  /** The node has started without instances, and so have its peers, if it has any. */
+  hasBegunEmpty = false
 
   constructor(nowMs: number) {
     this.#sinceMs = nowMs
@@ -24,6 +26,7 @@ export class Completeness {
   startOver(nowMs: number): void {
     this.#sinceMs = nowMs
     this.#isComplete = false
+    this.hasBegunEmpty = false
   }
 
   /** Call this when the node has the instances of its peers, or its own if it has no peers. */

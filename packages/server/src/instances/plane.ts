@@ -298,6 +298,12 @@ export class InstancePlane implements Actor {
     return gapOf(this.#core)?.reason
   }
 
+  /** Like `gap`, but undefined in a new registry, where no other node knows more. */
+  get gapToPeers(): Gap['reason'] | undefined {
+    const { completeness, neighbours } = this.#core
+    return completeness.hasBegunEmpty && !neighbours.isolation.isCutOff ? undefined : this.gap
+  }
+
   snapshot(key: ServiceKey) {
     return snapshot(this.#core, key)
   }

@@ -48,7 +48,7 @@ export const OPEN_ROUTES: readonly string[] = [
 const NATIVE_AREAS: readonly (readonly [RegExp, Area])[] = [
   [/^(PUT|DELETE) \/types/, 'operator'],
   [/ \/(cluster|doctor|backup|restore|audit)/, 'operator'],
-  [/ \/(services|instances|heartbeats|explain|watch)/, 'services'],
+  [/ \/(services|instances|heartbeats|explain|watch|prometheus)/, 'services'],
   [/ \/(kv|txn|leases)/, 'keys'],
   [/ \/(locks|elections|groups)/, 'coordination'],
   [/ \/(namespaces|types|resources|search)/, 'namespaces'],

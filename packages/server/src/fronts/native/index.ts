@@ -6,7 +6,7 @@
  */
 
 import { API_BASE } from '@rollcall/protocol'
-import type { Clock, Logger } from '@rollcall/runtime'
+import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import type { Readiness } from '../../http/readiness.ts'
 import type { ServiceBodies } from '../shared/service-bodies.ts'
@@ -20,19 +20,19 @@ import { heartbeatRoutes } from './heartbeat-routes.ts'
 import { instanceRoutes } from './instance-routes.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 import { mustCheck } from './preconditions.ts'
+import { prometheusRoutes, type PrometheusOptions } from './prometheus/index.ts'
 import { protectionRoutes } from './protection-routes.ts'
 import { registrationRoutes } from './registration-routes.ts'
 import { serviceRoutes } from './service-routes.ts'
 import { addWhoami } from './whoami-routes.ts'
 
-export interface NativeOptions {
+export interface NativeOptions extends PrometheusOptions {
   readonly node: string
   readonly version: string
   readonly bodies: ServiceBodies
   readonly readiness: Readiness
   readonly waiters: Waiters
   readonly waits: PollWaits
-  readonly clock: Clock
   readonly log: Logger
   readonly limits: {
     readonly heartbeatsBodyMaxBytes: number
@@ -67,6 +67,7 @@ export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, optio
         await ready.register(registrationRoutes, options)
         await ready.register(protectionRoutes, options)
         await ready.register(explainRoutes, options)
+        await ready.register(prometheusRoutes, options)
         await ready.register(catalogRoutes, options)
       })
     },

@@ -49,7 +49,7 @@ describe('a node that is not ready', () => {
     const native = (await operationsOf(t.app)).filter(
       ({ name, path }) => path.startsWith('/registry/v1') && !LOOKS.has(name),
     )
-    expect(native).toHaveLength(79)
+    expect(native).toHaveLength(80)
     for (const { method, path } of native) {
       const line = `${method} ${path.replaceAll(/[{}]/g, '')}?service=web`
       const answer = await t.ask(line, method === 'PUT' ? { body: { addresses: [] } } : {})
@@ -115,6 +115,7 @@ describe('openapi.json', () => {
     'POST /registry/v1/services/{service}/protection': ['200 4XX', true],
     'GET /registry/v1/explain': ['200 4XX', false],
     'GET /registry/v1/services/{service}/timeline': ['200 4XX', false],
+    'GET /registry/v1/prometheus/targets': ['200 4XX', false],
     'GET /registry/v1/overview': ['200 4XX', false],
     'GET /registry/v1/instances': ['200 4XX', false],
     'PUT /registry/v1/instances': ['200 4XX', true],

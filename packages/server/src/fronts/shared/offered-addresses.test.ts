@@ -11,6 +11,7 @@ const EVERYBODY = [...WITH_NODE, '10.0.0.2', '10.0.0.3']
 test.each([
   ['on the machine of the node', { hostname: 'node' }, WITH_NODE],
   ['on a machine with an agent', { hostname: 'b' }, ['10.0.0.2']],
+  ['with a machine as its id', { hostname: '' }, ['10.0.0.2']],
   ['that names its machine', { metadata: { 'rollcall.machine': 'b' } }, ['10.0.0.2']],
   ['on a machine with unknown addresses', { hostname: 'c', tags: ['agent'] }, []],
   ['on an unknown machine', {}, EVERYBODY],
@@ -26,6 +27,10 @@ test.each([
     ownMachine: () => ({ hostname: 'node', addresses: ['10.0.0.1'] }),
   })
   const instance = { hostname: 'web-1', addresses: [LOCAL], tags: [], metadata: {}, ...facts }
-  expect(EVERYBODY.filter((ip) => offered.among(instance, ip).includes(LOCAL))).toEqual(expected)
-  expect(offered.among({ ...instance, addresses: [LOCAL, CARD] }, '10.0.0.3')).toEqual([CARD])
+  expect(
+    EVERYBODY.filter((ip) => offered.among({ id: 'b', facts: instance }, ip).includes(LOCAL)),
+  ).toEqual(expected)
+  expect(
+    offered.among({ id: 'b', facts: { ...instance, addresses: [LOCAL, CARD] } }, '10.0.0.3'),
+  ).toEqual([CARD])
 })

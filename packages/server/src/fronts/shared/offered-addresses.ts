@@ -24,6 +24,11 @@ export interface Machine {
   readonly addresses: readonly string[]
 }
 
+interface Placed {
+  readonly id: string
+  readonly facts: Whereabouts
+}
+
 export interface OfferedAddressesOptions {
   /** With all rights, since a caller need not be allowed to read `infra.machine`. */
   readonly instances: Pick<Instances, 'elsewhere' | 'instance'>
@@ -49,28 +54,27 @@ export class OfferedAddresses {
   }
 
   /** Returns the addresses of an instance for a caller with this IP address, in their order. */
-  of({ record: { content } }: ShownInstance, caller: string | undefined): readonly string[] {
-    return this.among(content, caller)
+  of({ id, record }: ShownInstance, caller: string | undefined): readonly string[] {
+    return this.among({ id, facts: record.content }, caller)
   }
 
   /** Like `of`, for anything with addresses. */
-  among(instance: Whereabouts, caller: string | undefined): readonly string[] {
-    return reachableAddresses(instance.addresses, () => this.#isElsewhere(instance, caller))
+  among(instance: Placed, caller: string | undefined): readonly string[] {
+    return reachableAddresses(instance.facts.addresses, () => this.#isElsewhere(instance, caller))
   }
 
-  #isElsewhere(instance: Whereabouts, caller: string | undefined): boolean {
+  #isElsewhere(instance: Placed, caller: string | undefined): boolean {
     const own = this.#ownMachine()
     const ip = caller?.replace(/^::ffff:(?=.*\.)/i, '') ?? ''
     const isWithNode = isLoopback(ip) || own.addresses.includes(ip)
-    const stated = statedMachine(instance)
-    const name = stated ?? instance.hostname
+    const name = machineNameOf(instance)
     if (name === own.hostname) return !isWithNode
     const addresses = this.#addressesOf(name)
     // A machine without a network has registered 127.0.0.1, which identifies no caller.
     if (addresses) return isLoopback(ip) || !addresses.includes(ip)
-    if (stated !== undefined) return true
+    if (statedMachine(instance.facts) !== undefined) return true
     // The machine is unknown, but the other addresses work from everywhere.
-    return !isWithNode && !instance.addresses.every(isLoopbackAddress)
+    return !isWithNode && !instance.facts.addresses.every(isLoopbackAddress)
   }
 
   #ownMachine(): Machine {
@@ -99,6 +103,11 @@ export class OfferedAddresses {
     this.#machines.set(id, found)
     return found
   }
+}
+
+/** Returns the name that the machine of an instance may have. Many clients send it as the id. */
+export function machineNameOf({ id, facts }: Placed): string {
+  return statedMachine(facts) ?? (facts.hostname === '' ? id : facts.hostname)
 }
 
 /** Reads the IP addresses of a machine: `addresses` from our agent, and `ip` from lodastack's. */

@@ -109,8 +109,9 @@ export class Meetings {
       this.#hasNews = false
       memory.isUnsure &&= !this.#hasMetAll()
       // Peers that have just started without instances know no more than this node.
-      const isComplete = (!memory.isUnsure || this.#hasCompletePeer) && showsInstances(core)
-      if (isComplete) core.completeness.complete()
+      const hasMet = !memory.isUnsure || this.#hasCompletePeer
+      if (hasMet && showsInstances(core)) core.completeness.complete()
+      else core.completeness.hasBegunEmpty = hasMet
       if (this.#met.size > 0) this.#aged = memory.aged.values()
     }
     for (let left = VISITS_PER_TICK; this.#aged && left > 0; left -= 1) {

@@ -21,6 +21,7 @@ const app = (name: string): Touched => ({ name, env: SENTINEL_ENV })
 export const instances = {
   place: FACT,
   gap: FACT,
+  gapToPeers: FACT,
   token: OPEN,
   deliveredToken: OPEN,
   register: services.writes(({ ref }) => service(ref)),

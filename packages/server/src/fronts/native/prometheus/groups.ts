@@ -1,0 +1,78 @@
+/**
+ * The target group of an instance or a machine, in the format of Prometheus' `http_sd`.
+ *
+ * @module
+ */
+
+import type { InstanceStatus, Whereabouts } from '@rollcall/protocol'
+import { Type, type Static } from 'typebox'
+
+export const TargetGroup = Type.Object({
+  targets: Type.Array(Type.String(), { description: 'One `host:port`.' }),
+  labels: Type.Record(Type.String(), Type.String()),
+})
+export type TargetGroup = Static<typeof TargetGroup>
+
+type Pairs = Readonly<Record<string, string>>
+
+/** An instance or a machine, as it was when it was read. */
+export interface Subject {
+  readonly service: string
+  readonly env: string
+  readonly zone: string
+  readonly id: string
+  readonly status: InstanceStatus
+  readonly facts: Whereabouts & { readonly version: string }
+  /** Of its machine, sorted. */
+  readonly namespaces: readonly string[]
+  /** Of the resources of a machine. */
+  readonly properties?: Pairs
+}
+
+const META = '__meta_rollcall_'
+const ADDRESS = /^([^:/]+):\/\/(\[[^\]]+\]|[^:/]+):(\d+)/
+
+/** Uses the first HTTP address of `addresses`, or else the first. Undefined without one. */
+export function groupOf(
+  subject: Subject,
+  addresses: readonly string[],
+  givenPort: number | undefined,
+): TargetGroup | undefined {
+  const address = addresses.find((each) => /^https?:/i.test(each)) ?? addresses[0] ?? ''
+  const [, scheme = '', host, ownPort] = ADDRESS.exec(address) ?? []
+  if (host === undefined) return undefined
+  const { facts, namespaces, properties } = subject
+  const port = String(givenPort ?? ownPort)
+  const labels: Record<string, string> = {
+    __meta_rollcall_service: subject.service,
+    __meta_rollcall_id: subject.id,
+    __meta_rollcall_env: subject.env,
+    __meta_rollcall_zone: subject.zone,
+    __meta_rollcall_status: subject.status,
+    __meta_rollcall_hostname: facts.hostname,
+    __meta_rollcall_host: host,
+    __meta_rollcall_scheme: scheme.toLowerCase(),
+    __meta_rollcall_version: facts.version,
+    __meta_rollcall_tags: joined(facts.tags),
+    __meta_rollcall_namespace: namespaces[0] ?? '',
+    __meta_rollcall_namespaces: joined(namespaces),
+  }
+  // The scheme of the address says nothing about another port.
+  if (/^https$/i.test(scheme) && port === ownPort) labels['__scheme__'] = 'https'
+  addPairs(labels, `${META}metadata_`, facts.metadata)
+  if (properties) addPairs(labels, `${META}property_`, properties)
+  return { targets: [`${host}:${port}`], labels }
+}
+
+/** With a comma at both ends, so that `.*,NAME,.*` finds any item. */
+function joined(items: readonly string[]): string {
+  return items.length === 0 ? '' : `,${items.join(',')},`
+}
+
+/** Of keys with the same label, the one that needs no change wins, or else the smallest. */
+function addPairs(labels: Record<string, string>, prefix: string, pairs: Pairs): void {
+  for (const key of Object.keys(pairs).sort()) {
+    const name = key.replaceAll(/\W/g, '_')
+    if (name === key || !(prefix + name in labels)) labels[prefix + name] = pairs[key] ?? ''
+  }
+}

@@ -1,0 +1,99 @@
+/**
+ * The targets for the HTTP service discovery of Prometheus. After an error Prometheus keeps its last
+ * list, so a list that may lack targets or labels is never sent.
+ *
+ * @module
+ */
+
+import { Readable } from 'node:stream'
+import { Problem, RegistryError } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import type { FastifyPluginAsync } from 'fastify'
+import { Type } from 'typebox'
+import { Slices, toReadSome, type Operations } from '../../../operations/index.ts'
+import { CALLERS, type Caller } from '../../../security/index.ts'
+import { JSON_TYPE } from '../../shared/json-type.ts'
+import { OfferedAddresses } from '../../shared/offered-addresses.ts'
+import { groupOf, TargetGroup, type Subject } from './groups.ts'
+import { checkQuery, filterOf, TargetsQuery } from './query.ts'
+import { sorted } from './sorted.ts'
+import { instancesOf, machinesOf, servicesOf, type Reading } from './subjects.ts'
+
+export interface PrometheusOptions {
+  readonly operationsOf: (caller: Caller) => Operations
+  readonly clock: Clock
+}
+
+const CHUNK_CHARS = 64 * 1_024
+
+const SCHEMA = {
+  operationId: 'listPrometheusTargets',
+  summary: 'Instances or machines as targets for http_sd of Prometheus',
+  tags: ['services'],
+  querystring: TargetsQuery,
+  response: { 200: Type.Array(TargetGroup), '4xx': Problem },
+}
+
+export const prometheusRoutes: FastifyPluginAsync<PrometheusOptions> = async (app, options) => {
+  const { clock } = options
+  const { instances } = options.operationsOf(CALLERS.node)
+  const offered = new OfferedAddresses({ instances, clock })
+
+  app.get<{ Querystring: TargetsQuery }>(
+    '/prometheus/targets',
+    { schema: SCHEMA },
+    async ({ operations, query }, reply) => {
+      checkQuery(query)
+      const hasCatalog =
+        query.catalog !== false && operations.caller.rights.allows(toReadSome('namespaces'))
+      const reading = { operations, query, hasCatalog, slices: new Slices(clock) }
+      const services = query.kind === 'machines' ? undefined : servicesOf(reading)
+      checkComplete(reading)
+      const machines = services ? [] : await machinesOf(reading)
+      const lists = services?.map((key) => () => instancesOf(reading, key)) ?? [() => machines]
+      const chunks = Readable.from(encode(lists, reading, offered), { objectMode: false })
+      return reply.type(JSON_TYPE).send(chunks)
+    },
+  )
+}
+
+function checkComplete({ operations: { instances, catalog }, query, hasCatalog }: Reading): void {
+  const gap = instances.gapToPeers
+  if (gap) {
+    const message = `This node may lack instances, because it is ${gap}; ask another node, or try again.`
+    throw new RegistryError('unavailable', message, { details: { reason: gap } })
+  }
+  if (hasCatalog && !catalog.readNow()) {
+    const message =
+      'This node has no view of the catalog, so the targets would lack their namespaces; ask another node, or send catalog=false.'
+    throw new RegistryError('unavailable', message)
+  }
+  // Throws for a namespace that is unknown or hidden.
+  if (query.ns !== undefined) catalog.namespaces.get(query.ns)
+}
+
+/** Reads each list at its turn, and continues at the speed of the client. */
+async function* encode(
+  lists: readonly (() => Promise<Subject[]> | Subject[])[],
+  { operations, query, slices }: Reading,
+  offered: OfferedAddresses,
+): AsyncGenerator<string> {
+  const fits = filterOf(query)
+  let text = '['
+  let separator = ''
+  for (const list of lists) {
+    for (const subject of await sorted(await list(), slices)) {
+      if (slices.isOver()) await slices.pause()
+      if (!fits(subject)) continue
+      const addresses = offered.among(subject, operations.caller.address)
+      const group = groupOf(subject, addresses, query.port)
+      if (!group) continue
+      text += separator + JSON.stringify(group)
+      separator = ','
+      if (text.length < CHUNK_CHARS) continue
+      yield text
+      text = ''
+    }
+  }
+  yield `${text}]`
+}

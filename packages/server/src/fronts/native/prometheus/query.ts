@@ -1,0 +1,98 @@
+/**
+ * The query of a list of targets, and its filters.
+ *
+ * @module
+ */
+
+import {
+  InstanceStatus,
+  invalidArgument,
+  limitExceeded,
+  LIMITS,
+  MACHINE_SERVICE,
+  Name,
+} from '@rollcall/protocol'
+import { Type, type Static, type TSchema } from 'typebox'
+import { NS } from '../resource-params.ts'
+import type { Subject } from './groups.ts'
+
+const METADATA_PREFIX = 'metadata.'
+
+const several = <T extends TSchema>(one: T, description: string) =>
+  Type.Optional(Type.Union([one, Type.Array(one)], { description }))
+
+export const TargetsQuery = Type.Object(
+  {
+    kind: Type.Optional(Type.Enum(['services', 'machines'], { description: 'Default services.' })),
+    port: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: 65_535,
+        description: 'The port to scrape. Required for machines; replaces that of an instance.',
+      }),
+    ),
+    service: several(Name, 'Repeat it for up to 256 services.'),
+    prefix: Type.Optional(Type.String({ maxLength: LIMITS.nameMaxLength })),
+    env: Type.Optional(Type.Union([Type.Literal('*'), Name], { description: '`*` for all envs.' })),
+    zone: Type.Optional(Name),
+    status: several(InstanceStatus, 'Repeat it to accept several. Default: all.'),
+    tag: several(
+      Type.String({ minLength: 1, maxLength: LIMITS.tagMaxLength }),
+      'Repeat it to require several.',
+    ),
+    version: Type.Optional(Type.String({ maxLength: LIMITS.versionMaxLength })),
+    ns: Type.Optional(NS),
+    catalog: Type.Optional(
+      Type.Boolean({ description: 'false: omits all that comes from namespaces.' }),
+    ),
+  },
+  {
+    additionalProperties: false,
+    patternProperties: {
+      '^metadata\\..+$': { type: 'string', description: 'Only with this value in the metadata.' },
+    },
+  },
+)
+export type TargetsQuery = Static<typeof TargetsQuery>
+
+/** Throws for parameters that do not fit together, since an empty list would hide the mistake. */
+export function checkQuery({ kind, port, service, prefix, ns, catalog }: TargetsQuery): void {
+  const refuse = (name: string, message: string): never => {
+    throw invalidArgument(message, { field: `query.${name}` })
+  }
+  const names = listOf(service)
+  if (names.length > LIMITS.watchServicesMax) {
+    throw limitExceeded('services in one list', LIMITS.watchServicesMax, names.length)
+  }
+  if (kind === 'machines' && port === undefined) {
+    refuse('port', 'Machines have no port; add one, such as port=9100 for the node exporter.')
+  }
+  if (names.includes(MACHINE_SERVICE) || (kind === 'machines' && names.length > 0)) {
+    refuse('service', 'For machines, send kind=machines and a port, without "service".')
+  }
+  if (names.length > 0 && prefix !== undefined) {
+    refuse('prefix', 'Send either "service" or "prefix".')
+  }
+  if (ns !== undefined && catalog === false) refuse('ns', 'Send either "ns" or catalog=false.')
+}
+
+/** Returns the filter for all parameters that do not choose services. */
+export function filterOf(query: TargetsQuery): (subject: Subject) => boolean {
+  const { zone, version, ns } = query
+  const [statuses, tags] = [listOf(query.status), listOf(query.tag)]
+  const pairs = Object.entries(query)
+    .filter(([name]) => name.startsWith(METADATA_PREFIX))
+    .map(([name, value]) => [name.slice(METADATA_PREFIX.length), value] as const)
+  const isInNs = (path: string): boolean => ns === '' || path === ns || path.startsWith(`${ns}/`)
+  return (subject) =>
+    (zone === undefined || subject.zone === zone) &&
+    (version === undefined || subject.facts.version === version) &&
+    (statuses.length === 0 || statuses.includes(subject.status)) &&
+    tags.every((tag) => subject.facts.tags.includes(tag)) &&
+    pairs.every(([name, value]) => subject.facts.metadata[name] === value) &&
+    (ns === undefined || subject.namespaces.some(isInNs))
+}
+
+export function listOf<T extends string>(given: T | readonly T[] | undefined): readonly T[] {
+  return typeof given === 'string' ? [given] : (given ?? [])
+}

@@ -1,0 +1,40 @@
+/**
+ * Sorts long lists in slices.
+ *
+ * @module
+ */
+
+import type { Slices } from '../../../operations/index.ts'
+
+/** Sorting these takes about two milliseconds. */
+const RUN_MAX = 2_048
+
+/** A merge sort by id and zone. */
+export async function sorted<T extends Place>(items: readonly T[], slices: Slices): Promise<T[]> {
+  if (items.length <= RUN_MAX) {
+    if (slices.isOver(items.length)) await slices.pause()
+    return items.toSorted(compare)
+  }
+  const left = await sorted(items.slice(0, items.length >> 1), slices)
+  const right = await sorted(items.slice(left.length), slices)
+  const merged: T[] = []
+  let taken = 0
+  for (const item of left) {
+    for (let next = right[taken]; next && compare(next, item) < 0; next = right[(taken += 1)]) {
+      merged.push(next)
+    }
+    merged.push(item)
+    if (slices.isOver()) await slices.pause()
+  }
+  return merged.concat(right.slice(taken))
+}
+
+interface Place {
+  readonly id: string
+  readonly zone: string
+}
+
+function compare(left: Place, right: Place): number {
+  if (left.id !== right.id) return left.id < right.id ? -1 : 1
+  return Number(left.zone > right.zone) - Number(left.zone < right.zone)
+}

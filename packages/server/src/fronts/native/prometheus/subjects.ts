@@ -1,0 +1,148 @@
+/**
+ * Reads the instances or the machines that a query asks for.
+ *
+ * @module
+ */
+
+import { isIP } from 'node:net'
+import { isLoopback, MACHINE_SERVICE, RESERVED_PREFIX } from '@rollcall/protocol'
+import {
+  effectiveStatus,
+  HOSTNAME,
+  MACHINE,
+  toReadSome,
+  type Operations,
+  type Resource,
+  type ServiceKey,
+  type ShownInstance,
+  type Slices,
+} from '../../../operations/index.ts'
+import { hostsOfMachine, machineNameOf } from '../../shared/offered-addresses.ts'
+import type { Subject } from './groups.ts'
+import { listOf, type TargetsQuery } from './query.ts'
+
+export interface Reading {
+  readonly operations: Operations
+  readonly query: TargetsQuery
+  readonly slices: Slices
+  /** Whether namespaces are read. */
+  readonly hasCatalog: boolean
+}
+
+const PAGE = 500
+const HOST_NAME = /^[\w.-]+$/
+/** A name that no env has, so `elsewhere` returns all envs. */
+const NO_ENV = ''
+
+/** Returns the services by env and name. Throws `forbidden`. */
+export function servicesOf({ operations: { instances }, query }: Reading): ServiceKey[] {
+  const { env = instances.place.env, prefix = '' } = query
+  const names = [...new Set(listOf(query.service))].sort()
+  if (names.length > 0 && env !== '*') {
+    const keys = names.map((service) => ({ env, service }))
+    // Refuses before the answer begins.
+    for (const key of keys) instances.revisionOf(key)
+    return keys
+  }
+  if (names.length > 0) {
+    return names.flatMap((service) =>
+      instances.elsewhere({ env: NO_ENV, service }).map((found) => ({ env: found.env, service })),
+    )
+  }
+  const isWanted = ({ service }: ServiceKey): boolean =>
+    prefix.startsWith(RESERVED_PREFIX) || !service.startsWith(RESERVED_PREFIX)
+  return [...instances.list({ env: env === '*' ? undefined : env, prefix })].filter(isWanted)
+}
+
+export async function instancesOf(reading: Reading, key: ServiceKey): Promise<Subject[]> {
+  const { operations, slices, hasCatalog } = reading
+  const { machines } = operations.catalog
+  const subjects: Subject[] = []
+  for (const shown of operations.instances.snapshot(key).instances) {
+    const name = machineNameOf({ id: shown.id, facts: shown.record.content })
+    // Each site has its own catalog.
+    const rows = hasCatalog && !shown.homeZone ? machines.find(name) : []
+    subjects.push(subjectOf(shown, rows.map(({ ns }) => ns).sort()))
+    if (slices.isOver()) await slices.pause()
+  }
+  return subjects
+}
+
+/** Joins the instances of `infra.machine` with the resources of the same hostname. */
+export async function machinesOf(reading: Reading): Promise<Subject[]> {
+  const { operations, query, slices } = reading
+  const { instances } = operations
+  const { env = '*', prefix = '' } = query
+  const resources = await resourcesOf(reading)
+  const machines = new Map<string, Subject>()
+  const add = (key: string, subject: Subject, rows: readonly Resource[] = []): void => {
+    if (subject.id.startsWith(prefix) && !machines.has(key))
+      machines.set(key, asMachine(subject, rows))
+  }
+  // The right to read the tree is enough for the machines in it.
+  const isSkipped = reading.hasCatalog && !mayReadAgents(operations)
+  const envs = isSkipped ? [] : instances.elsewhere({ env: NO_ENV, service: MACHINE_SERVICE })
+  for (const found of envs.filter((each) => env === '*' || each.env === env)) {
+    for (const shown of instances.snapshot({ env: found.env, service: MACHINE_SERVICE })
+      .instances) {
+      if (shown.homeZone) add(`${shown.id} ${shown.zone}`, subjectOf(shown, []))
+      else add(shown.id, subjectOf(shown, []), resources.get(shown.id))
+      if (slices.isOver()) await slices.pause()
+    }
+  }
+  const { zone } = instances.place
+  for (const [id, rows] of env === '*' ? resources : []) {
+    const facts = { hostname: id, version: '', addresses: [], tags: [], metadata: {} }
+    const status = isSkipped && rows[0]?.properties['status'] === 'online' ? 'up' : 'down'
+    add(id, { service: MACHINE_SERVICE, env: '', zone, id, status, facts, namespaces: [] }, rows)
+    if (slices.isOver()) await slices.pause()
+  }
+  return [...machines.values()]
+}
+
+function mayReadAgents({ caller }: Operations): boolean {
+  return caller.rights.allows(toReadSome('services', MACHINE_SERVICE))
+}
+
+/** Returns the rows of each hostname, by the path of their namespace. */
+async function resourcesOf(reading: Reading): Promise<Map<string, Resource[]>> {
+  const { operations, slices, hasCatalog } = reading
+  const rows = new Map<string, Resource[]>()
+  if (!hasCatalog) return rows
+  let after: string | undefined
+  do {
+    const page = operations.catalog.resources.list({ type: MACHINE, ns: '', after, limit: PAGE })
+    for (const row of page.resources) {
+      const hostname = row.properties[HOSTNAME] ?? ''
+      rows.set(hostname, [...(rows.get(hostname) ?? []), row])
+    }
+    after = page.next
+    if (slices.isOver(PAGE)) await slices.pause()
+  } while (after !== undefined)
+  return rows
+}
+
+function subjectOf(shown: ShownInstance, namespaces: readonly string[]): Subject {
+  const { service, zone, id, record } = shown
+  const status = effectiveStatus(record)
+  return {
+    service: service.name,
+    env: service.env,
+    zone,
+    id,
+    status,
+    facts: record.content,
+    namespaces,
+  }
+}
+
+/** Its addresses have the port 0, which the query replaces. */
+function asMachine(subject: Subject, rows: readonly Resource[]): Subject {
+  const { facts } = subject
+  const properties = rows.reduceRight((all, row) => ({ ...all, ...row.properties }), {})
+  const ips = [facts.metadata, properties].flatMap(hostsOfMachine).filter((ip) => isIP(ip) !== 0)
+  const best = ips.find((ip) => !isLoopback(ip)) ?? ips[0] ?? HOST_NAME.exec(subject.id)?.[0]
+  const addresses = best === undefined ? [] : [`tcp://${isIP(best) === 6 ? `[${best}]` : best}:0`]
+  const namespaces = rows.map(({ ns }) => ns).sort()
+  return { ...subject, facts: { ...facts, addresses }, namespaces, properties }
+}
