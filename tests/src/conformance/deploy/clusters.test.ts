@@ -21,7 +21,7 @@ import { COMMAND } from '../../support/run-cli.ts'
 import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
 import { buildImage, type Image } from './image.ts'
 import { Network, stop, type Machine } from './network.ts'
-import { debianPackage, run } from './programs.ts'
+import { debianPackage, run } from '../programs.ts'
 
 /** Each try starts a process. */
 const SLOWLY = { everyMs: 1_000 }

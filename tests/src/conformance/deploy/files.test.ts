@@ -11,7 +11,7 @@ import { expect, test } from 'vitest'
 import { DEPLOY, deployed } from '../../support/deployments.ts'
 import { COMMAND } from '../../support/run-cli.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
-import { debianPackage, run } from './programs.ts'
+import { debianPackage, run } from '../programs.ts'
 
 test.each(['rollcall.service', 'rollcall-agent.service'])(
   'systemd has no complaint about %s, and rates it as hardened',

@@ -11,7 +11,7 @@ import { cp, realpath, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { ROOT } from '@rollcall/runtime/testing'
 import { deployed } from '../../support/deployments.ts'
-import { debianRoot, run } from './programs.ts'
+import { debianRoot, run } from '../programs.ts'
 
 export interface Image {
   readonly root: string

@@ -6,11 +6,10 @@
  * @module
  */
 
-import { readFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { Child, type ChildEnd } from '@rollcall/runtime/testing'
+import { innerPid, Switch } from '../switch.ts'
 import { IMAGE_PATH, type Image } from './image.ts'
-import { run } from './programs.ts'
 
 export interface Launch {
   readonly command: readonly string[]
@@ -30,20 +29,18 @@ export class Network implements AsyncDisposable {
   readonly #image: Image
   readonly #hosts: string
   readonly #children: Child[] = []
-  #switch = 0
-  #machines = 0
+  readonly #switch: Switch
 
-  private constructor(image: Image, hosts: string) {
+  private constructor(image: Image, hosts: string, plugs: Switch) {
     this.#image = image
     this.#hosts = hosts
+    this.#switch = plugs
   }
 
   /** `hosts`: the path of the file that stands in for DNS. */
   static async open(image: Image, hosts: string): Promise<Network> {
-    const network = new Network(image, hosts)
+    const network = new Network(image, hosts, await Switch.open())
     await network.publish({})
-    network.#switch = await network.#namespace()
-    await ip(network.#switch, ['link add switch up type bridge'])
     return network
   }
 
@@ -55,25 +52,16 @@ export class Network implements AsyncDisposable {
 
   /** Each machine gets an address that none had before. */
   async add(hostname: string): Promise<Machine> {
-    const number = (this.#machines += 1)
-    const [address, port] = [`10.77.0.${number}`, `port${number}`]
-    const own = await this.#namespace()
-    await ip(this.#switch, [
-      `link add ${port} up master switch type veth peer name eth0 netns ${own}`,
-    ])
-    await ip(own, ['link set lo up', 'link set eth0 up', `address add ${address}/24 dev eth0`])
-    return {
-      address,
-      launch: (launch) => this.#launch(own, hostname, launch),
-      unplug: () => ip(this.#switch, [`link delete ${port}`]),
-    }
+    const { address, net, unplug } = await this.#switch.add()
+    return { address, launch: (launch) => this.#launch(net, hostname, launch), unplug }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const child of this.#children) await child.kill9()
+    await this.#switch[Symbol.asyncDispose]()
   }
 
-  #launch(namespace: number, hostname: string, { command, env, mounts }: Launch): Child {
+  #launch(net: string, hostname: string, { command, env, mounts }: Launch): Child {
     const { root, user } = this.#image
     const [uid, gid] = user.split(':')
     const binds = Object.entries({ ...mounts, '/etc/hosts': this.#hosts })
@@ -87,35 +75,16 @@ export class Network implements AsyncDisposable {
     const apart = ['unshare', '--mount', '--uts', '--pid', '--kill-child']
     const child = new Child({
       program: 'nsenter',
-      args: [`--net=/proc/${namespace}/ns/net`, ...apart, 'sh', '-ec', script, 'sh', ...command],
+      args: [net, ...apart, 'sh', '-ec', script, 'sh', ...command],
       env: { PATH: IMAGE_PATH, TMPDIR: '/tmp', ...env },
     })
     this.#children.push(child)
     return child
   }
-
-  /** Returns the id of a process that keeps a new network namespace alive. */
-  async #namespace(): Promise<number> {
-    const args = ['--net', 'sh', '-c', 'echo open; exec cat']
-    const holder = new Child({ program: 'unshare', args, hasInput: true })
-    this.#children.push(holder)
-    await holder.line('that the namespace is open', (line) => line)
-    return holder.pid
-  }
 }
 
 /** Sends a signal to the first process of a machine, as an engine does, and waits for its end. */
 export function stop(launched: Child, signal: NodeJS.Signals): Promise<ChildEnd> {
-  const { pid } = launched
-  process.kill(
-    Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10),
-    signal,
-  )
+  process.kill(innerPid(launched), signal)
   return launched.waitForEnd()
-}
-
-async function ip(namespace: number, commands: readonly string[]): Promise<void> {
-  for (const command of commands) {
-    await run(['nsenter', `--net=/proc/${namespace}/ns/net`, 'ip', ...command.split(' ')])
-  }
 }

@@ -8,7 +8,7 @@ import { existsSync } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Child, ROOT, type ChildOptions } from '@rollcall/runtime/testing'
-import { Apt, ownSources } from '../../../../scripts/debian/apt.ts'
+import { Apt, ownSources } from '../../../scripts/debian/apt.ts'
 
 /** Returns the output. Rejects with it if the command fails. */
 export async function run(
@@ -20,12 +20,12 @@ export async function run(
   return child.output
 }
 
-/** Returns the folder with the files of a package of Debian 12. Installs nothing. */
-export function debianPackage(name: string): Promise<string> {
+/** Returns the folder with the files of a package of Debian 12 and of its `libraries`. Installs nothing. */
+export function debianPackage(name: string, libraries: readonly string[] = []): Promise<string> {
   return cached(name, async (folder) => {
     const { main } = await ownSources()
     const apt = await Apt.open(`${folder}.apt`, [{ ...main, suite: 'bookworm' }])
-    await apt.unpack([name], folder)
+    await apt.unpack([name, ...libraries], folder)
     await rm(`${folder}.apt`, { recursive: true })
   })
 }
