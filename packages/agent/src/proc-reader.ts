@@ -17,7 +17,6 @@ import {
   readlinkSync,
   statSync,
 } from 'node:fs'
-import { join } from 'node:path'
 
 export interface ProcReader {
   /** Reads a file by its path below the root. */
@@ -48,12 +47,12 @@ const LISTENING = ' 0A '
  */
 export function procReader(root = '/proc'): ProcReader {
   return {
-    text: (path) => unlessUnreadable(() => readFileSync(join(root, path), 'utf8')),
-    listenerTable: (path) => unlessUnreadable(() => readListenerTable(join(root, path))),
-    names: (path) => unlessUnreadable(() => readdirSync(join(root, path))),
-    link: (path) => unlessUnreadable(() => readlinkSync(join(root, path))),
-    kind: (path) => unlessUnreadable(() => kindOf(join(root, path))),
-    head: (path, maxBytes) => unlessUnreadable(() => readHead(join(root, path), maxBytes)),
+    text: (path) => unlessUnreadable(() => readFileSync(`${root}/${path}`, 'utf8')),
+    listenerTable: (path) => unlessUnreadable(() => readListenerTable(`${root}/${path}`)),
+    names: (path) => unlessUnreadable(() => readdirSync(`${root}/${path}`)),
+    link: (path) => unlessUnreadable(() => readlinkSync(`${root}/${path}`)),
+    kind: (path) => unlessUnreadable(() => kindOf(`${root}/${path}`)),
+    head: (path, maxBytes) => unlessUnreadable(() => readHead(`${root}/${path}`, maxBytes)),
   }
 }
 

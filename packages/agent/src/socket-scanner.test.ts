@@ -126,6 +126,46 @@ test('walks the processes only for new sockets, and stops when all are found', a
   expect(walked).toEqual(['100/fd', '100/fd'])
 })
 
+test('looks at new processes first, but leaves a socket to the parent that opened it', async () => {
+  using tree = new ProcTree()
+  tree.listen('tcp', [[LOOPBACK_8080, '11']])
+  tree.run(50, { comm: 'idle' })
+  tree.run(60, { comm: 'master' })
+  tree.run(100, { comm: 'api', sockets: ['11'] })
+  const { scanner, walked } = setUp(tree.root)
+  await scanner.scan()
+
+  tree.listen('tcp', [[ANY_8081, '12']])
+  tree.run(200, { comm: 'web', sockets: ['12'] })
+  walked.length = 0
+  await scanner.scan()
+  expect(walked).toEqual(['200/fd'])
+
+  tree.listen('tcp', [[ANY_8081, '13']])
+  tree.run(60, { comm: 'master', sockets: ['13'] })
+  tree.run(300, { comm: 'worker', sockets: ['13'] })
+  tree.write('300/stat', '300 (worker) S 60 0')
+  expect(owners(await scanner.scan())).toEqual([[8081, '0.0.0.0', 60, 'master']])
+})
+
+test('notices the new owner of each of many sockets within a few scans', async () => {
+  using tree = new ProcTree()
+  const sockets = Array.from({ length: 50 }, (_, at) => String(at + 1))
+  tree.listen(
+    'tcp',
+    sockets.map((inode) => [LOOPBACK_8080, inode]),
+  )
+  tree.run(100, { comm: 'api', sockets })
+  const { scanner } = setUp(tree.root)
+  await scanner.scan()
+
+  tree.run(100, { comm: 'api', sockets: sockets.slice(0, -1) })
+  tree.run(101, { comm: 'heir', sockets: sockets.slice(-1) })
+  await scanner.scan()
+  await scanner.scan()
+  expect(owners(await scanner.scan())).toContainEqual([8080, '127.0.0.1', 101, 'heir'])
+})
+
 test('notices a closed socket, a new owner, and a process with a new program', async () => {
   using tree = new ProcTree()
   tree.listen('tcp', [[LOOPBACK_8080, '11']])
@@ -154,6 +194,18 @@ test('searches rarely for an invisible owner, and finds it when it becomes visib
   expect(walked).toHaveLength(3)
 
   tree.run(100, { comm: 'api', sockets: ['11'] })
+  expect(owners(await scanner.scan())).toHaveLength(1)
+})
+
+test('reads the table of IPv6 only while the kernel counts a socket in it', async () => {
+  using tree = new ProcTree()
+  tree.listen('tcp6', [[ANY6_8080, '11']])
+  tree.run(100, { comm: 'api', sockets: ['11'] })
+  const { scanner } = setUp(tree.root)
+
+  tree.write('net/sockstat6', 'TCP6: inuse 0\nUDP6: inuse 2\n')
+  expect(owners(await scanner.scan())).toEqual([])
+  tree.write('net/sockstat6', 'TCP6: inuse 1\nUDP6: inuse 0\n')
   expect(owners(await scanner.scan())).toHaveLength(1)
 })
 

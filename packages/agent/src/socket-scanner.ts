@@ -3,8 +3,9 @@
  *
  * The kernel has one table of listening sockets, which each scan reads. The process of a socket can
  * only be found by reading a link for every open file of every process, which is expensive. So the
- * scanner walks the processes only for new sockets, and checks known owners with one link. If the
- * owner of a socket is not visible, it tries again a few times, and later rarely.
+ * scanner walks the processes only for new sockets, starting with the likely owners, and checks known
+ * owners with one link. If the owner of a socket is not visible, it tries again a few times, and later
+ * rarely.
  *
  * @module
  */
@@ -54,10 +55,14 @@ interface Owner {
 
 // A socket may be visible shortly before its process, so the first scans always walk.
 const EAGER_WALKS = 3
-const SCANS_PER_LATER_WALK = 15
+const LATE_WALK_AT_SCAN = 15
+const SCANS_PER_RARE_WALK = 150
 
-// About a millisecond of work, including the listing of folders.
-const LINKS_PER_BREATH = 64
+/** A socket rarely changes its owner, so the owners take turns. */
+const CONFIRMS_PER_SCAN = 20
+
+// A few milliseconds of work, including the listing of folders.
+const LINKS_PER_BREATH = 256
 
 /** systemd keeps the sockets that it opens for services. The service is the better owner. */
 const SOCKET_ACTIVATOR = 'systemd'
@@ -68,6 +73,8 @@ export class SocketScanner {
   readonly #processes: ProcessReader
   readonly #owners = new Map<string, Owner>()
   readonly #missed = new Map<string, number>()
+  /** The processes at the last walk. */
+  #seen: ReadonlySet<number> = new Set()
   #linksRead = 0
 
   constructor(options: SocketScannerOptions) {
@@ -77,7 +84,11 @@ export class SocketScanner {
 
   /** Skips everything that it cannot read. */
   async scan(): Promise<SocketScan> {
-    const tables = ['net/tcp', 'net/tcp6'].map((path) => this.#options.proc.listenerTable(path))
+    const { proc } = this.#options
+    // The kernel needs milliseconds even for an empty table, since it visits every hash bucket.
+    const hasIpv6 = proc.text('net/sockstat6')?.startsWith('TCP6: inuse 0\n') !== true
+    const paths = hasIpv6 ? ['net/tcp', 'net/tcp6'] : ['net/tcp']
+    const tables = paths.map((path) => proc.listenerTable(path))
     const listeners = tables.flatMap((table) => parseListeners(table ?? '', endianness()))
     this.#forget(new Set(listeners.map(({ inode }) => inode)))
     this.#confirm()
@@ -103,36 +114,34 @@ export class SocketScanner {
   #confirm(): void {
     const { proc } = this.#options
     const namesNow = new Map<number, string | undefined>()
-    for (const [inode, { fd, kernelName, facts }] of this.#owners) {
+    for (const [inode, owner] of [...this.#owners].slice(0, CONFIRMS_PER_SCAN)) {
+      const { fd, kernelName, facts } = owner
       const { pid } = facts
       if (!namesNow.has(pid)) namesNow.set(pid, readKernelName(proc, pid))
       const isSame =
         namesNow.get(pid) === kernelName && proc.link(`${pid}/fd/${fd}`) === socketLink(inode)
-      if (!isSame) this.#owners.delete(inode)
+      this.#owners.delete(inode)
+      if (isSame) this.#owners.set(inode, owner)
     }
   }
 
-  // A socket without a known owner is due in the first scans, and then in every 15th.
   #isDue(inode: string): boolean {
     if (this.#owners.has(inode)) return false
     const scans = this.#missed.get(inode) ?? 0
     this.#missed.set(inode, scans + 1)
-    return scans < EAGER_WALKS || scans % SCANS_PER_LATER_WALK === 0
+    return scans < EAGER_WALKS || scans === LATE_WALK_AT_SCAN || scans % SCANS_PER_RARE_WALK === 0
   }
 
-  /**
-   * Walks the processes in order of their pids, since the process that opened a shared socket has a
-   * lower pid than its workers. Stops when all owners are found.
-   */
+  /** Stops when all owners are found. */
   async #find(inodes: readonly string[]): Promise<void> {
     if (inodes.length === 0) return
     const { proc } = this.#options
     const sought = new Map(inodes.map((inode) => [socketLink(inode), inode]))
     const users = this.#options.users()
-    const pids = (proc.names('') ?? []).filter((name) => /^\d+$/.test(name)).map(Number)
-    this.#processes.keep(new Set(pids))
-    for (const pid of pids.sort((left, right) => left - right)) {
-      const held = await this.#ownedBy(pid, sought)
+    const ahead = this.#walkOrder()
+    for (const pid of ahead) {
+      ahead.delete(pid)
+      const held = await this.#ownedBy(pid, sought, ahead)
       if (held.length === 0) continue
       const kernelName = readKernelName(proc, pid)
       const facts = this.#processes.read(pid, users)
@@ -146,13 +155,31 @@ export class SocketScanner {
     }
   }
 
-  /** After the pids have wrapped around, a worker may have a lower pid than its parent. */
-  async #ownedBy(pid: number, sought: ReadonlyMap<string, string>): Promise<Held[]> {
+  /** A new socket mostly belongs to a new process, or else to one that listens already. */
+  #walkOrder(): Set<number> {
+    const names = this.#options.proc.names('') ?? []
+    const pids = names.filter((name) => /^\d+$/.test(name)).map(Number)
+    pids.sort((left, right) => left - right)
+    const started = pids.filter((pid) => !this.#seen.has(pid))
+    const listening = [...this.#owners.values()].map(({ facts }) => facts.pid)
+    this.#seen = new Set(pids)
+    this.#processes.keep(this.#seen)
+    return new Set([...started, ...listening, ...pids])
+  }
+
+  /** Leaves an inherited socket to the parent, if the walk will still reach it. */
+  async #ownedBy(
+    pid: number,
+    sought: ReadonlyMap<string, string>,
+    ahead: ReadonlySet<number>,
+  ): Promise<Held[]> {
+    const { proc } = this.#options
     const held = await this.#heldBy(pid, sought)
     if (held.length === 0) return held
-    const { parent } = readOrigin(this.#options.proc, pid)
-    const inherited = parent > pid ? await this.#heldBy(parent, sought) : []
-    return held.filter(({ inode }) => !inherited.some((other) => other.inode === inode))
+    const { parent } = readOrigin(proc, pid)
+    if (!ahead.has(parent) || readKernelName(proc, parent) === SOCKET_ACTIVATOR) return held
+    const inherited = new Set((await this.#heldBy(parent, sought)).map(({ inode }) => inode))
+    return held.filter(({ inode }) => !inherited.has(inode))
   }
 
   async #heldBy(pid: number, sought: ReadonlyMap<string, string>): Promise<Held[]> {
