@@ -8,6 +8,7 @@
 import { execFileSync } from 'node:child_process'
 import { cpus } from 'node:os'
 import { ROOT } from '@rollcall/runtime/testing'
+import { agentScenarios } from './agent/index.ts'
 import { catalogScenarios } from './catalog/index.ts'
 import { clientScenarios } from './clients/index.ts'
 import { clusterScenarios } from './cluster/index.ts'
@@ -32,6 +33,7 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   resources: resourceScenarios,
   dashboard: dashboardScenarios,
   zones: zoneScenarios,
+  agent: agentScenarios,
 }
 
 exitClean()

@@ -5,7 +5,7 @@
  */
 
 import type { AgentRule, Conditions } from '@rollcall/protocol/agent-rules'
-import type { Container } from './process-facts.ts'
+import type { Container } from './containers.ts'
 import type { ListeningSocket } from './socket-scanner.ts'
 
 /** Shorter starts of an id could be names, such as `db`. */
