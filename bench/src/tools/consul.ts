@@ -5,6 +5,8 @@
  */
 
 import { execFile } from 'node:child_process'
+import { once } from 'node:events'
+import { createServer, type AddressInfo } from 'node:net'
 import { promisify } from 'node:util'
 import { Child, freePort, until, type Core } from '@rollcall/runtime/testing'
 import { Leftovers } from './leftovers.ts'
@@ -38,9 +40,9 @@ export async function startConsul(
   const folder = started.use(await temporaryFolder())
   const ports = {
     http: await freePort(),
-    dns: await freePort(),
+    dns: await unlockedPort(),
     server: await freePort(),
-    serf_lan: await freePort(),
+    serf_lan: await unlockedPort(),
     serf_wan: -1,
     grpc: -1,
   }
@@ -73,4 +75,13 @@ export async function startConsul(
     pid: child.pid,
     [Symbol.asyncDispose]: () => leftovers[Symbol.asyncDispose](),
   }
+}
+
+/** Returns a port for both TCP and UDP. `freePort` keeps the UDP port as its lock. */
+async function unlockedPort(): Promise<number> {
+  const server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  await once(server.close(), 'close')
+  return port
 }
