@@ -112,10 +112,9 @@ test('refuses wrong options before it starts the program', async () => {
   await using s = await setUp()
   const refusals = {
     '--port 0': '--port must be a number from 1 to 65535, not "0".',
-    '--port 80 --check tcp': '--check needs a command to run; put it at the end, after "--".',
-    '--check http:/x -- true': '--check http:/x needs --port.',
+    '--check http:/x -- true': '--check http:/x needs --port or --address.',
     '--port 80 --check ping -- true':
-      '--check "ping" is not known. Use "tcp", "http:/PATH" or a URL.',
+      'The check "ping" is not known. Use "tcp", "http:/PATH", "https:/PATH", "grpc", "grpc:/SERVICE", "grpcs", or a URL with one of these schemes.',
     'a b': 'Put "--" before the command that register runs.',
   }
   for (const [words, message] of Object.entries(refusals)) {

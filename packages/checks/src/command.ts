@@ -13,10 +13,10 @@ import { problem, problemOfError, type Problem } from './problem.ts'
 
 /** Neither the arguments nor the output are published: both may contain secrets. */
 export async function runCommand(
-  { command: [program, ...words], variables }: CommandSubject,
+  { command: [program, ...words], label, variables }: CommandSubject,
   attempt: Attempt,
 ): Promise<Problem | undefined> {
-  const what = `the command ${basename(program)}`
+  const what = `the command ${label ?? basename(program)}`
   try {
     return await attempt.wait((resolve, reject) => {
       const child = spawn(program, words, {

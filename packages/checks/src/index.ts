@@ -4,8 +4,8 @@
  * @module
  */
 
-export { planCheck, type CommandCheck, type PlannedCheck } from './plan.ts'
-export { isSameHealth, UNCHECKED, type Health } from './health.ts'
+export { planCheck, type CommandCheck, type PlannedCheck, type Timing } from './plan.ts'
+export { afterResult, isSameHealth, UNCHECKED, type Health, type Standing } from './health.ts'
 export { Prober, type ProbeOptions, type ProbeRules } from './prober.ts'
 export type { Problem } from './problem.ts'
 export { CheckRunner, type CheckOptions } from './runner.ts'

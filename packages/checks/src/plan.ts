@@ -18,6 +18,8 @@ export interface CommandCheck extends Partial<Timing> {
   readonly target?: never
   /** The program and its arguments. No shell reads them. */
   readonly command: readonly [string, ...string[]]
+  /** Follows "the command" in a reason. Default: the file name of the program. */
+  readonly label?: string
   /** Added to the environment of this process. */
   readonly variables?: Readonly<Record<string, string>>
 }
@@ -28,7 +30,7 @@ export interface NetworkSubject extends Endpoint {
   readonly skipVerify?: boolean | undefined
 }
 
-export interface CommandSubject extends Pick<CommandCheck, 'command' | 'variables'> {
+export interface CommandSubject extends Pick<CommandCheck, 'command' | 'label' | 'variables'> {
   readonly kind: 'command'
 }
 
@@ -41,7 +43,7 @@ export function planCheck(check: Check | CommandCheck, address: string | undefin
   return {
     subject:
       check.target === undefined
-        ? { kind: 'command', command: check.command, variables: check.variables ?? {} }
+        ? { kind: 'command', ...check }
         : { ...endpointOf(check.target, address), name: check.host, skipVerify: check.skipVerify },
     intervalMs: check.intervalMs ?? CHECK_DEFAULTS.intervalMs,
     timeoutMs: check.timeoutMs ?? CHECK_DEFAULTS.timeoutMs,

@@ -1,5 +1,5 @@
+import type { Problem } from '@rollcall/checks'
 import { expect, test } from 'vitest'
-import type { Problem } from './health-check.ts'
 import { HealthReports } from './health-reports.ts'
 
 const CLOSED = { reason: 'closed', isClosed: true }

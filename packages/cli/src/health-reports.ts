@@ -4,14 +4,13 @@
  * @module
  */
 
-import type { Problem } from './health-check.ts'
+import { afterResult, UNCHECKED, type Problem, type Standing, type Timing } from '@rollcall/checks'
+import { CHECK_DEFAULTS } from '@rollcall/protocol'
 
 /** In the first minute until the first success, so that a program is registered soon after its start. */
 const FIRST_CHECKS_EVERY_MS = 200
 const FIRST_CHECKS_FOR_MS = 60_000
 const CHECK_EVERY_MS = 2_000
-/** A single failure may be an accident. */
-const FAILURES_TO_REPORT = 2
 /** A program that does not listen within this time is reported as slow. */
 const START_WITHIN_MS = 5_000
 /** The most reasons that are printed until the program is up again. */
@@ -34,33 +33,36 @@ interface Moment {
 
 export class HealthReports {
   readonly #startedMs: number
+  readonly #timing: Timing
   readonly #printed = new Set<string>()
   #hasBeenUp = false
-  #failures = 0
+  #standing: Standing = { health: UNCHECKED, against: 0 }
   #reportedMs = -Infinity
 
-  constructor(startedMs: number) {
+  constructor(startedMs: number, timing: Partial<Timing> = {}) {
+    this.#timing = { ...CHECK_DEFAULTS, intervalMs: CHECK_EVERY_MS, ...timing }
     this.#startedMs = startedMs
   }
 
   /** The time until the next check. */
   pauseMs(nowMs: number): number {
     const isFirst = !this.#hasBeenUp && nowMs < this.#startedMs + FIRST_CHECKS_FOR_MS
-    return isFirst ? FIRST_CHECKS_EVERY_MS : CHECK_EVERY_MS
+    return isFirst ? FIRST_CHECKS_EVERY_MS : this.#timing.intervalMs
   }
 
   /** Returns undefined if the registration stays as it is. */
   next(problem: Problem | undefined, { nowMs, hasPredecessor }: Moment): Report | undefined {
+    const isExpected =
+      problem?.isClosed === true && !this.#hasBeenUp && nowMs < this.#startedMs + START_WITHIN_MS
+    if (!isExpected) this.#standing = afterResult(this.#standing, problem, this.#timing)
+    const isSure = this.#standing.health.status === 'down'
     if (!problem) {
+      if (isSure) return undefined
       this.#hasBeenUp = true
-      this.#failures = 0
       this.#printed.clear()
       return { status: 'up' }
     }
-    const { reason, isClosed } = problem
-    const isExpected = isClosed && !this.#hasBeenUp && nowMs < this.#startedMs + START_WITHIN_MS
-    if (!isExpected) this.#failures += 1
-    const isSure = this.#failures >= FAILURES_TO_REPORT
+    const { reason } = problem
     if (!isSure && (this.#hasBeenUp || !hasPredecessor)) return undefined
     const isNews = isSure && !this.#printed.has(reason) && this.#printed.size < REASONS_MAX
     // Reasons that alternate must not cause a write, and an event for each watcher, at every check.

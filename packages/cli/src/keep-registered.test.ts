@@ -5,7 +5,6 @@ import { thisHost } from '@rollcall/client/listing'
 import { FakeClock, freePort, until } from '@rollcall/runtime/testing'
 import { setUpApp } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
-import { parseCheck } from './health-check.ts'
 import { keepRegistered, prepareProgram } from './keep-registered.ts'
 import { lineLog } from './line-log.ts'
 
@@ -16,6 +15,7 @@ interface Line {
   readonly id?: string
   readonly port?: number
   readonly check?: string
+  readonly timing?: { readonly failures: number }
   readonly address?: string
   /** Without a program. */
   readonly isPlain?: boolean
@@ -34,7 +34,7 @@ async function setUp(limits = {}) {
   const observer = connect()
   const host = { ...(await thisHost(url)), hostname: 'h', address: CARD }
   const clocks = new Set<FakeClock>()
-  const start = async ({ id, port, check = 'tcp', address, isPlain }: Line, random = 0) => {
+  const start = async ({ id, port, check, timing, address, isPlain }: Line, random = 0) => {
     node.clock.stall(1)
     const client = connect()
     const [out, err, clock] = [[] as string[], [] as string[], new FakeClock()]
@@ -42,11 +42,13 @@ async function setUp(limits = {}) {
     const log = lineLog(io, { json: false })
     const messageOf = ({ message }: Error) => message
     const around = { client, clock, host, io, log, messageOf, json: false, random: () => random }
-    const wanted = { service: 'web', id, port, body: { addresses: address ? [address] : [] } }
-    const parsed = port === undefined ? undefined : parseCheck(check, port)
+    const target = check ?? (port === undefined || isPlain ? undefined : 'tcp')
+    const checks = target === undefined ? [] : [{ target, ...timing }]
+    const body = { addresses: address ? [address] : [] }
+    const wanted = { service: 'web', id, port, body, checks }
     const run = isPlain
       ? (signal: AbortSignal) => keepRegistered(wanted, around, signal)
-      : await prepareProgram({ ...wanted, check: parsed }, around)
+      : await prepareProgram(wanted, around)
     const ending = new AbortController()
     const ended = run(ending.signal).catch((error: unknown) => error)
     const stop = async () => {
@@ -123,6 +125,17 @@ test('without a program, publishes the card until the port answers on loopback',
   await s.lists([`h up http://${CARD}:${port}`])
   await s.listen(port)
   await s.lists([`h up http://127.0.0.1:${port}`])
+})
+
+test('without a program, the status follows a check of the address', async () => {
+  await using s = await setUp()
+  const port = await freePort()
+  const address = `tcp://127.0.0.1:${port}`
+  const close = await s.listen(port)
+  await s.start({ address, check: 'tcp', timing: { failures: 1 }, isPlain: true })
+  await s.lists([`h up ${address}`])
+  close()
+  await s.lists([`h down ${address} ${address} does not answer (ECONNREFUSED)`])
 })
 
 test('prints and publishes why a program is not up, without the query of its check', async () => {

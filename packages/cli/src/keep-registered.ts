@@ -6,6 +6,7 @@
  */
 
 import process from 'node:process'
+import { Prober } from '@rollcall/checks'
 import type { Registration } from '@rollcall/client'
 import {
   Listings,
@@ -13,17 +14,31 @@ import {
   OwnPort,
   checkName,
   idsWithPort,
+  withOwnMetadata,
   type Host,
   type Listing,
   type ListingOptions,
 } from '@rollcall/client/listing'
-import type { Instance, RegistryError } from '@rollcall/protocol'
-import { LinkedSignal, together, untilAborted, type Clock, type Random } from '@rollcall/runtime'
+import {
+  CHECKS_METADATA_KEY,
+  checksText,
+  type Instance,
+  type RegistryError,
+} from '@rollcall/protocol'
+import {
+  LinkedSignal,
+  systemClock,
+  together,
+  untilAborted,
+  type Clock,
+  type Random,
+} from '@rollcall/runtime'
+import type { AnyCheck } from './check-options.ts'
 import type { Connection } from './client-options.ts'
 import type { CommandContext, Io } from './context.ts'
 import { formatDuration } from './durations.ts'
-import { HealthCheck, type Check } from './health-check.ts'
-import { followProgram } from './listed-program.ts'
+import { HealthCheck } from './health-check.ts'
+import { followProgram, type ListedProgram } from './listed-program.ts'
 import { jsonLine } from './output.ts'
 
 export interface Wanted {
@@ -32,6 +47,8 @@ export interface Wanted {
   /** Without the address of `port`. */
   readonly body: Registration['body']
   readonly port: number | undefined
+  /** They all have the same timing. */
+  readonly checks: readonly AnyCheck[]
 }
 
 export interface Surroundings extends Pick<Connection, 'client' | 'log' | 'json'> {
@@ -50,12 +67,13 @@ export async function keepRegistered(
 ): Promise<void> {
   using ending = new LinkedSignal(signal)
   let rejection: RegistryError | undefined
-  const { listings, listing, port } = open(wanted, around, {
+  const opened = open(wanted, around, {
     onLost: (error) => {
       rejection = error
       ending.abort()
     },
   })
+  const { listings, listing, port } = opened
   const offer = (...ofPort: readonly string[]) => {
     const { body } = wanted
     listing.offer({ ...body, addresses: [...body.addresses, ...ofPort] }, { isReady: true })
@@ -69,7 +87,9 @@ export async function keepRegistered(
     } else offer()
     await untilAborted(stopping)
   }
-  await together(listings, { run: follow }).run(ending.signal)
+  const checked = checkedProgram(wanted, around, opened)
+  const run = checked ? (stopping: AbortSignal) => followProgram(checked, stopping) : follow
+  await together(listings, { run }).run(ending.signal)
   if (rejection) throw rejection
 }
 
@@ -78,29 +98,43 @@ export async function keepRegistered(
  * the program listed until its signal aborts. Without a check, the program is listed at once.
  */
 export async function prepareProgram(
-  wanted: Wanted & { readonly check: Check | undefined },
+  wanted: Wanted,
   around: Surroundings,
 ): Promise<(signal: AbortSignal) => Promise<void>> {
   const { service, body } = wanted
-  const { io, host, clock } = around
-  const { listings, listing, port } = open(wanted, around, {
+  const { io, host } = around
+  const opened = open(wanted, around, {
     // Copies of a program without an address differ in nothing else.
     spareId: `${host.hostname}:pid-${process.pid}`,
     onLost: (error) => {
       io.err(`${service} is not registered: ${around.messageOf(error)}${outlookOf(error)}`)
     },
   })
+  const { listings, listing, port } = opened
   const address = await port?.find()
   const occupied = port && address !== undefined ? { port, address } : undefined
+  const checked = checkedProgram(wanted, around, opened)
   const follow = (signal: AbortSignal) => {
-    if (!wanted.check) {
-      listing.offer(body, { isReady: true })
-      return untilAborted(signal)
-    }
-    const check = new HealthCheck(wanted.check, port, host.probe)
-    return followProgram({ service, body, listing, check, occupied, clock, warn: io.err }, signal)
+    if (checked) return followProgram({ ...checked, occupied }, signal)
+    listing.offer(body, { isReady: true })
+    return untilAborted(signal)
   }
   return (signal) => together(listings, { run: follow }).run(signal)
+}
+
+/** Returns undefined without checks. */
+function checkedProgram(
+  { service, body, checks }: Wanted,
+  { clock, io }: Surroundings,
+  { listing, port }: Opened,
+): ListedProgram | undefined {
+  const [timing] = checks
+  if (!timing) return undefined
+  // Like the search for the port, a check waits for a real socket.
+  const prober = new Prober(systemClock)
+  const check = new HealthCheck({ checks, port, given: body.addresses[0], prober })
+  const named = withOwnMetadata(body, CHECKS_METADATA_KEY, checksText(checks))
+  return { service, body: named, listing, check, timing, clock, warn: io.err }
 }
 
 interface Opened {

@@ -1,9 +1,10 @@
 /**
- * Keeps the program that `register` runs in the registry, with a status that follows its check.
+ * Keeps the program that `register` runs or watches in the registry, with a status that follows its check.
  *
  * @module
  */
 
+import type { Timing } from '@rollcall/checks'
 import type { Registration } from '@rollcall/client'
 import type { Listing, OwnPort } from '@rollcall/client/listing'
 import { LIMITS } from '@rollcall/protocol'
@@ -21,8 +22,9 @@ export interface ListedProgram {
   readonly body: Registration['body']
   readonly listing: Pick<Listing, 'offer' | 'hasPredecessor'>
   readonly check: HealthCheck
+  readonly timing: Partial<Timing>
   /** Set if the port answered before the program was started, with the address at which it did. */
-  readonly occupied: { readonly port: OwnPort; readonly address: string } | undefined
+  readonly occupied?: { readonly port: OwnPort; readonly address: string } | undefined
   readonly clock: Clock
   readonly warn: (line: string) => void
 }
@@ -37,11 +39,11 @@ async function follow(program: ListedProgram, signal: AbortSignal): Promise<void
   const { listing, check, clock } = program
   await untilPortIsOurs(program, signal)
   if (signal.aborted) return
-  const reports = new HealthReports(clock.monotonicMs())
+  const reports = new HealthReports(clock.monotonicMs(), program.timing)
   let hasPredecessor = false
   void listing.hasPredecessor().then((has) => (hasPredecessor = has === true))
   do {
-    const problem = await check.run()
+    const problem = await check.run(signal)
     if (signal.aborted) return
     const report = reports.next(problem, { nowMs: clock.monotonicMs(), hasPredecessor })
     if (report) publish(program, report)

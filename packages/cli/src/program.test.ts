@@ -22,8 +22,8 @@ test.each([
   [['instances', 'orders', '--status', 'well'], /--status <STATUS>' argument 'well' is invalid/],
   [['watch'], "Missing required argument 'service'."],
   [
-    ['register', 'orders', '--ttl', '1h'],
-    '--ttl must be a duration such as 10s, 5m or 1500ms, not "1h".',
+    ['register', 'orders', '--ttl', '1w'],
+    '--ttl must be a duration such as 10s, 5m or 1500ms, not "1w".',
   ],
   [
     ['register', 'orders', '--weight', 'much'],

@@ -5,16 +5,11 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
+import { parseDuration } from './durations.ts'
 
 const TIME_OF_DAY = /^(\d{1,2}):(\d{2})(?::(\d{2}))?$/
 const DATE_AND_TIME = /^\d{4}-\d{2}-\d{2}[T ]\d{2}:\d{2}(:\d{2}(\.\d+)?)?(Z|[+-]\d{2}:\d{2})?$/
-const AGO = /^(\d{1,6})(s|m|h|d)$/
-const MS_PER_UNIT: Readonly<Record<string, number>> = {
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-}
+const AGO = /^\d{1,6}[smhd]$/
 const ISO_IN_TEXT = /\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(\.\d+)?Z/g
 
 /**
@@ -23,8 +18,7 @@ const ISO_IN_TEXT = /\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(\.\d+)?Z/g
  * names the option in the error.
  */
 export function parseTime(text: string, what: string, nowMs: number): number {
-  const [, count, unit = ''] = AGO.exec(text) ?? []
-  if (count !== undefined) return nowMs - Number(count) * (MS_PER_UNIT[unit] ?? 0)
+  if (AGO.test(text)) return nowMs - parseDuration(text, what)
   const atMs = DATE_AND_TIME.test(text) ? Date.parse(text.replace(' ', 'T')) : lastMs(text, nowMs)
   if (!Number.isNaN(atMs)) return atMs
   throw invalidArgument(

@@ -11,7 +11,7 @@ import { jsonLine } from '../output.ts'
 
 const HELP = `
 A client that still runs registers its instance again at its next renewal. To keep traffic away
-from such an instance, use "rollcall drain".`
+from such an instance, use "rollcall drain". A persistent instance does not come back.`
 
 export function addCancel(program: Command, context: CommandContext): void {
   const command = program

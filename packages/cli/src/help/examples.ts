@@ -28,6 +28,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   register: [
     'rollcall register orders o-1 --address http://10.0.0.7:8080',
     'rollcall register orders --port 8080 --check http:/health -- node app.js',
+    'rollcall register db --address tcp://10.0.0.5:5432 --persistent --check tcp',
   ],
   services: ['rollcall services', "rollcall services --env '*'"],
   instances: ['rollcall instances orders', 'rollcall instances orders --status up --tag blue'],

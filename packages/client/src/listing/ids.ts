@@ -9,6 +9,12 @@
  * port. Each is the same after a restart.
  */
 export function idsWithPort(hostname: string, address: string, port?: number): [string, string] {
-  const [, host = '', ofAddress] = /\/\/\[?([^/]*?)\]?:(\d+)(?:\/|$)/.exec(address) ?? []
-  return [`${hostname}:${port ?? ofAddress}`, `${hostname}:${host.replace('%', '-')}:${ofAddress}`]
+  const id = idOfAddress(address)
+  return [`${hostname}:${port ?? id.slice(id.lastIndexOf(':') + 1)}`, `${hostname}:${id}`]
+}
+
+/** Returns `HOST:PORT`. */
+export function idOfAddress(address: string): string {
+  const [, host = '', port] = /\/\/\[?([^/]*?)\]?:(\d+)(?:\/|$)/.exec(address) ?? []
+  return `${host.replace('%', '-')}:${port}`
 }

@@ -8,13 +8,7 @@
  * @module
  */
 
-import {
-  isLoopbackAddress,
-  LIMITS,
-  MACHINE_METADATA_KEY,
-  type Instance,
-  type RegistryError,
-} from '@rollcall/protocol'
+import type { Instance, RegistryError } from '@rollcall/protocol'
 import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
 import { unlessAbsent } from '../absence.ts'
 import type { RollcallClient } from '../client.ts'
@@ -23,6 +17,7 @@ import { isRegistryError, worthAnotherTime } from '../problems.ts'
 import { supersededBy } from '../registrar-calls.ts'
 import type { Registrar } from '../registrar.ts'
 import { keyOf, type Registration } from '../registration-table.ts'
+import { withMachine } from './own-metadata.ts'
 
 /** Finds a process that started at the same time, long before a renewal would. */
 const CONFIRM_AFTER_MS = [300, 1_200, 4_800]
@@ -286,14 +281,4 @@ export class Listing {
     const where = { ...(env !== undefined && { env }), ...(zone !== undefined && { zone }) }
     return { service, id: this.#id, ...where }
   }
-}
-
-/** Adds nothing to metadata that would then exceed its limits. */
-function withMachine(body: Body, machine: string | undefined): Body {
-  if (machine === undefined || !body.addresses.some(isLoopbackAddress)) return body
-  const metadata = { [MACHINE_METADATA_KEY]: machine, ...body.metadata }
-  const pairs = Object.entries(metadata)
-  const bytes = Buffer.byteLength(pairs.flat().join(''))
-  const fits = pairs.length <= LIMITS.metadataMaxPairs && bytes <= LIMITS.metadataMaxBytes
-  return fits ? { ...body, metadata } : body
 }

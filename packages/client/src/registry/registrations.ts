@@ -11,11 +11,13 @@ import {
   type RegisterBody,
 } from '@rollcall/protocol'
 import { start, type Running } from '@rollcall/runtime'
+import { unlessAbsent } from '../absence.ts'
 import { machineToName, type Host } from '../listing/host.ts'
 import { idsWithPort } from '../listing/ids.ts'
 import type { Listing, ListingOptions } from '../listing/listing.ts'
 import { Listings, type ListingsOptions } from '../listing/listings.ts'
 import { OwnPort } from '../listing/own-port.ts'
+import { registerPersistent } from '../listing/persistent.ts'
 import type { Where } from '../paths.ts'
 import type { Registration } from '../registration-table.ts'
 import { checkName, checkOptions } from './check-options.ts'
@@ -25,14 +27,16 @@ const ADDRESS = new RegExp(ADDRESS_PATTERN)
 type Body = Registration['body']
 
 /** The content of an instance that may change while it is registered. */
-export type UpdateOptions = Omit<RegisterBody, 'addresses' | 'session'>
+export type UpdateOptions = Omit<RegisterBody, 'addresses' | 'session' | keyof PersistentOptions>
 
-export interface RegisterOptions extends UpdateOptions, Where {
+type PersistentOptions = Pick<RegisterBody, 'persistent' | 'checks' | 'removeAfterDownMs'>
+
+export interface RegisterOptions extends UpdateOptions, PersistentOptions, Where {
   /** The port on which the service listens; required without `address`. */
   readonly port?: number
   /** `scheme://host:port`, or several. Default: `http`, the address at which `port` answers, and `port`. */
   readonly address?: string | readonly string[]
-  /** Default: the hostname and the port. */
+  /** Default: the hostname and the port. For a persistent `address`, its host and port. */
   readonly id?: string
 }
 
@@ -53,6 +57,9 @@ const OPTIONS = [
   'id',
   'env',
   'zone',
+  'persistent',
+  'checks',
+  'removeAfterDownMs',
   ...UPDATE_OPTIONS,
 ] as const satisfies readonly (keyof RegisterOptions)[]
 
@@ -62,7 +69,7 @@ export interface RegistrationsOptions extends ListingsOptions {
   readonly host: () => Promise<Host>
 }
 
-/** An instance that stays registered until it is cancelled or the registry is closed. */
+/** An instance that stays registered until it is cancelled or, unless persistent, the registry is closed. */
 export interface Registered extends AsyncDisposable {
   readonly service: string
   /** A default id changes if another instance takes it. */
@@ -95,6 +102,7 @@ export class Registrations implements AsyncDisposable {
    */
   async add(service: string, options: RegisterOptions): Promise<Registered> {
     checkRegistration(service, options)
+    if (options.persistent === true) return await this.#addPersistent(service, options)
     // Before the first await, so that a close during the next lines also ends this instance.
     this.#running ??= start(this.#listings)
     const { port, address, id, env, zone, ...rest } = options
@@ -132,6 +140,28 @@ export class Registrations implements AsyncDisposable {
   /** Cancels all instances, within 3 s. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#running?.[Symbol.asyncDispose]()
+  }
+
+  /** Nothing repeats the request, so it throws if no server answers. */
+  async #addPersistent(service: string, options: RegisterOptions): Promise<Registered> {
+    const { port, address, id, env, zone, ...rest } = options
+    const parts = { ...this.#options, host: await this.#options.host() }
+    const place = { service, id, env, zone, port: address === undefined ? port : undefined }
+    let body: Body = { ...rest, addresses: [address ?? []].flat() }
+    const { at } = await registerPersistent({ ...place, body }, parts)
+    let isCancelled = false
+    const cancel = async () => {
+      await unlessAbsent('instance_not_found', parts.client.cancel(at))
+      isCancelled = true
+    }
+    const update = async (changes: UpdateOptions) => {
+      checkOptions('update()', changes, UPDATE_OPTIONS)
+      if (isCancelled) throw cancelled(service, at.id)
+      const changed = changedBy(changes, body)
+      await registerPersistent({ ...place, body: changed }, parts)
+      body = changed
+    }
+    return { service, id: at.id, update, cancel, [Symbol.asyncDispose]: cancel }
   }
 
   #handleOf(service: string, listing: Listing, content: Content): Registered {

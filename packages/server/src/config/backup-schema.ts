@@ -4,15 +4,9 @@
  * @module
  */
 
+import { durationMsOf } from '@rollcall/protocol'
 import { Type } from 'typebox'
 import { limit, notes, path } from './field-notes.ts'
-
-const MS_PER_UNIT: Readonly<Record<string, number>> = {
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-}
 
 export const BACKUP_FIELDS = {
   backupDir: Type.Optional(
@@ -49,5 +43,5 @@ export const BACKUP_FIELDS = {
 
 /** `backupEvery` must have passed the schema. */
 export function backupEveryMs({ backupEvery }: { readonly backupEvery: string }): number {
-  return Number.parseInt(backupEvery, 10) * (MS_PER_UNIT[backupEvery.slice(-1)] ?? Number.NaN)
+  return durationMsOf(backupEvery) ?? Number.NaN
 }

@@ -1,0 +1,25 @@
+/**
+ * The metadata that Rollcall adds to that of the user.
+ *
+ * @module
+ */
+
+import { isLoopbackAddress, LIMITS, MACHINE_METADATA_KEY } from '@rollcall/protocol'
+import type { Registration } from '../registration-table.ts'
+
+type Body = Registration['body']
+
+/** Adds nothing to metadata that would then exceed its limits. */
+export function withOwnMetadata(body: Body, key: string, value: string): Body {
+  const metadata = { [key]: value, ...body.metadata }
+  const pairs = Object.entries(metadata)
+  const bytes = Buffer.byteLength(pairs.flat().join(''))
+  const fits = pairs.length <= LIMITS.metadataMaxPairs && bytes <= LIMITS.metadataMaxBytes
+  return fits ? { ...body, metadata } : body
+}
+
+/** Names the machine beside a loopback address. */
+export function withMachine(body: Body, machine: string | undefined): Body {
+  const isNeeded = machine !== undefined && body.addresses.some(isLoopbackAddress)
+  return isNeeded ? withOwnMetadata(body, MACHINE_METADATA_KEY, machine) : body
+}

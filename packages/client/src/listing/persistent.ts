@@ -1,0 +1,51 @@
+/**
+ * Registers an instance that the registry keeps without renewals.
+ *
+ * @module
+ */
+
+import { invalidArgument, type Instance, type RegisterBody } from '@rollcall/protocol'
+import type { Logger } from '@rollcall/runtime'
+import type { RollcallClient } from '../client.ts'
+import type { InstanceAt } from '../paths.ts'
+import { machineToName, type Host } from './host.ts'
+import { idOfAddress } from './ids.ts'
+import { withMachine } from './own-metadata.ts'
+import { OwnPort } from './own-port.ts'
+
+export interface PersistentWanted {
+  readonly service: string
+  readonly env?: string | undefined
+  readonly zone?: string | undefined
+  readonly id: string | undefined
+  /** Without the address of `port`. */
+  readonly body: RegisterBody
+  /** A port of this machine. */
+  readonly port: number | undefined
+}
+
+export interface PersistentParts {
+  readonly client: RollcallClient
+  readonly host: Host
+  readonly log: Logger
+}
+
+/** The default id does not depend on the machine that calls, so that a repeated call changes nothing. */
+export async function registerPersistent(
+  { service, id: given, port, body: content, env, zone }: PersistentWanted,
+  { client, host, log }: PersistentParts,
+): Promise<{ at: InstanceAt; instance: Instance }> {
+  const own = port === undefined ? undefined : new OwnPort(port, host, log)
+  // The first address is the one that is checked.
+  const addresses = own
+    ? [(await own.find()) ?? own.onCard, ...content.addresses]
+    : content.addresses
+  const id = given ?? (own ? `${host.hostname}:${own.number}` : addresses.map(idOfAddress)[0])
+  if (id === undefined) {
+    throw invalidArgument(`A persistent instance of "${service}" needs an address or an id.`)
+  }
+  const at = { service, id, ...(env !== undefined && { env }), ...(zone !== undefined && { zone }) }
+  const body = { ...(own && { hostname: host.hostname }), ...content, addresses, persistent: true }
+  const named = withMachine(body, machineToName(host, own !== undefined))
+  return { at, instance: (await client.register(at, named)).instance }
+}
