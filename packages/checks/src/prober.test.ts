@@ -51,6 +51,16 @@ describe('TCP', () => {
     expect(errors).toEqual([])
   })
 
+  test('closes the connection at the timeout if the server never does', async () => {
+    const { at, sockets } = await listen(createServer({ allowHalfOpen: true }))
+    const { clock, probe } = setUp()
+    expect(await probe(`tcp://${at}`)).toBeUndefined()
+    const socket = await until('the connection', () => sockets[0])
+    await clock.advance(3_001)
+    // Only a closed socket answers data with a reset.
+    await until('a reset', () => socket.destroyed || void socket.write('?'))
+  })
+
   test('fails if nothing listens', async () => {
     const target = `tcp://127.0.0.1:${await freePort()}`
     const reason = `${target} does not answer (ECONNREFUSED)`
