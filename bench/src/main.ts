@@ -13,6 +13,7 @@ import { catalogScenarios } from './catalog/index.ts'
 import { clientScenarios } from './clients/index.ts'
 import { clusterScenarios } from './cluster/index.ts'
 import { dashboardScenarios } from './dashboard/index.ts'
+import { dnsScenarios } from './dns/index.ts'
 import { groupScenarios } from './groups/index.ts'
 import { instanceScenarios } from './instances/index.ts'
 import { isSelected, type Bench, type Row, type Scenario } from './suite/scenario.ts'
@@ -34,6 +35,7 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   dashboard: dashboardScenarios,
   zones: zoneScenarios,
   agent: agentScenarios,
+  dns: dnsScenarios,
 }
 
 exitClean()

@@ -17,11 +17,11 @@ export interface Options extends Omit<Bench, 'tools' | 'note'> {
 
 export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
 
-  SUITE            clients, instances, catalog, groups, resources, dashboard: one node;
+  SUITE            clients, instances, catalog, groups, resources, dashboard, dns: one node;
                    cluster: three; zones: 2 to 10 zones; agent: its CPU time
   --only NAME,…    run these scenarios only; "read" also selects "read-sdk"
   --rounds N       how often the sides of a comparison take turns (3)
-  --seconds N      the length of a turn in the suite clients (1)
+  --seconds N      the length of a turn in the suites clients and dns (1)
   --command PATH   in the suite clients, measure the rollcall.js of another, built checkout
   --baseline PATH  in the suite clients, compare the barest request with that rollcall.js
   --quick          short and small, to see that it works

@@ -5,6 +5,7 @@
  */
 
 import { LRUCache } from 'lru-cache'
+import type { ShownInstance } from '../../operations/index.ts'
 import { countOf, type RecordSet } from './records.ts'
 
 const CACHE_MAX_BYTES = 32 * 1_024 * 1_024
@@ -16,8 +17,8 @@ export interface Cached {
   readonly revision: number
   /** Undefined if the name does not exist. */
   readonly records: RecordSet | undefined
-  /** The records depend on the address of the caller, and are in another entry. */
-  readonly isPerAddress?: boolean
+  /** Instances with loopback addresses. The records then depend on the caller, and are in other entries. */
+  readonly local?: readonly ShownInstance[]
 }
 
 export type RecordCache = LRUCache<string, Cached>
@@ -25,6 +26,7 @@ export type RecordCache = LRUCache<string, Cached>
 export function createRecordCache(): RecordCache {
   return new LRUCache({
     maxSize: CACHE_MAX_BYTES,
-    sizeCalculation: ({ records }) => ENTRY_BYTES + RECORD_BYTES * countOf(records),
+    sizeCalculation: ({ records, local = [] }, id) =>
+      ENTRY_BYTES + id.length + RECORD_BYTES * (countOf(records) + local.length),
   })
 }

@@ -9,15 +9,13 @@ import type { Clock } from '@rollcall/runtime'
 import type { Instances, Operations, ServiceKey, ShownInstance } from '../../operations/index.ts'
 import { OfferedAddresses } from '../shared/offered-addresses.ts'
 import { fold, readingsOf, type Name } from './names.ts'
-import { createRecordCache, type Cached } from './record-cache.ts'
+import { createRecordCache } from './record-cache.ts'
 import { NO_RECORDS, type RecordSet } from './records.ts'
 import { serviceRecords, UNUSABLE } from './service-records.ts'
 import { Spellings, unlessRefused } from './spellings.ts'
 
 /** The plane does not report when it forgets a service, so the index starts over after it has doubled. */
 const INDEX_SLACK = 1_000
-/** Whether a caller is on the machine of an instance can change without a change of the service. */
-const PER_ADDRESS_MS = 1_000
 
 export interface Asking {
   readonly operations: Operations
@@ -40,7 +38,6 @@ interface Index {
 export class ServiceNames implements Disposable {
   readonly #all: Instances
   readonly #ttl: number
-  readonly #clock: Clock
   readonly #offered: OfferedAddresses
   readonly #cache = createRecordCache()
   readonly #unsubscribe: () => void
@@ -48,7 +45,6 @@ export class ServiceNames implements Disposable {
 
   /** `all` has every right, and serves only to find spellings and machines. */
   constructor(all: Instances, { ttl, clock }: { readonly ttl: number; readonly clock: Clock }) {
-    this.#clock = clock
     this.#offered = new OfferedAddresses({ instances: all, clock })
     this.#all = all
     this.#ttl = ttl
@@ -92,28 +88,46 @@ export class ServiceNames implements Disposable {
     // Revision 0: no instance has ever been visible.
     if (revision === undefined || revision === 0) return undefined
     const id = JSON.stringify([key.env, key.service, asking.domain, selector, zone])
-    const ownId = (): string =>
-      `${id}${caller.address} ${Math.floor(this.#clock.monotonicMs() / PER_ADDRESS_MS)}`
-    let cached = this.#cache.get(id)
-    if (cached?.isPerAddress) cached = this.#cache.get(ownId())
-    if (cached?.revision === revision) return cached.records
-    const { records, isPerAddress } = this.#encode(wanted, asking)
-    if (isPerAddress) this.#cache.set(id, { revision, records: undefined, isPerAddress })
-    this.#cache.set(isPerAddress ? ownId() : id, { revision, records })
-    return records
+    const shared = this.#cache.get(id)
+    if (shared?.revision === revision && !shared.local) return shared.records
+    const local =
+      shared?.revision === revision
+        ? (shared.local ?? [])
+        : [...instances.snapshot(key).instances].filter(hasLoopback)
+    if (local.length === 0) return this.#encode({ ...wanted, id, revision }, asking)
+    if (shared?.local !== local) this.#cache.set(id, { revision, records: undefined, local })
+    // All callers that are offered the same addresses share their records.
+    const ownId = id + local.map((one) => this.#offered.of(one, caller.address).length).join()
+    const own = this.#cache.get(ownId)
+    if (own?.revision === revision) return own.records
+    return this.#encode({ ...wanted, id: ownId, revision }, asking)
   }
 
-  #encode({ key, selector, zone }: Wanted, asking: Asking): Omit<Cached, 'revision'> {
-    const { instances, caller } = asking.operations
-    const shown = [...instances.snapshot(key).instances]
-    const offered = (one: ShownInstance): readonly string[] => this.#offered.of(one, caller.address)
-    const ownZone = instances.place.zone
-    const selection = { selector, zone, ownZone, domain: asking.domain, ttl: this.#ttl, offered }
-    const isPerAddress = shown.some(({ record }) =>
-      record.content.addresses.some(isLoopbackAddress),
-    )
-    return { records: serviceRecords(shown, selection), isPerAddress }
+  #encode(
+    {
+      key,
+      selector,
+      zone,
+      id,
+      revision,
+    }: Wanted & { readonly id: string; readonly revision: number },
+    { operations: { instances, caller }, domain }: Asking,
+  ): RecordSet | undefined {
+    const records = serviceRecords(instances.snapshot(key).instances, {
+      selector,
+      zone,
+      domain,
+      ownZone: instances.place.zone,
+      ttl: this.#ttl,
+      offered: (instance) => this.#offered.of(instance, caller.address),
+    })
+    this.#cache.set(id, { revision, records })
+    return records
   }
+}
+
+function hasLoopback({ record }: ShownInstance): boolean {
+  return record.content.addresses.some(isLoopbackAddress)
 }
 
 function indexOf(keys: Iterable<ServiceKey>): Index {

@@ -9,7 +9,7 @@ import { isRefusal } from '../../security/index.ts'
 import { endsOf, fold } from './names.ts'
 
 /** With more names below a name, the name exists for every caller. Limits the work for a query. */
-const BELOW_MAX = 16
+const BELOW_MAX = 64
 
 export class Spellings<Value> {
   readonly #byFolded = new Map<string, { readonly name: string; readonly value: Value }[]>()

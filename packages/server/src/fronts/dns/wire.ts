@@ -27,6 +27,8 @@ export const PLAIN_UDP_BYTES = 512
 const HEADER_BYTES = 12
 const OPT_BYTES = 11
 const OPT = 41
+/** The question, and at most an SOA, the options and a signature. Limits the work of decoding. */
+const ENTRIES_MAX = 4
 const LABEL_MAX_BYTES = 63
 const POINTER = 0xc0_00
 const POINTER_MAX = 0x3f_ff
@@ -88,6 +90,8 @@ export function readQuery(message: Buffer): Query | undefined {
 }
 
 function decoded(message: Buffer): DecodedPacket | undefined {
+  const entries = [4, 6, 8, 10].reduce((sum, at) => sum + message.readUInt16BE(at), 0)
+  if (entries > ENTRIES_MAX) return undefined
   try {
     return decode(message)
   } catch {

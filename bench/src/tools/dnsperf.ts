@@ -1,0 +1,59 @@
+/**
+ * dnsperf from Debian, which apt unpacks into `.cache/debian`, on its own core.
+ *
+ * @module
+ */
+
+import { existsSync } from 'node:fs'
+import { mkdir, readdir, rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { Child } from '@rollcall/runtime/testing'
+import { Apt, ownSources } from '../../../scripts/debian/apt.ts'
+import { CONNECTIONS } from '../suite/measures.ts'
+import { DRIVER_CORE } from '../suite/scenario.ts'
+import { CACHE } from './paths.ts'
+
+const FOLDER = join(CACHE, 'debian', 'dnsperf')
+/** A run fails if it loses a greater share of its queries. */
+const LOST_MAX = 0.001
+
+export interface DnsLoad {
+  readonly port: number
+  /** Has a name and a type in each line. */
+  readonly file: string
+  readonly transport: 'udp' | 'tcp'
+  readonly seconds: number
+}
+
+/** Returns the queries a second. Rejects unless they were answered with NOERROR. */
+export async function runDnsperf({ port, file, transport, seconds }: DnsLoad): Promise<number> {
+  if (!existsSync(FOLDER)) await download()
+  const lib = join(FOLDER, 'usr/lib')
+  const folders = existsSync(lib) ? await readdir(lib) : []
+  // With EDNS, from 8 sockets.
+  const options = `-s 127.0.0.1 -p ${port} -m ${transport} -l ${seconds} -q ${CONNECTIONS} -c 8 -e`
+  await using child = new Child({
+    program: join(FOLDER, 'usr/bin/dnsperf'),
+    args: [...options.split(' '), '-d', file],
+    env: { LD_LIBRARY_PATH: folders.map((name) => join(lib, name)).join(':') },
+    core: DRIVER_CORE,
+  })
+  await child.succeed()
+  const text = child.stdout.join('\n')
+  const figure = (before: string): number =>
+    Number(new RegExp(`${before} +([\\d.]+)`).exec(text)?.[1])
+  const isSound =
+    figure('NOERROR') === figure('Queries completed:') &&
+    figure('Queries lost:') <= LOST_MAX * figure('Queries sent:')
+  if (!isSound) throw new Error(`Queries of dnsperf failed:\n${text}`)
+  return figure('Queries per second:')
+}
+
+async function download(): Promise<void> {
+  const fresh = `${FOLDER}.new`
+  await rm(fresh, { recursive: true, force: true })
+  await mkdir(fresh, { recursive: true })
+  const apt = await Apt.open(join(CACHE, 'debian', 'own'), (await ownSources()).own)
+  await apt.unpack([...new Set(['dnsperf', ...(await apt.missing(['dnsperf']))])], fresh)
+  await rename(fresh, FOLDER)
+}

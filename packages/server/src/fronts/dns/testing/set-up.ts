@@ -1,0 +1,103 @@
+/**
+ * The DNS front on real planes, without sockets, so that a test can choose the source of a query.
+ *
+ * @module
+ */
+
+import { decode, encode, type Answer, type Packet, type RecordType } from 'dns-packet'
+import { seededRandom } from '@rollcall/runtime'
+import { createAuthorize } from '../../../security/index.ts'
+import { setUpApp, type AppHarness, type AppSetUp } from '../../../testing/app-harness.ts'
+import { recordingLog } from '../../../testing/recording-log.ts'
+import { Responder, type ResponderOptions, type Transport } from '../responder.ts'
+
+export interface Asked {
+  readonly source?: string
+  readonly transport?: Transport
+  /** The size in the EDNS options. By default, the query has none. */
+  readonly size?: number
+}
+
+export interface Response extends Required<
+  Pick<Packet, 'answers' | 'authorities' | 'additionals'>
+> {
+  readonly rcode: string
+  readonly flag_tc: boolean
+  readonly flag_aa: boolean
+  readonly flag_ra: boolean
+  readonly questions: Packet['questions']
+}
+
+export interface DnsHarness extends AsyncDisposable {
+  readonly app: AppHarness
+  readonly options: ResponderOptions
+  readonly responder: Responder
+  readonly lines: readonly string[]
+  ask(name: string, type?: RecordType, asked?: Asked): Response
+  /** The sorted data of the answers; without any, `NODATA` or the response code. */
+  look(name: string, type?: RecordType, asked?: Asked): string
+}
+
+export const FAR = '192.0.2.1'
+
+export async function setUpDns(
+  setUp: AppSetUp & { readonly rate?: number } = {},
+): Promise<DnsHarness> {
+  const app = await setUpApp(setUp)
+  const { log, lines } = recordingLog()
+  const options: ResponderOptions = {
+    ...app,
+    domains: ['rollcall', 'sd.example.org'],
+    ttl: 7,
+    rate: setUp.rate,
+    ownHost: '10.9.9.9',
+    authorize: createAuthorize(undefined, { file: app.accessFile }),
+    random: seededRandom(1),
+    log,
+  }
+  const responder = new Responder(options)
+  const ask: DnsHarness['ask'] = (
+    name,
+    type = 'A',
+    { source = FAR, transport = 'udp', size } = {},
+  ) => responseOf(responder.respond(queryOf(name, type, size), source, transport))
+  return {
+    app,
+    options,
+    responder,
+    lines,
+    ask,
+    look(...question) {
+      const { rcode, answers } = ask(...question)
+      if (rcode !== 'NOERROR') return rcode
+      return answers.length === 0 ? 'NODATA' : answers.map(dataOf).sort().join(', ')
+    },
+    async [Symbol.asyncDispose]() {
+      responder[Symbol.dispose]()
+      await app[Symbol.asyncDispose]()
+    },
+  }
+}
+
+export function queryOf(name: string, type: RecordType = 'A', size?: number): Buffer {
+  const additionals = size === undefined ? [] : [optionsOf(size)]
+  return encode({ id: 77, type: 'query', questions: [{ name, type }], additionals })
+}
+
+export function optionsOf(udpPayloadSize: number, ednsVersion = 0): Answer {
+  const rest = { extendedRcode: 0, flags: 0, flag_do: false, options: [] }
+  return { name: '.', type: 'OPT', udpPayloadSize, ednsVersion, ...rest }
+}
+
+export function responseOf(message: Buffer | undefined): Response {
+  if (!message) throw new Error('There is no response.')
+  return decode(message) as unknown as Response
+}
+
+export function dataOf(record: Answer): string {
+  if (record.type === 'SRV') {
+    const { priority, weight, port, target } = record.data
+    return `${priority} ${weight} ${port} ${target}`
+  }
+  return 'data' in record && typeof record.data === 'string' ? record.data : record.type
+}
