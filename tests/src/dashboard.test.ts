@@ -4,10 +4,12 @@
  * @module
  */
 
+import { once } from 'node:events'
+import { createServer, type AddressInfo } from 'node:net'
 import { RollcallClient } from '@rollcall/client'
 import { untilAborted } from '@rollcall/runtime'
 import axe from 'axe-core'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { launchChromium } from '../../scripts/debian/launch-chromium.ts'
 import { fillSample } from './demo/sample.ts'
 import { registration } from './support/http.ts'
@@ -98,6 +100,30 @@ test('on a phone, the menu leads to a failing machine, which is drained and put 
   await sees(tab, '3 out of service')
   expect(await act(tab, 'Undo the drain')).toContain('→ Put back 2 instances')
   expect(await overrides()).toEqual(['a undefined', 'b out_of_service', 'c undefined'])
+})
+
+test('a form registers a persistent instance, whose failed check is in the list until a cancel', async () => {
+  const target = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
+  onTestFinished(() => void target.close())
+  await once(target, 'listening')
+  const { port } = target.address() as AddressInfo
+  const fields = { Service: 'ledger', Id: 'l-1', Address: `tcp://127.0.0.1:${port}`, Seconds: '1' }
+  const label = 'Add a persistent instance'
+  const tab = await open()
+  expect(await act(tab, label, { ...fields, 'Check (': 'ping' })).toContain(
+    '→ The check "ping" is not known',
+  )
+  await press(tab, 'Cancel')
+  expect(await act(tab, label, fields)).toContain('→ Registered l-1 of ledger')
+  const row = tab.getByRole('row').filter({ hasText: /l-1.*persistent.*only its own machine/ })
+  await row.locator('.square.up').waitFor()
+  expect(await act(tab, label, fields)).toContain('→ ledger already has an instance l-1')
+  await press(tab, 'Cancel')
+  target.close()
+  expect(await row.locator('.reason').innerText()).toContain(String(port))
+  await row.getByRole('link').click()
+  await act(tab, 'Cancel registration')
+  await sees(tab, 'was cancelled at')
 })
 
 test('filters find the words of keys, leases and namespaces that the node does not search', async () => {
