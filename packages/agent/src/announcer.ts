@@ -8,6 +8,7 @@ import type { Registrar, Registration } from '@rollcall/client'
 import type { RegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import { oneLine } from './plain-text.ts'
+import type { Survey } from './registrations.ts'
 import { lookAtLines, reportLines, type FormatTable } from './report.ts'
 import type { Changes } from './self-registration.ts'
 
@@ -23,35 +24,32 @@ export class Announcer {
   readonly #options: AnnouncerOptions
   readonly #refusals = new Set<string>()
   /** The rejected registrations, until the table is printed without them. */
-  #omitted: Set<Registration> | undefined = new Set()
-  #isFirst = true
+  readonly #omitted = new Set<Registration>()
+  /** The rows of the table, until it is printed. The first is the machine. */
+  #listed: Map<string, Registration> | undefined = new Map()
 
   constructor(options: AnnouncerOptions) {
     this.#options = options
   }
 
-  /** Prints changes: the first as a table, after the registry has confirmed it. */
-  changes(
-    { survey, appeared, gone, turned }: Changes,
-    registrar: Pick<Registrar, 'settled'>,
-  ): void {
-    const { print, table, log, lookAt } = this.#options
-    if (!this.#isFirst) {
-      for (const registration of appeared)
-        print(`+ ${briefly(registration)}${failure(registration)}`)
-      for (const registration of turned) {
-        print(`~ ${briefly(registration)}${failure(registration) || ' is up'}`)
-      }
-      for (const registration of gone) print(`- ${briefly(registration)}`)
+  /** Prints changes. Those until `settled` resolves for the first time are one table. */
+  changes(changes: Changes, registrar: Pick<Registrar, 'settled'>): void {
+    const { print, log } = this.#options
+    const { survey, appeared, changed, gone, turned } = changes
+    const listed = this.#listed
+    if (!listed) {
+      for (const one of appeared) print(`+ ${briefly(one)}${failure(one)}`)
+      for (const one of turned) print(`~ ${briefly(one)}${failure(one) || ' is up'}`)
+      for (const one of gone) print(`- ${briefly(one)}`)
       return
     }
-    this.#isFirst = false
+    const isFirst = listed.size === 0
+    for (const one of [...appeared, ...changed]) listed.set(`${one.service} ${one.id}`, one)
+    for (const one of gone) listed.delete(`${one.service} ${one.id}`)
+    if (!isFirst) return
     registrar.settled().then(
       () => {
-        const listed = appeared.filter((one, at) => at === 0 || this.#omitted?.has(one) !== true)
-        this.#omitted = undefined
-        for (const line of reportLines(survey, listed, table)) print(line)
-        for (const line of ['', ...lookAtLines(lookAt)]) print(line)
+        this.#printTable(survey, [...listed.values()])
       },
       () => {
         log.debug({}, 'stopped before the first registration was confirmed')
@@ -59,9 +57,19 @@ export class Announcer {
     )
   }
 
+  #printTable(survey: Survey, all: readonly Registration[]): void {
+    const { print, table, lookAt } = this.#options
+    const listed = all.filter((one, at) => at === 0 || !this.#omitted.has(one))
+    this.#listed = undefined
+    this.#omitted.clear()
+    for (const line of [...reportLines(survey, listed, table), '', ...lookAtLines(lookAt)])
+      print(line)
+    for (const one of listed) if (failure(one) !== '') print(`~ ${briefly(one)}${failure(one)}`)
+  }
+
   /** Prints the first rejected registration for each error code. The log has all of them. */
   lost(registration: Registration, { code, message }: RegistryError): void {
-    this.#omitted?.add(registration)
+    if (this.#listed) this.#omitted.add(registration)
     if (this.#refusals.has(code)) return
     this.#refusals.add(code)
     this.#options.print(`The registry rejected ${briefly(registration)}: ${message}`)

@@ -4,4 +4,4 @@
  * @module
  */
 
-export { runAgent, type AgentOptions } from './run-agent.ts'
+export { dryRunAgent, runAgent, type AgentOptions } from './run-agent.ts'

@@ -101,7 +101,7 @@ export function offersOf({ machine, scan }: Survey, naming: Naming): Offer[] {
 }
 
 /** The id of the instance of a machine, which is its name in the namespaces. */
-export function machineId({ hostname }: MachineFacts): string {
+export function machineId(hostname: string): string {
   return toName(hostname, HOST_MAX_LENGTH)
 }
 
@@ -109,7 +109,7 @@ function ofMachine(machine: MachineFacts): Registration {
   const { hostname, addresses, cores, memoryBytes, os, kernel, arch } = machine
   return {
     service: MACHINE_SERVICE,
-    id: machineId(machine),
+    id: machineId(hostname),
     body: {
       // Addresses need a port, which a machine does not have. Its hosts are in the metadata.
       addresses: [],
@@ -142,7 +142,7 @@ function ofSockets(machine: MachineFacts, service: string, group: Readonly<Group
   const bound = group.map((taken) => taken.socket.address)
   const hosts = hostsOf(bound, machine.addresses)
   const isLocal = bound.every((address) => isLoopback(address))
-  const id = `${machineId(machine)}:${port}`
+  const id = `${machineId(machine.hostname)}:${port}`
   const body: Registration['body'] = {
     addresses: hosts.map((host) => addressOf(scheme, host, port)),
     hostname: machine.hostname,

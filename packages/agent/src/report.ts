@@ -46,7 +46,8 @@ export function lookAtLines(server: string): string[] {
   ]
 }
 
-function leftOut({ readable, withoutProcess }: Survey['scan']): string[] {
+/** Returns what a scan could not see. */
+export function leftOut({ readable, withoutProcess }: Survey['scan']): string[] {
   if (!readable)
     return ['This system has no /proc/net/tcp, so the agent cannot find listening sockets.']
   if (withoutProcess === 0) return []

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { hostname as systemHostname } from 'node:os'
 import { Prober } from '@rollcall/checks'
 import { Registrar, RollcallClient, type TlsOptions } from '@rollcall/client'
 import {
@@ -18,8 +19,11 @@ import {
   type Random,
 } from '@rollcall/runtime'
 import { Announcer } from './announcer.ts'
+import { dryRunLines } from './dry-run.ts'
+import { NamespaceRules } from './namespace-rules.ts'
+import { machineId, type Naming, type Survey } from './registrations.ts'
 import type { FormatTable } from './report.ts'
-import { openRuleFile } from './rule-file.ts'
+import { openRuleFile, type RuleFile } from './rule-file.ts'
 import { SelfRegistration } from './self-registration.ts'
 import { machineSurveyor } from './surveyor.ts'
 
@@ -53,6 +57,16 @@ export interface AgentOptions extends TlsOptions {
 
 type Context = Required<Pick<AgentOptions, 'log' | 'clock' | 'random'>> & AgentOptions
 
+/** What the agent knows about its machine and its rules. */
+interface Sources {
+  readonly survey: () => Promise<Survey>
+  readonly naming: () => Naming
+  readonly remote: NamespaceRules
+}
+
+/** The first table waits this long for listeners with checks. */
+const FIRST_CHECKS_MS = 500
+const DRY_RUN_TIMEOUT_MS = 3_000
 const READY_RETRY_FIRST_MS = 100
 const READY_RETRY_MAX_MS = 2_000
 
@@ -64,31 +78,12 @@ const SILENT_WAIT_MS = 3_000
  * resolves. Never stops trying to reach the servers. Rejects with `invalid_argument` for a wrong file.
  */
 export async function runAgent(options: AgentOptions): Promise<void> {
-  const context: Context = {
-    ...options,
-    log: options.log ?? silentLog,
-    clock: options.clock ?? systemClock,
-    random: options.random ?? systemRandom,
-  }
-  const { servers, token, env, zone, signal, log, clock, random, hostname } = context
-  const { withArguments = false, ca, clientCert, clientKey } = context
+  const context = contextOf(options)
+  const { servers, signal, log, clock, random } = context
   const file = await openRuleFile(options.config, context)
-  await using client = new RollcallClient({
-    servers,
-    log,
-    clock,
-    random,
-    ca,
-    clientCert,
-    clientKey,
-    ...(token !== undefined && { token }),
-    ...(env !== undefined && { env }),
-    ...(zone !== undefined && { zone }),
-  })
+  await using client = clientOf(context)
   if (!(await untilReady(client, context))) return
-  const breathe = async () => {
-    await clock.sleep(0, signal)
-  }
+  const { survey, naming, remote } = await sourcesOf(context, client, file)
   const announcer = new Announcer({
     print: options.print,
     table: options.table,
@@ -110,17 +105,90 @@ export async function runAgent(options: AgentOptions): Promise<void> {
   })
   const self: SelfRegistration = new SelfRegistration({
     registrar,
-    survey: machineSurveyor({ breathe, hostname, withArguments }),
-    naming: () => ({ rules: file?.current ?? [], withProgramNames: options.withProgramNames }),
+    survey,
+    naming,
     prober: new Prober(clock),
     clock,
     random,
     log,
     onChanges: (changes) => {
-      announcer.changes(changes, registrar)
+      announcer.changes(changes, { settled })
     },
   })
-  await together(registrar, self, ...(file ? [file] : [])).run(signal)
+  const settled = async (): Promise<void> => {
+    if (self.isChecking) await clock.sleep(FIRST_CHECKS_MS, signal)
+    await registrar.settled()
+  }
+  await together(registrar, self, remote, ...(file ? [file] : [])).run(signal)
+}
+
+/** Prints which rule takes which listener. Rejects with `invalid_argument` for a wrong file. */
+export async function dryRunAgent(options: AgentOptions): Promise<void> {
+  const context = contextOf(options)
+  const { print, table } = context
+  const file = await openRuleFile(options.config, context)
+  await using client = clientOf(context, DRY_RUN_TIMEOUT_MS)
+  const { survey, naming, remote } = await sourcesOf({ ...context, isDry: true }, client, file)
+  const found = await survey()
+  if (options.signal.aborted) return
+  for (const line of dryRunLines({ survey: found, naming: naming(), remote, table })) print(line)
+}
+
+function contextOf(options: AgentOptions): Context {
+  const { log = silentLog, clock = systemClock, random = systemRandom } = options
+  return { ...options, log, clock, random }
+}
+
+function clientOf(context: Context, timeoutMs?: number): RollcallClient {
+  const { servers, token, env, zone, log, clock, random, ca, clientCert, clientKey } = context
+  return new RollcallClient({
+    servers,
+    log,
+    clock,
+    random,
+    ca,
+    clientCert,
+    clientKey,
+    ...(token !== undefined && { token }),
+    ...(env !== undefined && { env }),
+    ...(zone !== undefined && { zone }),
+    ...(timeoutMs !== undefined && { timeoutMs }),
+  })
+}
+
+/** Asks the registry for its rules once, so that the first registrations have their final names. */
+async function sourcesOf(
+  context: Context & { readonly isDry?: true },
+  { resources }: RollcallClient,
+  file: RuleFile | undefined,
+): Promise<Sources> {
+  const {
+    hostname,
+    withArguments = false,
+    withProgramNames,
+    isDry,
+    clock,
+    random,
+    log,
+    signal,
+  } = context
+  const breathe = async (): Promise<void> => {
+    await clock.sleep(0, signal)
+  }
+  const remote = new NamespaceRules({
+    resources,
+    hostname: () => machineId(hostname ?? systemHostname()),
+    isDry,
+    clock,
+    random,
+    log,
+  })
+  await remote.ask(signal)
+  return {
+    survey: machineSurveyor({ breathe, hostname, withArguments }),
+    naming: () => ({ rules: [...(file?.current ?? []), ...remote.current], withProgramNames }),
+    remote,
+  }
 }
 
 /** Returns false when the agent was stopped before a server was ready. */

@@ -75,6 +75,11 @@ export class SelfRegistration implements Actor {
     this.#offers = new CheckedOffers({ prober, clock, random, onChange })
   }
 
+  /** Whether a listener waits for the verdict of its checks. */
+  get isChecking(): boolean {
+    return this.#offers.judged().some(({ isDecided }) => !isDecided)
+  }
+
   /** Runs surveys until `signal` aborts. The registrar cancels the registrations afterwards. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, random } = this.#options

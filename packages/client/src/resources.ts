@@ -6,6 +6,8 @@
 
 import {
   API_BASE,
+  RegistryError,
+  type AgentRuleList,
   type BatchAnswer,
   type NewResource,
   type ReplaceAnswer,
@@ -93,6 +95,22 @@ export class Resources {
     const read = this.#calls.read(rowPath(type, id), options, { query })
     const answer = await unlessAbsent('resource_not_found', read)
     return answer ? rowsOf(answer.body) : []
+  }
+
+  /** Reads the rules for the agent of a machine; undefined if they are those of the token `after`. */
+  async agentRules(
+    hostname: string,
+    options: ReadOptions & { readonly after?: string | undefined } = {},
+  ): Promise<AgentRuleList | undefined> {
+    const query = { hostname, after: options.after }
+    const { status, body } = await this.#calls.read(`${API_BASE}/agent-rules`, options, { query })
+    if (status === 304) return undefined
+    const list = body as AgentRuleList | undefined
+    if (Array.isArray(list?.rules)) return list
+    throw new RegistryError(
+      'internal',
+      'The response has no rules. Check that it is from a registry.',
+    )
   }
 
   /** Adds a resource. Its default id is generated. */

@@ -5,6 +5,7 @@
  */
 
 export { AREAS, LEVELS, type AccessRule, type Area, type Level } from './access.ts'
+export { AgentRuleList } from './agent-rule-list.ts'
 export { Policy, Rights, type Decision, type Need } from './rights.ts'
 export { Identity } from './whoami.ts'
 export { API_BASE, BACKUP_TYPE, HEADERS } from './api.ts'

@@ -59,6 +59,8 @@ export class RegistryStandIn implements AsyncDisposable {
       const { instances } = body as HeartbeatsBody
       return [200, { renewed: instances.length, missing: [], superseded: [] }]
     }
+    // Like a node without rules for agents.
+    if (pathname === '/registry/v1/agent-rules') return [404, { code: 'route_not_found' }]
     // Like a node without registration in bulk.
     if (pathname === '/registry/v1/instances') return [405]
     const [, service = '', id = ''] =

@@ -18,6 +18,7 @@ import { tableLines } from '../output.ts'
 
 interface AgentFlags extends RegistryFlags {
   readonly config?: string
+  readonly dryRun?: true
   readonly programNames?: true
   readonly publishArguments?: true
 }
@@ -30,6 +31,7 @@ export function addAgent(program: Command, context: CommandContext): void {
       '--config <FILE>',
       'rules that name, check or ignore listeners, as YAML or JSON; changes apply without a restart (env: ROLLCALL_AGENT_CONFIG)',
     )
+    .option('--dry-run', 'show which rule takes which listener; register and check nothing')
     .option(
       '--program-names',
       'name a service after its program, such as node or java, not after its application (env: ROLLCALL_PROGRAM_NAMES)',
@@ -41,8 +43,9 @@ export function addAgent(program: Command, context: CommandContext): void {
   withRegistryOptions(command).action(async (flags: AgentFlags) => {
     const { io, env, hostname } = context
     using lifetime = context.openLifetime()
-    const { runAgent } = await import('@rollcall/agent')
-    await runAgent({
+    const { dryRunAgent, runAgent } = await import('@rollcall/agent')
+    const run = flags.dryRun ? dryRunAgent : runAgent
+    await run({
       ...registrySettings(flags, env),
       hostname,
       withArguments: flags.publishArguments ?? isOn(env, 'ROLLCALL_PUBLISH_ARGUMENTS'),

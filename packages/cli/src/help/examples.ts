@@ -23,6 +23,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'rollcall agent',
     'rollcall agent --server http://10.0.0.5:7070,http://10.0.0.6:7070',
     'rollcall agent --config /etc/rollcall/agent.yaml',
+    'rollcall agent --config agent.yaml --dry-run',
   ],
 
   register: [

@@ -76,6 +76,7 @@ async function effectsOf(words: readonly string[]) {
   let messages: readonly string[] | undefined
   await using registry = await standIn((seen) => {
     if (seen.path === '/readyz') return { status: 200, body: {} }
+    if (seen.path.endsWith('/agent-rules')) return { status: 200, body: { rules: [] } }
     if (messages === undefined) requests.push(textOf(seen))
     // A command that runs a program first gets a lease, and perhaps creates its group.
     const prelude = words.includes('--')

@@ -5,5 +5,5 @@
  * @module
  */
 
-export { parseRuleFile, parseRuleResource } from './parse.ts'
+export { checkAgentRule, parseRuleFile, parseRuleResource } from './parse.ts'
 export type { AgentRule, Conditions, RuleCheck } from './rule.ts'

@@ -63,3 +63,8 @@ export function parseRuleResource(
   yaml.demandNoProblems('The agent-rule')
   return { ...rule, order }
 }
+
+/** Throws `invalid_argument` for the properties of a resource that an agent would refuse. */
+export function checkAgentRule(properties: Readonly<Record<string, string>>): void {
+  parseRuleResource('', properties)
+}

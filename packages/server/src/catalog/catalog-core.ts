@@ -43,6 +43,8 @@ export interface CatalogOptions {
   readonly rootName?: string | undefined
   /** Whether the node tells principals apart. Otherwise it stores no name of one. */
   readonly hasPrincipals?: boolean | undefined
+  /** Throws for the properties of an `agent-rule` that an agent would refuse. */
+  readonly checkAgentRule?: (properties: Readonly<Record<string, string>>) => void
   /** Stores a backup while it is being restored. No other plane may use the folder. */
   readonly spoolFolder: string
 }

@@ -10,6 +10,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { invalidArgument } from '@rollcall/protocol'
+import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import {
   start,
   untilAborted,
@@ -84,6 +85,7 @@ export class NodeCatalog implements AsyncDisposable {
       node: config.id,
       rootName: config.rootName,
       hasPrincipals: config.access !== undefined,
+      checkAgentRule,
       engine,
       clock,
       random,

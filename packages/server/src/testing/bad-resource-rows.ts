@@ -51,6 +51,7 @@ export const RESOURCE_SOUND: Readonly<Record<string, SoundCall>> = {
   [`POST ${LIST}/move`]: { path: MACHINE, body: TRANSFER },
   [`POST ${LIST}/copy`]: { path: MACHINE, body: { ...TRANSFER, from: 'shop/db', to: 'pool' } },
   [`GET ${BASE}/search`]: { query: 'q=h1' },
+  [`GET ${BASE}/agent-rules`]: { query: 'hostname=h1' },
   [`DELETE ${ROW}`]: { path: M1 },
 }
 
@@ -316,4 +317,9 @@ export const RESOURCE_ROWS: Readonly<Record<string, readonly Row[]>> = {
   ],
   [`POST ${LIST}/copy`]: TRANSFER_ROWS,
   [`GET ${BASE}/search`]: SEARCH_ROWS,
+  [`GET ${BASE}/agent-rules`]: [
+    bad('no hostname', `GET ${BASE}/agent-rules`),
+    bad('a hostname with a space', `GET ${BASE}/agent-rules?hostname=a%20b`),
+    ...badFreshness(`GET ${BASE}/agent-rules?hostname=h1`),
+  ],
 }

@@ -8,6 +8,7 @@ import { randomUUID } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import { seededRandom, silentLog, start, type Logger } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { noCatalogMetrics, type CatalogMetrics } from '../catalog/catalog-metrics.ts'
@@ -52,6 +53,7 @@ export async function setUpCatalog(setUp: CatalogSetUp = {}): Promise<CatalogHar
       node: of,
       rootName,
       hasPrincipals: setUp.hasPrincipals,
+      checkAgentRule,
       engine,
       clock,
       random,

@@ -51,7 +51,7 @@ const NATIVE_AREAS: readonly (readonly [RegExp, Area])[] = [
   [/ \/(services|instances|heartbeats|explain|watch|prometheus)/, 'services'],
   [/ \/(kv|txn|leases)/, 'keys'],
   [/ \/(locks|elections|groups)/, 'coordination'],
-  [/ \/(namespaces|types|resources|search)/, 'namespaces'],
+  [/ \/(namespaces|types|resources|search|agent-rules)/, 'namespaces'],
   [/ \/metrics/, 'metrics'],
 ]
 const LEASES = { instead: ['coordination', 'operator'] } as const
@@ -67,6 +67,7 @@ function native(name: string, sound: SoundCall): RouteCall {
     may,
     // A lease exists only for the callers that may use it.
     ...(name.includes('/leases') && { ...LEASES, servedWith: 'write' }),
+    ...(name.endsWith('/agent-rules') && { instead: ['services'] }),
   }
 }
 

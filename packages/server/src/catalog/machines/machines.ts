@@ -1,4 +1,4 @@
-import { invalidArgument } from '@rollcall/protocol/errors'
+import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import type { WriteOptions, IdempotentWrites } from '../idempotency.ts'
 import type { Written, CatalogCore } from '../catalog-core.ts'
 import { FAMILY, keyOfPrimary } from '../key-schema.ts'
@@ -7,13 +7,16 @@ import { alreadyExists, checkRevision, resourceNotFound, revisionConflict } from
 import type { Properties } from '../resources/resource-record.ts'
 import { presentRow, type Resource } from '../resources/present-row.ts'
 import type { ResourceWritten, RowWriter } from '../resources/row-writer.ts'
-import { HOSTNAME, MACHINE } from '../resource-types/known-types.ts'
+import { AGENT_RULE, HOSTNAME, MACHINE } from '../resource-types/known-types.ts'
 import { mergeProperties } from '../resources/resource-checks.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
 import type { Patch } from '../resources/resource-writes.ts'
 import type { RowWrite } from '../resources/row-attempt.ts'
 import { drawUuid } from '../uuid.ts'
 import { Placement } from './placement.ts'
+
+/** Of one machine, whose agent reads them in one answer. */
+const AGENT_RULES_MAX = 256
 
 type IfRevision = { readonly ifRevision?: number | undefined }
 
@@ -59,6 +62,34 @@ export class Machines {
   /** Returns every row of a hostname. */
   find(hostname: string): readonly Resource[] {
     return this.#rows(hostname).map((row) => this.#present(row))
+  }
+
+  /**
+   * Returns the namespaces of a machine and the rules in them. For a new machine, these are the ones
+   * in which `register` would place it. Throws `limit_exceeded`.
+   */
+  agentRules(hostname: string): {
+    readonly namespaces: readonly string[]
+    readonly rules: readonly Resource[]
+  } {
+    const { core, reads } = this.#options
+    const { namespaces, resources } = core.tables
+    const rows = this.#rows(hostname)
+    const ids =
+      rows.length > 0
+        ? rows.map(({ nsId }) => nsId).sort()
+        : this.#placement
+            .of(hostname, namespaces)
+            .map(({ id }) => id)
+            .sort()
+    const count = ids.reduce((sum, id) => sum + resources.countOf(AGENT_RULE, id), 0)
+    if (count > AGENT_RULES_MAX) throw limitExceeded('rules of a machine', AGENT_RULES_MAX, count)
+    return {
+      namespaces: ids.map((id) => reads.pathOf(id)).sort(),
+      rules: ids.flatMap((id) =>
+        Array.from(resources.rows(AGENT_RULE, id), (row) => this.#present(row)),
+      ),
+    }
   }
 
   /**

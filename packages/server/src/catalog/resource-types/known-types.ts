@@ -8,6 +8,9 @@ export const MACHINE = 'machine'
 /** The primary key of machines. */
 export const HOSTNAME = 'hostname'
 
+/** Has no primary key, and is in the list of types only with a description. */
+export const AGENT_RULE = 'agent-rule'
+
 export const KNOWN_TYPES: ReadonlyMap<string, string> = new Map([
   ['alarm', 'name'],
   ['collect', 'name'],

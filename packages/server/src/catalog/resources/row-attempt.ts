@@ -2,6 +2,7 @@ import type { CatalogCore } from '../catalog-core.ts'
 import { COMMIT_LIMITS, type Operation } from '../engine.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
 import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
+import { agentRuleCheck } from '../resource-types/agent-rules.ts'
 import type { SchemaChecks } from '../resource-types/schema-checks.ts'
 import type { ViewTables } from '../view/tables.ts'
 import type { ResourceRow } from './resource-index.ts'
@@ -55,6 +56,7 @@ export class RowAttempt {
     const { core, reads, schemas } = options
     const { tables } = core
     const type = tables.types.get(write.type)
+    const checkRule = agentRuleCheck(core, type)
     this.#options = options
     this.#write = write
     this.#tables = tables
@@ -65,6 +67,7 @@ export class RowAttempt {
       type,
       checkSchema: (properties) => {
         schemas.check(type, properties)
+        checkRule?.(properties)
       },
     })
   }

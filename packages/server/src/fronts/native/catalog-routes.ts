@@ -9,6 +9,7 @@ import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import type { Waiters } from '../../http/waiters.ts'
 import { areSeparate } from '../shared/separate-catalogs.ts'
+import { agentRuleRoutes } from './agent-rule-routes.ts'
 import { backupRoutes, type BackupRoutesOptions } from './backup-routes.ts'
 import { electionRoutes } from './election-routes.ts'
 import { groupRoutes } from './group-routes.ts'
@@ -52,4 +53,5 @@ export const catalogRoutes: FastifyPluginAsync<CatalogRoutesOptions> = async (ap
   await app.register(resourceRoutes, options)
   await app.register(resourceBulkRoutes, options)
   await app.register(searchRoutes, options)
+  await app.register(agentRuleRoutes)
 }

@@ -157,6 +157,7 @@ describe('openapi.json', () => {
     'POST /registry/v1/resources/{type}/batch': ['200 4XX', true],
     'POST /registry/v1/resources/{type}/move': ['200 4XX', true],
     'POST /registry/v1/resources/{type}/copy': ['200 4XX', true],
+    'GET /registry/v1/agent-rules': ['200 304 4XX', false],
     'GET /registry/v1/search': ['200 4XX', false],
     'GET /registry/v1/backup': ['200 4XX 5XX', false],
     'GET /registry/v1/restore': ['200 4XX 5XX', false],

@@ -111,6 +111,16 @@ const machines = {
       return scope.may(reportsOf(scope)) ? rows : rows.filter(({ ns }) => scope.may(ns))
     },
   ),
+  // An agent reads its rules without a right on namespaces. A part of them would name services wrongly.
+  agentRules: reads(
+    () => [],
+    (scope, hostname) => {
+      if (!scope.may(some())) scope.demand(reportsOf(scope))
+      const found = scope.planes.catalog.machines.agentRules(hostname)
+      if (!found.namespaces.every((ns) => scope.may(ns))) scope.demand(reportsOf(scope))
+      return found
+    },
+  ),
 } satisfies Rules<Machines>
 
 export const tree = {
