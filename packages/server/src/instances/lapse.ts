@@ -56,9 +56,10 @@ function fallDue(core: PlaneCore, entry: Entry, nowMs: number): void {
 }
 
 function deadlineDue(core: PlaneCore, entry: Entry, nowMs: number): void {
-  if (!isExcused(core, entry, { dueAtMs: deadlineOf(entry), nowMs })) {
-    core.protection.lapse(entry, nowMs)
-  }
+  if (isExcused(core, entry, { dueAtMs: deadlineOf(entry), nowMs })) return
+  // Nodes renew a persistent instance, so its lapse says nothing about the network of clients.
+  if (entry.record.content?.persistence) leave(core, entry)
+  else core.protection.lapse(entry, nowMs)
 }
 
 /** Removes a tombstone first from the digest, and later from the table. */

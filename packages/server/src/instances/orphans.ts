@@ -49,7 +49,7 @@ export function orphanDue(core: PlaneCore, entry: Entry, nowMs: number): void {
   const { hidden, hideAtMs } = entry
   const isOver = !hidden && hideAtMs !== UNKNOWN && nowMs >= hideAtMs
   if (isOver && isExcused(core, entry, { dueAtMs: hideAtMs, nowMs })) return
-  if (isOver && core.judges(entry)) {
+  if (isOver && core.judges(entry) && !entry.record.content?.persistence) {
     core.account(entry)
     core.protection.lapse(entry, nowMs)
   } else if (core.ageLeftMs(entry) <= 0) {

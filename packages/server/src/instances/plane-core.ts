@@ -317,7 +317,7 @@ export class PlaneCore {
     const isCounted = entry.isShown() && this.isJudged(entry)
     if (!isCounted && entry.countedIn === 0) return
     const ttlMs = entry.record.content?.ttlMs ?? 0
-    const isOurs = isCounted && this.judges(entry)
+    const isOurs = isCounted && this.judges(entry) && !entry.record.content?.persistence
     this.protection.count(entry, { isCounted, isOurs, ttlMs }, this.time.lastMs)
   }
 

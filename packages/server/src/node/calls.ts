@@ -50,7 +50,7 @@ function listenersOf({ config, catalog, cluster }: CallParts): CallSettings['reg
     ...config.peers,
     ...config.join,
     ...config.etcd.map((url) => url.replace(/^https?:\/\//, '')),
-    ...(config.raft === undefined ? [] : [config.raft]),
+    ...[config.raft, config.dns].filter((address) => address !== undefined),
   ]
   const listeners = addresses.map((text) => ({
     host: hostOf(text),

@@ -44,6 +44,8 @@ export function createPersistent(
 export interface ScriptedTargets extends Pick<Prober, 'probe'> {
   /** The ports whose checks fail. */
   readonly failing: Set<number>
+  /** The ports that do not answer. */
+  readonly silent: Set<number>
   /** The addresses of host names. */
   readonly names: Map<string, string>
   /** The port of each check that the rule has allowed. */
@@ -51,9 +53,10 @@ export interface ScriptedTargets extends Pick<Prober, 'probe'> {
 }
 
 /** Answers checks without a connection. */
-export function scriptedTargets(failing: Set<number> = new Set()): ScriptedTargets {
+export function scriptedTargets(): ScriptedTargets {
   const targets: ScriptedTargets = {
-    failing,
+    failing: new Set(),
+    silent: new Set(),
     names: new Map(),
     called: [],
     probe({ subject }, { refusal } = {}) {
@@ -61,8 +64,10 @@ export function scriptedTargets(failing: Set<number> = new Set()): ScriptedTarge
       const { host, port } = subject
       const refused = refusal?.(targets.names.get(host) ?? host, port)
       if (refused === undefined) targets.called.push(port)
-      const reason = refused ?? (failing.has(port) ? `port ${port} is closed` : undefined)
-      return Promise.resolve(reason === undefined ? undefined : { reason, isClosed: false })
+      const isClosed = targets.failing.has(port)
+      const silence = targets.silent.has(port) ? 'no answer (EHOSTUNREACH)' : undefined
+      const reason = refused ?? (isClosed ? `port ${port} is closed` : silence)
+      return Promise.resolve(reason === undefined ? undefined : { reason, isClosed })
     },
   }
   return targets

@@ -14,6 +14,7 @@ export interface CallingNodesOptions {
   readonly catalog: Pick<Catalog, 'status' | 'readNow'>
   readonly cluster: {
     readonly hasOthers: boolean
+    status(): { readonly minority: boolean }
     members(): readonly Pick<MemberStatus, 'id' | 'state'>[]
   }
   /** The host name of this machine. */
@@ -27,6 +28,8 @@ export class CallingNodes {
   readonly #options: CallingNodesOptions
   #self: CallingNode
   #live: readonly CallingNode[]
+  #hasView = true
+  #isCutOff = false
   #announce: () => void = () => {}
 
   constructor(options: CallingNodesOptions) {
@@ -40,16 +43,21 @@ export class CallingNodes {
     return this.#live
   }
 
+  /** Whether this node heard fewer than half of the members at the last `look`. */
+  get isCutOff(): boolean {
+    return this.#isCutOff
+  }
+
   /** Whether the other nodes have other catalogs. Then this node does all of its work itself. */
   get areSeparate(): boolean {
     const { cluster, catalog } = this.#options
     return cluster.hasOthers && catalog.status().engine !== 'etcd'
   }
 
-  /** For the own instance of this node. */
+  /** For the own instance of this node. Without a view of the catalog, it does not know its work. */
   get metadata(): Readonly<Record<string, string>> {
     const { machine, isStale } = this.#self
-    return { calls: isStale ? 'stale' : 'current', machine }
+    return this.#hasView ? { calls: isStale ? 'stale' : 'current', machine } : {}
   }
 
   /** Calls `announce` when `metadata` has changed. */
@@ -62,10 +70,12 @@ export class CallingNodes {
     const { catalog, cluster } = this.#options
     const point = catalog.readNow()
     const isStale = !point || (point.staleMs ?? 0) > STALE_AFTER_MS
-    if (isStale !== this.#self.isStale) {
+    if (isStale !== this.#self.isStale || (point !== undefined) !== this.#hasView) {
+      this.#hasView = point !== undefined
       this.#self = { ...this.#self, isStale }
       this.#announce()
     }
+    this.#isCutOff = cluster.status().minority
     const members = this.areSeparate ? [] : cluster.members()
     const others = members.filter(({ id, state }) => state === 'alive' && id !== this.#self.id)
     const before = this.#live

@@ -19,6 +19,7 @@ import {
 import type { CallRule } from '../../security/index.ts'
 import type { CallingNodes } from '../calls/calling-nodes.ts'
 import { rankFor } from '../calls/division.ts'
+import type { Blindness } from './blindness.ts'
 import { verdictIn } from './listing.ts'
 import { publish } from './publish.ts'
 import { needsSecond, verdictOfFirst, verdictOfSecond, type Verdict } from './verdict.ts'
@@ -29,6 +30,7 @@ export interface DutyParts {
   readonly definitions: Definitions
   readonly nodes: CallingNodes
   readonly runner: CheckRunner<Duty>
+  readonly blindness: Blindness
   readonly rule: () => CallRule
   readonly clock: Clock
   readonly log: Logger
@@ -75,7 +77,7 @@ export class Duty {
     this.#settlesAtMs = this.#parts.clock.monotonicMs() + SETTLE_MS
   }
 
-  /** Returns false when the instance is gone from both planes. */
+  /** Returns false when there is nothing left to do, until a plane changes again. */
   review(): boolean {
     const { instances, definitions, clock } = this.#parts
     const nowMs = clock.monotonicMs()
@@ -93,23 +95,31 @@ export class Duty {
 
   /** Only the home ends the record. If it is lost, nobody renews the record. */
   #withoutDefinition(record: InstanceRecord, nowMs: number): boolean {
-    const { instances, catalog } = this.#parts
+    const { instances, catalog, nodes } = this.#parts
     this.isFirst = false
     this.#stopChecks()
     if (!isLive(record) || !record.content.persistence) return false
-    if (record.life.home.node !== instances.place.node) return true
-    const isKnown = (catalog.readNow()?.revision ?? 0) >= record.content.persistence.revision
+    const point = catalog.readNow()
+    if (!point) {
+      // Until a node has a view, the last status is the best that is known.
+      if (nodes.live.length === 1) instances.persistent.renew(this.key)
+      this.#due(nowMs + record.content.ttlMs / 3)
+      return true
+    }
+    if (record.life.home.node !== instances.place.node) return false
+    const isKnown = point.revision >= record.content.persistence.revision
     if (isKnown && nowMs >= this.#settlesAtMs) instances.cancel(this.key)
     else this.#due(nowMs)
     return true
   }
 
   #withDefinition(stored: StoredDefinition, record: InstanceRecord, nowMs: number): void {
-    const { instances, definitions } = this.#parts
+    const { instances, definitions, catalog } = this.#parts
     const { node } = instances.place
     const { ranks, canCheck } = this.#ranks(stored.definition)
     const published = verdictIn(record, stored)
     const written = record.content?.persistence?.revision ?? 0
+    const isViewBehind = written > Math.max(stored.revision, catalog.readNow()?.revision ?? 0)
     const isSecond = ranks[1] === node && canCheck && needsSecond(published)
     this.isFirst = ranks[0] === node
     this.#cancelled = cancelledRevision(record) ?? this.#cancelled
@@ -117,10 +127,7 @@ export class Duty {
       this.#stopChecks()
       if (this.isFirst) this.#write(() => definitions.remove(this.key, stored.revision))
     } else if (!this.isFirst && !isSecond) this.#stopChecks()
-    else if (
-      written > stored.revision ||
-      (written < stored.revision && nowMs < this.#settlesAtMs)
-    ) {
+    else if (isViewBehind || (written < stored.revision && nowMs < this.#settlesAtMs)) {
       // One plane is ahead of the other.
       if (this.isFirst && written > 0) instances.persistent.renew(this.key)
       this.#due(nowMs)
@@ -142,12 +149,17 @@ export class Duty {
     published: Verdict,
     { canCheck, hasSecond, nowMs }: { canCheck: boolean; hasSecond: boolean; nowMs: number },
   ): Verdict {
-    const { checks, removeAfterDownMs = Infinity } = stored.definition
+    const { checks, callsLoopback, removeAfterDownMs = Infinity } = stored.definition
     if (!checks || !canCheck) {
       this.#stopChecks()
       return { health: published.health, checker: checks ? 'nobody' : 'none' }
     }
     const own = this.#check(stored, published.health)
+    if (own.status === 'down' && !callsLoopback && this.#parts.blindness.explains(own.reason)) {
+      this.#downAtMs = undefined
+      this.#due(nowMs + RETRY_MS)
+      return published
+    }
     this.#askedAtMs = published.checker === 'asked' ? (this.#askedAtMs ?? nowMs) : undefined
     const silentAtMs = (this.#askedAtMs ?? Infinity) + answerWithinMs(checks)
     const second = nowMs >= silentAtMs ? 'silent' : 'present'

@@ -8,10 +8,12 @@
 import { CheckRunner, type Prober } from '@rollcall/checks'
 import { withoutRepeats, type Actor, type Random } from '@rollcall/runtime'
 import type { InstanceKey } from '../../instances/index.ts'
+import { Blindness } from './blindness.ts'
 import { Duty, textOf, type DutyParts } from './duty.ts'
 import { withinSockets, type SocketOptions } from './sockets.ts'
 
-export interface KeeperOptions extends Omit<DutyParts, 'runner' | 'failureLog'>, SocketOptions {
+export interface KeeperOptions
+  extends Omit<DutyParts, 'runner' | 'blindness' | 'failureLog'>, SocketOptions {
   readonly prober: Pick<Prober, 'probe'>
   readonly random: Random
 }
@@ -32,12 +34,16 @@ export class Keeper implements Actor {
   constructor(options: KeeperOptions) {
     const { instances, clock, random } = options
     const failureLog = withoutRepeats(options.log, clock)
-    const prober = withinSockets(options.prober, { ...options, log: failureLog })
+    const blindness = new Blindness(() => options.nodes.isCutOff)
+    const prober = withinSockets(blindness.observing(options.prober), {
+      ...options,
+      log: failureLog,
+    })
     const onChange = (duty: Duty): void => {
       this.#mark(duty.key)
     }
     const runner = new CheckRunner<Duty>({ prober, clock, random, onChange })
-    this.#parts = { ...options, runner, failureLog }
+    this.#parts = { ...options, runner, blindness, failureLog }
     instances.persistent.follow((key) => {
       this.#mark(key)
     })

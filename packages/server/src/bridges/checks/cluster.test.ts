@@ -1,0 +1,219 @@
+import { setImmediate } from 'node:timers/promises'
+import type { RegisterBody } from '@rollcall/protocol'
+import { seededRandom, silentLog, start } from '@rollcall/runtime'
+import { expect, test } from 'vitest'
+import { noCatalogMetrics } from '../../catalog/catalog-metrics.ts'
+import { Catalog } from '../../catalog/index.ts'
+import { createMemoryEngine } from '../../engines/memory/index.ts'
+import { ClusterStatusView } from '../../instances/index.ts'
+import { BreakableEngine } from '../../testing/breakable-engine.ts'
+import { createPersistent, scriptedTargets } from '../../testing/persistent-harness.ts'
+import { keyOfId, testNodes, WALL_MS } from '../../testing/replication-harness.ts'
+import { SimProcess } from '../../testing/simulation/sim-process.ts'
+import { CallingNodes } from '../index.ts'
+
+const NAMES = ['n1', 'n2', 'n3']
+const IDS = Array.from({ length: 12 }, (_, at) => `i${at}`)
+const FROM = '10.0.0.5'
+const BODY: RegisterBody = {
+  addresses: [`tcp://${FROM}:80`],
+  persistent: true,
+  ttlMs: 9_000,
+  checks: [{ target: 'tcp', intervalMs: 1_000 }],
+}
+
+interface Kind {
+  /** Like a node of release 0.2.0, it neither checks nor says that it can. */
+  readonly isOld?: boolean
+  readonly hasNoCatalog?: boolean
+}
+
+/** Nodes on a simulated network that share one engine. Only `n1` runs on the machine `here`. */
+function world() {
+  const net = testNodes()
+  const random = seededRandom(1)
+  const wallMs = () => WALL_MS + net.queue.nowMs
+  const { clock: engineClock } = new SimProcess({ queue: net.queue, random, wallMs })
+  const shared = createMemoryEngine({ clock: engineClock, random, log: silentLog })
+  start(shared)
+  const pass = async (ms: number) => {
+    for (let left = ms; left > 0; left -= 50) {
+      net.run(50)
+      await setImmediate()
+    }
+  }
+  const add = async (name: string, { isOld = false, hasNoCatalog = false }: Kind = {}) => {
+    const { plane, replicator, process, boots } = net.start(name, name === 'n1' ? [] : ['n1'])
+    const { clock } = process
+    const engine = new BreakableEngine(shared)
+    if (hasNoCatalog) engine.cutOff()
+    const given = { clock, random, log: silentLog, metrics: noCatalogMetrics, spoolFolder: '' }
+    const catalog = new Catalog({ ...given, node: name, engine })
+    start(catalog)
+    const view = new ClusterStatusView(replicator)
+    const cluster = { hasOthers: false, members: () => view.members(), status: () => view.status() }
+    const parts = { instances: plane, catalog, cluster, clock }
+    const nodes = new CallingNodes({ ...parts, machine: name === 'n1' ? 'here' : name })
+    const targets = scriptedTargets()
+    const persistent = createPersistent({ ...parts, nodes, prober: targets })
+    const announce = () => {
+      plane.registerSelf({ addresses: [`http://${name}.test:7400`], metadata: nodes.metadata })
+    }
+    while (boots.length === 0) await pass(100)
+    await pass(1_000)
+    if (!isOld) {
+      announce()
+      nodes.onMetadata(announce)
+      start(persistent)
+    }
+    const shown = () => [...plane.snapshot(keyOfId('')).instances]
+    /** Every status that clients have seen since `watch`. */
+    const seen = new Set<string>()
+    const watch = () => {
+      plane.core.onStatus = (entry) => {
+        if (entry.service.name !== 'web') return
+        seen.add(entry.isShown() ? entry.record.content.status : 'gone')
+      }
+    }
+    const register = async (ids: readonly string[], body = BODY, from = FROM) => {
+      const all = Promise.all(
+        ids.map((id) => persistent.register({ ref: keyOfId(id), body, from })),
+      )
+      await pass(500)
+      await all
+    }
+    const statuses = () => shown().map(({ record }) => record.content.status)
+    const homes = () => [...new Set(shown().map(({ record }) => record.life.home.node))].sort()
+    const explain = (id: string) => plane.explain(keyOfId(id)).sentence
+    const reads = { statuses, homes, explain, seen, watch }
+    return { ...reads, plane, process, engine, catalog, targets, register }
+  }
+  return { ...net, pass, add }
+}
+
+/** Three nodes with twelve instances that are up. */
+async function setUp(third: Kind = {}) {
+  const w = world()
+  const n1 = await w.add('n1')
+  const n2 = await w.add('n2')
+  const n3 = await w.add('n3', third)
+  await w.pass(2_000)
+  await n1.register(IDS)
+  await w.pass(1_000)
+  const all = [n1, n2, n3]
+  for (const node of all) node.watch()
+  expect(n2.statuses()).toEqual(each('up'))
+  return { ...w, n1, n2, n3, all }
+}
+
+const each = (status: string) => IDS.map(() => status)
+
+test('each instance is checked by one node, and others take over without a change', async () => {
+  const { n1, n2, n3, all, pass, add } = await setUp()
+  const calls = () => all.reduce((sum, { targets }) => sum + targets.called.length, 0)
+  const before = calls()
+  await pass(5_000)
+  expect([calls() - before, n1.homes()]).toEqual([5 * IDS.length, NAMES])
+  n3.process.kill()
+  await pass(20_000)
+  expect(n1.homes()).toEqual(['n1', 'n2'])
+  await add('n3')
+  await pass(3_000)
+  expect([n1.homes(), [...n1.seen, ...n2.seen]]).toEqual([NAMES, []])
+})
+
+test('a failure needs a second node, and a node that alone fails changes nothing', async () => {
+  const { n1, n2, n3, all, pass } = await setUp()
+  n1.targets.failing.add(80)
+  await pass(25_000)
+  expect(all.flatMap(({ seen }) => [...seen])).toEqual([])
+  expect(IDS.map(n3.explain).join()).toMatch(/fail on node "n1", but pass on node "n[23]"/)
+  for (const { targets } of all) targets.failing.add(80)
+  await pass(3_000)
+  expect(n2.statuses()).toEqual(each('down'))
+  n3.process.kill()
+  n2.seen.clear()
+  await pass(15_000)
+  expect([...n2.seen]).toEqual([])
+  n2.targets.failing.clear()
+  await pass(2_000)
+  expect(n1.statuses()).toEqual(each('up'))
+})
+
+test('a node that is cut off from everything spoils no status when it returns', async () => {
+  const { n3, all, links, pass } = await setUp()
+  for (const other of ['n1', 'n2']) {
+    links.cut('n3', other)
+    links.cut(other, 'n3')
+  }
+  n3.engine.cutOff()
+  n3.targets.silent.add(80)
+  await pass(30_000)
+  n3.targets.silent.clear()
+  links.healAll()
+  n3.engine.mend()
+  await pass(15_000)
+  expect(all.flatMap(({ seen }) => [...seen]).filter((status) => status !== 'up')).toEqual([])
+  expect(n3.statuses()).toEqual(each('up'))
+})
+
+test('the last node goes on checking without the catalog', async () => {
+  const { n1, n2, n3, pass } = await setUp()
+  n2.process.kill()
+  n3.process.kill()
+  n1.engine.cutOff()
+  await pass(15_000)
+  n1.targets.failing.add(80)
+  await pass(3_000)
+  expect([n1.statuses(), [...n1.seen]]).toEqual([each('down'), ['down']])
+})
+
+test('a node whose view is stale gets no work, also if it starts while all are', async () => {
+  const { n1, n2, n3, pass, add } = await setUp()
+  n3.engine.cutOff()
+  await pass(13_000)
+  expect(n1.homes()).toEqual(['n1', 'n2'])
+  for (const { engine } of [n1, n2]) engine.cutOff()
+  n3.process.kill()
+  const restarted = await add('n3', { hasNoCatalog: true })
+  await pass(25_000)
+  expect([n1.homes(), [...n1.seen]]).toEqual([['n1', 'n2'], []])
+  n1.process.kill()
+  n2.process.kill()
+  await pass(20_000)
+  expect([restarted.statuses(), restarted.homes()]).toEqual([each('up'), ['n3']])
+})
+
+test('a node of an earlier release is not chosen, and a cancel there holds', async () => {
+  const { n1, n3, pass } = await setUp({ isOld: true })
+  expect(n1.homes()).toEqual(['n1', 'n2'])
+  for (const id of IDS) n3.plane.cancel(keyOfId(id))
+  await pass(5_000)
+  expect([n1.statuses(), [...n1.seen], n1.catalog.definitions.size]).toEqual([[], ['gone'], 0])
+})
+
+test('a cancel does not return through a node whose view is behind', async () => {
+  const { n1, n2, n3, pass } = await setUp()
+  n3.engine.pauseWatches()
+  const cancels = Promise.all(IDS.map((id) => n1.plane.cancelAnywhere(keyOfId(id))))
+  await pass(5_000)
+  await cancels
+  expect([...n2.seen]).toEqual(['gone'])
+  await n2.register(IDS)
+  await pass(2_000)
+  n3.engine.resumeWatches()
+  await pass(5_000)
+  expect([n3.statuses(), n1.catalog.definitions.size]).toEqual([each('up'), IDS.length])
+})
+
+test('only the registering machine checks loopback, and the status stays without it', async () => {
+  const { n1, n2, n3, pass } = await setUp()
+  await n1.register(IDS, { ...BODY, addresses: ['tcp://127.0.0.1:81'] }, '127.0.0.1')
+  await pass(2_000)
+  expect(n2.homes()).toEqual(['n1'])
+  n1.process.kill()
+  await pass(20_000)
+  expect([...n2.targets.called, ...n3.targets.called]).not.toContain(81)
+  expect(n2.statuses()).toEqual(each('up'))
+  expect(n2.explain('i0')).toContain('no node runs on its machine')
+})
