@@ -10,6 +10,7 @@ import { cpus } from 'node:os'
 import { ROOT } from '@rollcall/runtime/testing'
 import { agentScenarios } from './agent/index.ts'
 import { catalogScenarios } from './catalog/index.ts'
+import { checkScenarios } from './checks/index.ts'
 import { clientScenarios } from './clients/index.ts'
 import { clusterScenarios } from './cluster/index.ts'
 import { dashboardScenarios } from './dashboard/index.ts'
@@ -29,6 +30,7 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   clients: clientScenarios,
   instances: instanceScenarios,
   catalog: catalogScenarios,
+  checks: checkScenarios,
   cluster: clusterScenarios,
   groups: groupScenarios,
   resources: resourceScenarios,

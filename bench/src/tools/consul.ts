@@ -7,6 +7,8 @@
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { createServer, type AddressInfo } from 'node:net'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { Child, freePort, until, type Core } from '@rollcall/runtime/testing'
 import { Leftovers } from './leftovers.ts'
@@ -58,7 +60,9 @@ export async function startConsul(
     disable_update_check: true,
     log_level: 'err',
   }
-  const args = ['agent', '-hcl', JSON.stringify(config)]
+  const file = join(folder.path, 'consul.json')
+  await writeFile(file, JSON.stringify(config))
+  const args = ['agent', '-config-file', file]
   const child = started.use(new Child({ program: PROGRAM, args, core }))
   const url = `http://127.0.0.1:${ports.http}`
   const leads = async (): Promise<true | undefined> => {

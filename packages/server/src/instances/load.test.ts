@@ -35,6 +35,7 @@ function stored(id: string, about: StoredOf = {}): StoredInstance {
         contentVersion: stamp,
         clientVersion: stamp,
         statusReason: '',
+        persistence: null,
         unknownFacts: [],
         registeredAtMs: stampedMs,
         upSinceMs: stampedMs,

@@ -50,7 +50,7 @@ export interface AppSetUp {
   /** The name of the root namespace in foreign protocols. */
   readonly rootName?: string
   readonly catalogMembers?: Planes['catalogMembers']
-  readonly persistent?: Partial<PersistentOptions>
+  readonly persistent?: Partial<Omit<PersistentOptions, 'catalog'>>
   /** Lets a test observe the operations of each request. */
   readonly observe?: (operations: Operations) => Operations
   /** Returns the served catalog. By default, the catalog of the harness. */

@@ -6,7 +6,7 @@
  */
 
 import type { Catalog } from '../../catalog/index.ts'
-import type { InstancePlane, MemberStatus } from '../../instances/index.ts'
+import type { ClusterStatus, InstancePlane, MemberStatus } from '../../instances/index.ts'
 import type { CallingNode } from './division.ts'
 
 export interface CallingNodesOptions {
@@ -14,7 +14,7 @@ export interface CallingNodesOptions {
   readonly catalog: Pick<Catalog, 'status' | 'readNow'>
   readonly cluster: {
     readonly hasOthers: boolean
-    status(): { readonly minority: boolean }
+    status(): Pick<ClusterStatus, 'minority' | 'alive' | 'members'>
     members(): readonly Pick<MemberStatus, 'id' | 'state'>[]
   }
   /** The host name of this machine. */
@@ -75,7 +75,9 @@ export class CallingNodes {
       this.#self = { ...this.#self, isStale }
       this.#announce()
     }
-    this.#isCutOff = cluster.status().minority
+    const status = cluster.status()
+    // The plane notices its isolation a tick after it has lost the members.
+    this.#isCutOff = status.minority || 2 * status.alive < status.members
     const members = this.areSeparate ? [] : cluster.members()
     const others = members.filter(({ id, state }) => state === 'alive' && id !== this.#self.id)
     const before = this.#live

@@ -156,6 +156,7 @@ export class Duty {
     }
     const own = this.#check(stored, published.health)
     if (own.status === 'down' && !callsLoopback && this.#parts.blindness.explains(own.reason)) {
+      this.#askedAtMs = undefined
       this.#downAtMs = undefined
       this.#due(nowMs + RETRY_MS)
       return published

@@ -24,6 +24,7 @@ const content: fc.Arbitrary<Content> = fc
     clientVersion: parts.contentVersion,
     // A node of the first release drops them from the same version.
     statusReason: '',
+    persistence: null,
     unknownFacts: isWhole ? ['new'] : [],
     hostname: `h ${text(parts.lifetime)} ${text(parts.contentVersion)}`,
     addresses: [],

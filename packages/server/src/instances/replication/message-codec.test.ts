@@ -24,6 +24,7 @@ const CONTENT: Content = {
   registeredAtMs: 1,
   upSinceMs: 1,
   statusReason: '',
+  persistence: null,
   unknownFacts: [],
   hostname: 'h',
   addresses: ['http://h:80'],

@@ -46,6 +46,7 @@ const content: fc.Arbitrary<Content> = fc
         ? clientVersion
         : each.contentVersion,
     statusReason: '',
+    persistence: null,
     unknownFacts: [],
   }))
 const place = fc.record({ env: name, service: name, zone: name })
