@@ -28,7 +28,7 @@ export const CHECK_COUNTERS = {
   checks: {
     name: 'rollcall_checks_total',
     unit: 'checks',
-    help: 'Checks that this node has run. A skipped one has no result, because the node lacked a socket.',
+    help: 'Checks that this node has run. A skipped one has no result, because the node lacked a socket, or was cut off and got no answer.',
     label: 'outcome',
     values: ['passed', 'failed', 'skipped'],
   },

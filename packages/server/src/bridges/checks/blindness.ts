@@ -24,6 +24,7 @@ export class Blindness {
     return this.#isCutOff() && !this.#hasHeard && SILENCE.test(reason)
   }
 
+  /** Returns a prober that does not count such failures. */
   observing(prober: Pick<Prober, 'probe'>): Pick<Prober, 'probe'> {
     return {
       probe: async (check, options) => {
@@ -32,6 +33,7 @@ export class Blindness {
         if (!this.#isCutOff()) this.#hasHeard = false
         else if (subject.kind !== 'command' && !isLoopback(subject.host)) {
           this.#hasHeard ||= !problem || problem.isClosed
+          if (problem && this.explains(problem.reason)) return { ...problem, isOwnFault: true }
         }
         return problem
       },

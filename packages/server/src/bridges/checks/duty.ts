@@ -154,13 +154,11 @@ export class Duty {
       this.#stopChecks()
       return { health: published.health, checker: checks ? 'nobody' : 'none' }
     }
+    const found = this.#parts.runner.healthOf(this)
+    const isNews = found?.status === 'down' && published.health.status !== 'down'
+    // These failures came before the node noticed that it is cut off.
+    if (isNews && !callsLoopback && this.#parts.blindness.explains(found.reason)) this.#stopChecks()
     const own = this.#check(stored, published.health)
-    if (own.status === 'down' && !callsLoopback && this.#parts.blindness.explains(own.reason)) {
-      this.#askedAtMs = undefined
-      this.#downAtMs = undefined
-      this.#due(nowMs + RETRY_MS)
-      return published
-    }
     this.#askedAtMs = published.checker === 'asked' ? (this.#askedAtMs ?? nowMs) : undefined
     const silentAtMs = (this.#askedAtMs ?? Infinity) + answerWithinMs(checks)
     const second = nowMs >= silentAtMs ? 'silent' : 'present'
