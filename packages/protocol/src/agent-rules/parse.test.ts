@@ -65,6 +65,7 @@ test.each([
   ['nmae: shop', 'the key "nmae"'],
   ['name: infra.machine', 'reserved'],
   ['name: my shop', '"name" must be'],
+  ['name:\u00A0shop', 'no-break space'],
   ['name: null', '"name" must be'],
   ['scheme: http://', '"scheme" must be'],
   ['ttl: 30000', 'from 9s to 1440m, in ms, s or m'],

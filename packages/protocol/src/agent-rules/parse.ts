@@ -12,16 +12,23 @@ import { Values } from './values.ts'
 
 /** The properties that contain YAML. The others are plain text. */
 const STRUCTURED: ReadonlySet<string> = new Set(['match', 'tags', 'metadata', 'checks'])
+/** An editor does not show these, and the parser reports only their consequences. */
+const HIDDEN_CAUSES: readonly (readonly [RegExp, string])[] = [
+  [/^ *(- *)?(\w+:)?\u00A0/m, 'the line has a no-break space; replace it with a space'],
+  [/[\0\uFFFD]/, 'the text is not UTF-8; save the file as UTF-8'],
+]
 const ORDER_MAX = 1_000_000
 const ORDER_DEFAULT = 100
 
 /** Throws `invalid_argument` with the problems and their lines. */
 export function parseRuleFile(path: string, text: string): readonly AgentRule[] {
   const yaml = new YamlReader(path, text)
-  const unreadable = text.replaceAll(/\r\n?/g, '\n').search(/[\0\uFFFD]/)
-  if (unreadable !== -1) {
+  const lines = text.replaceAll(/\r\n?/g, '\n')
+  for (const [pattern, problem] of HIDDEN_CAUSES) {
+    const offset = lines.search(pattern)
+    if (offset === -1) continue
     yaml.problems.length = 0
-    yaml.report({ offset: unreadable }, 'the text is not UTF-8; save the file as UTF-8')
+    yaml.report({ offset }, problem)
   }
   // The parser misreads the text after a syntax error, which would add false problems.
   yaml.demandNoProblems('The file of rules')
