@@ -24,7 +24,7 @@ test('stops reading at the connections', () => {
 
   const table = procReader(tree.root).listenerTable('net/tcp') ?? ''
   expect(parseListeners(table)).toHaveLength(600)
-  expect(table.length).toBeLessThan(300_000)
+  expect(table.length).toBeLessThan(110_000)
 })
 
 test('skips half-open connections that older kernels list among the listening sockets', () => {

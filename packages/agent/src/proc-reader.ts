@@ -36,8 +36,11 @@ export interface ProcReader {
 /** Errors of the agent itself. Any other error of the system only concerns one file. */
 const OWN_FAULTS: ReadonlySet<unknown> = new Set(['EISDIR', 'EMFILE', 'ENFILE', 'ENOMEM'])
 
-const CHUNK_BYTES = 65_536
-const LISTENING = ' 0A '
+const CHUNK_BYTES = 4_096
+
+/** The states of listening sockets, and of the half-open connections that older kernels list there. */
+const LISTENING = / 0[A3] /
+const STATE_LENGTH = 4
 
 /**
  * Reads below a root folder, by default `/proc`.
@@ -92,8 +95,8 @@ function readListenerTable(path: string): string {
       if (size === 0) return text
       text += chunk.toString('latin1', 0, size)
       if (text.length - searchedTo < CHUNK_BYTES) continue
-      if (!text.includes(LISTENING, searchedTo)) return text
-      searchedTo = text.length - LISTENING.length
+      if (!LISTENING.test(text.slice(searchedTo))) return text
+      searchedTo = text.length - STATE_LENGTH
     }
   } finally {
     closeSync(file)

@@ -6,6 +6,7 @@
  */
 
 import type { Prober } from '@rollcall/checks'
+import { isDeepStrictEqual } from 'node:util'
 import type { Registrar, Registration } from '@rollcall/client'
 import { MACHINE_SERVICE, hasCode, type RegistryError } from '@rollcall/protocol'
 import type { Actor, Clock, Logger, Random } from '@rollcall/runtime'
@@ -60,6 +61,7 @@ export class SelfRegistration implements Actor {
   readonly #refused = new Map<string, number>()
   readonly #offers: CheckedOffers
   #survey: Survey | undefined
+  #naming: Naming | undefined
   #cancelGathering: (() => void) | undefined
   #known = new Map<string, Known>()
   #isReplaced = false
@@ -137,8 +139,15 @@ export class SelfRegistration implements Actor {
   #take(survey: Survey, signal: AbortSignal): void {
     // The agent may have been stopped or replaced during the survey.
     if (signal.aborted || this.#isReplaced) return
+    const naming = this.#options.naming()
+    // Cheap, since unchanged processes and rules are the same objects.
+    if (isDeepStrictEqual([survey, naming], [this.#survey, this.#naming])) {
+      this.#repeatRefused()
+      return
+    }
     this.#survey = survey
-    this.#offers.set(offersOf(survey, this.#options.naming()), survey.machine.addresses)
+    this.#naming = naming
+    this.#offers.set(offersOf(survey, naming), survey.machine.addresses)
     this.#update()
   }
 

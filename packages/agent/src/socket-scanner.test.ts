@@ -190,7 +190,7 @@ test('searches rarely for an invisible owner, and finds it when it becomes visib
   tree.run(100, { comm: 'other' })
   const { scanner, walked } = setUp(tree.root)
 
-  for (let scans = 0; scans < 15; scans += 1) await scanner.scan()
+  for (let scans = 0; scans < 150; scans += 1) await scanner.scan()
   expect(walked).toHaveLength(3)
 
   tree.run(100, { comm: 'api', sockets: ['11'] })

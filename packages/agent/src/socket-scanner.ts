@@ -55,7 +55,6 @@ interface Owner {
 
 // A socket may be visible shortly before its process, so the first scans always walk.
 const EAGER_WALKS = 3
-const LATE_WALK_AT_SCAN = 15
 const SCANS_PER_RARE_WALK = 150
 
 /** A socket rarely changes its owner, so the owners take turns. */
@@ -129,7 +128,7 @@ export class SocketScanner {
     if (this.#owners.has(inode)) return false
     const scans = this.#missed.get(inode) ?? 0
     this.#missed.set(inode, scans + 1)
-    return scans < EAGER_WALKS || scans === LATE_WALK_AT_SCAN || scans % SCANS_PER_RARE_WALK === 0
+    return scans < EAGER_WALKS || scans % SCANS_PER_RARE_WALK === 0
   }
 
   /** Stops when all owners are found. */
