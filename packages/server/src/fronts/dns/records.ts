@@ -94,7 +94,9 @@ export function tiersOf(groups: Tiers): Tiers | undefined {
 }
 
 export function countOf(set: RecordSet | undefined): number {
-  return Object.values(set ?? {}).flatMap((tiers) => tiers?.flat() ?? []).length
+  return Object.values(set ?? {})
+    .flatMap((tiers) => tiers ?? [])
+    .reduce((sum, tier) => sum + tier.length, 0)
 }
 
 /** The name of the record must be `.`. */

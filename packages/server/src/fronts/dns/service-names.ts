@@ -8,6 +8,7 @@ import { isLoopbackAddress } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { Instances, Operations, ServiceKey, ShownInstance } from '../../operations/index.ts'
 import { OfferedAddresses } from '../shared/offered-addresses.ts'
+import { createEndpoints, type EndpointOf } from './endpoints.ts'
 import { fold, readingsOf, type Name } from './names.ts'
 import { createRecordCache } from './record-cache.ts'
 import { NO_RECORDS, type RecordSet } from './records.ts'
@@ -37,7 +38,7 @@ interface Index {
 
 export class ServiceNames implements Disposable {
   readonly #all: Instances
-  readonly #ttl: number
+  readonly #endpointOf: EndpointOf
   readonly #offered: OfferedAddresses
   readonly #cache = createRecordCache()
   readonly #unsubscribe: () => void
@@ -47,7 +48,7 @@ export class ServiceNames implements Disposable {
   constructor(all: Instances, { ttl, clock }: { readonly ttl: number; readonly clock: Clock }) {
     this.#offered = new OfferedAddresses({ instances: all, clock })
     this.#all = all
-    this.#ttl = ttl
+    this.#endpointOf = createEndpoints(ttl)
     this.#unsubscribe = all.subscribeAll((key) => {
       if (!this.#index) return
       add(this.#index, key)
@@ -118,7 +119,7 @@ export class ServiceNames implements Disposable {
       zone,
       domain,
       ownZone: instances.place.zone,
-      ttl: this.#ttl,
+      endpointOf: this.#endpointOf,
       offered: (instance) => this.#offered.of(instance, caller.address),
     })
     this.#cache.set(id, { revision, records })

@@ -5,13 +5,10 @@
  */
 
 import { effectiveStatus, type ShownInstance } from '../../operations/index.ts'
+import type { Endpoint, EndpointOf } from './endpoints.ts'
 import { endsOf, fold } from './names.ts'
 import {
-  encodeRecord,
-  hostRecord,
   NO_RECORDS,
-  parseHost,
-  targetOf,
   tiersOf,
   type EncodedRecord,
   type Host,
@@ -26,7 +23,6 @@ const WEIGHT_STEP = 256
 const UINT16_MAX = 0xff_ff
 /** More records fit into no message. */
 const RECORDS_MAX = 4_096
-const ADDRESS = /^(?<scheme>[^:]+):\/\/(?<host>\[.*?\]|[^:]+):(?<port>\d+)/
 
 /** Instances match, but none is usable. The name then does not exist, as in Consul. */
 export const UNUSABLE: RecordSet = {}
@@ -38,15 +34,9 @@ export interface Selection {
   readonly zone: string | undefined
   readonly ownZone: string
   readonly domain: string
-  readonly ttl: number
+  readonly endpointOf: EndpointOf
   /** The addresses of an instance that are of use to the caller. */
   readonly offered: (instance: ShownInstance) => readonly string[]
-}
-
-interface Endpoint {
-  readonly scheme: string
-  readonly host: Host
-  readonly port: number
 }
 
 interface Member {
@@ -63,7 +53,7 @@ export function serviceRecords(
 ): RecordSet | undefined {
   const { zone, selector } = selection
   const inZone = [...instances].filter((one) => zone === undefined || fold(one.zone) === zone)
-  const members = inZone.flatMap((instance) => memberOf(instance, selection) ?? [])
+  const members = inZone.map((one) => memberOf(one, selection)).filter((one) => one !== undefined)
   const records = recordsOf(members, selection)
   if (records.srv) return records
   const isAbove = (tag: string): boolean => endsOf(tag).some((end) => end === selector)
@@ -72,21 +62,15 @@ export function serviceRecords(
 }
 
 function memberOf(instance: ShownInstance, selection: Selection): Member | undefined {
-  const { selector, ownZone, offered } = selection
+  const { selector, ownZone, offered, endpointOf } = selection
   const { tags, addresses } = instance.record.content
   const isWhole = selector === undefined || tags.some((tag) => fold(tag) === selector)
-  const fits = ({ scheme }: Endpoint): boolean => isWhole || scheme === selector
-  if (!isWhole && !addresses.flatMap(endpointOf).some(fits)) return undefined
-  const endpoints = offered(instance).flatMap(endpointOf).filter(fits)
+  const fits = (one: Endpoint | undefined): one is Endpoint =>
+    one !== undefined && (isWhole || one.scheme === selector)
+  if (!isWhole && !addresses.map(endpointOf).some(fits)) return undefined
+  const endpoints = offered(instance).map(endpointOf).filter(fits)
   const atSite = instance.zone === ownZone ? 0 : 1
   return { instance, endpoints, distance: instance.homeZone ? 2 : atSite }
-}
-
-function endpointOf(address: string): Endpoint[] {
-  const parts = ADDRESS.exec(address)?.groups ?? {}
-  const host = parseHost(parts['host'] ?? '')
-  const port = Number(parts['port'])
-  return host && port <= UINT16_MAX ? [{ scheme: fold(parts['scheme'] ?? ''), host, port }] : []
 }
 
 function recordsOf(members: readonly Member[], selection: Selection): RecordSet {
@@ -101,10 +85,15 @@ function recordsOf(members: readonly Member[], selection: Selection): RecordSet 
     .filter((tier) => tier.length > 0)
   const hosts = new Map<string, EncodedRecord>()
   const ofType = (type: Host['type']): Tiers | undefined =>
-    tiersOf(tiers.map((tier) => newHosts(tier, type, { hosts, ttl: selection.ttl })))
+    tiersOf(tiers.map((tier) => newHosts(tier, type, hosts)))
   const [a, aaaa] = [ofType('a'), ofType('aaaa')]
   const cname = (a ?? aaaa) ? undefined : ofType('cname')
-  return { a, aaaa, cname, srv: tiersOf(srvRecords(tiers, { ...selection, hosts, spills })) }
+  return {
+    a,
+    aaaa,
+    cname,
+    srv: tiersOf(srvRecords(tiers, { domain: selection.domain, hosts, spills })),
+  }
 }
 
 function usableOf(members: readonly Member[]): Member[] {
@@ -120,41 +109,41 @@ function preferred(members: Member[], condition: (instance: ShownInstance) => bo
   return fulfilling.length > 0 ? fulfilling : members
 }
 
-interface Hosts {
-  /** The record of each host that was encoded so far. */
-  readonly hosts: Map<string, EncodedRecord>
-  readonly ttl: number
-}
+/** The record of each host that is already in a list. */
+type Hosts = Map<string, EncodedRecord>
 
-function newHosts(tier: Member[], type: Host['type'], { hosts, ttl }: Hosts): EncodedRecord[] {
-  return tier
-    .flatMap(({ endpoints }) => endpoints)
-    .flatMap(({ host }) => {
-      if (host.type !== type || hosts.has(host.text)) return []
-      const record = hostRecord(host, ttl)
+function newHosts(tier: readonly Member[], type: Host['type'], hosts: Hosts): EncodedRecord[] {
+  const records: EncodedRecord[] = []
+  for (const { endpoints } of tier) {
+    for (const { host, record } of endpoints) {
+      if (host.type !== type || hosts.has(host.text)) continue
       hosts.set(host.text, record)
-      return record
-    })
+      records.push(record)
+    }
+  }
+  return records
 }
 
 /** One record for each instance, since its further addresses may speak other protocols. */
 function srvRecords(
   tiers: readonly Member[][],
-  { hosts, ttl, domain, spills }: Hosts & { readonly domain: string; readonly spills: boolean },
+  { hosts, domain, spills }: { hosts: Hosts; domain: string; spills: boolean },
 ): Tiers {
   const weightOf = ({ instance }: Member): number => Math.max(1, instance.record.content.weight)
-  const heaviest = tiers.flat().reduce((most, member) => Math.max(most, weightOf(member)), 1)
+  const heaviest = Math.max(1, ...tiers.map((tier) => Math.max(...tier.map(weightOf))))
   const step = Math.min(WEIGHT_STEP, UINT16_MAX / heaviest)
   const places = new Set<string>()
-  return tiers.map((tier, at) =>
-    tier.flatMap((member) => {
-      const { host, port } = member.endpoints[0] as Endpoint
-      if (places.has(`${host.text} ${port}`)) return []
-      places.add(`${host.text} ${port}`)
+  return tiers.map((tier, at) => {
+    const records: EncodedRecord[] = []
+    for (const member of tier) {
+      const [endpoint] = member.endpoints
+      if (!endpoint || places.has(endpoint.place)) continue
+      places.add(endpoint.place)
       const weight = Math.max(1, Math.round(weightOf(member) * step))
-      const data = { priority: spills ? 1 : at + 1, weight, port, target: targetOf(host, domain) }
-      const glue = host.type === 'cname' ? undefined : hosts.get(host.text)?.bytes
-      return { ...encodeRecord({ name: '.', type: 'SRV', ttl, data }), glue }
-    }),
-  )
+      const bytes = endpoint.srvBytes({ priority: spills ? 1 : at + 1, weight, domain })
+      const { type, text } = endpoint.host
+      records.push({ bytes, glue: type === 'cname' ? undefined : hosts.get(text)?.bytes })
+    }
+    return records
+  })
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { FactsRequest, ShownInstance } from '../../operations/index.ts'
+import { createEndpoints } from './endpoints.ts'
 import { serviceRecords } from './service-records.ts'
 import { dataOf, setUpDns } from './testing/set-up.ts'
 
@@ -114,7 +115,7 @@ test('offers held and unreachable instances only if there is no other', async ()
       zone: undefined,
       ownZone: 'z1',
       domain: 'd',
-      ttl: 0,
+      endpointOf: createEndpoints(0),
       offered: ({ record }) => record.content.addresses,
     })
       ?.a?.flat()

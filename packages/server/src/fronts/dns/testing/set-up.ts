@@ -18,9 +18,10 @@ export interface Asked {
   readonly size?: number
 }
 
-export interface Response extends Required<
-  Pick<Packet, 'answers' | 'authorities' | 'additionals'>
-> {
+export interface Response {
+  readonly answers: readonly Answer[]
+  readonly authorities: readonly Answer[]
+  readonly additionals: readonly Answer[]
   readonly rcode: string
   readonly flag_tc: boolean
   readonly flag_aa: boolean
