@@ -9,12 +9,11 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { API_BASE } from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
-import { freePort } from '@rollcall/runtime/testing'
 import { compare, type Contest, type Side } from '../clients/contest.ts'
 import { TTL_MS } from '../clients/node.ts'
 import { ourNode } from '../suite/measures.ts'
 import { MEASURED_CORE, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
-import { CONSUL_ADVICE, consulVersion, startConsul } from '../tools/consul.ts'
+import { CONSUL_ADVICE, consulVersion, startConsul, unlockedPort } from '../tools/consul.ts'
 import { runDnsperf, type DnsLoad } from '../tools/dnsperf.ts'
 import { temporaryFolder } from '../tools/temporary-folder.ts'
 
@@ -35,9 +34,8 @@ const addresses = (service: string): string =>
 const records = (service: string): string => `_${service}._tcp.service.consul SRV\n`
 
 const LOADS = [
-  { measure: 'A and AAAA, UDP', linesOf: addresses, transport: 'udp' },
-  { measure: 'SRV, UDP', linesOf: records, transport: 'udp' },
-  { measure: 'SRV, TCP', linesOf: records, transport: 'tcp' },
+  { measure: 'A and AAAA', linesOf: addresses },
+  { measure: 'SRV', linesOf: records },
 ] as const
 
 export const dnsScenarios: readonly Scenario[] = [
@@ -48,7 +46,7 @@ async function queries(bench: Bench): Promise<Row[]> {
   const version = await consulVersion()
   if (version === undefined) throw new Error(CONSUL_ADVICE)
   bench.note(`Consul ${version}`)
-  const dnsPort = await freePort()
+  const dnsPort = await unlockedPort()
   const args = ['--dns', `127.0.0.1:${dnsPort}`, '--dns-domain', 'consul']
   await using node = await ourNode(bench, { args, collects: false })
   await using plain = await startConsul(MEASURED_CORE)
@@ -57,7 +55,7 @@ async function queries(bench: Bench): Promise<Row[]> {
   await fill(node.url, [plain.url, cached.url])
   for (const port of [dnsPort, plain.dnsPort, cached.dnsPort]) await checkAnswers(port)
   const contests: Contest[] = []
-  for (const { measure, linesOf, transport } of LOADS) {
+  for (const { measure, linesOf } of LOADS) {
     const file = join(folder.path, `${contests.length}.txt`)
     await writeFile(
       file,
@@ -67,10 +65,10 @@ async function queries(bench: Bench): Promise<Row[]> {
       ([name, { pid, dnsPort: port }]) => ({
         name,
         target: TARGET,
-        side: sideOf(pid, { port, file, transport }),
+        side: sideOf(pid, { port, file }),
       }),
     )
-    contests.push({ measure, ours: sideOf(node.pid, { port: dnsPort, file, transport }), rivals })
+    contests.push({ measure, ours: sideOf(node.pid, { port: dnsPort, file }), rivals })
   }
   return await compare(bench, ...contests)
 }

@@ -82,7 +82,7 @@ export async function startConsul(
 }
 
 /** Returns a port for both TCP and UDP. `freePort` keeps the UDP port as its lock. */
-async function unlockedPort(): Promise<number> {
+export async function unlockedPort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo

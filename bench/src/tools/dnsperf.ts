@@ -21,17 +21,16 @@ export interface DnsLoad {
   readonly port: number
   /** Has a name and a type in each line. */
   readonly file: string
-  readonly transport: 'udp' | 'tcp'
   readonly seconds: number
 }
 
 /** Returns the queries a second. Rejects unless they were answered with NOERROR. */
-export async function runDnsperf({ port, file, transport, seconds }: DnsLoad): Promise<number> {
+export async function runDnsperf({ port, file, seconds }: DnsLoad): Promise<number> {
   if (!existsSync(FOLDER)) await download()
   const lib = join(FOLDER, 'usr/lib')
   const folders = existsSync(lib) ? await readdir(lib) : []
-  // With EDNS, from 8 sockets.
-  const options = `-s 127.0.0.1 -p ${port} -m ${transport} -l ${seconds} -q ${CONNECTIONS} -c 8 -e`
+  // Over UDP, with EDNS, from 8 sockets.
+  const options = `-s 127.0.0.1 -p ${port} -l ${seconds} -q ${CONNECTIONS} -c 8 -e`
   await using child = new Child({
     program: join(FOLDER, 'usr/bin/dnsperf'),
     args: [...options.split(' '), '-d', file],

@@ -17,6 +17,8 @@ export interface Cached {
   readonly revision: number
   /** Undefined if the name does not exist. */
   readonly records: RecordSet | undefined
+  /** Until then, the records also serve for later revisions. */
+  readonly keptUntilMs?: number | undefined
   /** Instances with loopback addresses. The records then depend on the caller, and are in other entries. */
   readonly local?: readonly ShownInstance[]
 }

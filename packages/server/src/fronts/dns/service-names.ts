@@ -17,6 +17,10 @@ import { Spellings, unlessRefused } from './spellings.ts'
 
 /** The plane does not report when it forgets a service, so the index starts over after it has doubled. */
 const INDEX_SLACK = 1_000
+/** Records that took longer to build are kept for a multiple of that time, however often their service changes. */
+const SLOW_BUILD_MS = 10
+const KEEP_PER_BUILD = 10
+const KEEP_MAX_MS = 1_000
 
 export interface Asking {
   readonly operations: Operations
@@ -39,6 +43,7 @@ interface Index {
 export class ServiceNames implements Disposable {
   readonly #all: Instances
   readonly #endpointOf: EndpointOf
+  readonly #clock: Clock
   readonly #offered: OfferedAddresses
   readonly #cache = createRecordCache()
   readonly #unsubscribe: () => void
@@ -46,6 +51,7 @@ export class ServiceNames implements Disposable {
 
   /** `all` has every right, and serves only to find spellings and machines. */
   constructor(all: Instances, { ttl, clock }: { readonly ttl: number; readonly clock: Clock }) {
+    this.#clock = clock
     this.#offered = new OfferedAddresses({ instances: all, clock })
     this.#all = all
     this.#endpointOf = createEndpoints(ttl)
@@ -91,6 +97,7 @@ export class ServiceNames implements Disposable {
     const id = JSON.stringify([key.env, key.service, asking.domain, selector, zone])
     const shared = this.#cache.get(id)
     if (shared?.revision === revision && !shared.local) return shared.records
+    if (shared?.keptUntilMs && this.#clock.monotonicMs() < shared.keptUntilMs) return shared.records
     const local =
       shared?.revision === revision
         ? (shared.local ?? [])
@@ -114,6 +121,7 @@ export class ServiceNames implements Disposable {
     }: Wanted & { readonly id: string; readonly revision: number },
     { operations: { instances, caller }, domain }: Asking,
   ): RecordSet | undefined {
+    const startMs = this.#clock.monotonicMs()
     const records = serviceRecords(instances.snapshot(key).instances, {
       selector,
       zone,
@@ -122,7 +130,10 @@ export class ServiceNames implements Disposable {
       endpointOf: this.#endpointOf,
       offered: (instance) => this.#offered.of(instance, caller.address),
     })
-    this.#cache.set(id, { revision, records })
+    const tookMs = this.#clock.monotonicMs() - startMs
+    const keptUntilMs =
+      tookMs > SLOW_BUILD_MS ? startMs + Math.min(KEEP_PER_BUILD * tookMs, KEEP_MAX_MS) : undefined
+    this.#cache.set(id, { revision, records, keptUntilMs })
     return records
   }
 }

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import type { FactsRequest, ShownInstance } from '../../operations/index.ts'
 import { createEndpoints } from './endpoints.ts'
 import { serviceRecords } from './service-records.ts'
@@ -214,6 +214,23 @@ test('finds services that appear after the index of names has started over', asy
     '10.0.0.1',
     '10.0.0.1',
   ])
+})
+
+test('keeps records that were slow to build for a moment', async () => {
+  await using dns = await setUpDns()
+  const { clock, plane } = dns.app
+  dns.app.register({ id: 'a' }, at('10.0.0.1'))
+  const snapshot = plane.snapshot.bind(plane)
+  const slow = vi.spyOn(plane, 'snapshot').mockImplementation((key) => {
+    clock.advanceNow(20)
+    return snapshot(key)
+  })
+  expect(dns.look('web.service.rollcall')).toBe('10.0.0.1')
+  slow.mockRestore()
+  dns.app.register({ id: 'a' }, at('10.0.0.2'))
+  expect(dns.look('web.service.rollcall')).toBe('10.0.0.1')
+  dns.app.run(200)
+  expect(dns.look('web.service.rollcall')).toBe('10.0.0.2')
 })
 
 test('does not deny a name while the node is not ready, or may lack instances', async () => {
