@@ -7,7 +7,7 @@
 import type { Command } from 'commander'
 import type { CommandCheck } from '@rollcall/checks'
 import { endpointOf, hasOwnHost, invalidArgument, LIMITS, type Check } from '@rollcall/protocol'
-import { durationText, parseDuration } from './durations.ts'
+import { checkDuration, parseDuration } from './durations.ts'
 import { collect } from './filters.ts'
 import { wholeNumber } from './numbers.ts'
 import { present } from './present.ts'
@@ -29,7 +29,6 @@ export interface CheckFlags {
 }
 
 export function withChecks(command: Command): Command {
-  const { checkIntervalMinMs, checkIntervalMaxMs, checkTimeoutMinMs, checkTimeoutMaxMs } = LIMITS
   return command
     .option(
       '--check <CHECK>',
@@ -39,12 +38,10 @@ export function withChecks(command: Command): Command {
     .option(
       '--check-interval <DURATION>',
       'the time between two checks, default 2s; with --persistent 10s',
-      durationWithin('--check-interval', checkIntervalMinMs, checkIntervalMaxMs),
+      (text) => parseDuration(text, '--check-interval'),
     )
-    .option(
-      '--check-timeout <DURATION>',
-      'how long a check may take, default 3s',
-      durationWithin('--check-timeout', checkTimeoutMinMs, checkTimeoutMaxMs),
+    .option('--check-timeout <DURATION>', 'how long a check may take, default 3s', (text) =>
+      parseDuration(text, '--check-timeout'),
     )
     .option(
       '--check-failures <COUNT>',
@@ -62,6 +59,9 @@ export function withChecks(command: Command): Command {
 
 /** `fallback` is the target without `--check`. Throws `invalid_argument`. */
 export function checksOf(flags: CheckFlags, fallback?: string): AnyCheck[] {
+  const { checkIntervalMinMs, checkIntervalMaxMs, checkTimeoutMinMs, checkTimeoutMaxMs } = LIMITS
+  checkDuration('--check-interval', flags.checkInterval, [checkIntervalMinMs, checkIntervalMaxMs])
+  checkDuration('--check-timeout', flags.checkTimeout, [checkTimeoutMinMs, checkTimeoutMaxMs])
   const timing = present({
     intervalMs: flags.checkInterval,
     timeoutMs: flags.checkTimeout,
@@ -97,17 +97,6 @@ function checkTarget(target: string, { port, address = [] }: CheckFlags): void {
 function shellCheck(script: string): CommandCheck {
   if (script.trim() !== '') return { command: ['sh', '-c', script], label: 'of --check' }
   throw invalidArgument(`--check ${COMMAND} needs a script, such as "${COMMAND}pg_isready -q".`)
-}
-
-/** Returns a parser for an option whose duration has limits. */
-export function durationWithin(option: string, minMs: number, maxMs: number) {
-  return (text: string): number => {
-    const ms = parseDuration(text, option)
-    if (ms >= minMs && ms <= maxMs) return ms
-    throw invalidArgument(
-      `${option} must be from ${durationText(minMs)} to ${durationText(maxMs)}.`,
-    )
-  }
 }
 
 function threshold(option: string) {

@@ -15,6 +15,16 @@ export function parseDuration(text: string, what: string): number {
   return ms
 }
 
+/** Call it after the parser, so that the warning about a missing unit is printed first. */
+export function checkDuration(
+  option: string,
+  ms: number | undefined,
+  [minMs, maxMs]: readonly [number, number],
+): void {
+  if (ms === undefined || (ms >= minMs && ms <= maxMs)) return
+  throw invalidArgument(`${option} must be from ${durationText(minMs)} to ${durationText(maxMs)}.`)
+}
+
 /** Returns a warning for a duration without a unit. `start` is what precedes it, such as `--ttl `. */
 export function unitWarning(text: string, start: string): string | undefined {
   const ms = /^\d{1,12}$/.test(text) ? Number(text) : 0

@@ -15,13 +15,7 @@ import {
   type InstanceStatus,
 } from '@rollcall/protocol'
 import { systemClock, systemRandom } from '@rollcall/runtime'
-import {
-  checksOf,
-  durationWithin,
-  withChecks,
-  type AnyCheck,
-  type CheckFlags,
-} from '../check-options.ts'
+import { checksOf, withChecks, type AnyCheck, type CheckFlags } from '../check-options.ts'
 import {
   connect,
   registrySettings,
@@ -29,7 +23,7 @@ import {
   type ClientFlags,
 } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
-import { parseDuration } from '../durations.ts'
+import { checkDuration, parseDuration } from '../durations.ts'
 import { collect, collectMetadata, statusOption } from '../filters.ts'
 import { present } from '../present.ts'
 import { STOP_HELP, withGrace } from '../supervisor/held-options.ts'
@@ -87,7 +81,7 @@ export function addRegister(program: Command, context: CommandContext): void {
     .option(
       '--ttl <DURATION>',
       'how long it stays registered without a renewal, default 90s',
-      durationWithin('--ttl', LIMITS.ttlMinMs, LIMITS.ttlMaxMs),
+      (text) => parseDuration(text, '--ttl'),
     )
     .option('--persistent', 'keep the instance in the registry without renewals, and return')
     .option(
@@ -167,6 +161,7 @@ function checksOfNodes(
 /** Checks the usual mistakes, so that no program starts with options that the registry would refuse. */
 function bodyOf(flags: Flags): Registration['body'] {
   const { address = [], hostname, version, weight, tag, meta, status, ttl } = flags
+  checkDuration('--ttl', ttl, [LIMITS.ttlMinMs, LIMITS.ttlMaxMs])
   const wrong = address.find((each) => !new RegExp(ADDRESS_PATTERN).test(each))
   if (wrong !== undefined) {
     const form = 'scheme://host:port, such as http://10.0.0.5:8080'
