@@ -25,11 +25,22 @@ const rows = [
   mayImport('runtime', pkg('runtime'), [protocolErrors]),
   mayImport('checks', pkg('checks'), [pkg('protocol'), pkg('runtime')]),
   mayImport('instances', server('instances'), [pkg('runtime'), pkg('protocol')]),
-  mayImport('catalog', server('catalog'), [pkg('runtime'), protocolErrors]),
+  mayImport('catalog', `${server('catalog')}(?!definitions/)`, [
+    server('catalog'),
+    pkg('runtime'),
+    protocolErrors,
+  ]),
+  // A definition is the body of its registration.
+  mayImport('definitions', server('catalog/definitions'), [
+    server('catalog'),
+    pkg('runtime'),
+    pkg('protocol'),
+  ]),
   mayImport('engines', server('engines'), [enginePort, pkg('runtime'), protocolErrors]),
   mayImport('bridges', bridges, [
     planeIndex('instances'),
     planeIndex('catalog'),
+    security,
     pkg('checks'),
     pkg('runtime'),
     pkg('protocol'),

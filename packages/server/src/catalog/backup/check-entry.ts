@@ -7,7 +7,6 @@
  * @module
  */
 
-import { isName } from '@rollcall/protocol'
 import {
   FAMILY,
   KV_PREFIX,
@@ -23,7 +22,7 @@ import {
   parseTypeKey,
   sentinelKey,
 } from '../key-schema.ts'
-import { isDefinitionRecord } from '../definitions/definition-record.ts'
+import { isDefinitionRecord, isPlace } from '../definitions/definition-record.ts'
 import { isDrainRecord } from '../groups/drains.ts'
 import { isGroupRecord } from '../groups/group-checks.ts'
 import { isMeta } from '../leases/lease-meta.ts'
@@ -94,7 +93,7 @@ function checkSentinel({ key, value }: BackupEntry): EntryFault | undefined {
 
 function checkDefinition({ key, value }: BackupEntry): EntryFault | undefined {
   const parsed = parseDefinitionKey(key)
-  if (!parsed || !Object.values({ ...parsed.place }).every(isName)) return 'key'
+  if (!parsed || !isPlace(parsed.place)) return 'key'
   return isDefinitionRecord(parsed.part, value) ? undefined : 'value'
 }
 

@@ -4,9 +4,10 @@
  * @module
  */
 
-import { PatchBody, RegisterBody } from '@rollcall/protocol'
+import { isName, PatchBody, RegisterBody } from '@rollcall/protocol'
 import { Type, type Static } from 'typebox'
 import { Check } from 'typebox/value'
+import type { DefinedPlace } from '../key-schema.ts'
 
 const { session: _session, persistent: _persistent, ...REGISTERED } = RegisterBody.properties
 
@@ -32,6 +33,10 @@ export function encode(record: Definition | Edits): Uint8Array {
 
 export function decode(value: Uint8Array): unknown {
   return JSON.parse(Buffer.from(value.buffer, value.byteOffset, value.length).toString())
+}
+
+export function isPlace({ env, service, zone, id }: DefinedPlace): boolean {
+  return [env, service, zone, id].every(isName)
 }
 
 /** Whether bytes have the format of such a record. Check this before reading foreign data. */
