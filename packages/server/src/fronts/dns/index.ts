@@ -48,19 +48,36 @@ export async function serveDns(options: DnsOptions): Promise<DnsServer> {
   }
   udp.on('error', failed)
   tcp.on('error', failed)
-  udp.on('message', (message, { address, port }) => {
-    if (port === 0 || udp.getSendQueueCount() >= SEND_QUEUE_MAX) return
-    const response = responder.respond(message, address, 'udp')
-    if (response) udp.send(response, port, address)
-  })
+  const stopAnswering = answerPackets(udp, responder)
   return {
     port: udp.address().port,
     async [Symbol.asyncDispose]() {
+      stopAnswering()
       const closed = [once(udp.close(), 'close'), once(tcp.close(), 'close')]
       connections.closeAll()
       await Promise.all(closed)
       responder[Symbol.dispose]()
     },
+  }
+}
+
+/**
+ * Sends the responses of one turn of the event loop together, so that the kernel wakes a busy client
+ * once for all of them. Returns a function that discards those that wait.
+ */
+function answerPackets(udp: Socket, responder: Responder): () => void {
+  const waiting: (readonly [response: Buffer, port: number, address: string])[] = []
+  let turn: NodeJS.Immediate | undefined
+  const flush = (): void => {
+    for (const [response, port, address] of waiting.splice(0)) udp.send(response, port, address)
+  }
+  udp.on('message', (message, { address, port }) => {
+    if (port === 0 || udp.getSendQueueCount() >= SEND_QUEUE_MAX) return
+    const response = responder.respond(message, address, 'udp')
+    if (response && waiting.push([response, port, address]) === 1) turn = setImmediate(flush)
+  })
+  return () => {
+    clearImmediate(turn)
   }
 }
 
