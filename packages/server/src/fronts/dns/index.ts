@@ -8,7 +8,7 @@ import { createSocket, type Socket } from 'node:dgram'
 import { lookup } from 'node:dns/promises'
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type Server } from 'node:net'
-import { isSystemError, withoutRepeats } from '@rollcall/runtime'
+import { isSystemError, withoutRepeats, type Clock } from '@rollcall/runtime'
 import { listenFailure, type ListenAt } from '../../http/listener.ts'
 import { Responder, type ResponderOptions } from './responder.ts'
 import { TcpConnections } from './tcp-connections.ts'
@@ -48,7 +48,7 @@ export async function serveDns(options: DnsOptions): Promise<DnsServer> {
   }
   udp.on('error', failed)
   tcp.on('error', failed)
-  const stopAnswering = answerPackets(udp, responder)
+  const stopAnswering = answerPackets(udp, responder, clock)
   return {
     port: udp.address().port,
     async [Symbol.asyncDispose]() {
@@ -65,19 +65,19 @@ export async function serveDns(options: DnsOptions): Promise<DnsServer> {
  * Sends the responses of one turn of the event loop together, so that the kernel wakes a busy client
  * once for all of them. Returns a function that discards those that wait.
  */
-function answerPackets(udp: Socket, responder: Responder): () => void {
+function answerPackets(udp: Socket, responder: Responder, clock: Clock): () => void {
   const waiting: (readonly [response: Buffer, port: number, address: string])[] = []
-  let turn: NodeJS.Immediate | undefined
+  let cancel: (() => void) | undefined
   const flush = (): void => {
     for (const [response, port, address] of waiting.splice(0)) udp.send(response, port, address)
   }
   udp.on('message', (message, { address, port }) => {
     if (port === 0 || udp.getSendQueueCount() >= SEND_QUEUE_MAX) return
     const response = responder.respond(message, address, 'udp')
-    if (response && waiting.push([response, port, address]) === 1) turn = setImmediate(flush)
+    if (response && waiting.push([response, port, address]) === 1) cancel = clock.after(0, flush)
   })
   return () => {
-    clearImmediate(turn)
+    cancel?.()
   }
 }
 

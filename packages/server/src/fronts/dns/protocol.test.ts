@@ -2,6 +2,7 @@ import { createSocket } from 'node:dgram'
 import { Resolver } from 'node:dns/promises'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
+import { systemClock } from '@rollcall/runtime'
 import { encode, type Packet } from 'dns-packet'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -117,7 +118,7 @@ test('counts further sources together when it knows too many', () => {
   expect(['a', 'b', 'c', 's0'].map((source) => rate.count(source, 0))).toEqual([1, 2, 3, 2])
 })
 
-function serve({ options }: DnsHarness, port = 0): ReturnType<typeof serveDns> {
+function serve({ options }: Pick<DnsHarness, 'options'>, port = 0): ReturnType<typeof serveDns> {
   return serveDns({ ...options, listenAt: { host: '127.0.0.1', port } })
 }
 
@@ -136,7 +137,7 @@ async function served(port: number): Promise<Socket> {
 test('serves the resolver of Node.js over UDP, and over TCP after a truncation', async () => {
   await using dns = await setUpDns()
   fill(dns, 60)
-  await using server = await serve(dns)
+  await using server = await serve({ options: { ...dns.options, clock: systemClock } })
   const resolver = new Resolver()
   resolver.setServers([`127.0.0.1:${server.port}`])
   expect(await resolver.resolve4('0a000005.addr.rollcall')).toEqual(['10.0.0.5'])
