@@ -30,7 +30,18 @@ const rows: readonly Row[] = [
       it.register({ id: 'c' })
       it.plane.cancel(it.ref({ id: 'c' }))
     },
-    says: /^Service "web" is registered and up/,
+    says: /^Service "web" is registered and up.*\. Its instance "b" is "down": its client set it\.$/,
+    isShown: true,
+  },
+  {
+    verdict: 'visible',
+    query: WEB,
+    story: (it) => {
+      it.register({ id: 'b' }, { status: 'starting' })
+      it.register({ id: 'c' }, { status: 'down', statusReason: 'timeout' })
+      it.register()
+    },
+    says: / 2 other instances are not up\. "c" is "down": its client reports "timeout"\.$/,
     isShown: true,
   },
   {

@@ -57,6 +57,8 @@ const ELSEWHERE_MAX = 20
 export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   const elsewhere = placesElsewhere(core, query)
   const entry = bestEntry(core, query)
+  const more =
+    entry?.isShown() === true ? persistenceText(entry.record) + othersText(core, query, entry) : ''
   const similar = entry || elsewhere.length > 0 ? [] : similarNames(core, query)
   const zones = core.zones?.views(query) ?? []
   const { verdict, because } = entry
@@ -64,7 +66,7 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
     : judgeAbsence(query, { elsewhere, similar, zones, gap: gapOf(core) })
   return {
     verdict,
-    sentence: `${subject(query)} ${because}${entry?.isShown() ? persistenceText(entry.record) : ''}`,
+    sentence: `${subject(query)} ${because}${more}`,
     instance: entry?.isShown() === true ? entry : undefined,
     elsewhere,
     similar,
@@ -158,6 +160,21 @@ function persistenceText({ life, content: { persistence, status } }: LiveRecord)
   return ` It is persistent, ${texts[persistence.checker]}.`
 }
 
+/** A service is judged by its best instance, which must not hide those that fail. */
+function othersText(core: PlaneCore, query: ExplainQuery, best: Entry): string {
+  const others = entriesOf(core, query).flatMap((entry) =>
+    entry !== best && entry.isShown() && effectiveStatus(entry.record) !== 'up' ? [entry] : [],
+  )
+  const worst = others.find(({ record }) => effectiveStatus(record) === 'down') ?? others[0]
+  if (!worst) return ''
+  const { id, record } = worst
+  const which =
+    others.length === 1
+      ? `Its instance "${id}"`
+      : `${others.length} other instances are not up. "${id}"`
+  return ` ${which} is "${effectiveStatus(record)}": ${whoSetStatus(record)}.`
+}
+
 interface Surroundings {
   readonly elsewhere: readonly Place[]
   readonly similar: readonly SimilarName[]
@@ -209,14 +226,15 @@ function whyUnknown(gap: Gap): string {
 
 /** Returns the entry for the query; of several, the entry that is closest to being usable. */
 function bestEntry(core: PlaneCore, query: ExplainQuery): Entry | undefined {
-  const service = core.table.service(query)
-  if (!service) return undefined
-  return [...service.withGuests(query.id)]
-    .filter(({ id, zone }) => id !== POLICY_ID && (query.zone ?? zone) === zone)
-    .reduce<Entry | undefined>(
-      (best, entry) => (rank(entry) > rank(best) ? entry : best),
-      undefined,
-    )
+  return entriesOf(core, query).reduce<Entry | undefined>(
+    (best, entry) => (rank(entry) > rank(best) ? entry : best),
+    undefined,
+  )
+}
+
+function entriesOf(core: PlaneCore, query: ExplainQuery): Entry[] {
+  const all = core.table.service(query)?.withGuests(query.id) ?? []
+  return [...all].filter(({ id, zone }) => id !== POLICY_ID && (query.zone ?? zone) === zone)
 }
 
 function rank(entry: Entry | undefined): number {

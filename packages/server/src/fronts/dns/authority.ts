@@ -121,7 +121,7 @@ export class Authority implements Disposable {
     const { kind, head, zone } = name
     if (kind === 'place') return NO_RECORDS
     if (kind === 'addr') return this.#address(head)
-    const { place, gap } = operations.instances
+    const { place, gapToPeers } = operations.instances
     const isOwnZone = zone === undefined || zone === fold(place.zone)
     if (kind === 'node' || kind === 'namespace') {
       if (head.length === 0 && !isOwnZone) return NO_RECORDS
@@ -131,7 +131,7 @@ export class Authority implements Disposable {
       kind === 'service'
         ? this.#services.find(name, { operations, domain: domain.name })
         : this.#zone(name, operations)
-    return found ?? (gap === undefined ? 'missing' : 'unsure')
+    return found ?? (gapToPeers === undefined ? 'missing' : 'unsure')
   }
 
   #zone({ zone = '' }: Name, operations: Operations): RecordSet | undefined {

@@ -240,6 +240,8 @@ test('does not deny a name while the node is not ready, or may lack instances', 
   expect(dns.look('shop.service.rollcall')).toBe('SERVFAIL')
   expect(dns.look('web.service.rollcall')).toBe('10.0.0.1')
   expect(dns.look('web.service.rollcall', 'AAAA')).toBe('NODATA')
+  dns.app.plane.core.completeness.hasBegunEmpty = true
+  expect(dns.look('shop.service.rollcall')).toBe('NXDOMAIN')
   dns.app.readiness.block('instances', 'loading')
   expect(dns.look('web.service.rollcall')).toBe('SERVFAIL')
 })
