@@ -1,5 +1,5 @@
 /**
- * The cost of the checks of persistent instances, beside that of the checks of a Consul agent.
+ * The cost of the checks of persistent instances.
  *
  * @module
  */
@@ -14,10 +14,9 @@ import {
   type Row,
   type Scenario,
 } from '../suite/scenario.ts'
-import { CONSUL_ADVICE, consulVersion, startConsul } from '../tools/consul.ts'
 import { cpuUse } from '../tools/cpu-time.ts'
 import { Driver } from '../tools/driver.ts'
-import { startOurNode } from '../tools/our-node.ts'
+import { startOurNode, type OurNode } from '../tools/our-node.ts'
 
 const INTERVAL_MS = 10_000
 const TIMEOUT_MS = 3_000
@@ -27,37 +26,27 @@ const LATE_MAX_MS = 1_000
 const REPORT_WITHIN_MS = 30_000
 const never = new AbortController().signal
 
-interface Checker extends AsyncDisposable {
-  readonly pid: number
-}
-
 interface Measured extends TargetCounts {
   readonly core: number
 }
 
-async function run({ quick, note }: Bench): Promise<Row[]> {
+async function run({ quick }: Bench): Promise<Row[]> {
   const count = quick ? 1_000 : 10_000
-  const ours = await measure(count, startOurs)
-  const hasConsul = (await consulVersion()) !== undefined
-  if (!hasConsul) note(CONSUL_ADVICE)
-  const theirs = hasConsul ? await measure(count, startTheirs) : undefined
+  const ours = await measure(count)
   const lateMs = ({ longestGapMs }: Measured) => Math.round(longestGapMs - INTERVAL_MS)
   const isComplete = ours.answered + ours.hung >= 2 * count * 0.98
   return [
     {
       measure: `${count} HTTP checks every 10 s, of which a tenth hang: share of a core`,
       ours: { value: ours.core, unit: '' },
-      ...(theirs && { theirs: { value: theirs.core, unit: '' }, ratio: ours.core / theirs.core }),
       targets: [{ text: `≤ ${CORE_MAX}`, isMet: ours.core <= CORE_MAX && isComplete }],
       details: {
         checks: ours.answered + ours.hung,
-        ...(theirs && { consulChecks: theirs.answered + theirs.hung }),
       },
     },
     {
       measure: 'longest delay of a check whose target answers',
       ours: { value: lateMs(ours), unit: ' ms' },
-      ...(theirs && { theirs: { value: lateMs(theirs), unit: ' ms' } }),
       targets: [{ text: `≤ ${LATE_MAX_MS} ms`, isMet: lateMs(ours) <= LATE_MAX_MS }],
       details: {},
     },
@@ -65,16 +54,13 @@ async function run({ quick, note }: Bench): Promise<Row[]> {
 }
 
 /** Measures two intervals, after one in which the checks begin. */
-async function measure(
-  count: number,
-  start: (urls: readonly string[]) => Promise<Checker>,
-): Promise<Measured> {
+async function measure(count: number): Promise<Measured> {
   await using targets = new Driver('check-targets', DRIVER_CORE, {})
   const { answering, hanging } = await targets.report<TargetPorts>('ports', REPORT_WITHIN_MS)
   const urls = Array.from({ length: count }, (_, at) => {
     return `http://127.0.0.1:${at % HANGING_EVERY === 0 ? hanging : answering}/${at}`
   })
-  await using checker = await start(urls)
+  await using checker = await startChecking(urls)
   await systemClock.sleep(INTERVAL_MS + TIMEOUT_MS, never)
   targets.send('begin')
   const used = cpuUse(checker.pid)
@@ -84,7 +70,7 @@ async function measure(
   return { core, ...(await targets.report<TargetCounts>('counts', REPORT_WITHIN_MS)) }
 }
 
-async function startOurs(urls: readonly string[]): Promise<Checker> {
+async function startChecking(urls: readonly string[]): Promise<OurNode> {
   const node = await startOurNode({ core: MEASURED_CORE })
   const instances = urls.map((target, at) => ({
     service: `s${at % 100}`,
@@ -100,16 +86,6 @@ async function startOurs(urls: readonly string[]): Promise<Checker> {
     if (refused > 0) throw new Error(`The node has refused ${refused} registrations.`)
   }
   return node
-}
-
-/** The services are in its configuration, since its API takes longer for each further one. */
-function startTheirs(urls: readonly string[]): Promise<Checker> {
-  const services = urls.map((http, at) => ({
-    name: `s${at % 100}`,
-    id: `i${at}`,
-    check: { http, interval: `${INTERVAL_MS}ms`, timeout: `${TIMEOUT_MS}ms` },
-  }))
-  return startConsul(MEASURED_CORE, { services })
 }
 
 async function put(url: string, body: object): Promise<string> {

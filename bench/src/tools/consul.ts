@@ -7,8 +7,6 @@
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { createServer, type AddressInfo } from 'node:net'
-import { writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { Child, freePort, until, type Core } from '@rollcall/runtime/testing'
 import { Leftovers } from './leftovers.ts'
@@ -60,9 +58,7 @@ export async function startConsul(
     disable_update_check: true,
     log_level: 'err',
   }
-  const file = join(folder.path, 'consul.json')
-  await writeFile(file, JSON.stringify(config))
-  const args = ['agent', '-config-file', file]
+  const args = ['agent', '-hcl', JSON.stringify(config)]
   const child = started.use(new Child({ program: PROGRAM, args, core }))
   const url = `http://127.0.0.1:${ports.http}`
   const leads = async (): Promise<true | undefined> => {

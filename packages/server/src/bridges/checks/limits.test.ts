@@ -18,6 +18,7 @@ test('checks that hang again leave sockets to the others, up to the limit', asyn
   answer = new Promise(() => {})
   outcomes.length = 0
   for (const check of hanging) void limited.probe(check)
+  expect(outcomes).toEqual(['skipped'])
   void limited.probe(checkOf(5))
   expect(outcomes).toEqual(['skipped'])
   expect(await limited.probe(checkOf(6))).toMatchObject({ isOwnFault: true })
