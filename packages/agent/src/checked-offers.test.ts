@@ -30,7 +30,7 @@ function setUp(rules: readonly AgentRule[]) {
         remove: ({ service }) => calls.push(`${service} cancelled`),
       },
       survey: () => Promise.resolve(surveyOf([socketOn(80)])),
-      naming: () => world,
+      naming: () => ({ rules: world.rules }),
       prober: {
         probe: async ({ subject }, options) => {
           probes.push({ subject, ...options })

@@ -7,6 +7,7 @@
 import { Type, type Static } from 'typebox'
 import { invalidArgument } from './errors.ts'
 import { LIMITS } from './limits.ts'
+import { HOST_NAME_PATTERN } from './names.ts'
 
 export const CHECK_DEFAULTS = {
   intervalMs: 10_000,
@@ -37,7 +38,7 @@ export const Check = Type.Object(
     host: Type.Optional(
       Type.String({
         maxLength: LIMITS.hostnameMaxLength,
-        pattern: '^[A-Za-z0-9._-]+$',
+        pattern: HOST_NAME_PATTERN,
         description: 'The name for the `Host` header and for the certificate.',
       }),
     ),

@@ -8,6 +8,7 @@
 import { LIMITS } from './limits.ts'
 import {
   ADDRESS_PATTERN,
+  HOST_NAME_PATTERN,
   LEASE_ID_PATTERN,
   NAME_PATTERN,
   NAMESPACE_NAME_PATTERN,
@@ -51,6 +52,7 @@ export const FORMS: Readonly<Record<string, Form>> = {
     words: 'an address of the form scheme://host:port',
     example: 'http://10.0.0.5:8080',
   },
+  [HOST_NAME_PATTERN]: { words: 'a host name without a port', example: 'shop.example' },
   [NAMESPACE_NAME_PATTERN]: {
     words: 'a name of lowercase letters, digits and dashes',
     example: 'web-shop',

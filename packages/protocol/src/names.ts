@@ -21,6 +21,8 @@ export function isName(text: string): boolean {
 export const ADDRESS_PATTERN =
   '^[A-Za-z][A-Za-z0-9+.-]*://(\\[[0-9A-Fa-f:.%]+\\]|[A-Za-z0-9._-]+):[0-9]{1,5}(/\\S*)?$'
 
+export const HOST_NAME_PATTERN = '^[A-Za-z0-9._-]+$'
+
 /** The name of a namespace, which is one step of a path. */
 export const NAMESPACE_NAME_PATTERN = '^[a-z0-9-]+$'
 

@@ -194,6 +194,10 @@ const LASTING = [
   services.writes(`PUT ${BASE}/instances`, {
     body: { instances: [{ service: 'b', id: 'b', addresses: ['http://b:80'] }] },
   }),
+  services.writes(`PUT ${BASE}/services/{service}/instances/{id}`, {
+    path: { service: 'db', id: 'db-1' },
+    body: { addresses: ['tcp://db:5432'], persistent: true },
+  }),
   services.writes(`POST ${BASE}/heartbeats`, { body: { instances: [] } }),
   services.writes(`POST ${BASE}/heartbeats`, { body: { instances: [{ service: 'a', id: 'a' }] } }),
   services.writes(`POST ${BASE}/services/{service}/instances/{id}/heartbeat`),
