@@ -8,6 +8,7 @@ const protocolErrors = '^packages/protocol/(src|dist)/errors\\.'
 const planeIndex = (plane) => `^packages/server/src/${plane}/index\\.ts$`
 // The port, what every engine needs of it, and the order of keys.
 const enginePort = '^packages/server/src/catalog/(engine\\.ts|key-order\\.ts|engine/)'
+const browserClient = '^packages/client/(src|dist)/browser/index\\.'
 const telemetry = server('telemetry')
 const bridges = server('bridges')
 const security = server('security')
@@ -73,15 +74,14 @@ const rows = [
     pkg('protocol'),
   ]),
   mayImport('client', pkg('client'), [pkg('protocol'), pkg('runtime')]),
-  mayImport('dashboard', pkg('dashboard'), [
-    '^packages/client/(src|dist)/browser/index\\.',
-    pkg('protocol'),
-  ]),
+  mayImport('inventory', pkg('inventory'), [browserClient, pkg('protocol')]),
+  mayImport('dashboard', pkg('dashboard'), [browserClient, pkg('inventory'), pkg('protocol')]),
   mayImport('agent', pkg('agent'), [pkg('checks'), pkg('client'), pkg('protocol'), pkg('runtime')]),
   mayImport('cli', pkg('cli'), [
     pkg('agent'),
     pkg('checks'),
     pkg('client'),
+    pkg('inventory'),
     pkg('protocol'),
     pkg('runtime'),
     '^packages/server/(src|dist)/index\\.',
