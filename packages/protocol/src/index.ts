@@ -203,6 +203,7 @@ export {
   ServiceView,
   type ProtectionAction,
 } from './service.ts'
+export { decodeText, type TextOptions } from './text-file.ts'
 export { ServiceTimeline, TimelineEvent } from './timeline.ts'
 export {
   COMPARE_OPS,
