@@ -65,6 +65,7 @@ export {
   type ErrorDetails,
   type RegistryErrorOptions,
 } from './errors.ts'
+export { escapeName, originalName, storedName } from './escaped-names.ts'
 export { Explanation, HISTORY_EVENTS, HistoryEvent, SimilarName, VERDICTS } from './explain.ts'
 export type { HistoryEventName, Verdict } from './explain.ts'
 export {

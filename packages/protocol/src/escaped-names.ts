@@ -1,0 +1,62 @@
+/**
+ * Stores any name of another protocol as a name of the native grammar, reversibly.
+ *
+ *      pay-订单 v2   ⇄   pay-:_:rkyggl00w:v2
+ *
+ * Each run of characters that the grammar rejects becomes `:_:`, their codes, and `:` unless the name
+ * ends there. A code is a UTF-16 unit in base 36: three digits below U+A200, which includes Chinese
+ * and Japanese, and else `z` and three digits.
+ *
+ * The form of a character depends only on the characters before it. So the escape of a prefix is a
+ * prefix of the escape, and rights and filters by prefix work on stored names.
+ *
+ * @module
+ */
+
+import { LIMITS } from './limits.ts'
+import { isName } from './names.ts'
+
+const MARK = ':_:'
+const RADIX = 36
+const DIGITS = 3
+/** The first unit whose code would start with `w`. */
+const WIDE_FROM = 0xa200
+
+/** Also a digit after the mark, which would read as a code, and the dot of the reserved `infra.`. */
+const REJECTED = /(?:[^A-Za-z0-9._:/-]|^\/|(?<=\.|^infra)\.|(?<=:_:)[0-9a-z])+/g
+const RUN = /:_:([0-9a-z]+):?/g
+const CODE = /(z?)([0-9a-z]{3})/g
+
+/**
+ * Returns the name under which `original` is stored. A valid name stays as it is, unless it is the
+ * escape of another name. Check the result with `isName`: it may be empty or too long.
+ */
+export function escapeName(original: string): string {
+  if (isName(original) && originalName(original) === original) return original
+  return original.replace(REJECTED, (run: string, at: number) => {
+    const end = at + run.length < original.length ? ':' : ''
+    return `${MARK}${run.split('').map(codeOf).join('')}${end}`
+  })
+}
+
+/** The reverse of `escapeName`. Returns every text that `escapeName` does not produce as it is. */
+export function originalName(stored: string): string {
+  if (!stored.includes(MARK) || stored.length > LIMITS.nameMaxLength) return stored
+  const original = stored.replace(RUN, (_run, codes: string) => codes.replace(CODE, unitOf))
+  return original !== stored && escapeName(original) === stored ? original : stored
+}
+
+/** Returns the stored name for what a person has typed, which may be either form. */
+export function storedName(typed: string): string {
+  return isName(typed) ? typed : escapeName(typed)
+}
+
+function codeOf(character: string): string {
+  const unit = character.charCodeAt(0)
+  const digits = (unit % WIDE_FROM).toString(RADIX).padStart(DIGITS, '0')
+  return unit < WIDE_FROM ? digits : `z${digits}`
+}
+
+function unitOf(_code: string, wide: string, digits: string): string {
+  return String.fromCharCode(Number.parseInt(digits, RADIX) + (wide === '' ? 0 : WIDE_FROM))
+}
