@@ -9,7 +9,9 @@ import {
   RegistryError,
   type AgentRuleList,
   type BatchAnswer,
+  type BatchCheck,
   type NewResource,
+  type PlacementAnswer,
   type ReplaceAnswer,
   type Resource,
   type ResourceList,
@@ -165,6 +167,27 @@ export class Resources {
     const call = { method: 'POST', path, body: { ops } } as const
     const answer = await this.#calls.write(call, options)
     return answer.body as BatchAnswer
+  }
+
+  /** Returns why `batch` would reject each operation, and writes nothing. */
+  async check(
+    type: string,
+    ops: readonly ResourceOperation[],
+    { signal }: Pick<ReadOptions, 'signal'> = {},
+  ): Promise<BatchCheck['problems']> {
+    const path = `${listPath(type)}/check`
+    const answer = await this.#calls.repeatable({ method: 'POST', path, body: { ops }, signal })
+    return (answer.body as BatchCheck).problems
+  }
+
+  /** Returns the leaves in which new machines would be registered, for up to 4,000 hostnames. */
+  async placements(
+    hostnames: readonly string[],
+    { signal }: Pick<ReadOptions, 'signal'> = {},
+  ): Promise<PlacementAnswer['namespaces']> {
+    const call = { method: 'POST', path: `${API_BASE}/placements`, body: { hostnames } } as const
+    const answer = await this.#calls.repeatable({ ...call, signal })
+    return (answer.body as PlacementAnswer).namespaces
   }
 
   /** Moves resources to another namespace; they keep their ids. */

@@ -6,3 +6,19 @@
  */
 
 export { FORMATS, type Format, type Row, type Rows } from './row.ts'
+export { applyImport, type ImportResult } from './import/apply-import.ts'
+export type {
+  ImportClient,
+  ImportOptions,
+  ImportPlan,
+  ImportProblem,
+  ImportProgress,
+  ImportRequest,
+  PlannedAdd,
+  PlannedMove,
+  PlannedRemoval,
+  PlannedUpdate,
+  PropertyChanges,
+} from './import/plan.ts'
+export { checkImportOptions, knownProperties, planImport } from './import/plan-import.ts'
+export { problemText, refusalOf } from './import/problems.ts'

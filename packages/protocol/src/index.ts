@@ -181,7 +181,10 @@ export { ResourceType, ResourceTypeList, TypeBody } from './resource-type.ts'
 export {
   BatchAnswer,
   BatchBody,
+  BatchCheck,
   NewResource,
+  PlacementAnswer,
+  PlacementBody,
   ReplaceAnswer,
   ReplaceBody,
   Resource,

@@ -72,6 +72,9 @@ export const ResourcePatch = Type.Object(
 export type ResourcePatch = Static<typeof ResourcePatch>
 
 const RowId = Type.String({ minLength: 1 })
+const ifRevision = Type.Optional(
+  Type.Integer({ ...Revision, description: 'Only if this was its revision before the batch.' }),
+)
 
 export const ResourceOperation = Type.Union([
   Type.Object(
@@ -81,10 +84,10 @@ export const ResourceOperation = Type.Union([
     closed,
   ),
   Type.Object(
-    { update: Type.Object({ ns: Path, id: RowId, properties: PropertiesPatch }, closed) },
+    { update: Type.Object({ ns: Path, id: RowId, properties: PropertiesPatch, ifRevision }, closed) },
     closed,
   ),
-  Type.Object({ delete: Type.Object({ ns: Path, id: RowId }, closed) }, closed),
+  Type.Object({ delete: Type.Object({ ns: Path, id: RowId, ifRevision }, closed) }, closed),
 ])
 export type ResourceOperation = Static<typeof ResourceOperation>
 
@@ -102,6 +105,31 @@ export const BatchAnswer = Type.Object({
   }),
 })
 export type BatchAnswer = Static<typeof BatchAnswer>
+
+export const BatchCheck = Type.Object({
+  problems: Type.Array(
+    Type.Object({
+      index: Type.Integer({ description: 'The position of the operation, from 0.' }),
+      code: Type.String({ description: 'The code of the error.' }),
+      detail: Type.String(),
+    }),
+    { description: 'One for each operation that a batch would reject, in their order.' },
+  ),
+})
+export type BatchCheck = Static<typeof BatchCheck>
+
+export const PlacementBody = Type.Object(
+  { hostnames: Type.Array(Type.String(), { description: 'Up to 4,000.' }) },
+  closed,
+)
+export type PlacementBody = Static<typeof PlacementBody>
+
+export const PlacementAnswer = Type.Object({
+  namespaces: Type.Array(Type.Array(Path), {
+    description: 'The leaves of each hostname; none if the caller may not read one of them.',
+  }),
+})
+export type PlacementAnswer = Static<typeof PlacementAnswer>
 
 export const TransferBody = Type.Object(
   { from: Path, to: Path, ids: Type.Array(RowId, { description: 'Up to 4,000.' }) },

@@ -48,6 +48,8 @@ export const RESOURCE_SOUND: Readonly<Record<string, SoundCall>> = {
   [`PATCH ${ROW}`]: { path: M1, body: { properties: { os: 'linux' } } },
   [`PUT ${LIST}`]: { path: { type: 'collect' }, query: 'ns=shop/db', body: { resources: [] } },
   [`POST ${LIST}/batch`]: { path: MACHINE, body: { ops: [] } },
+  [`POST ${LIST}/check`]: { path: MACHINE, body: { ops: [] } },
+  [`POST ${BASE}/placements`]: { body: { hostnames: ['h1'] } },
   [`POST ${LIST}/move`]: { path: MACHINE, body: TRANSFER },
   [`POST ${LIST}/copy`]: { path: MACHINE, body: { ...TRANSFER, from: 'shop/db', to: 'pool' } },
   [`GET ${BASE}/search`]: { query: 'q=h1' },
@@ -218,6 +220,7 @@ const BATCH_ROWS: readonly Row[] = [
     { replace: at },
   ].map((op) => body(JSON.stringify(op), { ops: [op] })),
   bad('template "x"', `POST ${MACHINES}/batch?template=x`),
+  body('another revision', { ops: [{ delete: { ...at, ifRevision: 0 } }] }, 'revision_conflict'),
   body('an unknown id', { ops: [{ delete: { ns: 'pool', id: 'x' } }] }, 'resource_not_found'),
   body('an unknown namespace', { ops: [{ delete: { ...at, ns: 'x' } }] }, 'namespace_not_found'),
   body(
@@ -311,6 +314,15 @@ export const RESOURCE_ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`DELETE ${ROW}`]: [...badKeeping(), ...rowRows('DELETE')],
   [`PUT ${LIST}`]: REPLACE_ROWS,
   [`POST ${LIST}/batch`]: BATCH_ROWS,
+  [`POST ${LIST}/check`]: [
+    body('an empty operation', { ops: [{}] }),
+    body('4,001 operations', { ops: many(4_001, { delete: at }) }, 'limit_exceeded'),
+  ],
+  [`POST ${BASE}/placements`]: [
+    body('a number', { hostnames: [1] }),
+    body('a long hostname', { hostnames: ['h'.repeat(513)] }, 'limit_exceeded'),
+    body('4,001 hostnames', { hostnames: many(4_001, 'h') }, 'limit_exceeded'),
+  ],
   [`POST ${LIST}/move`]: [
     ...TRANSFER_ROWS,
     body('an id twice', { ...TRANSFER, ids: ['m-1', 'm-1'] }),

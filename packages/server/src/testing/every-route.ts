@@ -51,14 +51,14 @@ const NATIVE_AREAS: readonly (readonly [RegExp, Area])[] = [
   [/ \/(services|instances|heartbeats|explain|watch|prometheus)/, 'services'],
   [/ \/(kv|txn|leases)/, 'keys'],
   [/ \/(locks|elections|groups)/, 'coordination'],
-  [/ \/(namespaces|types|resources|search|agent-rules)/, 'namespaces'],
+  [/ \/(namespaces|types|resources|search|agent-rules|placements)/, 'namespaces'],
   [/ \/metrics/, 'metrics'],
 ]
 const LEASES = { instead: ['coordination', 'operator'] } as const
 
 function native(name: string, sound: SoundCall): RouteCall {
   const areas = NATIVE_AREAS.find(([pattern]) => pattern.test(name.replace(BASE, '')))?.[1]
-  const may = /^GET |\/(check|txn)$/.test(name) ? 'read' : 'write'
+  const may = /^GET |\/(check|txn|placements)$/.test(name) ? 'read' : 'write'
   if (!areas && !OPEN_ROUTES.includes(name)) throw new Error(`${name} has no area.`)
   return {
     ...sound,

@@ -1,9 +1,11 @@
 import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import type { WriteOptions, IdempotentWrites } from '../idempotency.ts'
 import type { Written, CatalogCore } from '../catalog-core.ts'
+import { Slices } from '../engine/slices.ts'
 import { FAMILY, keyOfPrimary } from '../key-schema.ts'
+import { RESOURCE_LIMITS } from '../limits.ts'
 import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
-import { alreadyExists, checkRevision, resourceNotFound, revisionConflict } from '../refusals.ts'
+import { alreadyExists, checkRevision, checkText, resourceNotFound, revisionConflict } from '../refusals.ts'
 import type { Properties } from '../resources/resource-record.ts'
 import { presentRow, type Resource } from '../resources/present-row.ts'
 import type { ResourceWritten, RowWriter } from '../resources/row-writer.ts'
@@ -17,6 +19,7 @@ import { Placement } from './placement.ts'
 
 /** Of one machine, whose agent reads them in one answer. */
 const AGENT_RULES_MAX = 256
+const STEPS_PER_HOSTNAME = 16
 
 type IfRevision = { readonly ifRevision?: number | undefined }
 
@@ -57,6 +60,23 @@ export class Machines {
       this.#place(hostname, properties, marks),
     )
     return { ...written, places: placesOf(resources) }
+  }
+
+  /** Returns the paths at which `register` would place each hostname if it were new. */
+  async placements(hostnames: readonly string[]): Promise<readonly (readonly string[])[]> {
+    const { core, reads } = this.#options
+    const { rows } = RESOURCE_LIMITS
+    if (hostnames.length > rows) throw limitExceeded('hostnames', rows, hostnames.length)
+    const slices = new Slices(core.options.clock)
+    const paths: string[][] = []
+    for (const hostname of hostnames) {
+      checkText('primary key', hostname, RESOURCE_LIMITS.keyBytes)
+      const leaves = this.#placement.of(hostname, core.tables.namespaces)
+      paths.push(leaves.map((leaf) => reads.path(leaf)).sort())
+      // One hostname may be compared with thousands of rules.
+      if (slices.isOver(STEPS_PER_HOSTNAME)) await slices.pause()
+    }
+    return paths
   }
 
   /** Returns every row of a hostname. */

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { RegistryError, invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
@@ -28,8 +28,26 @@ export interface NewResource {
 
 export type ResourceOperation =
   | { readonly add: { readonly ns: string } & NewResource }
-  | { readonly update: { readonly ns: string; readonly id: string; readonly properties: Patch } }
-  | { readonly delete: { readonly ns: string; readonly id: string } }
+  | { readonly update: RowTarget & { readonly properties: Patch } }
+  | { readonly delete: RowTarget }
+
+interface RowTarget {
+  readonly ns: string
+  readonly id: string
+  /** The revision of the row before the write. */
+  readonly ifRevision?: number | undefined
+}
+
+/** Why a batch would reject one of its operations. */
+export interface OperationProblem {
+  readonly index: number
+  readonly error: RegistryError
+}
+
+export interface CheckOptions {
+  /** Called before each operation. Throws to reject it. */
+  readonly admit?: ((operation: ResourceOperation) => void) | undefined
+}
 
 export interface Transfer {
   readonly type: string
@@ -133,6 +151,27 @@ export function batchResources(
   }
 }
 
+/** As `batchResources`, but reports each rejected operation and continues without it. */
+export function checkResources(
+  place: WritePlace,
+  operations: readonly ResourceOperation[],
+  { admit, report }: CheckOptions & { readonly report: (problem: OperationProblem) => void },
+): Decide {
+  checkCount(operations.length)
+  return function* (draft, paths) {
+    for (const [index, operation] of operations.entries()) {
+      try {
+        admit?.(operation)
+        applyOne(place, { draft, paths }, operation)
+      } catch (error) {
+        if (!(error instanceof RegistryError)) throw error
+        report({ index, error })
+      }
+      yield
+    }
+  }
+}
+
 export function transferResources(
   place: WritePlace,
   how: 'move' | 'copy',
@@ -162,6 +201,11 @@ function applyOne(place: WritePlace, upon: Upon, operation: ResourceOperation): 
   const { draft, paths } = upon
   const target = 'update' in operation ? operation.update : operation.delete
   const row = found(draft, paths.holder(target.ns), target)
+  const { id, ifRevision: expected } = target
+  if (expected !== undefined) {
+    const actual = draft.revisionBefore(row)
+    if (actual !== expected) throw revisionConflict({ key: id, expected, actual })
+  }
   if ('update' in operation) {
     return draft.change(row, mergeProperties(row.properties, operation.update.properties))
   }

@@ -7,11 +7,14 @@ import { checkRevision } from '../refusals.ts'
 import {
   addResource,
   batchResources,
+  checkResources,
   deleteResource,
   mergeResource,
   replaceResources,
   transferResources,
+  type CheckOptions,
   type NewResource,
+  type OperationProblem,
   type ResourceOperation,
   type Transfer,
   type Patch,
@@ -171,6 +174,20 @@ export class Resources {
     const ids = operations.flatMap((operation) => idOf(operation) ?? [])
     const decide = batchResources(this.#at(undefined, template), operations)
     return this.#write({ type, template, options, ids }, decide)
+  }
+
+  /** Returns why `batch` would reject each operation, and writes nothing. */
+  async check(
+    type: string,
+    operations: readonly ResourceOperation[],
+    { admit }: CheckOptions = {},
+  ): Promise<readonly OperationProblem[]> {
+    const problems: OperationProblem[] = []
+    const report = (problem: OperationProblem): void => void problems.push(problem)
+    const decide = checkResources(this.#at(), operations, { admit, report })
+    const write = { type, family: FAMILY.resource, objects: [], marks: [], decide }
+    await this.#options.writer.rehearse(write)
+    return problems
   }
 
   /** Moves resources to another namespace. They keep their ids. */

@@ -74,6 +74,11 @@ export class RowDraft {
     return isSame(change.before, change.after ?? change.before) ? change.before.revision : undefined
   }
 
+  /** Returns the revision of the row with this id in the view; 0 if the view has none. */
+  revisionBefore({ nsId, id }: DraftRow): number {
+    return this.#stored(nsId, id)?.revision ?? 0
+  }
+
   byKey(nsId: string, key: string): DraftRow | undefined {
     const change = this.#changes.get(placeOf(nsId, key))
     return change ? change.after : this.#table.row(this.type.type, nsId, key)
@@ -85,7 +90,7 @@ export class RowDraft {
       const key = this.#ids.get(place)
       return key === undefined ? undefined : this.byKey(nsId, key)
     }
-    return this.#table.byId(this.type.type, id).find((row) => row.nsId === nsId)
+    return this.#stored(nsId, id)
   }
 
   /** Throws `already_exists`, `schema_violation`, `invalid_argument`, `limit_exceeded`. */
@@ -106,10 +111,15 @@ export class RowDraft {
     return this.add(nsId, { id, properties })
   }
 
-  /** Replaces the properties of a row, which may change its key. */
+  /** Replaces the properties of a row, which may change its key. If it throws, the row stays. */
   change(row: DraftRow, properties: Properties): DraftRow {
     this.remove(row)
-    return this.#put(row.nsId, row.id, properties)
+    try {
+      return this.#put(row.nsId, row.id, properties)
+    } catch (error) {
+      this.#keep(row)
+      throw error
+    }
   }
 
   remove({ nsId, key, id }: DraftRow): void {
@@ -123,10 +133,17 @@ export class RowDraft {
     const key = storedKey(primaryKey, id, properties)
     this.#checkSchema(properties)
     if (this.byKey(nsId, key)) throw keyTaken(this.type, properties)
-    const row: DraftRow = { nsId, type, key, id, properties }
-    this.#set(nsId, key, row)
-    this.#ids.set(placeOf(nsId, id), key)
+    return this.#keep({ nsId, type, key, id, properties })
+  }
+
+  #keep(row: DraftRow): DraftRow {
+    this.#set(row.nsId, row.key, row)
+    this.#ids.set(placeOf(row.nsId, row.id), row.key)
     return row
+  }
+
+  #stored(nsId: string, id: string): ResourceRow | undefined {
+    return this.#table.byId(this.type.type, id).find((row) => row.nsId === nsId)
   }
 
   #set(nsId: string, key: string, after: DraftRow | undefined): void {

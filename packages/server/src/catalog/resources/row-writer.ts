@@ -1,6 +1,7 @@
 import { limitExceeded } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
-import { COMMIT_LIMITS } from '../engine.ts'
+import { COMMIT_LIMITS, type Compare } from '../engine.ts'
+import { checkCommit } from '../engine/check-commit.ts'
 import { Slices } from '../engine/slices.ts'
 import type { Hold, Holds } from '../holds.ts'
 import { FAMILY } from '../key-schema.ts'
@@ -62,6 +63,17 @@ export class RowWriter {
     )
   }
 
+  /** Runs a write in slices, without a hold and without its commit. Rejects as the write would. */
+  async rehearse(write: RowWrite): Promise<void> {
+    checkType(write.type)
+    const slices = new Slices(this.#options.core.options.clock)
+    const attempt = new RowAttempt(this.#options, write)
+    for (const _ of attempt.steps()) if (slices.isOver()) await slices.pause()
+    const { places, operations } = attempt.plan
+    checkPlaces(places)
+    checkCommit({ compares: places, then: operations })
+  }
+
   /** Runs without a pause, so that the compares match the draft. */
   async #tryOnce(write: RowWrite): Promise<ResourceWritten | Lost | typeof TOO_WIDE> {
     const { core, holds } = this.#options
@@ -91,10 +103,8 @@ export class RowWriter {
         return attempt
       }
       const { places, operations } = attempt.plan
+      checkPlaces(places)
       const compares = [hold.compare, ...places]
-      if (compares.length > COMMIT_LIMITS.compares) {
-        throw limitExceeded('namespaces in one write', COMMIT_LIMITS.compares - 1, places.length)
-      }
       const then = [...operations, hold.release, ...write.marks]
       const revision = await commitOrLose(core, { compares, then })
       if (!(revision instanceof Lost)) return this.#answer(attempt, revision)
@@ -131,4 +141,10 @@ export class RowWriter {
     }
     return { resources, revision, isBehind }
   }
+}
+
+/** One compare is left for the hold. */
+function checkPlaces({ length }: readonly Compare[]): void {
+  const limit = COMMIT_LIMITS.compares - 1
+  if (length > limit) throw limitExceeded('namespaces in one write', limit, length)
 }

@@ -1,5 +1,6 @@
 /**
- * Writes of many resources in one transaction: replace, batch, move, copy.
+ * Writes of many resources in one transaction: replace, batch, move, copy. Also the two reads that
+ * prepare a batch: its check, and the placement of machines.
  *
  * @module
  */
@@ -7,6 +8,9 @@
 import {
   BatchAnswer,
   BatchBody,
+  BatchCheck,
+  PlacementAnswer,
+  PlacementBody,
   Problem,
   ReplaceAnswer,
   ReplaceBody,
@@ -51,6 +55,23 @@ const SCHEMAS = {
     body: BatchBody,
     response: { 200: BatchAnswer, '4xx': Problem },
   },
+  check: {
+    operationId: 'checkResources',
+    summary: 'List the operations that a batch would reject, without writing',
+    tags,
+    params,
+    querystring,
+    body: BatchBody,
+    response: { 200: BatchCheck, '4xx': Problem },
+  },
+  placements: {
+    operationId: 'findPlacements',
+    summary: 'Find the leaves whose rules match hostnames, without writing',
+    tags,
+    querystring,
+    body: PlacementBody,
+    response: { 200: PlacementAnswer, '4xx': Problem },
+  },
   move: {
     operationId: 'moveResources',
     summary: 'Move resources to another namespace; they keep their ids',
@@ -72,7 +93,7 @@ const SCHEMAS = {
 }
 
 const LIST = '/resources/:type'
-/** Resources whose id is `batch`, `move` or `copy` stay reachable. */
+/** Resources whose id is `batch`, `check`, `move` or `copy` stay reachable. */
 const config = { sharesPathWith: '/resources/:type/:id' }
 
 export const resourceBulkRoutes: FastifyPluginAsync = async (app) => {
@@ -103,6 +124,25 @@ export const resourceBulkRoutes: FastifyPluginAsync = async (app) => {
       tellWritten(reply, written)
       return { revision: written.revision, results: written.resources.map(presentResource) }
     },
+  )
+
+  app.post<{ Params: TypeParams; Body: BatchBody }>(
+    `${LIST}/check`,
+    { schema: SCHEMAS.check, config },
+    async ({ operations, params: { type }, body }): Promise<BatchCheck> => {
+      const found = await operations.catalog.resources.check(type, body.ops)
+      return {
+        problems: found.map(({ index, error }) => ({ index, code: error.code, detail: error.message })),
+      }
+    },
+  )
+
+  app.post<{ Body: PlacementBody }>(
+    '/placements',
+    { schema: SCHEMAS.placements },
+    async ({ operations, body }) => ({
+      namespaces: await operations.catalog.machines.placements(body.hostnames),
+    }),
   )
 
   for (const kind of ['move', 'copy'] as const) {

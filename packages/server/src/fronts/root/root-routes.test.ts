@@ -155,6 +155,8 @@ describe('openapi.json', () => {
     'PATCH /registry/v1/resources/{type}/{id}': ['200 4XX', true],
     'DELETE /registry/v1/resources/{type}/{id}': ['204 4XX', false],
     'POST /registry/v1/resources/{type}/batch': ['200 4XX', true],
+    'POST /registry/v1/resources/{type}/check': ['200 4XX', true],
+    'POST /registry/v1/placements': ['200 4XX', true],
     'POST /registry/v1/resources/{type}/move': ['200 4XX', true],
     'POST /registry/v1/resources/{type}/copy': ['200 4XX', true],
     'GET /registry/v1/agent-rules': ['200 304 4XX', false],

@@ -75,6 +75,14 @@ const resources = {
     scope.planes.catalog.resources.delete(amongReadable(scope, target), options),
   ),
   batch: writes((_type, operations) => [...operations.map(nsOf), some()]),
+  // A missing right is the problem of one operation, which then reveals nothing else.
+  check: reads(some, ({ planes, demand }, type, operations) =>
+    planes.catalog.resources.check(type, operations, {
+      admit: (operation) => {
+        demand({ name: nsOf(operation), may: 'write' })
+      },
+    }),
+  ),
   copy: writes(({ from, to }) => [{ name: from, may: 'read' }, to]),
   move: writes(({ from, to }) => [from, to]),
   list: reads(
@@ -102,6 +110,10 @@ const machines = {
   rename: writes(inSomeEnv, (scope, ...args) => {
     scope.demand(reportsOf(scope))
     return scope.planes.catalog.machines.rename(...args)
+  }),
+  placements: reads(some, async ({ planes, may }, hostnames) => {
+    const placements = await planes.catalog.machines.placements(hostnames)
+    return placements.map((paths) => (paths.every((path) => may(path)) ? paths : []))
   }),
   // An agent learns the namespaces of a machine, as it does from `register`.
   find: reads(
@@ -165,7 +177,7 @@ function amongReadable({ may, demand }: Scope, target: ResourceTarget): Resource
   return { ...target, among }
 }
 
-function nsOf(operation: ResourceOperation): Touched {
+function nsOf(operation: ResourceOperation): string {
   if ('add' in operation) return operation.add.ns
   return 'update' in operation ? operation.update.ns : operation.delete.ns
 }

@@ -1,0 +1,66 @@
+/**
+ * Writes the changes of a plan.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol/errors'
+import type { ImportClient, ImportOptions, ImportPlan, Step } from './plan.ts'
+import { refusalOf } from './problems.ts'
+
+export interface ImportResult {
+  /** The id of the resource of each row, in the order of the file. */
+  readonly ids: readonly string[]
+  /** Of the last write. Undefined if nothing was written. */
+  readonly revision: number | undefined
+}
+
+/**
+ * Writes batch after batch, and throws before the first if the plan has problems. After a failure,
+ * the earlier batches stay: plan again, which skips them. Throws `revision_conflict` instead of
+ * changing a resource that was changed since the plan.
+ */
+export async function applyImport(
+  client: ImportClient,
+  plan: ImportPlan,
+  { onProgress, signal }: ImportOptions = {},
+): Promise<ImportResult> {
+  const refusal = refusalOf(plan.problems)
+  if (refusal) throw refusal
+  const { type, work } = plan
+  const options = signal && { signal }
+  if (work.replaces !== undefined) {
+    const resources = plan.adds.map(({ id, properties }) => ({
+      properties,
+      ...(id !== undefined && { id }),
+    }))
+    return client.resources.replace({ type, ns: work.replaces }, resources, options)
+  }
+  const total = work.batches.reduce((sum, { length }) => sum + length, 0)
+  const ids = new Map(work.ids)
+  let revision: number | undefined
+  let done = 0
+  for (const batch of work.batches) {
+    const operations = batch.map(({ operation }) => operation)
+    const answer = await client.resources.batch(type, operations, options).catch((error: unknown) => {
+      throw withRow(error, batch)
+    })
+    for (const [at, { row }] of batch.entries()) {
+      if (row !== undefined) ids.set(row, ids.get(row) ?? answer.results[at]?.id)
+    }
+    revision = answer.revision
+    done += batch.length
+    onProgress?.({ phase: 'writing', done, total })
+  }
+  return { ids: [...ids.values()].flatMap((id) => id ?? []), revision }
+}
+
+function withRow(error: unknown, batch: readonly Step[]): unknown {
+  if (!(error instanceof RegistryError) || error.code !== 'revision_conflict') return error
+  const { key: id } = error.details
+  const step = batch.find(({ operation }) => Object.values(operation).some((of) => of.id === id))
+  if (!step || typeof id !== 'string') return error
+  const which = step.row === undefined ? `"${id}" in ${step.ns}` : `of row ${step.row}`
+  const message = `The resource ${which} was changed during the import, and was not overwritten.`
+  return new RegistryError(error.code, message, { details: error.details, cause: error })
+}

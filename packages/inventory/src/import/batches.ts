@@ -1,0 +1,101 @@
+/**
+ * Splits the steps of an import into batches that do not depend on each other. So each batch can be
+ * checked before any is written, and an interruption leaves no row half done.
+ *
+ * @module
+ */
+
+import { LIMITS } from '@rollcall/protocol'
+import type { Step } from './plan.ts'
+import { valueOf } from './properties.ts'
+
+/** Half of what a request and a commit may have. */
+const BATCH_MAX_BYTES = 512 * 1_024
+/** The id and the key of a stored resource, or the JSON around an operation. */
+const STEP_BYTES = 128
+/** A write may change 95 namespaces. */
+const BATCH_MAX_NAMESPACES = 80
+/** A check may add one operation. */
+const BATCH_MAX_STEPS = LIMITS.resourcesPerRequestMax - 1
+const NOT_ASCII = /[\u0080-\uFFFF]/g
+
+type Unit = [Step, ...Step[]]
+
+export function batchesOf(steps: readonly Step[], primaryKey: string | undefined): Step[][] {
+  const batches: Step[][] = []
+  let batch: Step[] = []
+  let bytes = 0
+  let namespaces = new Set<string>()
+  for (const unit of unitsOf(steps, primaryKey).sort(compareUnits)) {
+    const more = unit.reduce((sum, step) => sum + bytesOf(step, primaryKey), 0)
+    const others = new Set(unit.map(({ ns }) => ns).filter((ns) => !namespaces.has(ns)))
+    const isFull =
+      bytes + more > BATCH_MAX_BYTES ||
+      batch.length + unit.length > BATCH_MAX_STEPS ||
+      namespaces.size + others.size > BATCH_MAX_NAMESPACES
+    if (isFull || batches.length === 0) {
+      batch = []
+      batches.push(batch)
+      bytes = 0
+      namespaces = new Set()
+    }
+    for (const step of unit) {
+      batch.push(step)
+      namespaces.add(step.ns)
+    }
+    bytes += more
+  }
+  return batches.map(deletesFirst)
+}
+
+/** Joins the steps of one row, and each add with the delete that frees its id or primary key. */
+export function unitsOf(steps: readonly Step[], primaryKey: string | undefined): Unit[] {
+  const units = new Map<Step, Unit>(steps.map((step) => [step, [step]]))
+  const join = (one: Step, other: Step | undefined): void => {
+    const [left, right] = [units.get(one), other && units.get(other)]
+    if (!left || !right || left === right) return
+    const [small, large] = left.length < right.length ? [left, right] : [right, left]
+    for (const step of small) {
+      large.push(step)
+      units.set(step, large)
+    }
+  }
+  const freed = new Map<string, Step>()
+  for (const step of steps) {
+    if (!('delete' in step.operation)) continue
+    for (const slot of slotsOf(step, step.operation.delete.id, primaryKey)) freed.set(slot, step)
+  }
+  for (const [at, step] of steps.entries()) {
+    if (step.row !== undefined && steps[at - 1]?.row === step.row) join(step, steps[at - 1])
+    if (freed.size === 0 || !('add' in step.operation)) continue
+    for (const slot of slotsOf(step, step.operation.add.id, primaryKey)) join(step, freed.get(slot))
+  }
+  return [...new Set(units.values())]
+}
+
+export function deletesFirst(steps: readonly Step[]): Step[] {
+  const isDelete = ({ operation }: Step): boolean => 'delete' in operation
+  return [...steps.filter(isDelete), ...steps.filter((step) => !isDelete(step))]
+}
+
+function slotsOf(step: Step, id: string | undefined, primaryKey: string | undefined): string[] {
+  const value = valueOf(step.properties, primaryKey)
+  return [
+    ...(id === undefined ? [] : [`${step.ns}\nid ${id}`]),
+    ...(value === undefined ? [] : [`${step.ns}\nkey ${value}`]),
+  ]
+}
+
+/** Removals come last. The order by namespace keeps batches full. */
+function compareUnits([left]: Unit, [right]: Unit): number {
+  const removals = Number(left.row === undefined) - Number(right.row === undefined)
+  if (removals !== 0 || left.ns === right.ns) return removals
+  return left.ns < right.ns ? -1 : 1
+}
+
+/** An upper bound for the request and the commit. An update stores the whole resource again. */
+function bytesOf({ operation, properties }: Step, primaryKey: string | undefined): number {
+  const stored = 'update' in operation ? JSON.stringify(properties) : ''
+  const text = JSON.stringify(operation) + stored + (valueOf(properties, primaryKey) ?? '')
+  return STEP_BYTES + text.length + 2 * (text.match(NOT_ASCII)?.length ?? 0)
+}

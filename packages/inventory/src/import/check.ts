@@ -1,0 +1,115 @@
+/**
+ * Asks the registry which steps it would reject. The rules are those of the registry alone.
+ *
+ * @module
+ */
+
+import { ERROR_CODES, RegistryError, hasCode, type ErrorCode } from '@rollcall/protocol/errors'
+import { deletesFirst, unitsOf } from './batches.ts'
+import type { ImportClient, ImportOptions, ImportProblem, Step } from './plan.ts'
+
+export interface Checking extends ImportOptions {
+  readonly client: ImportClient
+  readonly type: string
+  readonly primaryKey: string | undefined
+  /** Nodes of version 0.2 have no route for checks. */
+  readonly hasRoute: boolean
+}
+
+/** No resource can have this id, so a batch that deletes it always fails whole. */
+const NO_ID = '(check only)'
+/** Without the route, each problem costs a dozen requests. */
+export const PROBED_PROBLEMS_MAX = 20
+const OF_CONTENT: ReadonlySet<ErrorCode> = new Set([
+  'invalid_argument',
+  'limit_exceeded',
+  'already_exists',
+  'schema_violation',
+  'namespace_not_found',
+  'resource_not_found',
+  'invalid_parent',
+  'forbidden',
+  'unauthenticated',
+])
+
+export async function hasCheckRoute(
+  client: ImportClient,
+  type: string,
+  { signal }: ImportOptions,
+): Promise<boolean> {
+  try {
+    await client.resources.check(type, [], signal && { signal })
+    return true
+  } catch (error) {
+    if (hasCode(error, 'route_not_found') || hasCode(error, 'method_not_allowed')) return false
+    throw error
+  }
+}
+
+export async function checkBatches(
+  batches: readonly (readonly Step[])[],
+  checking: Checking,
+): Promise<ImportProblem[]> {
+  const total = batches.reduce((sum, { length }) => sum + length, 0)
+  const problems: ImportProblem[] = []
+  let done = 0
+  for (const batch of batches) {
+    await checkSteps(batch, checking, problems)
+    done += batch.length
+    checking.onProgress?.({ phase: 'checking', done, total })
+  }
+  return problems
+}
+
+/** If the request fails as a whole, halves it until the rows that cause this are found. */
+async function checkSteps(
+  steps: readonly Step[],
+  checking: Checking,
+  problems: ImportProblem[],
+): Promise<void> {
+  if (!checking.hasRoute && problems.length >= PROBED_PROBLEMS_MAX) return
+  try {
+    if (checking.hasRoute) problems.push(...(await ask(steps, checking)))
+    else await probe(steps, checking)
+  } catch (error) {
+    if (!(error instanceof RegistryError) || !OF_CONTENT.has(error.code)) throw error
+    const units = unitsOf(steps, checking.primaryKey)
+    const before = problems.length
+    const middle = units.length >> 1
+    for (const half of middle === 0 ? [] : [units.slice(0, middle), units.slice(middle)]) {
+      await checkSteps(deletesFirst(half.flat()), checking, problems)
+    }
+    if (problems.length > before) return
+    // No single row is the cause, for example if the node has a low limit for bodies.
+    if (middle > 0) throw error
+    problems.push({ rows: rowsOf(steps), code: error.code, message: error.message })
+  }
+}
+
+async function ask(
+  steps: readonly Step[],
+  { client, type, signal }: Checking,
+): Promise<ImportProblem[]> {
+  const operations = steps.map(({ operation }) => operation)
+  const found = await client.resources.check(type, operations, signal && { signal })
+  return found.map(({ index, code, detail }) => ({
+    rows: rowsOf(steps.slice(index, index + 1)),
+    code: ERROR_CODES.find((known) => known === code) ?? 'invalid_argument',
+    message: detail,
+  }))
+}
+
+/** Sends the batch with a last operation that fails. Throws if an earlier one fails. */
+async function probe(steps: readonly Step[], { client, type, signal }: Checking): Promise<void> {
+  const last = { delete: { ns: steps[0]?.ns ?? '', id: NO_ID } }
+  const operations = [...steps.map(({ operation }) => operation), last]
+  try {
+    await client.resources.batch(type, operations, signal && { signal })
+  } catch (error) {
+    if (!hasCode(error, 'resource_not_found') || error.details['id'] !== NO_ID) throw error
+  }
+}
+
+function rowsOf(steps: readonly Step[]): number[] {
+  return steps.flatMap(({ row }) => row ?? [])
+}

@@ -1,0 +1,134 @@
+/**
+ * Compares the rows of a file with the resources of the registry. A pure function.
+ *
+ * @module
+ */
+
+import type { Resource } from '@rollcall/protocol'
+import type { Row } from '../row.ts'
+import { Difference, type DifferenceRules } from './difference.ts'
+import { matchRows, type Entry, type Match } from './match.ts'
+import type { ImportProblem, ImportRequest } from './plan.ts'
+import { MACHINE, changesOf, valueOf } from './properties.ts'
+
+/** What the registry contains. */
+export interface Stock {
+  readonly rules: DifferenceRules
+  readonly existing: readonly Resource[]
+  /** Whether `ns` of the request is a leaf. */
+  readonly isLeaf: boolean
+  /** With `place`: the leaves of each hostname. */
+  readonly placements: ReadonlyMap<string, readonly string[]>
+}
+
+export interface Comparison {
+  readonly difference: Difference
+  readonly ids: ReadonlyMap<number, string | undefined>
+  readonly problems: readonly ImportProblem[]
+}
+
+const POOL = 'pool'
+/** Without `pruneMax`, a prune may remove this many resources, or this share of its scope. */
+const PRUNE_MAX = { count: 10, share: 0.1 }
+
+export function compare(request: ImportRequest, stock: Stock): Comparison {
+  const { rules, existing } = stock
+  const difference = new Difference(rules)
+  const entries = entriesOf(request, stock, difference)
+  const known = request.replace === true ? [] : existing
+  const { matches, problems: repeats } = matchRows(entries, known, rules)
+  for (const match of matches) {
+    const targets = targetsOf(match, request, stock)
+    if ('length' in targets) difference.put(match, targets)
+    else difference.refuse(match.row, targets.code, targets.message)
+  }
+  const problems = [...repeats, ...difference.problems]
+  if (request.replace === true) for (const resource of existing) difference.remove(resource)
+  else if (request.prune === true) {
+    const scope = existing.filter(pruneScope(request, entries))
+    const kept = new Set(matches.flatMap(({ found }) => found))
+    for (const resource of scope) if (!kept.has(resource)) difference.remove(resource)
+    problems.push(...pruneProblems(request, difference.removals.length, scope.length))
+  }
+  const ids = new Map(matches.map(({ row, found }) => [row.number, found[0]?.id]))
+  return { difference, ids, problems }
+}
+
+function entriesOf(request: ImportRequest, stock: Stock, difference: Difference): Entry[] {
+  const { ns, key, place } = request
+  const isTwin = twinFinder(stock.rules)
+  return request.rows.rows.flatMap((row) => {
+    if (key !== undefined && valueOf(row.properties, key) === undefined) {
+      difference.refuse(row, 'invalid_argument', `"${key}" is the key of this import and must not be empty.`)
+      return []
+    }
+    if (place === true || stock.isLeaf) {
+      return isTwin(row) ? [] : [{ row, home: place === true ? undefined : ns }]
+    }
+    const home = row.ns?.replace(/^\/|\/$/g, '')
+    if (home === undefined || isWithin(home, ns ?? '')) return [{ row, home }]
+    difference.refuse(row, 'invalid_argument', `The namespace "${home}" is not below "${ns ?? ''}".`)
+    return []
+  })
+}
+
+/** An export has a row for each namespace of a machine. Without the namespaces, they are one. */
+function twinFinder(rules: DifferenceRules): (row: Row) => boolean {
+  const firsts = new Map<string, Row>()
+  return (row) => {
+    const hostname = valueOf(row.properties, rules.primaryKey)
+    if (rules.type !== MACHINE || row.ns === undefined || hostname === undefined) return false
+    const first = firsts.get(hostname)
+    if (!first) firsts.set(hostname, row)
+    return !!first && first.ns !== row.ns && !changesOf(first.properties, row.properties, rules)
+  }
+}
+
+/** Returns the namespaces in which the resource of a row belongs, or why it has none. */
+function targetsOf(
+  { row, home, found }: Match,
+  { ns, place, update }: ImportRequest,
+  { rules, placements }: Stock,
+): readonly string[] | Omit<ImportProblem, 'rows'> {
+  if (home !== undefined) return [home]
+  const present = found.map((resource) => resource.ns)
+  if (place !== true) {
+    if (present.length > 0) return present
+    // The registry explains that this is an inner namespace.
+    if (ns !== undefined) return [ns]
+    const ways = rules.type === MACHINE ? '--ns or --place' : '--ns'
+    return { code: 'invalid_argument', message: `A new resource needs "ns"; add it, or use ${ways}.` }
+  }
+  const leaves = placements.get(valueOf(row.properties, rules.primaryKey) ?? '') ?? [POOL]
+  // A machine that no rule matches may have been placed by hand.
+  if (present.length > 0 && (update !== true || leaves.join() === POOL)) return present
+  if (leaves.length > 0) return leaves
+  return { code: 'forbidden', message: 'The hostname belongs in a namespace that you may not read.' }
+}
+
+function pruneScope(
+  { ns, place }: ImportRequest,
+  entries: readonly Entry[],
+): (resource: Resource) => boolean {
+  if (ns !== undefined || place === true) return (resource) => isWithin(resource.ns, ns ?? '')
+  const named = new Set(entries.map(({ home }) => home))
+  return (resource) => named.has(resource.ns)
+}
+
+function pruneProblems(
+  { rows, pruneMax }: ImportRequest,
+  count: number,
+  scope: number,
+): ImportProblem[] {
+  const isEmpty = rows.rows.length === 0
+  const usual = isEmpty ? 0 : Math.max(PRUNE_MAX.count, Math.floor(scope * PRUNE_MAX.share))
+  const limit = pruneMax ?? usual
+  if (count <= limit) return []
+  const cause = isEmpty ? 'the file has no rows' : `the limit is ${limit}`
+  const message = `--prune would remove ${count} of ${scope} resources, but ${cause}. If the file is complete, add --prune-max ${count}.`
+  return [{ rows: [], code: 'precondition_failed', message }]
+}
+
+function isWithin(path: string, top: string): boolean {
+  return top === '' || path === top || path.startsWith(`${top}/`)
+}

@@ -1,0 +1,151 @@
+/**
+ * Finds the resources that the rows of a file describe. No resource belongs to two rows.
+ *
+ * @module
+ */
+
+import type { Resource } from '@rollcall/protocol'
+import type { Row } from '../row.ts'
+import { groupBy } from './group-by.ts'
+import type { ImportProblem, Properties } from './plan.ts'
+import { MACHINE, valueOf } from './properties.ts'
+
+export interface Entry {
+  readonly row: Row
+  /** The namespace that the request or the row names. Undefined: wherever the resource is. */
+  readonly home: string | undefined
+}
+
+export interface Match extends Entry {
+  /** Empty for a new resource. Several are in different namespaces. */
+  readonly found: readonly Resource[]
+}
+
+export interface MatchRules {
+  readonly type: string
+  readonly columns: readonly string[]
+  readonly primaryKey: string | undefined
+  readonly key: string | undefined
+  readonly update: boolean
+}
+
+interface Identified {
+  readonly id?: string | undefined
+  readonly properties: Properties
+}
+
+/** One way to recognize a resource. */
+interface Lookup {
+  /** Undefined for the whole content, which several resources of a namespace may share. */
+  readonly name: string | undefined
+  readonly of: (item: Identified) => string | undefined
+  /** Whether the value means the same resource in another namespace. */
+  readonly isGlobal: boolean
+  readonly accepts?: (resource: Resource) => boolean
+}
+
+/** Returns a match for each entry, except for those that repeat an earlier one. */
+export function matchRows(
+  entries: readonly Entry[],
+  existing: readonly Resource[],
+  rules: MatchRules,
+): { readonly matches: readonly Match[]; readonly problems: readonly ImportProblem[] } {
+  const lookups = lookupsOf(rules)
+  const { distinct, problems } = withoutRepeats(entries, lookups)
+  const found = new Map<Entry, readonly Resource[]>()
+  const taken = new Set<Resource>()
+  const search = (lookup: Lookup, isMove: boolean): void => {
+    const find = finderOf(lookup, existing, taken)
+    for (const entry of distinct) {
+      const value = found.has(entry) ? undefined : lookup.of(entry.row)
+      if (value === undefined) continue
+      const resources = find(value, isMove ? undefined : entry.home, isMove)
+      if (resources.length > 0) found.set(entry, resources)
+      for (const resource of resources) taken.add(resource)
+    }
+  }
+  for (const lookup of lookups) search(lookup, false)
+  // Only a resource that no row describes in its present namespace can have moved.
+  for (const lookup of lookups) if (rules.update && lookup.isGlobal) search(lookup, true)
+  const matches = distinct.map((entry) => ({ ...entry, found: found.get(entry) ?? [] }))
+  return { matches, problems }
+}
+
+export function repeated(name: string, value: string, rows: readonly number[]): ImportProblem {
+  const message = `The ${name} "${value}" is repeated; keep one row, or change it in the others.`
+  return { rows, code: 'already_exists', message }
+}
+
+/** The most reliable first. */
+function lookupsOf({ type, columns, primaryKey, key }: MatchRules): readonly Lookup[] {
+  const by = (name: string): Lookup => ({
+    name,
+    of: ({ properties }) => valueOf(properties, name),
+    isGlobal: name !== primaryKey || type === MACHINE,
+  })
+  const byId: Lookup = { name: 'id', of: ({ id }) => id, isGlobal: true }
+  if (key !== undefined) {
+    // A resource that lacks the key gets it, such as a machine that its agent has registered.
+    const accepts = ({ properties }: Resource): boolean => valueOf(properties, key) === undefined
+    const others = primaryKey === undefined ? [] : [{ ...by(primaryKey), accepts }]
+    return [by(key), byId, ...others]
+  }
+  if (primaryKey !== undefined) return [byId, by(primaryKey)]
+  // A row with an unknown id is new, whatever its content.
+  const content = (item: Identified): string | undefined =>
+    item.id !== undefined && 'number' in item
+      ? undefined
+      : JSON.stringify(columns.map((name) => valueOf(item.properties, name)))
+  return [byId, { name: undefined, of: content, isGlobal: false }]
+}
+
+function finderOf(
+  { name, of, accepts }: Lookup,
+  existing: readonly Resource[],
+  taken: ReadonlySet<Resource>,
+): (value: string, ns: string | undefined, isOne: boolean) => Resource[] {
+  let anywhere: Map<string, Resource[]> | undefined
+  let inNamespace: Map<string, Resource[]> | undefined
+  const isFree = (resource: Resource): boolean =>
+    !taken.has(resource) && accepts?.(resource) !== false
+  return (value, ns, isOne) => {
+    const group =
+      ns === undefined
+        ? (anywhere ??= groupBy(existing, of)).get(value)
+        : (inNamespace ??= groupBy(existing, (each) => slot(each.ns, of(each)))).get(
+            `${ns}\n${value}`,
+          )
+    if (!group) return []
+    if (!isOne && name !== undefined) return group.filter(isFree)
+    for (let last = group.pop(); last; last = group.pop()) if (isFree(last)) return [last]
+    return []
+  }
+}
+
+function withoutRepeats(
+  entries: readonly Entry[],
+  lookups: readonly Lookup[],
+): { readonly distinct: readonly Entry[]; readonly problems: readonly ImportProblem[] } {
+  const problems: ImportProblem[] = []
+  const repeats = new Set<Entry>()
+  for (const [at, { name, of }] of lookups.entries()) {
+    if (name === undefined) continue
+    // Rows without a namespace may share a primary key if their ids lead to different namespaces.
+    const isKnownOtherwise = ({ row, home }: Entry): boolean =>
+      home === undefined && lookups.slice(0, at).some((other) => other.of(row) !== undefined)
+    const groups = groupBy(entries, (entry) =>
+      isKnownOtherwise(entry) ? undefined : slot(entry.home ?? '*', of(entry.row)),
+    )
+    for (const group of groups.values()) {
+      if (group.length === 1) continue
+      const rows = group.map(({ row }) => row.number)
+      problems.push(repeated(name, of(group[0].row) ?? '', rows))
+      for (const entry of group.slice(1)) repeats.add(entry)
+    }
+  }
+  return { distinct: entries.filter((entry) => !repeats.has(entry)), problems }
+}
+
+function slot(ns: string, value: string | undefined): string | undefined {
+  return value === undefined ? undefined : `${ns}\n${value}`
+}

@@ -1,0 +1,156 @@
+/**
+ * Plans an import: reads the registry, compares it with the rows, and has the changes checked.
+ *
+ * @module
+ */
+
+import { LIMITS, invalidArgument, type Resource } from '@rollcall/protocol'
+import { batchesOf } from './batches.ts'
+import { PROBED_PROBLEMS_MAX, checkBatches, hasCheckRoute } from './check.ts'
+import { compare } from './compare.ts'
+import type { ImportClient, ImportPlan, ImportRequest } from './plan.ts'
+import { joinProblems } from './problems.ts'
+import { MACHINE, MAINTAINED, valueOf } from './properties.ts'
+
+/** With the longest hostnames, a request stays below the limit of a body. */
+const HOSTNAMES_AT_ONCE = 1_000
+/** The registry rejects a longer hostname anyway, and the check names its row. */
+const HOSTNAME_MAX_BYTES = 512
+
+/**
+ * Returns what an import would change, and all its problems. Changes no resource. Throws
+ * `invalid_argument` for options that do not fit each other or the file.
+ */
+export async function planImport(client: ImportClient, request: ImportRequest): Promise<ImportPlan> {
+  checkImportOptions(request)
+  const { type, rows, ns, key, place, signal, onProgress } = request
+  const read = signal ? { signal } : {}
+  const primaryKey = (await client.types.get(type, read))?.primaryKey ?? undefined
+  checkColumns(request, primaryKey)
+  const hasRoute = await hasCheckRoute(client, type, request)
+  if (place === true && !hasRoute) {
+    throw invalidArgument('--place needs a node of version 0.3 or later; upgrade it, or use --ns.')
+  }
+  const top = ns === undefined ? undefined : await client.namespaces.get(ns, { ...read, depth: 0 })
+  const update = request.update === true
+  const { difference, ids, problems } = compare(request, {
+    rules: { type, columns: rows.columns, primaryKey, key, update, comparesRevisions: hasRoute },
+    // For a namespace that does not exist, this throws.
+    existing: await readExisting(client, request, place === true && top ? '' : (ns ?? '')),
+    isLeaf: top?.kind === 'leaf' || request.replace === true,
+    placements: place === true ? await readPlacements(client, request, primaryKey) : new Map(),
+  })
+  const { adds, updates, moves, removals, steps } = difference
+  const batches = batchesOf(steps, primaryKey)
+  const checking = { client, type, primaryKey, hasRoute, signal, onProgress }
+  const refused = await checkBatches(batches, checking)
+  const reported = new Set(problems.flatMap((problem) => problem.rows))
+  const others = refused.filter(
+    ({ code, rows: [row = 0] }) => code !== 'already_exists' || !reported.has(row),
+  )
+  const all = joinProblems([...problems, ...others])
+  const busy = new Set([...steps.flatMap(({ row }) => row ?? []), ...all.flatMap((one) => one.rows)])
+  const notes = [...rows.notes]
+  if (!hasRoute && refused.length >= PROBED_PROBLEMS_MAX) {
+    notes.push(`With a node of version 0.2, the check ends after ${PROBED_PROBLEMS_MAX} problems.`)
+  }
+  if (!hasRoute && request.replace !== true && steps.length > adds.length) {
+    notes.push('A node of version 0.2 does not detect changes that others make during the import.')
+  }
+  const work = { batches, ids, replaces: request.replace === true ? ns : undefined }
+  const unchanged = rows.rows.length - busy.size
+  return { type, adds, updates, moves, removals, unchanged, problems: all, notes, work }
+}
+
+/** Throws `invalid_argument` for options that do not fit each other. Needs no file. */
+export function checkImportOptions(options: Omit<ImportRequest, 'rows'>): void {
+  const { type, ns, key, update, place, prune, pruneMax, replace } = options
+  if (replace === true && ns === undefined) {
+    throw invalidArgument('--replace needs --ns, the namespace whose resources it replaces.')
+  }
+  if (replace === true && ([update, place, prune].includes(true) || key !== undefined)) {
+    throw invalidArgument('--replace cannot be combined with --update, --key, --place or --prune.')
+  }
+  if (place === true && type !== MACHINE) {
+    throw invalidArgument('--place is only for the type machine; use --ns.')
+  }
+  if (place === true && ns !== undefined && prune !== true) {
+    throw invalidArgument('--place chooses the namespaces; omit --ns, which only limits --prune.')
+  }
+  if (pruneMax !== undefined && prune !== true) throw invalidArgument('--prune-max needs --prune.')
+}
+
+/**
+ * Returns names of properties that a type has, for `known` of `readRows`: those of its description,
+ * and those of its first resources. A column `Status` must not become the status of a machine.
+ */
+export async function knownProperties(client: ImportClient, type: string): Promise<string[]> {
+  const described = await client.types.get(type)
+  const { resources } = await client.resources.list({ type })
+  const declared = described?.schema?.['properties']
+  const names = new Set([
+    ...(described?.primaryKey ? [described.primaryKey] : []),
+    ...Object.keys(typeof declared === 'object' ? (declared ?? {}) : {}),
+    ...resources.flatMap(({ properties }) => Object.keys(properties)),
+  ])
+  return [...names].filter((name) => type !== MACHINE || !MAINTAINED.includes(name))
+}
+
+function checkColumns(request: ImportRequest, primaryKey: string | undefined): void {
+  const { type, ns, key, update, place, prune } = request
+  const { rows, columns } = request.rows
+  if (prune === true && ns === undefined && place !== true) {
+    if (rows.length === 0 || rows.some((row) => row.ns === undefined)) {
+      throw invalidArgument('--prune needs a scope: use --ns (/ for all), or give each row an "ns".')
+    }
+  }
+  if (rows.length === 0) return
+  const hasIds = rows.some(({ id }) => id !== undefined)
+  const needed = key ?? (place !== true && hasIds ? undefined : primaryKey)
+  for (const name of new Set([needed, place === true ? primaryKey : undefined])) {
+    if (name === undefined || columns.includes(name) || columns.length === 0) continue
+    const listed = columns.slice(0, 20).map((column) => `"${column}"`)
+    throw invalidArgument(
+      `The file has no column "${name}", only ${listed.join(', ')}. Name the column that has it: --map COLUMN=${name}.`,
+    )
+  }
+  if (update === true && needed === undefined && !hasIds) {
+    throw invalidArgument(
+      `The type ${type} has no primary key and the file has no ids, so --update needs --key PROPERTY.`,
+    )
+  }
+}
+
+/** Linearizable, so that a repetition on another node sees a write whose answer was lost. */
+async function readExisting(
+  client: ImportClient,
+  { type, signal, onProgress }: ImportRequest,
+  ns: string,
+): Promise<Resource[]> {
+  const existing: Resource[] = []
+  const query = { type, ns, consistency: 'linearizable', ...(signal && { signal }) } as const
+  for await (const resource of client.resources.every(query)) {
+    if (existing.push(resource) % LIMITS.pageMax !== 0) continue
+    onProgress?.({ phase: 'reading', done: existing.length, total: undefined })
+  }
+  return existing
+}
+
+async function readPlacements(
+  client: ImportClient,
+  { rows, signal, onProgress }: ImportRequest,
+  primaryKey: string | undefined,
+): Promise<Map<string, readonly string[]>> {
+  const encoder = new TextEncoder()
+  const hostnames = rows.rows
+    .flatMap(({ properties }) => valueOf(properties, primaryKey) ?? [])
+    .filter((name) => name.length * 3 <= HOSTNAME_MAX_BYTES || encoder.encode(name).length <= HOSTNAME_MAX_BYTES)
+  const placements = new Map<string, readonly string[]>()
+  for (let at = 0; at < hostnames.length; at += HOSTNAMES_AT_ONCE) {
+    const some = hostnames.slice(at, at + HOSTNAMES_AT_ONCE)
+    const leaves = await client.resources.placements(some, signal && { signal })
+    for (const [index, hostname] of some.entries()) placements.set(hostname, leaves[index] ?? [])
+    onProgress?.({ phase: 'placing', done: at + some.length, total: hostnames.length })
+  }
+  return placements
+}

@@ -1,0 +1,122 @@
+/**
+ * What an import is asked to do, and what it would change.
+ *
+ * @module
+ */
+
+import type { RollcallClient } from '@rollcall/client/browser'
+import type { ErrorCode, ResourceOperation } from '@rollcall/protocol'
+import type { Rows } from '../row.ts'
+
+/** The client of the browser or of Node.js. */
+export type ImportClient = Pick<RollcallClient, 'namespaces' | 'resources' | 'types'>
+
+export type Properties = Readonly<Record<string, string>>
+
+export interface ImportRequest extends ImportOptions {
+  readonly type: string
+  readonly rows: Rows
+  /** A leaf receives all rows. An inner namespace limits the import to the leaves below it. */
+  readonly ns?: string | undefined
+  /** The property that identifies a resource. Default: the id, then the primary key. */
+  readonly key?: string | undefined
+  /** Changes existing resources. Otherwise a row that differs from its resource is a problem. */
+  readonly update?: boolean | undefined
+  /** Puts machines into the leaves whose `match` fits. Then `ns` only limits `prune`. */
+  readonly place?: boolean | undefined
+  /** Removes the resources that the file lacks. */
+  readonly prune?: boolean | undefined
+  /** How many resources `prune` may remove. Default: 10, or a tenth of those in its scope. */
+  readonly pruneMax?: number | undefined
+  /** Removes all resources in the leaf `ns` and adds all rows, in one transaction. */
+  readonly replace?: boolean | undefined
+}
+
+export interface ImportOptions {
+  readonly onProgress?: ((progress: ImportProgress) => void) | undefined
+  readonly signal?: AbortSignal | undefined
+}
+
+/** Counts resources while reading, hostnames while placing, and then operations. */
+export interface ImportProgress {
+  readonly phase: 'reading' | 'placing' | 'checking' | 'writing'
+  readonly done: number
+  /** Unknown while reading. */
+  readonly total: number | undefined
+}
+
+export interface PlannedAdd {
+  readonly row: number
+  readonly ns: string
+  /** The primary key or `key`, else the id, else empty. */
+  readonly name: string
+  readonly id: string | undefined
+  readonly properties: Properties
+}
+
+/** Null: the property is absent. */
+export type PropertyChanges = Readonly<
+  Record<string, { readonly from: string | null; readonly to: string | null }>
+>
+
+export interface PlannedUpdate {
+  readonly row: number
+  readonly ns: string
+  readonly name: string
+  readonly id: string
+  readonly changes: PropertyChanges
+}
+
+export interface PlannedMove {
+  readonly row: number
+  readonly name: string
+  readonly id: string
+  readonly from: string
+  readonly to: string
+}
+
+export interface PlannedRemoval {
+  readonly ns: string
+  readonly name: string
+  readonly id: string
+}
+
+export interface ImportProblem {
+  /** All rows that have this problem, in order. Empty if it concerns no row. */
+  readonly rows: readonly number[]
+  readonly code: ErrorCode
+  readonly message: string
+}
+
+/** One operation of a batch. */
+export interface Step {
+  /** Undefined for the removal of a resource that the file lacks. */
+  readonly row: number | undefined
+  readonly ns: string
+  readonly operation: ResourceOperation
+  /** The properties that are stored afterwards; of a deleted resource, those before. */
+  readonly properties: Properties
+}
+
+export interface ImportPlan {
+  readonly type: string
+  readonly adds: readonly PlannedAdd[]
+  readonly updates: readonly PlannedUpdate[]
+  /** A resource that moves and changes is in `updates` too. */
+  readonly moves: readonly PlannedMove[]
+  readonly removals: readonly PlannedRemoval[]
+  /** The number of rows that need no write. */
+  readonly unchanged: number
+  /** Sorted by row. A plan with problems cannot be applied. */
+  readonly problems: readonly ImportProblem[]
+  /** Sentences for the user, including the notes of the rows. */
+  readonly notes: readonly string[]
+  /** For `applyImport`. */
+  readonly work: {
+    readonly batches: readonly (readonly Step[])[]
+    /** By row, in the order of the file. Undefined until the resource is added. */
+    readonly ids: ReadonlyMap<number, string | undefined>
+    /** The leaf whose resources are replaced in one write. */
+    readonly replaces: string | undefined
+  }
+}
