@@ -22,3 +22,10 @@ export type {
 } from './import/plan.ts'
 export { checkImportOptions, knownProperties, planImport } from './import/plan-import.ts'
 export { problemText, refusalOf } from './import/problems.ts'
+export { formatOfName, readRows, type ReadRowsOptions } from './formats/read-rows.ts'
+export {
+  EXPORT_FORMATS,
+  writeResources,
+  type ExportFormat,
+  type WriteResourcesOptions,
+} from './formats/write-resources.ts'

@@ -42,9 +42,11 @@ export async function applyImport(
   let done = 0
   for (const batch of work.batches) {
     const operations = batch.map(({ operation }) => operation)
-    const answer = await client.resources.batch(type, operations, options).catch((error: unknown) => {
-      throw withRow(error, batch)
-    })
+    const answer = await client.resources
+      .batch(type, operations, options)
+      .catch((error: unknown) => {
+        throw withRow(error, batch)
+      })
     for (const [at, { row }] of batch.entries()) {
       if (row !== undefined) ids.set(row, ids.get(row) ?? answer.results[at]?.id)
     }

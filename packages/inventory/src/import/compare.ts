@@ -59,7 +59,11 @@ function entriesOf(request: ImportRequest, stock: Stock, difference: Difference)
   const isTwin = twinFinder(stock.rules)
   return request.rows.rows.flatMap((row) => {
     if (key !== undefined && valueOf(row.properties, key) === undefined) {
-      difference.refuse(row, 'invalid_argument', `"${key}" is the key of this import and must not be empty.`)
+      difference.refuse(
+        row,
+        'invalid_argument',
+        `"${key}" is the key of this import and must not be empty.`,
+      )
       return []
     }
     if (place === true || stock.isLeaf) {
@@ -67,7 +71,11 @@ function entriesOf(request: ImportRequest, stock: Stock, difference: Difference)
     }
     const home = row.ns?.replace(/^\/|\/$/g, '')
     if (home === undefined || isWithin(home, ns ?? '')) return [{ row, home }]
-    difference.refuse(row, 'invalid_argument', `The namespace "${home}" is not below "${ns ?? ''}".`)
+    difference.refuse(
+      row,
+      'invalid_argument',
+      `The namespace "${home}" is not below "${ns ?? ''}".`,
+    )
     return []
   })
 }
@@ -97,13 +105,19 @@ function targetsOf(
     // The registry explains that this is an inner namespace.
     if (ns !== undefined) return [ns]
     const ways = rules.type === MACHINE ? '--ns or --place' : '--ns'
-    return { code: 'invalid_argument', message: `A new resource needs "ns"; add it, or use ${ways}.` }
+    return {
+      code: 'invalid_argument',
+      message: `A new resource needs "ns"; add it, or use ${ways}.`,
+    }
   }
   const leaves = placements.get(valueOf(row.properties, rules.primaryKey) ?? '') ?? [POOL]
   // A machine that no rule matches may have been placed by hand.
   if (present.length > 0 && (update !== true || leaves.join() === POOL)) return present
   if (leaves.length > 0) return leaves
-  return { code: 'forbidden', message: 'The hostname belongs in a namespace that you may not read.' }
+  return {
+    code: 'forbidden',
+    message: 'The hostname belongs in a namespace that you may not read.',
+  }
 }
 
 function pruneScope(

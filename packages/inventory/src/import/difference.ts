@@ -104,7 +104,8 @@ export class Difference {
       this.#refuseChange(row, resource, changes)
       return
     }
-    if (changes) this.updates.push({ row: row.number, ns, name: this.#nameOf(resource), id, changes })
+    if (changes)
+      this.updates.push({ row: row.number, ns, name: this.#nameOf(resource), id, changes })
     const properties = withChanges(resource.properties, changes)
     const isRenamed = valueOf(properties, primaryKey) !== valueOf(resource.properties, primaryKey)
     if (isRenamed || ns !== resource.ns) {

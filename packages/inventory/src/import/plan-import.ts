@@ -21,7 +21,10 @@ const HOSTNAME_MAX_BYTES = 512
  * Returns what an import would change, and all its problems. Changes no resource. Throws
  * `invalid_argument` for options that do not fit each other or the file.
  */
-export async function planImport(client: ImportClient, request: ImportRequest): Promise<ImportPlan> {
+export async function planImport(
+  client: ImportClient,
+  request: ImportRequest,
+): Promise<ImportPlan> {
   checkImportOptions(request)
   const { type, rows, ns, key, place, signal, onProgress } = request
   const read = signal ? { signal } : {}
@@ -49,7 +52,10 @@ export async function planImport(client: ImportClient, request: ImportRequest): 
     ({ code, rows: [row = 0] }) => code !== 'already_exists' || !reported.has(row),
   )
   const all = joinProblems([...problems, ...others])
-  const busy = new Set([...steps.flatMap(({ row }) => row ?? []), ...all.flatMap((one) => one.rows)])
+  const busy = new Set([
+    ...steps.flatMap(({ row }) => row ?? []),
+    ...all.flatMap((one) => one.rows),
+  ])
   const notes = [...rows.notes]
   if (!hasRoute && refused.length >= PROBED_PROBLEMS_MAX) {
     notes.push(`With a node of version 0.2, the check ends after ${PROBED_PROBLEMS_MAX} problems.`)
@@ -101,7 +107,9 @@ function checkColumns(request: ImportRequest, primaryKey: string | undefined): v
   const { rows, columns } = request.rows
   if (prune === true && ns === undefined && place !== true) {
     if (rows.length === 0 || rows.some((row) => row.ns === undefined)) {
-      throw invalidArgument('--prune needs a scope: use --ns (/ for all), or give each row an "ns".')
+      throw invalidArgument(
+        '--prune needs a scope: use --ns (/ for all), or give each row an "ns".',
+      )
     }
   }
   if (rows.length === 0) return
@@ -144,7 +152,10 @@ async function readPlacements(
   const encoder = new TextEncoder()
   const hostnames = rows.rows
     .flatMap(({ properties }) => valueOf(properties, primaryKey) ?? [])
-    .filter((name) => name.length * 3 <= HOSTNAME_MAX_BYTES || encoder.encode(name).length <= HOSTNAME_MAX_BYTES)
+    .filter(
+      (name) =>
+        name.length * 3 <= HOSTNAME_MAX_BYTES || encoder.encode(name).length <= HOSTNAME_MAX_BYTES,
+    )
   const placements = new Map<string, readonly string[]>()
   for (let at = 0; at < hostnames.length; at += HOSTNAMES_AT_ONCE) {
     const some = hostnames.slice(at, at + HOSTNAMES_AT_ONCE)

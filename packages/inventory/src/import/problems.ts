@@ -38,9 +38,10 @@ export function refusalOf(problems: readonly ImportProblem[]): RegistryError | u
   const lines = [
     `The file has ${count === 1 ? '1 problem' : `${count} problems`}, so nothing was written.`,
     ...shown.map(problemText),
-    ...(count > shown.length ? [`And ${count - shown.length} more; --dry-run --json lists all.`] : []),
+    ...(count > shown.length
+      ? [`And ${count - shown.length} more; --dry-run --json lists all.`]
+      : []),
   ]
   const details = { count, problems: shown.map((problem) => ({ ...problem })) }
   return new RegistryError(first.code, lines.join('\n'), { details })
 }
-

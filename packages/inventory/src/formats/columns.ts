@@ -1,0 +1,112 @@
+/**
+ * Decides what each column of a file holds: the id, the namespace, a property, or nothing.
+ *
+ * @module
+ */
+
+import { invalidArgument } from '@rollcall/protocol'
+import type { Row } from '../row.ts'
+
+export interface ColumnOptions {
+  /** Starts a sentence, such as `The file "a.csv"`. */
+  readonly name: string
+  /** From a column, or its position such as `#3`, to `id`, `ns`, a property, or `''` to drop it. */
+  readonly columns?: Readonly<Record<string, string>> | undefined
+  /** The properties of the type. A header in another case finds them, and a title has none. */
+  readonly known?: readonly string[] | undefined
+}
+
+export interface Column {
+  readonly header: string
+  /** Such as `#3`. Only tables have positions. */
+  readonly position?: string
+  /** A program has written the header, so its case counts. */
+  readonly isExact: boolean
+}
+
+/** `id`, `ns`, the header of a property as `headerOf` writes it, or `''` for a dropped column. */
+export type Target = string
+
+const PREFIX = 'properties.'
+const RESERVED: readonly string[] = ['_id', '__proto__']
+const HEADERS_SHOWN = 30
+
+/** Marks the name of a property that would otherwise mean the id or the namespace. */
+export function headerOf(property: string): string {
+  return /^(?:id$|ns$|properties\.)/.test(property) ? PREFIX + property : property
+}
+
+export function propertyOf(header: string): string {
+  return header.startsWith(PREFIX) ? header.slice(PREFIX.length) : header
+}
+
+/** Returns the form in which two spellings of a header are equal. */
+export function folded(header: string): string {
+  return header.normalize('NFC').trim().toLowerCase().replaceAll(/\s+/g, ' ')
+}
+
+/** Returns one target for each column. Throws `invalid_argument` for a map that does not fit. */
+export function targetsOf(columns: readonly Column[], options: ColumnOptions): Target[] {
+  const mapped = mappedColumns(columns, options)
+  const headers = new Set(columns.map(({ header }) => header))
+  // The "ID" of another system is a property. Only a file with namespaces has our ids.
+  const hasNamespaces = columns.some(({ header }) => folded(header) === 'ns')
+  const known = [...(options.known ?? []), ...(hasNamespaces ? ['id', 'ns'] : [])]
+  return columns.map((column) => {
+    const { header, isExact } = column
+    const isSettled = isExact || known.includes(header)
+    const other = isSettled ? undefined : known.find((name) => folded(name) === folded(header))
+    const target = mapped.get(column) ?? (other && !headers.has(other) ? other : header)
+    const property = propertyOf(target)
+    if (RESERVED.includes(property)) {
+      throw invalidArgument(
+        `${options.name} has the column "${header}", but a property cannot be called "${property}". Rename it with --map ${header}=NAME, or drop it with --map ${header}=.`,
+      )
+    }
+    return target === 'id' || target === 'ns' ? target : headerOf(property)
+  })
+}
+
+function mappedColumns(columns: readonly Column[], options: ColumnOptions): Map<Column, string> {
+  const mapped = new Map<Column, string>()
+  for (const [from, to] of Object.entries(options.columns ?? {})) {
+    const tests: readonly ((column: Column) => boolean)[] = [
+      ({ header }) => header === from,
+      ({ position }) => position === from,
+      ({ header }) => folded(header) === folded(from),
+      // Dropping a nested value drops all of its parts.
+      ({ header }) => to === '' && header.startsWith(`${from}.`),
+    ]
+    const found = tests.map((test) => columns.filter(test)).find(({ length }) => length > 0)
+    if (found === undefined && columns.length > 0) {
+      const shown = columns.slice(0, HEADERS_SHOWN).map(({ header }) => `"${header}"`)
+      const more = columns.length > HEADERS_SHOWN ? ' and more' : ''
+      throw invalidArgument(
+        `${options.name} has no column "${from}" to map. It has ${shown.join(', ')}${more}.`,
+      )
+    }
+    for (const column of found ?? []) mapped.set(column, to)
+  }
+  return mapped
+}
+
+export function propertiesAmong(targets: readonly Target[]): string[] {
+  return [...new Set(targets)].filter((target) => !/^(?:id|ns|)$/.test(target)).map(propertyOf)
+}
+
+/** `values` has one entry for each target; undefined is absent. */
+export function rowOf(
+  number: number,
+  targets: readonly Target[],
+  values: readonly (string | undefined)[],
+): Row {
+  const properties: Record<string, string> = {}
+  const row: { -readonly [Field in keyof Row]: Row[Field] } = { number, properties }
+  targets.forEach((target, at) => {
+    const value = values[at]
+    if (value === undefined || target === '') return
+    if (target === 'id' || target === 'ns') row[target] = value
+    else properties[propertyOf(target)] = value
+  })
+  return row
+}

@@ -1,0 +1,129 @@
+/**
+ * Turns the objects of JSON and YAML into rows. Their parsers have kept each number as its text.
+ *
+ * @module
+ */
+
+import { invalidArgument, type RegistryError } from '@rollcall/protocol'
+import type { Row, Rows } from '../row.ts'
+import {
+  headerOf,
+  propertiesAmong,
+  rowOf,
+  targetsOf,
+  type Column,
+  type ColumnOptions,
+} from './columns.ts'
+
+type Fields = Readonly<Record<string, unknown>>
+
+export interface Item {
+  readonly number: number
+  readonly value: unknown
+}
+
+interface Flat {
+  readonly number: number
+  readonly headers: string[]
+  readonly values: (string | undefined)[]
+  readonly isExact: boolean
+}
+
+/** Above the limit of a resource, since columns can be dropped. It ends a loop of YAML aliases. */
+const VALUES_MAX = 4_096
+const DEPTH_MAX = 16
+/** The fields of a resource in the API. */
+const FIELDS: ReadonlySet<string> = new Set(['id', 'ns', 'properties', 'type', 'revision'])
+
+/** Returns the resources of a list, or of an object around a list; else undefined. */
+export function listIn(document: unknown): readonly unknown[] | undefined {
+  if (Array.isArray(document)) return document as unknown[]
+  if (!isFields(document)) return undefined
+  const values = Object.values(document)
+  const list = document['resources'] ?? document['results'] ?? (values.length === 1 && values[0])
+  return Array.isArray(list) ? (list as unknown[]) : undefined
+}
+
+/** Reads a file that has one document. */
+export function readList(document: unknown, options: ColumnOptions): Omit<Rows, 'format'> {
+  const list = listIn(document)
+  if (list === undefined) {
+    throw invalidArgument(
+      `${options.name} must hold a list of resources, or an object with that list in "resources".`,
+    )
+  }
+  const read = readObjects(numbered(list), options)
+  if (!isFields(document) || typeof document['next'] !== 'string') return read
+  const note = 'The list is one page of a longer list: it has a "next".'
+  return { ...read, notes: [...read.notes, note] }
+}
+
+export function numbered(list: readonly unknown[]): Item[] {
+  return list.map((value, at) => ({ number: at + 1, value }))
+}
+
+export function readObjects(items: readonly Item[], options: ColumnOptions): Omit<Rows, 'format'> {
+  const skipped = new Set<string>()
+  const flats = items.map((item) => flatOf(item, skipped, options))
+  const columns = new Map<string, Column>()
+  for (const { headers, isExact } of flats) {
+    for (const header of headers) if (!columns.has(header)) columns.set(header, { header, isExact })
+  }
+  const targets = targetsOf([...columns.values()], options)
+  const byHeader = new Map([...columns.keys()].map((header, at) => [header, targets[at]]))
+  const rows = flats.map(({ number, headers, values }): Row => {
+    const own = headers.map((header) => byHeader.get(header) ?? '')
+    const seen = new Set<string>()
+    own.forEach((target, at) => {
+      if (target === '' || values[at] === undefined) return
+      if (seen.has(target)) throw rowFault(options, number, `it has two values for "${target}"`)
+      seen.add(target)
+    })
+    return rowOf(number, own, values)
+  })
+  const names = [...skipped].slice(0, 10).map((field) => `"${field}"`)
+  const notes =
+    names.length > 0 ? [`Fields beside "properties" were skipped: ${names.join(', ')}.`] : []
+  return { columns: propertiesAmong(targets), rows, notes }
+}
+
+function flatOf({ number, value }: Item, skipped: Set<string>, options: ColumnOptions): Flat {
+  if (!isFields(value)) {
+    throw rowFault(options, number, 'a resource must be an object, such as {"hostname": "web-1"}')
+  }
+  const { id, ns, properties } = value
+  const flat: Flat = { number, headers: [], values: [], isExact: isFields(properties) }
+  const add = (header: string, part: unknown, depth: number): void => {
+    if (depth > DEPTH_MAX || flat.headers.length === VALUES_MAX) {
+      const problem = `it has more than ${VALUES_MAX} values or ${DEPTH_MAX} levels`
+      throw rowFault(options, number, problem)
+    }
+    if (header === '') throw rowFault(options, number, 'a field has no name')
+    const parts = typeof part === 'object' && part !== null ? Object.entries(part) : []
+    for (const [name, inner] of parts) add(`${header}.${name}`, inner, depth + 1)
+    if (parts.length > 0) return
+    flat.headers.push(header)
+    flat.values.push(typeof part === 'string' || typeof part === 'boolean' ? `${part}` : undefined)
+  }
+  for (const [field, part] of Object.entries({ id, ns })) {
+    if (typeof part !== 'object' || part === null) continue
+    throw rowFault(options, number, `"${field}" must be a single value`)
+  }
+  if (isFields(properties)) {
+    if (id !== undefined) add('id', id, 0)
+    if (ns !== undefined) add('ns', ns, 0)
+    for (const name of Object.keys(properties)) add(headerOf(name), properties[name], 0)
+    for (const field of Object.keys(value)) if (!FIELDS.has(field)) skipped.add(field)
+  } else if (properties === undefined) {
+    for (const name of Object.keys(value)) add(name, value[name], 0)
+  } else throw rowFault(options, number, '"properties" must be an object')
+  return flat
+}
+
+function isFields(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+function rowFault({ name }: ColumnOptions, row: number, problem: string): RegistryError {
+  return invalidArgument(`${name} cannot be read in row ${row}: ${problem}.`, { row })
+}

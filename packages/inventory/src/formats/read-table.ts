@@ -1,0 +1,134 @@
+/**
+ * Reads CSV and TSV as spreadsheets save them.
+ *
+ * @module
+ */
+
+import { invalidArgument, type RegistryError } from '@rollcall/protocol'
+import type { Rows } from '../row.ts'
+import { splitCells, valueOf } from './cells.ts'
+import { propertiesAmong, rowOf, targetsOf, type ColumnOptions, type Target } from './columns.ts'
+import {
+  delimiterText,
+  filledCount,
+  findDelimiter,
+  findHeader,
+  parseDelimiter,
+} from './table-layout.ts'
+
+export interface TableOptions extends ColumnOptions {
+  /** One character, or `tab`. Default: the one that fits the file. */
+  readonly delimiter?: string | undefined
+}
+
+interface Line {
+  readonly number: number
+  readonly cells: readonly string[]
+}
+
+interface Table {
+  readonly header: Line
+  readonly body: readonly Line[]
+  readonly delimiter: string
+}
+
+/** Excel takes the delimiter from this line, and does not show it as a row. */
+const SEP_LINE = /^"?sep=([^\r\n])"?[,;\t ]*(?:\r\n?|\n)/i
+
+export function readTable(whole: string, options: TableOptions): Rows {
+  const [sepLine = '', sep] = SEP_LINE.exec(whole) ?? []
+  // DOS programs end a file with Ctrl-Z.
+  const text = whole.slice(sepLine.length, whole.endsWith('\u001A') ? -1 : undefined)
+  const named = options.delimiter ?? sep
+  const delimiter = named === undefined ? findDelimiter(text, options) : parseDelimiter(named)
+  const { rows, brokenRow, wasPadded } = splitCells(text, delimiter)
+  if (brokenRow !== undefined) {
+    const problem = `a cell starts with a quote that is not closed at its end. Put the cell in quotes, and double the quotes in it`
+    throw rowFault(options, brokenRow + 1, problem)
+  }
+  const { at } = findHeader(rows, options)
+  const lines = rows
+    .map((cells, index) => ({ number: index + 1, cells }))
+    .filter(({ cells }) => filledCount(cells) > 0)
+  const [header, ...below] = lines.filter(({ number }) => number > at)
+  if (header === undefined) throw invalidArgument(`${options.name} has only empty cells.`)
+  const isHeader = ({ cells }: Line): boolean =>
+    header.cells.every((cell, index) => cell === cells[index]?.replace(/^\uFEFF/, ''))
+  const table = { header, body: below.filter((line) => !isHeader(line)), delimiter }
+  checkWidths(table, options)
+  const targets = tableTargets(table, options)
+  const repeated = below.find(isHeader)
+  const merged = table.body.find((line) => holdsRows(line, delimiter))
+  const notes = [
+    lines[0] !== header && `Row ${header.number} is the header; the rows above it were skipped.`,
+    repeated && `Rows that repeat the header were skipped, the first in row ${repeated.number}.`,
+    wasPadded && 'Spaces around cells without quotes were removed.',
+    merged &&
+      `A cell in row ${merged.number} has lines that look like rows. Check that its quotes are meant.`,
+  ]
+  return {
+    format: delimiter === '\t' ? 'tsv' : 'csv',
+    columns: propertiesAmong(targets),
+    rows: table.body.map(({ number, cells }) => rowOf(number, targets, cells.map(valueOf))),
+    notes: notes.filter((note) => typeof note === 'string'),
+  }
+}
+
+/** A row of another width may have its values in the wrong columns, even if its end is empty. */
+function checkWidths({ header, body, delimiter }: Table, options: TableOptions): void {
+  const widthOf = ({ cells }: Line): number => cells.findLastIndex((cell) => cell !== '') + 1
+  const named = widthOf(header)
+  const common = body[0]?.cells.length ?? 0
+  const differsByTrailingDelimiters =
+    common >= named && body.every((line) => line.cells.length === common && widthOf(line) <= named)
+  if (differsByTrailingDelimiters) return
+  const { length } = header.cells
+  const odd = body.find(({ cells }) => cells.length !== length)
+  if (odd === undefined) return
+  const count = odd.cells.length
+  const shown = delimiterText(delimiter)
+  const advice =
+    count > length
+      ? `Put values that contain ${shown} in quotes`
+      : `Add a ${shown} for each empty cell, or remove the row if it is no resource`
+  const problem = `it has ${count} ${count === 1 ? 'cell' : 'cells'}, but the header in row ${header.number} has ${length}. ${advice}. If the delimiter is not ${shown}, name it with --delimiter`
+  throw rowFault(options, odd.number, problem)
+}
+
+function tableTargets({ header, body }: Table, options: TableOptions): Target[] {
+  const isExact = header.cells[0] === 'id' && header.cells[1] === 'ns'
+  const columns = header.cells.map((cell, at) => {
+    const text = valueOf(cell) ?? ''
+    return { header: isExact ? text : text.trim(), position: `#${at + 1}`, isExact }
+  })
+  const targets = targetsOf(columns, options)
+  columns.forEach(({ position }, at) => {
+    const target = targets[at] ?? ''
+    const advice = `Name it with --map "${position}=NAME", or drop it with --map "${position}="`
+    const first = targets.indexOf(target)
+    if (target !== '' && first < at) {
+      const problem = `the columns ${first + 1} and ${at + 1} are both "${target}". The second needs another name. ${advice}`
+      throw rowFault(options, header.number, problem)
+    }
+    const isUnnamed = target === '' && columns[at]?.header === ''
+    if (!isUnnamed || options.columns?.[position] !== undefined) return
+    const used = body.find(({ cells }) => (cells[at] ?? '') !== '')
+    if (used) {
+      throw rowFault(options, used.number, `column ${at + 1} has a value, but no header. ${advice}`)
+    }
+  })
+  return targets
+}
+
+/** Two stray quotes in one column make valid CSV, in which one cell has the rows between them. */
+function holdsRows({ cells }: Line, delimiter: string): boolean {
+  return cells.some((cell) => {
+    if (cells.length < 2 || !cell.includes('\n')) return false
+    const breaks = cell.split('\n').length - 1
+    return cell.split(delimiter).length - 1 === breaks * (cells.length - 1)
+  })
+}
+
+function rowFault({ name }: TableOptions, row: number, problem: string): RegistryError {
+  return invalidArgument(`${name} cannot be read in row ${row}: ${problem}.`, { row })
+}

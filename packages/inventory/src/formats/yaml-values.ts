@@ -1,0 +1,41 @@
+/**
+ * Parses YAML so that each value stays the text that the file has, such as `07` or `no`.
+ *
+ * @module
+ */
+
+import { LineCounter, parseAllDocuments } from 'yaml'
+import { invalidArgument } from '@rollcall/protocol'
+
+/** Limits what aliases of aliases can expand to. */
+const ALIASES_MAX = 200_000
+
+/** Returns the documents that are not empty. Throws `invalid_argument` with the line. */
+export function parseYamlValues(text: string, name: string): unknown[] {
+  const lineCounter = new LineCounter()
+  const documents = parseAllDocuments(text, {
+    lineCounter,
+    schema: 'failsafe',
+    customTags: ['null'],
+    resolveKnownTags: false,
+    merge: true,
+    stringKeys: true,
+    prettyErrors: false,
+  })
+  const values = documents.map((document): unknown => {
+    const [fault] = [...document.errors, ...document.warnings]
+    if (fault) {
+      const { line } = lineCounter.linePos(fault.pos[0])
+      throw invalidArgument(`${name} is not valid YAML in line ${line}: ${fault.message}.`, {
+        line,
+      })
+    }
+    try {
+      return document.toJS({ maxAliasCount: ALIASES_MAX })
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error)
+      throw invalidArgument(`${name} is not valid YAML: ${reason}.`)
+    }
+  })
+  return values.filter((value) => value !== null)
+}
