@@ -54,8 +54,11 @@ export type {
   KvListQuery,
   KvPage,
   KvPutOptions,
+  KvVersionValue,
   ListedKey,
 } from './kv.ts'
+export type { KvRetention } from './kv-retention.ts'
+export type { KvRollbackOptions, KvRolledBack } from './kv-rollback.ts'
 export type { KvPutEvent, KvWatchEvent, KvWatchQuery } from './kv-watch.ts'
 export type {
   AssignmentQuery,

@@ -10,8 +10,10 @@ import {
   RegistryError,
   type KvDeleted,
   type KvEntry as SentEntry,
+  type KvHistory,
   type KvList,
   type KvPutAnswer,
+  type KvVersion,
 } from '@rollcall/protocol'
 import { deletion, unlessAbsent, type Deleted } from './absence.ts'
 import {
@@ -22,6 +24,8 @@ import {
   type WriteOptions,
 } from './catalog-calls.ts'
 import type { Answer } from './answers.ts'
+import { KvRetention } from './kv-retention.ts'
+import { rollBack, type KvRollbackOptions, type KvRolledBack } from './kv-rollback.ts'
 import { watchKv, type KvWatchEvent, type KvWatchQuery } from './kv-watch.ts'
 import { everyPage, type PageQuery } from './pages.ts'
 import { withQuery } from './paths.ts'
@@ -29,6 +33,7 @@ import type { WatchOptions } from './reconnecting.ts'
 import { bytesOf, fromBase64, type Value } from './values.ts'
 
 const PATH = `${API_BASE}/kv`
+const HISTORY_PATH = `${API_BASE}/kv-history`
 
 export interface KvEntry {
   readonly key: string
@@ -44,8 +49,13 @@ export interface KvEntry {
 /** An entry of a list; without a value if the query has `keysOnly`. */
 export type ListedKey = Omit<KvEntry, 'value'> & { readonly value?: Uint8Array }
 
+/** Has no value if it is a delete, or if the value was not kept. */
+export type KvVersionValue = Omit<KvVersion, 'valueBase64'> & { readonly value?: Uint8Array }
+
 export interface KvPage {
   readonly entries: readonly ListedKey[]
+  /** Only with `separator`. */
+  readonly folders?: readonly string[]
   /** The cursor of the next page; null after the last. */
   readonly next: string | null
   readonly revision: number
@@ -58,6 +68,10 @@ export interface KvListQuery extends ReadOptions {
   readonly limit?: number
   readonly cursor?: string
   readonly keysOnly?: boolean
+  /** Keys that contain it after the prefix are returned as `folders`. */
+  readonly separator?: string
+  /** Words that a key must all contain, in any letter case. A page may be empty before the last. */
+  readonly contains?: string
 }
 
 export interface KvPutOptions extends WriteOptions {
@@ -74,10 +88,13 @@ export interface KvDeleteOptions extends WriteOptions {
 
 /** Keys of 1 to 512 bytes of UTF-8, values of up to 1 MiB. */
 export class Kv {
+  /** The prefixes whose keys have a history. */
+  readonly retention: KvRetention
   readonly #calls: CatalogCalls
   readonly #watchOptions: WatchOptions
 
   constructor(calls: CatalogCalls, watchOptions: WatchOptions) {
+    this.retention = new KvRetention(calls)
     this.#calls = calls
     this.#watchOptions = watchOptions
   }
@@ -119,20 +136,49 @@ export class Kv {
 
   /** Reads one page of keys, in byte order. */
   async list(query: KvListQuery = {}): Promise<KvPage> {
-    const { prefix, limit, cursor, keysOnly } = query
+    const { prefix, limit, cursor, keysOnly, separator, contains } = query
     const answer = await this.#calls.read(PATH, query, {
-      query: { prefix, limit, cursor, keysOnly: keysOnly === true ? '1' : undefined },
+      query: {
+        prefix,
+        limit,
+        cursor,
+        separator,
+        contains,
+        keysOnly: keysOnly === true ? '1' : undefined,
+      },
     })
-    const { entries, next, revision } = answer.body as KvList
-    return { entries: entries.map(listed), next, revision }
+    const { entries, folders, next, revision } = answer.body as KvList
+    return { entries: entries.map(listed), ...(folders && { folders }), next, revision }
   }
 
   /** Iterates over all keys with a prefix and fetches pages on demand. */
   async *every(
-    query: Omit<KvListQuery, 'limit' | 'cursor'> = {},
+    query: Omit<KvListQuery, 'limit' | 'cursor' | 'separator'> = {},
   ): AsyncGenerator<ListedKey, void, undefined> {
     const read = (page: PageQuery) => this.list({ ...query, ...page })
     for await (const page of everyPage(read)) yield* page.entries
+  }
+
+  /** Lists the last versions of a key, the newest first, without their values. */
+  async history(key: string, options: ReadOptions = {}): Promise<KvHistory> {
+    return (await this.#calls.read(pathOf(key, HISTORY_PATH), options)).body as KvHistory
+  }
+
+  /** Reads one version of a key. Throws `key_not_found` if the history does not have it. */
+  async version(key: string, revision: number, options: ReadOptions = {}): Promise<KvVersionValue> {
+    const answer = await this.#calls.read(pathOf(key, HISTORY_PATH), options, {
+      query: { revision },
+    })
+    const [{ valueBase64, ...version }] = (answer.body as { versions: [KvVersion] }).versions
+    return valueBase64 === undefined ? version : { ...version, value: fromBase64(valueBase64) }
+  }
+
+  /**
+   * Writes an earlier version again, without a lease. Throws `key_not_found` if there is none, and
+   * `revision_conflict` if the key changes meanwhile.
+   */
+  rollback(key: string, options: KvRollbackOptions = {}): Promise<KvRolledBack> {
+    return rollBack(this, key, options)
   }
 
   /**
@@ -151,8 +197,8 @@ export function listed({ valueBase64, ...entry }: SentEntry): ListedKey {
   return { ...entry, value: fromBase64(valueBase64) }
 }
 
-function pathOf(key: string): string {
-  return `${PATH}/${encodeURIComponent(key)}`
+function pathOf(key: string, base: string = PATH): string {
+  return `${base}/${encodeURIComponent(key)}`
 }
 
 function entryOf(key: string, answer: Answer): KvEntry {

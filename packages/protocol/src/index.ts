@@ -112,7 +112,20 @@ export {
   RegisterBody,
   Session,
 } from './instance.ts'
-export { Key, KvDeleted, KvEntry, KvList, KvPutAnswer, LeaseId, Revision } from './kv.ts'
+export {
+  Key,
+  KvDeleted,
+  KvEntry,
+  KvHistory,
+  KvList,
+  KvPutAnswer,
+  KvRetention,
+  KvRetentionBody,
+  KvRetentionRule,
+  KvVersion,
+  LeaseId,
+  Revision,
+} from './kv.ts'
 export {
   GrantAnswer,
   GrantBody,

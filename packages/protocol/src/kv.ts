@@ -34,6 +34,7 @@ export type KvEntry = Static<typeof KvEntry>
 
 export const KvList = Type.Object({
   entries: Type.Array(KvEntry),
+  folders: Type.Optional(Type.Array(Type.String(), { description: 'Only with `separator`.' })),
   next: Type.Union([Type.String(), Type.Null()]),
   revision: Type.Integer({ description: 'The revision that this page reflects.' }),
 })
@@ -51,3 +52,45 @@ export const KvDeleted = Type.Object({
   deleted: Type.Integer({ description: 'Number of deleted keys.' }),
 })
 export type KvDeleted = Static<typeof KvDeleted>
+
+export const KvVersion = Type.Object({
+  revision: Type.Integer({ description: 'Revision of the write.' }),
+  at: Type.Optional(
+    Type.Integer({ description: 'Epoch milliseconds; absent if the write was not recorded.' }),
+  ),
+  principal: Type.Optional(Type.String({ description: 'Only from a node with an access file.' })),
+  deleted: Type.Boolean({ description: 'Whether the write deleted the key.' }),
+  bytes: Type.Integer({ description: 'The length of the value.' }),
+  hasValue: Type.Boolean({ description: 'Whether the value can be read.' }),
+  valueBase64: Type.Optional(Type.String({ description: 'Only with `revision`.' })),
+})
+export type KvVersion = Static<typeof KvVersion>
+
+export const KvHistory = Type.Object({
+  key: Type.String(),
+  keeps: Type.Integer({ description: 'How many earlier versions are kept; 0: none.' }),
+  modRevision: Type.Integer({ description: 'Of the key; 0: it does not exist.' }),
+  versions: Type.Array(KvVersion, {
+    description: 'The newest first. If the key exists, the first is its present value.',
+  }),
+})
+export type KvHistory = Static<typeof KvHistory>
+
+const Versions = Type.Integer({
+  minimum: 0,
+  maximum: 100,
+  description: 'Earlier versions of each key; 0 excludes the prefix from a shorter one.',
+})
+
+export const KvRetentionBody = Type.Object({ versions: Versions }, { additionalProperties: false })
+export type KvRetentionBody = Static<typeof KvRetentionBody>
+
+export const KvRetentionRule = Type.Object({ prefix: Type.String(), versions: Versions })
+export type KvRetentionRule = Static<typeof KvRetentionRule>
+
+export const KvRetention = Type.Object({
+  rules: Type.Array(KvRetentionRule),
+  bytes: Type.Integer({ description: 'The size of all versions.' }),
+  maxBytes: Type.Integer({ description: 'Above this size, the oldest versions are deleted.' }),
+})
+export type KvRetention = Static<typeof KvRetention>

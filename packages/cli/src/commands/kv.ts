@@ -14,6 +14,7 @@ import { leaseId, wholeNumber } from '../numbers.ts'
 import { jsonLine, tableLines } from '../output.ts'
 import { present } from '../present.ts'
 import { base64Of } from '../value-text.ts'
+import { addKvHistory } from './kv-history.ts'
 import { addKvWatch } from './kv-watch.ts'
 
 interface PutFlags extends ClientFlags {
@@ -40,6 +41,7 @@ export function addKv(program: Command, context: CommandContext): void {
   addDelete(kv, context)
   addList(kv, context)
   addKvWatch(kv, context)
+  addKvHistory(kv, context)
 }
 
 function addGet(kv: Command, context: CommandContext): void {

@@ -11,6 +11,7 @@ const NOT_RUN =
   /^(start|server|config print|agent|register|lock|leader|work|lease run|.*watch|group drain|members .*|access .*|audit|doctor|restore|completion|help)$/
 
 const BEFORE = [
+  'kv retention set config/',
   'kv put config/web/limit 1',
   'ns create shop --kind inner',
   'ns create shop/db',

@@ -27,6 +27,7 @@ const LATER: readonly RegExp[] = [
   /^group get --shards$/,
   /^search --limit$/,
   /^lock --wait$/,
+  /^kv rollback --(to|if-revision)$/,
   /^doctor --(ignore|data|config)$/,
 ]
 

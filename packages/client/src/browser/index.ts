@@ -63,8 +63,11 @@ export type {
   KvListQuery,
   KvPage,
   KvPutOptions,
+  KvVersionValue,
   ListedKey,
 } from '../kv.ts'
+export type { KvRetention } from '../kv-retention.ts'
+export type { KvRollbackOptions, KvRolledBack } from '../kv-rollback.ts'
 export type { KvPutEvent, KvWatchEvent, KvWatchQuery } from '../kv-watch.ts'
 export type { KeepAliveOptions, LeaseListQuery, Leases } from '../leases.ts'
 export type { LockListQuery, LockRequest, Locks } from '../locks.ts'

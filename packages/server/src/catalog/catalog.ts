@@ -7,6 +7,8 @@ import { Leaders } from './elections/leaders.ts'
 import { Locks } from './elections/locks.ts'
 import type { EngineCluster } from './engine.ts'
 import { Groups } from './groups/groups.ts'
+import { History } from './history/history.ts'
+import { KvHistory } from './history/kv-history.ts'
 import { Holds } from './holds.ts'
 import { IdempotentWrites } from './idempotency.ts'
 import { FAMILY } from './key-schema.ts'
@@ -29,6 +31,7 @@ import { WriteQueue } from './write-queue.ts'
 
 const PARTS = [
   [FAMILY.kv, 'keys'],
+  [FAMILY.history, 'keys'],
   [FAMILY.lease, 'leases'],
   [FAMILY.election, 'elections'],
   [FAMILY.group, 'groups'],
@@ -65,6 +68,7 @@ export interface CatalogStatus {
  */
 export class Catalog implements Actor {
   readonly kv: Kv
+  readonly kvHistory: KvHistory
   readonly leases: NativeLeases
   readonly keyedLeases: KeyedLeases
   readonly elections: Elections
@@ -81,6 +85,7 @@ export class Catalog implements Actor {
   readonly search: ResourceSearch['search']
   readonly #core: CatalogCore
   readonly #idempotent: IdempotentWrites
+  readonly #history: History
   readonly #txns: TxnRunner
 
   constructor(options: CatalogOptions) {
@@ -88,7 +93,9 @@ export class Catalog implements Actor {
     const idempotent = new IdempotentWrites(core)
     this.#core = core
     this.#idempotent = idempotent
-    this.kv = new Kv(core, idempotent)
+    this.#history = new History(core, ({ kv }) => kv)
+    this.kv = new Kv(core, idempotent, this.#history)
+    this.kvHistory = new KvHistory(core, this.#history)
     this.groups = new Groups(core, idempotent)
     this.leases = new NativeLeases(core, idempotent, (meta) => this.groups.members.evict(meta))
     this.keyedLeases = new KeyedLeases(core)
@@ -109,7 +116,7 @@ export class Catalog implements Actor {
     this.sentinel = new SentinelMachines(core)
     this.definitions = new Definitions(core)
     this.search = new ResourceSearch(core).search
-    this.#txns = new TxnRunner(core, idempotent)
+    this.#txns = new TxnRunner(core, idempotent, this.#history)
   }
 
   /** Builds the view and updates it until `signal` aborts. Pending reads and writes then reject. */
@@ -131,6 +138,7 @@ export class Catalog implements Actor {
       waiters.stop()
       this.#core.stopping.abort()
       await this.#idempotent.settled()
+      await this.#history.settled()
       await this.backups.stop()
     }
   }

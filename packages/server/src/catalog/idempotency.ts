@@ -66,6 +66,8 @@ export interface Answering<Answer> {
   /** Converts the result to the answer, or throws. Results of added operations come last. */
   readonly toAnswer: (result: CommitResult) => Promise<Answer>
   readonly recover?: Recover<Answer>
+  /** Replaces `CatalogCore.commit`. */
+  readonly send?: (commit: Commit) => Promise<CommitResult>
 }
 
 export class IdempotentWrites {
@@ -105,13 +107,13 @@ export class IdempotentWrites {
   async commitOnce<Answer extends Written>(
     idempotency: Idempotency | undefined,
     commit: Commit,
-    { toAnswer, recover }: Answering<Answer>,
+    { toAnswer, recover, send = (whole) => this.#core.commit(whole) }: Answering<Answer>,
   ): Promise<Answer> {
-    if (!idempotency) return toAnswer(await this.#core.commit(commit))
+    if (!idempotency) return toAnswer(await send(commit))
     return this.#joined(idempotency, () =>
       this.#marked(idempotency, async (mark) => {
         const { key } = mark
-        const result = await this.#core.commit({
+        const result = await send({
           compares: [...commit.compares, { kind: 'exists', key, exists: false }],
           then: [...commit.then, mark],
           otherwise: [...(commit.otherwise ?? []), { kind: 'get', key }],

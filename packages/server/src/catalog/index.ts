@@ -15,7 +15,9 @@ export type {
   Restorable,
   Snapshot,
 } from './engine.ts'
+export type { Version } from './history/versions.ts'
 export type { Idempotency } from './idempotency.ts'
+export { compareKeys } from './key-order.ts'
 export { KeySelection } from './key-selection.ts'
 export type { KvChanges } from './kv-feed.ts'
 export type { Kv, KvCondition, KvPutAnswer } from './kv.ts'

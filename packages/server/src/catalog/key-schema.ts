@@ -29,6 +29,8 @@
  * x/<app>/<ip:port>           a machine that runs a Sentinel client
  * p/<env>/<service>/<zone>/<id>        the definition of a persistent instance
  * p/<env>/<service>/<zone>/<id>/edits  what operators have changed of it
+ * v/!keep/<prefix>            how many versions are kept of the stored keys with this prefix
+ * v/<id>/<key>                a version of a stored key
  * ```
  *
  * @module
@@ -51,6 +53,7 @@ export const FAMILY = {
   host: 'h',
   sentinel: 'x',
   definition: 'p',
+  history: 'v',
 } as const
 
 export const KV_PREFIX = `${FAMILY.kv}/`
@@ -235,6 +238,27 @@ export function parseDefinitionKey(
   const place = { env, service, zone, id }
   if (stored === definitionKey(place)) return { place, part: 'definition' }
   return stored === editsKey(place) ? { place, part: 'edits' } : undefined
+}
+
+const KEEP = '!keep'
+
+/** `subject` is a stored key, with its family. */
+export function versionKey(subject: string, id: string): string {
+  return `${FAMILY.history}/${id}/${subject}`
+}
+
+export function retentionKey(storedPrefix: string): string {
+  return versionKey(storedPrefix, KEEP)
+}
+
+/** The subject of a rule is a prefix. Returns undefined for a key with another format. */
+export function parseHistoryKey(
+  stored: string,
+): { readonly kind: 'rule' | 'version'; readonly subject: string } | undefined {
+  const slash = stored.startsWith(`${FAMILY.history}/`) ? stored.indexOf('/', 2) : -1
+  if (slash < 0) return undefined
+  const kind = stored.slice(2, slash) === KEEP ? 'rule' : 'version'
+  return { kind, subject: stored.slice(slash + 1) }
 }
 
 /** Resources, or templates. */

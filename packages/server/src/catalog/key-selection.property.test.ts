@@ -17,10 +17,12 @@ test('a list of a selection has exactly the selected keys of the whole list', as
       const has = (key: string) => prefixes.filter((one) => key.startsWith(one)).length % 2 === 1
       const from = { prefix: Array.from(prefix)[1] ?? '', after }
       const all = kv.list({ ...from, limit: 1_000 }).entries.filter(({ key }) => has(key))
-      expect(kv.list({ ...from, limit: 20, among: new KeySelection(prefixes, has) })).toEqual({
-        entries: all.slice(0, 20),
-        more: all.length > 20,
-      })
+      expect(kv.list({ ...from, limit: 20, among: new KeySelection(prefixes, has) })).toMatchObject(
+        {
+          entries: all.slice(0, 20),
+          more: all.length > 20,
+        },
+      )
     }),
     { numRuns: 500 },
   )

@@ -30,7 +30,7 @@ export class KeySelection {
 }
 
 /** Returns the first text after all that start with a prefix; undefined if there is none. */
-function endOf(prefix: string): string | undefined {
+export function endOf(prefix: string): string | undefined {
   const points = Array.from(prefix, (character) => character.codePointAt(0) ?? 0)
   const at = points.findLastIndex((point) => point < LAST_CODE_POINT)
   const last = points[at]

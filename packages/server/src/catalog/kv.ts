@@ -11,9 +11,9 @@ import type {
   Operation,
   OperationResult,
 } from './engine.ts'
-import { compareKeys } from './key-order.ts'
-import { kvKey, userKey } from './key-schema.ts'
-import type { KeySelection } from './key-selection.ts'
+import type { History, Signed } from './history/history.ts'
+import { kvKey } from './key-schema.ts'
+import { listKeys, type KvPage, type KvQuery } from './kv-list.ts'
 import type { AmongLeases } from './leases/find-lease.ts'
 import { useLeases } from './leases/lease-use.ts'
 import { Lost, untilWon } from './lost-races.ts'
@@ -34,7 +34,7 @@ export interface KvCondition {
   readonly check?: ((modRevision: number) => void) | undefined
 }
 
-export interface KvPut extends KvCondition, WriteOptions, AmongLeases {
+export interface KvPut extends KvCondition, WriteOptions, AmongLeases, Signed {
   readonly lease?: number | undefined
 }
 
@@ -45,11 +45,6 @@ export interface KvPutAnswer extends Written {
   readonly created: boolean
 }
 
-export interface KvPage {
-  readonly entries: readonly KeyValue[]
-  readonly more: boolean
-}
-
 /**
  * The users' keys: 1 to 512 bytes of UTF-8, with values of up to 1 MiB. Reads are synchronous and
  * come from the view. Each write is one commit.
@@ -57,8 +52,10 @@ export interface KvPage {
 export class Kv {
   readonly #core: CatalogCore
   readonly #idempotent: IdempotentWrites
+  readonly #history: History
 
-  constructor(core: CatalogCore, idempotent: IdempotentWrites) {
+  constructor(core: CatalogCore, idempotent: IdempotentWrites, history: History) {
+    this.#history = history
     this.#core = core
     this.#idempotent = idempotent
   }
@@ -73,25 +70,8 @@ export class Kv {
     return this.#core.tables.kv.get(kvKey(key))
   }
 
-  list(query: {
-    readonly prefix: string
-    readonly after?: string | undefined
-    readonly limit: number
-    /** Default: all keys. */
-    readonly among?: KeySelection | undefined
-  }): KvPage {
-    const stored = kvKey(query.prefix)
-    const after = query.after === undefined ? undefined : kvKey(query.after)
-    const from = after === undefined || compareKeys(after, stored) < 0 ? stored : after
-    const { among } = query
-    const entries: KeyValue[] = []
-    for (const held of among ? this.#selected(from, among) : this.#core.tables.kv.from(from)) {
-      if (held.key === after) continue
-      if (!held.key.startsWith(stored)) break
-      if (entries.length === query.limit) return { entries, more: true }
-      entries.push(presentHeld(held))
-    }
-    return { entries, more: false }
+  list(query: KvQuery): KvPage {
+    return listKeys(this.#core.tables.kv, query)
   }
 
   /**
@@ -109,15 +89,16 @@ export class Kv {
       if (!succeeded) throw conflict(key, ifRevision, entryOf(results[0]))
       return this.#putAnswer(key, revision)
     }
+    const send = (commit: Commit) => this.#history.commit(commit, options)
     if (lease === undefined && !check) {
       const commit = putCommit(stored, value, options)
-      return this.#idempotent.commitOnce(idempotency, commit, { toAnswer, recover })
+      return this.#idempotent.commitOnce(idempotency, commit, { toAnswer, recover, send })
     }
     const perform = async (marks: readonly Operation[]) => {
       const write = async (condition: KvCondition) => {
         const used = lease === undefined ? [] : await useLeases(this.#core, [lease], options)
         const commit = putCommit(stored, value, { ...condition, lease })
-        return this.#core.commit({ ...commit, then: [...commit.then, ...used, ...marks] })
+        return send({ ...commit, then: [...commit.then, ...used, ...marks] })
       }
       return toAnswer(await (check ? this.#checked(key, check, write) : write({ ifRevision })))
     }
@@ -125,7 +106,7 @@ export class Kv {
   }
 
   /** Rejects with `key_not_found` or `revision_conflict`. */
-  async delete(key: string, options: KvCondition & WriteOptions = {}): Promise<Written> {
+  async delete(key: string, options: KvCondition & WriteOptions & Signed = {}): Promise<Written> {
     checkKey(key)
     const { ifRevision, check, idempotency } = options
     if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
@@ -138,9 +119,10 @@ export class Kv {
       const entry = entryOf(results[0])
       throw entry ? conflict(key, ifRevision, entry) : keyNotFound(key)
     }
+    const send = (commit: Commit) => this.#history.commit(commit, options)
     if (!check) {
       const commit = deleteCommit(stored, ifRevision)
-      return this.#idempotent.commitOnce(idempotency, commit, { toAnswer, recover })
+      return this.#idempotent.commitOnce(idempotency, commit, { toAnswer, recover, send })
     }
     // Without a key, the condition is not evaluated (RFC 9110, section 13.2.1).
     const checkFound = (revision: number) => {
@@ -150,7 +132,7 @@ export class Kv {
     const perform = async (marks: readonly Operation[]) => {
       const result = await this.#checked(key, checkFound, (condition) => {
         const commit = deleteCommit(stored, condition.ifRevision)
-        return this.#core.commit({ ...commit, then: [...commit.then, ...marks] })
+        return send({ ...commit, then: [...commit.then, ...marks] })
       })
       return toAnswer(result)
     }
@@ -160,7 +142,7 @@ export class Kv {
   /** Rejects with `limit_exceeded` if the prefix has more than 10,000 keys. */
   async deletePrefix(
     prefix: string,
-    { idempotency }: WriteOptions = {},
+    options: WriteOptions & Signed = {},
   ): Promise<Written & { readonly deleted: number }> {
     checkDeletePrefix(prefix)
     const commit: Commit = {
@@ -171,7 +153,8 @@ export class Kv {
       const deleted = result?.kind === 'deleted' ? result.count : 0
       return { revision, isBehind: await this.#core.isBehind(revision), deleted }
     }
-    return this.#idempotent.commitOnce(idempotency, commit, { toAnswer })
+    const send = (whole: Commit) => this.#history.commit(whole, options)
+    return this.#idempotent.commitOnce(options.idempotency, commit, { toAnswer, send })
   }
 
   /** Calls `listener` with every later revision that changes a key with the prefix. */
@@ -190,22 +173,6 @@ export class Kv {
   /** Calls `listener` when changes are lost, so that subscribers have to read everything again. */
   onRestart(listener: (reason: RestartReason) => void): () => void {
     return this.#core.view.feed.onRestart(listener)
-  }
-
-  *#selected(stored: string, among: KeySelection): Generator<HeldKey, void, undefined> {
-    let from: string | undefined = userKey(stored)
-    while (from !== undefined) {
-      const range = this.#core.tables.kv.from(kvKey(from))
-      from = undefined
-      for (const held of range) {
-        const key = userKey(held.key)
-        if (among.has(key)) yield held
-        else {
-          from = among.after(key)
-          break
-        }
-      }
-    }
   }
 
   /**

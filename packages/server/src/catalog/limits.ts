@@ -8,6 +8,18 @@ export const KV_LIMITS = {
   /** UTF-8 bytes of a key; also of a key inside a lease and of a candidate's name. */
   keyBytes: 512,
   valueBytes: 1_024 * 1_024,
+  /** Keys that one page of a search reads. */
+  searchedKeys: 5_000,
+} as const
+
+export const HISTORY_LIMITS = {
+  prefixes: 100,
+  /** Earlier versions of one key. */
+  versions: 100,
+  /** Of all versions. Every node holds them in memory. */
+  bytes: 64 * 1_024 * 1_024,
+  /** Counted for each version besides its record, for its key and its place in the view. */
+  bytesEach: 1_024,
 } as const
 
 export const TXN_LIMITS = {

@@ -10,6 +10,7 @@ import type { WriteOptions, IdempotentWrites } from './idempotency.ts'
 import type { CatalogCore, Written } from './catalog-core.ts'
 import type { Compare, Operation, OperationResult, KeyValue } from './engine.ts'
 import { firstBelow } from './engine/first-below.ts'
+import type { History, Signed } from './history/history.ts'
 import { kvKey, userKey } from './key-schema.ts'
 import { presentEntry } from './kv-feed.ts'
 import type { AmongLeases } from './leases/find-lease.ts'
@@ -43,7 +44,7 @@ export interface Txn {
   readonly otherwise: readonly TxnOperation[]
 }
 
-export type TxnOptions = WriteOptions & AmongLeases
+export type TxnOptions = WriteOptions & AmongLeases & Signed
 
 export interface TxnAnswer extends Written {
   readonly succeeded: boolean
@@ -53,8 +54,10 @@ export interface TxnAnswer extends Written {
 export class TxnRunner {
   readonly #core: CatalogCore
   readonly #idempotent: IdempotentWrites
+  readonly #history: History
 
-  constructor(core: CatalogCore, idempotent: IdempotentWrites) {
+  constructor(core: CatalogCore, idempotent: IdempotentWrites, history: History) {
+    this.#history = history
     this.#core = core
     this.#idempotent = idempotent
   }
@@ -65,11 +68,12 @@ export class TxnRunner {
     const then = toBranch(txn.then)
     const otherwise = toBranch(txn.otherwise)
     return this.#idempotent.once(options.idempotency, async (marks) => {
-      const result = await this.#core.commit({
+      const commit = {
         compares,
         then: [...then, ...(await this.#usedBy(txn.then, options)), ...marks],
         otherwise: [...otherwise, ...(await this.#usedBy(txn.otherwise, options)), ...marks],
-      })
+      }
+      const result = await this.#history.commit(commit, options)
       const { revision, succeeded } = result
       // The results of added operations come last.
       const asked = succeeded ? then : otherwise

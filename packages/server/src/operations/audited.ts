@@ -91,6 +91,7 @@ export const AUDITED: Descriptions<Planes> = {
       const ran = answer?.succeeded === false ? otherwise : then
       return (answer ? ran : [...then, ...otherwise]).flatMap(keyOf)
     },
+    kvHistory: { keep: ([name]) => [{ name }], forget: ([name]) => [{ name }] },
     leases: { grant: granted, revoke: revoked },
     keyedLeases: {
       grant: granted,
@@ -133,13 +134,20 @@ export const AUDITED: Descriptions<Planes> = {
   },
 }
 
-/** These take the principal in their third argument, and store it for `explain`. */
-export const SIGNED: ReadonlySet<string> = new Set([
-  'instances.set',
-  'instances.setAnywhere',
-  'instances.cancel',
-  'instances.cancelAnywhere',
-  'sentinel.remove',
+/**
+ * These store the principal, for `explain` or the history of a key. The number is the index of the
+ * argument that takes it.
+ */
+export const SIGNED: ReadonlyMap<string, number> = new Map([
+  ['instances.set', 2],
+  ['instances.setAnywhere', 2],
+  ['instances.cancel', 2],
+  ['instances.cancelAnywhere', 2],
+  ['sentinel.remove', 2],
+  ['catalog.kv.put', 2],
+  ['catalog.kv.delete', 1],
+  ['catalog.kv.deletePrefix', 1],
+  ['catalog.txn', 1],
 ])
 
 function actionOf({ statusOverride }: Patch): string | undefined {

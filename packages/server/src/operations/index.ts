@@ -34,6 +34,7 @@ export { isDefinition, SENTINEL_ENV } from '../bridges/index.ts'
 export type { Heartbeat, ListedMachine, SentinelApp, ShardCounts } from '../bridges/index.ts'
 export {
   ackOf,
+  compareKeys,
   failingOf,
   HOSTNAME,
   keyNotFound,
@@ -88,6 +89,7 @@ export type {
   TxnCompare,
   TxnOperation,
   TxnResult,
+  Version,
   Written,
 } from '../catalog/index.ts'
 export {

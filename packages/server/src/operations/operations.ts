@@ -98,20 +98,22 @@ function methodOf(planes: Planes, row: Row): (caller: Caller) => Method {
   const { operation, rule, method } = row
   const { audit } = planes
   const describe = audit.hasLog ? row.describe : undefined
-  const isSigned = audit.hasPrincipals && SIGNED.has(operation)
+  const signedAt = audit.hasPrincipals ? SIGNED.get(operation) : undefined
   return (caller) => {
     const { isAll } = caller.rights
-    if (isAll && !describe && !isSigned) return method
+    if (isAll && !describe && signedAt === undefined) return method
     return (...given) => {
-      const args = isSigned ? signed(given, caller) : given
+      const args = signedAt === undefined ? given : signed(given, signedAt, caller)
       const call = { planes, audit, caller, operation, rule, method, describe }
       return recorded(call, args, () => (isAll ? method(...args) : decide(call, args)))
     }
   }
 }
 
-function signed([first, second, options]: readonly unknown[], { principal }: Caller): unknown[] {
-  return [first, second, { ...(options as object | undefined), principal }]
+function signed(given: readonly unknown[], at: number, { principal }: Caller): unknown[] {
+  const args = [...given]
+  args[at] = { ...(given[at] as object | undefined), principal }
+  return args
 }
 
 function define(offer: Offer, name: string, valueFor: (caller: Caller) => unknown): void {

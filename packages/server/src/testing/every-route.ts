@@ -47,7 +47,7 @@ export const OPEN_ROUTES: readonly string[] = [
 /** The first match decides. */
 const NATIVE_AREAS: readonly (readonly [RegExp, Area])[] = [
   [/^(PUT|DELETE) \/types/, 'operator'],
-  [/ \/(cluster|doctor|backup|restore|audit)/, 'operator'],
+  [/ \/(cluster|doctor|backup|restore|audit|kv-retention)/, 'operator'],
   [/ \/(services|instances|heartbeats|explain|watch|prometheus)/, 'services'],
   [/ \/(kv|txn|leases)/, 'keys'],
   [/ \/(locks|elections|groups)/, 'coordination'],

@@ -5,6 +5,7 @@
  */
 
 import type { KeyValue, Restorable, Snapshot } from '../engine.ts'
+import { withOwnRevision } from '../history/history-record.ts'
 import { FAMILY } from '../key-schema.ts'
 import { isKept } from './format.ts'
 
@@ -19,7 +20,7 @@ export function lastingContent(snapshot: Snapshot): Restorable {
     revision: snapshot.revision,
     leases: snapshot.leases,
     async *pages() {
-      for await (const page of snapshot.pages()) yield page.filter(isLasting)
+      for await (const page of snapshot.pages()) yield page.filter(isLasting).map(withOwnRevision)
     },
   }
 }

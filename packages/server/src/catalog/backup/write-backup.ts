@@ -7,6 +7,7 @@
 import { createHash } from 'node:crypto'
 import { invariant, type Clock } from '@rollcall/runtime'
 import type { KeyValue, Lease, Snapshot } from '../engine.ts'
+import { withOwnRevision } from '../history/history-record.ts'
 import { LEASE_PREFIX, parseLeaseKey } from '../key-schema.ts'
 import { readMeta } from '../leases/lease-meta.ts'
 import { Slices } from '../engine/slices.ts'
@@ -38,7 +39,7 @@ export async function* writeBackup(
   let count = 0
   yield hashed(headerLine({ generation, revision, createdAt: createdMs }))
   for await (const page of snapshot.pages()) {
-    const kept = page.filter(({ key }) => isKept(key))
+    const kept = page.filter(({ key }) => isKept(key)).map(withOwnRevision)
     for (const entry of kept) used.note(entry)
     count += kept.length
     if (kept.length > 0) yield hashed(kept.map(entryLine).join(''))

@@ -35,6 +35,11 @@ export function checkCommit({ compares, then, otherwise = [] }: Commit): number 
   return bytes
 }
 
+/** Returns the size of an operation, as counted by the limit. */
+export function operationBytes(operation: Operation): number {
+  return BYTES_EACH + checkOperation(operation)
+}
+
 function checkCompare(compare: Compare): number {
   if ('prefix' in compare) return checkPrefix(compare.prefix)
   return checkKey(compare.key) + (compare.kind === 'value' ? compare.value.byteLength : 0)

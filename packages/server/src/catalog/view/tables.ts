@@ -5,6 +5,7 @@ import type { Change, KeyValue } from '../engine.ts'
 import { inSlices } from '../engine/slices.ts'
 import { DrainTable } from '../groups/drains.ts'
 import { GroupTable } from '../groups/group-table.ts'
+import { HistoryTable } from '../history/history-table.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
 import { OwnerTable } from '../leases/lease-owners.ts'
 import { LeaseTable } from '../leases/lease-table.ts'
@@ -35,6 +36,7 @@ export class ViewTables {
   readonly types = new TypeTable()
   readonly sentinel = new SentinelTable()
   readonly definitions = new DefinitionTable()
+  readonly history = new HistoryTable()
   readonly #changed = new ChangedRows()
   readonly #byFamily: ReadonlyMap<string, Reducer>
 
@@ -63,6 +65,7 @@ export class ViewTables {
       types,
       sentinel,
       this.definitions,
+      this.history,
     ]
     this.#byFamily = new Map(tables.map((table): [string, Reducer] => [table.family, table]))
   }

@@ -13,6 +13,7 @@ import { agentRuleRoutes } from './agent-rule-routes.ts'
 import { backupRoutes, type BackupRoutesOptions } from './backup-routes.ts'
 import { electionRoutes } from './election-routes.ts'
 import { groupRoutes } from './group-routes.ts'
+import { kvHistoryRoutes } from './kv-history-routes.ts'
 import { kvRoutes, type KvRoutesOptions } from './kv-routes.ts'
 import { leaseRoutes } from './lease-routes.ts'
 import { lockRoutes } from './lock-routes.ts'
@@ -42,6 +43,7 @@ export const catalogRoutes: FastifyPluginAsync<CatalogRoutesOptions> = async (ap
     void reply.header(HEADERS.revision, operations.catalog.status().viewRevision)
   })
   await app.register(kvRoutes, options)
+  await app.register(kvHistoryRoutes)
   await app.register(txnRoutes, options)
   await app.register(leaseRoutes, options)
   await app.register(lockRoutes, options)

@@ -11,7 +11,7 @@ import {
   type KvEntry,
   type KvList,
 } from '@rollcall/protocol'
-import type { Kv } from '../../operations/index.ts'
+import { compareKeys, type Kv } from '../../operations/index.ts'
 import { presentEntry } from '../shared/present-entry.ts'
 
 export interface KvPageQuery {
@@ -19,6 +19,8 @@ export interface KvPageQuery {
   readonly limit?: number | undefined
   readonly cursor?: string | undefined
   readonly keysOnly?: boolean | undefined
+  readonly separator?: string | undefined
+  readonly contains?: string | undefined
 }
 
 /** A page ends with the value that exceeds this size, even if `limit` allows more entries. */
@@ -29,7 +31,8 @@ export function kvPageOf(kv: Kv, query: KvPageQuery, pageMax: number): Omit<KvLi
   const { prefix = '', limit = Math.min(LIMITS.pageDefault, pageMax), cursor } = query
   if (limit > pageMax) throw limitExceeded('page size', pageMax, limit)
   const after = cursor === undefined ? undefined : parseCursor(cursor, prefix)
-  const found = kv.list({ prefix, after, limit })
+  const { separator, contains } = query
+  const found = kv.list({ prefix, after, limit, separator, contains })
   const entries: KvEntry[] = []
   let bytes = 0
   for (const entry of found.entries) {
@@ -37,12 +40,14 @@ export function kvPageOf(kv: Kv, query: KvPageQuery, pageMax: number): Omit<KvLi
     if (query.keysOnly !== true) bytes += entry.value.length
     if (bytes > PAGE_MAX_BYTES) break
   }
-  const last = entries.at(-1)
-  const isAll = !found.more && entries.length === found.entries.length
-  return { entries, next: isAll || !last ? null : formatCursor(last.key) }
+  const isCut = entries.length < found.entries.length
+  const last = isCut ? entries.at(-1)?.key : found.last
+  const folders = found.folders.filter((folder) => compareKeys(folder, last ?? '') <= 0)
+  const next = (found.more || isCut) && last !== undefined ? formatCursor(last) : null
+  return { entries, ...(separator !== undefined && { folders }), next }
 }
 
-/** A cursor contains the last key of the previous page. */
+/** A cursor contains the last key or folder of the previous page. */
 function formatCursor(key: string): string {
   return Buffer.from(key).toString('base64url')
 }

@@ -64,6 +64,19 @@ const ListQuery = Type.Object(
     limit: Type.Optional(Type.Integer({ minimum: 1 })),
     cursor: Type.Optional(Type.String({ minLength: 1, maxLength: 1_024 })),
     keysOnly: Type.Optional(Type.Enum(['0', '1'], { description: '1: omit the values.' })),
+    separator: Type.Optional(
+      Type.String({
+        minLength: 1,
+        maxLength: 16,
+        description: 'Return keys that contain it after the prefix as `folders`.',
+      }),
+    ),
+    contains: Type.Optional(
+      Type.String({
+        maxLength: 512,
+        description: 'Only keys that contain all these words, in any letter case.',
+      }),
+    ),
     ...ReadQuery.properties,
   },
   closed,
@@ -280,10 +293,10 @@ async function readList(
   request: FastifyRequest<{ Querystring: ListQuery }>,
   reply: FastifyReply,
 ): Promise<KvList | FastifyReply> {
-  const { prefix = '', limit, cursor, keysOnly } = request.query
+  const { prefix = '', limit, cursor, keysOnly, separator, contains } = request.query
   const { isNew, point } = await changed(options, { request, reply, prefix })
   if (!isNew) return reply.code(304).send()
-  const query = { prefix, limit, cursor, keysOnly: keysOnly === '1' }
+  const query = { prefix, limit, cursor, separator, contains, keysOnly: keysOnly === '1' }
   const page = kvPageOf(request.operations.catalog.kv, query, options.limits.pageMax)
   return { ...page, revision: point.revision }
 }

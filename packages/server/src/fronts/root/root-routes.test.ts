@@ -49,7 +49,7 @@ describe('a node that is not ready', () => {
     const native = (await operationsOf(t.app)).filter(
       ({ name, path }) => path.startsWith('/registry/v1') && !LOOKS.has(name),
     )
-    expect(native).toHaveLength(81)
+    expect(native).toHaveLength(87)
     for (const { method, path } of native) {
       const line = `${method} ${path.replaceAll(/[{}]/g, '')}?service=web`
       const answer = await t.ask(line, method === 'PUT' ? { body: { addresses: [] } } : {})
@@ -137,6 +137,10 @@ describe('openapi.json', () => {
     'DELETE /registry/v1/kv/{key}': ['204 412 4XX', false],
     'GET /registry/v1/kv': ['200 304 4XX', false],
     'DELETE /registry/v1/kv': ['200 4XX', false],
+    'GET /registry/v1/kv-history/{key}': ['200 4XX', false],
+    'GET /registry/v1/kv-retention': ['200 4XX', false],
+    'PUT /registry/v1/kv-retention': ['200 4XX', true],
+    'DELETE /registry/v1/kv-retention': ['200 4XX', false],
     'POST /registry/v1/txn': ['200 4XX', true],
     'GET /registry/v1/namespaces': ['200 4XX', false],
     'POST /registry/v1/namespaces': ['201 4XX', true],

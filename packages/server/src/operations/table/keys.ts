@@ -5,12 +5,23 @@
  */
 
 import type { Catalog, Txn, TxnOperation } from '../../catalog/index.ts'
-import { area, below, itself, OPEN, some, someBelow, type Rules, type Touched } from '../rules.ts'
+import {
+  all,
+  area,
+  below,
+  itself,
+  OPEN,
+  some,
+  someBelow,
+  type Rules,
+  type Touched,
+} from '../rules.ts'
 import { changesView, readableKeys } from './key-views.ts'
 import { usable } from './lease-rights.ts'
 import { keyedLeases, leases } from './leases.ts'
 
 const keys = area('keys')
+const operator = area('operator')
 
 export const keysAndLeases = {
   txn: keys.writes(keysOf, (scope, txn, options) =>
@@ -40,6 +51,12 @@ export const keysAndLeases = {
         .changesSince(prefix, revision)
         ?.flatMap((changes) => changesView(scope, changes) ?? []),
     ),
+  },
+  kvHistory: {
+    of: keys.reads(itself),
+    retention: operator.reads(all),
+    keep: operator.writes(all),
+    forget: operator.writes(all),
   },
   leases,
   keyedLeases,

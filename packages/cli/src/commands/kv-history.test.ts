@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest'
+import { openRegistry } from '../testing/registry.ts'
+
+test('rolls back an edit, a rollback and a delete', async () => {
+  await using r = await openRegistry()
+  const kv = (line: string) => r.run(['kv', ...line.split(' ')])
+  const value = async (line = 'get c/a') => (await kv(line)).bytes.toString()
+  await kv('put c/a good')
+  expect(await kv('history c/a')).toMatchObject({
+    code: 3,
+    err: [expect.stringContaining('retention set')],
+  })
+  await kv('retention set c/')
+  expect((await kv('retention list')).out[1]).toMatch(/^c\/ +10$/)
+  expect((await kv('rollback c/a')).err).toEqual([expect.stringContaining('no earlier value')])
+  await kv('put c/a bad')
+  const [, current = '', earlier = ''] = (await kv('history c/a')).out
+  expect([current, earlier]).toEqual([
+    expect.stringMatching(/Z +- +3 +current$/),
+    expect.stringMatching(/ - +- +4 +earlier$/),
+  ])
+  const [good] = earlier.split(' ')
+  expect(await value(`history c/a --revision ${good}`)).toBe('good')
+  expect((await kv(`rollback c/a --if-revision ${good}`)).err[0]).toContain('is at revision')
+  for (const [line, after] of [
+    ['rollback c/a', 'good'],
+    ['rollback c/a', 'bad'],
+    ['delete c/a', ''],
+    ['rollback c/a', 'bad'],
+    [`rollback c/a --to ${good}`, 'good'],
+  ] as const) {
+    expect([line, (await kv(line)).code, await value()]).toEqual([line, 0, after])
+  }
+  expect((await kv('retention delete c/')).code).toBe(0)
+  expect((await kv('retention delete c/')).code).toBe(3)
+})

@@ -1,0 +1,67 @@
+/**
+ * The stored form of versions and of the rules that say how many are kept. A version is one line of
+ * JSON, followed by the bytes of its value.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { Check } from 'typebox/value'
+import type { KeyValue } from '../engine.ts'
+import { parseHistoryKey } from '../key-schema.ts'
+import { HISTORY_LIMITS } from '../limits.ts'
+
+const Head = Type.Object({
+  /** Absent: that of the commit that wrote the record. */
+  revision: Type.Optional(Type.Integer({ minimum: 1 })),
+  /** Epoch milliseconds. Absent in the copy of a value whose write was not recorded. */
+  atMs: Type.Optional(Type.Integer({ minimum: 0, maximum: 8.64e15 })),
+  principal: Type.Optional(Type.String()),
+  /** The length of the value; absent for a delete. If fewer bytes follow, the value is not kept. */
+  bytes: Type.Optional(Type.Integer({ minimum: 0 })),
+})
+export type Head = Static<typeof Head>
+
+const Rule = Type.Object({
+  versions: Type.Integer({ minimum: 0, maximum: HISTORY_LIMITS.versions }),
+})
+export type Rule = Static<typeof Rule>
+
+const LINE_FEED = 10
+
+export function encodeRecord(head: Head | Rule, value: Uint8Array = new Uint8Array()): Uint8Array {
+  return Buffer.concat([Buffer.from(`${JSON.stringify(head)}\n`), value])
+}
+
+/** Returns undefined for another format. */
+export function decodeVersion(
+  record: Uint8Array,
+): { readonly head: Head; readonly value: Uint8Array | undefined } | undefined {
+  const head = firstLine(record)
+  if (!Check(Head, head)) return undefined
+  const rest = record.subarray(record.indexOf(LINE_FEED) + 1)
+  return { head, value: rest.length === head.bytes ? rest : undefined }
+}
+
+/** Returns undefined for another format. */
+export function decodeRule(record: Uint8Array): Rule | undefined {
+  const rule = firstLine(record)
+  return Check(Rule, rule) ? rule : undefined
+}
+
+/** Writes the revision of a version into its record, since a restore gives all keys a new one. */
+export function withOwnRevision(entry: KeyValue): KeyValue {
+  const version = parseHistoryKey(entry.key)?.kind === 'version' && decodeVersion(entry.value)
+  if (!version || version.head.revision !== undefined) return entry
+  const head = { ...version.head, revision: entry.modRevision }
+  return { ...entry, value: encodeRecord(head, version.value) }
+}
+
+function firstLine(record: Uint8Array): unknown {
+  const end = Math.max(0, record.indexOf(LINE_FEED))
+  try {
+    return JSON.parse(Buffer.from(record.buffer, record.byteOffset, end).toString())
+  } catch {
+    return undefined
+  }
+}

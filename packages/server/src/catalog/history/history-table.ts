@@ -1,0 +1,71 @@
+import type { KeyValue } from '../engine.ts'
+import { FAMILY, parseHistoryKey } from '../key-schema.ts'
+import { HISTORY_LIMITS } from '../limits.ts'
+import { packValue } from '../view/packed-value.ts'
+import type { Reducer } from '../view/reducer.ts'
+import { decodeRule, decodeVersion } from './history-record.ts'
+import type { StoredVersion } from './versions.ts'
+
+/**
+ * The rules of the history, and the versions of each subject. A subject is a stored key of another
+ * family. Records of an unknown format are skipped, so a damaged history cannot stop the node.
+ */
+export class HistoryTable implements Reducer {
+  readonly family = FAMILY.history
+  /** The number of earlier versions to keep, by prefix of stored keys. */
+  readonly rules = new Map<string, number>()
+  readonly #bySubject = new Map<string, Map<string, StoredVersion>>()
+  #bytes = 0
+
+  /** Of all versions, as the limit counts them. */
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  /** Returns how many earlier versions of a subject are kept. The longest prefix decides. */
+  keptOf(subject: string): number {
+    let longest = ''
+    for (const prefix of this.rules.keys()) {
+      if (prefix.length > longest.length && subject.startsWith(prefix)) longest = prefix
+    }
+    return this.rules.get(longest) ?? 0
+  }
+
+  subjects(): Iterable<string> {
+    return this.#bySubject.keys()
+  }
+
+  /** Unsorted. */
+  of(subject: string): StoredVersion[] {
+    return [...(this.#bySubject.get(subject)?.values() ?? [])]
+  }
+
+  put({ key, value: record, modRevision }: KeyValue): void {
+    this.delete(key)
+    const place = parseHistoryKey(key)
+    if (place?.kind === 'rule') {
+      const rule = decodeRule(record)
+      if (rule) this.rules.set(place.subject, rule.versions)
+      return
+    }
+    const decoded = decodeVersion(record)
+    if (!place || !decoded) return
+    const { revision = modRevision, atMs, principal, bytes } = decoded.head
+    const value = decoded.value && packValue(decoded.value)
+    const cost = record.length + HISTORY_LIMITS.bytesEach
+    const versions = this.#bySubject.get(place.subject) ?? new Map<string, StoredVersion>()
+    versions.set(key, { key, written: modRevision, cost, revision, atMs, principal, bytes, value })
+    this.#bySubject.set(place.subject, versions)
+    this.#bytes += cost
+  }
+
+  delete(key: string): void {
+    const place = parseHistoryKey(key)
+    if (!place) return
+    if (place.kind === 'rule') this.rules.delete(place.subject)
+    const versions = this.#bySubject.get(place.subject)
+    this.#bytes -= versions?.get(key)?.cost ?? 0
+    versions?.delete(key)
+    if (versions?.size === 0) this.#bySubject.delete(place.subject)
+  }
+}

@@ -1,0 +1,175 @@
+/**
+ * Adds the records of versions to a commit, as far as it has room. Each record states a fact that
+ * holds whatever other nodes write, so none needs a compare.
+ *
+ * @module
+ */
+
+import { checkCommit, operationBytes } from '../engine/check-commit.ts'
+import { COMMIT_LIMITS, type Commit, type Operation } from '../engine.ts'
+import { versionKey } from '../key-schema.ts'
+import { HISTORY_LIMITS } from '../limits.ts'
+import type { HeldKey } from '../view/kv-table.ts'
+import { unpackValue } from '../view/packed-value.ts'
+import { encodeRecord } from './history-record.ts'
+import type { HistoryTable } from './history-table.ts'
+import { changesOf, describes } from './versions.ts'
+
+/** The present values of the subjects of one family, by their stored keys. */
+export interface Subjects {
+  get(stored: string): HeldKey | undefined
+  /** Sorted, and starting with `stored`. */
+  from(stored: string): Iterable<HeldKey>
+}
+
+export interface Known {
+  readonly table: HistoryTable
+  readonly subjects: Subjects
+}
+
+/** A change of a subject that has a history. */
+export interface Edit {
+  readonly branch: 'then' | 'otherwise'
+  readonly subject: string
+  /** Undefined for a delete. */
+  readonly value: Uint8Array | undefined
+  /** False for the put or delete of a value with a lease. */
+  readonly isVersion: boolean
+}
+
+export interface Writing {
+  readonly atMs: number
+  readonly principal: string | undefined
+  /** Unique for this commit. */
+  readonly id: string
+}
+
+export interface VersionPlan {
+  /** Copies of present values that have no room in the commit. They are written first. */
+  readonly before: readonly Commit[]
+  /** Its added operations come last. */
+  readonly commit: Commit
+}
+
+/** Returns the changes of a commit that concern the history; one for each subject and branch. */
+export function editsOf(commit: Commit, known: Known): Edit[] {
+  const { table, subjects } = known
+  const edits = new Map<string, Edit>()
+  for (const branch of ['then', 'otherwise'] as const) {
+    const add = (subject: string, value: Uint8Array | undefined, isVersion: boolean): void => {
+      edits.set(branch + subject, { branch, subject, value, isVersion })
+    }
+    for (const operation of commit[branch] ?? []) {
+      if (operation.kind === 'delete_prefix') {
+        for (const { key } of lastingBelow(operation.prefix, known)) add(key, undefined, true)
+      } else if (operation.kind !== 'get' && table.keptOf(operation.key) > 0) {
+        const { key } = operation
+        const held = subjects.get(key)
+        if (operation.kind === 'put') add(key, operation.value, operation.lease === undefined)
+        else if (held ? held.lease === 0 : mustExist(commit, key)) add(key, undefined, true)
+      }
+    }
+  }
+  return [...edits.values()]
+}
+
+/** Throws for a commit that no engine accepts. */
+export function planVersions(
+  commit: Commit,
+  edits: readonly Edit[],
+  { id, atMs, principal, ...known }: Known & Writing,
+): VersionPlan {
+  const { then, otherwise = [] } = commit
+  const room = new Room(checkCommit(commit), then.length + otherwise.length)
+  const added = { then: [...then], otherwise: [...otherwise] }
+  const signed = { atMs, ...(principal && { principal }) }
+  // Time and principal have priority over a value, which the next change can still copy.
+  const heads = edits.flatMap(({ branch, subject, value, isVersion }) => {
+    const head = value ? { ...signed, bytes: value.length } : signed
+    const put = { kind: 'put', key: versionKey(subject, id), value: encodeRecord(head) } as const
+    return isVersion && room.takes(operationBytes(put), 1) ? [{ branch, put, head, value }] : []
+  })
+  for (const { branch, put, head, value } of heads) {
+    const isWhole = value && room.takes(value.length, 0)
+    added[branch].push(isWhole ? { ...put, value: encodeRecord(head, value) } : put)
+  }
+  const before = new Map<string, Operation>()
+  let copiedBytes = 0
+  for (const { branch, subject } of edits) {
+    const copy = copiedBytes < HISTORY_LIMITS.bytes ? copyOf(subject, known) : undefined
+    if (!copy) continue
+    const bytes = operationBytes(copy)
+    copiedBytes += bytes
+    if (room.takes(bytes, 1)) added[branch].push(copy)
+    else before.set(subject, copy)
+  }
+  return { before: inCommits(before.values()), commit: { ...commit, ...added } }
+}
+
+/** Divides operations among as few commits as the limits allow. */
+export function inCommits(operations: Iterable<Operation>): Commit[] {
+  const branches: Operation[][] = []
+  let room: Room | undefined
+  for (const operation of operations) {
+    const bytes = operationBytes(operation)
+    if (room?.takes(bytes, 1)) branches.at(-1)?.push(operation)
+    else {
+      room = new Room(bytes, 1)
+      branches.push([operation])
+    }
+  }
+  return branches.map((then) => ({ compares: [], then }))
+}
+
+/** Returns the put that saves the present value of a subject, unless the history has it. */
+function copyOf(subject: string, { table, subjects }: Known): Operation | undefined {
+  const held = subjects.get(subject)
+  if (held?.lease !== 0) return undefined
+  const [newest] = changesOf(table.of(subject))
+  const record = newest && describes(newest, held) ? newest : undefined
+  if (record?.value !== undefined) return undefined
+  const { revision = held.modRevision, atMs, principal } = record ?? {}
+  const signed = { ...(atMs !== undefined && { atMs }), ...(principal && { principal }) }
+  return {
+    kind: 'put',
+    // Nodes that copy the same value write the same record.
+    key: record?.key ?? versionKey(subject, String(revision)),
+    value: encodeRecord({ revision, ...signed, bytes: held.value.length }, unpackValue(held.value)),
+  }
+}
+
+/** Returns the subjects with a history and without a lease that a delete by prefix removes. */
+function lastingBelow(prefix: string, { table, subjects }: Known): HeldKey[] {
+  const meets = (rule: string): boolean => rule.startsWith(prefix) || prefix.startsWith(rule)
+  if (![...table.rules.keys()].some(meets)) return []
+  const below: HeldKey[] = []
+  for (const held of subjects.from(prefix)) {
+    if (!held.key.startsWith(prefix)) break
+    // The engine rejects such a delete.
+    if (below.push(held) > COMMIT_LIMITS.prefixKeys) return []
+  }
+  return below.filter(({ key, lease }) => lease === 0 && table.keptOf(key) > 0)
+}
+
+/** Such a commit deletes the key even if the view does not have it yet. */
+function mustExist({ compares }: Commit, key: string): boolean {
+  return compares.some((one) => one.kind === 'exists' && one.exists && one.key === key)
+}
+
+/** The bytes and operations that a commit can still take. */
+class Room {
+  #bytes: number
+  #operations: number
+
+  constructor(usedBytes: number, usedOperations: number) {
+    this.#bytes = COMMIT_LIMITS.bytes - usedBytes
+    this.#operations = COMMIT_LIMITS.operations - usedOperations
+  }
+
+  takes(bytes: number, operations: number): boolean {
+    if (bytes > this.#bytes || operations > this.#operations) return false
+    this.#bytes -= bytes
+    this.#operations -= operations
+    return true
+  }
+}

@@ -1,0 +1,74 @@
+import { RegistryError } from '@rollcall/protocol/errors'
+import type { CatalogCore } from '../catalog-core.ts'
+import type { Operation } from '../engine.ts'
+import { HISTORY_LIMITS } from '../limits.ts'
+import type { HistoryTable } from './history-table.ts'
+import { inCommits } from './plan-versions.ts'
+import { changesOf, type StoredVersion } from './versions.ts'
+
+/** A full history is trimmed to this share of its limit, so that few writes have to sort it. */
+const TRIMMED_SHARE = 0.9
+
+/** Deletes the versions that exceed a limit, after the writes of this node. */
+export class Trimmer {
+  readonly #core: CatalogCore
+  #subjects = new Set<string>()
+  #revision = 0
+  #next: Promise<void> | undefined
+  #last: Promise<void> = Promise.resolve()
+
+  constructor(core: CatalogCore) {
+    this.#core = core
+  }
+
+  /** Trims when the view has `revision`. Calls share a pass. After a failure, the next one repeats it. */
+  trim(subjects: Iterable<string>, revision: number): Promise<void> {
+    for (const subject of subjects) this.#subjects.add(subject)
+    this.#revision = Math.max(this.#revision, revision)
+    this.#next ??= this.#last.then(() => this.#pass())
+    this.#last = this.#next
+    return this.#next
+  }
+
+  settled(): Promise<void> {
+    return this.#last
+  }
+
+  async #pass(): Promise<void> {
+    const subjects = this.#subjects
+    this.#subjects = new Set()
+    this.#next = undefined
+    try {
+      await this.#core.isBehind(this.#revision)
+      const surplus = surplusOf(this.#core.tables.history, subjects)
+      for (const commit of inCommits(surplus.map((key): Operation => ({ kind: 'delete', key })))) {
+        await this.#core.isBehind((await this.#core.commit(commit)).revision)
+      }
+    } catch (error) {
+      if (!(error instanceof RegistryError)) throw error
+      for (const subject of subjects) this.#subjects.add(subject)
+    }
+  }
+}
+
+/** Returns the keys of the surplus records of some subjects, and the oldest of a full history. */
+function surplusOf(table: HistoryTable, subjects: Iterable<string>): string[] {
+  const surplus = new Set<StoredVersion>()
+  for (const subject of subjects) {
+    const records = table.of(subject)
+    const earlier = table.keptOf(subject)
+    const kept = new Set(earlier === 0 ? [] : changesOf(records).slice(0, earlier + 1))
+    for (const record of records) if (!kept.has(record)) surplus.add(record)
+  }
+  let { bytes } = table
+  for (const { cost } of surplus) bytes -= cost
+  if (bytes > HISTORY_LIMITS.bytes) {
+    const all = [...table.subjects()].flatMap((subject) => table.of(subject))
+    for (const record of all.sort((left, right) => left.written - right.written)) {
+      if (bytes <= HISTORY_LIMITS.bytes * TRIMMED_SHARE) break
+      if (!surplus.has(record)) bytes -= record.cost
+      surplus.add(record)
+    }
+  }
+  return Array.from(surplus, ({ key }) => key)
+}

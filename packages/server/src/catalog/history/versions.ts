@@ -1,0 +1,78 @@
+/**
+ * Turns the records of a subject into its history.
+ *
+ * @module
+ */
+
+import type { HeldKey } from '../view/kv-table.ts'
+import type { PackedValue } from '../view/packed-value.ts'
+
+export interface Version {
+  readonly revision: number
+  /** Epoch milliseconds; undefined if the write was not recorded. */
+  readonly atMs?: number | undefined
+  readonly principal?: string | undefined
+  /** The length of the value; undefined for a delete. */
+  readonly bytes: number | undefined
+  /** Undefined for a delete, and if the value was not kept. */
+  readonly value: PackedValue | undefined
+}
+
+export interface StoredVersion extends Version {
+  /** The key of the record. */
+  readonly key: string
+  /** The modRevision of the record. */
+  readonly written: number
+  /** The bytes that count for the limit. */
+  readonly cost: number
+}
+
+/** Returns the records that changed their subject, the newest first. */
+export function changesOf(records: readonly StoredVersion[]): StoredVersion[] {
+  const changes: StoredVersion[] = []
+  for (const record of records.toSorted(byAge)) {
+    if (!isSameState(changes.at(-1), record)) changes.push(record)
+  }
+  return changes.reverse()
+}
+
+/** Whether a record describes the present value of its subject, with or without a copy of it. */
+export function describes(record: StoredVersion, held: HeldKey): boolean {
+  if (record.value !== undefined) return isSameValue(record.value, held.value)
+  return record.bytes === held.value.length && record.written === held.modRevision
+}
+
+/** Returns the history, the newest version first. A present value is always the first. */
+export function historyOf(records: readonly StoredVersion[], held: HeldKey | undefined): Version[] {
+  const changes = changesOf(records)
+  const versions: Version[] = [...changes]
+  if (held) {
+    const { value, modRevision: revision } = held
+    const [newest] = changes
+    if (newest && describes(newest, held)) versions[0] = { ...newest, value }
+    else versions.unshift({ revision, bytes: value.length, value })
+  }
+  // A backup of release 0.2.0 loses the revisions of versions, but each needs its own.
+  let above = Infinity
+  return versions.map((version) => {
+    above = Math.min(version.revision, above - 1)
+    return { ...version, revision: above }
+  })
+}
+
+function byAge(left: Version, right: Version): number {
+  return left.revision - right.revision || (left.atMs ?? 0) - (right.atMs ?? 0)
+}
+
+/** Before its first version, a subject does not exist. */
+function isSameState(before: Version | undefined, after: Version): boolean {
+  if (after.bytes === undefined) return before?.bytes === undefined
+  if (before?.value === undefined || after.value === undefined) return false
+  return isSameValue(before.value, after.value)
+}
+
+/** Values of the same length are packed in the same way. */
+function isSameValue(left: PackedValue, right: PackedValue): boolean {
+  if (typeof left === 'string' || typeof right === 'string') return left === right
+  return left.length === right.length && Buffer.compare(left, right) === 0
+}
