@@ -9,6 +9,7 @@ import { createServer, type AddressInfo } from 'node:net'
 import { RollcallClient } from '@rollcall/client'
 import { untilAborted } from '@rollcall/runtime'
 import axe from 'axe-core'
+import type { Page } from 'playwright-core'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { launchChromium } from '../../scripts/debian/launch-chromium.ts'
 import { fillSample } from './demo/sample.ts'
@@ -183,7 +184,7 @@ test('axe finds nothing, and nothing is wider than the screen: narrow and dark, 
     'machine?name=web-3': 'checked by',
     'namespaces?ns=shop': 'warnAt',
     [`resource?type=machine&ns=${machine?.ns}&id=${machine?.id}`]: 'Revision',
-    keys: 'flags/',
+    keys: 'config/',
     leases: 'holder',
     [`lease?id=${lease}`]: 'It has no keys',
     leaders: 'job-1',
@@ -263,17 +264,45 @@ test('an operator changes and deletes an instance, and ends a protection', async
   await sees(tab, 'No instance is listed')
 })
 
+async function edit(tab: Page, value: string): Promise<void> {
+  await press(tab, 'Edit')
+  await tab.getByRole('dialog').getByLabel('Value').fill(value)
+  await press(tab, 'Review')
+}
+
+test('a key is found in its folder, saved despite a warning, and rolled back', async () => {
+  await client.kv.put('apps/web/app.json', '{"limit": 1}')
+  const tab = await open('keys')
+  for (const name of ['apps/', 'web/', 'app.json'])
+    await tab.getByRole('table').getByRole('link', { name, exact: true }).click()
+  await sees(tab, 'rollcall kv retention set apps/web/')
+  await client.kv.retention.set('apps/', 5)
+  await edit(tab, '{"limit": 2')
+  await sees(tab, 'This is not valid JSON')
+  await press(tab, 'Save')
+  await tab.locator('summary', { hasText: /ago, current/ }).waitFor()
+  await tab.getByText('Time unknown').click()
+  await press(tab, 'Roll back to this version')
+  expect(await tab.locator('dialog del').innerText()).toBe('{"limit": 2')
+  await press(tab, 'Roll back')
+  await expect.poll(() => valueOf('apps/web/app.json'), POLL).toBe('{"limit": 1}')
+})
+
 test('an edit of a key keeps its lease and its line ends, and never overwrites a newer value', async () => {
   await client.kv.put('motd', 'old')
   const tab = await open('key?name=motd')
   await press(tab, 'Edit')
   await client.kv.put('motd', 'of\r\nothers', { lease })
   await tab.locator('pre', { hasText: 'others' }).waitFor()
-  await press(tab, 'Edit')
-  await sees(tab, 'Another client has changed it')
+  await press(tab, 'Review')
+  await press(tab, 'Save')
+  await sees(tab, 'Another client has changed this key')
+  await tab.locator('dialog del', { hasText: 'others' }).waitFor()
   expect(await valueOf('motd')).toBe('of\r\nothers')
   await press(tab, 'Cancel')
-  await act(tab, 'Edit', { Value: 'my\nown' })
+  await edit(tab, 'my\nown')
+  await press(tab, 'Save')
+  await sees(tab, 'Saved')
   expect([await valueOf('motd'), (await client.kv.get('motd'))?.lease]).toEqual([
     'my\r\nown',
     lease,
@@ -319,12 +348,15 @@ test('markup, right-to-left text and emoji stay text', async () => {
   await sees(tab, 'Metadata')
   expect(await tab.locator('dl').last().textContent()).toBe(text + text)
   await tab.getByRole('link', { name: 'Keys' }).click()
-  await tab.getByRole('link', { name: 'onerror' }).click()
+  await tab.getByRole('link', { name: 'onerror' }).first().click()
+  await tab.getByRole('table').getByRole('link', { name: '$(id)' }).click()
   expect([await tab.locator('pre').textContent(), await tab.locator('h1').textContent()]).toEqual([
     text,
     text,
   ])
-  expect(await tab.locator('.command').textContent()).toContain(String.raw`</td>'\''$(id)'\'' `)
+  expect(await tab.locator('.aside .command').textContent()).toContain(
+    String.raw`</td>'\''$(id)'\'' `,
+  )
   expect(await tab.locator('main img').count()).toBe(0)
 })
 

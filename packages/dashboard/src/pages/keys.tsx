@@ -4,84 +4,117 @@
  * @module
  */
 
-import type { KvEntry, ListedKey } from '@rollcall/client/browser'
-import type { ReactNode } from 'react'
-import { writing } from '../live/identity.ts'
+import type { KvEntry, KvPage, ListedKey } from '@rollcall/client/browser'
+import { Fragment, useMemo, type ReactNode } from 'react'
+import { useMay, writing } from '../live/identity.ts'
 import { keyChanges, useTotal, useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
-import { useFiltered, useRead } from '../live/use-read.ts'
+import { useList, useRead } from '../live/use-read.ts'
 import { matcher } from '../model/filter.ts'
+import { foldersAbove, SEPARATOR, textOf } from '../model/key-text.ts'
 import { Action } from '../parts/action.tsx'
 import { Card, Filter, Page } from '../parts/page.tsx'
 import { to, type Params } from '../parts/route.ts'
 import { Table, type Column } from '../parts/table.tsx'
 import { Ago, Command, count, quoted, size } from '../parts/text.tsx'
+import { editKey } from './key-editor.tsx'
+import { History } from './key-history.tsx'
 import { LeaseLink } from './leases.tsx'
 
 const CHANGES_MAX = 50
 const HEX_BYTES = 1_024
+const PAGE = 1_000
 
-const COLUMNS: readonly Column<ListedKey>[] = [
-  { title: 'Key', cell: ({ key }) => <a href={to('key', { name: key })}>{key}</a> },
-  {
-    title: 'Lease',
-    width: '11rem',
-    look: 'end wide',
-    cell: ({ lease }) => lease && <LeaseLink id={lease} />,
-  },
-  { title: 'Revision', width: '11rem', look: 'end wide', cell: ({ modRevision }) => modRevision },
-]
+/** A folder has only its path, as `key`. */
+type Row = Partial<ListedKey> & Pick<ListedKey, 'key'>
 
-export function KeysPage({ q = '' }: Params): ReactNode {
-  const total = useTotal('keys')
-  const keys = useFiltered<ListedKey>(
+function columnsIn(folder: string): readonly Column<Row>[] {
+  return [
     {
-      typed: q,
-      all: () => api().kv.every({ keysOnly: true }),
-      indexed: [() => api().kv.every({ prefix: q, keysOnly: true }), 'the start of a key'],
-      textsOf: ({ key, lease }) => [key, lease || undefined],
-      keyOf: ({ key }) => key,
+      title: 'Key',
+      cell: ({ key, modRevision }) => (
+        <a href={to(modRevision === undefined ? 'keys' : 'key', { name: key })}>
+          {key.slice(folder.length) || key}
+        </a>
+      ),
     },
-    [useVersion('keys')],
+    {
+      title: 'Lease',
+      width: '11rem',
+      look: 'end wide',
+      cell: ({ lease }) => lease && <LeaseLink id={lease} />,
+    },
+    {
+      title: 'Revision',
+      width: '11rem',
+      look: 'end wide',
+      cell: ({ modRevision }) => modRevision ?? 'folder',
+    },
+  ]
+}
+
+/** In each page of the node, the folders come first. */
+async function* rowsIn(prefix: string): AsyncIterable<Row> {
+  const query = { prefix, separator: SEPARATOR, keysOnly: true, limit: PAGE }
+  let cursor: string | null = null
+  do {
+    const page: KvPage = await api().kv.list({ ...query, ...(cursor && { cursor }) })
+    yield* (page.folders ?? []).map((key) => ({ key }))
+    yield* page.entries
+    cursor = page.next
+  } while (cursor)
+}
+
+/** Shows a folder, or the keys in and below it that the filter finds. */
+export function KeysPage({ name: prefix = '', q = '' }: Params): ReactNode {
+  const total = useTotal('keys')
+  const contains = q.trim()
+  const rows = useList<Row>(
+    () => (contains ? api().kv.every({ prefix, contains, keysOnly: true }) : rowsIn(prefix)),
+    [contains, useVersion('keys')],
   )
+  const columns = useMemo(() => columnsIn(prefix), [prefix])
+  const mayAdd = useMay()(writing('keys', prefix, { below: 'some' }))
+  const matches = matcher<string>(q, (key) => [key])
+  const lead =
+    total === undefined ? 'The keys that you may read.' : `The catalog has ${count(total, 'key')}.`
   return (
     <Page
-      title="Keys"
-      lead={
-        total === undefined
-          ? 'The keys that you may read.'
-          : `The catalog has ${count(total, 'key')}.`
-      }
+      title={prefix || 'Keys'}
+      above={prefix && <Above name={prefix} />}
+      lead={prefix ? 'The filter also searches the folders below.' : lead}
       actions={
         <>
           <Filter label="Filter keys" />
-          <Action
-            needs={writing('keys', '', { below: 'some' })}
-            label="Add key"
-            effect="This creates one key. It never replaces an existing one."
-            fields={[
-              { label: 'Key', value: q },
-              { label: 'Value', kind: 'lines' },
-            ]}
-            run={async (key, value) => {
-              if (await api().kv.get(key))
-                throw new Error(`${quoted(key)} exists already; edit it on its page.`)
-              await api().kv.put(key, value, { ifRevision: 0 })
-              return `Created ${quoted(key)}.`
-            }}
-          />
+          {mayAdd && <button onClick={() => editKey(prefix + contains)}>Add key</button>}
         </>
       }
-      aside={<Changes matches={matcher<string>(q, (key) => [key])} />}
+      aside={<Changes matches={(key) => key.startsWith(prefix) && matches(key)} />}
     >
       <Table
         label="Keys"
-        rows={keys}
-        columns={COLUMNS}
+        rows={rows}
+        columns={columns}
         keyOf={({ key }) => key}
-        empty="No key matches."
+        empty={contains ? 'No key matches.' : 'There are no keys here.'}
       />
     </Page>
+  )
+}
+
+function Above({ name }: { readonly name: string }): ReactNode {
+  return (
+    <>
+      <a href={to('keys')}>Keys</a>
+      {foldersAbove(name).map((folder) => (
+        <Fragment key={folder.path}>
+          {' › '}
+          <a href={to('keys', { name: folder.path })}>
+            <bdi>{folder.name}</bdi>
+          </a>
+        </Fragment>
+      ))}
+    </>
   )
 }
 
@@ -94,7 +127,7 @@ export function KeyPage({ name = '' }: Params): ReactNode {
   return (
     <Page
       title={name}
-      above={<a href={to('keys')}>Keys</a>}
+      above={<Above name={name} />}
       lead={
         entry === null
           ? 'This key does not exist.'
@@ -130,41 +163,27 @@ export function KeyPage({ name = '' }: Params): ReactNode {
             ).join(' ')}
         </pre>
       )}
+      {entry !== undefined && <History name={name} entry={entry ?? undefined} />}
     </Page>
   )
 }
 
 function Actions({
-  entry: { key, lease, modRevision: ifRevision },
+  entry,
   text,
 }: {
   readonly entry: KvEntry
   readonly text: string | undefined
 }): ReactNode {
-  const condition = `${quoted(key)}, if it still has the revision ${ifRevision}.`
+  const { key, modRevision: ifRevision } = entry
+  const mayEdit = useMay()(writing('keys', key)) && text !== undefined
   return (
     <>
-      {text !== undefined && (
-        <Action
-          needs={writing('keys', key)}
-          label="Edit"
-          effect={`This replaces the value of ${condition}`}
-          fields={[{ label: 'Value', kind: 'lines', value: text }]}
-          run={async (edited) => {
-            // A text field turns each end of a line into a line feed.
-            const value = text.includes('\r\n') ? edited.replaceAll('\n', '\r\n') : edited
-            const { modRevision } = await api().kv.put(key, value, {
-              ifRevision,
-              ...(lease && { lease }),
-            })
-            return `Saved ${quoted(key)} at revision ${modRevision}.`
-          }}
-        />
-      )}
+      {mayEdit && <button onClick={() => editKey(key, entry)}>Edit</button>}
       <Action
         needs={writing('keys', key)}
         label="Delete"
-        effect={`This deletes ${condition}`}
+        effect={`This deletes ${quoted(key)}, if it still has the revision ${ifRevision}.`}
         run={async () => {
           await api().kv.delete(key, { ifRevision })
           return `Deleted ${quoted(key)}.`
@@ -200,13 +219,4 @@ function Changes({ matches }: { readonly matches: (key: string) => boolean }): R
       )}
     </Card>
   )
-}
-
-/** Returns undefined unless the bytes are UTF-8. */
-function textOf(bytes: Uint8Array): string | undefined {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes)
-  } catch {
-    return undefined
-  }
 }

@@ -70,7 +70,7 @@ function Search(): ReactNode {
       >
         <input
           aria-label="Find"
-          placeholder="A name, an address, or the start of a key"
+          placeholder="A name, an address, or a part of a key"
           maxLength={128}
           value={typed}
           onChange={({ target }) => setTyped(target.value)}
@@ -137,7 +137,10 @@ async function findResources(value: string): Promise<Hit[]> {
   ]
 }
 
-async function findKeys(prefix: string): Promise<Hit[]> {
-  const { entries } = await api().kv.list({ prefix, limit, keysOnly: true })
-  return entries.map(({ key: name }) => ({ name, kind: 'key', href: to('key', { name }) }))
+async function findKeys(contains: string): Promise<Hit[]> {
+  const hits: Hit[] = []
+  for await (const { key: name } of api().kv.every({ contains, keysOnly: true })) {
+    if (hits.push({ name, kind: 'key', href: to('key', { name }) }) === limit) break
+  }
+  return hits
 }

@@ -1,0 +1,30 @@
+/**
+ * The names and values of keys as text.
+ *
+ * @module
+ */
+
+export const SEPARATOR = '/'
+
+/** Returns the folders that contain a key or a folder, the outermost first. */
+export function foldersAbove(key: string): { readonly name: string; readonly path: string }[] {
+  const names = key.slice(0, -1).split(SEPARATOR).slice(0, -1)
+  return names.map((name, at) => ({
+    name: name + SEPARATOR,
+    path: names.slice(0, at + 1).join(SEPARATOR) + SEPARATOR,
+  }))
+}
+
+/** Returns undefined unless the bytes are UTF-8. */
+export function textOf(bytes: Uint8Array): string | undefined {
+  try {
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes)
+  } catch {
+    return undefined
+  }
+}
+
+/** Gives an edited text the line ends of its original, since a text field has only line feeds. */
+export function withLineEndsOf(original: string, edited: string): string {
+  return original.includes('\r\n') ? edited.replaceAll(/\r?\n/g, '\r\n') : edited
+}
