@@ -140,3 +140,19 @@ function sizeOf(text: string): number | undefined {
     return undefined
   }
 }
+
+test.each([
+  [String.raw`^[\u4e00-\u9fa5]+$`, '北京', 'beijing'],
+  [String.raw`^\u00e4\u{9999}{2}$`, 'ä香香', 'ä香'],
+  [String.raw`^[\uD83D\uDE00-\ud83d\ude4f]$`, '😁', 'a'],
+  [String.raw`^(?<größe$>\d+)\cJ[\b]$`, '12\n\b', '12\nb'],
+  [String.raw`^\p{Script=Han}\P{gc=Lu}[\p{Uppercase_Letter}]$`, '京aB', '京AB'],
+  ['^a[^]$', 'a\n', 'a'],
+  [String.raw`^\\u4e00\b$`, String.raw`\u4e00`, '一'],
+  [String.raw`^[(?<a>\]]\Q\u4e00\E$`, String.raw`a\u4e00`, 'a一'],
+  [String.raw`^[^]a][[:digit:]\u4e00]$`, 'b一', ']1'],
+])('reads %s as ECMAScript does, unless RE2 has a meaning for it', (text, found, other) => {
+  for (const [, compile] of BOTH) {
+    expect([compile(text).find(found), compile(text).find(other)]).toEqual([true, false])
+  }
+})

@@ -11,6 +11,7 @@ import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import { LRUCache } from 'lru-cache'
 import { RE2JS, RE2JSException, RE2Set } from 're2js'
 import { PATTERN_LIMITS } from './limits.ts'
+import { inRe2Spelling } from './pattern-spelling.ts'
 import { weighPattern } from './pattern-weight.ts'
 
 export interface Pattern {
@@ -64,7 +65,7 @@ export class PatternCache {
 /** Only a set has an option for its memory. */
 function smallPattern(text: string, size: number): Pattern {
   const compiled = new RE2Set(RE2Set.UNANCHORED, 0, PATTERN_LIMITS.keptBytes)
-  compiled.add(text)
+  compiled.add(inRe2Spelling(text))
   const reach = reachOf(size)
   return { text, size, find: (value) => value.length <= reach && compiled.match(value).length > 0 }
 }
@@ -73,7 +74,7 @@ function compile(text: string, field: string): RE2JS {
   const { characters, instructions } = PATTERN_LIMITS
   const what = `${field} pattern`
   if (text.length > characters) throw limitExceeded(`${what} characters`, characters, text.length)
-  const weight = weighPattern(text)
+  const weight = weighPattern(inRe2Spelling(text))
   // The estimate may be three times too high, so compile the pattern unless it is huge.
   if (weight > 4 * instructions) throw limitExceeded(`${what} instructions`, instructions, weight)
   const compiled = parse(text, field)
@@ -84,7 +85,7 @@ function compile(text: string, field: string): RE2JS {
 
 function parse(text: string, field: string): RE2JS {
   try {
-    return RE2JS.compile(text)
+    return RE2JS.compile(inRe2Spelling(text))
   } catch (error) {
     if (!(error instanceof RE2JSException)) throw error
     const reason = error.message.replace(/^error parsing regexp: /, '')

@@ -29,8 +29,8 @@ test.each<[object, string]>([
     'the property "size" has a value that the schema of the type excludes',
   ],
   [
-    of({ type: 'integer' }),
-    'the property "size" cannot be valid: the schema requires the type integer, but a resource is an object whose values are texts',
+    of({ type: 'array' }),
+    'the property "size" cannot be valid: the schema requires the type array, but a resource is an object whose values are texts',
   ],
   [
     { title: 'Rack', properties: { row: {}, slot: {} }, additionalProperties: false },

@@ -17,6 +17,8 @@ export interface Misfit {
 type Fields = Readonly<Record<string, unknown>>
 
 const UNIONS: ReadonlySet<string> = new Set(['anyOf', 'oneOf'])
+/** The other types that a text can spell. */
+const SPELLED: ReadonlySet<string> = new Set(['number', 'integer', 'boolean'])
 const OTHER_FORM = 'does not have the form that the schema of the type requires'
 const NOTE_MAX_LENGTH = 200
 const TYPES: Readonly<Record<string, string>> = {
@@ -65,8 +67,8 @@ export function faultOfSchema([error]: readonly ErrorObject[]): string {
   return `"${where}" ${reason === OTHER_FORM ? 'does not follow JSON Schema 2020-12' : reason}`
 }
 
-function reasonOf({ keyword, params, parentSchema }: ErrorObject): string {
-  const { limit, property, type, allowedValue, allowedValues } = params as Fields
+function reasonOf({ keyword, params, parentSchema, instancePath }: ErrorObject): string {
+  const { limit, property, type, multipleOf, allowedValue, allowedValues } = params as Fields
   switch (keyword) {
     case 'required':
       return 'is required'
@@ -85,7 +87,7 @@ function reasonOf({ keyword, params, parentSchema }: ErrorObject): string {
     case 'enum':
       return `must be one of ${[allowedValues].flat().map(jsonOf).join(', ')}`
     case 'type':
-      return `cannot be valid: the schema requires the type ${String(type)}, but a resource is an object whose values are texts`
+      return ofType([type].flat().map(String), instancePath)
     case 'minLength':
       return limit === 1 ? 'must not be empty' : `must have at least ${String(limit)} characters`
     case 'maxLength':
@@ -96,6 +98,14 @@ function reasonOf({ keyword, params, parentSchema }: ErrorObject): string {
       return `must have at most ${String(limit)} properties`
     case 'minimum':
       return `must be at least ${String(limit)}`
+    case 'maximum':
+      return `must be at most ${String(limit)}`
+    case 'exclusiveMinimum':
+      return `must be greater than ${String(limit)}`
+    case 'exclusiveMaximum':
+      return `must be less than ${String(limit)}`
+    case 'multipleOf':
+      return `must be a multiple of ${String(multipleOf)}`
     case 'minItems':
       return 'must not be empty'
     case 'uniqueItems':
@@ -105,6 +115,12 @@ function reasonOf({ keyword, params, parentSchema }: ErrorObject): string {
     default:
       return OTHER_FORM
   }
+}
+
+function ofType(types: readonly string[], path: string): string {
+  const possible = types.filter((type) => path !== '' && SPELLED.has(type))
+  if (possible.length > 0) return `must be ${possible.map((type) => TYPES[type]).join(' or ')}`
+  return `cannot be valid: the schema requires the type ${types.join()}, but a resource is an object whose values are texts`
 }
 
 function ofUnion(union: ErrorObject, errors: readonly ErrorObject[]): string {

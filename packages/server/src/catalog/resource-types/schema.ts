@@ -6,11 +6,12 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { Ajv2020, type Options } from 'ajv/dist/2020.js'
+import { Ajv2020, type Options, type ValidateFunction } from 'ajv/dist/2020.js'
 import { PatternCache } from '../patterns.ts'
 import type { Properties } from '../resources/resource-record.ts'
 import { checkSchemaShape, refused } from './schema-weight.ts'
 import { faultOfSchema, misfitOf, type Misfit } from './schema-words.ts'
+import { retyped, type TypedValues } from './typed-values.ts'
 
 export type Schema = (properties: Properties) => Misfit | undefined
 
@@ -34,6 +35,8 @@ const OPTIONS: Options = {
   strictTypes: false,
   validateFormats: false,
   addUsedSchema: false,
+  // In binary, 0.3 is no multiple of 0.1.
+  multipleOfPrecision: 9,
   // Inherited names are not properties of a resource.
   ownProperties: true,
 }
@@ -49,8 +52,21 @@ export function compileSchema(schema: unknown): Schema {
   checkSchemaShape(schema)
   checkDialect(schema)
   if (META.validateSchema(schema) !== true) throw refused(faultOfSchema(META.errors ?? []))
-  const validate = compile(schema)
-  return (properties) => (validate(properties) ? undefined : misfitOf(validate.errors ?? []))
+  const validate = compile(schema, false)
+  // Finds all texts to convert in one run. Most schemas never need it.
+  let validateAll: ValidateFunction | undefined
+  return (properties) => {
+    let values: TypedValues = properties
+    while (!validate(values)) {
+      const errors = validate.errors ?? []
+      const typed = retyped(values, errors)
+      if (!typed) return misfitOf(errors)
+      validateAll ??= compile(schema, true)
+      if (validateAll(typed)) return undefined
+      values = retyped(typed, validateAll.errors ?? []) ?? typed
+    }
+    return undefined
+  }
 }
 
 /** Other drafts define some keywords differently. */
@@ -62,10 +78,11 @@ function checkDialect({ $schema = DIALECT }: { readonly $schema?: unknown }): vo
 /**
  * Uses a new compiler for each schema, because a compiler keeps everything that it has compiled.
  */
-function compile(schema: object) {
+function compile(schema: object, allErrors: boolean): ValidateFunction {
   const options: Options = {
     ...OPTIONS,
     meta: false,
+    allErrors,
     // Errors then contain their part of the schema, with its description and examples.
     verbose: true,
     validateSchema: false,
@@ -73,7 +90,7 @@ function compile(schema: object) {
   }
   try {
     const { $schema: _, ...keywords } = schema as Readonly<Record<string, unknown>>
-    return new Ajv2020(options).compile<Properties>(keywords)
+    return new Ajv2020(options).compile(keywords)
   } catch (error) {
     if (error instanceof RegistryError || !(error instanceof Error)) throw error
     throw refused(error.message.replace(/^strict mode: /, ''))

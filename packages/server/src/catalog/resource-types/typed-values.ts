@@ -1,0 +1,44 @@
+/**
+ * Properties are texts. Where a schema rejects a text because it asks for a number or a boolean, it
+ * checks the value that the text spells. So a text that fits as it is always stays valid.
+ *
+ * @module
+ */
+
+import type { ErrorObject } from 'ajv/dist/2020.js'
+
+export type TypedValues = Readonly<Record<string, string | number | boolean>>
+
+/** Decimal, also with leading zeros. `Number` alone would accept "", " 1" and "0x1f". */
+const NUMBER = /^[+-]?(?:\d+(?:\.\d+)?|\.\d+)(?:e[+-]?\d+)?$/i
+/** Spreadsheets write TRUE. */
+const BOOLEAN = /^(?:true|false)$/i
+
+/** Converts the texts that these errors ask for. Returns undefined if there are none. */
+export function retyped(
+  values: TypedValues,
+  errors: readonly ErrorObject[],
+): TypedValues | undefined {
+  let changed: Record<string, string | number | boolean> | undefined
+  for (const error of errors) {
+    const name = error.instancePath.slice(1).replaceAll('~1', '/').replaceAll('~0', '~')
+    const text = values[name]
+    const value = typeof text === 'string' ? valueOf(text) : undefined
+    if (value === undefined || !typesOf(error).includes(typeof value)) continue
+    changed ??= { ...values }
+    changed[name] = value
+  }
+  return changed
+}
+
+function valueOf(text: string): number | boolean | undefined {
+  if (BOOLEAN.test(text)) return text.toLowerCase() === 'true'
+  return NUMBER.test(text) && Number.isFinite(Number(text)) ? Number(text) : undefined
+}
+
+/** The types that an error asks for, as `typeof` names them. */
+function typesOf({ keyword, schema }: ErrorObject): readonly unknown[] {
+  const listed: readonly unknown[] = [schema].flat()
+  if (keyword === 'type') return listed.map((type) => (type === 'integer' ? 'number' : type))
+  return keyword === 'enum' || keyword === 'const' ? listed.map((value) => typeof value) : []
+}
