@@ -5,6 +5,7 @@
  */
 
 import { parseRuleFile, type AgentRule } from '@rollcall/protocol/agent-rules'
+import { decodeYaml } from '@rollcall/protocol/yaml'
 import type { Clock, Logger } from '@rollcall/runtime'
 import { FollowedFiles } from '@rollcall/runtime/files'
 
@@ -22,6 +23,7 @@ export async function openRuleFile(
   return FollowedFiles.open({
     what: 'the file of rules',
     paths: [path],
+    decode: decodeYaml,
     parse: ([text = '']) => parseRuleFile(path, text),
     lookEveryMs: LOOK_EVERY_MS,
     clock,

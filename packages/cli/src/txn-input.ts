@@ -5,7 +5,7 @@
  */
 
 import type { Txn, TxnCompare, TxnOperation } from '@rollcall/client'
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, parseJsonText } from '@rollcall/protocol'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -14,7 +14,7 @@ type Fields = Readonly<Record<string, unknown>>
  * operations.
  */
 export function parseTxn(text: string): Txn {
-  const txn = fieldsOf(parseJson(text), 'The transaction')
+  const txn = fieldsOf(parseJsonText(text, 'The transaction'), 'The transaction')
   const known = ['compares', 'then', 'otherwise']
   const unknown = Object.keys(txn).find((name) => !known.includes(name))
   if (unknown !== undefined) {
@@ -60,13 +60,4 @@ function listOf(txn: Fields, name: string): readonly Fields[] {
 function fieldsOf(value: unknown, what: string): Fields {
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Fields
   throw invalidArgument(`${what} must be an object.`)
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
-    throw invalidArgument(`The transaction is not JSON: ${reason}.`)
-  }
 }

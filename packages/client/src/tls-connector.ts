@@ -9,7 +9,7 @@ import { X509Certificate } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import { createSecureContext } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
-import { invalidArgument, type RegistryError } from '@rollcall/protocol'
+import { decodePem, invalidArgument, type RegistryError } from '@rollcall/protocol'
 import { isError, type Clock, type Logger } from '@rollcall/runtime'
 import { buildConnector } from 'undici'
 import { isRegistryError } from './problems.ts'
@@ -69,7 +69,7 @@ function readAll(tls: TlsOptions): Texts {
     const given = tls[field]
     if (given === undefined) continue
     const isPath = typeof given === 'string' && !given.includes('-----BEGIN')
-    texts[field] = textOf(isPath ? readFile(given, field) : given)
+    texts[field] = textOf(isPath ? readFile(given, field) : given, field)
   }
   return texts
 }
@@ -89,11 +89,8 @@ function readFile(path: string, field: Field): Uint8Array {
 }
 
 /** PowerShell writes UTF-16, and YAML indents. OpenSSL reads neither. */
-function textOf(content: string | Uint8Array): string {
-  const text =
-    typeof content === 'string'
-      ? content
-      : new TextDecoder(content[0] === 0xff ? 'utf-16le' : 'utf8').decode(content)
+function textOf(content: string | Uint8Array, field: Field): string {
+  const text = typeof content === 'string' ? content : decodePem(content, `The ${NOUNS[field]}`)
   return text.replaceAll(/^[ \t]+/gm, '')
 }
 

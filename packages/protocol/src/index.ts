@@ -220,7 +220,8 @@ export {
   ServiceView,
   type ProtectionAction,
 } from './service.ts'
-export { decodeText, type TextOptions } from './text-file.ts'
+export { parseJsonText } from './json-text.ts'
+export { decodePem, decodeText, type TextOptions } from './text-file.ts'
 export { ServiceTimeline, TimelineEvent } from './timeline.ts'
 export {
   COMPARE_OPS,

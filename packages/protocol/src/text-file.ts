@@ -15,6 +15,8 @@ export interface TextOptions {
   readonly option?: string | undefined
   /** For a format whose values may contain line ends. By default, each becomes `\n`. */
   readonly keepsLineEnds?: boolean | undefined
+  /** For a format with comments, in which invalid bytes do no harm. Must keep the line ends. */
+  readonly withoutComments?: ((text: string) => string) | undefined
 }
 
 /** Longer marks come first. */
@@ -32,6 +34,8 @@ const OTHER_FILES: readonly (readonly [string, readonly number[]])[] = [
   ['is compressed. Unpack it with gunzip', [0x1f, 0x8b]],
 ]
 
+const PEM_BLOCK_OR_OTHER = /(-----BEGIN [A-Z\d ]+-----[^-]+-----END )|\uFFFD/g
+
 /** Never guesses an encoding that a file does not show. Throws `invalid_argument` with the line. */
 export function decodeText(bytes: Uint8Array, options: TextOptions): string {
   const { name } = options
@@ -40,17 +44,41 @@ export function decodeText(bytes: Uint8Array, options: TextOptions): string {
   const shown = startOf(bytes, MARKS) ?? unmarkedUtf16(bytes)
   if (shown === 'utf-32') throw invalidArgument(`${name} is in UTF-32. Save it as UTF-8.`)
   const encoding = shown ?? options.encoding ?? 'utf-8'
-  const text = decoded(bytes, encoding)
-  if (text === undefined) {
-    const line = lineOfFault(bytes, encoding)
-    const option = shown === undefined ? options.option : undefined
-    const other = option === undefined ? '' : `, or name its encoding: ${option} windows-1252`
-    throw invalidArgument(
-      `${name} is not valid ${encoding.toUpperCase()} in line ${line}. It may have another encoding, such as Windows-1252. Save it as UTF-8${other}.`,
-      { line },
-    )
-  }
-  return options.keepsLineEnds === true ? text : text.replaceAll(/\r\n?/g, '\n')
+  const text = decoded(bytes, encoding) ?? damaged(bytes, { ...options, encoding }, shown)
+  return options.keepsLineEnds === true ? text : withPlainLineEnds(text)
+}
+
+/** As `decodeText`. Text outside the blocks is a comment, and may have any encoding. */
+export function decodePem(bytes: Uint8Array, name: string): string {
+  const withoutComments = (text: string): string =>
+    text.replaceAll(PEM_BLOCK_OR_OTHER, (_, block: string | undefined) => block ?? '')
+  return decodeText(bytes, { name, withoutComments })
+}
+
+/** Returns the text if only its comments have invalid bytes, and throws otherwise. */
+function damaged(
+  bytes: Uint8Array,
+  options: TextOptions & { readonly encoding: string },
+  shown: string | undefined,
+): string {
+  const { name, encoding, withoutComments } = options
+  let line: number
+  if (withoutComments) {
+    const text = new TextDecoder(encoding).decode(bytes)
+    const lines = withoutComments(withPlainLineEnds(text)).split('\n')
+    line = lines.findIndex((one) => one.includes('\uFFFD')) + 1
+    if (line === 0) return text
+  } else line = lineOfFault(bytes, encoding)
+  const option = shown === undefined ? options.option : undefined
+  const other = option === undefined ? '' : `, or name its encoding: ${option} windows-1252`
+  throw invalidArgument(
+    `${name} is not valid ${encoding.toUpperCase()} in line ${line}. It may have another encoding, such as Windows-1252. Save it as UTF-8${other}.`,
+    { line },
+  )
+}
+
+function withPlainLineEnds(text: string): string {
+  return text.replaceAll(/\r\n?/g, '\n')
 }
 
 function startOf<Value>(

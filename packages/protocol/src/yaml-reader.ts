@@ -118,3 +118,5 @@ export class YamlReader {
     return { node: isEmpty ? undefined : (node ?? undefined), offset }
   }
 }
+
+export { decodeYaml } from './yaml-text.ts'

@@ -2,6 +2,7 @@ import { mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { invalidArgument } from '@rollcall/protocol/errors'
+import { decodeYaml } from '@rollcall/protocol/yaml'
 import { expect, onTestFinished, test } from 'vitest'
 import { FollowedFiles } from './followed-files.ts'
 import { silentLog } from './logger.ts'
@@ -20,7 +21,14 @@ test('follows a replaced link, waits for its writer, and keeps the last good ver
     if (text === 'broken') throw invalidArgument('It is broken.')
     return text
   }
-  const options = { what: 'the list', paths: [path], parse, clock: new FakeClock(), log: silentLog }
+  const options = {
+    what: 'the list',
+    paths: [path],
+    decode: decodeYaml,
+    parse,
+    clock: new FakeClock(),
+    log: silentLog,
+  }
   await expect(FollowedFiles.open(options)).rejects.toThrow(`Cannot read the list ${path} (ENOENT)`)
   await link('1', '\uFEFFone')
   const file = await FollowedFiles.open(options)
@@ -34,6 +42,9 @@ test('follows a replaced link, waits for its writer, and keeps the last good ver
   await link('3', 'broken')
   await lookTwice()
   expect([file.current, file.problem]).toEqual(['two', 'It is broken.'])
+  await writeFile(path, Buffer.from('Köln', 'latin1'))
+  await lookTwice()
+  expect(file.problem).toContain(`The list ${path} is not valid UTF-8 in line 1.`)
   await rm(path)
   await lookTwice()
   expect(file.problem).toContain('ENOENT')

@@ -19,6 +19,8 @@ export interface FollowedFilesOptions<T> {
   /** For messages, such as `the access file`. */
   readonly what: string
   readonly paths: readonly string[]
+  /** Turns a file into text. `name` starts a sentence. Throws a `RegistryError`. */
+  readonly decode: (bytes: Uint8Array, name: string) => string
   /** Gets one text for each path. Throws a `RegistryError` if they are unusable. */
   readonly parse: (texts: readonly string[]) => T
   readonly lookEveryMs?: number
@@ -87,22 +89,22 @@ export class FollowedFiles<T> implements Actor {
 export async function readFiles<T>({
   what,
   paths,
+  decode,
   parse,
-}: Pick<FollowedFilesOptions<T>, 'what' | 'paths' | 'parse'>): Promise<T> {
-  return parse(await Promise.all(paths.map((path) => readText(what, path))))
+}: Pick<FollowedFilesOptions<T>, 'what' | 'paths' | 'decode' | 'parse'>): Promise<T> {
+  const name = what.charAt(0).toUpperCase() + what.slice(1)
+  const read = async (path: string) => decode(await readBytes(what, path), `${name} ${path}`)
+  return parse(await Promise.all(paths.map(read)))
 }
 
-async function readText(what: string, path: string): Promise<string> {
+async function readBytes(what: string, path: string): Promise<Uint8Array> {
   try {
     if ((await stat(path)).size > FILE_MAX_BYTES) {
       throw invalidArgument(`Cannot read ${what} ${path}: the limit is ${FILE_MAX_BYTES} bytes.`, {
         path,
       })
     }
-    const bytes = await readFile(path)
-    // PowerShell writes UTF-16. The decoder drops the mark at the start.
-    const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)]
-    return new TextDecoder(encoding).decode(bytes)
+    return await readFile(path)
   } catch (error) {
     if (!isSystemError(error)) throw error
     throw invalidArgument(

@@ -7,7 +7,9 @@
 import type { Command } from 'commander'
 import {
   RegistryError,
+  decodeText,
   invalidArgument,
+  parseJsonText,
   type ResourceType,
   type TypeBody,
 } from '@rollcall/protocol'
@@ -80,13 +82,9 @@ function addDescribe(resource: Command, context: CommandContext): void {
 }
 
 async function readSchema(file: string): Promise<NonNullable<TypeBody['schema']>> {
-  const text = Buffer.from(await readInputFile(file, SCHEMA_MAX_BYTES)).toString()
-  try {
-    return JSON.parse(text) as NonNullable<TypeBody['schema']>
-  } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
-    throw invalidArgument(`${file} is not JSON: ${reason}.`)
-  }
+  const name = `The file "${file}"`
+  const text = decodeText(await readInputFile(file, SCHEMA_MAX_BYTES), { name })
+  return parseJsonText(text, name) as NonNullable<TypeBody['schema']>
 }
 
 function typeNotFound(type: string): RegistryError {

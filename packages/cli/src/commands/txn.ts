@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import type { TxnAnswer, TxnResult } from '@rollcall/client'
-import { LIMITS } from '@rollcall/protocol'
+import { decodeText, LIMITS } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { EXIT } from '../errors.ts'
@@ -43,7 +43,7 @@ export function addTxn(program: Command, context: CommandContext): void {
     const maxBytes = LIMITS.catalogBodyMaxBytes
     const { file } = flags
     const input = file === undefined ? context.readInput(maxBytes) : readInputFile(file, maxBytes)
-    const txn = parseTxn(Buffer.from(await input).toString())
+    const txn = parseTxn(decodeText(await input, { name: 'The transaction' }))
     await using connection = await connect(flags, context)
     const answer = await connection.client.txn(txn)
     const { out } = context.io

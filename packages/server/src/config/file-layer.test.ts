@@ -16,6 +16,12 @@ test('reads a real file, and reports a missing file', () => {
     expect(load).toThrow('zone (')
     writeFileSync(path, '\uFEFFzone: zurich\r\n')
     expect(load().config.zone).toBe('zurich')
+    writeFileSync(path, '\uFEFFzone: bern\r\n', 'utf16le')
+    expect(load().config.zone).toBe('bern')
+    writeFileSync(path, 'zone: koeln # Köln\n', 'latin1')
+    expect(load().config.zone).toBe('koeln')
+    writeFileSync(path, '# Köln\ndata: ./Köln\n', 'latin1')
+    expect(load).toThrow(`the file ${path} is not valid UTF-8 in line 2.`)
   } finally {
     rmSync(folder, { recursive: true })
   }

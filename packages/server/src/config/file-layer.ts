@@ -6,6 +6,7 @@
  */
 
 import { readFileSync } from 'node:fs'
+import { decodeYaml } from '@rollcall/protocol/yaml'
 import {
   LineCounter,
   isAlias,
@@ -20,9 +21,9 @@ import {
 import { FIELDS, SECTIONS } from './fields.ts'
 import { nearKey, unknownKey, type Layer, type RawSetting } from './layer.ts'
 
-/** Reads the file; the only I/O of this folder. Throws the error of the file system. */
+/** Reads the file; the only I/O of this folder. Throws `invalid_argument`, or a system error. */
 export function readConfigFile(path: string): string {
-  return readFileSync(path, 'utf8')
+  return decodeYaml(readFileSync(path), `the file ${path}`)
 }
 
 /** Reads the text of a file. `path` is only for messages. */

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { invalidArgument, type RegistryError } from '@rollcall/protocol'
+import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import { envLayer, type Environment } from './env-layer.ts'
 import { CONFIG_FILE_OPTION, FIELDS } from './fields.ts'
 import { fileLayer } from './file-layer.ts'
@@ -85,6 +85,7 @@ function fileLayers({ flags, env, readFile }: ConfigSources): Layer[] {
   try {
     text = readFile(path)
   } catch (error) {
+    if (error instanceof RegistryError) return [brokenFile(error.message.replace(/\.$/, ''))]
     const code = systemCode(error)
     if (code === undefined) throw error
     return [brokenFile(`the file ${path} cannot be read (${code})`)]

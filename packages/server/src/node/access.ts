@@ -5,6 +5,7 @@
  */
 
 import { hostname } from 'node:os'
+import { decodeYaml } from '@rollcall/protocol/yaml'
 import { FollowedFiles, readFiles, type FollowedFilesOptions } from '@rollcall/runtime/files'
 import type { Config } from '../config/index.ts'
 import type { AppOptions } from '../fronts/app.ts'
@@ -61,6 +62,7 @@ function sourceOf(path: string): Omit<FollowedFilesOptions<AccessList>, keyof Fo
   return {
     what: 'the access file',
     paths: [path],
+    decode: decodeYaml,
     parse: ([text = '']) => parseAccessFile(path, text),
   }
 }

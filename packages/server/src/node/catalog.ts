@@ -9,7 +9,7 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { invalidArgument } from '@rollcall/protocol'
+import { decodePem, invalidArgument, RegistryError } from '@rollcall/protocol'
 import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import {
   start,
@@ -198,8 +198,9 @@ function etcdAccess({
 
 function readPem(option: string, path: string): Buffer {
   try {
-    return readFileSync(path)
+    return Buffer.from(decodePem(readFileSync(path), `The file of ${option}, "${path}",`))
   } catch (error) {
+    if (error instanceof RegistryError) throw error
     const { code = 'unknown' } = error as NodeJS.ErrnoException
     throw invalidArgument(
       `The file of ${option}, "${path}", cannot be read (${code}); check the path and its permissions.`,

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { decodePem } from '@rollcall/protocol'
 import { FollowedFiles, readFiles, type FollowedFilesOptions } from '@rollcall/runtime/files'
 import type { Config } from '../config/index.ts'
 import { parseTlsFiles, type TlsFiles } from '../security/index.ts'
@@ -37,6 +38,7 @@ function sourceOf({
   return {
     what: 'the TLS file',
     paths,
+    decode: decodePem,
     parse: (texts) => {
       const file = (option: string, path: string) => {
         return { option, path, text: texts[paths.indexOf(path)] ?? '' }

@@ -6,11 +6,14 @@
  */
 
 import { readFile, stat } from 'node:fs/promises'
+import { decodeText } from '@rollcall/protocol'
 import { isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import { parsePlans, TrafficPlans, type TrafficPlan } from '../fronts/bilibili/index.ts'
 
 const LOOK_EVERY_MS = 2_000
 const FILE_MAX_BYTES = 4 * 1_024 * 1_024
+/** The format has this field for comments. */
+const REMARK = /"remark"[ \t]*:[ \t]*"(?:[^"\\\n]|\\.)*"/g
 const NO_FILE = 'none'
 const UNUSABLE = 'cannot use the file of traffic plans; keeping the current plans'
 
@@ -69,9 +72,10 @@ export class TrafficPlanFile implements Actor {
 }
 
 async function read(path: string): Promise<string> {
-  const text = await readFile(path, 'utf8')
-  if (text.length <= FILE_MAX_BYTES) return text
-  throw new Error(`it is larger than ${FILE_MAX_BYTES} bytes`)
+  const bytes = await readFile(path)
+  if (bytes.length > FILE_MAX_BYTES) throw new Error(`it is larger than ${FILE_MAX_BYTES} bytes`)
+  const withoutComments = (text: string): string => text.replaceAll(REMARK, '')
+  return decodeText(bytes, { name: 'The file', withoutComments })
 }
 
 /** Returns a text that changes whenever the file is written or replaced. */

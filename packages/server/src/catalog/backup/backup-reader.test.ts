@@ -45,6 +45,26 @@ test.each([1, 7, 64, 10_000])('reads a complete backup in chunks of %i bytes', (
   expect(read(GOOD, piece)).toEqual({ keys: ['k/a', 'k/b\u{1f600}', 'l/9/!meta'], leases: 1 })
 })
 
+const CRLF = GOOD.toString().replaceAll('\n', '\r\n')
+
+test.each<[string, Buffer]>([
+  ['CRLF', Buffer.from(CRLF)],
+  ['CR', Buffer.from(CRLF.replaceAll('\n', ''))],
+  ['a byte-order mark', Buffer.from(`\uFEFF${CRLF}`)],
+  ['UTF-16', Buffer.from(`\uFEFF${CRLF}`, 'utf16le')],
+  ['big-endian UTF-16 without a mark', Buffer.from(CRLF, 'utf16le').swap16()],
+  ['no last line end', GOOD.subarray(0, -1)],
+  ['empty lines at the end', Buffer.from(`${CRLF}\r\n\r\n`)],
+])('reads a backup with %s, unless it is truncated', (_, file) => {
+  for (const piece of [1, 2, 7, 10_000]) expect(read(file, piece)).toEqual(read(GOOD))
+  expect(refusalOf(file.subarray(0, -9))).toEqual({ line: 6, reason: 'truncated' })
+})
+
+test('names UTF-16 as the cause if a shell has changed characters', () => {
+  const file = Buffer.from(`\uFEFF${CRLF.replace('\u{1f600}', '≡ƒÿÇ')}`, 'utf16le')
+  expect(() => read(file)).toThrow('the checksum does not match. The file was converted to UTF-16')
+})
+
 const MACHINE = JSON.stringify({ hostname: 'h', appType: 0, version: '1.8.9' })
 
 test('accepts a backup without keys', () => {
@@ -53,7 +73,7 @@ test('accepts a backup without keys', () => {
 
 describe('rejects', () => {
   test('a file that is truncated anywhere', () => {
-    for (let length = 0; length < GOOD.length; length += 1) {
+    for (let length = 0; length < GOOD.length - 1; length += 1) {
       const refusal = refusalOf(GOOD.subarray(0, length))
       expect([length, refusal]).toEqual([length, { line: expect.any(Number), reason: 'truncated' }])
     }
@@ -70,6 +90,8 @@ describe('rejects', () => {
         more: Buffer.concat([before, other, GOOD.subarray(at)]),
       }
       for (const [how, file] of Object.entries(damaged)) {
+        // The checksum shows that a file without its last line end is complete.
+        if (how === 'missing' && at === GOOD.length - 1) continue
         expect([SEED, at, how, refusalOf(file)]).not.toContain(undefined)
       }
     }

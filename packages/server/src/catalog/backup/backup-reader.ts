@@ -28,6 +28,7 @@ import {
   type BackupLease,
 } from './format.ts'
 import { Lines } from './lines.ts'
+import { OriginalBytes } from './original-bytes.ts'
 import { parseHeader, parseLine, type BackupEntry } from './parse-line.ts'
 
 /** The header and size of a complete backup. */
@@ -49,7 +50,14 @@ const FAULTS: Readonly<Record<EntryFault, string>> = {
   lease: 'the key is not attached to the lease that it belongs to.',
 }
 
+/** Only the last line may lack its line end. */
+const WHOLE_END = /^\{"end":.*\}$/
+/** A shell that converts the output of a program may also change its characters beyond ASCII. */
+const CONVERTED =
+  ' The file was converted to UTF-16, which may have changed it; write backups with "rollcall backup FILE", not with ">".'
+
 export class BackupReader {
+  readonly #original = new OriginalBytes()
   readonly #lines = new Lines()
   readonly #hash = createHash('sha256')
   readonly #uses = new Map<number, LeaseUse>()
@@ -67,8 +75,9 @@ export class BackupReader {
 
   /** Ends the backup. Throws `invalid_backup` if it is incomplete. */
   finish(): BackupSummary {
-    const line = this.#lines.count + (this.#lines.isTorn ? 1 : 0)
-    if (this.#lines.isTorn && this.#isOver) throw this.#afterEnd(line)
+    const rest = this.#lines.rest()
+    if (rest && (this.#isOver || WHOLE_END.test(rest.toString()))) this.#takeLine(rest)
+    const line = this.#lines.count
     if (!this.#header || !this.#isOver) {
       const message = 'the backup is truncated: its last line is missing.'
       throw invalidBackup(Math.max(1, line), 'truncated', message)
@@ -78,7 +87,7 @@ export class BackupReader {
 
   /** Returns the entries of the lines that end in this chunk. Throws `invalid_backup`. */
   *take(chunk: Uint8Array): Generator<BackupEntry, void, undefined> {
-    for (const bytes of this.#lines.cut(chunk)) {
+    for (const bytes of this.#lines.cut(this.#original.of(chunk))) {
       const entry = this.#takeLine(bytes)
       if (entry) yield entry
     }
@@ -86,6 +95,7 @@ export class BackupReader {
 
   #takeLine(bytes: Buffer): BackupEntry | undefined {
     const line = this.#lines.count
+    if (this.#isOver && bytes.length === 0) return undefined
     if (this.#isOver) throw this.#afterEnd(line)
     if (!this.#header) {
       this.#header = parseHeader(bytes)
@@ -176,7 +186,8 @@ export class BackupReader {
     }
     const sha256 = this.#hash.digest('hex')
     if (`${bytes.toString()}\n` !== endLine({ count, sha256, revision })) {
-      throw invalidBackup(line, 'checksum', 'the checksum does not match.')
+      const cause = this.#original.isUtf16 ? CONVERTED : ''
+      throw invalidBackup(line, 'checksum', `the checksum does not match.${cause}`)
     }
     this.#isOver = true
   }

@@ -37,6 +37,11 @@ export class Lines {
     }
   }
 
+  /** Returns the last line if it has no end. */
+  rest(): Buffer | undefined {
+    return this.isTorn ? this.#take() : undefined
+  }
+
   #hold(part: Uint8Array): void {
     if (part.length === 0) return
     this.#held.push(part)

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { isName, formOfPattern, NAME_PATTERN } from '@rollcall/protocol'
+import { parseJsonText, isName, formOfPattern, NAME_PATTERN } from '@rollcall/protocol'
 import { serviceKeyText, type ServiceKey } from '../../operations/index.ts'
 
 /** A plan in the form that clients receive. */
@@ -57,7 +57,7 @@ export class TrafficPlans {
  * files, is also accepted. Throws an `Error` with the reason.
  */
 export function parsePlans(text: string): readonly TrafficPlan[] {
-  const value: unknown = JSON.parse(text)
+  const value = parseJsonText(text, 'The file')
   const plans = (Array.isArray(value) ? value : [value]).map(parsePlan)
   const texts = new Set(plans.map(({ key }) => serviceKeyText(key)))
   if (texts.size < plans.length) throw new Error('an app has two plans in one env')

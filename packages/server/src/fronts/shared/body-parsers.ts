@@ -7,6 +7,7 @@
 
 import { once } from 'node:events'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
+import { decodeText, RegistryError } from '@rollcall/protocol'
 import { inLine, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { refusal } from '../../http/problem.ts'
@@ -20,7 +21,7 @@ export const LONG_BODY_CHARS = 65_536
 export function parseJsonBodies(app: FastifyInstance, clock: Pick<Clock, 'after'>): void {
   app.removeAllContentTypeParsers()
   dropNeedlessTypes(app)
-  takeAsJson(app, { types: JSON_TYPES, clock })
+  takeAsJson(app, { types: JSON_TYPES, clock, isStrict: true })
   refuseOtherTypes(app)
 }
 
@@ -67,12 +68,19 @@ export interface JsonBodies {
   readonly types: string | string[]
   /** Schedules long bodies that arrive together in separate turns of the event loop. */
   readonly clock: Pick<Clock, 'after'>
+  /** Rejects invalid UTF-8. The servers of other protocols replace it with U+FFFD. */
+  readonly isStrict?: boolean
 }
 
 /** Parses bodies of these types as JSON. */
-export function takeAsJson(app: FastifyInstance, { types, clock }: JsonBodies): void {
+export function takeAsJson(app: FastifyInstance, { types, clock, isStrict }: JsonBodies): void {
   const parse = app.getDefaultJsonParser('error', 'error')
-  app.addContentTypeParser<string>(types, { parseAs: 'string' }, (request, text, done) => {
+  app.addContentTypeParser<Buffer>(types, { parseAs: 'buffer' }, (request, bytes, done) => {
+    const text = isStrict === true ? strictText(bytes) : bytes.toString()
+    if (text instanceof RegistryError) {
+      done(text)
+      return
+    }
     const read = () => {
       if (text.trim() === '') {
         done(null, undefined)
@@ -87,4 +95,16 @@ export function takeAsJson(app: FastifyInstance, { types, clock }: JsonBodies): 
     if (text.length > LONG_BODY_CHARS) inLine(clock, read)
     else read()
   })
+}
+
+/** A body may be a file, as with `curl --data-binary`. Only a suspect one is decoded twice. */
+function strictText(bytes: Buffer): string | RegistryError {
+  const text = bytes.toString()
+  if (!text.includes('\uFFFD')) return text
+  try {
+    return decodeText(bytes, { name: 'The body' })
+  } catch (error) {
+    if (!(error instanceof RegistryError)) throw error
+    return refusal('invalid_json', error.message)
+  }
 }

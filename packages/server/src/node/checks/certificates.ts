@@ -6,6 +6,7 @@
 
 import { X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
+import { decodePem } from '@rollcall/protocol'
 import { hasCode } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
 import type { TlsFiles } from '../../security/index.ts'
@@ -92,7 +93,8 @@ async function expiryOf(
   choose: (...times: number[]) => number,
 ): Promise<number | undefined> {
   try {
-    const blocks = (await readFile(path, 'utf8')).match(/-----BEGIN CERTIFICATE-----[^-]+-----END/g)
+    const text = decodePem(await readFile(path), path)
+    const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END/g)
     if (!blocks) return undefined
     const times = blocks.map((block) =>
       Date.parse(new X509Certificate(`${block} CERTIFICATE-----`).validTo),
