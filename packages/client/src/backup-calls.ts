@@ -17,6 +17,11 @@ import { withQuery } from './paths.ts'
 const PATH = `${API_BASE}/restore`
 
 export interface RestoreOptions {
+  /**
+   * Restores only this namespace and those below, and reports the changes in `subtree`. Nodes before
+   * 0.3.0 reject it.
+   */
+  readonly ns?: string
   /** Only check the file, without a change. */
   readonly dryRun?: boolean
   /** Aborts the call. A restore continues once the server has received the whole file. */
@@ -26,18 +31,18 @@ export interface RestoreOptions {
 export async function sendRestore(
   transport: HttpTransport,
   file: Pick<Call, 'upload' | 'bytes' | 'headers'>,
-  { dryRun, signal }: RestoreOptions,
+  { ns, dryRun, signal }: RestoreOptions,
 ): Promise<RestoreAnswer> {
   const upload = transport.upload({
     ...file,
     method: 'POST',
-    path: withQuery(PATH, { dryRun: dryRun === true ? '1' : undefined }),
+    path: withQuery(PATH, { ns, dryRun: dryRun === true ? '1' : undefined }),
     headers: { 'content-type': BACKUP_TYPE, ...file.headers },
     timeoutMs: Number.POSITIVE_INFINITY,
     signal,
   })
   const answer = await upload.catch((error: unknown) => {
-    throw lostAnswer(error) ?? error
+    throw lostAnswer(error, ns) ?? error
   })
   return answer.body as RestoreAnswer
 }
@@ -46,10 +51,14 @@ export async function restoreStatus(transport: HttpTransport): Promise<RestoreSt
   return (await transport.call({ method: 'GET', path: PATH })).body as RestoreStatus
 }
 
-/** Unlike a write, a restore cannot be repeated, so the error says how to check its outcome. */
-function lostAnswer(error: unknown): RegistryError | undefined {
+/** Unlike a write, a whole restore cannot be repeated, so the error says how to check its outcome. */
+function lostAnswer(error: unknown, ns: string | undefined): RegistryError | undefined {
   if (!(error instanceof RegistryError) || error.code !== 'outcome_unknown') return undefined
-  const message = `${error.message} Check GET ${PATH}: a higher generation means that the restore is complete.`
+  const advice =
+    ns === undefined
+      ? `Check GET ${PATH}: a higher generation means that the restore is complete.`
+      : 'Repeat the restore.'
+  const message = `${error.message} ${advice}`
   return new RegistryError(error.code, message, { cause: error, details: error.details })
 }
 

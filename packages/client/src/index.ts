@@ -29,6 +29,7 @@ export type {
   RegistrationsAnswer,
   Resource,
   ResourceType,
+  SearchCondition,
   SearchHit,
   ServiceSummary,
   ServiceView,

@@ -4,16 +4,26 @@
  * @module
  */
 
-import { API_BASE, type SearchAnswer, type SearchHit, type SearchMode } from '@rollcall/protocol'
+import {
+  API_BASE,
+  formatCondition,
+  type SearchAnswer,
+  type SearchCondition,
+  type SearchHit,
+  type SearchMode,
+} from '@rollcall/protocol'
 import type { CatalogCalls, ReadOptions } from './catalog-calls.ts'
 import { everyPage, type PageQuery } from './pages.ts'
 
+/** Needs `value`, `where`, or both. */
 export interface SearchQuery extends ReadOptions {
-  readonly value: string
+  readonly value?: string
   /** The property to search; `_id` is the id. Default: all properties and the id. */
   readonly key?: string
   /** Default: `exact`. Regular expressions use the RE2 syntax. */
   readonly mode?: SearchMode
+  /** Conditions that must all hold, besides `value`. Nodes before 0.3.0 reject them. */
+  readonly where?: readonly SearchCondition[]
   /** Default: every type. */
   readonly type?: string
   /** The namespace to search, with its descendants. Default: the root. */
@@ -27,8 +37,9 @@ export interface SearchQuery extends ReadOptions {
 export async function search(calls: CatalogCalls, query: SearchQuery): Promise<SearchAnswer> {
   const { value, key, mode, type, ns, limit, cursor } = query
   const sought = key === undefined ? { q: value } : { key, value }
+  const where = query.where?.map(formatCondition)
   const answer = await calls.read(`${API_BASE}/search`, query, {
-    query: { ...sought, mode, type, ns, limit, cursor },
+    query: { ...sought, mode, where, type, ns, limit, cursor },
   })
   return answer.body as SearchAnswer
 }

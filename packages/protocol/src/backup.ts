@@ -7,6 +7,31 @@
 
 import { Type, type Static } from 'typebox'
 
+export const SubtreeChange = Type.Object({
+  action: Type.Enum(['added', 'changed', 'removed', 'skipped']),
+  kind: Type.Enum(['namespace', 'resource', 'template', 'type']),
+  ns: Type.Optional(Type.String({ description: 'Absent for a type.' })),
+  type: Type.Optional(Type.String()),
+  id: Type.Optional(Type.String()),
+  key: Type.Optional(Type.String({ description: 'The primary key, if the type has one.' })),
+  detail: Type.Optional(Type.String({ description: 'What differs, or why it is skipped.' })),
+})
+export type SubtreeChange = Static<typeof SubtreeChange>
+
+const SubtreeReport = Type.Object(
+  {
+    counts: Type.Object({
+      added: Type.Integer(),
+      changed: Type.Integer(),
+      removed: Type.Integer(),
+      skipped: Type.Integer(),
+      unchanged: Type.Integer(),
+    }),
+    changes: Type.Array(SubtreeChange, { description: 'The first 1,000 of each action.' }),
+  },
+  { description: 'Only for the restore of a subtree.' },
+)
+
 export const RestoreAnswer = Type.Object({
   generation: Type.Integer({ description: 'Generation of the current content.' }),
   revision: Type.Integer({
@@ -17,6 +42,7 @@ export const RestoreAnswer = Type.Object({
     description: 'Number of writes that arrived during the restore and were discarded.',
   }),
   tookMs: Type.Integer(),
+  subtree: Type.Optional(SubtreeReport),
 })
 export type RestoreAnswer = Static<typeof RestoreAnswer>
 

@@ -9,7 +9,13 @@ export { AgentRuleList } from './agent-rule-list.ts'
 export { Policy, Rights, type Decision, type Need } from './rights.ts'
 export { Identity } from './whoami.ts'
 export { API_BASE, BACKUP_TYPE, HEADERS } from './api.ts'
-export { RESTORE_STATES, RestoreAnswer, RestoreStatus, type RestoreState } from './backup.ts'
+export {
+  RESTORE_STATES,
+  RestoreAnswer,
+  RestoreStatus,
+  SubtreeChange,
+  type RestoreState,
+} from './backup.ts'
 export {
   CATALOG_ENGINES,
   CATALOG_STATES,
@@ -208,7 +214,15 @@ export {
   TransferAnswer,
   TransferBody,
 } from './resource.ts'
-export { SEARCH_MODES, SearchAnswer, SearchHit, type SearchMode } from './search.ts'
+export {
+  formatCondition,
+  parseCondition,
+  SEARCH_MODES,
+  SearchAnswer,
+  SearchHit,
+  type SearchCondition,
+  type SearchMode,
+} from './search.ts'
 export {
   PROTECTION_ACTIONS,
   PROTECTION_REASONS,

@@ -151,3 +151,19 @@ test.each([
   expect(running.err).toEqual([expect.stringContaining(sentence)])
   expect(await readdir(s.folder)).toEqual(['catalog.ndjson'])
 })
+
+test('previews and restores one subtree', async () => {
+  await using s = await setUp()
+  await s.registry.run(['ns', 'create', 'db'])
+  await s.registry.run(['resource', 'add', 'alarm', 'name=cpu', '--ns', 'db'])
+  await s.registry.run(['backup', s.file])
+  await s.registry.run(['ns', 'delete', 'db'])
+  const { out } = await restore(s.registry, s.file, '--ns', '/db', '--dry-run')
+  expect(out.slice(1).map((line) => line.trim().replaceAll(/ +/g, ' '))).toEqual([
+    'added namespace db -',
+    'added alarm db cpu',
+    'Preview of /db: 2 added, 0 changed, 0 removed, 0 skipped, 0 unchanged. Nothing was changed.',
+  ])
+  expect((await restore(s.registry, s.file, '--ns', 'db')).text).toContain('Restored db: 2 added')
+  expect((await restore(s.registry, s.file, '--ns', '')).code).toBe(2)
+})

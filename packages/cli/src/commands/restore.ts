@@ -1,5 +1,5 @@
 /**
- * `rollcall restore`: replaces the whole catalog with a backup.
+ * `rollcall restore`: replaces the whole catalog, or one subtree, with a backup.
  *
  * @module
  */
@@ -8,17 +8,24 @@ import { createReadStream } from 'node:fs'
 import { open } from 'node:fs/promises'
 import type { Command } from 'commander'
 import type { RollcallClient } from '@rollcall/client'
-import { RegistryError, type RestoreStatus } from '@rollcall/protocol'
+import {
+  invalidArgument,
+  RegistryError,
+  type RestoreStatus,
+  type SubtreeChange,
+} from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { unlessInterrupted } from '../unless-interrupted.ts'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { formatDuration } from '../durations.ts'
 import { orUnreadable } from '../input-file.ts'
-import { jsonLine } from '../output.ts'
+import { pathOf, pathText } from '../namespace-path.ts'
+import { jsonLine, tableLines } from '../output.ts'
 import { present } from '../present.ts'
 
 interface Flags extends ClientFlags {
+  readonly ns?: string
   readonly dryRun?: true
 }
 
@@ -26,30 +33,40 @@ interface Flags extends ClientFlags {
 const ASK_EVERY_MS = 1_000
 /** Progress is printed whenever another tenth is complete. */
 const STEPS = 10
+const HEADINGS = ['ACTION', 'WHAT', 'NAMESPACE', 'NAME', 'DETAIL']
 const GZIP = Buffer.from([0x1f, 0x8b])
 
 export function addRestore(program: Command, context: CommandContext): void {
   const command = program
     .command('restore')
-    .description('replace the whole catalog with a backup')
+    .description('replace the whole catalog, or one subtree, with a backup')
     .argument('<file>', 'as `backup` wrote it, or compressed with gzip')
-    .option('--dry-run', 'only check the file, and whether the registry has room for it')
+    .option(
+      '--ns <PATH>',
+      'only this namespace and those below; removes what was added there since',
+    )
+    .option('--dry-run', 'only check the file and the free space; with --ns, list the changes')
   withClientOptions(command).action(async (path: string, flags: Flags) => {
+    if (flags.ns === '')
+      throw invalidArgument('--ns is empty; give a path, or / for the whole tree.')
+    const ns = flags.ns === undefined ? undefined : pathOf(flags.ns)
     const { bytes, gzip } = await inspect(path)
     await using connection = await connect(flags, context)
     using lifetime = context.openLifetime()
     const { client, json } = connection
     const over = new AbortController()
-    const printing = json ? undefined : printProgress(client, context, over.signal)
+    const printing =
+      json || ns !== undefined ? undefined : printProgress(client, context, over.signal)
     try {
       const file = { open: () => createReadStream(path), bytes, gzip }
       const { dryRun } = flags
       const { signal } = lifetime
-      const options = { ...present({ dryRun }), signal }
-      const answer = await unlessInterrupted(signal, interrupted(dryRun === true), () =>
+      const options = { ...present({ ns, dryRun }), signal }
+      const answer = await unlessInterrupted(signal, interrupted(flags), () =>
         client.backups.restore(file, options),
       )
       if (json) context.io.out(jsonLine(answer))
+      else if (answer.subtree) printSubtree(answer.subtree, flags, context)
       else context.io.out(dryRun === true ? checkedText(answer.count) : doneText(answer))
     } finally {
       over.abort()
@@ -59,6 +76,26 @@ export function addRestore(program: Command, context: CommandContext): void {
 }
 
 type Answer = Awaited<ReturnType<RollcallClient['backups']['restore']>>
+
+function printSubtree(
+  { counts, changes }: NonNullable<Answer['subtree']>,
+  { ns, dryRun }: Flags,
+  { io }: CommandContext,
+): void {
+  const { added, changed, removed, skipped, unchanged } = counts
+  if (changes.length > 0)
+    for (const line of tableLines(HEADINGS, changes.map(rowOf), io)) io.out(line)
+  const unlisted = added + changed + removed + skipped - changes.length
+  if (unlisted > 0) io.out(`${unlisted} more are not listed.`)
+  const sums = `${added} added, ${changed} changed, ${removed} removed, ${skipped} skipped, ${unchanged} unchanged.`
+  io.out(dryRun ? `Preview of ${ns}: ${sums} Nothing was changed.` : `Restored ${ns}: ${sums}`)
+}
+
+function rowOf({ action, kind, ns, type = '-', id, key, detail = '' }: SubtreeChange): string[] {
+  if (ns === undefined) return [action, kind, '-', type, detail]
+  const what = { namespace: kind, type: kind, resource: type, template: `${type} template` }[kind]
+  return [action, what, pathText(ns), key ?? id ?? '-', detail]
+}
 
 function checkedText(count: number): string {
   return `The backup is complete, with ${count} keys, and there is room for it. Nothing was changed.`
@@ -72,9 +109,12 @@ function doneText({ count, revision, replacedWrites, tookMs }: Answer): string {
   return `Restored ${count} keys at revision ${revision} in ${formatDuration(tookMs)}.${lost}`
 }
 
-function interrupted(isDryRun: boolean): RegistryError {
-  if (isDryRun) {
+function interrupted({ ns, dryRun }: Flags): RegistryError {
+  if (dryRun) {
     return new RegistryError('unavailable', 'The check was interrupted. Nothing was changed.')
+  }
+  if (ns !== undefined) {
+    return new RegistryError('outcome_unknown', 'The restore was interrupted. Repeat it.')
   }
   const message =
     'The restore was interrupted. If the registry has received the whole file, it continues. GET /registry/v1/restore shows the state; a higher generation means that the restore is complete.'

@@ -44,3 +44,26 @@ test('exits with 3 if the namespace does not exist, and with 2 if the pattern is
   expect((await r.run(['search', '(', '--mode', 'regex'])).code).toBe(2)
   expect((await run(['search', 'a', '--mode', 'glob'])).code).toBe(2)
 })
+
+test('finds the resources that fulfil all conditions', async () => {
+  await using r = await withMachines()
+  await r.run(['resource', 'add', 'rack', 'a!=b=c=d', 'os=linux', '--ns', 'pool', '--id', 'r1'])
+  const found = async (...args: string[]) => {
+    const { text } = await r.run(['search', ...args, '--json'])
+    const { hits } = JSON.parse(text) as { hits: { id: string; matched: string[] }[] }
+    return hits.map(({ id, matched }) => `${id} ${matched.join()}`).sort()
+  }
+  expect(await found('--where', 'os=linux', '--where', 'hostname^=db-')).toEqual([
+    'db-1 os,hostname',
+    'db-2 os,hostname',
+  ])
+  expect(await found('linux', '--where', '_id*=-1', '--where', '~=^w')).toEqual([
+    'web-1 os,_id,hostname',
+  ])
+  expect(await found('--where', 'a\\!=b=c=d')).toEqual(['r1 a!'])
+  for (const args of [[], ['--where', 'os!=linux'], ['--where', 'os=linux', '--key', 'os']]) {
+    expect((await r.run(['search', ...args])).code).toBe(2)
+  }
+  const many = Array.from({ length: 17 }, () => '--where=os=linux')
+  expect((await r.run(['search', ...many])).err[0]).toContain('search conditions')
+})

@@ -5,9 +5,18 @@
  */
 
 import { Option, type Command } from 'commander'
-import { LIMITS, SEARCH_MODES, type SearchHit, type SearchMode } from '@rollcall/protocol'
+import type { SearchQuery } from '@rollcall/client'
+import {
+  invalidArgument,
+  LIMITS,
+  parseCondition,
+  SEARCH_MODES,
+  type SearchHit,
+  type SearchMode,
+} from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
+import { collect } from '../filters.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
 import { pathOf, pathText } from '../namespace-path.ts'
 import { wholeNumber } from '../numbers.ts'
@@ -17,6 +26,7 @@ import { propertiesText } from '../properties.ts'
 
 interface Flags extends ClientFlags, FreshnessFlags {
   readonly key?: string
+  readonly where?: readonly string[]
   readonly type?: string
   readonly ns: string
   readonly mode: SearchMode
@@ -28,9 +38,14 @@ const HEADINGS = ['TYPE', 'ID', 'NAMESPACE', 'MATCHED', 'PROPERTIES']
 export function addSearch(program: Command, context: CommandContext): void {
   const command = program
     .command('search')
-    .description('find resources by the value of a property')
-    .argument('<value>', 'what to look for')
+    .description('find resources by the values of their properties')
+    .argument('[value]', 'what to look for; optional with --where')
     .option('--key <PROPERTY>', 'only in this property; _id is the id')
+    .option(
+      '--where <CONDITION>',
+      'KEY=VALUE, KEY^=PREFIX, KEY*=PART or KEY~=REGEX; repeatable, and all must hold',
+      collect,
+    )
     .option('--type <TYPE>', 'only resources of this type')
     .option('--ns <PATH>', 'only in this namespace and below', '/')
     .addOption(
@@ -44,23 +59,36 @@ export function addSearch(program: Command, context: CommandContext): void {
       wholeNumber('--limit'),
       LIMITS.pageMax,
     )
-  withClientOptions(withFreshness(command)).action(async (value: string, flags: Flags) => {
-    await using connection = await connect(flags, context)
-    const { key, type, ns, mode, limit } = flags
-    const query = { value, ns: pathOf(ns), mode, ...freshnessOf(flags), ...present({ key, type }) }
-    const hits: SearchHit[] = []
-    let isMore = false
-    for await (const hit of connection.client.everyHit(query)) {
-      isMore = hits.length === limit
-      if (isMore) break
-      hits.push(hit)
-    }
-    const { out, err } = context.io
-    if (connection.json) out(jsonLine({ hits, more: isMore }))
-    else for (const line of tableLines(HEADINGS, hits.map(rowOf), context.io)) out(line)
-    if (isMore && !connection.json)
-      err(`There are more than ${limit} results; raise --limit to see them.`)
-  })
+  withClientOptions(withFreshness(command)).action(
+    async (value: string | undefined, flags: Flags) => {
+      const { type, ns, limit } = flags
+      const sought = soughtBy(value, flags)
+      const query = { ...sought, ns: pathOf(ns), ...freshnessOf(flags), ...present({ type }) }
+      await using connection = await connect(flags, context)
+      const hits: SearchHit[] = []
+      let isMore = false
+      for await (const hit of connection.client.everyHit(query)) {
+        isMore = hits.length === limit
+        if (isMore) break
+        hits.push(hit)
+      }
+      const { out, err } = context.io
+      if (connection.json) out(jsonLine({ hits, more: isMore }))
+      else for (const line of tableLines(HEADINGS, hits.map(rowOf), context.io)) out(line)
+      if (isMore && !connection.json)
+        err(`There are more than ${limit} results; raise --limit to see them.`)
+    },
+  )
+}
+
+function soughtBy(value: string | undefined, { key, mode, where = [] }: Flags): SearchQuery {
+  const conditions = where.map(parseCondition)
+  if (value !== undefined) return { value, mode, ...present({ key }), where: conditions }
+  if (conditions.length === 0) {
+    throw invalidArgument('Give a value to look for, or a condition such as --where os=linux.')
+  }
+  if (key === undefined && mode === 'exact') return { where: conditions }
+  throw invalidArgument('--key and --mode belong to the value; each --where has its own.')
 }
 
 function rowOf({ type, id, ns, matched, properties }: SearchHit): string[] {

@@ -101,7 +101,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'resource import': ['rollcall resource import queue --ns shop/db --file queues.json'],
   'resource types': ['rollcall resource types'],
   'resource describe': ['rollcall resource describe topic --primary-key name'],
-  search: ['rollcall search db-1', "rollcall search '^db-' --mode regex --key hostname"],
+  search: [
+    'rollcall search db-1',
+    "rollcall search '^db-' --mode regex --key hostname",
+    "rollcall search --where os=linux --where 'hostname^=db-'",
+  ],
 
   members: ['rollcall members'],
   'members remove': ['rollcall members remove node03'],
@@ -111,7 +115,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   doctor: ['rollcall doctor', 'rollcall doctor --server http://10.0.0.5:7070,http://10.0.0.6:7070'],
   audit: ['rollcall audit', 'rollcall audit --principal payments --name config/ --limit 20'],
   backup: ['rollcall backup catalog.ndjson', 'rollcall backup | gzip > catalog.ndjson.gz'],
-  restore: ['rollcall restore catalog.ndjson', 'rollcall restore catalog.ndjson --dry-run'],
+  restore: [
+    'rollcall restore catalog.ndjson',
+    'rollcall restore catalog.ndjson --dry-run',
+    'rollcall restore catalog.ndjson --ns shop/db --dry-run',
+  ],
 
   whoami: ['rollcall whoami'],
   'access token': [

@@ -31,6 +31,7 @@ export type {
   RegistrationsAnswer,
   Resource,
   ResourceType,
+  SearchCondition,
   SearchHit,
   ServiceSummary,
   ServiceView,

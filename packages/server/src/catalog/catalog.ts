@@ -25,6 +25,7 @@ import { Resources } from './resources/resources.ts'
 import { RowWriter } from './resources/row-writer.ts'
 import { ResourceSearch } from './search/resource-search.ts'
 import { SentinelMachines } from './sentinel/sentinel-machines.ts'
+import { Subtrees } from './subtree/subtrees.ts'
 import { TxnRunner, type Txn, type TxnAnswer, type TxnOptions } from './txn.ts'
 import { ViewFollower } from './view/follower.ts'
 import { WriteQueue } from './write-queue.ts'
@@ -77,6 +78,7 @@ export class Catalog implements Actor {
   readonly groups: Groups
   readonly namespaces: Namespaces
   readonly backups: Backups
+  readonly subtrees: Subtrees
   readonly resources: Resources
   readonly machines: Machines
   readonly types: ResourceTypes
@@ -112,6 +114,8 @@ export class Catalog implements Actor {
     this.namespaces = new Namespaces({ core, idempotent, reads, templates })
     this.resources = new Resources({ core, idempotent, reads, writer })
     this.types = new ResourceTypes({ core, idempotent, reads, queue, holds })
+    const { namespaces, types } = this
+    this.subtrees = new Subtrees({ core, reads, namespaces, types, writer })
     this.machines = new Machines({ core, idempotent, reads, writer })
     this.sentinel = new SentinelMachines(core)
     this.definitions = new Definitions(core)

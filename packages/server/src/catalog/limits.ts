@@ -130,6 +130,7 @@ export const PATTERN_LIMITS = {
 
 export const SEARCH_LIMITS = {
   hits: 1_000,
+  conditions: 16,
   /** Patterns have a limit of their own. */
   valueCharacters: 4_096,
   /** Steps before a search queues with other long ones: a millisecond or less. */
@@ -156,6 +157,16 @@ export const IDEMPOTENCY_LIMITS = {
 
 /** Each keeps a snapshot of the engine open. */
 export const BACKUPS_AT_ONCE = 8
+
+/** The restore of one subtree. */
+export const SUBTREE_LIMITS = {
+  /** In memory: the subtree, all namespaces and types, and the keys of all other resources. */
+  bytes: 512 * 1_024 * 1_024,
+  /** Added for each of them. */
+  entryBytes: 100,
+  /** Changes of each action that the answer lists. */
+  listed: 1_000,
+} as const
 
 /** How long a restore waits for the view to show the new content. */
 export const RESTORE_WAIT_MS = 60_000

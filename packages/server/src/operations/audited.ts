@@ -123,6 +123,7 @@ export const AUDITED: Descriptions<Planes> = {
       register: ([hostname], placed) => (placed?.created === false ? [] : [{ name: hostname }]),
       rename: ([hostname, to]) => [{ name: hostname, to: to.hostname }],
     },
+    subtrees: { restore: ([, { ns, isDryRun }]) => (isDryRun === true ? [] : [{ name: ns }]) },
     backups: {
       // The only read with a line, since it copies every value.
       open: () => [{}],

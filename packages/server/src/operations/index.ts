@@ -81,6 +81,7 @@ export type {
   ResourceType,
   ResourceWritten,
   RestoreAnswer,
+  SubtreeAnswer,
   SearchHit,
   SearchMode,
   SearchQuery,

@@ -91,7 +91,7 @@ async function receive(
 }
 
 /** Ends with the upload, or immediately when `signal` aborts, even if the client sends nothing. */
-async function* untilStopped(
+export async function* untilStopped(
   upload: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, undefined> {

@@ -88,7 +88,11 @@ export class ResourceTypes {
   }
 }
 
-function checkDescription(type: string, { primaryKey, schema }: Partial<TypeRecord>): TypeRecord {
+/** Throws `invalid_argument` or `limit_exceeded`. */
+export function checkDescription(
+  type: string,
+  { primaryKey, schema }: Partial<TypeRecord>,
+): TypeRecord {
   const known = KNOWN_TYPES.get(type)
   const key = primaryKey ?? known
   if (known !== undefined && key !== known) {

@@ -12,6 +12,13 @@ export interface ValueMatcher {
   test(value: string): boolean
 }
 
+/** A row fulfils a condition if one of its values matches. */
+export interface Condition {
+  readonly matcher: ValueMatcher
+  /** The requested property, as an array that all results share. Undefined: any property. */
+  readonly asked: readonly string[] | undefined
+}
+
 /** Throws `invalid_argument` or `limit_exceeded` for an invalid pattern; see `compilePattern`. */
 export function valueMatcher(mode: SearchMode, value: string): ValueMatcher {
   return { mode, value, test: TESTS[mode](value) }

@@ -7,21 +7,26 @@ import { SearchRun, type SearchHit, type SearchPage } from './search-run.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
 import type { ViewTables } from '../view/tables.ts'
-import { valueMatcher, type SearchMode } from './matcher.ts'
+import { valueMatcher, type Condition, type SearchMode } from './matcher.ts'
 import { Page } from './page.ts'
 import { Scope } from './scope.ts'
-import { lookUp } from './search-plan.ts'
+import { cheapestOf, lookUp } from './search-plan.ts'
 import { SEARCH_TUNING, type SearchTuning } from './search-tuning.ts'
 
-export interface SearchQuery {
-  /** Undefined: every type. */
-  readonly type?: string | undefined
-  /** The namespace to search, with its subtree. */
-  readonly ns: string
+export interface SearchCondition {
   /** A property, or `_id`. Undefined: any of them. */
   readonly key?: string | undefined
   readonly value: string
   readonly mode: SearchMode
+}
+
+export interface SearchQuery extends SearchCondition {
+  /** Undefined: every type. */
+  readonly type?: string | undefined
+  /** The namespace to search, with its subtree. */
+  readonly ns: string
+  /** More conditions. All must hold. */
+  readonly and?: readonly SearchCondition[] | undefined
   readonly after?: string | undefined
   readonly limit: number
   readonly among?: AmongPaths | undefined
@@ -71,14 +76,15 @@ export class ResourceSearch {
     if (source.behind > SEARCH_LIMITS.behind) {
       throw unavailable('Recent changes are still being indexed; try again in a moment.')
     }
-    const { ns, type, key, value, mode, after, limit, among } = query
+    const { ns, type, and = [], after, limit, among } = query
     const node = namespaces.find(ns)
     if (!node) throw namespaceNotFound(ns)
+    const conditions = [query, ...and].map(conditionOf)
     const run = new SearchRun({
       source,
       scope: new Scope({ namespaces, resources, node, type, among }),
-      matcher: valueMatcher(mode, value),
-      key,
+      conditions,
+      lead: cheapestOf(conditions, source.index, this.#tuning),
       page: new Page(after === undefined ? -1 : parseCursor(after), limit),
       work: this.#workFor(ending),
       tuning: this.#tuning,
@@ -94,14 +100,21 @@ export class ResourceSearch {
   }
 }
 
-function checkQuery({ value, limit }: SearchQuery): void {
-  const { hits, valueCharacters } = SEARCH_LIMITS
+function conditionOf({ key, value, mode }: SearchCondition): Condition {
+  return { matcher: valueMatcher(mode, value), asked: key === undefined ? undefined : [key] }
+}
+
+function checkQuery(query: SearchQuery): void {
+  const { limit, and = [] } = query
+  const { hits, conditions, valueCharacters } = SEARCH_LIMITS
   if (!Number.isInteger(limit) || limit < 1 || limit > hits) {
     throw invalidArgument(`The limit of a search must be an integer from 1 to ${hits}.`, {
       field: 'limit',
     })
   }
-  if (value.length > valueCharacters) {
+  if (and.length >= conditions) throw limitExceeded('search conditions', conditions, and.length + 1)
+  for (const { value } of [query, ...and]) {
+    if (value.length <= valueCharacters) continue
     throw limitExceeded('search value characters', valueCharacters, value.length)
   }
 }

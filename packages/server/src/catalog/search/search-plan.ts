@@ -7,21 +7,56 @@
  * matching values have very many rows, read all rows in order instead, since the page will be full
  * soon. The limits are set where both ways cost the same.
  *
+ * Of several conditions, the cheapest uses the index, and its rows are tested for the others.
+ *
  * @module
  */
 
-import { stepsOf, type ValueMatcher } from './matcher.ts'
+import type { InvertedIndex } from './inverted-index.ts'
+import { stepsOf, type Condition, type ValueMatcher } from './matcher.ts'
 import type { PlaceSet } from './place-set.ts'
 import type { SearchRun } from './search-run.ts'
+import type { SearchTuning } from './search-tuning.ts'
 import type { ValueTable } from './value-table.ts'
+
+/** So many values show how many rows a value with a prefix has. */
+const SAMPLE = 64
+
+/** Returns the condition whose rows the index finds with the least work. There is at least one. */
+export function cheapestOf(
+  conditions: readonly Condition[],
+  index: InvertedIndex,
+  { rowCost }: SearchTuning,
+): Condition {
+  if (conditions.length === 1) return conditions[0] as Condition
+  const costOfTable = (table: ValueTable, { mode, value }: ValueMatcher): number => {
+    if (mode === 'exact') return table.countOf(value) * rowCost
+    // Assumes that one value matches.
+    if (mode !== 'prefix') return table.size + (index.order.size / table.size) * rowCost
+    const values = table.countOfPrefix(value)
+    if (values === 0) return 0
+    const { slots } = table.take(value, Math.min(values, SAMPLE))
+    const rows = slots.reduce((sum, slot) => sum + (table.sharedAt(slot)?.size ?? 1), 0)
+    return (rows / slots.length) * values * rowCost
+  }
+  const costs = conditions.map((one) =>
+    tablesOf(one, index).reduce((sum, table) => sum + costOfTable(table, one.matcher), 0),
+  )
+  return conditions[costs.indexOf(Math.min(...costs))] as Condition
+}
+
+function tablesOf({ asked }: Condition, index: InvertedIndex): readonly ValueTable[] {
+  const keys = asked ?? [...index.keys()]
+  return keys.map((name) => index.table(name)).filter((table) => table !== undefined)
+}
 
 /** Adds all candidates to the page. */
 export async function lookUp(run: SearchRun, limit: number): Promise<void> {
-  const { key, matcher, scope, source, tuning } = run.options
+  const { lead, scope, source, tuning } = run.options
+  const { matcher } = lead
   const { index } = source
   const { few, rowCost, walkCost } = tuning
-  const keys = key === undefined ? [...index.keys()] : [key]
-  const tables = keys.map((name) => index.table(name)).filter((table) => table !== undefined)
+  const tables = tablesOf(lead, index)
   const many = Math.ceil(Math.sqrt(walkCost * limit * index.order.size)) + few
   const cost = costOf(tables, matcher)
   if (scope.isWithin(Math.min(many, Math.ceil(cost / rowCost)))) {
@@ -54,7 +89,7 @@ async function lookAtValues(
   tables: readonly ValueTable[],
   { cost, many }: { readonly cost: number; readonly many: number },
 ): Promise<boolean> {
-  const isPrefix = run.options.matcher.mode === 'prefix'
+  const isPrefix = run.options.lead.matcher.mode === 'prefix'
   // Each of these values has at least one row.
   if (isPrefix && cost > many) return false
   let left = many
@@ -67,9 +102,9 @@ async function lookAtValues(
 
 /** Returns how many more rows may be read. */
 async function lookAtPrefix(run: SearchRun, table: ValueTable, rowsLeft: number): Promise<number> {
-  const { matcher, tuning, work } = run.options
+  const { lead, tuning, work } = run.options
   let left = rowsLeft
-  for (let from = matcher.value; ;) {
+  for (let from = lead.matcher.value; ;) {
     const { texts, slots } = table.take(from, tuning.batch)
     const last = texts.at(-1) ?? ''
     // The values are sorted: if the last one matches, all do.
@@ -85,8 +120,8 @@ async function lookAtPrefix(run: SearchRun, table: ValueTable, rowsLeft: number)
 }
 
 async function lookAtAll(run: SearchRun, table: ValueTable, rowsLeft: number): Promise<number> {
-  const { matcher, work } = run.options
-  const steps = stepsOf(matcher)
+  const { lead, work } = run.options
+  const steps = stepsOf(lead.matcher)
   let left = rowsLeft
   for (let slot = 0; slot < table.slots && left > 0; slot += 1) {
     if (run.test(table.textAt(slot))) {

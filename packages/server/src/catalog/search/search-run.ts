@@ -1,5 +1,5 @@
 import type { ResourceRow } from '../resources/resource-index.ts'
-import { namesOf, stepsOf, valueOf, type ValueMatcher } from './matcher.ts'
+import { namesOf, stepsOf, valueOf, type Condition } from './matcher.ts'
 import type { Page } from './page.ts'
 import type { PlaceSet } from './place-set.ts'
 import type { Scope } from './scope.ts'
@@ -23,9 +23,10 @@ export interface SearchPage {
 export interface SearchRunOptions {
   readonly source: SearchIndex
   readonly scope: Scope
-  readonly matcher: ValueMatcher
-  /** Undefined: any property. */
-  readonly key: string | undefined
+  /** All must hold. */
+  readonly conditions: readonly Condition[]
+  /** The one of them that uses the index. */
+  readonly lead: Condition
   readonly page: Page
   readonly work: SearchWork
   readonly tuning: SearchTuning
@@ -37,21 +38,26 @@ export interface SearchRunOptions {
  */
 export class SearchRun {
   readonly options: SearchRunOptions
-  /** Rows that were added or changed during a pause. */
+  /** Rows to test: those that changed during a pause, or that fulfil one of several conditions. */
   #came: ResourceRow[] = []
-  /** The requested property, if there is one, as an array that all results share. */
+  /** The properties that match in every hit, if each condition names one. */
   readonly #asked: readonly string[] | undefined
+  readonly #patterns: readonly Condition[]
+  readonly #plain: readonly Condition[]
   /**
-   * Without a requested property: the matching properties of rows on the page. Rows are immutable,
+   * Without `#asked`: the matching properties of rows on the page. Rows are immutable,
    * so this stays valid.
    */
   readonly #matched = new Map<ResourceRow, readonly string[]>()
   #scanned = 0
 
   constructor(options: SearchRunOptions) {
-    const { key } = options
+    const { conditions } = options
     this.options = options
-    this.#asked = key === undefined ? undefined : [key]
+    const isNamed = conditions.every(({ asked }) => asked !== undefined)
+    this.#asked = isNamed ? [...new Set(conditions.flatMap(({ asked }) => asked ?? []))] : undefined
+    this.#patterns = conditions.filter(({ matcher }) => matcher.mode === 'regex')
+    this.#plain = conditions.filter(({ matcher }) => matcher.mode !== 'regex')
   }
 
   /** Finds rows with `look`, and returns the page. */
@@ -67,9 +73,7 @@ export class SearchRun {
       await look(this)
       do {
         await this.#catchUp()
-        const came = this.#came
-        this.#came = []
-        await this.judge(came)
+        await this.#judgeCame()
         await this.#collectMatched()
       } while (this.#came.length > 0 || source.behind > 0)
       const { rows, next } = this.options.page.close((place, row) => this.#isHit(place, row))
@@ -86,9 +90,9 @@ export class SearchRun {
     this.#scanned += values
   }
 
-  test(value: string): boolean {
+  test(value: string, { matcher }: Condition = this.options.lead): boolean {
     this.#scanned += 1
-    return this.options.matcher.test(value)
+    return matcher.test(value)
   }
 
   /** Tests all rows in order until the page is full. */
@@ -122,6 +126,7 @@ export class SearchRun {
       const taken = places.take(from, tuning.batch)
       const looked = this.#addPlaces(taken)
       count += looked
+      if (this.options.conditions.length > 1) await this.#judgeCame()
       const last = taken.at(-1)
       if (last === undefined || looked < taken.length || looked < tuning.batch) return count
       from = last + 1
@@ -145,10 +150,18 @@ export class SearchRun {
 
   /** Adds the row at a place, if there is one. */
   add(place: number): void {
-    const { page, scope, source } = this.options
+    const { conditions, page, scope, source } = this.options
     if (!page.takes(place)) return
     const row = source.index.order.rowAt(place)
-    if (row && scope.has(row)) page.add(place, row)
+    if (!row || !scope.has(row)) return
+    if (conditions.length === 1) page.add(place, row)
+    else this.#came.push(row)
+  }
+
+  #judgeCame(): Promise<void> {
+    const came = this.#came
+    this.#came = []
+    return this.judge(came)
   }
 
   /** Returns how many places the page accepts. They are sorted, so these are the first ones. */
@@ -171,18 +184,28 @@ export class SearchRun {
 
   /** Only patterns need to be asynchronous, since a test may take long. */
   #matches(row: ResourceRow): boolean | Promise<boolean> {
-    if (this.options.matcher.mode === 'regex') return this.#matchesPattern(row)
-    for (const name of namesOf(row, this.#asked)) if (this.test(valueOf(row, name))) return true
+    for (const condition of this.#plain) if (!this.#fulfils(row, condition)) return false
+    return this.#patterns.length === 0 || this.#matchesPatterns(row)
+  }
+
+  #fulfils(row: ResourceRow, condition: Condition): boolean {
+    for (const name of namesOf(row, condition.asked)) {
+      if (this.test(valueOf(row, name), condition)) return true
+    }
     return false
   }
 
-  async #matchesPattern(row: ResourceRow): Promise<boolean> {
-    const { matcher, work } = this.options
-    for (const name of namesOf(row, this.#asked)) {
-      if (this.test(valueOf(row, name))) return true
-      await work.step(stepsOf(matcher))
+  async #matchesPatterns(row: ResourceRow): Promise<boolean> {
+    for (const condition of this.#patterns) {
+      let isFound = false
+      for (const name of namesOf(row, condition.asked)) {
+        isFound = this.test(valueOf(row, name), condition)
+        await this.options.work.step(stepsOf(condition.matcher))
+        if (isFound) break
+      }
+      if (!isFound) return false
     }
-    return false
+    return true
   }
 
   /** Applies pending changes to the index. */
@@ -195,16 +218,18 @@ export class SearchRun {
   }
 
   async #collectMatched(): Promise<void> {
-    const { matcher, page, work } = this.options
+    const { conditions, page, work } = this.options
     if (this.#asked) return
     for (const row of page.rows) {
       if (this.#matched.has(row)) continue
       const names = namesOf(row, undefined)
-      this.#matched.set(
-        row,
-        names.filter((name) => this.test(valueOf(row, name))),
-      )
-      if (matcher.mode === 'regex') await work.step(stepsOf(matcher) * names.length)
+      let matched: readonly string[] = []
+      for (const one of conditions) {
+        const found = one.asked ?? names.filter((name) => this.test(valueOf(row, name), one))
+        matched = matched.length === 0 ? found : [...new Set([...matched, ...found])]
+        if (one.matcher.mode === 'regex') await work.step(stepsOf(one.matcher) * names.length)
+      }
+      this.#matched.set(row, matched)
     }
   }
 

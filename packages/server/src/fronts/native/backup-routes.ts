@@ -16,6 +16,7 @@ const closed = { additionalProperties: false } as const
 const NoQuery = Type.Object({}, closed)
 const RestoreQuery = Type.Object(
   {
+    ns: Type.Optional(Type.String({ description: 'Restore only this namespace and those below.' })),
     dryRun: Type.Optional(
       Type.Enum(['0', '1'], { description: '1: check the backup without restoring it.' }),
     ),
@@ -44,7 +45,7 @@ const SCHEMAS = {
   },
   restore: {
     operationId: 'restoreBackup',
-    summary: 'Replace the content of the catalog with a backup',
+    summary: 'Replace the content of the catalog, or one subtree, with a backup',
     tags,
     querystring: RestoreQuery,
     body: File,
@@ -78,10 +79,10 @@ export const backupRoutes: FastifyPluginAsync<BackupRoutesOptions> = async (app,
     { schema: SCHEMAS.restore, bodyLimit: options.limits.restoreBodyMaxBytes },
     async (request, reply): Promise<RestoreAnswer> => {
       const isDryRun = request.query.dryRun === '1'
-      const answer = await restoreFrom(options, request, { reply, isDryRun })
-      const { generation, revision, count, replacedWrites, tookMs } = answer
+      const answer = await restoreFrom(options, request, { reply, isDryRun, ns: request.query.ns })
+      const { generation, revision, count, replacedWrites, tookMs, subtree } = answer
       tellWritten(reply, answer)
-      return { generation, revision, count, replacedWrites, tookMs }
+      return { generation, revision, count, replacedWrites, tookMs, ...(subtree && { subtree }) }
     },
   )
 

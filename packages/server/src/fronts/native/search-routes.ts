@@ -4,7 +4,13 @@
  * @module
  */
 
-import { Problem, SEARCH_MODES, SearchAnswer, invalidArgument } from '@rollcall/protocol'
+import {
+  Problem,
+  SEARCH_MODES,
+  SearchAnswer,
+  invalidArgument,
+  parseCondition,
+} from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
 import { Type, type Static } from 'typebox'
@@ -30,6 +36,12 @@ const SearchQuery = Type.Object(
       Type.String({ description: 'The text to search for in the property `key`.' }),
     ),
     mode: Type.Optional(Type.Enum([...SEARCH_MODES], { description: 'Default exact.' })),
+    where: Type.Optional(
+      Type.Union([Type.String(), Type.Array(Type.String())], {
+        description:
+          '`KEY=VALUE`, `KEY^=PREFIX`, `KEY*=PART` or `KEY~=REGEX`. May be repeated; all conditions must hold.',
+      }),
+    ),
     ...PAGING,
     ...FRESHNESS,
   },
@@ -63,7 +75,7 @@ async function search(
 ): Promise<Buffer> {
   const sought = soughtBy(request.query)
   const { type, ns, key, value, mode } = sought
-  const list = ['search', type, ns, key, value, mode]
+  const list = ['search', type, ns, key, value, mode, ...[request.query.where ?? []].flat()]
   const page = pageOf(request.query, list, limits.pageMax)
   await readable(request, reply)
   const ending = { aborted: false }
@@ -88,12 +100,20 @@ async function search(
 /** Reads the search from a query. Throws `invalid_argument`. */
 function soughtBy(query: SearchQuery): Omit<Sought, 'after' | 'limit'> {
   const { type, ns = '', q, key, mode = 'exact' } = query
+  const and = [query.where ?? []]
+    .flat()
+    .map((text) => ({ mode: 'exact' as const, ...parseCondition(text) }))
+  const [first, ...others] = and
+  if (first && (q ?? key ?? query.value ?? query.mode) === undefined) {
+    return { type, ns, ...first, and: others }
+  }
   const isAny = q !== undefined && key === undefined && query.value === undefined
   const isOfKey = q === undefined && key !== undefined && query.value !== undefined
   const value = q ?? query.value
   if (value === undefined || (!isAny && !isOfKey)) {
-    const message = 'Send either "q" to search every property, or "key" and "value" to search one.'
+    const message =
+      'Send either "q" to search every property, or "key" and "value" to search one, or only "where".'
     throw invalidArgument(message, { field: 'query' })
   }
-  return { type, ns, key, value, mode }
+  return { type, ns, key, value, mode, and }
 }

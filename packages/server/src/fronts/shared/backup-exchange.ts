@@ -9,7 +9,7 @@ import { createGzip } from 'node:zlib'
 import { BACKUP_TYPE, HEADERS, RegistryError } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import type { RestoreAnswer } from '../../operations/index.ts'
+import type { RestoreAnswer, SubtreeAnswer } from '../../operations/index.ts'
 import { backupUpload } from './backup-upload.ts'
 import { acceptsGzip, VARY } from './gzip.ts'
 import { isLikeOthers, mayUploadLong, mayWorkLong } from '../../http/long-requests.ts'
@@ -72,7 +72,11 @@ export async function sendBackup(
 export interface RestoreFromOptions {
   readonly reply: FastifyReply
   readonly isDryRun?: boolean
+  /** Restores only this subtree. */
+  readonly ns?: string | undefined
 }
+
+type Restored = RestoreAnswer & Partial<SubtreeAnswer>
 
 /**
  * Restores from the body, which `takeStreams` leaves unread, and logs the client and the result.
@@ -81,13 +85,13 @@ export interface RestoreFromOptions {
 export async function restoreFrom(
   options: BackupExchangeOptions,
   request: FastifyRequest,
-  { reply, isDryRun = false }: RestoreFromOptions,
-): Promise<RestoreAnswer> {
+  { reply, isDryRun = false, ns }: RestoreFromOptions,
+): Promise<Restored> {
   const { log } = options
   // The address is unknown once the client has disconnected, and the restore may outlast it.
-  const fields = { ...requesterOf(request.raw), isDryRun }
+  const fields = { ...requesterOf(request.raw), isDryRun, ...(ns !== undefined && { ns }) }
   try {
-    const answer = await restored(options, request, { reply, isDryRun })
+    const answer = await restored(options, request, { reply, isDryRun, ns })
     const { revision, generation, count: keys, replacedWrites } = answer
     const content = { revision, generation, keys, replacedWrites }
     log.info({ ...fields, ...content }, isDryRun ? 'checked a backup' : 'restored a backup')
@@ -102,8 +106,8 @@ export async function restoreFrom(
 async function restored(
   { limits }: BackupExchangeOptions,
   request: FastifyRequest,
-  { reply, isDryRun }: Required<RestoreFromOptions>,
-): Promise<RestoreAnswer> {
+  { reply, isDryRun, ns }: RestoreFromOptions,
+): Promise<Restored> {
   waitOnPurpose(reply.raw)
   const upload = backupUpload(request, {
     bytesMax: limits.restoreBodyMaxBytes,
@@ -113,7 +117,9 @@ async function restored(
   })
   mayUploadLong(request.raw)
   try {
-    return await request.operations.catalog.backups.restore(upload.chunks, {
+    const { catalog } = request.operations
+    if (ns !== undefined) return await catalog.subtrees.restore(upload.chunks, { ns, isDryRun })
+    return await catalog.backups.restore(upload.chunks, {
       isDryRun,
       bytes: upload.bytes,
     })

@@ -147,6 +147,22 @@ export const tree = {
       return { ...page, scanned: page.hits.length }
     },
   ),
+  subtrees: {
+    restore: writes(
+      (_upload, { ns }) => below(ns),
+      ({ planes, may, demand }, upload, options) =>
+        planes.catalog.subtrees.restore(upload, {
+          ...options,
+          guard: {
+            createParent: demand,
+            describeType: (name) => {
+              demand({ area: 'operator', name })
+            },
+            readable: (name) => may({ name, may: 'read' }),
+          },
+        }),
+    ),
+  },
   types: {
     put: operator.writes(itself),
     delete: operator.writes(itself),

@@ -1,0 +1,98 @@
+import { RegistryError } from '@rollcall/protocol/errors'
+import type { RestoreAnswer } from '../backup/backups.ts'
+import { untilStopped } from '../backup/restore-run.ts'
+import type { AmongPaths } from '../namespaces/namespace-reads.ts'
+import { RowsPlan } from './rows-plan.ts'
+import { readSubtree } from './saved-subtree.ts'
+import { SubtreeReport } from './subtree-report.ts'
+import { SubtreeWriter, type SubtreeParts } from './subtree-writer.ts'
+import { planTree } from './tree-plan.ts'
+
+/** The rights of a caller outside the subtree. The first two throw if a right is missing. */
+export interface SubtreeGuard {
+  readonly createParent: (path: string) => void
+  readonly describeType: (type: string) => void
+  readonly readable: AmongPaths
+}
+
+export interface SubtreeOptions {
+  /** The path of the subtree, in the backup and in the catalog. */
+  readonly ns: string
+  /** Reports the changes without making them. */
+  readonly isDryRun?: boolean | undefined
+  readonly guard?: SubtreeGuard | undefined
+}
+
+export interface SubtreeAnswer extends RestoreAnswer {
+  readonly subtree: Pick<SubtreeReport, 'counts' | 'changes'>
+}
+
+/** Restores single subtrees from backups. */
+export class Subtrees {
+  readonly #parts: SubtreeParts
+  #isRunning = false
+
+  constructor(parts: SubtreeParts) {
+    this.#parts = parts
+  }
+
+  /**
+   * Makes a subtree equal to that of a backup. Checks the file and all changes first, and then
+   * writes in several commits. After a failure, a second call completes the restore.
+   */
+  async restore(
+    upload: AsyncIterable<Uint8Array>,
+    options: SubtreeOptions,
+  ): Promise<SubtreeAnswer> {
+    // Each restore keeps its subtree in memory.
+    if (this.#isRunning) {
+      const message = 'This node is restoring another subtree; try again when it has finished.'
+      throw new RegistryError('restore_in_progress', message)
+    }
+    this.#isRunning = true
+    try {
+      return await this.#restore(upload, options)
+    } finally {
+      this.#isRunning = false
+    }
+  }
+
+  async #restore(
+    upload: AsyncIterable<Uint8Array>,
+    { ns, isDryRun = false, guard }: SubtreeOptions,
+  ): Promise<SubtreeAnswer> {
+    const { core } = this.#parts
+    const { clock, engine } = core.options
+    const startedMs = clock.monotonicMs()
+    const saved = await readSubtree(untilStopped(upload, core.stopping.signal), ns, clock)
+    await core.readable({ consistency: 'linearizable' })
+    const report = new SubtreeReport()
+    const tree = planTree(core, saved, report)
+    for (const parent of tree.parents) guard?.createParent(parent.saved.path)
+    const rows = new RowsPlan({
+      core,
+      saved,
+      tree,
+      report,
+      readable: guard?.readable ?? (() => true),
+    })
+    await rows.build()
+    for (const type of rows.types.keys()) guard?.describeType(type)
+    if (!isDryRun) await new SubtreeWriter(this.#parts, ns).apply(tree, rows).catch(throwUnfinished)
+    return {
+      revision: core.view.revision,
+      isBehind: false,
+      generation: engine.status().generation,
+      count: saved.count,
+      replacedWrites: 0,
+      tookMs: Math.round(clock.monotonicMs() - startedMs),
+      subtree: { counts: report.counts, changes: report.changes },
+    }
+  }
+}
+
+function throwUnfinished(error: unknown): never {
+  if (!(error instanceof RegistryError)) throw error
+  const message = `${error.message} The restore may be incomplete; repeat it.`
+  throw new RegistryError(error.code, message, { cause: error, details: error.details })
+}
