@@ -10,6 +10,7 @@ import {
   HEADERS,
   invalidArgument,
   LIMITS,
+  originalName,
   Problem,
   type Instance,
 } from '@rollcall/protocol'
@@ -126,7 +127,10 @@ function containing(part: string): Test {
   const sought = part.toLowerCase()
   const matches = (text: string): boolean => text.toLowerCase().includes(sought)
   return ({ id, record: { content } }) =>
-    matches(id) || matches(content.hostname) || content.addresses.some(matches)
+    matches(id) ||
+    matches(originalName(id)) ||
+    matches(content.hostname) ||
+    content.addresses.some(matches)
 }
 
 function onMachine(hostname: string): Test {

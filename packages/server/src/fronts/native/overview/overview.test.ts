@@ -1,4 +1,4 @@
-import type { RollEvent } from '@rollcall/protocol'
+import { escapeName, type RollEvent } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { setUpApp, type AppHarness } from '../../../testing/index.ts'
 import { openEvents } from '../../../testing/watch-reader.ts'
@@ -54,6 +54,14 @@ test('sends many services in pages, limits the ids of each, and finds the other 
     instances: [{ id: 'Big-149' }],
   })
   expect((await t.api('GET /instances?q=big')).body['instances']).toHaveLength(20)
+})
+
+test('finds an instance by the original of its escaped id', async () => {
+  await using t = await setUpApp()
+  const id = escapeName('pay-订单 v2')
+  t.register({ id })
+  const { body } = await t.api(`GET /instances?q=${encodeURIComponent('单 V2')}`)
+  expect(body).toMatchObject({ instances: [{ id }] })
 })
 
 test('names the machines and the reasons of failing instances only', async () => {
