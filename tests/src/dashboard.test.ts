@@ -5,8 +5,10 @@
  */
 
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
 import { RollcallClient } from '@rollcall/client'
+import { escapeName } from '@rollcall/protocol'
 import { untilAborted } from '@rollcall/runtime'
 import axe from 'axe-core'
 import type { Page } from 'playwright-core'
@@ -182,7 +184,7 @@ test('axe finds nothing, and nothing is wider than the screen: narrow and dark, 
     'instance?service=orders&id=o-1': 'Metadata',
     machines: 'db-1',
     'machine?name=web-3': 'checked by',
-    'namespaces?ns=shop': 'warnAt',
+    namespaces: 'The online shop',
     [`resource?type=machine&ns=${machine?.ns}&id=${machine?.id}`]: 'Revision',
     keys: 'config/',
     leases: 'holder',
@@ -324,15 +326,74 @@ test('an operator moves a subtree, and finds, edits and deletes a resource in it
     /with 2 namespaces below.* → Moved shop to eu\/shop/,
   )
   await tab.getByRole('link', { name: 'eu', exact: true }).waitFor()
-  await tab.getByLabel('Search resources').fill('10.5.1.3')
+  await tab.getByLabel('Filter or search').fill('10.5.1.3')
   await tab.getByRole('link', { name: 'db-3' }).click()
-  await act(tab, 'Edit', { Properties: '{"hostname":"db-3","rack":"r9"}' })
+  await sees(tab, 'Revision')
+  await act(tab, 'Edit', { 'ip (optional)': '', 'Name 1': 'rack', 'Value 1': 'r9' })
   const { hits } = await client.search({ value: 'r9' })
   expect(hits.map(({ ns, properties }) => [ns, properties['ip']])).toEqual([
     ['eu/shop/db', undefined],
   ])
   await act(tab, 'Delete')
   expect((await client.search({ value: 'r9' })).hits).toEqual([])
+})
+
+test('the keyboard opens the tree, and forms change a rule and add a machine that it places', async () => {
+  const tab = await open('namespaces')
+  const oslo = tab.getByRole('link', { name: 'oslo', exact: true })
+  await oslo.press('ArrowLeft')
+  await tab.keyboard.press('ArrowLeft')
+  await oslo.waitFor({ state: 'detached' })
+  await tab.keyboard.press('ArrowRight')
+  await oslo.click()
+  await sees(tab, 'r03')
+  expect(await act(tab, 'Edit', { Takes: '^osl-' })).toContain('→ Saved sites/oslo')
+  await tab.getByRole('link', { name: 'Machines' }).click()
+  const fields = { hostname: 'osl-1', 'Name 1': 'unit', 'Value 1': '07' }
+  expect(await act(tab, 'Add machine', fields)).toMatch(/→ Added .*osl-1.* to sites\/oslo/)
+  expect(await act(tab, 'Add machine', fields)).toContain('already in the tree')
+  const { resources } = await client.resources.list({ type: 'machine', ns: 'sites/oslo' })
+  expect(resources).toMatchObject([{ properties: { hostname: 'osl-1', unit: '07' } }])
+})
+
+test('a spreadsheet is imported only after its preview, and exported', async () => {
+  const ns = 'sites/cologne'
+  const stored = async () =>
+    (await client.resources.list({ type: 'machine', ns })).resources.map((one) => one.properties)
+  await client.resources.add({ type: 'machine', ns }, { properties: { hostname: 'old' } })
+  const tab = await open(`import?ns=${ns}`)
+  const choose = (text: string) =>
+    tab
+      .getByLabel('File', { exact: true })
+      .setInputFiles({ name: 'a.csv', mimeType: 'text/csv', buffer: Buffer.from(text, 'latin1') })
+  await choose('Device;town\r\nk-1;Köln\r\nk-1;Bonn\r\n')
+  await sees(tab, 'not valid UTF-8 in line 2')
+  await tab.getByLabel('Encoding').selectOption('windows-1252')
+  await tab.getByLabel('Column with the hostname').selectOption('Device')
+  await tab.getByLabel('Remove').check()
+  await press(tab, 'Preview')
+  await sees(tab, 'rows 2, 3')
+  expect(await tab.getByRole('button', { name: 'Import' }).count()).toBe(0)
+  await choose('Device;town\r\nk-1;Köln\r\n')
+  await sees(tab, 'The file has 1 row')
+  await press(tab, 'Preview')
+  await sees(tab, '1 to add, 1 to remove')
+  expect(await stored()).toMatchObject([{ hostname: 'old' }])
+  await press(tab, 'Import and remove 1')
+  await sees(tab, 'Imported: 1 added, 1 removed')
+  expect(await stored()).toMatchObject([{ hostname: 'k-1', town: 'Köln' }])
+  const [download] = await Promise.all([tab.waitForEvent('download'), act(tab, 'Export')])
+  expect(readFileSync(await download.path(), 'utf8')).toMatch(/k-1,.*Köln/)
+})
+
+test('an escaped name is shown and found as its original', async () => {
+  const at = { service: escapeName('订单 v2'), id: escapeName('主机+1') }
+  await client.register(at, registration())
+  const tab = await open('services?q=单')
+  await tab.getByRole('link', { name: '订单 v2' }).click()
+  await tab.getByRole('link', { name: '主机+1' }).click()
+  expect(await act(tab, 'Delete')).toMatch(/cancels 主机\+1. 订单 v2 then/)
+  await sees(tab, /"主机\+1" of "订单 v2" was cancelled/)
 })
 
 test('markup, right-to-left text and emoji stay text', async () => {

@@ -79,6 +79,13 @@ export async function fillSample(client: RollcallClient): Promise<void> {
       await client.resources.add({ type: 'machine', ns: `shop/${name}` }, { properties })
     }
   }
+  await client.namespaces.create('', { name: 'sites', kind: 'inner', comment: 'Data centres' })
+  for (const name of ['cologne', 'oslo']) {
+    const match = `\\.${name}\\.example$`
+    const { path: ns } = await client.namespaces.create('sites', { name, kind: 'leaf', match })
+    for (const row of ['01', '02', '03'])
+      await client.resources.add({ type: 'rack', ns }, { properties: { name: `r${row}`, row } })
+  }
   await client.kv.put('config/orders', '{\n  "retries": 3,\n  "timeoutMs": 2000\n}')
   await client.kv.put('flags/new-checkout', 'on')
   await client.groups.put('metric-fetchers', { source: { service: 'session-cache' } })

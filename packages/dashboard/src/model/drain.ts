@@ -5,6 +5,7 @@
  */
 
 import {
+  originalName,
   RESERVED_PREFIX,
   type Instance,
   type InstanceStatus,
@@ -72,7 +73,7 @@ export function emptiedBy(drain: readonly Override[], services: Iterable<Service
       ({ env, service, groups }) =>
         (lost.get(`${env} ${service}`) ?? -1) >= total(groups, 'up', 'older'),
     )
-    .map(({ service }) => service)
+    .map(({ service }) => originalName(service))
 }
 
 /** Tries all overrides, also after a failure. */

@@ -4,6 +4,8 @@
  * @module
  */
 
+import { originalName } from '@rollcall/protocol'
+
 export type Texts = readonly (string | number | undefined)[]
 
 /** A row matches if each word is part of one of its texts, in any letter case. */
@@ -11,9 +13,14 @@ export function matcher<Row>(typed: string, textsOf: (row: Row) => Texts): (row:
   const words = typed.toLowerCase().match(/\S+/g)
   if (!words) return () => true
   return (row) => {
-    const text = textsOf(row).join('\n').toLowerCase()
+    const text = textsOf(row).map(inBothForms).join('\n').toLowerCase()
     return words.every((word) => text.includes(word))
   }
+}
+
+function inBothForms(text: Texts[number]): Texts[number] {
+  const original = typeof text === 'string' ? originalName(text) : text
+  return original === text ? text : `${text}\n${original}`
 }
 
 export interface Sources<Row> {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Resource, ServiceRoll } from '@rollcall/protocol'
+import { originalName, type Resource, type ServiceRoll } from '@rollcall/protocol'
 import type { Texts } from './filter.ts'
 
 export interface Machine {
@@ -49,7 +49,7 @@ export function withFailures(
   for (const { service, groups } of services) {
     for (const hostname of groups.flatMap(({ hostnames = [] }) => hostnames)) {
       const key = hostname.toLowerCase()
-      failing.set(key, (failing.get(key) ?? new Set<string>()).add(service))
+      failing.set(key, (failing.get(key) ?? new Set<string>()).add(originalName(service)))
     }
   }
   return machines.map((machine) => ({

@@ -11,6 +11,7 @@ import { api } from '../live/session.ts'
 import { useEvery, useRead } from '../live/use-read.ts'
 import { ask, outcome } from '../parts/action.tsx'
 import { Card, Page } from '../parts/page.tsx'
+import { saveFile } from '../parts/save-file.ts'
 import { Command, count, quoted, size } from '../parts/text.tsx'
 
 const STEPS = {
@@ -20,8 +21,6 @@ const STEPS = {
   flipping: 'Activating the new content',
   cleaning: 'Deleting the old content',
 }
-/** How long the browser may take to save a download. */
-const SAVE_MS = 60_000
 
 export function BackupPage(): ReactNode {
   const [doing, setDoing] = useState('')
@@ -86,11 +85,7 @@ export function BackupPage(): ReactNode {
 
 async function download(onBytes: (bytes: number) => void): Promise<void> {
   const { file, revision, count: records } = await api().backups.download(onBytes)
-  const link = document.createElement('a')
-  link.href = URL.createObjectURL(file)
-  link.download = `rollcall-${revision}.ndjson`
-  link.click()
-  setTimeout(() => URL.revokeObjectURL(link.href), SAVE_MS)
+  saveFile(file, `rollcall-${revision}.ndjson`)
   outcome.set(`Downloaded ${count(records, 'record')} (${size(file.size)}).`)
 }
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Instance } from '@rollcall/protocol'
+import { originalName, type Instance } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { useMay, writing } from '../live/identity.ts'
 import { roll } from '../live/roll.ts'
@@ -90,7 +90,10 @@ function override(overrides: readonly Override[]): Promise<Applied> {
 }
 
 function namesOf(overrides: readonly Override[]): string {
-  return some([...new Set(overrides.map(({ instance }) => instance.service))], NAMES_MAX)
+  return some(
+    [...new Set(overrides.map(({ instance }) => originalName(instance.service)))],
+    NAMES_MAX,
+  )
 }
 
 /** Throws after a failure, so that the dialog stays open for another try. */

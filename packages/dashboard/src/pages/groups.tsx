@@ -4,12 +4,13 @@
  * @module
  */
 
-import type {
-  GroupMember,
-  GroupSummary,
-  GroupView,
-  ShardFailure,
-  ShardView,
+import {
+  originalName,
+  type GroupMember,
+  type GroupSummary,
+  type GroupView,
+  type ShardFailure,
+  type ShardView,
 } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { writing } from '../live/identity.ts'
@@ -48,7 +49,7 @@ const FAILURES: readonly Column<ShardFailure>[] = [
     width: '22%',
     cell: ({ shard, member }) => (
       <>
-        <code>{shard}</code>
+        <code>{originalName(shard)}</code>
         <small>{member}</small>
       </>
     ),
@@ -57,7 +58,7 @@ const FAILURES: readonly Column<ShardFailure>[] = [
   { title: 'Since', width: '7rem', look: 'end wide', cell: ({ since }) => <Ago at={since} /> },
 ]
 const IDLE: readonly Column<ShardView>[] = [
-  { title: 'Shard without an owner', cell: ({ id }) => <code>{id}</code> },
+  { title: 'Shard without an owner', cell: ({ id }) => <code>{originalName(id)}</code> },
   { title: 'Reason', cell: ({ reason }) => reason && REASONS[reason] },
 ]
 
@@ -180,9 +181,11 @@ function Failures({
 }
 
 function sourceOf({ settings: { source } }: GroupView): string {
-  if ('service' in source) return `, one for each instance of ${source.service},`
+  if ('service' in source) return `, one for each instance of ${originalName(source.service)},`
   if ('machines' in source) return `, one for each machine in ${source.machines || 'the root'},`
-  return 'sentinel' in source ? `, one for each Sentinel machine of ${source.sentinel},` : ''
+  return 'sentinel' in source
+    ? `, one for each Sentinel machine of ${originalName(source.sentinel)},`
+    : ''
 }
 
 function Shards({
@@ -200,18 +203,18 @@ function Shards({
           className={error === undefined ? 'shard' : 'shard failing'}
           title={error ?? `token ${token}`}
         >
-          {id}
+          {originalName(id)}
         </code>
       )
     if (from === member)
       return (
         <code key={id} className="shard leaving">
-          <bdi>{id}</bdi> →
+          <bdi>{originalName(id)}</bdi> →
         </code>
       )
     return next === member ? (
       <code key={id} className="shard coming">
-        → <bdi>{id}</bdi>
+        → <bdi>{originalName(id)}</bdi>
       </code>
     ) : (
       []

@@ -4,13 +4,14 @@
  * @module
  */
 
-import type { Explanation, Instance } from '@rollcall/protocol'
+import { originalName, type Explanation, type Instance } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { writing } from '../live/identity.ts'
 import { useRollOf } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useEvery, useRead } from '../live/use-read.ts'
 import { checksOf, isOnLoopback, ON_LOOPBACK, stateOf, total } from '../model/health.ts'
+import { withOriginalNames } from '../model/names.ts'
 import { Action } from '../parts/action.tsx'
 import { Card, Facts, Page } from '../parts/page.tsx'
 import { to, type Params } from '../parts/route.ts'
@@ -29,14 +30,14 @@ export function InstancePage({ env = '', service = '', zone, id = '' }: Params):
   const instance = value?.instance
   return (
     <Page
-      title={id}
+      title={originalName(id)}
       above={
         <>
           <a href={to('services', { env })}>Services</a> /{' '}
-          <a href={to('service', { env, service })}>{service}</a>
+          <a href={to('service', { env, service })}>{originalName(service)}</a>
         </>
       }
-      lead={value?.sentence}
+      lead={value && withOriginalNames(value.sentence)}
       error={error}
       actions={
         instance &&
@@ -83,6 +84,7 @@ function Details({ instance }: { readonly instance: Instance }): ReactNode {
   const { addresses, hostname, version, zone, weight, tags, ttlMs, home, homeZone, metadata } =
     instance
   const checks = checksOf(instance)
+  const stored = [instance.service, instance.id].filter((name) => originalName(name) !== name)
   const tracker = homeZone ? `zone ${homeZone}` : `node ${home}`
   return (
     <>
@@ -101,6 +103,7 @@ function Details({ instance }: { readonly instance: Instance }): ReactNode {
             <a href={to('machine', { name: hostname })}>{hostname}</a>
           ) : undefined,
           Version: version || undefined,
+          'Stored as': stored.length > 0 ? <code>{stored.join(' ')}</code> : undefined,
           Zone: zone,
           Weight: weight,
           Tags: tags.join(', ') || undefined,
@@ -127,8 +130,9 @@ function Actions({
   readonly instance: Instance
   readonly upCount: number
 }): ReactNode {
-  const { id, service, statusOverride, weight, persistent } = instance
-  const needs = writing('services', service, { env: instance.env })
+  const { statusOverride, weight, persistent } = instance
+  const [id, service] = [originalName(instance.id), originalName(instance.service)]
+  const needs = writing('services', instance.service, { env: instance.env })
   const isCounted = stateOf(instance) === 'up'
   const left = `${service} then has ${count(upCount - Number(isCounted), 'instance')} up.`
   const override = async (value: 'out_of_service' | null): Promise<string> => {

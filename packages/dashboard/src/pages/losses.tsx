@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { GoneInstance, ServiceRoll } from '@rollcall/protocol'
+import { originalName, type GoneInstance, type ServiceRoll } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { writing } from '../live/identity.ts'
 import { api } from '../live/session.ts'
@@ -42,7 +42,7 @@ export function GoneLately({
               <Ago at={gone.at} />
               <div>
                 <a href={toInstance(gone)}>
-                  {gone.service} {gone.id}
+                  {originalName(gone.service)} {originalName(gone.id)}
                 </a>
                 <small>{REASONS[gone.reason]}</small>
               </div>
@@ -65,18 +65,18 @@ export function Protection({
   return (
     <div className="notice">
       <span>
-        <a href={to('service', { env, service })}>{service}</a> keeps {held} without heartbeats for
-        up to {left}, since{' '}
+        <a href={to('service', { env, service })}>{originalName(service)}</a> keeps {held} without
+        heartbeats for up to {left}, since{' '}
         {isIsolated ? 'this node is cut off' : 'so many at once suggest a network failure'}.
       </span>
       {!isIsolated && (
         <Action
           needs={writing('services', service, { env })}
           label="Let them go"
-          effect={`This ends the protection of ${service}, and removes ${held}. Those that still run return when their clients register again.`}
+          effect={`This ends the protection of ${originalName(service)}, and removes ${held}. Those that still run return when their clients register again.`}
           run={async () => {
             await api().protect(service, 'end', { env })
-            return `Ended the protection of ${service}.`
+            return `Ended the protection of ${originalName(service)}.`
           }}
         />
       )}

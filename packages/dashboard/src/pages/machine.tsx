@@ -5,6 +5,7 @@
  */
 
 import {
+  originalName,
   MACHINE_SERVICE,
   type FoundInstances,
   type Instance,
@@ -39,9 +40,9 @@ const COLUMNS: readonly Column<Instance>[] = [
     title: 'Service',
     cell: (instance) => (
       <>
-        <a href={toInstance(instance)}>{instance.service}</a>
+        <a href={toInstance(instance)}>{originalName(instance.service)}</a>
         <small>
-          {instance.id} in {instance.env}
+          <bdi>{originalName(instance.id)}</bdi> in {originalName(instance.env)}
         </small>
         <Marks instance={instance} />
       </>

@@ -24,6 +24,8 @@ import { to, type Params } from '../parts/route.ts'
 import { State } from '../parts/squares.tsx'
 import { Table, type Column } from '../parts/table.tsx'
 import { Command, count, number, some } from '../parts/text.tsx'
+import { AddResource } from './resource-form.tsx'
+import { Transfer } from './transfer.tsx'
 
 const type = 'machine'
 const STATES = new Map<string | undefined, RollState>([
@@ -94,9 +96,15 @@ export function MachinesPage({ q = '' }: Params): ReactNode {
     <Page
       title="Machines"
       lead={machines && <Lead machines={machines} isAll={!more} />}
-      actions={<Filter label="Filter machines" />}
+      actions={
+        <>
+          <Filter label="Filter machines" />
+          <AddResource ns="" label="Add machine" />
+          <Transfer ns="" types={[type]} />
+        </>
+      }
       aside={
-        <Card title="Add a machine">
+        <Card title="With the agent">
           <p>The agent registers its machine, and the services that listen there.</p>
           <Command verb="agent" />
         </Card>

@@ -1,29 +1,35 @@
 /**
- * One namespace: its children and templates, or its resources, and a search below it.
+ * One namespace: the tree, the resources and the templates below it, and a search in them.
  *
  * @module
  */
 
 import type { NamespaceTree, Resource, SearchMode } from '@rollcall/protocol'
 import { Fragment, type ReactNode } from 'react'
+import { readTree, type Subtree } from '../live/catalog.ts'
 import { useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useFiltered, useList, useRead } from '../live/use-read.ts'
 import { matcher } from '../model/filter.ts'
+import { countsOf, everyBelow, leavesOf, templatesOf } from '../model/tree.ts'
 import { Choice, Facts, Filter, Page } from '../parts/page.tsx'
 import { to, type Params } from '../parts/route.ts'
-import { Table, type Column } from '../parts/table.tsx'
-import { count } from '../parts/text.tsx'
-import { contentOf, NamespaceActions, readSubtree } from './namespace-actions.tsx'
-import { AddResource, Resources, textsOfResource, toResource } from './resources.tsx'
+import { count, number } from '../parts/text.tsx'
+import { NamespaceActions } from './namespace-actions.tsx'
+import { Tree, useBranches } from './namespace-tree.tsx'
+import { AddResource } from './resource-form.tsx'
+import { Resources, textsOfResource, toResource } from './resources.tsx'
+import { Transfer } from './transfer.tsx'
 
 const MODES: readonly SearchMode[] = ['contains', 'exact', 'prefix', 'regex']
 
-export function NamespacesPage({ ns = '', type, q, mode = 'contains' }: Params): ReactNode {
+export function NamespacesPage({ ns = '', q, mode = 'contains', ...params }: Params): ReactNode {
   const { value: tree, error } = useRead(
-    async () => (await api().namespaces.get(ns)) ?? null,
+    async () => (await readTree(ns)) ?? null,
     [useVersion('namespaces')],
   )
+  const template = params.template !== undefined
+  const type = params.type ?? (tree?.kind === 'leaf' ? countsOf(tree)[0]?.[0] : undefined)
   const parts = ns.split('/')
   const above = parts.map((_, at) => (
     <Fragment key={at}>
@@ -33,21 +39,20 @@ export function NamespacesPage({ ns = '', type, q, mode = 'contains' }: Params):
       </a>
     </Fragment>
   ))
-  const children = tree?.kind === 'inner' ? `${count(tree.children.length, 'namespace')} and ` : ''
   return (
     <Page
       title={parts.at(-1) || 'Namespaces'}
       above={ns && above}
-      lead={
-        tree === null
-          ? 'This namespace does not exist.'
-          : tree && `${ns ? 'It' : 'The root'} contains ${children}${contentOf(tree)}.`
-      }
+      lead={tree === null ? 'This namespace does not exist.' : tree && leadOf(tree)}
       error={error}
       actions={
         tree && (
           <>
-            <AddResource ns={ns} template={tree.kind === 'inner'} />
+            <AddResource ns={ns} type={type} template={template} />
+            <Transfer
+              ns={ns}
+              types={[...new Set([type ?? [], countsOf(tree).map(([name]) => name)].flat())]}
+            />
             <NamespaceActions tree={tree} />
           </>
         )
@@ -62,10 +67,10 @@ export function NamespacesPage({ ns = '', type, q, mode = 'contains' }: Params):
             }}
           />
           <div className="actions">
-            <Filter label="Search resources" />
+            <Filter label="Filter or search" />
             <Choice label="Kind of search" param="mode" value={mode} options={MODES} />
           </div>
-          {!q && <Content tree={tree} chosen={type} />}
+          {!q && <Content tree={tree} type={type} template={template} />}
           {q && mode === 'contains' && <Matches tree={tree} typed={q} />}
           {q && mode !== 'contains' && <Hits ns={ns} value={q} mode={mode as SearchMode} />}
         </>
@@ -83,9 +88,7 @@ function Matches({
   readonly typed: string
 }): ReactNode {
   const { path: ns, kind } = tree
-  // A very large tree cannot be read at once.
-  const { value: subtree = [tree, ...tree.children] } = useRead(() => readSubtree(ns), [tree])
-  const leaves = subtree.filter((one) => one.kind === 'leaf')
+  const leaves = leavesOf(tree)
   const resources = useFiltered<Resource>(
     {
       typed,
@@ -94,20 +97,18 @@ function Matches({
       textsOf: textsOfResource,
       keyOf: toResource,
     },
-    [tree, subtree.length],
+    [tree],
   )
   const { value: all = [] } = useList(
     () => everyResource(kind === 'inner' ? [tree] : [], { ns, template: true }),
     [tree],
   )
   const templates = all.filter(matcher(typed, textsOfResource))
-  const namespaces = subtree
-    .slice(1)
-    .filter(matcher(typed, ({ path, comment }) => [`${path.slice(ns.length)}/`, comment]))
+  const namespaces = useBranches(tree, typed)
   const hasOthers = namespaces.length + templates.length > 0
   return (
     <>
-      {namespaces.length > 0 && <Namespaces rows={namespaces} below={ns} />}
+      {namespaces.length > 0 && <Tree branches={namespaces} typed={typed} />}
       {!(hasOthers && resources.value?.length === 0) && <Resources rows={resources} />}
       {templates.length > 0 && (
         <>
@@ -143,62 +144,51 @@ function Hits(query: {
   )
 }
 
-function Namespaces({
-  rows,
-  below,
+/** What a namespace shows without a search: its tree, its templates, or the resources of a type. */
+function Content({
+  tree,
+  type,
+  template,
 }: {
-  readonly rows: readonly NamespaceTree[]
-  readonly below: string
+  readonly tree: Subtree
+  readonly type: string | undefined
+  readonly template: boolean
 }): ReactNode {
-  const columns: readonly Column<NamespaceTree>[] = [
-    {
-      title: 'Namespace',
-      cell: ({ path, kind }) => (
-        <a href={to('namespaces', { ns: path })}>
-          {below === '' ? path : path.slice(below.length + 1)}
-          {kind === 'inner' && '/'}
-        </a>
-      ),
-    },
-    { title: 'Content', cell: contentOf },
-    { title: 'Comment', look: 'wide', cell: ({ comment }) => <bdi>{comment}</bdi> },
-  ]
+  const { path: ns, kind } = tree
+  const branches = useBranches(tree, '')
+  const rows = useList(() => {
+    if (template) return everyResource([tree], { ns, template })
+    return type ? api().resources.every({ type, ns }) : []
+  }, [type, template, tree])
+  const tab = (text: string, sum: number | undefined, params: Params): ReactNode => (
+    <a
+      key={to('namespaces', params)}
+      href={to('namespaces', { ns, ...params })}
+      aria-current={params.type === type && template === 'template' in params}
+    >
+      {text} {sum !== undefined && <b>{number(sum)}</b>}
+    </a>
+  )
+  const ifWhole = (sum: number): number | undefined => (tree.isWhole ? sum : undefined)
   return (
-    <Table
-      label="Namespaces"
-      rows={{ value: rows }}
-      columns={columns}
-      keyOf={({ id }) => id}
-      empty="It contains no namespace."
-    />
+    <>
+      <div className="tabs">
+        {kind === 'inner' && tab('Namespaces', ifWhole(everyBelow(tree).length - 1), {})}
+        {countsOf(tree).map(([name, sum]) => tab(name, ifWhole(sum), { type: name }))}
+        {kind === 'inner' && tab('Templates', templatesOf(tree), { template: '1' })}
+      </div>
+      {template && <p className="soft">Each new namespace below gets a copy of the templates.</p>}
+      {(template || type) && <Resources rows={rows} template={template} />}
+      {!template && !type && kind === 'inner' && <Tree branches={branches} />}
+    </>
   )
 }
 
-function Content({
-  tree,
-  chosen,
-}: {
-  readonly tree: NamespaceTree
-  readonly chosen: string | undefined
-}): ReactNode {
-  const types = Object.keys(tree.resources)
-  const [type, template] = [chosen ?? types[0], tree.kind === 'inner']
-  const rows = useList(
-    () => (type ? api().resources.every({ type, ns: tree.path, template }) : []),
-    [type, tree],
-  )
-  return (
-    <>
-      {template && <Namespaces rows={tree.children} below={tree.path} />}
-      {type && (
-        <>
-          <div className="actions">
-            <h2>{template ? 'Templates, which new namespaces copy' : 'Resources'}</h2>
-            <Choice label="Type" param="type" value={type} options={types} />
-          </div>
-          <Resources rows={rows} template={template} />
-        </>
-      )}
-    </>
-  )
+function leadOf(tree: Subtree): string {
+  if (!tree.isWhole)
+    return 'It has too many namespaces for one tree, so this page shows and filters one level.'
+  const sum = countsOf(tree).reduce((all, [, ofType]) => all + ofType, 0)
+  const below =
+    tree.kind === 'inner' ? ` in ${count(everyBelow(tree).length - 1, 'namespace')}` : ''
+  return `${tree.path ? 'It' : 'The tree'} contains ${count(sum, 'resource')}${below}.`
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { storedName, originalName } from '@rollcall/protocol'
 import { hasCode } from '@rollcall/client/browser'
 import type { ReactNode } from 'react'
 import { writing } from '../live/identity.ts'
@@ -27,9 +28,9 @@ export function RegisterPersistent({
           : writing('services', service, { env })
       }
       label="Add a persistent instance"
-      effect={`The instance stays in the env ${env} until you cancel it. It sends no heartbeats. A node checks its address with tcp, http:/PATH, https:/PATH or grpc.`}
+      effect={`The instance stays in the env ${originalName(env)} until you cancel it. It sends no heartbeats. A node checks its address with tcp, http:/PATH, https:/PATH or grpc.`}
       fields={[
-        { label: 'Service', value: service ?? '', example: 'db', isRequired: true },
+        { label: 'Service', value: originalName(service ?? ''), example: 'db', isRequired: true },
         { label: 'Id', example: 'db-1', isRequired: true },
         { label: 'Address', example: 'tcp://10.0.0.7:5432', isRequired: true },
         { label: 'Machine (optional)', example: 'its hostname' },
@@ -47,7 +48,8 @@ export function RegisterPersistent({
 }
 
 async function register(env: string, values: readonly string[]): Promise<string> {
-  const [service = '', id = '', address = '', hostname, target, seconds] = values
+  const [name = '', typedId = '', address = '', hostname, target, seconds] = values
+  const [service, id] = [storedName(name), storedName(typedId)]
   const at = { env, service, id, ...(status.value && { zone: status.value.zone }) }
   const existing = await api()
     .instance(at)
@@ -65,5 +67,5 @@ async function register(env: string, values: readonly string[]): Promise<string>
     ...(target && { checks: [{ target, intervalMs: 1_000 * Number(seconds) }] }),
   })
   location.assign(to('service', { env, service }))
-  return `Registered ${id} of ${service}.`
+  return `Registered ${typedId} of ${name}.`
 }

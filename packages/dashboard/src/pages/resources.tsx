@@ -11,17 +11,14 @@ import { useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useRead, type ListRead } from '../live/use-read.ts'
 import type { Texts } from '../model/filter.ts'
-import { Action, type Field } from '../parts/action.tsx'
+import { Action } from '../parts/action.tsx'
 import { Card, Facts, Page } from '../parts/page.tsx'
 import { to, type Params } from '../parts/route.ts'
 import { Table, type Column } from '../parts/table.tsx'
 import { quoted } from '../parts/text.tsx'
+import { EditResource, nameOf } from './resource-form.tsx'
 
 type Placed = Resource & { readonly template?: boolean }
-
-export function nameOf({ id, properties: { hostname, name } }: Resource): string {
-  return hostname || name || id
-}
 
 export function toResource({ type, ns, id, template }: Placed): string {
   return to('resource', { type, ns, id, template: template ? '1' : '' })
@@ -83,7 +80,11 @@ export function ResourcePage({ type = '', ns = '', id = '', ...params }: Params)
   return (
     <Page
       title={resource ? nameOf(resource) : id}
-      above={<a href={to('namespaces', { ns, type })}>{ns || 'Namespaces'}</a>}
+      above={
+        <a href={to('namespaces', template ? { ns, template: '1' } : { ns, type })}>
+          {ns || 'Namespaces'}
+        </a>
+      }
       lead={
         value &&
         (resource
@@ -110,46 +111,12 @@ export function ResourcePage({ type = '', ns = '', id = '', ...params }: Params)
   )
 }
 
-export function AddResource({
-  ns,
-  template,
-}: {
-  readonly ns: string
-  readonly template: boolean
-}): ReactNode {
-  return (
-    <Action
-      needs={writing('namespaces', ns)}
-      label={template ? 'Add template' : 'Add resource'}
-      effect={
-        template
-          ? 'Namespaces that are created here from now on get a copy.'
-          : `This adds one resource to ${ns}.`
-      }
-      fields={[{ label: 'Type' }, fieldOf({ name: '' })]}
-      run={async (type, text) =>
-        `Added ${quoted(nameOf(await api().resources.add({ type, ns, template }, { properties: parse(text) })))}.`
-      }
-    />
-  )
-}
-
 function Actions(resource: Placed): ReactNode {
-  const { type, ns, id, properties, revision: ifRevision, template } = resource
+  const { type, ns, id, template } = resource
   const name = quoted(nameOf(resource))
   return (
     <>
-      <Action
-        needs={writing('namespaces', ns)}
-        label="Edit"
-        effect={`This replaces the properties of ${name}, if it still has the revision ${ifRevision}.`}
-        fields={[fieldOf(properties)]}
-        run={async (text) => {
-          const removed = Object.fromEntries(Object.keys(properties).map((key) => [key, null]))
-          await api().resources.merge(resource, { ...removed, ...parse(text) }, { ifRevision })
-          return `Saved ${name}.`
-        }}
-      />
+      <EditResource resource={resource} />
       {!template && (
         <Action
           needs={writing('namespaces', ns)}
@@ -175,19 +142,4 @@ function Actions(resource: Placed): ReactNode {
       />
     </>
   )
-}
-
-function fieldOf(properties: Resource['properties']): Field {
-  return {
-    label: 'Properties as JSON',
-    kind: 'lines',
-    value: JSON.stringify(properties, undefined, 2),
-  }
-}
-
-/** The node checks the values. */
-function parse(text: string): Resource['properties'] {
-  if (!text.trimStart().startsWith('{'))
-    throw new Error('Write the properties as a JSON object, such as {"name": "a"}.')
-  return JSON.parse(text) as Resource['properties']
 }

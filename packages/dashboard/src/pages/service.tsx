@@ -4,13 +4,14 @@
  * @module
  */
 
-import { RESERVED_PREFIX, type Instance } from '@rollcall/protocol'
+import { originalName, RESERVED_PREFIX, type Instance } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { useRollOf } from '../live/roll.ts'
 import { api, SERVER } from '../live/session.ts'
 import { useRead } from '../live/use-read.ts'
 import { matcher } from '../model/filter.ts'
 import { listed, rankOfInstance, textsOfInstance, total } from '../model/health.ts'
+import { withOriginalNames } from '../model/names.ts'
 import { byRank } from '../model/order.ts'
 import { Marks, Status } from '../parts/instance.tsx'
 import { Card, Filter, Page } from '../parts/page.tsx'
@@ -27,7 +28,7 @@ const COLUMNS: readonly Column<Instance>[] = [
     title: 'Instance',
     cell: (instance) => (
       <>
-        <a href={toInstance(instance)}>{instance.id}</a>
+        <a href={toInstance(instance)}>{originalName(instance.id)}</a>
         <small>
           <bdi>{instance.addresses[0]}</bdi>
         </small>
@@ -62,10 +63,10 @@ export function ServicePage({ env = '', service = '', q = '' }: Params): ReactNo
   const zones = new Set(value?.instances.map(({ zone }) => zone))
   return (
     <Page
-      title={service}
+      title={originalName(service)}
       above={
         <>
-          <a href={to('services', { env })}>Services</a> / {env}
+          <a href={to('services', { env })}>Services</a> / {originalName(env)}
         </>
       }
       lead={
@@ -89,8 +90,8 @@ export function ServicePage({ env = '', service = '', q = '' }: Params): ReactNo
       aside={
         <>
           {why && (
-            <Card title={`Why is ${why.id} not here?`}>
-              <p>{why.sentence}</p>
+            <Card title={`Why is ${originalName(why.id)} not here?`}>
+              <p>{withOriginalNames(why.sentence)}</p>
               <History events={why.history.slice(-5)} />
             </Card>
           )}

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { RollState, ServiceRoll } from '@rollcall/protocol'
+import { originalName, type RollState, type ServiceRoll } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { roll } from '../live/roll.ts'
 import { matcher } from '../model/filter.ts'
@@ -34,7 +34,7 @@ const COLUMNS: readonly Column<ServiceRoll>[] = [
     width: 'clamp(10rem, 18vw, 24rem)',
     cell: ({ env, service, groups }) => (
       <a href={to('service', { env, service })}>
-        {service} <span className="soft">{number(listed(groups))}</span>
+        <bdi>{originalName(service)}</bdi> <span className="soft">{number(listed(groups))}</span>
       </a>
     ),
   },
@@ -75,7 +75,7 @@ export function ServicesPage({ env = '', zone = '', q = '', state }: Params): Re
   const rows = services
     .filter(matcher(q, textsOfService))
     .filter((service) => !state || service.groups.some((group) => group.state === state))
-    .sort((left, right) => (left.service < right.service ? -1 : 1))
+    .sort((left, right) => (originalName(left.service) < originalName(right.service) ? -1 : 1))
   const href = (of: string): string => to('services', { env, zone, state: of })
   return (
     <Page

@@ -47,6 +47,26 @@ export function Action({ needs, ...plan }: Plan & { readonly needs: Need }): Rea
   return useMay()(needs) && <button onClick={() => ask(plan)}>{plan.label}</button>
 }
 
+/** An action whose dialog needs a read first. */
+export function LoadedAction({
+  needs,
+  label,
+  load,
+}: {
+  readonly needs: Need
+  readonly label: string
+  readonly load: () => Promise<ReactNode>
+}): ReactNode {
+  const open = (): void => {
+    outcome.set('')
+    load().then(
+      (content) => openDialog(label, content),
+      ({ message }: Error) => outcome.set(`${label} failed: ${message}`),
+    )
+  }
+  return useMay()(needs) && <button onClick={open}>{label}</button>
+}
+
 export function Outcome(): ReactNode {
   const text = outcome.use()
   return (
@@ -60,7 +80,9 @@ export function Outcome(): ReactNode {
   )
 }
 
-function Form({ label, effect, fields = [], run, progress }: Plan): ReactNode {
+/** `children` are fields that keep their own state. */
+export function Form(plan: Plan & { readonly children?: ReactNode }): ReactNode {
+  const { label, effect, fields = [], run, progress, children } = plan
   const [isRunning, setRunning] = useState(false)
   const [error, setError] = useState<Error>()
   const submit = async (form: HTMLFormElement): Promise<void> => {
@@ -92,6 +114,7 @@ function Form({ label, effect, fields = [], run, progress }: Plan): ReactNode {
           </label>
         ))}
       </div>
+      {children}
       {isRunning ? progress : <Failure error={error} />}
       <div className="actions">
         <button type="button" onClick={closeDialog}>

@@ -4,7 +4,9 @@
  * @module
  */
 
+import { originalName } from '@rollcall/protocol'
 import { Fragment, useEffect, useRef, type ReactNode } from 'react'
+import { withOriginalNames } from '../model/names.ts'
 import { refine, route, type Params } from './route.ts'
 
 interface PageProps {
@@ -66,7 +68,7 @@ export function Failure({
   return (
     error && (
       <p className="notice" role="alert" ref={showInDialog}>
-        {error.message}
+        {withOriginalNames(error.message)}
       </p>
     )
   )
@@ -145,7 +147,7 @@ export function Choice({ label, param, value, options, all }: ChoiceProps): Reac
     >
       {values.map((option) => (
         <option key={option} value={option}>
-          {option || all}
+          {originalName(option) || all}
         </option>
       ))}
     </select>

@@ -14,6 +14,7 @@ export type PageName =
   | 'machine'
   | 'namespaces'
   | 'resource'
+  | 'import'
   | 'keys'
   | 'key'
   | 'leases'

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { RollGroup, RollState, ServiceRoll } from '@rollcall/protocol'
+import { originalName, type RollGroup, type RollState, type ServiceRoll } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { STATE_NAMES, total } from '../model/health.ts'
 import { to, toInstance } from './route.ts'
@@ -30,7 +30,7 @@ export function Squares({
         <i
           key={`${zone} ${id}`}
           className={`square ${state}`}
-          title={`${id} in ${zone}: ${STATE_NAMES[state]}`}
+          title={`${originalName(id)} in ${zone}: ${STATE_NAMES[state]}`}
           onClick={() => location.assign(toInstance({ env, service, zone, id }))}
         />
       ))

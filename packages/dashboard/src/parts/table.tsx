@@ -26,6 +26,8 @@ interface TableProps<Row> {
   readonly keyOf: (row: Row) => string | number
   /** Shown if there are no rows. */
   readonly empty: ReactNode
+  /** For rows whose place has a meaning, which the pointer must not hold. */
+  readonly isOrderFixed?: boolean
 }
 
 const ROW_PX = 44
@@ -70,6 +72,7 @@ function Body<Row>({
   latest,
   columns,
   keyOf,
+  isOrderFixed,
 }: TableProps<Row> & { readonly latest: readonly Row[] }): ReactNode {
   const { all, hold, release } = useSteadyRows(latest, keyOf)
   const body = useRef<HTMLTableSectionElement>(null)
@@ -90,7 +93,7 @@ function Body<Row>({
   })
   const items = list.getVirtualItems()
   return (
-    <tbody ref={body} onPointerMove={hold} onPointerLeave={release}>
+    <tbody ref={body} onPointerMove={isOrderFixed ? undefined : hold} onPointerLeave={release}>
       <tr aria-hidden style={{ height: (items[0]?.start ?? top) - top }} />
       {items.map(({ index }) => {
         const row = all[index] as Row

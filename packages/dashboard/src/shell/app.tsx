@@ -5,7 +5,7 @@
  */
 
 import type { Area } from '@rollcall/protocol'
-import { Fragment, useState, type ReactNode } from 'react'
+import { Fragment, lazy, Suspense, useState, type ReactNode } from 'react'
 import { readingSome, useMay } from '../live/identity.ts'
 import { roll, status, trouble, useTotal } from '../live/roll.ts'
 import { BackupPage } from '../pages/backup.tsx'
@@ -30,6 +30,14 @@ import { count, number } from '../parts/text.tsx'
 import { openSearch } from './search.tsx'
 import { Account, isSigningIn, SignIn } from './sign-in.tsx'
 
+/** Loaded on demand, with its parsers. After an upgrade of the node, the file has another name. */
+const LazyImport = lazy(() =>
+  import('../pages/import.tsx').then(
+    (module) => ({ default: module.ImportPage }),
+    () => ({ default: UnloadedPage }),
+  ),
+)
+
 /** Each page, and the entry of the navigation to which it belongs. */
 const PAGES: Readonly<Record<PageName, readonly [(params: Params) => ReactNode, PageName]>> = {
   services: [ServicesPage, 'services'],
@@ -39,6 +47,7 @@ const PAGES: Readonly<Record<PageName, readonly [(params: Params) => ReactNode, 
   machine: [MachinePage, 'machines'],
   namespaces: [NamespacesPage, 'namespaces'],
   resource: [ResourcePage, 'namespaces'],
+  import: [ImportPage, 'namespaces'],
   keys: [KeysPage, 'keys'],
   key: [KeyPage, 'keys'],
   leases: [LeasesPage, 'leases'],
@@ -169,6 +178,18 @@ function Warning(): ReactNode {
     node?.unreachableZones.map((zone) => `No changes arrive from zone ${zone}.`).join(' '),
   ].find(Boolean)
   return message && <Failure error={{ message }} />
+}
+
+function ImportPage(params: Params): ReactNode {
+  return (
+    <Suspense>
+      <LazyImport {...params} />
+    </Suspense>
+  )
+}
+
+function UnloadedPage(_params: Params): ReactNode {
+  return <Page title="Not loaded" lead="The node did not send this page. Reload the tab." />
 }
 
 function UnknownPage(): ReactNode {

@@ -12,6 +12,7 @@ import { openSearch } from './search.tsx'
 const KEYS = {
   '/': 'Find anything',
   '↓ ↑': 'Go to the next or the previous row',
+  '→ ←': 'Expand or collapse a namespace',
   Enter: 'Open the row',
   Tab: 'Go to the next link, field or button',
   Escape: 'Close a dialog or a message',
@@ -29,7 +30,7 @@ function handle({ key, target }: KeyboardEvent): boolean {
   const element = target as Element
   const dialog = document.querySelector('dialog[open]')
   if (key === 'Escape') outcome.set('')
-  if (element.matches('select, textarea')) return false
+  if (element.matches('select, textarea, [list]')) return false
   if (key === 'ArrowDown' || key === 'ArrowUp')
     return move(dialog ?? document, element, key === 'ArrowDown' ? 1 : -1)
   if (dialog || element.matches('input')) return false
@@ -47,7 +48,7 @@ function handle({ key, target }: KeyboardEvent): boolean {
 
 function move(within: ParentNode, from: Element, by: number): boolean {
   const targetOf = (row: Element | undefined): HTMLElement | null | undefined =>
-    row?.querySelector('a, button, input')
+    row?.querySelector('a, button:not([tabindex="-1"]), input')
   const rows = [...within.querySelectorAll('[data-index]')].filter(targetOf)
   const next = targetOf(rows[rows.findIndex((row) => row.contains(from)) + by])
   next?.focus()

@@ -4,14 +4,17 @@
  * @module
  */
 
+import { originalName } from '@rollcall/protocol'
 import { hasCode } from '@rollcall/client/browser'
 import { useState, type ReactNode } from 'react'
+import { readTree } from '../live/catalog.ts'
 import { roll } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useRead } from '../live/use-read.ts'
 import { machinesOf } from '../model/machines.ts'
-import { readSubtree } from '../pages/namespace-actions.tsx'
-import { nameOf, toResource } from '../pages/resources.tsx'
+import { everyBelow } from '../model/tree.ts'
+import { nameOf } from '../pages/resource-form.tsx'
+import { toResource } from '../pages/resources.tsx'
 import { closeDialog, openDialog } from '../parts/dialog.tsx'
 import { Failure } from '../parts/page.tsx'
 import { to, toInstance } from '../parts/route.ts'
@@ -32,7 +35,8 @@ export function openSearch(): void {
 function Search(): ReactNode {
   const [typed, setTyped] = useState('')
   const text = typed.trim()
-  const { value: namespaces = [] } = useRead(() => readSubtree(''), [])
+  const { value: root } = useRead(() => readTree(''), [])
+  const namespaces = root ? everyBelow(root) : []
   const { value: asked } = useRead(() => askNode(text), [text])
   const answer = asked?.text === text ? asked : undefined
   const best = (hits: readonly Hit[]): Hit[] =>
@@ -43,8 +47,8 @@ function Search(): ReactNode {
   const hits = [
     ...best(
       Array.from(roll.value?.values() ?? [], ({ env, service }) => ({
-        name: service,
-        kind: `service in ${env}`,
+        name: originalName(service),
+        kind: `service in ${originalName(env)}`,
         href: to('service', { env, service }),
       })),
     ),
@@ -112,8 +116,8 @@ async function askNode(
 async function findInstances(text: string): Promise<Hit[]> {
   const found = (await api().findInstances(text)).slice(0, limit)
   return found.map((instance) => ({
-    name: instance.id,
-    kind: `instance of ${instance.service}`,
+    name: originalName(instance.id),
+    kind: `instance of ${originalName(instance.service)}`,
     href: toInstance(instance),
   }))
 }

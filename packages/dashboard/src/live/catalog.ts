@@ -1,0 +1,44 @@
+/**
+ * Reads the tree of namespaces, and the types of resources.
+ *
+ * @module
+ */
+
+import { hasCode } from '@rollcall/client/browser'
+import type { NamespaceTree } from '@rollcall/protocol'
+import type { Described } from '../model/resource-form.ts'
+import { everyBelow, sortedTypes } from '../model/tree.ts'
+import { api } from './session.ts'
+
+/** The deepest tree that the catalog allows. */
+const DEPTH = 32
+
+export interface Subtree extends NamespaceTree {
+  /** False if the node refuses a tree of this size. It then has one level. */
+  readonly isWhole: boolean
+}
+
+export async function readTree(path: string, depth = DEPTH): Promise<Subtree | undefined> {
+  try {
+    const tree = await api().namespaces.get(path, { depth })
+    return tree && { ...tree, isWhole: depth === DEPTH }
+  } catch (error) {
+    if (depth === DEPTH && hasCode(error, 'limit_exceeded')) return await readTree(path, 1)
+    throw error
+  }
+}
+
+/** The built-in and described types, and those that only their resources make known. */
+export async function readTypes(): Promise<Described[]> {
+  const described = new Map<string, Described>()
+  for await (const one of api().types.every()) described.set(one.type, one)
+  const root = await readTree('')
+  const used = (root ? everyBelow(root) : []).flatMap(({ resources }) => Object.keys(resources))
+  return sortedTypes([...described.keys(), ...used]).map(
+    (type) => described.get(type) ?? undescribed(type),
+  )
+}
+
+export function undescribed(type: string): Described {
+  return { type, primaryKey: null, schema: null }
+}

@@ -1,0 +1,91 @@
+/**
+ * The fields of a resource in a form, and the properties that they stand for.
+ *
+ * @module
+ */
+
+import type { Resource, ResourceType } from '@rollcall/protocol'
+import { MACHINE } from './tree.ts'
+
+type Properties = Resource['properties']
+type Keywords = Readonly<Record<string, unknown>>
+
+export type Described = Pick<ResourceType, 'type' | 'primaryKey' | 'schema'>
+
+export interface PropertyField {
+  readonly name: string
+  readonly isRequired: boolean
+  readonly hint: string | undefined
+  readonly example: string | undefined
+  readonly choices: readonly string[] | undefined
+}
+
+export type Pair = readonly [name: string, value: string]
+
+export interface Draft {
+  /** The values of the fields, by name. */
+  readonly values: ReadonlyMap<string, string>
+  readonly pairs: readonly Pair[]
+}
+
+/** The primary key, then the required properties, then the others that the schema names. */
+export function fieldsOf({ type, primaryKey, schema }: Described): PropertyField[] {
+  const described = new Map(Object.entries(keywordsOf(schema?.['properties'])))
+  const required = [...(primaryKey ? [primaryKey] : []), ...(textsOf(schema?.['required']) ?? [])]
+  const usual = type === MACHINE && !schema ? ['ip'] : []
+  return [...new Set([...required, ...described.keys(), ...usual])]
+    .filter((name) => described.get(name) !== false)
+    .map((name) => {
+      const { title, description = title, examples, ...rule } = keywordsOf(described.get(name))
+      return {
+        name,
+        isRequired: required.includes(name),
+        hint: typeof description === 'string' ? description : undefined,
+        example: textsOf(examples)?.[0],
+        choices: rule['type'] === 'boolean' ? ['true', 'false'] : textsOf(rule['enum']),
+      }
+    })
+}
+
+function keywordsOf(value: unknown): Keywords {
+  return typeof value === 'object' && value !== null ? (value as Keywords) : {}
+}
+
+function textsOf(list: unknown): string[] | undefined {
+  return Array.isArray(list) ? list.filter((one) => one !== null).map(String) : undefined
+}
+
+export function draftOf(properties: Properties, fields: readonly PropertyField[]): Draft {
+  const all = Object.entries(properties)
+  const pairs = all.filter(([name]) => !fields.some((field) => field.name === name))
+  return { values: new Map(all), pairs }
+}
+
+/** An empty field is no property, unless it was empty `before`. Throws for a name that is missing or repeated. */
+export function propertiesOf(
+  { values, pairs }: Draft,
+  fields: readonly PropertyField[],
+  before: Properties = {},
+): Properties {
+  const filled = fields
+    .map(({ name }): Pair => [name, values.get(name) ?? ''])
+    .filter(([name, value]) => value !== '' || before[name] === '')
+  const properties = new Map(filled)
+  for (const [typed, value] of pairs) {
+    const name = Object.hasOwn(before, typed) ? typed : typed.trim()
+    if (name === '' && value === '') continue
+    if (name === '') throw new Error(`The value "${value}" needs a name.`)
+    if (properties.has(name)) throw new Error(`The property "${name}" is there twice. Remove one.`)
+    properties.set(name, value)
+  }
+  return Object.fromEntries(properties)
+}
+
+/** The merge patch that turns `before` into `after`. */
+export function patchOf(before: Properties, after: Properties): Record<string, string | null> {
+  const removed = Object.keys(before).filter((name) => !Object.hasOwn(after, name))
+  return Object.fromEntries<string | null>([
+    ...removed.map((name) => [name, null] as const),
+    ...Object.entries(after).filter(([name, value]) => before[name] !== value),
+  ])
+}
