@@ -140,7 +140,9 @@ function Changes({
   const [only, setOnly] = useState<Kind>()
   const all = useMemo(() => linesOf(plan), [plan])
   const heading = useRef<HTMLHeadingElement>(null)
-  useEffect(() => heading.current?.scrollIntoView(), [])
+  useEffect(() => {
+    heading.current?.scrollIntoView()
+  }, [])
   const ofKind = (kind: Kind | undefined): Line[] => all.filter((one) => !kind || one.kind === kind)
   const sums = sumsOf(plan, ['to add', 'to change', 'to move', 'to remove'])
   return (
