@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { escapeName, originalName, storedName } from './escaped-names.ts'
+import { escapeName, originalName, shownName, storedName, withShownNames } from './escaped-names.ts'
 import { isName, RESERVED_PREFIX } from './names.ts'
 
 const RUNS = { numRuns: 2_000 }
@@ -59,4 +59,25 @@ test('the escape of a prefix is a prefix of the escape', () => {
     expect(escapeName(start + rest).startsWith(escapeName(start))).toBe(true)
   }
   fc.assert(fc.property(anyText, anyText, holds), RUNS)
+})
+
+test.each(['a\nb', '\u001B[2J', 'a\u202Eb', 'a\u00A0b', 'a ', 'a  b', 'a:_:00w'])(
+  'shows the stored name of %j',
+  (original) => {
+    expect(shownName(escapeName(original))).toBe(escapeName(original))
+  },
+)
+
+test('a shown name finds the stored one', () => {
+  const holds = (stored: string) => {
+    expect(storedName(shownName(stored))).toBe(stored)
+  }
+  fc.assert(fc.property(anyText.map(escapeName).filter(isName), holds), RUNS)
+})
+
+test('shows the names in a sentence', () => {
+  const [app, env, zone] = ['订单 v2', '生产', '上海'].map(escapeName)
+  expect(withShownNames(`"${app}" is in ${env}/${zone}. See ${env}: or ${zone}.`)).toBe(
+    '"订单 v2" is in 生产/上海. See 生产: or 上海.',
+  )
 })

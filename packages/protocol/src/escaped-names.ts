@@ -26,6 +26,10 @@ const WIDE_FROM = 0xa200
 const REJECTED = /(?:[^A-Za-z0-9._:/-]|^\/|(?<=\.|^infra)\.|(?<=:_:)[0-9a-z])+/g
 const RUN = /:_:([0-9a-z]+):?/g
 const CODE = /(z?)([0-9a-z]{3})/g
+/** Characters that control a terminal or cannot be seen, and spaces that cannot be counted. */
+const UNREADABLE = /\p{C}|(?! )\p{Z}|^ | $| {2}/u
+/** A name in a sentence, without the punctuation after it. */
+const WORD = /[\w.:/-]*[\w/-]/g
 
 /**
  * Returns the name under which `original` is stored. A valid name stays as it is, unless it is the
@@ -49,6 +53,20 @@ export function originalName(stored: string): string {
 /** Returns the stored name for what a person has typed, which may be either form. */
 export function storedName(typed: string): string {
   return isName(typed) ? typed : escapeName(typed)
+}
+
+/** Returns the original name if a person can read it and type it for `storedName`, and else `stored`. */
+export function shownName(stored: string): string {
+  const original = originalName(stored)
+  return original === stored || isName(original) || UNREADABLE.test(original) ? stored : original
+}
+
+/** Applies `shownName` to the names in a sentence, also in `ENV/ZONE`. */
+export function withShownNames(text: string): string {
+  if (!text.includes(MARK)) return text
+  return text.replace(WORD, (word) =>
+    originalName(word) === word ? word.split('/').map(shownName).join('/') : shownName(word),
+  )
 }
 
 function codeOf(character: string): string {

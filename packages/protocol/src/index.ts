@@ -71,7 +71,7 @@ export {
   type ErrorDetails,
   type RegistryErrorOptions,
 } from './errors.ts'
-export { escapeName, originalName, storedName } from './escaped-names.ts'
+export { escapeName, originalName, shownName, storedName, withShownNames } from './escaped-names.ts'
 export { Explanation, HISTORY_EVENTS, HistoryEvent, SimilarName, VERDICTS } from './explain.ts'
 export type { HistoryEventName, Verdict } from './explain.ts'
 export {
@@ -195,6 +195,7 @@ export {
   statedMachine,
   type Whereabouts,
 } from './reach.ts'
+export { checkPorts } from './ports.ts'
 export { Health, NotReady, Problem } from './problem.ts'
 export { ResourceType, ResourceTypeList, TypeBody } from './resource-type.ts'
 export {

@@ -7,6 +7,7 @@
 import {
   ADDRESS_PATTERN,
   RegistryError,
+  checkPorts,
   invalidArgument,
   type RegisterBody,
 } from '@rollcall/protocol'
@@ -283,7 +284,9 @@ function checkRegistration(service: string, options: RegisterOptions): void {
   if (port === undefined && address === undefined) {
     throw invalidArgument(`register("${service}") needs a "port" or an "address".`)
   }
-  for (const each of [address ?? []].flat()) checkAddress(each)
+  const addresses = [address ?? []].flat()
+  for (const each of addresses) checkAddress(each)
+  checkPorts(addresses)
 }
 
 function checkAddress(address: string): void {

@@ -156,6 +156,7 @@ test.each([
   ['or ders', { port: 80 }, '"or ders" is not a valid service name.'],
   ['orders', { port: 80, id: '../x' }, '"../x" is not a valid id.'],
   ['orders', { address: 'localhost:80' }, '"localhost:80" is not a valid address.'],
+  ['orders', { address: 'http://h:99999' }, 'has the port 99999'],
   ['orders', { port: 0 }, '"port" must be a number from 1 to 65535, not 0.'],
   ['orders', {}, 'register("orders") needs a "port" or an "address".'],
 ])('rejects register(%j, %j) without a request', async (service, options, message) => {

@@ -6,7 +6,7 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { InstanceRef } from './record/instance-key.ts'
-import { DISCOVERY_SERVICE, MACHINE_SERVICE, RESERVED_PREFIX } from '@rollcall/protocol'
+import { checkPorts, DISCOVERY_SERVICE, MACHINE_SERVICE, RESERVED_PREFIX } from '@rollcall/protocol'
 import { watchDeadline } from './deadline.ts'
 import type { Entry } from './entry.ts'
 import { UNKNOWN } from './constants.ts'
@@ -50,6 +50,7 @@ export function register(core: PlaneCore, request: RegisterRequest) {
   checkSession(session)
   const facts = completeFacts(request.facts, limits.defaultTtlMs)
   const found = find(core, ref)
+  checkPorts(facts.addresses, found && isLive(found.record) ? found.record.content.addresses : [])
   const known = found?.record.life ?? null
   const standing = seniority(session, known)
   if (found?.record.content?.persistence && isLive(found.record)) throw isPersistent(ref)

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { RegistryError, type RegisterBody } from '@rollcall/protocol'
+import { checkPorts, RegistryError, type RegisterBody } from '@rollcall/protocol'
 import type { Actor } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import {
@@ -82,10 +82,11 @@ export class PersistentInstances implements Actor {
     const { persistent } = instances
     const addressesOf = (name: string) => this.#options.addressesOf(name).catch(() => [])
     const definition = await define(body, { rule: rule(), from, addressesOf })
-    persistent.complete(key, factsOf(definition))
+    const { addresses } = persistent.complete(key, factsOf(definition))
     persistent.checkRoom(key)
     if (nodes.areSeparate) throw catalogNotShared()
     const before = persistent.recordOf(key)
+    checkPorts(addresses, before.life?.cancelled === false ? before.content?.addresses : [])
     // A cancel that the catalog still lacks must not end this registration.
     const cancelled = before.life?.cancelled === true ? before.content?.persistence : undefined
     if (cancelled) await persistent.undefine(key, cancelled.revision)

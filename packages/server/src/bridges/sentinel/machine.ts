@@ -47,7 +47,8 @@ export function addressOf(id: string): MachineAddress | undefined {
 export function factsOf({ ip, port, hostname, appType, version }: Heartbeat): FactsRequest {
   const host = isIP(ip) === 6 ? `[${ip}]` : ip
   return {
-    addresses: [`http://${host}:${port}`],
+    // Sentinel's dashboard lists a machine with port 0, but nothing can connect to it.
+    addresses: port === 0 ? [] : [`http://${host}:${port}`],
     hostname,
     version,
     metadata: appType === 0 ? {} : { [APP_TYPE]: String(appType) },
