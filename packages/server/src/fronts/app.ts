@@ -57,6 +57,10 @@ import { uiRoutes } from './ui/index.ts'
 import { watchRoutes } from './native/watch/index.ts'
 
 declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** Whether only the size of the whole head limits the URL. */
+    takesLongUrl?: boolean
+  }
   interface FastifyRequest {
     /** What the caller of this request can do. */
     operations: Operations
@@ -202,7 +206,7 @@ function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void
   })
   app.addHook('onRequest', (request, _reply, done) => {
     throwIfFailed(request.raw)
-    if (request.url.length > URL_MAX_LENGTH) {
+    if (request.url.length > URL_MAX_LENGTH && request.routeOptions.config.takesLongUrl !== true) {
       throw refusal('uri_too_long', `The URL is longer than ${URL_MAX_LENGTH} characters.`)
     }
     done()

@@ -116,7 +116,7 @@ export class FastRoute {
     if (takes === 'bytes') return Buffer.from(bytes)
     const text = bytes.toString()
     if (text.includes('\uFFFD')) return undefined
-    if (takes === 'form' && FORM_TYPE.test(type)) return text
+    if (takes === 'form') return FORM_TYPE.test(type) || JSON_TYPE.test(type) ? text : undefined
     if (!(isJson || JSON_TYPE.test(type)) || RISKY_JSON.test(text)) return undefined
     try {
       return JSON.parse(text)

@@ -34,7 +34,7 @@ export interface FrequentCall<
   readonly method: 'GET' | 'POST' | 'PUT'
   /**
    * The form in which the body parsers of the front deliver a body. `json`, the default: parsed.
-   * `bytes`: a buffer. `form`: parsed if its type is JSON, and otherwise text.
+   * `bytes`: a buffer. `form`: the fast path delivers a URL-encoded form or JSON as text.
    */
   readonly takes?: 'json' | 'bytes' | 'form'
   /**

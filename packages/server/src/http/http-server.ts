@@ -26,8 +26,8 @@ import { endAfterAnswer, expectEarlyAnswer, inviteBodyWhenRead } from './unread-
 import { upgradesOnlyAt, type PeerAcceptor } from './upgrades.ts'
 import { answerText, UPLOAD_STUCK, type AnswerWireError } from './wire-errors.ts'
 
-/** Enough for the longest URL: a watch of 256 services with long names. */
-export const HEADERS_MAX_BYTES = 65_536
+/** Enough for the longest URL: a poll of 1,500 apps with names of 40 characters. */
+export const HEADERS_MAX_BYTES = 131_072
 const HOST = /^host$/i
 const NOT_ONE_HOST = refusal('invalid_argument', 'Send exactly one "Host" header.')
 

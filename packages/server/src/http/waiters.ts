@@ -9,6 +9,8 @@ import { RegistryError } from '@rollcall/protocol'
 export class Waiters {
   readonly #max: number
   readonly #enders = new Set<() => void>()
+  /** The sum of the weights. */
+  #load = 0
   #draining = false
 
   /** Allows at most `max` at a time. */
@@ -21,18 +23,19 @@ export class Waiters {
   }
 
   /**
-   * Adds one until the returned function is called. Calls `end` when the node stops.
-   * Throws `too_many_watchers` or `shutting_down`.
+   * Adds one until the returned function is called; for the limit it counts `weight` times. Calls
+   * `end` when the node stops. Throws `too_many_watchers` or `shutting_down`.
    */
-  enter(end: () => void): () => void {
+  enter(end: () => void, weight: number = 1): () => void {
     if (this.#draining) throw shuttingDown()
-    if (this.#enders.size >= this.#max) {
+    if (this.#load >= this.#max) {
       const message = `This node already serves ${this.#max} watchers and long polls; use another node or retry later.`
       throw new RegistryError('too_many_watchers', message, { details: { limit: this.#max } })
     }
+    if (!this.#enders.has(end)) this.#load += weight
     this.#enders.add(end)
     return () => {
-      this.#enders.delete(end)
+      if (this.#enders.delete(end)) this.#load -= weight
     }
   }
 

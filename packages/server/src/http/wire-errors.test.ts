@@ -25,9 +25,9 @@ test.each(['garbage\r\n\r\n', 'GET\r\n\r\n', '\u0001\u0002 bytes', 'NONSENSE / H
   },
 )
 
-test('answers headers beyond 64 KiB with 431', async () => {
+test('answers headers beyond 128 KiB with 431', async () => {
   const { head, problem } = await answerTo(
-    `GET /healthz HTTP/1.1\r\nHost: x\r\nX-Long: ${'y'.repeat(65_536)}\r\n\r\n`,
+    `GET /healthz HTTP/1.1\r\nHost: x\r\nX-Long: ${'y'.repeat(131_072)}\r\n\r\n`,
   )
   expect(head).toMatch(/^HTTP\/1\.1 431 Request Header Fields Too Large\r\n/)
   expect(head).toMatch(/^x-rollcall-node: n1$/im)

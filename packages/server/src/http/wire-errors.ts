@@ -28,7 +28,7 @@ export interface WireErrorsOptions {
 
 const TOO_LARGE = refusal(
   'headers_too_large',
-  'The request line and headers exceed 64 KiB; send fewer or shorter headers.',
+  'The request line and headers exceed 128 KiB; send a shorter URL or fewer headers.',
 )
 const TOO_SLOW = refusal(
   'request_timeout',

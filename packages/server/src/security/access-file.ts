@@ -4,7 +4,7 @@
  * @module
  */
 
-import { AREAS, isName, LEVELS, type AccessRule, type Area } from '@rollcall/protocol'
+import { AREAS, isName, LEVELS, storedName, type AccessRule, type Area } from '@rollcall/protocol'
 import { YamlReader, type Item } from '@rollcall/protocol/yaml'
 import { AccessList, ANONYMOUS, type Principal } from './access-list.ts'
 import { BUILT_IN_POLICIES, CALLERS } from './caller.ts'
@@ -83,7 +83,8 @@ class AccessReader {
     const prefix = this.#prefix(area, fields.prefix)
     // An empty value must not mean every env.
     if (fields.env.isMissing) return { policy, area, prefix, may }
-    const parseEnv: Parse = (text) => (area === 'services' && isName(text) ? text : undefined)
+    const parseEnv: Parse = (text) =>
+      area === 'services' && isName(storedName(text)) ? storedName(text) : undefined
     const env = yaml.text(
       fields.env,
       parseEnv,
@@ -100,6 +101,7 @@ class AccessReader {
     if (prefix.endsWith('*')) yaml.report(item, 'a prefix has no wildcard; omit the "*"')
     else if (WHOLE.has(area) && prefix !== '')
       yaml.report(item, `the area ${area} has no names; omit "prefix"`)
+    if (area === 'services') return storedName(prefix)
     return area === 'namespaces' ? prefix.replaceAll(/^\/|\/$/g, '') : prefix
   }
 

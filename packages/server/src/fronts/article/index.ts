@@ -5,7 +5,7 @@
  * @module
  */
 
-import { DISCOVERY_SERVICE, RegistryError } from '@rollcall/protocol'
+import { DISCOVERY_SERVICE, originalName, RegistryError } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
 import {
@@ -17,6 +17,7 @@ import {
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
 import { takeAsJson } from '../shared/body-parsers.ts'
 import { streamByName } from '../shared/by-name.ts'
+import { messageOf } from '../shared/foreign-names.ts'
 import { encodeTimes, lastChangeOf, type Seen } from '../shared/nanoseconds.ts'
 import { declareFrequent, sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import type { Readiness } from '../../http/readiness.ts'
@@ -131,7 +132,13 @@ function encodeInstance(
   { env, name }: { readonly env: string; readonly name: string } = shown.service,
 ): string {
   const { addresses, version } = shown.record.content
-  const fields = { env, appid: name, hostname: shown.id, addrs: addresses, version }
+  const fields = {
+    env: originalName(env),
+    appid: originalName(name),
+    hostname: originalName(shown.id),
+    addrs: addresses,
+    version,
+  }
   return `${JSON.stringify(fields).slice(0, -1)},"status":${statusOf(shown)},${encodeTimes(shown, seen)}}`
 }
 
@@ -144,7 +151,7 @@ function fail(reply: FastifyReply, { failure, refusal }: Failed): FastifyReply {
     return asJson(reply).code(refusal.status).send(envelope(refusal.status, refusal.message))
   }
   const code = failure ? CODE_OF[failure.code] : SERVER_ERROR
-  return asJson(reply).send(envelope(code, failure?.message ?? 'internal error'))
+  return asJson(reply).send(envelope(code, failure ? messageOf(failure) : 'internal error'))
 }
 
 function send(reply: FastifyReply, data: string): FastifyReply {

@@ -4,15 +4,9 @@
  * @module
  */
 
-import {
-  DISCOVERY_SERVICE,
-  invalidArgument,
-  isName,
-  LIMITS,
-  formOfPattern,
-  NAME_PATTERN,
-} from '@rollcall/protocol'
+import { DISCOVERY_SERVICE, invalidArgument, LIMITS } from '@rollcall/protocol'
 import type { FactsRequest, InstanceKey, ServiceKey, Spreading } from '../../operations/index.ts'
+import { nameIn } from '../shared/foreign-names.ts'
 
 /** The name under which the original's nodes find each other. */
 export const OWN_APP = 'Kavin.discovery'
@@ -91,9 +85,9 @@ export class ArticleRequest {
   }
 
   #name(field: string): string {
-    const value = this.#fields.get(field)
-    if (isText(value) && isName(value)) return value
-    throw invalidArgument(`${field} must be ${formOfPattern(NAME_PATTERN)}.`, { field })
+    const value = this.#fields.get(field) ?? ''
+    if (isText(value)) return nameIn(field, value)
+    throw invalidArgument(`${field} must be a string.`, { field })
   }
 }
 

@@ -14,6 +14,7 @@ import type {
   ServiceSnapshot,
   ShownInstance,
 } from '../../operations/index.ts'
+import { nameAsJson } from '../shared/foreign-names.ts'
 import { encoded, type Encoded, type ServiceBodies } from '../shared/service-bodies.ts'
 import { envelope } from './answers.ts'
 import { OK } from './codes.ts'
@@ -74,8 +75,7 @@ export class AppBodies {
     const serials = apps.map(({ serial }) => serial).join(',')
     return this.#options.bodies.joined(`bilibili ${serials} ${id}`, () => {
       const parts = apps.map(
-        ({ app, json }) =>
-          `${JSON.stringify(app)}:${json.toString('utf8', DATA_AT, json.length - 1)}`,
+        ({ app, json }) => `${nameAsJson(app)}:${json.toString('utf8', DATA_AT, json.length - 1)}`,
       )
       return wrap(`{${parts.join(',')}}`)
     })
@@ -86,7 +86,7 @@ export class AppBodies {
     const plan = this.#options.plans.get(query)
     const zones = encodeZones(instances, placed(query, snapshot), { status: query.status, latest })
     const all = [...zones.values()].flat()
-    const byZone = `{${[...zones].map(([zone, of]) => `${JSON.stringify(zone)}:[${of.join(',')}]`).join(',')}}`
+    const byZone = `{${[...zones].map(([zone, of]) => `${nameAsJson(zone)}:[${of.join(',')}]`).join(',')}}`
     const parts = query.isFlat
       ? [`"instances":[${all.join(',')}]`, `"zone_instances":${byZone}`]
       : [`"instances":${byZone}`]
@@ -95,7 +95,8 @@ export class AppBodies {
     this.#serial += 1
     return {
       serial: this.#serial,
-      app: query.service,
+      // A copy, since a slice of the URL of a poll would keep all of that URL in the cache.
+      app: Buffer.from(query.service).toString(),
       exists: zones.size > 0,
       isEmpty: all.length === 0,
       latest,

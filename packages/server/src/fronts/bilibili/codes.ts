@@ -10,6 +10,8 @@ import type { ErrorCode } from '@rollcall/protocol'
 export const OK = 0
 /** Nothing has changed since the state that the client has. */
 export const NOT_MODIFIED = -304
+/** `message` names the parameter. */
+export const BAD_REQUEST = -400
 export const NOT_FOUND = -404
 /** The node has a newer version, which is in `data`. */
 export const CONFLICT = -409
@@ -17,16 +19,16 @@ export const SERVER_ERROR = -500
 
 /** Clients register again only after -404. After other errors, they use another node. */
 export const CODE_OF: Readonly<Record<ErrorCode, number>> = {
-  invalid_argument: -400,
-  invalid_json: -400,
-  invalid_backup: -400,
-  not_acceptable: -400,
-  request_timeout: -400,
-  unsupported_media_type: -400,
-  uri_too_long: -400,
-  headers_too_large: -400,
-  ambiguous_zone: -400,
-  schema_violation: -400,
+  invalid_argument: BAD_REQUEST,
+  invalid_json: BAD_REQUEST,
+  invalid_backup: BAD_REQUEST,
+  not_acceptable: BAD_REQUEST,
+  request_timeout: BAD_REQUEST,
+  unsupported_media_type: BAD_REQUEST,
+  uri_too_long: BAD_REQUEST,
+  headers_too_large: BAD_REQUEST,
+  ambiguous_zone: BAD_REQUEST,
+  schema_violation: BAD_REQUEST,
   unauthenticated: -401,
   forbidden: -403,
   service_not_found: NOT_FOUND,

@@ -12,13 +12,16 @@
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
 import { answerFailures, type Failed } from '../shared/answer-failures.ts'
+import { messageOf } from '../shared/foreign-names.ts'
+import { takeForms } from '../shared/form-fields.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 import type { ServiceBodies } from '../shared/service-bodies.ts'
 import { checkCallback, headersOf, send } from './answers.ts'
 import { AppBodies } from './app-bodies.ts'
-import { CODE_OF, SERVER_ERROR } from './codes.ts'
+import { BAD_REQUEST, CODE_OF, SERVER_ERROR } from './codes.ts'
 import { LatestTimes } from './latest-times.ts'
+import { JSON_BODY } from './parameters.ts'
 import { addPollRoutes } from './poll-routes.ts'
 import { Polls } from './polls.ts'
 import { addReadRoutes } from './read-routes.ts'
@@ -61,15 +64,19 @@ export const bilibiliRoutes: FastifyPluginAsync<BilibiliOptions> = async (app, o
   )
 }
 
-/** Parses JSON as usual, and every other content type as a form. */
+/** Leaves JSON as text, so that numbers stay as written, and parses every other type as a form. */
 function takeAnyBody(api: FastifyInstance): void {
-  api.addContentTypeParser<string>('*', { parseAs: 'string' }, (_request, text, done) => {
+  takeForms(api)
+  api.addContentTypeParser<string>(JSON_BODY, { parseAs: 'string' }, (_request, text, done) => {
     done(null, text)
   })
 }
 
 function fail(reply: FastifyReply, { failure, refusal }: Failed): FastifyReply {
   const code = failure ? CODE_OF[failure.code] : SERVER_ERROR
+  if (failure && code === BAD_REQUEST) {
+    return send(reply, code, JSON.stringify({ code, message: messageOf(failure), ttl: 1 }))
+  }
   if (!refusal) return send(reply, code)
   const body = JSON.stringify({ code, message: refusal.message, ttl: 1 })
   return reply.code(refusal.status).headers(headersOf(code)).send(body)

@@ -11,7 +11,9 @@ import {
   type Instances,
   type ShownInstance,
 } from '../../operations/index.ts'
+import { nameAsJson } from '../shared/foreign-names.ts'
 import { encodeTimes, lastChangeOf, type Seen } from '../shared/nanoseconds.ts'
+import { membersOf, textOf } from './json-texts.ts'
 import type { Parameters } from './parameters.ts'
 
 /** Statuses are bits, so that a client can request both. */
@@ -47,10 +49,11 @@ export function encodeInstance(shown: ShownInstance, seen: Seen, as: ShownAs = {
   const { service, zone, id, record } = shown
   const { addresses, version, metadata, tags } = record.content
   const region = tags.find((tag) => tag.startsWith(REGION_TAG))?.slice(REGION_TAG.length) ?? ''
-  // Every renewal returns this, so it builds no object. Names contain nothing that needs an escape.
+  // Every renewal returns this, so it builds no object.
   return (
-    `{"region":${JSON.stringify(region)},"zone":"${as.zone ?? zone}","env":"${as.env ?? service.env}",` +
-    `"appid":"${service.name}","hostname":"${id}","addrs":${JSON.stringify(addresses)},` +
+    `{"region":${JSON.stringify(region)},"zone":${nameAsJson(as.zone ?? zone)},` +
+    `"env":${nameAsJson(as.env ?? service.env)},"appid":${nameAsJson(service.name)},` +
+    `"hostname":${nameAsJson(id)},"addrs":${JSON.stringify(addresses)},` +
     `"version":${JSON.stringify(version)},"metadata":${JSON.stringify(metadata)},` +
     `"status":${statusOf(shown)},${encodeTimes(shown, seen)}}`
   )
@@ -78,7 +81,7 @@ export function readFacts(parameters: Parameters): FactsRequest {
   }
 }
 
-/** Parses metadata, a JSON object whose values are converted to strings. Throws `invalid_argument`. */
+/** Parses metadata, a JSON object whose values become strings as they are written. Throws `invalid_argument`. */
 export function parseMetadata(text: string): Readonly<Record<string, string>> {
   if (text === '') return {}
   let value: unknown
@@ -93,15 +96,10 @@ export function parseMetadata(text: string): Readonly<Record<string, string>> {
   }
   if (Object.values(value).every((part) => typeof part === 'string'))
     return value as Record<string, string>
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, asText(part)]))
+  return Object.fromEntries(Array.from(membersOf(text), ([key, part]) => [key, textOf(part)]))
 }
 
 /** Returns the weight from the metadata, if it is an integer in the range of the registry. */
 export function weightIn({ weight = '' }: Readonly<Record<string, string>>): number | undefined {
   return WEIGHT.test(weight) && Number(weight) <= LIMITS.weightMax ? Number(weight) : undefined
-}
-
-function asText(value: unknown): string {
-  if (value === null) return ''
-  return typeof value === 'string' ? value : JSON.stringify(value)
 }

@@ -5,20 +5,26 @@
  * @module
  */
 
-import {
-  invalidArgument,
-  isName,
-  limitExceeded,
-  formOfPattern,
-  NAME_PATTERN,
-} from '@rollcall/protocol'
+import type { IncomingHttpHeaders } from 'node:http'
+import { invalidArgument, limitExceeded } from '@rollcall/protocol'
 import { Memo } from '../../http/memo.ts'
+import { refusal } from '../../http/problem.ts'
+import { nameIn } from '../shared/foreign-names.ts'
+import { itemsOf, membersOf, textOf } from './json-texts.ts'
 
 export interface Sources {
   readonly url: string
-  /** A form as text, an object from JSON, or undefined. */
+  readonly headers: IncomingHttpHeaders
+  /** The text of a form or of JSON, the fields of a form, or undefined. */
   readonly body: unknown
 }
+
+/** The apps in one request. The SDKs add `infra.discovery` to those of their program. */
+export const APPS_MAX = 2_048
+/** The `config` of the routes that take so many apps. */
+export const LONG_URL = { takesLongUrl: true }
+/** The types of the bodies that arrive as JSON text. */
+export const JSON_BODY = /^application\/(?:merge-patch\+)?json\s*(?:;|$)/i
 
 /** Times are 64-bit integers, which do not fit a number. */
 const INT64 = /^\d{1,19}$/
@@ -32,12 +38,15 @@ const askedNames = new Memo<string>(64)
 export class Parameters {
   readonly #values = new Map<string, string[]>()
 
-  /** Values from the body come before those from the query. */
-  constructor({ url, body }: Sources) {
-    if (typeof body === 'string') this.#addForm(body)
-    else if (typeof body === 'object' && body !== null) this.#addFields(body)
+  /** Values from the body come before those from the query. Throws `invalid_json`. */
+  constructor({ url, headers, body }: Sources) {
+    if (body instanceof URLSearchParams) this.#addForm(body)
+    else if (typeof body === 'string') {
+      if (JSON_BODY.test(headers['content-type'] ?? '')) this.#addJson(body)
+      else this.#addForm(new URLSearchParams(body))
+    }
     const queryAt = url.indexOf('?')
-    if (queryAt >= 0) this.#addForm(url.slice(queryAt + 1))
+    if (queryAt >= 0) this.#addForm(new URLSearchParams(url.slice(queryAt + 1)))
   }
 
   /** Returns the first value, or an empty string. */
@@ -59,23 +68,28 @@ export class Parameters {
     return items
   }
 
-  /** Returns a required name. Throws `invalid_argument`. */
+  /** Returns a required name in its stored form, like the next two. Throws `invalid_argument`. */
   name(name: string): string {
-    return checkedName(name, this.text(name))
+    return nameIn(name, this.text(name))
   }
 
   /** Returns an optional name. Throws `invalid_argument`. */
   optionalName(name: string): string | undefined {
     const text = this.text(name)
-    return text === '' ? undefined : checkedName(name, text)
+    return text === '' ? undefined : nameIn(name, text)
   }
 
-  /** Returns one or more names. Throws `invalid_argument`, and `limit_exceeded` beyond `max`. */
-  names(name: string, max: number): readonly string[] {
-    const names = this.list(name)
+  /**
+   * Returns one or more names. Commas separate names, unless the parameter is repeated `count` times.
+   * Throws `invalid_argument`, and `limit_exceeded` beyond `max`.
+   */
+  names(name: string, max: number, count: number = 0): readonly string[] {
+    const texts = this.texts(name)
+    const isWhole = count > 1 && texts.length === count
+    const names = isWhole ? texts : texts.flatMap(namesIn)
     if (names.length === 0) throw invalidArgument(`${name} is missing.`, { field: name })
     if (names.length > max) throw limitExceeded(name, max, names.length)
-    return names.map((text) => checkedName(name, text))
+    return names.map((text) => nameIn(name, text))
   }
 
   /** Returns a string of at most `max` characters. Throws `invalid_argument`. */
@@ -102,13 +116,22 @@ export class Parameters {
     return TRUE.has(this.text(name))
   }
 
-  #addForm(text: string): void {
-    for (const [name, value] of new URLSearchParams(text)) this.#add(name, value)
+  #addForm(fields: URLSearchParams): void {
+    for (const [name, value] of fields) this.#add(name, value)
   }
 
-  #addFields(fields: object): void {
-    for (const [name, value] of Object.entries(fields)) {
-      for (const text of textsOf(value)) this.#add(name, text)
+  #addJson(body: string): void {
+    // Also removes a byte-order mark.
+    const json = body.trim()
+    if (json === '') return
+    try {
+      JSON.parse(json)
+    } catch {
+      throw refusal('invalid_json', 'The body is not JSON.')
+    }
+    if (!json.startsWith('{')) return
+    for (const [name, value] of membersOf(json)) {
+      for (const item of itemsOf(value)) this.#add(name, textOf(item))
     }
   }
 
@@ -126,19 +149,12 @@ export function parseInt64(name: string, text: string): bigint {
   throw invalidArgument(`${name} must be an integer.`, { field: name })
 }
 
-function checkedName(name: string, text: string): string {
-  if (isName(text)) return text
-  const message =
-    text === '' ? `${name} is missing.` : `${name} must be ${formOfPattern(NAME_PATTERN)}.`
-  throw invalidArgument(message, { field: name })
+/** Spaces belong to a name, except in a list with commas. */
+function namesIn(text: string): readonly string[] {
+  const names = text.includes(',') ? text.split(',').map((name) => name.trim()) : [text]
+  return names.filter((name) => name !== '')
 }
 
 function plain(name: string): string {
   return PLAIN.test(name) ? name : name.toLowerCase().replaceAll('_', '')
-}
-
-function textsOf(value: unknown): readonly string[] {
-  if (value === null || value === undefined) return []
-  if (Array.isArray(value)) return value.flatMap(textsOf)
-  return [typeof value === 'string' ? value : JSON.stringify(value)]
 }

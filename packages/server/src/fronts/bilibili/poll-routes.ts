@@ -4,14 +4,14 @@
  * @module
  */
 
-import { invalidArgument, LIMITS } from '@rollcall/protocol'
+import { invalidArgument, LIMITS, originalName } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { sendPlain } from '../../http/frequent-calls.ts'
 import { send, sharedAnswerOf } from './answers.ts'
 import type { AppBodies } from './app-bodies.ts'
 import { NOT_FOUND, NOT_MODIFIED, OK } from './codes.ts'
-import { Parameters, parseInt64 } from './parameters.ts'
+import { APPS_MAX, LONG_URL, Parameters, parseInt64 } from './parameters.ts'
 import type { Poll, Polls } from './polls.ts'
 
 const schema = { hide: true }
@@ -36,7 +36,7 @@ export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesO
     return sendPlain(reply, sharedAnswerOf(request, body))
   })
 
-  app.get('/polls', { schema }, async (request, reply) => {
+  app.get('/polls', { schema, config: LONG_URL }, async (request, reply) => {
     const parameters = new Parameters(request)
     const since = readTimes(parameters)
     const poll = readPoll(request, parameters, since)
@@ -53,7 +53,9 @@ export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesO
 
 /** Only this answer has no `ttl`, and lists the missing apps in `error`. */
 function encode(byApp: string, missing: readonly string[]): string {
-  const error = JSON.stringify({ [NOT_FOUND]: missing.length > 0 ? missing : null })
+  const error = JSON.stringify({
+    [NOT_FOUND]: missing.length > 0 ? missing.map(originalName) : null,
+  })
   return `{"code":${OK},"data":${byApp},"error":${error},"message":"${OK}"}`
 }
 
@@ -73,8 +75,9 @@ function readPoll(request: FastifyRequest, parameters: Parameters, since: Poll['
 /** Returns each app with its time, the smaller one if it is repeated. Throws `invalid_argument`. */
 function readTimes(parameters: Parameters): ReadonlyMap<string, bigint> {
   const name = 'latest_timestamp'
-  const apps = parameters.names('appid', LIMITS.watchServicesMax)
-  const times = parameters.list(name).map((text) => parseInt64(name, text))
+  const texts = parameters.list(name)
+  const apps = parameters.names('appid', APPS_MAX, texts.length)
+  const times = texts.map((text) => parseInt64(name, text))
   if (times.length !== apps.length) {
     throw invalidArgument(`${name} must be given once for each appid.`, { field: name })
   }
@@ -89,6 +92,6 @@ function readTimes(parameters: Parameters): ReadonlyMap<string, bigint> {
 
 /** The original names the missing app only in this answer. */
 function notFound(reply: FastifyReply, app: string): FastifyReply {
-  const json = JSON.stringify({ code: NOT_FOUND, message: `${app} not found` })
+  const json = JSON.stringify({ code: NOT_FOUND, message: `${originalName(app)} not found` })
   return send(reply, NOT_FOUND, json)
 }

@@ -303,13 +303,15 @@ describe('errors', () => {
     ['polls with a negative time', 'polls', { appid: 'a', latest_timestamp: '-1' }],
     ['polls without a hostname', 'polls', { appid: 'a', latest_timestamp: '0', hostname: '' }],
     ['polls without an env', 'polls', { appid: 'a', latest_timestamp: '0', env: '' }],
-    ['polls with an invalid zone', 'polls', { appid: 'a', latest_timestamp: '0', zone: 'a b' }],
+    ['polls with an invalid zone', 'polls', { appid: 'a', latest_timestamp: '0', zone: '\uFFFD' }],
     ['poll without an app', 'poll', {}],
     ['poll without a hostname', 'poll', { appid: 'a', hostname: '' }],
   ])('rejects %s', async (_what, path, params) => {
     const s = await unchanged()
     const { answered } = await s.begin(path, params)
-    expect((await answered).text).toBe('{"code":-400,"message":"-400","ttl":1}')
+    expect((await answered).text).toMatch(
+      /^\{"code":-400,"message":"(appid|latest_timestamp|hostname|env|zone) [^"]+","ttl":1\}$/,
+    )
   })
 
   test('returns -503 beyond the limit of waiters', async () => {
@@ -320,11 +322,23 @@ describe('errors', () => {
     expect([status, text]).toEqual([200, '{"code":-503,"message":"-503","ttl":1}'])
   })
 
+  test('counts a poll as one waiter for every 256 apps', async () => {
+    await using s = await setUp({ limits: { watchersMax: 2 } })
+    const apps = Array.from({ length: 257 }, (_, at) => `a${at}`)
+    const large = await s.polls(apps, Array(257).fill('0') as string[])
+    expect((await (await s.polls('a', '0')).body).code).toBe(-503)
+    await s.register({ appid: 'a0' })
+    await s.t.clock.advance(0)
+    await large.answered
+    await s.polls('a', '0')
+    expect((await s.polls('a', '0')).isAnswered()).toBe(false)
+  })
+
   test('returns -509 for too many apps', async () => {
     await using s = await setUp()
     const { body } = await s.polls(
-      Array(257).fill('a') as string[],
-      Array(257).fill('0') as string[],
+      Array(2_049).fill('a') as string[],
+      Array(2_049).fill('0') as string[],
     )
     expect((await body).code).toBe(-509)
   })

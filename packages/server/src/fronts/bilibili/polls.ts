@@ -8,9 +8,10 @@
  * @module
  */
 
+import { LIMITS } from '@rollcall/protocol'
 import type { Instances } from '../../operations/index.ts'
 import type { FastifyReply } from 'fastify'
-import type { PollWaits } from '../shared/poll-waits.ts'
+import type { Listen, PollWaits } from '../shared/poll-waits.ts'
 import { sourceOf, type AppBodies, type AppBody } from './app-bodies.ts'
 import { UP } from './instances.ts'
 import type { KnownEmpties } from './known-empties.ts'
@@ -62,24 +63,21 @@ export class Polls {
    * `too_many_watchers`, and `shutting_down` when the node stops.
    */
   async wait(reply: FastifyReply, request: Poll): Promise<Found | undefined> {
-    const poll = this.#capped(request)
-    const found = this.#find(poll, poll.since.keys())
-    if (found) return found
-    return this.#options.waits.wait<Found>(reply, HOLD_MS, (tell) =>
+    const bodies = this.#bodies(request)
+    const poll = capped(request, bodies)
+    if (bodies.some((body) => this.#isNews(poll, body))) return this.#found(poll, bodies)
+    const listen: Listen<Found> = (tell) =>
       this.#subscribe(poll, (app) => {
-        const news = this.#find(poll, [app])
-        if (news) tell(news)
-      }),
-    )
+        // Only a wake-up that ends the poll reads the other apps.
+        if (this.#isNews(poll, this.body(poll, app))) tell(this.#found(poll, this.#bodies(poll)))
+      })
+    // A poll needs memory for each app, so it counts as the watches that would cover them.
+    const watchers = Math.ceil(poll.since.size / LIMITS.watchServicesMax)
+    return this.#options.waits.wait(reply, { waitMs: HOLD_MS, watchers }, listen)
   }
 
-  /** Limits times to those of this node, since a time from a node with a fast clock would hide the next change. */
-  #capped(poll: Poll): Poll {
-    const since = [...poll.since].map(([app, has]): [string, bigint] => {
-      const { latest } = this.body(poll, app)
-      return [app, has > latest ? latest : has]
-    })
-    return { ...poll, since: new Map(since) }
+  #bodies(poll: Poll): readonly AppBody[] {
+    return Array.from(poll.since.keys(), (app) => this.body(poll, app))
   }
 
   #subscribe({ instances, env, since }: Poll, act: (app: string) => void): () => void {
@@ -98,17 +96,12 @@ export class Polls {
     }
   }
 
-  /** Returns all newer apps if one of `apps` has news. Most wake-ups concern only one app. */
-  #find(poll: Poll, apps: Iterable<string>): Found | undefined {
-    let hasNews = false
-    for (const app of apps) hasNews ||= this.#isNews(poll, this.body(poll, app))
-    if (!hasNews) return undefined
-    const bodies = [...poll.since.keys()].map((app) => this.body(poll, app))
+  #found(poll: Poll, bodies: readonly AppBody[]): Found {
     const changed = bodies.filter((body) => isNewer(poll, body))
     for (const body of changed) {
       if (body.isEmpty) this.#options.knownEmpties.add(stateOf(poll, body), body.latest)
     }
-    const missing = bodies.filter((body) => !body.exists && !changed.includes(body))
+    const missing = bodies.filter((body) => !body.exists && !isNewer(poll, body))
     return { changed, missing: missing.map(({ app }) => app) }
   }
 
@@ -116,6 +109,15 @@ export class Polls {
     if (!isNewer(poll, body)) return false
     return !body.isEmpty || !this.#options.knownEmpties.has(stateOf(poll, body), body.latest)
   }
+}
+
+/** Limits times to those of this node, since a time from a node with a fast clock would hide the next change. */
+function capped(poll: Poll, bodies: readonly AppBody[]): Poll {
+  const ahead = bodies.filter(({ app, latest }) => (poll.since.get(app) ?? 0n) > latest)
+  if (ahead.length === 0) return poll
+  const since = new Map(poll.since)
+  for (const { app, latest } of ahead) since.set(app, latest)
+  return { ...poll, since }
 }
 
 /** A missing app is news only to a client that has a time for it. */

@@ -265,7 +265,9 @@ describe('callback', () => {
     async (callback) => {
       const s = await unchanged()
       const answer = await s.get('nodes', { callback })
-      expect(answer.text).toBe('{"code":-400,"message":"-400","ttl":1}')
+      expect(answer.text).toBe(
+        '{"code":-400,"message":"callback must be the name of a function.","ttl":1}',
+      )
       expect(answer.headers['content-type']).toMatch(/^application\/json/)
     },
   )

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { DISCOVERY_SERVICE, LIMITS } from '@rollcall/protocol'
+import { DISCOVERY_SERVICE, originalName } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import {
   effectiveStatus,
@@ -19,7 +19,7 @@ import { answerOf, checkCallback, envelope, headersOf, send, sharedAnswerOf } fr
 import type { AppBodies, AppBody, AppQuery } from './app-bodies.ts'
 import { NOT_FOUND, OK } from './codes.ts'
 import { encodeInstance, UP, WAITING } from './instances.ts'
-import { Parameters } from './parameters.ts'
+import { APPS_MAX, LONG_URL, Parameters } from './parameters.ts'
 
 /** A C++ client that expects `instances` to be a list, but cannot be configured to request one. */
 const FLAT_CLIENT = /^brpc\//
@@ -54,10 +54,11 @@ export function addReadRoutes(app: FastifyInstance, apps: AppBodies): void {
     method: 'GET',
     url: '/fetchs',
     schema,
+    config: LONG_URL,
     handle(request) {
       const parameters = new Parameters(request)
       const queryFor = reader(request, parameters)
-      const names = new Set(parameters.names('appid', LIMITS.watchServicesMax))
+      const names = new Set(parameters.names('appid', APPS_MAX))
       const found = [...names]
         .map((name) => read(apps, request, queryFor(name)))
         .filter((body) => body.exists)
@@ -106,6 +107,6 @@ function nodes(instances: Instances, { lost }: ClusterHealth) {
       const status = isUp ? NODE_UP : NODE_LOST
       // A node that also allows plain HTTP has its address with both schemes.
       const addrs = record.content.addresses.map((url) => url.replace(SCHEME, '').split('/', 1)[0])
-      return Array.from(new Set(addrs), (addr = '') => ({ addr, status, zone }))
+      return Array.from(new Set(addrs), (addr = '') => ({ addr, status, zone: originalName(zone) }))
     })
 }

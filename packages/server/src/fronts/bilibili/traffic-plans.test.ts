@@ -110,6 +110,9 @@ describe('a file', () => {
     const [one] = parsePlans(PLAN)
     expect(one?.key).toEqual({ env: 'default', service: 'web' })
     expect(parsePlans(`[${PLAN.replace('appid', 'app_id')}]`)).toEqual([one])
+    expect(parsePlans('{"appid":"a b","env":"e","clients":{"上海":{"zones":{}}}}')).toEqual([
+      { key: { env: 'e', service: 'a:_:00w:b' }, json: '{"clients":{"上海":{"zones":{}}}}' },
+    ])
     expect(parsePlans('[]')).toEqual([])
   })
 
@@ -117,10 +120,10 @@ describe('a file', () => {
     ['invalid JSON', '{'],
     ['a number instead of an object', '1'],
     ['no appid', '{"env":"default","clients":{}}'],
-    ['an invalid appid', '{"appid":"a b","env":"default","clients":{}}'],
+    ['an invalid appid', '{"appid":"","env":"default","clients":{}}'],
     ['no env', '{"appid":"web","clients":{}}'],
     ['no clients', '{"appid":"web","env":"default"}'],
-    ['an invalid zone', '{"appid":"web","env":"e","clients":{"a b":{"zones":{}}}}'],
+    ['an invalid zone', '{"appid":"web","env":"e","clients":{"":{"zones":{}}}}'],
     ['no zones', '{"appid":"web","env":"e","clients":{"z":{}}}'],
     [
       'the format of the original documentation',

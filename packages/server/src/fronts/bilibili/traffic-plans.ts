@@ -5,8 +5,9 @@
  * @module
  */
 
-import { parseJsonText, isName, formOfPattern, NAME_PATTERN } from '@rollcall/protocol'
+import { escapeName, parseJsonText } from '@rollcall/protocol'
 import { serviceKeyText, type ServiceKey } from '../../operations/index.ts'
+import { faultOfName } from '../shared/foreign-names.ts'
 
 /** A plan in the form that clients receive. */
 export interface TrafficPlan {
@@ -68,8 +69,8 @@ function parsePlan(value: unknown, at: number): TrafficPlan {
   const where = `plan ${at}`
   const { appid, app_id: appId, env, clients } = objectIn(value, where)
   const key = {
-    env: nameIn(env, `${where}.env`),
-    service: nameIn(appid ?? appId, `${where}.appid`),
+    env: escapeName(nameIn(env, `${where}.env`)),
+    service: escapeName(nameIn(appid ?? appId, `${where}.appid`)),
   }
   const zones = mapObject(clients, `${where}.clients`, parseZones)
   return { key, json: JSON.stringify({ clients: zones }) }
@@ -105,6 +106,8 @@ function objectIn(value: unknown, where: string): Readonly<Record<string, unknow
 }
 
 function nameIn(value: unknown, where: string): string {
-  if (typeof value === 'string' && isName(value)) return value
-  throw new Error(`${where} is not a valid name: use ${formOfPattern(NAME_PATTERN)}`)
+  if (typeof value !== 'string') throw new Error(`${where} is not a string`)
+  const fault = faultOfName(value)
+  if (fault === undefined) return value
+  throw new Error(`${where} has a name that ${fault}`)
 }

@@ -297,7 +297,7 @@ describe('errors', () => {
     {
       what: 'an invalid appid',
       path: 'register',
-      params: { ...A, appid: 'a b' },
+      params: { ...A, appid: '订'.repeat(42) },
       code: -400,
     },
     {
@@ -330,6 +330,7 @@ describe('errors', () => {
       params: { ...A, appid: 'infra.discovery' },
       code: -403,
     },
+    { what: 'port 99999', path: 'register', params: { ...A, addrs: 'h:99999' }, code: -400 },
     { what: 'renew without a zone', path: 'renew', params: { ...KEY, zone: '' }, code: -400 },
     {
       what: 'cancel without a hostname',
@@ -341,10 +342,9 @@ describe('errors', () => {
     const s = await unchanged()
     const before = s.t.plane.core.writes
     const answer = await s.post(path, params)
-    expect([answer.status, answer.text]).toEqual([
-      200,
-      `{"code":${code},"message":"${code}","ttl":1}`,
-    ])
+    const wrong = Object.entries(params).find(([name, value]) => value !== A[name])?.[0] ?? '?'
+    const message: unknown = code === -400 ? expect.stringMatching(`^${wrong}\\b`) : String(code)
+    expect([answer.status, answer.body]).toEqual([200, { code, message, ttl: 1 }])
     expect(answer.headers['kratos-status-code']).toBe(String(code))
     expect(s.t.plane.core.writes).toBe(before)
   })

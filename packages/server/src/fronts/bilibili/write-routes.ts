@@ -31,7 +31,7 @@ import {
   weightIn,
   type Found,
 } from './instances.ts'
-import { Parameters } from './parameters.ts'
+import { Parameters, type Sources } from './parameters.ts'
 
 const SET_MAX = 1_000
 const schema = { hide: true }
@@ -54,7 +54,7 @@ const OPERATIONS: Readonly<Record<string, readonly [string, Operation]>> = {
 
 export function addWriteRoutes(app: FastifyInstance): void {
   const errorHandler = goneFirst((request) =>
-    request.operations.instances.instance(keyIn(new Parameters(request))),
+    request.operations.instances.instance(keyIn(readableParameters(request))),
   )
   for (const [url, [name, operate]] of Object.entries(OPERATIONS)) {
     declareFrequent(app, {
@@ -76,6 +76,16 @@ export function addWriteRoutes(app: FastifyInstance): void {
         return answer(request, outcome)
       },
     })
+  }
+}
+
+/** Omits a body that is not JSON, since the query may name the instance. */
+function readableParameters({ url, headers, body }: Sources): Parameters {
+  try {
+    return new Parameters({ url, headers, body })
+  } catch (error) {
+    if (hasCode(error, 'invalid_json')) return new Parameters({ url, headers, body: undefined })
+    throw error
   }
 }
 
@@ -124,7 +134,7 @@ async function set(instances: Instances, parameters: Parameters): Promise<Outcom
   const known = keys.map((key) => {
     const found = lookUp(instances, key)
     if (found) return found
-    throw invalidArgument(`There is no instance "${key.id}".`, { field: 'hostname' })
+    throw invalidArgument(`hostname "${key.id}" is not registered.`, { field: 'hostname' })
   })
   const newer = known.find(({ instance }) => time !== undefined && time < contentTimeOf(instance))
   if (newer) return { code: CONFLICT, found: newer }

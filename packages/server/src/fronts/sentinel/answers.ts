@@ -6,6 +6,7 @@
  */
 
 import { Readable } from 'node:stream'
+import { escapeName, originalName } from '@rollcall/protocol'
 import type { FastifyReply } from 'fastify'
 import type { ListedMachine, SentinelApp, SentinelDirectory } from '../../operations/index.ts'
 import type { Failed } from '../shared/answer-failures.ts'
@@ -29,18 +30,23 @@ export function refuse(
   return send(reply, { success: false, code: INVALID, msg: message, data: null }, status)
 }
 
+/** Returns the names of all applications as their clients send them, sorted. */
+export function appNames(directory: SentinelDirectory): readonly string[] {
+  return directory.names().map(originalName).sort()
+}
+
 /** Streams all applications with their machines, so that the answer is never whole in memory. */
 export function sendApps(reply: FastifyReply, directory: SentinelDirectory): FastifyReply {
   return reply
     .code(200)
     .type(JSON_TYPE)
-    .send(Readable.from(encodeApps(directory, directory.names())))
+    .send(Readable.from(encodeApps(directory, appNames(directory))))
 }
 
 export function presentMachine(machine: ListedMachine) {
   const { app, hostname, ip, port, lastHeartbeatMs, isHealthy, version } = machine
   return {
-    app,
+    app: originalName(app),
     hostname,
     ip,
     port,
@@ -55,7 +61,7 @@ export function presentMachine(machine: ListedMachine) {
 function* encodeApps(directory: SentinelDirectory, names: readonly string[]): Iterable<string> {
   let separator = '{"success":true,"code":0,"msg":"success","data":['
   for (const name of names) {
-    const app = directory.find(name)
+    const app = directory.find(escapeName(name))
     if (!app) continue
     yield separator + JSON.stringify(presentApp(app))
     separator = ','
@@ -66,7 +72,7 @@ function* encodeApps(directory: SentinelDirectory, names: readonly string[]): It
 /** Nothing is `dead`, since the registry removes it at that time. */
 function presentApp({ app, machines, isShown }: SentinelApp) {
   return {
-    app,
+    app: originalName(app),
     appType: machines[0]?.appType ?? 0,
     machines: machines.map((machine) => {
       return { ...presentMachine(machine), appType: machine.appType, dead: false }

@@ -5,14 +5,14 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol'
+import { escapeName, RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyPluginAsync, FastifyRequest } from 'fastify'
 import { SENTINEL_ENV, toWrite } from '../../operations/index.ts'
 import { isFromBrowser } from '../../security/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeForms } from '../shared/form-fields.ts'
-import { fail, presentMachine, refuse, sendApps, succeed } from './answers.ts'
+import { appNames, fail, presentMachine, refuse, sendApps, succeed } from './answers.ts'
 import { addressOf, heartbeatOf } from './requests.ts'
 
 export interface SentinelOptions {
@@ -56,7 +56,7 @@ function addWrites(api: FastifyInstance): void {
     url: '/app/:app/machine/remove.json',
     handler: async (request, reply) => {
       const { sentinel } = request.operations
-      const { app } = request.params
+      const app = escapeName(request.params.app)
       request.operations.demand('sentinel.remove', [toWrite({ env: SENTINEL_ENV, service: app })])
       if (!sentinel.find(app)) return succeed(reply)
       const address = addressOf(request)
@@ -68,7 +68,7 @@ function addWrites(api: FastifyInstance): void {
 
 function addReads(api: FastifyInstance): void {
   api.get('/app/names.json', { schema }, ({ operations }, reply) =>
-    succeed(reply, operations.sentinel.names()),
+    succeed(reply, appNames(operations.sentinel)),
   )
 
   api.get('/app/briefinfos.json', { schema }, ({ operations }, reply) =>
@@ -78,8 +78,10 @@ function addReads(api: FastifyInstance): void {
   api.get<{ Params: { readonly app: string } }>(
     '/app/:app/machines.json',
     { schema },
-    ({ operations, params }, reply) =>
-      succeed(reply, operations.sentinel.find(params.app)?.machines.map(presentMachine) ?? null),
+    ({ operations, params }, reply) => {
+      const app = operations.sentinel.find(escapeName(params.app))
+      return succeed(reply, app?.machines.map(presentMachine) ?? null)
+    },
   )
 }
 

@@ -6,9 +6,10 @@
  */
 
 import { isIP } from 'node:net'
-import { invalidArgument, isName, LIMITS, RESERVED_PREFIX } from '@rollcall/protocol'
+import { escapeName, invalidArgument, isName, LIMITS, RESERVED_PREFIX } from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
 import type { Heartbeat } from '../../operations/index.ts'
+import { faultOfName } from '../shared/foreign-names.ts'
 import { Fields } from '../shared/form-fields.ts'
 
 const INTEGER = /^-?\d{1,9}$/
@@ -20,8 +21,7 @@ const IP_MAX_LENGTH = 128
 /** Throws `invalid_argument`. */
 export function heartbeatOf(request: FastifyRequest): Heartbeat {
   const fields = new Fields(request)
-  const app = fields.text('app')
-  if (!isName(app) || app.startsWith(RESERVED_PREFIX)) throw invalidArgument('invalid appName')
+  const app = appIn(fields.text('app'))
   const ip = fields.text('ip')
   if (isIP(ip) === 0 || !isName(ip)) {
     const shown = fields.has('ip') ? ip.slice(0, IP_MAX_LENGTH) : 'null'
@@ -42,6 +42,12 @@ export function addressOf(request: FastifyRequest): { ip: string; port: number }
   const fields = new Fields(request)
   const port = integerOf(fields, 'port')
   return port === undefined ? undefined : { ip: fields.text('ip'), port }
+}
+
+function appIn(text: string): string {
+  const isValid = text.trim() !== '' && faultOfName(text) === undefined
+  if (isValid && !text.startsWith(RESERVED_PREFIX)) return escapeName(text)
+  throw invalidArgument('invalid appName')
 }
 
 function integerOf(fields: Fields, name: string): number | undefined {

@@ -61,6 +61,14 @@ describe('a heartbeat', () => {
     expect(t.plane.stats().records).toBe(0)
   })
 
+  test('with port 0 lists a machine without an address', async () => {
+    await using t = await setUpApp()
+    expect(await get(t, '/registry/machine?app=shop&ip=10.0.0.1&port=0')).toEqual(DONE)
+    expect(await get(t, '/app/shop/machines.json')).toMatchObject({ data: [{ port: 0 }] })
+    const { body } = await t.api('GET /services/shop?env=infra.sentinel')
+    expect(body).toMatchObject({ instances: [{ addresses: [] }] })
+  })
+
   test('needs the token of the node', async () => {
     await using t = await setUpApp({ token: 'secret' })
     const line = `POST /registry/machine?${MACHINE}`

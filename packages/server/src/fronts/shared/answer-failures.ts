@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { RegistryError } from '@rollcall/protocol'
+import { withShownNames, type RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { expectedFailure } from '../../http/foreign-errors.ts'
 import { CHALLENGE, STATUS_OF } from '../../http/problem.ts'
@@ -50,5 +50,5 @@ export function answerFailures(
 /** A reserved name is `forbidden` too, but for every principal. */
 function refusalIn({ code, message, details }: RegistryError): Failed['refusal'] {
   const isRefused = code === 'unauthenticated' || (code === 'forbidden' && 'principal' in details)
-  return isRefused ? { status: STATUS_OF[code], message } : undefined
+  return isRefused ? { status: STATUS_OF[code], message: withShownNames(message) } : undefined
 }

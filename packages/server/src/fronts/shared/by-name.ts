@@ -12,6 +12,7 @@ import {
   type ServiceKey,
   type ShownInstance,
 } from '../../operations/index.ts'
+import { nameAsJson } from './foreign-names.ts'
 import { lastChangeOf } from './nanoseconds.ts'
 
 export interface ByName {
@@ -51,7 +52,7 @@ function* chunks(
       const latest = lastChangeOf(snapshot)
       for (const shown of snapshot.instances) parts.push(encode(shown, latest))
     }
-    yield `${separator}${JSON.stringify(name)}:[${parts.join(',')}]`
+    yield `${separator}${nameAsJson(name)}:[${parts.join(',')}]`
     separator = ','
   }
   yield `${named.size === 0 ? separator : ''}}${after}`

@@ -4,20 +4,20 @@
  * @module
  */
 
+import { Busboy } from '@fastify/busboy'
 import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 
 const MULTIPART = /^multipart\/form-data\b/i
-const URL_ENCODED = 'application/x-www-form-urlencoded'
 
 /** Parses the bodies of the routes that follow as forms, whatever their content type is. */
 export function takeForms(api: FastifyInstance): void {
   api.removeAllContentTypeParsers()
   const parse = async ({ headers }: FastifyRequest, body: Buffer): Promise<URLSearchParams> => {
-    // An empty body is not a valid multipart form.
-    if (body.length === 0) return new URLSearchParams()
     const type = headers['content-type'] ?? ''
-    return readForm(body, MULTIPART.test(type) ? type : URL_ENCODED)
+    // An empty body is not a valid multipart form.
+    const isMultipart = body.length > 0 && MULTIPART.test(type)
+    return isMultipart ? readMultipart(body, type) : new URLSearchParams(body.toString())
   }
   api.addContentTypeParser('*', { parseAs: 'buffer' }, parse)
 }
@@ -54,16 +54,23 @@ export class Fields {
   }
 }
 
-/** Parses a form with the parser of the platform. The value of a file is its content. */
-async function readForm(body: Buffer, type: string): Promise<URLSearchParams> {
-  const form = await new Response(body, { headers: { 'content-type': type } })
-    .formData()
-    .catch((error: unknown) => {
-      throw invalidArgument(`The form cannot be read: ${String(error)}.`)
-    })
+/** The value of a file is its content. Rejects with `invalid_argument`. */
+async function readMultipart(body: Buffer, type: string): Promise<URLSearchParams> {
   const fields = new URLSearchParams()
-  for (const [name, value] of form) {
-    fields.append(name, typeof value === 'string' ? value : await value.text())
+  try {
+    const parser = new Busboy({
+      headers: { 'content-type': type },
+      isPartAFile: () => false,
+      // The limit of the body applies. The parser would cut a longer value without an error.
+      limits: { fieldSize: body.length },
+    })
+    await new Promise((resolve, reject) => {
+      parser.on('field', (name, value) => fields.append(name, value))
+      parser.on('finish', () => resolve(undefined)).on('error', reject)
+      parser.end(body)
+    })
+  } catch (error) {
+    throw invalidArgument(`The form cannot be read: ${String(error)}.`)
   }
   return fields
 }

@@ -18,6 +18,12 @@ export interface PollWaitsOptions {
 /** Subscribes to changes, which arrive after the call; returns a function that unsubscribes. */
 export type Listen<News> = (tell: (news: News) => void) => () => void
 
+/** A wait that counts as several watchers. Any other is given as its milliseconds. */
+export interface Wait {
+  readonly waitMs: number
+  readonly watchers: number
+}
+
 export class PollWaits {
   readonly #options: PollWaitsOptions
   #count = 0
@@ -35,7 +41,12 @@ export class PollWaits {
    * Resolves with the change, or undefined without one. It subscribes before it returns, so a caller
    * that has just read the state misses no change. Throws `too_many_watchers`, `shutting_down`.
    */
-  wait<News>(reply: FastifyReply, waitMs: number, listen: Listen<News>): Promise<News | undefined> {
+  wait<News>(
+    reply: FastifyReply,
+    wait: number | Wait,
+    listen: Listen<News>,
+  ): Promise<News | undefined> {
+    const { waitMs, watchers } = typeof wait === 'number' ? { waitMs: wait, watchers: 1 } : wait
     if (waitMs === 0) return Promise.resolve(undefined)
     const { clock, waiters } = this.#options
     return new Promise((resolve, reject) => {
@@ -56,7 +67,7 @@ export class PollWaits {
         ends.push(
           waiters.enter(() => {
             fail(shuttingDown())
-          }),
+          }, watchers),
         )
         ends.push(listen(finish))
         ends.push(clock.after(waitMs, giveUp), whenGone(reply.request.raw, reply.raw, giveUp))
