@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import type { RollcallClient, TlsOptions } from '@rollcall/client'
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, storedName } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { Context, Environment } from './context.ts'
 import { parseDuration } from './durations.ts'
@@ -82,8 +82,8 @@ export function registrySettings(flags: RegistryFlags, env: Environment): Regist
       .filter((url) => url !== ''),
     token: flags.token ?? setIn(env, 'ROLLCALL_TOKEN'),
     ...tlsSettings(flags, env),
-    env: flags.env ?? setIn(env, 'ROLLCALL_ENV'),
-    zone: flags.zone ?? setIn(env, 'ROLLCALL_ZONE'),
+    env: optionalName(flags.env ?? setIn(env, 'ROLLCALL_ENV')),
+    zone: optionalName(flags.zone ?? setIn(env, 'ROLLCALL_ZONE')),
   }
 }
 
@@ -117,6 +117,10 @@ export function wantsJson(env: Environment): boolean {
 
 export function isOn(env: Environment, name: string): boolean {
   return ['1', 'true'].includes(env[name] ?? '')
+}
+
+function optionalName(typed: string | undefined): string | undefined {
+  return typed && storedName(typed)
 }
 
 function parseTimeout(text: string, what: string): number {

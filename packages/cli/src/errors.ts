@@ -5,7 +5,7 @@
  */
 
 import { CommanderError } from 'commander'
-import type { RegistryError } from '@rollcall/protocol'
+import { withShownNames, type RegistryError } from '@rollcall/protocol'
 import { jsonLine } from './output.ts'
 
 export const EXIT = { done: 0, failed: 1, wrongUsage: 2, notFound: 3 } as const
@@ -28,7 +28,7 @@ export function errorText(error: unknown, { json }: { json: boolean }): string |
   if (cause instanceof CommanderError && isShown(cause)) return undefined
   const { code, detail, details = {} } = problemOf(cause)
   if (json) return jsonLine({ type: `urn:rollcall:error:${code}`, code, detail, details })
-  return detail
+  return withShownNames(detail)
 }
 
 interface ShownProblem {

@@ -5,7 +5,7 @@
  */
 
 import type { Command } from 'commander'
-import { invalidArgument, type GroupSettings } from '@rollcall/protocol'
+import { invalidArgument, storedName, type GroupSettings } from '@rollcall/protocol'
 import { wholeNumber } from './numbers.ts'
 
 export interface SourceFlags {
@@ -28,9 +28,11 @@ export function settingsOf(flags: SourceFlags): GroupSettings | undefined {
   const { count, service, machines, sentinel } = flags
   const sources = [
     ...(count === undefined ? [] : [{ count }]),
-    ...(service === undefined ? [] : [{ service }]),
+    ...(service === undefined ? [] : [{ service: storedName(service) }]),
     ...(machines === undefined ? [] : [{ machines }]),
-    ...(sentinel === undefined ? [] : [{ sentinel }]),
+    ...(sentinel === undefined
+      ? []
+      : [{ sentinel: sentinel === '*' ? sentinel : storedName(sentinel) }]),
   ]
   const [source, ...others] = sources
   if (others.length === 0) return source && { source }

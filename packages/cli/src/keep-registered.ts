@@ -22,6 +22,8 @@ import {
 import {
   CHECKS_METADATA_KEY,
   checksText,
+  shownName,
+  withShownNames,
   type Instance,
   type RegistryError,
 } from '@rollcall/protocol'
@@ -107,7 +109,9 @@ export async function prepareProgram(
     // Copies of a program without an address differ in nothing else.
     spareId: `${host.hostname}:pid-${process.pid}`,
     onLost: (error) => {
-      io.err(`${service} is not registered: ${around.messageOf(error)}${outlookOf(error)}`)
+      io.err(
+        `${shownName(service)} is not registered: ${around.messageOf(error)}${outlookOf(error)}`,
+      )
     },
   })
   const { listings, listing, port } = opened
@@ -166,7 +170,7 @@ function open(
     onRegistered: (instance, { status, statusReason }) => {
       // Scripts take the first line for the sign that the program is ready.
       if (statusReason !== undefined && (status === 'starting' || !json)) return
-      io.out(json ? jsonLine(instance) : sentence(instance))
+      io.out(json ? jsonLine(instance) : withShownNames(sentence(instance)))
     },
   })
   return { listings, listing, port }

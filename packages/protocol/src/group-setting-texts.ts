@@ -5,6 +5,7 @@
  * @module
  */
 
+import { shownName } from './escaped-names.ts'
 import type { GroupSettings, ShardSource } from './group.ts'
 
 /** The settings of a group that does not name them. */
@@ -64,9 +65,9 @@ function sourceText(source: ShardSource): string {
   if ('count' in source) return `--count ${source.count}`
   if ('shards' in source) return `a list of ${source.shards.length} shards`
   if ('machines' in source) return `--machines ${shellWord(source.machines)}`
-  if ('sentinel' in source) return `--sentinel ${shellWord(source.sentinel)}`
-  if (source.env === undefined) return `--service ${shellWord(source.service)}`
-  return `the service ${source.service} of the env ${source.env}`
+  if ('sentinel' in source) return `--sentinel ${shellWord(shownName(source.sentinel))}`
+  if (source.env === undefined) return `--service ${shellWord(shownName(source.service))}`
+  return `the service ${shownName(source.service)} of the env ${shownName(source.env)}`
 }
 
 /** The order of a list has no meaning. */

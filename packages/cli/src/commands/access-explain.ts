@@ -9,6 +9,9 @@ import {
   AREAS,
   DISCOVERY_SERVICE,
   invalidArgument,
+  shownName,
+  storedName,
+  withShownNames,
   type AccessRule,
   type Area,
   type Decision,
@@ -57,7 +60,9 @@ export function addAccessExplain(access: Command, context: CommandContext): void
     if (flags.json ?? wantsJson(context.env)) {
       return out(jsonLine({ allowed: isAllowed, principal, ...need, rule: rule ?? null }))
     }
-    out(`"${principal}" ${isAllowed ? 'may' : 'may not'} ${server.describeNeed(need)}.`)
+    out(
+      `"${principal}" ${isAllowed ? 'may' : 'may not'} ${withShownNames(server.describeNeed(need))}.`,
+    )
     if (rule) out(`This rule of the policy "${rule.policy}" decides: ${ruleText(rule)}`)
     else if (isAllowed) out('It is built in, and has all rights.')
     else out(`No rule of its policies matches${need.below ? ' all of them' : ''}.`)
@@ -77,10 +82,11 @@ function needOf(
     throw invalidArgument(`The area ${area} has no names; omit "${name}".`)
   }
   const { env = 'default' } = registrySettings(flags, context.env)
+  const text = area === 'services' ? storedName(name ?? '') : (name ?? '')
   return {
     area,
     may,
-    name: (area === 'namespaces' ? name?.replaceAll(/^\/|\/$/g, '') : name) ?? '',
+    name: area === 'namespaces' ? text.replaceAll(/^\/|\/$/g, '') : text,
     ...(area === 'services' && { env }),
     ...((flags.prefix ?? name === undefined) && { below: 'all' }),
   }
@@ -107,7 +113,7 @@ function decide({ principals }: AccessFile, principal: string, need: Need): Deci
 
 /** As in the file. */
 function ruleText({ area, prefix, env, may }: AccessRule): string {
-  const quoted = `'${prefix.replaceAll("'", "''")}'`
+  const quoted = `'${(area === 'services' ? shownName(prefix) : prefix).replaceAll("'", "''")}'`
   const named = WITHOUT_NAMES.includes(area) ? '' : `, prefix: ${quoted}`
-  return `{ area: ${area}${named}${env === undefined ? '' : `, env: ${env}`}, may: ${may} }`
+  return `{ area: ${area}${named}${env === undefined ? '' : `, env: ${shownName(env)}`}, may: ${may} }`
 }

@@ -5,7 +5,14 @@
  */
 
 import type { Command } from 'commander'
-import { AUDIT_LINES_MAX, invalidArgument, type AuditLine } from '@rollcall/protocol'
+import {
+  AUDIT_LINES_MAX,
+  invalidArgument,
+  shownName,
+  storedName,
+  withShownNames,
+  type AuditLine,
+} from '@rollcall/protocol'
 import {
   connect,
   registrySettings,
@@ -42,11 +49,16 @@ export function addAudit(program: Command, context: CommandContext): void {
     const ofNodes = await Promise.all(
       registrySettings(flags, context.env).servers.map(async (server) => {
         await using connection = await connect({ ...flags, server }, context)
-        return await connection.client.audit({ principal, name, limit })
+        // Services have escaped names, and keys do not.
+        const names = new Set([name, name && storedName(name)])
+        const { client } = connection
+        return await Promise.all(
+          [...names].map((one) => client.audit({ principal, name: one, limit })),
+        )
       }),
     )
     const lines = ofNodes
-      .flat()
+      .flat(2)
       .sort((left, right) => Date.parse(left.time) - Date.parse(right.time))
       .slice(-limit)
     const { out } = context.io
@@ -65,5 +77,15 @@ function rowOf(line: AuditLine): string[] {
   const details = DETAILS.flatMap((field) => (line[field] ? `${field}=${line[field]}` : []))
   const outcome = repeated === undefined ? result : `${result} (${repeated} more)`
   const when = timeText(Date.parse(time))
-  return [when, node, principal, address, operation, name, details.join(' '), outcome]
+  const shown = line.env === undefined ? name : shownName(name)
+  return [
+    when,
+    node,
+    principal,
+    address,
+    operation,
+    shown,
+    withShownNames(details.join(' ')),
+    outcome,
+  ]
 }

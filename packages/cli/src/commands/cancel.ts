@@ -5,6 +5,7 @@
  */
 
 import type { Command } from 'commander'
+import { shownName, storedName } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { jsonLine } from '../output.ts'
@@ -18,13 +19,14 @@ export function addCancel(program: Command, context: CommandContext): void {
     .command('cancel')
     .alias('deregister')
     .description('remove an instance from its service')
-    .argument('<service>')
-    .argument('<id>')
+    .argument('<service>', '', storedName)
+    .argument('<id>', '', storedName)
     .addHelpText('after', HELP)
   withClientOptions(command).action(async (service: string, id: string, flags: ClientFlags) => {
     await using connection = await connect(flags, context)
     await connection.client.cancel({ service, id })
     const { out } = context.io
-    out(connection.json ? jsonLine({ cancelled: { service, id } }) : `Cancelled ${service} ${id}.`)
+    if (connection.json) out(jsonLine({ cancelled: { service, id } }))
+    else out(`Cancelled ${shownName(service)} ${shownName(id)}.`)
   })
 }

@@ -5,7 +5,7 @@
  */
 
 import type { Command } from 'commander'
-import type { Instance } from '@rollcall/protocol'
+import { storedName, withShownNames, type Instance } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { jsonLine } from '../output.ts'
@@ -30,13 +30,13 @@ function addKind(program: Command, kind: keyof typeof KINDS, context: CommandCon
   const command = program
     .command(kind)
     .description(description)
-    .argument('<service>')
-    .argument('<id>')
+    .argument('<service>', '', storedName)
+    .argument('<id>', '', storedName)
   return withClientOptions(command).action(
     async (service: string, id: string, flags: ClientFlags) => {
       await using connection = await connect(flags, context)
       const instance = await connection.client.patch({ service, id }, { statusOverride })
-      context.io.out(connection.json ? jsonLine(instance) : sentence(instance))
+      context.io.out(connection.json ? jsonLine(instance) : withShownNames(sentence(instance)))
     },
   )
 }

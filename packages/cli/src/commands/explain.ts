@@ -6,7 +6,14 @@
  */
 
 import type { Command } from 'commander'
-import { invalidArgument, type Explanation, type ServiceTimeline } from '@rollcall/protocol'
+import {
+  invalidArgument,
+  shownName,
+  storedName,
+  withShownNames,
+  type Explanation,
+  type ServiceTimeline,
+} from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext, Io } from '../context.ts'
@@ -23,8 +30,8 @@ export function addExplain(program: Command, context: CommandContext): void {
   const command = program
     .command('explain')
     .description('explain why a service or an instance is listed or missing')
-    .argument('<service>')
-    .argument('[id]')
+    .argument('<service>', '', storedName)
+    .argument('[id]', '', storedName)
     .option('--at <TIME>', 'explain why the service was short of instances then, such as 14:03')
     .option('--since <TIME>', 'explain its greatest loss since a time, such as 2h ago (2h)')
   withClientOptions(command).action(
@@ -63,11 +70,11 @@ function timesOf({ at, since }: ExplainFlags): { at?: number; since?: number } |
 
 function timelineOf({ sentences, events, eventCount, node }: ServiceTimeline, io: Io): string[] {
   const rows = events.map(({ at, id, event, status = '-', upCount, detail = '' }) => {
-    return [localTime(at), id, event, status, String(upCount), withLocalTimes(detail)]
+    return [localTime(at), shownName(id), event, status, String(upCount), withLocalTimes(detail)]
   })
   const omitted = eventCount - events.length
   return [
-    ...sentences.map(withLocalTimes),
+    ...sentences.map(withLocalTimes).map(withShownNames),
     `Answered by node ${node}.`,
     ...(rows.length === 0
       ? []
@@ -80,13 +87,15 @@ function linesOf(
   { verdict, sentence, elsewhere, similar = [], history, node }: Explanation,
   io: Io,
 ): string[] {
-  const places = elsewhere.map(({ env, zone, id }) => [env, zone, id])
-  const names = similar.map(({ env, zone = '', service, id = '' }) => [env, zone, service, id])
+  const places = elsewhere.map(({ env, zone, id }) => [env, zone, id].map(shownName))
+  const names = similar.map(({ env, zone = '', service, id = '' }) =>
+    [env, zone, service, id].map(shownName),
+  )
   const events = history.map(({ at, event, node: on, detail = '' }) => {
     return [timeText(at), event, on, detail]
   })
   return [
-    `${verdict}: ${sentence}`,
+    `${verdict}: ${withShownNames(sentence)}`,
     `Answered by node ${node}.`,
     ...(places.length === 0 ? [] : ['', ...tableLines(['ELSEWHERE IN', 'ZONE', 'ID'], places, io)]),
     ...(names.length === 0

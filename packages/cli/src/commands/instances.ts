@@ -5,7 +5,7 @@
  */
 
 import type { Command } from 'commander'
-import type { Instance } from '@rollcall/protocol'
+import { shownName, storedName, type Instance } from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
 import {
   connect,
@@ -26,8 +26,8 @@ export function addInstances(program: Command, context: CommandContext): void {
   const command = program
     .command('instances')
     .description('list the instances of a service')
-    .argument('<service>')
-    .option('--near <ZONE>', 'list the instances of ZONE first')
+    .argument('<service>', '', storedName)
+    .option('--near <ZONE>', 'list the instances of ZONE first', storedName)
   withClientOptions(withFilters(command)).action(async (service: string, flags: Flags) => {
     await using connection = await connect(flags, context)
     const { near } = flags
@@ -53,9 +53,7 @@ export function addInstances(program: Command, context: CommandContext): void {
 function rowOf(instance: Instance): string[] {
   const { id, env, zone, status, addresses, version, weight, tags } = instance
   return [
-    id,
-    env,
-    zone,
+    ...[id, env, zone].map(shownName),
     status,
     addresses.join(',') || '-',
     version || '-',

@@ -5,7 +5,12 @@
  */
 
 import { Argument, type Command } from 'commander'
-import { PROTECTION_ACTIONS, type ProtectionAction } from '@rollcall/protocol'
+import {
+  PROTECTION_ACTIONS,
+  shownName,
+  storedName,
+  type ProtectionAction,
+} from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { jsonLine } from '../output.ts'
@@ -15,7 +20,7 @@ export function addProtection(program: Command, context: CommandContext): void {
   const command = program
     .command('protection')
     .description('end the protection of a service now, or forbid or allow it from now on')
-    .argument('<service>')
+    .argument('<service>', '', storedName)
     .addArgument(new Argument('<action>').choices(PROTECTION_ACTIONS))
   withClientOptions(command).action(
     async (service: string, action: ProtectionAction, flags: ClientFlags) => {
@@ -28,7 +33,7 @@ export function addProtection(program: Command, context: CommandContext): void {
       }
       const may = answer.forbidden ? 'forbidden' : 'allowed'
       out(
-        `Protection of ${service} is ${may}. ${protectedText(answer.protected) ?? 'It holds nothing.'}`,
+        `Protection of ${shownName(service)} is ${may}. ${protectedText(answer.protected) ?? 'It holds nothing.'}`,
       )
     },
   )

@@ -5,7 +5,7 @@
  */
 
 import { registerPersistent, type Host } from '@rollcall/client/listing'
-import { checksText, shellWord, type Check } from '@rollcall/protocol'
+import { checksText, shellWord, shownName, type Check } from '@rollcall/protocol'
 import type { Connection } from '../client-options.ts'
 import type { Io } from '../context.ts'
 import type { Wanted } from '../keep-registered.ts'
@@ -24,8 +24,11 @@ export async function storeInstance(
     return
   }
   const { service, id, env, zone } = instance
-  const words = `${shellWord(service)} ${shellWord(id)}`
-  out(`Registered ${service} ${id} in ${env}/${zone}. It stays until "rollcall cancel ${words}".`)
+  const place = `${shownName(env)}/${shownName(zone)}`
+  const words = `${shellWord(shownName(service))} ${shellWord(shownName(id))}`
+  out(
+    `Registered ${shownName(service)} ${shownName(id)} in ${place}. It stays until "rollcall cancel ${words}".`,
+  )
   if (checks.length === 0) return
   out(`The nodes check it with ${checksText(checks)}; "rollcall explain ${words}" has the result.`)
 }

@@ -9,8 +9,10 @@ import type { Command } from 'commander'
 import type { Registration } from '@rollcall/client'
 import {
   ADDRESS_PATTERN,
-  LIMITS,
+  checkPorts,
   invalidArgument,
+  LIMITS,
+  storedName,
   type Check,
   type InstanceStatus,
 } from '@rollcall/protocol'
@@ -55,7 +57,7 @@ export function addRegister(program: Command, context: CommandContext): void {
     .command('register')
     .description('register an instance, renew it until interrupted, then cancel it')
     .usage('[options] <service> [id] [-- COMMAND]')
-    .argument('<service>')
+    .argument('<service>', '', storedName)
     .argument('[id]', 'default: the name of this machine, with the port if the name is in use')
     .argument('[command...]', 'a program to run, with its arguments')
     .option(
@@ -98,7 +100,11 @@ export function addRegister(program: Command, context: CommandContext): void {
       if (flags.grace !== undefined && program.length === 0) {
         context.warn('--grace has no effect without a command to run.')
       }
-      await register({ service, id: count === 1 ? id : undefined }, flags, context)
+      await register(
+        { service, id: count === 1 ? storedName(id ?? '') : undefined },
+        flags,
+        context,
+      )
     },
   )
 }
@@ -167,6 +173,7 @@ function bodyOf(flags: Flags): Registration['body'] {
     const form = 'scheme://host:port, such as http://10.0.0.5:8080'
     throw invalidArgument(`--address must be ${form}, not "${wrong}".`)
   }
+  checkPorts(address)
   const optional = { hostname, version, weight, tags: tag && [...tag], status, ttlMs: ttl }
   const more = { metadata: meta && { ...meta }, removeAfterDownMs: flags.removeAfterDown }
   return { addresses: [...address], ...present({ ...optional, ...more }) }

@@ -5,7 +5,7 @@
  */
 
 import type { Command } from 'commander'
-import type { ServiceSummary } from '@rollcall/protocol'
+import { shownName, storedName, type ServiceSummary } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { jsonLine, tableLines } from '../output.ts'
@@ -21,7 +21,7 @@ export function addServices(program: Command, context: CommandContext): void {
   const command = program
     .command('services')
     .description('list services')
-    .option('--prefix <TEXT>', 'only services whose name starts with TEXT')
+    .option('--prefix <TEXT>', 'only services whose name starts with TEXT', storedName)
   withClientOptions(command).action(async (flags: Flags) => {
     await using connection = await connect(flags, context)
     const services: ServiceSummary[] = []
@@ -36,7 +36,14 @@ export function addServices(program: Command, context: CommandContext): void {
 
 function rowOf(summary: ServiceSummary): string[] {
   const { service, env, instanceCount, upCount, zones } = summary
-  const counts = Object.entries(zones).map(([zone, count]) => `${zone}:${count}`)
+  const counts = Object.entries(zones).map(([zone, count]) => `${shownName(zone)}:${count}`)
   const reason = summary.protected?.reason ?? '-'
-  return [service, env, String(instanceCount), String(upCount), counts.join(',') || '-', reason]
+  return [
+    shownName(service),
+    shownName(env),
+    String(instanceCount),
+    String(upCount),
+    counts.join(',') || '-',
+    reason,
+  ]
 }

@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import type { WatchEvent } from '@rollcall/client'
-import type { Instance } from '@rollcall/protocol'
+import { shownName, storedName, type Instance } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { filtersOf, withFilters, type FilterFlags } from '../filters.ts'
@@ -23,7 +23,11 @@ export function addWatch(program: Command, context: CommandContext): void {
   withClientOptions(withFilters(command)).action(async (services: string[], flags: Flags) => {
     await using connection = await connect(flags, context)
     using lifetime = context.openLifetime()
-    const query = { ...filtersOf(flags), services, signal: lifetime.signal }
+    const query = {
+      ...filtersOf(flags),
+      services: services.map(storedName),
+      signal: lifetime.signal,
+    }
     const { out } = context.io
     for await (const event of connection.client.watch(query)) {
       if (connection.json) out(jsonLine(event))
@@ -39,14 +43,14 @@ function linesOf(event: WatchEvent): readonly string[] {
     const { service, upserted, removed } = event.data
     return [
       ...upserted.map((instance) => `+ ${instanceText(instance)}`),
-      ...removed.map(({ zone, id, reason }) => `- ${service} ${id} ${zone} ${reason}`),
+      ...removed.map(({ zone, id, reason }) => `- ${wordsOf(service, id, zone)} ${reason}`),
     ]
   }
   const { service, env, known, instances } = event.data
   const count = instances.length === 1 ? '1 instance' : `${instances.length} instances`
   const protection = protectedText(event.data.protected)
   return [
-    `* ${service} in ${env}: ${known ? count : 'never seen here'}`,
+    `* ${wordsOf(service)} in ${wordsOf(env)}: ${known ? count : 'never seen here'}`,
     ...(protection === undefined ? [] : [`* ${protection}`]),
     ...instances.map((instance) => `= ${instanceText(instance)}`),
   ]
@@ -54,5 +58,11 @@ function linesOf(event: WatchEvent): readonly string[] {
 
 function instanceText({ service, id, zone, status, addresses, heldSince }: Instance): string {
   const held = heldSince === undefined ? [] : ['held']
-  return [service, id, zone, status, ...addresses, ...held].join(' ')
+  return [wordsOf(service, id, zone), status, ...addresses, ...held].join(' ')
+}
+
+/** Quotes a name with a space, since spaces separate the fields of a line. */
+function wordsOf(...names: readonly string[]): string {
+  const shown = names.map(shownName)
+  return shown.map((name) => (/[ "]/.test(name) ? JSON.stringify(name) : name)).join(' ')
 }

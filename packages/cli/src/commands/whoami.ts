@@ -5,7 +5,13 @@
  */
 
 import type { Command } from 'commander'
-import { hasCode, RegistryError, type AccessRule, type Identity } from '@rollcall/protocol'
+import {
+  hasCode,
+  RegistryError,
+  shownName,
+  type AccessRule,
+  type Identity,
+} from '@rollcall/protocol'
 import {
   connect,
   registrySettings,
@@ -49,7 +55,8 @@ function sentence({ principal, by, address, allRights, rules }: Identity): strin
 }
 
 function rowOf({ area, prefix, env, may, policy }: AccessRule): string[] {
-  return [area, prefix || '(all)', env ?? (area === 'services' ? '(all)' : '-'), may, policy]
+  if (area !== 'services') return [area, prefix || '(all)', '-', may, policy]
+  return [area, shownName(prefix) || '(all)', shownName(env ?? '(all)'), may, policy]
 }
 
 /** The address shows why a network of the access file does not match. */

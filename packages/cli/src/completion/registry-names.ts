@@ -5,7 +5,7 @@
  */
 
 import type { RollcallClient } from '@rollcall/client'
-import { LIMITS } from '@rollcall/protocol'
+import { LIMITS, storedName } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { connect } from '../client-options.ts'
 import type { Context } from '../context.ts'
@@ -26,7 +26,7 @@ const LOOKUPS: Readonly<Record<NameKind, Lookup>> = {
     return services.map(({ service }) => service)
   },
   async instance(client, { operands: [service = ''] }) {
-    return (await client.service(service))?.instances.map(({ id }) => id) ?? []
+    return (await client.service(storedName(service)))?.instances.map(({ id }) => id) ?? []
   },
   // Like files, keys complete up to their next slash.
   key: (client, { prefix }) =>

@@ -2,6 +2,7 @@ import { expect, test, vi } from 'vitest'
 import { openRegistry } from '../testing/registry.ts'
 
 const REGISTER = 'register a b --address http://127.0.0.1:1'
+const LONG = 'x'.repeat(129)
 
 test.each([
   ['register a b --address nowhere', /^--address must be .*:\/\/.*, not "nowhere"\.$/],
@@ -11,12 +12,12 @@ test.each([
     `${REGISTER} --tag ${'x'.repeat(200)}`,
     /^--tag needs 200, but the limit for tag characters is 128\.$/,
   ],
-  ['services --env a..b', /^--env must be /],
-  ['instances a --zone a..b', /^--zone must be /],
+  [`services --env ${LONG}`, /^--env must be /],
+  [`instances a --zone ${LONG}`, /^--zone must be /],
   ['ns create a/B', /^The argument <path> must be .*, not "B"\.$/],
   ['locks --server 127.0.0.1:1', /^--server: .* must be a URL /],
   ['locks --token é', /^--token: /],
-  ['drain a..b c', /^The argument <service> must be /],
+  [`drain ${LONG} c`, /^The argument <service> must be /],
   ['work g --count 1 --weight 0 -- true', /^--weight/],
   [`work g --count 1 --label k=${'x'.repeat(2_000)} -- true`, /^--label /],
   ['group put g --count 1 --grace 9999999m', /^--grace must be at most 1440m\.$/],
@@ -42,7 +43,7 @@ test('register names the option also while it runs a program', async () => {
 
 test('names a variable, and keeps the details for programs', async () => {
   await using registry = await openRegistry()
-  const { err } = await registry.run(['services', '--json'], { env: { ROLLCALL_ENV: 'a b' } })
+  const { err } = await registry.run(['services', '--json'], { env: { ROLLCALL_ENV: LONG } })
   expect(JSON.parse(err.join(''))).toMatchObject({
     code: 'invalid_argument',
     detail: expect.stringMatching(/^ROLLCALL_ENV must be /),
