@@ -155,7 +155,7 @@ const GARBAGE: readonly Uint8Array[] = [
   'hello\r\n\r\n',
   'GET\r\n\r\n',
   'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n',
-  `GET / HTTP/1.1\r\nhost: x\r\nx: ${'y'.repeat(80_000)}\r\n\r\n`,
+  `GET / HTTP/1.1\r\nhost: x\r\nx: ${'y'.repeat(140_000)}\r\n\r\n`,
   'PUT / HTTP/1.1\r\nhost: x\r\ncontent-length: -1\r\n\r\n',
   'PUT / HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\nzz\r\n',
   '\u0016\u0003\u0001\u0002\u0000\u0001\u0000\u0001\u00fc\u0003\u0003',
