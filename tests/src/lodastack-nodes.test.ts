@@ -11,7 +11,7 @@ import { Lodastack } from './support/lodastack.ts'
 import { startServer } from './support/spawn-server.ts'
 
 const SOON = { everyMs: 50 }
-/** An active machine. If its rows are deleted, a node adds them again after two checks. */
+/** An active machine. If its rows are deleted, a node ends its report at the next check. */
 const CANARY = 'canary'
 
 test('agents are registered once and renamed once, even if their requests go to different nodes', async () => {
@@ -56,14 +56,18 @@ test('agents are registered once and renamed once, even if their requests go to 
     await a.send('DELETE', '/resource/list', [{ ns: '', type: 'machine', resourceid: CANARY }])
     await until(
       `machines were checked ${time}`,
-      async () => (await hostnamesOf(a)).includes(CANARY) || undefined,
+      async () => !(await agentsOf(a)).includes(CANARY) || undefined,
       { everyMs: 100 },
     )
+    expect(await hostnamesOf(a)).not.toContain(CANARY)
+    await report(a, CANARY)
   }
   for (const client of [a, b]) {
     await until(
       'the canary is registered',
-      async () => (await hostnamesOf(client)).includes(CANARY) || undefined,
+      async () =>
+        [await hostnamesOf(client), await agentsOf(client)].every((all) => all.includes(CANARY)) ||
+        undefined,
       SOON,
     )
     expect(await hostnamesOf(client)).toEqual([CANARY, ...renamed, ...renamed].sort())

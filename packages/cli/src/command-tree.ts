@@ -23,6 +23,7 @@ import { addLeaders } from './commands/leaders.ts'
 import { addLease } from './commands/lease.ts'
 import { addLock } from './commands/lock.ts'
 import { addLocks } from './commands/locks.ts'
+import { addLodastack } from './commands/lodastack.ts'
 import { addMembers } from './commands/members.ts'
 import { addNs } from './commands/ns.ts'
 import { addProtection } from './commands/protection.ts'
@@ -62,7 +63,7 @@ const TOPICS: Readonly<Record<string, readonly AddCommand[]>> = {
   ],
   'Locks, leaders and worker groups': [addLock, addLocks, addLeader, addLeaders, addWork, addGroup],
   'Keys and leases': [addKv, addTxn, addLease],
-  'Namespaces and resources': [addNs, addResource, addSearch],
+  'Namespaces and resources': [addNs, addResource, addSearch, addLodastack],
   'Operate a cluster': [addMembers, addDoctor, addBackup, addRestore],
   Access: [addWhoami, addAccess, addAudit],
   Help: [addCompletion, addHelp],

@@ -80,6 +80,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'lease revoke': ['rollcall lease revoke 1798233778000042'],
   'lease run': ['rollcall lease run --ttl 15s --put workers/w1=here -- ./worker.sh'],
 
+  'lodastack init': ['rollcall lodastack init'],
   'ns list': ['rollcall ns list', 'rollcall ns list shop --depth 1'],
   'ns tree': ['rollcall ns tree shop'],
   'ns get': ['rollcall ns get shop/db'],

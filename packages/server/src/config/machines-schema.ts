@@ -26,7 +26,7 @@ export const MachinesSchema = Type.Object(
       default: true,
       ...notes({
         description:
-          'Adds a present machine that is in no namespace to every leaf with a `match` for its hostname, or else to `pool`.',
+          'Adds a present machine that is in no namespace to every leaf with a `match` for its hostname, or else to `pool`. A removed machine returns only with a new heartbeat or report of its agent.',
         changing: 'When false, only clients add machines to namespaces.',
       }),
     }),

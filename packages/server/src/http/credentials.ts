@@ -18,9 +18,15 @@ export function credentialsOf(
   return {
     method,
     path,
-    authorizationHeader: headers.authorization,
+    authorizationHeader: headers.authorization ?? lodastackToken(path, headers),
     certificateNames: certificateNamesOf(socket),
     address: socket.remoteAddress,
     forwardedFor: headers['x-forwarded-for']?.toString(),
   }
+}
+
+/** The clients of lodastack send their token in a header of their own. */
+function lodastackToken(path: string, { authtoken }: IncomingHttpHeaders): string | undefined {
+  if (typeof authtoken !== 'string' || authtoken === '') return undefined
+  return path.startsWith('/api/v1/') ? `Bearer ${authtoken}` : undefined
 }

@@ -8,7 +8,6 @@
  */
 
 import { invariant, type Clock, type Logger, type Random } from '@rollcall/runtime'
-import { limitExceeded } from '@rollcall/protocol/errors'
 import type { InstanceKey } from './record/instance-key.ts'
 import {
   DISCOVERY_SERVICE,
@@ -28,6 +27,7 @@ import { HybridClock } from './record/hybrid-clock.ts'
 import type { InstanceMetrics } from './instance-metrics.ts'
 import { LapseLog } from './lapse-log.ts'
 import { Memory } from './memory.ts'
+import { checkRoom } from './room.ts'
 import { merge } from './record/merge.ts'
 import { NOBODY, type Neighbours, type OtherZones } from './neighbours.ts'
 import type { Spreading, ZoneWrite } from './spreading.ts'
@@ -161,10 +161,7 @@ export class PlaneCore {
 
   /** Returns `found`, or a new entry if there is none. Throws `limit_exceeded` when another live instance does not fit. */
   takeForLife(key: InstanceKey, found: Entry | undefined): Entry {
-    const { instancesMax } = this.options.limits
-    if (this.liveCount >= instancesMax && !(found && isLive(found.record))) {
-      throw limitExceeded('instances', instancesMax, this.liveCount + 1)
-    }
+    checkRoom(this, found)
     return found ?? this.table.take(key, this.feed.revision)
   }
 

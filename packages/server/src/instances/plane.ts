@@ -12,7 +12,7 @@ import { cancel } from './cancel.ts'
 import { gapOf, type Gap } from './completeness.ts'
 import type { ChangeListener } from './change-feed.ts'
 import { SHIP_WAIT_MS, SLICE_MS, TICK_MS } from './constants.ts'
-import type { ShownInstance } from './entry.ts'
+import type { Entry, ShownInstance } from './entry.ts'
 import { explain, type Explanation, type ExplainQuery } from './explain.ts'
 import type { FactsRequest } from './record/facts.ts'
 import { find, findGuests, findShown, instanceNotFound, resolve } from './find.ts'
@@ -25,7 +25,7 @@ import type { StoredInstance, Patch } from './record/record.ts'
 import { PlaneCore, type PlaneOptions } from './plane-core.ts'
 import type { Spreading } from './spreading.ts'
 import { forbidsProtection, policyOf, type ProtectionState } from './protection/protection.ts'
-import { checkName, register, registerSelf, type RegisterRequest } from './register.ts'
+import { checkLimits, checkName, register, registerSelf, type RegisterRequest } from './register.ts'
 import { renew, renewLive, renewMany, type Evidence } from './renew.ts'
 import { resume, tokenOf, type Resumption } from './resume.ts'
 import { rollOf, type Roll } from './roll.ts'
@@ -143,6 +143,11 @@ export class InstancePlane implements Actor {
     const { outcome, entry } = register(this.#core, request)
     const instance = shown(entry, request.ref)
     return { created: outcome === 'created', isRenewal: outcome === 'renewed', instance }
+  }
+
+  /** Throws `limit_exceeded` if `register` would, and changes nothing. */
+  checkLimits(request: RegisterRequest): void {
+    checkLimits(this.#core, request)
   }
 
   /** Registers the node itself as an instance of the registry. */
@@ -387,11 +392,7 @@ export class InstancePlane implements Actor {
   }
 }
 
-function shown(entry: { isShown(): boolean }, ref: InstanceRef): ShownInstance {
-  if (!isShown(entry)) throw instanceNotFound(ref)
+function shown(entry: Entry, ref: InstanceRef): ShownInstance {
+  if (!entry.isShown()) throw instanceNotFound(ref)
   return entry
-}
-
-function isShown(entry: { isShown(): boolean }): entry is ShownInstance & typeof entry {
-  return entry.isShown()
 }

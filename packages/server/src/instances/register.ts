@@ -26,6 +26,7 @@ import {
   type LiveRecord,
 } from './record/record.ts'
 import { renewEntry } from './renew.ts'
+import { checkRoom } from './room.ts'
 import { CLIENT, compareStamps, lifetimeOf, type Stamp } from './record/stamp.ts'
 
 export interface RegisterRequest extends Spreading {
@@ -71,6 +72,12 @@ export function register(core: PlaneCore, request: RegisterRequest) {
   })
   metrics.registered(outcome)
   return { outcome, entry }
+}
+
+/** Throws `limit_exceeded` if `register` would, and changes nothing. */
+export function checkLimits(core: PlaneCore, { ref, facts }: RegisterRequest): void {
+  completeFacts(facts, core.options.limits.defaultTtlMs)
+  checkRoom(core, find(core, ref))
 }
 
 /** Registers the node itself under a reserved name. The registration never lapses. */

@@ -339,6 +339,7 @@ export class RegistryNode implements Actor {
       certificate: this.#certificate,
       limits: config.limits,
       reportTtlMs: config.machines.reportTtlMs,
+      registersMachines: config.machines.register,
       clock,
       log,
       metrics,

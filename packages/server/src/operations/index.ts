@@ -30,7 +30,7 @@ export type CatalogMembers = NonNullable<Operations['catalogMembers']>
 
 // Their arguments and results, and pure functions of these.
 export { directAddress } from '../security/index.ts'
-export { isDefinition, SENTINEL_ENV } from '../bridges/index.ts'
+export { isDefinition, PLACED_AT, REPORT_TAG, SENTINEL_ENV } from '../bridges/index.ts'
 export type { Heartbeat, ListedMachine, SentinelApp, ShardCounts } from '../bridges/index.ts'
 export {
   ackOf,
@@ -40,6 +40,7 @@ export {
   keyNotFound,
   leaseNotFound,
   MACHINE,
+  OWN_TYPES,
   reportOf,
   Slices,
   unreleased,

@@ -1,6 +1,6 @@
 /**
  * Finds out who is calling: by the token, else by the client certificate, else by the network. Only
- * the health routes and the files of the dashboard are open to everybody.
+ * the health routes, the files of the dashboard and lodastack's sign-in are open to everybody.
  *
  * @module
  */
@@ -15,6 +15,8 @@ import { clientAddress, Networks, parseNetwork } from './networks.ts'
 const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz'])
 /** Static files without data of the registry. The sign-in page has to load without a token. */
 const FILES = /^\/($|ui$|ui\/)/
+/** The sign-in of lodastack has the token in its form, and checks it there. */
+const SIGN_IN = '/api/v1/user/signin'
 
 export interface Credentials {
   /** Only GET and HEAD read files. Omitted when the path is not a file. */
@@ -117,6 +119,7 @@ export function bearerToken(header: string | undefined): string | undefined {
 
 function isOpen({ method, path }: Credentials): boolean {
   if (HEALTH_PATHS.has(path) || (method === 'OPTIONS' && path === '/')) return true
+  if (method === 'POST' && path === SIGN_IN) return true
   return (method === 'GET' || method === 'HEAD') && FILES.test(path)
 }
 

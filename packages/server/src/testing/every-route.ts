@@ -42,6 +42,8 @@ export const OPEN_ROUTES: readonly string[] = [
   'GET /docs/{path}',
   `GET ${BASE}/overview`,
   `GET ${BASE}/whoami`,
+  'POST /api/v1/user/signin',
+  'GET /api/v1/user/signout',
 ]
 
 /** The first match decides. */
@@ -139,6 +141,8 @@ const DB = { ns: 'db.shop.root', type: 'machine' }
 const IN_DB = 'ns=db.shop.root&type=machine'
 const update = { os: 'linux' }
 const BOTH = ['services', 'namespaces'] as const
+const GROUP = 'gname=root.shop-qa'
+const PANEL = 'ns=shop.root&dindex=0&pindex=0'
 const LODASTACK = [
   tree.writes(`POST ${V1}/ns?ns=shop.root&name=old&type=0`),
   tree.writes(`PUT ${V1}/ns?ns=old.shop.root&name=older`),
@@ -161,6 +165,29 @@ const LODASTACK = [
   tree.writes(`DELETE ${V1}/resource?${IN_DB}&resourceid=r1`),
   tree.writes(`DELETE ${V1}/resource/list`, { body: [{ type: 'machine', resourceid: 'g3' }] }),
   tree.writes(`DELETE ${V1}/resource/collect?${IN_DB}&measurements=PROC.nginx.cpu`),
+  tree.writes(`POST ${V1}/perm/group?ns=shop.root&gname=qa`),
+  tree.writes(`PUT ${V1}/perm/group/member?${GROUP}&members=ann`),
+  tree.writes(`PUT ${V1}/perm/group/item?${GROUP}&items=a`),
+  tree.writes(`PUT ${V1}/perm/user?username=ann`),
+  ...['perm', 'event'].flatMap((at) => [
+    tree.reads(`GET ${V1}/${at}/group?${GROUP}`),
+    tree.reads(`GET ${V1}/${at}/user/list?usernames=ann`),
+  ]),
+  tree.reads(`GET ${V1}/perm/group/list?ns=shop.root`),
+  tree.reads(`GET ${V1}/perm/user?username=ann`),
+  tree.writes(`DELETE ${V1}/perm/user?username=ann`),
+  tree.writes(`DELETE ${V1}/perm/group?${GROUP}`),
+  tree.reads(`GET ${V1}/perm/check`, { headers: { ns: 'shop.root' } }),
+  tree.writes(`POST,PUT,DELETE ${V1}/perm/check`, { headers: { ns: 'shop.root' } }),
+  tree.writes(`POST ${V1}/dashboard?${PANEL}`, { body: [] }),
+  ...['add', 'panel', 'target'].map((at) =>
+    tree.writes(`POST ${V1}/dashboard/${at}?${PANEL}`, { body: {} }),
+  ),
+  tree.writes(`PUT ${V1}/dashboard/panel/order?${PANEL}`, { body: [0] }),
+  tree.reads(`GET ${V1}/dashboard?${PANEL}`),
+  ...['/target', '/panel', ''].map((at) =>
+    tree.writes(`PUT,DELETE ${V1}/dashboard${at}?${PANEL}&tindex=0&title=t`, { body: {} }),
+  ),
   services.writes(`POST ${V1}/agent/ns`, { body: { hostname: 'g4', ip: '10.0.0.4' } }),
   services.writes(`POST,PUT ${V1}/agent/report`, {
     body: { oldhostname: 'g4', newhostname: 'g5', newiplist: ['10.0.0.4'] },

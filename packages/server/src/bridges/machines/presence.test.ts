@@ -3,7 +3,9 @@ import { afterEach, describe, expect, test } from 'vitest'
 import { setUpCatalog } from '../../testing/catalog-harness.ts'
 import { setUpPlane } from '../../testing/index.ts'
 import { MachinePresence, type MachinePresenceSettings } from './presence.ts'
+import { PLACED_AT, REPORT_TAG } from './unplaced.ts'
 
+const MACHINES = { env: 'default', service: 'infra.machine' }
 const MINUTE_MS = 60_000
 const SETTINGS: MachinePresenceSettings = {
   presence: true,
@@ -117,13 +119,42 @@ describe('a new machine', () => {
     expect(s.rows('h')).toEqual([{ hostname: 'h', status: 'online', owner: 'me' }])
   })
 
-  test('is registered again if its resources are deleted while it is present', async () => {
+  test('stays removed until its next heartbeat, also after a restart of the bridge', async () => {
     const s = await setUp()
     s.follow()
     await s.pass(3_000, 'h')
     await s.catalog.machines.remove('h')
-    await s.pass(10_000, 'h')
+    await s.pass(15_000)
+    s.follow()
+    await s.pass(15_000)
+    expect(s.rows('h')).toEqual([])
+    await s.pass(15_000, 'h')
     expect(s.statuses('h')).toEqual(['online'])
+  })
+
+  test('does not return from its last report, which ends once the view has its removal', async () => {
+    const s = await setUp()
+    s.follow()
+    const { revision } = await s.add('pool', { hostname: 'h' })
+    const report = (id: string, placedAt: number, node = s.plane.place.node) => {
+      const facts = {
+        addresses: [],
+        tags: [REPORT_TAG],
+        metadata: { [PLACED_AT]: `${placedAt}@${node}` },
+      }
+      s.plane.register({ ref: { ...MACHINES, id }, facts })
+    }
+    report('h', revision)
+    report('ahead', revision + 100)
+    report('of-peer', revision, 'with-another-catalog')
+    await s.catalog.machines.remove('h')
+    await s.pass(15_000)
+    expect([s.rows('h'), s.rows('ahead')]).toEqual([[], []])
+    expect(Array.from(s.plane.snapshot(MACHINES).own, ({ id }) => id).sort()).toEqual([
+      'ahead',
+      'of-peer',
+    ])
+    expect(s.statuses('of-peer')).toEqual(['online'])
   })
 
   test('is not registered under its old name after a rename, if its instance disappears late', async () => {

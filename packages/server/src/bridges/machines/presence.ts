@@ -20,6 +20,7 @@ import { Absences } from './absences.ts'
 import type { PresenceSettings } from './judgement.ts'
 import { reviewAll, reviewSeen, type MachineCatalog, type Task } from './review.ts'
 import { Sightings, type SeenPlane } from './sightings.ts'
+import { Unplaced, type UnplacedOptions } from './unplaced.ts'
 import { PresenceWriter, type Registration } from './writer.ts'
 
 export interface MachinePresenceSettings extends PresenceSettings {
@@ -35,10 +36,10 @@ export interface MachinePresenceSettings extends PresenceSettings {
 }
 
 export interface MachinePresenceOptions {
-  readonly instances: SeenPlane
+  readonly instances: SeenPlane & UnplacedOptions['instances']
   readonly catalog: MachineCatalog & {
     /** Returns undefined before the first view exists. */
-    readNow(): object | undefined
+    readNow(): { readonly revision: number } | undefined
   }
   /**
    * Whether this node would receive heartbeats: it serves requests and is connected to most peers.
@@ -62,6 +63,7 @@ export class MachinePresence implements Actor {
   readonly #options: MachinePresenceOptions
   readonly #absences: Absences
   readonly #sightings: Sightings
+  readonly #unplaced: Unplaced
   readonly #writer: PresenceWriter
   /** Machines that appeared since the last check. */
   readonly #appeared = new Set<string>()
@@ -79,10 +81,12 @@ export class MachinePresence implements Actor {
     const { instances, catalog, settings, clock, log } = options
     this.#options = options
     this.#absences = new Absences(settings)
+    this.#unplaced = new Unplaced({ instances, clock })
     this.#sightings = new Sightings({
       plane: instances,
-      onAppeared: (hostname) => {
-        this.#appeared.add(hostname)
+      onAppeared: (shown) => {
+        this.#appeared.add(shown.id)
+        this.#unplaced.appeared(shown)
       },
     })
     this.#writer = new PresenceWriter({
@@ -141,8 +145,11 @@ export class MachinePresence implements Actor {
     const rows = catalog.machines.find(hostname)
     if (rows.length === 0) {
       const { shown } = sighting
-      return settings.register ? { hostname, verdict: 'register', shown } : undefined
+      this.#unplaced.dropReport(shown, catalog.readNow()?.revision ?? 0)
+      const isDue = settings.register && this.#unplaced.isAlive(shown)
+      return isDue ? { hostname, verdict: 'register', shown } : undefined
     }
+    this.#unplaced.forget(hostname)
     if (!settings.presence) return undefined
     const sightings = this.#sightings
     const absences = this.#absences
@@ -161,7 +168,7 @@ export class MachinePresence implements Actor {
   async #review(signal: AbortSignal): Promise<void> {
     const { settings } = this.#options
     if (settings.presence && !(await this.#followAll(signal))) return
-    if (!settings.register) return
+    this.#unplaced.keep((hostname) => this.#sightings.of(hostname) !== undefined)
     const all = [...this.#sightings.hostnames]
     this.#unregistered = await this.#updatePresent(all, this.#unregistered, signal)
   }
@@ -194,7 +201,7 @@ export class MachinePresence implements Actor {
     before: ReadonlySet<string>,
     signal: AbortSignal,
   ): Promise<ReadonlySet<string>> {
-    const { clock } = this.#options
+    const { catalog, clock } = this.#options
     const unregistered = new Set<string>()
     for (let at = 0; at < hostnames.length && !signal.aborted; at += SLICE) {
       const some = hostnames.slice(at, at + SLICE)
@@ -204,6 +211,9 @@ export class MachinePresence implements Actor {
         ({ verdict, hostname }) => verdict !== 'register' || before.has(hostname),
       )
       await this.#writer.write(due)
+      for (const { hostname } of due) {
+        if (catalog.machines.find(hostname).length > 0) this.#unplaced.forget(hostname)
+      }
       await clock.sleep(0, signal)
     }
     return unregistered

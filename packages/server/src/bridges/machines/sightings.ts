@@ -12,7 +12,7 @@ export type SeenPlane = Pick<InstancePlane, 'elsewhere' | 'subscribe' | 'snapsho
 export interface SightingsOptions {
   readonly plane: SeenPlane
   /** Called for each machine that appears. */
-  readonly onAppeared: (hostname: string) => void
+  readonly onAppeared: (shown: ShownInstance) => void
 }
 
 /** The last known instance of a machine in one env and zone. */
@@ -104,7 +104,7 @@ export class Sightings {
     // Stores the value at this time, because a removed instance is no longer held, while its
     // removal may not have been reported yet.
     this.#seen.set(id, [...others, { shown, isHeld: heldSinceMs > 0 }])
-    if (!known) this.#options.onAppeared(id)
+    if (!known) this.#options.onAppeared(shown)
   }
 
   #take(gone: Place): void {

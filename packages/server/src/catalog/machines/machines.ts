@@ -5,7 +5,13 @@ import { Slices } from '../engine/slices.ts'
 import { FAMILY, keyOfPrimary } from '../key-schema.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
 import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
-import { alreadyExists, checkRevision, checkText, resourceNotFound, revisionConflict } from '../refusals.ts'
+import {
+  alreadyExists,
+  checkRevision,
+  checkText,
+  resourceNotFound,
+  revisionConflict,
+} from '../refusals.ts'
 import type { Properties } from '../resources/resource-record.ts'
 import { presentRow, type Resource } from '../resources/present-row.ts'
 import type { ResourceWritten, RowWriter } from '../resources/row-writer.ts'
@@ -144,16 +150,26 @@ export class Machines {
       readonly hostname: string
       readonly properties?: Properties
       readonly sn?: string | undefined
+      /**
+       * Replaces a machine that has the new hostname. Its rows get these properties, and are removed
+       * where both machines have one.
+       */
+      readonly takeOver?: Properties | undefined
     },
     options: WriteOptions = {},
   ): Promise<ResourceWritten> {
-    const { hostname: name, properties = {}, sn } = to
+    const { hostname: name, properties = {}, sn, takeOver } = to
     return this.#write([hostname, name], options, (draft) => {
       const rows = this.#asSeen(hostname).filter((row) => isOfSerial(row, sn))
       if (rows.length === 0) throw resourceNotFound({ type: MACHINE, id: hostname })
-      if (name !== hostname && this.#rows(name).length > 0) {
+      const holders = name === hostname ? [] : this.#rows(name)
+      if (holders.length > 0 && !takeOver) {
         const message = `The machine "${name}" already exists; rename or remove it first.`
         throw alreadyExists(message, { type: MACHINE, primaryKey: HOSTNAME, key: name })
+      }
+      for (const holder of holders) {
+        if (rows.some(({ nsId }) => nsId === holder.nsId)) draft.remove(holder)
+        else draft.change(holder, mergeProperties(holder.properties, takeOver ?? {}))
       }
       return rows.map((row) =>
         draft.change(row, mergeProperties(row.properties, { ...properties, [HOSTNAME]: name })),

@@ -11,10 +11,10 @@ import {
 import { drawUuid } from '../uuid.ts'
 import { checkComment, checkDepth, checkKind, checkMatch, checkName } from './namespace-checks.ts'
 import { presentNode } from './present-node.ts'
-import type { TemplateCopies } from './template-copies.ts'
+import type { FirstContent, TemplateCopies } from './template-copies.ts'
 import type { NamespaceRecord, NamespaceKind } from './namespace-record.ts'
 
-export interface NewNamespace {
+export interface NewNamespace extends FirstContent {
   /** 1 to 64 of `a-z 0-9 -`. */
   readonly name: string
   readonly kind: NamespaceKind
@@ -25,7 +25,7 @@ export interface NewNamespace {
 export async function createNamespace(
   write: NamespaceWrite & { readonly templates: TemplateCopies },
   parentPath: string,
-  { name, kind, match, comment = '' }: NewNamespace,
+  { name, kind, match, comment = '', ...content }: NewNamespace,
 ): Promise<NamespaceWritten> {
   checkName(name)
   checkKind(kind)
@@ -34,13 +34,13 @@ export async function createNamespace(
   const path = parentPath === '' ? name : `${parentPath}/${name}`
   const { core, reads } = write
   return untilWon(core, path, async () => {
-    await write.templates.free(reads.inner(parentPath))
+    await write.templates.free(reads.inner(parentPath), content)
     const parent = reads.inner(parentPath)
     checkFree(write, parent.id, name)
     checkDepth(core.tables.namespaces.place(parent).line.length)
     const id = drawUuid(core.options.random)
     const record: NamespaceRecord = { parent: parent.id, ...fields }
-    const copies = write.templates.plan(parent, { id, kind })
+    const copies = write.templates.plan(parent, { id, kind }, content)
     const revision = await commitOrLose(core, {
       compares: [...isThere(parent), isFree(parent.id, name), ...copies.compares],
       then: [putNode(id, record), putName(id, record), ...copies.operations, ...write.marks],

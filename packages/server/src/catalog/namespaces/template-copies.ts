@@ -3,6 +3,8 @@ import type { Compare, Operation } from '../engine.ts'
 import type { Holds } from '../holds.ts'
 import { FAMILY, heldPrefix, type ListFamily } from '../key-schema.ts'
 import { markHosts } from '../machines/host-marks.ts'
+import { OWN_TYPES } from '../resource-types/known-types.ts'
+import type { Properties } from '../resources/resource-record.ts'
 import type { SchemaChecks } from '../resource-types/schema-checks.ts'
 import { planRows } from '../resources/row-commit.ts'
 import { RowDraft } from '../resources/row-draft.ts'
@@ -14,6 +16,16 @@ export interface TemplateCopiesOptions {
   readonly holds: Holds
   readonly schemas: SchemaChecks
 }
+
+/** Changes what a new namespace contains. */
+export interface FirstContent {
+  /** Further resources by type; for an inner namespace, templates. */
+  readonly resources?: ReadonlyMap<string, readonly Properties[]> | undefined
+  /** Returns the properties of the copy of a template. Throws to reject the namespace. */
+  readonly copyOf?: ((type: string, template: Properties) => Properties) | undefined
+}
+
+const NOT_COPIED: ReadonlySet<string> = new Set(Object.values(OWN_TYPES))
 
 export interface Copies {
   readonly compares: readonly Compare[]
@@ -31,22 +43,28 @@ export class TemplateCopies {
     this.#options = options
   }
 
-  /** Waits until no type with templates in the namespace is held. */
-  async free(parent: Pick<NamespaceNode, 'id'>): Promise<void> {
-    const { core, holds } = this.#options
-    for (const type of core.tables.templates.counts(parent.id).keys()) await holds.free(type)
+  /** Waits until no type that a new child gets is held. */
+  async free(parent: Pick<NamespaceNode, 'id'>, content: FirstContent): Promise<void> {
+    for (const type of this.#types(parent.id, content)) await this.#options.holds.free(type)
   }
 
   /** Throws the same errors as a write of resources. */
-  plan(parent: NamespaceNode, child: Pick<NamespaceNode, 'id' | 'kind'>): Copies {
+  plan(
+    parent: NamespaceNode,
+    child: Pick<NamespaceNode, 'id' | 'kind'>,
+    content: FirstContent,
+  ): Copies {
     const { core, holds } = this.#options
     const family = child.kind === 'leaf' ? FAMILY.resource : FAMILY.template
     const revision = core.view.revision
     const prefix = heldPrefix(FAMILY.template, parent.id)
     const compares: Compare[] = [{ kind: 'unchanged_since', prefix, revision }]
     const operations: Operation[] = []
-    for (const type of core.tables.templates.counts(parent.id).keys()) {
-      const draft = this.#draft(type, family, { from: parent.id, to: child.id })
+    for (const type of this.#types(parent.id, content)) {
+      const draft = this.#draft(type, family)
+      for (const properties of this.#rows(type, parent.id, content)) {
+        draft.add(child.id, { id: drawUuid(core.options.random), properties })
+      }
       const changes = Array.from(draft.changes())
       const hosts = markHosts(
         family === FAMILY.resource ? changes : [],
@@ -59,24 +77,33 @@ export class TemplateCopies {
     return { compares, operations }
   }
 
-  #draft(
-    name: string,
-    family: ListFamily,
-    { from, to }: { readonly from: string; readonly to: string },
-  ): RowDraft {
+  #types(parentId: string, { resources }: FirstContent): ReadonlySet<string> {
+    const types = [...this.#options.core.tables.templates.counts(parentId).keys()]
+    return new Set([...types.filter((type) => !NOT_COPIED.has(type)), ...(resources?.keys() ?? [])])
+  }
+
+  *#rows(
+    type: string,
+    parentId: string,
+    { resources, copyOf }: FirstContent,
+  ): Iterable<Properties> {
+    yield* resources?.get(type) ?? []
+    if (NOT_COPIED.has(type)) return
+    for (const { properties } of this.#options.core.tables.templates.rows(type, parentId)) {
+      yield copyOf?.(type, properties) ?? properties
+    }
+  }
+
+  #draft(name: string, family: ListFamily): RowDraft {
     const { core, schemas } = this.#options
     const { templates, resources, types } = core.tables
     const type = types.get(name)
-    const draft = new RowDraft({
+    return new RowDraft({
       table: family === FAMILY.resource ? resources : templates,
       type,
       checkSchema: (properties) => {
         schemas.check(type, properties)
       },
     })
-    for (const { properties } of templates.rows(name, from)) {
-      draft.add(to, { id: drawUuid(core.options.random), properties })
-    }
-    return draft
   }
 }

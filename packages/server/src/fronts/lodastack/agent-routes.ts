@@ -12,7 +12,7 @@ import { sendData, sendDone, sendPieces } from './answers.ts'
 import { Body, propertiesOf } from './bodies.ts'
 import { changeMachine } from './machine-changes.ts'
 import { nsOf, pathOf } from './ns.ts'
-import { readReport, tellsOfChange } from './report.ts'
+import { readReport } from './report.ts'
 import { Reports, type ReportJson, type ReportsOptions } from './reports.ts'
 import { asMachine, hostnameOf, resourceOf } from './rows.ts'
 
@@ -41,8 +41,11 @@ export function addAgentWrites(api: FastifyInstance, options: ReportsOptions): v
       const report = readReport(new Body(body))
       const { env } = operations.instances.place
       operations.demand('instances.register', [toWrite({ env, service: MACHINE_SERVICE })])
-      if (tellsOfChange(report)) await changeMachine(machines, report)
-      new Reports(operations, options).keep(report)
+      const reports = new Reports(operations, options)
+      reports.check(report)
+      const { registersMachines: registers = true } = options
+      const isNameInUse = reports.isNameInUse(report)
+      reports.keep(report, await changeMachine(machines, { report, isNameInUse, registers }))
       return sendDone(reply)
     },
   })
@@ -62,9 +65,9 @@ export function addAgentReads(api: FastifyInstance, options: ReportsOptions): vo
     if (ip !== '') return sendData(reply, newestAt(reports, ip))
     if (ns === '') throw invalidArgument('ip or ns is missing.', { field: 'ip' })
     const { path } = catalog.namespaces.get(pathOf(ns, catalog.namespaces))
-    const isThere = ([hostname]: readonly [string, unknown]) =>
+    const isThere = (hostname: string) =>
       catalog.machines.find(hostname).some((row) => isAtOrBelow(row.ns, path))
-    return sendPieces(reply, objectOf(filtered(reports.all(), isThere)))
+    return sendPieces(reply, listOf(reports.all(), isThere))
   })
 }
 
@@ -89,8 +92,17 @@ function isAtOrBelow(path: string, above: string): boolean {
   return above === '' || path === above || path.startsWith(`${above}/`)
 }
 
-function* filtered<T>(items: Iterable<T>, isWanted: (item: T) => boolean): Iterable<T> {
-  for (const item of items) if (isWanted(item)) yield item
+function* listOf(
+  entries: Iterable<readonly [string, unknown]>,
+  isWanted: (name: string) => boolean,
+): Iterable<string> {
+  let separator = '['
+  for (const [name, value] of entries) {
+    if (!isWanted(name)) continue
+    yield separator + JSON.stringify(value)
+    separator = ','
+  }
+  yield separator === '[' ? '[]' : ']'
 }
 
 function* objectOf(entries: Iterable<readonly [string, unknown]>): Iterable<string> {

@@ -93,8 +93,8 @@ test('a report is visible with its namespaces, and as an instance', async () => 
   }
   expect(data).toEqual({ 'web-1': shown })
   expect((await s.query('GET /agent', { ip: '10.0.0.2' })).data).toEqual(shown)
-  expect((await s.query('GET /agent', { ns: 'p.loda' })).data).toEqual({ 'web-1': shown })
-  expect((await s.query('GET /agent', { ns: 'pool.loda' })).data).toEqual({})
+  expect((await s.query('GET /agent', { ns: 'p.loda' })).data).toEqual([shown])
+  expect((await s.query('GET /agent', { ns: 'pool.loda' })).data).toEqual([])
   expect((await s.query('GET /agent', { ip: '192.0.2.9' })).status).toBe(404)
 
   const { body } = await s.t.api('GET /services/infra.machine/instances/web-1')

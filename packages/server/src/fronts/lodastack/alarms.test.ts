@@ -61,7 +61,7 @@ describe('a written alarm', () => {
     const computed = { db: 'collect.x', version: 'x__y', md5: '0' }
     expect(asAlarm({ ...ALARM_TYPE, ...computed })).toEqual(asAlarm(ALARM_TYPE))
     expect(asAlarmUpdate({ value: '5', ...computed })).toEqual({ value: '5' })
-    expect(asAlarmTemplate({ name: 'x', ...computed })).toEqual({ name: 'x' })
+    expect(asAlarmTemplate({ ...ALARM_TYPE, ...computed })).toEqual(asAlarmTemplate(ALARM_TYPE))
   })
 })
 
@@ -134,7 +134,7 @@ test('a copy of a template notifies the operators of its namespace', async () =>
   const set = { ns: 'p.loda', type: '_template_alarm', resourcelist: [ALARM_TYPE] }
   expect(await s.json('POST /resource', set)).toMatchObject({ status: 200 })
   const [template = {}] = await s.list('p.loda', '_template_alarm')
-  expect(template).toEqual({ ...ALARM_TYPE, _id: template['_id'], groups: '' })
+  expect(template).toEqual({ ...ALARM_TYPE, ...DEFAULTS, _id: template['_id'], groups: '' })
   const one = { ns: 'p.loda', type: '_template_alarm', resourceid: template['_id'] }
   const update = { groups: 'loda.p-dev', value: '20' }
   expect(await s.json('PUT /resource', { ...one, update })).toMatchObject({ status: 200 })

@@ -10,6 +10,7 @@
 import { createHash } from 'node:crypto'
 import { invalidArgument } from '@rollcall/protocol'
 import type { Properties } from '../../operations/index.ts'
+import { groupName, OPERATORS } from './ns.ts'
 import { ID } from './rows.ts'
 
 export const ALARM_TYPE = 'alarm'
@@ -28,7 +29,6 @@ const REQUIRED = [
   'level',
   'alert',
   'func',
-  'groups',
 ] as const
 /** The fields of a comparison. A deadman alarm has none, since it fires when values are missing. */
 const COMPARED = ['value', 'expression'] as const
@@ -36,28 +36,46 @@ const DEFAULTS: Properties = { blockstep: '5', maxblocktime: '60', rp: 'loda', e
 
 /** Returns an alarm to store, with defaults. Throws `invalid_argument` if a required field is missing. */
 export function asAlarm(given: Properties): Properties {
+  const alarm = asAlarmCopy(given)
+  if (isEmpty(alarm['groups'])) throw missing('groups')
+  return alarm
+}
+
+/** As `asAlarm`, but an alarm without groups notifies the operators of its namespace. */
+export function asAlarmCopy(given: Properties): Properties {
   const alarm = { ...withoutTold(given) }
   checkTrigger(alarm)
-  const required = alarm['trigger'] === 'deadman' ? REQUIRED : [...REQUIRED, ...COMPARED]
-  for (const field of required) if (isEmpty(alarm[field])) throw missing(field)
+  const [lacking] = lackingIn(alarm)
+  if (lacking !== undefined) throw missing(lacking)
   for (const [field, value] of Object.entries(DEFAULTS)) {
     if (isEmpty(alarm[field])) alarm[field] = value
   }
   return alarm
 }
 
-/** Returns an update to store. Throws `invalid_argument` if it would clear a required field. */
-export function asAlarmUpdate(update: Properties): Properties {
-  const change = withoutTold(update)
+/** Returns a template of alarms. It has no groups, since each copy gets its own. */
+export function asAlarmTemplate(given: Properties): Properties {
+  const template = asAlarmCopy(given)
+  return template['groups'] === undefined ? template : { ...template, groups: '' }
+}
+
+/** Returns an update to store. Throws `invalid_argument` if the alarm would lose a required field. */
+export function asAlarmUpdate(update: Properties, stored: Properties = {}): Properties {
+  const change = { ...withoutTold(update) }
   checkTrigger(change)
-  for (const field of REQUIRED) if (change[field] === '') throw missing(field)
+  for (const field of [...REQUIRED, 'groups']) if (change[field] === '') throw missing(field)
+  const before = lackingIn(stored)
+  const lost = lackingIn({ ...stored, ...change }).find((field) => !before.includes(field))
+  if (lost !== undefined) throw missing(lost)
+  for (const [field, value] of Object.entries(DEFAULTS)) {
+    if (change[field] === '') change[field] = value
+  }
   return change
 }
 
-/** Returns a template of alarms, or an update of one. It has no groups, since each copy gets its own. */
-export function asAlarmTemplate(given: Properties): Properties {
-  const template = withoutTold(given)
-  return template['groups'] === undefined ? template : { ...template, groups: '' }
+function lackingIn(alarm: Properties): readonly string[] {
+  const required = alarm['trigger'] === 'deadman' ? REQUIRED : [...REQUIRED, ...COMPARED]
+  return required.filter((field) => isEmpty(alarm[field]))
 }
 
 /** Presents a stored alarm with its computed fields. */
@@ -65,17 +83,12 @@ export function shownAlarm(row: Properties, ns: string): Properties {
   const { [ID]: id = '', measurement = '', groups = '' } = row
   const alarm = {
     ...row,
-    groups: groups === '' ? operatorsOf(ns) : groups,
+    groups: groups === '' ? groupName(ns, OPERATORS) : groups,
     db: DATABASE + ns,
   }
   const md5 = digestOf(alarm)
   const version = [ns, measurement, id, md5].join(VERSION_SEPARATOR)
   return { ...alarm, md5, version }
-}
-
-/** Returns the default group of a namespace, named from the root down: `loda.product.server-op`. */
-function operatorsOf(ns: string): string {
-  return `${ns.split('.').reverse().join('.')}-op`
 }
 
 /** Computes a digest that does not depend on the order of the properties. */

@@ -54,6 +54,23 @@ test.each([
   expect(await s.content()).toEqual(before)
 })
 
+test.each([
+  ['dryRun=1', 200],
+  ['dryRun=true', 400],
+  ['dryrun=1', 400],
+  ['ns=p', 400],
+])('a restore with %s changes nothing', async (query, status) => {
+  await using s = await setUpContent()
+  const { bytes } = await s.t.ask('GET /api/v1/backup')
+  await s.grow(['later.loda', 0])
+  const answer = await s.restore(`POST /api/v1/db/restore?${query}`, {
+    body: bytes,
+    headers: BINARY,
+  })
+  expect(answer.status).toBe(status)
+  expect((await s.query('GET /ns', { ns: 'later.loda' })).status).toBe(200)
+})
+
 test('rejects an invalid file without changes', async () => {
   await using s = await setUpContent()
   const before = await s.content()

@@ -4,7 +4,8 @@
  * @module
  */
 
-import type { FastifyInstance } from 'fastify'
+import { invalidArgument } from '@rollcall/protocol'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
 import {
   restoreFrom,
   sendBackup,
@@ -29,8 +30,12 @@ export function addBackupRoutes(api: FastifyInstance, options: BackupExchangeOpt
       schema,
       bodyLimit,
       handler: async (request, reply) => {
-        const { generation, revision, count } = await restoreFrom(options, request, { reply })
-        return sendData(reply, { generation, revision, count })
+        const isDryRun = isDryRunIn(request)
+        const { generation, revision, count } = await restoreFrom(options, request, {
+          reply,
+          isDryRun,
+        })
+        return sendData(reply, { generation, revision, count, ...(isDryRun && { dryRun: true }) })
       },
     })
 
@@ -43,4 +48,16 @@ export function addBackupRoutes(api: FastifyInstance, options: BackupExchangeOpt
       )
     })
   }
+}
+
+/** Rejects other parameters, since a restore that ignores a misspelled one replaces the whole catalog. */
+function isDryRunIn({ query }: FastifyRequest): boolean {
+  // The original's clients name a path in `file`.
+  const { dryRun = '0', file: _file, ...others } = query as Readonly<Record<string, unknown>>
+  const [field] = Object.keys(others)
+  if (field !== undefined) {
+    throw invalidArgument(`A restore has no parameter "${field}"; it takes only dryRun.`, { field })
+  }
+  if (dryRun === '0' || dryRun === '1') return dryRun === '1'
+  throw invalidArgument('dryRun must be 0 or 1.', { field: 'dryRun' })
 }

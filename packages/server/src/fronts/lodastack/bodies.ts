@@ -47,6 +47,13 @@ export class Body {
     throw invalidArgument(`${name} must be true or false.`, { field: name })
   }
 
+  /** Returns a list of objects; empty if the field is absent. Throws `invalid_argument`. */
+  bodies(name: string): readonly Body[] {
+    const value: unknown = this.#fields.get(name) ?? []
+    if (Array.isArray(value)) return value.map((item) => new Body(item))
+    throw invalidArgument(`${name} must be a list.`, { field: name })
+  }
+
   /** Returns a flat object of strings. Throws `invalid_argument`. */
   properties(name: string): Properties {
     return propertiesOf(name, this.#fields.get(name) ?? {})

@@ -5,6 +5,8 @@
  * @module
  */
 
+import { isDeepStrictEqual } from 'node:util'
+import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import {
   MACHINE,
   type Namespaces,
@@ -12,8 +14,15 @@ import {
   type Resource,
   type ResourcePlace,
 } from '../../operations/index.ts'
-import { ALARM_TYPE, asAlarm, asAlarmTemplate, asAlarmUpdate, shownAlarm } from './alarms.ts'
-import { asCollect, COLLECT } from './collect-names.ts'
+import {
+  ALARM_TYPE,
+  asAlarm,
+  asAlarmCopy,
+  asAlarmTemplate,
+  asAlarmUpdate,
+  shownAlarm,
+} from './alarms.ts'
+import { asCollect, checkCollectUpdate, COLLECT } from './collects.ts'
 import { nsOf } from './ns.ts'
 import { asMachine, rowOf, updateOf } from './rows.ts'
 
@@ -22,20 +31,42 @@ type Kind = Pick<ResourcePlace, 'type' | 'template'>
 /** Completes a new resource. Throws `invalid_argument`. */
 export function added({ type, template }: Kind, given: Properties): Properties {
   if (type === ALARM_TYPE) return template === true ? asAlarmTemplate(given) : asAlarm(given)
-  if (template === true) return given
-  if (type === MACHINE) return asMachine(given)
-  return type === COLLECT ? asCollect(given) : given
+  if (type === COLLECT) return asCollect(given)
+  return type === MACHINE && template !== true ? asMachine(given) : given
 }
 
-/** Completes a resource of a list that replaces all others. Throws `invalid_argument`. */
-export function replacing(kind: Kind, given: Properties): Properties {
-  return kind.type === ALARM_TYPE ? added(kind, given) : given
+/**
+ * Completes a resource of a list that replaces all others. One that is written back as it is stored is
+ * not new. Throws `invalid_argument`.
+ */
+export function replacing(kind: Kind, given: Properties, stored?: Properties): Properties {
+  return kind.type === MACHINE || isDeepStrictEqual(given, stored) ? given : added(kind, given)
+}
+
+/** Completes the copy of a resource or template, which another protocol may have written. Throws `invalid_argument`. */
+export function copied(type: string, original: Properties): Properties {
+  try {
+    if (type === ALARM_TYPE) return asAlarmCopy(original)
+    return type === COLLECT ? asCollect(original) : original
+  } catch (error) {
+    if (!(error instanceof RegistryError)) throw error
+    const message = `The ${type} "${original['name'] ?? ''}" cannot be copied; complete or delete it first: ${error.message}`
+    throw invalidArgument(message, error.details)
+  }
 }
 
 /** Checks an update of a resource. Throws `invalid_argument`, also if it is empty. */
-export function updating({ type, template }: Kind, update: Properties): Properties {
+export function updating(
+  { type, template }: Kind,
+  update: Properties,
+  stored: Properties = {},
+): Properties {
+  if (type === COLLECT) checkCollectUpdate(update, stored)
   if (type !== ALARM_TYPE) return updateOf(update)
-  return updateOf(template === true ? asAlarmTemplate(update) : asAlarmUpdate(update))
+  if (template !== true || update['groups'] === undefined)
+    return updateOf(asAlarmUpdate(update, stored))
+  const { groups: _groups, ...own } = update
+  return { ...asAlarmUpdate(own, stored), groups: '' }
 }
 
 /** Presents a resource. */

@@ -4,6 +4,8 @@
  *
  *      request ─┬─▶ form-fields ─┬─▶ namespace-routes ──────────────▶ the tree
  *               │                ├─▶ resource-reads, -writes ─▶ rows ▶ resources, search
+ *               │                ├─▶ group-, user-, dashboard-routes ▶ own-records ▶ resources
+ *               │                ├─▶ sign-in-routes ────────────────▶ principals
  *               │                └─▶ status-routes
  *               ├─▶ bodies ──────┬─▶ resource-writes, -lists ─▶ rows ▶ resources
  *               │                └─▶ agent-routes ─┬─▶ machine-changes ▶ machines
@@ -13,29 +15,33 @@
  * @module
  */
 
+import { invalidArgument } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeAsJson } from '../shared/body-parsers.ts'
-import { takeForms } from '../shared/form-fields.ts'
+import { Fields, takeForms } from '../shared/form-fields.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { addAgentReads, addAgentWrites } from './agent-routes.ts'
 import { fail } from './answers.ts'
 import { addBackupRoutes } from './backup-routes.ts'
+import { addDashboardForms, addDashboardWrites } from './dashboard-routes.ts'
+import { addGroupRoutes } from './group-routes.ts'
 import { addNamespaceWrites, getNamespaces } from './namespace-routes.ts'
 import { addResourceLists } from './resource-lists.ts'
+import type { ReportsOptions } from './reports.ts'
 import { listResources, searchResources } from './resource-reads.ts'
 import { addResourceForms, addResourceWrites } from './resource-writes.ts'
+import { addSignInRoutes, type SignInOptions } from './sign-in-routes.ts'
 import { addStatusRoutes } from './status-routes.ts'
+import { addUserRoutes } from './user-routes.ts'
 
-export interface LodastackOptions {
+export interface LodastackOptions extends ReportsOptions, SignInOptions {
   readonly readiness: Readiness
   readonly limits: {
     readonly catalogBodyMaxBytes: number
     readonly restoreBodyMaxBytes: number
   }
-  /** The ttl of a machine after a report of its agent. */
-  readonly reportTtlMs: number
   readonly clock: Clock
   readonly log: Logger
 }
@@ -49,6 +55,10 @@ export const lodastackRoutes: FastifyPluginAsync<LodastackOptions> = async (app,
       await api.register(async (forms) => {
         takeForms(forms)
         addFormRoutes(forms, options)
+      })
+      await api.register(async (forms) => {
+        takeForms(forms)
+        addSignInRoutes(forms, options)
       })
       await api.register(async (json) => {
         json.removeAllContentTypeParsers()
@@ -71,6 +81,9 @@ function addFormRoutes(api: FastifyInstance, options: LodastackOptions): void {
   addResourceForms(api)
   addAgentReads(api, options)
   addStatusRoutes(api)
+  addGroupRoutes(api)
+  addUserRoutes(api)
+  addDashboardForms(api)
 }
 
 function addJsonRoutes(api: FastifyInstance, options: LodastackOptions): void {
@@ -79,6 +92,7 @@ function addJsonRoutes(api: FastifyInstance, options: LodastackOptions): void {
   addResourceWrites(api, limits.catalogBodyMaxBytes)
   addResourceLists(api, limits.catalogBodyMaxBytes)
   addAgentWrites(api, options)
+  addDashboardWrites(api, limits.catalogBodyMaxBytes)
 }
 
 /** Further prefixes under which the original serves reads, for machines and for its other services. */
@@ -96,9 +110,12 @@ function addReads(api: FastifyInstance): void {
     api.get(`${before}/resource/search`, { schema }, searchResources)
 }
 
-/** Delays requests until the node has a view of the catalog. */
+/** Delays requests until the node has a view of the catalog. Rejects a write that asks for a dry run. */
 function readView(api: FastifyInstance): void {
-  api.addHook('preHandler', async ({ operations }) => {
-    await operations.catalog.readable({})
+  api.addHook('preHandler', async (request) => {
+    if (request.method !== 'GET' && new Fields(request).has('dryRun')) {
+      throw invalidArgument('Only a restore has a dry run; omit dryRun.', { field: 'dryRun' })
+    }
+    await request.operations.catalog.readable({})
   })
 }

@@ -23,7 +23,7 @@ test('docs/reference/lodastack.md has exactly the routes of this protocol', asyn
     const has = s.t.app.hasRoute({ method, url })
     expect([method, path, has]).toEqual([method, path, true])
   }
-  expect(documented).toHaveLength(29)
+  expect(documented).toHaveLength(59)
 })
 
 test('it has the statuses of these routes', () => {

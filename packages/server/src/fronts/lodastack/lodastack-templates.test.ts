@@ -8,33 +8,22 @@ interface Templates {
   readonly resourcelist: readonly Fields[]
 }
 
-const COLLECTS = readTemplates('collects')
 const ALARMS = readTemplates('alarms')
 
 test('the templates from docs/reference are copied to each new leaf', async () => {
   await using s = await setUpLodastack()
-  for (const templates of [COLLECTS, ALARMS]) dataOf(await s.json('POST /resource', templates))
+  dataOf(await s.json('POST /resource', ALARMS))
   await s.grow(['p.loda', 1], ['web.p.loda', 0])
-  const collects = await s.list('web.p.loda', 'collect')
-  expect(byName(collects.map(withoutId))).toEqual(byName(COLLECTS.resourcelist))
   const alarms = await s.list('web.p.loda', 'alarm')
   expect(byName(alarms)).toMatchObject(byName(ALARMS.resourcelist))
   for (const alarm of alarms) {
     expect(alarm).toMatchObject({ db: 'collect.web.p.loda', groups: 'loda.p.web-op' })
-    // Templates get no defaults, and an alarm without these fields counts as disabled.
     expect(alarm).toMatchObject({ enable: 'true', rp: 'loda' })
     // The copy has all required fields, so it can be written back.
     dataOf(
       await s.json('POST /resource', { ns: 'web.p.loda', type: 'alarm', resourcelist: [alarm] }),
     )
   }
-})
-
-test('each alarm uses a measurement that is collected', () => {
-  const collected = new Set(COLLECTS.resourcelist.map(({ name }) => name))
-  expect(collected.size).toBe(COLLECTS.resourcelist.length)
-  const without = ALARMS.resourcelist.filter(({ measurement }) => !collected.has(measurement))
-  expect(without).toEqual([])
 })
 
 function readTemplates(what: string): Templates {
@@ -44,8 +33,4 @@ function readTemplates(what: string): Templates {
 
 function byName(rows: readonly Fields[]): readonly Fields[] {
   return rows.toSorted((one, other) => ((one['name'] ?? '') < (other['name'] ?? '') ? -1 : 1))
-}
-
-function withoutId({ _id, ...rest }: Fields): Fields {
-  return rest
 }

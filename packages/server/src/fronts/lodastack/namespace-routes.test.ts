@@ -94,9 +94,13 @@ test('rejects a rename that makes a name in the subtree too long', async () => {
 test('a new namespace gets the templates of its parent, and no later ones', async () => {
   await using s = await setUpLodastack()
   await s.grow(['p.loda', 1])
-  await s.add('p.loda', '_template_collect', { name: 'cpu', interval: '10' })
+  await s.add('p.loda', '_template_collect', {
+    name: 'cpu',
+    measurement_type: 'CPU',
+    interval: '10',
+  })
   await s.grow(['s.p.loda', 0], ['q.p.loda', 1])
-  await s.add('p.loda', '_template_collect', { name: 'mem' })
+  await s.add('p.loda', '_template_collect', { name: 'mem', measurement_type: 'CPU' })
   expect(await s.list('s.p.loda', 'collect')).toMatchObject([{ name: 'cpu', interval: '10' }])
   expect(await s.list('q.p.loda', '_template_collect')).toMatchObject([{ name: 'cpu' }])
 })

@@ -9,6 +9,8 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { NamespaceKind, Namespaces, NamespaceTree } from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { sendData, sendDone } from './answers.ts'
+import { copied } from './completed.ts'
+import { firstGroups } from './groups.ts'
 import { nsOf, pathOf } from './ns.ts'
 import { saying } from './words.ts'
 
@@ -39,8 +41,9 @@ export function addNamespaceWrites(api: FastifyInstance): void {
     checkLength(`${name}.${parent}`.length)
     const match = matchIn(fields) ?? undefined
     const comment = fields.text('comment')
+    const resources = firstGroups(`${name}.${parent}`, fields, request.operations.caller)
     await namespaces
-      .create(pathOf(parent, namespaces), { name, kind, match, comment })
+      .create(pathOf(parent, namespaces), { name, kind, match, comment, resources, copyOf: copied })
       .catch(saying(WORDS))
     return sendDone(reply)
   })

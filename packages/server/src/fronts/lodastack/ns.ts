@@ -32,6 +32,15 @@ export function nsOf(path: string, { rootName }: Tree): string {
   return path === '' ? rootName : [...path.split('/').reverse(), rootName].join(SEPARATOR)
 }
 
+/** The groups that every namespace has. */
+export const OPERATORS = 'op'
+export const DEVELOPERS = 'dev'
+
+/** Returns the full name of a group, from the root down: `loda.product.server-op`. */
+export function groupName(ns: string, name: string): string {
+  return `${ns.split(SEPARATOR).reverse().join(SEPARATOR)}-${name}`
+}
+
 /** Returns the place of resources in the catalog. Throws as `pathOf` and `typeOf`. */
 export function placeOf(ns: string, type: string, tree: Tree): ResourcePlace {
   return { ns: pathOf(ns, tree), ...typeOf(type) }

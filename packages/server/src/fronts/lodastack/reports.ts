@@ -7,12 +7,17 @@
 
 import { hasCode, isName, MACHINE_SERVICE } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import type { InstanceKey, Operations, ShownInstance } from '../../operations/index.ts'
+import {
+  PLACED_AT,
+  REPORT_TAG,
+  type FactsRequest,
+  type InstanceKey,
+  type Operations,
+  type ShownInstance,
+} from '../../operations/index.ts'
 import { nsOf } from './ns.ts'
 import { isSameMachine, type Report } from './report.ts'
 
-/** Marks the instances that were created from reports. */
-const TAG = 'lodastack'
 const SEPARATOR = ','
 /** The limit of the old and of the new addresses in an instance. The catalog receives all of them. */
 const IPS_CHARACTERS = 1_500
@@ -21,6 +26,8 @@ export interface ReportsOptions {
   readonly clock: Pick<Clock, 'wallMs'>
   /** The ttl of a machine after a report. */
   readonly reportTtlMs: number
+  /** Whether a report adds a machine that is in no namespace. Default: true. */
+  readonly registersMachines?: boolean
 }
 
 export class Reports {
@@ -32,22 +39,38 @@ export class Reports {
     this.#options = options
   }
 
-  /** Stores a report and renews the machine. Throws `limit_exceeded`. */
-  keep(report: Report): void {
-    const { instances } = this.#operations
-    const { reportTtlMs } = this.#options
+  /** Throws `limit_exceeded` if `keep` would, and changes nothing. */
+  check(report: Report): void {
     const ref = this.#keyOf(report.newHostname)
     const known = this.#find(ref)
-    const metadata = this.#metadataOf(report)
+    const kept = known && !isReport(known) ? known.record.content.metadata : {}
+    const metadata = { ...kept, ...this.#metadataOf(report, Number.MAX_SAFE_INTEGER) }
+    this.#operations.instances.checkLimits({ ref, facts: this.#factsOf(report, metadata) })
+  }
+
+  /** Stores a report and renews the machine. The catalog has the machine at the revision `placedAt`. */
+  keep(report: Report, placedAt: number | undefined): void {
+    const { instances } = this.#operations
+    const ref = this.#keyOf(report.newHostname)
+    const known = this.#find(ref)
     if (known && !isReport(known)) {
       // Another agent has registered this machine and renews it, so keep its ttl.
       instances.renew(ref)
-      instances.set(ref, { metadata })
+      instances.set(ref, { metadata: this.#metadataOf(report, undefined) })
     } else {
-      const facts = { addresses: [], hostname: report.newHostname, tags: [TAG], ttlMs: reportTtlMs }
-      instances.register({ ref, facts: { ...facts, metadata } })
+      instances.register({ ref, facts: this.#factsOf(report, this.#metadataOf(report, placedAt)) })
     }
     if (report.oldHostname !== report.newHostname) this.#drop(report)
+  }
+
+  /** Whether another machine is present under the new hostname, by serial number or else by address. */
+  isNameInUse({ newHostname, newIps, oldIps, sn }: Report): boolean {
+    const known = this.#find(this.#keyOf(newHostname))
+    if (!known) return false
+    const holder = this.#present(known)
+    if (sn !== '' && holder.sn !== '') return sn !== holder.sn
+    const own = new Set([...newIps, ...oldIps])
+    return !holder.newiplist.some((ip) => own.has(ip))
   }
 
   /** Renews the machine of an agent that has reported before. */
@@ -94,7 +117,20 @@ export class Reports {
     }
   }
 
-  #metadataOf(report: Report): Readonly<Record<string, string>> {
+  #factsOf(
+    { newHostname: hostname }: Report,
+    metadata: Readonly<Record<string, string>>,
+  ): FactsRequest {
+    return {
+      addresses: [],
+      hostname,
+      tags: [REPORT_TAG],
+      ttlMs: this.#options.reportTtlMs,
+      metadata,
+    }
+  }
+
+  #metadataOf(report: Report, placedAt: number | undefined): Readonly<Record<string, string>> {
     const { oldHostname, newHostname, newIps, oldIps, sn, isUpdate, agent } = report
     const ip = textOf(newIps)
     const oldip = textOf(oldIps)
@@ -105,6 +141,9 @@ export class Reports {
       ...(oldip !== ip && { oldip }),
       ...(oldHostname !== newHostname && { oldhostname: oldHostname }),
       ...(isUpdate && { update: 'true' }),
+      ...(placedAt !== undefined && {
+        [PLACED_AT]: `${placedAt}@${this.#operations.instances.place.node}`,
+      }),
       utime: new Date(this.#options.clock.wallMs()).toISOString(),
     }
   }
@@ -163,7 +202,7 @@ export interface ReportJson {
 }
 
 function isReport({ record }: ShownInstance): boolean {
-  return record.content.tags.includes(TAG)
+  return record.content.tags.includes(REPORT_TAG)
 }
 
 /** Returns the time of the last report, or of the registration if there was none. */

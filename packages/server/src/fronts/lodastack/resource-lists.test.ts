@@ -40,8 +40,8 @@ test.each(['/resource/list', '/machine/status'])(
 
 test('updates other types by id', async () => {
   await using s = await setUpTree()
-  const one = await s.add('a.loda', 'collect', { name: 'cpu' })
-  const two = await s.add('b.loda', 'collect', { name: 'mem' })
+  const one = await s.add('a.loda', 'collect', { name: 'cpu', measurement_type: 'CPU' })
+  const two = await s.add('b.loda', 'collect', { name: 'mem', measurement_type: 'CPU' })
   const item = (ns: string, resourceid: string) => ({
     ns,
     type: 'collect',

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import {
   MACHINE,
@@ -18,7 +18,9 @@ import { sendDone } from './answers.ts'
 import { bodiesOf, type Body } from './bodies.ts'
 import { idsOf } from './comma-list.ts'
 import { updating } from './completed.ts'
+import { machineNotFound } from './machine-changes.ts'
 import { pathOf, typeOf } from './ns.ts'
+import { storedAt, updateOf } from './rows.ts'
 
 const schema = { hide: true }
 
@@ -64,10 +66,11 @@ function updatesOf(
   item: Body,
   kind: ReturnType<typeof typeOf>,
 ): readonly ResourceOperation[] {
-  const properties = updating(kind, item.properties('update'))
-  return targetsOf(catalog, item, item.text('type') === MACHINE).map((target) => ({
-    update: { ...target, properties },
-  }))
+  const update = updateOf(item.properties('update'))
+  return targetsOf(catalog, item, item.text('type') === MACHINE).map((target) => {
+    const stored = storedAt(catalog.resources, { ...kind, ...target })
+    return { update: { ...target, properties: updating(kind, update, stored) } }
+  })
 }
 
 /**
@@ -100,6 +103,5 @@ function targetsOf(
   const name = item.required('resourceid')
   const rows = machines.find(name)
   if (rows.length > 0) return rows.map(({ ns, id }: Resource) => ({ ns, id }))
-  const message = `machine not found: no namespace has a machine "${name}".`
-  throw new RegistryError('resource_not_found', message, { details: { hostname: name } })
+  throw machineNotFound(name)
 }

@@ -37,9 +37,9 @@ describe('set', () => {
     const resourcelist = [{ color: 'red' }]
     await s.json('POST /resource', { ns: 'a.p.loda', type: 'paint', resourcelist })
     expect(await s.list('a.p.loda', 'paint')).toMatchObject([{ color: 'red' }])
-    const template = { ns: 'p.loda', type: '_template_alarm', resourcelist: [{ name: 'x' }] }
+    const template = { ns: 'p.loda', type: '_template_deploy', resourcelist: [{ name: 'x' }] }
     expect(await s.json('POST /resource', template)).toEqual(OK)
-    expect(await s.list('p.loda', '_template_alarm')).toMatchObject([{ name: 'x' }])
+    expect(await s.list('p.loda', '_template_deploy')).toMatchObject([{ name: 'x' }])
   })
 
   test.each<[string, unknown, number]>([
@@ -70,7 +70,7 @@ describe('set', () => {
 describe('add', () => {
   test('returns a new id as data and as message, even if the request has one', async () => {
     await using s = await setUpTree()
-    const resource = { _id: 'mine', name: 'cpu' }
+    const resource = { _id: 'mine', name: 'cpu', measurement_type: 'CPU' }
     const response = await s.json('POST /resource/add', {
       ns: 'a.p.loda',
       type: 'collect',
@@ -81,16 +81,18 @@ describe('add', () => {
       data: response.msg,
       msg: expect.stringMatching(/^.{36}$/),
     })
-    expect(await s.list('a.p.loda', 'collect')).toEqual([{ _id: response.msg, name: 'cpu' }])
+    expect(await s.list('a.p.loda', 'collect')).toEqual([{ ...resource, _id: response.msg }])
   })
 
-  test('stores a template unchanged', async () => {
+  test('completes the template of a collect, and not that of a machine', async () => {
     await using s = await setUpTree()
     const collect = { name: 'nginx', measurement_type: 'PROC' }
     const machine = { hostname: 'h' }
     await s.add('p.loda', '_template_collect', collect)
     await s.add('p.loda', '_template_machine', machine)
-    expect(await s.list('p.loda', '_template_collect')).toEqual([asKept(collect)])
+    expect(await s.list('p.loda', '_template_collect')).toEqual([
+      asKept({ ...collect, name: 'PROC.nginx' }),
+    ])
     expect(await s.list('p.loda', '_template_machine')).toEqual([asKept(machine)])
   })
 
@@ -203,9 +205,9 @@ describe('delete', () => {
 
   test('deletes several templates', async () => {
     await using s = await setUpTree()
-    const one = await s.add('p.loda', '_template_collect', { name: 'a' })
-    const two = await s.add('p.loda', '_template_collect', { name: 'b' })
-    await s.add('p.loda', '_template_collect', { name: 'c' })
+    const one = await s.add('p.loda', '_template_collect', { name: 'a', measurement_type: 'CPU' })
+    const two = await s.add('p.loda', '_template_collect', { name: 'b', measurement_type: 'CPU' })
+    await s.add('p.loda', '_template_collect', { name: 'c', measurement_type: 'CPU' })
     const fields = { ns: 'p.loda', type: '_template_collect', resourceid: `${one},${two}` }
     expect(await s.query('DELETE /resource', fields)).toEqual(OK)
     expect(await s.list('p.loda', '_template_collect')).toMatchObject([{ name: 'c' }])
@@ -240,7 +242,7 @@ describe('move and copy', () => {
 
   test('a copy has an id of its own', async () => {
     await using s = await setUpTree()
-    const id = await s.add('a.p.loda', 'collect', { name: 'cpu' })
+    const id = await s.add('a.p.loda', 'collect', { name: 'cpu', measurement_type: 'CPU' })
     const fields = { from: 'a.p.loda', to: 'b.p.loda', type: 'collect', resourceid: id }
     expect(await s.form('PUT /resource/copy', fields)).toEqual(OK)
     const [copy] = await s.list('b.p.loda', 'collect')
@@ -251,9 +253,9 @@ describe('move and copy', () => {
 
   test.each(['move', 'copy'])('rejects a %s onto an existing key', async (how) => {
     await using s = await setUpTree()
-    const one = await s.add('a.p.loda', 'collect', { name: 'cpu' })
-    const two = await s.add('a.p.loda', 'collect', { name: 'mem' })
-    await s.add('b.p.loda', 'collect', { name: 'mem' })
+    const one = await s.add('a.p.loda', 'collect', { name: 'cpu', measurement_type: 'CPU' })
+    const two = await s.add('a.p.loda', 'collect', { name: 'mem', measurement_type: 'CPU' })
+    await s.add('b.p.loda', 'collect', { name: 'mem', measurement_type: 'CPU' })
     const fields = { from: 'a.p.loda', to: 'b.p.loda', type: 'collect' }
     const response = await s.query(`PUT /resource/${how}`, {
       ...fields,

@@ -4,17 +4,18 @@
  * @module
  */
 
+import { isDeepStrictEqual } from 'node:util'
 import { hasCode, invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import type { ResourceOperation, Transfer } from '../../operations/index.ts'
+import type { ResourceOperation, Resources, Transfer } from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { sendDone } from './answers.ts'
 import { Body } from './bodies.ts'
-import { COLLECT, collectsOf } from './collect-names.ts'
+import { COLLECT, collectsOf } from './collects.ts'
 import { idsOf, itemsOf } from './comma-list.ts'
-import { added, replacing, updating } from './completed.ts'
+import { added, copied, replacing, updating } from './completed.ts'
 import { pathOf, placeOf, typeOf } from './ns.ts'
-import { resourceOf } from './rows.ts'
+import { resourceOf, storedAt } from './rows.ts'
 import { saying } from './words.ts'
 
 const WORDS = { already_exists: 'resource pk already in new ns' } as const
@@ -28,8 +29,9 @@ export function addResourceWrites(api: FastifyInstance, bodyLimit: number): void
     const body = new Body(request.body)
     const place = placeOf(body.text('ns'), body.text('type'), namespaces)
     const rows = body.propertyLists('resourcelist').map((row) => {
-      const { properties, ...rest } = resourceOf(row)
-      return { ...rest, properties: replacing(place, properties) }
+      const { properties, id } = resourceOf(row)
+      const stored = id === undefined ? undefined : storedAt(resources, { ...place, id })
+      return { id, properties: replacing(place, properties, stored) }
     })
     if (rows.length === 0) throw invalidArgument('empty resources', { field: 'resourcelist' })
     await resources.replace(place, rows)
@@ -55,7 +57,8 @@ export function addResourceWrites(api: FastifyInstance, bodyLimit: number): void
     const body = new Body(request.body)
     const place = placeOf(body.text('ns'), body.text('type'), namespaces)
     const id = body.required('resourceid')
-    await resources.merge({ ...place, id }, updating(place, body.properties('update')))
+    const stored = storedAt(resources, { ...place, id })
+    await resources.merge({ ...place, id }, updating(place, body.properties('update'), stored))
     return sendDone(reply)
   })
 }
@@ -81,7 +84,7 @@ export function addResourceForms(api: FastifyInstance): void {
 
   api.put('/resource/copy', { schema }, async (request, reply) => {
     const { resources } = request.operations.catalog
-    await resources.copy(transferIn(request)).catch(saying(WORDS))
+    await copy(resources, transferIn(request)).catch(saying(WORDS))
     return sendDone(reply)
   })
 
@@ -101,6 +104,22 @@ export function addResourceForms(api: FastifyInstance): void {
     if (operations.length > 0) await resources.batch(COLLECT, operations)
     return sendDone(reply)
   })
+}
+
+/** Uses a batch if a copy needs defaults that its original lacks. */
+function copy(resources: Resources, transfer: Transfer): Promise<unknown> {
+  const { type, from, to, ids } = transfer
+  const originals = ids
+    .map((id) => storedAt(resources, { type, ns: from, id }))
+    .filter((row) => row !== undefined)
+  const copies = originals.map((original) => copied(type, original))
+  if (originals.length < ids.length || isDeepStrictEqual(copies, originals)) {
+    return resources.copy(transfer)
+  }
+  return resources.batch(
+    type,
+    copies.map((properties) => ({ add: { ns: to, properties } })),
+  )
 }
 
 function transferIn(request: FastifyRequest): Transfer {

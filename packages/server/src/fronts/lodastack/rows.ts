@@ -4,12 +4,14 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import {
   HOSTNAME,
   type NewResource,
   type Properties,
   type Resource,
+  type ResourcePlace,
+  type Resources,
 } from '../../operations/index.ts'
 
 /** The name of the id. */
@@ -41,6 +43,20 @@ export function updateOf(update: Properties): Properties {
   throw invalidArgument('update must have at least one property besides the id.', {
     field: 'update',
   })
+}
+
+/** Returns the properties of a resource that a write is about to change or copy, if it exists. */
+export function storedAt(
+  resources: Resources,
+  { type, id, ns, template }: ResourcePlace & { readonly id: string },
+): Properties | undefined {
+  try {
+    return resources.byId(type, id, { ns, template })[0]?.properties
+  } catch (error) {
+    // The write fails too, and names the right that it needs.
+    if (error instanceof RegistryError) return undefined
+    throw error
+  }
 }
 
 /** Sets the default status of a machine. */

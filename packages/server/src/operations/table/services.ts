@@ -25,6 +25,7 @@ export const instances = {
   token: OPEN,
   deliveredToken: OPEN,
   register: services.writes(({ ref }) => service(ref)),
+  checkLimits: services.renews(({ ref }) => service(ref)),
   renew: services.renews(service),
   renewLive: services.renews(service),
   renewMany: services.renews((items) => (items.length > 0 ? items.map(service) : some())),

@@ -1,5 +1,5 @@
 /**
- * Names of collects. Agents derive the names of measurements from them, so the collect of a
+ * Collects. Agents derive the names of measurements from them, so the collect of a
  * measurement can be found by its name.
  *
  * @module
@@ -30,20 +30,41 @@ const PARTS: Readonly<
 
 /**
  * Returns a collect to store, with its type and port in the name: `PROC.nginx`, `PORT.web.80`. Throws
- * `invalid_argument` for an invalid name.
+ * `invalid_argument` for an invalid name, and if a field is missing without which agents skip it.
  */
 export function asCollect(collect: Properties): Properties {
   const { measurement_type: type = '', name = '', port = '' } = collect
-  if (!TYPES.has(type) || name === '' || name.startsWith(type + SEPARATOR)) return collect
+  const [fault] = faultsOf(collect)
+  if (fault) throw invalidArgument(fault.message, { field: fault.field })
+  if (!TYPES.has(type) || name.startsWith(type + SEPARATOR)) return collect
   // Names of processes may contain dots, such as python2.7.
   const own = type === PROCESS ? name.replaceAll(SEPARATOR, '-') : name
   if (!NAME.test(own)) {
     const message = `The name of a collect of type ${type} may contain only letters, digits and dashes.`
     throw invalidArgument(message, { field: 'name' })
   }
-  if (type === PORT && port === '') throw invalidArgument('port is missing.', { field: 'port' })
   const parts = type === PORT ? [type, own, port] : [type, own]
   return { ...collect, name: parts.join(SEPARATOR) }
+}
+
+/** Throws `invalid_argument` if an update adds a fault to a collect. */
+export function checkCollectUpdate(update: Properties, stored: Properties): void {
+  const before = new Set(faultsOf(stored).map(({ message }) => message))
+  const fault = faultsOf({ ...stored, ...update }).find(({ message }) => !before.has(message))
+  if (fault) throw invalidArgument(fault.message, { field: fault.field })
+}
+
+function faultsOf(collect: Properties): readonly { field: string; message: string }[] {
+  const { measurement_type: type, interval = '' } = collect
+  const required = ['name', 'measurement_type', ...(type === PORT ? ['port'] : [])]
+  const faults = required
+    .filter((field) => (collect[field] ?? '') === '')
+    .map((field) => ({
+      field,
+      message: `${field} is missing${field === 'port' ? '' : '; every collect requires it'}.`,
+    }))
+  if (/^\d*$/.test(interval)) return faults
+  return [...faults, { field: 'interval', message: 'interval must be a number of seconds.' }]
 }
 
 /**

@@ -1,0 +1,102 @@
+/**
+ * Decides what happens to a machine that has an instance, and is in no namespace. It may be new, or an
+ * operator may have removed it, since an instance outlives its machine by its ttl. So only a sign of
+ * life from the time without resources adds it: a new registration, or a heartbeat.
+ *
+ * @module
+ */
+
+import { hasCode, MACHINE_SERVICE } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import type { InstancePlane, ShownInstance } from '../../instances/index.ts'
+
+/** Marks the instances that stand for a report of lodastack's agent. */
+export const REPORT_TAG = 'lodastack'
+/** In the metadata of a report: `REVISION@NODE`, at which the catalog of that node had the machine. */
+export const PLACED_AT = 'placed'
+
+/** An older registration that appears was loaded from a disk, or has arrived late from a peer. */
+const NEW_FOR_MS = 30_000
+/** The time of a heartbeat is accurate only to a tick of the instance plane. */
+const MARGIN_MS = 1_000
+
+export interface UnplacedOptions {
+  readonly instances: Pick<InstancePlane, 'instance' | 'cancel' | 'place'>
+  readonly clock: Pick<Clock, 'wallMs'>
+}
+
+export class Unplaced {
+  readonly #options: UnplacedOptions
+  readonly #startedAtMs: number
+  /** By hostname: a heartbeat after this time adds the machine. A new machine needs none. */
+  readonly #since = new Map<string, number | 'new'>()
+
+  constructor(options: UnplacedOptions) {
+    this.#options = options
+    this.#startedAtMs = options.clock.wallMs()
+  }
+
+  /** Records that the instance of a machine has appeared. */
+  appeared({ id, record }: ShownInstance): void {
+    const fromMs = Math.max(this.#startedAtMs, this.#options.clock.wallMs() - NEW_FOR_MS)
+    if (record.content.registeredAtMs >= fromMs) this.#since.set(id, 'new')
+  }
+
+  /** Call it when the machine is in a namespace, or has no instance. */
+  forget(hostname: string): void {
+    this.#since.delete(hostname)
+  }
+
+  /** Forgets all machines that `isPresent` rejects. */
+  keep(isPresent: (hostname: string) => boolean): void {
+    for (const hostname of this.#since.keys()) if (!isPresent(hostname)) this.forget(hostname)
+  }
+
+  /**
+   * Whether to add a machine that is in no namespace. A report has added its machine when it arrived,
+   * but a peer that received it may have another catalog.
+   */
+  isAlive(shown: ShownInstance): boolean {
+    const { tags, metadata } = shown.record.content
+    const isFromPeer = metadata[PLACED_AT] !== undefined && this.#placedAt(shown) === undefined
+    if (tags.includes(REPORT_TAG) && !isFromPeer) return false
+    const since = this.#since.get(shown.id) ?? this.#options.clock.wallMs()
+    this.#since.set(shown.id, since)
+    return since === 'new' || this.#renewedAtMs(shown) > since + MARGIN_MS
+  }
+
+  /** Cancels the report of a removed machine. A view before `PLACED_AT` may only lack the machine. */
+  dropReport(shown: ShownInstance, viewRevision: number): void {
+    if ((this.#placedAt(shown) ?? Infinity) > viewRevision) return
+    unlessGone(() => {
+      this.#options.instances.cancel(keyOf(shown))
+    })
+  }
+
+  /** Undefined unless this node has received the report. */
+  #placedAt({ record }: ShownInstance): number | undefined {
+    const { tags, metadata } = record.content
+    const [, revision, node] = /^(\d+)@(.*)$/.exec(metadata[PLACED_AT] ?? '') ?? []
+    const isOwn = tags.includes(REPORT_TAG) && node === this.#options.instances.place.node
+    return isOwn ? Number(revision) : undefined
+  }
+
+  /** Only the node that receives the heartbeats knows their time. */
+  #renewedAtMs(shown: ShownInstance): number {
+    return unlessGone(() => this.#options.instances.instance(keyOf(shown)).lastRenewedAtMs) ?? 0
+  }
+}
+
+function keyOf({ service, zone, id }: ShownInstance): Parameters<InstancePlane['instance']>[0] {
+  return { env: service.env, service: MACHINE_SERVICE, zone, id }
+}
+
+/** The end of an instance is reported after a delay. */
+function unlessGone<T>(call: () => T): T | undefined {
+  try {
+    return call()
+  } catch (error) {
+    if (hasCode(error, 'instance_not_found')) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * Groups, users and dashboards are resources of the namespace that they belong to. So they have its
+ * rights, follow a rename, and are deleted with it. An inner namespace stores them as templates that
+ * are not copied. `docs/adr/0030-records-of-lodastack.md` has the reasons.
+ *
+ * @module
+ */
+
+import { createHash } from 'node:crypto'
+import { hasCode } from '@rollcall/protocol'
+import type {
+  Catalog,
+  Operations,
+  Properties,
+  Resource,
+  ResourcePlace,
+} from '../../operations/index.ts'
+
+const PAGE = 1_000
+/** Of concurrent writes to one list, one succeeds in each attempt. */
+const ATTEMPTS = 32
+
+/** The records of one type in one namespace. */
+export class OwnRecords {
+  readonly place: ResourcePlace
+  readonly #catalog: Catalog
+  readonly #nsId: string
+
+  /** Throws unless the caller has the right, since a list would only omit the records. */
+  constructor(
+    { catalog, demand }: Operations,
+    {
+      type,
+      ns,
+      may,
+    }: { readonly type: string; readonly ns: string; readonly may: 'read' | 'write' },
+  ) {
+    const operation = may === 'read' ? 'catalog.resources.list' : 'catalog.resources.batch'
+    demand(operation, [{ area: 'namespaces', may, name: ns }])
+    const { id, kind } = catalog.namespaces.get(ns)
+    this.#catalog = catalog
+    this.#nsId = id
+    this.place = { type, ns, template: kind === 'inner' }
+  }
+
+  all(): readonly Resource[] {
+    return [...rowsAt(this.#catalog, this.place)]
+  }
+
+  named(name: string): Resource | undefined {
+    return this.all().find(({ properties }) => properties['name'] === name)
+  }
+
+  /** The id depends on the name, so of two concurrent calls one rejects with `already_exists`. */
+  async add(name: string, properties: Properties): Promise<void> {
+    const id = createHash('md5').update(`${this.#nsId}/${name}`).digest('hex')
+    await this.#catalog.resources.add(this.place, { id, properties: { name, ...properties } })
+  }
+
+  /** Merges properties into a record, or adds it with `first` and these properties. */
+  put(name: string, properties: Properties, first: Properties = {}): Promise<void> {
+    return repeatOnConflict(async () => {
+      const known = this.named(name)
+      if (known) await this.#catalog.resources.merge({ ...this.place, id: known.id }, properties)
+      else await this.add(name, { ...first, ...properties })
+    })
+  }
+
+  async delete({ id }: Resource): Promise<void> {
+    await this.#catalog.resources.delete({ ...this.place, id })
+  }
+}
+
+/** Yields the readable records of a type in the whole tree. */
+export function* everyRecord(
+  catalog: Catalog,
+  type: string,
+): Iterable<Resource & { readonly template: boolean }> {
+  const inner = [...catalog.namespaces.below('')].filter(({ kind }) => kind === 'inner')
+  const places = [
+    { type, ns: '', template: false },
+    ...inner.map(({ path }) => ({ type, ns: path, template: true })),
+  ]
+  for (const place of places) {
+    for (const row of rowsAt(catalog, place)) yield { ...row, template: place.template }
+  }
+}
+
+/** Repeats a read and its write while another write comes between them. */
+export async function repeatOnConflict(attempt: () => Promise<void>): Promise<void> {
+  for (let left = ATTEMPTS; left > 1; left -= 1) {
+    try {
+      await attempt()
+      return
+    } catch (error) {
+      if (!hasCode(error, 'revision_conflict') && !hasCode(error, 'already_exists')) throw error
+    }
+  }
+  await attempt()
+}
+
+function* rowsAt({ resources }: Catalog, place: ResourcePlace): Iterable<Resource> {
+  let after: string | undefined
+  do {
+    const page = resources.list({ ...place, after, limit: PAGE })
+    yield* page.resources
+    after = page.next
+  } while (after !== undefined)
+}
