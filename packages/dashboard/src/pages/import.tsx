@@ -16,7 +16,7 @@ import type { Described } from '../model/resource-form.ts'
 import { MACHINE } from '../model/tree.ts'
 import { Failure, Page } from '../parts/page.tsx'
 import { to, type Params } from '../parts/route.ts'
-import { count, size } from '../parts/text.tsx'
+import { count, quoted, size } from '../parts/text.tsx'
 import { TypeChoice } from '../parts/type-choice.tsx'
 import { Columns, Options, Reading } from './import-fields.tsx'
 import { Preview } from './import-preview.tsx'
@@ -101,18 +101,24 @@ function Source({
       <div className="pairs">
         <label>
           File
-          <input type="file" onChange={({ target }) => choose(target.files?.[0])} />
+          <input
+            type="file"
+            // The same file may be chosen again after a correction.
+            onClick={({ currentTarget }) => (currentTarget.value = '')}
+            onChange={({ target }) => choose(target.files?.[0])}
+          />
         </label>
         <TypeChoice types={types} value={type} onChange={setType} />
         {file && <Reading how={how} rows={rows} onChange={setHow} />}
       </div>
       <Failure error={error ?? refusal} />
-      {read && rows && known && type && (
+      {file && read && rows && known && type && (
         <Steps
           key={JSON.stringify([type, rows.columns])}
           {...{ tree, type, read, rows, known }}
           primaryKey={described?.primaryKey ?? undefined}
-          source={JSON.stringify([file?.serial, how])}
+          fileName={file.name}
+          source={JSON.stringify([file.serial, how])}
         />
       )}
     </div>
@@ -166,11 +172,13 @@ interface StepsProps {
   readonly read: ReadFile
   /** Before the mapping of columns. */
   readonly rows: Rows
+  readonly fileName: string
   /** Changes with the file, and with the way in which it is read. */
   readonly source: string
 }
 
-function Steps({ tree, type, primaryKey, known, read, rows, source }: StepsProps): ReactNode {
+function Steps(props: StepsProps): ReactNode {
+  const { tree, type, primaryKey, known, read, rows, fileName, source } = props
   const mayPlace = type === MACHINE && tree.kind === 'inner'
   const [mapping, setMapping] = useState<ReadonlyMap<string, string>>(new Map())
   const [choices, setChoices] = useState<Choices>({
@@ -189,8 +197,8 @@ function Steps({ tree, type, primaryKey, known, read, rows, source }: StepsProps
     <>
       <h2>Columns</h2>
       <p className="soft">
-        The file has {count(rows.rows.length, 'row')}. Each column becomes a property. Clear a name
-        to omit its column.
+        {quoted(fileName)} has {count(rows.rows.length, 'row')}. Each column becomes a property.
+        Clear a name to omit its column.
       </p>
       <Columns {...{ rows, known, primaryKey, mapping }} onChange={setMapping} />
       <h2>Options</h2>
