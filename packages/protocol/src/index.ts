@@ -215,15 +215,14 @@ export {
   TransferAnswer,
   TransferBody,
 } from './resource.ts'
+export { SearchAnswer, SearchHit } from './search.ts'
 export {
   formatCondition,
   parseCondition,
   SEARCH_MODES,
-  SearchAnswer,
-  SearchHit,
   type SearchCondition,
   type SearchMode,
-} from './search.ts'
+} from './search-conditions.ts'
 export {
   PROTECTION_ACTIONS,
   PROTECTION_REASONS,
