@@ -13,6 +13,24 @@ import { ROOT } from './run-step.mjs'
 /** Its file is copied, so it is not among the modules. */
 const FONT = 'node_modules/@fontsource-variable/inter/'
 
+const WORKER = "new URL('./worker.ts', import.meta.url)"
+
+/**
+ * Vite bundles a worker apart, with a second copy of the SDK. As a chunk, it shares the SDK with
+ * the page.
+ *
+ * @type {import('vite').Plugin}
+ */
+const workerAsChunk = {
+  name: 'worker-as-chunk',
+  enforce: 'pre',
+  transform(code, id) {
+    if (!code.includes(WORKER)) return undefined
+    const chunk = this.emitFile({ type: 'chunk', id: join(dirname(id), 'worker.ts') })
+    return code.replace(WORKER, `import.meta.ROLLUP_FILE_URL_${chunk}`)
+  },
+}
+
 /**
  * Returns the bundled files, relative to the root.
  *
@@ -35,8 +53,7 @@ export async function bundleDashboard(outDir, manual) {
     root: join(ROOT, 'packages/dashboard'),
     base: './',
     logLevel: 'warn',
-    plugins: [listFiles],
-    worker: { plugins: () => [listFiles] },
+    plugins: [workerAsChunk, listFiles],
     resolve: { conditions: ['rollcall-source', ...defaultClientConditions] },
     // The content security policy allows no inlined files.
     build: {
