@@ -14,6 +14,8 @@ import { HISTORY_LIMITS } from '../limits.ts'
 const Head = Type.Object({
   /** Absent: that of the commit that wrote the record. */
   revision: Type.Optional(Type.Integer({ minimum: 1 })),
+  /** The newest revision that the writer knew. */
+  after: Type.Optional(Type.Integer({ minimum: 0 })),
   /** Epoch milliseconds. Absent in the copy of a value whose write was not recorded. */
   atMs: Type.Optional(Type.Integer({ minimum: 0, maximum: 8.64e15 })),
   principal: Type.Optional(Type.String()),
@@ -28,6 +30,8 @@ const Rule = Type.Object({
 export type Rule = Static<typeof Rule>
 
 const LINE_FEED = 10
+/** No commit comes so long after the newest revision that its writer knew, but a restore does. */
+const RESTORED_DISTANCE = 500_000
 
 export function encodeRecord(head: Head | Rule, value: Uint8Array = new Uint8Array()): Uint8Array {
   return Buffer.concat([Buffer.from(`${JSON.stringify(head)}\n`), value])
@@ -49,11 +53,17 @@ export function decodeRule(record: Uint8Array): Rule | undefined {
   return Check(Rule, rule) ? rule : undefined
 }
 
+/** Returns the revision of a version. It is estimated if a backup of release 0.2.0 has lost it. */
+export function revisionOf({ revision, after }: Head, modRevision: number): number {
+  const isLost = after !== undefined && modRevision - after > RESTORED_DISTANCE
+  return revision ?? (isLost ? after + 1 : modRevision)
+}
+
 /** Writes the revision of a version into its record, since a restore gives all keys a new one. */
 export function withOwnRevision(entry: KeyValue): KeyValue {
   const version = parseHistoryKey(entry.key)?.kind === 'version' && decodeVersion(entry.value)
   if (!version || version.head.revision !== undefined) return entry
-  const head = { ...version.head, revision: entry.modRevision }
+  const head = { ...version.head, revision: revisionOf(version.head, entry.modRevision) }
   return { ...entry, value: encodeRecord(head, version.value) }
 }
 

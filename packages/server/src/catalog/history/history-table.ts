@@ -3,7 +3,7 @@ import { FAMILY, parseHistoryKey } from '../key-schema.ts'
 import { HISTORY_LIMITS } from '../limits.ts'
 import { packValue } from '../view/packed-value.ts'
 import type { Reducer } from '../view/reducer.ts'
-import { decodeRule, decodeVersion } from './history-record.ts'
+import { decodeRule, decodeVersion, revisionOf } from './history-record.ts'
 import type { StoredVersion } from './versions.ts'
 
 /**
@@ -50,7 +50,8 @@ export class HistoryTable implements Reducer {
     }
     const decoded = decodeVersion(record)
     if (!place || !decoded) return
-    const { revision = modRevision, atMs, principal, bytes } = decoded.head
+    const { atMs, principal, bytes } = decoded.head
+    const revision = revisionOf(decoded.head, modRevision)
     const value = decoded.value && packValue(decoded.value)
     const cost = record.length + HISTORY_LIMITS.bytesEach
     const versions = this.#bySubject.get(place.subject) ?? new Map<string, StoredVersion>()

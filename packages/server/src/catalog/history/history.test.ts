@@ -165,3 +165,17 @@ test('versions keep their revisions in a backup and in a moved catalog', async (
     versions.map(({ revision, value, principal }) => ({ revision, value, principal })),
   )
 })
+
+test('versions keep their order in a backup of a node that knows no history', async () => {
+  await using t = await setUpCatalog()
+  await t.catalog.kvHistory.keep('', 9)
+  await t.catalog.kv.put('a', bytes('1'))
+  await t.engine.commit({ compares: [], then: [{ kind: 'put', key: 'k/a', value: bytes('2') }] })
+  await t.clock.advance(0)
+  for (const text of '345') await t.catalog.kv.put('a', bytes(text))
+  await using snapshot = await t.engine.snapshot()
+  await using moved = await setUpCatalog()
+  await moved.engine.restore(snapshot, new AbortController().signal)
+  await using node = await moved.another('n2')
+  expect(story(node.catalog, 'a').join('')).toBe('54321')
+})

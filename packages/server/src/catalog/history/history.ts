@@ -84,7 +84,8 @@ export class History {
     principal: string | undefined,
   ): Promise<CommitResult> {
     const { clock, random } = this.#core.options
-    const writing = { id: drawUuid(random), atMs: Math.round(clock.wallMs()), principal }
+    const after = this.#core.newestRevision
+    const writing = { id: drawUuid(random), after, atMs: Math.round(clock.wallMs()), principal }
     const plan = planVersions(commit, edits, { ...this.#known, ...writing })
     try {
       for (const copies of plan.before) await this.#copy(copies)

@@ -38,6 +38,8 @@ export interface Edit {
 }
 
 export interface Writing {
+  /** The newest revision that this node knows. */
+  readonly after: number
   readonly atMs: number
   readonly principal: string | undefined
   /** Unique for this commit. */
@@ -77,12 +79,12 @@ export function editsOf(commit: Commit, known: Known): Edit[] {
 export function planVersions(
   commit: Commit,
   edits: readonly Edit[],
-  { id, atMs, principal, ...known }: Known & Writing,
+  { id, after, atMs, principal, ...known }: Known & Writing,
 ): VersionPlan {
   const { then, otherwise = [] } = commit
   const room = new Room(checkCommit(commit), then.length + otherwise.length)
   const added = { then: [...then], otherwise: [...otherwise] }
-  const signed = { atMs, ...(principal && { principal }) }
+  const signed = { after, atMs, ...(principal && { principal }) }
   // Time and principal have priority over a value, which the next change can still copy.
   const heads = edits.flatMap(({ branch, subject, value, isVersion }) => {
     const head = value ? { ...signed, bytes: value.length } : signed

@@ -39,7 +39,9 @@ export function changesOf(records: readonly StoredVersion[]): StoredVersion[] {
 /** Whether a record describes the present value of its subject, with or without a copy of it. */
 export function describes(record: StoredVersion, held: HeldKey): boolean {
   if (record.value !== undefined) return isSameValue(record.value, held.value)
-  return record.bytes === held.value.length && record.written === held.modRevision
+  // A restore creates all keys again, and may give each another revision.
+  const isRestored = record.revision < record.written && held.createRevision === held.modRevision
+  return record.bytes === held.value.length && (isRestored || record.written === held.modRevision)
 }
 
 /** Returns the history, the newest version first. A present value is always the first. */
@@ -52,7 +54,7 @@ export function historyOf(records: readonly StoredVersion[], held: HeldKey | und
     if (newest && describes(newest, held)) versions[0] = { ...newest, value }
     else versions.unshift({ revision, bytes: value.length, value })
   }
-  // A backup of release 0.2.0 loses the revisions of versions, but each needs its own.
+  // Estimated revisions may be equal, but each version needs its own.
   let above = Infinity
   return versions.map((version) => {
     above = Math.min(version.revision, above - 1)
