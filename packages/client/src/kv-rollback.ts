@@ -4,8 +4,23 @@
  * @module
  */
 
-import { RegistryError, type KvHistory } from '@rollcall/protocol'
-import type { Kv } from './kv.ts'
+import { RegistryError, type KvHistory, type KvPutAnswer } from '@rollcall/protocol'
+import type { Deleted } from './absence.ts'
+import type { ReadOptions, WriteOptions } from './catalog-calls.ts'
+
+type Compared = WriteOptions & { readonly ifRevision: number }
+
+/** The calls that a rollback makes. */
+export interface VersionedKeys {
+  history(key: string, options: ReadOptions): Promise<KvHistory>
+  version(
+    key: string,
+    revision: number,
+    options: ReadOptions,
+  ): Promise<{ readonly deleted: boolean; readonly value?: Uint8Array }>
+  put(key: string, value: Uint8Array, options: Compared): Promise<KvPutAnswer>
+  delete(key: string, options: Compared): Promise<Deleted>
+}
 
 export interface KvRollbackOptions {
   /** The revision of a version. Default: the last value before the present state. */
@@ -27,7 +42,7 @@ export interface KvRolledBack {
 }
 
 export async function rollBack(
-  kv: Kv,
+  kv: VersionedKeys,
   key: string,
   { to: wanted, ifRevision: expected, ...abort }: KvRollbackOptions,
 ): Promise<KvRolledBack> {
