@@ -217,6 +217,7 @@ const LASTING = [
     tree.reads(`GET ${BASE}/watch?ns=shop${from}`),
   ]),
   calls(BOTH, 'read')(`GET ${BASE}/watch?service=web&ns=shop`),
+  tree.writes(`POST ${BASE}/restore?ns=pool&dryRun=1`, { body: fileOf([]).toString() }),
   keys.writes(`POST ${BASE}/txn`, { body: { then: [{ delete: { key: 'a' } }] } }),
   services.writes(`PUT ${BASE}/instances`, {
     body: { instances: [{ service: 'b', id: 'b', addresses: ['http://b:80'] }] },
