@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, parseJsonText } from '@rollcall/protocol'
 
 /** In valid JSON: a string, with the colon that makes it a name; a number; a brace. */
 const TOKEN = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|-?\d[\d.eE+-]*|[{}]/g
@@ -16,10 +16,9 @@ export function parseJsonValues(text: string, name: string, firstLine = 1): unkn
   let value: unknown
   try {
     value = JSON.parse(text)
-  } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
-    const line = lineAt(Number(/position (\d+)/.exec(reason)?.[1] ?? 0))
-    throw invalidArgument(`${name} is not JSON in line ${line}: ${reason}.`, { line })
+  } catch {
+    // The empty lines give the error its line in the file.
+    return parseJsonText('\n'.repeat(firstLine - 1) + text, name)
   }
   const open: Set<string>[] = []
   const parts: string[] = []
