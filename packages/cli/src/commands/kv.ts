@@ -15,6 +15,8 @@ import { jsonLine, tableLines } from '../output.ts'
 import { present } from '../present.ts'
 import { base64Of } from '../value-text.ts'
 import { addKvHistory } from './kv-history.ts'
+import { addKvExport } from './kv-export.ts'
+import { addKvImport } from './kv-import.ts'
 import { addKvWatch } from './kv-watch.ts'
 
 interface PutFlags extends ClientFlags {
@@ -42,6 +44,8 @@ export function addKv(program: Command, context: CommandContext): void {
   addList(kv, context)
   addKvWatch(kv, context)
   addKvHistory(kv, context)
+  addKvExport(kv, context)
+  addKvImport(kv, context)
 }
 
 function addGet(kv: Command, context: CommandContext): void {

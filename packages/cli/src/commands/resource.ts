@@ -15,6 +15,7 @@ import { wholeNumber } from '../numbers.ts'
 import { jsonLine, tableLines } from '../output.ts'
 import { present } from '../present.ts'
 import { propertiesOf, propertiesText } from '../properties.ts'
+import { addResourceExport } from './resource-export.ts'
 import { addResourceImport } from './resource-import.ts'
 import { addResourceTransfers } from './resource-transfer.ts'
 import { addResourceTypes } from './resource-types.ts'
@@ -49,6 +50,7 @@ export function addResource(program: Command, context: CommandContext): void {
   addDelete(resource, context)
   addResourceTransfers(resource, context)
   addResourceImport(resource, context)
+  addResourceExport(resource, context)
   addResourceTypes(resource, context)
 }
 

@@ -72,6 +72,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'kv retention set': ['rollcall kv retention set config/ --versions 20'],
   'kv retention list': ['rollcall kv retention list'],
   'kv retention delete': ['rollcall kv retention delete config/'],
+  'kv export': ['rollcall kv export config/ --file keys.json'],
+  'kv import': [
+    'rollcall kv import --file keys.json',
+    'rollcall kv import --file keys.json --prefix staging --dry-run',
+  ],
   txn: ['rollcall txn --file txn.json'],
   'lease grant': ['rollcall lease grant --ttl 30s --name import'],
   'lease get': ['rollcall lease get 1798233778000042'],
@@ -101,6 +106,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'resource copy': ['rollcall resource copy queue q-1 --from shop/mail --to shop/db'],
   'resource import': ['rollcall resource import queue --ns shop/db --file queues.json'],
   'resource types': ['rollcall resource types'],
+  'resource export': [
+    'rollcall resource export queue --ns shop --file shop.json',
+    'rollcall resource export machine --format ansible --file hosts.yaml',
+  ],
   'resource describe': ['rollcall resource describe topic --primary-key name'],
   search: [
     'rollcall search db-1',

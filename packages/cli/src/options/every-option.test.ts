@@ -24,6 +24,9 @@ const LATER: readonly RegExp[] = [
   / --(server|timeout|ca|client-cert|client-key)$/,
   /^(lock|leader|work|register|lease run) --grace$/,
   /^agent --(publish-arguments|config|program-names|dry-run)$/,
+  // `export.test.ts` checks what they write.
+  /^(kv|resource) export --(file|format)$/,
+  /^kv import --(file|dry-run)$/,
   /^group get --shards$/,
   /^search --limit$/,
   /^lock --wait$/,
@@ -46,6 +49,7 @@ afterAll(() => {
 const FILES: Readonly<Record<string, string>> = {
   'txn.json': '{"then":[{"delete":{"key":"a"}}]}',
   'queues.json': '[{"properties":{}}]',
+  'keys.json': '[{"key":"a"}]',
   'catalog.ndjson': '{}',
   'other.json': '{"then":[],"resources":[{"properties":{"a":"b"}}]}',
 }

@@ -1,0 +1,140 @@
+import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { accessText } from '@rollcall/server/testing'
+import { readSettled } from '../export-output.ts'
+import { openRegistry } from '../testing/registry.ts'
+
+const keyFile = (...entries: unknown[]) => ({ input: JSON.stringify(entries) })
+const many = (count: number) =>
+  Array.from({ length: count }, (_, at) => ({ key: `a/${at}`, value: 'MQ==' }))
+
+test('exports a subtree in the format of the file name, and the import changes nothing', async () => {
+  await using r = await openRegistry()
+  const folder = mkdtempSync(join(tmpdir(), 'rollcall-export-'))
+  onTestFinished(() => {
+    rmSync(folder, { recursive: true })
+  })
+  await r.run(['ns', 'create', 'web'])
+  for (const ns of ['pool', 'web']) {
+    await r.run([
+      'resource',
+      'add',
+      'machine',
+      'hostname=a',
+      'id==1',
+      'e=',
+      '--id',
+      'm',
+      '--ns',
+      ns,
+    ])
+  }
+  const file = join(folder, 'web.csv')
+  const saved = await r.run(['resource', 'export', 'machine', '--ns', 'web', '--file', file])
+  expect(saved.out).toEqual([`Saved 1 resource to ${file}.`])
+  expect(readFileSync(file, 'utf8')).toBe(
+    "\uFEFFid,ns,hostname,e,properties.id\r\nm,web,a,','=1\r\n",
+  )
+  for (const wrong of [join(folder, 'web.xlsx'), folder]) {
+    expect((await r.run(['resource', 'export', 'machine', '--file', wrong])).code).toBe(2)
+  }
+  expect(readdirSync(folder)).toEqual(['web.csv'])
+
+  for (const format of ['csv', 'tsv', 'json', 'jsonl', 'yaml']) {
+    const { bytes } = await r.run(['resource', 'export', 'machine', '--format', format])
+    const { text } = await r.run(['resource', 'import', 'machine', '--update', '--json'], {
+      input: bytes,
+    })
+    expect([format, JSON.parse(text)]).toMatchObject([
+      format,
+      { added: 0, updated: 0, unchanged: 2 },
+    ])
+  }
+})
+
+test.each([
+  { what: 'reads one page once', passes: ['a'], warnings: 0 },
+  { what: 'reads several pages until two passes agree', passes: ['aa', 'ab', 'ab'], warnings: 0 },
+  { what: 'warns if they never do', passes: ['a1', 'a2', 'a3', 'a4'], warnings: 1 },
+])('an export $what', async ({ passes, warnings }) => {
+  const pages = passes.flatMap((pass) =>
+    pass
+      .split('')
+      .map((item, at) => ({ items: [item], next: at + 1 < pass.length ? 'more' : null })),
+  )
+  const warned: string[] = []
+  const read = () => Promise.resolve(pages.shift() ?? expect.unreachable())
+  const items = await readSettled({ read, versionOf: (item) => item }, (one) => warned.push(one))
+  expect([items.join(''), warned.length, pages]).toEqual([passes.at(-1), warnings, []])
+})
+
+test('imports the keys of Consul, writes only what differs, and exports the same', async () => {
+  await using r = await openRegistry()
+  await r.run(['kv', 'put', 'c/limit', '1'])
+  const stored = [
+    { key: 'c/bytes', flags: 0, value: 'AP8K' },
+    { key: 'c/dir/', flags: 0, value: 'MQ==' },
+    { key: 'c/limit', flags: 0, value: 'MTAw' },
+  ]
+  const file = keyFile({ key: 'c/', value: '' }, ...stored, { Key: 'x', Flags: 7, Value: null })
+  expect(await r.run(['kv', 'import', '--dry-run'], file)).toMatchObject({
+    out: [
+      'create "c/bytes"',
+      'create "c/dir/"',
+      'change "c/limit"',
+      'create "x"',
+      'Would create 3 keys and change 1; 0 unchanged, 1 folder skipped.',
+    ],
+    err: [expect.stringContaining('The flags of 1 key, such as "x", are not stored.')],
+  })
+  expect((await r.run(['kv', 'import'], file)).text).toMatch(/^Created 3 keys and changed 1;/)
+  const again = await r.run(['kv', 'import', '--json'], file)
+  expect(JSON.parse(again.text)).toEqual({ created: [], changed: [], unchanged: 4, folders: 1 })
+  const { bytes } = await r.run(['kv', 'export', 'c/'])
+  expect(bytes.toString()).toBe(`${JSON.stringify(stored, undefined, '\t')}\n`)
+
+  await r.run(['kv', 'import', '--prefix', 'copy'], { input: bytes })
+  expect((await r.run(['kv', 'get', 'copy/c/limit'])).bytes.toString()).toBe('100')
+})
+
+test('names each wrong entry, and writes nothing', async () => {
+  await using r = await openRegistry()
+  const wrong = [
+    { key: 'b', value: '100' },
+    { key: 'a/0' },
+    { key: 'k'.repeat(513) },
+    { key: 'c', val: 'MQ==' },
+    7,
+  ]
+  const { code, err } = await r.run(['kv', 'import'], keyFile(...many(1), ...wrong))
+  expect(code).toBe(2)
+  expect(err.join('\n')).toMatch(
+    /5 problems.*Entry 2: .*not base64.*Entries 1 and 3.*Entry 4: .*513 bytes.*Entry 5.*Entry 6/s,
+  )
+  expect((await r.run(['kv', 'export'])).bytes.toString()).toBe('[]\n')
+})
+
+test('neither exports nor overwrites a key with a lease', async () => {
+  await using r = await openRegistry()
+  const { text: lease } = await r.run(['lease', 'grant', '--ttl', '10m'])
+  await r.run(['kv', 'put', 'a/0', 'mine', '--lease', lease])
+  const { bytes, err } = await r.run(['kv', 'export'])
+  expect([bytes.toString(), err]).toEqual(['[]\n', [expect.stringContaining('1 key with a lease')]])
+  expect((await r.run(['kv', 'import'], keyFile(...many(2)))).err.join('')).toContain(
+    `the lease ${lease}`,
+  )
+})
+
+test('checks the rights for all batches before it writes the first', async () => {
+  const access = accessText({ team: [{ area: 'keys', prefix: 'a/', may: 'write' }] })
+  await using r = await openRegistry({ access })
+  const env = { ROLLCALL_TOKEN: 'team' }
+  const exported = async () =>
+    JSON.parse((await r.run(['kv', 'export'], { env })).bytes.toString()) as unknown
+  const refused = await r.run(['kv', 'import'], { env, ...keyFile(...many(501), { key: 'b' }) })
+  expect([refused.code, await exported()]).toEqual([1, []])
+  await r.run(['kv', 'import'], { env, ...keyFile(...many(1_001)) })
+  expect(await exported()).toHaveLength(1_001)
+})

@@ -1,0 +1,172 @@
+/**
+ * `rollcall kv import`: sets the keys of a file in the format of `consul kv export`.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import { connect, withClientOptions, type ClientFlags, type Connection } from '../client-options.ts'
+import type { CommandContext } from '../context.ts'
+import { readInputFile } from '../input-file.ts'
+import { demandNoProblems, parseKeyFile, type FileKey } from '../key-file.ts'
+import { jsonLine } from '../output.ts'
+import { present } from '../present.ts'
+import { keyCount } from './kv-export.ts'
+
+interface Flags extends ClientFlags {
+  readonly file?: string
+  readonly prefix?: string
+  readonly dryRun?: true
+}
+
+interface Write extends FileKey {
+  readonly isNew: boolean
+}
+
+type Client = Connection['client']
+type Batch = readonly [Write, ...Write[]]
+
+/** The command reads the whole input into memory. */
+const INPUT_MAX_BYTES = 256 * 1_024 * 1_024
+/** Well below the limits of a transaction, which also has to hold the history of its keys. */
+const BATCH_MAX_BYTES = 256 * 1_024
+const BATCH_MAX_KEYS = 500
+
+const HELP = `
+The input is what "kv export" or "consul kv export" writes. Values are base64:
+
+  [{"key": "config/web/limit", "flags": 0, "value": "MTAw"}]
+
+The whole file is checked first. Only keys that differ are written, and none is deleted, so you can
+repeat the command. Folders, such as "config/" without a value, are skipped.`
+
+export function addKvImport(kv: Command, context: CommandContext): void {
+  const command = kv
+    .command('import')
+    .description('set the keys of a file from "kv export" or "consul kv export"')
+    .option('--file <FILE>', 'read this file instead of standard input')
+    .option('--prefix <PREFIX>', 'put all keys into this folder')
+    .option('--dry-run', 'list the keys that would be written, and write nothing')
+    .addHelpText('after', HELP)
+  withClientOptions(command).action((flags: Flags) => runImport(flags, context))
+}
+
+async function runImport(flags: Flags, context: CommandContext): Promise<void> {
+  const { file, prefix = '', dryRun = false } = flags
+  const isInput = file === undefined || file === '-'
+  const name = isInput ? 'The input' : `The file "${file}"`
+  const bytes = await (isInput
+    ? context.readInput(INPUT_MAX_BYTES)
+    : readInputFile(file, INPUT_MAX_BYTES))
+  const folder = prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`
+  const { keys, folders, flagged } = parseKeyFile(bytes, name, folder)
+  if (flagged.length > 0) {
+    context.warn(
+      `The flags of ${keyCount(flagged.length)}, such as ${JSON.stringify(flagged[0])}, are not stored.`,
+    )
+  }
+  await using connection = await connect(flags, context)
+  const writes = await differences(connection.client, keys, name)
+  const batches = batchesOf(writes)
+  if (dryRun || batches.length > 1)
+    for (const batch of batches) await rehearse(connection.client, batch)
+  const revision = dryRun ? undefined : await writeAll(connection.client, batches, context)
+  const created = writes.filter(({ isNew }) => isNew).map(({ key }) => key)
+  const changed = writes.filter(({ isNew }) => !isNew).map(({ key }) => key)
+  const unchanged = keys.length - writes.length
+  const { out } = context.io
+  if (connection.json) {
+    out(jsonLine({ created, changed, unchanged, folders, ...present({ revision }) }))
+    return
+  }
+  for (const { key, isNew } of dryRun ? writes : []) {
+    out(`${isNew ? 'create' : 'change'} ${JSON.stringify(key)}`)
+  }
+  const [create, change] = dryRun ? ['Would create', 'change'] : ['Created', 'changed']
+  const skipped =
+    folders === 0 ? '' : `, ${folders} ${folders === 1 ? 'folder' : 'folders'} skipped`
+  out(
+    `${create} ${keyCount(created.length)} and ${change} ${changed.length}; ${unchanged} unchanged${skipped}.`,
+  )
+}
+
+async function differences(
+  client: Client,
+  keys: readonly FileKey[],
+  name: string,
+): Promise<Write[]> {
+  if (keys.length === 0) return []
+  const writes = new Map(keys.map((one): [string, Write] => [one.key, { ...one, isNew: true }]))
+  const problems: string[] = []
+  const query = { prefix: commonFolder(keys), consistency: 'linearizable' } as const
+  for await (const { key, value = new Uint8Array(), lease } of client.kv.every(query)) {
+    const write = writes.get(key)
+    if (write === undefined) continue
+    // A put would take the key from the process that holds the lease.
+    if (lease !== undefined) {
+      problems.push(
+        `The key ${JSON.stringify(key)} belongs to the lease ${lease}. Delete the key, or remove it from the file.`,
+      )
+    } else if (Buffer.compare(value, write.value) === 0) writes.delete(key)
+    else writes.set(key, { ...write, isNew: false })
+  }
+  demandNoProblems(name, problems)
+  return [...writes.values()]
+}
+
+function commonFolder(keys: readonly FileKey[]): string {
+  let folder = keys[0]?.key ?? ''
+  for (const { key } of keys) {
+    while (!key.startsWith(folder)) folder = folder.replace(/[^/]*\/?$/, '')
+  }
+  return folder
+}
+
+function batchesOf(writes: readonly Write[]): Batch[] {
+  const batches: [Write, ...Write[]][] = []
+  let bytes = 0
+  for (const write of writes) {
+    const more = Buffer.byteLength(write.key) + write.value.length
+    const last = batches.at(-1)
+    const fits =
+      last !== undefined && last.length < BATCH_MAX_KEYS && bytes + more <= BATCH_MAX_BYTES
+    if (fits) last.push(write)
+    else batches.push([write])
+    bytes = fits ? bytes + more : more
+  }
+  return batches
+}
+
+/** The node checks the rights for a branch that does not run, and these compares cannot both hold. */
+async function rehearse(client: Client, batch: Batch): Promise<void> {
+  const [{ key }] = batch
+  const compares = [true, false].map((exists) => ({ key, exists }))
+  await client.txn({
+    compares,
+    then: batch.map((write) => ({ put: { key: write.key, value: '' } })),
+  })
+}
+
+async function writeAll(
+  client: Client,
+  batches: readonly Batch[],
+  context: CommandContext,
+): Promise<number | undefined> {
+  let revision: number | undefined
+  let written = 0
+  for (const batch of batches) {
+    try {
+      const then = batch.map(({ key, value }) => ({ put: { key, value } }))
+      revision = (await client.txn({ then })).revision
+    } catch (error) {
+      if (written > 0) {
+        context.warn(
+          `Wrote ${keyCount(written)} before this failed. Repeat the command to continue.`,
+        )
+      }
+      throw error
+    }
+    written += batch.length
+  }
+  return revision
+}
