@@ -16,6 +16,7 @@ import { clusterScenarios } from './cluster/index.ts'
 import { dashboardScenarios } from './dashboard/index.ts'
 import { dnsScenarios } from './dns/index.ts'
 import { groupScenarios } from './groups/index.ts'
+import { importScenarios } from './import/index.ts'
 import { instanceScenarios } from './instances/index.ts'
 import { isSelected, type Bench, type Row, type Scenario } from './suite/scenario.ts'
 import { parseOptions, USAGE, type Options } from './options.ts'
@@ -34,6 +35,7 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   cluster: clusterScenarios,
   groups: groupScenarios,
   resources: resourceScenarios,
+  import: importScenarios,
   dashboard: dashboardScenarios,
   zones: zoneScenarios,
   agent: agentScenarios,

@@ -38,7 +38,7 @@ export async function fillResources(
   return await driver.report<ResourceFilled>('filled', FILLED_WITHIN_MS)
 }
 
-async function post({ url }: OurNode, path: string, body: object): Promise<void> {
+export async function post({ url }: OurNode, path: string, body: object): Promise<void> {
   const answer = await fetch(`${url}${API_BASE}${path}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },

@@ -124,17 +124,6 @@ test('replaces all resources of a namespace from a file', async () => {
   expect(await list(r, '/')).toMatchObject([{ id: 'x' }])
 })
 
-test('an import that fails midway reports how many resources it has added', async () => {
-  await using r = await withShop()
-  const rows = Array.from({ length: 4_001 }, (_, at) => ({
-    properties: { hostname: `h${at % 4_000}` },
-  }))
-  const input = JSON.stringify(rows)
-  const { code, err } = await r.run(['resource', 'import', 'machine', '--ns', 'pool'], { input })
-  expect([code, err[0]]).toEqual([1, 'Added 4000 resources before this failed.'])
-  expect(await list(r, 'pool')).toHaveLength(4_000)
-})
-
 test.each([
   [['resource', 'add', 'machine', 'hostname', '--ns', 'pool'], /^A property must be name=value/],
   [['resource', 'add', 'machine', 'a=b'], /--ns <PATH>/],
@@ -142,6 +131,9 @@ test.each([
   [['resource', 'move', 'machine', 'x', '--from', 'a'], /--to <PATH>/],
   [['resource', 'describe', 'a', '--forget', '--schema', 'f'], /^--forget cannot be combined/],
   [['resource', 'import', 'machine', '--replace'], /^--replace needs --ns/],
+  [['resource', 'import', 'a', '--replace', '--ns', 'b', '--prune'], /^--replace cannot be/],
+  [['resource', 'import', 'alarm', '--place'], /^--place is only for the type machine/],
+  [['resource', 'import', 'machine', '--map', 'Name'], /^--map must be COLUMN=PROPERTY/],
   [
     ['resource', 'import', 'machine', '--file', '/nowhere/f'],
     /^The file "\/nowhere\/f" cannot be read/,

@@ -29,6 +29,8 @@ const LATER: readonly RegExp[] = [
   /^kv import --(file|dry-run)$/,
   /^group get --shards$/,
   /^search --limit$/,
+  // It reads the type before the file: `resource-import.test.ts`.
+  /^resource import --(?!token|env|zone)/,
   /^lock --wait$/,
   /^kv rollback --(to|if-revision)$/,
   /^doctor --(ignore|data|config)$/,

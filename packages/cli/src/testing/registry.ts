@@ -9,6 +9,7 @@ import { begin, run, type Run, type RunOptions } from './run.ts'
 
 export interface Registry extends AsyncDisposable {
   readonly t: AppHarness
+  readonly url: string
   /** Runs a command line to its end. */
   readonly run: (argv: readonly string[], options?: RunOptions) => ReturnType<typeof run>
   /** Starts a command line. */
@@ -29,6 +30,7 @@ export async function openRegistry({
   })
   return {
     t,
+    url,
     run: (argv, options) => t.withTurns(run(argv, at(options))),
     begin: (argv, options) => begin(argv, at(options)),
     [Symbol.asyncDispose]: () => t[Symbol.asyncDispose](),

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Resource } from '@rollcall/protocol'
+import { LIMITS, type Resource } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
 import { Difference, type DifferenceRules } from './difference.ts'
 import { matchRows, type Entry, type Match } from './match.ts'
@@ -43,8 +43,10 @@ export function compare(request: ImportRequest, stock: Stock): Comparison {
     else difference.refuse(match.row, targets.code, targets.message)
   }
   const problems = [...repeats, ...difference.problems]
-  if (request.replace === true) for (const resource of existing) difference.remove(resource)
-  else if (request.prune === true) {
+  if (request.replace === true) {
+    for (const resource of existing) difference.remove(resource)
+    problems.push(...replaceProblems(request))
+  } else if (request.prune === true) {
     const scope = existing.filter(pruneScope(request, entries))
     const kept = new Set(matches.flatMap(({ found }) => found))
     for (const resource of scope) if (!kept.has(resource)) difference.remove(resource)
@@ -140,6 +142,18 @@ function pruneProblems(
   if (count <= limit) return []
   const cause = isEmpty ? 'the file has no rows' : `the limit is ${limit}`
   const message = `--prune would remove ${count} of ${scope} resources, but ${cause}. If the file is complete, add --prune-max ${count}.`
+  return [{ rows: [], code: 'precondition_failed', message }]
+}
+
+function replaceProblems({ rows: { rows, format } }: ImportRequest): ImportProblem[] {
+  const { resourcesPerRequestMax: limit } = LIMITS
+  if (rows.length > limit) {
+    const message = `--replace takes at most ${limit} rows, and the file has ${rows.length}; use --update --prune.`
+    return [{ rows: [], code: 'limit_exceeded', message }]
+  }
+  // Only JSON shows that an empty list is complete.
+  if (rows.length > 0 || format === 'json') return []
+  const message = 'The file has no rows. To remove all resources with --replace, import [].'
   return [{ rows: [], code: 'precondition_failed', message }]
 }
 
