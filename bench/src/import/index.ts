@@ -13,7 +13,14 @@ import { post } from '../resources/our-resources.ts'
 import { FILLING, LEAVES, leafName, leafPath, propertiesOf, TOP } from '../resources/workload.ts'
 import { ourNode } from '../suite/measures.ts'
 import { medianRow } from '../suite/median-row.ts'
-import { against, DRIVER_CORE, milliseconds, type Bench, type Row, type Scenario } from '../suite/scenario.ts'
+import {
+  against,
+  DRIVER_CORE,
+  milliseconds,
+  type Bench,
+  type Row,
+  type Scenario,
+} from '../suite/scenario.ts'
 import type { OurNode } from '../tools/our-node.ts'
 
 type Machine = Readonly<Record<string, string>>
@@ -44,7 +51,11 @@ async function run(bench: Bench): Promise<readonly Row[]> {
     { measure: 'first import', machines, expected: { added: count } },
     { measure: 'nothing changed', machines, expected: { unchanged: count } },
     { measure: '1 % changed', machines: changed, expected: { updated: share, unchanged } },
-    { measure: '1 % new, 1 % removed', machines: exchanged, expected: { added: share, removed: share, unchanged } },
+    {
+      measure: '1 % new, 1 % removed',
+      machines: exchanged,
+      expected: { added: share, removed: share, unchanged },
+    },
   ]
   const rows: Row[] = []
   for (let round = 0; round < bench.rounds; round += 1) {
@@ -54,7 +65,9 @@ async function run(bench: Bench): Promise<readonly Row[]> {
       const ms = await timeImport(bench, node, night)
       const target = { text: `at most ${RATIO_MAX} ×`, isMet: ms <= RATIO_MAX * batchesMs }
       const figures = { ours: milliseconds(ms), theirs: milliseconds(batchesMs) }
-      rows.push(against({ measure: night.measure, ...figures, targets: [target], details: { count } }))
+      rows.push(
+        against({ measure: night.measure, ...figures, targets: [target], details: { count } }),
+      )
     }
   }
   return nights.map(({ measure }) => medianRow(rows.filter((row) => row.measure === measure)))
@@ -69,7 +82,11 @@ async function nodeWithRules(bench: Bench): Promise<OurNode> {
   const node = await ourNode(bench)
   await post(node, '/namespaces', { name: TOP, kind: 'inner' })
   for (let at = 0; at < LEAVES; at += 1) {
-    await post(node, `/namespaces/${TOP}`, { name: leafName(at), kind: 'leaf', match: `^app${at}-` })
+    await post(node, `/namespaces/${TOP}`, {
+      name: leafName(at),
+      kind: 'leaf',
+      match: `^app${at}-`,
+    })
   }
   return node
 }
@@ -89,7 +106,11 @@ async function timeBatches(bench: Bench, machines: readonly Machine[]): Promise<
 }
 
 /** The whole process, from its start to its end. */
-async function timeImport(bench: Bench, node: OurNode, { machines, expected }: Night): Promise<number> {
+async function timeImport(
+  bench: Bench,
+  node: OurNode,
+  { machines, expected }: Night,
+): Promise<number> {
   const file = join(node.data, 'machines.csv')
   const lines = [Object.keys(machines[0] ?? {}), ...machines.map((one) => Object.values(one))]
   await writeFile(file, lines.map((cells) => `${cells.join()}\n`).join(''))

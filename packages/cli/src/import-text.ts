@@ -39,9 +39,21 @@ export function summaryText(plan: ImportPlan, tense: keyof typeof VERBS): string
 
 export function previewLines(plan: ImportPlan): string[] {
   return [
-    ...firstLines('add', plan.adds, (one) => `row ${one.row} to ${one.ns}: ${propertiesText(one.properties)}`),
-    ...firstLines('update', plan.updates, (one) => `row ${one.row}, ${one.name} in ${one.ns}: ${changesText(one.changes)}`),
-    ...firstLines('move', plan.moves, (one) => `row ${one.row}, ${one.name} from ${one.from} to ${one.to}`),
+    ...firstLines(
+      'add',
+      plan.adds,
+      (one) => `row ${one.row} to ${one.ns}: ${propertiesText(one.properties)}`,
+    ),
+    ...firstLines(
+      'update',
+      plan.updates,
+      (one) => `row ${one.row}, ${one.name} in ${one.ns}: ${changesText(one.changes)}`,
+    ),
+    ...firstLines(
+      'move',
+      plan.moves,
+      (one) => `row ${one.row}, ${one.name} from ${one.from} to ${one.to}`,
+    ),
     ...firstLines('remove', plan.removals, (one) => `${one.name} from ${one.ns}`),
     summaryText(plan, 'planned'),
   ]

@@ -84,7 +84,9 @@ export const ResourceOperation = Type.Union([
     closed,
   ),
   Type.Object(
-    { update: Type.Object({ ns: Path, id: RowId, properties: PropertiesPatch, ifRevision }, closed) },
+    {
+      update: Type.Object({ ns: Path, id: RowId, properties: PropertiesPatch, ifRevision }, closed),
+    },
     closed,
   ),
   Type.Object({ delete: Type.Object({ ns: Path, id: RowId, ifRevision }, closed) }, closed),

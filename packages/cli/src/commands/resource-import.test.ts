@@ -15,7 +15,8 @@ async function withShop() {
     await run(`ns create shop/${leaf}`)
   }
   const list = async (type = 'machine') =>
-    (JSON.parse((await run(`resource list ${type} --json`)).text) as { resources: Resource[] }).resources
+    (JSON.parse((await run(`resource list ${type} --json`)).text) as { resources: Resource[] })
+      .resources
   return {
     ...r,
     list,
@@ -23,7 +24,8 @@ async function withShop() {
     /** Imports CSV, whose lines are separated by `|`. */
     put: (options: string, csv: string) =>
       run(`resource import ${options} --format csv`, `${csv.replaceAll('|', '\n')}\n`),
-    places: async () => (await list()).map(({ ns, properties }) => `${ns} ${properties['hostname']}`),
+    places: async () =>
+      (await list()).map(({ ns, properties }) => `${ns} ${properties['hostname']}`),
     properties: async (type?: string) => (await list(type)).map((one) => one.properties),
   }
 }
@@ -87,12 +89,16 @@ test('a repetition adds only the missing rows of a type without a key', async ()
   const { ids, ...counts } = JSON.parse(text) as { ids: string[] }
   expect(counts).toMatchObject({ added: 1, unchanged: 2, revision: expect.any(Number) })
   expect(ids.toSorted()).toEqual((await r.list('note')).map(({ id }) => id).toSorted())
+  expect((await r.put('note --ns pool', 'text|a')).out).toEqual(['Added 1 resource.'])
   expect((await r.put('note --ns pool --update', 'text,by|a,y')).err.join()).toMatch(/needs --key/)
 })
 
 test('--update changes only the columns of the file, and keeps ids and the observed status', async () => {
   await using r = await withShop()
-  await r.put('machine --ns pool', 'id,hostname,os,rack,ip,status|1,a,bsd,7,::1,dead|2,b,bsd,8,,online')
+  await r.put(
+    'machine --ns pool',
+    'id,hostname,os,rack,ip,status|1,a,bsd,7,::1,dead|2,b,bsd,8,,online',
+  )
   const [, before] = await r.list()
   const file = 'Name,os,rack,status,x|a,linux,,online,1|b,bsd,8,,2'
   const options = 'machine --update --map Name=hostname --map x='
@@ -102,7 +108,10 @@ test('--update changes only the columns of the file, and keeps ids and the obser
   ])
   expect((await r.put(options, file)).out).toEqual(['Added 0 resources, updated 1; 1 unchanged.'])
   const [a, b] = await r.list()
-  expect([a?.id, a?.properties]).toEqual(['1', { hostname: 'a', os: 'linux', ip: '::1', status: 'dead' }])
+  expect([a?.id, a?.properties]).toEqual([
+    '1',
+    { hostname: 'a', os: 'linux', ip: '::1', status: 'dead' },
+  ])
   expect(b).toEqual(before)
   await r.put('machine --update', 'hostname,status|b,offline')
   expect((await r.properties())[1]).toMatchObject({ status: 'offline' })
@@ -113,8 +122,12 @@ test('--key swaps names, gives a used name to a new machine, and finds one witho
   await r.put('machine --ns pool', 'id,hostname,sn|1,a,s1|2,b,s2|3,c,s3|4,d,')
   const options = 'machine --ns pool --update --key sn'
   const file = 'hostname,sn|b,s1|a,s2|c,s9|d,s4'
-  expect((await r.put(options, file)).err.join()).toMatch(/1 problem.*\nRow 4: .*"c" already exists/)
-  expect((await r.put(`${options} --prune`, file)).out).toEqual(['Added 1 resource, updated 3, removed 1.'])
+  expect((await r.put(options, file)).err.join()).toMatch(
+    /1 problem.*\nRow 4: .*"c" already exists/,
+  )
+  expect((await r.put(`${options} --prune`, file)).out).toEqual([
+    'Added 1 resource, updated 3, removed 1.',
+  ])
   expect((await r.list()).map(({ id, properties }) => `${id} ${properties['sn']}`)).toEqual([
     '2 s2',
     '1 s1',
@@ -132,7 +145,13 @@ test('--place follows the rules, and with --update moves the machines that a rul
   expect((await r.put('machine --place', file)).out).toEqual(['Added 3 resources; 2 unchanged.'])
   const moved = await r.put('machine --place --update', file.replace(',a', ',b'))
   expect(moved.out).toEqual(['Added 0 resources, updated 2, moved 1; 2 unchanged.'])
-  const places = ['pool other', 'shop/db db-1', 'shop/eu web-eu', 'shop/spare own', 'shop/web web-eu']
+  const places = [
+    'pool other',
+    'shop/db db-1',
+    'shop/eu web-eu',
+    'shop/spare own',
+    'shop/web web-eu',
+  ]
   expect(await r.places()).toEqual(places)
   expect((await r.list())[1]?.id).toBe('1')
 
@@ -145,7 +164,10 @@ test('--place follows the rules, and with --update moves the machines that a rul
 
 test('a changed "ns" moves a machine, but a namesake in another leaf is another alarm', async () => {
   await using r = await withShop()
-  for (const [type, key] of [['machine', 'hostname'], ['alarm', 'name']]) {
+  for (const [type, key] of [
+    ['machine', 'hostname'],
+    ['alarm', 'name'],
+  ]) {
     await r.put(`${type} --update`, `${key},ns|a,pool`)
     await r.put(`${type} --update`, `${key},ns|a,/shop/db`)
   }
@@ -157,7 +179,8 @@ test('--prune stays in its scope, and refuses an empty or truncated file', async
   await using r = await withShop()
   const rows = Array.from({ length: 13 }, (_, at) => `h${at},shop/db`)
   await r.put('machine', ['hostname,ns', 'p,pool', 'w,shop/web', ...rows].join('|'))
-  const refusal = async (options: string, csv: string) => (await r.put(`machine ${options}`, csv)).err.join()
+  const refusal = async (options: string, csv: string) =>
+    (await r.put(`machine ${options}`, csv)).err.join()
   expect(await refusal('--prune', 'hostname,os|h0,')).toMatch(/needs a scope/)
   expect(await refusal('--prune --ns pool', 'hostname,os')).toMatch(/1 of 1 .* has no rows/)
   expect(await refusal('--replace --ns pool', 'hostname,os')).toMatch(/has no rows/)
@@ -177,10 +200,13 @@ test('a missing right is a problem of its rows, and a hidden leaf is not named',
     pay: [{ area: 'namespaces', may: 'write', prefix: 'pool' }],
   })
   await using r = await openRegistry({ access })
-  const run = (who: string, line: string, input = '') => r.run([...line.split(' '), '--token', who], { input })
+  const run = (who: string, line: string, input = '') =>
+    r.run([...line.split(' '), '--token', who], { input })
   await run('root', 'ns create secret --match ^s')
   const input = '[{"hostname":"a","ns":"pool"},{"hostname":"s1","ns":"secret"}]'
-  expect((await run('pay', 'resource import machine', input)).err.join()).toMatch(/1 problem.*\nRow 2: The principal "pay" may not/)
+  expect((await run('pay', 'resource import machine', input)).err.join()).toMatch(
+    /1 problem.*\nRow 2: The principal "pay" may not/,
+  )
   const placed = (await run('pay', 'resource import machine --place', input)).err.join()
   expect(placed).toMatch(/1 problem.*\nRow 2: .* may not read/)
   expect(placed).not.toContain('secret')
@@ -191,23 +217,30 @@ function planOf(csv: string, request: Partial<ImportRequest>): ImportRequest {
   return { type: 'machine', rows: readRows(bytes, { name: 'The file', format: 'csv' }), ...request }
 }
 
-test.each([{ update: true }, { prune: true }])('%j keeps a change that was made after the plan', async (options) => {
-  await using r = await withShop()
-  await using client = new RollcallClient({ servers: [r.url] })
-  await r.put('machine --ns pool', 'id,hostname,os|1,a,bsd')
-  const file = `hostname,os|${'update' in options ? 'a' : 'b'},linux`
-  const plan = await r.t.withTurns(planImport(client, planOf(file, { ns: 'pool', ...options })))
-  await r.line('resource set machine 1 os=plan9')
-  await expect(r.t.withTurns(applyImport(client, plan))).rejects.toThrow(/was changed during/)
-  expect(await r.properties()).toEqual([{ hostname: 'a', os: 'plan9' }])
-})
+test.each([{ update: true }, { prune: true }])(
+  '%j keeps a change that was made after the plan',
+  async (options) => {
+    await using r = await withShop()
+    await using client = new RollcallClient({ servers: [r.url] })
+    await r.put('machine --ns pool', 'id,hostname,os|1,a,bsd')
+    const file = `hostname,os|${'update' in options ? 'a' : 'b'},linux`
+    const plan = await r.t.withTurns(planImport(client, planOf(file, { ns: 'pool', ...options })))
+    await r.line('resource set machine 1 os=plan9')
+    await expect(r.t.withTurns(applyImport(client, plan))).rejects.toThrow(/was changed during/)
+    expect(await r.properties()).toEqual([{ hostname: 'a', os: 'plan9' }])
+  },
+)
 
 test('splits rows in more namespaces than one write may change, and continues after an abort', async () => {
   await using r = await openRegistry()
   await using client = new RollcallClient({ servers: [r.url] })
   const names = Array.from({ length: 100 }, (_, at) => `n${at}`)
-  await r.t.withTurns(Promise.all(names.map((name) => client.namespaces.create('', { name, kind: 'leaf' }))))
-  const request = planOf(['text,ns', ...names.map((name) => `a,${name}`)].join('|'), { type: 'note' })
+  await r.t.withTurns(
+    Promise.all(names.map((name) => client.namespaces.create('', { name, kind: 'leaf' }))),
+  )
+  const request = planOf(['text,ns', ...names.map((name) => `a,${name}`)].join('|'), {
+    type: 'note',
+  })
   const plan = await r.t.withTurns(planImport(client, request))
   const stop = new AbortController()
   const options = { signal: stop.signal, onProgress: () => stop.abort(new Error('stopped')) }

@@ -108,7 +108,11 @@ async function runImport(type: string, flags: Flags, context: CommandContext): P
   if (refusal) throw refusal
 }
 
-async function write(plan: ImportPlan, connection: Connection, context: CommandContext): Promise<void> {
+async function write(
+  plan: ImportPlan,
+  connection: Connection,
+  context: CommandContext,
+): Promise<void> {
   const { applyImport } = await import('@rollcall/inventory')
   const { client, json } = connection
   const print = progressPrinter(context, json)
@@ -117,14 +121,19 @@ async function write(plan: ImportPlan, connection: Connection, context: CommandC
     written = progress
     print(progress)
   }
-  const { ids, revision } = await applyImport(client, plan, { onProgress }).catch((error: unknown) => {
-    if (written) {
-      const { done, total } = written
-      const part = total === plan.adds.length ? `Added ${countText(done)}` : `Made ${done} of ${total} writes`
-      context.warn(`${part} before this failed. Repeat the command to continue.`)
-    }
-    throw error
-  })
+  const { ids, revision } = await applyImport(client, plan, { onProgress }).catch(
+    (error: unknown) => {
+      if (written) {
+        const { done, total } = written
+        const part =
+          total === plan.adds.length
+            ? `Added ${countText(done)}`
+            : `Made ${done} of ${total} writes`
+        context.warn(`${part} before this failed. Repeat the command to continue.`)
+      }
+      throw error
+    },
+  )
   const { out } = context.io
   const { type, adds, updates, moves, removals, unchanged, work } = plan
   if (work.replaces !== undefined) {
@@ -132,11 +141,20 @@ async function write(plan: ImportPlan, connection: Connection, context: CommandC
     out(json ? jsonLine({ ids, revision }) : sentence)
     return
   }
-  const counts = { added: adds.length, updated: updates.length, moved: moves.length, removed: removals.length, unchanged }
+  const counts = {
+    added: adds.length,
+    updated: updates.length,
+    moved: moves.length,
+    removed: removals.length,
+    unchanged,
+  }
   out(json ? jsonLine({ ids, ...present({ revision }), ...counts }) : summaryText(plan, 'done'))
 }
 
-function progressPrinter({ io }: CommandContext, json: boolean): (progress: ImportProgress) => void {
+function progressPrinter(
+  { io }: CommandContext,
+  json: boolean,
+): (progress: ImportProgress) => void {
   const textOf = progressTexts()
   return (progress) => {
     const message = textOf(progress)

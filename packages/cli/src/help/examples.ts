@@ -104,7 +104,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'resource delete': ['rollcall resource delete queue q-2'],
   'resource move': ['rollcall resource move queue q-1 --from shop/db --to shop/mail'],
   'resource copy': ['rollcall resource copy queue q-1 --from shop/mail --to shop/db'],
-  'resource import': ['rollcall resource import queue --ns shop/db --file queues.json', 'rollcall resource import queue --ns shop/db --file queues.json --key name --update --dry-run'],
+  'resource import': [
+    'rollcall resource import queue --ns shop/db --file queues.json',
+    'rollcall resource import queue --ns shop/db --file queues.json --key name --update --dry-run',
+  ],
   'resource types': ['rollcall resource types'],
   'resource export': [
     'rollcall resource export queue --ns shop --file shop.json',

@@ -68,7 +68,25 @@ export function matchRows(
   // Only a resource that no row describes in its present namespace can have moved.
   for (const lookup of lookups) if (rules.update && lookup.isGlobal) search(lookup, true)
   const matches = distinct.map((entry) => ({ ...entry, found: found.get(entry) ?? [] }))
-  return { matches, problems }
+  if (rules.type !== MACHINE) return { matches, problems }
+  const others = existing.filter((resource) => !taken.has(resource))
+  return { matches: withNamesakes(matches, others, rules.primaryKey), problems }
+}
+
+/** A row without a namespace means the whole machine, which may have another id in each leaf. */
+function withNamesakes(
+  matches: readonly Match[],
+  others: readonly Resource[],
+  primaryKey: string | undefined,
+): Match[] {
+  const byName = groupBy(others, ({ properties }) => valueOf(properties, primaryKey))
+  return matches.map((match) => {
+    const name = valueOf(match.found[0]?.properties ?? {}, primaryKey) ?? ''
+    const namesakes = match.home === undefined ? byName.get(name) : undefined
+    if (!namesakes) return match
+    byName.delete(name)
+    return { ...match, found: [...match.found, ...namesakes] }
+  })
 }
 
 export function repeated(name: string, value: string, rows: readonly number[]): ImportProblem {
@@ -77,7 +95,7 @@ export function repeated(name: string, value: string, rows: readonly number[]): 
 }
 
 /** The most reliable first. */
-function lookupsOf({ type, columns, primaryKey, key }: MatchRules): readonly Lookup[] {
+function lookupsOf({ type, primaryKey, key }: MatchRules): readonly Lookup[] {
   const by = (name: string): Lookup => ({
     name,
     of: ({ properties }) => valueOf(properties, name),
@@ -93,10 +111,13 @@ function lookupsOf({ type, columns, primaryKey, key }: MatchRules): readonly Loo
   if (primaryKey !== undefined) return [byId, by(primaryKey)]
   // A row with an unknown id is new, whatever its content.
   const content = (item: Identified): string | undefined =>
-    item.id !== undefined && 'number' in item
-      ? undefined
-      : JSON.stringify(columns.map((name) => valueOf(item.properties, name)))
+    item.id !== undefined && 'number' in item ? undefined : contentOf(item.properties)
   return [byId, { name: undefined, of: content, isGlobal: false }]
+}
+
+function contentOf(properties: Properties): string {
+  const names = Object.keys(properties).filter((name) => properties[name] !== '')
+  return JSON.stringify(names.sort().map((name) => [name, properties[name]]))
 }
 
 function finderOf(

@@ -21,11 +21,11 @@ const HOSTNAME_MAX_BYTES = 512
  * Returns what an import would change, and all its problems. Changes no resource. Throws
  * `invalid_argument` for options that do not fit each other or the file.
  */
-export async function planImport(
-  client: ImportClient,
-  request: ImportRequest,
-): Promise<ImportPlan> {
-  checkImportOptions(request)
+export async function planImport(client: ImportClient, given: ImportRequest): Promise<ImportPlan> {
+  checkImportOptions(given)
+  // The id is no property, and identifies a resource by default.
+  const isById = given.key === 'id' && !given.rows.columns.includes('id')
+  const request = isById ? { ...given, key: undefined } : given
   const { type, rows, ns, key, place, signal, onProgress } = request
   const read = signal ? { signal } : {}
   const primaryKey = (await client.types.get(type, read))?.primaryKey ?? undefined

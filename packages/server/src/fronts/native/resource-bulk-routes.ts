@@ -132,7 +132,11 @@ export const resourceBulkRoutes: FastifyPluginAsync = async (app) => {
     async ({ operations, params: { type }, body }): Promise<BatchCheck> => {
       const found = await operations.catalog.resources.check(type, body.ops)
       return {
-        problems: found.map(({ index, error }) => ({ index, code: error.code, detail: error.message })),
+        problems: found.map(({ index, error }) => ({
+          index,
+          code: error.code,
+          detail: error.message,
+        })),
       }
     },
   )
