@@ -196,13 +196,13 @@ test('--prune stays in its scope, and refuses an empty or truncated file', async
 
 test('a missing right is a problem of its rows, and a hidden leaf is not named', async () => {
   const access = accessText({
-    root: [{ area: 'namespaces', may: 'write' }],
+    ops: [{ area: 'namespaces', may: 'write', prefix: '' }],
     pay: [{ area: 'namespaces', may: 'write', prefix: 'pool' }],
   })
   await using r = await openRegistry({ access })
   const run = (who: string, line: string, input = '') =>
     r.run([...line.split(' '), '--token', who], { input })
-  await run('root', 'ns create secret --match ^s')
+  await run('ops', 'ns create secret --match ^s')
   const input = '[{"hostname":"a","ns":"pool"},{"hostname":"s1","ns":"secret"}]'
   expect((await run('pay', 'resource import machine', input)).err.join()).toMatch(
     /1 problem.*\nRow 2: The principal "pay" may not/,

@@ -5,7 +5,7 @@
  */
 
 import { Option, type Command } from 'commander'
-import type { Format, ImportPlan, ImportProgress } from '@rollcall/inventory'
+import type { Format, ImportPlan, ImportProgress, ImportResult } from '@rollcall/inventory'
 import { invalidArgument } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags, type Connection } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
@@ -121,20 +121,23 @@ async function write(
     written = progress
     print(progress)
   }
-  const { ids, revision } = await applyImport(client, plan, { onProgress }).catch(
-    (error: unknown) => {
-      if (written) {
-        const { done, total } = written
-        const part =
-          total === plan.adds.length
-            ? `Added ${countText(done)}`
-            : `Made ${done} of ${total} writes`
-        context.warn(`${part} before this failed. Repeat the command to continue.`)
-      }
-      throw error
-    },
-  )
-  const { out } = context.io
+  try {
+    printResult(plan, await applyImport(client, plan, { onProgress }), { out: context.io.out, json })
+  } catch (error) {
+    if (written) {
+      const { done, total } = written
+      const part = total === plan.adds.length ? `Added ${countText(done)}` : `Made ${done} of ${total} writes`
+      context.warn(`${part} before this failed. Repeat the command to continue.`)
+    }
+    throw error
+  }
+}
+
+function printResult(
+  plan: ImportPlan,
+  { ids, revision }: ImportResult,
+  { out, json }: { readonly out: (line: string) => void; readonly json: boolean },
+): void {
   const { type, adds, updates, moves, removals, unchanged, work } = plan
   if (work.replaces !== undefined) {
     const sentence = `${pathText(work.replaces)} has ${countText(ids.length)} of type ${type} at revision ${revision}.`

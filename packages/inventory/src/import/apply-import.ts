@@ -60,7 +60,9 @@ export async function applyImport(
 function withRow(error: unknown, batch: readonly Step[]): unknown {
   if (!(error instanceof RegistryError) || error.code !== 'revision_conflict') return error
   const { key: id } = error.details
-  const step = batch.find(({ operation }) => Object.values(operation).some((of) => of.id === id))
+  const step = batch.find(({ operation: one }) =>
+    'update' in one ? one.update.id === id : 'delete' in one && one.delete.id === id,
+  )
   if (!step || typeof id !== 'string') return error
   const which = step.row === undefined ? `"${id}" in ${step.ns}` : `of row ${step.row}`
   const message = `The resource ${which} was changed during the import, and was not overwritten.`
