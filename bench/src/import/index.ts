@@ -14,7 +14,6 @@ import { FILLING, LEAVES, leafName, leafPath, propertiesOf, TOP } from '../resou
 import { ourNode } from '../suite/measures.ts'
 import { medianRow } from '../suite/median-row.ts'
 import {
-  against,
   DRIVER_CORE,
   milliseconds,
   type Bench,
@@ -64,10 +63,10 @@ async function run(bench: Bench): Promise<readonly Row[]> {
     for (const night of nights) {
       const ms = await timeImport(bench, node, night)
       const target = { text: `at most ${RATIO_MAX} ×`, isMet: ms <= RATIO_MAX * batchesMs }
-      const figures = { ours: milliseconds(ms), theirs: milliseconds(batchesMs) }
-      rows.push(
-        against({ measure: night.measure, ...figures, targets: [target], details: { count } }),
-      )
+      const ratio = ms / batchesMs
+      const compared = [`${ratio.toFixed(2)} × plain batches (${Math.round(batchesMs)} ms)`]
+      const figures = { ours: milliseconds(ms), ratio, compared }
+      rows.push({ measure: night.measure, ...figures, targets: [target], details: { count } })
     }
   }
   return nights.map(({ measure }) => medianRow(rows.filter((row) => row.measure === measure)))
