@@ -122,11 +122,15 @@ async function write(
     print(progress)
   }
   try {
-    printResult(plan, await applyImport(client, plan, { onProgress }), { out: context.io.out, json })
+    printResult(plan, await applyImport(client, plan, { onProgress }), {
+      out: context.io.out,
+      json,
+    })
   } catch (error) {
     if (written) {
       const { done, total } = written
-      const part = total === plan.adds.length ? `Added ${countText(done)}` : `Made ${done} of ${total} writes`
+      const part =
+        total === plan.adds.length ? `Added ${countText(done)}` : `Made ${done} of ${total} writes`
       context.warn(`${part} before this failed. Repeat the command to continue.`)
     }
     throw error
