@@ -10,7 +10,7 @@ const keyFile = (...entries: unknown[]) => ({ input: JSON.stringify(entries) })
 const many = (count: number) =>
   Array.from({ length: count }, (_, at) => ({ key: `a/${at}`, value: 'MQ==' }))
 
-test('exports a subtree in the format of the file name', async () => {
+test('exports a subtree in the format of the file name, and the import changes nothing', async () => {
   await using r = await openRegistry()
   const folder = mkdtempSync(join(tmpdir(), 'rollcall-export-'))
   onTestFinished(() => {
@@ -41,6 +41,17 @@ test('exports a subtree in the format of the file name', async () => {
     expect((await r.run(['resource', 'export', 'machine', '--file', wrong])).code).toBe(2)
   }
   expect(readdirSync(folder)).toEqual(['web.csv'])
+
+  for (const format of ['csv', 'tsv', 'json', 'jsonl', 'yaml']) {
+    const { bytes } = await r.run(['resource', 'export', 'machine', '--format', format])
+    const { text } = await r.run(['resource', 'import', 'machine', '--update', '--json'], {
+      input: bytes,
+    })
+    expect([format, JSON.parse(text)]).toMatchObject([
+      format,
+      { added: 0, updated: 0, unchanged: 2 },
+    ])
+  }
 })
 
 test.each([
