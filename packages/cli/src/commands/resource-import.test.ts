@@ -82,6 +82,24 @@ test('names the row that is too large for a request, and a wrong rule of the age
   expect(rule.err.join()).toMatch(/1 problem.*\nRow 2: /)
 })
 
+test('--encoding and --delimiter read a file that is refused or ambiguous without them', async () => {
+  await using r = await withShop()
+  const input = Buffer.from('site:price\r\nK\xf6ln:5 \x80\r\n', 'latin1')
+  const words = 'resource import rack --ns pool --format csv --delimiter :'.split(' ')
+  expect((await r.run(words, { input })).err.join()).toMatch(/line 2.*--encoding windows-1252/)
+  await r.run([...words, '--encoding', 'windows-1252'], { input })
+  expect(await r.properties('rack')).toEqual([{ site: 'Köln', price: '5 €' }])
+})
+
+test('names the row that does not fit the schema of its type', async () => {
+  await using r = await withShop()
+  await using client = new RollcallClient({ servers: [r.url] })
+  await client.types.put('rack', { schema: { properties: { units: { type: 'integer' } } } })
+  const { err } = await r.put('rack --ns pool', 'name,units|a,07|b,many')
+  expect(err.join()).toMatch(/1 problem.*\nRow 3: .*units/)
+  expect(await r.list('rack')).toEqual([])
+})
+
 test('a repetition adds only the missing rows of a type without a key', async () => {
   await using r = await withShop()
   await r.put('note --ns pool', 'text,by|a,x|b,x')

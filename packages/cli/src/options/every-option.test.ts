@@ -30,7 +30,7 @@ const LATER: readonly RegExp[] = [
   /^group get --shards$/,
   /^search --limit$/,
   // It reads the type before the file: `resource-import.test.ts`.
-  /^resource import --(?!token|env|zone)/,
+  /^resource import --(ns|file|format|encoding|delimiter|map|update|key|place|prune|prune-max|replace|dry-run)$/,
   /^lock --wait$/,
   /^kv rollback --(to|if-revision)$/,
   /^doctor --(ignore|data|config)$/,
