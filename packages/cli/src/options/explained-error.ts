@@ -90,9 +90,13 @@ function argumentWith(reason: unknown, { registeredArguments, args }: Command): 
 }
 
 function withHint(error: CommanderError, { command, globals, rest }: Located): CommanderError {
+  const sentence = (message: string) => new CommanderError(error.exitCode, error.code, message)
+  const takesFile = command.options.some(({ long }) => long === '--file')
+  if (error.code === 'commander.excessArguments' && takesFile) {
+    return sentence(`${error.message} To name a file, use --file FILE.`)
+  }
   if (error.code !== 'commander.unknownOption') return error
   const names = GLOBAL_OPTIONS.map(({ long }) => long)
-  const sentence = (message: string) => new CommanderError(error.exitCode, error.code, message)
   const own = GLOBAL_OPTIONS.find(({ long }) => long === rest[0])
   if (isGroup(command) && own) return sentence(`option '${own.flags}' argument missing`)
   if (error.message.includes('Did you mean')) return error

@@ -29,6 +29,7 @@ test.each([
   ],
   ['--timeout 1s agent', /^Unknown option '--timeout'/],
   ['lock a ls -l', `Unknown option '-l'. Put "--" before arguments that start with "-".`],
+  ['resource import machine a.csv', /got 2\. To name a file, use --file FILE\.$/],
   ['kv put a -v', `Unknown option '-v'. Put "--" before arguments that start with "-".`],
 ])('"%s" is wrong usage', async (line, sentence) => {
   const { code, err } = await run(line.split(' '))

@@ -86,6 +86,12 @@ describe('a table', () => {
     expect(notes).toEqual(['Row 2 is the header; the rows above it were skipped.'])
   })
 
+  test('skips a last row of totals with a note, but no resource with that name', () => {
+    const { rows, notes } = read('hostname,site,price\na,x,1.10\nTotal,,1.10\n')
+    expect([rows.length, notes]).toEqual([1, ['Row 3 has totals, and was skipped.']])
+    expect(propertiesOf('hostname,site,price\na,x,1\nTotal,y,2\n')).toHaveLength(2)
+  })
+
   test('does not take a row of data for the header', () => {
     expect(propertiesOf('a,b\n1,hostname\n')).toEqual([{ a: '1', b: 'hostname' }])
   })

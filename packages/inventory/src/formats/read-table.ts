@@ -34,6 +34,7 @@ interface Table {
 
 /** Excel takes the delimiter from this line, and does not show it as a row. */
 const SEP_LINE = /^"?sep=([^\r\n])"?[,;\t ]*(?:\r\n?|\n)/i
+const TOTALS = /^(?:(?:Grand )?Totals?|TOTAL|Sum|Summe|Gesamt|Ergebnis|合计|总计):?$/
 
 export function readTable(whole: string, options: TableOptions): Rows {
   const [sepLine = '', sep] = SEP_LINE.exec(whole) ?? []
@@ -54,7 +55,9 @@ export function readTable(whole: string, options: TableOptions): Rows {
   if (header === undefined) throw invalidArgument(`${options.name} has only empty cells.`)
   const isHeader = ({ cells }: Line): boolean =>
     header.cells.every((cell, index) => cell === cells[index]?.replace(/^\uFEFF/, ''))
-  const table = { header, body: below.filter((line) => !isHeader(line)), delimiter }
+  const totals = isExport(header) ? undefined : below.slice(1).slice(-1).find(isTotals)
+  const body = below.filter((line) => line !== totals && !isHeader(line))
+  const table = { header, body, delimiter }
   checkWidths(table, options)
   const targets = tableTargets(table, options)
   const repeated = below.find(isHeader)
@@ -62,6 +65,7 @@ export function readTable(whole: string, options: TableOptions): Rows {
   const notes = [
     lines[0] !== header && `Row ${header.number} is the header; the rows above it were skipped.`,
     repeated && `Rows that repeat the header were skipped, the first in row ${repeated.number}.`,
+    totals && `Row ${totals.number} has totals, and was skipped.`,
     wasPadded && 'Spaces around cells without quotes were removed.',
     merged &&
       `A cell in row ${merged.number} has lines that look like rows. Check that its quotes are meant.`,
@@ -72,6 +76,15 @@ export function readTable(whole: string, options: TableOptions): Rows {
     rows: table.body.map(({ number, cells }) => rowOf(number, targets, cells.map(valueOf))),
     notes: notes.filter((note) => typeof note === 'string'),
   }
+}
+
+function isExport({ cells }: Line): boolean {
+  return cells[0] === 'id' && cells[1] === 'ns'
+}
+
+function isTotals({ cells }: Line): boolean {
+  const [label = '', ...sums] = cells.filter((cell) => cell !== '')
+  return TOTALS.test(label) && sums.length > 0 && sums.every((sum) => /^[^\p{L}]+$/u.test(sum))
 }
 
 /** A row of another width may have its values in the wrong columns, even if its end is empty. */
@@ -96,7 +109,7 @@ function checkWidths({ header, body, delimiter }: Table, options: TableOptions):
 }
 
 function tableTargets({ header, body }: Table, options: TableOptions): Target[] {
-  const isExact = header.cells[0] === 'id' && header.cells[1] === 'ns'
+  const isExact = isExport(header)
   const columns = header.cells.map((cell, at) => {
     const text = valueOf(cell) ?? ''
     return { header: isExact ? text : text.trim(), position: `#${at + 1}`, isExact }

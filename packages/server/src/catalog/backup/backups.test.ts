@@ -219,7 +219,7 @@ test('a failed restore changes nothing, and its error is shown until the next re
   const { catalog } = t
   await catalog.kv.put('a', bytes('1'))
   const file = await backup(t)
-  const torn = catalog.backups.restore(inPieces(file.subarray(0, -1)))
+  const torn = catalog.backups.restore(inPieces(file.subarray(0, -2)))
   await expect(settled(t, torn)).rejects.toMatchObject({ code: 'invalid_backup' })
   expect(catalog.backups.status()).toMatchObject({
     state: 'idle',

@@ -45,11 +45,12 @@ function signIn(
   { authorize }: SignInOptions,
 ): { readonly user: string; readonly token: string } {
   const fields = new Fields(request)
-  const [user, token] = [fields.required('username').toLowerCase(), fields.required('password')]
+  const [user, token] = [fields.text('username').toLowerCase(), fields.text('password')]
   const refusal = new RegistryError(
     'unauthenticated',
     'The sign-in failed; send the name of a principal as username, and its token as password.',
   )
+  if (user === '' || token === '') throw refusal
   let caller: ReturnType<Authorize>
   try {
     caller = authorize({ path: '', authorizationHeader: `Bearer ${token}` })
