@@ -78,7 +78,7 @@ function AddForm({
       run={async () => {
         const properties = propertiesOf(draft, fields)
         if (ns === '' && !isFixed) {
-          const { placeMachine } = await import('../live/inventory.ts')
+          const { placeMachine } = await import('./with-inventory.ts')
           return `Added ${quoted(properties['hostname'] ?? '')} to ${some(await placeMachine(properties))}.`
         }
         const added = await api().resources.add({ type, ns, template }, { properties })

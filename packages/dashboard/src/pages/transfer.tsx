@@ -58,7 +58,7 @@ function askToExport(ns: string, types: readonly string[]): void {
     ),
     async run(type, chosen) {
       const [format, ending] = FORMATS.get(chosen) ?? ['csv', 'csv']
-      const { exportResources } = await import('../live/inventory.ts')
+      const { exportResources } = await import('./with-inventory.ts')
       const { file, count: sum } = await exportResources({ type, ns }, format)
       saveFile(file, `${[type, ...ns.split('/')].filter(Boolean).join('-')}.${ending}`)
       return `Exported ${count(sum, 'resource')} (${size(file.size)}).`

@@ -32,7 +32,7 @@ import { Account, isSigningIn, SignIn } from './sign-in.tsx'
 
 /** Loaded on demand, with its parsers. After an upgrade of the node, the file has another name. */
 const LazyImport = lazy(() =>
-  import('../pages/import.tsx').then(
+  import('../pages/with-inventory.ts').then(
     (module) => ({ default: module.ImportPage }),
     () => ({ default: UnloadedPage }),
   ),
