@@ -4,7 +4,7 @@
  * @module
  */
 
-import { LIMITS } from '@rollcall/protocol'
+import { PAGE_MAX } from '@rollcall/protocol'
 
 export interface PageQuery {
   readonly limit: number
@@ -18,7 +18,7 @@ export async function* everyPage<Page extends { readonly next: string | null }>(
   let cursor: string | null = null
   do {
     const page: Page = await read({
-      limit: LIMITS.pageMax,
+      limit: PAGE_MAX,
       ...(cursor === null ? {} : { cursor }),
     })
     yield page

@@ -146,7 +146,7 @@ export {
   type LeaseKind,
   type LeaseState,
 } from './lease.ts'
-export { LIMITS } from './limits.ts'
+export { LIMITS, NAME_MAX_LENGTH, PAGE_MAX, WATCH_SERVICES_MAX } from './limits.ts'
 export {
   AcquireBody,
   CheckAnswer,

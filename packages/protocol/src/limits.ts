@@ -4,9 +4,14 @@
  * @module
  */
 
+// The SDK for browsers needs only these, and so can omit the table.
+export const NAME_MAX_LENGTH = 128
+export const PAGE_MAX = 1_000
+export const WATCH_SERVICES_MAX = 256
+
 export const LIMITS = {
   /** Characters of a service, env, zone or instance id. */
-  nameMaxLength: 128,
+  nameMaxLength: NAME_MAX_LENGTH,
   ttlMinMs: 9_000,
   ttlMaxMs: 86_400_000,
   ttlDefaultMs: 90_000,
@@ -32,9 +37,9 @@ export const LIMITS = {
   heartbeatsMax: 10_000,
   registrationsMax: 1_000,
   pageDefault: 100,
-  pageMax: 1_000,
+  pageMax: PAGE_MAX,
   waitMaxMs: 300_000,
-  watchServicesMax: 256,
+  watchServicesMax: WATCH_SERVICES_MAX,
   /** September 2020. A smaller session cannot be epoch milliseconds. */
   sessionMin: 1_600_000_000_000,
   /** Clocks of clients may be wrong. Nodes accept stamps up to a day ahead of their own clock, which differs too. */

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { LIMITS } from './limits.ts'
+import { NAME_MAX_LENGTH } from './limits.ts'
 
 /** `A-Z a-z 0-9 . _ - : /`, no `..`, no leading slash. A string, because JSON schemas use it. */
 export const NAME_PATTERN = '^(?!/)(?!.*\\.\\.)[A-Za-z0-9._:/-]+$'
@@ -14,7 +14,7 @@ const NAME = new RegExp(NAME_PATTERN)
 
 /** Returns whether the text is a valid name of a service, env, zone or instance. */
 export function isName(text: string): boolean {
-  return text.length <= LIMITS.nameMaxLength && NAME.test(text)
+  return text.length <= NAME_MAX_LENGTH && NAME.test(text)
 }
 
 /** `scheme://host:port`, with an IPv6 host in brackets. */

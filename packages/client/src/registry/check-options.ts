@@ -5,7 +5,7 @@
  * @module
  */
 
-import { LIMITS, invalidArgument, isName } from '@rollcall/protocol'
+import { NAME_MAX_LENGTH, invalidArgument, isName } from '@rollcall/protocol'
 
 /** Throws `invalid_argument` with the name that was probably meant. `call` names the function. */
 export function checkOptions(call: string, options: object, known: readonly string[]): void {
@@ -21,7 +21,7 @@ export function checkOptions(call: string, options: object, known: readonly stri
 export function checkName(what: string, name: unknown): void {
   if (typeof name === 'string' && isName(name)) return
   throw invalidArgument(
-    `${JSON.stringify(name)} is not a valid ${what}. Use 1 to ${LIMITS.nameMaxLength} letters, digits and the characters . _ : / -`,
+    `${JSON.stringify(name)} is not a valid ${what}. Use 1 to ${NAME_MAX_LENGTH} letters, digits and the characters . _ : / -`,
   )
 }
 

@@ -8,7 +8,7 @@
  * @module
  */
 
-import { LIMITS, type Instance } from '@rollcall/protocol'
+import { WATCH_SERVICES_MAX, type Instance } from '@rollcall/protocol'
 import type { CommonClient } from '../common-client.ts'
 import type { Filters } from '../paths.ts'
 import { refusesService } from '../problems.ts'
@@ -80,8 +80,8 @@ export class SharedWatches {
   #openAdded(): void {
     const added = this.#added
     this.#added = []
-    for (let at = 0; at < added.length; at += LIMITS.watchServicesMax) {
-      const connection = this.#open(added.slice(at, at + LIMITS.watchServicesMax))
+    for (let at = 0; at < added.length; at += WATCH_SERVICES_MAX) {
+      const connection = this.#open(added.slice(at, at + WATCH_SERVICES_MAX))
       for (const each of connection.followed) each.source = connection
     }
     this.#join()
@@ -95,7 +95,7 @@ export class SharedWatches {
       .sort((left, right) => left.length - right.length)
     const joined: Followed[] = []
     for (const [count, followed] of bySize.entries()) {
-      if (joined.length + followed.length > LIMITS.watchServicesMax) {
+      if (joined.length + followed.length > WATCH_SERVICES_MAX) {
         if (count <= CONNECTIONS_MAX) return
         break
       }
