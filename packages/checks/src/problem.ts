@@ -25,9 +25,8 @@ export function problem(reason: string): Problem {
 /** Names only the code of an error of a library, since its message may quote the target. */
 export function problemOfError(what: string, error: unknown): Problem {
   const { code, message }: Partial<NodeJS.ErrnoException> = isError(error) ? error : {}
-  const cause = code?.startsWith('HPE_') === true ? 'not HTTP' : (code ?? message)
   return {
-    reason: `${what} (${cause ?? 'unknown error'})`,
+    reason: `${what} (${code ?? message ?? 'unknown error'})`,
     isClosed: code === 'ECONNREFUSED',
     ...(code !== undefined && OWN_FAULTS.has(code) && { isOwnFault: true }),
   }

@@ -6,7 +6,14 @@
 
 import type { Command } from 'commander'
 import type { CommandCheck } from '@rollcall/checks'
-import { endpointOf, hasOwnHost, invalidArgument, LIMITS, type Check } from '@rollcall/protocol'
+import {
+  endpointOf,
+  hasOwnHost,
+  HOST_NAME_PATTERN,
+  invalidArgument,
+  LIMITS,
+  type Check,
+} from '@rollcall/protocol'
 import { checkDuration, parseDuration } from './durations.ts'
 import { collect } from './filters.ts'
 import { wholeNumber } from './numbers.ts'
@@ -76,7 +83,7 @@ export function checksOf(flags: CheckFlags, fallback?: string): AnyCheck[] {
   if (texts.length > LIMITS.checksMax) {
     throw invalidArgument(`--check may be given at most ${LIMITS.checksMax} times.`)
   }
-  if (tls.host !== undefined && !/^[\w.-]+$/.test(tls.host)) {
+  if (tls.host !== undefined && !new RegExp(HOST_NAME_PATTERN).test(tls.host)) {
     throw invalidArgument(`--check-host must be a name such as shop.example, not "${tls.host}".`)
   }
   return texts.map((text) => {
