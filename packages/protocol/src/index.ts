@@ -281,3 +281,22 @@ export {
   type RollState,
   type ServiceRoll,
 } from './overview.ts'
+export {
+  DELIVERY_STATES,
+  SENTINEL_RULE_KINDS,
+  SentinelAdoptBody,
+  SentinelAdoption,
+  SentinelApp,
+  SentinelAppList,
+  SentinelMachine,
+  SentinelMetrics,
+  SentinelPoint,
+  SentinelResources,
+  SentinelRollbackBody,
+  SentinelRules,
+  SentinelRulesBody,
+  SentinelRulesHistory,
+  type DeliveryState,
+  type SentinelRule,
+  type SentinelRuleKind,
+} from './sentinel.ts'
