@@ -98,7 +98,7 @@ test('docs/sdk.md has every export and every call', async () => {
   const { client } = registry
   const { kv, leases, backups, namespaces, resources, types: resourceTypes } = client
   const parts = [registry, registry.service('a'), client, kv, leases, backups, namespaces]
-  const calls = [...parts, resources, resourceTypes]
+  const calls = [...parts, resources, resourceTypes, client.sentinel]
     .map((part) => Object.getPrototypeOf(part) as object)
     .concat([Registrar.prototype, LeaseKeeper.prototype, RollcallClient.prototype])
     .flatMap((prototype) => Object.getOwnPropertyNames(prototype))

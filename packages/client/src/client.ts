@@ -8,11 +8,13 @@ import { setMaxListeners } from 'node:events'
 import { API_BASE, type AuditAnswer, type AuditLine, type AuditQuery } from '@rollcall/protocol'
 import { systemClock, type Logger } from '@rollcall/runtime'
 import { Backups } from './backups.ts'
+import { CatalogCalls } from './catalog-calls.ts'
 import { CommonClient, partsOf, type CommonOptions, type Platform } from './common-client.ts'
 import { Duties } from './duties.ts'
 import { lead, type LeadOptions, type OwnLead } from './lead.ts'
 import { withQuery } from './paths.ts'
 import type { WatchOptions } from './reconnecting.ts'
+import { Sentinel } from './sentinel.ts'
 import { TLS_OPTIONS, type TlsOptions } from './tls-options.ts'
 import { UndiciSender } from './undici-sender.ts'
 import { withLock, type OwnLock, type WithLockOptions } from './with-lock.ts'
@@ -35,6 +37,8 @@ export interface ClientOptions extends CommonOptions, TlsOptions {
  */
 export class RollcallClient extends CommonClient {
   readonly backups: Backups
+  /** The applications of Alibaba Sentinel. */
+  readonly sentinel: Sentinel
   readonly #parts: WatchOptions
   readonly #duties: Duties
 
@@ -49,6 +53,7 @@ export class RollcallClient extends CommonClient {
     setMaxListeners(0, parts.transport.closing)
     super(options, parts)
     this.backups = new Backups(parts)
+    this.sentinel = new Sentinel(new CatalogCalls(parts))
     this.#parts = parts
     this.#duties = new Duties(parts)
   }

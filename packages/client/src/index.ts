@@ -31,6 +31,16 @@ export type {
   ResourceType,
   SearchCondition,
   SearchHit,
+  SentinelAdoption,
+  SentinelApp,
+  SentinelAppList,
+  SentinelMachine,
+  SentinelMetrics,
+  SentinelResources,
+  SentinelRule,
+  SentinelRuleKind,
+  SentinelRules,
+  SentinelRulesHistory,
   ServiceSummary,
   ServiceView,
 } from '@rollcall/protocol'
@@ -93,6 +103,7 @@ export type { Registered, RegisterOptions, UpdateOptions } from './registry/regi
 export type { Registry } from './registry/registry.ts'
 export type { ChangeListener, Picked, Service } from './registry/service.ts'
 export type { SearchQuery } from './search.ts'
+export type { Sentinel, SentinelQuery, SentinelRulesAt, SentinelWriteOptions } from './sentinel.ts'
 export type { TlsOptions } from './tls-options.ts'
 export type { Txn, TxnAnswer, TxnCompare, TxnOperation, TxnResult } from './txn.ts'
 export type { Value } from './values.ts'
