@@ -11,8 +11,10 @@ import {
   CallingNodes,
   GroupCoordinator,
   MachinePresence,
+  NodeShares,
   PersistentInstances,
   SentinelDirectory,
+  type QuestionTransport,
 } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
@@ -31,6 +33,7 @@ export interface BridgesOptions {
    */
   readonly isHearing: () => boolean
   readonly cluster: ClusterView
+  readonly questions: QuestionTransport
   readonly metrics: Pick<Metrics, 'checks'>
   readonly clock: Clock
   readonly random: Random
@@ -42,6 +45,7 @@ export interface Bridges {
   readonly sentinel: SentinelDirectory
   readonly coordinator: GroupCoordinator
   readonly callers: CallingNodes
+  readonly shares: NodeShares
   readonly persistent: PersistentInstances
   readonly all: Actor
 }
@@ -67,8 +71,9 @@ export function createBridges(options: BridgesOptions): Bridges {
   const sentinel = new SentinelDirectory({ ...parts, settings: config.sentinel })
   const coordinator = new GroupCoordinator({ ...parts, node: config.id, sentinel })
   const { callers, persistent } = createChecks(options)
+  const shares = new NodeShares({ ...parts, node: config.id, nodes: callers })
   const all = together(machines, sentinel, coordinator, persistent)
-  return { presence: machines, sentinel, coordinator, callers, persistent, all }
+  return { presence: machines, sentinel, coordinator, callers, shares, persistent, all }
 }
 
 function createChecks(options: BridgesOptions): Pick<Bridges, 'callers' | 'persistent'> {

@@ -17,7 +17,12 @@ import {
 import { gaugeCluster } from './cluster-gauges.ts'
 import type { Config } from '../config/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
-import { createPeerTransport, type WsPeerTransport } from '../http/peers/index.ts'
+import {
+  createPeerTransport,
+  NodeQuestions,
+  type PeerTransportOptions,
+  type WsPeerTransport,
+} from '../http/peers/index.ts'
 import type { PeerAcceptor } from '../http/upgrades.ts'
 import type { Readiness } from '../http/readiness.ts'
 import {
@@ -55,6 +60,7 @@ const PART = 'cluster'
 
 export class NodeCluster {
   readonly view: ClusterView
+  readonly questions: NodeQuestions
   /** Resolves when the node has met its peers or has waited for them, and none has its id. */
   readonly booted: Promise<void>
   readonly #options: NodeClusterOptions
@@ -75,10 +81,12 @@ export class NodeCluster {
     this.booted = new Promise((resolve) => {
       booted = resolve
     })
+    let channels: PeerTransportOptions | undefined
     let transport: WsPeerTransport | undefined
     this.#replicator = new Replicator({
       plane,
-      transport: (listener) => (transport = this.#createTransport(listener)),
+      transport: (listener) =>
+        (transport = createPeerTransport((channels = this.#channelOptions(listener)))),
       seeds: options.seeds,
       zones: config,
       address: () => this.#address,
@@ -100,8 +108,9 @@ export class NodeCluster {
         if (config.join.includes(address)) this.#clash(otherZone(address, zone))
       },
     })
-    if (!transport) throw new Error('The replicator did not create a transport.')
+    if (!transport || !channels) throw new Error('The replicator did not create a transport.')
     this.#transport = transport
+    this.questions = new NodeQuestions(channels)
     this.#zoneFile = new ZoneFile({ ...options, zones: this.#replicator.zones })
     const voting = { node: config.id, zone: config.zone, voters: options.voters }
     this.view = withStoppedVoters(new ClusterStatusView(this.#replicator), voting)
@@ -109,9 +118,9 @@ export class NodeCluster {
     readiness.block(PART, this.#replicator.state.reasons.join('; '))
   }
 
-  /** Accepts the connections of other nodes, on the HTTP port. */
-  get acceptor(): PeerAcceptor {
-    return this.#transport.acceptor
+  /** Accept the connections of other nodes, on the HTTP port. */
+  get acceptors(): readonly PeerAcceptor[] {
+    return [this.#transport.acceptor, this.questions.acceptor]
   }
 
   /** Call it as soon as the port is open: peers may connect at once, and the greeting has the address. */
@@ -159,7 +168,7 @@ export class NodeCluster {
 
   /** Keeps the channels open until `signal` aborts. Rejects when another node with this id appears. */
   async run(signal: AbortSignal): Promise<void> {
-    await using channels = start(together(this.#transport, this.#zoneFile))
+    await using channels = start(together(this.#transport, this.questions, this.#zoneFile))
     await new Promise<void>((resolve, reject) => {
       this.#clash = reject
       void untilAborted(signal).then(resolve)
@@ -200,9 +209,9 @@ export class NodeCluster {
     throw invalidArgument(message, { address })
   }
 
-  #createTransport(listener: PeerListener): WsPeerTransport {
+  #channelOptions(listener: PeerListener): PeerTransportOptions {
     const { config, clock, random, log, metrics } = this.#options
-    return createPeerTransport({
+    return {
       listener,
       secret: config.clusterSecret,
       oldSecret: config.oldClusterSecret,
@@ -216,7 +225,7 @@ export class NodeCluster {
       random,
       log,
       metrics: replicationMetrics(metrics),
-    })
+    }
   }
 }
 

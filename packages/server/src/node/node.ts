@@ -156,7 +156,7 @@ export class RegistryNode implements Actor {
       cluster: cluster.view,
       coordinator: bridges.coordinator,
       catalogMembers: members && catalogMembersOf(members, this.#options.clock),
-      peers: [cluster.acceptor, ...(members ? [members.acceptor] : [])],
+      peers: [...cluster.acceptors, ...(members ? [members.acceptor] : [])],
       diagnose: () => diagnose(checking, { ...planes, cluster: cluster.view, members, records }),
     })
     await using _port = atEnd(() => {
@@ -309,7 +309,8 @@ export class RegistryNode implements Actor {
     cluster: NodeCluster,
   ): Bridges {
     const isHearing = () => this.#readiness.isReady && !cluster.isIsolated
-    const bridges = createBridges({ ...this.#options, ...parts, cluster: cluster.view, isHearing })
+    const others = { cluster: cluster.view, questions: cluster.questions, isHearing }
+    const bridges = createBridges({ ...this.#options, ...parts, ...others })
     gaugeBridges(parts.metrics, bridges, parts.catalog)
     return bridges
   }

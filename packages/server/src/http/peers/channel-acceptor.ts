@@ -8,18 +8,20 @@ import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import { WebSocketServer, type WebSocket } from 'ws'
-import { peerName, type PeerIdentity, type PeerListener } from '../../instances/index.ts'
+import type { PeerIdentity, PeerListener } from '../../instances/index.ts'
 import type { PeerAcceptor } from '../upgrades.ts'
 import { PROBLEM_TYPE, problemOf, refusal } from '../problem.ts'
 import { requesterOf, type Requester } from '../requester.ts'
 import { Channel } from './channel.ts'
-import { MessageDecoder } from './codec.ts'
-import { HANDSHAKE_MAX_BYTES, MESSAGE_MAX_BYTES, PEER_PATH } from './constants.ts'
+import { HANDSHAKE_MAX_BYTES, MESSAGE_MAX_BYTES } from './constants.ts'
 import { Handshake, type SecretRule } from './handshake.ts'
 import { refusalSentence, type PeerRefusal } from './refusals.ts'
 
 export interface ChannelAcceptorOptions extends SecretRule {
-  readonly listener: Pick<PeerListener, 'identity' | 'takenAt' | 'accepted' | 'received'>
+  readonly path: string
+  readonly listener: Pick<PeerListener, 'identity' | 'takenAt'>
+  /** Takes over a channel after its handshake. Returns the function that receives its messages. */
+  readonly open: (channel: Channel, peer: PeerIdentity, by: Requester) => (text: string) => void
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
   readonly log: Logger
   readonly metrics: { refused(reason: PeerRefusal): void }
@@ -34,7 +36,7 @@ const FROM_BROWSER = refusal(
 )
 
 export class ChannelAcceptor implements PeerAcceptor {
-  readonly path = PEER_PATH
+  readonly path: string
   readonly #options: ChannelAcceptorOptions
   readonly #channels = new Set<Channel>()
   readonly #log: Logger
@@ -59,6 +61,7 @@ export class ChannelAcceptor implements PeerAcceptor {
   #whenEmpty: () => void = () => {}
 
   constructor(options: ChannelAcceptorOptions) {
+    this.path = options.path
     this.#options = options
     this.#log = withoutRepeats(options.log, options.clock)
   }
@@ -108,7 +111,8 @@ export class ChannelAcceptor implements PeerAcceptor {
         channel.send(step.text)
         if (step.kind !== 'open') return
         trust()
-        receive = this.#open(channel, step.peer, requester)
+        channel.opened()
+        receive = this.#options.open(channel, step.peer, requester)
       },
       ended: (end) => {
         this.#channels.delete(channel)
@@ -121,22 +125,6 @@ export class ChannelAcceptor implements PeerAcceptor {
       channel.refuse('too_big')
     })
     this.#channels.add(channel)
-  }
-
-  /** Opens a channel after the handshake. Returns the function that receives its messages. */
-  #open(channel: Channel, peer: PeerIdentity, { from }: Requester): (text: string) => void {
-    const { listener } = this.#options
-    channel.opened()
-    const self = listener.identity()
-    // Ignore messages with our own identity: an attacker could relay our proofs back to us.
-    if (peerName(peer, self.zone) === self.node && peer.inc === self.inc) return () => {}
-    const decoder = new MessageDecoder()
-    listener.accepted(peer, from)
-    return (text) => {
-      const message = decoder.decode(text)
-      if (message) listener.received(peer, message)
-      else channel.refuse('garbage')
-    }
   }
 
   #report(refused: PeerRefusal, reason: string, requester: Requester): void {

@@ -9,6 +9,9 @@ import { API_BASE } from '@rollcall/protocol'
 /** The path at which a node accepts others. */
 export const PEER_PATH = `${API_BASE}/cluster/peer`
 
+/** The path at which a node answers a question of another. */
+export const QUESTION_PATH = `${API_BASE}/cluster/question`
+
 /**
  * The protocol in the greeting. It is the same in every release, and nodes refuse any other value.
  * The version of the messages is negotiated, see `PEER_VERSION`.

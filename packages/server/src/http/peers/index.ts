@@ -4,6 +4,7 @@
  * @module
  */
 
+export { NodeQuestions } from './node-questions.ts'
 export { PEER_REFUSALS, type PeerRefusal } from './refusals.ts'
 export {
   createPeerTransport,

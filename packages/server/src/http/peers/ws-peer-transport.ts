@@ -6,10 +6,20 @@
  */
 
 import { untilAborted, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
-import type { PeerListener, PeerMessage, PeerTransport } from '../../instances/index.ts'
+import {
+  peerName,
+  type PeerIdentity,
+  type PeerListener,
+  type PeerMessage,
+  type PeerTransport,
+} from '../../instances/index.ts'
 import { Dial, type DialRule } from './dial.ts'
 import type { PeerAcceptor } from '../upgrades.ts'
+import type { Requester } from '../requester.ts'
 import { ChannelAcceptor } from './channel-acceptor.ts'
+import type { Channel } from './channel.ts'
+import { MessageDecoder } from './codec.ts'
+import { PEER_PATH } from './constants.ts'
 import type { PeerRefusal } from './refusals.ts'
 
 export interface PeerTransportOptions extends DialRule {
@@ -38,7 +48,11 @@ export class WsPeerTransport implements PeerTransport, Actor {
 
   constructor(options: PeerTransportOptions) {
     this.#options = options
-    this.#acceptor = new ChannelAcceptor(options)
+    this.#acceptor = new ChannelAcceptor({
+      ...options,
+      path: PEER_PATH,
+      open: (...opened) => this.#receiver(...opened),
+    })
     this.#failure = new Promise((_, reject) => {
       this.#fail = reject
     })
@@ -88,6 +102,20 @@ export class WsPeerTransport implements PeerTransport, Actor {
       this.#acceptor.close()
       for (const address of this.#dials.keys()) this.disconnect(address)
       await Promise.all([...this.#ends, this.#acceptor.empty()])
+    }
+  }
+
+  #receiver(channel: Channel, peer: PeerIdentity, { from }: Requester): (text: string) => void {
+    const { listener } = this.#options
+    const self = listener.identity()
+    // Ignore messages with our own identity: an attacker could relay our proofs back to us.
+    if (peerName(peer, self.zone) === self.node && peer.inc === self.inc) return () => {}
+    const decoder = new MessageDecoder()
+    listener.accepted(peer, from)
+    return (text) => {
+      const message = decoder.decode(text)
+      if (message) listener.received(peer, message)
+      else channel.refuse('garbage')
     }
   }
 }
