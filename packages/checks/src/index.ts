@@ -7,6 +7,7 @@
 export { planCheck, type CommandCheck, type PlannedCheck, type Timing } from './plan.ts'
 export { afterResult, isSameHealth, UNCHECKED, type Health, type Standing } from './health.ts'
 export { Prober, type ProbeOptions, type ProbeRules } from './prober.ts'
-export type { Problem } from './problem.ts'
+export { authorityOf } from './connection.ts'
+export { problemOfError, type Problem } from './problem.ts'
 export { CheckRunner, type CheckOptions } from './runner.ts'
 export { systemLookup } from './host-names.ts'

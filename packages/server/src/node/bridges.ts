@@ -13,16 +13,18 @@ import {
   MachinePresence,
   NodeShares,
   PersistentInstances,
-  SentinelDirectory,
+  type SentinelDirectory,
   type QuestionTransport,
 } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
+import type { CallRule } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { followCallRule } from './calls.ts'
 import { openFilesMax } from './open-files.ts'
+import { createSentinel } from './sentinel.ts'
 
 export interface BridgesOptions {
   readonly config: Config
@@ -34,7 +36,7 @@ export interface BridgesOptions {
   readonly isHearing: () => boolean
   readonly cluster: ClusterView
   readonly questions: QuestionTransport
-  readonly metrics: Pick<Metrics, 'checks'>
+  readonly metrics: Pick<Metrics, 'checks' | 'sentinelCalls'>
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
@@ -68,15 +70,20 @@ export function createBridges(options: BridgesOptions): Bridges {
       graceMs: reportTtlMs,
     },
   })
-  const sentinel = new SentinelDirectory({ ...parts, settings: config.sentinel })
+  const rule = followCallRule({ ...options, machine: hostname() })
+  const { callers, persistent } = createChecks(options, rule)
+  const calls = createSentinel({ ...options, nodes: callers, rule })
+  const sentinel = calls.directory
   const coordinator = new GroupCoordinator({ ...parts, node: config.id, sentinel })
-  const { callers, persistent } = createChecks(options)
   const shares = new NodeShares({ ...parts, node: config.id, nodes: callers })
   const all = together(machines, sentinel, coordinator, persistent)
   return { presence: machines, sentinel, coordinator, callers, shares, persistent, all }
 }
 
-function createChecks(options: BridgesOptions): Pick<Bridges, 'callers' | 'persistent'> {
+function createChecks(
+  options: BridgesOptions,
+  rule: () => CallRule,
+): Pick<Bridges, 'callers' | 'persistent'> {
   const { config, metrics, clock } = options
   const parts = { ...options, machine: hostname() }
   const { persistentMax, checkSocketsMax } = config.limits
@@ -84,7 +91,7 @@ function createChecks(options: BridgesOptions): Pick<Bridges, 'callers' | 'persi
   const persistent = new PersistentInstances({
     ...options,
     nodes: callers,
-    rule: followCallRule(parts),
+    rule,
     prober: new Prober(clock),
     addressesOf: (name) =>
       new Promise((resolve, reject) => {

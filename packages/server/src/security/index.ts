@@ -50,4 +50,10 @@ export {
   type AuditSubject,
   type AuditWriter,
 } from './audit.ts'
-export { CallRule, directAddress, isLoopbackIp, type CallSettings } from './call-rule.ts'
+export {
+  CallRule,
+  directAddress,
+  isLoopbackIp,
+  type CallOrigin,
+  type CallSettings,
+} from './call-rule.ts'

@@ -32,4 +32,11 @@ export const CHECK_COUNTERS = {
     label: 'outcome',
     values: ['passed', 'failed', 'skipped'],
   },
+  sentinelCalls: {
+    name: 'rollcall_sentinel_calls_total',
+    unit: 'calls',
+    help: "Calls of this node to the command ports of Sentinel's machines. A rejected one got a status other than 200.",
+    label: 'outcome',
+    values: ['answered', 'rejected', 'timeout', 'failed', 'not_called'],
+  },
 } as const satisfies Record<string, SplitDefinition>

@@ -15,9 +15,9 @@
 
 import { together, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
-import type { InstancePlane, Spreading } from '../../instances/index.ts'
+import type { InstancePlane, ShownInstance, Spreading } from '../../instances/index.ts'
 import { AppChanges } from './app-changes.ts'
-import type { HealthOptions } from './health.ts'
+import { silentSinceMs, type HealthOptions } from './health.ts'
 import { Keeper } from './keeper.ts'
 import { Listing, type ListedMachine } from './listing.ts'
 import {
@@ -29,6 +29,7 @@ import {
   type MachineAddress,
   type SentinelMachine,
 } from './machine.ts'
+import { ORIGIN_KEY, type Origins } from './origin.ts'
 
 export interface SentinelSettings {
   /** Time without a heartbeat after which a machine is unhealthy. */
@@ -48,6 +49,7 @@ export interface SentinelDirectoryOptions {
    * Whether this node would receive heartbeats: it serves requests and is connected to most peers.
    */
   readonly isHearing: () => boolean
+  readonly origins: Pick<Origins, 'write'>
   readonly settings: SentinelSettings
   readonly clock: Clock
   readonly log: Logger
@@ -81,6 +83,7 @@ export class SentinelDirectory implements Actor {
   readonly #keeper: Keeper
   /** Monotonic time since which `isCertain` is true. */
   #certainSinceMs: number | undefined
+  #onBeat: (app: string, id: string) => void = () => {}
 
   constructor(options: SentinelDirectoryOptions) {
     const parts = { ...options, stored: options.catalog.sentinel }
@@ -126,13 +129,31 @@ export class SentinelDirectory implements Actor {
     return this.#changes.subscribe(listener)
   }
 
-  /** Stores a heartbeat. Throws as `InstancePlane.register`. */
-  beat(heartbeat: Heartbeat): void {
-    const { instances } = this.#options
+  /** The instances of the healthy machines of an application. */
+  healthy(app: string): readonly ShownInstance[] {
+    const stored = this.#options.catalog.sentinel.apps.get(app)
+    const health = this.#health
+    return Array.from(this.#shown(app)).filter(
+      (shown) => silentSinceMs(shown, stored?.get(shown.id), health) === undefined,
+    )
+  }
+
+  /** Calls `listener` after each heartbeat that this node accepts. */
+  onBeat(listener: (app: string, id: string) => void): void {
+    this.#onBeat = listener
+  }
+
+  /** Stores a heartbeat. `from` is the result of `directAddress`. Throws as `InstancePlane.register`. */
+  beat(heartbeat: Heartbeat, from?: string): void {
+    const { instances, origins } = this.#options
     const { zone } = instances.place
     const ref = { env: SENTINEL_ENV, zone, service: heartbeat.app, id: idOf(heartbeat) }
-    const facts = { ...factsOf(heartbeat), ttlMs: this.#settings.unhealthyAfterMs }
-    instances.register({ ref, facts })
+    const facts = factsOf(heartbeat)
+    const origin = origins.write({ ...heartbeat, id: ref.id }, from)
+    const metadata = { ...facts.metadata, [ORIGIN_KEY]: origin }
+    const ttlMs = this.#settings.unhealthyAfterMs
+    instances.register({ ref, facts: { ...facts, metadata, ttlMs } })
+    this.#onBeat(heartbeat.app, ref.id)
   }
 
   /** The names of all applications, sorted. */

@@ -7,7 +7,7 @@
 
 import { escapeName, RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyPluginAsync, FastifyRequest } from 'fastify'
-import { SENTINEL_ENV, toWrite } from '../../operations/index.ts'
+import { directAddress, SENTINEL_ENV, toWrite } from '../../operations/index.ts'
 import { isFromBrowser } from '../../security/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
@@ -46,7 +46,8 @@ function addWrites(api: FastifyInstance): void {
     url: '/registry/machine',
     handler: (request, reply) => {
       const { sentinel } = request.operations
-      sentinel.beat(heartbeatOf(request))
+      const from = directAddress(request.socket.remoteAddress, request.headers)
+      sentinel.beat(heartbeatOf(request), from)
       return succeed(reply)
     },
   })

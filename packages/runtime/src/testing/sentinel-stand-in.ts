@@ -1,0 +1,121 @@
+/**
+ * The command port of a machine with a client of Sentinel. It listens on loopback.
+ *
+ * @module
+ */
+
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import type { AddressInfo } from 'node:net'
+
+type Rule = Readonly<Record<string, unknown>>
+
+/** `hang` accepts requests and never answers; `flood` answers without an end. */
+export type SentinelBehavior = 'answer' | 'hang' | 'garbage' | 'flood'
+
+/** The calls of one resource in one second. */
+export interface SentinelSecond {
+  /** Epoch milliseconds. */
+  readonly at: number
+  readonly resource: string
+  readonly passed: number
+  readonly blocked?: number
+  /** Calls that ended. Default: `passed`. */
+  readonly ended?: number
+  readonly failed?: number
+  readonly responseMs?: number
+}
+
+const KINDS = ['flow', 'degrade', 'system', 'authority']
+const FLOOD = Buffer.alloc(65_536, 'x')
+
+export class SentinelStandIn implements AsyncDisposable {
+  readonly ip = '127.0.0.1'
+  readonly port: number
+  /** `IP:PORT`. */
+  readonly id: string
+  /** By kind. Clear it for a restart. */
+  readonly rules = new Map<string, readonly Rule[]>()
+  /** The name of each command that has arrived. */
+  readonly commands: string[] = []
+  seconds: readonly SentinelSecond[] = []
+  resources: readonly string[] = []
+  behavior: SentinelBehavior = 'answer'
+  hasParamModule = true
+  /** May replace the answer to a command with `[status, body]`. */
+  script: (name: string, params: URLSearchParams) => [number, string] | undefined = () => undefined
+  onRules: (kind: string, rules: readonly Rule[]) => void = () => {}
+  readonly #server: Server
+
+  private constructor(server: Server) {
+    this.#server = server
+    this.port = (server.address() as AddressInfo).port
+    this.id = `${this.ip}:${this.port}`
+    server.on('request', (request, response) => {
+      let form = ''
+      request.on('data', (chunk: Buffer) => (form += chunk.toString()))
+      request.on('end', () => this.#serve(request, form, response))
+    })
+  }
+
+  static async open(port = 0): Promise<SentinelStandIn> {
+    const server = createServer()
+    await new Promise<void>((resolve, reject) => {
+      server.once('error', reject).listen(port, '127.0.0.1', resolve)
+    })
+    return new SentinelStandIn(server)
+  }
+
+  /** The path and query of its heartbeat. */
+  heartbeat(app: string): string {
+    const fields = { app, ip: this.ip, port: String(this.port), hostname: `host-${this.port}` }
+    return `/registry/machine?${new URLSearchParams({ ...fields, v: '1.8.8' }).toString()}`
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const closed = new Promise((resolve) => this.#server.close(resolve))
+    this.#server.closeAllConnections()
+    await closed
+  }
+
+  #serve({ url = '' }: IncomingMessage, form: string, response: ServerResponse): void {
+    const { pathname, search } = new URL(url, 'http://machine')
+    const name = pathname.slice(1)
+    const params = new URLSearchParams(form || search)
+    this.commands.push(name)
+    if (this.behavior === 'garbage') response.socket?.end('\u0000<b>no HTTP</b>\r\n\r\n')
+    if (this.behavior === 'flood') response.on('drain', () => response.write(FLOOD)).write(FLOOD)
+    if (this.behavior !== 'answer') return
+    const [status, body] = this.script(name, params) ?? this.#answer(name, params)
+    response.statusCode = status
+    response.setHeader('connection', 'close').end(body)
+  }
+
+  #answer(name: string, params: URLSearchParams): [number, string] {
+    const isParam = this.hasParamModule && /^[gs]etParamFlowRules$/.test(name)
+    if (isParam || /^[gs]etRules$/.test(name)) {
+      const kind = isParam ? 'param' : (params.get('type') ?? '')
+      if (!isParam && !KINDS.includes(kind)) return [400, 'invalid type']
+      if (name.startsWith('get')) return [200, JSON.stringify(this.rules.get(kind) ?? [])]
+      // Sentinel decodes the rules a second time.
+      const data = new URLSearchParams(`data=${params.get('data')?.replaceAll('&', '%26')}`)
+      const rules = JSON.parse(data.get('data') ?? '') as Rule[]
+      this.rules.set(kind, rules)
+      this.onRules(kind, rules)
+      return [200, 'success']
+    }
+    if (name === 'metric') return [200, this.#metric(params)]
+    if (name !== 'clusterNode' && name !== 'jsonTree') return [400, `Unknown command \`${name}\``]
+    return [200, JSON.stringify(this.resources.map((resource) => ({ resource })))]
+  }
+
+  #metric(params: URLSearchParams): string {
+    const from = Number(params.get('startTime'))
+    const to = Number(params.get('endTime') ?? Infinity)
+    const lines = this.seconds
+      .filter(({ at }) => at >= from && at <= to)
+      .map(({ at, resource, passed, blocked = 0, ended = passed, failed = 0, responseMs = 0 }) =>
+        [at, resource, passed, blocked, ended, failed, responseMs, 0, 0, '0\n'].join('|'),
+      )
+    return lines.join('')
+  }
+}

@@ -1,0 +1,62 @@
+/**
+ * Divides the healthy machines of an application among the nodes that can call them.
+ *
+ * @module
+ */
+
+import { isLoopbackIp, type CallOrigin } from '../../security/index.ts'
+import type { CallingNodes } from '../calls/calling-nodes.ts'
+import { rankFor } from '../calls/division.ts'
+import type { SentinelDirectory } from './directory.ts'
+import { addressOf, type SentinelMachine } from './machine.ts'
+import { ORIGIN_KEY, type Origins } from './origin.ts'
+
+export interface CalledMachine extends SentinelMachine {
+  /** Of Sentinel. */
+  readonly version: string
+  /** Undefined if no node that calls machines has accepted its last heartbeat. */
+  readonly origin: CallOrigin | undefined
+  /** The node that calls it, or that says why it does not: see `CommandPort.refusal`. */
+  readonly node: string
+}
+
+export interface SentinelCallersOptions {
+  /** The id of this node. */
+  readonly node: string
+  readonly nodes: Pick<CallingNodes, 'live'>
+  readonly directory: Pick<SentinelDirectory, 'healthy'>
+  readonly origins: Pick<Origins, 'read'>
+}
+
+export class SentinelCallers {
+  readonly #options: SentinelCallersOptions
+  /** By the content of an instance, since a signature costs more than all the rest. */
+  readonly #origins = new WeakMap<object, CallOrigin | undefined>()
+
+  constructor(options: SentinelCallersOptions) {
+    this.#options = options
+  }
+
+  /** The healthy machines of an application. */
+  all(app: string): readonly CalledMachine[] {
+    const { directory, nodes, origins, node: self } = this.#options
+    return directory.healthy(app).flatMap(({ id, record: { content } }) => {
+      const address = addressOf(id)
+      if (!address) return []
+      const machine = { app, id, ...address, hostname: content.hostname, version: content.version }
+      if (!this.#origins.has(content)) {
+        this.#origins.set(content, origins.read(machine, content.metadata[ORIGIN_KEY]))
+      }
+      const origin = this.#origins.get(content)
+      // Only a loopback address has a machine in its origin.
+      const near = nodes.live.filter((node) => node.machine === origin?.machine)
+      const able = near.length > 0 && isLoopbackIp(address.ip) ? near : nodes.live
+      return [{ ...machine, origin, node: rankFor(`${app}/${id}`, able)[0] ?? self }]
+    })
+  }
+
+  /** Those of them that this node calls. */
+  own(app: string): readonly CalledMachine[] {
+    return this.all(app).filter(({ node }) => node === this.#options.node)
+  }
+}

@@ -1,0 +1,194 @@
+/**
+ * Calls the command ports of machines, under the rule for calls and with limits of time, size and
+ * concurrency. Each call has its own connection, since Sentinel closes it after the answer.
+ *
+ * @module
+ */
+
+import { connect } from 'node:net'
+import { authorityOf, problemOfError } from '@rollcall/checks'
+import type { Clock } from '@rollcall/runtime'
+import type { CallRule } from '../../security/index.ts'
+import type { CalledMachine } from './callers.ts'
+import { announcedBytes, answerIn } from './http-answer.ts'
+
+export type Callee = Pick<CalledMachine, 'ip' | 'port' | 'origin'>
+
+export interface Command {
+  /** Such as `getRules`. */
+  readonly name: string
+  readonly params?: Readonly<Record<string, string>>
+  /** Default: GET. POST sends the parameters as a form. */
+  readonly method?: 'GET' | 'POST'
+  /** Of the answer. Default: 4 MiB. */
+  readonly maxBytes?: number
+  /** Counts from the connection, not from the wait for a socket. Default: 3 s. */
+  readonly timeoutMs?: number
+}
+
+/** `rejected`: the status is not 200. */
+export type CallOutcome = 'answered' | 'rejected' | 'timeout' | 'failed' | 'not_called'
+
+export interface CallFailure {
+  readonly outcome: Exclude<CallOutcome, 'answered'>
+  /** May be published: it contains nothing of the body. */
+  readonly reason: string
+  /** Whether the client lacks the module of this command. */
+  readonly isUnknownCommand?: boolean
+}
+
+export type CallResult = { readonly outcome: 'answered'; readonly text: string } | CallFailure
+
+export interface CommandPortOptions {
+  readonly rule: () => CallRule
+  readonly socketsMax: number
+  readonly onCall: (outcome: CallOutcome) => void
+  readonly clock: Pick<Clock, 'after'>
+}
+
+const TIMEOUT_MS = 3_000
+const ANSWER_MAX_BYTES = 4 * 1_024 * 1_024
+/** Large answers share this memory. Small ones never fail because of them. */
+const BUFFERED_MAX_BYTES = 128 * 1_024 * 1_024
+const SMALL_BYTES = 64 * 1_024
+/** Machines that have timed out may hang again. The other sockets stay free for the rest. */
+const SUSPECT_SHARE = 0.5
+const SUSPECTS_MAX = 100_000
+const WAITING_MAX = 100_000
+const STOPPED: CallFailure = { outcome: 'failed', reason: 'the node is stopping' }
+
+export class CommandPort {
+  readonly #options: CommandPortOptions
+  readonly #suspects = new Set<string>()
+  readonly #usual = new Lane()
+  readonly #suspect = new Lane()
+  /** Ends a call that has a socket. */
+  readonly #ends = new Set<(result: CallResult) => void>()
+  #bufferedBytes = 0
+  #isClosed = false
+
+  constructor(options: CommandPortOptions) {
+    this.#options = options
+  }
+
+  /** Returns why this node does not call a machine, or undefined if it does. */
+  refusal({ ip, port, origin }: Callee): string | undefined {
+    if (port === 0) return 'it reports no command port'
+    const rule = this.#options.rule()
+    const why = rule.refusal(origin ?? {}, ip, port)?.replace('the registration', 'the heartbeat')
+    if (origin) return why
+    return why?.replace('came through a proxy', 'has no known origin yet')
+  }
+
+  /** Never rejects. */
+  async call(machine: Callee, command: Command): Promise<CallResult> {
+    const result = await this.#inLane(machine, command)
+    this.#options.onCall(result.outcome)
+    return result
+  }
+
+  /** Fails all calls, also later ones. */
+  close(): void {
+    this.#isClosed = true
+    for (const end of this.#ends) end(STOPPED)
+  }
+
+  async #inLane(machine: Callee, command: Command): Promise<CallResult> {
+    const reason = this.refusal(machine)
+    if (reason !== undefined) return { outcome: 'not_called', reason }
+    const host = authorityOf({ host: machine.ip, port: machine.port })
+    const lane = this.#suspects.has(host) ? this.#suspect : this.#usual
+    if (lane.waiting.size >= WAITING_MAX) {
+      return { outcome: 'failed', reason: `${WAITING_MAX} calls of this node are waiting` }
+    }
+    await new Promise<void>((resolve) => {
+      lane.waiting.add(resolve)
+      this.#admit()
+    })
+    const result = this.#isClosed ? STOPPED : await this.#exchange(machine, host, command)
+    lane.open -= 1
+    this.#admit()
+    if (this.#suspects.size >= SUSPECTS_MAX) this.#suspects.clear()
+    if (result.outcome === 'timeout') this.#suspects.add(host)
+    else this.#suspects.delete(host)
+    return result
+  }
+
+  #admit(): void {
+    const { socketsMax } = this.#options
+    const free = (): number => socketsMax - this.#usual.open - this.#suspect.open
+    this.#usual.admit(free())
+    this.#suspect.admit(Math.min(free(), socketsMax * SUSPECT_SHARE - this.#suspect.open))
+  }
+
+  #exchange({ ip, port }: Callee, host: string, command: Command): Promise<CallResult> {
+    const { timeoutMs = TIMEOUT_MS, maxBytes = ANSWER_MAX_BYTES } = command
+    return new Promise((resolve) => {
+      const chunks: Buffer[] = []
+      let bytes = 0
+      let wholeBytes: number | undefined
+      const socket = connect({ host: ip, port })
+      const end = (result: CallResult): void => {
+        if (!this.#ends.delete(end)) return
+        this.#bufferedBytes -= bytes
+        cancel()
+        socket.destroy()
+        resolve(result)
+      }
+      const fail = (reason: string): void => end({ outcome: 'failed', reason })
+      const cancel = this.#options.clock.after(timeoutMs, () => {
+        end({ outcome: 'timeout', reason: `no answer within ${timeoutMs / 1_000} s` })
+      })
+      this.#ends.add(end)
+      socket.on('error', (error) => fail(problemOfError('the connection failed', error).reason))
+      socket.on('end', () => end(resultOf(Buffer.concat(chunks))))
+      socket.on('data', (chunk: Buffer) => {
+        if (!this.#ends.has(end)) return
+        if (chunks.push(chunk) === 1) wholeBytes = announcedBytes(chunk)
+        bytes += chunk.length
+        this.#bufferedBytes += chunk.length
+        if (bytes > maxBytes) fail(`the answer is larger than ${maxBytes} bytes`)
+        else if (bytes === wholeBytes) end(resultOf(Buffer.concat(chunks)))
+        else if (bytes > SMALL_BYTES && this.#bufferedBytes > BUFFERED_MAX_BYTES) {
+          fail('too many machines send large answers at once')
+        }
+      })
+      socket.write(requestOf(host, command))
+    })
+  }
+}
+
+/** Calls that wait for a socket, in order. */
+class Lane {
+  readonly waiting = new Set<() => void>()
+  open = 0
+
+  admit(count: number): void {
+    const openMax = this.open + count
+    for (const begin of this.waiting) {
+      if (this.open >= openMax) return
+      this.waiting.delete(begin)
+      this.open += 1
+      begin()
+    }
+  }
+}
+
+function requestOf(host: string, { name, params, method = 'GET' }: Command): string {
+  const form = new URLSearchParams(params).toString()
+  const head = `HTTP/1.1\r\nHost: ${host}\r\nUser-Agent: rollcall\r\nConnection: close\r\n`
+  if (method === 'GET') return `GET /${name}${form && `?${form}`} ${head}\r\n`
+  // Before 1.7.1, `simple-http` ignores a form whose type names a character set.
+  const type = 'Content-Type: application/x-www-form-urlencoded'
+  return `POST /${name} ${head}${type}\r\nContent-Length: ${form.length}\r\n\r\n${form}`
+}
+
+function resultOf(bytes: Buffer): CallResult {
+  const answer = answerIn(bytes)
+  if (!answer) return { outcome: 'failed', reason: 'the answer is not HTTP, or incomplete' }
+  const { status, text } = answer
+  if (status === 200) return { outcome: 'answered', text }
+  // `spring-mvc` leaves unknown paths to the application.
+  const isUnknownCommand = status === 404 || text.startsWith('Unknown command')
+  return { outcome: 'rejected', reason: `the answer has status ${status}`, isUnknownCommand }
+}

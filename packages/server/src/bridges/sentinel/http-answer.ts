@@ -1,0 +1,57 @@
+/**
+ * Reads the answer of a command port. The parser of Node.js cannot: `simple-http` counts
+ * `Content-Length` in the default character set of its JVM, and sends the body in another. Pure.
+ *
+ * @module
+ */
+
+export interface HttpAnswer {
+  readonly status: number
+  readonly text: string
+}
+
+const HEAD_MAX_BYTES = 16_384
+const HEAD_END = '\r\n\r\n'
+const STATUS_LINE = /^HTTP\/1\.\d (\d{3})\b/
+const LENGTH = /\ncontent-length: *(\d+)/i
+const CHUNKED = /\ntransfer-encoding: *chunked/i
+const CHARSET = /\ncontent-type:[^\n]*charset=(gbk|gb2312|gb18030|big5|iso-8859-1)/i
+
+/** Returns the size of a whole answer that starts with these bytes, if its head gives one. */
+export function announcedBytes(start: Buffer): number | undefined {
+  const head = headOf(start)
+  const length = LENGTH.exec(head)?.[1]
+  return length === undefined ? undefined : head.length + Number(length)
+}
+
+/** Returns undefined for bytes that are no HTTP, or only a part of an answer. */
+export function answerIn(bytes: Buffer): HttpAnswer | undefined {
+  const head = headOf(bytes)
+  const status = STATUS_LINE.exec(head)?.[1]
+  if (status === undefined || bytes.length < (announcedBytes(bytes) ?? 0)) return undefined
+  const rest = bytes.subarray(head.length)
+  const body = CHUNKED.test(head) ? withoutChunks(rest) : rest
+  if (!body) return undefined
+  const charset = CHARSET.exec(head)?.[1]
+  const text = charset === undefined ? body.toString() : new TextDecoder(charset).decode(body)
+  return { status: Number(status), text }
+}
+
+/** With its empty line. Empty if it is incomplete. */
+function headOf(bytes: Buffer): string {
+  const end = bytes.subarray(0, HEAD_MAX_BYTES).indexOf(HEAD_END)
+  return end === -1 ? '' : bytes.toString('latin1', 0, end + HEAD_END.length)
+}
+
+function withoutChunks(bytes: Buffer): Buffer | undefined {
+  const body = Buffer.allocUnsafe(bytes.length)
+  let length = 0
+  for (let at = 0; ;) {
+    const start = bytes.indexOf('\n', at) + 1
+    const size = Number.parseInt(bytes.toString('latin1', at, start), 16)
+    if (size === 0) return body.subarray(0, length)
+    if (!(size > 0 && start + size < bytes.length)) return undefined
+    length += bytes.copy(body, length, start, start + size)
+    at = start + size + 2
+  }
+}

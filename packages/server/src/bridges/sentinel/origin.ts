@@ -1,0 +1,63 @@
+/**
+ * Carries the origin of a heartbeat to the node that calls the machine, in the metadata of its
+ * instance. Clients can write metadata too, so the node that accepts the heartbeat signs it.
+ *
+ * @module
+ */
+
+import { createHmac, scryptSync } from 'node:crypto'
+import { isLoopbackIp, type CallOrigin, type CallRule } from '../../security/index.ts'
+import type { SentinelMachine } from './machine.ts'
+
+type Named = Pick<SentinelMachine, 'app' | 'id' | 'ip'>
+
+export const ORIGIN_KEY = 'rollcall.origin'
+
+/** The address itself may differ with each heartbeat, and each difference would be replicated. */
+const ELSEWHERE = 'another address'
+const SIGNATURE_CHARACTERS = 22
+const FORM = /^(?<came>\w+):(?<machine>.*):(?<signature>[\w-]+)$/s
+
+export class Origins {
+  readonly #rule: () => CallRule
+  readonly #secrets: readonly string[]
+  #keys: readonly (Buffer | string)[] | undefined
+
+  /** The first secret signs, and all are accepted. */
+  constructor(rule: () => CallRule, secrets: readonly string[]) {
+    this.#rule = rule
+    this.#secrets = secrets
+  }
+
+  /** `from` is the result of `directAddress`. */
+  write(named: Named, from: string | undefined): string {
+    const rule = this.#rule()
+    const origin = rule.originOf(from)
+    const isOwn = origin.address === rule.originOf(named.ip).address
+    const came = origin.address === undefined ? 'proxy' : isOwn ? 'own' : 'other'
+    const text = `${came}:${isLoopbackIp(named.ip) ? (origin.machine ?? '') : ''}`
+    return `${text}:${signatureOf(named, text, this.#derived[0] ?? '')}`
+  }
+
+  /** Returns undefined unless a node of this cluster has written `text` for this machine. */
+  read(named: Named, text: string | undefined): CallOrigin | undefined {
+    const { came, machine, signature } = FORM.exec(text ?? '')?.groups ?? {}
+    const isSigned = (key: Buffer | string): boolean =>
+      signature === signatureOf(named, `${came}:${machine}`, key)
+    if (came === undefined || !this.#derived.some(isSigned)) return undefined
+    if (came === 'proxy') return {}
+    const address = came === 'own' ? this.#rule().originOf(named.ip).address : ELSEWHERE
+    return { ...(address !== undefined && { address }), ...(machine ? { machine } : {}) }
+  }
+
+  /** Every reader of the instance sees a signature, which must not make the secret easy to guess. */
+  get #derived(): readonly (Buffer | string)[] {
+    this.#keys ??= this.#secrets.map((secret) => secret && scryptSync(secret, ORIGIN_KEY, 32))
+    return this.#keys
+  }
+}
+
+function signatureOf({ app, id }: Named, text: string, key: Buffer | string): string {
+  const hmac = createHmac('sha256', key).update(JSON.stringify([app, id, text]))
+  return hmac.digest('base64url').slice(0, SIGNATURE_CHARACTERS)
+}

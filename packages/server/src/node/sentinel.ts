@@ -1,0 +1,57 @@
+/**
+ * The parts of a node that list and call the machines of Sentinel.
+ *
+ * @module
+ */
+
+import { randomUUID } from 'node:crypto'
+import {
+  CommandPort,
+  Origins,
+  SentinelCallers,
+  SentinelDirectory,
+  type CallingNodes,
+  type SentinelDirectoryOptions,
+} from '../bridges/index.ts'
+import type { Config } from '../config/index.ts'
+import type { CallRule } from '../security/index.ts'
+import type { Metrics } from '../telemetry/index.ts'
+import { openFilesMax } from './open-files.ts'
+
+export interface SentinelOptions extends Omit<SentinelDirectoryOptions, 'origins' | 'settings'> {
+  readonly config: Config
+  readonly metrics: Pick<Metrics, 'sentinelCalls'>
+  readonly nodes: CallingNodes
+  readonly rule: () => CallRule
+}
+
+export interface SentinelParts {
+  readonly directory: SentinelDirectory
+  readonly callers: SentinelCallers
+  readonly port: CommandPort
+}
+
+const SOCKETS_MAX = 4_096
+/** The share of the open files that these calls may use. */
+const FILES = 0.125
+
+export function createSentinel(options: SentinelOptions): SentinelParts {
+  const { config, metrics, rule } = options
+  const origins = new Origins(rule, secretsOf(config))
+  const directory = new SentinelDirectory({ ...options, origins, settings: config.sentinel })
+  const callers = new SentinelCallers({ ...options, node: config.id, directory, origins })
+  const port = new CommandPort({
+    ...options,
+    socketsMax: Math.min(SOCKETS_MAX, Math.floor(openFilesMax() * FILES)),
+    onCall: (outcome) => {
+      metrics.sentinelCalls[outcome].inc()
+    },
+  })
+  return { directory, callers, port }
+}
+
+/** Without a cluster secret, a node with rights has no peers, and one without admits any peer. */
+function secretsOf({ clusterSecret, oldClusterSecret, token, access }: Config): readonly string[] {
+  const own = clusterSecret ?? ((token ?? access) === undefined ? '' : randomUUID())
+  return oldClusterSecret === undefined ? [own] : [own, oldClusterSecret]
+}
