@@ -300,3 +300,11 @@ export {
   type SentinelRule,
   type SentinelRuleKind,
 } from './sentinel.ts'
+export { closest } from './closest.ts'
+export {
+  appliesTo,
+  SENTINEL_RULE_FIELDS,
+  type SentinelField,
+  type SentinelFields,
+} from './sentinel-fields.ts'
+export { readSentinelRules } from './sentinel-rules.ts'

@@ -5,6 +5,7 @@ import type { Commit, CommitResult, Engine } from './engine.ts'
 import { READ_WAIT_MS, WRITE_WAIT_MS } from './limits.ts'
 import { checkRevision, shuttingDown, unavailable } from './refusals.ts'
 import { RevisionWaiters } from './revision-waiters.ts'
+import type { RuleKind, Rules } from './sentinel/rule-table.ts'
 import { SharedQuestion } from './engine/shared-question.ts'
 import { Freshness } from './view/freshness.ts'
 import type { ViewTables } from './view/tables.ts'
@@ -45,6 +46,8 @@ export interface CatalogOptions {
   readonly hasPrincipals?: boolean | undefined
   /** Throws for the properties of an `agent-rule` that an agent would refuse. */
   readonly checkAgentRule?: (properties: Readonly<Record<string, string>>) => void
+  /** Returns Sentinel's rules as they are stored. Throws for one that a client would ignore. */
+  readonly readSentinelRules?: (kind: RuleKind, rules: readonly unknown[]) => Rules
   /** Stores a backup while it is being restored. No other plane may use the folder. */
   readonly spoolFolder: string
 }

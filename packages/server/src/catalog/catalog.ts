@@ -25,6 +25,7 @@ import { Resources } from './resources/resources.ts'
 import { RowWriter } from './resources/row-writer.ts'
 import { ResourceSearch } from './search/resource-search.ts'
 import { SentinelMachines } from './sentinel/sentinel-machines.ts'
+import { SentinelRuleSets } from './sentinel/sentinel-rules.ts'
 import { Subtrees } from './subtree/subtrees.ts'
 import { TxnRunner, type Txn, type TxnAnswer, type TxnOptions } from './txn.ts'
 import { ViewFollower } from './view/follower.ts'
@@ -83,11 +84,13 @@ export class Catalog implements Actor {
   readonly machines: Machines
   readonly types: ResourceTypes
   readonly sentinel: SentinelMachines
+  readonly sentinelRules: SentinelRuleSets
   readonly definitions: Definitions
   readonly search: ResourceSearch['search']
   readonly #core: CatalogCore
   readonly #idempotent: IdempotentWrites
   readonly #history: History
+  readonly #ruleHistory: History
   readonly #txns: TxnRunner
 
   constructor(options: CatalogOptions) {
@@ -118,6 +121,8 @@ export class Catalog implements Actor {
     this.subtrees = new Subtrees({ core, reads, namespaces, types, writer })
     this.machines = new Machines({ core, idempotent, reads, writer })
     this.sentinel = new SentinelMachines(core)
+    this.#ruleHistory = new History(core, ({ sentinelRules }) => sentinelRules.held)
+    this.sentinelRules = new SentinelRuleSets(core, this.#ruleHistory)
     this.definitions = new Definitions(core)
     this.search = new ResourceSearch(core).search
     this.#txns = new TxnRunner(core, idempotent, this.#history)
@@ -143,6 +148,7 @@ export class Catalog implements Actor {
       this.#core.stopping.abort()
       await this.#idempotent.settled()
       await this.#history.settled()
+      await this.#ruleHistory.settled()
       await this.backups.stop()
     }
   }

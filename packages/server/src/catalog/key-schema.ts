@@ -27,6 +27,7 @@
  * q/<node>/<key>              the record of an idempotent request
  * q/<node>%40<principal>/<key>  the same for a principal of the access file
  * x/<app>/<ip:port>           a machine that runs a Sentinel client
+ * s/<app>/<kind>              the Sentinel rules of one kind, as a JSON list
  * p/<env>/<service>/<zone>/<id>        the definition of a persistent instance
  * p/<env>/<service>/<zone>/<id>/edits  what operators have changed of it
  * v/!keep/<prefix>            how many versions are kept of the stored keys with this prefix
@@ -52,6 +53,7 @@ export const FAMILY = {
   type: 'y',
   host: 'h',
   sentinel: 'x',
+  sentinelRules: 's',
   definition: 'p',
   history: 'v',
 } as const
@@ -212,6 +214,18 @@ export function parseSentinelKey(stored: string): SentinelPlace | undefined {
   const slash = stored.indexOf('/', 2)
   if (slash < 0) return undefined
   return { app: unescapeName(stored.slice(2, slash)), id: stored.slice(slash + 1) }
+}
+
+export const SENTINEL_RULES_PREFIX = `${FAMILY.sentinelRules}/`
+
+export function sentinelRulesKey(app: string, kind: string): string {
+  return `${SENTINEL_RULES_PREFIX}${escapeName(app)}/${kind}`
+}
+
+/** Returns undefined for a key with another format. */
+export function parseSentinelRulesKey(stored: string): { app: string; kind: string } | undefined {
+  const { app = '', id: kind = '' } = parseSentinelKey(stored) ?? {}
+  return app !== '' && stored === sentinelRulesKey(app, kind) ? { app, kind } : undefined
 }
 
 /** A persistent instance. */

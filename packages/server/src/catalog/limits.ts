@@ -22,6 +22,16 @@ export const HISTORY_LIMITS = {
   bytesEach: 1_024,
 } as const
 
+export const SENTINEL_RULE_LIMITS = {
+  /** Of one kind of one application, as stored. They are one value. */
+  bytes: KV_LIMITS.valueBytes,
+  /** Of all applications. Every node holds them in memory. */
+  totalBytes: 128 * 1_024 * 1_024,
+  apps: 20_000,
+  /** Earlier versions of one kind. */
+  versions: 20,
+} as const
+
 export const TXN_LIMITS = {
   /** In both branches together. */
   operations: 4_000,

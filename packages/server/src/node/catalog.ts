@@ -9,7 +9,7 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { decodePem, invalidArgument, RegistryError } from '@rollcall/protocol'
+import { decodePem, invalidArgument, readSentinelRules, RegistryError } from '@rollcall/protocol'
 import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import {
   start,
@@ -86,6 +86,7 @@ export class NodeCatalog implements AsyncDisposable {
       rootName: config.rootName,
       hasPrincipals: config.access !== undefined,
       checkAgentRule,
+      readSentinelRules,
       engine,
       clock,
       random,

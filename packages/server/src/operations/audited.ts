@@ -70,6 +70,11 @@ const rows: Describe<First<Place>, { readonly resources: readonly Omit<Place, 't
 const transferred = ([{ type, from, to, ids }]: First<Transfer>): AuditSubject[] =>
   ids.map((id) => ({ name: from, type, id, to }))
 
+const ruleSet: Describe<
+  First<{ readonly app: string; readonly kind: string }>,
+  { readonly hasChanged: boolean }
+> = ([{ app, kind }], written) => (written?.hasChanged === false ? [] : [{ name: app, type: kind }])
+
 export const AUDITED: Descriptions<Planes> = {
   instances: {
     register: ([{ ref }], registered) => (registered?.isRenewal ? [] : instance([ref])),
@@ -92,6 +97,7 @@ export const AUDITED: Descriptions<Planes> = {
       return (answer ? ran : [...then, ...otherwise]).flatMap(keyOf)
     },
     kvHistory: { keep: ([name]) => [{ name }], forget: ([name]) => [{ name }] },
+    sentinelRules: { put: ruleSet, remove: ruleSet, rollback: ruleSet },
     leases: { grant: granted, revoke: revoked },
     keyedLeases: {
       grant: granted,
@@ -149,6 +155,9 @@ export const SIGNED: ReadonlyMap<string, number> = new Map([
   ['catalog.kv.delete', 1],
   ['catalog.kv.deletePrefix', 1],
   ['catalog.txn', 1],
+  ['catalog.sentinelRules.put', 2],
+  ['catalog.sentinelRules.remove', 1],
+  ['catalog.sentinelRules.rollback', 1],
 ])
 
 function actionOf({ statusOverride }: Patch): string | undefined {

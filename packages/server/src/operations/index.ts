@@ -118,3 +118,4 @@ export type {
   Spreading,
 } from '../instances/index.ts'
 export type { ClusterHealth, ClusterNode } from './cluster-view.ts'
+export type { RulesWritten } from '../catalog/index.ts'

@@ -12,6 +12,7 @@ import { queuesAndGroups } from './table/coordination.ts'
 import { keysAndLeases } from './table/keys.ts'
 import { tree } from './table/namespaces.ts'
 import { catalogState } from './table/node.ts'
+import { sentinelRules } from './table/sentinel-rules.ts'
 import { instances, persistent, sentinel } from './table/services.ts'
 
 const operator = area('operator')
@@ -25,6 +26,7 @@ export const TABLE = {
     ...keysAndLeases,
     ...queuesAndGroups,
     ...tree,
+    sentinelRules,
     backups: {
       restore: operator.writes(all),
       open: operator.reads(all),

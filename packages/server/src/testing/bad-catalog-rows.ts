@@ -22,6 +22,7 @@ import { ELECTION_ROWS, ELECTION_SOUND } from './bad-election-rows.ts'
 import { GROUP_ROWS, GROUP_SOUND } from './bad-group-rows.ts'
 import { LOCK_ROWS, LOCK_SOUND } from './bad-lock-rows.ts'
 import { RESOURCE_ROWS, RESOURCE_SOUND } from './bad-resource-rows.ts'
+import { SENTINEL_ROWS, SENTINEL_SOUND } from './bad-sentinel-rows.ts'
 
 const BASE = '/registry/v1'
 const KEY = `${BASE}/kv/{key}`
@@ -49,6 +50,7 @@ export const CATALOG_SOUND: Readonly<Record<string, SoundCall>> = {
   ...LOCK_SOUND,
   ...ELECTION_SOUND,
   ...GROUP_SOUND,
+  ...SENTINEL_SOUND,
   [`GET ${BASE}/backup`]: {},
   [`POST ${BASE}/restore`]: { query: 'dryRun=1', body: fileOf([]).toString() },
   [`GET ${BASE}/restore`]: {},
@@ -265,6 +267,7 @@ export const CATALOG_ROWS: Readonly<Record<string, readonly Row[]>> = {
   ...LOCK_ROWS,
   ...ELECTION_ROWS,
   ...GROUP_ROWS,
+  ...SENTINEL_ROWS,
   [`GET ${BASE}/backup`]: [],
   [`POST ${BASE}/restore`]: RESTORE_ROWS,
   [`GET ${BASE}/restore`]: [],

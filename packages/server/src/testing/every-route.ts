@@ -54,6 +54,7 @@ const NATIVE_AREAS: readonly (readonly [RegExp, Area])[] = [
   [/ \/(kv|txn|leases)/, 'keys'],
   [/ \/(locks|elections|groups)/, 'coordination'],
   [/ \/(namespaces|types|resources|search|agent-rules|placements)/, 'namespaces'],
+  [/ \/sentinel/, 'sentinel'],
   [/ \/metrics/, 'metrics'],
 ]
 const LEASES = { instead: ['coordination', 'operator'] } as const

@@ -18,6 +18,7 @@ import type { Catalog } from '../../catalog/index.ts'
 import type { InstancePlane, ShownInstance, Spreading } from '../../instances/index.ts'
 import { AppChanges } from './app-changes.ts'
 import { silentSinceMs, type HealthOptions } from './health.ts'
+import { listApps, type AppQuery, type AppSummary } from './app-list.ts'
 import { Keeper } from './keeper.ts'
 import { Listing, type ListedMachine } from './listing.ts'
 import {
@@ -44,7 +45,7 @@ export interface SentinelSettings {
 
 export interface SentinelDirectoryOptions {
   readonly instances: InstancePlane
-  readonly catalog: Pick<Catalog, 'sentinel' | 'status'>
+  readonly catalog: Pick<Catalog, 'sentinel' | 'sentinelRules' | 'status'>
   /**
    * Whether this node would receive heartbeats: it serves requests and is connected to most peers.
    */
@@ -159,6 +160,11 @@ export class SentinelDirectory implements Actor {
   /** The names of all applications, sorted. */
   names(): readonly string[] {
     return this.#listing.apps()
+  }
+
+  /** Also the applications that have only rules. Consume it before you await. */
+  list(query: AppQuery): Iterable<AppSummary> {
+    return listApps(this.#listing, this.#options.catalog.sentinelRules, query)
   }
 
   /** Returns undefined for an unknown application. */

@@ -19,6 +19,7 @@ import {
   parseGroupKey,
   parseLeaseKey,
   parseSentinelKey,
+  parseSentinelRulesKey,
   parseTypeKey,
   sentinelKey,
 } from '../key-schema.ts'
@@ -27,6 +28,7 @@ import { isDrainRecord } from '../groups/drains.ts'
 import { isGroupRecord } from '../groups/group-checks.ts'
 import { isMeta } from '../leases/lease-meta.ts'
 import { isType } from '../resource-types/type-record.ts'
+import { decodeRules } from '../sentinel/rule-table.ts'
 import { isSentinelRecord } from '../sentinel/sentinel-record.ts'
 import { KV_LIMITS } from '../limits.ts'
 import type { BackupEntry } from './parse-line.ts'
@@ -44,6 +46,7 @@ const CHECKS: ReadonlyMap<string, Check> = new Map([
   [FAMILY.drain, checkDrain],
   [FAMILY.type, checkType],
   [FAMILY.sentinel, checkSentinel],
+  [FAMILY.sentinelRules, checkSentinelRules],
   [FAMILY.definition, checkDefinition],
 ])
 
@@ -89,6 +92,11 @@ function checkSentinel({ key, value }: BackupEntry): EntryFault | undefined {
   const place = parseSentinelKey(key)
   if (!place || place.app === '' || sentinelKey(place) !== key) return 'key'
   return isSentinelRecord(value) ? undefined : 'value'
+}
+
+function checkSentinelRules({ key, value }: BackupEntry): EntryFault | undefined {
+  if (!parseSentinelRulesKey(key)) return 'key'
+  return decodeRules(value) ? undefined : 'value'
 }
 
 function checkDefinition({ key, value }: BackupEntry): EntryFault | undefined {

@@ -1,6 +1,6 @@
 import type { KeyValue } from '../engine.ts'
-import { FAMILY, parseHistoryKey } from '../key-schema.ts'
-import { HISTORY_LIMITS } from '../limits.ts'
+import { FAMILY, parseHistoryKey, SENTINEL_RULES_PREFIX } from '../key-schema.ts'
+import { HISTORY_LIMITS, SENTINEL_RULE_LIMITS } from '../limits.ts'
 import { packValue } from '../view/packed-value.ts'
 import type { Reducer } from '../view/reducer.ts'
 import { decodeRule, decodeVersion, revisionOf } from './history-record.ts'
@@ -24,6 +24,7 @@ export class HistoryTable implements Reducer {
 
   /** Returns how many earlier versions of a subject are kept. The longest prefix decides. */
   keptOf(subject: string): number {
+    if (subject.startsWith(SENTINEL_RULES_PREFIX)) return SENTINEL_RULE_LIMITS.versions
     let longest = ''
     for (const prefix of this.rules.keys()) {
       if (prefix.length > longest.length && subject.startsWith(prefix)) longest = prefix

@@ -32,10 +32,15 @@ export class History {
   }
 
   /** As `CatalogCore.commit`, with a version for each subject that the commit changes. */
-  commit(commit: Commit, { principal }: Signed): Promise<CommitResult> {
+  commit(commit: Commit, signed: Signed): Promise<CommitResult> {
     const { view } = this.#core
     const hasRules = view.isBuilt && view.tables.history.rules.size > 0
-    const edits = hasRules ? editsOf(commit, this.#known) : []
+    return hasRules ? this.commitKept(commit, signed) : this.#core.commit(commit)
+  }
+
+  /** The same for a family that has a history without a rule. Throws before the first view exists. */
+  commitKept(commit: Commit, { principal }: Signed): Promise<CommitResult> {
+    const edits = editsOf(commit, this.#known)
     return edits.length === 0 ? this.#core.commit(commit) : this.#record(commit, edits, principal)
   }
 

@@ -15,6 +15,7 @@ import { TypeTable } from '../resource-types/type-table.ts'
 import { ChangedRows, type ChangedList } from '../resources/changed-rows.ts'
 import { ResourceTable } from '../resources/resource-table.ts'
 import { SearchIndex } from '../search/search-index.ts'
+import { RuleTable } from '../sentinel/rule-table.ts'
 import { SentinelTable } from '../sentinel/sentinel-table.ts'
 import { KvTable } from './kv-table.ts'
 import type { Reducer } from './reducer.ts'
@@ -35,6 +36,7 @@ export class ViewTables {
   readonly templates: ResourceTable
   readonly types = new TypeTable()
   readonly sentinel = new SentinelTable()
+  readonly sentinelRules = new RuleTable()
   readonly definitions = new DefinitionTable()
   readonly history = new HistoryTable()
   readonly #changed = new ChangedRows()
@@ -64,6 +66,7 @@ export class ViewTables {
       templates,
       types,
       sentinel,
+      this.sentinelRules,
       this.definitions,
       this.history,
     ]

@@ -21,6 +21,7 @@ import { namespaceRoutes } from './namespace-routes.ts'
 import { resourceBulkRoutes } from './resource-bulk-routes.ts'
 import { resourceRoutes } from './resource-routes.ts'
 import { searchRoutes } from './search-routes.ts'
+import { sentinelRoutes } from './sentinel/index.ts'
 import { txnRoutes } from './txn-routes.ts'
 import { typeRoutes } from './type-routes.ts'
 
@@ -56,4 +57,5 @@ export const catalogRoutes: FastifyPluginAsync<CatalogRoutesOptions> = async (ap
   await app.register(resourceBulkRoutes, options)
   await app.register(searchRoutes, options)
   await app.register(agentRuleRoutes)
+  await app.register(sentinelRoutes, options)
 }

@@ -5,7 +5,6 @@
  * @module
  */
 
-import type { RegistryError } from '@rollcall/protocol'
 import type { preHandlerHookHandler } from 'fastify'
 import type { Catalog, ClusterView } from '../../operations/index.ts'
 import { refusal } from '../../http/problem.ts'
@@ -20,14 +19,15 @@ export function areSeparate({ cluster, catalog }: CatalogOfCluster): boolean {
 }
 
 /** Rejects requests that only make sense if all nodes have the same catalog. */
-export const mustShareCatalog: preHandlerHookHandler = ({ operations }, _reply, done) => {
-  if (areSeparate(operations)) throw catalogNotShared()
-  done()
-}
+export const mustShareCatalog = mustShare('grant the same lock or elect different leaders')
 
-function catalogNotShared(): RegistryError {
-  return refusal(
-    'catalog_not_shared',
-    'Each node of this cluster has its own catalog, so two nodes could grant the same lock or elect different leaders. Start the nodes with --raft and --join to share one catalog.',
-  )
+/** The same for writes of Sentinel's rules. */
+export const mustShareRules = mustShare('send different rules to the machines of one application')
+
+function mustShare(harm: string): preHandlerHookHandler {
+  const message = `Each node of this cluster has its own catalog, so two nodes could ${harm}. Start the nodes with --raft and --join to share one catalog.`
+  return ({ operations }, _reply, done) => {
+    if (areSeparate(operations)) throw refusal('catalog_not_shared', message)
+    done()
+  }
 }

@@ -80,6 +80,9 @@ export const sentinel = {
     () => ({ name: '', env: SENTINEL_ENV, below: 'some' }),
     ({ planes, may }) => planes.sentinel.names().filter((name) => may(app(name))),
   ),
+  list: area('sentinel').reads(some, ({ planes, may }, query) =>
+    planes.sentinel.list({ ...query, among: may }),
+  ),
 } satisfies Rules<SentinelDirectory>
 
 /** Clients find the nodes in `infra.discovery`, so the right to read any service includes it. */

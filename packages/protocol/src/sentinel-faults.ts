@@ -1,0 +1,107 @@
+/**
+ * The reasons for which a client of Sentinel ignores a rule whose fields are each valid.
+ *
+ * @module
+ */
+
+import { SENTINEL_RULE_FIELDS } from './sentinel-fields.ts'
+import type { SentinelRule, SentinelRuleKind } from './sentinel.ts'
+
+export interface Fault {
+  /** Empty for the whole rule. */
+  readonly field: string
+  readonly reason: string
+}
+
+/** The bits of Java's whole numbers, by the names that clients know. */
+const BITS = new Map([
+  ['byte', 8],
+  ['java.lang.Byte', 8],
+  ['short', 16],
+  ['java.lang.Short', 16],
+  ['int', 32],
+  ['java.lang.Integer', 32],
+  ['long', 64],
+  ['java.lang.Long', 64],
+])
+const FRACTION = /^(?:double|float|java\.lang\.(?:Double|Float))$/
+
+/** Returns undefined for a rule that clients use. */
+export function faultOf(kind: SentinelRuleKind, rule: SentinelRule): Fault | undefined {
+  if (kind === 'system') return ofSystem(rule)
+  if (kind === 'degrade' && rule['grade'] === 1 && Number(rule['count']) > 1) {
+    return {
+      field: 'count',
+      reason: 'must be from 0 to 1, since "grade": 1 makes it a share of errors',
+    }
+  }
+  return ofPattern(rule) ?? ofWindow(rule) ?? ofItems(rule)
+}
+
+/** As the last of a list, such a rule even turns off all others. */
+function ofSystem(rule: SentinelRule): Fault | undefined {
+  const limits = Object.entries(SENTINEL_RULE_FIELDS.system)
+    .filter(([, field]) => field.default === -1)
+    .map(([name]) => name)
+  if (limits.some((name) => Number(rule[name]) >= 0)) return undefined
+  return { field: '', reason: `sets no limit; give it one of ${limits.join(', ')}` }
+}
+
+function ofPattern({
+  regex,
+  resource,
+  clusterMode,
+  controlBehavior = 0,
+}: SentinelRule): Fault | undefined {
+  if (regex !== true) return undefined
+  if (clusterMode === true || controlBehavior !== 0) {
+    return { field: 'regex', reason: 'needs "clusterMode": false and "controlBehavior": 0' }
+  }
+  if (isJavaPattern(String(resource))) return undefined
+  const reason =
+    'is no regular expression of Java; write .* for any text, and \\ before a literal { ( or ['
+  return { field: 'resource', reason }
+}
+
+/** Checks groups, classes and repetitions, after removing the syntax in which JavaScript differs. */
+function isJavaPattern(pattern: string): boolean {
+  const plain = pattern
+    .replaceAll(/\\Q.*?(?:\\E|$)|\\[pPxN]\{[^}]*\}?|\\./gs, 'x')
+    .replaceAll(/\[\^?\]?[^\]]*(\]|$)/g, (_class, end) => (end === '' ? '[' : 'x'))
+    .replaceAll(/\(\?[a-zA-Z-]*\)/g, '')
+    .replaceAll(/\(\?(?:[a-zA-Z-]*:|>|<?[=!]|<\w+>)/g, '(?:')
+    .replaceAll(/\{\d+(?:,\d*)?\}/g, 'x*')
+    .replaceAll(/([*+?])\+/g, '$1')
+    .replaceAll(/[\]}^$]/g, 'x')
+  try {
+    return new RegExp(plain, 'u').unicode
+  } catch {
+    return false
+  }
+}
+
+function ofWindow({ clusterMode, clusterConfig }: SentinelRule): Fault | undefined {
+  if (clusterMode !== true) return undefined
+  const { sampleCount = 10, windowIntervalMs = 1_000 } = clusterConfig as Record<string, number>
+  if (windowIntervalMs % sampleCount === 0) return undefined
+  const reason = `must divide "windowIntervalMs", which is ${windowIntervalMs}`
+  return { field: 'clusterConfig.sampleCount', reason }
+}
+
+function ofItems({ paramFlowItemList = [] }: SentinelRule): Fault | undefined {
+  const items = paramFlowItemList as readonly { object: string; classType?: string }[]
+  const at = items.findIndex(({ object, classType = '' }) => !isValueOf(classType, object))
+  if (at < 0) return undefined
+  const reason = `is no value of the type ${items[at]?.classType}`
+  return { field: `paramFlowItemList[${at}].object`, reason }
+}
+
+/** Clients read the values of all other types as texts. */
+function isValueOf(type: string, text: string): boolean {
+  const bits = BITS.get(type)
+  if (bits !== undefined) {
+    return /^[+-]?\d+$/.test(text) && BigInt.asIntN(bits, BigInt(text)) === BigInt(text)
+  }
+  if (FRACTION.test(type)) return !Number.isNaN(Number(text.trim().replace(/[dDfF]$/, '') || 'x'))
+  return type !== 'char' || text !== ''
+}

@@ -1,0 +1,89 @@
+import type { KeyValue } from '../engine.ts'
+import { FAMILY, parseSentinelRulesKey } from '../key-schema.ts'
+import { KvTable } from '../view/kv-table.ts'
+import type { Reducer } from '../view/reducer.ts'
+
+export const RULE_KINDS = ['flow', 'degrade', 'system', 'authority', 'param'] as const
+export type RuleKind = (typeof RULE_KINDS)[number]
+
+/** In Sentinel's own format. */
+export type Rules = readonly Readonly<Record<string, unknown>>[]
+
+/** The rules of one kind of one application. */
+export interface StoredRules {
+  /** Of their last change. A restore gives them a greater one. */
+  readonly revision: number
+  readonly rules: Rules
+}
+
+/** Returns undefined for another format. */
+export function decodeRules(value: Uint8Array): Rules | undefined {
+  try {
+    const rules: unknown = JSON.parse(new TextDecoder().decode(value))
+    return Array.isArray(rules) && rules.every(isRule) ? rules : undefined
+  } catch {
+    return undefined
+  }
+}
+
+function isRule(rule: unknown): rule is Rules[number] {
+  return typeof rule === 'object' && rule !== null && !Array.isArray(rule)
+}
+
+/**
+ * Sentinel's rules by application and kind. Unknown kinds and formats are skipped: a newer release
+ * may write them, and release 0.2.0 restores them without a check.
+ */
+export class RuleTable implements Reducer {
+  readonly family = FAMILY.sentinelRules
+  /** The records as they are stored, which the history compares and copies. */
+  readonly held = new KvTable()
+  /** The applications that have changed since the reader of this set has emptied it. */
+  readonly changed = new Set<string>()
+  readonly #apps = new Map<string, ReadonlyMap<RuleKind, StoredRules>>()
+  #bytes = 0
+
+  /** The map of an application is replaced with each change, so readers can keep it. */
+  get apps(): ReadonlyMap<string, ReadonlyMap<RuleKind, StoredRules>> {
+    return this.#apps
+  }
+
+  /** Of all records. */
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  bytesOf(key: string): number {
+    return this.held.get(key)?.value.length ?? 0
+  }
+
+  put(entry: KeyValue): void {
+    const rules = decodeRules(entry.value)
+    this.#bytes += entry.value.length - this.bytesOf(entry.key)
+    this.held.put(entry)
+    this.#set(entry.key, rules && { revision: entry.modRevision, rules })
+  }
+
+  delete(key: string): void {
+    this.#bytes -= this.bytesOf(key)
+    this.held.delete(key)
+    this.#set(key, undefined)
+  }
+
+  settle(): void {
+    this.held.settle()
+  }
+
+  #set(key: string, stored: StoredRules | undefined): void {
+    const place = parseSentinelRulesKey(key)
+    if (!place) return
+    const before = this.#apps.get(place.app)
+    const kinds = RULE_KINDS.flatMap((kind) => {
+      const rules = kind === place.kind ? stored : before?.get(kind)
+      return rules ? [[kind, rules] as const] : []
+    })
+    if (kinds.length === 0) this.#apps.delete(place.app)
+    else this.#apps.set(place.app, new Map(kinds))
+    this.changed.add(place.app)
+  }
+}

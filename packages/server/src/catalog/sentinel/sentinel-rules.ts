@@ -1,0 +1,208 @@
+import { isDeepStrictEqual } from 'node:util'
+import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
+import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { Compare, Operation } from '../engine.ts'
+import type { History, Signed } from '../history/history.ts'
+import { SENTINEL_RULES_PREFIX, sentinelRulesKey } from '../key-schema.ts'
+import { SENTINEL_RULE_LIMITS } from '../limits.ts'
+import { Lost, untilWon } from '../lost-races.ts'
+import { unpackValue } from '../view/packed-value.ts'
+import { WriteQueue } from '../write-queue.ts'
+import {
+  decodeRules,
+  type RuleKind,
+  type Rules,
+  type RuleTable,
+  type StoredRules,
+} from './rule-table.ts'
+
+export interface RulesPlace {
+  /** The stored name. */
+  readonly app: string
+  readonly kind: RuleKind
+}
+
+export interface RulesOptions extends Signed {
+  /** Rejects with `revision_conflict` unless the rules have this revision; 0: none are stored. */
+  readonly ifRevision?: number | undefined
+}
+
+export interface RulesWritten extends Written {
+  /** Undefined if none are stored now. */
+  readonly stored: StoredRules | undefined
+  readonly hasChanged: boolean
+}
+
+export interface RulesVersion extends Signed {
+  readonly revision: number
+  /** Epoch milliseconds; undefined if the history had no room for the record of the write. */
+  readonly atMs: number | undefined
+  /** Undefined for a removal. */
+  readonly rules: Rules | undefined
+}
+
+const NO_KINDS: ReadonlyMap<RuleKind, StoredRules> = new Map()
+
+/** The rules of Sentinel's applications. Reads find none before the first view exists. */
+export class SentinelRuleSets {
+  readonly #core: CatalogCore
+  readonly #history: History
+  readonly #queue = new WriteQueue()
+  readonly #listeners = new Set<(app: string) => void>()
+  #table: RuleTable | undefined
+
+  constructor(core: CatalogCore, history: History) {
+    this.#core = core
+    this.#history = history
+    core.view.keyFeed.subscribe(SENTINEL_RULES_PREFIX, () => {
+      this.#announce()
+    })
+  }
+
+  get(app: string, kind: RuleKind): StoredRules | undefined {
+    return this.of(app).get(kind)
+  }
+
+  /** The kinds that are stored. The map stays the same object until one of them changes. */
+  of(app: string): ReadonlyMap<RuleKind, StoredRules> {
+    return this.#apps?.get(app) ?? NO_KINDS
+  }
+
+  /** The applications that have rules, unsorted. */
+  apps(): string[] {
+    return [...(this.#apps?.keys() ?? [])]
+  }
+
+  /**
+   * Calls `listener` when the view has a change of an application, and for every application when
+   * the view is built or replaced. Returns a function that removes the listener.
+   */
+  onChange(listener: (app: string) => void): () => void {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  /** The newest version first. */
+  history({ app, kind }: RulesPlace): RulesVersion[] {
+    return this.#history
+      .versionsOf(sentinelRulesKey(app, kind))
+      .flatMap(({ revision, atMs, principal, bytes, value }) => {
+        const rules = value === undefined ? undefined : decodeRules(unpackValue(value))
+        return rules || bytes === undefined ? [{ revision, atMs, principal, rules }] : []
+      })
+  }
+
+  /** Checks the rules, and replaces those of their kind. Equal rules keep their revision. */
+  async put(
+    place: RulesPlace,
+    given: readonly unknown[],
+    options: RulesOptions = {},
+  ): Promise<RulesWritten> {
+    const rules = this.#core.options.readSentinelRules?.(place.kind, given) ?? (given as Rules)
+    return await this.#write(place, options, () => rules)
+  }
+
+  /** Afterwards, the machines keep the rules of this kind that they have. */
+  remove(place: RulesPlace, options: RulesOptions = {}): Promise<RulesWritten> {
+    return this.#write(place, options, () => undefined)
+  }
+
+  /** Returns to a version, which may be a removal. Default: the one before the current one. */
+  rollback(
+    place: RulesPlace,
+    options: RulesOptions & { readonly revision?: number | undefined } = {},
+  ): Promise<RulesWritten> {
+    let { revision } = options
+    return this.#write(place, options, (current) => {
+      // After a restore, the history has the current rules under their earlier revision.
+      if (current && current.revision === revision) return current.rules
+      const versions = this.history(place)
+      // A second attempt must not undo the write that has won against the first.
+      revision ??= versions[1]?.revision
+      const version = versions.find((one) => one.revision === revision)
+      if (!version) throw versionNotFound(place, revision)
+      return version.rules
+    })
+  }
+
+  get #apps(): RuleTable['apps'] | undefined {
+    const { view } = this.#core
+    return view.isBuilt ? view.tables.sentinelRules.apps : undefined
+  }
+
+  #announce(): void {
+    const table = this.#core.tables.sentinelRules
+    const replaced = table === this.#table ? [] : (this.#table?.apps.keys() ?? [])
+    const apps = new Set([...table.changed, ...replaced])
+    table.changed.clear()
+    this.#table = table
+    for (const app of apps) for (const listener of this.#listeners) listener(app)
+  }
+
+  #write(
+    place: RulesPlace,
+    { ifRevision, principal }: RulesOptions,
+    next: (current: StoredRules | undefined) => Rules | undefined,
+  ): Promise<RulesWritten> {
+    const core = this.#core
+    const key = sentinelRulesKey(place.app, place.kind)
+    const attempt = async (): Promise<RulesWritten | Lost> => {
+      // An old view could show equal rules that another node has replaced.
+      await core.readable({ consistency: 'linearizable' })
+      const current = this.get(place.app, place.kind)
+      const actual = current?.revision ?? 0
+      if (ifRevision !== undefined && ifRevision !== actual) {
+        throw conflict(place, ifRevision, actual)
+      }
+      const rules = next(current)
+      if (isDeepStrictEqual(rules, current?.rules)) {
+        return { revision: core.view.revision, isBehind: false, stored: current, hasChanged: false }
+      }
+      const seen = core.tables.sentinelRules.held.get(key)?.modRevision ?? 0
+      const compare: Compare = { kind: 'revision', key, of: 'mod', is: '=', revision: seen }
+      const write: Operation = rules
+        ? { kind: 'put', key, value: this.#encode(place, rules) }
+        : { kind: 'delete', key }
+      const commit = { compares: [compare], then: [write] }
+      const { revision, succeeded } = await this.#history.commitKept(commit, { principal })
+      if (!succeeded) return new Lost(revision)
+      const isBehind = await core.isBehind(revision)
+      return { revision, isBehind, stored: rules && { revision, rules }, hasChanged: true }
+    }
+    return this.#queue.run({ exclusive: [key] }, () => untilWon(core, nameOf(place), attempt))
+  }
+
+  #encode({ app, kind }: RulesPlace, rules: Rules): Uint8Array {
+    const table = this.#core.tables.sentinelRules
+    const { bytes, totalBytes, apps } = SENTINEL_RULE_LIMITS
+    const value = Buffer.from(JSON.stringify(rules))
+    if (value.length > bytes) throw limitExceeded('Sentinel rule bytes', bytes, value.length)
+    const added = value.length - table.bytesOf(sentinelRulesKey(app, kind))
+    if (added > 0 && table.bytes + added > totalBytes) {
+      throw limitExceeded('bytes of all Sentinel rules', totalBytes, table.bytes + added)
+    }
+    if (!table.apps.has(app) && table.apps.size >= apps) {
+      throw limitExceeded('applications with Sentinel rules', apps, table.apps.size + 1)
+    }
+    return value
+  }
+}
+
+function nameOf({ app, kind }: RulesPlace): string {
+  return `${app}/${kind}`
+}
+
+function conflict(place: RulesPlace, expected: number, actual: number): RegistryError {
+  const state = actual === 0 ? 'are not stored' : `are at revision ${actual}`
+  const wanted = expected === 0 ? 'that none are stored' : `revision ${expected}`
+  const message = `The ${place.kind} rules of "${place.app}" ${state}, but the request expects ${wanted}; read them again.`
+  const details = { key: nameOf(place), expected, actual }
+  return new RegistryError('revision_conflict', message, { details })
+}
+
+function versionNotFound(place: RulesPlace, revision: number | undefined): RegistryError {
+  const version = revision === undefined ? 'earlier version' : `version ${revision}`
+  const message = `The ${place.kind} rules of "${place.app}" have no ${version}; list their history.`
+  const details = { key: nameOf(place), ...(revision !== undefined && { revision }) }
+  return new RegistryError('key_not_found', message, { details })
+}
