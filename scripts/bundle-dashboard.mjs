@@ -38,7 +38,7 @@ const workerAsChunk = {
  * @param {readonly string[]} manual The files of the manual, relative to the root.
  */
 export async function bundleDashboard(outDir, manual) {
-  // The test runner sets another value, with which React would include its checks for development.
+  // The test runner sets another value, with which libraries would include their checks for development.
   process.env['NODE_ENV'] = 'production'
   const files = [FONT]
   /** @type {import('vite').Plugin} */
@@ -54,7 +54,11 @@ export async function bundleDashboard(outDir, manual) {
     base: './',
     logLevel: 'warn',
     plugins: [workerAsChunk, listFiles],
-    resolve: { conditions: ['rollcall-source', ...defaultClientConditions] },
+    resolve: {
+      conditions: ['rollcall-source', ...defaultClientConditions],
+      // Preact runs code that is written for React, at a sixth of its size.
+      alias: { 'react-dom': 'preact/compat', react: 'preact/compat' },
+    },
     // The content security policy allows no inlined files.
     build: {
       outDir,

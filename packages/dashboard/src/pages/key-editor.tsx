@@ -11,6 +11,7 @@ import { useRead } from '../live/use-read.ts'
 import { textOf, withLineEndsOf } from '../model/key-text.ts'
 import { outcome } from '../parts/action.tsx'
 import { closeDialog, openDialog } from '../parts/dialog.tsx'
+import { focus } from '../parts/focus.ts'
 import { Failure } from '../parts/page.tsx'
 import { quoted, size } from '../parts/text.tsx'
 import type { DifferenceProps } from './key-difference.tsx'
@@ -162,9 +163,4 @@ function Review({ draft, label, keepsLease, onBack }: ReviewProps): ReactNode {
       </div>
     </div>
   )
-}
-
-/** The button that had the focus is gone. */
-function focus(element: HTMLElement | null): void {
-  element?.focus()
 }

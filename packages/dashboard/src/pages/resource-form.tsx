@@ -21,6 +21,7 @@ import {
 } from '../model/resource-form.ts'
 import { leavesOf, MACHINE } from '../model/tree.ts'
 import { Form, LoadedAction } from '../parts/action.tsx'
+import { focus } from '../parts/focus.ts'
 import { quoted, some } from '../parts/text.tsx'
 import { TypeChoice } from '../parts/type-choice.tsx'
 
@@ -259,7 +260,7 @@ function Pairs({
             {...text}
             aria-label={`Name ${at + 1}`}
             placeholder="name"
-            autoFocus={at === added}
+            ref={at === added ? focus : undefined}
             value={name}
             onChange={({ target }) => onChange(pairs.with(at, [target.value, value]))}
           />

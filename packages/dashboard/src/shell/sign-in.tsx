@@ -2,6 +2,7 @@ import { useState, type ReactNode } from 'react'
 import { identity } from '../live/identity.ts'
 import { ACCESS, setToken } from '../live/session.ts'
 import { Store } from '../live/store.ts'
+import { focus } from '../parts/focus.ts'
 import { Failure } from '../parts/page.tsx'
 
 /** True while a user who needs no token enters one. */
@@ -51,7 +52,7 @@ export function SignIn({ isNeeded }: { readonly isNeeded: boolean }): ReactNode 
           Token
           <input
             type="password"
-            autoFocus
+            ref={focus}
             required
             pattern="[!-~]+"
             title="A token has only letters, digits and punctuation of ASCII, and no spaces."
