@@ -22,6 +22,8 @@ export type PageName =
   | 'leaders'
   | 'groups'
   | 'group'
+  | 'sentinel'
+  | 'application'
   | 'cluster'
   | 'backup'
 
@@ -37,6 +39,8 @@ export type Params = Readonly<
       | 'type'
       | 'template'
       | 'q'
+      | 'tab'
+      | 'resource'
       | 'mode'
       | 'state',
       string

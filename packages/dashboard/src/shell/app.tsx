@@ -19,6 +19,7 @@ import { MachinePage } from '../pages/machine.tsx'
 import { MachinesPage } from '../pages/machines.tsx'
 import { NamespacesPage } from '../pages/namespaces.tsx'
 import { ResourcePage } from '../pages/resources.tsx'
+import { ApplicationPage, ApplicationsPage } from '../pages/sentinel-apps.tsx'
 import { ServicePage } from '../pages/service.tsx'
 import { ServicesPage } from '../pages/services.tsx'
 import { Outcome } from '../parts/action.tsx'
@@ -55,6 +56,8 @@ const PAGES: Readonly<Record<PageName, readonly [(params: Params) => ReactNode, 
   leaders: [LeadersPage, 'leaders'],
   groups: [GroupsPage, 'groups'],
   group: [GroupPage, 'groups'],
+  sentinel: [ApplicationsPage, 'sentinel'],
+  application: [ApplicationPage, 'sentinel'],
   cluster: [ClusterPage, 'cluster'],
   backup: [BackupPage, 'backup'],
 }
@@ -65,6 +68,7 @@ type Entry = readonly [page: PageName, text: string, heading: string, areas: rea
 const ENTRIES: readonly Entry[] = [
   ['services', 'Services', '', ['services']],
   ['machines', 'Machines', '', ['namespaces']],
+  ['sentinel', 'Sentinel', '', ['sentinel']],
   ['namespaces', 'Namespaces', 'Catalog', ['namespaces']],
   ['keys', 'Keys', 'Catalog', ['keys']],
   ['leases', 'Leases', 'Catalog', ['keys', 'coordination', 'operator']],

@@ -1,5 +1,5 @@
 /**
- * Finds services, instances, resources, keys and namespaces at once.
+ * Finds services, instances, resources, keys, namespaces and Sentinel's applications at once.
  *
  * @module
  */
@@ -9,6 +9,7 @@ import { hasCode } from '@rollcall/client/browser'
 import { useState, type ReactNode } from 'react'
 import { readTree } from '../live/catalog.ts'
 import { roll } from '../live/roll.ts'
+import { everyApp } from '../live/sentinel.ts'
 import { api } from '../live/session.ts'
 import { useRead } from '../live/use-read.ts'
 import { machinesOf } from '../model/machines.ts'
@@ -102,6 +103,7 @@ async function askNode(
 ): Promise<{ text: string; hits: Hit[]; error?: Error | undefined }> {
   if (text === '') return { text, hits: [] }
   const answers = await Promise.allSettled([
+    findApplications(text),
     findInstances(text),
     findResources(text),
     findKeys(text),
@@ -120,6 +122,21 @@ async function findInstances(text: string): Promise<Hit[]> {
     kind: `instance of ${originalName(instance.service)}`,
     href: toInstance(instance),
   }))
+}
+
+async function findApplications(text: string): Promise<Hit[]> {
+  const hits: Hit[] = []
+  for await (const { app, matches = [] } of everyApp(text)) {
+    const name = originalName(app)
+    if (matches.length === 0 || name.toLowerCase().includes(text.toLowerCase()))
+      hits.push({ name, kind: 'Sentinel application', href: to('application', { name: app }) })
+    for (const { id, hostname } of matches) {
+      const href = to('application', { name: app, tab: 'machines', q: id })
+      hits.push({ name: `${hostname} ${id}`, kind: `Sentinel machine of ${name}`, href })
+    }
+    if (hits.length >= limit) break
+  }
+  return hits.slice(0, limit)
 }
 
 async function findResources(value: string): Promise<Hit[]> {

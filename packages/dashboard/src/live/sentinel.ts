@@ -1,0 +1,110 @@
+/**
+ * The calls for Sentinel's applications, which the SDK for browsers lacks.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/client/browser'
+import {
+  API_BASE,
+  type Problem,
+  type SentinelAdoptBody,
+  type SentinelAdoption,
+  type SentinelApp,
+  type SentinelAppList,
+  type SentinelMetrics,
+  type SentinelResources,
+  type SentinelRule,
+  type SentinelRules,
+  type SentinelRulesHistory,
+} from '@rollcall/protocol'
+import { ACCESS, SERVER } from './session.ts'
+
+export type ListedApp = SentinelAppList['apps'][number]
+export type RulesAt = Pick<SentinelRules, 'app' | 'kind'>
+/** An empty value is not sent. */
+type Query = Readonly<Record<string, string | number>>
+
+const TIMEOUT_MS = 15_000
+
+export async function* everyApp(search: string): AsyncGenerator<ListedApp, void, undefined> {
+  for (let cursor: string | null = ''; cursor !== null;) {
+    const page: SentinelAppList = await send('GET', queryOf({ search, cursor }))
+    yield* page.apps
+    cursor = page.next
+  }
+}
+
+export function readApp(app: string): Promise<SentinelApp> {
+  return send('GET', appPath(app))
+}
+
+export function readResources(app: string, query: Query): Promise<SentinelResources> {
+  return send('GET', `${appPath(app)}/resources${queryOf(query)}`)
+}
+
+export function readMetrics(app: string, query: Query): Promise<SentinelMetrics> {
+  return send('GET', `${appPath(app)}/metrics${queryOf(query)}`)
+}
+
+export function readRules(at: RulesAt): Promise<SentinelRules> {
+  return send('GET', rulesPath(at))
+}
+
+export function readHistory(at: RulesAt): Promise<SentinelRulesHistory> {
+  return send('GET', `${rulesPath(at)}/history`)
+}
+
+/** Like the next two, it writes only over the revision of `base`. */
+export function putRules(
+  base: SentinelRules,
+  rules: readonly SentinelRule[],
+): Promise<SentinelRules> {
+  return send('PUT', rulesPath(base), { rules, ifRevision: base.revision })
+}
+
+export function deleteRules(base: SentinelRules): Promise<unknown> {
+  return send('DELETE', rulesPath(base) + queryOf({ ifRevision: base.revision }))
+}
+
+export function rollBackRules(base: SentinelRules, revision: number): Promise<SentinelRules> {
+  return send('POST', `${rulesPath(base)}/rollback`, { revision, ifRevision: base.revision })
+}
+
+export function adoptRules(app: string, body: SentinelAdoptBody): Promise<SentinelAdoption> {
+  return send('POST', `${appPath(app)}/adopt`, body)
+}
+
+function appPath(app: string): string {
+  return `/${encodeURIComponent(app)}`
+}
+
+function rulesPath({ app, kind }: RulesAt): string {
+  return `${appPath(app)}/rules/${kind}`
+}
+
+function queryOf(query: Query): string {
+  const given = Object.entries(query).filter(([, value]) => value !== '')
+  return `?${new URLSearchParams(given.map(([name, value]) => [name, String(value)])).toString()}`
+}
+
+/** Throws `RegistryError`, as the SDK does. */
+async function send<Answer>(method: string, path: string, body?: object): Promise<Answer> {
+  const response = await fetch(`${SERVER}${API_BASE}/sentinel/apps${path}`, {
+    method,
+    cache: 'no-store',
+    signal: AbortSignal.timeout(TIMEOUT_MS),
+    headers: {
+      ...(ACCESS.token !== undefined && { authorization: `Bearer ${ACCESS.token}` }),
+      ...(body && { 'content-type': 'application/json' }),
+    },
+    body: body ? JSON.stringify(body) : null,
+  }).catch(() => undefined)
+  if (response?.status === 204) return undefined as Answer
+  const answer: unknown = await response?.json().catch(() => undefined)
+  if (response?.ok && answer) return answer as Answer
+  const { code, detail } = (answer ?? {}) as Partial<Problem>
+  if (code && detail) throw new RegistryError(code, detail)
+  const doubt = method === 'GET' ? '' : ' It may have saved the change.'
+  throw new RegistryError('unavailable', `The node does not answer.${doubt}`)
+}

@@ -1,0 +1,155 @@
+/**
+ * The form of one rule. It writes only over the rules that it has read, and keeps the input if they
+ * have changed.
+ *
+ * @module
+ */
+
+import { hasCode } from '@rollcall/client/browser'
+import type { SentinelRule, SentinelRules } from '@rollcall/protocol'
+import { useState, type ReactNode } from 'react'
+import { writing } from '../live/identity.ts'
+import { adoptRules, putRules, readRules, type RulesAt } from '../live/sentinel.ts'
+import { KIND_NAMES } from '../model/rule-fields.ts'
+import {
+  editedRule,
+  itemsOf,
+  laterIndex,
+  shownFields,
+  withRule,
+  type ParamItem,
+  type Typed,
+} from '../model/rule-form.ts'
+import { resourceOf, ruleSentence } from '../model/rule-sentence.ts'
+import { Form, LoadedAction, outcome } from '../parts/action.tsx'
+import { openDialog } from '../parts/dialog.tsx'
+import { Failure } from '../parts/page.tsx'
+import { count } from '../parts/text.tsx'
+import { RulesDifference } from './sentinel-history.tsx'
+import { Items, RuleInput } from './sentinel-inputs.tsx'
+
+/** What a save replaces. */
+interface Target {
+  readonly base: SentinelRules
+  /** The place of the rule in `base`; -1 for a new one. */
+  readonly index: number
+  readonly rule: SentinelRule
+  /** The rules before another client or an adoption changed them. */
+  readonly before?: readonly SentinelRule[]
+}
+
+export function AddRule({
+  label,
+  resource,
+  ...at
+}: RulesAt & { readonly label: string; readonly resource?: string }): ReactNode {
+  return (
+    <LoadedAction
+      needs={writing('sentinel', at.app)}
+      label={label}
+      load={async () => {
+        const base = await readRules(at)
+        // A second limit would not raise the first.
+        const index = resource ? base.rules.findIndex((one) => isPlainLimit(one, resource)) : -1
+        const rule = base.rules[index] ?? (resource ? { resource } : {})
+        return <Editor first={{ base, index, rule }} />
+      }}
+    />
+  )
+}
+
+export function editRule(base: SentinelRules, index: number): void {
+  outcome.set('')
+  const first = { base, index, rule: base.rules[index] ?? {} }
+  openDialog(`Edit ${KIND_NAMES[base.kind]}`, <Editor first={first} />)
+}
+
+function isPlainLimit(rule: SentinelRule, resource: string): boolean {
+  return resourceOf(rule) === resource && (rule['limitApp'] ?? 'default') === 'default'
+}
+
+function Editor({ first }: { readonly first: Target }): ReactNode {
+  const [target, setTarget] = useState(first)
+  const [typed, setTyped] = useState<Typed>({})
+  const [items, setItems] = useState<readonly ParamItem[]>()
+  const { base, index, before } = target
+  const { kind } = base
+  const name = KIND_NAMES[kind]
+  const draft = { kind, rule: target.rule, typed }
+  const rule = { ...editedRule(draft), ...(items && { paramFlowItemList: items }) }
+  const moveTo = (later: SentinelRules): number => {
+    const at = laterIndex(base.rules, index, later.rules)
+    setTarget({ base: later, index: at, rule: later.rules[at] ?? target.rule, before: base.rules })
+    return at
+  }
+  const save = async (): Promise<string> => {
+    try {
+      await putRules(base, withRule(base.rules, index, rule))
+      return `Saved the ${name}: ${ruleSentence(kind, rule)}.`
+    } catch (thrown) {
+      if (!hasCode(thrown, 'revision_conflict')) throw thrown
+      const isGone = moveTo(await readRules(base)) < 0 && index >= 0
+      const next = isGone
+        ? 'This rule is gone, so Save now adds it'
+        : 'Save now applies your input to them'
+      throw new Error(
+        `Another client has changed the ${name}s as shown above, so nothing was saved. ${next}.`,
+        { cause: thrown },
+      )
+    }
+  }
+  return (
+    <Form
+      label="Save"
+      effect={`This ${index < 0 ? 'adds a' : 'changes one'} ${name} on all machines. Each machine counts for itself.`}
+      run={save}
+    >
+      <div className="pairs rule-form">
+        {shownFields(draft).map((field) => (
+          <RuleInput
+            key={field.label}
+            {...field}
+            onChange={(text) => setTyped((others) => ({ ...others, [field.label]: text }))}
+          />
+        ))}
+      </div>
+      {kind === 'param' && <Items items={itemsOf(rule)} onChange={setItems} />}
+      {before && <RulesDifference kind={kind} before={before} after={base.rules} />}
+      {base.revision === 0 && <FirstSave base={base} onAdopted={moveTo} />}
+    </Form>
+  )
+}
+
+function FirstSave({
+  base: { app, kind },
+  onAdopted,
+}: {
+  readonly base: SentinelRules
+  readonly onAdopted: (stored: SentinelRules) => void
+}): ReactNode {
+  const [result, setResult] = useState<Pick<Error, 'message'>>()
+  const name = KIND_NAMES[kind]
+  const adopt = async (): Promise<void> => {
+    const { skipped, machine } = await adoptRules(app, { kinds: [kind] })
+    const stored = await readRules({ app, kind })
+    if (stored.revision > 0) onAdopted(stored)
+    else
+      setResult({
+        message: `Adopted ${count(0, name)} from ${machine}. ${skipped[0]?.reason ?? ''}`,
+      })
+  }
+  return (
+    <>
+      <p className="notice">
+        <span>
+          No {name}s are stored yet. Saving replaces all those that the machines have from their
+          code or another source.
+        </span>
+        <button type="button" onClick={() => void adopt().catch(setResult)}>
+          Adopt theirs first
+        </button>
+      </p>
+      <Failure error={result} />
+    </>
+  )
+}
