@@ -9,6 +9,7 @@ import { RollcallClient } from '@rollcall/client'
 import { stopRequests } from '../../../scripts/child.mjs'
 import { startServer } from '../support/spawn-server.ts'
 import { fillSample, workOnSample } from './sample.ts'
+import { runSentinelSample } from './sentinel.ts'
 
 const done = new AbortController()
 stopRequests().addEventListener('abort', () => done.abort())
@@ -19,6 +20,7 @@ await using west = await startServer({
 await using client = new RollcallClient({ servers: [east.url] })
 await using ofWest = new RollcallClient({ servers: [west.url] })
 await fillSample(client)
+await using _sentinel = await runSentinelSample(client, east.url)
 for (const at of [1, 2, 3, 4]) {
   await ofWest.register(
     { service: 'orders', id: `w-${at}` },

@@ -8,6 +8,7 @@ const PICTURES = [
   { name: 'machine', page: 'machine?name=web-3', shows: 'text=shop/web' },
   { name: 'group', page: 'group?name=metric-fetchers', shows: 'td .leaving' },
   { name: 'namespaces', page: 'namespaces', shows: 'text=^web-' },
+  { name: 'sentinel', page: 'application?name=checkout', shows: '.chart' },
   { name: 'cluster', page: 'cluster', shows: 'text=Risks', isDark: true },
 ]
 
@@ -20,7 +21,8 @@ export async function takeScreenshots(url: string): Promise<void> {
       colorScheme: isDark ? 'dark' : 'light',
     })
     await tab.goto(`${url}/ui/#${page}`)
-    for (const selector of ['td', shows]) await tab.waitForSelector(selector, { timeout: 100_000 })
+    for (const selector of ['td, .card', shows])
+      await tab.waitForSelector(selector, { timeout: 100_000 })
     await tab.screenshot({ path: join(ROOT, 'docs/images', `${name}.png`) })
   }
 }

@@ -51,6 +51,11 @@ export function readRules(at: RulesAt): Promise<SentinelRules> {
   return send('GET', rulesPath(at))
 }
 
+/** For a write. The catalog of this node may be a moment behind. */
+export function readLatest(at: RulesAt): Promise<SentinelRules> {
+  return send('GET', rulesPath(at) + queryOf({ consistency: 'linearizable' }))
+}
+
 export function readHistory(at: RulesAt): Promise<SentinelRulesHistory> {
   return send('GET', `${rulesPath(at)}/history`)
 }
@@ -103,8 +108,9 @@ async function send<Answer>(method: string, path: string, body?: object): Promis
   if (response?.status === 204) return undefined as Answer
   const answer: unknown = await response?.json().catch(() => undefined)
   if (response?.ok && answer) return answer as Answer
-  const { code, detail } = (answer ?? {}) as Partial<Problem>
-  if (code && detail) throw new RegistryError(code, detail)
+  const { code, detail, details = {} } = (answer ?? {}) as Partial<Problem>
+  if (code && detail)
+    throw new RegistryError(code, detail, { details: details as RegistryError['details'] })
   const doubt = method === 'GET' ? '' : ' It may have saved the change.'
   throw new RegistryError('unavailable', `The node does not answer.${doubt}`)
 }

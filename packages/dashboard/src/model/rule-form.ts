@@ -5,11 +5,27 @@
  * @module
  */
 
-import type { SentinelRule, SentinelRuleKind } from '@rollcall/protocol'
-import { ruleFields, type RuleField } from './rule-fields.ts'
+import {
+  appliesTo,
+  SENTINEL_RULE_FIELDS,
+  type SentinelField,
+  type SentinelFields,
+  type SentinelRule,
+  type SentinelRuleKind,
+} from '@rollcall/protocol'
 
-/** Texts by the label of their field, since the unit of `count` changes with a choice. */
+/** Texts by the `key` of their field. */
 export type Typed = Readonly<Record<string, string>>
+
+export interface FormField extends SentinelField {
+  /** Such as `clusterConfig.flowId`. */
+  readonly path: string
+  /** The path and the label, since a choice may change the unit of a field. */
+  readonly key: string
+  readonly text: string
+  /** Stored from 0 to 1, and shown in percent. */
+  readonly isShare?: boolean
+}
 
 export interface RuleDraft {
   readonly kind: SentinelRuleKind
@@ -24,30 +40,56 @@ export interface ParamItem {
   readonly count?: number | undefined
 }
 
+const SHARE = { isShare: true, min: 0, max: 100, meaning: '' }
+/** The `count` of a circuit breaker, by its `grade`. */
+const THRESHOLDS: readonly Partial<FormField>[] = [
+  { label: 'Slow means above (ms)', meaning: '' },
+  { label: 'Errors (%)', ...SHARE },
+  { label: 'Errors', meaning: '' },
+]
+/** Where the form differs from Sentinel's format. */
+const CHANGES: Readonly<Record<string, Partial<FormField>>> = {
+  'degrade slowRatioThreshold': { label: 'Slow calls (%)', ...SHARE },
+  'system highestCpuUsage': { label: 'CPU usage (%)', ...SHARE },
+  'authority limitApp': { meaning: 'Separated by commas.' },
+}
+/** The default of a system rule's thresholds, for which the field is empty. */
+export const NO_LIMIT = -1
+
 export function percent(share: number): number {
   return Number((share * 100).toPrecision(12))
 }
 
-/** The fields that the form shows, each with its text. */
-export function shownFields({ kind, rule, typed }: RuleDraft): (RuleField & { text: string })[] {
-  const own = new Set(ruleFields(kind, rule).map(({ label }) => label))
-  const chosen = { ...rule }
-  // A choice may show another choice.
-  for (let pass = 0; pass < 2; pass += 1) {
-    for (const { name, label, type } of ruleFields(kind, chosen)) {
-      if (type === 'choice' && label in typed) chosen[name] = Number(typed[label])
+/** Returns the fields that have an effect with the typed choices, and the rule with their values. */
+export function ruleForm(draft: RuleDraft): { fields: FormField[]; rule: SentinelRule } {
+  const { kind, typed } = draft
+  const fields: FormField[] = []
+  const walk = (table: SentinelFields, stored: SentinelRule, prefix: string): SentinelRule => {
+    const edited = { ...stored }
+    for (const [name, own] of Object.entries(table)) {
+      if (!isEditable(name, own) || !appliesTo(own, edited, table)) continue
+      const path = prefix + name
+      if (own.fields) {
+        edited[name] = walk(own.fields, (stored[name] ?? {}) as SentinelRule, `${path}.`)
+        continue
+      }
+      const isThreshold = kind === 'degrade' && name === 'count'
+      const grade = Number(edited['grade'] ?? 0)
+      const field = {
+        ...own,
+        ...(isThreshold ? THRESHOLDS[grade] : CHANGES[`${kind} ${name}`]),
+        isRare: prefix !== '' || own.isRare === true,
+      }
+      const key = `${path} ${field.label}`
+      const hasOtherUnit = isThreshold && grade !== (stored['grade'] ?? 0)
+      const text = typed[key] ?? textOf(field, hasOtherUnit ? undefined : stored[name])
+      if (key in typed) edited[name] = valueOf(field, text)
+      if (key in typed && kind === 'authority' && name === 'limitApp') edited[name] = unspaced(text)
+      fields.push({ ...field, path, key, text })
     }
+    return edited
   }
-  return ruleFields(kind, chosen).map((field) => {
-    const hasOtherUnit = field.name === 'count' && !own.has(field.label)
-    return { ...field, text: typed[field.label] ?? (hasOtherUnit ? '' : textOf(field, rule)) }
-  })
-}
-
-/** The rule with the typed values of the fields that are shown. */
-export function editedRule(draft: RuleDraft): SentinelRule {
-  const changed = shownFields(draft).filter(({ label }) => label in draft.typed)
-  return { ...draft.rule, ...Object.fromEntries(changed.map((one) => [one.name, valueOf(one)])) }
+  return { rule: walk(SENTINEL_RULE_FIELDS[kind], draft.rule, ''), fields }
 }
 
 /** Replaces the rule at `index`, or adds one if there is none. */
@@ -91,14 +133,30 @@ export function itemsOf({ paramFlowItemList: items }: SentinelRule): readonly Pa
   return Array.isArray(items) ? (items as ParamItem[]) : []
 }
 
-function textOf({ name, type, absent, empty }: RuleField, rule: SentinelRule): string {
-  const value = (rule[name] ?? absent) as string | number | undefined
-  if (value === undefined || (empty && value === absent)) return ''
-  return String(type === 'share' ? percent(Number(value)) : value)
+/** The rare texts and the id have no effect, and the list has its own inputs. */
+function isEditable(name: string, { type, isRare }: SentinelField): boolean {
+  return name !== 'id' && type !== 'list' && !(type === 'text' && isRare)
 }
 
-function valueOf({ type, absent, text }: RuleField & { text: string }): unknown {
-  if (text === '') return absent
+function textOf(field: SentinelField & Partial<FormField>, stored: unknown): string {
+  const value = (stored ?? field.default) as SentinelField['default']
+  if (value === undefined || (field.default === NO_LIMIT && Number(value) < 0)) return ''
+  return String(field.isShare ? percent(Number(value)) : value)
+}
+
+function valueOf({ type, isShare }: Partial<FormField>, text: string): unknown {
+  if (text === '') return undefined
   if (type === 'text') return text
-  return type === 'share' ? Number((Number(text) / 100).toPrecision(12)) : Number(text)
+  if (type === 'boolean') return text === 'true'
+  if (isShare) return Number((Number(text) / 100).toPrecision(12))
+  // As a number, it would lose digits.
+  return type === 'long' && !Number.isSafeInteger(Number(text)) ? text : Number(text)
+}
+
+/** Sentinel would take a space as a part of a name. */
+function unspaced(names: string): string {
+  return names
+    .split(',')
+    .map((name) => name.trim())
+    .join(',')
 }

@@ -5,12 +5,19 @@
  */
 
 import type { SentinelRule, SentinelRuleKind } from '@rollcall/protocol'
-import { withoutNulls } from './rule-fields.ts'
-import { itemsOf, percent, ruleText, shownFields } from './rule-form.ts'
+import { itemsOf, percent, ruleForm, ruleText } from './rule-form.ts'
 
 /** The node has checked the types of the fields that Sentinel knows. */
 type Known = Readonly<Partial<Record<string, string | number | boolean>>>
 type Parts = readonly (string | false)[]
+
+export const KIND_NAMES: Readonly<Record<SentinelRuleKind, string>> = {
+  flow: 'flow rule',
+  degrade: 'circuit breaker',
+  system: 'system rule',
+  authority: 'authority rule',
+  param: 'parameter rule',
+}
 
 const AT_ONCE = 'at the same time'
 
@@ -39,8 +46,8 @@ const PARTS: Readonly<Record<SentinelRuleKind, (rule: Known) => Parts>> = {
     ]
   },
   system: (rule) =>
-    shownFields({ kind: 'system', rule, typed: {} }).map(
-      ({ label, text }) => Number(text || -1) >= 0 && `${label}: at most ${text}`,
+    ruleForm({ kind: 'system', rule, typed: {} }).fields.map(
+      ({ label, text, isRare }) => !isRare && text !== '' && `${label}: at most ${text}`,
     ),
   authority: ({ strategy, limitApp }) => [
     `${strategy === 1 ? 'Blocks' : 'Allows only'} ${limitApp}`,
@@ -59,11 +66,11 @@ const PARTS: Readonly<Record<SentinelRuleKind, (rule: Known) => Parts>> = {
 
 export function ruleSentence(kind: SentinelRuleKind, rule: SentinelRule): string {
   const parts = [
-    ...PARTS[kind](withoutNulls(rule) as Known),
+    ...PARTS[kind](rule as Known),
     rule['clusterMode'] === true && 'counted by a token server',
     rule['regex'] === true && 'for each resource that matches',
   ]
-  return parts.filter(Boolean).join(', ') || 'No limit'
+  return parts.filter(Boolean).join(', ')
 }
 
 /**

@@ -9,24 +9,23 @@ import { hasCode } from '@rollcall/client/browser'
 import type { SentinelRule, SentinelRules } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { writing } from '../live/identity.ts'
-import { adoptRules, putRules, readRules, type RulesAt } from '../live/sentinel.ts'
-import { KIND_NAMES } from '../model/rule-fields.ts'
+import { adoptRules, putRules, readLatest, type RulesAt } from '../live/sentinel.ts'
 import {
-  editedRule,
   itemsOf,
   laterIndex,
-  shownFields,
+  ruleForm,
   withRule,
+  type FormField,
   type ParamItem,
   type Typed,
 } from '../model/rule-form.ts'
-import { resourceOf, ruleSentence } from '../model/rule-sentence.ts'
+import { KIND_NAMES, resourceOf, ruleSentence } from '../model/rule-sentence.ts'
 import { Form, LoadedAction, outcome } from '../parts/action.tsx'
 import { openDialog } from '../parts/dialog.tsx'
 import { Failure } from '../parts/page.tsx'
 import { count } from '../parts/text.tsx'
 import { RulesDifference } from './sentinel-history.tsx'
-import { Items, RuleInput } from './sentinel-inputs.tsx'
+import { Items, RuleInputs } from './sentinel-inputs.tsx'
 
 /** What a save replaces. */
 interface Target {
@@ -48,7 +47,7 @@ export function AddRule({
       needs={writing('sentinel', at.app)}
       label={label}
       load={async () => {
-        const base = await readRules(at)
+        const base = await readLatest(at)
         // A second limit would not raise the first.
         const index = resource ? base.rules.findIndex((one) => isPlainLimit(one, resource)) : -1
         const rule = base.rules[index] ?? (resource ? { resource } : {})
@@ -75,8 +74,9 @@ function Editor({ first }: { readonly first: Target }): ReactNode {
   const { base, index, before } = target
   const { kind } = base
   const name = KIND_NAMES[kind]
-  const draft = { kind, rule: target.rule, typed }
-  const rule = { ...editedRule(draft), ...(items && { paramFlowItemList: items }) }
+  const { fields, rule: edited } = ruleForm({ kind, rule: target.rule, typed })
+  const rule = { ...edited, ...(items && { paramFlowItemList: items }) }
+  const onType = (key: string, text: string): void => setTyped((all) => ({ ...all, [key]: text }))
   const moveTo = (later: SentinelRules): number => {
     const at = laterIndex(base.rules, index, later.rules)
     setTarget({ base: later, index: at, rule: later.rules[at] ?? target.rule, before: base.rules })
@@ -87,8 +87,8 @@ function Editor({ first }: { readonly first: Target }): ReactNode {
       await putRules(base, withRule(base.rules, index, rule))
       return `Saved the ${name}: ${ruleSentence(kind, rule)}.`
     } catch (thrown) {
-      if (!hasCode(thrown, 'revision_conflict')) throw thrown
-      const isGone = moveTo(await readRules(base)) < 0 && index >= 0
+      if (!hasCode(thrown, 'revision_conflict')) throw withLabel(thrown as Error, fields)
+      const isGone = moveTo(await readLatest(base)) < 0 && index >= 0
       const next = isGone
         ? 'This rule is gone, so Save now adds it'
         : 'Save now applies your input to them'
@@ -101,23 +101,32 @@ function Editor({ first }: { readonly first: Target }): ReactNode {
   return (
     <Form
       label="Save"
-      effect={`This ${index < 0 ? 'adds a' : 'changes one'} ${name} on all machines. Each machine counts for itself.`}
+      effect={`This ${index < 0 ? 'adds a' : 'changes one'} ${name} on all machines.${kind === 'authority' ? '' : ' Each machine counts its own calls.'}`}
       run={save}
     >
-      <div className="pairs rule-form">
-        {shownFields(draft).map((field) => (
-          <RuleInput
-            key={field.label}
-            {...field}
-            onChange={(text) => setTyped((others) => ({ ...others, [field.label]: text }))}
-          />
-        ))}
-      </div>
+      <RuleInputs fields={fields.filter(({ isRare }) => !isRare)} onType={onType} />
       {kind === 'param' && <Items items={itemsOf(rule)} onChange={setItems} />}
+      {kind !== 'system' && (
+        <details open={first.rule['clusterMode'] === true || undefined}>
+          <summary>More fields</summary>
+          <RuleInputs fields={fields.filter(({ isRare }) => isRare)} onType={onType} />
+        </details>
+      )}
       {before && <RulesDifference kind={kind} before={before} after={base.rules} />}
       {base.revision === 0 && <FirstSave base={base} onAdopted={moveTo} />}
     </Form>
   )
+}
+
+/** The node names a field as Sentinel does, and counts the rules. */
+function withLabel(error: Error, fields: readonly FormField[]): Error {
+  if (!hasCode(error, 'invalid_argument')) return error
+  const { field, reason } = error.details
+  if (typeof field !== 'string' || typeof reason !== 'string') return error
+  const label = field.endsWith(']')
+    ? 'This rule'
+    : fields.find(({ path }) => field.endsWith(`].${path}`))?.label
+  return label ? new Error(`${label} ${reason}.`) : error
 }
 
 function FirstSave({
@@ -131,7 +140,7 @@ function FirstSave({
   const name = KIND_NAMES[kind]
   const adopt = async (): Promise<void> => {
     const { skipped, machine } = await adoptRules(app, { kinds: [kind] })
-    const stored = await readRules({ app, kind })
+    const stored = await readLatest({ app, kind })
     if (stored.revision > 0) onAdopted(stored)
     else
       setResult({

@@ -7,10 +7,9 @@
 import type { SentinelRule, SentinelRulesHistory } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { writing } from '../live/identity.ts'
-import { readHistory, readRules, rollBackRules, type RulesAt } from '../live/sentinel.ts'
+import { readHistory, readLatest, rollBackRules, type RulesAt } from '../live/sentinel.ts'
 import { useRead } from '../live/use-read.ts'
-import { KIND_NAMES } from '../model/rule-fields.ts'
-import { rulesText } from '../model/rule-sentence.ts'
+import { KIND_NAMES, rulesText } from '../model/rule-sentence.ts'
 import { Form, LoadedAction } from '../parts/action.tsx'
 import { closeDialog } from '../parts/dialog.tsx'
 import { Failure } from '../parts/page.tsx'
@@ -85,7 +84,7 @@ function RollBack({
       needs={writing('sentinel', at.app)}
       label="Roll back to this version"
       load={async () => {
-        const base = await readRules(at)
+        const base = await readLatest(at)
         return (
           <Form
             label="Roll back"

@@ -4,54 +4,79 @@
  * @module
  */
 
-import type { ReactNode } from 'react'
-import type { RuleField } from '../model/rule-fields.ts'
-import type { ParamItem } from '../model/rule-form.ts'
+import { useId, type ReactNode } from 'react'
+import { NO_LIMIT, type FormField, type ParamItem } from '../model/rule-form.ts'
 
 const STRING = 'java.lang.String'
 const JAVA_TYPES = [STRING, 'int', 'long', 'double', 'float', 'boolean', 'char', 'byte', 'short']
 
-export function RuleInput({
-  name,
-  label,
-  type,
-  choices,
-  empty,
-  text,
-  onChange,
-}: RuleField & { readonly text: string; readonly onChange: (text: string) => void }): ReactNode {
-  const range = type !== 'text' && {
+const SWITCH = { false: 'no', true: 'yes' }
+
+type OnType = (key: string, text: string) => void
+
+export function RuleInputs({
+  fields,
+  onType,
+}: {
+  readonly fields: readonly FormField[]
+  readonly onType: OnType
+}): ReactNode {
+  return (
+    <div className="pairs rule-form">
+      {fields.map((field) => (
+        <RuleInput key={field.key} {...{ field, onType }} />
+      ))}
+    </div>
+  )
+}
+
+function RuleInput({
+  field,
+  onType,
+}: {
+  readonly field: FormField
+  readonly onType: OnType
+}): ReactNode {
+  const { key, label, type, text, min, max, isRequired } = field
+  const id = useId()
+  const choices = type === 'boolean' ? SWITCH : field.choices
+  const isThreshold = field.default === NO_LIMIT
+  const meaning = !isThreshold && field.meaning
+  const common = {
+    id,
+    value: text,
+    'aria-describedby': meaning ? `${id}-meaning` : undefined,
+    onChange: ({ target }: { target: { value: string } }) => onType(key, target.value),
+  }
+  const range = {
     type: 'number',
-    step: type === 'integer' ? 1 : 'any',
-    // A negative index counts from the last argument.
-    min: name === 'paramIdx' ? undefined : 0,
-    max: type === 'share' ? 100 : undefined,
+    step: type === 'number' ? 'any' : 1,
+    min: isThreshold ? 0 : min,
+    max,
   }
   return (
-    <label>
-      {label}
+    <div>
+      <label htmlFor={id}>{label}</label>
       {choices ? (
-        <select value={text} onChange={({ target }) => onChange(target.value)}>
-          {Object.entries<string>({ [text]: `Sentinel's number ${text}`, ...choices }).map(
-            ([value, words]) => (
-              <option key={value} value={value}>
-                {words}
-              </option>
-            ),
-          )}
+        <select {...common}>
+          {Object.entries(choices).map(([value, words]) => (
+            <option key={value} value={value}>
+              {words}
+            </option>
+          ))}
         </select>
       ) : (
         <input
-          {...range}
+          {...common}
+          {...(type !== 'text' && range)}
           spellCheck={false}
           autoCapitalize="none"
-          required={!empty}
-          placeholder={empty}
-          value={text}
-          onChange={({ target }) => onChange(target.value)}
+          required={isRequired}
+          placeholder={isThreshold ? 'no limit' : field.default?.toString()}
         />
       )}
-    </label>
+      {meaning && <small id={`${id}-meaning`}>{meaning}</small>}
+    </div>
   )
 }
 

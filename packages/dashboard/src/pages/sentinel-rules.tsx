@@ -14,8 +14,7 @@ import type { ReactNode } from 'react'
 import { useMay, writing } from '../live/identity.ts'
 import { adoptRules, deleteRules, putRules } from '../live/sentinel.ts'
 import { matcher } from '../model/filter.ts'
-import { KIND_NAMES } from '../model/rule-fields.ts'
-import { resourceOf, ruleSentence } from '../model/rule-sentence.ts'
+import { KIND_NAMES, resourceOf, ruleSentence } from '../model/rule-sentence.ts'
 import { Action } from '../parts/action.tsx'
 import { openDialog } from '../parts/dialog.tsx'
 import { to } from '../parts/route.ts'
@@ -106,7 +105,7 @@ function columnsOf(base: SentinelRules): Column<Row>[] {
         </a>
       ),
     },
-    { title: 'On each machine', cell: ([, rule]) => ruleSentence(kind, rule) },
+    { title: 'Effect', cell: ([, rule]) => ruleSentence(kind, rule) },
     {
       title: 'Change',
       width: 'min(10rem, 25vw)',
