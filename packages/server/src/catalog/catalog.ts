@@ -122,7 +122,7 @@ export class Catalog implements Actor {
     this.machines = new Machines({ core, idempotent, reads, writer })
     this.sentinel = new SentinelMachines(core)
     this.#ruleHistory = new History(core, ({ sentinelRules }) => sentinelRules.held)
-    this.sentinelRules = new SentinelRuleSets(core, this.#ruleHistory)
+    this.sentinelRules = new SentinelRuleSets(core, idempotent, this.#ruleHistory)
     this.definitions = new Definitions(core)
     this.search = new ResourceSearch(core).search
     this.#txns = new TxnRunner(core, idempotent, this.#history)

@@ -7,6 +7,7 @@
 import {
   badField,
   badFreshness,
+  badKeeping,
   badLine as bad,
   badNumbers,
   badPages,
@@ -38,12 +39,14 @@ export const SENTINEL_ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`GET ${APPS}`]: badPages(`GET ${APPS}?`),
   [`PUT ${RULES}`]: [
     ...badPlaces('PUT'),
+    ...badKeeping(),
     badField('body.rules[0].count', { rules: [{ resource: 'a', count: -1 }] }),
     { what: 'another revision', code: 'revision_conflict', body: { rules: [], ifRevision: 7 } },
   ],
   [`GET ${RULES}`]: [...badPlaces('GET'), ...badFreshness(`GET ${FLOW}`)],
   [`DELETE ${RULES}`]: [
     ...badPlaces('DELETE'),
+    ...badKeeping(),
     ...badNumbers('ifRevision', `DELETE ${FLOW}?`),
     bad('another revision', `DELETE ${FLOW}?ifRevision=7`, 'revision_conflict'),
   ],
@@ -53,6 +56,7 @@ export const SENTINEL_ROWS: Readonly<Record<string, readonly Row[]>> = {
   ],
   [`POST ${RULES}/rollback`]: [
     ...badPlaces('POST', '/rollback'),
+    ...badKeeping(),
     { what: 'no earlier version', code: 'key_not_found', body: {} },
     { what: 'an unknown version', code: 'key_not_found', body: { revision: 7 } },
   ],

@@ -3,6 +3,7 @@ import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
 import type { History, Signed } from '../history/history.ts'
+import type { IdempotentWrites, WriteOptions } from '../idempotency.ts'
 import { SENTINEL_RULES_PREFIX, sentinelRulesKey } from '../key-schema.ts'
 import { SENTINEL_RULE_LIMITS } from '../limits.ts'
 import { Lost, untilWon } from '../lost-races.ts'
@@ -22,7 +23,7 @@ export interface RulesPlace {
   readonly kind: RuleKind
 }
 
-export interface RulesOptions extends Signed {
+export interface RulesOptions extends Signed, WriteOptions {
   /** Rejects with `revision_conflict` unless the rules have this revision; 0: none are stored. */
   readonly ifRevision?: number | undefined
 }
@@ -46,13 +47,15 @@ const NO_KINDS: ReadonlyMap<RuleKind, StoredRules> = new Map()
 /** The rules of Sentinel's applications. Reads find none before the first view exists. */
 export class SentinelRuleSets {
   readonly #core: CatalogCore
+  readonly #idempotent: IdempotentWrites
   readonly #history: History
   readonly #queue = new WriteQueue()
   readonly #listeners = new Set<(app: string) => void>()
   #table: RuleTable | undefined
 
-  constructor(core: CatalogCore, history: History) {
+  constructor(core: CatalogCore, idempotent: IdempotentWrites, history: History) {
     this.#core = core
+    this.#idempotent = idempotent
     this.#history = history
     core.view.keyFeed.subscribe(SENTINEL_RULES_PREFIX, () => {
       this.#announce()
@@ -141,12 +144,12 @@ export class SentinelRuleSets {
 
   #write(
     place: RulesPlace,
-    { ifRevision, principal }: RulesOptions,
+    { ifRevision, principal, idempotency }: RulesOptions,
     next: (current: StoredRules | undefined) => Rules | undefined,
   ): Promise<RulesWritten> {
     const core = this.#core
     const key = sentinelRulesKey(place.app, place.kind)
-    const attempt = async (): Promise<RulesWritten | Lost> => {
+    const attempt = async (marks: readonly Operation[]): Promise<RulesWritten | Lost> => {
       // An old view could show equal rules that another node has replaced.
       await core.readable({ consistency: 'linearizable' })
       const current = this.get(place.app, place.kind)
@@ -163,13 +166,13 @@ export class SentinelRuleSets {
       const write: Operation = rules
         ? { kind: 'put', key, value: this.#encode(place, rules) }
         : { kind: 'delete', key }
-      const commit = { compares: [compare], then: [write] }
+      const commit = { compares: [compare], then: [write, ...marks] }
       const { revision, succeeded } = await this.#history.commitKept(commit, { principal })
       if (!succeeded) return new Lost(revision)
       const isBehind = await core.isBehind(revision)
       return { revision, isBehind, stored: rules && { revision, rules }, hasChanged: true }
     }
-    return this.#queue.run({ exclusive: [key] }, () => untilWon(core, nameOf(place), attempt))
+    return this.#idempotent.once(idempotency, (marks) => this.#queue.run({ exclusive: [key] }, () => untilWon(core, nameOf(place), () => attempt(marks))))
   }
 
   #encode({ app, kind }: RulesPlace, rules: Rules): Uint8Array {

@@ -16,6 +16,7 @@ import {
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { Type, type Static } from 'typebox'
 import type { RulesWritten } from '../../../operations/index.ts'
+import { idempotencyOf } from '../../shared/idempotency-key.ts'
 import { mustShareRules } from '../../shared/separate-catalogs.ts'
 import { FRESHNESS, readable, tellWritten } from '../catalog-reads.ts'
 
@@ -97,26 +98,31 @@ export const ruleRoutes: FastifyPluginAsync<RuleRoutesOptions> = async (app, { l
   app.put<{ Params: Params; Body: SentinelRulesBody }>(
     PATH,
     { schema: SCHEMAS.put, preHandler: mustShareRules, bodyLimit: limits.catalogBodyMaxBytes },
-    async ({ operations, params, body: { rules, ifRevision } }, reply) =>
-      answer(
-        reply,
-        params,
-        await operations.catalog.sentinelRules.put(params, rules, { ifRevision }),
-      ),
+    async (request, reply) => {
+      const { operations, params, body } = request
+      const options = { ifRevision: body.ifRevision, idempotency: idempotencyOf(request) }
+      return answer(reply, params, await operations.catalog.sentinelRules.put(params, body.rules, options))
+    },
   )
 
   app.delete<{ Params: Params; Querystring: Static<typeof RemoveQuery> }>(
     PATH,
     { schema: SCHEMAS.remove, preHandler: mustShareRules },
-    async ({ operations, params, query }, reply) =>
-      answer(reply, params, await operations.catalog.sentinelRules.remove(params, query)),
+    async (request, reply) => {
+      const { operations, params, query } = request
+      const options = { ...query, idempotency: idempotencyOf(request) }
+      return answer(reply, params, await operations.catalog.sentinelRules.remove(params, options))
+    },
   )
 
   app.post<{ Params: Params; Body: SentinelRollbackBody }>(
     `${PATH}/rollback`,
     { schema: SCHEMAS.rollback, preHandler: mustShareRules },
-    async ({ operations, params, body }, reply) =>
-      answer(reply, params, await operations.catalog.sentinelRules.rollback(params, body)),
+    async (request, reply) => {
+      const { operations, params, body } = request
+      const options = { ...body, idempotency: idempotencyOf(request) }
+      return answer(reply, params, await operations.catalog.sentinelRules.rollback(params, options))
+    },
   )
 }
 
