@@ -23,6 +23,7 @@ const Rules = Type.Array(Type.Record(Type.String(), Type.Unknown()), {
 const IfRevision = Type.Optional(
   Type.Integer({
     minimum: 0,
+    maximum: Number.MAX_SAFE_INTEGER,
     description: 'Write only if the rules have this revision; 0: only if none are stored.',
   }),
 )

@@ -174,6 +174,8 @@ describe('rejects', () => {
     ['a hold of a type', fileOf([entry('y/x/!hold')]), ['ephemeral', 2]],
     ['a Sentinel machine without an address', fileOf([entry('x/a', MACHINE)]), ['key', 2]],
     ['a Sentinel machine without an application', fileOf([entry('x//b', MACHINE)]), ['key', 2]],
+    ['Sentinel rules without an application', fileOf([entry('s//flow', '[]')]), ['key', 2]],
+    ['Sentinel rules that are no objects', fileOf([entry('s/a/flow', '[1]')]), ['value', 2]],
     ['an invalid Sentinel machine', fileOf([entry('x/a/b', '{}')]), ['value', 2]],
     ['an invalid type', fileOf([entry('y/x', '[')]), ['value', 2]],
     ['an invalid namespace', fileOf([entry('i/a', '{}')]), ['value', 2]],
