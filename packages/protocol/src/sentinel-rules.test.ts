@@ -94,7 +94,14 @@ test.each<[Kind, unknown, string]>([
 
 test('accepts the regular expressions of Java, and refuses wildcards and templates', () => {
   const ruleOf = (resource: string) => [{ ...FLOW, resource, regex: true }]
-  const valid = ['/a/.*', '(?i)^a++$', '\\Q(*\\E', '[a&&[^b]]{2,}?', '(?>\\p{Alpha})\\-}', '(?<n>a)']
+  const valid = [
+    '/a/.*',
+    '(?i)^a++$',
+    '\\Q(*\\E',
+    '[a&&[^b]]{2,}?',
+    '(?>\\p{Alpha})\\-}',
+    '(?<n>a)',
+  ]
   for (const pattern of valid) expect(readSentinelRules('flow', ruleOf(pattern))).toHaveLength(1)
   for (const pattern of ['/a/**', '*.html', '/user/{id}', 'get(', '[a', 'a\\']) {
     expect(refusalOf('flow', ruleOf(pattern)).message).toContain('no regular expression')

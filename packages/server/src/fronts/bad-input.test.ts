@@ -154,7 +154,7 @@ function nameRows(operation: Operation): RowOfAny[] {
             field: `path.${name}`,
             line: lineOf(operation.name, {
               ...sound,
-              path: { [name]: encodeURIComponent(bad.name) },
+              path: { ...sound.path, [name]: encodeURIComponent(bad.name) },
             }),
           })),
           {

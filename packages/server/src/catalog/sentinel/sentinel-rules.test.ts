@@ -98,7 +98,11 @@ test('a restore brings back rules and their history, and listeners hear of both 
   const later = await rules.put({ ...FLOW, app: 'new' }, limit(3))
   await t.engine.restore(lastingContent(snapshot), new AbortController().signal)
   await t.clock.advance(1_000)
-  expect(heard).toEqual([['new', 3], [FLOW.app, 2], ['new', undefined]])
+  expect(heard).toEqual([
+    ['new', 3],
+    [FLOW.app, 2],
+    ['new', undefined],
+  ])
   const { revision = 0 } = rules.get(FLOW.app, 'flow') ?? {}
   expect(revision).toBeGreaterThan(later.revision)
   expect(await rules.rollback(FLOW, { revision })).toMatchObject({ hasChanged: false })

@@ -172,7 +172,11 @@ export class SentinelRuleSets {
       const isBehind = await core.isBehind(revision)
       return { revision, isBehind, stored: rules && { revision, rules }, hasChanged: true }
     }
-    return this.#idempotent.once(idempotency, (marks) => this.#queue.run({ exclusive: [key] }, () => untilWon(core, nameOf(place), () => attempt(marks))))
+    return this.#idempotent.once(idempotency, (marks) =>
+      this.#queue.run({ exclusive: [key] }, () =>
+        untilWon(core, nameOf(place), () => attempt(marks)),
+      ),
+    )
   }
 
   #encode({ app, kind }: RulesPlace, rules: Rules): Uint8Array {

@@ -15,6 +15,7 @@ const body = { rules: [{ resource: 'a', count: 5 }] }
 test('a team changes only its rules, and history and audit log name it', async () => {
   const auditLog = memoryAudit()
   await using t = await setUpApp({ access, auditLog })
+  t.cluster.hidesOthers = true
   await t.catalog.catalog.sentinelRules.put({ app: 'shop', kind: 'system' }, [])
   const put = { ...as('pay'), body }
   const first = await t.api(`PUT ${FLOW}`, put)
@@ -66,7 +67,9 @@ test('finds applications by their names, addresses and host names, in pages', as
     ['shop', '110.0.0.1', 'web-3'],
     ['shop', '9.0.0.1', 'web'],
   ] as const) {
-    await t.ask(`POST /registry/machine?${new URLSearchParams({ app, ip, hostname, port: '8719' }).toString()}`)
+    await t.ask(
+      `POST /registry/machine?${new URLSearchParams({ app, ip, hostname, port: '8719' }).toString()}`,
+    )
   }
   await t.catalog.catalog.sentinelRules.put({ app: 'pay', kind: 'param' }, [])
   const list = async (query: string) =>

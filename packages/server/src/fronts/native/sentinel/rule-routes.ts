@@ -101,7 +101,11 @@ export const ruleRoutes: FastifyPluginAsync<RuleRoutesOptions> = async (app, { l
     async (request, reply) => {
       const { operations, params, body } = request
       const options = { ifRevision: body.ifRevision, idempotency: idempotencyOf(request) }
-      return answer(reply, params, await operations.catalog.sentinelRules.put(params, body.rules, options))
+      return answer(
+        reply,
+        params,
+        await operations.catalog.sentinelRules.put(params, body.rules, options),
+      )
     },
   )
 
