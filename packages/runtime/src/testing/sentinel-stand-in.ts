@@ -6,6 +6,7 @@
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { systemClock } from '../clock.ts'
 
 type Rule = Readonly<Record<string, unknown>>
 
@@ -41,6 +42,8 @@ export class SentinelStandIn implements AsyncDisposable {
   resources: readonly string[] = []
   behavior: SentinelBehavior = 'answer'
   hasParamModule = true
+  /** Its clock, in epoch milliseconds. */
+  now: () => number = () => systemClock.wallMs()
   /** May replace the answer to a command with `[status, body]`. */
   script: (name: string, params: URLSearchParams) => [number, string] | undefined = () => undefined
   onRules: (kind: string, rules: readonly Rule[]) => void = () => {}
@@ -105,14 +108,19 @@ export class SentinelStandIn implements AsyncDisposable {
     }
     if (name === 'metric') return [200, this.#metric(params)]
     if (name !== 'clusterNode' && name !== 'jsonTree') return [400, `Unknown command \`${name}\``]
-    return [200, JSON.stringify(this.resources.map((resource) => ({ resource })))]
+    const timestamp = this.now()
+    return [200, JSON.stringify(this.resources.map((resource) => ({ resource, timestamp })))]
   }
 
   #metric(params: URLSearchParams): string {
     const from = Number(params.get('startTime'))
     const to = Number(params.get('endTime') ?? Infinity)
-    const lines = this.seconds
-      .filter(({ at }) => at >= from && at <= to)
+    const found = this.seconds.filter(({ at }) => at >= from && at <= to)
+    // Sentinel completes the second in which it reaches `maxLines`.
+    const maxLines = Number(params.get('maxLines') ?? 6_000)
+    const last = found[Math.min(maxLines, 12_000) - 1]?.at ?? Infinity
+    const lines = found
+      .filter(({ at }) => params.has('endTime') || at <= last)
       .map(({ at, resource, passed, blocked = 0, ended = passed, failed = 0, responseMs = 0 }) =>
         [at, resource, passed, blocked, ended, failed, responseMs, 0, 0, '0\n'].join('|'),
       )

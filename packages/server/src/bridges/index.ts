@@ -18,6 +18,7 @@ export {
 } from './sentinel/directory.ts'
 export type { ListedMachine } from './sentinel/listing.ts'
 export { SENTINEL_ENV, type Heartbeat, type SentinelMachine } from './sentinel/machine.ts'
+export { SentinelTraffic } from './sentinel/traffic/sentinel-traffic.ts'
 export { EVERY_APP } from './groups/shard-lists.ts'
 export { CallingNodes, type CallingNodesOptions } from './calls/calling-nodes.ts'
 export { NodeShares, type QuestionTransport } from './calls/node-shares.ts'

@@ -80,6 +80,10 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
       health: () => expect.unreachable(),
       catalog: catalog.catalog,
       sentinel: createDirectory({ instances: plane, catalog: catalog.catalog, clock }),
+      sentinelTraffic: {
+        resources: () => expect.unreachable(),
+        metrics: () => expect.unreachable(),
+      },
       persistent: { register: () => expect.unreachable() },
       coordinator: {
         node: undefined,

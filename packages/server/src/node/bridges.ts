@@ -14,6 +14,7 @@ import {
   NodeShares,
   PersistentInstances,
   type SentinelDirectory,
+  type SentinelTraffic,
   type QuestionTransport,
 } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
@@ -47,7 +48,7 @@ export interface Bridges {
   readonly sentinel: SentinelDirectory
   readonly coordinator: GroupCoordinator
   readonly callers: CallingNodes
-  readonly shares: NodeShares
+  readonly sentinelTraffic: SentinelTraffic
   readonly persistent: PersistentInstances
   readonly all: Actor
 }
@@ -72,12 +73,20 @@ export function createBridges(options: BridgesOptions): Bridges {
   })
   const rule = followCallRule({ ...options, machine: hostname() })
   const { callers, persistent } = createChecks(options, rule)
-  const calls = createSentinel({ ...options, nodes: callers, rule })
+  const shares = new NodeShares({ ...parts, node: config.id, nodes: callers })
+  const calls = createSentinel({ ...options, nodes: callers, shares, rule })
   const sentinel = calls.directory
   const coordinator = new GroupCoordinator({ ...parts, node: config.id, sentinel })
-  const shares = new NodeShares({ ...parts, node: config.id, nodes: callers })
   const all = together(machines, sentinel, coordinator, persistent)
-  return { presence: machines, sentinel, coordinator, callers, shares, persistent, all }
+  return {
+    presence: machines,
+    sentinel,
+    sentinelTraffic: calls.traffic,
+    coordinator,
+    callers,
+    persistent,
+    all,
+  }
 }
 
 function createChecks(

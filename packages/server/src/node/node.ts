@@ -152,6 +152,7 @@ export class RegistryNode implements Actor {
       metrics,
       trafficPlans: planFile.plans,
       sentinel: bridges.sentinel,
+      sentinelTraffic: bridges.sentinelTraffic,
       persistent: bridges.persistent,
       cluster: cluster.view,
       coordinator: bridges.coordinator,

@@ -10,7 +10,9 @@ import {
   Origins,
   SentinelCallers,
   SentinelDirectory,
+  SentinelTraffic,
   type CallingNodes,
+  type NodeShares,
   type SentinelDirectoryOptions,
 } from '../bridges/index.ts'
 import type { Config } from '../config/index.ts'
@@ -22,6 +24,7 @@ export interface SentinelOptions extends Omit<SentinelDirectoryOptions, 'origins
   readonly config: Config
   readonly metrics: Pick<Metrics, 'sentinelCalls'>
   readonly nodes: CallingNodes
+  readonly shares: NodeShares
   readonly rule: () => CallRule
 }
 
@@ -29,6 +32,7 @@ export interface SentinelParts {
   readonly directory: SentinelDirectory
   readonly callers: SentinelCallers
   readonly port: CommandPort
+  readonly traffic: SentinelTraffic
 }
 
 const SOCKETS_MAX = 4_096
@@ -47,7 +51,8 @@ export function createSentinel(options: SentinelOptions): SentinelParts {
       metrics.sentinelCalls[outcome].inc()
     },
   })
-  return { directory, callers, port }
+  const traffic = new SentinelTraffic({ ...options, node: config.id, callers, port })
+  return { directory, callers, port, traffic }
 }
 
 /** Without a cluster secret, a node with rights has no peers, and one without admits any peer. */

@@ -5,7 +5,12 @@
  */
 
 import type { Diagnosis } from '@rollcall/protocol'
-import type { GroupCoordinator, PersistentInstances, SentinelDirectory } from '../bridges/index.ts'
+import type {
+  GroupCoordinator,
+  PersistentInstances,
+  SentinelDirectory,
+  SentinelTraffic,
+} from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
 import type { Audit } from '../security/index.ts'
@@ -18,6 +23,7 @@ export interface Planes {
   readonly catalog: Catalog
   readonly persistent: Pick<PersistentInstances, 'register'>
   readonly sentinel: SentinelDirectory
+  readonly sentinelTraffic: Pick<SentinelTraffic, 'resources' | 'metrics'>
   readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>
   readonly cluster: ClusterView
   readonly health: () => ClusterHealth

@@ -12,7 +12,7 @@ import { queuesAndGroups } from './table/coordination.ts'
 import { keysAndLeases } from './table/keys.ts'
 import { tree } from './table/namespaces.ts'
 import { catalogState } from './table/node.ts'
-import { sentinelRules } from './table/sentinel-rules.ts'
+import { sentinelRules, sentinelTraffic } from './table/sentinel-rules.ts'
 import { instances, persistent, sentinel } from './table/services.ts'
 
 const operator = area('operator')
@@ -21,6 +21,7 @@ export const TABLE = {
   instances,
   persistent,
   sentinel,
+  sentinelTraffic,
   catalog: {
     ...catalogState,
     ...keysAndLeases,

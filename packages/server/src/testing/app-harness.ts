@@ -29,7 +29,7 @@ import { setUpPlane, type PlaneHarness } from './plane-harness.ts'
 import { createPersistent } from './persistent-harness.ts'
 import { withRoutes } from './route-list.ts'
 import { soon } from './soon.ts'
-import { createDirectory } from './sentinel-harness.ts'
+import { createDirectory, createTraffic } from './sentinel-harness.ts'
 import { threeMembers, type ThreeMembers } from './three-members.ts'
 
 export interface AppSetUp {
@@ -161,6 +161,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     instances: plane,
     catalog: served,
     sentinel,
+    sentinelTraffic: createTraffic(sentinel, clock),
     persistent,
     coordinator,
     cluster,

@@ -23,6 +23,8 @@ const path = { app: 'shop', kind: 'flow' }
 /** A valid call for each operation, in an order in which they succeed. */
 export const SENTINEL_SOUND: Readonly<Record<string, SoundCall>> = {
   [`GET ${APPS}`]: {},
+  [`GET ${APPS}/{app}/resources`]: { path: { app: 'shop' } },
+  [`GET ${APPS}/{app}/metrics`]: { path: { app: 'shop' } },
   [`PUT ${RULES}`]: { path, body: { rules: [{ resource: 'a', count: 5 }] } },
   [`GET ${RULES}`]: { path },
   [`DELETE ${RULES}`]: { path },
@@ -35,8 +37,17 @@ const badPlaces = (method: string, end = ''): Row[] => [
   bad('a name that is not escaped', `${method} ${APPS}/a%20b/rules/flow${end}`),
 ]
 
+const badTraffic = (end: string, limitMax: number): Row[] => [
+  bad('a name that is not escaped', `GET ${APPS}/a%20b/${end}`),
+  bad('a long search', `GET ${APPS}/shop/${end}?search=${'x'.repeat(1_025)}`),
+  ...['0', '1.5', ''].map((n) => bad(`limit "${n}"`, `GET ${APPS}/shop/${end}?limit=${n}`)),
+  bad('a great limit', `GET ${APPS}/shop/${end}?limit=${limitMax + 1}`, 'limit_exceeded'),
+]
+
 export const SENTINEL_ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`GET ${APPS}`]: badPages(`GET ${APPS}?`),
+  [`GET ${APPS}/{app}/resources`]: badTraffic('resources', 10_000),
+  [`GET ${APPS}/{app}/metrics`]: badTraffic('metrics', 200),
   [`PUT ${RULES}`]: [
     ...badPlaces('PUT'),
     ...badKeeping(),

@@ -1,12 +1,15 @@
-import { silentLog, systemClock } from '@rollcall/runtime'
+import { silentLog, systemClock, type Clock } from '@rollcall/runtime'
 import {
   CommandPort,
   Origins,
+  SentinelCallers,
   SentinelDirectory,
+  SentinelTraffic,
   type CommandPortOptions,
   type SentinelDirectoryOptions,
 } from '../bridges/index.ts'
 import { CallRule } from '../security/index.ts'
+import { LinkedShares } from './linked-shares.ts'
 
 export const SENTINEL_SETTINGS: SentinelDirectoryOptions['settings'] = {
   unhealthyAfterMs: 60_000,
@@ -35,6 +38,15 @@ export function createDirectory(
 ): SentinelDirectory {
   const defaults = { isHearing: () => true, settings: SENTINEL_SETTINGS, log: silentLog }
   return new SentinelDirectory({ ...defaults, origins: ORIGINS, ...options })
+}
+
+/** Of a single node, which calls as `createCommandPort` does. */
+export function createTraffic(directory: SentinelDirectory, clock: Clock): SentinelTraffic {
+  const node = 'n1'
+  const nodes = { live: [{ id: node, machine: 'here', isStale: false }] }
+  const callers = new SentinelCallers({ node, nodes, directory, origins: ORIGINS })
+  const shares = new LinkedShares().add(node)
+  return new SentinelTraffic({ node, callers, port: createCommandPort(), shares, clock })
 }
 
 /** It calls the machines on loopback whose heartbeat came from there. */

@@ -49,7 +49,7 @@ describe('a node that is not ready', () => {
     const native = (await operationsOf(t.app)).filter(
       ({ name, path }) => path.startsWith('/registry/v1') && !LOOKS.has(name),
     )
-    expect(native).toHaveLength(93)
+    expect(native).toHaveLength(95)
     for (const { method, path } of native) {
       const line = `${method} ${path.replaceAll(/[{}]/g, '')}?service=web`
       const answer = await t.ask(line, method === 'PUT' ? { body: { addresses: [] } } : {})
@@ -171,6 +171,8 @@ describe('openapi.json', () => {
     'POST /registry/v1/resources/{type}/copy': ['200 4XX', true],
     'GET /registry/v1/agent-rules': ['200 304 4XX', false],
     'GET /registry/v1/search': ['200 4XX', false],
+    'GET /registry/v1/sentinel/apps/{app}/resources': ['200 4XX', false],
+    'GET /registry/v1/sentinel/apps/{app}/metrics': ['200 4XX', false],
     'GET /registry/v1/backup': ['200 4XX 5XX', false],
     'GET /registry/v1/restore': ['200 4XX 5XX', false],
     'POST /registry/v1/restore': ['200 4XX 5XX', true],

@@ -91,7 +91,7 @@ test('does not answer a question without the handshake', async () => {
 test('names a node that does not answer in time, and keeps the other shares', async () => {
   const { topic, asked, clock } = await startPair({})
   const gathering = topic.askAll('hang')
-  await until('b is asked', () => asked.includes('b'))
+  await until('b is asked', () => asked.find((node) => node === 'b'))
   await clock.advance(1_000)
   const { answers, failures } = await gathering
   expect([...answers.keys()]).toEqual(['a'])

@@ -1,15 +1,21 @@
 /**
- * The operations on the stored rules of Sentinel's applications.
+ * The operations on the stored rules and the metrics of Sentinel's applications.
  *
  * @module
  */
 
+import type { SentinelTraffic } from '../../bridges/index.ts'
 import type { SentinelRuleSets } from '../../catalog/index.ts'
 import { area, itself, type Rules, type Touched } from '../rules.ts'
 
 const { reads, writes } = area('sentinel')
 
 const app = (place: { readonly app: string }): Touched => place.app
+
+export const sentinelTraffic = {
+  resources: reads(itself),
+  metrics: reads(itself),
+} satisfies Rules<SentinelTraffic>
 
 export const sentinelRules = {
   get: reads(itself),

@@ -7,6 +7,7 @@
 import type { FastifyPluginAsync } from 'fastify'
 import { appListRoutes, type AppListOptions } from './app-list-routes.ts'
 import { ruleRoutes, type RuleRoutesOptions } from './rule-routes.ts'
+import { trafficRoutes } from './traffic-routes.ts'
 
 /** Each file declares its whole paths, which start with `/sentinel`. */
 export const sentinelRoutes: FastifyPluginAsync<AppListOptions & RuleRoutesOptions> = async (
@@ -14,5 +15,6 @@ export const sentinelRoutes: FastifyPluginAsync<AppListOptions & RuleRoutesOptio
   options,
 ) => {
   await app.register(appListRoutes, options)
+  await app.register(trafficRoutes)
   await app.register(ruleRoutes, options)
 }

@@ -1,0 +1,100 @@
+/**
+ * Reads the answers of Sentinel's commands `metric` and `clusterNode`.
+ *
+ * @module
+ */
+
+/** The calls of one resource in one second. */
+export interface MetricLine {
+  /** The start of the second, by the clock of the machine. */
+  readonly atMs: number
+  readonly resource: string
+  readonly passed: number
+  readonly blocked: number
+  /** Calls that ended, also with an error. Sentinel calls them `success`. */
+  readonly ended: number
+  readonly failed: number
+  /** The mean of the calls that ended. */
+  readonly responseMs: number
+}
+
+export interface MetricPage {
+  readonly lines: readonly MetricLine[]
+  /** Of all lines, as Sentinel counts them for `maxLines`. */
+  readonly count: number
+  readonly unreadable: number
+}
+
+export interface KnownResources {
+  readonly names: ReadonlySet<string>
+  /** The clock of the machine. Undefined if it knows no resource. */
+  readonly nowMs: number | undefined
+}
+
+export const RESOURCE_MAX_LENGTH = 1_024
+/** Sentinel reports these figures of the whole process as if they were resources. */
+const PSEUDO = new Set(['__total_inbound_traffic__', '__system_load__', '__cpu_usage__'])
+/** Later versions append fields. The response time is negative after a clock has gone back. */
+const LINE =
+  /^(\d{1,15})\|([^|]+)\|(\d{1,12})\|(\d{1,12})\|(\d{1,12})\|(\d{1,12})\|(-?\d{1,12})(?:\||\r?$)/
+/** Twice the most that Sentinel returns for `maxLines`, since it completes the last second. */
+const LINES_MAX = 24_000
+
+/** Returns the name that a resource has in the metric log, where `|` separates the fields. */
+export function loggedName(resource: string): string {
+  return resource.replaceAll('|', '_')
+}
+
+/** Returns undefined if the text is not an answer of `metric`. */
+export function metricPageOf(text: string): MetricPage | undefined {
+  // Early versions say so instead of answering with nothing.
+  const rows = text.startsWith('No metrics') ? [] : text.split('\n', LINES_MAX).filter(Boolean)
+  const lines: MetricLine[] = []
+  let unreadable = 0
+  for (const row of rows) {
+    const [, at, resource, passed, blocked, ended, failed, response] = LINE.exec(row) ?? []
+    if (resource === undefined || resource.length > RESOURCE_MAX_LENGTH) unreadable += 1
+    else if (!PSEUDO.has(resource)) {
+      lines.push({
+        atMs: secondOf(Number(at)),
+        resource,
+        passed: Number(passed),
+        blocked: Number(blocked),
+        ended: Number(ended),
+        failed: Number(failed),
+        responseMs: Math.max(0, Number(response)),
+      })
+    }
+  }
+  const isGarbage = unreadable > 0 && unreadable === rows.length
+  return isGarbage ? undefined : { lines, count: rows.length, unreadable }
+}
+
+/** Returns undefined if the text is not an answer of `clusterNode`. */
+export function knownResourcesOf(text: string): KnownResources | undefined {
+  const nodes = jsonOf(text)
+  if (!Array.isArray(nodes)) return undefined
+  const names = new Set<string>()
+  let nowMs: number | undefined
+  for (const node of nodes as (Readonly<Record<string, unknown>> | null)[]) {
+    const { resource, timestamp } = node ?? {}
+    if (typeof resource !== 'string') return undefined
+    if (resource.length <= RESOURCE_MAX_LENGTH && !PSEUDO.has(resource)) names.add(resource)
+    if (Number.isSafeInteger(timestamp)) nowMs = timestamp as number
+  }
+  return { names, nowMs }
+}
+
+/** Returns the start of the second. */
+export function secondOf(ms: number): number {
+  return Math.floor(ms / 1_000) * 1_000
+}
+
+function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,151 @@
+/**
+ * The calls of an application in the last five minutes, summed over its machines.
+ *
+ * ```
+ *   request ──▶ any node ──1. totals──▶ each calling node ──metric──▶ its machines
+ *                        ──2. points of the busiest resources──▶
+ * ```
+ *
+ * Nothing is stored or copied between nodes: a node that takes over a machine reads the whole
+ * window from its log.
+ *
+ * @module
+ */
+
+import type { SentinelMetrics, SentinelPoint } from '@rollcall/protocol'
+import type { Shares, Topic } from '../../calls/node-shares.ts'
+import type { CalledMachine } from '../callers.ts'
+import { AppMetrics, type MetricCoverage } from './app-metrics.ts'
+import { loggedName, secondOf } from './formats.ts'
+import { WINDOW_MS } from './metric-feed.ts'
+import {
+  byText,
+  matcherOf,
+  missingOf,
+  SHARE_WITHIN_MS,
+  type ResourceQuery,
+  type TrafficOptions,
+} from './share.ts'
+import { addPoint, type Point, type Window } from './sums.ts'
+import { ViewedApps } from './viewed-apps.ts'
+
+export interface MetricQuery extends ResourceQuery {
+  /** Only the resource with this name. */
+  readonly resource?: string | undefined
+}
+
+type TotalsQuestion = Window & Omit<MetricQuery, 'limit'> & { readonly app: string }
+type PointsQuestion = Window & { readonly app: string; readonly resources: readonly string[] }
+
+interface PointsShare extends MetricCoverage {
+  /** In the order of the question. */
+  readonly points: readonly (readonly Point[])[]
+}
+
+export const NODE_POINTS_MAX = 800_000
+/** Sentinel writes a second up to a second after its end, and a fetch is used for another. */
+const DELAY_MS = 2_000
+
+export class SentinelMetricSums {
+  readonly #options: TrafficOptions
+  readonly #apps: ViewedApps<AppMetrics>
+  readonly #totals: Topic<TotalsQuestion, readonly [string, number][]>
+  readonly #points: Topic<PointsQuestion, PointsShare>
+
+  constructor(options: TrafficOptions) {
+    const { shares, clock } = options
+    this.#options = options
+    this.#apps = new ViewedApps(clock)
+    this.#totals = shares.topic('sentinel.totals', SHARE_WITHIN_MS, this.#ownTotals.bind(this))
+    this.#points = shares.topic('sentinel.points', SHARE_WITHIN_MS, this.#ownPoints.bind(this))
+  }
+
+  async read(app: string, { limit, ...filter }: MetricQuery): Promise<SentinelMetrics> {
+    const { callers, clock } = this.#options
+    const to = secondOf(clock.wallMs()) - DELAY_MS
+    const window = { app, from: to - WINDOW_MS, to }
+    const machines = callers.all(app)
+    const totals = await this.#totals.askAll({ ...window, ...filter })
+    const ranked = busiestFirst([...totals.answers.values()].flat())
+    const names = ranked.slice(0, limit)
+    const asked = await this.#points.askAll({ ...window, resources: names }, totals.answers.keys())
+    const answers = withoutOverlap(asked, machines)
+    const shares = [...answers.values()]
+    const failures = new Map([...totals.failures, ...asked.failures])
+    const resources = names.map((resource, at) => ({
+      resource,
+      points: sumOf(shares.flatMap(({ points }) => points[at] ?? [])),
+    }))
+    return {
+      ...window,
+      resources,
+      total: ranked.length,
+      machines: new Set(shares.flatMap(({ complete }) => complete)).size,
+      missing: missingOf(machines, { answers, failures }),
+    }
+  }
+
+  async #ownTotals(question: TotalsQuestion): Promise<readonly [string, number][]> {
+    const { app, search = '', resource } = question
+    const { callers, node } = this.#options
+    const machines = callers.all(app)
+    const own = machines.filter((machine) => machine.node === node)
+    const known = this.#apps.get(app)
+    if (!known && own.length === 0) return []
+    // Another node now sums that machine, and sums cannot be taken apart.
+    const hasLost = machines.some((machine) => machine.node !== node && known?.has(machine.id))
+    const room = () => NODE_POINTS_MAX - this.#apps.size
+    const metrics = known && !hasLost ? known : new AppMetrics(this.#options, room)
+    this.#apps.keep(app, metrics)
+    await metrics.refresh(own)
+    const hasWords = matcherOf(loggedName(search))
+    const wanted = resource === undefined ? undefined : loggedName(resource)
+    return metrics.sums.totals(question, (name) => name === (wanted ?? name) && hasWords(name))
+  }
+
+  #ownPoints(question: PointsQuestion): PointsShare {
+    const metrics = this.#apps.get(question.app)
+    if (!metrics) return { complete: [], missing: [], summed: [], points: [] }
+    const points = question.resources.map((resource) => metrics.sums.points(resource, question))
+    return { ...metrics.coverage(question.from), points }
+  }
+}
+
+function busiestFirst(totals: readonly [string, number][]): string[] {
+  const sums = new Map<string, number>()
+  for (const [resource, calls] of totals) sums.set(resource, (sums.get(resource) ?? 0) + calls)
+  return [...sums].sort(([a, ofA], [b, ofB]) => ofB - ofA || byText(a, b)).map(([name]) => name)
+}
+
+/**
+ * While nodes disagree about the members, two may sum the same machine. Keeps only one of them, by
+ * preference a node that divides the machines as this one does.
+ */
+function withoutOverlap(
+  { answers }: Shares<PointsShare>,
+  machines: readonly CalledMachine[],
+): Map<string, PointsShare> {
+  const callerOf = new Map(machines.map(({ id, node }) => [id, node]))
+  const disagrees = ([node, { summed }]: [string, PointsShare]) =>
+    Number(summed.some((id) => (callerOf.get(id) ?? node) !== node))
+  const shares = [...answers].sort((a, b) => disagrees(a) - disagrees(b) || byText(a[0], b[0]))
+  const taken = new Set<string>()
+  const kept = new Map<string, PointsShare>()
+  for (const [node, share] of shares) {
+    if (share.summed.some((id) => taken.has(id))) continue
+    for (const id of share.summed) taken.add(id)
+    kept.set(node, share)
+  }
+  return kept
+}
+
+function sumOf(points: readonly Point[]): SentinelPoint[] {
+  const sums = new Map<number, Point>()
+  for (const point of points) addPoint(sums, point)
+  return [...sums.values()]
+    .sort(([a], [b]) => a - b)
+    .map(([at, passed, blocked, ended, failed, totalMs]) => {
+      const responseMs = ended === 0 ? 0 : Math.round((100 * totalMs) / ended) / 100
+      return { at, passed, blocked, failed, responseMs }
+    })
+}

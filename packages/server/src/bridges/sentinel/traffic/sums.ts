@@ -1,0 +1,85 @@
+/**
+ * The calls of each resource and second, summed over machines. The memory does not depend on the
+ * number of machines, but no machine can be taken out again.
+ *
+ * @module
+ */
+
+import type { MetricLine } from './formats.ts'
+
+/** `totalMs` is the response time of all calls that ended, so that means are weighted by calls. */
+export type Point = [
+  atMs: number,
+  passed: number,
+  blocked: number,
+  ended: number,
+  failed: number,
+  totalMs: number,
+]
+
+/** Epoch milliseconds; `to` is exclusive. */
+export interface Window {
+  readonly from: number
+  readonly to: number
+}
+
+export class Sums {
+  readonly #resources = new Map<string, Map<number, Point>>()
+  #size = 0
+
+  /** In points, of about 150 bytes. A resource counts as several, by the length of its name. */
+  get size(): number {
+    return this.#size
+  }
+
+  /** Adds a line at the time `atMs`. Returns false if the size would grow by more than `room`. */
+  add(line: MetricLine, atMs: number, room: number): boolean {
+    const { resource, passed, blocked, ended, failed, responseMs } = line
+    let points = this.#resources.get(resource)
+    const growth = (points ? 0 : sizeOf(resource)) + (points?.has(atMs) ? 0 : 1)
+    if (growth > Math.max(room, 0)) return false
+    this.#size += growth
+    // A copy, since a part of a text keeps the whole answer of the machine in memory.
+    if (!points)
+      this.#resources.set(Buffer.from(resource).toString(), (points = new Map<number, Point>()))
+    addPoint(points, [atMs, passed, blocked, ended, failed, responseMs * ended])
+    return true
+  }
+
+  dropBefore(fromMs: number): void {
+    for (const [resource, points] of this.#resources) {
+      this.#size -= points.size
+      for (const atMs of points.keys()) if (atMs < fromMs) points.delete(atMs)
+      this.#size += points.size
+      if (points.size > 0) continue
+      this.#resources.delete(resource)
+      this.#size -= sizeOf(resource)
+    }
+  }
+
+  /** Returns the passed and blocked calls of each matching resource that has a point. */
+  totals(window: Window, matches: (resource: string) => boolean): [string, number][] {
+    return [...this.#resources.keys()].filter(matches).flatMap((resource): [string, number][] => {
+      const points = this.points(resource, window)
+      const calls = points.reduce((sum, [, passed, blocked]) => sum + passed + blocked, 0)
+      return points.length === 0 ? [] : [[resource, calls]]
+    })
+  }
+
+  points(resource: string, { from, to }: Window): Point[] {
+    const points = this.#resources.get(resource)?.values() ?? []
+    return [...points].filter(([atMs]) => atMs >= from && atMs < to)
+  }
+}
+
+/** Adds a point to that of its second. Changes no existing point, which an answer may refer to. */
+export function addPoint(points: Map<number, Point>, point: Point): void {
+  const [atMs] = point
+  const known = points.get(atMs)
+  const sum = known?.map((value, at) => (at === 0 ? value : value + (point[at] ?? 0)))
+  points.set(atMs, (sum as Point | undefined) ?? point)
+}
+
+function sizeOf(resource: string): number {
+  return 4 + Math.ceil(resource.length / 4)
+}
