@@ -59,7 +59,7 @@ export const Elastic = Type.Object(
       Type.Integer({
         minimum: 0,
         description:
-          'How long after a change the desired number may not fall. Default 300,000, at most a day.',
+          'How long fewer members must have been enough before the desired number falls. Default 300,000, at most a day.',
       }),
     ),
   },
@@ -253,7 +253,8 @@ const Summary = {
   unassigned: Type.Integer({ description: 'Shards on which no member works.' }),
   failing: Type.Optional(Type.Integer({ description: 'Shards on which the work fails.' })),
   desiredMembers: Type.Union([Type.Integer(), Type.Null()], {
-    description: 'How many members the group should have; null without `elastic`.',
+    description:
+      'How many members the group should have; null without `elastic`, and until the first number is known.',
   }),
 }
 

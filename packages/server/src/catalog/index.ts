@@ -49,7 +49,7 @@ export type {
 export type { GroupEntry, WorkerEntry } from './groups/group-table.ts'
 export type { Groups } from './groups/groups.ts'
 export { fixedCount } from './groups/group-records.ts'
-export { desiredMembers } from './groups/desired-members.ts'
+export { Demand } from './groups/desired-members.ts'
 export { plan, type Plan, type PlanRequest, type Unassigned } from './groups/plan.ts'
 export { failingOf, reportOf } from './groups/failures.ts'
 export { ackOf, unreleased } from './groups/release.ts'

@@ -444,3 +444,18 @@ test('a node counts the failing shards, and logs each new one', async () => {
   expect(await report(2, '0', '1')).toEqual([2, fails('1')])
   expect(await report(3)).toEqual([0, ['a worker has no failing shards any more', at]])
 })
+
+test('the desired number falls when fewer members were enough for the cooldown', async () => {
+  const elastic = { shardsPerMember: 3, min: 1, max: 9, cooldownMs: 5_000 }
+  const spec = { source: { count: 12 }, debounceMs: 0, graceMs: 0, elastic }
+  const t = await setUp(spec)
+  await using _harness = t.harness
+  await using _coordinator = t.coordinator('n1')
+  const desired = () => t.groups.get('g').generation?.desired?.members
+  await t.pass(8_000)
+  await t.groups.put('g', { ...spec, source: { count: 5 } })
+  await t.pass(4_500)
+  expect(desired()).toBe(4)
+  await t.pass(1_000)
+  expect(desired()).toBe(2)
+})

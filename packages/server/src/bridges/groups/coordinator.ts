@@ -14,7 +14,6 @@
 import { hasCode, RegistryError } from '@rollcall/protocol'
 import { together, withoutRepeats, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import {
-  desiredMembers,
   fixedCount,
   unassignedUntil,
   type Catalog,
@@ -145,8 +144,11 @@ export class GroupCoordinator implements Actor {
     try {
       const list = this.#listOf(group)
       const next = schedule.next(group, list, clock.monotonicMs())
-      if (next) await this.#publish(name, group, { ...next, isComplete: list.isComplete })
-      return next?.total ?? 0
+      if (!next) return 0
+      const planned = { ...next, isComplete: list.isComplete }
+      const members = schedule.desiredMembers(group, planned, clock.monotonicMs())
+      await this.#publish(name, group, { ...planned, members })
+      return next.total
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
       if (hasCode(error, 'group_not_found')) return 0
@@ -160,14 +162,15 @@ export class GroupCoordinator implements Actor {
   async #publish(
     name: string,
     group: GroupEntry,
-    next: Plan & Pick<LimitedList, 'isComplete'>,
+    next: Plan & Pick<LimitedList, 'isComplete'> & { readonly members: number | undefined },
   ): Promise<void> {
     const { clock, catalog } = this.#options
-    const { changed, forgotten } = next
-    const { source, elastic } = specOf(group)
+    const { changed, forgotten, members } = next
+    const { source } = specOf(group)
     const atMs = clock.wallMs()
     const last = group.generation?.desired
-    const desired = elastic && desiredMembers(elastic, { shards: next.admitted, last, nowMs: atMs })
+    const renewed = members === undefined ? undefined : { members, sinceMs: atMs }
+    const desired = members === last?.members ? last : renewed
     const isFixed = fixedCount(source) !== undefined
     const admitted = isFixed
       ? 0

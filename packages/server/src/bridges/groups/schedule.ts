@@ -5,6 +5,8 @@
  */
 
 import {
+  Demand,
+  fixedCount,
   plan,
   type GroupEntry,
   type Groups,
@@ -35,6 +37,7 @@ export class GroupSchedule {
   #tightQuota = Infinity
   /** When this node first saw that a membership had ended. */
   readonly #endedAtMs = new Map<number, number>()
+  readonly #demand = new Demand()
   readonly #groups: Pick<Groups, 'isRenewable'>
 
   constructor(groups: Pick<Groups, 'isRenewable'>) {
@@ -61,6 +64,26 @@ export class GroupSchedule {
     this.#againAtMs = nowMs + Math.min(next.againInMs ?? RECONCILE_MS, RECONCILE_MS)
     this.#tightQuota = next.admitted < next.total ? list.quota : Infinity
     return next
+  }
+
+  /** Returns how many members the group should have after a plan, and plans again when that may fall. */
+  desiredMembers(
+    group: GroupEntry,
+    { admitted, isComplete }: Pick<Plan, 'admitted'> & Pick<ShardList, 'isComplete'>,
+    nowMs: number,
+  ): number | undefined {
+    const { source, elastic } = specOf(group)
+    if (!elastic) return undefined
+    const found = isComplete ? 'complete' : 'incomplete'
+    const { members, againAtMs } = this.#demand.next(elastic, {
+      shards: admitted,
+      source: fixedCount(source) === undefined ? found : 'fixed',
+      members: group.members.size,
+      last: group.generation?.desired?.members,
+      nowMs,
+    })
+    this.#againAtMs = Math.min(this.#againAtMs, againAtMs)
+    return members
   }
 
   /** Plans again soon, because the last plan was not stored. */

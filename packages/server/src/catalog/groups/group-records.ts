@@ -39,7 +39,7 @@ export interface ElasticSpec {
   readonly shardsPerMember: number
   readonly min: number
   readonly max: number
-  /** How long after a change the desired number may not fall. */
+  /** How long fewer members must have been enough before the desired number falls. */
   readonly cooldownMs: number
 }
 
