@@ -58,7 +58,7 @@ function settingText(settings: GroupSettings, name: keyof GroupSettings): string
     return affinity === undefined ? 'no affinity' : `--affinity ${shellWord(affinity)}`
   if (!elastic) return 'no elastic'
   const { shardsPerMember, min, max, cooldownMs = GROUP_DEFAULTS.cooldownMs } = elastic
-  return `elastic ${JSON.stringify({ shardsPerMember, min, max, cooldownMs })}`
+  return `--shards-per-member ${shardsPerMember} --min-members ${min} --max-members ${max} --cooldown ${durationText(cooldownMs)}`
 }
 
 function sourceText(source: ShardSource): string {

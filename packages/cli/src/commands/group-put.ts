@@ -18,11 +18,21 @@ import {
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { parseDuration } from '../durations.ts'
-import { settingsOf, withSource, type SourceFlags } from '../group-settings.ts'
+import {
+  elasticOf,
+  hasElastic,
+  settingsOf,
+  withElastic,
+  withSource,
+  type ElasticFlags,
+  type SourceFlags,
+} from '../group-settings.ts'
 import { jsonLine } from '../output.ts'
 import { present } from '../present.ts'
 
-interface Flags extends ClientFlags, SourceFlags {
+interface Flags extends ClientFlags, SourceFlags, ElasticFlags {
+  /** False: `--no-elastic`. */
+  readonly elastic?: boolean
   /** False: `--no-affinity`. */
   readonly affinity?: string | false
   readonly grace?: number
@@ -40,7 +50,7 @@ export function addPut(group: Command, context: CommandContext): void {
   withClientOptions(withSettings(command)).action(async (name: string, flags: Flags) => {
     const { source, ...others } = givenIn(flags)
     if (!source) throw invalidArgument('Say what the shards are, for example with --count 6.')
-    const settings = { source, ...others }
+    const settings = { source, ...others, ...present({ elastic: elasticOf(flags) }) }
     await using connection = await connect(flags, context)
     const { groups } = connection.client
     const view = await untilWon(async () => {
@@ -63,17 +73,28 @@ export function addSet(group: Command, context: CommandContext): void {
     .command('set')
     .description('change single settings of a group, and keep the others')
     .argument('<name>')
-  withSettings(command).option('--no-affinity', 'any member may get any shard')
+  withSettings(command)
+    .option('--no-affinity', 'any member may get any shard')
+    .option('--no-elastic', 'ask for no number of members')
   withClientOptions(command).action(async (name: string, flags: Flags) => {
     const given = givenIn(flags)
-    if (Object.keys(given).length === 0 && flags.affinity !== false) {
+    if (flags.elastic === false && hasElastic(flags)) {
+      throw invalidArgument('Use either --no-elastic or the options for the number of members.')
+    }
+    const removes = flags.affinity === false || flags.elastic === false
+    if (Object.keys(given).length === 0 && !removes && !hasElastic(flags)) {
       throw invalidArgument('Say what to change, for example with --count 6 or --grace 30s.')
     }
     await using connection = await connect(flags, context)
     const { groups } = connection.client
     const view = await untilWon(async () => {
       const { settings, revision } = await current(groups, name)
-      const next = { ...settings, ...given }
+      const next = {
+        ...settings,
+        ...given,
+        ...present({ elastic: elasticOf(flags, settings.elastic) }),
+      }
+      if (flags.elastic === false) delete next.elastic
       if (flags.affinity === false) delete next.affinity
       return groups.put(name, next, { ifRevision: revision })
     })
@@ -83,7 +104,7 @@ export function addSet(group: Command, context: CommandContext): void {
 }
 
 function withSettings(command: Command): Command {
-  return withSource(command)
+  withSource(command)
     .option('--affinity <LABEL>', 'shards with a label go to members with the same value')
     .option(
       '--grace <DURATION>',
@@ -93,6 +114,7 @@ function withSettings(command: Command): Command {
     .option('--debounce <DURATION>', 'how long changes are collected before shards move', (text) =>
       parseDuration(text, '--debounce'),
     )
+  return withElastic(command)
 }
 
 function givenIn(flags: Flags): Partial<GroupSettings> {

@@ -73,10 +73,35 @@ test('set keeps the other settings, also those of a concurrent change, and put n
   const put = () => s.run(['group', 'put', 'g', '--count', '3', '--debounce', '2s'])
   expect((await put()).err).toEqual([
     expect.stringContaining(
-      `: --grace 30s, elastic ${JSON.stringify(elastic)}. "rollcall group set"`,
+      ': --grace 30s, --shards-per-member 2 --min-members 1 --max-members 5 --cooldown 0s. "rollcall group set"',
     ),
   ])
   expect((await put()).err).toEqual([])
   expect((await s.run(['group', 'set', 'g'])).code).toBe(2)
   expect((await s.run(['group', 'set', 'h', '--count', '1'])).code).toBe(3)
+})
+
+test('sets, changes and removes the settings for the number of members', async () => {
+  await using s = await openRegistry()
+  const after = async (line: string) => {
+    const { code, err } = await s.run(line.split(' '))
+    const { settings } = (await s.t.api('GET /groups/g')).body
+    return { code, err, elastic: (settings as { elastic?: unknown }).elastic }
+  }
+  const first = { shardsPerMember: 2, min: 1, max: 5, cooldownMs: 300_000 }
+  const put = await after('group put g --count 6 --shards-per-member 2 --max-members 5')
+  expect(put).toEqual({ code: 0, err: [], elastic: first })
+  const elastic = { ...first, min: 0, cooldownMs: 0 }
+  expect((await after('group set g --min-members 0 --cooldown 0s')).elastic).toEqual(elastic)
+  for (const [line, message] of [
+    ['group set g --min-members 6', 'must not exceed --max-members 5'],
+    ['group set g --shards-per-member 0', 'each at least 1'],
+    ['group set g --cooldown 2d', '--cooldown must be from'],
+    ['group set g --no-elastic --max-members 2', 'Use either'],
+    ['group put g --count 6 --max-members 2', 'needs both'],
+    ['work g --shards-per-member 2 --max-members 5 -- true', 'is for a new group'],
+  ] as const) {
+    expect(await after(line)).toEqual({ code: 2, err: [expect.stringContaining(message)], elastic })
+  }
+  expect(await after('group set g --no-elastic')).toEqual({ code: 0, err: [] })
 })

@@ -18,6 +18,7 @@ import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts
 import { jsonLine, tableLines, timeText } from '../output.ts'
 import { propertiesText } from '../properties.ts'
 import { addPut, addSet } from './group-put.ts'
+import { addScale } from './group-scale.ts'
 
 interface GetFlags extends ClientFlags, FreshnessFlags {
   readonly shards?: true
@@ -48,6 +49,7 @@ export function addGroup(program: Command, context: CommandContext): void {
   addGet(group, context)
   addList(group, context)
   addDrain(group, context)
+  addScale(group, context)
   addDelete(group, context)
 }
 

@@ -69,3 +69,17 @@ test('the next run finds the last whole line that the command has saved while it
     expect([await worker.code, worker.err]).toEqual([143, []])
   }
 })
+
+test('creates an elastic group', async () => {
+  await using s = await openRegistryWithOutput()
+  const worker = s.begin(
+    'work g --count 4 --shards-per-member 2 --max-members 3 -- true'.split(' '),
+  )
+  const settings = await until(
+    'it exists',
+    async () => (await s.t.api('GET /groups/g')).body['settings'],
+  )
+  worker.signal('SIGTERM')
+  await worker.code
+  expect(settings).toMatchObject({ elastic: { shardsPerMember: 2, min: 1, max: 3 } })
+})

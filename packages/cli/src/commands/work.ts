@@ -5,20 +5,28 @@
  */
 
 import type { Command } from 'commander'
+import { invalidArgument, type GroupSettings } from '@rollcall/protocol'
 import { LinkedSignal, untilAborted } from '@rollcall/runtime'
 import type { OwnShard, WorkShard } from '@rollcall/client'
 import { CheckpointLines } from '../checkpoint-lines.ts'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext, Environment } from '../context.ts'
 import { collect } from '../filters.ts'
-import { settingsOf, withSource, type SourceFlags } from '../group-settings.ts'
+import {
+  elasticOf,
+  settingsOf,
+  withElastic,
+  withSource,
+  type ElasticFlags,
+  type SourceFlags,
+} from '../group-settings.ts'
 import { wholeNumber } from '../numbers.ts'
 import { present } from '../present.ts'
 import { propertiesOf } from '../properties.ts'
 import { HELD_HELP, withHeldOptions, type HeldFlags } from '../supervisor/held-options.ts'
 import { Supervisor } from '../supervisor/supervisor.ts'
 
-interface Flags extends ClientFlags, HeldFlags, SourceFlags {
+interface Flags extends ClientFlags, HeldFlags, SourceFlags, ElasticFlags {
   readonly member?: string
   readonly weight?: number
   readonly capacity?: number
@@ -37,7 +45,8 @@ A command that ends is started again after a pause, and \`rollcall group get\` s
 When its shard goes to another member, it is stopped; the other member begins only then.
 ${HELD_HELP}
 
-If the group does not exist, --count, --service, --machines or --sentinel creates it.`
+If the group does not exist, --count, --service, --machines or --sentinel creates it, with
+--shards-per-member and the other options for its number of members.`
 
 export function addWork(program: Command, context: CommandContext): void {
   const command = program
@@ -51,7 +60,7 @@ export function addWork(program: Command, context: CommandContext): void {
     .option('--label <KEY=VALUE>', 'a label, for groups with an affinity; repeatable', collect)
     .addHelpText('after', HELP)
   const ttl = 'how long the shards have no owner if this machine fails'
-  withClientOptions(withHeldOptions(withSource(command), ttl)).action(
+  withClientOptions(withHeldOptions(withElastic(withSource(command)), ttl)).action(
     async (group: string, words: readonly string[], flags: Flags) => {
       context.exitWith(await runWorker(group, words, { ...context, flags }))
     },
@@ -89,12 +98,21 @@ async function runWorker(
     else if (code !== 0) throw new Error(startError ?? `The command ended with ${code}.`)
   }
   await client.work(group, {
-    ...present({ settings: settingsOf(flags), ttlMs: flags.ttl }),
+    ...present({ settings: newGroupOf(flags), ttlMs: flags.ttl }),
     member: present({ name, weight, capacity, labels }),
     signal: stop.signal,
     run,
   })
   return supervisor.stopCode ?? exitCode
+}
+
+function newGroupOf(flags: Flags): GroupSettings | undefined {
+  const [settings, elastic] = [settingsOf(flags), elasticOf(flags)]
+  if (!elastic) return settings
+  if (settings) return { ...settings, elastic }
+  throw invalidArgument(
+    '--shards-per-member is for a new group, so add its shards, such as --count 6. "rollcall group set" changes a group that exists.',
+  )
 }
 
 /** One pass, so that a placeholder in an id or a payload stays text. */

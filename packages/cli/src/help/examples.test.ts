@@ -8,7 +8,7 @@ import { openRegistry } from '../testing/registry.ts'
 
 /** These run until they are interrupted, or need workers, a cluster or a disk. */
 const NOT_RUN =
-  /^(start|server|config print|agent|register|lock|leader|work|lease run|.*watch|group drain|members .*|access .*|audit|doctor|restore|completion|help)$/
+  /^(start|server|config print|agent|register|lock|leader|work|lease run|.*watch|group (drain|scale)|members .*|access .*|audit|doctor|restore|completion|help)$/
 
 const BEFORE = [
   'kv retention set config/',

@@ -56,10 +56,14 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'group set': [
     'rollcall group set fetchers --grace 30s',
     'rollcall group set fetchers --count 12',
+    'rollcall group set fetchers --shards-per-member 50 --max-members 10',
   ],
   'group get': ['rollcall group get fetchers', 'rollcall group get fetchers --shards'],
   'group list': ['rollcall group list'],
   'group drain': ['rollcall group drain fetchers worker-1'],
+  'group scale': [
+    'rollcall group scale fetchers -- kubectl scale deployment/fetchers --replicas={desired}',
+  ],
   'group delete': ['rollcall group delete fetchers'],
 
   'kv get': ['rollcall kv get config/web/limit'],

@@ -28,6 +28,8 @@ const LATER: readonly RegExp[] = [
   /^(kv|resource) export --(file|format)$/,
   /^kv import --(file|dry-run)$/,
   /^group get --shards$/,
+  // It reads the group first: `group-scale.test.ts`.
+  /^group scale --(ttl|grace|run-timeout)$/,
   /^search --limit$/,
   // It reads the type before the file: `resource-import.test.ts`.
   /^resource import --(ns|file|format|encoding|delimiter|map|update|key|place|prune|prune-max|replace|dry-run)$/,
@@ -94,7 +96,14 @@ async function effectsOf(words: readonly string[]) {
     if (/^group (put|set) /.test(words.join(' ')) && seen.method === 'GET') {
       return {
         status: 200,
-        body: { settings: { source: { count: 1 }, affinity: 'a' }, revision: 1 },
+        body: {
+          settings: {
+            source: { count: 1 },
+            affinity: 'a',
+            elastic: { shardsPerMember: 1, min: 1, max: 9 },
+          },
+          revision: 1,
+        },
       }
     }
     messages ??= [...running.err]

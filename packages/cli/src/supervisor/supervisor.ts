@@ -1,6 +1,6 @@
 /**
- * Runs the commands of `lock`, `leader`, `work`, `register` and `lease run`, and handles the signals
- * to this process meanwhile. DESIGN.md has the reasons.
+ * Runs the commands of `lock`, `leader`, `work`, `group scale`, `register` and `lease run`, and
+ * handles the signals to this process meanwhile. DESIGN.md has the reasons.
  *
  * @module
  */
