@@ -11,6 +11,7 @@
 import { BlockList, isIPv6 } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect, type OwnShard, type WorkShard } from 'rollcall'
+import { summing, type Answer, type Row } from './sums.ts'
 
 const PRIVATE_IPV4 = ['127.0.0.0/8', '10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16']
 const PRIVATE_IPV6 = ['::1/128', 'fc00::/7']
@@ -27,11 +28,9 @@ const FIRST_MS = 15_000
 const RESUME_MAX_MS = 300_000
 const TIMEOUT_MS = 3_000
 const ANSWER_MAX_LENGTH = 16 * 1024 * 1024
-/** How long answers of machines are collected before their sums are printed. */
-const COLLECT_MS = 100
 
 /** The time, the resource, the passed, blocked, successful and failed calls, and their average time. */
-const LINE = /^(\d+)\|([^|\n]+)\|(\d+)\|(\d+)\|(\d+)\|(\d+)\|(\d+)/gm
+const LINE = /^(\d+)\|([^|\n]+)\|(\d{1,12})\|(\d{1,12})\|(\d{1,12})\|(\d{1,12})\|(\d{1,12})/gm
 /** Values of the machine itself. */
 const NO_RESOURCES = ['__total_inbound_traffic__', '__system_load__', '__cpu_usage__']
 
@@ -41,24 +40,11 @@ interface Window {
   readonly toMs: number
 }
 
-interface Sum {
-  readonly time: Date
-  readonly app: string
-  readonly resource: string
-  machines: number
-  pass: number
-  block: number
-  success: number
-  exception: number
-  /** How long the successful calls took together. */
-  totalMs: number
-}
-
 const networks = process.argv.slice(2)
 const allowed = listOf(networks.length > 0 ? networks : [...PRIVATE_IPV4, ...PRIVATE_IPV6])
-/** The sums that are not printed yet, by time, application and resource. */
-const sums = new Map<string, Sum>()
-let printing: Promise<void> | undefined
+const print = summing(console.log)
+// A fetcher of `pool.ts` ends with its pool.
+if (process.send) process.on('disconnect', () => process.kill(process.pid, 'SIGTERM'))
 
 await connect().work('sentinel-fetchers', {
   settings: { source: { sentinel: '*' } },
@@ -82,8 +68,8 @@ async function fetchMachine({ id, payload = '' }: WorkShard, own: OwnShard): Pro
     if (window.fromMs < window.toMs) {
       const metrics = await fetchMetrics(url, window)
       if (!own.isOwned) return
-      await print(app, metrics, window)
-      // The next owner continues here. If this process is killed before, the window is printed twice.
+      await deliver({ shard: id, toMs: window.toMs, rows: rowsOf(app, metrics, window) })
+      // The next owner continues here. If this process is killed before, the window is repeated.
       await own.save(String(window.toMs))
       fromMs = window.toMs
     }
@@ -107,37 +93,21 @@ async function fetchMetrics(url: URL, { fromMs, toMs }: Window): Promise<string>
   return text
 }
 
-/** Adds the metrics of a machine to those of the others, and resolves when the sums are printed. */
-function print(app: string, metrics: string, { fromMs, toMs }: Window): Promise<void> {
-  for (const [, time, resource = '', ...numbers] of metrics.matchAll(LINE)) {
+function rowsOf(app: string, metrics: string, { fromMs, toMs }: Window): Row[] {
+  return [...metrics.matchAll(LINE)].flatMap(([, time, resource = '', ...numbers]) => {
     const atMs = Number(time)
-    if (atMs < fromMs || atMs >= toMs || NO_RESOURCES.includes(resource)) continue
+    if (atMs < fromMs || atMs >= toMs || NO_RESOURCES.includes(resource)) return []
     const [pass = 0, block = 0, success = 0, exception = 0, averageMs = 0] = numbers.map(Number)
-    const key = `${atMs} ${app} ${resource}`
-    const sum = sums.get(key) ?? newSum({ time: new Date(atMs), app, resource })
-    sum.machines += 1
-    sum.pass += pass
-    sum.block += block
-    sum.success += success
-    sum.exception += exception
-    sum.totalMs += averageMs * success
-    sums.set(key, sum)
-  }
-  printing ??= sleep(COLLECT_MS).then(printSums)
-  return printing
+    return { atMs, app, resource, pass, block, success, exception, totalMs: averageMs * success }
+  })
 }
 
-function newSum(of: Pick<Sum, 'time' | 'app' | 'resource'>): Sum {
-  return { ...of, machines: 0, pass: 0, block: 0, success: 0, exception: 0, totalMs: 0 }
-}
-
-function printSums(): void {
-  for (const { totalMs, ...sum } of sums.values()) {
-    const averageMs = Math.round(totalMs / Math.max(sum.success, 1))
-    console.log(JSON.stringify({ ...sum, averageMs }))
-  }
-  sums.clear()
-  printing = undefined
+/** Sends an answer to the pool, or prints it if this fetcher runs by itself. */
+function deliver(answer: Answer): Promise<void> {
+  if (!process.send) return print(answer.rows)
+  return new Promise((resolve, reject) => {
+    process.send?.(answer, (error: Error | null) => (error ? reject(error) : resolve()))
+  })
 }
 
 function listOf(networks: readonly string[]): BlockList {
