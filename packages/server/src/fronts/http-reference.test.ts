@@ -82,6 +82,7 @@ test('its examples work', async () => {
       expect((await overview.next()).event).toBe('status')
       continue
     }
+    if (operation.endsWith('/adopt')) await t.sentinelMachine()
     const answer = await t.ask(`${method} ${url}`, {
       headers,
       ...(data !== undefined && { body: data === '@backup.ndjson' ? backup : data }),

@@ -84,6 +84,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
         resources: () => expect.unreachable(),
         metrics: () => expect.unreachable(),
       },
+      sentinelMachines: { show: () => expect.unreachable(), held: () => expect.unreachable() },
       persistent: { register: () => expect.unreachable() },
       coordinator: {
         node: undefined,

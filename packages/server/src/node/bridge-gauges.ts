@@ -18,17 +18,21 @@ type UsedMetrics = Pick<
   | 'persistentInstances'
   | 'persistentKept'
   | 'persistentRefused'
+  | 'sentinelKept'
+  | 'sentinelBehind'
 >
 
 export function gaugeBridges(
   metrics: UsedMetrics,
-  { presence, coordinator, persistent }: Pick<Bridges, 'presence' | 'coordinator' | 'persistent'>,
+  { presence, coordinator, persistent, calls }: Bridges,
   { groups }: Pick<Catalog, 'groups'>,
 ): void {
   metrics.machinesHeldBack.collect(() => presence.heldBack)
   metrics.persistentInstances.collect(() => persistent.counts().defined)
   metrics.persistentKept.collect(() => persistent.counts().kept)
   metrics.persistentRefused.collect(() => persistent.counts().refused)
+  metrics.sentinelKept.collect(() => calls.delivery.counts().kept)
+  metrics.sentinelBehind.collect(() => calls.delivery.counts().behind)
   metrics.groupMembers.collect(() =>
     Array.from(groups.from(''), ([name, { members }]) => [name, members.size] as const),
   )

@@ -25,7 +25,7 @@ import type { CallRule } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { followCallRule } from './calls.ts'
 import { openFilesMax } from './open-files.ts'
-import { createSentinel } from './sentinel.ts'
+import { createSentinel, type SentinelOptions, type SentinelParts } from './sentinel.ts'
 
 export interface BridgesOptions {
   readonly config: Config
@@ -37,7 +37,7 @@ export interface BridgesOptions {
   readonly isHearing: () => boolean
   readonly cluster: ClusterView
   readonly questions: QuestionTransport
-  readonly metrics: Pick<Metrics, 'checks' | 'sentinelCalls'>
+  readonly metrics: Pick<Metrics, 'checks'> & SentinelOptions['metrics']
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
@@ -46,6 +46,7 @@ export interface BridgesOptions {
 export interface Bridges {
   readonly presence: MachinePresence
   readonly sentinel: SentinelDirectory
+  readonly calls: SentinelParts
   readonly coordinator: GroupCoordinator
   readonly callers: CallingNodes
   readonly sentinelTraffic: SentinelTraffic
@@ -77,10 +78,11 @@ export function createBridges(options: BridgesOptions): Bridges {
   const calls = createSentinel({ ...options, nodes: callers, shares, rule })
   const sentinel = calls.directory
   const coordinator = new GroupCoordinator({ ...parts, node: config.id, sentinel })
-  const all = together(machines, sentinel, coordinator, persistent)
+  const all = together(machines, calls.all, coordinator, persistent)
   return {
     presence: machines,
     sentinel,
+    calls,
     sentinelTraffic: calls.traffic,
     coordinator,
     callers,

@@ -153,6 +153,7 @@ export class RegistryNode implements Actor {
       trafficPlans: planFile.plans,
       sentinel: bridges.sentinel,
       sentinelTraffic: bridges.sentinelTraffic,
+      sentinelMachines: bridges.calls.machines,
       persistent: bridges.persistent,
       cluster: cluster.view,
       coordinator: bridges.coordinator,

@@ -5,9 +5,12 @@
  */
 
 import { randomUUID } from 'node:crypto'
+import { together, untilAborted, type Actor } from '@rollcall/runtime'
 import {
+  AppMachines,
   CommandPort,
   Origins,
+  RuleDelivery,
   SentinelCallers,
   SentinelDirectory,
   SentinelTraffic,
@@ -15,6 +18,7 @@ import {
   type NodeShares,
   type SentinelDirectoryOptions,
 } from '../bridges/index.ts'
+import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
 import type { CallRule } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
@@ -22,7 +26,8 @@ import { openFilesMax } from './open-files.ts'
 
 export interface SentinelOptions extends Omit<SentinelDirectoryOptions, 'origins' | 'settings'> {
   readonly config: Config
-  readonly metrics: Pick<Metrics, 'sentinelCalls'>
+  readonly catalog: Catalog
+  readonly metrics: Pick<Metrics, 'sentinelCalls' | 'sentinelRestored'>
   readonly nodes: CallingNodes
   readonly shares: NodeShares
   readonly rule: () => CallRule
@@ -33,6 +38,9 @@ export interface SentinelParts {
   readonly callers: SentinelCallers
   readonly port: CommandPort
   readonly traffic: SentinelTraffic
+  readonly delivery: RuleDelivery
+  readonly machines: AppMachines
+  readonly all: Actor
 }
 
 const SOCKETS_MAX = 4_096
@@ -52,7 +60,12 @@ export function createSentinel(options: SentinelOptions): SentinelParts {
     },
   })
   const traffic = new SentinelTraffic({ ...options, node: config.id, callers, port })
-  return { directory, callers, port, traffic }
+  const parts = { ...options, node: config.id, directory, callers, port }
+  const delivery = new RuleDelivery({ ...parts, onRestored: () => metrics.sentinelRestored.inc() })
+  const machines = new AppMachines({ ...parts, delivery })
+  const closing: Actor = { run: (signal) => untilAborted(signal).then(() => port.close()) }
+  const all = together(directory, delivery, closing)
+  return { directory, callers, port, traffic, delivery, machines, all }
 }
 
 /** Without a cluster secret, a node with rights has no peers, and one without admits any peer. */

@@ -6,6 +6,7 @@
 
 import type { Diagnosis } from '@rollcall/protocol'
 import type {
+  AppMachines,
   GroupCoordinator,
   PersistentInstances,
   SentinelDirectory,
@@ -24,6 +25,7 @@ export interface Planes {
   readonly persistent: Pick<PersistentInstances, 'register'>
   readonly sentinel: SentinelDirectory
   readonly sentinelTraffic: Pick<SentinelTraffic, 'resources' | 'metrics'>
+  readonly sentinelMachines: Pick<AppMachines, 'show' | 'held'>
   readonly coordinator: Pick<GroupCoordinator, 'node' | 'planOf' | 'countsOf'>
   readonly cluster: ClusterView
   readonly health: () => ClusterHealth

@@ -12,7 +12,7 @@ import { queuesAndGroups } from './table/coordination.ts'
 import { keysAndLeases } from './table/keys.ts'
 import { tree } from './table/namespaces.ts'
 import { catalogState } from './table/node.ts'
-import { sentinelRules, sentinelTraffic } from './table/sentinel-rules.ts'
+import { sentinelMachines, sentinelRules, sentinelTraffic } from './table/sentinel-rules.ts'
 import { instances, persistent, sentinel } from './table/services.ts'
 
 const operator = area('operator')
@@ -22,6 +22,7 @@ export const TABLE = {
   persistent,
   sentinel,
   sentinelTraffic,
+  sentinelMachines,
   catalog: {
     ...catalogState,
     ...keysAndLeases,

@@ -22,6 +22,16 @@ export const CHECK_GAUGES = {
     unit: 'instances',
     help: 'Persistent instances of this node with a check whose address it may not call.',
   },
+  sentinelKept: {
+    name: 'rollcall_sentinel_machines_kept',
+    unit: 'machines',
+    help: 'Healthy machines of Sentinel to which this node sends stored rules.',
+  },
+  sentinelBehind: {
+    name: 'rollcall_sentinel_machines_behind',
+    unit: 'machines',
+    help: 'Those of them that are not known to have the stored rules.',
+  },
 } as const satisfies Record<string, MetricDefinition>
 
 export const CHECK_COUNTERS = {
@@ -40,3 +50,11 @@ export const CHECK_COUNTERS = {
     values: ['answered', 'rejected', 'timeout', 'failed', 'not_called'],
   },
 } as const satisfies Record<string, SplitDefinition>
+
+export const SENTINEL_COUNTERS = {
+  sentinelRestored: {
+    name: 'rollcall_sentinel_rules_restored_total',
+    unit: 'sets',
+    help: 'Sets of rules that this node sent again, since a machine of Sentinel had restarted or had other rules.',
+  },
+} as const satisfies Record<string, MetricDefinition>

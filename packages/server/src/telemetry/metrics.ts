@@ -9,7 +9,7 @@
  */
 
 import { AUDIT_AND_BACKUP_COUNTERS, BACKUP_GAUGES } from './audit-backup-definitions.ts'
-import { CHECK_COUNTERS, CHECK_GAUGES } from './check-definitions.ts'
+import { CHECK_COUNTERS, CHECK_GAUGES, SENTINEL_COUNTERS } from './check-definitions.ts'
 import { CATALOG_COUNTERS, CATALOG_GAUGES, CATALOG_SPLIT_COUNTERS } from './catalog-definitions.ts'
 import type { LabelledDefinition, MetricDefinition, SplitDefinition } from './definition.ts'
 import { DNS_COUNTERS, DNS_SPLIT_COUNTERS } from './dns-definitions.ts'
@@ -308,6 +308,7 @@ export const COUNTERS = {
     help: 'Size of the messages to nodes of other zones.',
   },
   ...CATALOG_COUNTERS,
+  ...SENTINEL_COUNTERS,
   ...AUDIT_AND_BACKUP_COUNTERS,
   ...DNS_COUNTERS,
 } as const satisfies Record<string, MetricDefinition>

@@ -7,12 +7,13 @@
 import type { AddressInfo } from 'node:net'
 import { API_BASE } from '@rollcall/protocol'
 import { silentLog, type Logger } from '@rollcall/runtime'
-import { until, type FakeClock } from '@rollcall/runtime/testing'
+import { until, type FakeClock, type SentinelStandIn } from '@rollcall/runtime/testing'
 import type { FastifyInstance, InjectOptions, LightMyRequestResponse } from 'fastify'
 import {
   GroupCoordinator,
   type PersistentInstances,
   type PersistentOptions,
+  type SentinelDirectory,
 } from '../bridges/index.ts'
 import { createApp, type AppOptions, type HttpLimits } from '../fronts/app.ts'
 import type { Catalog } from '../catalog/index.ts'
@@ -29,7 +30,7 @@ import { setUpPlane, type PlaneHarness } from './plane-harness.ts'
 import { createPersistent } from './persistent-harness.ts'
 import { withRoutes } from './route-list.ts'
 import { soon } from './soon.ts'
-import { createDirectory, createTraffic } from './sentinel-harness.ts'
+import { createDelivery, createDirectory, createTraffic, openMachine } from './sentinel-harness.ts'
 import { threeMembers, type ThreeMembers } from './three-members.ts'
 
 export interface AppSetUp {
@@ -92,6 +93,8 @@ export interface AppHarness extends PlaneHarness, AsyncDisposable {
   readonly coordinator: GroupCoordinator
   /** Checks and renews persistent instances when a test starts it. They need `cluster.hidesOthers`. */
   readonly persistent: PersistentInstances
+  /** Opens the one machine of the application `shop` of Sentinel, and sends its heartbeat. */
+  sentinelMachine(): Promise<SentinelStandIn>
   /** Calls a route of the native API: `api('GET /services/web')`. */
   api(line: string, call?: Call): Promise<Answer>
   /** Calls any route by its full path. */
@@ -162,6 +165,12 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     catalog: served,
     sentinel,
     sentinelTraffic: createTraffic(sentinel, clock),
+    sentinelMachines: createDelivery({
+      instances: plane,
+      catalog: served,
+      directory: sentinel,
+      clock,
+    }).machines,
     persistent,
     coordinator,
     cluster,
@@ -210,6 +219,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     catalog,
     coordinator,
     persistent,
+    sentinel,
   })
 }
 
@@ -227,7 +237,7 @@ type Parts = PlaneHarness &
     | 'catalog'
     | 'coordinator'
     | 'persistent'
-  >
+  > & { readonly sentinel: SentinelDirectory }
 
 function harnessOf(parts: Parts): AppHarness {
   const { app, clock, waiters, metrics, catalog } = parts
@@ -245,8 +255,10 @@ function harnessOf(parts: Parts): AppHarness {
     return answerOf(await (isLong ? withTurns(asked) : asked))
   }
   const withTurns = <T>(doing: Promise<T>) => afterTurns(clock, doing)
+  let machine: Promise<SentinelStandIn> | undefined
   return {
     ...parts,
+    sentinelMachine: () => (machine ??= openMachine(parts.sentinel)),
     ask,
     api: (line, call) => ask(line.replace(' ', ` ${API_BASE}`), call),
     withTurns,
@@ -262,6 +274,7 @@ function harnessOf(parts: Parts): AppHarness {
       waiters.drain()
       app.server.closeAllConnections()
       await app.close()
+      await (await machine)?.[Symbol.asyncDispose]()
       await catalog[Symbol.asyncDispose]()
       metrics.close()
     },

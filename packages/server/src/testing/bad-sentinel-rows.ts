@@ -30,6 +30,8 @@ export const SENTINEL_SOUND: Readonly<Record<string, SoundCall>> = {
   [`DELETE ${RULES}`]: { path },
   [`GET ${RULES}/history`]: { path },
   [`POST ${RULES}/rollback`]: { path, body: {} },
+  [`GET ${APPS}/{app}`]: { path },
+  [`POST ${APPS}/{app}/adopt`]: { path, body: {} },
 }
 
 const badPlaces = (method: string, end = ''): Row[] => [
@@ -48,6 +50,15 @@ export const SENTINEL_ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`GET ${APPS}`]: badPages(`GET ${APPS}?`),
   [`GET ${APPS}/{app}/resources`]: badTraffic('resources', 10_000),
   [`GET ${APPS}/{app}/metrics`]: badTraffic('metrics', 200),
+  [`GET ${APPS}/{app}`]: [
+    bad('a name that is not escaped', `GET ${APPS}/a%20b`),
+    ...badFreshness(`GET ${APPS}/shop`),
+  ],
+  [`POST ${APPS}/{app}/adopt`]: [
+    bad('a name that is not escaped', `POST ${APPS}/a%20b/adopt`),
+    { what: 'an unknown kind', code: 'invalid_argument', body: { kinds: ['gateway'] } },
+    { what: 'an unknown machine', code: 'instance_not_found', body: { machine: '127.0.0.1:1' } },
+  ],
   [`PUT ${RULES}`]: [
     ...badPlaces('PUT'),
     ...badKeeping(),

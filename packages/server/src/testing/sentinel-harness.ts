@@ -1,11 +1,15 @@
 import { silentLog, systemClock, type Clock } from '@rollcall/runtime'
+import { SentinelStandIn } from '@rollcall/runtime/testing'
 import {
+  AppMachines,
   CommandPort,
   Origins,
+  RuleDelivery,
   SentinelCallers,
   SentinelDirectory,
   SentinelTraffic,
   type CommandPortOptions,
+  type DeliveryOptions,
   type SentinelDirectoryOptions,
 } from '../bridges/index.ts'
 import { CallRule } from '../security/index.ts'
@@ -53,4 +57,41 @@ export function createTraffic(directory: SentinelDirectory, clock: Clock): Senti
 export function createCommandPort(options: Partial<CommandPortOptions> = {}): CommandPort {
   const defaults = { rule: () => RULE, socketsMax: 64, onCall: () => {}, clock: systemClock }
   return new CommandPort({ ...defaults, ...options })
+}
+
+type Planes = Pick<DeliveryOptions, 'instances' | 'catalog' | 'clock'> & {
+  readonly directory: SentinelDirectory
+}
+
+/** By default, the node `n1` calls all machines. The delivery does not run yet. */
+export function createDelivery(options: Planes & Partial<Omit<DeliveryOptions, keyof Planes>>): {
+  readonly delivery: RuleDelivery
+  readonly machines: AppMachines
+} {
+  const { node = 'n1', directory } = options
+  const live = [{ id: node, machine: 'here', isStale: false }]
+  const { nodes = { live, isCutOff: false }, shares = new LinkedShares().add(node) } = options
+  const callers = new SentinelCallers({ node, nodes, directory, origins: ORIGINS })
+  const defaults = { port: createCommandPort(), onRestored: () => {}, log: silentLog }
+  const parts = { ...defaults, ...options, node, nodes, shares, callers }
+  const delivery = new RuleDelivery(parts)
+  return { delivery, machines: new AppMachines({ ...parts, delivery }) }
+}
+
+/** Opens a machine, and registers it with a heartbeat from its own address. */
+export async function openMachine(
+  directory: Pick<SentinelDirectory, 'beat'>,
+  app = 'shop',
+): Promise<SentinelStandIn> {
+  const machine = await SentinelStandIn.open()
+  beat(directory, machine, app)
+  return machine
+}
+
+export function beat(
+  directory: Pick<SentinelDirectory, 'beat'>,
+  { ip, port, version = '1.8.8' }: { ip: string; port: number; version?: string },
+  app = 'shop',
+): void {
+  directory.beat({ app, ip, port, hostname: 'h', appType: 0, version }, ip)
 }

@@ -21,6 +21,7 @@ export class Sequence {
   async prepare(name: string, sound: SoundCall): Promise<{ line: string; body: unknown }> {
     const { kv, leases } = this.#t.catalog.catalog
     this.#t.register()
+    if (name.endsWith('/adopt')) await this.#t.sentinelMachine()
     await kv.put('a', Buffer.from('v'))
     const { id } = await leases.grant({ ttlMs: 5_000 })
     const isOfLease = name.includes('/leases/{id}')

@@ -35,6 +35,7 @@ export interface CallFailure {
   readonly reason: string
   /** Whether the client lacks the module of this command. */
   readonly isUnknownCommand?: boolean
+  readonly isTooLarge?: boolean
 }
 
 export type CallResult = { readonly outcome: 'answered'; readonly text: string } | CallFailure
@@ -147,13 +148,18 @@ export class CommandPort {
         if (chunks.push(chunk) === 1) wholeBytes = announcedBytes(chunk)
         bytes += chunk.length
         this.#bufferedBytes += chunk.length
-        if (bytes > maxBytes) fail(`the answer is larger than ${maxBytes} bytes`)
-        else if (bytes === wholeBytes) end(resultOf(Buffer.concat(chunks)))
+        if (bytes > maxBytes) {
+          const reason = `the answer is larger than ${maxBytes} bytes`
+          end({ outcome: 'failed', reason, isTooLarge: true })
+        } else if (bytes === wholeBytes) end(resultOf(Buffer.concat(chunks)))
         else if (bytes > SMALL_BYTES && this.#bufferedBytes > BUFFERED_MAX_BYTES) {
           fail('too many machines send large answers at once')
         }
       })
-      socket.write(requestOf(host, command))
+      // Old clients read a form only as far as it has arrived with the head.
+      socket.cork()
+      for (const part of requestOf(host, command)) socket.write(part)
+      socket.uncork()
     })
   }
 }
@@ -174,13 +180,18 @@ class Lane {
   }
 }
 
-function requestOf(host: string, { name, params, method = 'GET' }: Command): string {
-  const form = new URLSearchParams(params).toString()
-  const head = `HTTP/1.1\r\nHost: ${host}\r\nUser-Agent: rollcall\r\nConnection: close\r\n`
-  if (method === 'GET') return `GET /${name}${form && `?${form}`} ${head}\r\n`
+/** Thousands of machines may receive the same large command at once. */
+const forms = new WeakMap<object, Buffer>()
+
+function requestOf(host: string, command: Command): readonly (string | Buffer)[] {
+  const { name, params = {}, method = 'GET' } = command
+  const form = forms.get(params) ?? Buffer.from(new URLSearchParams(params).toString())
+  forms.set(params, form)
+  const head = ` HTTP/1.1\r\nHost: ${host}\r\nUser-Agent: rollcall\r\nConnection: close\r\n`
+  if (method === 'GET') return [`GET /${name}${form.length > 0 ? '?' : ''}`, form, `${head}\r\n`]
   // Before 1.7.1, `simple-http` ignores a form whose type names a character set.
   const type = 'Content-Type: application/x-www-form-urlencoded'
-  return `POST /${name} ${head}${type}\r\nContent-Length: ${form.length}\r\n\r\n${form}`
+  return [`POST /${name}${head}${type}\r\nContent-Length: ${form.length}\r\n\r\n`, form]
 }
 
 function resultOf(bytes: Buffer): CallResult {

@@ -49,7 +49,7 @@ describe('a node that is not ready', () => {
     const native = (await operationsOf(t.app)).filter(
       ({ name, path }) => path.startsWith('/registry/v1') && !LOOKS.has(name),
     )
-    expect(native).toHaveLength(95)
+    expect(native).toHaveLength(97)
     for (const { method, path } of native) {
       const line = `${method} ${path.replaceAll(/[{}]/g, '')}?service=web`
       const answer = await t.ask(line, method === 'PUT' ? { body: { addresses: [] } } : {})
@@ -139,6 +139,8 @@ describe('openapi.json', () => {
     'DELETE /registry/v1/kv': ['200 4XX', false],
     'GET /registry/v1/kv-history/{key}': ['200 4XX', false],
     'GET /registry/v1/sentinel/apps': ['200 4XX', false],
+    'GET /registry/v1/sentinel/apps/{app}': ['200 4XX', false],
+    'POST /registry/v1/sentinel/apps/{app}/adopt': ['200 4XX', true],
     'GET /registry/v1/sentinel/apps/{app}/rules/{kind}': ['200 4XX', false],
     'PUT /registry/v1/sentinel/apps/{app}/rules/{kind}': ['200 4XX', true],
     'DELETE /registry/v1/sentinel/apps/{app}/rules/{kind}': ['200 4XX', false],

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { SentinelTraffic } from '../../bridges/index.ts'
+import type { AppMachines, SentinelTraffic } from '../../bridges/index.ts'
 import type { SentinelRuleSets } from '../../catalog/index.ts'
 import { area, itself, type Rules, type Touched } from '../rules.ts'
 
-const { reads, writes } = area('sentinel')
+const { reads, renews, writes } = area('sentinel')
 
 const app = (place: { readonly app: string }): Touched => place.app
 
@@ -24,3 +24,9 @@ export const sentinelRules = {
   remove: writes(app),
   rollback: writes(app),
 } satisfies Rules<SentinelRuleSets>
+
+export const sentinelMachines = {
+  show: reads(itself),
+  // Only an adoption reads them, and the audit log gets its writes.
+  held: renews(app),
+} satisfies Rules<AppMachines>

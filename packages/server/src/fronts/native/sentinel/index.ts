@@ -6,6 +6,7 @@
 
 import type { FastifyPluginAsync } from 'fastify'
 import { appListRoutes, type AppListOptions } from './app-list-routes.ts'
+import { machineRoutes } from './machine-routes.ts'
 import { ruleRoutes, type RuleRoutesOptions } from './rule-routes.ts'
 import { trafficRoutes } from './traffic-routes.ts'
 
@@ -17,4 +18,5 @@ export const sentinelRoutes: FastifyPluginAsync<AppListOptions & RuleRoutesOptio
   await app.register(appListRoutes, options)
   await app.register(trafficRoutes)
   await app.register(ruleRoutes, options)
+  await app.register(machineRoutes)
 }

@@ -1,0 +1,169 @@
+/**
+ * What any node answers about the machines of an application. It asks the nodes that call them.
+ *
+ * @module
+ */
+
+import {
+  invalidArgument,
+  RegistryError,
+  SENTINEL_RULE_KINDS,
+  type SentinelApp,
+  type SentinelMachine,
+  type SentinelRuleKind,
+} from '@rollcall/protocol'
+import type { Catalog } from '../../catalog/index.ts'
+import type { NodeShares, Topic } from '../calls/node-shares.ts'
+import type { CalledMachine, SentinelCallers } from './callers.ts'
+import type { RuleDelivery } from './delivery.ts'
+import type { SentinelDirectory } from './directory.ts'
+import { idOf } from './machine.ts'
+import { SENDING, type MachineState } from './recipient.ts'
+import { getCommand, isGarbled, rulesIn, type RuleList } from './rule-formats.ts'
+import { NO_RULES, reasonOf, type Port } from './shipment.ts'
+
+export interface AppMachinesOptions {
+  readonly catalog: Pick<Catalog, 'sentinelRules'>
+  readonly directory: Pick<SentinelDirectory, 'find'>
+  readonly callers: Pick<SentinelCallers, 'all'>
+  readonly delivery: Pick<RuleDelivery, 'stateOf'>
+  readonly shares: Pick<NodeShares, 'topic'>
+  readonly port: Port
+  /** The id of this node. */
+  readonly node: string
+}
+
+export interface HeldQuery {
+  readonly app: string
+  /** Default: the first healthy machine that answers. */
+  readonly machine?: string | undefined
+  readonly kinds: readonly SentinelRuleKind[]
+}
+
+/** The rules of a machine, or why they cannot be used. */
+export type HeldKind = { readonly kind: SentinelRuleKind } & (
+  { readonly rules: RuleList } | { readonly reason: string }
+)
+
+interface StatesQuestion {
+  readonly app: string
+  /** The newest revision of its rules that the asking node knows. */
+  readonly revision: number
+}
+
+const STATES_WITHIN_MS = 2_000
+const HELD_WITHIN_MS = 5_000
+/** Five such answers fit into the answer of a node. */
+const HELD_MAX_BYTES = 1_536 * 1_024
+const MACHINES_TRIED = 3
+const GARBLED =
+  'the machine garbles characters outside ASCII in its answer; start it with -Dfile.encoding=UTF-8'
+const UNHEALTHY: MachineState = { delivery: 'unhealthy', reason: 'it sends no heartbeats' }
+const UNHEARD: MachineState = { delivery: 'pending', reason: 'the nodes await its next heartbeat' }
+
+export class AppMachines {
+  readonly #options: AppMachinesOptions
+  readonly #states: Topic<StatesQuestion, [string, MachineState][]>
+  readonly #held: Topic<HeldQuery, HeldKind[]>
+
+  constructor(options: AppMachinesOptions) {
+    const { shares } = options
+    this.#options = options
+    this.#states = shares.topic('sentinel-states', STATES_WITHIN_MS, (question: StatesQuestion) =>
+      this.#ownStates(question),
+    )
+    this.#held = shares.topic('sentinel-held', HELD_WITHIN_MS, (query: HeldQuery) =>
+      this.#read(query),
+    )
+  }
+
+  /** An unknown application has no rules and no machines. */
+  async show(app: string): Promise<SentinelApp> {
+    const { catalog, callers, directory } = this.#options
+    const rules = SENTINEL_RULE_KINDS.flatMap((kind) => {
+      const stored = catalog.sentinelRules.get(app, kind)
+      return stored ? [{ kind, revision: stored.revision, count: stored.rules.length }] : []
+    })
+    const listed = directory.find(app)?.machines ?? []
+    const nodes = new Map(callers.all(app).map(({ id, node }) => [id, node]))
+    const question = { app, revision: this.#revisionOf(app) }
+    const { answers, failures } = await this.#states.askAll(question, nodes.values())
+    const states = new Map([...answers.values()].flat())
+    const machines = listed.map((machine): SentinelMachine => {
+      const { hostname, version, isHealthy: healthy, lastHeartbeatMs: lastHeartbeatAt } = machine
+      const id = idOf(machine)
+      const node = nodes.get(id)
+      const facts = { id, hostname, version, healthy, lastHeartbeatAt }
+      if (node === undefined) return { ...facts, ...(healthy ? UNHEARD : UNHEALTHY) }
+      const reason = failures.get(node) ?? 'another node is taking it over'
+      return { ...facts, node, ...(states.get(id) ?? { delivery: 'pending', reason }) }
+    })
+    return { app, rules, machines }
+  }
+
+  /**
+   * Reads the rules that a machine has. Rejects with `instance_not_found`, `invalid_argument` for
+   * a machine that is not called, and `unavailable` for one that does not answer.
+   */
+  async held(query: HeldQuery): Promise<{ machine: string; kinds: readonly HeldKind[] }> {
+    const { app, machine: chosen } = query
+    const { machines } = await this.show(app)
+    const rank = ({ delivery }: SentinelMachine): number =>
+      ['failed', 'not_called'].indexOf(delivery)
+    const candidates = machines
+      .filter(({ id, node }) => node !== undefined && id === (chosen ?? id))
+      .sort((a, b) => rank(a) - rank(b))
+    let failure: RegistryError | undefined
+    for (const { id: machine, node = '' } of candidates.slice(0, MACHINES_TRIED)) {
+      try {
+        return { machine, kinds: await this.#held.ask(node, { ...query, machine }) }
+      } catch (error) {
+        if (!(error instanceof RegistryError)) throw error
+        failure ??= error
+      }
+    }
+    throw failure ?? noMachine(query)
+  }
+
+  #revisionOf(app: string): number {
+    const stored = [...this.#options.catalog.sentinelRules.of(app).values()]
+    return Math.max(0, ...stored.map(({ revision }) => revision))
+  }
+
+  #ownStates({ app, revision }: StatesQuestion): [string, MachineState][] {
+    const { callers, delivery, node } = this.#options
+    const isBehind = this.#revisionOf(app) < revision
+    const own = callers.all(app).filter((machine) => machine.node === node)
+    return own.map((machine) => {
+      const state = delivery.stateOf(machine)
+      return [machine.id, isBehind && state.delivery === 'current' ? SENDING : state]
+    })
+  }
+
+  #read(query: HeldQuery): Promise<HeldKind[]> {
+    const machine = this.#options.callers.all(query.app).find(({ id }) => id === query.machine)
+    if (!machine) throw noMachine(query)
+    return Promise.all(query.kinds.map((kind) => this.#readKind(machine, kind)))
+  }
+
+  async #readKind(machine: CalledMachine, kind: SentinelRuleKind): Promise<HeldKind> {
+    const result = await this.#options.port.call(machine, getCommand(kind, HELD_MAX_BYTES))
+    if (result.outcome === 'answered') {
+      const rules = rulesIn(result.text)
+      if (!rules) return { kind, reason: NO_RULES.reason }
+      return isGarbled(rules) ? { kind, reason: GARBLED } : { kind, rules }
+    }
+    if (result.outcome === 'rejected' || result.isTooLarge === true) {
+      return { kind, reason: reasonOf(kind, result) }
+    }
+    const message = `The rules of ${machine.id} cannot be read: ${result.reason}.`
+    if (result.outcome === 'not_called') throw invalidArgument(message)
+    throw new RegistryError('unavailable', `${message} Try again, or name another machine.`)
+  }
+}
+
+function noMachine({ app, machine }: HeldQuery): RegistryError {
+  const which = machine === undefined ? '' : ` ${JSON.stringify(machine)}`
+  const message = `The application "${app}" has no healthy machine${which}; list its machines.`
+  return new RegistryError('instance_not_found', message, { details: { app } })
+}

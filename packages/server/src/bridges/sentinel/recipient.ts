@@ -1,0 +1,176 @@
+/**
+ * Keeps the stored rules on one machine. It has one call open at a time, so its own requests cannot
+ * overtake each other. The next comparison corrects everything else.
+ *
+ * @module
+ */
+
+import type { SentinelMachine, SentinelRuleKind } from '@rollcall/protocol'
+import type { Clock, Logger } from '@rollcall/runtime'
+import type { SentinelRuleSets, StoredRules } from '../../catalog/index.ts'
+import type { CalledMachine } from './callers.ts'
+import { reasonOf, type Comparison, type Port, type Shipment } from './shipment.ts'
+
+export type MachineState = Pick<SentinelMachine, 'delivery' | 'reason'>
+
+export interface RecipientParts {
+  readonly port: Port
+  readonly rules: Pick<SentinelRuleSets, 'of'>
+  readonly shipmentOf: (kind: SentinelRuleKind, stored: StoredRules) => Shipment
+  /** Resolves true when the view has all changes up to now, and false without a majority. */
+  readonly catchUp: () => Promise<boolean>
+  /** Whether nodes that this one cannot reach may call the same machine. */
+  readonly isCutOff: () => boolean
+  readonly onRestored: () => void
+  readonly clock: Pick<Clock, 'monotonicMs'>
+  readonly log: Logger
+}
+
+/** The shortest default time between two heartbeats. */
+const COMPARE_EVERY_MS = 5_000
+/** While heartbeats cause the comparisons. Longer than their longest default interval. */
+const HEARD_WITHIN_MS = 12_000
+const PAUSE_MIN_MS = 500
+
+export const SENDING: MachineState = { delivery: 'pending', reason: 'the rules are being sent' }
+const CURRENT: MachineState = { delivery: 'current' }
+const UNCERTAIN: MachineState = {
+  delivery: 'pending',
+  reason: 'it has other rules, which may be newer: the catalog is unavailable to its node',
+}
+
+export class Recipient {
+  machine: CalledMachine
+  /** Monotonic time of the next visit. */
+  dueAtMs = 0
+  isBusy = false
+  /** Set when the machine is no longer the work of this node. */
+  isDropped = false
+  readonly #parts: RecipientParts
+  /** The result of the last attempt for each kind, and the version that it was about. */
+  readonly #results = new Map<SentinelRuleKind, { stored: StoredRules; state: MachineState }>()
+  /** The kinds that were sent from an uncertain view. */
+  readonly #filled = new Set<SentinelRuleKind>()
+  /** Why the last visit did not reach the machine. */
+  #unreached: MachineState | undefined
+  #failures = 0
+  #beganAtMs = -Infinity
+  #heardAtMs = -Infinity
+
+  constructor(machine: CalledMachine, parts: RecipientParts) {
+    this.machine = machine
+    this.#parts = parts
+  }
+
+  get state(): MachineState {
+    if (this.#unreached) return this.#unreached
+    const kinds = [...this.#parts.rules.of(this.machine.app)]
+    const states = kinds.map(([kind, stored]) => this.#stateOf(kind, stored) ?? SENDING)
+    const failed = states.find(({ delivery }) => delivery === 'failed')
+    return failed ?? states.find((state) => state !== CURRENT) ?? CURRENT
+  }
+
+  /** A heartbeat may be the first of a new process, and does not show it. */
+  heard(): void {
+    this.#heardAtMs = this.#parts.clock.monotonicMs()
+    this.dueAtMs = Math.min(this.dueAtMs, this.#beganAtMs + PAUSE_MIN_MS)
+  }
+
+  /** Compares each stored kind, and sends what differs. Rejects only for bugs. */
+  async visit(): Promise<void> {
+    const { clock, rules, log } = this.#parts
+    const { app, id } = this.machine
+    const before = this.state
+    this.#beganAtMs = clock.monotonicMs()
+    this.dueAtMs = Infinity
+    const isKnown = ([kind, stored]: [SentinelRuleKind, StoredRules]): number =>
+      Number(this.#stateOf(kind, stored) !== undefined)
+    let unreached: MachineState | undefined
+    for (const [kind] of [...rules.of(app)].sort((a, b) => isKnown(a) - isKnown(b))) {
+      unreached ??= await this.#deliver(kind)
+    }
+    if (this.isDropped) return
+    this.#unreached = unreached
+    if (unreached) this.#filled.clear()
+    const { delivery, reason } = this.state
+    const hasFailed = delivery === 'failed' || delivery === 'not_called'
+    if (hasFailed && reason !== before.reason) {
+      log.warn({ app, machine: id, reason }, 'failed to send the rules to a machine of Sentinel')
+    }
+    this.#failures = hasFailed ? this.#failures + 1 : 0
+    this.dueAtMs = Math.min(this.dueAtMs, clock.monotonicMs() + this.#pauseMs)
+  }
+
+  get #pauseMs(): number {
+    if (this.#failures > 0) return Math.min(PAUSE_MIN_MS * 2 ** this.#failures, COMPARE_EVERY_MS)
+    const isHeard = this.#parts.clock.monotonicMs() - this.#heardAtMs < HEARD_WITHIN_MS
+    return isHeard ? HEARD_WITHIN_MS : COMPARE_EVERY_MS
+  }
+
+  #stateOf(kind: SentinelRuleKind, stored: StoredRules): MachineState | undefined {
+    const result = this.#results.get(kind)
+    return result?.stored === stored ? result.state : undefined
+  }
+
+  #stored(kind: SentinelRuleKind): StoredRules | undefined {
+    return this.isDropped ? undefined : this.#parts.rules.of(this.machine.app).get(kind)
+  }
+
+  /** Returns a state if the machine cannot be reached. */
+  async #deliver(kind: SentinelRuleKind): Promise<MachineState | undefined> {
+    const { port, shipmentOf, catchUp } = this.#parts
+    const stored = this.#stored(kind)
+    if (!stored) return undefined
+    const shipment = shipmentOf(kind, stored)
+    const wasCurrent = this.#stateOf(kind, stored) === CURRENT
+    // A new version is always sent: the answers of some clients do not show all characters.
+    let found = wasCurrent ? await shipment.compare(port, this.machine) : undefined
+    if (found && found.outcome !== 'different') return this.#note(kind, stored, found)
+    const isCertain = await catchUp()
+    if (isCertain) this.#filled.clear()
+    else found ??= await shipment.compare(port, this.machine)
+    if (this.#stored(kind) !== stored) return undefined
+    if (!isCertain && !this.#mayFill(kind, found)) {
+      if (found && found.outcome !== 'different') return this.#note(kind, stored, found)
+      this.#results.set(kind, { stored, state: UNCERTAIN })
+      return undefined
+    }
+    if (!isCertain) this.#filled.add(kind)
+    const sent = await shipment.send(port, this.machine)
+    if (wasCurrent && sent.outcome === 'same') this.#restored(kind)
+    return this.#note(kind, stored, sent)
+  }
+
+  /**
+   * From an uncertain view, only a machine without rules receives some. Other nodes may know a newer,
+   * empty list, so a node that is cut off from them sends only once.
+   */
+  #mayFill(kind: SentinelRuleKind, found: Comparison | undefined): boolean {
+    const isEmpty = found?.outcome === 'different' && found.isEmpty
+    return isEmpty && !(this.#filled.has(kind) && this.#parts.isCutOff())
+  }
+
+  #note(kind: SentinelRuleKind, stored: StoredRules, found: Comparison): MachineState | undefined {
+    if (found.outcome === 'not_called') return { delivery: 'not_called', reason: found.reason }
+    if (found.outcome === 'failed' || found.outcome === 'timeout') {
+      return { delivery: 'failed', reason: found.reason }
+    }
+    let state = CURRENT
+    if (found.outcome === 'different') {
+      const reason = `after accepting the rules, it ${found.reason}; check that Sentinel ${this.machine.version} supports them, and that nothing else sets rules`
+      state = { delivery: 'failed', reason }
+    } else if (found.outcome !== 'same')
+      state = { delivery: 'failed', reason: reasonOf(kind, found) }
+    this.#results.set(kind, { stored, state })
+    return undefined
+  }
+
+  #restored(kind: SentinelRuleKind): void {
+    const { app, id: machine } = this.machine
+    this.#parts.onRestored()
+    this.#parts.log.info(
+      { app, machine, kind },
+      'sent the rules again to a machine of Sentinel that had lost or changed them',
+    )
+  }
+}

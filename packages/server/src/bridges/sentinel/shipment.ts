@@ -1,0 +1,88 @@
+/**
+ * One version of the rules of one kind, as all machines of the application receive it.
+ *
+ * @module
+ */
+
+import type { SentinelRuleKind } from '@rollcall/protocol'
+import type { CalledMachine } from './callers.ts'
+import type { CallFailure, Command, CommandPort } from './command-port.ts'
+import {
+  differenceOf,
+  getCommand,
+  isAccepted,
+  mayNeedGet,
+  rulesIn,
+  setCommand,
+  type RuleList,
+} from './rule-formats.ts'
+
+export type Port = Pick<CommandPort, 'call' | 'refusal'>
+
+export type Comparison =
+  | { readonly outcome: 'same' }
+  | { readonly outcome: 'different'; readonly reason: string; readonly isEmpty: boolean }
+  | CallFailure
+
+export const NO_RULES: CallFailure = {
+  outcome: 'rejected',
+  reason: 'the answer is no list of rules',
+}
+
+const SAME: Comparison = { outcome: 'same' }
+/** An answer repeats each rule with its defaults, and may use nine bytes for a character. */
+const ANSWER_BYTES = { least: 65_536, eachRule: 1_024, eachCharacter: 2 }
+
+export class Shipment {
+  readonly #kind: SentinelRuleKind
+  readonly #rules: RuleList
+  readonly #set: Command
+  readonly #get: Command
+  /** The last answer that had these rules. Machines of one application mostly give the same. */
+  #matching: string | undefined
+
+  constructor(kind: SentinelRuleKind, rules: RuleList) {
+    this.#kind = kind
+    this.#rules = rules
+    this.#set = setCommand(kind, rules)
+    const { least, eachRule, eachCharacter } = ANSWER_BYTES
+    const characters = this.#set.params?.['data']?.length ?? 0
+    this.#get = getCommand(kind, least + eachRule * rules.length + eachCharacter * characters)
+  }
+
+  async compare(port: Port, machine: CalledMachine): Promise<Comparison> {
+    const result = await port.call(machine, this.#get)
+    if (result.outcome !== 'answered') {
+      if (result.isTooLarge !== true) return result
+      const reason = `answers with far more than the stored ${this.#kind} rules`
+      return { outcome: 'different', reason, isEmpty: false }
+    }
+    if (result.text === this.#matching) return SAME
+    const held = rulesIn(result.text)
+    if (!held) return NO_RULES
+    const reason = differenceOf(this.#kind, this.#rules, held)
+    if (reason !== undefined) return { outcome: 'different', reason, isEmpty: held.length === 0 }
+    this.#matching = result.text
+    return SAME
+  }
+
+  /** Sends the rules, and reads them back: a client also answers "success" if it ignores some. */
+  async send(port: Port, machine: CalledMachine): Promise<Comparison> {
+    let result = await port.call(machine, this.#set)
+    if (['rejected', 'failed'].includes(result.outcome) && mayNeedGet(machine.version)) {
+      result = await port.call(machine, { ...this.#set, method: 'GET' })
+    }
+    if (result.outcome !== 'answered') return result
+    if (isAccepted(result.text)) return this.compare(port, machine)
+    return { outcome: 'rejected', reason: 'the answer is not "success"' }
+  }
+}
+
+/** Returns the sentence for a failed command about one kind of rules. */
+export function reasonOf(kind: SentinelRuleKind, failure: CallFailure): string {
+  if (failure.outcome !== 'rejected') return failure.reason
+  if (failure.isUnknownCommand !== true) return `${kind} rules: ${failure.reason}`
+  return kind === 'param'
+    ? 'it has no parameter rules; add sentinel-parameter-flow-control to the application'
+    : "its port does not know Sentinel's commands"
+}
