@@ -66,9 +66,9 @@ function ofPattern({
 /** Checks groups, classes and repetitions, after removing the syntax in which JavaScript differs. */
 function isJavaPattern(pattern: string): boolean {
   const plain = pattern
-    .replaceAll(/\\Q.*?(?:\\E|$)|\\[pPxN]\{[^}]*\}?|\\./gs, 'x')
+    .replaceAll(/\\Q.*?(?:\\E|$)|\\[pPxN]\{[^}]*\}?|\\[^CEFIJKLMOTUYgijlmoqy]/gs, 'x')
     .replaceAll(/\[\^?\]?[^\]]*(\]|$)/g, (_class, end) => (end === '' ? '[' : 'x'))
-    .replaceAll(/\(\?[a-zA-Z-]*\)/g, '')
+    .replaceAll(/\(\?[a-zA-Z-]*\)/g, '|')
     .replaceAll(/\(\?(?:[a-zA-Z-]*:|>|<?[=!]|<\w+>)/g, '(?:')
     .replaceAll(/\{\d+(?:,\d*)?\}/g, 'x*')
     .replaceAll(/([*+?])\+/g, '$1')

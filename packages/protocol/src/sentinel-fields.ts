@@ -19,7 +19,7 @@ export interface SentinelField {
   readonly max?: number
   /** The valid numbers, with their meanings. */
   readonly choices?: Readonly<Record<number, string>>
-  /** The field has an effect only if these others have one of the values. Else only its type counts. */
+  /** The field has an effect only if these others have one of the values. Else its bounds do not count. */
   readonly when?: Readonly<Record<string, readonly (number | boolean)[]>>
   /** Forms can hide it. */
   readonly isRare?: boolean
@@ -144,11 +144,11 @@ const flow: SentinelFields = {
   },
   warmUpPeriodSec: {
     ...positive('Warm-up (s)', 10),
-    when: { grade: [1], controlBehavior: [1, 3] },
+    when: { controlBehavior: [1, 3] },
   },
   maxQueueingTimeMs: {
     ...positive('Longest wait (ms)', 500),
-    when: { grade: [1], controlBehavior: [2, 3] },
+    when: { controlBehavior: [2, 3] },
   },
   ...inCluster({
     ...CLUSTER,

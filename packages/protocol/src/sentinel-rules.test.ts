@@ -32,7 +32,7 @@ function refusalOf(kind: Kind, rules: readonly unknown[]): RegistryError {
 test.each<[Kind, object]>([
   ['flow', { ...FLOW, count: 0.5, id: 7, ...IDLE }],
   ['flow', { ...FLOW, strategy: 0, refResource: '', warmUpPeriodSec: 0, maxQueueingTimeMs: 0 }],
-  ['flow', { ...FLOW, grade: 0, controlBehavior: 2, maxQueueingTimeMs: 0 }],
+  ['flow', { ...FLOW, grade: 0, controlBehavior: 2 }],
   ['flow', clustered({ flowId: '9223372036854775807' })],
   ['degrade', { ...DEGRADE, rtSlowRequestAmount: 4, limitApp: 'default' }],
   ['degrade', { ...DEGRADE, grade: 2, slowRatioThreshold: 5 }],
@@ -64,6 +64,8 @@ test.each<[Kind, unknown, string]>([
   ['flow', { ...FLOW, count: -1 }, '"count" must be a number of at least 0, not -1'],
   ['flow', { ...FLOW, count: '' }, '"count" must be a number, not ""'],
   ['flow', { ...FLOW, grade: 2 }, '"grade" must be 0 (concurrent calls) or 1 (calls per second)'],
+  ['flow', { ...FLOW, grade: 0, controlBehavior: -1 }, '"controlBehavior" must'],
+  ['flow', { ...FLOW, grade: 0, controlBehavior: 1, warmUpPeriodSec: 0 }, '"warmUpPeriodSec"'],
   ['flow', { ...FLOW, strategy: 1 }, '"refResource" is missing'],
   ['flow', { ...FLOW, controlBehavior: 3, warmUpPeriodSec: 0 }, '"warmUpPeriodSec" must'],
   ['flow', { ...FLOW, controlBehavior: 2, maxQueueingTimeMs: 0 }, '"maxQueueingTimeMs" must'],
@@ -103,7 +105,7 @@ test('accepts the regular expressions of Java, and refuses wildcards and templat
     '(?<n>a)',
   ]
   for (const pattern of valid) expect(readSentinelRules('flow', ruleOf(pattern))).toHaveLength(1)
-  for (const pattern of ['/a/**', '*.html', '/user/{id}', 'get(', '[a', 'a\\']) {
+  for (const pattern of ['/a/**', '*.html', '/user/{id}', 'get(', '[a', '\\y', '(?i)+', 'a\\']) {
     expect(refusalOf('flow', ruleOf(pattern)).message).toContain('no regular expression')
   }
 })

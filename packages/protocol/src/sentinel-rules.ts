@@ -104,11 +104,12 @@ function readObject(fields: SentinelFields, given: unknown, place: Place): Senti
   }
   const read: Record<string, unknown> = {}
   for (const [name, field] of Object.entries(fields)) {
-    // The fields that `when` names come earlier in the table.
-    const at = { ...inside(place, name), applies: place.applies && appliesTo(field, read, fields) }
     const value = given[name] ?? undefined
+    if (value === undefined && !field.isRequired) continue
+    // The fields that `when` names come earlier in the table.
+    const at = inside(place, name, appliesTo(field, read, fields))
     if (value !== undefined) read[name] = readValue(field, value, at)
-    else if (field.isRequired && at.applies) {
+    else if (at.applies) {
       throw refused(at, `is missing; it must be ${formOf(field)}`)
     }
   }
@@ -128,7 +129,8 @@ function readValue(field: SentinelField, given: unknown, place: Place): unknown 
   if (typeof value === 'string' && value.length > TEXT_MAX) {
     throw wrong(place, `a text of at most ${TEXT_MAX} characters`, given)
   }
-  if (place.applies && !isInBounds(field, value, place)) throw wrong(place, formOf(field), given)
+  const isChecked = place.applies || field.choices !== undefined
+  if (isChecked && !isInBounds(field, value, place)) throw wrong(place, formOf(field), given)
   return value
 }
 
@@ -187,8 +189,8 @@ function hintFor(name: string, fields: SentinelFields): string {
   return meant === undefined ? `the fields are ${known.join(', ')}` : `you may mean "${meant}"`
 }
 
-function inside(place: Place, name: string): Place {
-  return { ...place, path: [place.path, name].filter((part) => part !== '').join('.') }
+function inside({ index, path, applies }: Place, name: string, alsoApplies = true): Place {
+  return { index, path: path === '' ? name : `${path}.${name}`, applies: applies && alsoApplies }
 }
 
 function wrong(place: Place, form: string, given: unknown): RegistryError {

@@ -3,7 +3,8 @@ import { FAMILY, parseSentinelRulesKey } from '../key-schema.ts'
 import { KvTable } from '../view/kv-table.ts'
 import type { Reducer } from '../view/reducer.ts'
 
-export const RULE_KINDS = ['flow', 'degrade', 'system', 'authority', 'param'] as const
+/** Those of `protocol`, which the catalog does not import. */
+const RULE_KINDS = ['flow', 'degrade', 'system', 'authority', 'param'] as const
 export type RuleKind = (typeof RULE_KINDS)[number]
 
 /** In Sentinel's own format. */
