@@ -31,6 +31,7 @@ import { addRegister } from './commands/register.ts'
 import { addResource } from './commands/resource.ts'
 import { addRestore } from './commands/restore.ts'
 import { addSearch } from './commands/search.ts'
+import { addSentinel } from './commands/sentinel.ts'
 import { addServer } from './commands/server.ts'
 import { addServices } from './commands/services.ts'
 import { addStart } from './commands/start.ts'
@@ -64,6 +65,7 @@ const TOPICS: Readonly<Record<string, readonly AddCommand[]>> = {
   'Locks, leaders and worker groups': [addLock, addLocks, addLeader, addLeaders, addWork, addGroup],
   'Keys and leases': [addKv, addTxn, addLease],
   'Namespaces and resources': [addNs, addResource, addSearch, addLodastack],
+  'Alibaba Sentinel': [addSentinel],
   'Operate a cluster': [addMembers, addDoctor, addBackup, addRestore],
   Access: [addWhoami, addAccess, addAudit],
   Help: [addCompletion, addHelp],

@@ -23,8 +23,8 @@ const PHASES: Readonly<Record<ImportProgress['phase'], readonly [string, string]
   writing: ['Made', 'writes'],
 }
 
-export function countText(count: number): string {
-  return count === 1 ? '1 resource' : `${count} resources`
+export function countText(count: number, noun = 'resource'): string {
+  return count === 1 ? `1 ${noun}` : `${count} ${noun}s`
 }
 
 /** Omits the counts that are 0, except that of the adds. */

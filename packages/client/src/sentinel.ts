@@ -66,7 +66,7 @@ export class Sentinel {
   }
 
   /** Reads the machines of an application, and whether each has the stored rules. */
-  get(app: string, options: Pick<ReadOptions, 'signal'> = {}): Promise<SentinelApp> {
+  get(app: string, options: ReadOptions = {}): Promise<SentinelApp> {
     return this.#read(appPath(app), options)
   }
 

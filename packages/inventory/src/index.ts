@@ -29,3 +29,4 @@ export {
   type ExportFormat,
   type WriteResourcesOptions,
 } from './formats/write-resources.ts'
+export { parseDocuments } from './formats/yaml-values.ts'

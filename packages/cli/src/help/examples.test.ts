@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { SentinelStandIn } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { commandPath } from '../command-path.ts'
 import { firstExample, runnableCommands } from '../testing/command-tree.ts'
@@ -28,6 +29,10 @@ test('the first example of each command works, and prints only JSON with --json'
   })
   writeFileSync(join(folder, 'txn.json'), '{"then":[{"delete":{"key":"a"}}]}')
   writeFileSync(join(folder, 'queues.json'), '[{"properties":{"name":"c"}}]')
+  writeFileSync(join(folder, 'flow.json'), '[{"resource":"checkout","count":5}]')
+  await using machine = await SentinelStandIn.open()
+  await fetch(registry.url + machine.heartbeat('shop'))
+  await registry.run('sentinel rules set shop flow'.split(' '), { input: '[]' })
   for (const line of BEFORE) await registry.run(line.split(' '))
   await registry.t.app.inject({
     method: 'PUT',

@@ -124,6 +124,29 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "rollcall search --where os=linux --where 'hostname^=db-'",
   ],
 
+  'sentinel list': ['rollcall sentinel list', 'rollcall sentinel list --search 10.0.0.7'],
+  'sentinel get': ['rollcall sentinel get shop', 'rollcall sentinel get shop --wait 30s'],
+  'sentinel rules get': ['rollcall sentinel rules get shop flow > flow.json'],
+  'sentinel rules set': [
+    'rollcall sentinel rules set shop flow --file flow.json',
+    'rollcall sentinel rules set shop flow --file flow.json --if-revision 42 --wait 10s',
+  ],
+  'sentinel rules delete': ['rollcall sentinel rules delete shop flow'],
+  'sentinel rules history': ['rollcall sentinel rules history shop flow'],
+  'sentinel rules rollback': [
+    'rollcall sentinel rules rollback shop flow',
+    'rollcall sentinel rules rollback shop flow --to 42 --wait 10s',
+  ],
+  'sentinel adopt': [
+    'rollcall sentinel adopt shop',
+    'rollcall sentinel adopt shop --machine 10.0.0.7:8719 --kinds flow,degrade --replace',
+  ],
+  'sentinel resources': ['rollcall sentinel resources shop --search /orders'],
+  'sentinel metrics': [
+    'rollcall sentinel metrics shop',
+    'rollcall sentinel metrics shop --resource checkout',
+  ],
+
   members: ['rollcall members'],
   'members remove': ['rollcall members remove node03'],
   'members remove-zone': ['rollcall members remove-zone west'],

@@ -35,6 +35,8 @@ const LATER: readonly RegExp[] = [
   /^resource import --(ns|file|format|encoding|delimiter|map|update|key|place|prune|prune-max|replace|dry-run)$/,
   /^lock --wait$/,
   /^kv rollback --(to|if-revision)$/,
+  // `sentinel.test.ts` and `sentinel-input.test.ts`.
+  /^sentinel (get|rules \w+) --(wait|encoding)$/,
   /^doctor --(ignore|data|config)$/,
 ]
 
@@ -53,6 +55,7 @@ afterAll(() => {
 const FILES: Readonly<Record<string, string>> = {
   'txn.json': '{"then":[{"delete":{"key":"a"}}]}',
   'queues.json': '[{"properties":{}}]',
+  'flow.json': '[{"count":1}]',
   'keys.json': '[{"key":"a"}]',
   'catalog.ndjson': '{}',
   'other.json': '{"then":[],"resources":[{"properties":{"a":"b"}}]}',
@@ -64,6 +67,7 @@ const VALUES: readonly (readonly [RegExp, string])[] = [
   [/<DURATION>/, '47s'],
   [/<(N|ID|COUNT|LEVELS|NUMBER|PORT|REVISION)>/, '7'],
   [/<KEY=VALUE>/, 'k=v'],
+  [/<KIND,…>/, 'flow'],
   [/<URL>/, 'http://127.0.0.1:1'],
   [/<TIME>/, '2h'],
   [/<FILE>/, 'other.json'],

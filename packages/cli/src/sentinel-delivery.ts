@@ -1,0 +1,82 @@
+/**
+ * Shows whether the machines of a Sentinel application have its rules, and waits until they do.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import type { Sentinel } from '@rollcall/client'
+import { RegistryError, shownName, type SentinelApp, type SentinelRules } from '@rollcall/protocol'
+import { systemClock } from '@rollcall/runtime'
+import type { ClientFlags } from './client-options.ts'
+import type { Io } from './context.ts'
+import { parseDuration } from './durations.ts'
+import { tableLines } from './output.ts'
+
+export interface WaitFlags extends ClientFlags {
+  readonly wait?: number
+}
+
+export interface Awaited {
+  readonly app: string
+  readonly waitMs: number
+  /** A write that the answering node may not have yet. */
+  readonly written?: SentinelRules
+}
+
+const POLL_MS = 250
+const HEADINGS = ['MACHINE', 'HOSTNAME', 'VERSION', 'NODE', 'RULES', 'REASON']
+
+export function withWait(command: Command): Command {
+  return command.option(
+    '--wait <DURATION>',
+    'wait this long until all healthy machines have the rules; exit with 1 otherwise',
+    (text) => parseDuration(text, '--wait'),
+  )
+}
+
+/** Returns the last state of the application, with a sentence if it is not current by then. */
+export async function untilCurrent(
+  sentinel: Sentinel,
+  { app, waitMs, written }: Awaited,
+): Promise<{ readonly state: SentinelApp; readonly problem: string | undefined }> {
+  const endsAtMs = systemClock.monotonicMs() + waitMs
+  for (;;) {
+    const state = await sentinel.get(app)
+    const problem = problemOf(state, written)
+    const leftMs = endsAtMs - systemClock.monotonicMs()
+    if (problem === undefined || leftMs <= 0) return { state, problem }
+    await new Promise<void>((resolve) => systemClock.after(Math.min(POLL_MS, leftMs), resolve))
+  }
+}
+
+function problemOf(state: SentinelApp, written: SentinelRules | undefined): string | undefined {
+  const known = state.rules.find(({ kind }) => kind === written?.kind)?.revision ?? 0
+  if (written && known < written.revision) {
+    return `The node that answers does not have revision ${written.revision} of the rules.`
+  }
+  const healthy = state.machines.filter((machine) => machine.healthy)
+  if (healthy.length === 0) return `${shownName(state.app)} has no healthy machine.`
+  const behind = healthy.filter(({ delivery }) => delivery !== 'current').length
+  if (behind === 0) return undefined
+  return `The rules are not current on ${behind} of ${healthy.length} healthy machines.`
+}
+
+/** The registry answers for any name, so a typing error would look like an idle application. */
+export function demandKnown({ app, machines, rules }: SentinelApp): void {
+  if (machines.length > 0 || rules.length > 0) return
+  const message = `The application "${app}" has no machines and no rules; see: rollcall sentinel list`
+  throw new RegistryError('service_not_found', message, { details: { service: app } })
+}
+
+export function machineLines(machines: SentinelApp['machines'], io: Io): string[] {
+  const rows = machines.map(({ id, hostname, version, node, delivery, reason }) => [
+    id,
+    hostname || '-',
+    version || '-',
+    node ?? '-',
+    delivery,
+    reason ?? '-',
+  ])
+  return rows.length === 0 ? [] : tableLines(HEADINGS, rows, io)
+}
