@@ -85,7 +85,8 @@ test('the pages name the principal and offer what it may do, also after a change
   payments: { tokens: ['sha256:${createHash('sha256').update('pay').digest('hex')}'], policies: [pay] }
 policies:
   keys: [{ area: keys, prefix: '', may: read }]
-  pay: [{ area: services, prefix: pay-, may: write }, { area: services, prefix: web, may: read }]`
+  pay: [{ area: services, prefix: pay-, may: write }, { area: services, prefix: web, may: read }]
+  limits: [{ area: sentinel, prefix: '', may: read }]`
   writeFileSync(file, text)
   await using server = await startServer({ args: ['--token', TOKEN, '--access', file] })
   for (const service of ['pay-api', 'web', 'hidden']) await register(server.url, service)
@@ -110,6 +111,17 @@ policies:
   expect(await buttons()).toEqual([])
   writeFileSync(file, text.replace('web, may: read', 'web, may: write'))
   await sees(tab, 'Take out of service')
+  await callJson(`${server.url}/registry/v1/sentinel/apps/shop/rules/flow`, {
+    method: 'PUT',
+    body: { rules: [{ resource: 'cart', count: 5 }] },
+    headers: { authorization: `Bearer ${TOKEN}` },
+  })
+  writeFileSync(file, text.replace('[pay]', '[limits]'))
+  await tab.getByRole('link', { name: 'Sentinel' }).click()
+  await tab.getByRole('link', { name: 'shop' }).click()
+  await tab.getByRole('link', { name: 'Rules' }).click()
+  await sees(tab, 'At most 5 calls a second')
+  expect(new Set(await tab.locator('.content button').allInnerTexts())).toEqual(new Set(['History']))
   await press(tab, 'Sign out')
   await sees(tab, 'office by network')
 })

@@ -15,6 +15,7 @@ import type { Page } from 'playwright-core'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { launchChromium } from '../../scripts/debian/launch-chromium.ts'
 import { fillSample } from './demo/sample.ts'
+import { runSentinelSample } from './demo/sentinel.ts'
 import { registration } from './support/http.ts'
 import { startCli } from './support/run-cli.ts'
 import { startServer } from './support/spawn-server.ts'
@@ -24,10 +25,11 @@ const [server, browser] = await Promise.all([startServer(), launchChromium()])
 const context = await browser.newContext()
 const client = new RollcallClient({ servers: [server.url] })
 await fillSample(client)
+const sentinel = await runSentinelSample(client, server.url)
 const { id: lease } = await client.leases.grant({ ttlMs: 3_600_000, name: 'holder' })
 await client.locks.acquire('reindex', { owner: 'job-1', lease })
 afterAll(async () => {
-  for (const part of [client, browser, server]) await part[Symbol.asyncDispose]()
+  for (const part of [sentinel, client, browser, server]) await part[Symbol.asyncDispose]()
 })
 
 const POLL = { timeout: 8_000 }
@@ -192,6 +194,8 @@ test('axe finds nothing, and nothing is wider than the screen: narrow and dark, 
     leaders: 'job-1',
     groups: 'metric-fetchers',
     'group?name=metric-fetchers': 'Generation',
+    'application?name=checkout': 'Mean response time',
+    'application?name=checkout&tab=rules': 'Blocks for 10 s',
     cluster: 'Engine',
     backup: 'Backup file',
     'key?name=config/orders': 'retries',
@@ -221,6 +225,11 @@ test('axe finds nothing, and nothing is wider than the screen: narrow and dark, 
   }
   await press(tab, 'Edit')
   await examine('dialog')
+  await tab.keyboard.press('Escape')
+  await tab.goto(`${server.url}/ui/#application?name=checkout&tab=rules`)
+  await press(tab, 'Add parameter rule')
+  await press(tab, 'Add exception')
+  await examine('rule')
   expect(found).toEqual([])
 })
 
@@ -317,6 +326,43 @@ test('an edit of a key keeps its lease and its line ends, and never overwrites a
     'my own',
     'of others',
   ])
+})
+
+test('a limit survives a conflict, reaches the machines and is rolled back; a first rule adopts', async () => {
+  const [at, resource] = [{ app: 'checkout', kind: 'flow' } as const, 'GET /cart']
+  const onMachines = (kind: string) => sentinel.machines.map(({ rules }) => rules.get(kind))
+  const tab = await open()
+  await press(tab, 'Find a service, instance, machine or key /')
+  await tab.getByLabel('Find', { exact: true }).last().fill(sentinel.machines[0]?.id ?? '')
+  await tab.getByRole('link', { name: 'Sentinel machine of checkout' }).click()
+  await tab.getByRole('link', { name: 'Calls' }).click()
+  const card = tab.locator('.card', { hasText: resource })
+  await card.getByRole('img', { name: /highest values: \d\d passed, 0 blocked/ }).waitFor()
+  await card.getByRole('button', { name: 'Limit this resource' }).click()
+  await tab.getByLabel('Limit', { exact: true }).fill('5')
+  const theirs = { resource: 'theirs', count: 1, id: 7 }
+  await client.sentinel.putRules(at, [theirs])
+  await press(tab, 'Save')
+  await sees(tab, 'nothing was saved')
+  expect(await tab.locator('dialog ins').innerText()).toBe('theirs: At most 1 call a second')
+  await press(tab, 'Save')
+  const rules = [theirs, { resource, count: 5 }]
+  await expect.poll(() => onMachines('flow'), POLL).toMatchObject([rules, rules])
+
+  await tab.getByRole('link', { name: 'Rules' }).click()
+  await tab.getByRole('button', { name: 'History' }).first().click()
+  await tab.locator('dialog summary').nth(1).click()
+  await press(tab, 'Roll back to this version')
+  await press(tab, 'Roll back')
+  await expect.poll(async () => (await client.sentinel.rules(at)).rules, POLL).toEqual([theirs])
+
+  await press(tab, 'Add system rule')
+  await tab.getByLabel('Incoming calls per second').fill('900')
+  await press(tab, 'Adopt theirs first')
+  await sees(tab, 'CPU usage (%): at most 90')
+  await press(tab, 'Save')
+  const both = [{ highestCpuUsage: 0.9 }, { qps: 900 }]
+  await expect.poll(() => onMachines('system'), POLL).toMatchObject([both, both])
 })
 
 test('an operator moves a subtree, and finds, edits and deletes a resource in it', async () => {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { hasCode } from '@rollcall/client/browser'
 import { originalName, type SentinelApp } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { everyApp, readApp, readRules, type ListedApp } from '../live/sentinel.ts'
@@ -94,6 +95,7 @@ export function ApplicationPage({ name: app = '', q = '', ...params }: Params): 
     async () => value && (await Promise.all(kinds.map(({ kind }) => readRules({ app, kind })))),
     [JSON.stringify(value?.rules)],
   )
+  const exists = !hasCode(error, 'not_found')
   const part = { app, q, stored: stored.value ?? [] }
   return (
     <Page
@@ -114,8 +116,8 @@ export function ApplicationPage({ name: app = '', q = '', ...params }: Params): 
           </a>
         ))}
       </div>
-      {value && tab === 'calls' && <Calls {...part} resource={params.resource ?? ''} />}
-      {value && tab === 'resources' && <Resources {...part} />}
+      {exists && tab === 'calls' && <Calls {...part} resource={params.resource ?? ''} />}
+      {exists && tab === 'resources' && <Resources {...part} />}
       {stored.value && tab === 'rules' && <Rules {...part} />}
       {value && tab === 'machines' && <Machines app={value} q={q} />}
     </Page>
