@@ -121,7 +121,9 @@ policies:
   await tab.getByRole('link', { name: 'shop' }).click()
   await tab.getByRole('link', { name: 'Rules' }).click()
   await sees(tab, 'At most 5 calls a second')
-  expect(new Set(await tab.locator('.content button').allInnerTexts())).toEqual(new Set(['History']))
+  expect(new Set(await tab.locator('.content button').allInnerTexts())).toEqual(
+    new Set(['History']),
+  )
   await press(tab, 'Sign out')
   await sees(tab, 'office by network')
 })

@@ -333,7 +333,10 @@ test('a limit survives a conflict, reaches the machines and is rolled back; a fi
   const onMachines = (kind: string) => sentinel.machines.map(({ rules }) => rules.get(kind))
   const tab = await open()
   await press(tab, 'Find a service, instance, machine or key /')
-  await tab.getByLabel('Find', { exact: true }).last().fill(sentinel.machines[0]?.id ?? '')
+  await tab
+    .getByLabel('Find', { exact: true })
+    .last()
+    .fill(sentinel.machines[0]?.id ?? '')
   await tab.getByRole('link', { name: 'Sentinel machine of checkout' }).click()
   await tab.getByRole('link', { name: 'Calls' }).click()
   const card = tab.locator('.card', { hasText: resource })

@@ -123,6 +123,22 @@ export function laterIndex(
   return isClear ? after.indexOf(added) : -1
 }
 
+/** Finds the flow rule for all calls a second of a resource, which a second one could not raise. */
+export function limitIndex(rules: readonly SentinelRule[], resource: unknown): number {
+  return rules.findIndex(
+    ({ limitApp = 'default', grade = 1, strategy = 0, regex = false, ...rule }) =>
+      rule['resource'] === resource && limitApp === 'default' && grade === 1 && !strategy && !regex,
+  )
+}
+
+/** The node names a refused field as Sentinel does: `body.rules[0].count`. */
+export function labelAt(refused: string, fields: readonly FormField[]): string | undefined {
+  const path = refused.replace(/^body\.rules\[\d+\]\.?/, '')
+  const item = /^paramFlowItemList\[(\d+)\]/.exec(path)?.[1]
+  if (item) return `Exception ${Number(item) + 1}`
+  return path === '' ? 'This rule' : fields.find((field) => field.path === path)?.label
+}
+
 /** Equal for equal rules, whatever the order of their fields. */
 export function ruleText(rule: SentinelRule): string {
   const sorted = Object.entries(rule).sort(([left], [right]) => (left < right ? -1 : 1))

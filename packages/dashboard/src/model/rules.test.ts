@@ -1,6 +1,6 @@
 import { readSentinelRules, type SentinelRule, type SentinelRuleKind } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { laterIndex, ruleForm, withRule } from './rule-form.ts'
+import { labelAt, laterIndex, limitIndex, ruleForm, withRule } from './rule-form.ts'
 import { ruleSentence, rulesText } from './rule-sentence.ts'
 
 /** Types into the fields with these labels, one after the other. */
@@ -107,5 +107,31 @@ test('a difference shows the fields of a rule whose words have not changed', () 
   ).toEqual([
     's: At most 1 call a second\nr: At most 2 calls a second\n  {"count":2,"resource":"r"}',
     's: At most 1 call a second\nr: At most 2 calls a second\n  {"count":2,"id":4,"resource":"r"}',
+  ])
+})
+
+test('the limit of a resource is its rule for all calls a second', () => {
+  const others = [
+    { limitApp: 'web' },
+    { grade: 0 },
+    { strategy: 1 },
+    { regex: true },
+    { resource: 's' },
+  ]
+  const rules = [...others, { grade: 1, limitApp: 'default' }].map((more) => ({
+    resource: 'r',
+    ...more,
+  }))
+  expect([limitIndex(rules, 'r'), limitIndex(rules, 't')]).toEqual([5, -1])
+})
+
+test('a refused field is named as in the form', () => {
+  const { fields } = ruleForm({ kind: 'param', rule: {}, typed: {} })
+  const paths = ['', '.count', '.paramFlowItemList[0].object', '.id']
+  expect(paths.map((path) => labelAt(`body.rules[12]${path}`, fields))).toEqual([
+    'This rule',
+    'Limit for each value',
+    'Exception 1',
+    undefined,
   ])
 })

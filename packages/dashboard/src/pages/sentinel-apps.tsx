@@ -4,7 +4,6 @@
  * @module
  */
 
-import { hasCode } from '@rollcall/client/browser'
 import { originalName, type SentinelApp } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { everyApp, readApp, readRules, type ListedApp } from '../live/sentinel.ts'
@@ -95,7 +94,6 @@ export function ApplicationPage({ name: app = '', q = '', ...params }: Params): 
     async () => value && (await Promise.all(kinds.map(({ kind }) => readRules({ app, kind })))),
     [JSON.stringify(value?.rules)],
   )
-  const exists = !hasCode(error, 'not_found')
   const part = { app, q, stored: stored.value ?? [] }
   return (
     <Page
@@ -116,8 +114,8 @@ export function ApplicationPage({ name: app = '', q = '', ...params }: Params): 
           </a>
         ))}
       </div>
-      {exists && tab === 'calls' && <Calls {...part} resource={params.resource ?? ''} />}
-      {exists && tab === 'resources' && <Resources {...part} />}
+      {tab === 'calls' && <Calls {...part} resource={params.resource ?? ''} />}
+      {tab === 'resources' && <Resources {...part} />}
       {stored.value && tab === 'rules' && <Rules {...part} />}
       {value && tab === 'machines' && <Machines app={value} q={q} />}
     </Page>
@@ -125,10 +123,11 @@ export function ApplicationPage({ name: app = '', q = '', ...params }: Params): 
 }
 
 function leadOf({ machines, rules }: SentinelApp): string {
+  if (machines.length === 0) return 'No machine reports under this name.'
   const healthy = machines.filter((machine) => machine.healthy)
   const behind = healthy.filter(({ delivery }) => delivery !== 'current').length
   const health = `${number(healthy.length)} of ${count(machines.length, 'machine')} healthy.`
   if (rules.length === 0) return `${health} No rules are stored, so machines keep their own.`
-  if (behind > 0) return `${health} The stored rules are missing on ${number(behind)} of them.`
+  if (behind > 0) return `${health} ${number(behind)} of them may lack the stored rules.`
   return healthy.length === 0 ? health : `${health} Each has the stored rules.`
 }

@@ -6,6 +6,7 @@
 
 import type { SentinelMetrics, SentinelResources, SentinelRules } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
+import { useMay, writing } from '../live/identity.ts'
 import { readMetrics, readResources } from '../live/sentinel.ts'
 import { useEvery, useRead } from '../live/use-read.ts'
 import { everySecond } from '../model/chart.ts'
@@ -42,6 +43,7 @@ export function Calls({ app, q, stored, ...chosen }: TabProps & { resource: stri
   )
   const { all, hold, release } = useSteadyRows(value?.resources ?? NONE, (one) => one.resource)
   if (!value) return <Failure error={error} />
+  const summed = value.missing.length > 0 ? 'the machines' : count(value.machines, 'machine')
   const hasMore = value.total > all.length
   return (
     <div onPointerMove={hold} onPointerLeave={release}>
@@ -49,7 +51,7 @@ export function Calls({ app, q, stored, ...chosen }: TabProps & { resource: stri
       <p className="soft">
         {all.length === 0 && !resource
           ? `No ${q && 'matching '}resource has had calls in the last five minutes.`
-          : `The last five minutes, summed over ${count(value.machines, 'machine')}.`}
+          : `The last five minutes, summed over ${summed}. A limit applies to each machine.`}
         {hasMore && ` These are the ${all.length} busiest of ${count(value.total, 'resource')}.`}
       </p>
       {(resource && all.length === 0 ? [{ resource, points: [] }] : all).map((one) => {
@@ -91,6 +93,7 @@ export function Resources({ app, q, stored }: TabProps): ReactNode {
     () => readResources(app, { search: q.trim(), limit: RESOURCES_MAX }),
     [q, useEvery(RESOURCES_MS)],
   )
+  const mayWrite = useMay()(writing('sentinel', app))
   const columns: readonly Column<SentinelResources['resources'][number]>[] = [
     {
       title: 'Resource',
@@ -114,7 +117,7 @@ export function Resources({ app, q, stored }: TabProps): ReactNode {
       <Table
         label="Resources"
         rows={{ value: value?.resources, error }}
-        columns={columns}
+        columns={mayWrite ? columns : columns.slice(0, -1)}
         keyOf={({ resource }) => resource}
         empty={q ? 'No resource matches.' : 'A resource appears after its first call.'}
       />
@@ -147,7 +150,7 @@ function Missing({
     missing.length > 0 && (
       <details className="notice missing">
         <summary>
-          Missing from {from}: {some(missing.map(({ machine }) => machine))}
+          Missing from {from}, wholly or in part: {some(missing.map(({ machine }) => machine))}
         </summary>
         {Array.from(byReason, ([reason, machines]) => (
           <p key={reason}>

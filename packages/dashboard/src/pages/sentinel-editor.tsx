@@ -12,14 +12,16 @@ import { writing } from '../live/identity.ts'
 import { adoptRules, putRules, readLatest, type RulesAt } from '../live/sentinel.ts'
 import {
   itemsOf,
+  labelAt,
   laterIndex,
+  limitIndex,
   ruleForm,
   withRule,
   type FormField,
   type ParamItem,
   type Typed,
 } from '../model/rule-form.ts'
-import { KIND_NAMES, resourceOf, ruleSentence } from '../model/rule-sentence.ts'
+import { KIND_NAMES, ruleSentence } from '../model/rule-sentence.ts'
 import { Form, LoadedAction, outcome } from '../parts/action.tsx'
 import { openDialog } from '../parts/dialog.tsx'
 import { Failure } from '../parts/page.tsx'
@@ -33,8 +35,8 @@ interface Target {
   /** The place of the rule in `base`; -1 for a new one. */
   readonly index: number
   readonly rule: SentinelRule
-  /** The rules before another client or an adoption changed them. */
-  readonly before?: readonly SentinelRule[]
+  /** How the rules have changed since the form was opened. */
+  readonly change?: { readonly title: string; readonly before: readonly SentinelRule[] }
 }
 
 export function AddRule({
@@ -48,8 +50,7 @@ export function AddRule({
       label={label}
       load={async () => {
         const base = await readLatest(at)
-        // A second limit would not raise the first.
-        const index = resource ? base.rules.findIndex((one) => isPlainLimit(one, resource)) : -1
+        const index = resource ? limitIndex(base.rules, resource) : -1
         const rule = base.rules[index] ?? (resource ? { resource } : {})
         return <Editor first={{ base, index, rule }} />
       }}
@@ -63,23 +64,25 @@ export function editRule(base: SentinelRules, index: number): void {
   openDialog(`Edit ${KIND_NAMES[base.kind]}`, <Editor first={first} />)
 }
 
-function isPlainLimit(rule: SentinelRule, resource: string): boolean {
-  return resourceOf(rule) === resource && (rule['limitApp'] ?? 'default') === 'default'
-}
-
 function Editor({ first }: { readonly first: Target }): ReactNode {
   const [target, setTarget] = useState(first)
   const [typed, setTyped] = useState<Typed>({})
   const [items, setItems] = useState<readonly ParamItem[]>()
-  const { base, index, before } = target
+  const { base, index, change } = target
   const { kind } = base
   const name = KIND_NAMES[kind]
   const { fields, rule: edited } = ruleForm({ kind, rule: target.rule, typed })
-  const rule = { ...edited, ...(items && { paramFlowItemList: items }) }
+  const rule: SentinelRule = { ...edited, ...(items && { paramFlowItemList: items }) }
+  const isLocal = kind !== 'authority' && rule['clusterMode'] !== true
   const onType = (key: string, text: string): void => setTyped((all) => ({ ...all, [key]: text }))
-  const moveTo = (later: SentinelRules): number => {
-    const at = laterIndex(base.rules, index, later.rules)
-    setTarget({ base: later, index: at, rule: later.rules[at] ?? target.rule, before: base.rules })
+  const moveTo = (later: SentinelRules, title: string): number => {
+    const isLimit =
+      index < 0 && 'resource' in first.rule && rule['resource'] === first.rule['resource']
+    const at = isLimit
+      ? limitIndex(later.rules, rule['resource'])
+      : laterIndex(base.rules, index, later.rules)
+    const moved = { base: later, index: at, rule: later.rules[at] ?? target.rule }
+    setTarget({ ...moved, change: { title, before: base.rules } })
     return at
   }
   const save = async (): Promise<string> => {
@@ -88,7 +91,7 @@ function Editor({ first }: { readonly first: Target }): ReactNode {
       return `Saved the ${name}: ${ruleSentence(kind, rule)}.`
     } catch (thrown) {
       if (!hasCode(thrown, 'revision_conflict')) throw withLabel(thrown as Error, fields)
-      const isGone = moveTo(await readLatest(base)) < 0 && index >= 0
+      const isGone = moveTo(await readLatest(base), 'Changed meanwhile:') < 0 && index >= 0
       const next = isGone
         ? 'This rule is gone, so Save now adds it'
         : 'Save now applies your input to them'
@@ -101,7 +104,7 @@ function Editor({ first }: { readonly first: Target }): ReactNode {
   return (
     <Form
       label="Save"
-      effect={`This ${index < 0 ? 'adds a' : 'changes one'} ${name} on all machines.${kind === 'authority' ? '' : ' Each machine counts its own calls.'}`}
+      effect={`This ${index < 0 ? 'adds a' : 'changes one'} ${name} on all machines.${isLocal ? ' Each machine counts its own calls.' : ''}`}
       run={save}
     >
       <RuleInputs fields={fields.filter(({ isRare }) => !isRare)} onType={onType} />
@@ -112,21 +115,19 @@ function Editor({ first }: { readonly first: Target }): ReactNode {
           <RuleInputs fields={fields.filter(({ isRare }) => isRare)} onType={onType} />
         </details>
       )}
-      {before && <RulesDifference kind={kind} before={before} after={base.rules} />}
+      {change && <p>{change.title}</p>}
+      {change && change.before.length + base.rules.length > 0 && (
+        <RulesDifference kind={kind} before={change.before} after={base.rules} />
+      )}
       {base.revision === 0 && <FirstSave base={base} onAdopted={moveTo} />}
     </Form>
   )
 }
 
-/** The node names a field as Sentinel does, and counts the rules. */
 function withLabel(error: Error, fields: readonly FormField[]): Error {
-  if (!hasCode(error, 'invalid_argument')) return error
-  const { field, reason } = error.details
-  if (typeof field !== 'string' || typeof reason !== 'string') return error
-  const label = field.endsWith(']')
-    ? 'This rule'
-    : fields.find(({ path }) => field.endsWith(`].${path}`))?.label
-  return label ? new Error(`${label} ${reason}.`) : error
+  const { field, reason } = hasCode(error, 'invalid_argument') ? error.details : {}
+  const label = typeof field === 'string' && labelAt(field, fields)
+  return label && typeof reason === 'string' ? new Error(`${label} ${reason}.`) : error
 }
 
 function FirstSave({
@@ -134,18 +135,17 @@ function FirstSave({
   onAdopted,
 }: {
   readonly base: SentinelRules
-  readonly onAdopted: (stored: SentinelRules) => void
+  readonly onAdopted: (stored: SentinelRules, title: string) => void
 }): ReactNode {
   const [result, setResult] = useState<Pick<Error, 'message'>>()
   const name = KIND_NAMES[kind]
   const adopt = async (): Promise<void> => {
     const { skipped, machine } = await adoptRules(app, { kinds: [kind] })
     const stored = await readLatest({ app, kind })
-    if (stored.revision > 0) onAdopted(stored)
-    else
-      setResult({
-        message: `Adopted ${count(0, name)} from ${machine}. ${skipped[0]?.reason ?? ''}`,
-      })
+    const title = `Adopted ${count(stored.rules.length, name)} from ${machine}.`
+    if (skipped[0])
+      setResult({ message: `Nothing was adopted from ${machine}: ${skipped[0].reason}.` })
+    if (stored.revision > 0) onAdopted(stored, skipped[0] ? 'Changed meanwhile:' : title)
   }
   return (
     <>

@@ -145,7 +145,10 @@ function Adopt({ app }: { readonly app: string }): ReactNode {
         const amounts = adopted.map(({ kind, rules }) => count(rules.length, KIND_NAMES[kind]))
         return [
           `Adopted ${amounts.join(', ') || 'no rules'} from ${from}.`,
-          ...skipped.map(({ kind, reason }) => `${TITLES[kind]}: ${reason}`),
+          ...Array.from(new Set(skipped.map(({ reason }) => reason)), (reason) => {
+            const kinds = skipped.filter((one) => one.reason === reason)
+            return `Skipped ${kinds.map(({ kind }) => `${KIND_NAMES[kind]}s`).join(', ')}: ${reason}.`
+          }),
         ].join(' ')
       }}
     />
