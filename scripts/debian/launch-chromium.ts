@@ -3,14 +3,19 @@ import { join } from 'node:path'
 import { chromium, type Browser } from 'playwright-core'
 import { ROOT } from '../run-step.mjs'
 
-/** Starts the Chromium of `CHROMIUM`, or else that of `npm run chromium`. It reaches only this machine. */
-export function launchChromium(): Promise<Browser> {
+/** Returns the Chromium of `CHROMIUM`, or else that of `npm run chromium`. */
+export function chromiumPath(): string {
   const executablePath = process.env['CHROMIUM'] ?? join(ROOT, '.cache/debian/chromium/chromium')
   if (!existsSync(executablePath)) {
     throw new Error(
       `${executablePath} does not exist; run "npm run chromium", or set CHROMIUM to the path of that browser.`,
     )
   }
+  return executablePath
+}
+
+/** Starts a Chromium that reaches only this machine. */
+export function launchChromium(executablePath = chromiumPath()): Promise<Browser> {
   const args = [
     '--disable-gpu',
     '--disable-quic',

@@ -6,12 +6,8 @@ import { Child, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { startServer } from '../../support/spawn-server.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
+import { classPathOf } from './jars.ts'
 
-const JARS = [
-  'com/alibaba/csp/sentinel-core/1.8.8',
-  'com/alibaba/csp/sentinel-transport-common/1.8.8',
-  'com/alibaba/csp/sentinel-transport-simple-http/1.8.8',
-]
 const TOKEN = 'the-token-of-root'
 
 const accessFor = (network: string) => `
@@ -22,16 +18,9 @@ policies:
     - { area: services, prefix: '', env: infra.sentinel, may: write }
 `
 
-async function download(path: string, folder: string): Promise<void> {
-  const name = `${path.split('/').slice(-2).join('-')}.jar`
-  const url = `https://repo.maven.apache.org/maven2/${path}/${name}`
-  await using curl = new Child({ program: 'curl', args: ['-sSf', '-o', join(folder, name), url] })
-  await curl.succeed()
-}
-
 test('registers from an allowed network, and can do nothing else', async () => {
   await using folder = await temporaryFolder()
-  await Promise.all(JARS.map((jar) => download(jar, folder.path)))
+  const classPath = await classPathOf('current')
   const file = join(folder.path, 'access.yaml')
   await writeFile(file, accessFor('127.0.0.2'))
   await using node = await startServer({ args: ['--access', file], env: { ROLLCALL_TOKEN: TOKEN } })
@@ -43,7 +32,7 @@ test('registers from an allowed network, and can do nothing else', async () => {
       'project.name=shop',
     ]
     const source = join(import.meta.dirname, 'Heartbeat.java')
-    const args = [...settings.map((one) => `-D${one}`), '-cp', `${folder.path}/*`, source]
+    const args = [...settings.map((one) => `-D${one}`), '-cp', classPath, source]
     await using java = new Child({ program: 'java', args })
     await java.succeed()
     return java.stdout.at(-1)

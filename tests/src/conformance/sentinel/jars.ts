@@ -1,0 +1,47 @@
+/**
+ * Downloads releases of Sentinel's client from Maven Central into `.cache/maven`.
+ *
+ * @module
+ */
+
+import { existsSync } from 'node:fs'
+import { rename } from 'node:fs/promises'
+import { join } from 'node:path'
+import { ROOT } from '@rollcall/runtime/testing'
+import { run } from '../programs.ts'
+
+const COMMON = ['core', 'transport-common', 'datasource-extension', 'parameter-flow-control']
+
+const sentinel = (version: string, transport: string): string[] => [
+  ...[...COMMON, transport].map((part) => `com/alibaba/csp/sentinel-${part}/${version}`),
+  'com/googlecode/concurrentlinkedhashmap/concurrentlinkedhashmap-lru/1.4.2',
+]
+
+const RELEASES = {
+  current: [...sentinel('1.8.8', 'transport-simple-http'), 'com/alibaba/fastjson/1.2.83'],
+  old: [...sentinel('1.6.3', 'transport-simple-http'), 'com/alibaba/fastjson/1.2.56'],
+  netty: [
+    ...sentinel('1.8.0', 'transport-netty-http'),
+    'com/alibaba/fastjson/1.2.71',
+    'io/netty/netty-all/4.1.31.Final',
+    'org/apache/httpcomponents/httpclient/4.5.3',
+    'org/apache/httpcomponents/httpcore/4.4.5',
+    'commons-logging/commons-logging/1.2',
+  ],
+}
+
+export type Release = keyof typeof RELEASES
+
+export async function classPathOf(release: Release): Promise<string> {
+  return (await Promise.all(RELEASES[release].map(download))).join(':')
+}
+
+async function download(path: string): Promise<string> {
+  const name = `${path.split('/').slice(-2).join('-')}.jar`
+  const file = join(ROOT, '.cache/maven', name)
+  if (existsSync(file)) return file
+  const url = `https://repo.maven.apache.org/maven2/${path}/${name}`
+  await run(['curl', '-sSf', '--create-dirs', '-o', `${file}.new`, url])
+  await rename(`${file}.new`, file)
+  return file
+}
