@@ -15,7 +15,7 @@ export interface MetricCoverage extends Coverage {
   readonly summed: readonly string[]
 }
 
-export const APP_POINTS_MAX = 400_000
+const APP_POINTS_MAX = 400_000
 const FETCH_EVERY_MS = 1_000
 
 export class AppMetrics {

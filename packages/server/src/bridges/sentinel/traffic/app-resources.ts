@@ -22,9 +22,9 @@ interface Known {
 }
 
 /** Of the distinct names, which must fit into an answer to another node. */
-export const NAMES_MAX_BYTES = 4 * 1_024 * 1_024
+const NAMES_MAX_BYTES = 4 * 1_024 * 1_024
 /** Of the names that one machine adds, which leaves room for the others. */
-export const MACHINE_NAMES_MAX_BYTES = NAMES_MAX_BYTES / 2
+const MACHINE_NAMES_MAX_BYTES = NAMES_MAX_BYTES / 2
 const NAME_BYTES = 64
 const REFERENCE_BYTES = 8
 const FETCH_EVERY_MS = 5_000

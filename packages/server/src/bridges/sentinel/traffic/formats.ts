@@ -31,7 +31,7 @@ export interface KnownResources {
   readonly nowMs: number | undefined
 }
 
-export const RESOURCE_MAX_LENGTH = 1_024
+const RESOURCE_MAX_LENGTH = 1_024
 /** Sentinel reports these figures of the whole process as if they were resources. */
 const PSEUDO = new Set(['__total_inbound_traffic__', '__system_load__', '__cpu_usage__'])
 /** Later versions append fields. The response time is negative after a clock has gone back. */

@@ -24,7 +24,7 @@ export const WINDOW_MS = 300_000
 /** The window ends before the present, and the clock of the node that asks may be behind. */
 export const KEEP_MS = WINDOW_MS + 10_000
 /** The part of the sums that one machine may create, which leaves room for the others. */
-export const MACHINE_POINTS_MAX = 300_000
+const MACHINE_POINTS_MAX = 300_000
 export const NOT_SENTINEL = "the answer is not in Sentinel's format"
 
 const PAGE_LINES = 5_000

@@ -42,7 +42,7 @@ interface PointsShare extends MetricCoverage {
   readonly points: readonly (readonly Point[])[]
 }
 
-export const NODE_POINTS_MAX = 800_000
+const NODE_POINTS_MAX = 800_000
 /** Sentinel writes a second up to a second after its end, and a fetch is used for another. */
 const DELAY_MS = 2_000
 

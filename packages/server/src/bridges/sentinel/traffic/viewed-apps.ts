@@ -7,7 +7,7 @@
 import { limitExceeded } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 
-export const VIEWED_APPS_MAX = 1_000
+const VIEWED_APPS_MAX = 1_000
 /** Shorter than a machine stays healthy, so a node that was cut off has forgotten a lost machine. */
 export const FORGET_AFTER_MS = 30_000
 
