@@ -7,7 +7,7 @@ const PICTURES = [
   { name: 'service', page: 'service?service=orders', shows: 'text=not here?' },
   { name: 'machine', page: 'machine?name=web-3', shows: 'text=shop/web' },
   { name: 'group', page: 'group?name=metric-fetchers', shows: 'td .leaving' },
-  { name: 'namespaces', page: 'namespaces', shows: 'text=^web-' },
+  { name: 'namespaces', page: 'namespaces', shows: 'text=^web- >> visible=true' },
   { name: 'sentinel', page: 'application?name=checkout', shows: '.chart' },
   { name: 'cluster', page: 'cluster', shows: 'text=Risks', isDark: true },
 ]

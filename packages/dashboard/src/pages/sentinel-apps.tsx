@@ -21,6 +21,8 @@ import { Rules } from './sentinel-rules.tsx'
 
 const LIST_MS = 5_000
 const APP_MS = 2_000
+/** A new revision is read at once; this only repeats a read that failed. */
+const RULES_MS = 30_000
 
 const COLUMNS: readonly Column<ListedApp>[] = [
   {
@@ -92,7 +94,7 @@ export function ApplicationPage({ name: app = '', q = '', ...params }: Params): 
   const kinds = value?.rules ?? []
   const stored = useRead(
     async () => value && (await Promise.all(kinds.map(({ kind }) => readRules({ app, kind })))),
-    [JSON.stringify(value?.rules)],
+    [JSON.stringify(value?.rules), useEvery(RULES_MS)],
   )
   const part = { app, q, stored: stored.value ?? [] }
   return (
