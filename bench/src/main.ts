@@ -21,6 +21,7 @@ import { instanceScenarios } from './instances/index.ts'
 import { isSelected, type Bench, type Row, type Scenario } from './suite/scenario.ts'
 import { parseOptions, USAGE, type Options } from './options.ts'
 import { resourceScenarios } from './resources/index.ts'
+import { sentinelScenarios } from './sentinel/index.ts'
 import { exitClean } from './tools/clean-exit.ts'
 import { debianTools } from './tools/debian-packages.ts'
 import { machineOf } from './tools/machine.ts'
@@ -32,6 +33,7 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   instances: instanceScenarios,
   catalog: catalogScenarios,
   checks: checkScenarios,
+  sentinel: sentinelScenarios,
   cluster: clusterScenarios,
   groups: groupScenarios,
   resources: resourceScenarios,

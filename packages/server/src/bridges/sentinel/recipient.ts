@@ -26,6 +26,18 @@ export interface RecipientParts {
   readonly log: Logger
 }
 
+/** Of the last attempt for one kind. */
+interface Result {
+  readonly stored: StoredRules
+  readonly state: MachineState
+  /** Of the rules that the machine had after it accepted the stored ones, if they differed. */
+  readonly digest?: string
+  /** Two attempts had the same effect. Until this time, only other rules on the machine cause a third. */
+  readonly futileUntilMs?: number
+}
+
+/** A client writes all rules to its log each time it receives them. */
+const FUTILE_MS = 60_000
 /** The shortest default time between two heartbeats. */
 const COMPARE_EVERY_MS = 5_000
 /** While heartbeats cause the comparisons. Longer than their longest default interval. */
@@ -47,8 +59,7 @@ export class Recipient {
   /** Set when the machine is no longer the work of this node. */
   isDropped = false
   readonly #parts: RecipientParts
-  /** The result of the last attempt for each kind, and the version that it was about. */
-  readonly #results = new Map<SentinelRuleKind, { stored: StoredRules; state: MachineState }>()
+  readonly #results = new Map<SentinelRuleKind, Result>()
   /** The kinds that were sent from an uncertain view. */
   readonly #filled = new Set<SentinelRuleKind>()
   /** Why the last visit did not reach the machine. */
@@ -65,7 +76,7 @@ export class Recipient {
   get state(): MachineState {
     if (this.#unreached) return this.#unreached
     const kinds = [...this.#parts.rules.of(this.machine.app)]
-    const states = kinds.map(([kind, stored]) => this.#stateOf(kind, stored) ?? SENDING)
+    const states = kinds.map(([kind, stored]) => this.#resultOf(kind, stored)?.state ?? SENDING)
     const failed = states.find(({ delivery }) => delivery === 'failed')
     return failed ?? states.find((state) => state !== CURRENT) ?? CURRENT
   }
@@ -83,10 +94,11 @@ export class Recipient {
     const before = this.state
     this.#beganAtMs = clock.monotonicMs()
     this.dueAtMs = Infinity
-    const isKnown = ([kind, stored]: [SentinelRuleKind, StoredRules]): number =>
-      Number(this.#stateOf(kind, stored) !== undefined)
+    // New versions come first. A kind that has failed comes last, since it may end the visit again.
+    const rank = ([kind, stored]: [SentinelRuleKind, StoredRules]): number =>
+      ['pending', 'current', 'failed'].indexOf(this.#resultOf(kind, stored)?.state.delivery ?? '')
     let unreached: MachineState | undefined
-    for (const [kind] of [...rules.of(app)].sort((a, b) => isKnown(a) - isKnown(b))) {
+    for (const [kind] of [...rules.of(app)].sort((a, b) => rank(a) - rank(b))) {
       unreached ??= await this.#deliver(kind)
     }
     if (this.isDropped) return
@@ -107,9 +119,9 @@ export class Recipient {
     return isHeard ? HEARD_WITHIN_MS : COMPARE_EVERY_MS
   }
 
-  #stateOf(kind: SentinelRuleKind, stored: StoredRules): MachineState | undefined {
+  #resultOf(kind: SentinelRuleKind, stored: StoredRules): Result | undefined {
     const result = this.#results.get(kind)
-    return result?.stored === stored ? result.state : undefined
+    return result?.stored === stored ? result : undefined
   }
 
   #stored(kind: SentinelRuleKind): StoredRules | undefined {
@@ -122,10 +134,13 @@ export class Recipient {
     const stored = this.#stored(kind)
     if (!stored) return undefined
     const shipment = shipmentOf(kind, stored)
-    const wasCurrent = this.#stateOf(kind, stored) === CURRENT
+    const last = this.#resultOf(kind, stored)
+    const wasCurrent = last?.state === CURRENT
+    const isFutile = this.#parts.clock.monotonicMs() < (last?.futileUntilMs ?? 0)
     // A new version is always sent: the answers of some clients do not show all characters.
-    let found = wasCurrent ? await shipment.compare(port, this.machine) : undefined
+    let found = wasCurrent || isFutile ? await shipment.compare(port, this.machine) : undefined
     if (found && found.outcome !== 'different') return this.#note(kind, stored, found)
+    if (found && found.digest === last?.digest) return undefined
     const isCertain = await catchUp()
     if (isCertain) this.#filled.clear()
     else found ??= await shipment.compare(port, this.machine)
@@ -151,17 +166,26 @@ export class Recipient {
   }
 
   #note(kind: SentinelRuleKind, stored: StoredRules, found: Comparison): MachineState | undefined {
-    if (found.outcome === 'not_called') return { delivery: 'not_called', reason: found.reason }
-    if (found.outcome === 'failed' || found.outcome === 'timeout') {
-      return { delivery: 'failed', reason: found.reason }
-    }
-    let state = CURRENT
-    if (found.outcome === 'different') {
+    const last = this.#resultOf(kind, stored)
+    if (found.outcome === 'same') this.#results.set(kind, { stored, state: CURRENT })
+    else if (found.outcome === 'different') {
+      const { digest } = found
       const reason = `after accepting the rules, it ${found.reason}; check that Sentinel ${this.machine.version} supports them, and that nothing else sets rules`
-      state = { delivery: 'failed', reason }
-    } else if (found.outcome !== 'same')
-      state = { delivery: 'failed', reason: reasonOf(kind, found) }
-    this.#results.set(kind, { stored, state })
+      const futileUntilMs =
+        digest === last?.digest ? this.#parts.clock.monotonicMs() + FUTILE_MS : 0
+      this.#results.set(kind, {
+        stored,
+        state: { delivery: 'failed', reason },
+        digest,
+        futileUntilMs,
+      })
+    } else {
+      const delivery = found.outcome === 'not_called' ? 'not_called' : 'failed'
+      const state: MachineState = { delivery, reason: reasonOf(kind, found) }
+      const isReached = found.outcome === 'rejected'
+      if (isReached || last?.state !== CURRENT) this.#results.set(kind, { stored, state })
+      if (!isReached) return state
+    }
     return undefined
   }
 

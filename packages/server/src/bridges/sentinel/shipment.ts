@@ -4,6 +4,7 @@
  * @module
  */
 
+import { createHash } from 'node:crypto'
 import type { SentinelRuleKind } from '@rollcall/protocol'
 import type { CalledMachine } from './callers.ts'
 import type { CallFailure, Command, CommandPort } from './command-port.ts'
@@ -21,7 +22,12 @@ export type Port = Pick<CommandPort, 'call' | 'refusal'>
 
 export type Comparison =
   | { readonly outcome: 'same' }
-  | { readonly outcome: 'different'; readonly reason: string; readonly isEmpty: boolean }
+  | {
+      readonly outcome: 'different'
+      readonly reason: string
+      readonly isEmpty: boolean
+      readonly digest: string
+    }
   | CallFailure
 
 export const NO_RULES: CallFailure = {
@@ -30,7 +36,7 @@ export const NO_RULES: CallFailure = {
 }
 
 const SAME: Comparison = { outcome: 'same' }
-/** An answer repeats each rule with its defaults, and may use nine bytes for a character. */
+/** An answer repeats each rule with its defaults. */
 const ANSWER_BYTES = { least: 65_536, eachRule: 1_024, eachCharacter: 2 }
 
 export class Shipment {
@@ -55,13 +61,16 @@ export class Shipment {
     if (result.outcome !== 'answered') {
       if (result.isTooLarge !== true) return result
       const reason = `answers with far more than the stored ${this.#kind} rules`
-      return { outcome: 'different', reason, isEmpty: false }
+      return { outcome: 'different', reason, isEmpty: false, digest: '' }
     }
     if (result.text === this.#matching) return SAME
     const held = rulesIn(result.text)
     if (!held) return NO_RULES
     const reason = differenceOf(this.#kind, this.#rules, held)
-    if (reason !== undefined) return { outcome: 'different', reason, isEmpty: held.length === 0 }
+    if (reason !== undefined) {
+      const digest = createHash('sha256').update(result.text).digest('base64')
+      return { outcome: 'different', reason, isEmpty: held.length === 0, digest }
+    }
     this.#matching = result.text
     return SAME
   }

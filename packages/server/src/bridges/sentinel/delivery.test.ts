@@ -1,0 +1,232 @@
+import { RegistryError, type SentinelRuleKind } from '@rollcall/protocol'
+import { start } from '@rollcall/runtime'
+import type { SentinelStandIn } from '@rollcall/runtime/testing'
+import { afterEach, expect, test } from 'vitest'
+import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { recordingLog, setUpPlane, soon } from '../../testing/index.ts'
+import { LinkedShares } from '../../testing/linked-shares.ts'
+import {
+  beat,
+  createCommandPort,
+  createDelivery,
+  createDirectory,
+  openMachine,
+} from '../../testing/sentinel-harness.ts'
+import type { DeliveryOptions } from './delivery.ts'
+
+const limit = (count: number) => [{ resource: '订单 a+b%', count }]
+
+const opened: AsyncDisposable[] = []
+afterEach(async () => {
+  for (const each of opened.splice(0).reverse()) await each[Symbol.asyncDispose]()
+})
+
+/** Nodes with the same planes. Heartbeats arrive at the first. */
+async function setUp(ids = ['n1']) {
+  const { plane: instances, clock } = setUpPlane()
+  const { catalog, ...rest } = await setUpCatalog({ clock })
+  const { log, lines } = recordingLog()
+  const links = new LinkedShares()
+  const live = ids.map((id) => ({ id, machine: 'here', isStale: false }))
+  const world = { live, isCutOff: false, hasMajority: true, open: 0, hanging: 0 }
+  const real = createCommandPort({ clock })
+  const port: DeliveryOptions['port'] = {
+    refusal: (machine) => real.refusal(machine),
+    call(machine, command) {
+      world.open += 1
+      return real.call(machine, command).finally(() => (world.open -= 1))
+    },
+  }
+  const view: DeliveryOptions['catalog'] = {
+    sentinelRules: catalog.sentinelRules,
+    readNow: () => catalog.readNow(),
+    readable: (query) =>
+      world.hasMajority
+        ? catalog.readable(query)
+        : Promise.reject(new RegistryError('unavailable', 'No majority.')),
+  }
+  const directories = ids.map(() => createDirectory({ instances, catalog, clock }))
+  const nodes = ids.map((node, at) => {
+    const directory = directories[at] ?? expect.unreachable()
+    const parts = { node, nodes: world, shares: links.add(node), port, log }
+    return createDelivery({ ...parts, instances, catalog: view, directory, clock })
+  })
+  opened.push(rest, ...nodes.map(({ delivery }) => start(delivery)))
+  const [directory = expect.unreachable()] = directories
+  /** Lets time pass, and waits for all calls that get an answer. */
+  const pass = async (ms: number) => {
+    for (let passedMs = 0; passedMs <= ms; passedMs += 200) {
+      await clock.advance(passedMs === 0 ? 0 : 200)
+      await soon('the calls end', () => world.open <= world.hanging)
+    }
+  }
+  const show = (at = 0) => (nodes[at] ?? expect.unreachable()).machines.show('shop')
+  return {
+    world, links, lines, catalog, directory, nodes, pass, show,
+    async open() {
+      const machine = await openMachine(directory)
+      opened.push(machine)
+      return machine
+    },
+    async put(rules: readonly object[], kind: SentinelRuleKind = 'flow') {
+      await catalog.sentinelRules.put({ app: 'shop', kind }, rules)
+      await pass(0)
+    },
+    async stateOf({ id }: { id: string }) {
+      const { delivery, reason } = (await show()).machines.find((one) => one.id === id) ?? {}
+      return reason === undefined ? delivery : `${delivery}: ${reason}`
+    },
+  }
+}
+
+const sets = ({ commands }: SentinelStandIn) => commands.filter((name) => name.startsWith('set'))
+
+test('calls no machine without stored rules, and touches only the stored kinds', async () => {
+  const t = await setUp()
+  const machine = await t.open()
+  machine.rules.set('system', [{ qps: 9 }])
+  await t.pass(6_000)
+  expect(machine.commands).toEqual([])
+  expect(await t.stateOf(machine)).toBe('current')
+
+  await t.put(limit(5))
+  await t.pass(11_000)
+  expect(Object.fromEntries(machine.rules)).toEqual({ system: [{ qps: 9 }], flow: limit(5) })
+  expect(sets(machine)).toHaveLength(1)
+  expect(await t.stateOf(machine)).toBe('current')
+
+  await t.catalog.sentinelRules.remove({ app: 'shop', kind: 'flow' })
+  machine.commands.length = 0
+  await t.pass(6_000)
+  expect([machine.commands, machine.rules.get('flow')]).toEqual([[], limit(5)])
+})
+
+test('a restarted machine has its rules after one heartbeat, whichever node accepts it', async () => {
+  const t = await setUp(['n1', 'n2', 'n3'])
+  await t.put(limit(5))
+  const machines = await Promise.all(Array.from({ length: 12 }, () => t.open()))
+  await t.pass(600)
+  expect(machines.map((one) => sets(one).length)).toEqual(machines.map(() => 1))
+  expect(await t.show(1)).toEqual(await t.show(0))
+  expect(new Set((await t.show()).machines.map(({ node }) => node)).size).toBeGreaterThan(1)
+
+  for (const machine of machines) {
+    machine.rules.clear()
+    beat(t.directory, machine)
+  }
+  await t.pass(400)
+  expect(machines.map(({ rules }) => rules.get('flow'))).toEqual(machines.map(() => limit(5)))
+  expect(t.lines[0]).toContain('had lost or changed them')
+})
+
+test('names a node that does not answer, and takes over its machines', async () => {
+  const t = await setUp(['n1', 'n2'])
+  const machine = await t.open()
+  t.world.live = t.world.live.slice(1)
+  await t.put(limit(5))
+  t.links.silent.add('n2')
+  expect(await t.stateOf(machine)).toBe('pending: The node n2 is not available.')
+
+  machine.rules.clear()
+  t.world.live = [{ id: 'n1', machine: 'here', isStale: false }]
+  await t.pass(200)
+  expect([machine.rules.get('flow'), await t.stateOf(machine)]).toEqual([limit(5), 'current'])
+})
+
+test('replaces an older version that arrives late, also without a heartbeat', async () => {
+  const t = await setUp()
+  const machine = await t.open()
+  machine.onRules = () => {
+    machine.onRules = () => {}
+    machine.rules.set('flow', limit(1))
+  }
+  await t.put(limit(5))
+  expect(await t.stateOf(machine)).toContain('failed: after accepting the rules, it lacks flow')
+  await t.pass(1_000)
+  expect(machine.rules.get('flow')).toEqual(limit(5))
+
+  machine.rules.set('flow', limit(1))
+  await t.pass(5_000)
+  expect(machine.rules.get('flow')).toEqual(limit(5))
+})
+
+test('without a majority, it fills an empty machine, and overwrites no rules', async () => {
+  const t = await setUp()
+  const machine = await t.open()
+  await t.put(limit(5))
+  t.world.hasMajority = false
+  t.world.isCutOff = true
+  const restartWith = async (rules: ReturnType<typeof limit>) => {
+    machine.rules.set('flow', rules)
+    await t.pass(5_000)
+    return machine.rules.get('flow')
+  }
+  expect(await restartWith(limit(6))).toEqual(limit(6))
+  expect(await t.stateOf(machine)).toContain('pending: it has other rules, which may be newer')
+  expect(await restartWith([])).toEqual(limit(5))
+  // The other nodes have a newer, empty list.
+  expect(await restartWith([])).toEqual([])
+  t.world.hasMajority = true
+  expect(await restartWith([])).toEqual(limit(5))
+})
+
+test('bad machines show why, delay no other, and catch up', async () => {
+  const t = await setUp()
+  const [hanging, garbled, old, sound] = await Promise.all([t.open(), t.open(), t.open(), t.open()])
+  hanging.behavior = 'hang'
+  garbled.script = () => [200, '<html>secret</html>']
+  old.hasParamModule = false
+  t.world.hanging = 1
+  await t.put([{ resource: 'a', paramIdx: 0, count: 1 }], 'param')
+  await t.put(limit(5))
+  await t.pass(200)
+  await soon('the others have them', () => sound.rules.size === 2 && old.rules.has('flow'))
+  await t.pass(3_000)
+  expect(await Promise.all([hanging, garbled, old, sound].map((one) => t.stateOf(one)))).toEqual([
+    'failed: no answer within 3 s',
+    expect.stringMatching(/^failed: \w+ rules: the answer is not "success"$/),
+    expect.stringContaining('add sentinel-parameter-flow-control'),
+    'current',
+  ])
+  expect(t.nodes[0]?.delivery.counts()).toEqual({ kept: 4, behind: 3 })
+
+  hanging.behavior = 'answer'
+  await t.pass(9_000)
+  await soon('it has both kinds', () => hanging.rules.size === 2)
+})
+
+test('rarely repeats rules that a machine ignores, unless it restarts', async () => {
+  const t = await setUp()
+  const machine = await t.open()
+  machine.onRules = (kind, rules) => machine.rules.set(kind, rules.slice(1))
+  await t.put([...limit(5), { resource: 'b', count: 1 }])
+  await t.pass(15_000)
+  expect(sets(machine)).toHaveLength(2)
+  machine.rules.clear()
+  await t.pass(5_000)
+  expect(machine.rules.get('flow')).toHaveLength(1)
+})
+
+test('accepts a partial success, and uses GET for an old client that refuses the form', async () => {
+  const t = await setUp()
+  const machine = await t.open()
+  beat(t.directory, { ip: machine.ip, port: machine.port, version: '1.6.3' })
+  machine.script = (name) => {
+    if (name !== 'setRules') return undefined
+    if (sets(machine).length === 1) return [500, 'Command server error']
+    machine.rules.set('flow', limit(5))
+    return [200, 'partial success (write data source failed)']
+  }
+  await t.put(limit(5))
+  expect([sets(machine).length, await t.stateOf(machine)]).toEqual([2, 'current'])
+})
+
+test('lists a machine that it may not call, with the reason', async () => {
+  const t = await setUp()
+  const machine = await t.open()
+  const { ip, port } = machine
+  t.directory.beat({ app: 'shop', ip, port, hostname: '', appType: 0, version: '1.8.8' })
+  await t.put(limit(5))
+  expect(await t.stateOf(machine)).toContain('not_called: the heartbeat came through a proxy')
+  expect(machine.commands).toEqual([])
+})

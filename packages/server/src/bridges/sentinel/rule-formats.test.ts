@@ -1,0 +1,73 @@
+import type { SentinelRuleKind } from '@rollcall/protocol'
+import { expect, test } from 'vitest'
+import { answerIn } from './http-answer.ts'
+import { differenceOf, rulesIn, setCommand, type RuleList } from './rule-formats.ts'
+
+const A = { resource: 'a', count: 5 }
+const B = { resource: 'b', count: 1 }
+const DEFAULTS = { grade: 1, limitApp: 'default', strategy: 0, controlBehavior: 0, regex: false }
+const inCluster = (flowId: string) => ({ ...A, clusterMode: true, clusterConfig: { flowId } })
+type Case = readonly [string, SentinelRuleKind, RuleList, RuleList]
+
+test('the text of rules has no character that a decoding changes', () => {
+  const rules = [{ resource: '订单 a+b 100% "\\ 😀', count: 1e21 }]
+  const data = setCommand('flow', rules).params?.['data'] ?? ''
+  expect(data).toMatch(/^[ -~]+$/)
+  expect(data).not.toMatch(/[%+]/)
+  expect(JSON.parse(data)).toEqual(rules)
+})
+
+test('an answer keeps the digits of a long, and must be a list of objects', () => {
+  expect(rulesIn('[{"id":9007199254740993,"resource":"\\"id\\":9007199254740993"}]')).toEqual([
+    { id: '9007199254740993', resource: '"id":9007199254740993' },
+  ])
+  for (const text of ['', '<html>', '{}', '[1]', '[null]', '[[]]']) {
+    expect(rulesIn(text)).toBeUndefined()
+  }
+})
+
+test.each<Case>([
+  [
+    'defaults, order and duplicates',
+    'flow',
+    [A, B, A],
+    [
+      { ...B, ...DEFAULTS },
+      { ...A, id: 3 },
+    ],
+  ],
+  ['a field without effect', 'flow', [{ ...A, warmUpPeriodSec: 3 }], [A]],
+  ['the state of an old breaker', 'degrade', [A], [{ ...A, cut: true, limitApp: 'default' }]],
+  ['split system rules', 'system', [{ qps: 9, avgRt: 5 }, { qps: 7 }], [{ avgRt: 5 }, { qps: 7 }]],
+  ['garbled names', 'flow', [{ ...A, resource: '订单/1' }], [{ ...A, resource: '??/1' }]],
+])('a client may answer with %s', (_, ...compared) => {
+  expect(differenceOf(...compared)).toBeUndefined()
+})
+
+test.each<Case>([
+  ['lacks flow rule 2 ("b")', 'flow', [A, B], [A]],
+  ['has additional flow rules', 'flow', [], [A]],
+  ['lacks flow rule 1', 'flow', [A], [{ ...A, controlBehavior: 2 }]],
+  ['lacks flow rule 1', 'flow', [{ ...A, regex: true }], [A]],
+  ['lacks flow rule 1', 'flow', [{ ...A, resource: '订单' }], [{ ...A, resource: '支付' }]],
+  ['lacks flow rule 1', 'flow', [inCluster('9007199254740993')], [inCluster('9007199254740992')]],
+  ['lacks param rule 1', 'param', [{ ...A, paramFlowItemList: [{ object: 'x', count: 1 }] }], [A]],
+  ['has other system rules', 'system', [{ qps: 9 }], [{ qps: 9 }, { maxThread: 0 }]],
+])('finds that a machine %s', (reason, ...compared) => {
+  expect(differenceOf(...compared)).toContain(reason)
+})
+
+test.each([
+  ['no length', 'HTTP/1.1 200 OK\r\nConnection: close\r\n\r\né', 'é'],
+  ['too short a length', 'HTTP/1.0 200 OK\r\nContent-Length: 1\r\n\r\né', 'é'],
+  [
+    'chunks',
+    'HTTP/1.1 200 \r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n2\r\né\r\n0\r\n\r\n',
+    'aé',
+  ],
+  ['a missing end', 'HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n[]', undefined],
+  ['a missing chunk', 'HTTP/1.1 200 \r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n', undefined],
+  ['another protocol', '-ERR unknown\r\n\r\n', undefined],
+])('reads an answer with %s', (_, bytes, text) => {
+  expect(answerIn(Buffer.from(bytes))?.text).toBe(text)
+})

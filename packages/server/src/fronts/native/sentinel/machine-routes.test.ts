@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest'
+import { setUpApp } from '../../../testing/index.ts'
+
+const FLOW = [{ resource: 'a', count: 5 }]
+
+test('adopts the kinds of which a machine has rules, and replaces only on request', async () => {
+  await using t = await setUpApp()
+  t.cluster.hidesOthers = true
+  const adopt = async (body = {}) => (await t.api('POST /sentinel/apps/shop/adopt', { body })).body
+  expect(await adopt()).toMatchObject({ code: 'instance_not_found' })
+  const machine = await t.sentinelMachine()
+  machine.rules.set('flow', FLOW).set('degrade', [{ resource: 'a' }])
+  machine.rules.set('authority', [{ resource: '\uFFFD', limitApp: 'b' }])
+  machine.hasParamModule = false
+
+  const because = (text: string): unknown => expect.stringContaining(text)
+  expect(await adopt()).toMatchObject({
+    machine: machine.id,
+    adopted: [{ kind: 'flow', rules: FLOW }],
+    skipped: [
+      { kind: 'degrade', reason: because('"count" is missing') },
+      { kind: 'system', reason: 'the machine has none' },
+      { kind: 'authority', reason: because('garbles') },
+      { kind: 'param', reason: because('no parameter rules') },
+    ],
+  })
+  machine.rules.set('flow', [])
+  expect(await adopt({ kinds: ['flow'] })).toMatchObject({
+    skipped: [{ reason: because('already stored') }],
+  })
+  expect(await adopt({ kinds: ['flow'], replace: true })).toMatchObject({
+    adopted: [{ rules: [] }],
+  })
+  expect((await t.api('GET /sentinel/apps/shop')).body).toMatchObject({
+    rules: [{ kind: 'flow', count: 0 }],
+    machines: [{ id: machine.id, healthy: true, node: 'n1', delivery: 'pending' }],
+  })
+
+  machine.behavior = 'garbage'
+  expect(await adopt()).toMatchObject({ code: 'unavailable' })
+  await t.ask(`GET ${machine.heartbeat('shop')}`, { headers: { 'x-forwarded-for': '127.0.0.1' } })
+  expect(await adopt()).toMatchObject({ code: 'invalid_argument', detail: because('a proxy') })
+})
