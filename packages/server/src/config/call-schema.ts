@@ -15,7 +15,7 @@ export const CALL_FIELDS = {
     maxItems: NETWORKS_MAX,
     ...notes({
       description:
-        'Networks in which the node runs the checks of persistent instances, besides the address from which their registration came. Give all nodes the same.',
+        'Networks in which the node runs the checks of persistent instances and calls the machines of Sentinel, besides the address from which their registration or heartbeat came. Give all nodes the same.',
       placeholder: 'NETWORK,…',
       form: `a list, or a text separated by commas, of at most ${NETWORKS_MAX} IP addresses or networks such as 10.1.0.0/16`,
       defaultText: 'none',

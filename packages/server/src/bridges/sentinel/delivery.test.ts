@@ -62,7 +62,14 @@ async function setUp(ids = ['n1']) {
   }
   const show = (at = 0) => (nodes[at] ?? expect.unreachable()).machines.show('shop')
   return {
-    world, links, lines, catalog, directory, nodes, pass, show,
+    world,
+    links,
+    lines,
+    catalog,
+    directory,
+    nodes,
+    pass,
+    show,
     async open() {
       const machine = await openMachine(directory)
       opened.push(machine)

@@ -65,6 +65,7 @@ export class RuleDelivery implements Actor {
   readonly #apps = new Map<string, App>()
   readonly #shipments = new WeakMap<StoredRules, Shipment>()
   readonly #due = new Set<Recipient>()
+  readonly #afterDue: (() => void)[] = []
   #catchingUp: Promise<boolean> | undefined
   #cancelTick: (() => void) | undefined
   #cancelTurn: (() => void) | undefined
@@ -78,6 +79,11 @@ export class RuleDelivery implements Actor {
       rules: options.catalog.sentinelRules,
       log: withoutRepeats(options.log, options.clock),
       isCutOff: () => options.nodes.isCutOff,
+      afterOthers: () =>
+        new Promise((resolve) => {
+          if (this.#due.size === 0) resolve()
+          else this.#afterDue.push(resolve)
+        }),
       catchUp: () => (this.#catchingUp ??= this.#catchUp()),
       shipmentOf: (kind, stored) => {
         const shipment = this.#shipments.get(stored) ?? new Shipment(kind, stored.rules)
@@ -200,8 +206,9 @@ export class RuleDelivery implements Actor {
       this.#due.delete(recipient)
       this.#visit(recipient).catch(this.#fail)
     }
-    const { clock } = this.#options
-    this.#cancelTurn = this.#due.size > 0 ? clock.after(0, () => this.#turn()) : undefined
+    if (this.#due.size === 0) for (const go of this.#afterDue.splice(0, VISITS_PER_TURN)) go()
+    const hasMore = this.#due.size + this.#afterDue.length > 0
+    this.#cancelTurn = hasMore ? this.#options.clock.after(0, () => this.#turn()) : undefined
   }
 
   async #visit(recipient: Recipient): Promise<void> {

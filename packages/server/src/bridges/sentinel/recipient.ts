@@ -19,6 +19,8 @@ export interface RecipientParts {
   readonly shipmentOf: (kind: SentinelRuleKind, stored: StoredRules) => Shipment
   /** Resolves true when the view has all changes up to now, and false without a majority. */
   readonly catchUp: () => Promise<boolean>
+  /** Resolves when all visits that are due have begun, so that no change waits for a comparison. */
+  readonly afterOthers: () => Promise<void>
   /** Whether nodes that this one cannot reach may call the same machine. */
   readonly isCutOff: () => boolean
   readonly onRestored: () => void
@@ -151,7 +153,10 @@ export class Recipient {
       return undefined
     }
     if (!isCertain) this.#filled.add(kind)
-    const sent = await shipment.send(port, this.machine)
+    const failure = await shipment.send(port, this.machine)
+    if (failure) return this.#note(kind, stored, failure)
+    await this.#parts.afterOthers()
+    const sent = await shipment.compare(port, this.machine)
     if (wasCurrent && sent.outcome === 'same') this.#restored(kind)
     return this.#note(kind, stored, sent)
   }

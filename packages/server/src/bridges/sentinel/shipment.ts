@@ -75,14 +75,14 @@ export class Shipment {
     return SAME
   }
 
-  /** Sends the rules, and reads them back: a client also answers "success" if it ignores some. */
-  async send(port: Port, machine: CalledMachine): Promise<Comparison> {
+  /** Returns undefined if the machine accepts the rules. It also does if it ignores some. */
+  async send(port: Port, machine: CalledMachine): Promise<CallFailure | undefined> {
     let result = await port.call(machine, this.#set)
     if (['rejected', 'failed'].includes(result.outcome) && mayNeedGet(machine.version)) {
       result = await port.call(machine, { ...this.#set, method: 'GET' })
     }
     if (result.outcome !== 'answered') return result
-    if (isAccepted(result.text)) return this.compare(port, machine)
+    if (isAccepted(result.text)) return undefined
     return { outcome: 'rejected', reason: 'the answer is not "success"' }
   }
 }
