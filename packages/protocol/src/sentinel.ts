@@ -81,7 +81,15 @@ export type SentinelAdoptBody = Static<typeof SentinelAdoptBody>
 export const SentinelAdoption = Type.Object({
   machine: MachineId,
   adopted: Type.Array(SentinelRules),
-  skipped: Type.Array(Type.Object({ kind: Kind, reason: Type.String() })),
+  skipped: Type.Array(
+    Type.Object({
+      kind: Kind,
+      reason: Type.String(),
+      failed: Type.Boolean({
+        description: 'The machine may have rules of this kind that could not be read or stored.',
+      }),
+    }),
+  ),
 })
 export type SentinelAdoption = Static<typeof SentinelAdoption>
 

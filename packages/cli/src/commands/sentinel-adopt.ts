@@ -8,6 +8,7 @@ import type { Command } from 'commander'
 import { SENTINEL_RULE_KINDS, invalidArgument, type SentinelRuleKind } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
+import { EXIT } from '../errors.ts'
 import { countText } from '../import-text.ts'
 import { jsonLine } from '../output.ts'
 import { present } from '../present.ts'
@@ -39,6 +40,8 @@ export function addSentinelAdopt(sentinel: Command, context: CommandContext): vo
       ...answer.skipped.map(({ kind, reason }) => `Skipped ${kind}: ${reason}`),
     ]
     for (const line of connection.json ? [jsonLine(answer)] : lines) context.io.out(line)
+    // A script must not go on to replace rules that it believes are stored.
+    if (answer.skipped.some(({ failed }) => failed)) context.exitWith(EXIT.failed)
   })
 }
 

@@ -101,6 +101,13 @@ test('finds a machine, and adopts its rules once', async () => {
     `Adopted no rules of ${machine.id}.`,
     expect.stringMatching(/^Skipped system: /),
   ])
+  machine.hasParamModule = false
+  expect((await sentinel('adopt cart')).code).toBe(0)
+  machine.script = () => [500, 'broken']
+  expect(await sentinel('adopt cart')).toMatchObject({
+    code: 1,
+    text: expect.stringContaining('status 500'),
+  })
 })
 
 test('sums the calls of each resource, and says what the tables lack', async () => {

@@ -42,7 +42,7 @@ export interface HeldQuery {
 
 /** The rules of a machine, or why they cannot be used. */
 export type HeldKind = { readonly kind: SentinelRuleKind } & (
-  { readonly rules: RuleList } | { readonly reason: string }
+  { readonly rules: RuleList } | { readonly reason: string; readonly lacksModule?: boolean }
 )
 
 interface StatesQuestion {
@@ -154,7 +154,9 @@ export class AppMachines {
       return isGarbled(rules) ? { kind, reason: GARBLED } : { kind, rules }
     }
     if (result.outcome === 'rejected' || result.isTooLarge === true) {
-      return { kind, reason: reasonOf(kind, result) }
+      const lacksModule =
+        kind === 'param' && result.outcome === 'rejected' && result.isUnknownCommand === true
+      return { kind, reason: reasonOf(kind, result), lacksModule }
     }
     const message = `The rules of ${machine.id} cannot be read: ${result.reason}.`
     if (result.outcome === 'not_called') throw invalidArgument(message)

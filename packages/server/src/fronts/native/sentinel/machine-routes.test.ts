@@ -18,15 +18,15 @@ test('adopts the kinds of which a machine has rules, and replaces only on reques
     machine: machine.id,
     adopted: [{ kind: 'flow', rules: FLOW }],
     skipped: [
-      { kind: 'degrade', reason: because('"count" is missing') },
-      { kind: 'system', reason: 'the machine has none' },
-      { kind: 'authority', reason: because('garbles') },
-      { kind: 'param', reason: because('no parameter rules') },
+      { kind: 'degrade', reason: because('"count" is missing'), failed: true },
+      { kind: 'system', reason: 'the machine has none', failed: false },
+      { kind: 'authority', reason: because('garbles'), failed: true },
+      { kind: 'param', reason: because('no parameter rules'), failed: false },
     ],
   })
   machine.rules.set('flow', [])
   expect(await adopt({ kinds: ['flow'] })).toMatchObject({
-    skipped: [{ reason: because('already stored') }],
+    skipped: [{ reason: because('already stored'), failed: false }],
   })
   expect(await adopt({ kinds: ['flow'], replace: true })).toMatchObject({
     adopted: [{ rules: [] }],

@@ -79,8 +79,8 @@ async function adopt(
   const options = { ifRevision: body.replace === true ? undefined : 0 }
   for (const found of held.kinds) {
     const { kind } = found
-    const skip = (reason: string) => adoption.skipped.push({ kind, reason })
-    if ('reason' in found) skip(found.reason)
+    const skip = (reason: string, failed = false) => adoption.skipped.push({ kind, reason, failed })
+    if ('reason' in found) skip(found.reason, found.lacksModule !== true)
     else if (found.rules.length === 0 && !body.kinds) skip('the machine has none')
     else {
       try {
@@ -95,7 +95,10 @@ async function adopt(
       } catch (error) {
         if (!(error instanceof RegistryError && OF_ONE_KIND.includes(error.code))) throw error
         const isStored = error.code === 'revision_conflict'
-        skip(isStored ? 'rules are already stored; "replace" overwrites them' : error.message)
+        skip(
+          isStored ? 'rules are already stored; "replace" overwrites them' : error.message,
+          !isStored,
+        )
       }
     }
   }
