@@ -43,7 +43,7 @@ interface App {
   /** The node of each healthy machine. */
   nodes: ReadonlyMap<string, string>
   readonly recipients: Map<string, Recipient>
-  /** The machines whose heartbeats this node has accepted since the last tick. */
+  /** The machines whose heartbeats this node has accepted, and not yet told their nodes. */
   readonly heard: Set<string>
   /** Of the instances and of the calling nodes, when the machines were divided. */
   version: string
@@ -56,6 +56,8 @@ const TICK_MS = 200
 /** The health of a machine can change without a change of its instance. */
 const DIVIDE_EVERY_MS = 5_000
 const VISITS_PER_TURN = 50
+/** Each message to a node costs a handshake. */
+const TELL_EVERY_MS = 600
 const TELL_WITHIN_MS = 2_000
 
 export class RuleDelivery implements Actor {
@@ -67,6 +69,7 @@ export class RuleDelivery implements Actor {
   readonly #due = new Set<Recipient>()
   readonly #afterDue: (() => void)[] = []
   #catchingUp: Promise<boolean> | undefined
+  #toldAtMs = -Infinity
   #cancelTick: (() => void) | undefined
   #cancelTurn: (() => void) | undefined
   /** Ends `run` after a bug. */
@@ -154,7 +157,6 @@ export class RuleDelivery implements Actor {
     const { clock, instances, nodes } = this.#options
     const nowMs = clock.monotonicMs()
     const live = JSON.stringify(nodes.live)
-    const heard = new Map<string, Heard>()
     for (const [name, app] of this.#apps) {
       const revision = instances.revisionOf({ env: SENTINEL_ENV, service: name })
       if (revision === undefined && app.nodes.size === 0) continue
@@ -163,6 +165,21 @@ export class RuleDelivery implements Actor {
         Object.assign(app, { version, dividedAtMs: nowMs })
         this.#divide(name, app)
       }
+    }
+    if (nowMs - this.#toldAtMs >= TELL_EVERY_MS) this.#tell(nowMs)
+    for (const { recipients } of this.#apps.values()) {
+      for (const one of recipients.values()) {
+        if (!one.isBusy && one.dueAtMs <= nowMs) this.#due.add(one)
+      }
+    }
+    if (!this.#cancelTurn) this.#turn()
+    if (this.#apps.size > 0) this.#tickAfter(TICK_MS)
+  }
+
+  /** Tells the calling nodes of heartbeats. If this is lost, the period of the comparisons remains. */
+  #tell(nowMs: number): void {
+    const heard = new Map<string, Heard>()
+    for (const [name, app] of this.#apps) {
       for (const id of app.heard) {
         const node = app.nodes.get(id)
         if (node === undefined) continue
@@ -171,15 +188,8 @@ export class RuleDelivery implements Actor {
       }
       app.heard.clear()
     }
-    // If this is lost, the period of the comparisons remains.
+    if (heard.size > 0) this.#toldAtMs = nowMs
     for (const [node, some] of heard) this.#heard.askAll(some, [node]).catch(this.#fail)
-    for (const { recipients } of this.#apps.values()) {
-      for (const one of recipients.values()) {
-        if (!one.isBusy && one.dueAtMs <= nowMs) this.#due.add(one)
-      }
-    }
-    if (!this.#cancelTurn) this.#turn()
-    if (this.#apps.size > 0) this.#tickAfter(TICK_MS)
   }
 
   #divide(name: string, app: App): void {

@@ -21,7 +21,8 @@ test('an answer keeps the digits of a long, and must be a list of objects', () =
   expect(rulesIn('[{"id":9007199254740993,"resource":"\\"id\\":9007199254740993"}]')).toEqual([
     { id: '9007199254740993', resource: '"id":9007199254740993' },
   ])
-  for (const text of ['', '<html>', '{}', '[1]', '[null]', '[[]]']) {
+  const deep = `[{"a":${'['.repeat(20_000)}${']'.repeat(20_000)}}]`
+  for (const text of [deep, '', '<html>', '{}', '[1]', '[null]', '[[]]']) {
     expect(rulesIn(text)).toBeUndefined()
   }
 })

@@ -20,6 +20,8 @@ export type RuleList = readonly SentinelRule[]
 /** What a client writes for characters that its JVM or servlet container cannot encode. */
 const GARBLED = /[^\0->@-~]+/g
 const SHOWN_MAX = 60
+/** Rules have four levels. Thousands would overflow the stack of `JSON.stringify`. */
+const DEPTH_MAX = 16
 
 export function getCommand(kind: SentinelRuleKind, maxBytes: number): Command {
   if (kind === 'param') return { name: 'getParamFlowRules', maxBytes }
@@ -56,7 +58,8 @@ export function rulesIn(text: string): RuleList | undefined {
     const parsed: unknown = JSON.parse(
       text.replaceAll(/("(?:flowId|id)":)(\d{16,19})\b/g, '$1"$2"'),
     )
-    return Array.isArray(parsed) && parsed.every(isObject) ? parsed : undefined
+    const isList = Array.isArray(parsed) && parsed.every(isObject)
+    return isList && isShallow(parsed, DEPTH_MAX) ? parsed : undefined
   } catch {
     return undefined
   }
@@ -118,6 +121,11 @@ function valuesOf(fields: SentinelFields, rule: unknown): readonly unknown[] {
     if (type === 'list') return Array.isArray(value) ? value.map((one) => valuesOf(inner, one)) : []
     return typeof value === 'number' ? String(value) : typeof value === 'object' ? null : value
   })
+}
+
+function isShallow(value: unknown, depthMax: number): boolean {
+  if (typeof value !== 'object' || value === null) return true
+  return depthMax > 0 && Object.values(value).every((inner) => isShallow(inner, depthMax - 1))
 }
 
 function escaped(character: string): string {
