@@ -122,7 +122,7 @@ test('shortens lists and texts that are too long for the registry', () => {
     const pairs = Object.entries(body.metadata ?? {})
       .flat()
       .join('')
-    expect(Buffer.byteLength(pairs)).toBeLessThan(LIMITS.metadataMaxBytes)
+    expect(Buffer.byteLength(pairs)).toBeLessThan(LIMITS.portableMetadataMaxBytes)
   }
 })
 
@@ -153,7 +153,7 @@ test('every registration is within the limits of the registry, for any processes
         const pairs = Object.entries(body.metadata ?? {})
           .flat()
           .join('')
-        expect(Buffer.byteLength(pairs)).toBeLessThanOrEqual(LIMITS.metadataMaxBytes)
+        expect(Buffer.byteLength(pairs)).toBeLessThanOrEqual(LIMITS.portableMetadataMaxBytes)
       }
     }),
   )

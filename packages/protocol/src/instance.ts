@@ -27,9 +27,9 @@ export const InstanceStatus = Type.Enum([...INSTANCE_STATUSES], {
 export type InstanceStatus = (typeof INSTANCE_STATUSES)[number]
 
 const Metadata = Type.Record(Type.String(), Type.String(), {
-  description: 'Up to 64 pairs, 4 KiB of UTF-8 in all.',
+  description: 'Up to 128 pairs, 48 KiB of UTF-8 in all.',
 })
-const Tags = Type.Array(Type.String({ minLength: 1 }), { description: 'Up to 64.' })
+const Tags = Type.Array(Type.String({ minLength: 1 }), { description: 'Up to 256.' })
 const Addresses = Type.Array(Type.String({ pattern: ADDRESS_PATTERN }), {
   description: 'Where the instance listens, each `scheme://host:port`; up to 16.',
 })

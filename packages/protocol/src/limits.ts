@@ -15,11 +15,18 @@ export const LIMITS = {
   ttlMinMs: 9_000,
   ttlMaxMs: 86_400_000,
   ttlDefaultMs: 90_000,
-  metadataMaxPairs: 64,
-  /** UTF-8 bytes of all keys and values together. */
-  metadataMaxBytes: 4_096,
-  tagsMax: 64,
-  tagMaxLength: 128,
+  metadataMaxPairs: 128,
+  /** UTF-8 bytes of all keys and values together. Consul takes 40 KiB. */
+  metadataMaxBytes: 49_152,
+  /** What nodes of every release accept. Clients add metadata of their own only within this. */
+  portableMetadataMaxPairs: 64,
+  portableMetadataMaxBytes: 4_096,
+  tagsMax: 256,
+  /** The rules of Traefik are tags. */
+  tagMaxLength: 4_096,
+  allTagsMaxLength: 49_152,
+  /** A node of 0.2.0 does not count this fact when it fills a message with 1,000 records. */
+  foreignMaxLength: 6_144,
   addressesMax: 16,
   addressMaxLength: 512,
   hostnameMaxLength: 255,

@@ -9,8 +9,8 @@ test.each([
   [`${REGISTER} --ttl 3s`, /^--ttl must be from 9s to 1440m\.$/],
   [`${REGISTER} --weight 2000000`, /^--weight must be /],
   [
-    `${REGISTER} --tag ${'x'.repeat(200)}`,
-    /^--tag needs 200, but the limit for tag characters is 128\.$/,
+    `${REGISTER} --tag ${'x'.repeat(5_000)}`,
+    /^--tag needs 5000, but the limit for tag characters is 4096\.$/,
   ],
   [`services --env ${LONG}`, /^--env must be /],
   [`instances a --zone ${LONG}`, /^--zone must be /],
@@ -31,14 +31,14 @@ test.each([
 
 test('register names the option also while it runs a program', async () => {
   await using registry = await openRegistry()
-  const running = registry.begin(`${REGISTER} --tag ${'x'.repeat(200)} -- sleep 60`.split(' '))
+  const running = registry.begin(`${REGISTER} --tag ${'x'.repeat(5_000)} -- sleep 60`.split(' '))
 
   const message = await vi
     .waitUntil(() => running.err[0], 20_000)
     .finally(() => running.signal('SIGTERM'))
   await running.code
 
-  expect(message).toMatch(/^a is not registered: --tag needs 200/)
+  expect(message).toMatch(/^a is not registered: --tag needs 5000/)
 })
 
 test('names a variable, and keeps the details for programs', async () => {

@@ -9,12 +9,13 @@ import type { Registration } from '../registration-table.ts'
 
 type Body = Registration['body']
 
-/** Adds nothing to metadata that would then exceed its limits. */
+/** Adds nothing to metadata that an earlier release would then refuse. */
 export function withOwnMetadata(body: Body, key: string, value: string): Body {
   const metadata = { [key]: value, ...body.metadata }
   const pairs = Object.entries(metadata)
   const bytes = Buffer.byteLength(pairs.flat().join(''))
-  const fits = pairs.length <= LIMITS.metadataMaxPairs && bytes <= LIMITS.metadataMaxBytes
+  const fits =
+    pairs.length <= LIMITS.portableMetadataMaxPairs && bytes <= LIMITS.portableMetadataMaxBytes
   return fits ? { ...body, metadata } : body
 }
 

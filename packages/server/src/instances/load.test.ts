@@ -36,6 +36,7 @@ function stored(id: string, about: StoredOf = {}): StoredInstance {
         clientVersion: stamp,
         statusReason: '',
         persistence: null,
+        foreign: '',
         unknownFacts: [],
         registeredAtMs: stampedMs,
         upSinceMs: stampedMs,

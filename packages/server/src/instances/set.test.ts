@@ -82,7 +82,7 @@ test('applies nothing of a patch beyond a limit', () => {
   const it = setUpPlane()
   it.register()
   const before = it.record()
-  const metadata = Object.fromEntries(Array.from({ length: 65 }, (_, at) => [`k${at}`, 'v']))
+  const metadata = Object.fromEntries(Array.from({ length: 129 }, (_, at) => [`k${at}`, 'v']))
   const patch = { metadata, weight: 4, statusOverride: 'down' as const }
   expect(() => it.plane.set(it.ref(), patch)).toThrow(failure('limit_exceeded'))
   expect(it.record()).toBe(before)

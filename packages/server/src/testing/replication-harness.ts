@@ -71,6 +71,7 @@ export function liveRecord(written: Written = {}): InstanceRecord {
     ttlMs: written.ttlMs ?? 90_000,
     statusReason: '',
     persistence: null,
+    foreign: '',
   }
   const life: Life = {
     lifetime,

@@ -106,7 +106,7 @@ describe('a registration', () => {
     [{ ...CHECKED, status: 'down' }, 'invalid_argument', 'drain'],
     [{ ...DB, checks: [{ target: 'ping' }] }, 'invalid_argument', 'is not known'],
     [{ ...DB, checks: Array.from({ length: 9 }, () => TCP) }, 'limit_exceeded', 'checks'],
-    [{ ...DB, metadata: { a: 'x'.repeat(5_000) } }, 'limit_exceeded', 'metadata bytes'],
+    [{ ...DB, metadata: { a: 'x'.repeat(50_000) } }, 'limit_exceeded', 'metadata bytes'],
     [{ ...CHECKED, addresses: ['tcp://10.9.9.9:1'] }, 'forbidden', '--call-networks'],
     [{ ...DB, checks: [TCP, { target: 'tcp://far.test:1' }] }, 'forbidden', '--call-networks'],
   ] as const)('is refused whole: %#', async ([body, code, says]) => {

@@ -321,7 +321,7 @@ describe('errors', () => {
     {
       what: 'too much metadata',
       path: 'register',
-      params: { ...A, metadata: `{"a":"${'x'.repeat(5_000)}"}` },
+      params: { ...A, metadata: `{"a":"${'x'.repeat(50_000)}"}` },
       code: -509,
     },
     {

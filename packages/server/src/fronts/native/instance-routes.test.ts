@@ -90,12 +90,13 @@ describe('PUT an instance', () => {
     const within: [string, object][] = [
       ['16 addresses', { addresses: Array.from({ length: 16 }, (_, at) => `tcp://h${at}:1`) }],
       ['an address of 512 characters', { addresses: [`tcp://h:80/${'x'.repeat(501)}`] }],
-      ['64 tags of 128 characters', { tags: Array.from({ length: 64 }, () => 't'.repeat(128)) }],
+      ['256 tags of 192 characters', { tags: Array.from({ length: 256 }, () => 't'.repeat(192)) }],
+      ['a tag of 4,096 characters', { tags: ['t'.repeat(4_096)] }],
       [
-        '64 pairs',
-        { metadata: Object.fromEntries(Array.from({ length: 64 }, (_, i) => [i, 'v'])) },
+        '128 pairs',
+        { metadata: Object.fromEntries(Array.from({ length: 128 }, (_, i) => [i, 'v'])) },
       ],
-      ['4,096 bytes of metadata', { metadata: { k: 'é'.repeat(2_047), l: '' } }],
+      ['49,152 bytes of metadata', { metadata: { k: 'é'.repeat(24_575), l: '' } }],
       ['a hostname of 255 characters', { hostname: 'h'.repeat(255) }],
       ['a version of 128 characters', { version: 'v'.repeat(128) }],
       ['a weight of a million', { weight: 1_000_000 }],
@@ -259,13 +260,13 @@ describe('PATCH an instance', () => {
     await using t = await setUpApp()
     const pairs = (count: number, value: string | null, from = 0) =>
       Object.fromEntries(Array.from({ length: count }, (_, at) => [`k${from + at}`, value]))
-    t.register({}, { metadata: pairs(64, 'v') as Record<string, string> })
-    const more = await t.api(`PATCH ${A}`, { body: { metadata: pairs(1, 'v', 64) } })
+    t.register({}, { metadata: pairs(128, 'v') as Record<string, string> })
+    const more = await t.api(`PATCH ${A}`, { body: { metadata: pairs(1, 'v', 128) } })
     expect([more.status, more.body]).toMatchObject([
       413,
-      { details: { what: 'metadata pairs', limit: 64, actual: 65 } },
+      { details: { what: 'metadata pairs', limit: 128, actual: 129 } },
     ])
-    const none = await t.api(`PATCH ${A}`, { body: { metadata: pairs(65, null) } })
+    const none = await t.api(`PATCH ${A}`, { body: { metadata: pairs(129, null) } })
     expect(none.body).toMatchObject({ metadata: {} })
   })
 

@@ -26,6 +26,16 @@ test.each<[string, Partial<FactsRequest>, Partial<FactsRequest>]>([
     { tags: ['x'.repeat(LIMITS.tagMaxLength + 1)] },
   ],
   [
+    'characters of all tags',
+    { tags: Array.from({ length: 12 }, () => 'x'.repeat(4_096)) },
+    { tags: [...Array.from({ length: 12 }, () => 'x'.repeat(4_096)), 'x'] },
+  ],
+  [
+    'characters of other fields',
+    { foreign: 'x'.repeat(LIMITS.foreignMaxLength) },
+    { foreign: 'x'.repeat(LIMITS.foreignMaxLength + 1) },
+  ],
+  [
     'metadata pairs',
     { metadata: pairs(LIMITS.metadataMaxPairs) },
     { metadata: pairs(LIMITS.metadataMaxPairs + 1) },
@@ -58,7 +68,7 @@ test.each([LIMITS.ttlMinMs, LIMITS.ttlMaxMs])('accepts a ttl of %d ms', (ttlMs) 
 
 test('a rejected registration has no effect', () => {
   const it = setUpPlane()
-  expect(() => it.register({}, { tags: many(65) })).toThrow('tags')
+  expect(() => it.register({}, { tags: many(LIMITS.tagsMax + 1) })).toThrow('tags')
   expect([...it.plane.core.table.services()]).toEqual([])
   it.register()
   const before = it.record()

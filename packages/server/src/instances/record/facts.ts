@@ -47,6 +47,7 @@ export const FACTS = {
   tags: texts(
     { what: 'tags', max: LIMITS.tagsMax },
     { what: 'tag characters', max: LIMITS.tagMaxLength },
+    { what: 'characters of all tags', max: LIMITS.allTagsMaxLength },
   ),
   metadata: fact<Metadata>({
     absent: Object.freeze({}),
@@ -65,6 +66,8 @@ export const FACTS = {
     isValid: isPersistence,
     isEqual: isSamePersistence,
   }),
+  /** The fields of another protocol that no fact models. Only its front reads them. */
+  foreign: text('characters of other fields', LIMITS.foreignMaxLength),
 }
 
 export type Facts = {
@@ -138,12 +141,13 @@ interface Limit {
   readonly max: number
 }
 
-function texts(list: Limit, item: Limit): Fact<readonly string[]> {
+function texts(list: Limit, item: Limit, all?: Limit): Fact<readonly string[]> {
   return fact<readonly string[]>({
     absent: Object.freeze([]),
     check: (values) => {
       checkCount(list.what, values.length, list.max)
       for (const { length } of values) checkCount(item.what, length, item.max)
+      if (all) checkCount(all.what, values.join('').length, all.max)
     },
     isValid: (values) => Array.isArray(values) && values.every(isText),
     isEqual: (left, right) =>

@@ -25,6 +25,7 @@ const content: fc.Arbitrary<Content> = fc
     // A node of the first release drops them from the same version.
     statusReason: '',
     persistence: null,
+    foreign: '',
     unknownFacts: isWhole ? ['new'] : [],
     hostname: `h ${text(parts.lifetime)} ${text(parts.contentVersion)}`,
     addresses: [],

@@ -87,6 +87,7 @@ export function contentOf(facts: Facts, version: Omit<Content, keyof Facts>): Co
     ttlMs: facts.ttlMs,
     statusReason: facts.statusReason,
     persistence: facts.persistence,
+    foreign: facts.foreign,
     lifetime: version.lifetime,
     contentVersion: version.contentVersion,
     clientVersion: version.clientVersion,

@@ -50,6 +50,7 @@ const unpatched = plain({
   status,
   ttlMs: fc.integer({ min: 9_000, max: 86_400_000 }),
   statusReason: text,
+  foreign: fc.string(),
   persistence: fc.option(plain({ revision: fc.nat(), checker: fc.constant('home' as const) })),
 })
 /** Without -0, which JSON writes as 0. */

@@ -25,6 +25,7 @@ const CONTENT: Content = {
   upSinceMs: 1,
   statusReason: '',
   persistence: null,
+  foreign: '',
   unknownFacts: [],
   hostname: 'h',
   addresses: ['http://h:80'],

@@ -39,7 +39,7 @@ const STAMPS_BYTES = 200
 export function roughBytes({ key, record: { content } }: ShippedRecord): number {
   let bytes = STAMPS_BYTES + key.id.length
   if (!content) return bytes
-  bytes += content.hostname.length + content.version.length
+  bytes += content.hostname.length + content.version.length + content.foreign.length
   for (const address of content.addresses) bytes += address.length + 3
   for (const tag of content.tags) bytes += tag.length + 3
   for (const name in content.metadata) {

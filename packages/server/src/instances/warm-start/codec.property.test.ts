@@ -47,6 +47,7 @@ const content: fc.Arbitrary<Content> = fc
         : each.contentVersion,
     statusReason: '',
     persistence: null,
+    foreign: '',
     unknownFacts: [],
   }))
 const place = fc.record({ env: name, service: name, zone: name })
