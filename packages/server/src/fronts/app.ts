@@ -24,6 +24,7 @@ import { auditRefusal } from '../http/audit-refusal.ts'
 import { articleRoutes } from './article/index.ts'
 import { bilibiliRoutes, type TrafficPlans } from './bilibili/index.ts'
 import { parseJsonBodies } from './shared/body-parsers.ts'
+import { consulRoutes, isConsulUrl, sendConsulFailure } from './consul/index.ts'
 import { describeApi } from './describe-api.ts'
 import { expectedFailure } from '../http/foreign-errors.ts'
 import { FastPath } from '../http/fast-path.ts'
@@ -179,6 +180,7 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   await app.register(overviewRoutes, options)
   await app.register(uiRoutes)
   await app.register(bilibiliRoutes, options)
+  await app.register(consulRoutes, options)
   await app.register(articleRoutes, options)
   await app.register(raftdRoutes, options)
   await app.register(lodastackRoutes, options)
@@ -245,9 +247,14 @@ interface Failure {
 }
 
 function answerError({ node }: AppOptions, { error, request, reply }: Failure): void {
-  const problem = problemOf(expectedFailure(error, request) ?? INTERNAL)
+  const failure = expectedFailure(error, request) ?? INTERNAL
   // The hook that sets this header has not run if the framework rejected the request.
   void reply.header(HEADERS.node, node)
+  if (isConsulUrl(request.url)) {
+    void sendConsulFailure(reply, failure)
+    return
+  }
+  const problem = problemOf(failure)
   const retryAfterS = RETRY_AFTER_S[problem.code]
   if (retryAfterS !== undefined) void reply.header('retry-after', retryAfterS)
   // Otherwise, refused watchers would use up the connections that heartbeats need.

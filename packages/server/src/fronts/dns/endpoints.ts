@@ -6,6 +6,7 @@
  */
 
 import { Memo } from '../../http/memo.ts'
+import { splitAddress } from '../shared/host-and-port.ts'
 import { fold } from './names.ts'
 import {
   encodeRecord,
@@ -16,8 +17,6 @@ import {
   type Host,
 } from './records.ts'
 
-const ADDRESS = /^(?<scheme>[^:]+):\/\/(?<host>\[.*?\]|[^:]+):(?<port>\d+)/
-const PORT_MAX = 0xff_ff
 const ENDPOINTS_MAX = 20_000
 
 export interface Srv {
@@ -67,9 +66,8 @@ export function createEndpoints(ttl: number): EndpointOf {
   return (address) => {
     const found = known.get(address)
     if (found) return found
-    const { scheme = '', host: text = '', port } = ADDRESS.exec(address)?.groups ?? {}
-    const host = parseHost(text)
-    if (!host || Number(port) > PORT_MAX) return undefined
-    return known.offer(address, new Endpoint({ scheme, host, port: Number(port) }, ttl))
+    const parts = splitAddress(address)
+    const host = parts && parseHost(parts.host)
+    return host && known.offer(address, new Endpoint({ ...parts, host }, ttl))
   }
 }

@@ -1,0 +1,65 @@
+/**
+ * Answers and errors in Consul's form. An error is a status and a line of text.
+ *
+ * @module
+ */
+
+import { invalidArgument, withShownNames, type RegistryError } from '@rollcall/protocol'
+import type { FastifyReply } from 'fastify'
+import type { PlainAnswer } from '../../http/frequent-calls.ts'
+import { INTERNAL, RETRY_AFTER_S } from '../../http/problem.ts'
+import { JSON_TYPE } from '../shared/json-type.ts'
+import { PLAIN_STATUS_OF } from '../shared/plain-status.ts'
+
+const TEXT_HEADERS = {
+  'content-type': 'text/plain; charset=utf-8',
+  'x-content-type-options': 'nosniff',
+}
+
+/** The answer to most writes. */
+export const DONE: PlainAnswer = { status: 200, headers: {}, isShared: true }
+
+export function textAnswer(status: number, body: string): PlainAnswer {
+  return { status, headers: TEXT_HEADERS, body }
+}
+
+/** The headers of a read that can block, without a content type. `index` is a safe integer above 0. */
+export function indexHeaders(index: number): PlainAnswer['headers'] {
+  return { 'x-consul-index': index, 'x-consul-knownleader': 'true', 'x-consul-lastcontact': 0 }
+}
+
+/** Returns the answer to a read that can block. */
+export function indexedAnswer(index: number, json: string | Buffer): PlainAnswer {
+  return { status: 200, headers: { 'content-type': JSON_TYPE, ...indexHeaders(index) }, body: json }
+}
+
+/** The error for a feature of Consul that Rollcall lacks. `wayOut` completes the sentence. */
+export function unsupported(feature: string, wayOut: string): RegistryError {
+  return invalidArgument(`Rollcall does not support ${feature}; ${wayOut}.`, { feature })
+}
+
+export function isConsulUrl(url: string): boolean {
+  return url.startsWith('/v1/')
+}
+
+/** Sends an error. Undefined stands for a bug. */
+export function sendFailure(reply: FastifyReply, failure: RegistryError = INTERNAL): FastifyReply {
+  const { status, headers, body } = answerTo(failure)
+  const retryAfterS = RETRY_AFTER_S[failure.code]
+  if (retryAfterS !== undefined) void reply.header('retry-after', retryAfterS)
+  // Otherwise, refused queries would use up the connections that checks need.
+  if (failure.code === 'too_many_watchers') void reply.header('connection', 'close')
+  return reply.removeHeader('www-authenticate').code(status).headers(headers).send(body)
+}
+
+/** Clients recognize a missing right by the status and by the first words. */
+function answerTo({ code, message }: RegistryError): PlainAnswer {
+  if (code === 'unauthenticated') {
+    return textAnswer(403, 'Permission denied: send a valid token in the header "X-Consul-Token".')
+  }
+  const text = withShownNames(message)
+  return textAnswer(
+    PLAIN_STATUS_OF[code],
+    code === 'forbidden' ? `Permission denied: ${text}` : text,
+  )
+}

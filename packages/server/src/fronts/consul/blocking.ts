@@ -1,0 +1,69 @@
+/**
+ * Blocking queries: a read with `index` waits until its result differs from the one with that index.
+ *
+ * @module
+ */
+
+import type { FastifyReply } from 'fastify'
+import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
+import { waitOnPurpose } from '../../http/request-order.ts'
+import type { ConsulOptions } from './options.ts'
+import type { Query } from './query.ts'
+
+/**
+ * How long a node waits with an index that it cannot place. It may be about to receive the change
+ * that the client has seen, and a client that alternates between nodes that disagree must not spin.
+ */
+export const UNPLACED_WAIT_MS = 250
+
+export interface Reading {
+  /** With the headers of its index. */
+  readonly answer: PlainAnswer
+  /** How the result relates to the index of the query. `unplaced`: the client may be ahead of this node. */
+  readonly since: 'same' | 'changed' | 'unplaced'
+}
+
+export interface Watched {
+  /** Runs once at the start and after each wake-up, so it must be cheap if nothing has changed. */
+  read(): Reading
+  /** Calls `wake` after each change that may matter, never during this call. Returns a function that unsubscribes. */
+  listen(wake: () => void): () => void
+}
+
+/**
+ * Answers a read, at once if it has no index. Throws what `read` throws, and `too_many_watchers`.
+ * A node that stops answers with `shutting_down`.
+ */
+export async function answerBlocking(
+  reply: FastifyReply,
+  { waits, limits, clock }: Pick<ConsulOptions, 'waits' | 'limits' | 'clock'>,
+  { query, ...watched }: Watched & { readonly query: Pick<Query, 'index' | 'waitMs'> },
+): Promise<FastifyReply> {
+  const startMs = clock.monotonicMs()
+  const waitMs = query.index === 0 ? 0 : Math.min(query.waitMs, limits.waitMaxMs)
+  let reading = watched.read()
+  while (reading.since !== 'changed') {
+    const { since } = reading
+    const limitMs = since === 'same' ? waitMs : Math.min(waitMs, UNPLACED_WAIT_MS)
+    const leftMs = Math.ceil(startMs + limitMs - clock.monotonicMs())
+    if (leftMs <= 0) break
+    waitOnPurpose(reply.raw)
+    const isWoken = await waits.wait<true>(reply, leftMs, (tell) =>
+      watched.listen(() => {
+        if (!isStill(watched, since)) tell(true)
+      }),
+    )
+    reading = watched.read()
+    if (!isWoken) break
+  }
+  return sendPlain(reply, reading.answer)
+}
+
+/** An error must not reach the feed of changes. The next read throws it to the request. */
+function isStill(watched: Watched, since: Reading['since']): boolean {
+  try {
+    return watched.read().since === since
+  } catch {
+    return false
+  }
+}

@@ -1,0 +1,138 @@
+/**
+ * The JSON objects of requests. Clients write the keys in any case, with or without underscores, and
+ * send `null` for a field that is not set.
+ *
+ * @module
+ */
+
+import { invalidArgument, type RegistryError } from '@rollcall/protocol'
+import { refusal } from '../../http/problem.ts'
+import { durationMsOf } from './durations.ts'
+
+const SHOWN_MAX_LENGTH = 64
+
+/** Parses the body of a request; undefined for an empty one. Throws `invalid_json`. */
+export function jsonIn(body: unknown): unknown {
+  const text = Buffer.isBuffer(body) ? body.toString() : ''
+  if (text.trim() === '') return undefined
+  try {
+    return JSON.parse(text)
+  } catch {
+    throw refusal('invalid_json', 'Request decode failed: the body is not JSON.')
+  }
+}
+
+/** Each method returns undefined for a field that is not set, and throws `invalid_argument` for another type. */
+export class Fields {
+  /** By the folded key. Reading a field removes it from `#unread`. */
+  readonly #values = new Map<string, unknown>()
+  readonly #unread = new Map<string, string>()
+  readonly #path: string
+
+  /** `path` names a nested object in errors, such as `Check`. Undefined and null are empty objects. */
+  constructor(value: unknown, path: string = '') {
+    this.#path = path
+    if (value === undefined || value === null) return
+    if (!isObject(value)) throw wrongType(path || 'The body', 'an object')
+    for (const key of Object.keys(value)) {
+      if (value[key] === null) continue
+      const folded = fold(key)
+      this.#values.set(folded, value[key])
+      this.#unread.set(folded, key)
+    }
+  }
+
+  get isEmpty(): boolean {
+    return this.#values.size === 0
+  }
+
+  /** Returns the value as it was sent. */
+  raw(name: string): unknown {
+    const folded = fold(name)
+    this.#unread.delete(folded)
+    return this.#values.get(folded)
+  }
+
+  text(name: string): string | undefined {
+    return this.#typed(name, 'a string', isText)
+  }
+
+  flag(name: string): boolean | undefined {
+    return this.#typed(name, 'true or false', (value) => typeof value === 'boolean')
+  }
+
+  integer(name: string): number | undefined {
+    return this.#typed(name, 'a whole number', (value): value is number =>
+      Number.isSafeInteger(value),
+    )
+  }
+
+  /** Reads a text such as `10s`, or a number of nanoseconds. The empty text is not set. */
+  durationMs(name: string): number | undefined {
+    const value = this.raw(name)
+    if (value === undefined || value === '') return undefined
+    const text = typeof value === 'number' ? `${value}ns` : value
+    return durationMsOf(this.#nameOf(name), isText(text) ? text : '')
+  }
+
+  texts(name: string): string[] | undefined {
+    return this.#typed(
+      name,
+      'a list of strings',
+      (value) => Array.isArray(value) && value.every(isText),
+    )
+  }
+
+  /** Reads an object whose keys belong to the user, such as `Meta`. */
+  textMap(name: string): Record<string, string> | undefined {
+    const fits = (value: unknown): value is Record<string, string> =>
+      isObject(value) && Object.values(value).every(isText)
+    return this.#typed(name, 'an object of strings', fits)
+  }
+
+  object(name: string): Fields | undefined {
+    const value = this.raw(name)
+    return value === undefined ? undefined : new Fields(value, this.#nameOf(name))
+  }
+
+  objects(name: string): Fields[] | undefined {
+    const list = this.#typed(name, 'a list', (value): value is unknown[] => Array.isArray(value))
+    return list?.map((value, at) => new Fields(value, `${this.#nameOf(name)}[${at}]`))
+  }
+
+  /** Refuses the first field that no method has read. */
+  refuseUnread(): void {
+    for (const key of this.#unread.values()) {
+      const field = this.#nameOf(key.slice(0, SHOWN_MAX_LENGTH))
+      const message = `Request decode failed: unknown field ${JSON.stringify(field)}; omit it.`
+      throw invalidArgument(message, { field })
+    }
+  }
+
+  #typed<T>(name: string, type: string, fits: (value: unknown) => value is T): T | undefined {
+    const value = this.raw(name)
+    if (value === undefined || fits(value)) return value
+    throw wrongType(this.#nameOf(name), type)
+  }
+
+  #nameOf(name: string): string {
+    return this.#path === '' ? name : `${this.#path}.${name}`
+  }
+}
+
+function fold(key: string): string {
+  const lower = key.toLowerCase()
+  return lower.includes('_') ? lower.replaceAll('_', '') : lower
+}
+
+function isText(value: unknown): value is string {
+  return typeof value === 'string'
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+function wrongType(field: string, type: string): RegistryError {
+  return invalidArgument(`Request decode failed: ${field} must be ${type}.`, { field })
+}

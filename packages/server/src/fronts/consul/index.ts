@@ -1,0 +1,36 @@
+/**
+ * The HTTP API of Consul, under `/v1`, for its existing clients. `docs/reference/consul.md` lists the
+ * differences from the original.
+ *
+ * @module
+ */
+
+import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
+import { answerFailures } from '../shared/answer-failures.ts'
+import { sendFailure } from './answers.ts'
+import type { ConsulOptions } from './options.ts'
+import { refuseOtherRoutes } from './refusals.ts'
+
+export { isConsulUrl, sendFailure as sendConsulFailure } from './answers.ts'
+
+export const consulRoutes: FastifyPluginAsync<ConsulOptions> = async (app, options) => {
+  await app.register(
+    async (api) => {
+      takeBytes(api)
+      answerFailures(api, {
+        ...options,
+        answer: (reply, { failure }) => sendFailure(reply, failure),
+      })
+      refuseOtherRoutes(api)
+    },
+    { prefix: '/v1' },
+  )
+}
+
+/** Clients send JSON with any content type. Handlers get a buffer, or undefined without a body. */
+function takeBytes(api: FastifyInstance): void {
+  api.removeAllContentTypeParsers()
+  api.addContentTypeParser<Buffer>('*', { parseAs: 'buffer' }, (_request, bytes, done) => {
+    done(null, bytes)
+  })
+}

@@ -1,0 +1,85 @@
+/**
+ * The query of a request. Like Consul, it takes the first of repeated values and ignores unknown names.
+ *
+ * @module
+ */
+
+import { invalidArgument } from '@rollcall/protocol'
+import type { PlainRequest } from '../../http/frequent-calls.ts'
+import { unsupported } from './answers.ts'
+import { durationMsOf } from './durations.ts'
+
+/** The name of the only data centre. It is the same on all nodes, since clients change nodes. */
+export const DATACENTER = 'dc1'
+
+const WAIT_DEFAULT_MS = 300_000
+const WAIT_MAX_MS = 600_000
+const TRUE = /^(?:|1|t|T|true|True|TRUE)$/
+const FALSE = /^(?:0|f|F|false|False|FALSE)$/
+
+type Asking = Pick<PlainRequest, 'url' | 'operations'>
+
+export class Query {
+  /** The index that the client has; 0 if the request does not block. */
+  readonly index: number
+  readonly waitMs: number
+  readonly #values: URLSearchParams | undefined
+
+  /** Throws `invalid_argument`, also for another data centre, namespace, partition or peer. */
+  constructor({ url, operations }: Asking) {
+    const at = url.indexOf('?')
+    this.#values = at === -1 ? undefined : new URLSearchParams(url.slice(at + 1))
+    this.index = indexIn(this.text('index'))
+    const wait = this.text('wait')
+    const waitMs = wait === '' ? 0 : durationMsOf('wait', wait)
+    this.waitMs = waitMs === 0 ? WAIT_DEFAULT_MS : Math.min(waitMs, WAIT_MAX_MS)
+    if (this.#values) this.#check(operations)
+  }
+
+  /** Whether the name is present, with any value. Consul reads `recurse`, `keys` and `raw` so. */
+  has(name: string): boolean {
+    return this.#values?.has(name) === true
+  }
+
+  /** Returns the empty text for a missing name. */
+  text(name: string): string {
+    return this.#values?.get(name) ?? ''
+  }
+
+  all(name: string): string[] {
+    return this.#values?.getAll(name) ?? []
+  }
+
+  /** A name without a value is true. Throws `invalid_argument`. */
+  flag(name: string): boolean {
+    if (!this.has(name) || FALSE.test(this.text(name))) return false
+    if (TRUE.test(this.text(name))) return true
+    throw invalidArgument(`Invalid value for ?${name}; use true or false.`, { field: name })
+  }
+
+  #check(operations: Asking['operations']): void {
+    checkDatacenter(this.text('dc'), operations)
+    for (const name of ['ns', 'partition']) {
+      if (['', 'default'].includes(this.text(name))) continue
+      throw unsupported("Consul's namespaces and partitions", `omit ?${name}`)
+    }
+    for (const name of ['peer', 'sameness-group']) {
+      if (this.text(name) !== '') throw unsupported("Consul's peers", `omit ?${name}`)
+    }
+    if (this.has('consistent') && (this.has('stale') || this.has('cached'))) {
+      throw invalidArgument('?consistent conflicts with ?stale and ?cached; send only one.')
+    }
+  }
+}
+
+/** Accepts no name, `dc1`, and the zone of the node. Throws `invalid_argument`. */
+export function checkDatacenter(name: string, { instances }: Asking['operations']): void {
+  if (name === '' || name === DATACENTER || name === instances.place.zone) return
+  throw unsupported('other data centres', `omit the data centre, or use "${DATACENTER}"`)
+}
+
+/** An index above 2^53 is none of ours, so its exact value does not matter. */
+function indexIn(text: string): number {
+  if (/^\d{0,20}$/.test(text)) return Math.min(Number(text), Number.MAX_SAFE_INTEGER)
+  throw invalidArgument('Invalid index; send the value of "X-Consul-Index".', { field: 'index' })
+}
