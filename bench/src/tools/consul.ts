@@ -4,19 +4,17 @@
  * @module
  */
 
-import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { createServer, type AddressInfo } from 'node:net'
-import { promisify } from 'node:util'
 import { Child, freePort, until, type Core } from '@rollcall/runtime/testing'
+import { findProgram } from './conda.ts'
 import { Leftovers } from './leftovers.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
-const PROGRAM = process.env['ROLLCALL_BENCH_CONSUL'] ?? 'consul'
 const READY_WITHIN_MS = 60_000
 
 export const CONSUL_ADVICE =
-  'Consul is not on the PATH. Install it, for example from conda-forge, or name the program in ROLLCALL_BENCH_CONSUL.'
+  'Consul is not on the PATH. Install it or micromamba, which gets it from conda-forge, or name the program in ROLLCALL_BENCH_CONSUL.'
 
 /** A running Consul. Disposing of it kills the process and removes its data. */
 export interface Consul extends AsyncDisposable {
@@ -25,10 +23,9 @@ export interface Consul extends AsyncDisposable {
   readonly pid: number
 }
 
-/** Returns undefined if Consul is not installed. */
+/** Returns undefined if Consul cannot be had. */
 export async function consulVersion(): Promise<string | undefined> {
-  const found = await promisify(execFile)(PROGRAM, ['version']).catch(() => undefined)
-  return /\d+\.\d+\.\d+/.exec(found?.stdout ?? '')?.[0]
+  return (await findProgram('consul').catch(() => undefined))?.version
 }
 
 /** Waits until the member leads. `settings` are added to its configuration. */
@@ -59,7 +56,8 @@ export async function startConsul(
     log_level: 'err',
   }
   const args = ['agent', '-hcl', JSON.stringify(config)]
-  const child = started.use(new Child({ program: PROGRAM, args, core }))
+  const { path: program } = await findProgram('consul')
+  const child = started.use(new Child({ program, args, core }))
   const url = `http://127.0.0.1:${ports.http}`
   const leads = async (): Promise<true | undefined> => {
     if (child.hasEnded) return true

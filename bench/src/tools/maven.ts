@@ -1,0 +1,47 @@
+/**
+ * Builds a small Java program of this checkout in `.cache/java`, with jars from Maven Central.
+ *
+ * @module
+ */
+
+import { execFile } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { mkdir, mkdtemp, readdir, readFile, rename, rm } from 'node:fs/promises'
+import { basename, join } from 'node:path'
+import { promisify } from 'node:util'
+import { CACHE } from './paths.ts'
+
+/**
+ * Returns the class path of a folder with a `pom.xml` and Java files. `options` are Maven's, such
+ * as `-Pprofile`. Builds only if the files or the options have changed.
+ */
+export async function buildJava(source: string, options: readonly string[] = []): Promise<string> {
+  const files = (await readdir(source)).sort().map((name) => join(source, name))
+  const hash = createHash('sha256').update(options.join(' '))
+  for (const file of files) hash.update(await readFile(file))
+  const folder = join(CACHE, 'java', `${basename(source)}-${hash.digest('hex').slice(0, 12)}`)
+  if (!existsSync(folder)) {
+    await mkdir(join(CACHE, 'java'), { recursive: true })
+    const fresh = await mkdtemp(`${folder}.new-`)
+    try {
+      const jars = ['dependency:copy-dependencies', `-DoutputDirectory=${fresh}/jars`]
+      await run('mvn', ['-B', '-q', '-f', join(source, 'pom.xml'), ...options, ...jars])
+      const java = files.filter((file) => file.endsWith('.java'))
+      await run('javac', ['-parameters', '-cp', `${fresh}/jars/*`, '-d', `${fresh}/own`, ...java])
+      // Another process may have built the same meanwhile.
+      if (!existsSync(folder)) await rename(fresh, folder)
+    } finally {
+      await rm(fresh, { recursive: true, force: true })
+    }
+  }
+  return `${folder}/own:${folder}/jars/*`
+}
+
+async function run(program: string, args: readonly string[]): Promise<void> {
+  await promisify(execFile)(program, args).catch((cause: { code?: unknown; stdout?: string }) => {
+    const isMissing = cause.code === 'ENOENT'
+    const why = isMissing ? 'Install Maven and a JDK of version 17 or later.' : cause.stdout
+    throw new Error(`Could not run ${program}. ${why}`, { cause })
+  })
+}
