@@ -1,0 +1,189 @@
+/**
+ * Any instance as Consul's node, service and checks, without their indexes. Pure.
+ *
+ * @module
+ */
+
+import { isIP } from 'node:net'
+import { CHECKS_METADATA_KEY, originalName } from '@rollcall/protocol'
+import { statusOverride, type ShownInstance } from '../../operations/index.ts'
+import {
+  MAINTENANCE_KEY,
+  registrationIn,
+  type CheckStatus,
+  type KeptCheck,
+  type Registration,
+} from './registration.ts'
+
+type Texts = Readonly<Record<string, string>>
+type Content = ShownInstance['record']['content']
+
+export interface ConsulNode {
+  readonly ID: string
+  readonly Node: string
+  readonly Address: string
+  readonly Datacenter: string
+  readonly TaggedAddresses: Texts | null
+  readonly Meta: Texts | null
+}
+
+export interface ConsulService {
+  readonly ID: string
+  readonly Service: string
+  readonly Tags: readonly string[]
+  readonly Address: string
+  readonly TaggedAddresses?: NonNullable<Registration['tagged']>
+  readonly Meta: Texts
+  readonly Port: number
+  readonly Weights: { readonly Passing: number; readonly Warning: number }
+  readonly EnableTagOverride: boolean
+}
+
+export interface ConsulCheck {
+  readonly Node: string
+  readonly CheckID: string
+  readonly Name: string
+  readonly Status: CheckStatus
+  readonly Notes: string
+  readonly Output: string
+  readonly ServiceID: string
+  readonly ServiceName: string
+  readonly ServiceTags: readonly string[]
+  readonly Type: string
+  readonly Definition: Readonly<Record<string, never>>
+}
+
+export interface ConsulEntry {
+  readonly Node: ConsulNode
+  readonly Service: ConsulService
+  /** The check of the node comes first. A node of `catalog/register` has none. */
+  readonly Checks: readonly ConsulCheck[]
+}
+
+export interface EntryOptions {
+  readonly datacenter: string
+  /** Where an instance of another protocol listens. An IPv6 host has no brackets. */
+  readonly endpoint?: { readonly host: string; readonly port: number } | undefined
+}
+
+type CheckState = Pick<ConsulCheck, 'CheckID' | 'Name' | 'Status'> & Partial<ConsulCheck>
+
+export const MAINTENANCE_CHECK = '_service_maintenance:'
+const NO_REASON = 'The instance is drained, and no reason was given.'
+const SERF_HEALTH: CheckState = {
+  CheckID: 'serfHealth',
+  Name: 'Serf Health Status',
+  Status: 'passing',
+  Output: 'Agent alive and reachable',
+  ServiceID: '',
+  ServiceName: '',
+  ServiceTags: [],
+}
+
+export function entryOf(instance: ShownInstance, options: EntryOptions): ConsulEntry {
+  const registration = registrationIn(instance.record.content.foreign) ?? asIf(instance, options)
+  const service = serviceOf(instance, registration)
+  const states = [
+    ...(registration.via === 'catalog' ? [] : [SERF_HEALTH]),
+    ...statesOf(instance, registration, service.Service),
+  ]
+  const checks = states.map((state) => ({
+    Node: registration.node,
+    Notes: '',
+    Output: '',
+    ServiceID: service.ID,
+    ServiceName: service.Service,
+    ServiceTags: service.Tags,
+    Type: '',
+    Definition: {},
+    ...state,
+  }))
+  return { Node: nodeOf(registration, options.datacenter), Service: service, Checks: checks }
+}
+
+/** The registration that an instance of another protocol would have. */
+function asIf({ id: stored, record }: ShownInstance, { endpoint }: EntryOptions): Registration {
+  const id = originalName(stored)
+  const address = endpoint?.host ?? record.content.hostname
+  return {
+    id,
+    node: address === '' ? id : address,
+    nodeAddress: address,
+    address,
+    port: endpoint?.port ?? 0,
+    checks: [{ id: `service:${id}`, type: 'ttl' }],
+  }
+}
+
+function nodeOf(registration: Registration, datacenter: string): ConsulNode {
+  const { node, nodeAddress: address = node, nodeId = '', nodeTagged, nodeMeta } = registration
+  const isAgent = registration.via !== 'catalog'
+  const tagged = taggedAs(address, address)
+  return {
+    ID: nodeId,
+    Node: node,
+    Address: address,
+    Datacenter: datacenter,
+    TaggedAddresses: isAgent ? { lan: address, wan: address, ...tagged } : (nodeTagged ?? null),
+    Meta: isAgent ? {} : (nodeMeta ?? null),
+  }
+}
+
+function serviceOf({ service, record }: ShownInstance, registration: Registration): ConsulService {
+  const { tags, metadata, weight } = record.content
+  const { [CHECKS_METADATA_KEY]: _checks, [MAINTENANCE_KEY]: _reason, ...meta } = metadata
+  const { id, address = '', port = 0, via } = registration
+  const tagged = {
+    ...(via !== 'catalog' && taggedAs(address, { Address: address, Port: port })),
+    ...registration.tagged,
+  }
+  return {
+    ID: id,
+    Service: originalName(service.name),
+    Tags: tags,
+    Address: address,
+    ...(Object.keys(tagged).length > 0 && { TaggedAddresses: tagged }),
+    Meta: meta,
+    Port: port,
+    Weights: { Passing: Math.round(weight), Warning: registration.warningWeight ?? 1 },
+    EnableTagOverride: registration.tagOverride ?? false,
+  }
+}
+
+/** The tagged addresses that an agent derives from an IP address. */
+function taggedAs<T>(address: string, value: T): Record<string, T> {
+  const version = isIP(address)
+  return version === 0 ? {} : { [`lan_ipv${version}`]: value, [`wan_ipv${version}`]: value }
+}
+
+function statesOf(
+  { record }: ShownInstance,
+  registration: Registration,
+  name: string,
+): CheckState[] {
+  const { id, checks = [] } = registration
+  const override = statusOverride(record)
+  const states = checks.map((check): CheckState => ({
+    CheckID: check.id,
+    Name: check.name ?? `Service '${name}' check`,
+    Notes: check.notes ?? '',
+    Type: check.type ?? '',
+    ...(override === 'up' ? { Status: 'passing' } : resultOf(check, record.content)),
+  }))
+  const isWithdrawn = override === undefined && record.content.status === 'out_of_service'
+  if (isWithdrawn || (override !== undefined && override !== 'up')) {
+    const reason = record.content.metadata[MAINTENANCE_KEY] ?? ''
+    states.push({
+      CheckID: MAINTENANCE_CHECK + id,
+      Name: 'Service Maintenance Mode',
+      Status: 'critical',
+      Notes: reason === '' ? NO_REASON : reason,
+    })
+  }
+  return states
+}
+
+function resultOf(check: KeptCheck, content: Content): Pick<ConsulCheck, 'Status' | 'Output'> {
+  if (check.status) return { Status: check.status, Output: check.output ?? '' }
+  return { Status: content.status === 'up' ? 'passing' : 'critical', Output: content.statusReason }
+}

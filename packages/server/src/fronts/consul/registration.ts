@@ -1,0 +1,63 @@
+/**
+ * What a registration through Consul's API keeps in the fact `foreign`. Fields with their default
+ * are omitted, since every node holds this text for every instance.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { foreignFields } from '../shared/foreign-fact.ts'
+import { compile } from '../shared/validation.ts'
+
+export const CHECK_STATUSES = ['passing', 'warning', 'critical'] as const
+export type CheckStatus = (typeof CHECK_STATUSES)[number]
+
+/** The metadata that marks a drain as maintenance. Its value is the reason. */
+export const MAINTENANCE_KEY = 'rollcall.maintenance'
+
+const Text = Type.Optional(Type.String())
+const Texts = Type.Optional(Type.Record(Type.String(), Type.String()))
+
+const KeptCheck = Type.Object({
+  id: Type.String(),
+  name: Text,
+  notes: Text,
+  /** Omitted for a check of `catalog/register` that nothing runs. Only that has the fields below. */
+  type: Type.Optional(Type.Enum(['http', 'tcp', 'grpc', 'ttl'])),
+  status: Type.Optional(Type.Enum([...CHECK_STATUSES])),
+  output: Text,
+})
+export type KeptCheck = Static<typeof KeptCheck>
+
+const Registration = Type.Object({
+  id: Type.String(),
+  /** The name of its node: the agent of the caller, or the `Node` of `catalog/register`. */
+  node: Type.String(),
+  /** Default: `node`. */
+  nodeAddress: Text,
+  /** `proxy`: the caller is unknown, and `node` is the host of the service. */
+  via: Type.Optional(Type.Enum(['proxy', 'catalog'])),
+  nodeId: Text,
+  nodeMeta: Texts,
+  nodeTagged: Texts,
+  address: Text,
+  port: Type.Optional(Type.Integer()),
+  tagged: Type.Optional(
+    Type.Record(Type.String(), Type.Object({ Address: Type.String(), Port: Type.Integer() })),
+  ),
+  warningWeight: Type.Optional(Type.Integer()),
+  tagOverride: Type.Optional(Type.Boolean()),
+  /** Those with a `type` are in the order of the checks of the definition. */
+  checks: Type.Optional(Type.Array(KeptCheck)),
+  /** Other agents that have or had a service with this id. `true`: too many to name. */
+  others: Type.Optional(Type.Union([Type.Array(Type.String()), Type.Literal(true)])),
+})
+export type Registration = Static<typeof Registration>
+
+const validate = compile({ schema: Registration })
+
+/** Returns undefined for an instance of another protocol, and for a fact that is not valid. */
+export function registrationIn(foreign: string): Registration | undefined {
+  const fields = foreignFields('consul', foreign)
+  return fields && validate(fields) === true ? (fields as Registration) : undefined
+}
