@@ -8,11 +8,16 @@ import { LIMITS } from '@rollcall/protocol'
 import type { Timing } from './plan.ts'
 import type { Problem } from './problem.ts'
 
-export type Health =
-  { readonly status: 'up' } | { readonly status: 'starting' | 'down'; readonly reason: string }
+export type Health = (
+  | { readonly status: 'up'; readonly warning?: string }
+  | { readonly status: 'starting' | 'down'; readonly reason: string }
+) & {
+  /** The health of each check, where that is asked for. */
+  readonly parts?: readonly Health[] | undefined
+}
 
 const UP: Health = { status: 'up' }
-export const UNCHECKED: Health = { status: 'starting', reason: 'the first check has not ended' }
+export const UNCHECKED = { status: 'starting', reason: 'the first check has not ended' } as const
 
 /** The health that follows from one check. */
 export interface Standing {
@@ -30,11 +35,12 @@ export function afterResult(
   if (problem?.isOwnFault === true) return before
   const { health } = before
   const against = before.against + 1
-  if (!problem) {
+  const reason = problem?.reason.slice(0, LIMITS.statusReasonMaxLength) ?? ''
+  if (!problem || problem.isWarning === true) {
     const isTooEarly = health.status === 'down' && against < successes
-    return isTooEarly ? { health, against } : { health: UP, against: 0 }
+    if (isTooEarly) return { health, against }
+    return { health: problem ? { status: 'up', warning: reason } : UP, against: 0 }
   }
-  const reason = problem.reason.slice(0, LIMITS.statusReasonMaxLength)
   if (health.status === 'down' || against >= failures) {
     return { health: { status: 'down', reason }, against: 0 }
   }
@@ -48,7 +54,10 @@ export function worstOf(healths: readonly Health[]): Health {
 }
 
 export function isSameHealth(a: Health, b: Health): boolean {
-  return a.status === 'up' || b.status === 'up'
-    ? a.status === b.status
-    : a.status === b.status && a.reason === b.reason
+  if (a.status !== b.status || textOf(a) !== textOf(b)) return false
+  return a.parts?.every((part, at) => isSameHealth(part, b.parts?.[at] ?? b)) ?? true
+}
+
+function textOf(health: Health): string | undefined {
+  return health.status === 'up' ? health.warning : health.reason
 }

@@ -17,6 +17,8 @@ const PROTOCOL = 'HTTP/'
 const HEAD_END = /\r?\n\r?\n/
 const STATUS_LINE = /^HTTP\/1\.\d (\d{3})(?![^ \r\n])/
 const LOCATION = /\nlocation:([^\r\n]*)/i
+/** With these, a body could be read as a second request. */
+const FRAMING = /^(?:connection|content-length|transfer-encoding)$/i
 
 export interface HttpAnswer {
   readonly status: number
@@ -24,12 +26,11 @@ export interface HttpAnswer {
 }
 
 /** Resolves with the head of the answer. The body is not looked at. */
-export function get(
+export function send(
   socket: Socket,
   subject: NetworkSubject,
   attempt: Attempt,
 ): Promise<HttpAnswer> {
-  const host = subject.name ?? authorityOf(subject).replace(subject.isTls ? /:443$/ : /:80$/, '')
   return attempt.wait((resolve, reject) => {
     let text = ''
     const onEnd = (): void => reject(Object.assign(new Error('no answer'), { code: 'ECONNRESET' }))
@@ -43,10 +44,21 @@ export function get(
       else resolve(answer)
     }
     socket.on('data', onData).on('end', onEnd).on('error', reject)
-    socket.write(
-      `GET ${subject.path} HTTP/1.1\r\nHost: ${host}\r\nUser-Agent: ${USER_AGENT}\r\nAccept: */*\r\nConnection: close\r\n\r\n`,
-    )
+    socket.write(requestText(subject))
   })
+}
+
+function requestText(subject: NetworkSubject): string {
+  const { method = 'GET', headers = [], body = '' } = subject.http ?? {}
+  const host = subject.name ?? authorityOf(subject).replace(subject.isTls ? /:443$/ : /:80$/, '')
+  const given = headers.filter(([name]) => !FRAMING.test(name))
+  const defaults = Object.entries({ Host: host, 'User-Agent': USER_AGENT, Accept: '*/*' }).filter(
+    ([name]) => !given.some(([other]) => other.toLowerCase() === name.toLowerCase()),
+  )
+  const lines = [...defaults, ...given].map(([name, value]) => `${name}: ${value}\r\n`).join('')
+  const hasBody = body !== '' || ['POST', 'PUT', 'PATCH'].includes(method)
+  const length = hasBody ? `Content-Length: ${Buffer.byteLength(body)}\r\n` : ''
+  return `${method} ${subject.path} HTTP/1.1\r\n${lines}${length}Connection: close\r\n\r\n${body}`
 }
 
 /** Skips interim answers. Returns undefined while the head is incomplete. */

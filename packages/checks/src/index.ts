@@ -5,7 +5,14 @@
  */
 
 export { planCheck, type CommandCheck, type PlannedCheck, type Timing } from './plan.ts'
-export { afterResult, isSameHealth, UNCHECKED, type Health, type Standing } from './health.ts'
+export {
+  afterResult,
+  isSameHealth,
+  UNCHECKED,
+  worstOf,
+  type Health,
+  type Standing,
+} from './health.ts'
 export { Prober, type ProbeOptions, type ProbeRules } from './prober.ts'
 export { authorityOf } from './connection.ts'
 export { problemOfError, type Problem } from './problem.ts'

@@ -24,7 +24,19 @@ export interface CommandCheck extends Partial<Timing> {
   readonly variables?: Readonly<Record<string, string>>
 }
 
+/** How an HTTP check differs from a plain `GET`. Its texts must be valid in a request. */
+export interface HttpOptions {
+  readonly method?: string
+  /** Names and values. They may be secret. */
+  readonly headers?: readonly (readonly [string, string])[]
+  readonly body?: string
+  /** The status that is a warning instead of a failure. */
+  readonly warningStatus?: number
+  readonly followsRedirects?: boolean
+}
+
 export interface NetworkSubject extends Endpoint {
+  readonly http?: HttpOptions | undefined
   /** Replaces `host` in the request and for the certificate. */
   readonly name?: string | undefined
   readonly skipVerify?: boolean | undefined
@@ -39,12 +51,20 @@ export interface PlannedCheck extends Timing {
 }
 
 /** `address` is the first address of the instance. Throws `invalid_argument`. */
-export function planCheck(check: Check | CommandCheck, address: string | undefined): PlannedCheck {
+export function planCheck(
+  check: (Check & Pick<NetworkSubject, 'http'>) | CommandCheck,
+  address: string | undefined,
+): PlannedCheck {
   return {
     subject:
       check.target === undefined
         ? { kind: 'command', ...check }
-        : { ...endpointOf(check.target, address), name: check.host, skipVerify: check.skipVerify },
+        : {
+            ...endpointOf(check.target, address),
+            name: check.host,
+            skipVerify: check.skipVerify,
+            http: check.http,
+          },
     intervalMs: check.intervalMs ?? CHECK_DEFAULTS.intervalMs,
     timeoutMs: check.timeoutMs ?? CHECK_DEFAULTS.timeoutMs,
     failures: check.failures ?? CHECK_DEFAULTS.failures,

@@ -12,8 +12,8 @@ import { runCommand } from './command.ts'
 import { authorityOf, connectToOne, discard, secure } from './connection.ts'
 import { askHealth } from './grpc.ts'
 import { HostNames, systemLookup, type Lookup } from './host-names.ts'
-import { get } from './http.ts'
-import type { NetworkSubject, PlannedCheck } from './plan.ts'
+import { send } from './http.ts'
+import type { HttpOptions, NetworkSubject, PlannedCheck } from './plan.ts'
 import { problem, problemOfError, type Problem } from './problem.ts'
 
 const REDIRECTS_MAX = 20
@@ -122,15 +122,18 @@ export class Prober {
     subject: NetworkSubject,
     run: Run,
   ): Promise<Problem | undefined> {
-    const { status, location } = await get(socket, subject, run.attempt)
+    const { status, location } = await send(socket, subject, run.attempt)
     if (status >= 200 && status < 300) return undefined
     const answers = `${run.shown} answers ${status}`
+    if (status === subject.http?.warningStatus) return { ...problem(answers), isWarning: true }
     if (!REDIRECT_STATUSES.has(status) || location === undefined) return problem(answers)
-    if (run.followsRedirects !== true) return problem(`${answers}, and redirects are not followed`)
+    const follows = subject.http?.followsRedirects ?? run.followsRedirects
+    if (follows !== true) return problem(`${answers}, and redirects are not followed`)
     const next = redirected(subject, location)
     if (!next) return problem(`${answers}, with a location that is no HTTP URL`)
     if (run.redirects === REDIRECTS_MAX) return problem(`${run.shown} redirects without end`)
-    return await this.#call(next, { ...run, redirects: run.redirects + 1 })
+    const http = subject.http && httpAfter(status, subject, next)
+    return await this.#call({ ...next, http }, { ...run, redirects: run.redirects + 1 })
   }
 }
 
@@ -138,6 +141,13 @@ function shownUrl(subject: NetworkSubject): string {
   const { kind, isTls, path } = subject
   const shownPath = kind === 'grpc' && path !== '' ? `/${path}` : path.replace(/\?.*/s, '')
   return `${kind}${isTls ? 's' : ''}://${authorityOf(subject)}${shownPath}`
+}
+
+/** Headers and body may be secret, so only the same server gets them. */
+function httpAfter(status: number, from: NetworkSubject, to: NetworkSubject): HttpOptions {
+  const { method = 'GET', headers = [], body = '', ...rest } = from.http ?? {}
+  if (to.host !== from.host || to.port !== from.port || to.isTls !== from.isTls) return rest
+  return status >= 307 ? { ...rest, method, headers, body } : { ...rest, headers }
 }
 
 function redirected(from: NetworkSubject, location: string): NetworkSubject | undefined {

@@ -13,6 +13,8 @@ export interface Problem {
   readonly isClosed: boolean
   /** This process lacks sockets or memory, which says nothing about the target. */
   readonly isOwnFault?: boolean
+  /** The target works, and asks for less load. */
+  readonly isWarning?: boolean
 }
 
 const OWN_FAULTS = new Set(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM', 'EAGAIN'])

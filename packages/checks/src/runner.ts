@@ -30,6 +30,8 @@ export interface RunnerOptions<Key> {
 export interface CheckOptions extends ProbeRules {
   /** The health until the results differ, such as the one that another node has found. */
   readonly from?: Health | undefined
+  /** Whether the health has `parts`, so that a change of any check is a change. */
+  readonly hasParts?: boolean
 }
 
 interface Repeated {
@@ -42,6 +44,7 @@ interface Entry<Key> {
   readonly key: Key
   readonly text: string
   readonly checks: readonly Repeated[]
+  readonly hasParts: boolean
   options: ProbeOptions
   health: Health
 }
@@ -57,7 +60,8 @@ export class CheckRunner<Key> {
   }
 
   /** The same checks keep their timers and results. Others start from the present health. */
-  set(key: Key, planned: readonly PlannedCheck[], { from, ...rules }: CheckOptions = {}): void {
+  set(key: Key, planned: readonly PlannedCheck[], checkOptions: CheckOptions = {}): void {
+    const { from, hasParts = false, ...rules } = checkOptions
     const options = { ...rules, signal: this.#closing.signal }
     if (options.signal.aborted) return
     const text = JSON.stringify(planned)
@@ -67,9 +71,12 @@ export class CheckRunner<Key> {
       return
     }
     this.delete(key)
-    const standing = { health: from ?? before?.health ?? UNCHECKED, against: 0 }
-    const checks = planned.map((check) => ({ check, standing, cancel: () => {} }))
-    const entry = { key, text, checks, options, health: healthOf(checks) }
+    const first: Health = from ?? before?.health ?? UNCHECKED
+    const checks = planned.map((check, at) => {
+      const standing = { health: first.parts?.[at] ?? first, against: 0 }
+      return { check, standing, cancel: () => {} }
+    })
+    const entry = { key, text, checks, hasParts, options, health: healthOf(checks, hasParts) }
     this.#entries.set(key, entry)
     for (const repeated of checks)
       this.#schedule(entry, repeated, this.#firstWaitMs(repeated.check))
@@ -111,13 +118,14 @@ export class CheckRunner<Key> {
     if (this.#entries.get(entry.key) !== entry) return
     repeated.standing = afterResult(repeated.standing, problem, check)
     this.#schedule(entry, repeated, startedMs + check.intervalMs - clock.monotonicMs())
-    const health = healthOf(entry.checks)
+    const health = healthOf(entry.checks, entry.hasParts)
     if (isSameHealth(health, entry.health)) return
     entry.health = health
     onChange(entry.key, health)
   }
 }
 
-function healthOf(checks: readonly Repeated[]): Health {
-  return worstOf(checks.map(({ standing }) => standing.health))
+function healthOf(checks: readonly Repeated[], hasParts: boolean): Health {
+  const parts = checks.map(({ standing }) => standing.health)
+  return hasParts ? { ...worstOf(parts), parts } : worstOf(parts)
 }

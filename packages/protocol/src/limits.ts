@@ -41,6 +41,8 @@ export const LIMITS = {
   checkTimeoutMinMs: 100,
   checkTimeoutMaxMs: 60_000,
   checkThresholdMax: 100,
+  /** The note of a check that an instance reports itself. */
+  checkOutputMaxLength: 256,
   heartbeatsMax: 10_000,
   registrationsMax: 1_000,
   pageDefault: 100,

@@ -86,6 +86,11 @@ export type { SentinelRecord } from './sentinel/sentinel-record.ts'
 export type { StoredMachine } from './sentinel/sentinel-table.ts'
 export type { HeldKey } from './view/kv-table.ts'
 export { Slices } from './engine/slices.ts'
-export type { Definition, Edits } from './definitions/definition-record.ts'
+export {
+  Definition,
+  type CalledCheck,
+  type Edits,
+  type ReportedCheck,
+} from './definitions/definition-record.ts'
 export type { StoredDefinition } from './definitions/definition-table.ts'
 export type { Definitions } from './definitions/definitions.ts'

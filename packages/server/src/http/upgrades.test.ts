@@ -85,7 +85,11 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
         metrics: () => expect.unreachable(),
       },
       sentinelMachines: { show: () => expect.unreachable(), held: () => expect.unreachable() },
-      persistent: { register: () => expect.unreachable() },
+      persistent: {
+        register: () => expect.unreachable(),
+        report: () => 'unknown',
+        bodyOf: () => undefined,
+      },
       coordinator: {
         node: undefined,
         planOf: () => expect.unreachable(),

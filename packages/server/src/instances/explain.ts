@@ -143,7 +143,7 @@ function whoSetStatus(record: LiveRecord): string {
     return `${who} has overridden the status of its client`
   }
   const { statusReason, persistence } = record.content
-  if (persistence && persistence.checker !== 'none') return statusReason
+  if (persistence && (persistence.checker !== 'none' || persistence.checks)) return statusReason
   return statusReason === '' ? 'its client set it' : `its client ${reasonText(statusReason)}`
 }
 
@@ -151,7 +151,9 @@ function persistenceText({ life, content: { persistence, status } }: LiveRecord)
   if (!persistence) return ''
   const home = `node "${life.home.node}"`
   const texts: Record<Checker, string> = {
-    none: 'has no checks, and stays until it is cancelled',
+    none: persistence.checks
+      ? `and reports its health itself, which ${home} watches`
+      : 'has no checks, and stays until it is cancelled',
     home: `and ${home} checks it`,
     asked: `and its checks fail on ${home}, which waits for a second node to confirm that`,
     second: `and its checks fail on ${home}, ${status === 'up' ? 'but pass' : 'and also'} on node "${persistence.second}"`,

@@ -6,14 +6,14 @@
 
 import { limitExceeded } from '@rollcall/protocol/errors'
 import { claim } from './deadline.ts'
-import type { ShownInstance } from './entry.ts'
+import type { Entry, ShownInstance } from './entry.ts'
 import type { PlaneCore } from './plane-core.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from './record/facts.ts'
 import type { InstanceKey } from './record/instance-key.ts'
 import { contentOf, EMPTY_RECORD, isLive, type InstanceRecord } from './record/record.ts'
 import { CLIENT } from './record/stamp.ts'
 import { admit, checkName } from './register.ts'
-import { renewEntry } from './renew.ts'
+import { extend } from './renew.ts'
 
 export interface PersistentWrite {
   readonly facts: Facts
@@ -33,9 +33,30 @@ export class PersistentRecords {
   /** Removes a definition for a cancel. Returns undefined if there is none. The keeper sets it. */
   undefine: (key: InstanceKey, ifRevision?: number) => Promise<void> | undefined = () => undefined
   readonly #core: PlaneCore
+  /** Not a field of the entry, which would cost memory for every instance. */
+  readonly #reportedAtMs = new WeakMap<Entry, number>()
 
   constructor(core: PlaneCore) {
     this.#core = core
+    core.onReport = (entry, atMs) => {
+      const checks = entry.record.content?.persistence?.checks
+      if (!checks) return
+      this.#reportedAtMs.set(entry, Math.max(atMs, this.#reportedAtMs.get(entry) ?? atMs))
+      if (checks.some(({ isLapsed }) => isLapsed === true)) core.onPersistent(entry)
+    }
+  }
+
+  /** The time of the plane, which excludes stalls. */
+  nowMs(): number {
+    return this.#core.time.nowMs()
+  }
+
+  /** When a client last renewed an instance with checks, and whether all its renewals come here. */
+  renewalsOf(key: InstanceKey): { readonly renewedAtMs: number; readonly isHome: boolean } {
+    const core = this.#core
+    const entry = core.table.find(key)
+    const renewedAtMs = (entry && this.#reportedAtMs.get(entry)) ?? -Infinity
+    return { renewedAtMs, isHome: entry !== undefined && core.isServing && core.isHome(entry) }
   }
 
   /** Calls `listener` during each change of a record that is or was persistent. It must not write yet. */
@@ -91,7 +112,7 @@ export class PersistentRecords {
     const entry = core.table.find(key)
     if (!entry || !isLive(entry.record)) return
     const nowMs = core.time.nowMs()
-    if (core.isHome(entry)) renewEntry(core, entry, nowMs)
+    if (core.isHome(entry)) extend(core, entry, nowMs)
     else {
       core.renewed(entry, nowMs)
       claim(core, entry)

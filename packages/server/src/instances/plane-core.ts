@@ -98,6 +98,8 @@ export class PlaneCore {
   onStatus: (entry: Entry, before: InstanceStatus | undefined, note?: ChangeNote) => void = () => {}
   /** Like `onChange`, for entries that are or were persistent. */
   onPersistent: (entry: Entry) => void = () => {}
+  /** A client has renewed a persistent entry, here or at a node that has forwarded it. */
+  onReport: (entry: Entry, atMs: number) => void = () => {}
   onZoneWrite: (write: ZoneWrite) => void = () => {}
   /** Oldest first. */
   readonly tombstones = new Set<Entry>()

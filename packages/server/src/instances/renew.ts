@@ -109,6 +109,12 @@ function isLatestContent(
 
 /** Renews a live entry. If this node is not its home, forwards the renewal or claims the entry. */
 export function renewEntry(core: PlaneCore, entry: Entry, nowMs: number): void {
+  if (entry.record.content?.persistence) core.onReport(entry, nowMs)
+  extend(core, entry, nowMs)
+}
+
+/** Like `renewEntry`, but it is no sign of life of a client. */
+export function extend(core: PlaneCore, entry: Entry, nowMs: number): void {
   const { record } = entry
   if (!isLive(record) || !core.isJudged(entry)) return
   noteDirect(entry, nowMs)

@@ -117,5 +117,12 @@ export type {
   ShownInstance,
   Spreading,
 } from '../instances/index.ts'
+export {
+  shownChecks,
+  type CheckStatus,
+  type PersistentBody,
+  type ShownCheck,
+} from '../bridges/index.ts'
+export type { CalledCheck, ReportedCheck } from '../catalog/index.ts'
 export type { ClusterHealth, ClusterNode } from './cluster-view.ts'
 export type { RulesWritten } from '../catalog/index.ts'

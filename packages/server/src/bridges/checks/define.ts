@@ -14,8 +14,20 @@ import {
   shownTarget,
   type RegisterBody,
 } from '@rollcall/protocol'
-import type { Definition } from '../../catalog/index.ts'
+import { Compile, type Validator } from 'typebox/compile'
+import { Definition, type CalledCheck, type ReportedCheck } from '../../catalog/index.ts'
 import { isLoopbackIp, type CallRule } from '../../security/index.ts'
+
+/** The native API offers only the fields of `RegisterBody`. */
+export interface PersistentBody extends Omit<RegisterBody, 'checks'> {
+  /** The checks that the nodes call. Times and thresholds are moved into their bounds. */
+  readonly checks?: CalledCheck[]
+  /** The checks that the instance reports itself. A short ttl is raised. */
+  readonly reported?: ReportedCheck[]
+  readonly foreign?: string
+}
+
+let validator: Validator | undefined
 
 export interface Surroundings {
   readonly rule: CallRule
@@ -31,10 +43,13 @@ export function isDefinition({ persistent, checks, removeAfterDownMs }: Register
 }
 
 /** Rejects with `invalid_argument`, `limit_exceeded`, or `forbidden` for an address. */
-export async function define(body: RegisterBody, surroundings: Surroundings): Promise<Definition> {
+export async function define(
+  body: PersistentBody,
+  surroundings: Surroundings,
+): Promise<Definition> {
   checkFields(body)
-  const { session: _session, persistent: _persistent, checks = [], ...facts } = body
-  if (checks.length === 0) return asStored(facts)
+  const { checks, ...facts } = asStored(body)
+  if (!checks) return facts
   const { rule, from, addressesOf } = surroundings
   const origin = rule.originOf(from)
   const endpoints = checks.map(({ target }) => ({
@@ -50,10 +65,13 @@ export async function define(body: RegisterBody, surroundings: Surroundings): Pr
       return allowed.some(isLoopbackIp)
     }),
   )
-  return asStored({ ...facts, checks, origin, callsLoopback: areLoopback.includes(true) })
+  return { ...facts, checks, origin: asJson(origin), callsLoopback: areLoopback.includes(true) }
 }
 
-function checkFields({ persistent, checks = [], removeAfterDownMs, status }: RegisterBody): void {
+function checkFields(body: PersistentBody): void {
+  const { persistent, removeAfterDownMs, status } = body
+  const checks = [...(body.checks ?? []), ...(body.reported ?? [])]
+  const keys = checks.flatMap(({ key }) => key ?? [])
   if (persistent !== true) {
     const message =
       'The nodes check and remove only persistent instances. Set "persistent", or omit "checks" and "removeAfterDownMs".'
@@ -61,6 +79,9 @@ function checkFields({ persistent, checks = [], removeAfterDownMs, status }: Reg
   }
   if (checks.length > LIMITS.checksMax) {
     throw limitExceeded('checks', LIMITS.checksMax, checks.length)
+  }
+  if (keys.length > 0 && new Set(keys).size < checks.length) {
+    throw invalidArgument('Give each check of an instance its own id.', { field: 'checks' })
   }
   if (checks.length === 0 && removeAfterDownMs !== undefined) {
     const message = 'Only checks can find an instance down. Add one, or omit "removeAfterDownMs".'
@@ -72,9 +93,46 @@ function checkFields({ persistent, checks = [], removeAfterDownMs, status }: Reg
   }
 }
 
+/** Refuses what a restore would refuse, since no schema has checked the body of a front. */
+function asStored(body: PersistentBody): Definition {
+  const { session: _session, persistent: _persistent, checks = [], reported = [], ...facts } = body
+  const definition = asJson({
+    ...facts,
+    removeAfterDownMs: within(facts.removeAfterDownMs, LIMITS.checkIntervalMinMs),
+    checks: checks.length > 0 ? checks.map(bounded) : undefined,
+    reported:
+      reported.length > 0
+        ? reported.map((check) => ({ ...check, ttlMs: within(check.ttlMs, LIMITS.ttlMinMs) }))
+        : undefined,
+  })
+  validator ??= Compile(Definition)
+  if (validator.Check(definition)) return definition as Definition
+  const [error] = validator.Errors(definition)
+  const field = error?.instancePath.slice(1) ?? ''
+  throw invalidArgument(`Correct "${field}" of the registration: it ${error?.message}.`, { field })
+}
+
+function bounded(check: CalledCheck): object {
+  return {
+    ...check,
+    intervalMs: within(check.intervalMs, LIMITS.checkIntervalMinMs, LIMITS.checkIntervalMaxMs),
+    timeoutMs: within(check.timeoutMs, LIMITS.checkTimeoutMinMs, LIMITS.checkTimeoutMaxMs),
+    failures: within(check.failures, 1, LIMITS.checkThresholdMax),
+    successes: within(check.successes, 1, LIMITS.checkThresholdMax),
+  }
+}
+
+function within(
+  value: number | undefined,
+  min: number,
+  max = Number.MAX_SAFE_INTEGER,
+): number | undefined {
+  return value === undefined ? undefined : Math.min(max, Math.max(min, Math.ceil(value)))
+}
+
 /** Equal to what the view will have, so that a repeated registration is recognized. */
-function asStored(definition: Definition): Definition {
-  return JSON.parse(JSON.stringify(definition)) as Definition
+function asJson<Value>(value: Value): Value {
+  return JSON.parse(JSON.stringify(value)) as Value
 }
 
 function notCalled(target: string, why: string): RegistryError {

@@ -12,6 +12,7 @@ import type { Catalog, Definition, Definitions, StoredDefinition } from '../../c
 import {
   cancelledRevision,
   isLive,
+  type CheckState,
   type InstanceKey,
   type InstancePlane,
   type InstanceRecord,
@@ -20,9 +21,17 @@ import type { CallRule } from '../../security/index.ts'
 import type { CallingNodes } from '../calls/calling-nodes.ts'
 import { rankFor } from '../calls/division.ts'
 import type { Blindness } from './blindness.ts'
+import { reportedIn, statusOf } from './check-states.ts'
 import { verdictIn } from './listing.ts'
 import { publish } from './publish.ts'
-import { needsSecond, verdictOfFirst, verdictOfSecond, type Verdict } from './verdict.ts'
+import { Silence } from './reports.ts'
+import {
+  confirming,
+  needsSecond,
+  verdictOfFirst,
+  verdictOfSecond,
+  type Verdict,
+} from './verdict.ts'
 
 export interface DutyParts {
   readonly instances: InstancePlane
@@ -31,6 +40,8 @@ export interface DutyParts {
   readonly nodes: CallingNodes
   readonly runner: CheckRunner<Duty>
   readonly blindness: Blindness
+  /** The time of the plane at which a node last came or went. */
+  readonly disturbedAtMs: () => number
   readonly rule: () => CallRule
   readonly clock: Clock
   readonly log: Logger
@@ -65,6 +76,7 @@ export class Duty {
   #cancelled: number | undefined
   /** The definition whose checks run. */
   #running: StoredDefinition | undefined
+  #silence: Silence | undefined
   #isWriting = false
 
   constructor(key: InstanceKey, parts: DutyParts) {
@@ -133,7 +145,8 @@ export class Duty {
       this.#due(nowMs)
     } else if (this.isFirst) {
       const checks = { canCheck, hasSecond: ranks.length > 1, nowMs }
-      this.#keep(stored, this.#verdict(stored, published, checks), nowMs)
+      const called = this.#verdict(stored, published, checks)
+      this.#keep(stored, { ...called, reported: this.#reported(stored, record, nowMs) }, nowMs)
     } else if (written === stored.revision) this.#confirm(stored, published)
   }
 
@@ -149,30 +162,59 @@ export class Duty {
     published: Verdict,
     { canCheck, hasSecond, nowMs }: { canCheck: boolean; hasSecond: boolean; nowMs: number },
   ): Verdict {
-    const { checks, callsLoopback, removeAfterDownMs = Infinity } = stored.definition
+    const { checks, callsLoopback } = stored.definition
     if (!checks || !canCheck) {
-      this.#stopChecks()
+      this.#stopCalls()
       return { health: published.health, checker: checks ? 'nobody' : 'none' }
     }
     const found = this.#parts.runner.healthOf(this)
     const isNews = found?.status === 'down' && published.health.status !== 'down'
     // These failures came before the node noticed that it is cut off.
-    if (isNews && !callsLoopback && this.#parts.blindness.explains(found.reason)) this.#stopChecks()
+    if (isNews && !callsLoopback && this.#parts.blindness.explains(found.reason)) this.#stopCalls()
     const own = this.#check(stored, published.health)
     this.#askedAtMs = published.checker === 'asked' ? (this.#askedAtMs ?? nowMs) : undefined
     const silentAtMs = (this.#askedAtMs ?? Infinity) + answerWithinMs(checks)
     const second = nowMs >= silentAtMs ? 'silent' : 'present'
-    const verdict = verdictOfFirst(published, own, hasSecond ? second : 'none')
-    const isDown = own.status === 'down' && verdict.health.status === 'down' && !this.isRefused
+    if (silentAtMs > nowMs) this.#due(silentAtMs)
+    return verdictOfFirst(published, own, hasSecond ? second : 'none')
+  }
+
+  #reported(
+    stored: StoredDefinition,
+    record: InstanceRecord,
+    nowMs: number,
+  ): readonly CheckState[] {
+    if (!stored.definition.reported) return []
+    const { instances, nodes, disturbedAtMs } = this.#parts
+    const { renewedAtMs, isHome } = instances.persistent.renewalsOf(this.key)
+    this.#silence ??= new Silence()
+    const { states, leftMs } = this.#silence.judge(reportedIn(record, stored.definition), {
+      nowMs: instances.persistent.nowMs(),
+      renewedAtMs,
+      disturbedAtMs: disturbedAtMs(),
+      wasDeaf: !isHome || nodes.isCutOff,
+      hasPeers: nodes.live.length > 1,
+    })
+    this.#due(nowMs + leftMs)
+    return states
+  }
+
+  #removeIfDown(stored: StoredDefinition, { health, reported = [] }: Verdict, nowMs: number): void {
+    const { removeAfterDownMs } = stored.definition
+    if (removeAfterDownMs === undefined) return
+    const own = this.#parts.runner.healthOf(this)
+    const isDown =
+      (own?.status === 'down' && health.status === 'down' && !this.isRefused) ||
+      (statusOf(reported).status === 'down' && !this.#parts.nodes.isCutOff)
     this.#downAtMs = isDown ? (this.#downAtMs ?? nowMs) : undefined
     const removalAtMs = (this.#downAtMs ?? Infinity) + removeAfterDownMs
     if (nowMs >= removalAtMs) this.#write(() => this.#removeForFailure(stored))
-    for (const atMs of [silentAtMs, removalAtMs]) if (atMs > nowMs) this.#due(atMs)
-    return verdict
+    else this.#due(removalAtMs)
   }
 
   #keep(stored: StoredDefinition, verdict: Verdict, nowMs: number): void {
     const { instances, definitions } = this.#parts
+    this.#removeIfDown(stored, verdict, nowMs)
     const { instance, unsaved } = publish(this.#parts, stored, verdict)
     instances.persistent.renew(this.key)
     this.#due(nowMs + instance.record.content.ttlMs / 3)
@@ -183,9 +225,10 @@ export class Duty {
   #confirm(stored: StoredDefinition, published: Verdict): void {
     const isConfirmed = published.checker === 'second' && published.health.status === 'down'
     let own = this.#check(stored, isConfirmed ? published.health : UNCHECKED)
-    if (own.status === 'starting' && own !== UNCHECKED) {
+    const confirmed = confirming(own)
+    if (confirmed) {
       this.#stopChecks()
-      own = this.#check(stored, { ...own, status: 'down' })
+      own = this.#check(stored, confirmed)
     }
     publish(this.#parts, stored, verdictOfSecond(published, own, this.#parts.instances.place.node))
   }
@@ -201,17 +244,22 @@ export class Duty {
         this.isRefused = why !== undefined
         return why
       }
-      runner.set(this, planned, { from, refusal })
+      runner.set(this, planned, { from, refusal, hasParts: checks[0]?.key !== undefined })
       this.#running = stored
     }
     return runner.healthOf(this) ?? from
   }
 
   #stopChecks(): void {
+    this.#stopCalls()
+    this.#silence = undefined
+    this.#downAtMs = undefined
+  }
+
+  #stopCalls(): void {
     this.#parts.runner.delete(this)
     this.#running = undefined
     this.#askedAtMs = undefined
-    this.#downAtMs = undefined
     this.isRefused = false
   }
 

@@ -13,7 +13,7 @@ import { Duty, textOf, type DutyParts } from './duty.ts'
 import { withinSockets, type SocketOptions } from './sockets.ts'
 
 export interface KeeperOptions
-  extends Omit<DutyParts, 'runner' | 'blindness' | 'failureLog'>, SocketOptions {
+  extends Omit<DutyParts, 'runner' | 'blindness' | 'failureLog' | 'disturbedAtMs'>, SocketOptions {
   readonly prober: Pick<Prober, 'probe'>
   readonly random: Random
 }
@@ -28,6 +28,7 @@ export class Keeper implements Actor {
   readonly #duties = new Map<string, Duty>()
   readonly #pending = new Set<Duty>()
   #isRunning = false
+  #disturbedAtMs = -Infinity
   #cancelTurn: (() => void) | undefined
 
   /** Create it before the plane loads its records, so that it finds those without a definition. */
@@ -43,7 +44,8 @@ export class Keeper implements Actor {
       this.#mark(duty.key)
     }
     const runner = new CheckRunner<Duty>({ prober, clock, random, onChange })
-    this.#parts = { ...options, runner, blindness, failureLog }
+    const disturbedAtMs = (): number => this.#disturbedAtMs
+    this.#parts = { ...options, runner, blindness, failureLog, disturbedAtMs }
     instances.persistent.follow((key) => {
       this.#mark(key)
     })
@@ -56,7 +58,7 @@ export class Keeper implements Actor {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { definitions, nodes, runner, clock } = this.#parts
+    const { instances, definitions, nodes, runner, clock } = this.#parts
     nodes.look()
     const unfollow = definitions.follow((key) => {
       if (key) this.#mark(key).settle()
@@ -66,7 +68,10 @@ export class Keeper implements Actor {
     try {
       this.#turn()
       while (await clock.sleep(TICK_MS, signal)) {
-        if (nodes.look()) this.#markAll()
+        if (nodes.look()) {
+          this.#disturbedAtMs = instances.persistent.nowMs()
+          this.#markAll()
+        }
         const nowMs = clock.monotonicMs()
         for (const duty of this.#duties.values()) if (duty.dueAtMs <= nowMs) this.#mark(duty.key)
       }

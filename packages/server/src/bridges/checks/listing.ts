@@ -10,10 +10,12 @@ import type { Definition, Edits, StoredDefinition } from '../../catalog/index.ts
 import {
   isPatched,
   statusOverride,
+  type CheckState,
   type Facts,
   type FactsRequest,
   type InstanceRecord,
 } from '../../instances/index.ts'
+import { calledIn, statusOf } from './check-states.ts'
 import type { Verdict } from './verdict.ts'
 
 export function factsOf(definition: Definition): FactsRequest {
@@ -24,17 +26,21 @@ export function factsOf(definition: Definition): FactsRequest {
 
 /** Returns the verdict in a record. A new definition keeps it if it checks the same targets. */
 export function verdictIn(
-  { life, content }: InstanceRecord,
+  record: InstanceRecord,
   { definition, revision }: StoredDefinition,
 ): Verdict {
   const { checks, addresses } = definition
-  const unchecked: Verdict = { health: UNCHECKED, checker: checks ? 'home' : 'none' }
+  const { life, content } = record
+  const called = calledIn(record, definition)
+  const unchecked: Verdict = { health: called ?? UNCHECKED, checker: checks ? 'home' : 'none' }
   if (!checks || !content?.persistence || life?.cancelled !== false) return unchecked
-  const { revision: written, ...checking } = content.persistence
+  const { revision: written, checks: states, ...checking } = content.persistence
   const hasSameTargets =
     content.addresses[0] === addresses[0] &&
     content.metadata[CHECKS_METADATA_KEY] === checksText(checks)
   if (checking.checker === 'none' || (written !== revision && !hasSameTargets)) return unchecked
+  if (called) return { ...checking, health: called }
+  if (states) return unchecked
   const { status, statusReason: reason } = content
   const health: Health =
     status === 'up' ? { status } : { status: status === 'down' ? status : 'starting', reason }
@@ -59,8 +65,12 @@ interface StoredEdits {
   readonly revision: number
 }
 
-export function listed(defined: Facts, { edits, revision }: StoredEdits, verdict: Verdict): Facts {
-  const { health, ...checking } = verdict
+export function listed(
+  defined: Facts,
+  { edits, revision }: StoredEdits,
+  verdict: Verdict & { readonly checks: readonly CheckState[] },
+): Facts {
+  const { health, checks, reported: _reported, ...checking } = verdict
   const pairs = Object.entries({ ...defined.metadata, ...edits.metadata })
   const metadata = Object.fromEntries(
     pairs.filter((pair): pair is [string, string] => pair[1] !== null),
@@ -73,7 +83,8 @@ export function listed(defined: Facts, { edits, revision }: StoredEdits, verdict
       status: health.status,
       statusReason: health.status === 'up' ? '' : health.reason,
     }),
-    persistence: { revision, ...checking },
+    ...(checks.length > 0 && statusOf(checks)),
+    persistence: { revision, ...checking, ...(checks.length > 0 && { checks }) },
   }
 }
 

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { checkPorts, RegistryError, type RegisterBody } from '@rollcall/protocol'
+import { checkPorts, RegistryError } from '@rollcall/protocol'
 import type { Actor } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import {
@@ -14,11 +14,12 @@ import {
   type InstanceRef,
   type Registered,
 } from '../../instances/index.ts'
-import { define } from './define.ts'
+import { define, type PersistentBody } from './define.ts'
 import { textOf } from './duty.ts'
 import { Keeper, type KeeperOptions } from './keeper.ts'
 import { factsOf, verdictIn } from './listing.ts'
 import { publish } from './publish.ts'
+import { report, type Report, type ReportOutcome } from './reports.ts'
 
 export interface PersistentOptions extends Omit<KeeperOptions, 'definitions' | 'catalog'> {
   readonly catalog: Pick<Catalog, 'definitions' | 'readNow'>
@@ -29,7 +30,7 @@ export interface PersistentOptions extends Omit<KeeperOptions, 'definitions' | '
 
 export interface PersistentRequest {
   readonly ref: InstanceRef
-  readonly body: RegisterBody
+  readonly body: PersistentBody
   /** See `directAddress`. */
   readonly from: string | undefined
 }
@@ -63,6 +64,10 @@ export class PersistentInstances implements Actor {
   /**
    * Stores the definition, and shows the instance. Rejects with `invalid_argument`, `limit_exceeded`,
    * `forbidden`, `ambiguous_zone`, `catalog_not_shared`, or because the catalog is unavailable.
+   *
+   * A front sets `body.persistent`, and gives each check a `key`; `shownChecks` then reads their
+   * states from the record on any node. A check keeps its state while its key stays. Readers see
+   * `body.foreign`, so it must not repeat the headers, body or query of a check.
    */
   async register(request: PersistentRequest): Promise<Registered> {
     const key = this.#options.instances.resolve(request.ref)
@@ -75,6 +80,27 @@ export class PersistentInstances implements Actor {
     } finally {
       if (this.#registering.get(text) === registered) this.#registering.delete(text)
     }
+  }
+
+  /**
+   * Takes the result of a check in `body.reported`, at any node and without the catalog. Returns
+   * `unknown` if there is no such instance or key, and `called` for a check that the nodes run.
+   * Throws `ambiguous_zone`.
+   */
+  report(ref: InstanceRef, result: Report): ReportOutcome {
+    return report(this.#options.instances, ref, result)
+  }
+
+  /**
+   * The last registration, for a front that adds or removes a check and registers it again. It has
+   * the secrets of the checks, so it must not reach the caller.
+   */
+  bodyOf(ref: InstanceRef): PersistentBody | undefined {
+    const { instances, definitions } = this.#options
+    const stored = definitions.get(instances.resolve(ref))
+    if (!stored) return undefined
+    const { origin: _origin, callsLoopback: _callsLoopback, ...body } = stored.definition
+    return { ...body, persistent: true }
   }
 
   async #register(key: InstanceKey, { body, from }: PersistentRequest): Promise<Registered> {

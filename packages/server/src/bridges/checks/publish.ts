@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Definitions, Edits, StoredDefinition } from '../../catalog/index.ts'
 import type { InstancePlane, ShownInstance } from '../../instances/index.ts'
+import { calledStates, reportedIn } from './check-states.ts'
 import { editsIn, factsOf, listed } from './listing.ts'
 import type { Verdict } from './verdict.ts'
 
@@ -23,8 +24,10 @@ export function publish(
   const saved = definitions.editsOf(place)
   const edits = editsIn(record, defined, { edits: saved, revision })
   const isSaved = isDeepStrictEqual(edits, saved)
+  const reported = verdict.reported ?? reportedIn(record, definition)
+  const checks = [...calledStates(definition, verdict.health), ...reported]
   const instance = instances.persistent.write(place, {
-    facts: listed(defined, { edits, revision }, verdict),
+    facts: listed(defined, { edits, revision }, { ...verdict, checks }),
     isNew: (record.content?.persistence?.revision ?? 0) < createRevision,
     isPatched: !isSaved,
   })

@@ -34,9 +34,10 @@ export function withinSockets(
       open += 1
       const problem = await prober.probe(check, options)
       open -= 1
-      if (problem) failing.add(check)
+      const hasFailed = problem !== undefined && problem.isWarning !== true
+      if (hasFailed) failing.add(check)
       else failing.delete(check)
-      onCheck(problem ? (problem.isOwnFault === true ? 'skipped' : 'failed') : 'passed')
+      onCheck(hasFailed ? (problem.isOwnFault === true ? 'skipped' : 'failed') : 'passed')
       return problem
     },
   }

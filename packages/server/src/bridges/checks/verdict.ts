@@ -8,13 +8,15 @@
  * @module
  */
 
-import type { Health } from '@rollcall/checks'
-import type { Checker } from '../../instances/index.ts'
+import { UNCHECKED, type Health } from '@rollcall/checks'
+import type { Checker, CheckState } from '../../instances/index.ts'
 
 export interface Verdict {
   readonly health: Health
   readonly checker: Checker
   readonly second?: string
+  /** The checks that the instance reports, as the first node has judged them. Default: as they are. */
+  readonly reported?: readonly CheckState[]
 }
 
 /** `none`: there is no second node. `silent`: it has not answered in time. */
@@ -31,6 +33,15 @@ export function verdictOfFirst(published: Verdict, own: Health, second: Second):
   if (own.status === 'up' || second === 'none') return { health: own, checker: 'home' }
   if (published.checker === 'second') return published
   return { health: second === 'silent' ? own : published.health, checker: 'asked' }
+}
+
+/** Returns `own` as down if a check has failed, but not yet as often as its threshold asks. */
+export function confirming(own: Health): Health | undefined {
+  const parts = own.parts?.map((part) => confirming(part) ?? part)
+  if (own.status !== 'starting') return undefined
+  const hasFailed =
+    parts?.some(({ status }) => status === 'down') ?? own.reason !== UNCHECKED.reason
+  return hasFailed ? { ...own, status: 'down', ...(parts && { parts }) } : undefined
 }
 
 export function verdictOfSecond(published: Verdict, own: Health, node: string): Verdict {

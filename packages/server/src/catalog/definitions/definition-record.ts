@@ -4,15 +4,50 @@
  * @module
  */
 
-import { isName, PatchBody, RegisterBody } from '@rollcall/protocol'
+import { Check as NativeCheck, isName, PatchBody, RegisterBody } from '@rollcall/protocol'
 import { Type, type Static } from 'typebox'
 import { Check } from 'typebox/value'
 import type { DefinedPlace } from '../key-schema.ts'
 
 const { session: _session, persistent: _persistent, ...REGISTERED } = RegisterBody.properties
 
-const Definition = Type.Object({
+const Key = Type.String({ minLength: 1, maxLength: 320 })
+/** Until the first result. Without it, and with `critical`, the instance is `starting`. */
+const FirstStatus = Type.Optional(Type.Enum(['passing', 'warning', 'critical']))
+const Token = Type.String({ pattern: "^[\\w!#$%&'*+.^`|~-]{1,256}$" })
+const HeaderValue = Type.String({ pattern: '^[^\\x00-\\x08\\x0a-\\x1f\\x7f]*$', maxLength: 8_192 })
+
+const CalledCheck = Type.Object({
+  ...NativeCheck.properties,
+  /** With a key, the record has the state of the check. All checks have one, or none. */
+  key: Type.Optional(Key),
+  firstStatus: FirstStatus,
+  /** See `HttpOptions`. No reader of the instance sees these. */
+  http: Type.Optional(
+    Type.Object({
+      method: Type.Optional(Token),
+      headers: Type.Optional(Type.Array(Type.Tuple([Token, HeaderValue]), { maxItems: 32 })),
+      body: Type.Optional(Type.String({ maxLength: 16_384 })),
+      warningStatus: Type.Optional(Type.Integer()),
+      followsRedirects: Type.Optional(Type.Boolean()),
+    }),
+  ),
+})
+export type CalledCheck = Static<typeof CalledCheck>
+
+const ReportedCheck = Type.Object({
+  key: Key,
+  /** Without it, the last report holds for ever. */
+  ttlMs: Type.Optional(Type.Integer({ minimum: 1 })),
+  firstStatus: FirstStatus,
+})
+export type ReportedCheck = Static<typeof ReportedCheck>
+
+export const Definition = Type.Object({
   ...REGISTERED,
+  checks: Type.Optional(Type.Array(CalledCheck)),
+  reported: Type.Optional(Type.Array(ReportedCheck)),
+  foreign: Type.Optional(Type.String()),
   /** Where the registration came from. Only with checks. */
   origin: Type.Optional(
     Type.Object({ address: Type.Optional(Type.String()), machine: Type.Optional(Type.String()) }),

@@ -5,6 +5,8 @@
  * @module
  */
 
+import { isDeepStrictEqual } from 'node:util'
+
 /**
  * Whose checks decide the status. `none`: it has no checks. `home`: those of its home. `asked`: they
  * fail, and the home waits for a second node. `second`: those of that node, for as long as the
@@ -12,17 +14,33 @@
  */
 export type Checker = 'none' | 'home' | 'asked' | 'second' | 'nobody'
 
+/** The last result of a check that has a key. */
+export interface CheckState {
+  readonly key: string
+  /** `starting`: it has not passed yet, nor failed often enough. */
+  readonly status: 'starting' | 'passing' | 'warning' | 'critical'
+  readonly output: string
+  /** Only if the instance reports it: counts the reports that were written to the record. */
+  readonly reports?: number
+  readonly ttlMs?: number
+  /** The ttl has passed since the report that `status` and `output` are from. */
+  readonly isLapsed?: boolean
+}
+
 export interface Persistence {
   /** The revision of its definition in the catalog. */
   readonly revision: number
   readonly checker: Checker
   /** The id of the node, if `checker` is `second`. */
   readonly second?: string
+  /** All its checks, if they have keys. `checker` is only about those that the nodes call. */
+  readonly checks?: readonly CheckState[]
 }
 
 export function isPersistence(value: unknown): boolean {
   if (value === null) return true
-  const { revision, checker, second = '' } = (value ?? {}) as Partial<Persistence>
+  const { revision, checker, second = '', checks = [] } = (value ?? {}) as Partial<Persistence>
+  if (!Array.isArray(checks) || !checks.every(isCheckState)) return false
   return Number.isSafeInteger(revision) && typeof checker === 'string' && typeof second === 'string'
 }
 
@@ -30,6 +48,12 @@ export function isSamePersistence(left: Persistence | null, right: Persistence |
   return (
     left?.revision === right?.revision &&
     left?.checker === right?.checker &&
-    left?.second === right?.second
+    left?.second === right?.second &&
+    (left?.checks === right?.checks || isDeepStrictEqual(left?.checks, right?.checks))
   )
+}
+
+function isCheckState(value: unknown): boolean {
+  const { key, status, output, ttlMs = 0 } = (value ?? {}) as Partial<CheckState>
+  return [key, status, output].every((text) => typeof text === 'string') && Number.isFinite(ttlMs)
 }

@@ -149,7 +149,9 @@ function settle(
   }
   if (wasOwn) {
     core.release(entry)
-    if (entry.evidenceAtMs !== UNKNOWN) handOver(entry, entry.evidenceAtMs)
+    // The new home would take the renewal by a keeper for a report of the instance.
+    if (entry.evidenceAtMs !== UNKNOWN && !merged.content.persistence)
+      handOver(entry, entry.evidenceAtMs)
   }
   attend(core, entry, nowMs)
 }
@@ -222,6 +224,7 @@ export function receiveRenewal(core: PlaneCore, entry: Entry, renewedAtMs: numbe
   if (!isLive(entry.record) || !core.isJudged(entry)) return false
   if (entry.home?.standing !== 'own') return true
   noteForwarded(entry)
+  if (entry.record.content.persistence) core.onReport(entry, renewedAtMs)
   if (renewedAtMs <= entry.evidenceAtMs) return false
   core.renewed(entry, renewedAtMs)
   watchDeadline(core, entry)

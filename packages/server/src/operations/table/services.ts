@@ -70,6 +70,8 @@ export const instances = {
 
 export const persistent = {
   register: services.writes(({ ref }) => service(ref)),
+  report: services.renews(service),
+  bodyOf: services.renews(service),
 } satisfies Rules<PersistentInstances>
 
 export const sentinel = {

@@ -1,0 +1,104 @@
+/**
+ * The states of checks with keys, which the record carries so that each node can show them, and
+ * what they mean for the status. Pure.
+ *
+ * @module
+ */
+
+import { UNCHECKED, worstOf, type Health } from '@rollcall/checks'
+import { LIMITS } from '@rollcall/protocol'
+import type { Definition } from '../../catalog/index.ts'
+import type { CheckState, Facts, InstanceRecord } from '../../instances/index.ts'
+
+export type CheckStatus = Exclude<CheckState['status'], 'starting'>
+
+export interface ShownCheck {
+  readonly key: string
+  /** A check without a result, and one whose ttl has passed, is `critical`. */
+  readonly status: CheckStatus
+  /** The note of the last report, or why a call has failed. Empty after a call that has passed. */
+  readonly output: string
+  /** Whether its ttl has passed without a report. */
+  readonly isLapsed: boolean
+}
+
+/** The checks of an instance that have keys: first the called ones, then the reported ones. */
+export function shownChecks({ persistence }: Pick<Facts, 'persistence'>): ShownCheck[] {
+  return (persistence?.checks ?? []).map(({ key, status, output, isLapsed = false }) => ({
+    key,
+    status: isLapsed || status === 'starting' ? 'critical' : status,
+    output,
+    isLapsed,
+  }))
+}
+
+export function isReported({ reports }: CheckState): boolean {
+  return reports !== undefined
+}
+
+/** The facts that follow from the states of all checks of an instance. */
+export function statusOf(states: readonly CheckState[]): Pick<Facts, 'status' | 'statusReason'> {
+  const health = worstOf(states.map(healthOf))
+  const reason = health.status === 'up' ? '' : health.reason
+  return { status: health.status, statusReason: reason.slice(0, LIMITS.statusReasonMaxLength) }
+}
+
+/** The states of the reported checks. A check keeps its state through a new definition. */
+export function reportedIn(record: InstanceRecord, { reported = [] }: Definition): CheckState[] {
+  const before = statesIn(record).filter(isReported)
+  return reported.map(({ key, ttlMs, firstStatus }) => {
+    const first = { key, status: firstOf(firstStatus), output: '', reports: 0 }
+    const { ttlMs: _ttlMs, ...state }: CheckState = before.find((old) => old.key === key) ?? first
+    return ttlMs === undefined ? state : { ...state, ttlMs }
+  })
+}
+
+/** The health that follows from the called checks; undefined if they have no keys. */
+export function calledIn(record: InstanceRecord, { checks }: Definition): Health | undefined {
+  if (checks?.[0]?.key === undefined) return undefined
+  const before = statesIn(record).filter((state) => !isReported(state))
+  const parts = checks.map(({ key = '', firstStatus }) =>
+    healthOf(
+      before.find((old) => old.key === key) ?? { key, status: firstOf(firstStatus), output: '' },
+    ),
+  )
+  return { ...worstOf(parts), parts }
+}
+
+/** The reverse of `calledIn`. */
+export function calledStates({ checks = [] }: Definition, all: Health): CheckState[] {
+  return checks.flatMap(({ key }, at): CheckState[] => {
+    const health = all.parts?.[at] ?? all
+    if (key === undefined) return []
+    if (health.status === 'up') {
+      const { warning } = health
+      return [{ key, status: warning === undefined ? 'passing' : 'warning', output: warning ?? '' }]
+    }
+    const output = health.reason === UNCHECKED.reason ? '' : health.reason
+    return [{ key, status: health.status === 'down' ? 'critical' : 'starting', output }]
+  })
+}
+
+function statesIn({ life, content }: InstanceRecord): readonly CheckState[] {
+  return (life?.cancelled === false ? content?.persistence?.checks : undefined) ?? []
+}
+
+function firstOf(status: CheckStatus | undefined): CheckState['status'] {
+  return status === undefined || status === 'critical' ? 'starting' : status
+}
+
+function healthOf(state: CheckState): Health {
+  const { key, status, output, ttlMs = 0, isLapsed } = state
+  if (isLapsed === true) {
+    return { status: 'down', reason: `its check "${key}" had no report for ${ttlMs / 1_000} s` }
+  }
+  if (status === 'passing') return { status: 'up' }
+  if (status === 'warning') return { status: 'up', warning: output }
+  const reason = isReported(state) ? reportedReason(state) : output || UNCHECKED.reason
+  return { status: status === 'critical' ? 'down' : 'starting', reason }
+}
+
+function reportedReason({ key, status, output }: CheckState): string {
+  if (status === 'starting') return `its check "${key}" has no report yet`
+  return `it reports that its check "${key}" fails${output === '' ? '' : ` (${output})`}`
+}
