@@ -11,7 +11,7 @@ describe('an unknown route', () => {
     for (const line of [
       'GET /',
       'GET /registry/v1/nothing/a',
-      'PUT /v1/kv/a',
+      'PUT /v2/kv/a',
       'POST /registry/v1',
     ]) {
       const answer = await t.ask(line)

@@ -184,12 +184,13 @@ async function refusalFaults(t: Walker, kind: Kind, { sent, call }: Step): Promi
     t.grant(granted, level)
     const before = stateOf(t)
     const { status, text, challenge } = await t.send(sent, call)
-    const isRefused =
-      kind === 'anonymous' ? status === 401 && challenge !== undefined : status === 403
+    const isConsul = name.includes(' /v1/')
+    const isChallenged = kind === 'anonymous' && !isConsul
+    const isRefused = isChallenged ? status === 401 && challenge !== undefined : status === 403
     // Without any right, an anonymous caller is asked for a token before the route.
     const namesRight =
-      text.includes(`principal \\"${kind}\\" may not `) ||
-      (kind === 'anonymous' && level === 'none')
+      text.replaceAll('\\"', '"').includes(`principal "${kind}" may not `) ||
+      (kind === 'anonymous' && (level === 'none' || isConsul))
     const who = `${sent.line} with ${level} in [${granted.join()}]`
     if (!isRefused || !namesRight) faults.push(`${who}: ${status} ${text.slice(0, 200)}`)
     if (stateOf(t) !== before) faults.push(`${who} has changed the node`)
@@ -271,6 +272,9 @@ test('the network of Sentinel clients reaches only their machines and the nodes'
     // The search, and requests in bulk without an item.
     '/registry/v1/heartbeats',
     '/registry/v1/instances',
+    '/v1/agent/members',
+    '/v1/agent/self',
+    '/v1/status/peers',
   ])
 })
 

@@ -10,6 +10,8 @@ const PAGE = 'https://page.example'
 const NOWHERE = ['GET /', 'GET /ui/app.js', 'POST /nothing/here', 'GET /key/%zz']
 const FILES = /^(GET|HEAD) \/($|ui\b)/
 const HEALTH = /^(\w+ \/(healthz|readyz)|OPTIONS \/)$/
+const CONSUL = / \/v1\//
+const CONSUL_PROBES = /^GET \/v1\/(status\/leader|catalog\/services)$/
 const A = '/registry/v1/services/web/instances/a'
 
 /** Requests of a page of another site, and of a page with DNS rebinding. */
@@ -78,10 +80,10 @@ test('requires the token on every route of every protocol', async () => {
   const before = stateOf(t)
   const lines = t.routes.filter((line) => !HEALTH.test(line) && !FILES.test(line))
   for (const { line, status, headers } of await t.send(lines)) {
+    const ofConsul = [CONSUL_PROBES.test(line) ? 200 : 403, undefined]
     expect([line, status, headers['www-authenticate']]).toEqual([
       line,
-      401,
-      'Bearer realm="rollcall"',
+      ...(CONSUL.test(line) ? ofConsul : [401, 'Bearer realm="rollcall"']),
     ])
   }
   expect(stateOf(t)).toBe(before)
@@ -95,7 +97,8 @@ describe.each(Object.entries(FOREIGN_PAGES))('%s', (_, headers) => {
       const { line, status, text } = answer
       expect([line, status]).toEqual([line, 403])
       expect(answer.headers['access-control-allow-origin']).toBeUndefined()
-      if (!line.startsWith('HEAD ')) expect(text).toContain('"code":"forbidden"')
+      const words = CONSUL.test(line) ? 'Permission denied' : '"code":"forbidden"'
+      if (!line.startsWith('HEAD ')) expect(text).toContain(words)
     }
     expect(stateOf(t)).toBe(before)
   })

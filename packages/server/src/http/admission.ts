@@ -30,7 +30,7 @@ export interface AdmissionOptions {
   readonly accessFile?: { onChange(listener: () => void): void } | undefined
   readonly audit?: Audit | undefined
   readonly log: Logger
-  /** Sends the error. It has the same form in every protocol, so the error handlers of routes are bypassed. */
+  /** Sends the error. The error handlers of routes are bypassed, since only Consul's routes have their own form for it. */
   readonly refuse: (error: RegistryError, request: FastifyRequest, reply: FastifyReply) => void
 }
 

@@ -35,6 +35,7 @@ export type { Heartbeat, ListedMachine, SentinelApp, ShardCounts } from '../brid
 export {
   ackOf,
   compareKeys,
+  compilePattern,
   failingOf,
   HOSTNAME,
   keyNotFound,

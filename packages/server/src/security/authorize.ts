@@ -1,6 +1,7 @@
 /**
  * Finds out who is calling: by the token, else by the client certificate, else by the network. Only
- * the health routes, the files of the dashboard and lodastack's sign-in are open to everybody.
+ * the health routes, the files of the dashboard and lodastack's sign-in are open to everybody. Two
+ * routes of Consul admit a caller without a token, who has no rights there.
  *
  * @module
  */
@@ -17,6 +18,8 @@ const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz'])
 const FILES = /^\/($|ui$|ui\/)/
 /** The sign-in of lodastack has the token in its form, and checks it there. */
 const SIGN_IN = '/api/v1/user/signin'
+/** The health indicator of Spring Cloud Consul calls these without its token. */
+const CONSUL_PROBES: ReadonlySet<string> = new Set(['/v1/status/leader', '/v1/catalog/services'])
 
 export interface Credentials {
   /** Only GET and HEAD read files. Omitted when the path is not a file. */
@@ -58,6 +61,7 @@ export function createAuthorize(token: string | undefined, options: AccessOption
     if (authorizationHeader === undefined) {
       const caller = list && withoutToken(list, certificateNames, address)
       if (caller) return caller
+      if (isConsulProbe(credentials)) return at(address, CALLERS.anonymous)
     }
     const shown = bearerToken(authorizationHeader)
     if (shown === undefined) {
@@ -121,6 +125,10 @@ function isOpen({ method, path }: Credentials): boolean {
   if (HEALTH_PATHS.has(path) || (method === 'OPTIONS' && path === '/')) return true
   if (method === 'POST' && path === SIGN_IN) return true
   return (method === 'GET' || method === 'HEAD') && FILES.test(path)
+}
+
+function isConsulProbe({ method, path }: Credentials): boolean {
+  return method === 'GET' && CONSUL_PROBES.has(path)
 }
 
 /** Compares as many bytes whatever was sent, so that the time reveals nothing about the token. */

@@ -44,6 +44,8 @@ export const OPEN_ROUTES: readonly string[] = [
   `GET ${BASE}/whoami`,
   'POST /api/v1/user/signin',
   'GET /api/v1/user/signout',
+  'GET /v1/status/leader',
+  'GET /v1/catalog/services',
 ]
 
 /** The first match decides. */
@@ -110,6 +112,21 @@ const body = { env: 'default', appid: 'web', hostname: 'a', addrs: ['http://a:80
 const ARTICLE = [
   ...['register', 'renew', 'cancel'].map((call) => services.writes(`POST /api/${call}`, { body })),
   ...['fetch', 'fetchall', 'nodes'].map((call) => services.reads(`POST /api/${call}`, { body })),
+]
+
+const CONSUL_READS = [
+  ...[
+    'health/service',
+    'health/checks',
+    'health/node',
+    'catalog/service',
+    'catalog/node',
+    'catalog/node-services',
+  ].map((path) => services.reads(`GET /v1/${path}/{service}`)),
+  ...['catalog/nodes', 'catalog/datacenters', 'status/peers', 'agent/self', 'agent/members'].map(
+    (path) => services.reads(`GET /v1/${path}`),
+  ),
+  services.reads('GET /v1/health/state/{state}', { path: { state: 'any' } }),
 ]
 
 const ANY = 'GET,POST,PUT,PATCH,DELETE'
@@ -268,5 +285,5 @@ const RESTORES = ['restore', 'db/restore'].map((path) =>
 
 export const EVERY_ROUTE: readonly RouteCall[] = [
   ...Object.entries(SOUND).map(([name, sound]) => native(name, sound)),
-  ...[BILIBILI, ARTICLE, SENTINEL, RAFTD, LODASTACK, LASTING, RESTORES].flat(2),
+  ...[BILIBILI, CONSUL_READS, ARTICLE, SENTINEL, RAFTD, LODASTACK, LASTING, RESTORES].flat(2),
 ]

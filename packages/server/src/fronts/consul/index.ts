@@ -8,8 +8,10 @@
 import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { sendFailure } from './answers.ts'
+import { addListRoutes } from './list-routes.ts'
 import type { ConsulOptions } from './options.ts'
 import { refuseOtherRoutes } from './refusals.ts'
+import { addStatusRoutes } from './status-routes.ts'
 
 export { isConsulUrl, sendFailure as sendConsulFailure } from './answers.ts'
 
@@ -21,6 +23,8 @@ export const consulRoutes: FastifyPluginAsync<ConsulOptions> = async (app, optio
         ...options,
         answer: (reply, { failure }) => sendFailure(reply, failure),
       })
+      addListRoutes(api, options)
+      addStatusRoutes(api, options)
       refuseOtherRoutes(api)
     },
     { prefix: '/v1' },
