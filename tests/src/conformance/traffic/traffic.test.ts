@@ -3,15 +3,15 @@
  * machines that run Python's web server, the node exporter and an agent. The tests run in order.
  */
 
-import { readFileSync } from 'node:fs'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ROOT, until, type Child } from '@rollcall/runtime/testing'
+import type { Child } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
+import { hang, Machine, rollcall } from '../machine.ts'
 import { debianPackage } from '../programs.ts'
+import { becomes, inManual, series, startHaproxy } from '../steps.ts'
 import { Switch } from '../switch.ts'
-import { hang, Machine, rollcall } from './machine.ts'
 
 const RULES = `rules:
   - match: { command: '*http.server*' }
@@ -26,7 +26,6 @@ const RULES = `rules:
 const LEAVES_WITHIN_MS = 8_000
 const REGISTRY = 'http://127.0.0.1:7070'
 const PROXIES = { HAProxy: 'http://127.0.0.1:8080/', nginx: 'http://127.0.0.1:8081/' }
-const LIBRARIES = ['liblua5.3-0', 'libopentracing-c-wrapper0', 'libopentracing1']
 
 let folder: TemporaryFolder
 let network: Switch
@@ -34,13 +33,6 @@ let network: Switch
 let front: Machine
 const machines: Machine[] = []
 const programs = new Map<string, Child>()
-
-function inManual(page: string, language: string): string {
-  const text = readFileSync(join(ROOT, 'docs', page), 'utf8')
-  const block = new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\``, 'ms').exec(text)?.[1]
-  if (block === undefined) throw new Error(`docs/${page} has no block of ${language}.`)
-  return block
-}
 
 async function file(name: string, text: string): Promise<string> {
   const path = join(folder.path, name)
@@ -71,12 +63,7 @@ async function startWebMachine(hostname: string): Promise<void> {
 }
 
 async function startProxies(): Promise<void> {
-  const haproxy = await debianPackage('haproxy', LIBRARIES)
-  const libraries = `usr/lib/${process.arch === 'arm64' ? 'aarch64' : 'x86_64'}-linux-gnu`
-  const config = await file('haproxy.cfg', inManual('dns.md', 'haproxy'))
-  front.start([join(haproxy, 'usr/sbin/haproxy'), '-db', '-f', config], {
-    LD_LIBRARY_PATH: join(haproxy, libraries),
-  })
+  await startHaproxy(front, await file('haproxy.cfg', inManual('dns.md', 'haproxy')))
   const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
     (kind) => `${kind}_temp_path ${kind};`,
   )
@@ -121,34 +108,13 @@ afterAll(async () => {
   for (const each of [...machines, network, folder]) await each[Symbol.asyncDispose]()
 })
 
-/** Waits until `read` returns what is expected, and fails with the difference. */
-async function becomes(read: () => Promise<unknown>, expected: unknown, withinMs = 60_000) {
-  const isThere = async () => {
-    expect(await read()).toEqual(expected)
-    return true
-  }
-  await until('the answer is as expected', isThere, { withinMs })
-}
-
 /** Returns the different answers to 12 requests. A request that hangs has an empty answer. */
 async function answersOf(proxy: string): Promise<string[]> {
   const answers = await Promise.all(Array.from({ length: 12 }, () => front.get(proxy)))
   return [...new Set(answers)].sort()
 }
 
-/** Returns the values of a query, each by the values of some of its labels. */
-async function series(query: string, ...labels: readonly string[]): Promise<object> {
-  const text = await front.get(
-    `http://127.0.0.1:9090/api/v1/query?query=${encodeURIComponent(query)}`,
-  )
-  type Sample = { metric: Record<string, string>; value: [number, string] }
-  const { result } = (JSON.parse(text) as { data: { result: Sample[] } }).data
-  return Object.fromEntries(
-    result.map(({ metric, value }) => [labels.map((name) => metric[name]).join(' '), value[1]]),
-  )
-}
-
-const scraped = () => series('up{job="services"}', 'instance')
+const scraped = () => series(front, 'up{job="services"}', 'instance')
 
 test('the agents find the web programs by their rule, and ignore the exporter', async () => {
   const listed = async () => {
@@ -176,12 +142,12 @@ test.each(Object.entries(PROXIES))('%s balances over both through DNS', async (_
 })
 
 test('Prometheus scrapes both programs and both machines, and no loopback address', async () => {
-  await becomes(() => series('orders_open{namespace="pool"}', 'from', 'service', 'team'), {
+  await becomes(() => series(front, 'orders_open{namespace="pool"}', 'from', 'service', 'team'), {
     'web-1 orders shop': '1',
     'web-2 orders shop': '1',
   })
   await becomes(scraped, { '10.77.0.2:9000': '1', '10.77.0.3:9000': '1' })
-  await becomes(() => series('node_uname_info{namespace="pool"}', 'instance', 'nodename'), {
+  await becomes(() => series(front, 'node_uname_info{namespace="pool"}', 'instance', 'nodename'), {
     'web-1 web-1': '1',
     'web-2 web-2': '1',
   })

@@ -6,8 +6,8 @@
  */
 
 import { Child, ROOT, type ChildOptions } from '@rollcall/runtime/testing'
-import { COMMAND } from '../../support/run-cli.ts'
-import { innerPid, type Switch } from '../switch.ts'
+import { COMMAND } from '../support/run-cli.ts'
+import { innerPid, type Switch } from './switch.ts'
 
 export class Machine implements AsyncDisposable {
   readonly hostname: string
@@ -21,10 +21,12 @@ export class Machine implements AsyncDisposable {
     this.#init = init
   }
 
-  static async open(network: Switch, hostname: string): Promise<Machine> {
+  /** `hosts`: the path of a file that stands in for DNS. */
+  static async open(network: Switch, hostname: string, hosts?: string): Promise<Machine> {
     const { address, net } = await network.add()
     const apart = ['unshare', '--uts', '--pid', '--mount-proc', '--kill-child']
-    const script = `hostname ${hostname}; echo open; exec cat`
+    const names = hosts === undefined ? '' : `mount --bind '${hosts}' /etc/hosts;`
+    const script = `hostname ${hostname}; ${names} echo open; exec cat`
     const args = [net, ...apart, 'sh', '-ec', script]
     const init = new Child({ program: 'nsenter', args, hasInput: true })
     await init.line('that the machine runs', (line) => line)
@@ -53,9 +55,9 @@ export class Machine implements AsyncDisposable {
     return child.stdout.join('\n')
   }
 
-  /** Returns the body, which is empty without an answer within a second. */
-  get(url: string): Promise<string> {
-    return this.output(['curl', '--silent', '--noproxy', '*', '--max-time', '1', url])
+  /** Returns the body, which is empty without an answer within a second. `options` are curl's. */
+  get(url: string, options: readonly string[] = []): Promise<string> {
+    return this.output(['curl', '--silent', '--noproxy', '*', '--max-time', '1', ...options, url])
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -72,6 +74,12 @@ export class Machine implements AsyncDisposable {
 
 export function rollcall(...args: readonly string[]): string[] {
   return [process.execPath, COMMAND, ...args]
+}
+
+/** Sends a signal to a program of a machine, and waits for its end. */
+export async function stop(started: Child, signal: NodeJS.Signals): Promise<void> {
+  process.kill(innerPid(started), signal)
+  await started.waitForEnd()
 }
 
 /** Stops a program with SIGSTOP: its port stays open. Returns a function that continues it. */
