@@ -5,18 +5,18 @@ import { createServer as createHttpsServer } from 'node:https'
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import * as grpc from '@grpc/grpc-js'
-import type { Check } from '@rollcall/protocol'
 import { createAuthority, FakeClock, freePort, until } from '@rollcall/runtime/testing'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { Lookup } from './host-names.ts'
-import { planCheck, type CommandCheck } from './plan.ts'
+import { planCheck } from './plan.ts'
 import { Prober, type ProbeOptions } from './prober.ts'
 
 function setUp(lookup?: Lookup) {
   const clock = new FakeClock()
   const prober = new Prober(clock, lookup)
-  const probe = (check: string | Check | CommandCheck, options?: ProbeOptions) =>
+  const probe = (check: string | Parameters<typeof planCheck>[0], options?: ProbeOptions) =>
     prober.probe(
       planCheck(typeof check === 'string' ? { target: check } : check, undefined),
       options,
@@ -81,6 +81,36 @@ describe('HTTP', () => {
     expect(seen).toEqual([
       ['/ok', 'shop.test'],
       ['/bad?key=secret', at],
+    ])
+  })
+
+  test('sends method, headers and body, after a redirect only to the same server', async () => {
+    const seen: string[] = []
+    const note: RequestListener = (request, response) => {
+      const { method, url = '', headers } = request
+      const location = { '/a': '/b', '/b': '/c', '/c': `http://${other.at}/d` }[url] ?? ''
+      const status = { '/b': 302, '/d': 429 }[url] ?? 307
+      void text(request).then((body) => {
+        seen.push([method, url, headers.authorization, headers.accept, body].join())
+        return response.writeHead(status, { location }).end()
+      })
+    }
+    const [{ at }, other] = await Promise.all([web(note), web(note)])
+    const headers = Object.entries({ Authorization: 'key', accept: 'a/b', 'Content-Length': '1' })
+    const http = {
+      method: 'POST',
+      headers,
+      body: 'größe',
+      warningStatus: 429,
+      followsRedirects: true,
+    }
+    const problem = await setUp().probe({ target: `http://${at}/a`, http })
+    expect(problem).toMatchObject({ reason: `http://${at}/a answers 429`, isWarning: true })
+    expect(seen).toEqual([
+      'POST,/a,key,a/b,größe',
+      'POST,/b,key,a/b,größe',
+      'GET,/c,key,a/b,',
+      'GET,/d,,*/*,',
     ])
   })
 

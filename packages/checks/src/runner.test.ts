@@ -16,7 +16,8 @@ function setUp() {
   const runner = new CheckRunner<string>({
     clock,
     random: seededRandom(1),
-    onChange: (key, health) => changes.push([key, ...Object.values(health)].join(' ')),
+    onChange: (key, { parts: _parts, ...health }) =>
+      changes.push([key, ...Object.values(health)].join(' ')),
     prober: {
       probe: ({ subject }) => {
         const path = subject.kind === 'command' ? '' : subject.path
@@ -106,4 +107,16 @@ test('nothing runs after delete and close', async () => {
   runner.close()
   set('late', [A])
   expect([calls.length, clock.pending]).toEqual([1, 0])
+})
+
+test('a warning counts as a success, and each check can have its own health', async () => {
+  const { set, rounds, runner } = setUp()
+  const parts = [{ status: 'up' }, { status: 'down', reason: 'before' }] as const
+  const checks = [
+    { ...A, failures: 2 },
+    { target: 'http:/b', successes: 9 },
+  ]
+  set('web', checks, { from: { ...parts[1], parts }, hasParts: true })
+  await rounds(BAD, { ...problem('busy'), isWarning: true }, BAD)
+  expect(runner.healthOf('web')?.parts).toEqual([{ status: 'up', warning: 'busy' }, parts[1]])
 })

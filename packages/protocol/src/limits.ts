@@ -41,7 +41,7 @@ export const LIMITS = {
   checkTimeoutMinMs: 100,
   checkTimeoutMaxMs: 60_000,
   checkThresholdMax: 100,
-  /** The note of a check that an instance reports itself. */
+  /** What a check with a key shows of its last report or call. */
   checkOutputMaxLength: 256,
   heartbeatsMax: 10_000,
   registrationsMax: 1_000,

@@ -56,7 +56,7 @@ export class PersistentRecords {
     const core = this.#core
     const entry = core.table.find(key)
     const renewedAtMs = (entry && this.#reportedAtMs.get(entry)) ?? -Infinity
-    return { renewedAtMs, isHome: entry !== undefined && core.isServing && core.isHome(entry) }
+    return { renewedAtMs, isHome: entry !== undefined && core.isHome(entry) }
   }
 
   /** Calls `listener` during each change of a record that is or was persistent. It must not write yet. */

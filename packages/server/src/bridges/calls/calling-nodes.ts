@@ -15,7 +15,7 @@ export interface CallingNodesOptions {
   readonly cluster: {
     readonly hasOthers: boolean
     status(): Pick<ClusterStatus, 'minority' | 'alive' | 'members'>
-    members(): readonly Pick<MemberStatus, 'id' | 'state'>[]
+    members(): readonly Pick<MemberStatus, 'id' | 'state' | 'lastHeardMs'>[]
   }
   /** The host name of this machine. */
   readonly machine: string
@@ -23,6 +23,8 @@ export interface CallingNodesOptions {
 
 /** Longer than an election of etcd, which should move no work. */
 const STALE_AFTER_MS = 10_000
+/** Two heartbeats are missing. */
+const QUIET_AFTER_MS = 2_200
 
 export class CallingNodes {
   readonly #options: CallingNodesOptions
@@ -30,6 +32,7 @@ export class CallingNodes {
   #live: readonly CallingNode[]
   #hasView = true
   #isCutOff = false
+  #hasQuietMember = false
   #announce: () => void = () => {}
 
   constructor(options: CallingNodesOptions) {
@@ -46,6 +49,11 @@ export class CallingNodes {
   /** Whether this node heard fewer than half of the members at the last `look`. */
   get isCutOff(): boolean {
     return this.#isCutOff
+  }
+
+  /** Whether a member was silent at the last `look`, but not yet for long enough to be lost. */
+  get hasQuietMember(): boolean {
+    return this.#hasQuietMember
   }
 
   /** Whether the other nodes have other catalogs. Then this node does all of its work itself. */
@@ -80,6 +88,7 @@ export class CallingNodes {
     this.#isCutOff = status.minority || 2 * status.alive < status.members
     const members = this.areSeparate ? [] : cluster.members()
     const others = members.filter(({ id, state }) => state === 'alive' && id !== this.#self.id)
+    this.#hasQuietMember = others.some(({ lastHeardMs = 0 }) => lastHeardMs > QUIET_AFTER_MS)
     const before = this.#live
     this.#live = [this.#self, ...others.flatMap(({ id }) => this.#announced(id))]
     return JSON.stringify(before) !== JSON.stringify(this.#live)

@@ -70,11 +70,11 @@ export function calledStates({ checks = [] }: Definition, all: Health): CheckSta
   return checks.flatMap(({ key }, at): CheckState[] => {
     const health = all.parts?.[at] ?? all
     if (key === undefined) return []
+    const text = health.status === 'up' ? (health.warning ?? '') : health.reason
+    const output = text === UNCHECKED.reason ? '' : text.slice(0, LIMITS.checkOutputMaxLength)
     if (health.status === 'up') {
-      const { warning } = health
-      return [{ key, status: warning === undefined ? 'passing' : 'warning', output: warning ?? '' }]
+      return [{ key, status: health.warning === undefined ? 'passing' : 'warning', output }]
     }
-    const output = health.reason === UNCHECKED.reason ? '' : health.reason
     return [{ key, status: health.status === 'down' ? 'critical' : 'starting', output }]
   })
 }

@@ -1,7 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
-import type { RegisterBody } from '@rollcall/protocol'
 import { seededRandom, silentLog, start } from '@rollcall/runtime'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { noCatalogMetrics } from '../../catalog/catalog-metrics.ts'
 import { Catalog } from '../../catalog/index.ts'
 import { createMemoryEngine } from '../../engines/memory/index.ts'
@@ -10,12 +9,12 @@ import { BreakableEngine } from '../../testing/breakable-engine.ts'
 import { createPersistent, scriptedTargets } from '../../testing/persistent-harness.ts'
 import { keyOfId, testNodes, WALL_MS } from '../../testing/replication-harness.ts'
 import { SimProcess } from '../../testing/simulation/sim-process.ts'
-import { CallingNodes } from '../index.ts'
+import { CallingNodes, shownChecks, type PersistentBody } from '../index.ts'
 
 const NAMES = ['n1', 'n2', 'n3']
 const IDS = Array.from({ length: 12 }, (_, at) => `i${at}`)
 const FROM = '10.0.0.5'
-const BODY: RegisterBody = {
+const BODY: PersistentBody = {
   addresses: [`tcp://${FROM}:80`],
   persistent: true,
   ttlMs: 9_000,
@@ -85,20 +84,21 @@ function world() {
     const statuses = () => shown().map(({ record }) => record.content.status)
     const homes = () => [...new Set(shown().map(({ record }) => record.life.home.node))].sort()
     const explain = (id: string) => plane.explain(keyOfId(id)).sentence
-    const reads = { statuses, homes, explain, seen, watch }
-    return { ...reads, plane, process, engine, catalog, targets, register }
+    const checks = () => shown().map(({ record }) => shownChecks(record.content))
+    const reads = { checks, statuses, homes, explain, seen, watch }
+    return { ...reads, plane, process, engine, catalog, targets, register, persistent }
   }
   return { ...net, pass, add }
 }
 
 /** Three nodes with twelve instances that are up. */
-async function setUp(third: Kind = {}) {
+async function setUp(third: Kind = {}, body = BODY) {
   const w = world()
   const n1 = await w.add('n1')
   const n2 = await w.add('n2')
   const n3 = await w.add('n3', third)
   await w.pass(2_000)
-  await n1.register(IDS)
+  await n1.register(IDS, body)
   await w.pass(1_000)
   const all = [n1, n2, n3]
   for (const node of all) node.watch()
@@ -216,4 +216,101 @@ test('only the registering machine checks loopback, and the status stays without
   expect([...n2.targets.called, ...n3.targets.called]).not.toContain(81)
   expect(n2.statuses()).toEqual(each('up'))
   expect(n2.explain('i0')).toContain('no node runs on its machine')
+})
+
+describe('checks that instances report', () => {
+  const TTL = { key: 'ttl', ttlMs: 9_000, firstStatus: 'passing' } as const
+  const REPORTING: PersistentBody = { addresses: BODY.addresses, persistent: true, reported: [TTL] }
+  type Node = Awaited<ReturnType<typeof setUp>>['n1']
+
+  async function reporting(body = REPORTING) {
+    const t = await setUp({}, body)
+    /** Every six seconds, all instances report to the next of these nodes. */
+    const reportTo = async (nodes: readonly Node[], keys = ['ttl']) => {
+      for (const node of nodes) {
+        for (const id of IDS) {
+          for (const key of keys) node.persistent.report(keyOfId(id), { key, status: 'passing' })
+        }
+        await t.pass(6_000)
+      }
+    }
+    return { ...t, reportTo, seen: () => [...new Set(t.all.flatMap(({ seen }) => [...seen]))] }
+  }
+
+  test('count at any node without a write, lapse without a gap, and return with a late pass', async () => {
+    const { n1, n2, n3, pass, reportTo, seen } = await reporting()
+    const contents = () => IDS.map((id) => n1.plane.persistent.recordOf(keyOfId(id)).content)
+    const before = contents()
+    await reportTo([n1, n2, n3, n3])
+    expect(contents()).toEqual(before)
+    await pass(6_000)
+    expect([n2.statuses(), seen()]).toEqual([each('down'), ['down']])
+    expect(n3.explain('i0')).toContain('its check "ttl" had no report for 9 s')
+    await reportTo([n2, n3])
+    expect([n1.statuses(), seen()]).toEqual([each('up'), ['down', 'up']])
+  })
+
+  test('return with a pass at a node that has not heard of the lapse', async () => {
+    const { n1, n3, links, pass, reportTo } = await reporting()
+    await reportTo([n3])
+    await pass(3_500)
+    for (const other of ['n1', 'n2']) links.cut(other, 'n3')
+    await pass(2_000)
+    expect(n1.statuses()).toContain('down')
+    for (const id of IDS) n3.persistent.report(keyOfId(id), { key: 'ttl', status: 'passing' })
+    await pass(500)
+    expect(n1.statuses()).toEqual(each('up'))
+  })
+
+  test('stay up while a node and the catalog are lost, and stay down when work moves', async () => {
+    const { n1, n2, n3, pass, add, reportTo, seen } = await reporting()
+    await reportTo([n1])
+    n3.process.kill()
+    for (const { engine } of [n1, n2]) engine.cutOff()
+    await reportTo([n2, n1, n2, n1])
+    expect(seen()).toEqual([])
+    await pass(12_000)
+    expect(n1.statuses()).toEqual(each('down'))
+    for (const { engine } of [n1, n2]) engine.mend()
+    await add('n3')
+    await pass(5_000)
+    expect([n1.homes(), seen()]).toEqual([NAMES, ['down']])
+  })
+
+  test('do not lapse on a node that is cut off', async () => {
+    const { n1, n2, links, reportTo, seen } = await reporting()
+    await reportTo([n1])
+    for (const other of ['n1', 'n2']) {
+      links.cut('n3', other)
+      links.cut(other, 'n3')
+    }
+    await reportTo([n1, n2, n1, n2, n1, n2])
+    links.healAll()
+    await reportTo([n1, n2])
+    expect(seen().filter((status) => status !== 'up')).toEqual([])
+  })
+
+  test('lapse one by one, and mix with checks that the nodes call', async () => {
+    const checks = [80, 81].map((port) => ({
+      key: `p${port}`,
+      target: `tcp://${FROM}:${port}`,
+      intervalMs: 1_000,
+    }))
+    const t = await reporting({ ...REPORTING, checks, reported: [TTL, { ...TTL, key: 'other' }] })
+    const states = () => [
+      ...new Set(t.n3.checks().map((all) => all.map(({ status }) => status).join())),
+    ]
+    await t.reportTo([t.n1, t.n2, t.n3], ['ttl', 'other'])
+    expect([states(), t.seen()]).toEqual([['passing,passing,passing,passing'], []])
+    for (const { targets } of t.all) targets.failing.add(81)
+    await t.reportTo([t.n1, t.n2], ['other'])
+    expect(states()).toEqual(['passing,critical,critical,passing'])
+    expect(t.n2.checks()[0]?.[1]?.output).toBe('port 81 is closed')
+    for (const { targets } of t.all) targets.failing.clear()
+    await t.reportTo([t.n1, t.n2], ['ttl'])
+    expect([states(), t.n1.statuses()]).toEqual([
+      ['passing,passing,passing,critical'],
+      each('down'),
+    ])
+  })
 })

@@ -27,6 +27,11 @@ export interface PersistentBody extends Omit<RegisterBody, 'checks'> {
   readonly foreign?: string
 }
 
+/** A node of 0.2.0 counts neither `foreign` nor the states when it fills a message with 1,000 records. */
+const UNCOUNTED_MAX_LENGTH = 7_168
+/** The longest state of a check, without its key. */
+const STATE_LENGTH = LIMITS.checkOutputMaxLength + 100
+
 let validator: Validator | undefined
 
 export interface Surroundings {
@@ -59,7 +64,9 @@ export async function define(
   const areLoopback = await Promise.all(
     endpoints.map(async ({ target, host, port }) => {
       const addresses = isIP(host) === 0 ? await addressesOf(host) : [host]
-      const refusals = addresses.map((address) => rule.refusal(origin, address, port))
+      const refusals = addresses.map((address) =>
+        refusalOf(rule, { checks, origin }, { address, port }),
+      )
       const allowed = addresses.filter((_, at) => refusals[at] === undefined)
       if (allowed.length === 0 && refusals[0] !== undefined) throw notCalled(target, refusals[0])
       return allowed.some(isLoopbackIp)
@@ -68,8 +75,27 @@ export async function define(
   return { ...facts, checks, origin: asJson(origin), callsLoopback: areLoopback.includes(true) }
 }
 
+/**
+ * Returns why the checks of a definition must not call an address. `--call-networks` lets clients
+ * look at other machines, but not send them requests that may change something.
+ */
+export function refusalOf(
+  rule: CallRule,
+  { checks = [], origin = {} }: Pick<Definition, 'checks' | 'origin'>,
+  { address, port }: { readonly address: string; readonly port: number },
+): string | undefined {
+  const why = rule.refusal(origin, address, port)
+  if (why !== undefined || checks.every(onlyLooks) || isLoopbackIp(address)) return why
+  if (origin.address !== undefined && rule.originOf(address).address === origin.address) return why
+  return `a check has a body or another method than GET, HEAD and OPTIONS, and the registration did not come from ${address}, which --call-networks cannot allow`
+}
+
+function onlyLooks({ http: { method = 'GET', body = '' } = {} }: CalledCheck): boolean {
+  return body === '' && ['GET', 'HEAD', 'OPTIONS'].includes(method)
+}
+
 function checkFields(body: PersistentBody): void {
-  const { persistent, removeAfterDownMs, status } = body
+  const { persistent, removeAfterDownMs, status, foreign = '' } = body
   const checks = [...(body.checks ?? []), ...(body.reported ?? [])]
   const keys = checks.flatMap(({ key }) => key ?? [])
   if (persistent !== true) {
@@ -82,6 +108,10 @@ function checkFields(body: PersistentBody): void {
   }
   if (keys.length > 0 && new Set(keys).size < checks.length) {
     throw invalidArgument('Give each check of an instance its own id.', { field: 'checks' })
+  }
+  const size = keys.reduce((sum, key) => sum + key.length + STATE_LENGTH, foreign.length)
+  if (keys.length > 0 && size > UNCOUNTED_MAX_LENGTH) {
+    throw limitExceeded('characters of other fields and checks', UNCOUNTED_MAX_LENGTH, size)
   }
   if (checks.length === 0 && removeAfterDownMs !== undefined) {
     const message = 'Only checks can find an instance down. Add one, or omit "removeAfterDownMs".'

@@ -22,6 +22,7 @@ import type { CallingNodes } from '../calls/calling-nodes.ts'
 import { rankFor } from '../calls/division.ts'
 import type { Blindness } from './blindness.ts'
 import { reportedIn, statusOf } from './check-states.ts'
+import { refusalOf } from './define.ts'
 import { verdictIn } from './listing.ts'
 import { publish } from './publish.ts'
 import { Silence } from './reports.ts'
@@ -40,7 +41,7 @@ export interface DutyParts {
   readonly nodes: CallingNodes
   readonly runner: CheckRunner<Duty>
   readonly blindness: Blindness
-  /** The time of the plane at which a node last came or went. */
+  /** The time of the plane at which a node last came, went or was quiet. */
   readonly disturbedAtMs: () => number
   readonly rule: () => CallRule
   readonly clock: Clock
@@ -77,6 +78,8 @@ export class Duty {
   /** The definition whose checks run. */
   #running: StoredDefinition | undefined
   #silence: Silence | undefined
+  /** The revision of the definition for which `#silence` and `#downAtMs` count. */
+  #timed = 0
   #isWriting = false
 
   constructor(key: InstanceKey, parts: DutyParts) {
@@ -134,6 +137,8 @@ export class Duty {
     const isViewBehind = written > Math.max(stored.revision, catalog.readNow()?.revision ?? 0)
     const isSecond = ranks[1] === node && canCheck && needsSecond(published)
     this.isFirst = ranks[0] === node
+    if (this.#timed !== stored.revision) this.#stopTimes()
+    this.#timed = stored.revision
     this.#cancelled = cancelledRevision(record) ?? this.#cancelled
     if ((this.#cancelled ?? 0) >= stored.revision) {
       this.#stopChecks()
@@ -237,10 +242,10 @@ export class Duty {
   #check(stored: StoredDefinition, from: Health): Health {
     const { runner, rule } = this.#parts
     if (this.#running !== stored) {
-      const { checks = [], addresses, origin = {} } = stored.definition
+      const { checks = [], addresses } = stored.definition
       const planned = checks.map((check) => planCheck(check, addresses[0]))
       const refusal = (address: string, port: number): string | undefined => {
-        const why = rule().refusal(origin, address, port)
+        const why = refusalOf(rule(), stored.definition, { address, port })
         this.isRefused = why !== undefined
         return why
       }
@@ -252,6 +257,10 @@ export class Duty {
 
   #stopChecks(): void {
     this.#stopCalls()
+    this.#stopTimes()
+  }
+
+  #stopTimes(): void {
     this.#silence = undefined
     this.#downAtMs = undefined
   }

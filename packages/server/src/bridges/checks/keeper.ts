@@ -68,10 +68,9 @@ export class Keeper implements Actor {
     try {
       this.#turn()
       while (await clock.sleep(TICK_MS, signal)) {
-        if (nodes.look()) {
-          this.#disturbedAtMs = instances.persistent.nowMs()
-          this.#markAll()
-        }
+        const hasChanged = nodes.look()
+        if (hasChanged || nodes.hasQuietMember) this.#disturbedAtMs = instances.persistent.nowMs()
+        if (hasChanged) this.#markAll()
         const nowMs = clock.monotonicMs()
         for (const duty of this.#duties.values()) if (duty.dueAtMs <= nowMs) this.#mark(duty.key)
       }

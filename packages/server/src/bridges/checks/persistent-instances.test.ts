@@ -2,6 +2,7 @@ import type { Instance } from '@rollcall/protocol'
 import { start } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { describe, expect, test } from 'vitest'
+import { CallRule } from '../../security/index.ts'
 import {
   accessText,
   as,
@@ -10,7 +11,8 @@ import {
   type Answer,
   type AppSetUp,
 } from '../../testing/index.ts'
-import { scriptedTargets } from '../../testing/persistent-harness.ts'
+import { CALL_SETTINGS, scriptedTargets } from '../../testing/persistent-harness.ts'
+import { shownChecks, type CheckStatus, type PersistentBody } from '../index.ts'
 
 const PATH = '/services/db/instances/a'
 const KEY = { env: 'default', service: 'db', zone: 'z1', id: 'a' }
@@ -261,5 +263,97 @@ describe('changes of operators, and backups', () => {
     await t.restore(full)
     await t.pass(5_000)
     expect(await t.read()).toMatchObject({ weight: 7 })
+  })
+})
+
+describe('checks with keys', () => {
+  const TTL = { key: 'ttl', ttlMs: 1_000 }
+
+  async function keyed(more: AppSetUp = {}) {
+    const t = await setUp(more)
+    const content = () => t.plane.persistent.recordOf(KEY).content ?? expect.unreachable()
+    return {
+      ...t,
+      content,
+      shown: () => shownChecks(content()).map(({ status, output }) => `${status} ${output}`),
+      define: (body: Partial<PersistentBody>, from = '127.0.0.1') =>
+        t.persistent.register({ ref: KEY, body: { ...DB, ...body }, from }),
+      report: (status: CheckStatus, note = '', key = 'ttl') =>
+        t.persistent.report(KEY, { key, status, note }),
+    }
+  }
+
+  test('follow reports, which keep a patch and survive a new definition', async () => {
+    await using t = await keyed()
+    expect(t.report('passing')).toBe('unknown')
+    await t.define({ reported: [TTL], checks: [{ ...TCP, key: 'port', firstStatus: 'passing' }] })
+    expect([t.content().status, t.shown()]).toEqual(['starting', ['passing ', 'critical ']])
+    expect(['port', 'other'].map((key) => t.report('passing', '', key))).toEqual([
+      'called',
+      'unknown',
+    ])
+    t.plane.set(KEY, { weight: 7 })
+    expect(t.report('critical', 'no disk')).toBe('changed')
+    expect(await t.explain()).toContain('it reports that its check "ttl" fails (no disk)')
+    expect([t.report('warning', 'slow'), t.report('warning', 'slow')]).toEqual(['changed', 'same'])
+    await t.pass(1_000)
+    await t.define({ reported: [TTL], version: '2' })
+    await t.pass(8_000)
+    expect(await t.read()).toMatchObject({ status: 'up', weight: 7, version: '2' })
+    expect(t.shown()).toEqual(['warning slow'])
+    await t.pass(3_000)
+    expect(shownChecks(t.content())).toMatchObject([{ status: 'critical', isLapsed: true }])
+  })
+
+  test('lead to a removal, whose time begins again with a registration', async () => {
+    await using t = await keyed()
+    const body = { reported: [TTL], removeAfterDownMs: 10_000 }
+    await t.define(body)
+    await t.pass(17_000)
+    await t.define(body)
+    await t.pass(8_000)
+    expect(await t.read()).toMatchObject({ status: 'down' })
+    await t.pass(5_000)
+    expect(t.isDefined()).toBe(false)
+  })
+
+  test('are in backups with the fact `foreign`, and show no secret to readers', async () => {
+    await using t = await keyed()
+    const http = { headers: [['Authorization', 'secret'] as [string, string]], body: 'secret' }
+    const checks = [{ key: 'web', target: 'http:/health?secret', intervalMs: 1, http }]
+    await t.define({ foreign: 'front {}', checks, reported: [{ key: 'for ever' }] })
+    const backup = await t.backup()
+    await t.api(`DELETE ${PATH}`)
+    expect(await t.restore(backup)).toBe(200)
+    expect(t.persistent.bodyOf(KEY)?.checks).toEqual([{ ...checks[0], intervalMs: 1_000 }])
+    expect(t.content().foreign).toBe('front {}')
+    expect(JSON.stringify(t.content())).not.toContain('secret')
+    for (const field of [{ foreign: 'front {}' }, { reported: [TTL] }, { checks }]) {
+      expect((await t.put({ ...DB, ...field })).status).toBe(400)
+    }
+  })
+
+  test('are refused if they could harm a request, a message or another machine', async () => {
+    const rule = new CallRule({ ...CALL_SETTINGS, networks: ['10.1.0.0/16'] })
+    await using t = await keyed({ persistent: { rule: () => rule } })
+    const web = (http: object) => ({ checks: [{ key: 'web', target: 'http://10.1.0.2/', http }] })
+    const rows: [Partial<PersistentBody>, string][] = [
+      [web({ headers: [['A', 'b\r\nC: d']] }), 'checks/0/http/headers/0/1'],
+      [web({ headers: [['A\n', 'b']] }), 'checks/0/http/headers/0/0'],
+      [web({ method: 'GET /other' }), 'checks/0/http/method'],
+      [web({ method: 'DELETE' }), 'did not come from 10.1.0.2'],
+      [web({ body: 'a' }), 'did not come from 10.1.0.2'],
+      [{ reported: [TTL, TTL] }, 'its own id'],
+      [{ reported: [TTL], checks: [TCP] }, 'its own id'],
+      [
+        { reported: ['a', 'b', 'c'].map((key) => ({ key })), foreign: 'x'.repeat(6_144) },
+        'and checks',
+      ],
+    ]
+    for (const [body, says] of rows) await expect(t.define(body, '10.1.0.1')).rejects.toThrow(says)
+    expect(t.isDefined()).toBe(false)
+    await t.define(web({ method: 'HEAD' }), '10.1.0.1')
+    await t.define(web({ method: 'POST' }), '10.1.0.2')
+    expect(t.isDefined()).toBe(true)
   })
 })

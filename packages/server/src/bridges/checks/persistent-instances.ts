@@ -116,7 +116,11 @@ export class PersistentInstances implements Actor {
     // A cancel that the catalog still lacks must not end this registration.
     const cancelled = before.life?.cancelled === true ? before.content?.persistence : undefined
     if (cancelled) await persistent.undefine(key, cancelled.revision)
-    const { outcome, stored } = await definitions.put(key, definition, definitionsMax)
+    // A program that has just restarted must not be removed for the time in which it was down.
+    const isDown = before.content?.status === 'down' && !!before.content.persistence?.checks
+    const isForced = isDown && definition.removeAfterDownMs !== undefined
+    const options = { countMax: definitionsMax, isForced }
+    const { outcome, stored } = await definitions.put(key, definition, options)
     const verdict = verdictIn(persistent.recordOf(key), stored)
     const { instance } = publish(this.#options, stored, verdict)
     return { created: outcome === 'created', isRenewal: outcome === 'same', instance }

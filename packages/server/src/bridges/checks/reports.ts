@@ -61,7 +61,7 @@ export interface Hearing {
   readonly nowMs: number
   /** The last renewal by a client that has reached this node. */
   readonly renewedAtMs: number
-  /** When a node last came or went, so that reports may have failed. */
+  /** When a node last came, went or was quiet, so that reports may have failed. */
   readonly disturbedAtMs: number
   /** Whether reports may not have reached this node until now. */
   readonly wasDeaf: boolean

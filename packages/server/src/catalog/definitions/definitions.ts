@@ -12,6 +12,12 @@ export interface Defined {
   readonly stored: StoredDefinition
 }
 
+export interface PutOptions {
+  readonly countMax: number
+  /** Gives an equal definition a new revision too. */
+  readonly isForced: boolean
+}
+
 const NO_EDITS: Edits = Object.freeze({})
 
 /** The definitions of persistent instances. Reads find none before the first view exists. */
@@ -61,11 +67,15 @@ export class Definitions {
   }
 
   /** Rejects with `limit_exceeded` for a new definition beyond `countMax`. */
-  put(place: DefinedPlace, definition: Definition, countMax: number): Promise<Defined> {
+  put(
+    place: DefinedPlace,
+    definition: Definition,
+    { countMax, isForced }: PutOptions,
+  ): Promise<Defined> {
     return untilWon(this.#core, place.id, async (): Promise<Defined | Lost> => {
       const before = this.get(place)
       if (!before) return await this.#create(place, definition, countMax)
-      if (!isDeepStrictEqual(before.definition, definition)) {
+      if (isForced || !isDeepStrictEqual(before.definition, definition)) {
         return await this.#write(place, definition, before)
       }
       const { revision } = await this.#core.readable({ consistency: 'linearizable' })

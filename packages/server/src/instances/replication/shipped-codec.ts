@@ -42,6 +42,7 @@ export function roughBytes({ key, record: { content } }: ShippedRecord): number 
   bytes += content.hostname.length + content.version.length + content.foreign.length
   for (const address of content.addresses) bytes += address.length + 3
   for (const tag of content.tags) bytes += tag.length + 3
+  for (const check of content.persistence?.checks ?? []) bytes += JSON.stringify(check).length
   for (const name in content.metadata) {
     bytes += name.length + (content.metadata[name]?.length ?? 0) + 6
   }
