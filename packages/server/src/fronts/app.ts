@@ -26,6 +26,7 @@ import { bilibiliRoutes, type TrafficPlans } from './bilibili/index.ts'
 import { parseJsonBodies } from './shared/body-parsers.ts'
 import { consulRoutes, isConsulUrl, sendConsulFailure } from './consul/index.ts'
 import { describeApi } from './describe-api.ts'
+import { eurekaRoutes, isEurekaUrl, sendEurekaError } from './eureka/index.ts'
 import { expectedFailure } from '../http/foreign-errors.ts'
 import { FastPath } from '../http/fast-path.ts'
 import { compress, gunzipBodies, gzipAnswers } from './shared/gzip.ts'
@@ -180,6 +181,7 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   await app.register(overviewRoutes, options)
   await app.register(uiRoutes)
   await app.register(bilibiliRoutes, options)
+  await app.register(eurekaRoutes, options)
   await app.register(consulRoutes, options)
   await app.register(articleRoutes, options)
   await app.register(raftdRoutes, options)
@@ -250,6 +252,10 @@ function answerError({ node }: AppOptions, { error, request, reply }: Failure): 
   const failure = expectedFailure(error, request) ?? INTERNAL
   // The hook that sets this header has not run if the framework rejected the request.
   void reply.header(HEADERS.node, node)
+  if (isEurekaUrl(request.url)) {
+    void sendEurekaError(reply, failure)
+    return
+  }
   if (isConsulUrl(request.url)) {
     void sendConsulFailure(reply, failure)
     return

@@ -10,6 +10,7 @@ const PAGE = 'https://page.example'
 const NOWHERE = ['GET /', 'GET /ui/app.js', 'POST /nothing/here', 'GET /key/%zz']
 const FILES = /^(GET|HEAD) \/($|ui\b)/
 const HEALTH = /^(\w+ \/(healthz|readyz)|OPTIONS \/)$/
+const EUREKA = / \/eureka\//
 const CONSUL = / \/v1\//
 const CONSUL_PROBES = /^GET \/v1\/(status\/leader|catalog\/services)$/
 const A = '/registry/v1/services/web/instances/a'
@@ -83,7 +84,9 @@ test('requires the token on every route of every protocol', async () => {
     const ofConsul = [CONSUL_PROBES.test(line) ? 200 : 403, undefined]
     expect([line, status, headers['www-authenticate']]).toEqual([
       line,
-      ...(CONSUL.test(line) ? ofConsul : [401, 'Bearer realm="rollcall"']),
+      ...(CONSUL.test(line)
+        ? ofConsul
+        : [401, `${EUREKA.test(line) ? 'Basic' : 'Bearer'} realm="rollcall"`]),
     ])
   }
   expect(stateOf(t)).toBe(before)
@@ -98,7 +101,8 @@ describe.each(Object.entries(FOREIGN_PAGES))('%s', (_, headers) => {
       expect([line, status]).toEqual([line, 403])
       expect(answer.headers['access-control-allow-origin']).toBeUndefined()
       const words = CONSUL.test(line) ? 'Permission denied' : '"code":"forbidden"'
-      if (!line.startsWith('HEAD ')) expect(text).toContain(words)
+      if (line.startsWith('HEAD ')) continue
+      expect(text).toMatch(EUREKA.test(line) ? /page|host/i : words)
     }
     expect(stateOf(t)).toBe(before)
   })

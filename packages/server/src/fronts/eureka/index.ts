@@ -1,0 +1,71 @@
+/**
+ * The protocol of Netflix's Eureka, below `/eureka` and `/eureka/v2`. `docs/reference/eureka.md` lists
+ * the differences from the original.
+ *
+ *      request ─┬─▶ write-routes ─▶ registration, fields ─────────▶ the instance plane
+ *               └─▶ read-routes ─▶ list-answers ◀── rows ◀── directory ◀──┘
+ *
+ * @module
+ */
+
+import type { Clock } from '@rollcall/runtime'
+import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
+import type { Readiness } from '../../http/readiness.ts'
+import type { Operations } from '../../operations/index.ts'
+import { CALLERS, type Caller } from '../../security/index.ts'
+import { answerFailures } from '../shared/answer-failures.ts'
+import { AnyCase } from '../shared/any-case.ts'
+import { sendEurekaError } from './errors.ts'
+import { addReadRoutes, Reader } from './read-routes.ts'
+import { addWriteRoutes } from './write-routes.ts'
+
+export { isEurekaUrl, sendEurekaError } from './errors.ts'
+
+export interface EurekaOptions {
+  readonly operationsOf: (caller: Caller) => Operations
+  readonly readiness: Readiness
+  readonly clock: Clock
+}
+
+/** The calls of the original that are answered with 501. */
+const REFUSED: readonly (readonly [RegExp, string])[] = [
+  [
+    /^\/eureka(?:\/v2)?\/peerreplication\//,
+    'Rollcall has no peer replication with Eureka servers. Remove it from their peers, and use "rollcall mirror eureka".',
+  ],
+  [
+    /^\/eureka(?:\/v2)?\/asg\//,
+    'Rollcall has no auto scaling groups. Set the status of each instance.',
+  ],
+]
+const NO_ROUTE = 'Eureka has no such path. The service URL of a client ends with /eureka/.'
+
+export const eurekaRoutes: FastifyPluginAsync<EurekaOptions> = async (app, options) => {
+  const { instances } = options.operationsOf(CALLERS.node)
+  const names = new AnyCase(instances)
+  let reader: Reader | undefined
+  app.addHook('onClose', async () => {
+    reader?.[Symbol.dispose]()
+    names[Symbol.dispose]()
+  })
+  app.removeAllContentTypeParsers()
+  app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, bytes, done) => {
+    done(null, bytes.toString())
+  })
+  answerFailures(app, {
+    ...options,
+    answer: (reply, { failure }) => sendEurekaError(reply, failure),
+  })
+  const addRoutes = async (api: FastifyInstance): Promise<void> => {
+    addWriteRoutes(api, names)
+    addReadRoutes(api, () => (reader ??= new Reader({ instances, names, clock: options.clock })))
+    api.setNotFoundHandler(({ url }, reply) => {
+      const [, message] = REFUSED.find(([path]) => path.test(url)) ?? []
+      return reply
+        .code(message ? 501 : 404)
+        .type('text/plain')
+        .send(message ?? NO_ROUTE)
+    })
+  }
+  for (const prefix of ['/eureka', '/eureka/v2']) await app.register(addRoutes, { prefix })
+}

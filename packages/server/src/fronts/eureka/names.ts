@@ -1,0 +1,34 @@
+/**
+ * Translates the names of applications and the ids of instances.
+ *
+ * @module
+ */
+
+import { createHash } from 'node:crypto'
+import { RESERVED_PREFIX } from '@rollcall/protocol'
+import { faultOfName, nameIn } from '../shared/foreign-names.ts'
+
+/** Together with a digest, it fits into a name. */
+const KEPT_OF_ID = 95
+
+/** Whether an application, in capitals, belongs to the registry itself. */
+export function isReserved(app: string): boolean {
+  return app.startsWith(RESERVED_PREFIX.toUpperCase())
+}
+
+/**
+ * Returns the service for a new instance of an application in capitals. Spring sends the name as the
+ * user has written it only in `vipAddress`. Throws `invalid_argument`.
+ */
+export function serviceOf(app: string, vipAddress: string = app): string {
+  const name =
+    vipAddress !== app && vipAddress.toUpperCase() === app ? vipAddress : app.toLowerCase()
+  return nameIn('The name of the application', name.toUpperCase() === app ? name : app)
+}
+
+/** Shortens an id that is too long for a name. The fact `foreign` has the original. */
+export function storedId(id: string): string {
+  if (id === '' || faultOfName(id) === undefined) return nameIn('The id', id)
+  const digest = createHash('sha256').update(id).digest('hex')
+  return `${id.slice(0, KEPT_OF_ID).replaceAll(/[^A-Za-z0-9]/g, '-')}-${digest.slice(0, 32)}`
+}

@@ -1,0 +1,237 @@
+/**
+ * Lists, deltas, applications, vips and instances.
+ *
+ * @module
+ */
+
+import { isLoopback } from '@rollcall/protocol'
+import type { FastifyInstance } from 'fastify'
+import { LRUCache } from 'lru-cache'
+import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
+import { refusal } from '../../http/problem.ts'
+import { toReadSome } from '../../operations/index.ts'
+import { Directory, FAR, NEAR, type App, type DirectoryOptions, type Share } from './directory.ts'
+import { formatFor } from './formats.ts'
+import { ListAnswers, type List } from './list-answers.ts'
+import { present, type Row } from './rows.ts'
+import { STATUSES } from './statuses.ts'
+import { NOT_FOUND } from './write-routes.ts'
+
+type Params = { readonly app: string; readonly id: string; readonly vip: string }
+type Request = PlainRequest<{ Params: Params }>
+type Read = (reader: Reader, request: Request, view: View) => PlainAnswer
+
+/** What a caller sees. */
+interface View {
+  /** Equal for callers who see the same. */
+  readonly id: string
+  readonly sees: (share: Pick<Share, 'service' | 'audiences'>) => boolean
+}
+
+/** A client whose hash differs asks for the whole list right after the delta. */
+const RECONCILE_MS = 3_000
+const RECONCILERS_MAX = 10_000
+
+/** `/apps/delta` comes before `/apps/:app`, since the fast path takes the first match. */
+const READS: readonly (readonly [string, Read])[] = [
+  ['/apps', (reader, request, view) => reader.all(request, view)],
+  ['/apps/delta', (reader, request, view) => reader.delta(request, view)],
+  ['/apps/:app', (reader, request, view) => reader.app(request, view)],
+  ['/apps/:app/:id', (reader, request, view) => reader.instance(request, view)],
+  ['/instances/:id', (reader, request, view) => reader.instance(request, view)],
+  ['/vips/:vip', (reader, request, view) => reader.vip(request, view, 'vipAddress')],
+  ['/svips/:vip', (reader, request, view) => reader.vip(request, view, 'secureVipAddress')],
+]
+
+export function addReadRoutes(api: FastifyInstance, readerOf: () => Reader): void {
+  for (const [path, read] of READS) {
+    for (const url of path.endsWith('/:id') || path.endsWith('/:vip')
+      ? [path]
+      : [path, `${path}/`]) {
+      declareFrequent<{ Params: Params }>(api, {
+        method: 'GET',
+        url,
+        schema: { hide: true },
+        ...(path === '/apps/delta' && { config: { sharesPathWith: url.replace('delta', ':app') } }),
+        handle(request) {
+          const { operations } = request
+          if (!operations.caller.rights.isAll) {
+            const { env } = operations.instances.place
+            operations.demand('instances.list', [{ ...toReadSome('services'), env }])
+          }
+          const reader = readerOf()
+          return read(reader, request, reader.viewOf(request))
+        },
+      })
+    }
+  }
+}
+
+/** Has all the state of the reads. */
+export class Reader implements Disposable {
+  readonly #options: DirectoryOptions
+  readonly #directory: Directory
+  readonly #answers = new ListAnswers()
+  /** The time of the last delta by address, while the node is cut off. */
+  readonly #deltaAtMs = new LRUCache<string, number>({
+    maxSize: RECONCILERS_MAX,
+    sizeCalculation: () => 1,
+  })
+
+  constructor(options: DirectoryOptions) {
+    this.#options = options
+    this.#directory = new Directory(options)
+  }
+
+  /** Also brings the directory up to date. */
+  viewOf({ operations, socket }: Request): View {
+    this.#directory.update()
+    const { rights, address = '' } = operations.caller
+    const { env } = operations.instances.place
+    const isNear = !this.#directory.hasAudiences || isWithNode(address, socket.localAddress)
+    const audience = isNear ? NEAR : FAR
+    const need = { area: 'services', may: 'read', env } as const
+    if (rights.isAll || rights.allows({ ...need, name: '', below: 'all' })) {
+      return { id: String(audience), sees: ({ audiences }) => (audiences & audience) !== 0 }
+    }
+    const allowed = new Map<string, boolean>()
+    return {
+      id: `${audience}${rights.digest}`,
+      sees({ service: name, audiences }) {
+        if (!allowed.has(name)) allowed.set(name, rights.allows({ ...need, name }))
+        return allowed.get(name) === true && (audiences & audience) !== 0
+      },
+    }
+  }
+
+  all(request: Request, view: View): PlainAnswer {
+    this.#mustBeComplete(request)
+    const { apps, state } = this.#directory
+    const list: List = {
+      id: `${view.id} apps`,
+      state,
+      rows: () => rowsOf(apps.values(), view.sees),
+      frame: (format) => format.list(1, this.#hashFor(view)),
+    }
+    return this.#answers.get(list, request.headers)
+  }
+
+  /** An incomplete node answers too, since a client removes only the instances that a delta names. */
+  delta({ headers, operations }: Request, view: View): PlainAnswer {
+    const { instances, clock } = this.#options
+    if (instances.gapToPeers)
+      this.#deltaAtMs.set(operations.caller.address ?? '', clock.monotonicMs())
+    const list: List = {
+      id: `${view.id} delta`,
+      state: this.#directory.deltaState,
+      rows: () => this.#directory.recentRows().filter(view.sees),
+      // Some clients skip a delta with the version of their last one, which may be from another node.
+      frame: (format, { crc }) => format.list(crc, this.#hashFor(view)),
+    }
+    return this.#answers.get(list, headers)
+  }
+
+  app(request: Request, view: View): PlainAnswer {
+    this.#mustBeComplete(request)
+    const name = request.params.app.toUpperCase()
+    const app = this.#directory.apps.get(name)
+    if (app?.shares.some(view.sees) !== true) return NOT_FOUND
+    const list: List = {
+      id: `${view.id} app ${name}`,
+      state: app.state,
+      rows: () => rowsOf([app], view.sees),
+      frame: (format) => format.root('application'),
+    }
+    return this.#answers.get(list, request.headers)
+  }
+
+  /** The instances of other protocols have their service as the vip, in any case. */
+  vip(request: Request, view: View, field: 'vipAddress' | 'secureVipAddress'): PlainAnswer {
+    this.#mustBeComplete(request)
+    const { vip } = request.params
+    const { apps, state } = this.#directory
+    const list: List = {
+      id: `${view.id} ${field} ${vip}`,
+      state,
+      rows() {
+        const name = vip.toUpperCase()
+        const named = apps.get(name)
+        const fits = (row: Row): boolean =>
+          row.target ? row.app === name : row[field]?.split(',').includes(vip) === true
+        const some = [...apps.values()].filter((app) => app === named || app.vips.has(vip))
+        return rowsOf(some, (row) => fits(row) && view.sees(row))
+      },
+      frame: (format, { rows }) =>
+        format.list(
+          -1,
+          hashOf(STATUSES.map((one) => rows.filter(({ status }) => status === one).length)),
+        ),
+    }
+    return this.#answers.get(list, request.headers)
+  }
+
+  instance({ params, headers, operations }: Request, view: View): PlainAnswer {
+    const { apps } = this.#directory
+    const name = (params as Partial<Params>).app?.toUpperCase()
+    for (const app of name === undefined ? apps.values() : [apps.get(name)]) {
+      const row = app?.rows.get(params.id)
+      if (!row || !view.sees(row)) continue
+      const { instances } = operations
+      const ref = {
+        env: instances.place.env,
+        service: row.service,
+        zone: row.zone,
+        id: row.storedId,
+      }
+      const format = formatFor(headers)
+      const [start, end] = format.root('instance')
+      const shown = present(row, instances.instance(ref).lastRenewedAtMs)
+      const body = start + format.instance(shown) + end
+      return { status: 200, headers: { 'content-type': format.type }, body }
+    }
+    return NOT_FOUND
+  }
+
+  [Symbol.dispose](): void {
+    this.#directory[Symbol.dispose]()
+  }
+
+  /**
+   * A client replaces its copy with a list, and keeps it after an error. A node that is cut off has
+   * removed nothing and may be the last one, so it refuses only the clients that have a copy.
+   */
+  #mustBeComplete({ operations }: Request): void {
+    const { instances, clock } = this.#options
+    const gap = instances.gapToPeers
+    if (gap === undefined) return
+    const deltaAtMs = this.#deltaAtMs.get(operations.caller.address ?? '') ?? -Infinity
+    if (gap === 'isolated' && clock.monotonicMs() - deltaAtMs > RECONCILE_MS) return
+    const message = `This node may lack instances, since it is ${gap}; keep your copy, or ask another node.`
+    throw refusal('unavailable', message)
+  }
+
+  #hashFor({ sees }: View): string {
+    const sums = STATUSES.map(() => 0)
+    for (const { shares } of this.#directory.apps.values()) {
+      for (const share of shares) {
+        if (sees(share)) share.counts.forEach((count, at) => (sums[at] = (sums[at] ?? 0) + count))
+      }
+    }
+    return hashOf(sums)
+  }
+}
+
+function rowsOf(apps: Iterable<App>, fits: (row: Row) => boolean): Row[] {
+  const found: Row[] = []
+  for (const { rows } of apps) for (const row of rows.values()) if (fits(row)) found.push(row)
+  return found
+}
+
+function hashOf(counts: readonly number[]): string {
+  return STATUSES.map((status, at) => (counts[at] ? `${status}_${counts[at]}_` : '')).join('')
+}
+
+function isWithNode(address: string, own = ''): boolean {
+  const [caller = '', node] = [address, own].map((ip) => ip.replace(/^::ffff:(?=.*\.)/i, ''))
+  return isLoopback(caller) || caller === node
+}

@@ -1,0 +1,102 @@
+/**
+ * Translates the body of a registration into the names and facts of an instance.
+ *
+ * @module
+ */
+
+import { isIPv6 } from 'node:net'
+import { HOST_NAME_PATTERN, invalidArgument, LIMITS, type InstanceStatus } from '@rollcall/protocol'
+import { refusal } from '../../http/problem.ts'
+import type { FactsRequest } from '../../operations/index.ts'
+import { foreignFact } from '../shared/foreign-fact.ts'
+import { idOf, objectIn, pairsOf, PORT, readFields, SECURE_PORT, textIn } from './fields.ts'
+import type { Fields, Sent } from './fields.ts'
+import { nativeStatus } from './statuses.ts'
+import { readXml } from './xml.ts'
+
+export interface Registration {
+  readonly id: string
+  readonly fields: Fields
+  readonly facts: FactsRequest
+  readonly override: InstanceStatus | undefined
+}
+
+export const LEASE_S = 90
+export const RENEWAL_S = 30
+
+const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
+const PORT_MAX = 0xff_ff
+
+/** `app` is in capitals. Throws `invalid_argument` with the original's words, and `invalid_json`. */
+export function readRegistration(app: string, body: string): Registration {
+  const sent = instanceIn(body)
+  const status = nativeStatus(textIn(sent, 'status') ?? 'UP')
+  const fields = readFields(status ? sent : { ...sent, status: 'UNKNOWN' })
+  const hostname = textIn(sent, 'hostName') ?? ''
+  const id = idOf(fields, hostname)
+  const named = textIn(sent, 'app')?.toUpperCase() ?? ''
+  if (id === '') throw invalidArgument('Missing instanceId')
+  if (hostname === '') throw invalidArgument('Missing hostname')
+  if (fields.ipAddr === '') throw invalidArgument('Missing ip address')
+  if (named === '') throw invalidArgument('Missing appName')
+  if (named !== app) throw invalidArgument(`Mismatched appName, expecting ${app} but was ${named}`)
+  if (!objectIn(sent, 'dataCenterInfo')) throw invalidArgument('Missing dataCenterInfo')
+  return {
+    id,
+    fields,
+    override: nativeStatus(textIn(sent, 'overriddenStatus') ?? textIn(sent, 'overriddenstatus')),
+    facts: {
+      hostname,
+      addresses: addressesOf(fields, hostname),
+      status: status ?? 'down',
+      metadata: pairsOf(objectIn(sent, 'metadata')),
+      ttlMs: ttlMsOf(fields),
+      foreign: foreignFact('eureka', fields),
+    },
+  }
+}
+
+function instanceIn(body: string): Sent {
+  // Also removes a byte-order mark.
+  const text = body.trim()
+  const instance = objectIn(text.startsWith('<') ? readXml(text) : readJson(text), 'instance')
+  if (instance) return instance
+  throw invalidArgument('The body must be {"instance": {…}} or <instance>…</instance>.')
+}
+
+function readJson(text: string): Sent {
+  try {
+    return (JSON.parse(text) ?? {}) as Sent
+  } catch {
+    throw refusal('invalid_json', 'The body is neither JSON nor XML.')
+  }
+}
+
+/** The original waits for twice the lease, so clients get away with a lease of one interval. */
+function ttlMsOf({ leaseInfo }: Fields): number {
+  const intervalS = leaseInfo?.renewalIntervalInSecs ?? 0
+  const wantedMs = 1_000 * Math.max(leaseInfo?.durationInSecs ?? LEASE_S, 2 * intervalS)
+  return Math.min(Math.max(wantedMs, LIMITS.ttlMinMs), LIMITS.ttlMaxMs)
+}
+
+/** Follows Spring, which calls `hostName` and prefers the secure port. Omits what is no address. */
+function addressesOf(fields: Fields, hostName: string): string[] {
+  const { ipAddr, port = PORT, securePort = SECURE_PORT } = fields
+  const host = hostOf(hostName) ?? hostOf(ipAddr)
+  const addresses: string[] = []
+  for (const [scheme, { $: number, '@enabled': enabled }] of [
+    ['https', securePort],
+    ['http', port],
+  ] as const) {
+    if (host === undefined || enabled === 'false' || number < 1 || number > PORT_MAX) continue
+    addresses.push(`${scheme}://${host}:${number}`)
+  }
+  return addresses
+}
+
+function hostOf(text: string): string | undefined {
+  if (text.length > LIMITS.hostnameMaxLength) return undefined
+  if (HOST_NAME.test(text)) return text
+  const ip = text.replace(/^\[(.*)\]$/, '$1')
+  return isIPv6(ip) && !ip.includes('%') ? `[${ip}]` : undefined
+}

@@ -1,0 +1,118 @@
+/**
+ * An instance of any protocol as Eureka's clients see it, and its encoding.
+ *
+ * @module
+ */
+
+import { originalName } from '@rollcall/protocol'
+import { statusOverride, wallMsOf, type ShownInstance } from '../../operations/index.ts'
+import type { HostAndPort } from '../shared/host-and-port.ts'
+import { PORT, SECURE_PORT, storedFields, TEXTS, type Fields, type Pairs } from './fields.ts'
+import { LEASE_S, RENEWAL_S } from './registration.ts'
+import { SHOWN, type Status } from './statuses.ts'
+
+/** Immutable: each change of an instance creates a new row. */
+export interface Row {
+  /** Identifies the row on this node. */
+  readonly serial: number
+  /** In capitals. */
+  readonly app: string
+  /** The id that the instance has itself. */
+  readonly ownId: string
+  /** Unique in the application. */
+  readonly id: string
+  readonly service: string
+  readonly zone: string
+  readonly storedId: string
+  readonly record: ShownInstance['record']
+  readonly status: Status
+  readonly action: 'ADDED' | 'MODIFIED' | 'DELETED'
+  /** Epoch milliseconds of the removal, or 0. */
+  readonly removedAtMs: number
+  /** The callers who can reach it, as bits. */
+  readonly audiences: number
+  /** Undefined for an instance that a Eureka client has registered. */
+  readonly target: HostAndPort | undefined
+  readonly vipAddress: string | undefined
+  readonly secureVipAddress: string | undefined
+}
+
+const OWN_CENTER = {
+  '@class': 'com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo',
+  name: 'MyOwn',
+}
+const SECURE = /^(?:https|wss|grpcs)$/i
+const NO_PAIRS = { '@class': 'java.util.Collections$EmptyMap' }
+/** Java's parsers reject half of a character in a key. */
+const UNUSABLE_KEY = /^(?:@class)?$|\p{Surrogate}/u
+
+/** Returns the JSON form, in the original's order. A renewal is no change, so lists lack its time. */
+export function present(row: Row, renewedAtMs?: number): object {
+  const { record, target } = row
+  const { content } = record
+  const fields = target ? fieldsFor(row, target) : (storedFields(content.foreign) ?? { ipAddr: '' })
+  const { dataCenterInfo: center, leaseInfo: lease } = fields
+  const override = statusOverride(record)
+  const updatedAtMs = Math.max(wallMsOf(content.contentVersion), row.removedAtMs)
+  const shown: Record<string, unknown> = {
+    instanceId: row.id === row.ownId ? fields.instanceId : row.id,
+    hostName: target ? hostNameOf(target) : content.hostname,
+    app: row.app,
+    ipAddr: fields.ipAddr,
+    sid: fields.sid,
+    status: row.status,
+    overriddenStatus: override ? SHOWN[override] : 'UNKNOWN',
+    port: fields.port ?? PORT,
+    securePort: fields.securePort ?? SECURE_PORT,
+    countryId: fields.countryId ?? 1,
+    dataCenterInfo: center
+      ? { '@class': 'com.netflix.appinfo.AmazonInfo', ...center, metadata: usable(center.metadata) }
+      : OWN_CENTER,
+    leaseInfo: {
+      renewalIntervalInSecs: lease?.renewalIntervalInSecs ?? RENEWAL_S,
+      durationInSecs: lease?.durationInSecs ?? LEASE_S,
+      registrationTimestamp: content.registeredAtMs,
+      lastRenewalTimestamp: Math.round(renewedAtMs ?? updatedAtMs),
+      evictionTimestamp: row.removedAtMs,
+      serviceUpTimestamp: content.upSinceMs,
+    },
+    metadata: nonEmpty(usable(content.metadata)) ?? NO_PAIRS,
+  }
+  for (const name of TEXTS) shown[name] = fields[name]
+  shown['isCoordinatingDiscoveryServer'] = String(fields.isCoordinatingDiscoveryServer ?? false)
+  shown['lastUpdatedTimestamp'] = String(updatedAtMs)
+  shown['lastDirtyTimestamp'] = String(fields.lastDirtyTimestamp ?? wallMsOf(content.clientVersion))
+  shown['actionType'] = row.action
+  return shown
+}
+
+/** Spring finds a service by `vipAddress`, and uses the secure port if that is enabled. */
+function fieldsFor({ ownId, service, record }: Row, target: HostAndPort): Fields {
+  const { scheme, host, port } = target
+  const isSecure = SECURE.test(scheme)
+  const durationInSecs = Math.ceil(record.content.ttlMs / 1_000)
+  return {
+    instanceId: ownId,
+    ipAddr: host,
+    port: { $: port, '@enabled': isSecure ? 'false' : 'true' },
+    securePort: { $: isSecure ? port : 443, '@enabled': isSecure ? 'true' : 'false' },
+    leaseInfo: { renewalIntervalInSecs: Math.ceil(durationInSecs / 3), durationInSecs },
+    homePageUrl: `${isSecure ? 'https' : 'http'}://${hostNameOf(target)}:${port}/`,
+    vipAddress: originalName(service),
+    secureVipAddress: originalName(service),
+  }
+}
+
+/** Spring puts the name into a URL as it is. */
+function hostNameOf({ host }: HostAndPort): string {
+  return host.includes(':') ? `[${host}]` : host
+}
+
+function usable(pairs: Pairs = {}): Pairs {
+  if (!Object.keys(pairs).some((key) => UNUSABLE_KEY.test(key))) return pairs
+  return Object.fromEntries(Object.entries(pairs).filter(([key]) => !UNUSABLE_KEY.test(key)))
+}
+
+function nonEmpty(pairs: Pairs): Pairs | undefined {
+  return Object.keys(pairs).length > 0 ? pairs : undefined
+}
