@@ -100,6 +100,12 @@ async function setUp(kind: Kind) {
   t.cluster.hidesOthers = true
   t.plane.registerSelf({ addresses: ['http://10.0.0.9:7070'] })
   await fill(t)
+  // A replica on another machine, which a registration with the same id marks.
+  await t.persistent.register({
+    ref: { env: 'default', service: 'web', id: 'replica' },
+    body: { addresses: [], persistent: true, foreign: 'consul {"id":"web","node":"10.0.0.8"}' },
+    from: undefined,
+  })
   const { port } = await t.listen()
   const to = {
     host: '127.0.0.1',
@@ -240,6 +246,8 @@ test.each(Object.keys(KINDS) as Kind[])(
         'PUT /registry/v1/kv/{key}',
         'GET /discovery/fetch',
         'POST /api/renew',
+        'PUT /v1/agent/service/register',
+        'PUT /v1/agent/check/pass/{id}',
       ]),
     )
   },

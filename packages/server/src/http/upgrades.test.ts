@@ -89,6 +89,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
         register: () => expect.unreachable(),
         report: () => 'unknown',
         bodyOf: () => undefined,
+        replaceForeign: () => expect.unreachable(),
       },
       coordinator: {
         node: undefined,

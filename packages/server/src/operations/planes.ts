@@ -22,7 +22,10 @@ import type { ClusterHealth, ClusterView } from './cluster-view.ts'
 export interface Planes {
   readonly instances: InstancePlane
   readonly catalog: Catalog
-  readonly persistent: Pick<PersistentInstances, 'register' | 'report' | 'bodyOf'>
+  readonly persistent: Pick<
+    PersistentInstances,
+    'register' | 'report' | 'bodyOf' | 'replaceForeign'
+  >
   readonly sentinel: SentinelDirectory
   readonly sentinelTraffic: Pick<SentinelTraffic, 'resources' | 'metrics'>
   readonly sentinelMachines: Pick<AppMachines, 'show' | 'held'>

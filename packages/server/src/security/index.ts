@@ -34,6 +34,7 @@ export {
   tlsToNode,
   type TlsFailure,
 } from './tls.ts'
+export { digestOf } from './rights.ts'
 export { parseTlsFiles, type TlsFiles } from './tls-files.ts'
 export {
   assertSafeToListen,

@@ -146,6 +146,35 @@ const CONSUL_READS = [
   services.reads('GET /v1/health/state/{state}', { path: { state: 'any' } }),
 ]
 
+const OF_WEB = { path: { id: 'service:web' } }
+const ON_NODE = { Node: 'n', Address: '10.0.0.7', Service: { Service: 'web' } }
+const CONSUL_AGENT = [
+  services.writes('PUT /v1/agent/service/register', {
+    body: { Name: 'web', Check: { TTL: '1m' } },
+  }),
+  services.writes('PUT /v1/agent/check/register', {
+    body: { Name: 'a', ServiceID: 'web', TTL: '1m' },
+  }),
+  ...['fail', 'warn', 'pass'].map((call) =>
+    services.writes(`PUT /v1/agent/check/${call}/{id}`, OF_WEB),
+  ),
+  services.writes('PUT /v1/agent/check/update/{id}', { body: { Status: 'passing' } }),
+  ...[
+    'services',
+    'checks',
+    'service/{service}',
+    'health/service/id/{service}',
+    'health/service/name/{service}',
+  ].map((path) => services.reads(`GET /v1/agent/${path}`)),
+  services.writes('PUT /v1/agent/check/deregister/{id}'),
+  services.writes('PUT /v1/agent/service/maintenance/{service}?enable=true'),
+  services.writes('PUT /v1/agent/maintenance?enable=true'),
+  services.writes('PUT /v1/agent/service/deregister/{service}'),
+  ...['register', 'deregister'].map((call) =>
+    services.writes(`PUT /v1/catalog/${call}`, { body: ON_NODE }),
+  ),
+]
+
 const ANY = 'GET,POST,PUT,PATCH,DELETE'
 const MACHINE = 'app=shop&ip=10.0.0.1&port=8719'
 const SENTINEL = [
@@ -302,6 +331,7 @@ const RESTORES = ['restore', 'db/restore'].map((path) =>
 
 export const EVERY_ROUTE: readonly RouteCall[] = [
   ...Object.entries(SOUND).map(([name, sound]) => native(name, sound)),
+  ...CONSUL_AGENT.flat(),
   ...[BILIBILI, EUREKA, CONSUL_READS, ARTICLE, SENTINEL, RAFTD, LODASTACK, LASTING, RESTORES].flat(
     2,
   ),

@@ -103,6 +103,25 @@ export class PersistentInstances implements Actor {
     return { ...body, persistent: true }
   }
 
+  /**
+   * Changes only the fact `foreign`, if it still is `before`. The checks keep the origin of their
+   * registration. Rejects with `limit_exceeded`, or because the catalog is unavailable.
+   */
+  async replaceForeign(
+    ref: InstanceRef,
+    { before, after }: { readonly before: string; readonly after: string },
+  ): Promise<void> {
+    const { instances, definitions } = this.#options
+    const key = instances.resolve(ref)
+    const stored = definitions.get(key)
+    if (stored?.definition.foreign !== before) return
+    const definition = { ...stored.definition, foreign: after }
+    instances.persistent.complete(key, factsOf(definition))
+    await definitions.replace(stored, definition)
+    const [now, record] = [definitions.get(key), instances.persistent.recordOf(key)]
+    if (now && isLive(record)) publish(this.#options, now, verdictIn(record, now))
+  }
+
   async #register(key: InstanceKey, { body, from }: PersistentRequest): Promise<Registered> {
     const { instances, definitions, nodes, rule, definitionsMax } = this.#options
     const { persistent } = instances

@@ -84,6 +84,11 @@ export class Definitions {
   }
 
   /** Has no effect if the definition has changed since. */
+  async replace(before: StoredDefinition, definition: Definition): Promise<void> {
+    await this.#write(before.place, definition, before)
+  }
+
+  /** Has no effect if the definition has changed since. */
   async edit({ place, revision }: StoredDefinition, edits: Edits): Promise<void> {
     await this.#commit([isAt(place, revision)], [editsWrite(place, edits)])
   }

@@ -6,12 +6,18 @@
 
 import { isIP } from 'node:net'
 import { CHECKS_METADATA_KEY, originalName } from '@rollcall/protocol'
-import { statusOverride, type ShownInstance } from '../../operations/index.ts'
+import {
+  shownChecks,
+  statusOverride,
+  type ShownCheck,
+  type ShownInstance,
+} from '../../operations/index.ts'
+import { maintenanceOf, type MaintenanceKey } from './maintenance.ts'
 import {
   MAINTENANCE_KEY,
+  NODE_MAINTENANCE_KEY,
   registrationIn,
   type CheckStatus,
-  type KeptCheck,
   type Registration,
 } from './registration.ts'
 
@@ -69,15 +75,15 @@ export interface EntryOptions {
 type CheckState = Pick<ConsulCheck, 'CheckID' | 'Name' | 'Status'> & Partial<ConsulCheck>
 
 export const MAINTENANCE_CHECK = '_service_maintenance:'
+export const NODE_MAINTENANCE_CHECK = '_node_maintenance'
+const OF_NODE = { ServiceID: '', ServiceName: '', ServiceTags: [] }
 const NO_REASON = 'The instance is drained, and no reason was given.'
 const SERF_HEALTH: CheckState = {
   CheckID: 'serfHealth',
   Name: 'Serf Health Status',
   Status: 'passing',
   Output: 'Agent alive and reachable',
-  ServiceID: '',
-  ServiceName: '',
-  ServiceTags: [],
+  ...OF_NODE,
 }
 
 export function entryOf(instance: ShownInstance, options: EntryOptions): ConsulEntry {
@@ -131,7 +137,12 @@ function nodeOf(registration: Registration, datacenter: string): ConsulNode {
 
 function serviceOf({ service, record }: ShownInstance, registration: Registration): ConsulService {
   const { tags, metadata, weight } = record.content
-  const { [CHECKS_METADATA_KEY]: _checks, [MAINTENANCE_KEY]: _reason, ...meta } = metadata
+  const {
+    [CHECKS_METADATA_KEY]: _checks,
+    [MAINTENANCE_KEY]: _ofService,
+    [NODE_MAINTENANCE_KEY]: _ofNode,
+    ...meta
+  } = metadata
   const { id, address = '', port = 0, via } = registration
   const tagged = {
     ...(via !== 'catalog' && taggedAs(address, { Address: address, Port: port })),
@@ -156,34 +167,44 @@ function taggedAs<T>(address: string, value: T): Record<string, T> {
   return version === 0 ? {} : { [`lan_ipv${version}`]: value, [`wan_ipv${version}`]: value }
 }
 
-function statesOf(
-  { record }: ShownInstance,
-  registration: Registration,
-  name: string,
-): CheckState[] {
+function statesOf(instance: ShownInstance, registration: Registration, name: string): CheckState[] {
+  const { record } = instance
   const { id, checks = [] } = registration
   const override = statusOverride(record)
-  const states = checks.map((check): CheckState => ({
-    CheckID: check.id,
-    Name: check.name ?? `Service '${name}' check`,
-    Notes: check.notes ?? '',
-    Type: check.type ?? '',
-    ...(override === 'up' ? { Status: 'passing' } : resultOf(check, record.content)),
-  }))
-  const isWithdrawn = override === undefined && record.content.status === 'out_of_service'
-  if (isWithdrawn || (override !== undefined && override !== 'up')) {
-    const reason = record.content.metadata[MAINTENANCE_KEY] ?? ''
-    states.push({
-      CheckID: MAINTENANCE_CHECK + id,
-      Name: 'Service Maintenance Mode',
-      Status: 'critical',
-      Notes: reason === '' ? NO_REASON : reason,
-    })
-  }
-  return states
+  const shown = shownChecks(record.content)
+  const states = checks.map((check): CheckState => {
+    const own = shown.find(({ key }) => key === check.id)
+    return {
+      CheckID: check.id,
+      Name: check.name ?? `Service '${name}' check`,
+      Notes: check.notes ?? '',
+      Type: check.type ?? '',
+      ...(override === 'up' ? { Status: 'passing' } : resultOf(own, record.content)),
+    }
+  })
+  const isDrained =
+    override === undefined ? record.content.status === 'out_of_service' : override !== 'up'
+  const kinds = maintenanceOf(instance)
+  if (isDrained && kinds.length === 0) kinds.push([MAINTENANCE_KEY, ''])
+  return [...states, ...kinds.map(([kind, reason]) => maintenanceState(kind, reason, id))]
 }
 
-function resultOf(check: KeptCheck, content: Content): Pick<ConsulCheck, 'Status' | 'Output'> {
-  if (check.status) return { Status: check.status, Output: check.output ?? '' }
+function maintenanceState(kind: MaintenanceKey, reason: string, id: string): CheckState {
+  const state = { Status: 'critical', Notes: reason === '' ? NO_REASON : reason } as const
+  return kind === MAINTENANCE_KEY
+    ? { CheckID: MAINTENANCE_CHECK + id, Name: 'Service Maintenance Mode', ...state }
+    : { CheckID: NODE_MAINTENANCE_CHECK, Name: 'Node Maintenance Mode', ...state, ...OF_NODE }
+}
+
+/** A check without a state of its own has that of the instance. */
+function resultOf(
+  own: ShownCheck | undefined,
+  content: Content,
+): Pick<ConsulCheck, 'Status' | 'Output'> {
+  if (own?.isLapsed === true) {
+    const last = own.output === '' ? '' : ` (last output before timeout follows): ${own.output}`
+    return { Status: 'critical', Output: `TTL expired${last}` }
+  }
+  if (own) return { Status: own.status, Output: own.output }
   return { Status: content.status === 'up' ? 'passing' : 'critical', Output: content.statusReason }
 }

@@ -6,11 +6,17 @@
  */
 
 import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
+import { CALLERS } from '../../security/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
+import { addAgentReads } from './agent-reads.ts'
+import { addAgentRoutes } from './agent-routes.ts'
 import { sendFailure } from './answers.ts'
+import { addCatalogWrites } from './catalog-writes.ts'
 import { addListRoutes } from './list-routes.ts'
 import type { ConsulOptions } from './options.ts'
 import { refuseOtherRoutes } from './refusals.ts'
+import { Registrar } from './registrar.ts'
+import { RegistrationIndex } from './registration-index.ts'
 import { addStatusRoutes } from './status-routes.ts'
 
 export { isConsulUrl, sendFailure as sendConsulFailure } from './answers.ts'
@@ -25,10 +31,22 @@ export const consulRoutes: FastifyPluginAsync<ConsulOptions> = async (app, optio
       })
       addListRoutes(api, options)
       addStatusRoutes(api, options)
+      addRegistrationRoutes(api, options)
       refuseOtherRoutes(api)
     },
     { prefix: '/v1' },
   )
+}
+
+function addRegistrationRoutes(api: FastifyInstance, options: ConsulOptions): void {
+  const index = new RegistrationIndex(options.operationsOf(CALLERS.node).instances)
+  const registrar = new Registrar(index, options.clock)
+  api.addHook('onClose', async () => {
+    index[Symbol.dispose]()
+  })
+  addAgentRoutes(api, registrar)
+  addAgentReads(api, registrar)
+  addCatalogWrites(api, registrar)
 }
 
 /** Clients send JSON with any content type. Handlers get a buffer, or undefined without a body. */

@@ -5,15 +5,18 @@
  * @module
  */
 
+import { isLoopback } from '@rollcall/protocol'
 import { Type, type Static } from 'typebox'
 import { foreignFields } from '../shared/foreign-fact.ts'
 import { compile } from '../shared/validation.ts'
+import { PROXY } from './agent.ts'
 
 export const CHECK_STATUSES = ['passing', 'warning', 'critical'] as const
 export type CheckStatus = (typeof CHECK_STATUSES)[number]
 
-/** The metadata that marks a drain as maintenance. Its value is the reason. */
+/** The metadata that marks a drain as maintenance of a service or a node. Its value is the reason. */
 export const MAINTENANCE_KEY = 'rollcall.maintenance'
+export const NODE_MAINTENANCE_KEY = 'rollcall.node-maintenance'
 
 const Text = Type.Optional(Type.String())
 const Texts = Type.Optional(Type.Record(Type.String(), Type.String()))
@@ -22,10 +25,9 @@ const KeptCheck = Type.Object({
   id: Type.String(),
   name: Text,
   notes: Text,
-  /** Omitted for a check of `catalog/register` that nothing runs. Only that has the fields below. */
+  /** Omitted for a check of `catalog/register` that nothing runs. */
   type: Type.Optional(Type.Enum(['http', 'tcp', 'grpc', 'ttl'])),
-  status: Type.Optional(Type.Enum([...CHECK_STATUSES])),
-  output: Text,
+  removeAfterMs: Type.Optional(Type.Integer()),
 })
 export type KeptCheck = Static<typeof KeptCheck>
 
@@ -47,10 +49,10 @@ const Registration = Type.Object({
   ),
   warningWeight: Type.Optional(Type.Integer()),
   tagOverride: Type.Optional(Type.Boolean()),
-  /** Those with a `type` are in the order of the checks of the definition. */
+  /** The id of each is its key in the definition. */
   checks: Type.Optional(Type.Array(KeptCheck)),
-  /** Other agents that have or had a service with this id. `true`: too many to name. */
-  others: Type.Optional(Type.Union([Type.Array(Type.String()), Type.Literal(true)])),
+  /** The agents that have or had this id, if there are several. `true`: too many to name. */
+  agents: Type.Optional(Type.Union([Type.Array(Type.String()), Type.Literal(true)])),
 })
 export type Registration = Static<typeof Registration>
 
@@ -60,4 +62,21 @@ const validate = compile({ schema: Registration })
 export function registrationIn(foreign: string): Registration | undefined {
   const fields = foreignFields('consul', foreign)
   return fields && validate(fields) === true ? (fields as Registration) : undefined
+}
+
+/** Returns undefined for a registration of `catalog/register`, which belongs to no agent. */
+export function agentIn({ via, node }: Registration): string | undefined {
+  if (via === 'catalog') return undefined
+  return via === 'proxy' ? PROXY : node
+}
+
+/** The address at which clients call the service. */
+export function addressIn({ address, nodeAddress, node }: Registration): string {
+  return address ?? nodeAddress ?? node
+}
+
+/** The host that distinguishes it from other registrations with its id. */
+export function hostIn(registration: Registration): string {
+  const address = addressIn(registration)
+  return registration.via === 'catalog' || isLoopback(address) ? registration.node : address
 }

@@ -72,6 +72,7 @@ export const persistent = {
   register: services.writes(({ ref }) => service(ref)),
   report: services.renews(service),
   bodyOf: services.renews(service),
+  replaceForeign: services.renews(service),
 } satisfies Rules<PersistentInstances>
 
 export const sentinel = {

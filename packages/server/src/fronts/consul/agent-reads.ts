@@ -1,0 +1,140 @@
+/**
+ * The reads of the agent API. Its lists have only what the caller's agent has registered, since
+ * tools deregister the entries that they do not know.
+ *
+ * @module
+ */
+
+import { originalName } from '@rollcall/protocol'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
+import { digestOf } from '../../security/index.ts'
+import { JSON_TYPE } from '../shared/json-type.ts'
+import type { WithId } from './agent-routes.ts'
+import { agentOf } from './agent.ts'
+import { textAnswer, unsupported } from './answers.ts'
+import { entryOf, MAINTENANCE_CHECK, NODE_MAINTENANCE_CHECK } from './entry.ts'
+import type { ConsulCheck, ConsulEntry } from './entry.ts'
+import { compileFilter } from './filter.ts'
+import { isOfAgent } from './ids.ts'
+import { HIDDEN } from './options.ts'
+import { DATACENTER, Query } from './query.ts'
+import { ambiguous, demandSome, mayRead, type Registrar } from './registrar.ts'
+import type { Indexed } from './registration-index.ts'
+import { CHECK_SHAPE, SERVICE_SHAPE } from './shapes.ts'
+
+interface Read {
+  readonly registrar: Registrar
+  readonly request: FastifyRequest<WithId>
+  readonly query: Query
+}
+
+/** The worst comes first. */
+const STATUSES = { maintenance: 503, critical: 503, warning: 429, passing: 200 } as const
+type Aggregated = keyof typeof STATUSES
+
+const HANDLERS: Readonly<Record<string, (read: Read) => PlainAnswer>> = {
+  services: listServices,
+  checks: listChecks,
+  'service/*': showService,
+  'health/service/id/*': healthById,
+  'health/service/name/*': healthByName,
+}
+
+export function addAgentReads(api: FastifyInstance, registrar: Registrar): void {
+  for (const [path, handler] of Object.entries(HANDLERS)) {
+    api.get<WithId>(`/agent/${path}`, { schema: HIDDEN }, (request, reply) => {
+      demandSome(request.operations, 'read')
+      return sendPlain(reply, handler({ registrar, request, query: new Query(request) }))
+    })
+  }
+}
+
+function listServices(read: Read): PlainAnswer {
+  const filter = compileFilter(read.query.text('filter'), SERVICE_SHAPE)
+  const services = ownOf(read).map((one) => presented(one).Service)
+  const pairs = services.filter((one) => filter.matches(one)).map((one) => [one.ID, one])
+  return json(Object.fromEntries(pairs))
+}
+
+function listChecks(read: Read): PlainAnswer {
+  const filter = compileFilter(read.query.text('filter'), CHECK_SHAPE)
+  const checks = ownOf(read).flatMap((one) => checksOf(presented(one)))
+  const pairs = checks.filter((one) => filter.matches(one)).map((one) => [one.CheckID, one])
+  return json(Object.fromEntries(pairs))
+}
+
+function showService(read: Read): PlainAnswer {
+  if (read.query.text('hash') !== '') {
+    throw unsupported('waiting for a hash', 'watch /v1/health/service/NAME')
+  }
+  const service = entryById(read)?.Service
+  if (!service) return textAnswer(404, `unknown service ID: ${read.request.params['*']}`)
+  const hash = digestOf(service).slice(0, 16)
+  const answer = json({ ...service, ContentHash: hash })
+  return { ...answer, headers: { ...answer.headers, 'x-consul-contenthash': hash } }
+}
+
+function healthById(read: Read): PlainAnswer {
+  const entry = entryById(read)
+  const unknown = { AggregatedStatus: 'critical', Service: null, Checks: null }
+  return healthAnswer(read, entry ? [entry] : [], entry ? healthOf(entry) : unknown)
+}
+
+function healthByName(read: Read): PlainAnswer {
+  const name = read.request.params['*']
+  const named = ownOf(read).filter(({ key }) => originalName(key.service) === name)
+  const entries = named.map(presented)
+  return healthAnswer(read, entries, entries.map(healthOf))
+}
+
+function healthAnswer(read: Read, entries: readonly ConsulEntry[], value: unknown): PlainAnswer {
+  const isKnown = entries.length > 0
+  const worst = worstOf(entries.flatMap(checksOf))
+  const [status, reason] = isKnown ? [STATUSES[worst], worst] : [404, 'not found']
+  const { query, request } = read
+  const isText =
+    query.text('format') === 'text' || request.headers.accept?.startsWith('text/plain') === true
+  const { headers, body = '' } = isText ? textAnswer(status, reason) : json(value)
+  return { status, headers: { ...headers, 'x-consul-reason': reason }, body }
+}
+
+function healthOf(entry: ConsulEntry): object {
+  const checks = checksOf(entry)
+  return { AggregatedStatus: worstOf(checks), Service: entry.Service, Checks: checks }
+}
+
+function worstOf(checks: readonly ConsulCheck[]): Aggregated {
+  const found = checks.map(({ CheckID: id, Status: status }): Aggregated =>
+    id === NODE_MAINTENANCE_CHECK || id.startsWith(MAINTENANCE_CHECK) ? 'maintenance' : status,
+  )
+  return (Object.keys(STATUSES) as Aggregated[]).find((one) => found.includes(one)) ?? 'passing'
+}
+
+function entryById({ registrar, request }: Read): ConsulEntry | undefined {
+  const meant = registrar.find(request, 'id', request.params['*'])
+  if (meant === 'ambiguous') {
+    const holders = [...registrar.index.find('id', request.params['*'])]
+    if (holders.some(({ key }) => mayRead(request.operations, key))) throw ambiguous()
+  }
+  const isShown = typeof meant !== 'string' && mayRead(request.operations, meant.key)
+  return isShown ? presented(meant) : undefined
+}
+
+function ownOf({ registrar, request }: Read): Indexed[] {
+  const all = [...registrar.index.find('node', agentOf(request).name)]
+  return all.filter((one) => isOfAgent(one) && mayRead(request.operations, one.key))
+}
+
+function presented({ instance }: Indexed): ConsulEntry {
+  return entryOf(instance, { datacenter: DATACENTER })
+}
+
+/** An agent does not list `serfHealth`, which its servers keep. */
+function checksOf({ Checks }: ConsulEntry): ConsulCheck[] {
+  return Checks.slice(1).map((check) => ({ ...check, CreateIndex: 0, ModifyIndex: 0 }))
+}
+
+function json(value: unknown): PlainAnswer {
+  return { status: 200, headers: { 'content-type': JSON_TYPE }, body: JSON.stringify(value) }
+}
