@@ -26,6 +26,10 @@ import { RowWriter } from './resources/row-writer.ts'
 import { ResourceSearch } from './search/resource-search.ts'
 import { SentinelMachines } from './sentinel/sentinel-machines.ts'
 import { SentinelRuleSets } from './sentinel/sentinel-rules.ts'
+import { Horizon } from './sessions/horizon.ts'
+import { MarkedKeys } from './sessions/marked-keys.ts'
+import { Sessions } from './sessions/sessions.ts'
+import { Sweeper } from './sessions/sweeper.ts'
 import { Subtrees } from './subtree/subtrees.ts'
 import { TxnRunner, type Txn, type TxnAnswer, type TxnOptions } from './txn.ts'
 import { ViewFollower } from './view/follower.ts'
@@ -71,6 +75,8 @@ export interface CatalogStatus {
 export class Catalog implements Actor {
   readonly kv: Kv
   readonly kvHistory: KvHistory
+  readonly marked: MarkedKeys
+  readonly sessions: Sessions
   readonly leases: NativeLeases
   readonly keyedLeases: KeyedLeases
   readonly elections: Elections
@@ -92,6 +98,7 @@ export class Catalog implements Actor {
   readonly #history: History
   readonly #ruleHistory: History
   readonly #txns: TxnRunner
+  readonly #sweeper: Sweeper
 
   constructor(options: CatalogOptions) {
     const core = new CatalogCore(options)
@@ -101,6 +108,10 @@ export class Catalog implements Actor {
     this.#history = new History(core, ({ kv }) => kv)
     this.kv = new Kv(core, idempotent, this.#history)
     this.kvHistory = new KvHistory(core, this.#history)
+    const horizon = new Horizon(core)
+    this.#sweeper = new Sweeper(core, this.#history)
+    this.marked = new MarkedKeys(core, this.#history, horizon)
+    this.sessions = new Sessions(core, this.#sweeper, horizon)
     this.groups = new Groups(core, idempotent)
     this.leases = new NativeLeases(core, idempotent, (meta) => this.groups.members.evict(meta))
     this.keyedLeases = new KeyedLeases(core)
@@ -146,6 +157,7 @@ export class Catalog implements Actor {
       stopLooking()
       waiters.stop()
       this.#core.stopping.abort()
+      await this.#sweeper.stop()
       await this.#idempotent.settled()
       await this.#history.settled()
       await this.#ruleHistory.settled()

@@ -30,6 +30,11 @@ export class ChangeRing<Change> {
     this.#limits = limits
   }
 
+  /** Changes up to this revision are unknown. */
+  get floor(): number {
+    return this.#floor
+  }
+
   /** Drops everything. Changes up to `revision` are unknown from now on. */
   restart(revision: number): void {
     this.#kept = []

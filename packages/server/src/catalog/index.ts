@@ -95,3 +95,8 @@ export {
 } from './definitions/definition-record.ts'
 export type { StoredDefinition } from './definitions/definition-table.ts'
 export type { Definitions } from './definitions/definitions.ts'
+export { isWriteStep, type KeyStep, type StepFailure } from './sessions/key-draft.ts'
+export type { MarkedKey } from './sessions/mark-table.ts'
+export type { MarkedKeys, StepsAnswer } from './sessions/marked-keys.ts'
+export type { Session } from './sessions/session-table.ts'
+export type { NewSession, Sessions } from './sessions/sessions.ts'

@@ -32,6 +32,7 @@
  * p/<env>/<service>/<zone>/<id>/edits  what operators have changed of it
  * v/!keep/<prefix>            how many versions are kept of the stored keys with this prefix
  * v/<id>/<key>                a version of a stored key
+ * m/…, u/…                    marks of users' keys, and sessions; see `sessions/records.ts`
  * ```
  *
  * @module
@@ -56,6 +57,9 @@ export const FAMILY = {
   sentinelRules: 's',
   definition: 'p',
   history: 'v',
+  /** Sorts after `kv`, so that a restore writes a key before its marks. */
+  mark: 'm',
+  session: 'u',
 } as const
 
 export const KV_PREFIX = `${FAMILY.kv}/`

@@ -5,6 +5,7 @@
  */
 
 import { ChangeRing, type RevisionChanges } from './change-ring.ts'
+import { DeletedKeys } from './deleted-keys.ts'
 import type { Batch, KeyValue } from './engine.ts'
 import { KV_PREFIX, kvKey, userKey } from './key-schema.ts'
 import { PrefixListeners } from './prefix-listeners.ts'
@@ -29,6 +30,16 @@ export class KvFeed {
   readonly #listeners = new PrefixListeners<KvChanges>()
   readonly #restarts = new Set<{ readonly listener: (reason: RestartReason) => void }>()
   #revision = 0
+  #deleted: DeletedKeys | undefined
+
+  /** Kept from the first use on, starting with the recent changes. */
+  get deleted(): DeletedKeys {
+    if (this.#deleted) return this.#deleted
+    const { floor } = this.#ring
+    this.#deleted = new DeletedKeys(floor)
+    for (const changes of this.#ring.since(floor) ?? []) this.#deleted.append(changes)
+    return this.#deleted
+  }
 
   /** Adds the changes of a revision. The table must contain them already. */
   append({ revision, changes }: Batch, kv: KvTable): void {
@@ -41,6 +52,7 @@ export class KvFeed {
     }
     if (kept.length === 0) return
     this.#ring.append({ revision, changes: kept })
+    this.#deleted?.append({ revision, changes: kept })
     if (!this.#listeners.isEmpty) this.#notify({ revision, changes: kept })
   }
 
@@ -50,6 +62,7 @@ export class KvFeed {
   restart(revision: number, reason?: RestartReason): void {
     this.#revision = revision
     this.#ring.restart(revision)
+    this.#deleted = undefined
     if (reason === undefined) return
     for (const { listener } of Array.from(this.#restarts)) listener(reason)
   }

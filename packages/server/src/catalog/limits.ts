@@ -37,6 +37,26 @@ export const TXN_LIMITS = {
   operations: 4_000,
 } as const
 
+export const MARKED_LIMITS = {
+  /** In one write. Each needs a compare. */
+  steps: 64,
+  /** Of one list, which has no pages. */
+  listedKeys: 250_000,
+  listedBytes: 128 * 1_024 * 1_024,
+  /** Deleted keys whose revisions a node remembers. */
+  deletes: 100_000,
+  /** Conflicts before a write is rejected. Its client has set no condition that it could check. */
+  losses: 50,
+} as const
+
+export const SESSION_LIMITS = {
+  sessions: 100_000,
+  /** UTF-8 bytes. */
+  noteBytes: 4_096,
+  ttlMs: 2 * 86_400_000,
+  lockDelayMs: 60_000,
+} as const
+
 export const LEASE_LIMITS = {
   ttlMs: 86_400_000,
   /** UTF-8 bytes. */

@@ -27,21 +27,24 @@ const PAUSE_MS = 4
 
 /**
  * Repeats a write until its commit succeeds. Each attempt reads the view again. Rejects with
- * `revision_conflict` after five conflicts. `what` names the object in the message.
+ * `revision_conflict` after five conflicts, or `lossesMax`. `what` names the object in the message.
  */
 export async function untilWon<Answer>(
   core: CatalogCore,
-  what: string,
+  subject: string | { readonly what: string; readonly lossesMax: number },
   attempt: () => Promise<Answer | Lost>,
 ): Promise<Answer> {
   const { clock, random } = core.options
+  const { what, lossesMax } =
+    typeof subject === 'string' ? { what: subject, lossesMax: LOST_RACES_MAX } : subject
   for (let losses = 1; ; losses += 1) {
     const expected = core.view.revision
     const answer = await attempt()
     if (!(answer instanceof Lost)) return answer
-    if (losses === LOST_RACES_MAX) throw lostTooOften(what, expected, answer.revision)
+    if (losses === lossesMax) throw lostTooOften(what, expected, answer.revision)
     await core.isBehind(answer.revision)
-    if (losses > 1) await clock.sleep(random() * PAUSE_MS * 2 ** losses, core.stopping.signal)
+    const longestMs = PAUSE_MS * 2 ** Math.min(losses, LOST_RACES_MAX - 1)
+    if (losses > 1) await clock.sleep(random() * longestMs, core.stopping.signal)
   }
 }
 

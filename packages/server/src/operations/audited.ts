@@ -5,7 +5,13 @@
  * @module
  */
 
-import type { ResourceOperation, Transfer, TxnOperation } from '../catalog/index.ts'
+import {
+  isWriteStep,
+  type KeyStep,
+  type ResourceOperation,
+  type Transfer,
+  type TxnOperation,
+} from '../catalog/index.ts'
 import { SENTINEL_ENV } from '../bridges/index.ts'
 import type { InstanceRef, Patch } from '../instances/index.ts'
 import type { AuditSubject } from '../security/index.ts'
@@ -96,6 +102,13 @@ export const AUDITED: Descriptions<Planes> = {
       const ran = answer?.succeeded === false ? otherwise : then
       return (answer ? ran : [...then, ...otherwise]).flatMap(keyOf)
     },
+    marked: {
+      apply: ([steps], answer) => (answer?.hasWritten === false ? [] : steps.flatMap(stepOf)),
+    },
+    sessions: {
+      create: (_, session) => [{ id: session?.id }],
+      destroy: ([id], hasEnded) => (hasEnded === false ? [] : [{ id }]),
+    },
     kvHistory: { keep: ([name]) => [{ name }], forget: ([name]) => [{ name }] },
     sentinelRules: { put: ruleSet, remove: ruleSet, rollback: ruleSet },
     leases: { grant: granted, revoke: revoked },
@@ -155,6 +168,9 @@ export const SIGNED: ReadonlyMap<string, number> = new Map([
   ['catalog.kv.delete', 1],
   ['catalog.kv.deletePrefix', 1],
   ['catalog.txn', 1],
+  ['catalog.marked.put', 2],
+  ['catalog.marked.apply', 1],
+  ['catalog.sessions.create', 1],
   ['catalog.sentinelRules.put', 2],
   ['catalog.sentinelRules.remove', 1],
   ['catalog.sentinelRules.rollback', 1],
@@ -169,6 +185,10 @@ function keyOf(operation: TxnOperation): AuditSubject[] {
   if ('put' in operation) return [{ name: operation.put.key, action: 'put' }]
   if ('delete' in operation) return [{ name: operation.delete.key, action: 'delete' }]
   return 'get' in operation ? [] : [{ name: operation.deletePrefix.prefix, action: 'deletePrefix' }]
+}
+
+function stepOf({ kind, key }: KeyStep): AuditSubject[] {
+  return isWriteStep({ kind }) ? [{ name: key, action: kind }] : []
 }
 
 function rowOf(operation: ResourceOperation): AuditSubject {

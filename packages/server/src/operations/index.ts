@@ -38,6 +38,7 @@ export {
   compilePattern,
   failingOf,
   HOSTNAME,
+  isWriteStep,
   keyNotFound,
   leaseNotFound,
   MACHINE,
@@ -126,4 +127,5 @@ export {
 } from '../bridges/index.ts'
 export type { CalledCheck, ReportedCheck } from '../catalog/index.ts'
 export type { ClusterHealth, ClusterNode } from './cluster-view.ts'
+export type { KeyStep, MarkedKey, NewSession, Session, StepFailure } from '../catalog/index.ts'
 export type { RulesWritten } from '../catalog/index.ts'

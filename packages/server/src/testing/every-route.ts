@@ -200,6 +200,18 @@ const RAFTD = [
   }),
 ]
 
+const ONE = { path: { key: 'a' } }
+const CONSUL_KEYS = [
+  ...['', '?recurse', '?keys'].map((query) => keys.reads(`GET /v1/kv/{key}${query}`, ONE)),
+  ...['', '?cas=1'].map((query) => keys.writes(`PUT,DELETE /v1/kv/{key}${query}`, ONE)),
+  keys.writes('PUT /v1/txn', { body: [{ KV: { Verb: 'set', Key: 'a' } }] }),
+  keys.writes('PUT /v1/session/create', LEASES),
+  keys.writes('PUT /v1/session/renew/{id}', { ...LEASES, outcome: 404 }),
+  keys.writes('PUT /v1/session/destroy/{id}', LEASES),
+  ...['list', 'info/{id}', 'node/{id}'].map((at) => keys.reads(`GET /v1/session/${at}`, LEASES)),
+  keys.reads('GET /v1/session/list?index=999999&wait=1s', { ...LEASES, outcome: 200, waits: true }),
+]
+
 const V1 = '/api/v1'
 const DB = { ns: 'db.shop.root', type: 'machine' }
 const IN_DB = 'ns=db.shop.root&type=machine'
@@ -330,6 +342,7 @@ const RESTORES = ['restore', 'db/restore'].map((path) =>
 )
 
 export const EVERY_ROUTE: readonly RouteCall[] = [
+  ...CONSUL_KEYS.flat(),
   ...Object.entries(SOUND).map(([name, sound]) => native(name, sound)),
   ...CONSUL_AGENT.flat(),
   ...[BILIBILI, EUREKA, CONSUL_READS, ARTICLE, SENTINEL, RAFTD, LODASTACK, LASTING, RESTORES].flat(

@@ -30,6 +30,7 @@ import { isMeta } from '../leases/lease-meta.ts'
 import { isType } from '../resource-types/type-record.ts'
 import { decodeRules } from '../sentinel/rule-table.ts'
 import { isSentinelRecord } from '../sentinel/sentinel-record.ts'
+import { isMarkRecord, isSessionRecord } from '../sessions/records.ts'
 import { KV_LIMITS } from '../limits.ts'
 import type { BackupEntry } from './parse-line.ts'
 
@@ -38,7 +39,7 @@ export type EntryFault = 'key' | 'value' | 'lease'
 
 type Check = (entry: BackupEntry) => EntryFault | undefined
 
-const CHECKS: ReadonlyMap<string, Check> = new Map([
+const CHECKS: ReadonlyMap<string, Check> = new Map<string, Check>([
   [FAMILY.kv, checkKv],
   [FAMILY.lease, checkLease],
   [FAMILY.owner, checkOwner],
@@ -48,6 +49,8 @@ const CHECKS: ReadonlyMap<string, Check> = new Map([
   [FAMILY.sentinel, checkSentinel],
   [FAMILY.sentinelRules, checkSentinelRules],
   [FAMILY.definition, checkDefinition],
+  [FAMILY.mark, ({ key, value }) => (isMarkRecord(key, value) ? undefined : 'value')],
+  [FAMILY.session, ({ key, value }) => (isSessionRecord(key, value) ? undefined : 'value')],
 ])
 
 const ANY_FAMILY = /^[a-z]\//

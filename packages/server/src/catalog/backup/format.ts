@@ -78,13 +78,14 @@ const { member, assignment, ack } = GROUP_PART
 
 /**
  * Keys that are valid only for running processes: candidacies, members of groups with their shards,
- * holds, and records of idempotent requests.
+ * holds, records of idempotent requests, and the life of sessions.
  */
 const NOT_KEPT: readonly RegExp[] = [
   new RegExp(`^(?:${FAMILY.election}|${FAMILY.request}|nodes)/`),
   /^!/,
   new RegExp(`^${FAMILY.group}/[^/]*/[${member}${assignment}${ack}]/`),
   new RegExp(`^${FAMILY.type}/[^/]*/!hold$`),
+  new RegExp(`^${FAMILY.session}/[^/]*/alive$`),
 ]
 
 /** Whether backups contain a key. */

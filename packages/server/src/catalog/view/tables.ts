@@ -17,6 +17,8 @@ import { ResourceTable } from '../resources/resource-table.ts'
 import { SearchIndex } from '../search/search-index.ts'
 import { RuleTable } from '../sentinel/rule-table.ts'
 import { SentinelTable } from '../sentinel/sentinel-table.ts'
+import { MarkTable } from '../sessions/mark-table.ts'
+import { SessionTable } from '../sessions/session-table.ts'
 import { KvTable } from './kv-table.ts'
 import type { Reducer } from './reducer.ts'
 
@@ -39,6 +41,8 @@ export class ViewTables {
   readonly sentinelRules = new RuleTable()
   readonly definitions = new DefinitionTable()
   readonly history = new HistoryTable()
+  readonly sessions = new SessionTable()
+  readonly marks: MarkTable
   readonly #changed = new ChangedRows()
   readonly #byFamily: ReadonlyMap<string, Reducer>
 
@@ -48,6 +52,7 @@ export class ViewTables {
    */
   constructor(clock?: Clock) {
     this.search = new SearchIndex(clock)
+    this.marks = new MarkTable(this.kv, this.sessions, clock)
     const heard = (family: ListFamily) => this.#changed.listener(family)
     this.resources = new ResourceTable(FAMILY.resource, [this.hosts, heard(FAMILY.resource)])
     this.templates = new ResourceTable(FAMILY.template, [heard(FAMILY.template)])
@@ -69,6 +74,8 @@ export class ViewTables {
       this.sentinelRules,
       this.definitions,
       this.history,
+      this.sessions,
+      this.marks,
     ]
     this.#byFamily = new Map(tables.map((table): [string, Reducer] => [table.family, table]))
   }
@@ -102,7 +109,10 @@ export class ViewTables {
     return this.#changed.during(() => {
       for (const change of changes) {
         if (change.kind === 'put') this.put(change.entry)
-        else this.#of(change.key)?.delete(change.key)
+        else {
+          this.#of(change.key)?.delete(change.key)
+          this.marks.noteDelete(change.key)
+        }
       }
       for (const table of this.#byFamily.values()) table.settle?.()
     })

@@ -16,6 +16,8 @@ export class View {
   readonly feed = new KvFeed()
   readonly namespaceFeed = new NamespaceFeed()
   readonly keyFeed = new KeyFeed()
+  /** Called after each step. It must be cheap. */
+  onStep: (() => void) | undefined
   readonly #waiters: RevisionWaiters
   #tables: ViewTables | undefined
   #revision = 0
@@ -45,19 +47,23 @@ export class View {
     const nodes = nodesBefore(batch, tables.namespaces)
     const rows = tables.apply(batch.changes)
     this.#revision = batch.revision
+    tables.sessions.stamp(batch.revision)
     this.feed.append(batch, tables.kv)
     this.namespaceFeed.append(batch.revision, { nodes, rows }, tables.namespaces)
     this.keyFeed.append(batch)
     this.#waiters.reach(batch.revision)
+    this.onStep?.()
   }
 
   /** Replaces the view. `reason` is passed to subscribers of the previous one. */
   replace(tables: ViewTables, revision: number, reason?: RestartReason): void {
     this.#tables = tables
     this.#revision = revision
+    tables.sessions.stamp(0)
     this.feed.restart(revision, reason)
     this.namespaceFeed.restart(revision, reason)
     this.keyFeed.restart()
     this.#waiters.reach(revision)
+    this.onStep?.()
   }
 }

@@ -12,12 +12,15 @@ import { addAgentReads } from './agent-reads.ts'
 import { addAgentRoutes } from './agent-routes.ts'
 import { sendFailure } from './answers.ts'
 import { addCatalogWrites } from './catalog-writes.ts'
+import { addKvRoutes } from './kv-routes.ts'
 import { addListRoutes } from './list-routes.ts'
 import type { ConsulOptions } from './options.ts'
 import { refuseOtherRoutes } from './refusals.ts'
 import { Registrar } from './registrar.ts'
 import { RegistrationIndex } from './registration-index.ts'
+import { addSessionRoutes } from './session-routes.ts'
 import { addStatusRoutes } from './status-routes.ts'
+import { addTxnRoute } from './txn-route.ts'
 
 export { isConsulUrl, sendFailure as sendConsulFailure } from './answers.ts'
 
@@ -32,6 +35,9 @@ export const consulRoutes: FastifyPluginAsync<ConsulOptions> = async (app, optio
       addListRoutes(api, options)
       addStatusRoutes(api, options)
       addRegistrationRoutes(api, options)
+      addKvRoutes(api, options)
+      addTxnRoute(api, options)
+      addSessionRoutes(api, options)
       refuseOtherRoutes(api)
     },
     { prefix: '/v1' },

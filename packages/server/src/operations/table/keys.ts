@@ -19,6 +19,7 @@ import {
 import { changesView, readableKeys } from './key-views.ts'
 import { usable } from './lease-rights.ts'
 import { keyedLeases, leases } from './leases.ts'
+import { marked, sessions } from './sessions.ts'
 
 const keys = area('keys')
 const operator = area('operator')
@@ -60,6 +61,8 @@ export const keysAndLeases = {
   },
   leases,
   keyedLeases,
+  marked,
+  sessions,
 } satisfies Rules<Catalog>
 
 /** Both branches count, so that a refusal does not reveal the result of a compare. */

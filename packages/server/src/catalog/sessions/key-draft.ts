@@ -1,0 +1,207 @@
+/**
+ * Applies steps to the view without changing it, and makes one commit of the result. The commit
+ * compares all that the steps have read. A compare of a key also covers its flags and its holder.
+ *
+ * @module
+ */
+
+import type { Commit, Compare, Operation } from '../engine.ts'
+import { compareKeys } from '../key-order.ts'
+import { kvKey } from '../key-schema.ts'
+import type { ViewTables } from '../view/tables.ts'
+import { listMarked } from './marked-list.ts'
+import type { MarkedKey } from './mark-table.ts'
+import { aliveKey, isAt, markKey, writeFlags, writeMark } from './records.ts'
+
+interface Content {
+  readonly value: Uint8Array
+  /** See `MarkedKey`. */
+  readonly flags: string
+}
+
+/** `key` is a prefix for `list` and `deletePrefix`. A revision of 0 means that there is no key. */
+export type KeyStep = { readonly key: string } & (
+  | ({ readonly kind: 'put'; readonly ifRevision?: number } & Content)
+  | ({ readonly kind: 'acquire' | 'release'; readonly session: string } & Content)
+  | { readonly kind: 'delete'; readonly ifRevision?: number }
+  | { readonly kind: 'checkRevision'; readonly revision: number }
+  | { readonly kind: 'checkHolder'; readonly session: string | undefined }
+  | { readonly kind: 'get' | 'list' | 'deletePrefix' | 'checkAbsent' }
+)
+
+export interface StepFailure {
+  /** The index of the step. */
+  readonly at: number
+  readonly reason: 'missing' | 'exists' | 'changed' | 'holder' | 'delayed' | 'session'
+  /** The key as the step found it. */
+  readonly found: MarkedKey | undefined
+}
+
+export interface DraftSource {
+  readonly tables: Pick<ViewTables, 'kv' | 'marks' | 'sessions'>
+  readonly revision: number
+  /** On the monotonic clock. */
+  readonly nowMs: number
+  /** Whether the caller may use a living session. */
+  readonly mayUse: (session: string) => boolean
+  /** Whether a list shows a key. */
+  readonly mayRead: (key: string) => boolean
+}
+
+/** Stands for the revision of the commit, which is not known yet. */
+export const PENDING = -1
+/** With more keys to acquire, one compare covers all delays. */
+const DELAY_COMPARES = 16
+
+const WRITES = new Set<KeyStep['kind']>(['put', 'acquire', 'release', 'delete', 'deletePrefix'])
+
+export function isWriteStep({ kind }: Pick<KeyStep, 'kind'>): boolean {
+  return WRITES.has(kind)
+}
+
+type Outcome = readonly MarkedKey[] | StepFailure['reason']
+type Step<Kind> = KeyStep & { readonly kind: Kind }
+
+export class KeyDraft {
+  /** The keys that each step has written, read or checked. */
+  readonly results: (readonly MarkedKey[])[] = []
+  readonly failures: StepFailure[] = []
+  readonly #source: DraftSource
+  readonly #changed = new Map<string, MarkedKey | undefined>()
+  readonly #compares = new Map<string, Compare>()
+  readonly #acquired = new Set<string>()
+
+  constructor(source: DraftSource, steps: readonly KeyStep[]) {
+    this.#source = source
+    for (const [at, step] of steps.entries()) {
+      const isPrefix = step.kind === 'list' || step.kind === 'deletePrefix'
+      const found = isPrefix ? undefined : this.#read(step.key)
+      const outcome = this.#run(step, found)
+      if (typeof outcome === 'string') this.failures.push({ at, reason: outcome, found })
+      else this.results.push(outcome)
+    }
+  }
+
+  /** Returns undefined if a step has failed, or if nothing changes. */
+  commit(): Commit | undefined {
+    if (this.failures.length > 0) return undefined
+    const then = [...this.#changed].flatMap(([key, after]) => this.#writesOf(key, after))
+    if (then.length === 0) return undefined
+    const { tables, revision } = this.#source
+    const acquired = [...this.#acquired]
+    const delays: Compare[] =
+      acquired.length > DELAY_COMPARES
+        ? [{ kind: 'unchanged_since', prefix: markKey('w', ''), revision }]
+        : acquired.map((key) =>
+            isAt(markKey('w', key), tables.marks.delays.get(key)?.modRevision ?? 0),
+          )
+    return { compares: [...this.#compares.values(), ...delays], then }
+  }
+
+  #run(step: KeyStep, found: MarkedKey | undefined): Outcome {
+    switch (step.kind) {
+      case 'put':
+        return isOther(step.ifRevision, found) ? 'changed' : this.#put(step, found, found?.holder)
+      case 'acquire':
+        return this.#acquire(step as Step<'acquire'>, found)
+      case 'release':
+        if (found?.holder !== step.session || !this.#isUsable(step.session)) return 'holder'
+        return this.#put(step, found, undefined)
+      case 'delete':
+        if (found && isOther(step.ifRevision, found)) return 'changed'
+        this.#changed.set(step.key, undefined)
+        return []
+      case 'deletePrefix':
+        for (const { key } of this.#below(step.key)) this.#changed.set(key, undefined)
+        return []
+      case 'list':
+        return this.#below(step.key, this.#source.mayRead)
+      case 'checkAbsent':
+        return found ? 'exists' : []
+      case 'get':
+      case 'checkRevision':
+      case 'checkHolder':
+        return found ? this.#check(step, found) : 'missing'
+    }
+  }
+
+  #check(step: KeyStep, found: MarkedKey): Outcome {
+    if (step.kind === 'checkRevision' && step.revision !== found.modRevision) return 'changed'
+    if (step.kind !== 'checkHolder') return [found]
+    const { session } = step
+    const holds = found.holder === session && (session === undefined || this.#lives(session))
+    return holds ? [found] : 'holder'
+  }
+
+  #acquire(step: Step<'acquire'>, found: MarkedKey | undefined): Outcome {
+    const { tables, nowMs } = this.#source
+    if (nowMs < (tables.marks.delays.get(step.key)?.untilMs ?? nowMs)) return 'delayed'
+    if (!this.#isUsable(step.session)) return 'session'
+    // A holder that has ended keeps the key until the sweeper has started the delay.
+    if (found?.holder !== undefined && found.holder !== step.session) return 'holder'
+    this.#acquired.add(step.key)
+    return this.#put(step, found, step.session)
+  }
+
+  #put(step: KeyStep & Content, found: MarkedKey | undefined, holder: string | undefined): Outcome {
+    const { key, value, flags } = step
+    if (found && found.holder === holder && hasContent(found, step)) return [found]
+    const isAcquired = holder !== undefined && holder !== found?.holder
+    const lockCount = (found?.lockCount ?? 0) + Number(isAcquired)
+    // A commit cannot delete a key and create it again.
+    const createRevision = this.#source.tables.kv.get(kvKey(key))?.createRevision ?? PENDING
+    const revisions = { createRevision, modRevision: PENDING, lease: 0 }
+    const written = { key, value, flags, lockCount, holder, ...revisions }
+    this.#changed.set(key, written)
+    return [written]
+  }
+
+  #read(key: string): MarkedKey | undefined {
+    const stored = this.#source.tables.marks.get(key)
+    this.#compares.set(kvKey(key), isAt(kvKey(key), stored?.modRevision ?? 0))
+    return this.#changed.has(key) ? this.#changed.get(key) : stored
+  }
+
+  #below(prefix: string, has: (key: string) => boolean = () => true): MarkedKey[] {
+    const { tables, revision } = this.#source
+    this.#compares.set(`*${prefix}`, { kind: 'unchanged_since', prefix: kvKey(prefix), revision })
+    const kept = listMarked(tables, prefix, (key) => has(key) && !this.#changed.has(key))
+    const written = [...this.#changed.values()].filter((entry) => entry !== undefined)
+    return [...kept, ...written.filter(({ key }) => key.startsWith(prefix) && has(key))].sort(
+      (left, right) => compareKeys(left.key, right.key),
+    )
+  }
+
+  #lives(session: string): boolean {
+    if (!this.#source.tables.sessions.living(session)) return false
+    const key = aliveKey(session)
+    this.#compares.set(key, { kind: 'exists', key, exists: true })
+    return true
+  }
+
+  #isUsable(session: string): boolean {
+    return this.#lives(session) && this.#source.mayUse(session)
+  }
+
+  #writesOf(key: string, after: MarkedKey | undefined): Operation[] {
+    const before = this.#source.tables.marks.get(key)
+    if (!after) return before ? [{ kind: 'delete', key: kvKey(key) }] : []
+    const { value, flags, lockCount: count, holder } = after
+    const writes: Operation[] = [{ kind: 'put', key: kvKey(key), value }]
+    if (flags !== (before?.flags ?? '0')) writes.push(writeFlags(key, flags))
+    if (count !== (before?.lockCount ?? 0) || holder !== before?.holder) {
+      const hold = { count, ...(holder !== undefined && { holder }) }
+      writes.push(writeMark('h', key, count === 0 ? undefined : hold))
+    }
+    return writes
+  }
+}
+
+/** Whether a put of this content would leave the key as it is. */
+export function hasContent(found: MarkedKey, { value, flags }: Content): boolean {
+  return found.lease === 0 && found.flags === flags && Buffer.compare(found.value, value) === 0
+}
+
+function isOther(ifRevision: number | undefined, found: MarkedKey | undefined): boolean {
+  return ifRevision !== undefined && ifRevision !== (found?.modRevision ?? 0)
+}

@@ -1,0 +1,131 @@
+import type { Clock } from '@rollcall/runtime'
+import type { KeyValue } from '../engine.ts'
+import { FAMILY, KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
+import { presentHeld, type HeldKey, type KvTable } from '../view/kv-table.ts'
+import type { Reducer } from '../view/reducer.ts'
+import { decode, HORIZON_KEY, markKey, MARKS, parseMarkKey, type Mark } from './records.ts'
+import type { SessionTable } from './session-table.ts'
+
+export interface MarkedKey extends KeyValue {
+  /** An unsigned number of 64 bits, in decimal. */
+  readonly flags: string
+  /** How often a session has acquired the key. */
+  readonly lockCount: number
+  /** The id of a session. */
+  readonly holder: string | undefined
+}
+
+export interface Revised {
+  readonly modRevision: number
+}
+
+export interface Delay extends Revised {
+  /** On the monotonic clock. Each node counts from when it saw the record, so never too short. */
+  readonly untilMs: number
+}
+
+/**
+ * The marks of users' keys. A mark is always written with its key, and counts only if it is not
+ * older than the creation of the key. So any delete of a key ends its marks in the same revision.
+ */
+export class MarkTable implements Reducer {
+  readonly family = FAMILY.mark
+  /** Keys that may have ended and left marks behind. The sweeper takes them out. */
+  readonly suspects = new Set<string>()
+  readonly delays = new Map<string, Delay>()
+  /** The sweeper resets it. */
+  hasNewDelay = false
+  horizon = 0
+  readonly #flags = new Map<string, Mark<'f'> & Revised>()
+  readonly #holds = new Map<string, Mark<'h'> & Revised>()
+  readonly #ofHolder = new Map<string, Set<string>>()
+  readonly #kv: KvTable
+  readonly #sessions: SessionTable
+  readonly #clock: Clock | undefined
+
+  constructor(kv: KvTable, sessions: SessionTable, clock: Clock | undefined) {
+    this.#kv = kv
+    this.#sessions = sessions
+    this.#clock = clock
+  }
+
+  get(key: string): MarkedKey | undefined {
+    const held = this.#kv.get(kvKey(key))
+    return held && this.present(held)
+  }
+
+  present(held: HeldKey): MarkedKey {
+    const { key, value, createRevision, modRevision, lease } = presentHeld(held)
+    const flags = valid(this.#flags.get(key), held)?.flags ?? '0'
+    const { count: lockCount = 0, holder } = valid(this.#holds.get(key), held) ?? {}
+    return { key, value, createRevision, modRevision, lease, flags, lockCount, holder }
+  }
+
+  /** Returns the keys that a session holds. */
+  *heldBy(session: string): Generator<string, void, undefined> {
+    for (const key of this.#ofHolder.get(session) ?? []) {
+      if (valid(this.#holds.get(key), this.#kv.get(kvKey(key)))) yield key
+    }
+  }
+
+  /** Returns the stored marks of a key that no longer count. */
+  orphansOf(key: string): (Revised & { readonly stored: string })[] {
+    const held = this.#kv.get(kvKey(key))
+    return (['f', 'h'] as const).flatMap((kind) => {
+      const mark = (kind === 'f' ? this.#flags : this.#holds).get(key)
+      if (!mark || valid(mark, held)) return []
+      return [{ stored: markKey(kind, key), modRevision: mark.modRevision }]
+    })
+  }
+
+  /** Call it for each deleted key of any family. */
+  noteDelete(stored: string): void {
+    if (this.#flags.size + this.#holds.size === 0 || !stored.startsWith(KV_PREFIX)) return
+    const key = userKey(stored)
+    if (this.#flags.has(key) || this.#holds.has(key)) this.suspects.add(key)
+  }
+
+  put({ key: stored, value, modRevision }: KeyValue): void {
+    if (stored === HORIZON_KEY) this.horizon = modRevision
+    const place = parseMarkKey(stored)
+    if (!place) return
+    this.delete(stored)
+    const { kind, key } = place
+    if (kind === 'w') {
+      const { delayMs = 0 } = decode(MARKS.w, value) ?? {}
+      this.delays.set(key, { modRevision, untilMs: (this.#clock?.monotonicMs() ?? 0) + delayMs })
+      this.hasNewDelay = true
+      return
+    }
+    const flags = kind === 'f' && decode(MARKS.f, value)
+    if (flags) this.#flags.set(key, { ...flags, modRevision })
+    const hold = kind === 'h' && decode(MARKS.h, value)
+    if (hold) this.#putHold(key, { ...hold, modRevision })
+    if (!valid({ modRevision }, this.#kv.get(kvKey(key)))) this.suspects.add(key)
+  }
+
+  delete(stored: string): void {
+    const place = parseMarkKey(stored)
+    if (place?.kind === 'f') this.#flags.delete(place.key)
+    else if (place?.kind === 'w') this.delays.delete(place.key)
+    else if (place) {
+      const holder = this.#holds.get(place.key)?.holder ?? ''
+      this.#holds.delete(place.key)
+      const keys = this.#ofHolder.get(holder)
+      keys?.delete(place.key)
+      if (keys?.size === 0) this.#ofHolder.delete(holder)
+    }
+  }
+
+  #putHold(key: string, hold: Mark<'h'> & Revised): void {
+    this.#holds.set(key, hold)
+    const { holder } = hold
+    if (holder === undefined) return
+    this.#ofHolder.set(holder, (this.#ofHolder.get(holder) ?? new Set<string>()).add(key))
+    if (!this.#sessions.living(holder)) this.#sessions.suspects.add(holder)
+  }
+}
+
+function valid<T extends Revised>(mark: T | undefined, held: HeldKey | undefined): T | undefined {
+  return mark && held && mark.modRevision >= held.createRevision ? mark : undefined
+}

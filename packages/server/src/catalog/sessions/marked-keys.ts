@@ -1,0 +1,201 @@
+import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import type { CatalogCore } from '../catalog-core.ts'
+import type { History, Signed } from '../history/history.ts'
+import { kvKey, userKey } from '../key-schema.ts'
+import type { AmongLeases } from '../leases/find-lease.ts'
+import { KV_LIMITS, MARKED_LIMITS } from '../limits.ts'
+import { Lost, untilWon } from '../lost-races.ts'
+import { checkKey, checkText, checkValue } from '../refusals.ts'
+import { WriteQueue } from '../write-queue.ts'
+import type { Horizon } from './horizon.ts'
+import {
+  hasContent,
+  isWriteStep,
+  KeyDraft,
+  PENDING,
+  type KeyStep,
+  type StepFailure,
+} from './key-draft.ts'
+import type { MarkedKey } from './mark-table.ts'
+import { heldBelow, listMarked } from './marked-list.ts'
+import { writeFlags } from './records.ts'
+import { knownSession } from './sessions.ts'
+
+export interface Readable {
+  /** Lists omit the other keys. Default: all keys. */
+  readonly mayRead?: ((key: string) => boolean) | undefined
+}
+
+export interface StepsAnswer {
+  readonly hasWritten: boolean
+  /** With any, nothing was written. */
+  readonly failures: readonly StepFailure[]
+  /** The keys of each step, if none has failed. */
+  readonly results: readonly (readonly MarkedKey[])[]
+}
+
+type StepOptions = Signed & AmongLeases & Readable
+
+const FLAGS = /^(?:0|[1-9]\d{0,19})$/
+const FLAGS_END = 2n ** 64n
+
+/** The users' keys with their marks: flags, and the session that holds them. */
+export class MarkedKeys {
+  readonly #core: CatalogCore
+  readonly #history: History
+  readonly #horizon: Horizon
+  readonly #queue = new WriteQueue()
+
+  constructor(core: CatalogCore, history: History, horizon: Horizon) {
+    this.#core = core
+    this.#history = history
+    this.#horizon = horizon
+  }
+
+  get(key: string): MarkedKey | undefined {
+    return this.#core.tables.marks.get(key)
+  }
+
+  /** Sorted. Throws `limit_exceeded`. */
+  list(prefix: string, { mayRead }: Readable = {}): MarkedKey[] {
+    return listMarked(this.#core.tables, prefix, mayRead)
+  }
+
+  /** Returns the sorted names, each cut after the first separator that follows the prefix. */
+  names(prefix: string, separator: string, { mayRead }: Readable = {}): string[] {
+    const { listedKeys } = MARKED_LIMITS
+    const names = new Set<string>()
+    for (const held of heldBelow(this.#core.tables.kv, prefix, mayRead)) {
+      const key = userKey(held.key)
+      const at = separator === '' ? -1 : key.indexOf(separator, prefix.length)
+      const { size } = names.add(at < 0 ? key : key.slice(0, at + separator.length))
+      if (size > listedKeys) throw limitExceeded('keys in one list', listedKeys, size)
+    }
+    return [...names]
+  }
+
+  /** Wait for this before `changedAt`, so that all nodes return the same for the same content. */
+  agree(): Promise<void> | undefined {
+    return this.#horizon.agree()
+  }
+
+  /** Returns a revision since which a key has not changed. It rises with each put and delete. */
+  changedAt(key: string): number {
+    const { tables, view } = this.#core
+    const stored = kvKey(key)
+    const held = tables.kv.get(stored)
+    return held?.modRevision ?? Math.max(this.#horizon.revision, view.feed.deleted.of(stored))
+  }
+
+  /** The same for all keys with a prefix. */
+  changedBelow(prefix: string, { mayRead }: Readable = {}): number {
+    const { tables, view } = this.#core
+    let last = this.#horizon.revision
+    for (const held of heldBelow(tables.kv, prefix, mayRead)) {
+      if (held.modRevision > last) last = held.modRevision
+    }
+    for (const [stored, revision] of view.feed.deleted.below(kvKey(prefix))) {
+      if (revision > last && (mayRead?.(userKey(stored)) ?? true)) last = revision
+    }
+    return last
+  }
+
+  /** Sets value and flags, unless the key has them. It keeps its holder. Cannot lose a race. */
+  async put(
+    key: string,
+    content: Pick<MarkedKey, 'value' | 'flags'>,
+    signed: Signed = {},
+  ): Promise<void> {
+    checkStep({ kind: 'put', key, ...content })
+    const isThere = (): boolean => {
+      const found = this.get(key)
+      return found !== undefined && hasContent(found, content)
+    }
+    if (isThere()) {
+      await this.#core.readable({ consistency: 'linearizable' })
+      if (isThere()) return
+    }
+    const put = { kind: 'put', key: kvKey(key), value: content.value } as const
+    const then = [put, writeFlags(key, content.flags)]
+    const { revision } = await this.#history.commit({ compares: [], then }, signed)
+    await this.#core.isBehind(revision)
+  }
+
+  /**
+   * Applies all steps in one commit, or none. Each sees the result of those before it. Steps that
+   * only read are answered from the view as it is.
+   */
+  async apply(steps: readonly KeyStep[], options: StepOptions = {}): Promise<StepsAnswer> {
+    const limit = MARKED_LIMITS.steps
+    if (steps.length > limit) throw limitExceeded('steps in one write', limit, steps.length)
+    for (const step of steps) checkStep(step)
+    const written = steps.filter(isWriteStep).map(({ key }) => key)
+    if (written.length === 0) return unwritten(this.#draft(steps, options))
+    const subject = { what: written[0] ?? '', lossesMax: MARKED_LIMITS.losses }
+    return this.#queue.run({ exclusive: written }, () =>
+      untilWon(this.#core, subject, () => this.#attempt(steps, options)),
+    )
+  }
+
+  async #attempt(steps: readonly KeyStep[], options: StepOptions): Promise<StepsAnswer | Lost> {
+    let draft = this.#draft(steps, options)
+    let commit = draft.commit()
+    if (!commit) {
+      // Without a commit, no compare would show that the view is behind.
+      await this.#core.readable({ consistency: 'linearizable' })
+      draft = this.#draft(steps, options)
+      commit = draft.commit()
+      if (!commit) return unwritten(draft)
+    }
+    const readAt = this.#core.view.revision
+    const { succeeded, revision } = await this.#history.commit(commit, options)
+    if (!succeeded) return new Lost(revision)
+    await this.#core.isBehind(revision)
+    const results = draft.results.map((entries, at) => {
+      const step = steps[at]
+      const gone = step?.kind === 'list' ? this.#deleted(step.key, readAt, revision) : undefined
+      return entries
+        .filter(({ key, modRevision }) => modRevision === PENDING || !gone?.has(key))
+        .map((entry) => committedAt(revision, entry))
+    })
+    return { hasWritten: true, failures: [], results }
+  }
+
+  /** Returns the deletes between two revisions, which the compare of a prefix does not detect. */
+  #deleted(prefix: string, after: number, before: number): Set<string> {
+    const changes = this.#core.view.feed.since(prefix, after) ?? []
+    return new Set(changes.flatMap(({ revision, deletes }) => (revision < before ? deletes : [])))
+  }
+
+  #draft(steps: readonly KeyStep[], options: StepOptions): KeyDraft {
+    const { tables, view } = this.#core
+    const source = {
+      tables,
+      revision: view.revision,
+      nowMs: this.#core.options.clock.monotonicMs(),
+      mayUse: (id: string) => knownSession(tables, id, options) !== undefined,
+      mayRead: options.mayRead ?? (() => true),
+    }
+    return new KeyDraft(source, steps)
+  }
+}
+
+function unwritten({ failures, results }: KeyDraft): StepsAnswer {
+  return { hasWritten: false, failures, results: failures.length > 0 ? [] : results }
+}
+
+function committedAt(revision: number, entry: MarkedKey): MarkedKey {
+  if (entry.modRevision !== PENDING) return entry
+  const createRevision = entry.createRevision === PENDING ? revision : entry.createRevision
+  return { ...entry, createRevision, modRevision: revision }
+}
+
+function checkStep(step: KeyStep): void {
+  if (step.kind === 'list' || step.kind === 'deletePrefix') {
+    checkText('prefix', step.key, KV_LIMITS.keyBytes)
+  } else checkKey(step.key)
+  if (!('value' in step)) return
+  checkValue(step.value)
+  if (step.flags === '0' || (FLAGS.test(step.flags) && BigInt(step.flags) < FLAGS_END)) return
+  throw invalidArgument('The flags must be an integer from 0 to 2^64 - 1.', { field: 'flags' })
+}

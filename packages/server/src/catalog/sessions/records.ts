@@ -1,0 +1,114 @@
+/**
+ * The stored form of marks and sessions. All values are JSON.
+ *
+ * ```
+ * m/f/<key>     the flags of a user's key, unless they are 0
+ * m/h/<key>     how often the key was acquired, and the session that holds it
+ * m/w/<key>     the key cannot be acquired for a while, since the session of its holder has ended
+ * m/!horizon    see `horizon.ts`
+ * u/<id>        a session; it stays until its keys are released
+ * u/<id>/alive  exists while the session lives; attached to an engine lease if it has a ttl
+ * ```
+ *
+ * @module
+ */
+
+import { Type, type Static, type TSchema } from 'typebox'
+import { Check } from 'typebox/value'
+import type { Compare, Operation } from '../engine.ts'
+import { FAMILY } from '../key-schema.ts'
+import { SESSION_LIMITS } from '../limits.ts'
+
+const DelayMs = Type.Number({ minimum: 0, maximum: SESSION_LIMITS.lockDelayMs })
+
+export const MARKS = {
+  f: Type.Object({ flags: Type.String({ pattern: '^[1-9][0-9]{0,19}$' }) }),
+  h: Type.Object({ count: Type.Integer({ minimum: 1 }), holder: Type.Optional(Type.String()) }),
+  w: Type.Object({ delayMs: DelayMs }),
+}
+export type MarkKind = keyof typeof MARKS
+export type Mark<Kind extends MarkKind> = Static<(typeof MARKS)[Kind]>
+
+export const SessionRecord = Type.Object({
+  /** What happens to its keys when it ends. */
+  atEnd: Type.Enum(['release', 'delete']),
+  /** How long nobody can acquire these keys afterwards. */
+  lockDelayMs: DelayMs,
+  /** Any text of its creator. */
+  note: Type.String(),
+  owner: Type.Optional(Type.String()),
+})
+export type SessionRecord = Static<typeof SessionRecord>
+
+export const HORIZON_KEY = `${FAMILY.mark}/!horizon`
+export const SESSION_PREFIX = `${FAMILY.session}/`
+const ALIVE = '/alive'
+
+export function markKey(kind: MarkKind, key: string): string {
+  return `${FAMILY.mark}/${kind}/${key}`
+}
+
+/** Returns undefined for a key with another format. */
+export function parseMarkKey(stored: string): { kind: MarkKind; key: string } | undefined {
+  const kind = stored.charAt(2)
+  const isMark = stored[3] === '/' && (kind === 'f' || kind === 'h' || kind === 'w')
+  return isMark ? { kind, key: stored.slice(4) } : undefined
+}
+
+export function sessionKey(id: string): string {
+  return SESSION_PREFIX + id
+}
+
+export function aliveKey(id: string): string {
+  return sessionKey(id) + ALIVE
+}
+
+export function parseSessionKey(stored: string): { id: string; isAlive: boolean } {
+  const isAlive = stored.endsWith(ALIVE)
+  return { id: stored.slice(SESSION_PREFIX.length, isAlive ? -ALIVE.length : undefined), isAlive }
+}
+
+export function putRecord(key: string, record: object): Extract<Operation, { kind: 'put' }> {
+  return { kind: 'put', key, value: Buffer.from(JSON.stringify(record)) }
+}
+
+/** Puts a mark, or deletes it. */
+export function writeMark<Kind extends MarkKind>(
+  kind: Kind,
+  key: string,
+  mark: Mark<Kind> | undefined,
+): Operation {
+  const stored = markKey(kind, key)
+  return mark ? putRecord(stored, mark) : { kind: 'delete', key: stored }
+}
+
+export function writeFlags(key: string, flags: string): Operation {
+  return writeMark('f', key, flags === '0' ? undefined : { flags })
+}
+
+/** Holds while a stored key has this modRevision; 0: while it does not exist. */
+export function isAt(key: string, revision: number): Compare {
+  return { kind: 'revision', key, of: 'mod', is: '=', revision }
+}
+
+/** Returns undefined for another format. */
+export function decode<Schema extends TSchema>(
+  schema: Schema,
+  value: Uint8Array,
+): Static<Schema> | undefined {
+  try {
+    const record: unknown = JSON.parse(Buffer.from(value).toString())
+    return Check(schema, record) ? record : undefined
+  } catch {
+    return undefined
+  }
+}
+
+export function isMarkRecord(stored: string, value: Uint8Array): boolean {
+  const kind = parseMarkKey(stored)?.kind
+  return kind === undefined || decode(MARKS[kind], value) !== undefined
+}
+
+export function isSessionRecord(stored: string, value: Uint8Array): boolean {
+  return parseSessionKey(stored).isAlive || decode(SessionRecord, value) !== undefined
+}

@@ -1,0 +1,77 @@
+import type { KeyValue } from '../engine.ts'
+import { FAMILY } from '../key-schema.ts'
+import type { Reducer } from '../view/reducer.ts'
+import { decode, parseSessionKey, SessionRecord } from './records.ts'
+
+export interface Session extends SessionRecord {
+  readonly id: string
+  readonly createRevision: number
+}
+
+export class SessionTable implements Reducer {
+  readonly family = FAMILY.session
+  /** Sessions that may have ended and left something behind. The sweeper takes them out. */
+  readonly suspects = new Set<string>()
+  readonly #records = new Map<string, Session>()
+  /** The engine lease of each living session; 0: it has no ttl. */
+  readonly #leases = new Map<string, number>()
+  #hasChanged = false
+  #changedAt = 0
+
+  get size(): number {
+    return this.#records.size
+  }
+
+  /** The last revision that started or ended a session in this view; 0 without one. */
+  get changedAt(): number {
+    return this.#changedAt
+  }
+
+  /** Also returns a session that has ended, while it may hold keys. */
+  recordOf(id: string): Session | undefined {
+    return this.#records.get(id)
+  }
+
+  living(id: string): Session | undefined {
+    return this.#leases.has(id) ? this.#records.get(id) : undefined
+  }
+
+  leaseOf(id: string): number {
+    return this.#leases.get(id) ?? 0
+  }
+
+  /** Unsorted. */
+  all(): Session[] {
+    return [...this.#records.values()].filter(({ id }) => this.#leases.has(id))
+  }
+
+  put({ key, value, lease, createRevision }: KeyValue): void {
+    const { id, isAlive } = parseSessionKey(key)
+    if (isAlive) {
+      this.#leases.set(id, lease)
+      this.#hasChanged = true
+    } else {
+      const record = decode(SessionRecord, value)
+      if (record) this.#records.set(id, { ...record, id, createRevision })
+    }
+    if (this.living(id)) this.suspects.delete(id)
+    else this.suspects.add(id)
+  }
+
+  delete(stored: string): void {
+    const { id, isAlive } = parseSessionKey(stored)
+    if (!isAlive) {
+      this.#records.delete(id)
+      return
+    }
+    this.#leases.delete(id)
+    this.#hasChanged = true
+    this.suspects.add(id)
+  }
+
+  /** Call it with the revision of each step of the view; with 0 for a new view. */
+  stamp(revision: number): void {
+    if (this.#hasChanged) this.#changedAt = revision
+    this.#hasChanged = false
+  }
+}

@@ -1,0 +1,133 @@
+import { hasCode, invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import type { CatalogCore } from '../catalog-core.ts'
+import type { Signed } from '../history/history.ts'
+import { compareKeys } from '../key-order.ts'
+import type { AmongLeases, Holding } from '../leases/find-lease.ts'
+import { checkTtl } from '../leases/ttl.ts'
+import { SESSION_LIMITS } from '../limits.ts'
+import { checkText, unavailable } from '../refusals.ts'
+import { drawUuid } from '../uuid.ts'
+import type { ViewTables } from '../view/tables.ts'
+import type { Horizon } from './horizon.ts'
+import { aliveKey, putRecord, SESSION_PREFIX, sessionKey, type SessionRecord } from './records.ts'
+import type { Session } from './session-table.ts'
+import type { Sweeper } from './sweeper.ts'
+
+export interface NewSession extends Omit<SessionRecord, 'owner'> {
+  /** Without it, the session lives until it is destroyed. */
+  readonly ttlMs: number | undefined
+}
+
+/** Returns a living session of the view. A filter of leases also applies to sessions. */
+export function knownSession(
+  { sessions, marks }: ViewTables,
+  id: string,
+  { among }: AmongLeases,
+): Session | undefined {
+  const session = sessions.living(id)
+  if (!session || !among) return session
+  const holdings = () => Array.from(marks.heldBy(id), (name): Holding => ({ kind: 'key', name }))
+  return among({ name: '', kind: 'native', owner: session.owner, holdings }) ? session : undefined
+}
+
+/** Sessions hold keys. Unlike a lease, a session needs no ttl, and its keys may outlive it. */
+export class Sessions {
+  readonly #core: CatalogCore
+  readonly #sweeper: Sweeper
+  readonly #horizon: Horizon
+
+  constructor(core: CatalogCore, sweeper: Sweeper, horizon: Horizon) {
+    this.#core = core
+    this.#sweeper = sweeper
+    this.#horizon = horizon
+  }
+
+  /** The principal becomes its owner. */
+  async create(request: NewSession, { principal }: Signed = {}): Promise<{ readonly id: string }> {
+    this.#check(request)
+    const { ttlMs, atEnd, lockDelayMs, note } = request
+    const { engine, random } = this.#core.options
+    const id = drawUuid(random)
+    const lease = ttlMs === undefined ? undefined : await engine.leases.grant({ ttlMs })
+    const then = [
+      putRecord(sessionKey(id), { atEnd, lockDelayMs, note, owner: principal }),
+      { ...putRecord(aliveKey(id), {}), ...(lease && { lease: lease.id }) },
+    ]
+    const { revision } = await this.#core.commit({ compares: [], then }).catch((error: unknown) => {
+      if (!hasCode(error, 'lease_not_found')) throw error
+      throw unavailable('The session ended before it was stored; try again.')
+    })
+    await this.#core.isBehind(revision)
+    return { id }
+  }
+
+  get(id: string, how: AmongLeases = {}): Session | undefined {
+    return knownSession(this.#core.tables, id, how)
+  }
+
+  /** Sorted by id. */
+  list(how: AmongLeases = {}): Session[] {
+    const all = this.#core.tables.sessions.all()
+    const shown = all.filter(({ id }) => this.get(id, how) !== undefined)
+    return shown.sort((left, right) => compareKeys(left.id, right.id))
+  }
+
+  /** Returns a revision since which no session has started or ended. See `MarkedKeys.agree`. */
+  changedAt(): number {
+    return Math.max(this.#horizon.revision, this.#core.tables.sessions.changedAt)
+  }
+
+  /** Calls `listener` when `changedAt` may have changed. */
+  subscribe(listener: () => void): () => void {
+    return this.#core.view.keyFeed.subscribe(SESSION_PREFIX, listener)
+  }
+
+  /** Starts the ttl again, and writes nothing. Returns undefined if the session has ended. */
+  async renew(id: string, how: AmongLeases = {}): Promise<Session | undefined> {
+    // Without a lease, only a current view shows that the session lives.
+    if (this.#core.tables.sessions.leaseOf(id) === 0) await this.#catchUp()
+    const session = this.get(id, how)
+    const lease = this.#core.tables.sessions.leaseOf(id)
+    if (!session || lease === 0) return session
+    const [renewed] = await this.#core.options.engine.leases.keepAlive([lease])
+    return renewed && session
+  }
+
+  /** Ends a session, and waits until its keys are released. Returns false if it had ended. */
+  async destroy(id: string, how: AmongLeases = {}): Promise<boolean> {
+    await this.#catchUp()
+    if (!this.get(id, how)) return false
+    const revision = await this.#end(id)
+    this.#core.learn(revision)
+    await this.#core.isBehind(revision)
+    await this.#sweeper.sweep()
+    return true
+  }
+
+  async #end(id: string): Promise<number> {
+    const lease = this.#core.tables.sessions.leaseOf(id)
+    try {
+      if (lease !== 0) return (await this.#core.options.engine.leases.revoke(lease)).revision
+    } catch (error) {
+      if (!hasCode(error, 'lease_not_found')) throw error
+    }
+    const then = [{ kind: 'delete', key: aliveKey(id) }] as const
+    return (await this.#core.commit({ compares: [], then })).revision
+  }
+
+  async #catchUp(): Promise<void> {
+    await this.#core.readable({ consistency: 'linearizable' })
+  }
+
+  #check({ ttlMs, lockDelayMs, note }: NewSession): void {
+    const limits = SESSION_LIMITS
+    if (ttlMs !== undefined) checkTtl(ttlMs, limits.ttlMs)
+    checkText('session description', note, limits.noteBytes)
+    if (!(lockDelayMs >= 0 && lockDelayMs <= limits.lockDelayMs)) {
+      const message = `The lock delay must be from 0 to ${limits.lockDelayMs} ms.`
+      throw invalidArgument(message, { field: 'lockDelayMs' })
+    }
+    const { size } = this.#core.tables.sessions
+    if (size >= limits.sessions) throw limitExceeded('sessions', limits.sessions, size + 1)
+  }
+}

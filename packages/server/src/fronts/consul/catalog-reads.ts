@@ -1,0 +1,79 @@
+/**
+ * Reads of keys and sessions: how fresh they are, and when they block.
+ *
+ * @module
+ */
+
+import type { FastifyInstance } from 'fastify'
+import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
+import type { Catalog } from '../../operations/index.ts'
+import { answerBlocking, type Reading } from './blocking.ts'
+import { HIDDEN, type ConsulOptions } from './options.ts'
+import { Query } from './query.ts'
+
+/** The rest of the path names a key or a session. */
+export interface Named {
+  readonly Params: { readonly '*'?: string }
+}
+
+export interface CatalogRead {
+  /** The revision of the last change of the result. */
+  index(): number
+  answer(index: number): PlainAnswer
+  /** See `Watched`. */
+  listen(wake: () => void): () => void
+}
+
+type ReadOf = (request: PlainRequest<Named>, query: Query) => CatalogRead
+
+/** Returns undefined if the view can be read at once. Without `stale`, it has all answered writes. */
+export function fresh(catalog: Catalog, query: Query): Promise<unknown> | undefined {
+  const isShared = catalog.status().engine === 'etcd'
+  const isStrict = query.has('consistent') || (isShared && !query.has('stale'))
+  if (!isStrict && catalog.readNow()) return catalog.marked.agree()
+  const consistency = isStrict ? 'linearizable' : 'view'
+  return catalog.readable({ consistency }).then(() => catalog.marked.agree())
+}
+
+export function declareRead(
+  api: FastifyInstance,
+  options: ConsulOptions,
+  { url, readOf }: { readonly url: string; readonly readOf: ReadOf },
+): void {
+  declareFrequent<Named>(api, {
+    method: 'GET',
+    url,
+    schema: HIDDEN,
+    handle: (request) => {
+      const query = new Query(request)
+      if (query.index !== 0) return undefined
+      const read = readOf(request, query)
+      const answer = (): PlainAnswer => read.answer(read.index())
+      return fresh(request.operations.catalog, query)?.then(answer) ?? answer()
+    },
+    otherwise: async (request, reply) => {
+      const { catalog } = request.operations
+      const query = new Query(request)
+      const read = readOf(request, query)
+      await fresh(catalog, query)
+      return answerBlocking(reply, options, {
+        query,
+        read: () => readingOf(catalog, read, query.index),
+        listen: (wake) => read.listen(wake),
+      })
+    },
+  })
+}
+
+function readingOf(catalog: Catalog, read: CatalogRead, known: number): Reading {
+  const index = read.index()
+  // An empty catalog may be at revision 0, and an index is at least 1.
+  const isAhead = known > Math.max(index, catalog.readNow()?.revision ?? 0)
+  const unchanged = isAhead ? 'unplaced' : 'same'
+  return {
+    since: index > known ? 'changed' : unchanged,
+    get answer() {
+      return read.answer(index)
+    },
+  }
+}

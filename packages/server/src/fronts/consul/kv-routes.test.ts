@@ -1,0 +1,204 @@
+import { expect, test } from 'vitest'
+import { accessText, as, setUpApp, type Answer, type AppHarness } from '../../testing/index.ts'
+
+const LOCK_FLAGS = '3304740253564472344'
+const indexOf = ({ headers }: Answer): number => Number(headers['x-consul-index'])
+const entriesOf = ({ text }: Answer) => JSON.parse(text) as Record<string, unknown>[]
+const rule = (prefix: string, may: 'read' | 'write' | 'none') =>
+  ({ area: 'keys', prefix, may }) as const
+
+async function put(t: AppHarness, path: string, body: string | Buffer = 'v'): Promise<string> {
+  return (await t.ask(`PUT /v1/kv/${path}`, { body })).text
+}
+
+async function session(t: AppHarness, body: object = {}, call = {}): Promise<string> {
+  t.cluster.hidesOthers = true
+  return String((await t.ask('PUT /v1/session/create', { body, ...call })).body['ID'])
+}
+
+/** Starts a read that blocks at the present index. */
+async function blocked(t: AppHarness, path: string, call = {}) {
+  const index = indexOf(await t.ask(`GET /v1/${path}`, call))
+  const before = t.waiters.count
+  const answer = t.ask(`GET /v1/${path}&index=${index}&wait=1m`, call)
+  await t.untilWaiting(before + 1)
+  return { index, answer }
+}
+
+test('keys are the native keys, with any bytes, folders and flags of 64 bits', async () => {
+  await using t = await setUpApp()
+  const bytes = Buffer.from([0, 255, 10, 128])
+  expect(await put(t, 'a/b%20c?flags=18446744073709551615', bytes)).toBe('true')
+  await t.ask('PUT /v1/kv/a/dir/')
+  await t.api('PUT /kv/a/dir/x', { body: 'native' })
+  expect((await t.api('GET /kv/a/b%20c')).bytes).toEqual(bytes)
+  const raw = await t.ask('GET /v1/kv/a/b%20c?raw')
+  expect([raw.bytes, raw.headers['content-security-policy']]).toEqual([bytes, 'sandbox'])
+  const all = await t.ask('GET /v1/kv/a/?recurse')
+  expect(all.text).toContain('"Flags":18446744073709551615,')
+  expect(entriesOf(all).map(({ Value }) => Value)).toEqual(['AP8KgA==', null, 'bmF0aXZl'])
+  expect((await t.ask('GET /v1/kv/a/?keys&separator=/')).body).toEqual(['a/b c', 'a/dir/'])
+  expect((await t.ask('DELETE /v1/kv/?recurse')).text).toBe('true')
+  expect((await t.ask('GET /v1/kv/?keys')).body).toEqual([])
+  const missing = await t.ask('GET /v1/kv/a/?recurse')
+  expect([missing.status, missing.text]).toEqual([404, ''])
+  expect(indexOf(missing)).toBeGreaterThan(indexOf(all))
+})
+
+test('cas writes and deletes only at the given index, and a put of the same content keeps it', async () => {
+  await using t = await setUpApp()
+  expect([await put(t, 'k?cas=0'), await put(t, 'k?cas=0')]).toEqual(['true', 'false'])
+  const index = indexOf(await t.ask('GET /v1/kv/k'))
+  await put(t, 'k')
+  expect((await t.ask(`DELETE /v1/kv/k?cas=${index + 1}`)).text).toBe('false')
+  expect(await put(t, `k?cas=${index}`, 'w')).toBe('true')
+  expect(await put(t, `k?cas=${index}`, 'x')).toBe('false')
+  expect((await t.ask('GET /v1/kv/k?raw')).text).toBe('w')
+})
+
+test('bad input is refused by name and changes nothing', async () => {
+  await using t = await setUpApp()
+  t.cluster.hidesOthers = true
+  const set = { KV: { Verb: 'set', Key: 'k' } }
+  const rows: [string, unknown, string][] = [
+    ['kv/', 'v', 'Missing key name'],
+    ['kv/k?flags=18446744073709551616', 'v', 'flags must be'],
+    ['kv/k?cas=-1', 'v', 'cas must be'],
+    ['kv/k?cas=1&acquire=s', 'v', 'Conflicting flags'],
+    [`kv/${'k'.repeat(513)}`, 'v', 'key bytes'],
+    ['txn', {}, 'a list of operations'],
+    ['txn', [set, { Service: {} }], '"Service" in a transaction'],
+    ['txn', [set, { KV: { Verb: 'constructor', Key: 'k' } }], 'the verb "constructor"'],
+    ['txn', [{ KV: { ...set.KV, Value: '!' } }], 'base64'],
+    ['txn', Array.from({ length: 65 }, () => set), 'steps in one write'],
+    ['session/create', { TTL: '9s' }, 'Invalid Session TTL'],
+    ['session/create', { Behavior: 'keep' }, 'Invalid Behavior'],
+    ['session/create', { Checks: ['service:web'] }, 'checks of a session'],
+    ['session/create', { ServiceChecks: [{ ID: 'web' }] }, 'checks of a session'],
+    ['session/create', { Name: 'n'.repeat(5_000) }, 'session description'],
+  ]
+  const { revision } = t.catalog.catalog.status()
+  for (const [path, body, words] of rows) {
+    const { status, text } = await t.ask(`PUT /v1/${path}`, { body })
+    expect([Math.floor(status / 100), text]).toEqual([4, expect.stringContaining(words)])
+  }
+  expect(t.catalog.catalog.status().revision).toBe(revision)
+})
+
+test('a read blocks until its own keys change, also by a delete of an older key', async () => {
+  await using t = await setUpApp()
+  for (const key of ['a/x', 'a/y']) await put(t, key)
+  const [list, one] = [await blocked(t, 'kv/a/?recurse'), await blocked(t, 'kv/a/y?')]
+  const missing = await blocked(t, 'kv/b/?recurse')
+  await put(t, 'other')
+  await t.ask('DELETE /v1/kv/other')
+  expect(t.waiters.count).toBe(3)
+  await t.api('DELETE /kv/a/x')
+  expect(entriesOf(await list.answer)).toHaveLength(1)
+  expect(indexOf(await list.answer)).toBeGreaterThan(list.index)
+  await put(t, 'a/y2')
+  expect(t.waiters.count).toBe(2)
+  await put(t, 'a/y', 'new')
+  expect(entriesOf(await one.answer)[0]?.['Value']).toBe('bmV3')
+  await t.clock.advance(60_000)
+  expect([(await missing.answer).status, indexOf(await missing.answer)]).toEqual([
+    404,
+    missing.index,
+  ])
+})
+
+test('an index of another catalog does not block for long, nor one from before lost changes', async () => {
+  await using t = await setUpApp()
+  for (const key of ['a/x', 'a/y']) await put(t, key)
+  const future = t.ask('GET /v1/kv/a/y?index=18446744073709551615')
+  await t.untilWaiting(1)
+  await t.clock.advance(250)
+  expect((await future).status).toBe(200)
+
+  const list = await blocked(t, 'kv/a/?keys')
+  t.catalog.engine.compact()
+  await t.catalog.engine.commit({ compares: [], then: [{ kind: 'delete', key: 'k/a/x' }] })
+  await t.catalog.clock.advance(10_000)
+  expect((await list.answer).body).toEqual(['a/y'])
+})
+
+test('a transaction applies all operations in order, or none', async () => {
+  await using t = await setUpApp()
+  await put(t, 't/old')
+  const kv = (Verb: string, Key: string, more = {}) => ({ KV: { Verb, Key, ...more } })
+  const steps = [kv('delete-tree', 't/'), kv('set', 't/new', { Value: 'aGk=', Flags: 7 })]
+  const failed = await t.ask('PUT /v1/txn', { body: [...steps, kv('get', 't/old')] })
+  expect([failed.status, failed.body]).toEqual([
+    409,
+    { Results: null, Errors: [{ OpIndex: 2, What: 'key "t/old" doesn\'t exist' }] },
+  ])
+  const body = JSON.stringify([...steps, kv('get-tree', 't/')]).replace(':7', `:${LOCK_FLAGS}`)
+  const done = await t.ask('PUT /v1/txn', { body })
+  const stored = await t.ask('GET /v1/kv/t/?recurse')
+  expect(stored.text).toContain(`"Key":"t/new","Flags":${LOCK_FLAGS},"Value":"aGk="`)
+  const [entry] = entriesOf(stored)
+  expect(done.body['Results']).toEqual([{ KV: { ...entry, Value: null } }, { KV: entry }])
+})
+
+test('a waiter wakes when the session of the holder expires, and acquires after the lock delay', async () => {
+  await using t = await setUpApp()
+  const [a, b] = [await session(t, { ttl: '10s', lockdelay: '5s' }), await session(t)]
+  expect([await put(t, `l?acquire=${a}`), await put(t, `l?acquire=${b}`)]).toEqual([
+    'true',
+    'false',
+  ])
+  const [waiter, sessions] = [await blocked(t, 'kv/l?'), await blocked(t, 'session/list?')]
+  await t.catalog.clock.advance(19_000)
+  const renewed = await t.ask(`PUT /v1/session/renew/${a}`)
+  expect(entriesOf(renewed)).toMatchObject([{ ID: a, TTL: '10s', LockDelay: 5e9, Node: 'n1' }])
+  await t.catalog.clock.advance(19_999)
+  expect(t.waiters.count).toBe(2)
+  await t.catalog.clock.advance(1_000)
+  expect(entriesOf(await waiter.answer)[0]).not.toHaveProperty('Session')
+  expect(entriesOf(await sessions.answer)).toMatchObject([{ ID: b }])
+  expect((await t.ask(`PUT /v1/session/renew/${a}`)).status).toBe(404)
+  expect(await put(t, `l?acquire=${b}`)).toBe('false')
+  await t.catalog.clock.advance(5_000)
+  expect(await put(t, `l?acquire=${a}`)).toBe(`invalid session "${a}"`)
+  expect(await put(t, `l?acquire=${b}`)).toBe('true')
+  expect(entriesOf(await t.ask('GET /v1/kv/l'))).toMatchObject([{ LockIndex: 2, Session: b }])
+  expect([await put(t, `l?release=${a}`), await put(t, `l?release=${b}`)]).toEqual([
+    'false',
+    'true',
+  ])
+})
+
+test('nodes with separate catalogs refuse sessions', async () => {
+  await using t = await setUpApp()
+  const { status, text } = await t.ask('PUT /v1/session/create')
+  expect([status >= 400, text]).toEqual([true, expect.stringContaining('its own catalog')])
+})
+
+test('a session belongs to its principal, and lists hide the keys that it may not read', async () => {
+  const access = accessText({
+    ann: [rule('', 'write')],
+    bob: [rule('a/', 'write'), rule('a/secret', 'none')],
+  })
+  await using t = await setUpApp({ access })
+  const [ann, bob] = [as('ann'), as('bob')]
+  const id = await session(t, {}, ann)
+  await t.ask(`PUT /v1/kv/a/lock?acquire=${id}`, ann)
+  expect((await t.ask(`PUT /v1/kv/a/mine?acquire=${id}`, bob)).text).toContain('invalid session')
+  expect((await t.ask(`PUT /v1/kv/a/lock?release=${id}`, bob)).text).toBe('false')
+  expect((await t.ask(`PUT /v1/session/renew/${id}`, bob)).status).toBe(404)
+  await t.ask(`PUT /v1/session/destroy/${id}`, bob)
+  expect((await t.ask('GET /v1/session/list', bob)).body).toEqual([])
+  expect((await t.ask(`GET /v1/session/info/${id}`, ann)).body).toMatchObject([{ ID: id }])
+
+  const list = await blocked(t, 'kv/a/?keys', bob)
+  for (const method of ['PUT', 'DELETE', 'PUT']) await t.ask(`${method} /v1/kv/a/secret`, ann)
+  expect((await t.ask('GET /v1/kv/a/?keys', ann)).body).toEqual(['a/lock', 'a/secret'])
+  await t.clock.advance(60_000)
+  expect([(await list.answer).body, indexOf(await list.answer)]).toEqual([['a/lock'], list.index])
+  const txn = (Verb: string, Key: string) =>
+    t.ask('PUT /v1/txn', { body: [{ KV: { Verb, Key } }], ...bob })
+  expect((await txn('get-tree', '')).body['Results']).toMatchObject([{ KV: { Key: 'a/lock' } }])
+  expect((await txn('check-not-exists', 'a/secret')).status).toBe(403)
+  expect((await txn('delete-tree', 'a/')).status).toBe(403)
+  expect((await t.ask('DELETE /v1/kv/a/?recurse', bob)).status).toBe(403)
+})

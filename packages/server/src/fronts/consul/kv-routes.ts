@@ -1,0 +1,176 @@
+/**
+ * `/v1/kv`: the same keys as in the native API.
+ *
+ * @module
+ */
+
+import { hasCode, invalidArgument } from '@rollcall/protocol'
+import type { FastifyInstance } from 'fastify'
+import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
+import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
+import { oncePerRights, type Catalog, type KeyStep } from '../../operations/index.ts'
+import { indexedAnswer, indexHeaders, textAnswer } from './answers.ts'
+import { declareRead, type CatalogRead, type Named } from './catalog-reads.ts'
+import { keyJson, missingKey, NO, NO_BYTES, unsignedOf, YES } from './kv-shapes.ts'
+import { HIDDEN, type ConsulOptions } from './options.ts'
+import { Query } from './query.ts'
+
+const PATH = '/kv/*'
+const SHARED_MAX_LENGTH = 1_024 * 1_024
+
+/** A browser must not run a value as a page. */
+const RAW_HEADERS = {
+  'content-type': 'text/plain',
+  'x-content-type-options': 'nosniff',
+  'content-security-policy': 'sandbox',
+}
+
+/** The last list of callers with the same rights. A change wakes all watchers of a list in a row. */
+interface LastList {
+  name?: string
+  index?: number
+  answer?: PlainAnswer | undefined
+}
+
+export function addKvRoutes(api: FastifyInstance, options: ConsulOptions): void {
+  const lastOf = oncePerRights((): LastList => ({}))
+  declareRead(api, options, {
+    url: PATH,
+    readOf: ({ operations, params: { '*': key = '' } }, query) =>
+      query.has('keys') || query.has('recurse')
+        ? listRead(operations.catalog, { key, query }, lastOf(operations))
+        : keyRead(operations.catalog, key, query),
+  })
+  declareFrequent<Named>(api, {
+    method: 'PUT',
+    url: PATH,
+    schema: HIDDEN,
+    bodyLimit: options.limits.catalogBodyMaxBytes,
+    takes: 'bytes',
+    handle: put,
+  })
+  api.delete<Named>(PATH, { schema: HIDDEN }, async (request, reply) =>
+    sendPlain(reply, await remove(request)),
+  )
+}
+
+function keyRead(catalog: Catalog, key: string, query: Query): CatalogRead {
+  if (key === '') throw missingKey()
+  const { marked } = catalog
+  return {
+    index: () => marked.changedAt(key),
+    answer: (index) => {
+      const entry = marked.get(key)
+      if (!entry) return notFound(index)
+      if (!query.has('raw')) return indexedAnswer(index, `[${keyJson(entry)}]`)
+      const { buffer, byteOffset, byteLength } = entry.value
+      const body = Buffer.from(buffer, byteOffset, byteLength)
+      return { status: 200, headers: { ...RAW_HEADERS, ...indexHeaders(index) }, body }
+    },
+    listen: (wake) => listenBelow(catalog, key, wake),
+  }
+}
+
+function listRead(
+  catalog: Catalog,
+  { key: prefix, query }: { readonly key: string; readonly query: Query },
+  last: LastList,
+): CatalogRead {
+  const { marked } = catalog
+  // Consul also takes the second spelling.
+  const given = query.text('separator') || query.text('seperator')
+  const separator = query.has('keys') ? given : undefined
+  const nameNow = (): string => JSON.stringify([catalog.readNow()?.revision, prefix, separator])
+  const encode = (index: number): PlainAnswer => {
+    if (separator === undefined) {
+      const entries = marked.list(prefix).map(keyJson)
+      return entries.length === 0 ? notFound(index) : indexedAnswer(index, `[${entries.join(',')}]`)
+    }
+    const names = marked.names(prefix, separator)
+    const isMissing = names.length === 0 && prefix !== ''
+    return isMissing ? notFound(index) : indexedAnswer(index, JSON.stringify(names))
+  }
+  return {
+    index: () => {
+      const name = nameNow()
+      if (last.name === name && last.index !== undefined) return last.index
+      const index = marked.changedBelow(prefix)
+      Object.assign(last, { name, index, answer: undefined })
+      return index
+    },
+    answer: (index) => {
+      const isLast = last.name === nameNow() && last.index === index
+      const answer = (isLast ? last.answer : undefined) ?? encode(index)
+      if (isLast && (answer.body?.length ?? 0) <= SHARED_MAX_LENGTH) last.answer = answer
+      return answer
+    },
+    listen: (wake) => listenBelow(catalog, prefix, wake),
+  }
+}
+
+function listenBelow({ kv }: Catalog, prefix: string, wake: () => void): () => void {
+  const ends = [kv.subscribe(prefix, wake), kv.onRestart(wake)]
+  return () => {
+    for (const end of ends) end()
+  }
+}
+
+function notFound(index: number): PlainAnswer {
+  return { status: 404, headers: indexHeaders(index) }
+}
+
+async function put(request: PlainRequest<Named>): Promise<PlainAnswer> {
+  const { catalog } = request.operations
+  const query = new Query(request)
+  const key = request.params['*'] ?? ''
+  if (key === '') throw missingKey()
+  const condition = oneOf(query, ['cas', 'acquire', 'release'])
+  const value = Buffer.isBuffer(request.body) ? request.body : NO_BYTES
+  const flags = query.has('flags') ? unsignedOf('flags', query.text('flags')) : '0'
+  if (condition === undefined) {
+    await catalog.marked.put(key, { value, flags })
+    return YES
+  }
+  if (condition === 'cas') {
+    return tried(catalog, { kind: 'put', key, value, flags, ifRevision: casOf(query) })
+  }
+  const session = query.text(condition)
+  if (session === '') return textAnswer(500, 'missing session')
+  return tried(catalog, { kind: condition, key, value, flags, session })
+}
+
+async function remove(request: PlainRequest<Named>): Promise<PlainAnswer> {
+  const { catalog } = request.operations
+  const query = new Query(request)
+  const key = request.params['*'] ?? ''
+  const how = oneOf(query, ['recurse', 'cas'])
+  if (how === 'recurse') {
+    if (key === '') return tried(catalog, { kind: 'deletePrefix', key })
+    await catalog.kv.deletePrefix(key)
+    return YES
+  }
+  if (key === '') throw missingKey()
+  if (how === 'cas') return tried(catalog, { kind: 'delete', key, ifRevision: casOf(query) })
+  await catalog.kv.delete(key).catch((error: unknown) => {
+    if (!hasCode(error, 'key_not_found')) throw error
+  })
+  return YES
+}
+
+async function tried({ marked }: Catalog, step: KeyStep): Promise<PlainAnswer> {
+  const [failure] = (await marked.apply([step])).failures
+  if (!failure) return YES
+  // Clients look for these words, and then create a new session.
+  const isEnded = failure.reason === 'session' && 'session' in step
+  return isEnded ? textAnswer(500, `invalid session ${JSON.stringify(step.session)}`) : NO
+}
+
+function casOf(query: Query): number {
+  return Number(unsignedOf('cas', query.text('cas')))
+}
+
+function oneOf<Name extends string>(query: Query, names: readonly Name[]): Name | undefined {
+  const given = names.filter((name) => query.has(name))
+  if (given.length <= 1) return given[0]
+  throw invalidArgument(`Conflicting flags: ${given.join(' and ')}; send only one.`)
+}

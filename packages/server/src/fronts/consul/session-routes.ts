@@ -1,0 +1,149 @@
+/**
+ * `/v1/session`. The note of a session is the JSON of its fields in Consul's form.
+ *
+ * @module
+ */
+
+import { invalidArgument } from '@rollcall/protocol'
+import type { FastifyInstance } from 'fastify'
+import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
+import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
+import type { NewSession, Operations, Session } from '../../operations/index.ts'
+import { jsonAnswer } from '../shared/json-type.ts'
+import { mustShareCatalog } from '../shared/separate-catalogs.ts'
+import { indexedAnswer, textAnswer, unsupported } from './answers.ts'
+import { declareRead, type Named } from './catalog-reads.ts'
+import { Fields, jsonIn } from './fields.ts'
+import { YES } from './kv-shapes.ts'
+import { HIDDEN, type ConsulOptions } from './options.ts'
+import { Query } from './query.ts'
+
+const TTL_MIN_MS = 10_000
+const TTL_MAX_MS = 86_400_000
+/** Consul ends a session after twice its TTL, and clients such as Patroni count on that. */
+const TTL_FACTOR = 2
+const DELAY_DEFAULT_MS = 15_000
+const DELAY_MAX_MS = 60_000
+/** A smaller number is a lock delay in seconds, not in nanoseconds. */
+const DELAY_SECONDS_END = 1_000
+const AGENT_CHECK = 'serfHealth'
+
+type Sessions = Operations['catalog']['sessions']
+
+export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): void {
+  const shared = { schema: HIDDEN, preHandler: mustShareCatalog }
+  api.put('/session/create', shared, async (request, reply) => {
+    const { catalog, instances } = checked(request)
+    const fields = new Fields(jsonIn(request.body))
+    const { id } = await catalog.sessions.create(newSessionOf(fields, instances.place.node))
+    return sendPlain(reply, jsonAnswer({ ID: id }))
+  })
+  api.put<Named>('/session/destroy/*', { schema: HIDDEN }, async (request, reply) => {
+    await checked(request).catalog.sessions.destroy(nameIn(request, 'session'))
+    return sendPlain(reply, YES)
+  })
+  const url = '/session/renew/*'
+  declareFrequent<Named>(api, { method: 'PUT', url, schema: HIDDEN, takes: 'bytes', handle: renew })
+
+  const addRead = (
+    path: string,
+    find: (sessions: Sessions, request: PlainRequest<Named>) => readonly object[],
+  ): void => {
+    declareRead(api, options, {
+      url: `/session/${path}`,
+      readOf: (request, query) => {
+        if (query.text('filter') !== '') throw unsupported('a filter of sessions', 'omit it')
+        const { sessions } = request.operations.catalog
+        return {
+          index: () => sessions.changedAt(),
+          answer: (index) => indexedAnswer(index, JSON.stringify(find(sessions, request))),
+          listen: (wake) => sessions.subscribe(wake),
+        }
+      },
+    })
+  }
+  addRead('list', (sessions) => sessions.list().map(present))
+  addRead('info/*', (sessions, request) => {
+    const session = sessions.get(nameIn(request, 'session'))
+    return session ? [present(session)] : []
+  })
+  addRead('node/*', (sessions, request) => {
+    const name = nameIn(request, 'node name').toLowerCase()
+    const all = sessions.list().map(present)
+    return all.filter(({ Node }) => typeof Node === 'string' && Node.toLowerCase() === name)
+  })
+}
+
+async function renew(request: PlainRequest<Named>): Promise<PlainAnswer> {
+  const id = nameIn(request, 'session')
+  const session = await checked(request).catalog.sessions.renew(id)
+  return session ? jsonAnswer([present(session)]) : textAnswer(404, `Session id '${id}' not found`)
+}
+
+/** Refuses a query that names another data centre or namespace. */
+function checked(request: PlainRequest): Operations {
+  void new Query(request)
+  return request.operations
+}
+
+function nameIn({ params }: PlainRequest<Named>, what: string): string {
+  const name = params['*'] ?? ''
+  if (name === '') throw invalidArgument(`Missing ${what}`)
+  return name
+}
+
+function present({ id, note, createRevision }: Session): Readonly<Record<string, unknown>> {
+  return { ID: id, ...fieldsIn(note), CreateIndex: createRevision, ModifyIndex: createRevision }
+}
+
+/** A restored backup may contain any note. */
+function fieldsIn(note: string): object {
+  try {
+    return { ...(JSON.parse(note) as object) }
+  } catch {
+    return {}
+  }
+}
+
+function newSessionOf(fields: Fields, node: string): NewSession {
+  const atEnd = fields.text('Behavior') || 'release'
+  if (atEnd !== 'release' && atEnd !== 'delete') {
+    throw invalidArgument('Invalid Behavior setting; use "release" or "delete".')
+  }
+  const TTL = fields.text('TTL') ?? ''
+  const ttlMs = fields.durationMs('TTL') ?? 0
+  if (ttlMs !== 0 && (ttlMs < TTL_MIN_MS || ttlMs > TTL_MAX_MS)) {
+    throw invalidArgument(`Invalid Session TTL '${TTL}', must be between [10s=24h0m0s]`)
+  }
+  const delayMs = delayMsOf(fields)
+  const shown = {
+    Name: fields.text('Name') ?? '',
+    Node: fields.text('Node') || node,
+    LockDelay: delayMs * 1e6,
+    Behavior: atEnd,
+    TTL,
+    ...checksOf(fields),
+  }
+  return {
+    atEnd,
+    ttlMs: ttlMs === 0 ? undefined : ttlMs * TTL_FACTOR,
+    lockDelayMs: Math.min(delayMs, DELAY_MAX_MS),
+    note: JSON.stringify(shown),
+  }
+}
+
+function delayMsOf(fields: Fields): number {
+  const given = fields.raw('LockDelay')
+  const isSeconds = typeof given === 'number' && given >= 0 && given < DELAY_SECONDS_END
+  return isSeconds ? given * 1_000 : (fields.durationMs('LockDelay') ?? DELAY_DEFAULT_MS)
+}
+
+function checksOf(fields: Fields): object {
+  const [old, NodeChecks] = [fields.texts('Checks'), fields.texts('NodeChecks')]
+  const hasOthers = [...(old ?? []), ...(NodeChecks ?? [])].some((id) => id !== AGENT_CHECK)
+  if (hasOthers || fields.objects('ServiceChecks')?.length) {
+    const wayOut = 'give the session a TTL, and renew it while the service is healthy'
+    throw unsupported(`checks of a session other than ${AGENT_CHECK}`, wayOut)
+  }
+  return { NodeChecks: NodeChecks ?? old ?? [AGENT_CHECK], ServiceChecks: null }
+}
