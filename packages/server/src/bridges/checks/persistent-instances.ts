@@ -10,6 +10,7 @@ import type { Actor } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
 import {
   isLive,
+  isPatched,
   type InstanceKey,
   type InstanceRef,
   type Registered,
@@ -117,6 +118,7 @@ export class PersistentInstances implements Actor {
     if (stored?.definition.foreign !== before) return
     const definition = { ...stored.definition, foreign: after }
     instances.persistent.complete(key, factsOf(definition))
+    await this.#saveEdits(key)
     await definitions.replace(stored, definition)
     const [now, record] = [definitions.get(key), instances.persistent.recordOf(key)]
     if (now && isLive(record)) publish(this.#options, now, verdictIn(record, now))
@@ -139,10 +141,20 @@ export class PersistentInstances implements Actor {
     const isDown = before.content?.status === 'down' && !!before.content.persistence?.checks
     const isForced = isDown && definition.removeAfterDownMs !== undefined
     const options = { countMax: definitionsMax, isForced }
+    await this.#saveEdits(key)
     const { outcome, stored } = await definitions.put(key, definition, options)
     const verdict = verdictIn(persistent.recordOf(key), stored)
     const { instance } = publish(this.#options, stored, verdict)
     return { created: outcome === 'created', isRenewal: outcome === 'same', instance }
+  }
+
+  /** A new definition would drop a patch that the keeper has not stored yet. */
+  async #saveEdits(key: InstanceKey): Promise<void> {
+    const { instances, definitions } = this.#options
+    const [stored, record] = [definitions.get(key), instances.persistent.recordOf(key)]
+    if (!stored || !isLive(record) || !isPatched(record.content)) return
+    const { unsaved } = publish(this.#options, stored, verdictIn(record, stored))
+    if (unsaved) await definitions.edit(stored, unsaved)
   }
 }
 

@@ -45,7 +45,13 @@ describe('a registration', () => {
     const unset = { Kind: '', Proxy: { MeshGateway: {} }, Connect: { Native: false }, meta: null }
     const check = { ttl: '1m', Args: null, ScriptArgs: [], UDP: '', check_id: 'c', notes: 'n' }
     const more = { tagged_addresses: { wan: { address: 'w', port: 1 } }, checks: [{}, check] }
-    await a.register({ name: 'orders', tags, weights: { passing: 5, warning: 2 }, ...unset, ...more })
+    await a.register({
+      name: 'orders',
+      tags,
+      weights: { passing: 5, warning: 2 },
+      ...unset,
+      ...more,
+    })
     expect(await a.read('agent/service/orders')).toMatchObject({
       Tags: tags,
       Meta: {},
@@ -57,7 +63,13 @@ describe('a registration', () => {
 
   test('passes the options of an HTTP check to the node, and shows them to no reader', async () => {
     const HTTP = `https://${A}:80/h?key=secret`
-    const Check = { HTTP, Interval: '5s', Method: 'POST', Header: { A: ['secret'] }, Body: 'secret' }
+    const Check = {
+      HTTP,
+      Interval: '5s',
+      Method: 'POST',
+      Header: { A: ['secret'] },
+      Body: 'secret',
+    }
     await a.register({ ...ORDERS, Check: { ...Check, TLSSkipVerify: true, Timeout: '2s' } })
     expect(t.persistent.bodyOf(KEY)).toMatchObject({
       addresses: [`https://${A}:80`],
@@ -95,6 +107,7 @@ describe('a registration', () => {
     [{ Check: { ...TTL, Status: 'fine' } }, 'Invalid check status'],
     [{ Check: { HTTP: `http://${A}`, Interval: '1s', Header: { A: 'b' } } }, 'Header must be'],
     [{ Check: { TCP: '10.7.0.1:1', Interval: '1s' } }, '--call-networks'],
+    [{ Check: { TCP: '10.7.0.1:1', Interval: '1s' } }, 'heartbeat.enabled'],
     [{ Name: 'other', Checks: Array.from({ length: 9 }, () => TTL) }, 'checks'],
   ])('with %j is refused, and the earlier one stays', async (more, words) => {
     await a.register({ ...ORDERS, ID: 'orders' })
@@ -113,10 +126,16 @@ describe('checks', () => {
     expect((await a.get('agent/health/service/id/orders')).status).toBe(429)
     await t.pass(32_000)
     expect(await a.read('agent/checks')).toMatchObject({
-      'service:orders': { Status: 'critical', Output: expect.stringMatching(/^TTL expired.*slow/) as string },
+      'service:orders': {
+        Status: 'critical',
+        Output: expect.stringMatching(/^TTL expired.*slow/) as string,
+      },
     })
     await a.put('agent/check/update/service:orders', { Status: 'passing', Output: 'fine' })
-    expect(await a.get('agent/health/service/name/orders?format=text')).toEqual({ status: 200, text: 'passing' })
+    expect(await a.get('agent/health/service/name/orders?format=text')).toEqual({
+      status: 200,
+      text: 'passing',
+    })
   })
 
   test('several are numbered, have their own status, and only a TTL takes reports', async () => {
@@ -182,7 +201,10 @@ describe('catalog/register', () => {
 
   test('keeps the node and the stated status, until they are changed', async () => {
     expect((await a.put('catalog/register', { ...NODE, Service, Check })).text).toBe('true')
-    await a.put('catalog/register', { Node: 'ext', Check: { ...Check, Status: 'passing', Output: 'o' } })
+    await a.put('catalog/register', {
+      Node: 'ext',
+      Check: { ...Check, Status: 'passing', Output: 'o' },
+    })
     await a.deregister('orders')
     await t.pass(120_000)
     expect(await t.health()).toMatchObject([

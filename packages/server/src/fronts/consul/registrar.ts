@@ -204,10 +204,17 @@ async function store(
 ): Promise<void> {
   const body = definitionOf(facts, registration, checks)
   const from = directAddress(socket.remoteAddress, headers)
-  await operations.persistent.register({ ref: key, body, from })
+  await operations.persistent.register({ ref: key, body, from }).catch(withWayOut)
   for (const { kept, result } of checks) {
     if (result) operations.persistent.report(key, { key: kept.id, ...result })
   }
+}
+
+/** Completes a refusal by the call rule with what a client of Consul can do. */
+function withWayOut(error: unknown): never {
+  if (!(error instanceof RegistryError) || !('check' in error.details)) throw error
+  const message = `${error.message} A TTL check needs no call; in Spring, set spring.cloud.consul.discovery.heartbeat.enabled.`
+  throw new RegistryError(error.code, message, { details: error.details })
 }
 
 /** A drain outlives its instance, but maintenance ends with the service. */
