@@ -103,12 +103,15 @@ export async function connect(flags: ClientFlags, { io, env }: Context): Promise
   const { servers, ...who } = registrySettings(flags, env)
   const json = flags.json ?? wantsJson(env)
   const log = lineLog(io, { json })
-  const timeout = setIn(env, 'ROLLCALL_TIMEOUT')
-  const timeoutMs =
-    flags.timeout ?? (timeout === undefined ? undefined : parseTimeout(timeout, 'ROLLCALL_TIMEOUT'))
+  const timeoutMs = timeoutOf(flags, env)
   const { RollcallClient } = await import('@rollcall/client')
   const client = new RollcallClient({ servers, log, ...present({ ...who, timeoutMs }) })
   return { client, json, log, [Symbol.asyncDispose]: () => client.close() }
+}
+
+export function timeoutOf(flags: ClientFlags, env: Environment): number | undefined {
+  const text = setIn(env, 'ROLLCALL_TIMEOUT')
+  return flags.timeout ?? (text === undefined ? undefined : parseTimeout(text, 'ROLLCALL_TIMEOUT'))
 }
 
 export function wantsJson(env: Environment): boolean {

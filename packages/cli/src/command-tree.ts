@@ -25,6 +25,7 @@ import { addLock } from './commands/lock.ts'
 import { addLocks } from './commands/locks.ts'
 import { addLodastack } from './commands/lodastack.ts'
 import { addMembers } from './commands/members.ts'
+import { addMirror } from './commands/mirror.ts'
 import { addNs } from './commands/ns.ts'
 import { addProtection } from './commands/protection.ts'
 import { addRegister } from './commands/register.ts'
@@ -61,6 +62,7 @@ const TOPICS: Readonly<Record<string, readonly AddCommand[]>> = {
     addDrain,
     addProtection,
     addCancel,
+    addMirror,
   ],
   'Locks, leaders and worker groups': [addLock, addLocks, addLeader, addLeaders, addWork, addGroup],
   'Keys and leases': [addKv, addTxn, addLease],

@@ -65,7 +65,7 @@ export function noServer(failures: readonly Failure[]): RegistryError {
 }
 
 /** Returns the code of the root cause, or its message. */
-function shortReason(error: unknown): string {
+export function shortReason(error: unknown): string {
   if (!isError(error)) return String(error)
   const { cause } = error
   // The `fetch` of Node.js wraps the reason in a `TypeError`.

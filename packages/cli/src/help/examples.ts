@@ -43,6 +43,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   undrain: ['rollcall undrain orders o-1'],
   protection: ['rollcall protection orders end'],
   cancel: ['rollcall cancel orders o-1', 'rollcall deregister orders o-1 --env staging'],
+  mirror: [
+    'rollcall mirror eureka http://10.0.0.9:8761/eureka --dry-run',
+    'rollcall mirror consul http://127.0.0.1:8500 --service orders,billing',
+    'rollcall mirror consul http://127.0.0.1:8500 --remove',
+  ],
 
   lock: ['rollcall lock reindex -- ./reindex.sh', 'rollcall lock deploy --wait 0s -- ./deploy.sh'],
   locks: ['rollcall locks'],

@@ -139,6 +139,8 @@ function textOf({ method, path, query, headers, body }: Seen): string {
 
 const commands = runnableCommands()
   .filter(({ options }) => options.some(({ long }) => long === '--server'))
+  // Its examples name another registry. `mirror.test.ts` starts one, and tries each option.
+  .filter((command) => commandPath(command) !== 'mirror')
   .map((command): [string, Command] => [commandPath(command), command])
 
 test.each(commands)('no option of "%s" is silently ignored', async (path, command) => {

@@ -18,6 +18,8 @@ const OF_INSTANCES = 'agent register cancel drain undrain instances watch explai
 
 const OF_GROUPS = 'all envs share a group, and --service means a service in the env of the node'
 
+const OF_MIRRORS = 'Eureka and Consul use the env and the zone of the node'
+
 const PLACE_OPTIONS: Readonly<Record<string, PlaceOption>> = {
   env: {
     commands: [...OF_INSTANCES, 'services', 'protection'],
@@ -31,6 +33,7 @@ export function placeWarning(command: Command, option: Option): string | undefin
   const place = isGlobal(option) ? PLACE_OPTIONS[option.name()] : undefined
   const path = commandPath(command)
   if (place === undefined || place.commands.includes(path)) return undefined
+  if (path === 'mirror') return `--${option.name()} has no effect on "mirror": ${OF_MIRRORS}.`
   const hasSource =
     option.name() === 'env' && command.options.some(({ long }) => long === '--service')
   const reason = hasSource ? OF_GROUPS : place.reason

@@ -14,7 +14,7 @@ import { TcpLane, type Cable } from './tcp-lane.ts'
 /** Forwards a port to another. Disposing closes the port and all its connections. */
 export class TcpProxy implements Cable, AsyncDisposable {
   /** The target as `HOST:PORT`. Without one, every connection is closed. */
-  readonly target: string | undefined
+  target: string | undefined
   /** The delay in each direction. */
   delayMs = 0
   /** Whether it is cut. */

@@ -1,0 +1,112 @@
+/**
+ * The addresses and credentials of both sides. No error repeats a URL as it was given, since it may
+ * contain a password.
+ *
+ * @module
+ */
+
+import type { TlsOptions } from '@rollcall/client'
+import { invalidArgument } from '@rollcall/protocol'
+import { setIn, type RegistrySettings } from '../client-options.ts'
+import type { Environment } from '../context.ts'
+import { readInputFile } from '../input-file.ts'
+import type { EndpointOptions, Server } from './endpoint.ts'
+
+const CREDENTIALS_MAX_BYTES = 4_096
+
+export type System = 'eureka' | 'consul'
+
+export interface Address extends Pick<EndpointOptions, 'servers' | 'secrets' | 'tlsAdvice'> {
+  readonly tls: TlsOptions
+}
+
+export interface OtherFlags {
+  readonly credentials?: string
+  readonly otherCa?: string
+  readonly otherCert?: string
+  readonly otherKey?: string
+}
+
+export function rollcallAddress(system: System, settings: RegistrySettings): Address {
+  const { token = '' } = settings
+  if (settings.servers.length === 0) throw invalidArgument('--server names no node.')
+  const headers = token === '' ? {} : { authorization: `Bearer ${checkedToken(token)}` }
+  const servers = settings.servers.map((text) => {
+    const base = baseOf(urlOf(text, '--server'))
+    return { url: system === 'eureka' ? `${base}/eureka` : base, headers }
+  })
+  const tlsAdvice = 'Check the scheme, --ca, --client-cert and --client-key.'
+  return { servers, secrets: token === '' ? [] : [token], tls: settings, tlsAdvice }
+}
+
+/** `urls` is separated by commas, as in the settings of Eureka's clients. */
+export async function otherAddress(
+  { system, urls }: { system: System; urls: string },
+  flags: OtherFlags,
+  env: Environment,
+): Promise<Address> {
+  const ofConsul = (name: string) => (system === 'consul' ? setIn(env, name) : undefined)
+  const parsed = urls.split(/,\s*(?=https?:\/\/)/).map((text) => urlOf(text, 'The URL'))
+  if (system === 'consul' && parsed.length > 1) {
+    throw invalidArgument('Give the URL of one agent of Consul: copies belong to that agent.')
+  }
+  const file = flags.credentials ?? ofConsul('CONSUL_HTTP_TOKEN_FILE')
+  const given = file === undefined ? ofConsul('CONSUL_HTTP_TOKEN') : await credentialsIn(file)
+  if (system === 'eureka' && given?.includes(':') === false) {
+    throw invalidArgument('The file of --credentials must contain USER:PASSWORD.')
+  }
+  const secrets: string[] = []
+  const servers = parsed.map((url): Server => {
+    const login = (system === 'eureka' ? given : undefined) ?? loginIn(url)
+    const basic = login && Buffer.from(login).toString('base64')
+    const token = system === 'consul' && given !== undefined ? checkedToken(given) : undefined
+    secrets.push(...[basic, login?.replace(/^.*?:/, ''), token].flatMap((one) => one || []))
+    const headers = {
+      ...(basic && { authorization: `Basic ${basic}` }),
+      ...(token && { 'x-consul-token': token }),
+    }
+    const path = system === 'eureka' && url.pathname === '/' ? '/eureka' : ''
+    return { url: baseOf(url) + path, headers }
+  })
+  const tls = {
+    ca: flags.otherCa ?? ofConsul('CONSUL_CACERT'),
+    clientCert: flags.otherCert ?? ofConsul('CONSUL_CLIENT_CERT'),
+    clientKey: flags.otherKey ?? ofConsul('CONSUL_CLIENT_KEY'),
+  }
+  const tlsAdvice = 'Check the scheme, --other-ca, --other-cert and --other-key.'
+  return { servers, secrets, tls, tlsAdvice }
+}
+
+/** An `@` in the path is the rest of a password that contains a slash. */
+function urlOf(text: string, what: string): URL {
+  const url = URL.canParse(text) ? new URL(text) : undefined
+  const isPlain = url?.search === '' && url.hash === '' && !/[@,]/.test(url.pathname)
+  if (isPlain && /^https?:$/.test(url.protocol)) return url
+  throw invalidArgument(
+    `${what} must look like http://HOST:PORT/PATH, without a query. In a password, write "/", "?" and "#" as %2F, %3F and %23.`,
+  )
+}
+
+function baseOf({ origin, pathname }: URL): string {
+  return origin + pathname.replace(/\/+$/, '')
+}
+
+function loginIn({ username, password }: URL): string | undefined {
+  if (username === '' && password === '') return undefined
+  try {
+    return decodeURIComponent(`${username}:${password}`)
+  } catch {
+    throw invalidArgument('In the password of the URL, write "%" as %25.')
+  }
+}
+
+async function credentialsIn(path: string): Promise<string> {
+  const text = new TextDecoder().decode(await readInputFile(path, CREDENTIALS_MAX_BYTES)).trim()
+  if (text === '') throw invalidArgument(`The file "${path}" is empty.`)
+  return text
+}
+
+function checkedToken(token: string): string {
+  if (/^[!-~]+$/.test(token)) return token
+  throw invalidArgument('A token must be one word of printable ASCII characters.')
+}

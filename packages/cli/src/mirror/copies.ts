@@ -1,0 +1,116 @@
+/**
+ * Which instances are copied, and what their copies look like. A copy has an id of its own, so no
+ * write of the mirror can reach a real registration. Its mark prevents loops:
+ *
+ *      rollcall-mirror: from-eureka 3f9c01d2e4b7     in Rollcall
+ *      rollcall-mirror: to-eureka 90ab44c1f0e2       in the other registry
+ *
+ * The second word is a hash of the original.
+ *
+ * @module
+ */
+
+import { createHash } from 'node:crypto'
+import { RESERVED_PREFIX } from '@rollcall/protocol'
+import { MARK_KEY, objectOf, type Entry, type Identity, type Reading } from './side.ts'
+
+const ID_START_MAX_LENGTH = 64
+const HASH_LENGTH = 12
+
+/** One direction of a mirror. */
+export interface Route {
+  /** Mirrors with the same name share their copies. */
+  readonly name: string
+  readonly isToRollcall: boolean
+  readonly wants: (service: string) => boolean
+}
+
+export interface Copy extends Entry {
+  /** Equal for copies with the same content and status. */
+  readonly state: string
+}
+
+/** What the source of a route says about the copies, by their ids. */
+export interface Wanted extends Pick<Reading, 'epoch' | 'hides'> {
+  readonly copies: ReadonlyMap<string, Copy>
+  readonly ended: ReadonlySet<string>
+}
+
+export function wantedOf(reading: Reading, route: Route): Wanted {
+  const originals = reading.entries.filter((entry) => isOriginal(entry, route))
+  return {
+    ...reading,
+    copies: byId(originals.map((original) => copyOf(original, route))),
+    ended: new Set(reading.ended.map((original) => copyIdOf(original, route))),
+  }
+}
+
+/** Returns the copies that the target of a route lists. */
+export function listedOf({ writable }: Reading, route: Route): ReadonlyMap<string, Copy> {
+  // The id counts too, since a real client may have taken over the metadata of a copy.
+  const isOwn = (entry: Entry) =>
+    labelIn(entry) === labelOf(route) && /-mirror-[0-9a-f]{12}$/.test(entry.id)
+  return byId(writable.filter((one) => isOwn(one) && route.wants(one.service)).map(withState))
+}
+
+/** Returns a test for names of services. Patterns ignore case, and `*` matches any text. */
+export function serviceFilter(
+  only: readonly string[] | undefined,
+  except: readonly string[],
+): Route['wants'] {
+  const included = anyOf(only ?? ['*'])
+  const excluded = anyOf([...except, 'consul', `${RESERVED_PREFIX}*`])
+  return (service) => included.test(service) && !excluded.test(service)
+}
+
+function anyOf(patterns: readonly string[]): RegExp {
+  const sources = patterns.map((pattern) =>
+    pattern.replace(/[\\^$.+?()[\]{}|]/g, '\\$&').replace(/\*+/g, '.*'),
+  )
+  return new RegExp(`^(?:${sources.join('|')})$`, 'is')
+}
+
+/** Rollcall passes on the copies of other mirrors. No copy ever enters it, so there is no loop. */
+function isOriginal(entry: Entry, route: Route): boolean {
+  if (!route.wants(entry.service)) return false
+  const label = labelIn(entry)
+  if (label === undefined) return true
+  return !route.isToRollcall && label.startsWith('from-') && label !== `from-${route.name}`
+}
+
+function copyOf(original: Entry, route: Route): Copy {
+  const { service, metadata, fields } = original
+  const mark = `${labelOf(route)} ${hashOf([service, metadata, fields])}`
+  const id = copyIdOf(original, route)
+  return withState({ ...original, id, node: '', metadata: { ...metadata, [MARK_KEY]: mark } })
+}
+
+/** The id is valid in every protocol, and unique among all services and nodes. */
+function copyIdOf({ service, node, id }: Identity, route: Route): string {
+  const start = id.slice(0, ID_START_MAX_LENGTH).replace(/[^\w.:-]|\.\.+|:_:|^\./g, '_')
+  return `${start}-mirror-${hashOf([labelOf(route), service.toLowerCase(), node, id])}`
+}
+
+function labelOf({ name, isToRollcall }: Route): string {
+  return `${isToRollcall ? 'from' : 'to'}-${name}`
+}
+
+function labelIn({ metadata }: Entry): string | undefined {
+  return metadata[MARK_KEY]?.split(' ')[0]
+}
+
+function withState(entry: Entry): Copy {
+  return { ...entry, state: `${entry.metadata[MARK_KEY] ?? ''} ${entry.status}` }
+}
+
+function byId(copies: readonly Copy[]): Map<string, Copy> {
+  return new Map(copies.map((copy) => [copy.id, copy]))
+}
+
+/** Ignores the order of keys, which differs between the servers of one registry. */
+function hashOf(value: unknown): string {
+  const text = JSON.stringify(value, (_key, one: unknown) =>
+    objectOf(one) === one ? Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1)) : one,
+  )
+  return createHash('sha256').update(text).digest('hex').slice(0, HASH_LENGTH)
+}

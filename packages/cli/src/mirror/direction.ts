@@ -1,0 +1,103 @@
+/**
+ * Carries out the steps of one direction, and reports them.
+ *
+ * @module
+ */
+
+import { eachOf } from '@rollcall/client/http'
+import type { Clock } from '@rollcall/runtime'
+import { isRegistryError } from '../errors.ts'
+import { listedOf, wantedOf, type Route } from './copies.ts'
+import { Planner, type Outcome, type PlannerOptions, type Step } from './planner.ts'
+import type { Report } from './report.ts'
+import type { Reading, Side } from './side.ts'
+
+const WRITES_AT_ONCE = 8
+
+export interface NamedSide {
+  readonly name: string
+  readonly side: Side
+}
+
+export interface DirectionOptions extends PlannerOptions {
+  readonly route: Route
+  readonly source: NamedSide
+  readonly target: NamedSide
+  readonly clock: Pick<Clock, 'monotonicMs'>
+  readonly report: Report
+}
+
+/** Lacks the sides that have not answered. */
+export type Readings = ReadonlyMap<NamedSide, Reading>
+
+export class Direction {
+  readonly source: NamedSide
+  readonly target: NamedSide
+  readonly planner: Planner
+  readonly #options: DirectionOptions
+
+  constructor(options: DirectionOptions) {
+    this.source = options.source
+    this.target = options.target
+    this.planner = new Planner(options)
+    this.#options = options
+  }
+
+  plan(readings: Readings): Step[] {
+    const { route, clock } = this.#options
+    const source = readings.get(this.source)
+    const target = readings.get(this.target)
+    return this.planner.plan({
+      wanted: source && wantedOf(source, route),
+      listed: target && listedOf(target, route),
+      nowMs: clock.monotonicMs(),
+    })
+  }
+
+  /** Plans the removal of all copies. `unlisted` adds those that a lagging list may still lack. */
+  planRemoval(readings: Readings, { unlisted }: { unlisted: boolean }): Step[] {
+    const { route } = this.#options
+    const source = unlisted ? readings.get(this.source) : undefined
+    const target = readings.get(this.target)
+    if (!target) return []
+    const copies = new Map([
+      ...(source ? wantedOf(source, route).copies : []),
+      ...listedOf(target, route),
+    ])
+    return [...copies.values()].map((copy) => ({ action: 'remove', copy }))
+  }
+
+  /** Starts no step after `untilMs`, or when the target is unavailable. True if all are done. */
+  async apply(steps: readonly Step[], untilMs: number): Promise<boolean> {
+    const { clock, report } = this.#options
+    const { name } = this.target
+    let left = steps.length
+    let failure: string | undefined
+    await eachOf(steps, WRITES_AT_ONCE, async (step) => {
+      try {
+        const outcome = await this.#carryOut(step)
+        this.planner.record(step, outcome, clock.monotonicMs())
+        if (outcome === 'done') report.step(step, name)
+        left -= 1
+      } catch (error) {
+        if (!isRegistryError(error)) throw error
+        if (error.code === 'unavailable') failure = error.message
+        else if (this.planner.record(step, 'refused', clock.monotonicMs())) {
+          report.refusal(step, name, error.message)
+        }
+      }
+      return failure === undefined && clock.monotonicMs() < untilMs
+    })
+    if (steps.length > 0) report.writes(name, failure)
+    return left === 0
+  }
+
+  async #carryOut({ action, copy }: Step): Promise<Outcome> {
+    const { side } = this.target
+    if (action === 'renew' || action === 'remove') {
+      return (await side[action](copy)) ? 'done' : 'unknown'
+    }
+    await side.put(copy)
+    return 'done'
+  }
+}

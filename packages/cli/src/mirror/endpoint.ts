@@ -1,0 +1,142 @@
+/**
+ * The servers of one side. A request goes to the first that answers, and errors show no secret.
+ *
+ * @module
+ */
+
+import { promisify } from 'node:util'
+import { gunzip } from 'node:zlib'
+import { shortReason, type HttpRequest, type Sender } from '@rollcall/client/http'
+import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { LinkedSignal, reasonOf, type Clock } from '@rollcall/runtime'
+
+const ANSWER_MAX_BYTES = 256 * 1_024 * 1_024
+const REASON_MAX_LENGTH = 200
+/** These say nothing about the request, and another server may do better. */
+const UNAVAILABLE: ReadonlySet<number> = new Set([401, 408, 429, 502, 503, 504])
+
+export interface Server {
+  /** Without credentials, and without a slash at the end. */
+  readonly url: string
+  readonly headers: Readonly<Record<string, string>>
+}
+
+export interface EndpointOptions {
+  readonly servers: readonly Server[]
+  /** Texts that a server might repeat in an error. */
+  readonly secrets: readonly string[]
+  /** Follows an error of TLS. */
+  readonly tlsAdvice: string
+  readonly sender: Sender
+  readonly timeoutMs: number
+  readonly clock: Clock
+  readonly signal: AbortSignal
+}
+
+export interface Answer {
+  readonly url: string
+  readonly status: number
+  readonly text: string
+  readonly header: (name: string) => string | undefined
+}
+
+interface Call {
+  readonly method: HttpRequest['method']
+  readonly path: string
+  readonly body?: object | undefined
+}
+
+export class Endpoint {
+  readonly #options: EndpointOptions
+  #first = 0
+
+  constructor(options: EndpointOptions) {
+    this.#options = options
+  }
+
+  /** Reads a JSON document. Throws `unavailable` for any other answer, such as that of an incomplete node. */
+  async get(path: string): Promise<Answer & { readonly json: unknown }> {
+    const answer = await this.#call({ method: 'GET', path }, (status) => status === 200)
+    try {
+      return { ...answer, json: JSON.parse(answer.text) }
+    } catch {
+      throw notUnderstood(answer)
+    }
+  }
+
+  /** Throws `unavailable` if no server can judge the request. */
+  send(method: Call['method'], path: string, body?: object): Promise<Answer> {
+    return this.#call({ method, path, body }, (status) => !UNAVAILABLE.has(status))
+  }
+
+  /** Throws `invalid_argument` unless the answer is a success. */
+  check(answer: Answer): void {
+    if (answer.status >= 300) throw invalidArgument(this.#failureOf(answer))
+  }
+
+  async #call(call: Call, isFinal: (status: number) => boolean): Promise<Answer> {
+    const { servers, signal, tlsAdvice } = this.#options
+    const failures: string[] = []
+    for (const server of [...servers.slice(this.#first), ...servers.slice(0, this.#first)]) {
+      try {
+        const answer = await this.#ask(server, call)
+        if (isFinal(answer.status)) {
+          this.#first = servers.indexOf(server)
+          return answer
+        }
+        failures.push(this.#failureOf(answer))
+      } catch (error) {
+        if (signal.aborted) throw reasonOf(signal)
+        const reason = shortReason(error)
+        const advice = /CERT|SSL|TLS|UNABLE_TO/.test(reason) ? ` ${tlsAdvice}` : ''
+        failures.push(`${server.url} failed (${reason}).${advice}`)
+      }
+    }
+    throw new RegistryError('unavailable', failures.join(' '))
+  }
+
+  async #ask({ url, headers }: Server, { method, path, body }: Call): Promise<Answer> {
+    const { sender, signal, clock, timeoutMs } = this.#options
+    const { origin } = new URL(url)
+    using linked = new LinkedSignal(signal)
+    linked.limit(clock, timeoutMs, () => new Error('no answer in time'))
+    const response = await sender.send({
+      method,
+      origin,
+      path: url.slice(origin.length) + path,
+      headers: {
+        ...headers,
+        accept: 'application/json',
+        'accept-encoding': 'gzip',
+        ...(body && { 'content-type': 'application/json' }),
+      },
+      body: body ? JSON.stringify(body) : null,
+      signal: linked.signal,
+      isStreamed: false,
+    })
+    const header = (name: string) => response.header(name)
+    const sent = await response.bytes()
+    const isPacked = header('content-encoding') === 'gzip' && sent.length > 0
+    const limit = { maxOutputLength: ANSWER_MAX_BYTES }
+    const text = new TextDecoder().decode(isPacked ? await promisify(gunzip)(sent, limit) : sent)
+    return { url, status: response.status, text, header }
+  }
+
+  #failureOf({ url, status, text }: Answer): string {
+    let reason = text.trimStart().startsWith('<') ? '' : text
+    for (const secret of this.#options.secrets) reason = reason.replaceAll(secret, '***')
+    reason = reason.replace(/\s+/g, ' ').trim().slice(0, REASON_MAX_LENGTH).replace(/\.$/, '')
+    const advice = status === 401 || status === 403 ? ' Check the credentials.' : ''
+    return `${url} answered ${status}${reason && ` (${reason})`}.${advice}`
+  }
+}
+
+/** The error for a page of another program, which must not count as an empty registry. */
+export function notUnderstood({ url }: Answer): RegistryError {
+  return new RegistryError('unavailable', `${url} did not answer in the protocol. Check the URL.`)
+}
+
+/** Encodes a name for a path. `encodeURIComponent` would throw for half a surrogate pair. */
+export function segmentOf(name: string): string {
+  return encodeURIComponent(Buffer.from(name).toString())
+}

@@ -1,0 +1,124 @@
+/**
+ * A side that speaks Eureka's protocol. A copy is a registration with a lease.
+ *
+ * @module
+ */
+
+import { notUnderstood, segmentOf, type Endpoint } from './endpoint.ts'
+import {
+  metadataOf,
+  objectOf,
+  textOf,
+  withValidKeys,
+  type Entry,
+  type Reading,
+  type Side,
+} from './side.ts'
+
+type Instance = Readonly<Record<string, unknown>>
+
+/** The fields that a client registers, besides its id, status and metadata. */
+const FIELDS = (
+  'app appGroupName hostName ipAddr sid port securePort countryId dataCenterInfo vipAddress ' +
+  'secureVipAddress homePageUrl statusPageUrl healthCheckUrl secureHealthCheckUrl asgName'
+).split(' ')
+
+/** Eureka writes the keys of metadata as names of XML elements, without a check. */
+const NOT_XML_NAME = /^[^A-Za-z_]|[^\w.-]/g
+const NOT_XML_TEXT = /(?![\t\n\r])\p{Cc}/gu
+
+export class EurekaSide implements Side {
+  readonly #endpoint: Endpoint
+  readonly #leaseInfo: object
+
+  constructor(endpoint: Endpoint, { ttlMs, renewMs }: { ttlMs: number; renewMs: number }) {
+    this.#endpoint = endpoint
+    this.#leaseInfo = {
+      renewalIntervalInSecs: Math.ceil(renewMs / 1_000),
+      durationInSecs: Math.ceil(ttlMs / 1_000),
+    }
+  }
+
+  async read(): Promise<Reading> {
+    // A node of Rollcall that is cut off refuses the list only to a client that has read a delta.
+    const ended = await this.#ended()
+    const answer = await this.#endpoint.get('/apps')
+    const instances = instancesIn(answer.json)
+    if (!instances) throw notUnderstood(answer)
+    const entries = instances.map(entryOf)
+    const doubt = entries.length === 0 ? `${answer.url} lists no instance.` : undefined
+    return { entries, writable: entries, ended, hides: () => doubt !== undefined, doubt }
+  }
+
+  async put(copy: Entry): Promise<void> {
+    const { id, service, status, fields } = copy
+    const pairs = Object.entries(withValidKeys(copy.metadata, NOT_XML_NAME))
+    const metadata = Object.fromEntries(
+      pairs.map(([key, value]) => [key, value.replace(NOT_XML_TEXT, ' ')]),
+    )
+    const instance = { ...fields, instanceId: id, status, metadata, leaseInfo: this.#leaseInfo }
+    const endpoint = this.#endpoint
+    endpoint.check(await endpoint.send('POST', `/apps/${segmentOf(service)}`, { instance }))
+    // A registration cannot change between UP and OUT_OF_SERVICE; only an override can.
+    const method = status === 'OUT_OF_SERVICE' ? 'PUT' : 'DELETE'
+    await this.#call(method, `${pathOf(copy)}/status?value=${segmentOf(status)}`)
+  }
+
+  renew(copy: Entry): Promise<boolean> {
+    return this.#call('PUT', pathOf(copy))
+  }
+
+  remove(copy: Entry): Promise<boolean> {
+    return this.#call('DELETE', pathOf(copy))
+  }
+
+  /** The delta has the removals of three minutes, and none after a restart. A server may disable it. */
+  async #ended(): Promise<Entry[]> {
+    const { status, text } = await this.#endpoint.send('GET', '/apps/delta')
+    const changes = status === 200 ? (instancesIn(jsonIn(text)) ?? []) : []
+    const latest = new Map(changes.map((one) => [pathOf(entryOf(one)), one]))
+    return [...latest.values()].filter((one) => one['actionType'] === 'DELETED').map(entryOf)
+  }
+
+  async #call(method: 'PUT' | 'DELETE', path: string): Promise<boolean> {
+    const answer = await this.#endpoint.send(method, path)
+    if (answer.status === 404) return false
+    this.#endpoint.check(answer)
+    return true
+  }
+}
+
+function jsonIn(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
+
+/** Old servers write a list of one item as that item. */
+function instancesIn(document: unknown): Instance[] | undefined {
+  const { applications } = objectOf(document)
+  if (applications === undefined) return undefined
+  const itemsOf = (parent: unknown, key: string) => [objectOf(parent)[key] ?? []].flat()
+  return itemsOf(applications, 'application')
+    .flatMap((application) => itemsOf(application, 'instance'))
+    .map(objectOf)
+}
+
+function entryOf(instance: Instance): Entry {
+  const cloudId = objectOf(objectOf(instance['dataCenterInfo'])['metadata'])['instance-id']
+  const present = FIELDS.filter((field) => (instance[field] ?? '') !== '')
+  return {
+    service: textOf(instance['app']),
+    id: textOf(instance['instanceId']) || textOf(cloudId) || textOf(instance['hostName']),
+    node: '',
+    status: textOf(instance['status']),
+    metadata: metadataOf(instance['metadata']),
+    fields: Object.fromEntries(present.map((field) => [field, instance[field]])),
+  }
+}
+
+function pathOf({ service, id }: Entry): string {
+  return `/apps/${segmentOf(service)}/${segmentOf(id)}`
+}

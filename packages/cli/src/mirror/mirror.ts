@@ -1,0 +1,103 @@
+/**
+ * The rounds of a mirror: read both sides, plan each direction, write.
+ *
+ * @module
+ */
+
+import type { Clock } from '@rollcall/runtime'
+import { isRegistryError } from '../errors.ts'
+import type { Route } from './copies.ts'
+import { Direction, type NamedSide, type Readings } from './direction.ts'
+import type { PlannerOptions, Step } from './planner.ts'
+import type { Report } from './report.ts'
+import type { Reading } from './side.ts'
+
+/** Thousands of writes must not delay the next reading for long. */
+const WRITING_MAX_MS = 5_000
+
+export interface MirrorOptions extends PlannerOptions, Pick<Route, 'name' | 'wants'> {
+  readonly rollcall: NamedSide
+  readonly other: NamedSide
+  /** Absent: both directions. */
+  readonly only: 'to-rollcall' | 'from-rollcall' | undefined
+  readonly clock: Clock
+  readonly report: Report
+}
+
+export class Mirror {
+  readonly #options: MirrorOptions
+  readonly #directions: readonly Direction[]
+
+  constructor(options: MirrorOptions) {
+    const { rollcall, other, only, name, wants } = options
+    this.#options = options
+    this.#directions = [true, false]
+      .filter((isToRollcall) => only === undefined || isToRollcall === (only === 'to-rollcall'))
+      .map((isToRollcall) => {
+        const [source, target] = isToRollcall ? [other, rollcall] : [rollcall, other]
+        return new Direction({ ...options, source, target, route: { name, wants, isToRollcall } })
+      })
+  }
+
+  /** Leaves the copies when `signal` aborts, so that the next mirror can take them over. */
+  async run({ intervalMs, signal }: { intervalMs: number; signal: AbortSignal }): Promise<void> {
+    try {
+      do await this.round()
+      while (await this.#options.clock.sleep(intervalMs, signal))
+    } catch (error) {
+      if (error !== signal.reason) throw error
+    }
+  }
+
+  async round(): Promise<void> {
+    const readings = await this.#read()
+    const untilMs = this.#options.clock.monotonicMs() + WRITING_MAX_MS
+    await Promise.all(this.#directions.map((one) => one.apply(one.plan(readings), untilMs)))
+  }
+
+  /** Removes all copies. Returns false if some may be left. */
+  async remove(): Promise<boolean> {
+    const readings = await this.#read()
+    const results = await Promise.all(
+      this.#directions.map(async (one) => {
+        const isDone = await one.apply(one.planRemoval(readings, { unlisted: true }), Infinity)
+        return isDone && readings.has(one.target)
+      }),
+    )
+    return results.every(Boolean)
+  }
+
+  /** Reports the steps of the first round, or of `remove`. Returns false if a side has not answered. */
+  async dryRun({ isRemoval }: { isRemoval: boolean }): Promise<boolean> {
+    const readings = await this.#read()
+    for (const one of this.#directions) {
+      const steps: Step[] = isRemoval
+        ? one.planRemoval(readings, { unlisted: false })
+        : one.plan(readings)
+      for (const step of steps) this.#options.report.step(step, one.target.name)
+    }
+    return readings.size === 2
+  }
+
+  async #read(): Promise<Readings> {
+    const { rollcall, other, report } = this.#options
+    const readings = new Map<NamedSide, Reading>()
+    const read = async (named: NamedSide): Promise<void> => {
+      const outgoing = this.#directions.find(({ source }) => source === named)
+      const expected = outgoing?.planner.services() ?? new Set<string>()
+      const wants = outgoing ? this.#options.wants : () => false
+      try {
+        const reading = await named.side.read({ wants, expected })
+        readings.set(named, reading)
+        report.reads(named.name, undefined)
+        const isLacking = [...expected].some(reading.hides)
+        report.doubts(named.name, isLacking ? reading.doubt : undefined)
+      } catch (error) {
+        if (!isRegistryError(error)) throw error
+        report.reads(named.name, error.message)
+      }
+    }
+    await Promise.all([read(rollcall), read(other)])
+    return readings
+  }
+}

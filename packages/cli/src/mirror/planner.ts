@@ -1,0 +1,158 @@
+/**
+ * Decides what one direction of a mirror writes. Pure: readings and the time are arguments.
+ *
+ * It follows the changes of the source at once, but corrects the target only after `SETTLE_MS`.
+ * The list of the target may lag behind the writes, or another mirror may know more.
+ *
+ * @module
+ */
+
+import type { Copy, Wanted } from './copies.ts'
+
+/** Eureka's caches are up to 30 s behind, and so may be those of another mirror's server. */
+export const SETTLE_MS = 75_000
+
+export interface Step {
+  readonly action: 'remove' | 'update' | 'renew' | 'add'
+  readonly copy: Copy
+}
+
+/** `unknown`: the target does not have the copy. */
+export type Outcome = 'done' | 'unknown' | 'refused'
+
+export interface PlannerOptions {
+  readonly renewMs: number
+  /** How long a copy stays when its original is missing, and the source has no record of its end. */
+  readonly keepMs: number
+}
+
+/** Each is undefined if its side has not answered. */
+export interface Sight {
+  readonly wanted: Wanted | undefined
+  readonly listed: ReadonlyMap<string, Copy> | undefined
+  readonly nowMs: number
+}
+
+interface Tracked {
+  copy: Copy
+  /** The state that the target has accepted; undefined while it lacks the copy. */
+  written: string | undefined
+  renewAtMs: number
+  /** The epoch in which the source last listed the original. */
+  epoch?: number | undefined
+  hasEnded?: boolean
+  isListed?: boolean
+  missingSinceMs?: number | undefined
+  differsSinceMs?: number | undefined
+  refused?: { readonly step: string; readonly retryAtMs: number } | undefined
+}
+
+/** A round may end early. Then copies that are wrong or would lapse have had their turn. */
+const URGENCY: readonly Step['action'][] = ['remove', 'update', 'renew', 'add']
+
+export class Planner {
+  readonly #options: PlannerOptions
+  readonly #tracked = new Map<string, Tracked>()
+  /** When each copy was removed. The target may still list it. */
+  readonly #removedAtMs = new Map<string, number>()
+  #wasListed = true
+
+  constructor(options: PlannerOptions) {
+    this.#options = options
+  }
+
+  /** The services that have copies. */
+  services(): Set<string> {
+    return new Set([...this.#tracked.values()].map(({ copy }) => copy.service))
+  }
+
+  /** Returns the steps that are due, most urgent first. A step without an outcome is planned again. */
+  plan(sight: Sight): Step[] {
+    this.#track(sight)
+    const steps = [...this.#tracked].flatMap(([id, tracked]) => {
+      const copy = sight.wanted?.copies.get(id)
+      const step = copy ? this.#follow(tracked, copy, sight) : this.#miss(tracked, sight)
+      const { refused } = tracked
+      if (!step || (refused?.step === nameOf(step) && sight.nowMs < refused.retryAtMs)) return []
+      return [step]
+    })
+    return URGENCY.flatMap((action) => steps.filter((step) => step.action === action))
+  }
+
+  /** Returns false if the target has only repeated a refusal. */
+  record(step: Step, outcome: Outcome, nowMs: number): boolean {
+    const { id, state } = step.copy
+    const tracked = this.#tracked.get(id)
+    if (!tracked) return true
+    const nextMs = nowMs + this.#options.renewMs
+    const isRepeated = outcome === 'refused' && tracked.refused?.step === nameOf(step)
+    tracked.refused = outcome === 'refused' ? { step: nameOf(step), retryAtMs: nextMs } : undefined
+    if (outcome === 'refused') return !isRepeated
+    tracked.renewAtMs = nextMs
+    if (step.action === 'remove') {
+      this.#tracked.delete(id)
+      this.#removedAtMs.set(id, nowMs)
+    } else if (outcome === 'unknown') {
+      tracked.written = undefined
+    } else if (step.action !== 'renew') {
+      tracked.written = state
+      tracked.differsSinceMs = undefined
+    }
+    return true
+  }
+
+  /** Takes over the copies of earlier and other mirrors, and notes new originals. */
+  #track({ wanted, listed, nowMs }: Sight): void {
+    for (const [id, atMs] of this.#removedAtMs) {
+      if (nowMs - atMs >= SETTLE_MS) this.#removedAtMs.delete(id)
+    }
+    // The target may have restarted without its data. A renewal finds out.
+    if (listed && !this.#wasListed) for (const one of this.#tracked.values()) one.renewAtMs = nowMs
+    this.#wasListed = listed !== undefined
+    for (const [id, copy] of listed ?? []) {
+      if (this.#tracked.has(id) || this.#removedAtMs.has(id)) continue
+      this.#tracked.set(id, { copy, written: copy.state, renewAtMs: nowMs })
+    }
+    for (const [id, copy] of wanted?.copies ?? []) {
+      if (this.#tracked.has(id)) continue
+      this.#tracked.set(id, { copy, written: undefined, renewAtMs: nowMs })
+    }
+  }
+
+  #follow(tracked: Tracked, copy: Copy, { wanted, listed, nowMs }: Sight): Step | undefined {
+    tracked.copy = copy
+    tracked.epoch = wanted?.epoch
+    tracked.hasEnded = false
+    tracked.missingSinceMs = undefined
+    // Another mirror may have removed the copy. If it was right, the next round will know.
+    if (tracked.isListed && listed?.has(copy.id) === false) {
+      tracked.renewAtMs = Math.min(tracked.renewAtMs, nowMs + 1)
+    }
+    tracked.isListed = listed?.has(copy.id) ?? false
+    const differs = listed !== undefined && listed.get(copy.id)?.state !== copy.state
+    tracked.differsSinceMs = differs ? (tracked.differsSinceMs ?? nowMs) : undefined
+    if (tracked.written === undefined) return { action: 'add', copy }
+    const isWrong = nowMs - (tracked.differsSinceMs ?? nowMs) >= SETTLE_MS
+    if (isWrong || tracked.written !== copy.state) return { action: 'update', copy }
+    return nowMs >= tracked.renewAtMs ? { action: 'renew', copy } : undefined
+  }
+
+  /** Never writes old content: another mirror may still reach the source. */
+  #miss(tracked: Tracked, { wanted, listed, nowMs }: Sight): Step | undefined {
+    const { id, service } = tracked.copy
+    const isMissing = wanted !== undefined && !wanted.hides(service)
+    tracked.missingSinceMs = isMissing ? (tracked.missingSinceMs ?? nowMs) : undefined
+    tracked.hasEnded ||=
+      wanted?.ended.has(id) === true ||
+      (isMissing && wanted.epoch !== undefined && wanted.epoch === tracked.epoch) ||
+      (isMissing && nowMs - (tracked.missingSinceMs ?? nowMs) >= this.#options.keepMs)
+    const copy = listed?.get(id) ?? tracked.copy
+    if (tracked.hasEnded) return { action: 'remove', copy }
+    const isDue = tracked.written !== undefined && nowMs >= tracked.renewAtMs
+    return isDue ? { action: 'renew', copy } : undefined
+  }
+}
+
+function nameOf({ action, copy }: Step): string {
+  return `${action} ${copy.state}`
+}

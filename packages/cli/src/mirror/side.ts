@@ -1,0 +1,84 @@
+/**
+ * A registry as the mirror sees it. Rollcall speaks the protocol of the other registry, so one
+ * implementation serves both sides.
+ *
+ * @module
+ */
+
+/** The key in the metadata of a copy. Consul accepts no dot in it. */
+export const MARK_KEY = 'rollcall-mirror'
+
+export interface Identity {
+  readonly service: string
+  readonly id: string
+  /** The node of Consul, within which the id is unique; empty for Eureka. */
+  readonly node: string
+}
+
+export interface Entry extends Identity {
+  /** In the words of the protocol. */
+  readonly status: string
+  readonly metadata: Readonly<Record<string, string>>
+  /** The other fields of a registration, without those that change by themselves. */
+  readonly fields: Readonly<Record<string, unknown>>
+}
+
+export interface Reading {
+  readonly entries: readonly Entry[]
+  /** Includes all entries that this mirror can have written. */
+  readonly writable: readonly Entry[]
+  /** Instances whose end the side has recorded. */
+  readonly ended: readonly Identity[]
+  /** An instance has ended if a reading lacks it, and an earlier one of the same epoch had it. */
+  readonly epoch?: number
+  /** True if the absence of instances of this service means nothing. */
+  readonly hides: (service: string) => boolean
+  /** Why the reading hides services, as a sentence. */
+  readonly doubt?: string | undefined
+}
+
+export interface Question {
+  /** The services whose entries are needed. */
+  readonly wants: (service: string) => boolean
+  /** The services that have copies on the opposite side. */
+  readonly expected: ReadonlySet<string>
+}
+
+/** Calls throw `unavailable` if the side cannot work now, and `invalid_argument` if it refuses. */
+export interface Side {
+  read(question: Question): Promise<Reading>
+  /** Creates or replaces a copy. */
+  put(copy: Entry): Promise<void>
+  /** Returns false if the side does not know the copy. */
+  renew(copy: Entry): Promise<boolean>
+  /** Returns false if the side says that it does not know the copy. */
+  remove(copy: Entry): Promise<boolean>
+}
+
+/** Returns the fields of a JSON object, and none for any other value. */
+export function objectOf(value: unknown): Readonly<Record<string, unknown>> {
+  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value)
+  return isObject ? (value as Record<string, unknown>) : {}
+}
+
+export function textOf(value: unknown): string {
+  return typeof value === 'string' || typeof value === 'number' ? String(value) : ''
+}
+
+/** Returns the pairs of a JSON object as texts. */
+export function metadataOf(value: unknown): Record<string, string> {
+  const pairs = Object.entries(objectOf(value)).filter(([key]) => key !== '@class')
+  return Object.fromEntries(pairs.map(([key, text]) => [key, textOf(text)]))
+}
+
+/** Replaces each match of `invalid` in the keys. A key that was valid wins over a renamed one. */
+export function withValidKeys(
+  metadata: Entry['metadata'],
+  invalid: RegExp,
+): Record<string, string> {
+  const pairs = Object.entries(metadata).flatMap(([key, value]): [string, string][] => {
+    const valid = key.replace(invalid, '_') || '_'
+    return valid !== key && Object.hasOwn(metadata, valid) ? [] : [[valid, value]]
+  })
+  return Object.fromEntries(pairs)
+}

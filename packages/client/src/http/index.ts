@@ -1,0 +1,10 @@
+/**
+ * HTTP with the SDK's options for TLS, for commands that call other APIs than the native one.
+ *
+ * @module
+ */
+
+export { eachOf } from '../each-of.ts'
+export type { HttpRequest, Sender } from '../sender.ts'
+export { shortReason } from '../unanswered.ts'
+export { UndiciSender } from '../undici-sender.ts'
