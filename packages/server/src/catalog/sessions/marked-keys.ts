@@ -87,13 +87,18 @@ export class MarkedKeys {
     return held?.modRevision ?? Math.max(this.#horizon.revision, view.feed.deleted.of(stored))
   }
 
-  /** The same for all keys with a prefix. */
+  /**
+   * The same for all keys with a prefix. Without any, it is the revision of the catalog, as in
+   * Consul. Spring relies on that: it waits for its prefixes in turn, and never renews the index of
+   * an empty one, so that each would delay a change of its configuration by a whole wait.
+   */
   changedBelow(prefix: string, { mayRead }: Readable = {}): number {
     const { tables, view } = this.#core
-    let last = this.#horizon.revision
+    let last = 0
     for (const held of heldBelow(tables.kv, prefix, mayRead)) {
       if (held.modRevision > last) last = held.modRevision
     }
+    last = Math.max(last || view.revision, this.#horizon.revision)
     for (const [stored, revision] of view.feed.deleted.below(kvKey(prefix))) {
       if (revision > last && (mayRead?.(userKey(stored)) ?? true)) last = revision
     }

@@ -101,10 +101,16 @@ test('a read blocks until its own keys change, also by a delete of an older key'
   await put(t, 'a/y', 'new')
   expect(entriesOf(await one.answer)[0]?.['Value']).toBe('bmV3')
   await t.clock.advance(60_000)
-  expect([(await missing.answer).status, indexOf(await missing.answer)]).toEqual([
-    404,
-    missing.index,
-  ])
+  expect((await missing.answer).status).toBe(404)
+})
+
+test('an empty list does not block once anything was written, which Spring needs', async () => {
+  await using t = await setUpApp()
+  await put(t, 'config/application/a')
+  const first = indexOf(await t.ask('GET /v1/kv/config/orders/?recurse'))
+  await put(t, 'config/application/a', 'new')
+  const again = await t.ask(`GET /v1/kv/config/orders/?recurse&wait=55s&index=${first}`)
+  expect([again.status, indexOf(again) > first]).toEqual([404, true])
 })
 
 test('an index of another catalog does not block for long, nor one from before lost changes', async () => {
