@@ -14,7 +14,18 @@ function clientOf({ url }: Server): Consul {
   return new Consul({ host: '127.0.0.1', port: Number(new URL(url).port) })
 }
 
-test('the npm client registers, reports and watches, and keeps its ids through a kill', async () => {
+async function useKeys({ kv, session }: Consul): Promise<void> {
+  expect(await kv.set('config/a', 'v')).toBe(true)
+  expect(await kv.get('config/a')).toMatchObject({ Value: 'v' })
+  const [one, other] = [await session.create({ ttl: '30s' }), await session.create({ ttl: '30s' })]
+  const lock = { key: 'lock', value: '' }
+  expect(await kv.set({ ...lock, acquire: one.ID })).toBe(true)
+  expect(await kv.set({ ...lock, acquire: other.ID })).toBe(false)
+  expect(await kv.set({ ...lock, release: one.ID })).toBe(true)
+  expect(await kv.set({ ...lock, acquire: other.ID })).toBe(true)
+}
+
+test('the npm client registers, reports, watches and locks, and goes on after a kill', async () => {
   await using folder = await temporaryFolder()
   await using first = await startServer({ data: folder.path })
   const consul = clientOf(first)
@@ -34,6 +45,7 @@ test('the npm client registers, reports and watches, and keeps its ids through a
   }
   await consul.agent.service.maintenance({ id: 'web 1', enable: true, reason: 'update' })
   expect(await consul.health.service(passing)).toEqual([])
+  await useKeys(consul)
   await first.kill9()
 
   await using second = await startServer({ data: folder.path })
