@@ -20,7 +20,9 @@ async function useKeys({ kv, session }: Consul): Promise<void> {
   const [one, other] = [await session.create({ ttl: '30s' }), await session.create({ ttl: '30s' })]
   const lock = { key: 'lock', value: '' }
   expect(await kv.set({ ...lock, acquire: one.ID })).toBe(true)
-  expect(await kv.set({ ...lock, acquire: other.ID })).toBe(false)
+  // This client turns the answer `false` into undefined.
+  expect(await kv.set({ ...lock, acquire: other.ID })).toBeFalsy()
+  expect(await kv.get('lock')).toMatchObject({ Session: one.ID })
   expect(await kv.set({ ...lock, release: one.ID })).toBe(true)
   expect(await kv.set({ ...lock, acquire: other.ID })).toBe(true)
 }

@@ -69,6 +69,21 @@ describe('replicas with one id', () => {
     expect(meantBy('10.2.0.1')).toMatchObject({ key: { id: 'orders-8080:10.1.0.3' } })
   })
 
+  test('learn of a replica that another node has accepted at the same moment', async () => {
+    await a.register(spring(A, TTL))
+    const ref = { env: 'default', service: 'orders', id: `orders-8080:${B}` }
+    const foreign = `consul {"id":"orders-8080","node":"${B}"}`
+    await t.persistent.register({
+      ref,
+      body: { addresses: [], persistent: true, foreign },
+      from: B,
+    })
+    await t.pass(2_000)
+    await t.plane.cancelAnywhere(ref)
+    await b.deregister()
+    expect(t.stored()).toEqual([`orders-8080:${A} starting`])
+  })
+
   test('refuse an operator, who can name the node instead', async () => {
     await a.register(spring(A))
     await b.register(spring(B))

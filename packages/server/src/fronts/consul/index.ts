@@ -48,7 +48,7 @@ function addRegistrationRoutes(api: FastifyInstance, options: ConsulOptions): vo
   const index = new RegistrationIndex(options.operationsOf(CALLERS.node).instances)
   const registrar = new Registrar(index, options.clock)
   api.addHook('onClose', async () => {
-    index[Symbol.dispose]()
+    registrar[Symbol.dispose]()
   })
   addAgentRoutes(api, registrar)
   addAgentReads(api, registrar)

@@ -39,13 +39,18 @@ export interface CheckChange {
   readonly removed?: string
 }
 
-export class Registrar {
+/** By then, the registrations of the same moment on other nodes have arrived. */
+const REVIEW_AFTER_MS = 1_000
+
+export class Registrar implements Disposable {
   readonly index: RegistrationIndex
-  readonly #clock: Pick<Clock, 'wallMs'>
+  readonly #clock: Pick<Clock, 'wallMs' | 'after'>
+  /** Each cancels a timer. */
+  readonly #reviews = new Set<() => void>()
   /** The end of the last change of each id. */
   readonly #changing = new Map<string, Promise<unknown>>()
 
-  constructor(index: RegistrationIndex, clock: Pick<Clock, 'wallMs'>) {
+  constructor(index: RegistrationIndex, clock: Pick<Clock, 'wallMs' | 'after'>) {
     this.index = index
     this.#clock = clock
   }
@@ -95,11 +100,16 @@ export class Registrar {
 
   deregister(operations: Operations, indexed: Indexed): Promise<void> {
     return this.#inTurn(indexed.registration.id, async () => {
-      // Replicas that have registered at the same time on different nodes may lack the mark.
+      // An earlier mark may have failed.
       await this.#markSharers(operations, indexed.registration)
       const current = this.index.at(indexed.key)
       if (current) await cancel(operations, current)
     })
+  }
+
+  [Symbol.dispose](): void {
+    for (const stop of this.#reviews) stop()
+    this.index[Symbol.dispose]()
   }
 
   async #register(request: Asking, wanted: Wanted): Promise<void> {
@@ -123,8 +133,24 @@ export class Registrar {
     for (const [kind, reason] of inherited) instances.set(key, beginMaintenance(kind, reason))
     await Promise.all(replaced.filter((old) => old !== same).map((old) => cancel(operations, old)))
     await this.#markSharers(operations, registration)
+    if (same) return
+    this.#reviewLater(operations, key)
     // The next call of the client may reach another node.
-    if (!same) await instances.shipped(key)
+    await instances.shipped(key)
+  }
+
+  /** Replicas that register at the same time on different nodes do not see each other at first. */
+  #reviewLater(operations: Operations, key: InstanceKey): void {
+    const stop = this.#clock.after(REVIEW_AFTER_MS, () => {
+      this.#reviews.delete(stop)
+      const registration = this.index.at(key)?.registration
+      if (!registration) return
+      this.#markSharers(operations, registration).catch((error: unknown) => {
+        // The next registration or deregistration with this id repeats it.
+        if (!(error instanceof RegistryError)) throw error
+      })
+    })
+    this.#reviews.add(stop)
   }
 
   /** A new instance takes over the maintenance of the one that it replaces, or that of its node. */
