@@ -10,7 +10,7 @@ import type { Reading } from './blocking.ts'
 
 const HASHES = 2 ** 22
 const TICKS = 2 ** 31
-const EPOCH_MS = Date.UTC(2_025, 0)
+const EPOCH_MS = Date.UTC(2_020, 0)
 
 /** One state of a list on this node. */
 export interface ListState {

@@ -1,0 +1,107 @@
+/**
+ * Sends the same calls for services to Consul and to Rollcall. `comparable` removes the differences
+ * that `docs/reference/consul.md` lists.
+ *
+ * @module
+ */
+
+import { isDeepStrictEqual } from 'node:util'
+import { seededRandom } from '@rollcall/runtime'
+import { afterAll, expect, test } from 'vitest'
+import { SEED, startPair, without, type Answer } from './pair.ts'
+import { FIRST_CALLS, readOf, writeOf } from './service-calls.ts'
+
+const WRITES = Number(process.env['WRITES'] ?? 400)
+const READS_PER_WRITE = 8
+/** Rollcall names the node of an agent by the address of the caller. */
+const AGENT = '127.0.0.1'
+
+const pair = await startPair()
+afterAll(() => pair[Symbol.asyncDispose]())
+
+type Json = Record<string, unknown>
+
+function comparable({ status, body }: Answer): unknown {
+  if (status !== 200) return { isRefused: true }
+  const text = JSON.stringify(without(body, ['CreateIndex', 'ModifyIndex'])).replaceAll('"bench"', `"${AGENT}"`)
+  const value = JSON.parse(text, (_name, inner: unknown) => {
+    if (Array.isArray(inner)) return inner.toSorted(byText)
+    const object = inner as Json | null
+    return object?.['Node'] === AGENT && 'Address' in object ? ofAgent(object) : inner
+  }) as unknown
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
+  const { consul: _itself, ...others } = value as Json
+  return others
+}
+
+/** The node of an agent has no id and no metadata. */
+function ofAgent(node: Json): Json {
+  return { ...node, ID: '', ...('NodeMeta' in node ? { NodeMeta: {} } : { Meta: {} }) }
+}
+
+function byText(a: unknown, b: unknown): number {
+  const keyOf = (value: unknown): string =>
+    JSON.stringify(value, ['Node', 'Service', 'ID', 'ServiceID', 'CheckID'])
+  return keyOf(a) < keyOf(b) ? -1 : 1
+}
+
+test(`answers seeded calls for services, the catalog and health as Consul does (SEED=${SEED})`, async () => {
+  const random = seededRandom(SEED)
+  const writes: string[] = []
+  const earlier = new Map<string, Answer>()
+  let filled = 0
+  for (const { line, body } of FIRST_CALLS) await pair.both(line, body)
+  for (let count = 0; count < WRITES; count += 1) {
+    const write = writeOf(random)
+    writes.push(`${write.line} ${JSON.stringify(write.body)}`)
+    const [theirs, ours] = await pair.both(write.line, write.body)
+    expect(comparable(ours), writes.slice(-10).join('\n')).toEqual(comparable(theirs))
+    for (let reads = 0; reads < READS_PER_WRITE; reads += 1) {
+      const { line } = readOf(random)
+      const [expected, actual] = await pair.both(line)
+      const story = [...writes.slice(-10), decodeURIComponent(line)].join('\n')
+      expect([expected.status, comparable(actual)], story).toEqual([200, comparable(expected)])
+      const before = earlier.get(line) ?? { index: 0, body: undefined }
+      const hasChanged = !isDeepStrictEqual(before.body, actual.body)
+      expect(actual.index, story).toBeGreaterThanOrEqual(before.index + Number(hasChanged))
+      earlier.set(line, actual)
+      filled += Number(JSON.stringify(actual.body).length > 4)
+    }
+  }
+  expect(filled).toBeGreaterThan((WRITES * READS_PER_WRITE) / 4)
+}, 300_000)
+
+test.each([
+  'health/service/web?passing=maybe',
+  'health/service/web?index=-1',
+  'health/service/web?index=1&wait=5',
+  'health/service/web?stale&consistent',
+  'health/service/web?dc=other',
+  'health/service/web?filter=Service.Nothing==1',
+  'health/service/web?filter=Service.Port==x',
+  'health/service/web?filter=Service.Tags==x',
+  'health/service/web?filter=Service.ID',
+  'health/service/web?filter=(Service.ID==a',
+  'health/service/web?filter=service.id==a',
+  'health/service/',
+  'catalog/service/',
+  'catalog/node/',
+])('both refuse %s', async (path) => {
+  for (const { status } of await pair.both(`GET /v1/${path}`)) expect(status).toBeGreaterThanOrEqual(400)
+})
+
+test('both wake a blocking query for a removal, and not for a pass that changes nothing', async () => {
+  const read = 'GET /v1/health/service/blocked'
+  await pair.both('PUT /v1/agent/service/register', { Name: 'blocked', Check: { TTL: '10m', Status: 'passing' } })
+  for (const ask of [pair.consul, pair.rollcall]) {
+    await ask('PUT /v1/agent/check/pass/service:blocked')
+    const { index } = await ask(read)
+    const quiet = ask(`${read}?index=${index}&wait=300ms`)
+    await ask('PUT /v1/agent/check/pass/service:blocked')
+    expect((await quiet).index).toBe(index)
+    const woken = ask(`${read}?index=${index}&wait=5m`)
+    await ask('PUT /v1/agent/service/deregister/blocked')
+    expect((await woken).index).toBeGreaterThan(index)
+    expect((await ask(read)).body).toEqual([])
+  }
+})
