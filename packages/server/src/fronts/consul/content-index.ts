@@ -19,7 +19,7 @@ export interface ListState {
 }
 
 /** Returns `before` if the content is the same. A tick is a second, or a change if those are more frequent. */
-export function stateOf(content: string, wallMs: number, before?: ListState): ListState {
+export function stateOf(content: string | Buffer, wallMs: number, before?: ListState): ListState {
   const digest = hash('sha1', content)
   if (digest === before?.digest) return before
   const tick = Math.max(Math.floor((wallMs - EPOCH_MS) / 1_000), tickOf(before?.index ?? 0) + 1)

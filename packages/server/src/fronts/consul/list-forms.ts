@@ -114,6 +114,11 @@ export class ListForm {
     }
   }
 
+  /** The order for `near` depends on the zone of the node, and the rows of services have more than their text. */
+  get isHashedAsSent(): boolean {
+    return this.#selection.near === '' && this.#selection.path !== '/catalog/services'
+  }
+
   /** Begins a round of calls of `rowsOf`, which share the limit of the filter. */
   begin(): void {
     this.#filter.reset()

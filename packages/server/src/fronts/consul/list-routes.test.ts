@@ -1,8 +1,9 @@
 import { gunzipSync } from 'node:zlib'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { accessText, as, memoryAudit, recordingLog, setUpApp, soon, type Answer, type AppHarness } from '../../testing/index.ts'
 import { UNPLACED_WAIT_MS } from './blocking.ts'
 import { BLIND_WAIT_MS } from './list-routes.ts'
+import { REST_MAX_MS } from './lists.ts'
 import { PAUSE_MS } from './service-changes.ts'
 
 const WEB = 'GET /v1/health/service/web'
@@ -118,6 +119,26 @@ describe('a blocking query', () => {
     t.register({}, at('10.0.0.2'))
     await t.clock.advance(PAUSE_MS)
     expect(indexOf(await services.answer)).toBeGreaterThan(services.index)
+  })
+
+  test('lets a list rest after a slow update, which a plain read does not', async () => {
+    await using t = await setUpApp()
+    t.register()
+    const snapshot = t.plane.snapshot.bind(t.plane)
+    vi.spyOn(t.plane, 'snapshot').mockImplementation((key) => {
+      t.clock.stall(200)
+      return snapshot(key)
+    })
+    const index = indexOf(await t.ask(WEB))
+    t.register({ id: 'b' })
+    expect(idsIn(await t.ask(WEB))).toEqual(['a', 'b'])
+    t.register({ id: 'c' })
+    const timers = t.clock.pending
+    const answer = t.ask(`${WEB}?index=${index}`)
+    await soon('it rests', () => t.clock.pending > timers)
+    t.register({ id: 'd' })
+    await t.clock.advance(REST_MAX_MS)
+    expect(idsIn(await answer)).toEqual(['a', 'b', 'c', 'd'])
   })
 
   test('sees a change that thousands of others have followed', async () => {

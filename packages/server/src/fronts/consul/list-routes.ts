@@ -5,7 +5,7 @@
  */
 
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { FastifyInstance, FastifyReply } from 'fastify'
 import { declareFrequent, sendPlain, type PlainRequest } from '../../http/frequent-calls.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { CALLERS } from '../../security/index.ts'
@@ -48,14 +48,18 @@ export function addListRoutes(api: FastifyInstance, options: ConsulOptions): voi
       handle(request) {
         const asked = askedIn(request, path)
         if (isBlind(request)) return asked.query.index === 0 ? NO_SERVICES : undefined
-        const { since, answer } = readerOf(lists(), asked)()
-        return since === 'changed' ? answer : undefined
+        if (asked.query.index > 0 && lists().restMsOf(asked) > 0) return undefined
+        const reading = readerOf(lists(), asked)()
+        return reading.since === 'changed' ? reading.answer : undefined
       },
       async otherwise(request, reply) {
-        if (isBlind(request)) return answerBlindly(request, reply, options)
         const asked = askedIn(request, path)
+        const { index, waitMs } = asked.query
+        const restMs = Math.min(waitMs, isBlind(request) ? BLIND_WAIT_MS : lists().restMsOf(asked))
+        if (restMs > 0) await pause(reply, options, restMs)
+        if (isBlind(request)) return sendPlain(reply, NO_SERVICES)
         return answerBlocking(reply, options, {
-          query: asked.query,
+          query: { index, waitMs: waitMs - restMs },
           read: readerOf(lists(), asked),
           listen: (wake) => lists().changes.listen(asked.service, wake),
         })
@@ -117,15 +121,9 @@ function checkComplete(gap: string | undefined): void {
   throw new RegistryError('unavailable', message, { details: { reason: gap } })
 }
 
-async function answerBlindly(
-  request: FastifyRequest,
-  reply: FastifyReply,
-  { clock }: ConsulOptions,
-): Promise<FastifyReply> {
+function pause(reply: FastifyReply, { clock }: ConsulOptions, ms: number): Promise<void> {
   waitOnPurpose(reply.raw)
-  const waitMs = Math.min(new Query(request).waitMs, BLIND_WAIT_MS)
-  await new Promise<void>((resolve) => {
-    clock.after(waitMs, resolve)
+  return new Promise((resolve) => {
+    clock.after(ms, resolve)
   })
-  return sendPlain(reply, NO_SERVICES)
 }

@@ -40,6 +40,8 @@ export class List {
   count: number | undefined
   state: ListState = { digest: '', index: 0 }
   isEmpty = true
+  /** Blocking queries do not update it before this monotonic time. */
+  restsUntilMs = 0
   local: readonly ShownInstance[] = []
   readonly #form: ListForm
   readonly #parts = new Map<string, Part>()
@@ -92,15 +94,17 @@ export class List {
     const parts = [...this.#parts.values()]
     const all = parts.flatMap(({ rows }) => rows).sort(byKey)
     const rows = all.filter(({ key }, at) => key !== all[at - 1]?.key)
-    // Not the body, whose order depends on the zone of the node.
-    const content = rows.map(({ json, unsent = '' }) => json + unsent).join('\n')
+    const body = Buffer.from(this.#form.encode(rows))
+    const content = this.#form.isHashedAsSent
+      ? body
+      : rows.map(({ json, unsent = '' }) => json + unsent).join('\n')
     const state = stateOf(content, wallMs, this.state)
     this.local = parts.flatMap(({ local }) => local)
     this.#isOutdated = false
     if (state === this.state) return
     this.state = state
     this.isEmpty = rows.length === 0
-    this.#body = Buffer.from(this.#form.encode(rows))
+    this.#body = body
     this.#plain = undefined
     this.#gzipped = undefined
   }

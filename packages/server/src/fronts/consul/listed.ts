@@ -5,7 +5,7 @@
  * @module
  */
 
-import { crc32 } from 'node:zlib'
+import { hash } from 'node:crypto'
 import { wallMsOf, type ShownInstance } from '../../operations/index.ts'
 import { hostAndPortOf } from '../shared/host-and-port.ts'
 import { entryOf, type ConsulCheck, type ConsulEntry } from './entry.ts'
@@ -83,7 +83,9 @@ export class Listed {
 
   /** Changes with the registration, but not with its health. */
   get fingerprint(): number {
-    return (this.#fingerprint ??= crc32(JSON.stringify([this.entry.Node, this.entry.Service])))
+    if (this.#fingerprint !== undefined) return this.#fingerprint
+    const digest = hash('sha1', JSON.stringify([this.entry.Node, this.entry.Service]))
+    return (this.#fingerprint = Number.parseInt(digest.slice(0, 8), 16))
   }
 
   get service(): object {

@@ -22,6 +22,9 @@ import { Listed } from './listed.ts'
 import { ServiceChanges } from './service-changes.ts'
 
 const CACHE_MAX_BYTES = 256 * 1_024 * 1_024
+const SLOW_UPDATE_MS = 5
+const REST_PER_UPDATE = 10
+export const REST_MAX_MS = 1_000
 
 export interface Wanted {
   readonly operations: Operations
@@ -49,7 +52,7 @@ export class Lists implements Disposable {
   /** Throws `forbidden`, `unauthenticated`, `invalid_argument` and `limit_exceeded`. */
   get(wanted: Wanted): List {
     const { caller } = wanted.operations
-    const id = caller.rights.digest + JSON.stringify(wanted.selection)
+    const id = idOf(wanted)
     const list = this.#current(id, wanted)
     if (list.local.length === 0) return list
     // All callers that are offered the same addresses share a list.
@@ -61,6 +64,13 @@ export class Lists implements Disposable {
     return this.#current(id + omitted.join(), wanted, (one) =>
       this.#offered.of(one, caller.address),
     )
+  }
+
+  /** Returns how long a blocking query should wait before it reads, so that watchers of a long list cannot keep the node busy. */
+  restMsOf(wanted: Wanted): number {
+    const list = this.#lists.peek(idOf(wanted))
+    if (!list || list.count === this.changes.count) return 0
+    return Math.max(0, Math.ceil(list.restsUntilMs - this.#clock.monotonicMs()))
   }
 
   [Symbol.dispose](): void {
@@ -77,12 +87,17 @@ export class Lists implements Disposable {
     const list =
       known ?? new List(new ListForm(structuredClone(selection), operations.instances.place.zone))
     const { bytes } = list
+    const startMs = this.#clock.monotonicMs()
     list.update(
       this.#toRead(list, wanted),
       this.#sourcesOf(operations, offered),
       this.#clock.wallMs(),
     )
     list.count = count
+    const endMs = this.#clock.monotonicMs()
+    if (endMs - startMs > SLOW_UPDATE_MS) {
+      list.restsUntilMs = endMs + Math.min(REST_PER_UPDATE * (endMs - startMs), REST_MAX_MS)
+    }
     if (known && list.bytes === bytes) return list
     // The cache keeps the old size of a value that is set again.
     this.#lists.delete(id)
@@ -144,6 +159,10 @@ export class Lists implements Disposable {
 }
 
 type Offered = (instance: ShownInstance) => readonly string[]
+
+function idOf({ operations, selection }: Wanted): string {
+  return operations.caller.rights.digest + JSON.stringify(selection)
+}
 
 /** The right that a list of all services needs. */
 export function toList({ instances }: Operations): Need {
