@@ -16,6 +16,8 @@ const SERVICES = ['web', 'db', 'pay.v2', '订单']
 const IDS = ['a', 'b', 'c/1', 'd e', 'f', 'g']
 const NODES = ['ext-1', 'ext-2']
 const TAGS = ['v1', 'V2', 'blue', 'traefik.enable=true']
+const HOSTS = ['', '10.0.0.1', '10.0.0.2', 'fd00::1', 'db.example']
+const PORTS = [0, 80, 81]
 const STATES = ['passing', 'warning', 'critical']
 
 const OF_SERVICE = [
@@ -36,14 +38,27 @@ const OF_SERVICE = [
   'Weights.Passing == 5',
   'EnableTagOverride == false',
 ]
-const OF_CHECK = ['Status == passing', 'Status != critical', 'v1 in ServiceTags', 'ServiceName == db', 'Output == slow']
+const OF_CHECK = [
+  'Status == passing',
+  'Status != critical',
+  'v1 in ServiceTags',
+  'ServiceName == db',
+  'Output == slow',
+]
 const OF_NODE = ['Meta.rack == r1', 'Node == "ext-1"', 'rack not in Meta']
 
 const below = (prefix: string) => (condition: string) =>
-  condition.replace(/\b(?:Port|Tags|Meta|ID|Address|Weights|EnableTagOverride|Status|Service\w+|Output|Node)\b/, `${prefix}$&`)
+  condition.replace(
+    /\b(?:Port|Tags|Meta|ID|Address|Weights|EnableTagOverride|Status|Service\w+|Output|Node)\b/,
+    `${prefix}$&`,
+  )
 
 const CONDITIONS: Readonly<Record<string, readonly string[]>> = {
-  'health/service': [...OF_SERVICE.map(below('Service.')), ...OF_CHECK.map(below('Checks.')), ...OF_NODE.map(below('Node.'))],
+  'health/service': [
+    ...OF_SERVICE.map(below('Service.')),
+    ...OF_CHECK.map(below('Checks.')),
+    ...OF_NODE.map(below('Node.')),
+  ],
   'catalog/service': OF_SERVICE.map(below('Service')),
   'catalog/node': OF_SERVICE,
   'catalog/node-services': OF_SERVICE,
@@ -62,7 +77,15 @@ export function writeOf(random: Random): Call {
   const node = pick(NODES)
   const register = (): Call => ({
     line: 'PUT /v1/agent/service/register?replace-existing-checks=true',
-    body: { ID: id, Name: nameOf(id), ...serviceOf(random), Check: { TTL: '10m', Status: pick(STATES) } },
+    body: {
+      ID: id,
+      Name: nameOf(id),
+      ...serviceOf(random),
+      // Rollcall takes another address under the same id for another instance.
+      Address: HOSTS[IDS.indexOf(id) % HOSTS.length],
+      Port: PORTS[IDS.indexOf(id) % PORTS.length],
+      Check: { TTL: '10m', Status: pick(STATES) },
+    },
   })
   const update = (): Call => ({
     line: `PUT /v1/agent/check/update/service:${path}`,
@@ -74,7 +97,9 @@ export function writeOf(random: Random): Call {
     update,
     update,
     () => ({ line: `PUT /v1/agent/check/${pick(['pass', 'warn', 'fail'])}/service:${path}` }),
-    () => ({ line: `PUT /v1/agent/service/maintenance/${path}?enable=${pick([true, false, false])}&reason=repair` }),
+    () => ({
+      line: `PUT /v1/agent/service/maintenance/${path}?enable=${pick([true, false, false])}&reason=repair`,
+    }),
     () => ({ line: `PUT /v1/agent/service/deregister/${path}` }),
     () => ({
       line: 'PUT /v1/catalog/register',
@@ -95,7 +120,12 @@ export const FIRST_CALLS: readonly Call[] = [
   { line: 'PUT /v1/agent/service/register', body: { Name: 'base' } },
   ...NODES.map((Node, at) => ({
     line: 'PUT /v1/catalog/register',
-    body: { Node, Address: `192.0.2.${at + 1}`, NodeMeta: { rack: `r${at + 1}` }, Service: { Service: 'base' } },
+    body: {
+      Node,
+      Address: `192.0.2.${at + 1}`,
+      NodeMeta: { rack: `r${at + 1}` },
+      Service: { Service: 'base' },
+    },
   })),
 ]
 
@@ -105,8 +135,8 @@ function nameOf(id: string): string {
 
 function serviceOf(random: Random): object {
   return {
-    Address: oneOf(['', '10.0.0.1', '10.0.0.2', 'fd00::1', 'db.example'], random),
-    Port: oneOf([0, 80, 81], random),
+    Address: oneOf(HOSTS, random),
+    Port: oneOf(PORTS, random),
     Tags: sample(TAGS, Math.floor(random() * 3), random),
     Meta: oneOf([{}, { team: 'pay' }, { team: 'shop', tier: '1' }], random),
     ...(random() < 0.3 && { Weights: { Passing: 5, Warning: 2 } }),
@@ -129,10 +159,15 @@ export function readOf(random: Random): Call {
   const conditions = CONDITIONS[path] ?? []
   if (conditions.length > 0 && random() < 0.5) {
     const form = pick(['A', 'A', 'not A', 'A and A', 'A or A and A', 'not (A or A) or A'])
-    query.set('filter', form.replaceAll('A', () => pick(conditions)))
+    query.set(
+      'filter',
+      form.replaceAll('A', () => pick(conditions)),
+    )
   }
-  const names = /\/(service|checks)$/.test(path) ? [...SERVICES, 'WEB', 'none'] : [...NODES, 'EXT-1', 'none']
+  const names = /\/(service|checks)$/.test(path)
+    ? [...SERVICES, 'WEB', 'none']
+    : [...NODES, 'EXT-1', 'bench', 'none']
   const name = pick(path === 'health/state' ? ['any', ...STATES] : names)
   const rest = /\/(nodes|services)$/.test(path) ? '' : `/${encodeURIComponent(name)}`
-  return { line: `GET /v1/${path}${rest}?${query}` }
+  return { line: `GET /v1/${path}${rest}?${query.toString()}` }
 }

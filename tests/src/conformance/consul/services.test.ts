@@ -5,6 +5,7 @@
  * @module
  */
 
+import { hostname } from 'node:os'
 import { isDeepStrictEqual } from 'node:util'
 import { seededRandom } from '@rollcall/runtime'
 import { afterAll, expect, test } from 'vitest'
@@ -13,8 +14,8 @@ import { FIRST_CALLS, readOf, writeOf } from './service-calls.ts'
 
 const WRITES = Number(process.env['WRITES'] ?? 400)
 const READS_PER_WRITE = 8
-/** Rollcall names the node of an agent by the address of the caller. */
-const AGENT = '127.0.0.1'
+/** Rollcall names the node of an agent after the machine of the caller. */
+const AGENT = hostname()
 
 const pair = await startPair()
 afterAll(() => pair[Symbol.asyncDispose]())
@@ -23,9 +24,13 @@ type Json = Record<string, unknown>
 
 function comparable({ status, body }: Answer): unknown {
   if (status !== 200) return { isRefused: true }
-  const text = JSON.stringify(without(body, ['CreateIndex', 'ModifyIndex'])).replaceAll('"bench"', `"${AGENT}"`)
-  const value = JSON.parse(text, (_name, inner: unknown) => {
-    if (Array.isArray(inner)) return inner.toSorted(byText)
+  const text = JSON.stringify(without(body, ['CreateIndex', 'ModifyIndex'])).replaceAll(
+    '"bench"',
+    `"${AGENT}"`,
+  )
+  const value = JSON.parse(text, (name, inner: unknown) => {
+    if (name.endsWith('Meta') && inner === null) return {}
+    if (Array.isArray(inner)) return (inner as unknown[]).toSorted(byText)
     const object = inner as Json | null
     return object?.['Node'] === AGENT && 'Address' in object ? ofAgent(object) : inner
   }) as unknown
@@ -55,15 +60,16 @@ test(`answers seeded calls for services, the catalog and health as Consul does (
     const write = writeOf(random)
     writes.push(`${write.line} ${JSON.stringify(write.body)}`)
     const [theirs, ours] = await pair.both(write.line, write.body)
-    expect(comparable(ours), writes.slice(-10).join('\n')).toEqual(comparable(theirs))
+    const story = writes.slice(-10).join('\n')
+    expect(comparable(ours), `After these calls:\n${story}\n`).toEqual(comparable(theirs))
     for (let reads = 0; reads < READS_PER_WRITE; reads += 1) {
       const { line } = readOf(random)
-      const [expected, actual] = await pair.both(line)
-      const story = [...writes.slice(-10), decodeURIComponent(line)].join('\n')
-      expect([expected.status, comparable(actual)], story).toEqual([200, comparable(expected)])
+      const expected = await pair.consul(line)
+      const actual = await pair.rollcall(line.replace('/bench?', `/${AGENT}?`))
+      expect([expected.status, comparable(actual)], `${story}\n${line}\n`).toEqual([200, comparable(expected)])
       const before = earlier.get(line) ?? { index: 0, body: undefined }
       const hasChanged = !isDeepStrictEqual(before.body, actual.body)
-      expect(actual.index, story).toBeGreaterThanOrEqual(before.index + Number(hasChanged))
+      expect(actual.index, `${story}\n${line}\n`).toBeGreaterThanOrEqual(before.index + Number(hasChanged))
       earlier.set(line, actual)
       filled += Number(JSON.stringify(actual.body).length > 4)
     }
@@ -87,12 +93,16 @@ test.each([
   'catalog/service/',
   'catalog/node/',
 ])('both refuse %s', async (path) => {
-  for (const { status } of await pair.both(`GET /v1/${path}`)) expect(status).toBeGreaterThanOrEqual(400)
+  for (const { status } of await pair.both(`GET /v1/${path}`))
+    expect(status).toBeGreaterThanOrEqual(400)
 })
 
 test('both wake a blocking query for a removal, and not for a pass that changes nothing', async () => {
   const read = 'GET /v1/health/service/blocked'
-  await pair.both('PUT /v1/agent/service/register', { Name: 'blocked', Check: { TTL: '10m', Status: 'passing' } })
+  await pair.both('PUT /v1/agent/service/register', {
+    Name: 'blocked',
+    Check: { TTL: '10m', Status: 'passing' },
+  })
   for (const ask of [pair.consul, pair.rollcall]) {
     await ask('PUT /v1/agent/check/pass/service:blocked')
     const { index } = await ask(read)

@@ -36,7 +36,10 @@ test('the index of one node grows with each change, also within a second', () =>
 
 test('a change during a wait counts although the hashes are equal', () => {
   const state = stateOf('a', NOW_MS)
-  expect(place(state.index, state, true)).toEqual({ since: 'changed', index: state.index + 2 ** 22 })
+  expect(place(state.index, state, true)).toEqual({
+    since: 'changed',
+    index: state.index + 2 ** 22,
+  })
 })
 
 test('the greatest index gets the index of the node', () => {

@@ -49,7 +49,10 @@ test.each<[string, boolean]>([
 })
 
 test.each([
-  ['ServiceTags is empty', 'the selector "ServiceTags" is unknown; use one of Node, Service, Checks'],
+  [
+    'ServiceTags is empty',
+    'the selector "ServiceTags" is unknown; use one of Node, Service, Checks',
+  ],
   ['Service.Proxy.Mode == x', 'the selector "Service.Proxy" is unknown'],
   ['Service.constructor == x', 'is unknown'],
   ['Service.ID.length == 1', '"Service.ID.length" is unknown'],
@@ -76,13 +79,16 @@ test.each([
 test('limits the work of patterns for each answer', () => {
   const filter = compileFilter('Service.ID matches "^x{100}"', HEALTH_SHAPE)
   const long = { Service: { ID: 'a'.repeat(5_000) } }
-  expect(() => Array.from({ length: 200 }, () => filter.matches(long))).toThrow('filter pattern steps')
+  expect(() => Array.from({ length: 200 }, () => filter.matches(long))).toThrow(
+    'filter pattern steps',
+  )
   filter.reset()
   expect(filter.matches(long)).toBe(false)
 })
 
 test('any sequence of words is a filter or an expected error', () => {
-  const words = 'Service Checks Node . Meta Tags ID [ ] ( ) == != in not is empty and or matches "a" ` 1 *'
+  const words =
+    'Service Checks Node . Meta Tags ID [ ] ( ) == != in not is empty and or matches "a" ` 1 *'
   fc.assert(
     fc.property(fc.array(fc.constantFrom(...words.split(' '))), (chosen) => {
       try {

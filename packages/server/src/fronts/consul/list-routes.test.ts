@@ -1,6 +1,15 @@
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, test, vi } from 'vitest'
-import { accessText, as, memoryAudit, recordingLog, setUpApp, soon, type Answer, type AppHarness } from '../../testing/index.ts'
+import {
+  accessText,
+  as,
+  memoryAudit,
+  recordingLog,
+  setUpApp,
+  soon,
+  type Answer,
+  type AppHarness,
+} from '../../testing/index.ts'
 import { UNPLACED_WAIT_MS } from './blocking.ts'
 import { BLIND_WAIT_MS } from './list-routes.ts'
 import { REST_MAX_MS } from './lists.ts'
@@ -42,7 +51,9 @@ test('selects, orders and presents native instances', async () => {
   expect(await read('catalog/services')).toEqual({ WEB: [], db: [], web: ['Blue', 'v1'] })
   expect(await read('catalog/services?filter=v1+in+ServiceTags')).toEqual({ web: ['Blue', 'v1'] })
   expect(await read('catalog/nodes')).toHaveLength(3)
-  expect(await read('catalog/service/db')).toMatchObject([{ ServiceAddress: '10.0.0.2', ServicePort: 80 }])
+  expect(await read('catalog/service/db')).toMatchObject([
+    { ServiceAddress: '10.0.0.2', ServicePort: 80 },
+  ])
   expect(await read('catalog/node/10.0.0.2')).toMatchObject({ Services: { a: {}, e: {} } })
   expect(await read('catalog/node/none')).toBeNull()
   expect(await read('health/node/10.0.0.2')).toHaveLength(3)
@@ -146,7 +157,8 @@ describe('a blocking query', () => {
     t.register()
     await t.ask('GET /v1/catalog/services')
     t.plane.cancel(t.ref())
-    for (let weight = 0; weight < 4_200; weight += 1) t.register({ service: 'db' }, { weight: weight % 2 })
+    for (let weight = 0; weight < 4_200; weight += 1)
+      t.register({ service: 'db' }, { weight: weight % 2 })
     expect((await t.ask('GET /v1/catalog/services')).body).toEqual({ db: [] })
   })
 
@@ -232,11 +244,19 @@ describe('with an access file', () => {
     const texts: string[] = []
     const send = async (line: string, token: string): Promise<number> => {
       const [method = '', path = ''] = line.split(' ')
-      const answer = await fetch(`${url}${path}${path.includes('?') ? '&' : '?'}token=${token}`, { method })
+      const answer = await fetch(`${url}${path}${path.includes('?') ? '&' : '?'}token=${token}`, {
+        method,
+      })
       texts.push(await answer.text(), JSON.stringify([...answer.headers]))
       return answer.status
     }
-    const odd = ['GET /v1/none', 'GET /v1/health/service/%zz', `${WEB}?filter=(`, `${WEB}?wait=x`, 'GET /none']
+    const odd = [
+      'GET /v1/none',
+      'GET /v1/health/service/%zz',
+      `${WEB}?filter=(`,
+      `${WEB}?wait=x`,
+      'GET /none',
+    ]
     for (const line of [...t.routes.filter((route) => /^(GET|PUT) \/v1\//.test(route)), ...odd]) {
       for (const token of ['secret-web', 'secret-wrong']) await send(line, token)
     }

@@ -10,6 +10,7 @@ import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts
 import { toReadSome, type Operations } from '../../operations/index.ts'
 import { hostAndPortOf } from '../shared/host-and-port.ts'
 import { jsonAnswer } from '../shared/json-type.ts'
+import { agentOf } from './agent.ts'
 import { unsupported } from './answers.ts'
 import { toList } from './lists.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
@@ -30,25 +31,25 @@ interface Server {
 }
 
 export function addStatusRoutes(api: FastifyInstance, { version }: ConsulOptions): void {
-  const add = (url: string, read: (operations: Operations, query: Query) => unknown): void => {
+  const add = (url: string, read: (request: PlainRequest, query: Query) => unknown): void => {
     const handle = (request: PlainRequest) =>
-      jsonAnswer(read(request.operations, new Query(request)))
+      jsonAnswer(read(request, new Query(request)))
     declareFrequent(api, { method: 'GET', url, schema: HIDDEN, handle })
   }
-  add('/status/leader', (operations) => {
+  add('/status/leader', ({ operations }) => {
     const [first] = maySeeNodes(operations) ? serversOf(operations) : []
     return first ? addressOf(first) : UNNAMED_LEADER
   })
-  add('/status/peers', (operations) => serversOf(operations).map(addressOf))
-  add('/catalog/datacenters', (operations) => {
+  add('/status/peers', ({ operations }) => serversOf(operations).map(addressOf))
+  add('/catalog/datacenters', ({ operations }) => {
     operations.demand('catalog.datacenters', [toList(operations)])
     return [DATACENTER]
   })
-  add('/agent/members', (operations, query) => {
+  add('/agent/members', ({ operations }, query) => {
     if (query.text('filter') !== '') throw unsupported('a filter of members', 'omit it')
     return serversOf(operations).map(memberOf)
   })
-  add('/agent/self', (operations) => selfOf(operations, version))
+  add('/agent/self', (request) => selfOf(request, version))
 }
 
 function maySeeNodes({ caller: { rights } }: Operations): boolean {
@@ -81,15 +82,16 @@ function memberOf({ name, host, port }: Server): object {
   return { Name: name, Addr: host, Port: port, Tags, Status: ALIVE, ...PROTOCOLS, ...DELEGATES }
 }
 
-/** Prometheus needs every value to be an object. */
-function selfOf(operations: Operations, version: string): object {
+/** Prometheus needs every value to be an object. Clients look for their services under `NodeName`. */
+function selfOf(request: PlainRequest, version: string): object {
+  const { operations } = request
   const { node } = operations.instances.place
   const own = serversOf(operations).find(({ name }) => name === node)
   return {
     Config: {
       Datacenter: DATACENTER,
       PrimaryDatacenter: DATACENTER,
-      NodeName: node,
+      NodeName: agentOf(request).name || node,
       NodeID: '',
       Revision: `rollcall-${version}`,
       Server: true,
