@@ -32,7 +32,9 @@ export interface Pair extends AsyncDisposable {
 
 export async function startPair(): Promise<Pair> {
   await using started = new Leftovers()
-  const consul = askerOf(started.use(await startConsul('any')).url)
+  // By default, the catalog of Consul gets a new output of a check only after minutes.
+  const settings = { check_update_interval: '0s' }
+  const consul = askerOf(started.use(await startConsul('any', settings)).url)
   const rollcall = askerOf(started.use(await startServer({})).url)
   const running = started.move()
   return {

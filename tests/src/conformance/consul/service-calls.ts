@@ -31,7 +31,6 @@ const OF_SERVICE = [
   'Meta["team"] != `pay`',
   'team in Meta',
   'Meta is not empty',
-  'Meta.tier is empty',
   'ID matches "^[a-c]"',
   'Address not matches `\\.2$`',
   '"0.0" in Address',
@@ -76,7 +75,7 @@ export function writeOf(random: Random): Call {
   const path = id.replaceAll(' ', '%20')
   const node = pick(NODES)
   const register = (): Call => ({
-    line: 'PUT /v1/agent/service/register?replace-existing-checks=true',
+    line: 'PUT /v1/agent/service/register',
     body: {
       ID: id,
       Name: nameOf(id),

@@ -28,15 +28,18 @@ function comparable({ status, body }: Answer): unknown {
     '"bench"',
     `"${AGENT}"`,
   )
-  const value = JSON.parse(text, (name, inner: unknown) => {
+  return JSON.parse(text, (name, inner: unknown) => {
     if (name.endsWith('Meta') && inner === null) return {}
-    if (Array.isArray(inner)) return (inner as unknown[]).toSorted(byText)
+    if (Array.isArray(inner)) return (inner as unknown[]).filter(isOther).toSorted(byText)
+    if (name === 'consul') return undefined
     const object = inner as Json | null
     return object?.['Node'] === AGENT && 'Address' in object ? ofAgent(object) : inner
   }) as unknown
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
-  const { consul: _itself, ...others } = value as Json
-  return others
+}
+
+/** Consul lists itself as a service. */
+function isOther(item: unknown): boolean {
+  return (item as Json)['Service'] !== 'consul'
 }
 
 /** The node of an agent has no id and no metadata. */
@@ -95,6 +98,11 @@ test.each([
 ])('both refuse %s', async (path) => {
   for (const { status } of await pair.both(`GET /v1/${path}`))
     expect(status).toBeGreaterThanOrEqual(400)
+})
+
+test('only Rollcall asks whether a text is empty', async () => {
+  const answers = await pair.both('GET /v1/health/service/web?filter=Service.Address+is+empty')
+  expect(answers.map(({ status }) => status)).toEqual([500, 200])
 })
 
 test('both wake a blocking query for a removal, and not for a pass that changes nothing', async () => {
