@@ -29,9 +29,9 @@ function comparable({ status, body }: Answer): unknown {
     `"${AGENT}"`,
   )
   return JSON.parse(text, (name, inner: unknown) => {
+    if (name === 'consul') return undefined
     if (name.endsWith('Meta') && inner === null) return {}
     if (Array.isArray(inner)) return (inner as unknown[]).filter(isOther).toSorted(byText)
-    if (name === 'consul') return undefined
     const object = inner as Json | null
     return object?.['Node'] === AGENT && 'Address' in object ? ofAgent(object) : inner
   }) as unknown
@@ -69,10 +69,15 @@ test(`answers seeded calls for services, the catalog and health as Consul does (
       const { line } = readOf(random)
       const expected = await pair.consul(line)
       const actual = await pair.rollcall(line.replace('/bench?', `/${AGENT}?`))
-      expect([expected.status, comparable(actual)], `${story}\n${line}\n`).toEqual([200, comparable(expected)])
+      expect([expected.status, comparable(actual)], `${story}\n${line}\n`).toEqual([
+        200,
+        comparable(expected),
+      ])
       const before = earlier.get(line) ?? { index: 0, body: undefined }
       const hasChanged = !isDeepStrictEqual(before.body, actual.body)
-      expect(actual.index, `${story}\n${line}\n`).toBeGreaterThanOrEqual(before.index + Number(hasChanged))
+      expect(actual.index, `${story}\n${line}\n`).toBeGreaterThanOrEqual(
+        before.index + Number(hasChanged),
+      )
       earlier.set(line, actual)
       filled += Number(JSON.stringify(actual.body).length > 4)
     }

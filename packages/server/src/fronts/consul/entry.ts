@@ -190,7 +190,11 @@ function statesOf(instance: ShownInstance, registration: Registration, name: str
 }
 
 function maintenanceState(kind: MaintenanceKey, reason: string, id: string): CheckState {
-  const state = { Status: 'critical', Type: 'maintenance', Notes: reason === '' ? NO_REASON : reason } as const
+  const state = {
+    Status: 'critical',
+    Type: 'maintenance',
+    Notes: reason === '' ? NO_REASON : reason,
+  } as const
   return kind === MAINTENANCE_KEY
     ? { CheckID: MAINTENANCE_CHECK + id, Name: 'Service Maintenance Mode', ...state }
     : { CheckID: NODE_MAINTENANCE_CHECK, Name: 'Node Maintenance Mode', ...state, ...OF_NODE }

@@ -90,7 +90,9 @@ const KINDS = {
     shape: SERVICE_SHAPE,
     rowsOf: (all, filter) => ofNode(all, filter, () => ''),
     join: ([node, ...services]) =>
-      node ? `{"Node":${node},"Services":[${services.join(',')}]}` : '{"Node":null,"Services":null}',
+      node
+        ? `{"Node":${node},"Services":[${services.join(',')}]}`
+        : '{"Node":null,"Services":null}',
   },
 } as const satisfies Record<string, Kind>
 

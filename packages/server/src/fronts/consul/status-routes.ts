@@ -32,8 +32,7 @@ interface Server {
 
 export function addStatusRoutes(api: FastifyInstance, { version }: ConsulOptions): void {
   const add = (url: string, read: (request: PlainRequest, query: Query) => unknown): void => {
-    const handle = (request: PlainRequest) =>
-      jsonAnswer(read(request, new Query(request)))
+    const handle = (request: PlainRequest) => jsonAnswer(read(request, new Query(request)))
     declareFrequent(api, { method: 'GET', url, schema: HIDDEN, handle })
   }
   add('/status/leader', ({ operations }) => {
