@@ -40,7 +40,7 @@ const OF_SERVICE = [
 const OF_CHECK = [
   'Status == passing',
   'Status != critical',
-  'v1 in ServiceTags',
+  'Type == ttl',
   'ServiceName == db',
   'Output == slow',
 ]

@@ -33,6 +33,7 @@ function comparable({ status, body }: Answer): unknown {
     if (name.endsWith('Meta') && inner === null) return {}
     if (Array.isArray(inner)) return (inner as unknown[]).filter(isOther).toSorted(byText)
     const object = inner as Json | null
+    if (object?.['Type'] === 'maintenance') return { ...object, ServiceTags: [] }
     return object?.['Node'] === AGENT && 'Address' in object ? ofAgent(object) : inner
   }) as unknown
 }
