@@ -14,6 +14,8 @@ export interface App {
   readonly service: string
   readonly id: string
   readonly port: number
+  /** Only for Consul. */
+  readonly address?: string
   readonly metadata?: Readonly<Record<string, string>>
 }
 
@@ -104,8 +106,8 @@ function eureka(send: Send): Omit<Registry, 'url'> {
 
 function consul(send: Send): Omit<Registry, 'url'> {
   return {
-    register: ({ service: Name, id: ID, port: Port, metadata: Meta }) =>
-      send('PUT', '/v1/agent/service/register', { Name, ID, Port, Meta, Tags: ['blue'] }),
+    register: ({ service: Name, id: ID, port: Port, address: Address, metadata: Meta }) =>
+      send('PUT', '/v1/agent/service/register', { Name, ID, Address, Port, Meta, Tags: ['blue'] }),
     drain: ({ id }, isDrained) =>
       send('PUT', `/v1/agent/service/maintenance/${id}?enable=${isDrained}`),
     cancel: ({ id }) => send('PUT', `/v1/agent/service/deregister/${id}`),
@@ -177,6 +179,8 @@ export async function moveThereAndBack(pair: Pair): Promise<void> {
   await both(['a 80 down', 'copy of a 81 down'], ['a 81 down', 'copy of a 80 down'])
   await Promise.all([other.drain(old, false), own.drain(moved, false)])
   await both(['a 80 up', 'copy of a 81 up'], ['a 81 up', 'copy of a 80 up'])
+  await other.register({ ...old, port: 82, address: '127.0.0.2' })
+  await untilLists(own, 'orders', ['a 81 up', 'copy of a 82 up'])
   await other.cancel(old)
   await both(['copy of a 81 up'], ['a 81 up'])
 

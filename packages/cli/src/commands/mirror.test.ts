@@ -66,7 +66,7 @@ test('reports a refused instance once, and copies the others with --name and --t
   const metadata = { 'rollcall-mirror': expect.stringMatching(/^from-west /) as string }
   expect(own.asked('POST', '/eureka/apps/A')).toMatchObject([
     {
-      headers: { authorization: 'Bearer ours' },
+      headers: { authorization: 'Bearer ours', via: '1.1 rollcall-mirror' },
       body: { instance: { metadata, leaseInfo: { durationInSecs: 47 } } },
     },
   ])

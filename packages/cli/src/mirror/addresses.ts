@@ -30,7 +30,11 @@ export interface OtherFlags {
 export function rollcallAddress(system: System, settings: RegistrySettings): Address {
   const { token = '' } = settings
   if (settings.servers.length === 0) throw invalidArgument('--server names no node.')
-  const headers = token === '' ? {} : { authorization: `Bearer ${checkedToken(token)}` }
+  const headers = {
+    // All callers behind proxies are one agent of Consul. So mirrors on any machine share their copies.
+    via: '1.1 rollcall-mirror',
+    ...(token !== '' && { authorization: `Bearer ${checkedToken(token)}` }),
+  }
   const servers = settings.servers.map((text) => {
     const base = baseOf(urlOf(text, '--server'))
     return { url: system === 'eureka' ? `${base}/eureka` : base, headers }

@@ -189,16 +189,18 @@ function entryOf(item: unknown): Entry {
   const { Node, Service, Checks } = objectOf(item)
   const node = objectOf(Node)
   const { ID, Service: name, Address, Meta, Tags, Port, Weights, ...rest } = objectOf(Service)
+  const address = textOf(Address) || textOf(node['Address'])
   const statuses = [Checks ?? []].flat().map((check) => objectOf(check)['Status'])
   const isCritical = statuses.some((status) => status !== 'passing' && status !== 'warning')
   return {
     service: textOf(name),
     id: textOf(ID),
-    node: textOf(node['Node']),
+    // Rollcall would refuse another address for a known id, so it gets a new copy.
+    place: `${textOf(node['Node'])} ${address}`,
     status: isCritical ? 'critical' : statuses.includes('warning') ? 'warning' : 'passing',
     metadata: metadataOf(Meta),
     fields: {
-      Address: textOf(Address) || textOf(node['Address']),
+      Address: address,
       Port,
       Tags,
       Weights,

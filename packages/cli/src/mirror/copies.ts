@@ -82,13 +82,13 @@ function copyOf(original: Entry, route: Route): Copy {
   const { service, metadata, fields } = original
   const mark = `${labelOf(route)} ${hashOf([service, metadata, fields])}`
   const id = copyIdOf(original, route)
-  return withState({ ...original, id, node: '', metadata: { ...metadata, [MARK_KEY]: mark } })
+  return withState({ ...original, id, place: '', metadata: { ...metadata, [MARK_KEY]: mark } })
 }
 
 /** The id is valid in every protocol, and unique among all services and nodes. */
-function copyIdOf({ service, node, id }: Identity, route: Route): string {
+function copyIdOf({ service, place, id }: Identity, route: Route): string {
   const start = id.slice(0, ID_START_MAX_LENGTH).replace(/[^\w.:-]|\.\.+|:_:|^\./g, '_')
-  return `${start}-mirror-${hashOf([labelOf(route), service.toLowerCase(), node, id])}`
+  return `${start}-mirror-${hashOf([labelOf(route), service.toLowerCase(), place, id])}`
 }
 
 function labelOf({ name, isToRollcall }: Route): string {

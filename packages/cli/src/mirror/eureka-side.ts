@@ -112,7 +112,7 @@ function entryOf(instance: Instance): Entry {
   return {
     service: textOf(instance['app']),
     id: textOf(instance['instanceId']) || textOf(cloudId) || textOf(instance['hostName']),
-    node: '',
+    place: '',
     status: textOf(instance['status']),
     metadata: metadataOf(instance['metadata']),
     fields: Object.fromEntries(present.map((field) => [field, instance[field]])),

@@ -9,7 +9,7 @@ const INWARD: Route = { name: 'eureka', isToRollcall: true, wants: serviceFilter
 const OUTWARD: Route = { ...INWARD, isToRollcall: false }
 
 function entry(id: string, more: Partial<Entry> = {}): Entry {
-  return { service: 'orders', id, node: '', status: 'UP', metadata: {}, fields: {}, ...more }
+  return { service: 'orders', id, place: '', status: 'UP', metadata: {}, fields: {}, ...more }
 }
 
 function reading(entries: readonly Entry[], more: Partial<Reading> = {}): Reading {
@@ -42,7 +42,7 @@ const down = entry('a', { status: 'DOWN' })
 
 describe('copies', () => {
   test('have ids of their own, also for originals that share an id on different nodes', () => {
-    const twins = [a, entry('a', { node: 'n2' }), entry('a', { service: 'billing' })]
+    const twins = [a, entry('a', { place: 'n2' }), entry('a', { service: 'billing' })]
     const odd = entry(`../${'订单 '.repeat(200)}`)
 
     const ids = copiesOf([...twins, odd]).map(({ id }) => id)

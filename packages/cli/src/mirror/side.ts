@@ -11,8 +11,8 @@ export const MARK_KEY = 'rollcall-mirror'
 export interface Identity {
   readonly service: string
   readonly id: string
-  /** The node of Consul, within which the id is unique; empty for Eureka. */
-  readonly node: string
+  /** Tells instances of Consul with one id apart; empty for Eureka. */
+  readonly place: string
 }
 
 export interface Entry extends Identity {
