@@ -59,7 +59,7 @@ export class ConsulSide implements Side {
     }
   }
 
-  async put(copy: Entry): Promise<void> {
+  async put(copy: Entry, { isNew }: { isNew: boolean }): Promise<void> {
     const answer = await this.#endpoint.send('PUT', '/v1/agent/service/register', {
       ...copy.fields,
       ID: copy.id,
@@ -74,7 +74,7 @@ export class ConsulSide implements Side {
     })
     this.#endpoint.check(answer)
     // A known check keeps its status in a registration.
-    await this.renew(copy)
+    if (!isNew) await this.renew(copy)
   }
 
   renew({ id, status }: Entry): Promise<boolean> {
@@ -203,7 +203,8 @@ function entryOf(item: unknown): Entry {
       Address: address,
       Port,
       Tags,
-      Weights,
+      // Rollcall allows a weight of 0, which Consul refuses.
+      Weights: objectOf(Weights)['Passing'] === 0 ? undefined : Weights,
       TaggedAddresses: rest['TaggedAddresses'],
     },
   }

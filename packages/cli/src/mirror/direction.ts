@@ -97,7 +97,7 @@ export class Direction {
     if (action === 'renew' || action === 'remove') {
       return (await side[action](copy)) ? 'done' : 'unknown'
     }
-    await side.put(copy)
+    await side.put(copy, { isNew: action === 'add' })
     return 'done'
   }
 }

@@ -26,7 +26,7 @@ import { Mirror, type MirrorOptions } from './mirror.ts'
 import { Report } from './report.ts'
 
 /** Eureka expects one renewal in this time. Its self-preservation counts them. */
-const RENEW_MAX_MS = 30_000
+const EUREKA_RENEW_MS = 30_000
 const TIMEOUT_MS = 10_000
 
 export interface MirrorFlags extends ClientFlags, OtherFlags {
@@ -52,7 +52,7 @@ export async function runMirror(command: MirrorCommand, { io, env }: Context): P
   const { intervalMs, ttlMs, keepMs } = command.times
   const json = flags.json ?? wantsJson(env)
   const timeoutMs = timeoutOf(flags, env) ?? TIMEOUT_MS
-  const renewMs = Math.min(ttlMs / 3, RENEW_MAX_MS)
+  const renewMs = Math.min(ttlMs / 3, system === 'eureka' ? EUREKA_RENEW_MS : Infinity)
   const own = rollcallAddress(system, registrySettings(flags, env))
   const other = await otherAddress(command, flags, env)
   if (other.servers.some(({ url }) => own.servers.some((server) => server.url === url))) {

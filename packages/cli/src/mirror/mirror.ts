@@ -42,17 +42,13 @@ export class Mirror {
   /** Leaves the copies when `signal` aborts, so that the next mirror can take them over. */
   async run({ intervalMs, signal }: { intervalMs: number; signal: AbortSignal }): Promise<void> {
     try {
-      do await this.round()
-      while (await this.#options.clock.sleep(intervalMs, signal))
+      while (!signal.aborted) {
+        const isBehind = await this.#round()
+        if (!isBehind) await this.#options.clock.sleep(intervalMs, signal)
+      }
     } catch (error) {
       if (error !== signal.reason) throw error
     }
-  }
-
-  async round(): Promise<void> {
-    const readings = await this.#read()
-    const untilMs = this.#options.clock.monotonicMs() + WRITING_MAX_MS
-    await Promise.all(this.#directions.map((one) => one.apply(one.plan(readings), untilMs)))
   }
 
   /** Removes all copies. Returns false if some may be left. */
@@ -77,6 +73,15 @@ export class Mirror {
       for (const step of steps) this.#options.report.step(step, one.target.name)
     }
     return readings.size === 2
+  }
+
+  /** Returns true if the time for writes has run out. */
+  async #round(): Promise<boolean> {
+    const { clock } = this.#options
+    const readings = await this.#read()
+    const untilMs = clock.monotonicMs() + WRITING_MAX_MS
+    await Promise.all(this.#directions.map((one) => one.apply(one.plan(readings), untilMs)))
+    return clock.monotonicMs() >= untilMs
   }
 
   async #read(): Promise<Readings> {

@@ -48,7 +48,7 @@ export interface Question {
 export interface Side {
   read(question: Question): Promise<Reading>
   /** Creates or replaces a copy. */
-  put(copy: Entry): Promise<void>
+  put(copy: Entry, what: { readonly isNew: boolean }): Promise<void>
   /** Returns false if the side does not know the copy. */
   renew(copy: Entry): Promise<boolean>
   /** Returns false if the side says that it does not know the copy. */

@@ -140,6 +140,19 @@ test(
   WITHIN_MS,
 )
 
+test('Consul takes a native instance with the weight 0', { timeout: WITHIN_MS }, async () => {
+  const pair = pairOf('consul')
+  await fetch(`${pair.own.url}/registry/v1/services/native/instances/n`, {
+    method: 'PUT',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ addresses: ['http://127.0.0.1:80'], weight: 0 }),
+  })
+
+  await using _mirror = startMirror(pair, '--service', 'native')
+
+  await untilLists(pair.other, 'native', ['copy of n 80 up'])
+})
+
 test.each([
   ['nothing', 'key "x" { policy = "read" }'],
   ['no nodes', 'service_prefix "" { policy = "write" }'],
