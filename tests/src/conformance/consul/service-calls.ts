@@ -48,7 +48,7 @@ const OF_NODE = ['Meta.rack == r1', 'Node == "ext-1"', 'rack not in Meta']
 
 const below = (prefix: string) => (condition: string) =>
   condition.replace(
-    /\b(?:Port|Tags|Meta|ID|Address|Weights|EnableTagOverride|Status|Service\w+|Output|Node)\b/,
+    /\b(?:Port|Tags|Meta|ID|Address|Weights|EnableTagOverride|Status|Type|Service\w+|Output|Node)\b/,
     `${prefix}$&`,
   )
 
