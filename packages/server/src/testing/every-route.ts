@@ -114,22 +114,31 @@ const ARTICLE = [
   ...['fetch', 'fetchall', 'nodes'].map((call) => services.reads(`POST /api/${call}`, { body })),
 ]
 
-const instance = { hostName: 'h', app: 'WEB', ipAddr: '10.0.0.1', dataCenterInfo: {} }
+const instance = {
+  hostName: 'h',
+  app: 'WEB',
+  ipAddr: '10.0.0.1',
+  dataCenterInfo: { name: 'MyOwn' },
+}
 const OF_EUREKA = { path: { app: 'WEB', id: 'h', vip: 'web' } }
-const EUREKA = ['/eureka', '/eureka/v2'].flatMap((at) => [
-  ...['', '/'].flatMap((end) => [
+const EUREKA_READS = [
+  'apps',
+  'apps/delta',
+  'apps/{app}',
+  'apps/{app}/{id}',
+  'instances/{id}',
+  'vips/{vip}',
+  'svips/{vip}',
+]
+const EUREKA = ['/eureka', '/eureka/v2'].flatMap((at) =>
+  ['', '/'].flatMap((end) => [
     services.writes(`POST ${at}/apps/{app}${end}`, { ...OF_EUREKA, body: { instance } }),
-    ...['apps', 'apps/delta', 'apps/{app}'].map((path) =>
-      services.reads(`GET ${at}/${path}${end}`, OF_EUREKA),
-    ),
+    ...EUREKA_READS.map((path) => services.reads(`GET ${at}/${path}${end}`, OF_EUREKA)),
+    services.writes(`PUT,DELETE ${at}/apps/{app}/{id}/status${end}?value=DOWN`, OF_EUREKA),
+    services.writes(`PUT ${at}/apps/{app}/{id}/metadata${end}?a=b`, OF_EUREKA),
+    services.writes(`PUT,DELETE ${at}/apps/{app}/{id}${end}`, OF_EUREKA),
   ]),
-  ...['apps/{app}/{id}', 'instances/{id}', 'vips/{vip}', 'svips/{vip}'].map((path) =>
-    services.reads(`GET ${at}/${path}`, OF_EUREKA),
-  ),
-  services.writes(`PUT,DELETE ${at}/apps/{app}/{id}/status?value=DOWN`, OF_EUREKA),
-  services.writes(`PUT ${at}/apps/{app}/{id}/metadata?a=b`, OF_EUREKA),
-  services.writes(`PUT,DELETE ${at}/apps/{app}/{id}`, OF_EUREKA),
-])
+)
 
 const CONSUL_READS = [
   ...[

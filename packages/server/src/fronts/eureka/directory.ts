@@ -128,8 +128,9 @@ export class Directory implements Disposable {
   /** Returns the latest row of each instance with a recent change, by application. */
   recentRows(): Row[] {
     const rows: Row[] = []
-    for (const changes of this.#recent.values())
-      for (const { row } of changes.values()) rows.push(row)
+    for (const changes of this.#recent.values()) {
+      for (const row of inOrderOfDelta(changes.values())) rows.push(row)
+    }
     return rows
   }
 
@@ -238,6 +239,24 @@ export class Directory implements Disposable {
   #next(): number {
     return (this.#serial += 1)
   }
+}
+
+/**
+ * Removals come last: for an application that it lacks, the Java client adopts all rows of the delta,
+ * and undoes only later removals. But eureka-js-client removes by host and port, so a removal comes
+ * before a new instance at the same address.
+ */
+function inOrderOfDelta(changes: Iterable<Change>): Row[] {
+  const [live, removed]: [Row[], Row[]] = [[], []]
+  for (const { row } of changes) (row.action === 'DELETED' ? removed : live).push(row)
+  if (removed.length === 0) return live
+  const addressOf = ({ record }: Row): string | undefined => record.content.addresses[0]
+  const used = new Set(live.map(addressOf))
+  const isReplaced = (row: Row): boolean => used.has(addressOf(row))
+  return removed.filter(isReplaced).concat(
+    live,
+    removed.filter((row) => !isReplaced(row)),
+  )
 }
 
 function appOf(rows: ReadonlyMap<string, Row>, state: number): App {

@@ -10,7 +10,7 @@ import { INTERNAL, RETRY_AFTER_S, STATUS_OF } from '../../http/problem.ts'
 
 const BEARER_HINT = /send the header "Authorization: Bearer <token>"/
 const BASIC_HINT = 'send the token as the password in http://user:TOKEN@HOST:PORT/eureka/'
-const HEARTBEAT = /\/apps\/:app\/:id$/
+const HEARTBEAT = /\/apps\/:app\/:id\/?$/
 
 /** Whether a URL belongs to this protocol. */
 export function isEurekaUrl(url: string): boolean {

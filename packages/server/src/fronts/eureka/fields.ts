@@ -51,6 +51,7 @@ export const PORT: Port = { $: 7001, '@enabled': 'true' }
 export const SECURE_PORT: Port = { $: 7002, '@enabled': 'false' }
 
 const INT_MAX = 2 ** 31 - 1
+const DIRTY_TIME = /^eureka \{"lastDirtyTimestamp":(\d+),/
 const DIGITS = /^-?\d{1,19}$/
 
 /** Drops unknown fields, as the original does. Throws `invalid_argument`. */
@@ -59,6 +60,8 @@ export function readFields(sent: Sent): Fields {
   const sid = textIn(sent, 'sid')
   const countryId = intIn(sent, 'countryId')
   const fields: { -readonly [Name in keyof Fields]: Fields[Name] } = {
+    // First, for `dirtyTimeIn`.
+    lastDirtyTimestamp: timeIn(sent, 'lastDirtyTimestamp'),
     instanceId: textIn(sent, 'instanceId') || undefined,
     ipAddr: textIn(sent, 'ipAddr') ?? '',
     sid: sid === 'na' || sid === 'unknown' ? undefined : sid,
@@ -72,7 +75,6 @@ export function readFields(sent: Sent): Fields {
       durationInSecs: positive(intIn(lease, 'durationInSecs')),
     },
     isCoordinatingDiscoveryServer: isTrue(sent['isCoordinatingDiscoveryServer']) || undefined,
-    lastDirtyTimestamp: timeIn(sent, 'lastDirtyTimestamp'),
   }
   for (const name of TEXTS) fields[name] = textIn(sent, name)
   fields.appGroupName &&= fields.appGroupName.toUpperCase()
@@ -88,6 +90,12 @@ export function storedFields(fact: string): Fields | undefined {
     if (error instanceof RegistryError) return undefined
     throw error
   }
+}
+
+/** Each heartbeat needs this field, so it is usually read without parsing the fact. */
+export function dirtyTimeIn(fact: string): number | undefined {
+  const digits = DIRTY_TIME.exec(fact)?.[1]
+  return digits === undefined ? storedFields(fact)?.lastDirtyTimestamp : Number(digits)
 }
 
 /** The id by which clients know an instance. */
@@ -153,8 +161,9 @@ function portIn(sent: Sent, name: string, usual: Port): Port | undefined {
   return isUsual ? undefined : { $: number, '@enabled': enabled }
 }
 
-/** The Java class follows from the name. Any name but `Amazon` is `MyOwn` to the original. */
+/** The Java class follows from the name. Java's clients reject a name that they do not know. */
 function dataCenterIn(sent: Sent | undefined): Fields['dataCenterInfo'] {
+  if (sent?.['name'] === 'Netflix') return { name: 'Netflix' }
   if (sent?.['name'] !== 'Amazon') return undefined
   return { name: 'Amazon', metadata: pairsOf(objectIn(sent, 'metadata')) }
 }

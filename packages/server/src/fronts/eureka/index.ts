@@ -44,6 +44,7 @@ export const eurekaRoutes: FastifyPluginAsync<EurekaOptions> = async (app, optio
   const { instances } = options.operationsOf(CALLERS.node)
   const names = new AnyCase(instances)
   let reader: Reader | undefined
+  const readerOf = (): Reader => (reader ??= new Reader({ instances, names, clock: options.clock }))
   app.addHook('onClose', async () => {
     reader?.[Symbol.dispose]()
     names[Symbol.dispose]()
@@ -57,8 +58,10 @@ export const eurekaRoutes: FastifyPluginAsync<EurekaOptions> = async (app, optio
     answer: (reply, { failure }) => sendEurekaError(reply, failure),
   })
   const addRoutes = async (api: FastifyInstance): Promise<void> => {
-    addWriteRoutes(api, names)
-    addReadRoutes(api, () => (reader ??= new Reader({ instances, names, clock: options.clock })))
+    for (const end of ['', '/']) {
+      addWriteRoutes(api, end, names)
+      addReadRoutes(api, end, readerOf)
+    }
     api.setNotFoundHandler(({ url }, reply) => {
       const [, message] = REFUSED.find(([path]) => path.test(url)) ?? []
       return reply

@@ -40,7 +40,7 @@ interface Cached {
 }
 
 /** About 200 MB as plain text. */
-export const ROWS_MAX = 200_000
+const ROWS_MAX = 200_000
 const CACHE_MAX_BYTES = 256 * 1_024 * 1_024
 /** Clients choose the names of vips, so empty answers must fill the cache soon. */
 const ENTRY_BYTES = 16_384

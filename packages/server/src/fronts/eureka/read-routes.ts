@@ -43,27 +43,24 @@ const READS: readonly (readonly [string, Read])[] = [
   ['/svips/:vip', (reader, request, view) => reader.vip(request, view, 'secureVipAddress')],
 ]
 
-export function addReadRoutes(api: FastifyInstance, readerOf: () => Reader): void {
+/** `end` follows each path. */
+export function addReadRoutes(api: FastifyInstance, end: string, readerOf: () => Reader): void {
   for (const [path, read] of READS) {
-    for (const url of path.endsWith('/:id') || path.endsWith('/:vip')
-      ? [path]
-      : [path, `${path}/`]) {
-      declareFrequent<{ Params: Params }>(api, {
-        method: 'GET',
-        url,
-        schema: { hide: true },
-        ...(path === '/apps/delta' && { config: { sharesPathWith: url.replace('delta', ':app') } }),
-        handle(request) {
-          const { operations } = request
-          if (!operations.caller.rights.isAll) {
-            const { env } = operations.instances.place
-            operations.demand('instances.list', [{ ...toReadSome('services'), env }])
-          }
-          const reader = readerOf()
-          return read(reader, request, reader.viewOf(request))
-        },
-      })
-    }
+    declareFrequent<{ Params: Params }>(api, {
+      method: 'GET',
+      url: path + end,
+      schema: { hide: true },
+      ...(path === '/apps/delta' && { config: { sharesPathWith: `/apps/:app${end}` } }),
+      handle(request) {
+        const { operations } = request
+        if (!operations.caller.rights.isAll) {
+          const { env } = operations.instances.place
+          operations.demand('instances.list', [{ ...toReadSome('services'), env }])
+        }
+        const reader = readerOf()
+        return read(reader, request, reader.viewOf(request))
+      },
+    })
   }
 }
 

@@ -30,7 +30,7 @@ const PORT_MAX = 0xff_ff
 /** `app` is in capitals. Throws `invalid_argument` with the original's words, and `invalid_json`. */
 export function readRegistration(app: string, body: string): Registration {
   const sent = instanceIn(body)
-  const status = nativeStatus(textIn(sent, 'status') ?? 'UP')
+  const status = nativeStatus(textIn(sent, 'status')?.toUpperCase() ?? 'UP')
   const fields = readFields(status ? sent : { ...sent, status: 'UNKNOWN' })
   const hostname = textIn(sent, 'hostName') ?? ''
   const id = idOf(fields, hostname)
@@ -40,7 +40,9 @@ export function readRegistration(app: string, body: string): Registration {
   if (fields.ipAddr === '') throw invalidArgument('Missing ip address')
   if (named === '') throw invalidArgument('Missing appName')
   if (named !== app) throw invalidArgument(`Mismatched appName, expecting ${app} but was ${named}`)
-  if (!objectIn(sent, 'dataCenterInfo')) throw invalidArgument('Missing dataCenterInfo')
+  const center = objectIn(sent, 'dataCenterInfo')
+  if (!center) throw invalidArgument('Missing dataCenterInfo')
+  if (textIn(center, 'name') === undefined) throw invalidArgument('Missing dataCenterInfo Name')
   return {
     id,
     fields,

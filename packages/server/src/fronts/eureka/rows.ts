@@ -37,10 +37,8 @@ export interface Row {
   readonly secureVipAddress: string | undefined
 }
 
-const OWN_CENTER = {
-  '@class': 'com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo',
-  name: 'MyOwn',
-}
+const CENTER_CLASS = 'com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo'
+const AMAZON_CLASS = 'com.netflix.appinfo.AmazonInfo'
 const SECURE = /^(?:https|wss|grpcs)$/i
 const NO_PAIRS = { '@class': 'java.util.Collections$EmptyMap' }
 /** Java's parsers reject half of a character in a key. */
@@ -65,9 +63,9 @@ export function present(row: Row, renewedAtMs?: number): object {
     port: fields.port ?? PORT,
     securePort: fields.securePort ?? SECURE_PORT,
     countryId: fields.countryId ?? 1,
-    dataCenterInfo: center
-      ? { '@class': 'com.netflix.appinfo.AmazonInfo', ...center, metadata: usable(center.metadata) }
-      : OWN_CENTER,
+    dataCenterInfo: center?.metadata
+      ? { '@class': AMAZON_CLASS, name: center.name, metadata: usable(center.metadata) }
+      : { '@class': CENTER_CLASS, name: center?.name ?? 'MyOwn' },
     leaseInfo: {
       renewalIntervalInSecs: lease?.renewalIntervalInSecs ?? RENEWAL_S,
       durationInSecs: lease?.durationInSecs ?? LEASE_S,
@@ -108,7 +106,7 @@ function hostNameOf({ host }: HostAndPort): string {
   return host.includes(':') ? `[${host}]` : host
 }
 
-function usable(pairs: Pairs = {}): Pairs {
+function usable(pairs: Pairs): Pairs {
   if (!Object.keys(pairs).some((key) => UNUSABLE_KEY.test(key))) return pairs
   return Object.fromEntries(Object.entries(pairs).filter(([key]) => !UNUSABLE_KEY.test(key)))
 }

@@ -80,6 +80,14 @@ describe('a registration', () => {
     expect(await statusOf(`PUT ${A}`)).toBe(404)
   })
 
+  test('from Amazon without a public address has no null in its data center', async () => {
+    const metadata = { 'instance-id': 'i-1', 'public-ipv4': null }
+    await register(t, { instanceId: null, dataCenterInfo: { name: 'Amazon', metadata } })
+    const { text } = await t.ask('GET /eureka/apps/ORDERS/i-1')
+    expect(text).toContain('<metadata><instance-id>i-1</instance-id></metadata>')
+    expect(await statusOf('DELETE /eureka/apps/ORDERS/i-1')).toBe(200)
+  })
+
   test('may be XML', async () => {
     const body = `<?xml version="1.0"?><instance><hostName>h&amp;</hostName><app>orders</app>
       <instanceId>a</instanceId><ipAddr>::1</ipAddr><port enabled="true">81</port>

@@ -14,13 +14,14 @@ import {
   statusOverride,
   toWrite,
   toWriteSome,
+  wallMsOf,
   type InstanceKey,
   type InstanceRef,
   type Instances,
   type ShownInstance,
 } from '../../operations/index.ts'
 import type { AnyCase } from '../shared/any-case.ts'
-import { pairsOf, storedFields, timeIn, type Fields } from './fields.ts'
+import { dirtyTimeIn, pairsOf, storedFields, timeIn, type Fields } from './fields.ts'
 import { isReserved, serviceOf, storedId } from './names.ts'
 import { readRegistration } from './registration.ts'
 import { nativeStatus, STATUSES } from './statuses.ts'
@@ -48,19 +49,18 @@ const CHANGES: readonly (readonly ['PUT' | 'DELETE', string, string, Change])[] 
   ['PUT', '/metadata', 'instances.setAnywhere', setMetadata],
 ]
 
-export function addWriteRoutes(api: FastifyInstance, names: AnyCase): void {
-  for (const url of ['/apps/:app', '/apps/:app/']) {
-    declareFrequent<{ Params: Params }>(api, {
-      method: 'POST',
-      url,
-      schema,
-      takes: 'form',
-      handle: (request) => register(request, names),
-    })
-  }
+/** `end` follows each path. */
+export function addWriteRoutes(api: FastifyInstance, end: string, names: AnyCase): void {
+  declareFrequent<{ Params: Params }>(api, {
+    method: 'POST',
+    url: `/apps/:app${end}`,
+    schema,
+    takes: 'form',
+    handle: (request) => register(request, names),
+  })
   declareFrequent<{ Params: Params }>(api, {
     method: 'PUT',
-    url: '/apps/:app/:id',
+    url: `/apps/:app/:id${end}`,
     schema,
     takes: 'bytes',
     handle: (request) => renew(request, names),
@@ -68,7 +68,7 @@ export function addWriteRoutes(api: FastifyInstance, names: AnyCase): void {
   for (const [method, path, operation, change] of CHANGES) {
     api.route<{ Params: Params }>({
       method,
-      url: `/apps/:app/:id${path}`,
+      url: `/apps/:app/:id${path}${end}`,
       schema,
       async handler(request, reply) {
         const { operations, params, url } = request
@@ -115,8 +115,7 @@ function register(request: Request, names: AnyCase): PlainAnswer {
 
 /** Whether a registration was overtaken by a later one. */
 function isOlder({ lastDirtyTimestamp: sent }: Fields, { record }: ShownInstance): boolean {
-  const stored = sent === undefined ? undefined : storedFields(record.content.foreign)
-  return (sent ?? 0) < (stored?.lastDirtyTimestamp ?? -Infinity)
+  return sent !== undefined && sent < (dirtyTimeIn(record.content.foreign) ?? -Infinity)
 }
 
 function renew(request: Request, names: AnyCase): PlainAnswer {
@@ -136,10 +135,12 @@ function renew(request: Request, names: AnyCase): PlainAnswer {
   )
   if (content.persistence || found.homeZone) return NOT_FOUND
   operations.instances.renew(keyOf(found))
-  const fields = storedFields(content.foreign)
-  const stored = fields ? (fields.lastDirtyTimestamp ?? content.clientVersion.at) : -Infinity
-  const isBehind = sent !== undefined && sent > stored
-  return isBehind || fields?.status === 'UNKNOWN' ? NOT_FOUND : OK
+  const { foreign, status, clientVersion } = content
+  if (status === 'down' && storedFields(foreign)?.status === 'UNKNOWN') return NOT_FOUND
+  if (sent === undefined) return OK
+  const stored =
+    dirtyTimeIn(foreign) ?? (storedFields(foreign) ? wallMsOf(clientVersion) : -Infinity)
+  return sent > stored ? NOT_FOUND : OK
 }
 
 /** Ends the override too: a deployment takes an instance out of service, and then restarts it. */

@@ -16,6 +16,8 @@ const LETTERS = 'A-Za-zÀ-ÖØ-öø-ÿ\\u4E00-\\u9FA5'
 const NOT_IN_NAME = new RegExp(`^[^${LETTERS}]|[^${LETTERS}0-9.-]`, 'g')
 const ESCAPED_IN_NAME = /_(?:_|-|\.[0-9a-f]{4})/g
 const NOT_IN_TEXT = /[&<>\r]|[^\t\n -\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu
+/** The one name that differs from JSON. */
+const OVERRIDDEN = 'overriddenstatus'
 const ENTITIES: Readonly<Record<string, string>> = {
   '&': '&amp;',
   '<': '&lt;',
@@ -65,8 +67,6 @@ export function xmlOf(name: string, value: unknown): string {
   }
   return `<${name}${attributes}>${content}</${name}>`
 }
-
-const OVERRIDDEN = 'overriddenstatus'
 
 /** Replaces the characters that XML cannot express. */
 export function xmlText(text: string): string {
