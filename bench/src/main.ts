@@ -20,6 +20,8 @@ import { importScenarios } from './import/index.ts'
 import { instanceScenarios } from './instances/index.ts'
 import { isSelected, type Bench, type Row, type Scenario } from './suite/scenario.ts'
 import { parseOptions, USAGE, type Options } from './options.ts'
+import { consulScenarios } from './peers/consul.ts'
+import { eurekaScenarios } from './peers/eureka.ts'
 import { resourceScenarios } from './resources/index.ts'
 import { sentinelScenarios } from './sentinel/index.ts'
 import { exitClean } from './tools/clean-exit.ts'
@@ -42,6 +44,8 @@ const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   zones: zoneScenarios,
   agent: agentScenarios,
   dns: dnsScenarios,
+  eureka: eurekaScenarios,
+  consul: consulScenarios,
 }
 
 exitClean()

@@ -139,21 +139,27 @@ export interface Contest {
 interface Turns {
   readonly rates: number[]
   readonly cpuUs: number[]
+  /** The shares of the driver's core that were in use. */
+  readonly driver: number[]
 }
 
 /** Warms up all sides, runs them in turn, and returns a row for each contest. Contests may share a rival. */
 export async function compare(bench: Bench, ...contests: readonly Contest[]): Promise<Row[]> {
   const sides = contests.flatMap(({ ours, rivals }) => [ours, ...rivals.map(({ side }) => side)])
-  const turns = new Map(sides.map((side): [Side, Turns] => [side, { rates: [], cpuUs: [] }]))
+  const turns = new Map(
+    sides.map((side): [Side, Turns] => [side, { rates: [], cpuUs: [], driver: [] }]),
+  )
   for (const { run, warmUpSeconds = 1 } of turns.keys()) {
     if (warmUpSeconds > 0) await run(warmUpSeconds)
   }
   for (let round = 0; round < bench.rounds; round += 1) {
-    for (const [side, { rates, cpuUs }] of turns) {
+    for (const [side, { rates, cpuUs, driver }] of turns) {
       const cpu = cpuUse(side.pid)
       const rate = await side.run(bench.seconds)
       rates.push(rate)
-      cpuUs.push((cpu().process * 1e6) / rate)
+      const { process: used, cores } = cpu()
+      cpuUs.push((used * 1e6) / rate)
+      driver.push(cores[DRIVER_CORE] ?? Number.NaN)
       await untilIdle(side.pid)
     }
   }
@@ -162,14 +168,15 @@ export async function compare(bench: Bench, ...contests: readonly Contest[]): Pr
 
 /** Returns the medians of the rates, and of the ratios within each round. */
 function rowOf({ measure, ours, rivals }: Contest, turns: ReadonlyMap<Side, Turns>): Row {
-  const { rates: our = [], cpuUs = [] } = turns.get(ours) ?? {}
+  const { rates: our = [], cpuUs = [], driver = [] } = turns.get(ours) ?? {}
   const results = rivals.map(({ name, target, side }) => {
-    const their = turns.get(side)?.rates ?? []
+    const { rates: their = [], cpuUs: theirCpuUs = [] } = turns.get(side) ?? {}
     const ratios = our.map((rate, round) => rate / (their[round] ?? Number.NaN))
     return {
       name,
       target,
       ratios,
+      cpuUsEach: median(theirCpuUs),
       ratio: median(ratios),
       rate: figureText(perSecond(median(their))),
     }
@@ -183,8 +190,12 @@ function rowOf({ measure, ours, rivals }: Contest, turns: ReadonlyMap<Side, Turn
     ),
     details: {
       cpuUsEach: median(cpuUs),
+      driverCoreBusy: median(driver),
       ...Object.fromEntries(
-        results.map(({ name, ratios }) => [name, ratios.map(numberText).join(' ')]),
+        results.map(({ name, ratios, cpuUsEach }) => [
+          name,
+          `${ratios.map(numberText).join(' ')} at ${numberText(cpuUsEach)} µs of CPU each`,
+        ]),
       ),
     },
   }

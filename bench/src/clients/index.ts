@@ -6,7 +6,6 @@
  */
 
 import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import type * as Sdk from '@rollcall/client'
@@ -28,6 +27,7 @@ import {
 import { startEtcd } from '../tools/etcd.ts'
 import { grpcCall } from '../tools/grpc-call.ts'
 import { runH2load, SHAPES, type Shape } from '../tools/h2load.ts'
+import { residentMiB } from '../tools/resident-memory.ts'
 import { callScenarios } from './calls.ts'
 import { ask, compare, median, underWrk } from './contest.ts'
 import { INSTANCE, jsonCall, registration, sendEach, startNode, TTL_MS } from './node.ts'
@@ -172,8 +172,7 @@ async function memory(bench: Bench): Promise<Row[]> {
   while (sizes.length < bench.rounds) {
     await using node = await startNode(bench.command)
     await sleep(AT_REST_AFTER_MS)
-    const kiB = /^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${node.pid}/status`, 'utf8'))?.[1]
-    sizes.push(Number(kiB) / 1_024)
+    sizes.push(residentMiB(node.pid))
   }
   const details = { least: Math.min(...sizes), most: Math.max(...sizes) }
   const measure = 'resident memory of an empty node'

@@ -2,8 +2,8 @@
  * Requests as real clients send them. The names, values and order of the headers were captured from
  * the SDK, axios 1.23, Go 1.26 and nginx 1.22, which forwarded axios with the usual proxy headers.
  *
- * A request is a template: `{service}`, `{id}` and `{trace}` change with each use. They have a fixed
- * width, so that its length does not.
+ * A request is a template: `{service}`, `{id}`, `{ip}` and `{trace}` change with each use. They have a
+ * fixed width, so that its length does not.
  *
  * @module
  */
@@ -72,18 +72,21 @@ export function requestOf(client: Client, call: Call): Request {
 export function filled(template: string, n: number): string {
   return template
     .replaceAll('{service}', String(n % SERVICES).padStart(3, '0'))
+    .replaceAll('{ip}', () => `10.1.${100 + (Math.floor(n / 100) % 100)}.${100 + (n % 100)}`)
     .replaceAll(/\{(id|trace)\}/g, String(n).padStart(10, '0'))
 }
 
 /** A script for wrk that sends a request for each of `ids`, in turn. */
 export function luaOf({ method, path, headers, body }: Request, { first, count }: Ids): string {
   const lines = [`${method} ${path} HTTP/1.1`, ...headers.map((header) => header.join(': '))]
-  const parts = `${lines.join('\r\n')}\r\n\r\n${body?.text ?? ''}`.split(/\{(service|id|trace)\}/)
+  const parts = `${lines.join('\r\n')}\r\n\r\n${body?.text ?? ''}`.split(
+    /\{(service|id|ip|trace)\}/,
+  )
   return `
 local parts = { ${parts.map((part) => JSON.stringify(part)).join(', ')} }
 local names = { }
-for at = 2, #parts, 2 do names[at] = parts[at] end
 local values = { }
+for at = 2, #parts, 2 do names[at], values[parts[at]] = parts[at], true end
 local sent = 0
 math.randomseed(os.time())
 local trace = math.random(1000000000)
@@ -92,6 +95,7 @@ function request()
   local n = ${first} + sent % ${count}
   values.service = string.format("%03d", n % ${SERVICES})
   values.id = string.format("%010d", n)
+  if values.ip then values.ip = string.format("10.1.%d.%d", 100 + math.floor(n / 100) % 100, 100 + n % 100) end
   values.trace = string.format("%010x", trace + sent)
   for at = 2, #parts, 2 do parts[at] = values[names[at]] end
   return table.concat(parts)

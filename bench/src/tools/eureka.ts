@@ -49,7 +49,8 @@ export async function startEureka(
   const child = started.use(new Child({ program: 'java', args, core }))
   const answers = async (): Promise<true | undefined> => {
     if (child.hasEnded) return true
-    const answer = await fetch(`${url}/eureka/apps`)
+    // Eureka would cache the whole list in this form, and encode it again after each change.
+    const answer = await fetch(`${url}/eureka/vips/none`)
     return (await answer.text()).includes('<applications>') || undefined
   }
   await until('Eureka answers', answers, { withinMs: READY_WITHIN_MS })
