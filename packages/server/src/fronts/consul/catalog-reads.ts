@@ -4,12 +4,15 @@
  * @module
  */
 
+import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import type { Catalog } from '../../operations/index.ts'
 import { answerBlocking, type Reading } from './blocking.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
+
+const CUT_OFF_LOOK_MS = 2_000
 
 /** The rest of the path names a key or a session. */
 export interface Named {
@@ -28,11 +31,27 @@ type ReadOf = (request: PlainRequest<Named>, query: Query) => CatalogRead
 
 /** Returns undefined if the view can be read at once. Without `stale`, it has all answered writes. */
 export function fresh(catalog: Catalog, query: Query): Promise<unknown> | undefined {
-  const isShared = catalog.status().engine === 'etcd'
-  const isStrict = query.has('consistent') || (isShared && !query.has('stale'))
+  const isStrict = needsQuorum(catalog, query)
   if (!isStrict && catalog.readNow()) return catalog.marked.agree()
   const consistency = isStrict ? 'linearizable' : 'view'
   return catalog.readable({ consistency }).then(() => catalog.marked.agree())
+}
+
+function needsQuorum(catalog: Catalog, query: Query): boolean {
+  return query.has('consistent') || (!query.has('stale') && catalog.status().engine === 'etcd')
+}
+
+/** Calls `fail` if the node loses its cluster. Otherwise the holder of a lock would not notice it. */
+function onCutOff(catalog: Catalog, clock: Clock, fail: (error: unknown) => void): () => void {
+  const look = (): void => {
+    cancel = clock.after(CUT_OFF_LOOK_MS, look)
+    if (catalog.readNow()?.staleMs === undefined) return
+    catalog.readable({ consistency: 'linearizable' }).catch(fail)
+  }
+  let cancel = clock.after(CUT_OFF_LOOK_MS, look)
+  return () => {
+    cancel()
+  }
 }
 
 export function declareRead(
@@ -56,10 +75,24 @@ export function declareRead(
       const query = new Query(request)
       const read = readOf(request, query)
       await fresh(catalog, query)
+      const failures: unknown[] = []
       return answerBlocking(reply, options, {
         query,
-        read: () => readingOf(catalog, read, query.index),
-        listen: (wake) => read.listen(wake),
+        read: () => {
+          if (failures.length > 0) throw failures[0]
+          return readingOf(catalog, read, query.index)
+        },
+        listen: (wake) => {
+          const ends = [read.listen(wake)]
+          const fail = (error: unknown): void => {
+            failures.push(error)
+            wake()
+          }
+          if (needsQuorum(catalog, query)) ends.push(onCutOff(catalog, options.clock, fail))
+          return () => {
+            for (const end of ends) end()
+          }
+        },
       })
     },
   })

@@ -128,6 +128,16 @@ test('an index of another catalog does not block for long, nor one from before l
   expect((await list.answer).body).toEqual(['a/y'])
 })
 
+test('a node that is cut off ends the consistent reads that wait, and keeps the stale ones', async () => {
+  await using t = await setUpApp()
+  const strict = await blocked(t, 'kv/l?consistent')
+  await blocked(t, 'kv/l?stale')
+  t.catalog.engine.cutOff()
+  await t.catalog.clock.advance(0)
+  await t.clock.advance(2_000)
+  expect([(await strict.answer).status, t.waiters.count]).toEqual([503, 1])
+})
+
 test('a transaction applies all operations in order, or none', async () => {
   await using t = await setUpApp()
   await put(t, 't/old')
