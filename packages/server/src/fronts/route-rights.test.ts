@@ -244,6 +244,8 @@ test.each(Object.keys(KINDS) as Kind[])(
         'GET /registry/v1/services/{service}',
         'POST /registry/v1/heartbeats',
         'PUT /registry/v1/kv/{key}',
+        'GET /v1/kv/{key}',
+        'PUT /v1/kv/{key}',
         'GET /discovery/fetch',
         'POST /api/renew',
         'PUT /v1/agent/service/register',

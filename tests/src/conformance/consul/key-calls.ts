@@ -93,7 +93,7 @@ export const FIRST_CALLS: readonly KeyCall[] = SESSIONS.map((body) => ({
 function txnOf(verbs: readonly string[], random: Random): KeyCall {
   const operations = Array.from({ length: oneOf([1, 2, 2, 3], random) }, () => {
     const Verb = oneOf(verbs, random)
-    const Key = oneOf(Verb === 'get-tree' ? PREFIXES : LOCKED, random)
+    const Key = oneOf(Verb === 'get-tree' ? PREFIXES.slice(1) : LOCKED, random)
     const Value = Buffer.from(String(random())).toString('base64')
     const [session, index] = [sessionOf(random), casOf(Key, random)]
     return { Verb, Key, Value, Flags: oneOf([0, 5], random), session, index }

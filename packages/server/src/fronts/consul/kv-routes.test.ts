@@ -186,8 +186,13 @@ test('a waiter wakes when the session of the holder expires, and acquires after 
 
 test('nodes with separate catalogs refuse sessions', async () => {
   await using t = await setUpApp()
-  const { status, text } = await t.ask('PUT /v1/session/create')
-  expect([status >= 400, text]).toEqual([true, expect.stringContaining('its own catalog')])
+  const id = await session(t)
+  t.cluster.hidesOthers = false
+  const body = [{ KV: { Verb: 'lock', Key: 'l', Session: id } }]
+  for (const path of ['session/create', `kv/l?acquire=${id}`, 'txn']) {
+    const { status, text } = await t.ask(`PUT /v1/${path}`, { body })
+    expect([status >= 400, text]).toEqual([true, expect.stringContaining('its own catalog')])
+  }
 })
 
 test('a session belongs to its principal, and lists hide the keys that it may not read', async () => {

@@ -9,6 +9,7 @@ import type { FastifyInstance } from 'fastify'
 import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
 import { oncePerRights, type Catalog, type KeyStep } from '../../operations/index.ts'
+import { checkShared } from '../shared/separate-catalogs.ts'
 import { indexedAnswer, indexHeaders, textAnswer } from './answers.ts'
 import { declareRead, type CatalogRead, type Named } from './catalog-reads.ts'
 import { keyJson, missingKey, NO, NO_BYTES, unsignedOf, YES } from './kv-shapes.ts'
@@ -136,6 +137,7 @@ async function put(request: PlainRequest<Named>): Promise<PlainAnswer> {
   }
   const session = query.text(condition)
   if (session === '') return textAnswer(500, 'missing session')
+  if (condition === 'acquire') checkShared(request.operations)
   return tried(catalog, { kind: condition, key, value, flags, session })
 }
 

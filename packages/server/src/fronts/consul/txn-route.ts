@@ -10,6 +10,7 @@ import { sendPlain, type PlainAnswer, type PlainRequest } from '../../http/frequ
 import { isWriteStep, type KeyStep, type StepFailure } from '../../operations/index.ts'
 import { bytesOf } from '../shared/base64.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
+import { checkShared } from '../shared/separate-catalogs.ts'
 import { unsupported } from './answers.ts'
 import { fresh } from './catalog-reads.ts'
 import { Fields, jsonIn } from './fields.ts'
@@ -18,6 +19,7 @@ import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
 
 const SHOWN_MAX_LENGTH = 64
+const READ_FIELDS = ',"Index":0,"LastContact":0,"KnownLeader":true,"ConsistencyLevel":""'
 const OTHER_KINDS = ['Node', 'Service', 'Check', 'Session', 'Intention']
 
 export function addTxnRoute(api: FastifyInstance, { limits }: ConsulOptions): void {
@@ -33,6 +35,7 @@ async function run(request: PlainRequest): Promise<PlainAnswer> {
     throw invalidArgument('Failed to parse body: send a list of operations.')
   }
   const steps = operations.map((one, at) => stepOf(new Fields(one, `[${at}]`)))
+  if (steps.some(({ kind }) => kind === 'acquire')) checkShared(request.operations)
   const isRead = !steps.some(isWriteStep)
   if (isRead) await fresh(catalog, query)
   const { failures, results } = await catalog.marked.apply(steps)
@@ -47,7 +50,7 @@ async function run(request: PlainRequest): Promise<PlainAnswer> {
       : `"Results":[${entries.join(',')}],"Errors":null`
   const leader = isRead && { 'x-consul-knownleader': 'true', 'x-consul-lastcontact': 0 }
   const headers = { 'content-type': JSON_TYPE, ...leader }
-  return { status: errors.length > 0 ? 409 : 200, headers, body: `{${outcome}}` }
+  return { status: errors.length > 0 ? 409 : 200, headers, body: `{${outcome}${isRead ? READ_FIELDS : ''}}` }
 }
 
 /** A number would round flags of 64 bits. The pattern cannot match inside a string of JSON. */

@@ -18,16 +18,24 @@ export function areSeparate({ cluster, catalog }: CatalogOfCluster): boolean {
   return cluster.hasOthers && catalog.status().engine !== 'etcd'
 }
 
+const LOCK_HARM = 'grant the same lock or elect different leaders'
+
 /** Rejects requests that only make sense if all nodes have the same catalog. */
-export const mustShareCatalog = mustShare('grant the same lock or elect different leaders')
+export const mustShareCatalog = mustShare(LOCK_HARM)
 
 /** The same for writes of Sentinel's rules. */
 export const mustShareRules = mustShare('send different rules to the machines of one application')
 
-function mustShare(harm: string): preHandlerHookHandler {
+/** The check of `mustShareCatalog`, for a route that grants a lock only with some of its requests. */
+export function checkShared(operations: CatalogOfCluster, harm: string = LOCK_HARM): void {
+  if (!areSeparate(operations)) return
   const message = `Each node of this cluster has its own catalog, so two nodes could ${harm}. Start the nodes with --raft and --join to share one catalog.`
+  throw refusal('catalog_not_shared', message)
+}
+
+function mustShare(harm: string): preHandlerHookHandler {
   return ({ operations }, _reply, done) => {
-    if (areSeparate(operations)) throw refusal('catalog_not_shared', message)
+    checkShared(operations, harm)
     done()
   }
 }
