@@ -65,7 +65,9 @@ export function writeOf(random: Random): KeyCall {
       remove(() => (value < '0.3' ? `${prefix}?recurse` : key)),
       remove((known) => `${key}?cas=${index(known)}`),
       { line: () => 'PUT /v1/session/create', body: () => created },
-      { line: (known) => `PUT /v1/session/${value < '0.6' ? 'destroy' : 'renew'}/${session(known)}` },
+      {
+        line: (known) => `PUT /v1/session/${value < '0.6' ? 'destroy' : 'renew'}/${session(known)}`,
+      },
       ...Array.from({ length: 4 }, () => txnOf([...WRITE_VERBS, ...READ_VERBS], random)),
     ],
     random,

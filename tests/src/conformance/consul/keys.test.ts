@@ -138,7 +138,11 @@ test('both delay a lock after the end of its session, and not after a release', 
     const create = async () => String(((await ask('PUT /v1/session/create')).body as Json)['ID'])
     const [a, b] = [await create(), await create()]
     const lock = async (query: string) => (await ask(`PUT /v1/kv/delayed?${query}`)).body
-    const taken = [await lock(`acquire=${b}`), await lock(`release=${b}`), await lock(`acquire=${a}`)]
+    const taken = [
+      await lock(`acquire=${b}`),
+      await lock(`release=${b}`),
+      await lock(`acquire=${a}`),
+    ]
     const { index } = await ask('GET /v1/kv/delayed')
     const woken = ask(`GET /v1/kv/delayed?index=${index}`)
     await ask(`PUT /v1/session/destroy/${a}`)

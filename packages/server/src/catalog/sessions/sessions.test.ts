@@ -101,7 +101,13 @@ test('the next node releases the keys of a session that has ended while no node 
   expect(node.catalog.marked.list('')).toMatchObject([{ flags: '7', holder: undefined, value }])
   expect(await acquire(node.catalog, 'kept', next)).toBe('delayed')
   await t.clock.advance(1)
-  expect(await stored(t)).toEqual(['k/kept', 'm/f/kept', 'm/h/kept', `u/${next}`, `u/${next}/alive`])
+  expect(await stored(t)).toEqual([
+    'k/kept',
+    'm/f/kept',
+    'm/h/kept',
+    `u/${next}`,
+    `u/${next}/alive`,
+  ])
   expect(await acquire(node.catalog, 'kept', next)).toBe('acquired')
 })
 

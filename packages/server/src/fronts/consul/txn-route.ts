@@ -50,7 +50,11 @@ async function run(request: PlainRequest): Promise<PlainAnswer> {
       : `"Results":[${entries.join(',')}],"Errors":null`
   const leader = isRead && { 'x-consul-knownleader': 'true', 'x-consul-lastcontact': 0 }
   const headers = { 'content-type': JSON_TYPE, ...leader }
-  return { status: errors.length > 0 ? 409 : 200, headers, body: `{${outcome}${isRead ? READ_FIELDS : ''}}` }
+  return {
+    status: errors.length > 0 ? 409 : 200,
+    headers,
+    body: `{${outcome}${isRead ? READ_FIELDS : ''}}`,
+  }
 }
 
 /** A number would round flags of 64 bits. The pattern cannot match inside a string of JSON. */
