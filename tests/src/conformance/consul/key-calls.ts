@@ -103,16 +103,18 @@ function txnOf(verbs: readonly string[], random: Random): KeyCall {
   // A key that is deleted and written again keeps its CreateIndex, so deletes come last.
   const isDelete = ({ Verb }: { Verb: string }): number => Number(Verb.startsWith('delete'))
   operations.sort((left, right) => isDelete(left) - isDelete(right))
+  // Consul 1.7.3 can crash after a transaction that mixes delete-tree with other operations.
   const hasTree = verbs.includes('set') && random() < 0.1
-  const last = hasTree ? [{ KV: { Verb: 'delete-tree', Key: oneOf(PREFIXES, random) } }] : []
+  if (hasTree) {
+    const KV = { Verb: 'delete-tree', Key: oneOf(PREFIXES, random) }
+    return { line: () => 'PUT /v1/txn', body: () => [{ KV }] }
+  }
   return {
     line: () => 'PUT /v1/txn',
-    body: (known) => [
-      ...operations.map(({ session, index, ...fields }) => ({
+    body: (known) =>
+      operations.map(({ session, index, ...fields }) => ({
         KV: { ...fields, Session: session(known), Index: index(known) },
       })),
-      ...last,
-    ],
     sets: operations.filter(({ Verb }) => Verb === 'set' || Verb === 'cas').map(({ Key }) => Key),
   }
 }

@@ -58,7 +58,7 @@ class Client implements Known {
   comparable({ status, body }: Answer): unknown {
     const text = JSON.stringify(body)
       .replaceAll(UUID, (id) => `session ${this.sessions.indexOf(id)}`)
-      .replaceAll(/modify index \d+ != \d+/g, '')
+      .replaceAll(/modify index (?:\d+|of this transaction) != \d+/g, '')
     const value: unknown = JSON.parse(text, (name, inner: unknown) => {
       if (name === 'CreateIndex' || name === 'ModifyIndex') return this.#writeOf(inner)
       if (name === 'Node') return ''
@@ -88,18 +88,18 @@ test(`answers seeded calls for keys, transactions and sessions as Consul does (S
   for (const call of [...FIRST_CALLS, ...Array.from({ length: WRITES }, () => writeOf(random))]) {
     story.push(lineOf(call))
     const [expected, actual] = await Promise.all([theirs.write(call), ours.write(call)])
-    expect(actual, story.slice(-8).join('\n')).toEqual(expected)
+    expect(actual, `${story.slice(-8).join('\n')}\n`).toEqual(expected)
     held += Number(JSON.stringify(actual).includes('"Session"'))
     for (let at = 0; at < READS_PER_WRITE && story.length > FIRST_CALLS.length; at += 1) {
       const read = readOf(random)
       const [their, our] = await Promise.all([theirs.send(read), ours.send(read)])
       const line = lineOf(read)
       const told = [...story.slice(-8), line].join('\n')
-      expect(ours.comparable(our), told).toEqual(theirs.comparable(their))
+      expect(ours.comparable(our), `After ${told}`).toEqual(theirs.comparable(their))
       if (!line.startsWith('GET')) continue
       const before = earlier.get(line) ?? { index: 0, body: undefined }
       const hasChanged = !isDeepStrictEqual(before.body, our.body)
-      expect(our.index, told).toBeGreaterThanOrEqual(before.index + Number(hasChanged))
+      expect(our.index, `After ${told}`).toBeGreaterThanOrEqual(before.index + Number(hasChanged))
       earlier.set(line, our)
     }
   }

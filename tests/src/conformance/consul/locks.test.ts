@@ -4,6 +4,7 @@
  * @module
  */
 
+import { systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { MemberNodes } from '../../support/member-nodes.ts'
@@ -35,9 +36,9 @@ test('a lock has one holder and a prefix one index, also after a node was killed
     for (const ask of asks) expect((await ask('GET /v1/kv/lock')).body).toMatchObject([holder])
     await Promise.all(ids.map((id) => second(`PUT /v1/session/destroy/${id}`)))
   }
-  const puts = Array.from({ length: 90 }, (_, at) => {
+  const puts = Array.from({ length: 90 }, async (_, at) => {
     const KV = { Verb: 'set', Key: 'hot', Flags: at }
-    return asks[at % asks.length]?.('PUT /v1/txn', [{ KV }]).then(({ status }) => status)
+    return (await asks[at % asks.length]?.('PUT /v1/txn', [{ KV }]))?.status
   })
   expect(new Set(await Promise.all(puts))).toEqual(new Set([200]))
 
@@ -45,14 +46,14 @@ test('a lock has one holder and a prefix one index, also after a node was killed
   const holder = await sessionAt(third, { TTL: '10s' })
   await third(`PUT /v1/kv/lock?acquire=${holder}`)
   const [held, listed] = [await third('GET /v1/kv/lock'), await third(list)]
-  const renewedMs = performance.now()
+  const renewedMs = systemClock.monotonicMs()
   expect((await first(`PUT /v1/session/renew/${holder}`)).status).toBe(200)
   await nodes.server('n3').kill9()
   const isDeleted = async () => (await first('DELETE /v1/kv/config/n1')).body === true || undefined
   await until('the others accept a delete', isDeleted)
   const released = await second(`GET /v1/kv/lock?index=${held.index}&wait=1m`)
   expect(released.body).toEqual([expect.not.objectContaining({ Session: holder })])
-  expect(performance.now() - renewedMs).toBeGreaterThan(20_000)
+  expect(systemClock.monotonicMs() - renewedMs).toBeGreaterThan(20_000)
 
   await nodes.start('n3')
   const isServed = async () => (await third(list)).status === 200 || undefined

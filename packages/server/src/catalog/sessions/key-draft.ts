@@ -33,7 +33,7 @@ export interface StepFailure {
   /** The index of the step. */
   readonly at: number
   readonly reason: 'missing' | 'exists' | 'changed' | 'holder' | 'delayed' | 'session'
-  /** The key as the step found it. */
+  /** The key as the step found it. Its revisions are below 0 if an earlier step has written it. */
   readonly found: MarkedKey | undefined
 }
 
@@ -121,8 +121,9 @@ export class KeyDraft {
       case 'get':
       case 'checkRevision':
       case 'checkHolder':
-        return found ? this.#check(step, found) : 'missing'
+        break
     }
+    return found ? this.#check(step, found) : 'missing'
   }
 
   #check(step: KeyStep, found: MarkedKey): Outcome {

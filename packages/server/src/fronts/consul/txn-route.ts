@@ -119,7 +119,7 @@ function whatOf({ reason, found }: StepFailure, step: KeyStep | undefined): stri
       return `failed to unlock key ${key}, lock isn't held, or is held by another session`
     case 'checkRevision':
       if (!found) return `failed to check index, key ${key} doesn't exist`
-      return `failed index check for key ${key}, current modify index ${found.modRevision} != ${step.revision}`
+      return `failed index check for key ${key}, current modify index ${found.modRevision < 0 ? 'of this transaction' : found.modRevision} != ${step.revision}`
     case 'checkHolder':
       if (!found) return `failed to check session, key ${key} doesn't exist`
       return `failed session check for key ${key}, current session "${found.holder ?? ''}" != ${session}`
@@ -128,6 +128,7 @@ function whatOf({ reason, found }: StepFailure, step: KeyStep | undefined): stri
     case 'list':
     case 'deletePrefix':
     case undefined:
-      return found ? `key ${key} exists` : `key ${key} doesn't exist`
+      break
   }
+  return found ? `key ${key} exists` : `key ${key} doesn't exist`
 }
