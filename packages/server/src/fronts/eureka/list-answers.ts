@@ -1,14 +1,17 @@
 /**
  * Caches the answers with lists. An answer consists of runs of about a hundred instances, and after a
- * change only the runs with other instances are encoded and compressed again.
+ * change only the runs with other instances are encoded and compressed again. Other requests are
+ * answered between the runs.
  *
  * @module
  */
 
 import type { IncomingHttpHeaders } from 'node:http'
 import { limitExceeded } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
+import { Slices } from '../../operations/index.ts'
 import { acceptsGzip, VARY } from '../shared/gzip.ts'
 import { formatFor, type Format, type Frame } from './formats.ts'
 import { crcOf, GZIP_HEADER, gzipTrailer, pieceOf, type Piece } from './pieces.ts'
@@ -21,8 +24,10 @@ export interface List {
   readonly state: number
   /** Returns the rows, with those of one application next to each other. */
   rows(): readonly Row[]
+  /** Called right after `rows`, since the directory may change while they are encoded. */
+  hash?(rows: readonly Row[]): string
   /** `crc` changes with the content. */
-  frame(format: Format, content: { readonly rows: readonly Row[]; readonly crc: number }): Frame
+  frame(format: Format, content: { readonly hash: string; readonly crc: number }): Frame
 }
 
 interface Run extends Piece {
@@ -39,6 +44,15 @@ interface Cached {
   readonly runs: ReadonlyMap<number | undefined, Run>
 }
 
+/** An answer that is being encoded. */
+interface Making {
+  readonly answer: Promise<PlainAnswer>
+  readonly state: number
+  /** Requests that came after a further change share the next encoding. */
+  next?: Promise<PlainAnswer>
+  latest: List
+}
+
 /** About 200 MB as plain text. */
 const ROWS_MAX = 200_000
 const CACHE_MAX_BYTES = 256 * 1_024 * 1_024
@@ -51,17 +65,35 @@ export class ListAnswers {
     maxSize: CACHE_MAX_BYTES,
     sizeCalculation: ({ answer }, id) => ENTRY_BYTES + 2 * id.length + answer.body.length,
   })
+  readonly #making = new Map<string, Making>()
+  readonly #clock: Clock
 
-  /** Throws `limit_exceeded`. */
-  get(list: List, headers: IncomingHttpHeaders): PlainAnswer {
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  /** Rejects with `limit_exceeded`. */
+  get(list: List, headers: IncomingHttpHeaders): PlainAnswer | Promise<PlainAnswer> {
     const format = formatFor(headers)
     const isGzip = acceptsGzip({ headers })
     const id = `${format.type} ${isGzip} ${list.id}`
     const before = this.#cache.get(id)
     if (before?.state === list.state) return before.answer
-    const made = encode(list, { format, isGzip, before })
-    this.#cache.set(id, made)
-    return made.answer
+    const making = this.#making.get(id)
+    if (making?.state === list.state) return making.answer
+    if (making) {
+      making.latest = list
+      const again = () => this.get(making.latest, headers)
+      return (making.next ??= making.answer.then(again, again))
+    }
+    const answer = encode(list, { format, isGzip, before, slices: new Slices(this.#clock) })
+      .then((made) => {
+        this.#cache.set(id, made)
+        return made.answer
+      })
+      .finally(() => this.#making.delete(id))
+    this.#making.set(id, { answer, state: list.state, latest: list })
+    return answer
   }
 }
 
@@ -69,15 +101,17 @@ interface Encoding {
   readonly format: Format
   readonly isGzip: boolean
   readonly before: Cached | undefined
+  readonly slices: Slices
 }
 
-function encode(list: List, encoding: Encoding): Cached {
+async function encode(list: List, encoding: Encoding): Promise<Cached> {
   const { format, isGzip } = encoding
   const rows = list.rows()
   if (rows.length > ROWS_MAX)
     throw limitExceeded('instances in a list of Eureka', ROWS_MAX, rows.length)
-  const runs = runsOf(rows, encoding)
-  const [start, end] = list.frame(format, { rows, crc: crcOf(runs) })
+  const hash = list.hash?.(rows) ?? ''
+  const runs = await runsOf(rows, encoding)
+  const [start, end] = list.frame(format, { hash, crc: crcOf(runs) })
   const head = pieceOf(start, isGzip)
   const pieces = [head, ...runs, pieceOf((runs.length > 0 ? format.endOfApp : '') + end, isGzip)]
   const parts = pieces.map(({ bytes }) => bytes)
@@ -98,7 +132,8 @@ function encode(list: List, encoding: Encoding): Cached {
 }
 
 /** The rows themselves decide where a run starts, so a new or missing row does not move later runs. */
-function runsOf(rows: readonly Row[], { format, isGzip, before }: Encoding): Run[] {
+async function runsOf(rows: readonly Row[], encoding: Encoding): Promise<Run[]> {
+  const { format, isGzip, before, slices } = encoding
   const runs: Run[] = []
   for (let from = 0, to = 1; from < rows.length; from = to, to += 1) {
     while (to - from < RUN_MAX && !startsRun(rows[to])) to += 1
@@ -109,6 +144,7 @@ function runsOf(rows: readonly Row[], { format, isGzip, before }: Encoding): Run
     else {
       const serials = own.map(({ serial }) => serial)
       runs.push({ ...pieceOf(textOf(own, after, format), isGzip), after, serials })
+      if (slices.isOver(own.length)) await slices.pause()
     }
   }
   return runs

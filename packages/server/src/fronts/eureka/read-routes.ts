@@ -19,7 +19,8 @@ import { NOT_FOUND } from './write-routes.ts'
 
 type Params = { readonly app: string; readonly id: string; readonly vip: string }
 type Request = PlainRequest<{ Params: Params }>
-type Read = (reader: Reader, request: Request, view: View) => PlainAnswer
+type Answer = PlainAnswer | Promise<PlainAnswer>
+type Read = (reader: Reader, request: Request, view: View) => Answer
 
 /** What a caller sees. */
 interface View {
@@ -68,7 +69,7 @@ export function addReadRoutes(api: FastifyInstance, end: string, readerOf: () =>
 export class Reader implements Disposable {
   readonly #options: DirectoryOptions
   readonly #directory: Directory
-  readonly #answers = new ListAnswers()
+  readonly #answers: ListAnswers
   /** The time of the last delta by address, while the node is cut off. */
   readonly #deltaAtMs = new LRUCache<string, number>({
     maxSize: RECONCILERS_MAX,
@@ -78,6 +79,7 @@ export class Reader implements Disposable {
   constructor(options: DirectoryOptions) {
     this.#options = options
     this.#directory = new Directory(options)
+    this.#answers = new ListAnswers(options.clock)
   }
 
   /** Also brings the directory up to date. */
@@ -101,20 +103,21 @@ export class Reader implements Disposable {
     }
   }
 
-  all(request: Request, view: View): PlainAnswer {
+  all(request: Request, view: View): Answer {
     this.#mustBeComplete(request)
     const { apps, state } = this.#directory
     const list: List = {
       id: `${view.id} apps`,
       state,
       rows: () => rowsOf(apps.values(), view.sees),
-      frame: (format) => format.list(1, this.#hashFor(view)),
+      hash: () => this.#hashFor(view),
+      frame: (format, { hash }) => format.list(1, hash),
     }
     return this.#answers.get(list, request.headers)
   }
 
   /** An incomplete node answers too, since a client removes only the instances that a delta names. */
-  delta({ headers, operations }: Request, view: View): PlainAnswer {
+  delta({ headers, operations }: Request, view: View): Answer {
     const { instances, clock } = this.#options
     if (instances.gapToPeers)
       this.#deltaAtMs.set(operations.caller.address ?? '', clock.monotonicMs())
@@ -122,13 +125,14 @@ export class Reader implements Disposable {
       id: `${view.id} delta`,
       state: this.#directory.deltaState,
       rows: () => this.#directory.recentRows().filter(view.sees),
+      hash: () => this.#hashFor(view),
       // Some clients skip a delta with the version of their last one, which may be from another node.
-      frame: (format, { crc }) => format.list(crc, this.#hashFor(view)),
+      frame: (format, { crc, hash }) => format.list(crc, hash),
     }
     return this.#answers.get(list, headers)
   }
 
-  app(request: Request, view: View): PlainAnswer {
+  app(request: Request, view: View): Answer {
     this.#mustBeComplete(request)
     const name = request.params.app.toUpperCase()
     const app = this.#directory.apps.get(name)
@@ -143,7 +147,7 @@ export class Reader implements Disposable {
   }
 
   /** The instances of other protocols have their service as the vip, in any case. */
-  vip(request: Request, view: View, field: 'vipAddress' | 'secureVipAddress'): PlainAnswer {
+  vip(request: Request, view: View, field: 'vipAddress' | 'secureVipAddress'): Answer {
     this.#mustBeComplete(request)
     const { vip } = request.params
     const { apps, state } = this.#directory
@@ -158,11 +162,9 @@ export class Reader implements Disposable {
         const some = [...apps.values()].filter((app) => app === named || app.vips.has(vip))
         return rowsOf(some, (row) => fits(row) && view.sees(row))
       },
-      frame: (format, { rows }) =>
-        format.list(
-          -1,
-          hashOf(STATUSES.map((one) => rows.filter(({ status }) => status === one).length)),
-        ),
+      hash: (rows) =>
+        hashOf(STATUSES.map((one) => rows.filter(({ status }) => status === one).length)),
+      frame: (format, { hash }) => format.list(-1, hash),
     }
     return this.#answers.get(list, request.headers)
   }

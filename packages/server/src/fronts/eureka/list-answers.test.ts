@@ -1,0 +1,42 @@
+import { FakeClock } from '@rollcall/runtime/testing'
+import { expect, test, vi } from 'vitest'
+import { setUpApp } from '../../testing/index.ts'
+import { AnyCase } from '../shared/any-case.ts'
+import { Directory } from './directory.ts'
+import { ListAnswers, type List } from './list-answers.ts'
+
+test('a long list lets other work run, and has the state of its request or a later one', async () => {
+  await using t = await setUpApp()
+  t.registerMany(1_000, 'i')
+  using names = new AnyCase(t.plane)
+  using directory = new Directory({ instances: t.plane, names, clock: t.clock })
+  const clock = new FakeClock()
+  let nowMs = 0
+  vi.spyOn(clock, 'monotonicMs').mockImplementation(() => (nowMs += 100))
+  const answers = new ListAnswers(clock)
+  const rowsNow = () => [...directory.apps.values()].flatMap(({ rows }) => [...rows.values()])
+  const rows = vi.fn<List['rows']>(rowsNow)
+  const read = async (): Promise<string> => {
+    directory.update()
+    const list: List = {
+      id: 'apps',
+      state: directory.state,
+      rows,
+      hash: () => `UP_${rowsNow().length}_`,
+      frame: (format, { hash }) => format.list(1, hash),
+    }
+    const text = String((await answers.get(list, { accept: 'application/json' })).body)
+    return `${/UP_\d+_/.exec(text)?.[0]} ${text.split('"instanceId"').length - 1}`
+  }
+  const reads = [read(), read()]
+  expect(clock.pending).toBe(1)
+  for (const id of ['i0', 'i1']) {
+    t.plane.cancel(t.ref({ id }))
+    reads.push(read())
+  }
+  await clock.advance(0)
+  const [before, after] = ['UP_1000_ 1000', 'UP_998_ 998']
+  expect(await Promise.all(reads)).toEqual([before, before, after, after])
+  expect(await read()).toBe(after)
+  expect(rows).toHaveBeenCalledTimes(2)
+})
