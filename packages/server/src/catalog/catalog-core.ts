@@ -69,6 +69,7 @@ export class CatalogCore {
   /** Why clients must not read the view, although it exists. */
   refusal: string | undefined
   #newest = 0
+  #isShared: boolean | undefined
 
   constructor(options: CatalogOptions) {
     this.options = options
@@ -118,6 +119,11 @@ export class CatalogCore {
     const end = await this.waiters.wait(revision, waitMs)
     if (end !== 'reached') this.options.metrics.behind()
     return end !== 'reached'
+  }
+
+  /** See `Catalog.isShared`. */
+  get isShared(): boolean {
+    return (this.#isShared ??= this.options.engine.status().cluster !== undefined)
   }
 
   /** See `Catalog.readNow`. */

@@ -194,6 +194,11 @@ export class Catalog implements Actor {
     return this.#core.readable(query)
   }
 
+  /** Whether other nodes use the same engine. Unlike `status`, it does not look at the disk. */
+  get isShared(): boolean {
+    return this.#core.isShared
+  }
+
   status(): CatalogStatus {
     const { view, freshness, newestRevision, options } = this.#core
     const { name, sizeBytes, quotaBytes, cluster } = options.engine.status()

@@ -31,7 +31,7 @@ export class Horizon {
     const { view, tables, options, freshness } = this.#core
     if (tables.marks.horizon >= view.feed.deleted.floor) return undefined
     if (this.#moving) return this.#moving
-    if (!options.engine.status().cluster || freshness.staleMs() !== undefined) return undefined
+    if (!this.#core.isShared || freshness.staleMs() !== undefined) return undefined
     if (options.clock.monotonicMs() < this.#retryAtMs) return undefined
     this.#moving = this.#moveInTime().finally(() => {
       this.#moving = undefined

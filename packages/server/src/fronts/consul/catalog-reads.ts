@@ -38,7 +38,7 @@ export function fresh(catalog: Catalog, query: Query): Promise<unknown> | undefi
 }
 
 function needsQuorum(catalog: Catalog, query: Query): boolean {
-  return query.has('consistent') || (!query.has('stale') && catalog.status().engine === 'etcd')
+  return query.has('consistent') || (!query.has('stale') && catalog.isShared)
 }
 
 /** Calls `fail` if the node loses its cluster. Otherwise the holder of a lock would not notice it. */

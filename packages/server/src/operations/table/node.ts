@@ -6,7 +6,7 @@
 
 import type { Area, CatalogPart } from '@rollcall/protocol'
 import type { Catalog } from '../../catalog/index.ts'
-import { area, OPEN, type Rules, type Scope } from '../rules.ts'
+import { area, FACT, OPEN, type Rules, type Scope } from '../rules.ts'
 
 const { reads } = area('operator')
 const nothing = (): [] => []
@@ -22,6 +22,7 @@ const AREAS_OF: Readonly<Record<CatalogPart, readonly Area[]>> = {
 export const catalogState = {
   readNow: OPEN,
   readable: OPEN,
+  isShared: FACT,
   // Sizes are 0 for a caller who may not read all that they count.
   status: reads(nothing, ({ planes, may }) => {
     const status = planes.catalog.status()
