@@ -104,13 +104,15 @@ test('a read blocks until its own keys change, also by a delete of an older key'
   expect((await missing.answer).status).toBe(404)
 })
 
-test('an empty list does not block once anything was written, which Spring needs', async () => {
+test('an empty list ends its wait at a write in its first folder, which Spring needs', async () => {
   await using t = await setUpApp()
   await put(t, 'config/application/a')
-  const first = indexOf(await t.ask('GET /v1/kv/config/orders/?recurse'))
+  const { index, answer } = await blocked(t, 'kv/config/orders/?recurse')
   await put(t, 'config/application/a', 'new')
-  const again = await t.ask(`GET /v1/kv/config/orders/?recurse&wait=55s&index=${first}`)
-  expect([again.status, indexOf(again) > first]).toEqual([404, true])
+  expect((await answer).status).toBe(404)
+  // Spring goes on with its first index.
+  const again = await t.ask(`GET /v1/kv/config/orders/?recurse&wait=55s&index=${index}`)
+  expect([again.status, indexOf(again) > index]).toEqual([404, true])
 })
 
 test('an index of another catalog does not block for long, nor one from before lost changes', async () => {

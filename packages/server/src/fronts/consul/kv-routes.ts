@@ -105,7 +105,12 @@ function listRead(
       if (isLast && (answer.body?.length ?? 0) <= SHARED_MAX_LENGTH) last.answer = answer
       return answer
     },
-    listen: (wake) => listenBelow(catalog, prefix, wake),
+    listen: (wake) => {
+      // An empty list has the index of the catalog. As in Consul, a write nearby ends its wait.
+      const mayBeEmpty = last.name !== nameNow() || last.index === catalog.readNow()?.revision
+      const folder = prefix.slice(0, prefix.indexOf('/') + 1) || prefix
+      return listenBelow(catalog, mayBeEmpty ? folder : prefix, wake)
+    },
   }
 }
 
