@@ -7,7 +7,7 @@
 import type { Child } from '@rollcall/runtime/testing'
 import { findProgram } from '../../../../bench/src/tools/conda.ts'
 import { inManual, startHaproxy } from '../steps.ts'
-import { NODES, TOKEN, type Host, type Site } from './site.ts'
+import { IS_SPRING_5, NODES, TOKEN, type Host, type Site } from './site.ts'
 
 /** Far longer than a value of Consul's metadata. The tests ask for its last host. */
 const LONG_RULE = Array.from(
@@ -66,13 +66,17 @@ export async function startOrders(site: Site, host: Host): Promise<Child> {
   })
 }
 
-/** Consul's client with a token and heartbeats. It knows the nodes by one name. */
-export function startStock(site: Site): Promise<Child> {
+/**
+ * Consul's client with a token and heartbeats. It knows the nodes by one name, except in version
+ * 5.1, which stays with the first address of a name.
+ */
+export async function startStock(site: Site): Promise<Child> {
+  if (IS_SPRING_5) await startBalancer(site, 'stock-1')
+  const byName = { 'spring.cloud.consul.host': 'registry', 'spring.cloud.consul.port': '7070' }
   return site.startSpring('stock-1', 'consul', {
     'spring.application.name': 'stock',
     'spring.config.import': 'consul:',
-    'spring.cloud.consul.host': 'registry',
-    'spring.cloud.consul.port': '7070',
+    ...(IS_SPRING_5 ? {} : byName),
     'spring.cloud.consul.config.acl-token': TOKEN,
     'spring.cloud.consul.discovery.acl-token': TOKEN,
     'spring.cloud.consul.discovery.heartbeat.enabled': 'true',

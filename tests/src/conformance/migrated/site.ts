@@ -25,10 +25,11 @@ export type Host = (typeof HOSTS)[number]
 /** That of the applications. It may write services and keys, and no more. */
 export const TOKEN = 'the-token-of-the-shop'
 
+export const IS_SPRING_5 = process.env['SPRING_CLOUD'] === '5'
+
 const ROOT_TOKEN = 'the-token-of-root'
 const SECRETS = { ROLLCALL_TOKEN: ROOT_TOKEN, ROLLCALL_CLUSTER_SECRET: 'the-secret-of-three-nodes' }
 const JVM = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx128m']
-const SPRING = process.env['SPRING_CLOUD'] === '5' ? ',spring-5' : ''
 
 const accessFor = (addresses: readonly string[]): string => `
 principals:
@@ -109,7 +110,7 @@ export class Site implements AsyncDisposable {
     properties: Readonly<Record<string, string>>,
   ): Promise<Child> {
     const classPath = await buildJava(join(import.meta.dirname, 'spring'), [
-      `-P${registry}${SPRING}`,
+      `-P${registry}${IS_SPRING_5 ? ',spring-5' : ''}`,
     ])
     const all = { 'management.endpoints.web.exposure.include': 'health,prometheus', ...properties }
     const args = Object.entries(all).map(([name, value]) => `--${name}=${value}`)
