@@ -147,6 +147,21 @@ describe.each([
     expect(t.stored()).toEqual([`orders-8080:${B} starting`])
   })
 
+  test('a refused replica cannot deregister or drain the first', async () => {
+    await behind.register(spring(A, TTL))
+    await behind.put(PASS)
+    await behind.register(spring(B, TTL))
+    await t.pass(2_000)
+    const drain = 'agent/service/maintenance/orders-8080?enable=true'
+    expect(await behind.deregister()).toEqual({ status: 400, text: WAY_OUT })
+    expect(await behind.put(drain)).toEqual({ status: 400, text: WAY_OUT })
+    expect((await behind.put(PASS)).status).toBe(200)
+    expect(t.stored()).toEqual([`orders-8080:${A} up`])
+    await t.pass(32_000)
+    await behind.deregister()
+    expect(t.stored()).toEqual([])
+  })
+
   test('unique ids work', async () => {
     await behind.register(spring(A, { ...TTL, ID: 'a' }))
     await behind.register(spring(B, { ...TTL, ID: 'b' }))

@@ -6,7 +6,7 @@
  */
 
 import { isIP } from 'node:net'
-import { escapeName, RegistryError } from '@rollcall/protocol'
+import { escapeName } from '@rollcall/protocol'
 import { digestOf } from '../../security/index.ts'
 import { faultOfName } from '../shared/foreign-names.ts'
 import type { Agent } from './agent.ts'
@@ -55,18 +55,13 @@ export function meantByOther(index: Finder, { agent, by, id }: Asked): Meant {
   return second ? 'ambiguous' : first
 }
 
-/** Returns what the registration replaces. Throws `already_exists` if that may be another replica. */
-export function replacedBy(index: Finder, arrival: Arrival): Indexed[] {
-  const { registration } = arrival
+/** Returns what the registration would replace. */
+export function replacedBy(index: Finder, registration: Registration): Indexed[] {
   const holders = index.find('id', registration.id)
   const agent = agentIn(registration)
   const onNode = inBoth(holders, index.find('node', agent ?? registration.node))
   if (agent === undefined) return onNode
   const own = onNode.filter((old) => agentIn(old.registration) === agent)
-  if (own.some((old) => mayBeReplica(old, arrival))) {
-    const message = `An instance with another address and working checks has this id, and was registered from the same address, as behind a proxy or NAT. ${UNIQUE_IDS} To move an instance, deregister it first.`
-    throw new RegistryError('already_exists', message)
-  }
   const atSamePlace = inBoth(holders, index.find('host', hostIn(registration))).filter(
     (old) => isOfAgent(old) && old.registration.port === registration.port,
   )
@@ -118,7 +113,10 @@ export function isOfAgent({ registration }: Indexed): boolean {
   return registration.via !== 'catalog'
 }
 
-function mayBeReplica({ key, instance, registration }: Indexed, arrival: Arrival): boolean {
+/** Whether a registration that would be replaced may be another replica behind the same proxy or NAT. */
+export function mayBeReplica({ key, instance, registration }: Indexed, arrival: Arrival): boolean {
+  const agent = agentIn(arrival.registration)
+  if (agent === undefined || agentIn(registration) !== agent) return false
   if (key.service !== arrival.service || !registration.checks) return false
   if (addressIn(registration) === addressIn(arrival.registration)) return false
   const { status, upSinceMs, registeredAtMs } = instance.record.content

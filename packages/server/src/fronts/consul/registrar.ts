@@ -18,7 +18,15 @@ import {
 import { foreignFact } from '../shared/foreign-fact.ts'
 import { agentOf } from './agent.ts'
 import type { WantedCheck } from './check-body.ts'
-import { meantByOther, ownedBy, replacedBy, sharersOf, storedIdOf, UNIQUE_IDS } from './ids.ts'
+import {
+  mayBeReplica,
+  meantByOther,
+  ownedBy,
+  replacedBy,
+  sharersOf,
+  storedIdOf,
+  UNIQUE_IDS,
+} from './ids.ts'
 import type { Asked, Meant } from './ids.ts'
 import { beginMaintenance, maintenanceOf } from './maintenance.ts'
 import type { Indexed, RegistrationIndex } from './registration-index.ts'
@@ -71,6 +79,8 @@ export class Registrar implements Disposable {
     if (meant === 'ambiguous') throw ambiguous()
     if (typeof meant === 'string') return undefined
     demandWrite(request.operations, [meant])
+    const isAlive = meant.instance.record.content.status !== 'down'
+    if (by === 'id' && meant.registration.isContested === true && isAlive) throw ambiguous()
     return meant
   }
 
@@ -117,8 +127,10 @@ export class Registrar implements Disposable {
     const { instances } = operations
     const { service, facts } = wanted
     const arrival = { service, registration: wanted.registration, nowMs: this.#clock.wallMs() }
-    const replaced = replacedBy(this.index, arrival)
+    const replaced = replacedBy(this.index, wanted.registration)
     demandWrite(operations, replaced)
+    const replica = replaced.find((old) => mayBeReplica(old, arrival))
+    if (replica) await refuseBeside(operations, replica)
     const id = storedIdOf(this.index, arrival, replaced)
     const same = replaced.find(({ key }) => key.service === service && key.id === id)
     const key = same?.key ?? { env: instances.place.env, zone: instances.place.zone, service, id }
@@ -221,6 +233,14 @@ export function ambiguous(): RegistryError {
   return invalidArgument(
     `Several instances have or had this id, and the address of the caller does not select one. ${UNIQUE_IDS} An operator can name the Node in /v1/catalog/deregister, or use "rollcall drain" and "rollcall cancel".`,
   )
+}
+
+/** Marks the first replica, so that the deregistration of the refused one cannot remove it. */
+async function refuseBeside(operations: Operations, first: Indexed): Promise<never> {
+  const after = foreignFact('consul', { ...first.registration, isContested: true })
+  await operations.persistent.replaceForeign(first.key, { before: first.foreign, after })
+  const message = `An instance with another address and working checks has this id, and was registered from the same address, as behind a proxy or NAT. ${UNIQUE_IDS} To move an instance, remove it with "rollcall cancel" first.`
+  throw new RegistryError('already_exists', message)
 }
 
 async function store(

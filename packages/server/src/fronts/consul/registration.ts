@@ -53,6 +53,8 @@ const Registration = Type.Object({
   checks: Type.Optional(Type.Array(KeptCheck)),
   /** The agents that have or had this id, if there are several. `true`: too many to name. */
   agents: Type.Optional(Type.Union([Type.Array(Type.String()), Type.Literal(true)])),
+  /** Whether a replica with this id and agent was refused. It may still send calls with the id. */
+  isContested: Type.Optional(Type.Boolean()),
 })
 export type Registration = Static<typeof Registration>
 
