@@ -45,11 +45,14 @@ function rank({ distance, name }: Found, askedEnv: string): number {
 
 function* similarInstances(core: PlaneCore, service: string, asked: string): Iterable<Found> {
   const matcher = new NameMatcher(asked)
+  // Some protocols add the host to an id.
+  const start = `${asked}:`
   for (const table of core.table.named(service)) {
     for (const { id, zone } of table.shown()) {
-      const distance = matcher.distanceTo(id)
+      const isCompleted = id.startsWith(start)
+      const distance = isCompleted ? 0 : matcher.distanceTo(id)
       // Another number is another instance, not a mistake.
-      if (distance === undefined || digitsOf(asked) !== digitsOf(id)) continue
+      if (distance === undefined || (!isCompleted && digitsOf(asked) !== digitsOf(id))) continue
       yield { name: { env: table.env, service, zone, id }, distance }
     }
   }

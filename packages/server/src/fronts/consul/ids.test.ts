@@ -171,6 +171,12 @@ describe.each([
   })
 })
 
+test('explain names the stored id for the id as it was sent', async () => {
+  await a.register(spring(A, TTL))
+  const { similar } = t.plane.explain({ env: 'default', service: 'orders', id: 'orders-8080' })
+  expect(similar).toMatchObject([{ id: `orders-8080:${A}` }])
+})
+
 test('a known id replaces its service under a new name, port or address', async () => {
   await a.register({ ID: 'x', Name: 'old', Port: 1 })
   await a.register({ ID: 'x', Name: 'orders', Port: 2 })
