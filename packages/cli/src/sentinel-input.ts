@@ -5,6 +5,7 @@
  */
 
 import {
+  isObject,
   decodeText,
   invalidArgument,
   parseJsonText,
@@ -61,8 +62,4 @@ async function contentOf(text: string, name: string): Promise<unknown> {
 /** Keeps strings, and the line and column of all that follows. */
 function blanked(text: string, pattern: RegExp): string {
   return text.replace(pattern, (found, kept?: string) => kept ?? found.replaceAll(/./g, ' '))
-}
-
-function isObject(value: unknown): value is SentinelRule {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -179,7 +179,7 @@ export {
   type Form,
   type Shape,
 } from './forms.ts'
-export { mismatchOf, type Mismatch, type MismatchOptions } from './mismatch.ts'
+export { isObject, mismatchOf, type Mismatch, type MismatchOptions } from './mismatch.ts'
 export {
   NAMESPACE_KINDS,
   Namespace,

@@ -169,6 +169,7 @@ function shortened(text: string): string {
   return text.length > SHOWN_MAX_LENGTH ? `${text.slice(0, SHOWN_MAX_LENGTH)}…` : text
 }
 
-function isObject(value: unknown): value is Fields {
+/** Whether a parsed value has fields: it is neither a list nor null. */
+export function isObject(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

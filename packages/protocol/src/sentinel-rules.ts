@@ -7,6 +7,7 @@
 
 import { closest } from './closest.ts'
 import { invalidArgument, limitExceeded, type RegistryError } from './errors.ts'
+import { isObject } from './mismatch.ts'
 import {
   appliesTo,
   SENTINEL_RULE_FIELDS,
@@ -210,8 +211,4 @@ function refused({ index, path }: Place, reason: string): RegistryError {
 
 function shortened(text: string): string {
   return text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}…` : text
-}
-
-function isObject(value: unknown): value is SentinelRule {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

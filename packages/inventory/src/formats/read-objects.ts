@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument, type RegistryError } from '@rollcall/protocol'
+import { isObject, invalidArgument, type RegistryError } from '@rollcall/protocol'
 import type { Row, Rows } from '../row.ts'
 import {
   headerOf,
@@ -14,8 +14,6 @@ import {
   type Column,
   type ColumnOptions,
 } from './columns.ts'
-
-type Fields = Readonly<Record<string, unknown>>
 
 export interface Item {
   readonly number: number
@@ -38,7 +36,7 @@ const FIELDS: ReadonlySet<string> = new Set(['id', 'ns', 'properties', 'type', '
 /** Returns the resources of a list, or of an object around a list; else undefined. */
 export function listIn(document: unknown): readonly unknown[] | undefined {
   if (Array.isArray(document)) return document as unknown[]
-  if (!isFields(document)) return undefined
+  if (!isObject(document)) return undefined
   const values = Object.values(document)
   const list = document['resources'] ?? document['results'] ?? (values.length === 1 && values[0])
   return Array.isArray(list) ? (list as unknown[]) : undefined
@@ -53,7 +51,7 @@ export function readList(document: unknown, options: ColumnOptions): Omit<Rows, 
     )
   }
   const read = readObjects(numbered(list), options)
-  if (!isFields(document) || typeof document['next'] !== 'string') return read
+  if (!isObject(document) || typeof document['next'] !== 'string') return read
   const note = 'The list is one page of a longer list: it has a "next".'
   return { ...read, notes: [...read.notes, note] }
 }
@@ -88,11 +86,11 @@ export function readObjects(items: readonly Item[], options: ColumnOptions): Omi
 }
 
 function flatOf({ number, value }: Item, skipped: Set<string>, options: ColumnOptions): Flat {
-  if (!isFields(value)) {
+  if (!isObject(value)) {
     throw rowFault(options, number, 'a resource must be an object, such as {"hostname": "web-1"}')
   }
   const { id, ns, properties } = value
-  const flat: Flat = { number, headers: [], values: [], isExact: isFields(properties) }
+  const flat: Flat = { number, headers: [], values: [], isExact: isObject(properties) }
   const add = (header: string, part: unknown, depth: number): void => {
     if (depth > DEPTH_MAX || flat.headers.length === VALUES_MAX) {
       const problem = `it has more than ${VALUES_MAX} values or ${DEPTH_MAX} levels`
@@ -109,7 +107,7 @@ function flatOf({ number, value }: Item, skipped: Set<string>, options: ColumnOp
     if (typeof part !== 'object' || part === null) continue
     throw rowFault(options, number, `"${field}" must be a single value`)
   }
-  if (isFields(properties)) {
+  if (isObject(properties)) {
     if (id !== undefined) add('id', id, 0)
     if (ns !== undefined) add('ns', ns, 0)
     for (const name of Object.keys(properties)) add(headerOf(name), properties[name], 0)
@@ -118,10 +116,6 @@ function flatOf({ number, value }: Item, skipped: Set<string>, options: ColumnOp
     for (const name of Object.keys(value)) add(name, value[name], 0)
   } else throw rowFault(options, number, '"properties" must be an object')
   return flat
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 function rowFault({ name }: ColumnOptions, row: number, problem: string): RegistryError {

@@ -7,6 +7,7 @@
  */
 
 import {
+  isObject,
   appliesTo,
   SENTINEL_RULE_FIELDS,
   type SentinelFields,
@@ -130,8 +131,4 @@ function isShallow(value: unknown, depthMax: number): boolean {
 
 function escaped(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
-}
-
-function isObject(value: unknown): value is SentinelRule {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

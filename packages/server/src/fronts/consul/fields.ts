@@ -5,7 +5,7 @@
  * @module
  */
 
-import { invalidArgument, type RegistryError } from '@rollcall/protocol'
+import { isObject, invalidArgument, type RegistryError } from '@rollcall/protocol'
 import { refusal } from '../../http/problem.ts'
 import { durationMsOf } from './durations.ts'
 
@@ -127,10 +127,6 @@ function fold(key: string): string {
 
 function isText(value: unknown): value is string {
   return typeof value === 'string'
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 function wrongType(field: string, type: string): RegistryError {
