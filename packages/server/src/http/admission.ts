@@ -30,7 +30,7 @@ export interface AdmissionOptions {
   readonly accessFile?: { onChange(listener: () => void): void } | undefined
   readonly audit?: Audit | undefined
   readonly log: Logger
-  /** Sends the error. The error handlers of routes are bypassed, since only Consul's routes have their own form for it. */
+  /** Sends the error. It bypasses the error handlers of routes, since most protocols have no form for it. */
   readonly refuse: (error: RegistryError, request: FastifyRequest, reply: FastifyReply) => void
 }
 
