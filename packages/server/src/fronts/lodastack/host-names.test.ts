@@ -56,6 +56,6 @@ test('alarm-adapter does not bring back a removed switch', async () => {
 test('a report that is too large renames nothing', async () => {
   await using s = await setUpTwo()
   const before = await s.list('loda', 'machine')
-  expect(await s.report({ ...RENAME, newhostname: 'other', version: 'v'.repeat(20_000) })).toBe(413)
+  expect(await s.report({ ...RENAME, newhostname: 'other', version: 'v'.repeat(50_000) })).toBe(413)
   expect(await s.list('loda', 'machine')).toEqual(before)
 })

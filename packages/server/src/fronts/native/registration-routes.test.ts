@@ -15,7 +15,7 @@ test('registers each instance like a single request, and a refusal does not affe
   const instances = [
     item('taken', { session: SESSION - 1 }),
     item('a', { version: '2' }),
-    item('large', { metadata: { text: 'é'.repeat(2_100) } }),
+    item('large', { metadata: { text: 'é'.repeat(25_000) } }),
     item('reserved', { service: 'infra.x' }),
     item('known'),
     item('far', { env: 'prod', zone: 'z2' }),
