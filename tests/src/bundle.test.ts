@@ -40,7 +40,7 @@ test('the licence file names each package in the bundle, in its version', () => 
     .map(({ name, version }) => `${name} ${version} (`)
   expect(titles.length).toBeGreaterThan(100)
   const [, swagger] = /PACKAGE_VERSION:"(.+?)"/.exec(read('dist/static/swagger-ui-bundle.js')) ?? []
-  titles.push(`swagger-ui ${swagger} (`, 'dompurify, in swagger-ui', 'scheduler 0.')
+  titles.push(`swagger-ui ${swagger} (`, 'dompurify, in swagger-ui', '@tanstack/virtual-core 3.')
   const licenses = `\n${read('dist/third-party-licenses.txt')}`
   expect(titles.filter((title) => !licenses.includes(`\n${title}`))).toEqual([])
 })
