@@ -60,7 +60,8 @@ beforeAll(async () => {
 })
 
 afterAll(async () => {
-  for (const server of started) await server[Symbol.asyncDispose]()
+  // A later node may use the folder of an earlier one.
+  for (const server of started.toReversed()) await server[Symbol.asyncDispose]()
 })
 
 test('the SDK uses its own site, and another one when its instances are gone', async () => {
