@@ -1,5 +1,5 @@
 import { silentLog, start } from '@rollcall/runtime'
-import { afterEach, describe, expect, test } from 'vitest'
+import { afterEach, describe, expect, test, vi } from 'vitest'
 import { setUpCatalog } from '../../testing/catalog-harness.ts'
 import { setUpPlane } from '../../testing/index.ts'
 import { MachinePresence, type MachinePresenceSettings } from './presence.ts'
@@ -155,6 +155,22 @@ describe('a new machine', () => {
       'of-peer',
     ])
     expect(s.statuses('of-peer')).toEqual(['online'])
+  })
+
+  test('is not added again for the report at a peer with the same catalog', async () => {
+    const s = await setUp()
+    vi.spyOn(s.catalog, 'isShared', 'get').mockReturnValue(true)
+    s.follow()
+    const { revision } = await s.add('pool', { hostname: 'h' })
+    const facts = {
+      addresses: [],
+      tags: [REPORT_TAG],
+      metadata: { [PLACED_AT]: `${revision}@peer` },
+    }
+    s.plane.register({ ref: { ...MACHINES, id: 'h' }, facts })
+    await s.catalog.machines.remove('h')
+    await s.pass(15_000)
+    expect(s.rows('h')).toEqual([])
   })
 
   test('is not registered under its old name after a rename, if its instance disappears late', async () => {

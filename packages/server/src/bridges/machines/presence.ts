@@ -37,10 +37,11 @@ export interface MachinePresenceSettings extends PresenceSettings {
 
 export interface MachinePresenceOptions {
   readonly instances: SeenPlane & UnplacedOptions['instances']
-  readonly catalog: MachineCatalog & {
-    /** Returns undefined before the first view exists. */
-    readNow(): { readonly revision: number } | undefined
-  }
+  readonly catalog: MachineCatalog &
+    UnplacedOptions['catalog'] & {
+      /** Returns undefined before the first view exists. */
+      readNow(): { readonly revision: number } | undefined
+    }
   /**
    * Whether this node would receive heartbeats: it serves requests and is connected to most peers.
    */
@@ -81,7 +82,7 @@ export class MachinePresence implements Actor {
     const { instances, catalog, settings, clock, log } = options
     this.#options = options
     this.#absences = new Absences(settings)
-    this.#unplaced = new Unplaced({ instances, clock })
+    this.#unplaced = new Unplaced({ instances, catalog, clock })
     this.#sightings = new Sightings({
       plane: instances,
       onAppeared: (shown) => {

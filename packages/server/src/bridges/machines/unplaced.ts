@@ -22,6 +22,7 @@ const MARGIN_MS = 1_000
 
 export interface UnplacedOptions {
   readonly instances: Pick<InstancePlane, 'instance' | 'cancel' | 'place'>
+  readonly catalog: { readonly isShared: boolean }
   readonly clock: Pick<Clock, 'wallMs'>
 }
 
@@ -54,12 +55,12 @@ export class Unplaced {
 
   /**
    * Whether to add a machine that is in no namespace. A report has added its machine when it arrived,
-   * but a peer that received it may have another catalog.
+   * but a peer that received it may have another catalog, unless they share one.
    */
   isAlive(shown: ShownInstance): boolean {
     const { tags, metadata } = shown.record.content
     const isFromPeer = metadata[PLACED_AT] !== undefined && this.#placedAt(shown) === undefined
-    if (tags.includes(REPORT_TAG) && !isFromPeer) return false
+    if (tags.includes(REPORT_TAG) && (!isFromPeer || this.#options.catalog.isShared)) return false
     const since = this.#since.get(shown.id) ?? this.#options.clock.wallMs()
     this.#since.set(shown.id, since)
     return since === 'new' || this.#renewedAtMs(shown) > since + MARGIN_MS
