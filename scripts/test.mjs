@@ -16,7 +16,7 @@ import { setUp } from './setup.mjs'
 import { formatTable, sumUp, tallyCheck, tallyTests } from './tally.mjs'
 import { THEMES, reportOf, selectThemes } from './themes.mjs'
 
-// Stops a hanging theme, so that the summary is printed. A normal run takes less than 15 minutes; the
+// Stops a hanging theme, so that the summary is printed. A run on two cores takes half of this; the
 // rest is for slow machines.
 const BUDGET_MS = 35 * 60_000
 const STOP_WITHIN_MS = 10_000

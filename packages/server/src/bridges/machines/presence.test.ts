@@ -1,5 +1,5 @@
 import { silentLog, start } from '@rollcall/runtime'
-import { afterEach, describe, expect, test, vi } from 'vitest'
+import { afterEach, describe, expect, test } from 'vitest'
 import { setUpCatalog } from '../../testing/catalog-harness.ts'
 import { setUpPlane } from '../../testing/index.ts'
 import { MachinePresence, type MachinePresenceSettings } from './presence.ts'
@@ -159,7 +159,9 @@ describe('a new machine', () => {
 
   test('is not added again for the report at a peer with the same catalog', async () => {
     const s = await setUp()
-    vi.spyOn(s.catalog, 'isShared', 'get').mockReturnValue(true)
+    const cluster = { version: '3.6.0', members: [], term: 1, leader: undefined }
+    const status = { ...s.engine.status(), cluster }
+    s.engine.status = () => status
     s.follow()
     const { revision } = await s.add('pool', { hostname: 'h' })
     const facts = {
