@@ -81,6 +81,20 @@ test.each([
   expect([s.said(), await s.running(), s.warnings]).toEqual([['TERM', 'clean'], 0, []])
 })
 
+test('a signal to all processes arrives once, also if it ends the command before it gets here', async () => {
+  const children = async () =>
+    (await new ProcessTable().next()).flatMap((row) => (row.parent === process.pid ? row.pid : []))
+  const earlier = await children()
+  using s = setUp()
+  const onExit = () => systemClock.after(50, () => s.signal('SIGTERM'))
+  const exit = s.run('sh "$PROGRAM"; true', { onExit })
+  await s.untilStarted()
+  const started = (await children()).filter((pid) => !earlier.includes(pid))
+  for (const group of started) sendSignal(-group, 'SIGTERM')
+  expect(await exit).toMatchObject({ code: 143 })
+  expect([s.said(), s.supervisor.stopCode]).toEqual([['TERM', 'clean'], 143])
+})
+
 test('kills what has not ended after the grace, and says so', async () => {
   using s = setUp({ graceMs: 100 })
   const { stop, ...options } = held(60_000)

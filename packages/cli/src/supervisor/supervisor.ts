@@ -23,6 +23,8 @@ import {
 import { Witness } from './witness.ts'
 
 const DEFAULT_GRACE_MS = 30_000
+/** How long to wait for a signal that the witness has received already. */
+const LATE_SIGNAL_MS = 1_000
 const STOPS: ReadonlySet<string> = new Set(['SIGTERM', 'SIGINT', 'SIGQUIT'])
 /** These may have another meaning for a command, such as to reload its configuration. */
 const OTHERS = ['SIGHUP', 'SIGUSR1', 'SIGUSR2']
@@ -68,6 +70,8 @@ export class Supervisor implements Disposable {
   #passed: Delivery | undefined
   /** Signals are handled one after the other. */
   #handling = Promise.resolve()
+  #unhandled = 0
+  #arrived = () => {}
   #starting = Promise.resolve()
 
   /** Until disposed, signals no longer end this process. */
@@ -109,6 +113,7 @@ export class Supervisor implements Disposable {
     this.#runs.add(run)
     const exit = await tree.exited
     options.onExit?.()
+    if (!tree.isStopping) await this.#awaitLateSignal()
     await this.#handling
     const passed = this.#passed
     if (passed && (this.#told || exit.code === exitCodeOfSignal(passed.name))) {
@@ -158,7 +163,27 @@ export class Supervisor implements Disposable {
 
   readonly #onSignal = (name: NodeJS.Signals): void => {
     if (STOPS.has(name)) this.#told ??= name
-    this.#handling = this.#handling.then(() => this.#handle(name))
+    this.#unhandled += 1
+    this.#arrived()
+    this.#handling = this.#handling.then(async () => {
+      await this.#handle(name)
+      this.#unhandled -= 1
+    })
+  }
+
+  /** A signal to many processes may end a command before it reaches this process. */
+  #awaitLateSignal(): Promise<void> {
+    this.#handling = this.#handling.then(async () => {
+      if ((await this.#witness.reported()).length === 0 || this.#unhandled > 0) return
+      await new Promise<void>((resolve) => {
+        const cancel = systemClock.after(LATE_SIGNAL_MS, resolve)
+        this.#arrived = () => {
+          cancel()
+          resolve()
+        }
+      })
+    })
+    return this.#handling
   }
 
   async #handle(name: NodeJS.Signals): Promise<void> {

@@ -53,10 +53,16 @@ export class Witness implements Disposable {
   /** Ask once for each signal, and one at a time. */
   async hasReceived(name: NodeJS.Signals): Promise<boolean> {
     await new Promise<void>((resolve) => systemClock.after(ASK_AFTER_MS, resolve))
-    if (this.#isRunning) await this.#ask()
-    const reportedMs = this.#reportedMs.get(name) ?? Number.NEGATIVE_INFINITY
+    const isReported = (await this.reported()).includes(name)
     this.#reportedMs.delete(name)
-    return systemClock.monotonicMs() - reportedMs < REPORT_MAX_AGE_MS
+    return isReported
+  }
+
+  /** Lists the signals that `hasReceived` would confirm. Ask one at a time. */
+  async reported(): Promise<readonly string[]> {
+    if (this.#isRunning) await this.#ask()
+    const sinceMs = systemClock.monotonicMs() - REPORT_MAX_AGE_MS
+    return [...this.#reportedMs].flatMap(([name, atMs]) => (atMs > sinceMs ? name : []))
   }
 
   [Symbol.dispose](): void {
