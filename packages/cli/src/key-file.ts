@@ -10,14 +10,8 @@ import { base64Of } from './value-text.ts'
 export interface FileKey {
   readonly key: string
   readonly value: Uint8Array
-}
-
-export interface KeyFile {
-  readonly keys: readonly FileKey[]
-  /** Entries that end in a slash and have no value. Here, a folder exists through its keys. */
-  readonly folders: number
-  /** The keys whose `flags` are not 0. */
-  readonly flagged: readonly string[]
+  /** An unsigned number of 64 bits, in decimal. */
+  readonly flags?: string | undefined
 }
 
 const PROBLEMS_SHOWN = 20
@@ -28,8 +22,8 @@ export function keyFileParts(keys: readonly FileKey[]): string[] {
   if (keys.length === 0) return ['[]\n']
   const parts: string[] = []
   let part = '['
-  keys.forEach(({ key, value }, at) => {
-    const entry = `\t\t"key": ${JSON.stringify(key)},\n\t\t"flags": 0,\n\t\t"value": "${base64Of(value)}"`
+  keys.forEach(({ key, value, flags = '0' }, at) => {
+    const entry = `\t\t"key": ${JSON.stringify(key)},\n\t\t"flags": ${flags},\n\t\t"value": "${base64Of(value)}"`
     part += `${at === 0 ? '' : ','}\n\t{\n${entry}\n\t}`
     if (part.length < LIMITS.kvValueMaxBytes) return
     parts.push(part)
@@ -39,15 +33,16 @@ export function keyFileParts(keys: readonly FileKey[]): string[] {
 }
 
 /** Puts `prefix` before each key. Throws `invalid_argument` with the entries that have problems. */
-export function parseKeyFile(bytes: Uint8Array, name: string, prefix: string): KeyFile {
-  const list = parseJsonText(decodeText(bytes, { name }), name)
+export function parseKeyFile(bytes: Uint8Array, name: string, prefix: string): FileKey[] {
+  const text = decodeText(bytes, { name })
+  // A number would round flags of 64 bits. The pattern cannot match inside a string of JSON.
+  const list = parseJsonText(text.replaceAll(/("flags"\s*:\s*)(\d{16,})/gi, '$1"$2"'), name)
   if (!Array.isArray(list)) {
     throw invalidArgument(
       `${name} must hold a list such as [{"key": "a", "value": "MTAw"}], as "kv export" writes it.`,
     )
   }
   const keys: FileKey[] = []
-  const flagged: string[] = []
   const problems: string[] = []
   const numbers = new Map<string, number>()
   list.forEach((item: unknown, at) => {
@@ -56,17 +51,15 @@ export function parseKeyFile(bytes: Uint8Array, name: string, prefix: string): K
       problems.push(`Entry ${at + 1}: ${entry}.`)
       return
     }
-    const { key, value, hasFlags } = entry
-    if (key.endsWith('/') && value.length === 0) return
+    const { key } = entry
     const first = numbers.get(key)
     if (first === undefined) numbers.set(key, at + 1)
     else
       problems.push(`Entries ${first} and ${at + 1}: the key ${JSON.stringify(key)} is repeated.`)
-    keys.push({ key, value })
-    if (hasFlags) flagged.push(key)
+    keys.push(entry)
   })
   demandNoProblems(name, problems)
-  return { keys, flagged, folders: list.length - keys.length }
+  return keys
 }
 
 export function demandNoProblems(name: string, all: readonly string[]): void {
@@ -78,7 +71,7 @@ export function demandNoProblems(name: string, all: readonly string[]): void {
 }
 
 /** Returns the problem of an invalid entry. It never quotes a value, which may be a secret. */
-function entryOf(item: unknown, prefix: string): (FileKey & { hasFlags: boolean }) | string {
+function entryOf(item: unknown, prefix: string): FileKey | string {
   if (typeof item !== 'object' || item === null) return 'it must be an object'
   // The HTTP API of Consul writes "Key" and "Value", and Consul imports that too.
   const fields = new Map(
@@ -101,7 +94,16 @@ function entryOf(item: unknown, prefix: string): (FileKey & { hasFlags: boolean 
   if (value.length > LIMITS.kvValueMaxBytes) {
     return `${what} has ${value.length} bytes, and the limit is ${LIMITS.kvValueMaxBytes}`
   }
-  return { key, value, hasFlags: (fields.get('flags') ?? 0) !== 0 }
+  if (!fields.has('flags')) return { key, value }
+  const flags = flagsOf(fields.get('flags') ?? 0)
+  if (flags !== undefined) return { key, value, flags }
+  return `the flags of ${JSON.stringify(key)} must be an integer from 0 to 2^64 - 1`
+}
+
+function flagsOf(given: unknown): string | undefined {
+  const text = Number.isSafeInteger(given) ? String(given) : given
+  const isValid = typeof text === 'string' && /^\d{1,20}$/.test(text) && BigInt(text) < 2n ** 64n
+  return isValid ? String(BigInt(text)) : undefined
 }
 
 /** `Buffer` skips what is not base64, so the result is encoded again and compared. */

@@ -47,7 +47,11 @@ export interface KvEntry {
 }
 
 /** An entry of a list; without a value if the query has `keysOnly`. */
-export type ListedKey = Omit<KvEntry, 'value'> & { readonly value?: Uint8Array }
+export type ListedKey = Omit<KvEntry, 'value'> & {
+  readonly value?: Uint8Array
+  /** The flags of Consul's clients, in decimal, unless they are 0. */
+  readonly flags?: string
+}
 
 /** Has no value if it is a delete, or if the value was not kept. */
 export type KvVersionValue = Omit<KvVersion, 'valueBase64'> & { readonly value?: Uint8Array }

@@ -21,7 +21,15 @@ export type TxnCompare =
 /** A branch must not write the same key twice. */
 export type TxnOperation =
   | Exclude<SentOperation, { put: object }>
-  | { readonly put: { readonly key: string; readonly value: Value; readonly lease?: number } }
+  | {
+      readonly put: {
+        readonly key: string
+        readonly value: Value
+        readonly lease?: number
+        /** The flags of Consul's clients, in decimal. Default: the key keeps its flags. */
+        readonly flags?: string
+      }
+    }
 
 /** An atomic transaction. */
 export interface Txn {

@@ -21,6 +21,11 @@ export const LeaseId = Type.Integer({
 /** The catalog checks the length in bytes, which causes `limit_exceeded`. */
 export const Key = Type.String({ minLength: 1, description: '1 to 512 bytes of UTF-8.' })
 
+/** A number of JSON would round them. The catalog checks the range. */
+export const KeyFlags = Type.String({
+  description: "The flags of Consul's clients: an unsigned number of 64 bits, in decimal.",
+})
+
 export const KvEntry = Type.Object({
   key: Type.String(),
   valueBase64: Type.Optional(Type.String({ description: 'Omitted with `keysOnly`.' })),
@@ -29,6 +34,7 @@ export const KvEntry = Type.Object({
   lease: Type.Optional(
     Type.Integer({ description: 'The lease with which the key ends; absent if there is none.' }),
   ),
+  flags: Type.Optional(KeyFlags),
 })
 export type KvEntry = Static<typeof KvEntry>
 

@@ -5,7 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
-import { Key, LeaseId, Revision } from './kv.ts'
+import { Key, KeyFlags, LeaseId, Revision } from './kv.ts'
 
 export const COMPARE_OPS = ['=', '<', '>'] as const
 export type CompareOp = (typeof COMPARE_OPS)[number]
@@ -36,7 +36,15 @@ export type TxnCompare =
 export const TxnOperation = Type.Union([
   Type.Object(
     {
-      put: Type.Object({ key: Key, valueBase64: Base64, lease: Type.Optional(LeaseId) }, closed),
+      put: Type.Object(
+        {
+          key: Key,
+          valueBase64: Base64,
+          lease: Type.Optional(LeaseId),
+          flags: Type.Optional(KeyFlags),
+        },
+        closed,
+      ),
     },
     closed,
   ),

@@ -74,29 +74,60 @@ test('imports the keys of Consul, writes only what differs, and exports the same
   await using r = await openRegistry()
   await r.run(['kv', 'put', 'c/limit', '1'])
   const stored = [
+    { key: 'c/', flags: 0, value: '' },
     { key: 'c/bytes', flags: 0, value: 'AP8K' },
     { key: 'c/dir/', flags: 0, value: 'MQ==' },
     { key: 'c/limit', flags: 0, value: 'MTAw' },
   ]
-  const file = keyFile({ key: 'c/', value: '' }, ...stored, { Key: 'x', Flags: 7, Value: null })
+  const file = keyFile(...stored, { Key: 'x', Flags: 7, Value: null })
   expect(await r.run(['kv', 'import', '--dry-run'], file)).toMatchObject({
     out: [
+      'create "c/"',
       'create "c/bytes"',
       'create "c/dir/"',
       'change "c/limit"',
       'create "x"',
-      'Would create 3 keys and change 1; 0 unchanged, 1 folder skipped.',
+      'Would create 4 keys and change 1; 0 unchanged.',
     ],
-    err: [expect.stringContaining('The flags of 1 key, such as "x", are not stored.')],
+    err: [],
   })
-  expect((await r.run(['kv', 'import'], file)).text).toMatch(/^Created 3 keys and changed 1;/)
+  expect((await r.run(['kv', 'import'], file)).text).toMatch(/^Created 4 keys and changed 1;/)
   const again = await r.run(['kv', 'import', '--json'], file)
-  expect(JSON.parse(again.text)).toEqual({ created: [], changed: [], unchanged: 4, folders: 1 })
+  expect(JSON.parse(again.text)).toEqual({ created: [], changed: [], unchanged: 5 })
   const { bytes } = await r.run(['kv', 'export', 'c/'])
   expect(bytes.toString()).toBe(`${JSON.stringify(stored, undefined, '\t')}\n`)
 
   await r.run(['kv', 'import', '--prefix', 'copy'], { input: bytes })
   expect((await r.run(['kv', 'get', 'copy/c/limit'])).bytes.toString()).toBe('100')
+})
+
+test("keeps Consul's flags and folders through an edit, an export and an import", async () => {
+  await using r = await openRegistry()
+  const flagsOf = async (prefix: string) =>
+    (await r.t.ask(`GET /v1/kv/${prefix}?recurse`)).text.match(/(?<="Flags":)\d+/g)
+  const all = ['5', '18446744073709551615', '0']
+  for (const [at, key] of ['c/', 'c/a', 'c/b'].entries()) {
+    await r.t.ask(`PUT /v1/kv/${key}?flags=${all[at]}`)
+  }
+  await r.run(['kv', 'put', 'c/a', 'edited'])
+  const { bytes: input } = await r.run(['kv', 'export'])
+  expect(input.toString()).toContain('"flags": 18446744073709551615,')
+  await r.run(['kv', 'import', '--prefix', 'copy'], { input })
+  expect(await flagsOf('copy/')).toEqual(all)
+  expect((await r.run(['kv', 'import'], { input })).text).toContain('3 unchanged')
+
+  const edits = [
+    { key: 'c/', flags: 0 },
+    { key: 'c/a', value: 'MQ==' },
+    { key: 'c/b', flags: 9 },
+  ]
+  expect((await r.run(['kv', 'import'], keyFile(...edits))).text).toContain('changed 3')
+  expect(await flagsOf('c/')).toEqual(['0', all[1], '9'])
+
+  for (const flags of ['-1', '07', '18446744073709551616']) {
+    const body = { then: [{ put: { key: 'c/b', valueBase64: '', flags } }] }
+    expect((await r.t.api('POST /txn', { body })).status).toBe(400)
+  }
 })
 
 test('names each wrong entry, and writes nothing', async () => {
@@ -107,11 +138,13 @@ test('names each wrong entry, and writes nothing', async () => {
     { key: 'k'.repeat(513) },
     { key: 'c', val: 'MQ==' },
     7,
+    { key: 'd', flags: -1 },
+    { key: 'e', flags: 2 ** 64 },
   ]
   const { code, err } = await r.run(['kv', 'import'], keyFile(...many(1), ...wrong))
   expect(code).toBe(2)
   expect(err.join('\n')).toMatch(
-    /5 problems.*Entry 2: .*not base64.*Entries 1 and 3.*Entry 4: .*513 bytes.*Entry 5.*Entry 6/s,
+    /7 problems.*Entry 2: .*not base64.*Entries 1 and 3.*Entry 4: .*513 bytes.*Entry 5.*Entry 6.*Entry 7: the flags.*Entry 8: the flags/s,
   )
   expect((await r.run(['kv', 'export'])).bytes.toString()).toBe('[]\n')
 })

@@ -59,7 +59,7 @@ async function runExport(
     )
   }
   const file = exportPath(flags.file)
-  const keys = found.map(({ key, value = new Uint8Array() }) => ({ key, value }))
+  const keys = found.map((entry) => ({ value: new Uint8Array(), ...entry }))
   await writeExport(keyFileParts(keys), file, context)
   if (file === undefined) return
   const count = keys.length

@@ -5,6 +5,7 @@
  */
 
 import type { Command } from 'commander'
+import type { ListedKey, TxnOperation } from '@rollcall/client'
 import { connect, withClientOptions, type ClientFlags, type Connection } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { readInputFile } from '../input-file.ts'
@@ -38,7 +39,7 @@ The input is what "kv export" or "consul kv export" writes. Values are base64:
   [{"key": "config/web/limit", "flags": 0, "value": "MTAw"}]
 
 The whole file is checked first. Only keys that differ are written, and none is deleted, so you can
-repeat the command. Folders, such as "config/" without a value, are skipped.`
+repeat the command. A key keeps its flags if its entry has no "flags".`
 
 export function addKvImport(kv: Command, context: CommandContext): void {
   const command = kv
@@ -59,12 +60,7 @@ async function runImport(flags: Flags, context: CommandContext): Promise<void> {
     ? context.readInput(INPUT_MAX_BYTES)
     : readInputFile(file, INPUT_MAX_BYTES))
   const folder = prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`
-  const { keys, folders, flagged } = parseKeyFile(bytes, name, folder)
-  if (flagged.length > 0) {
-    context.warn(
-      `The flags of ${keyCount(flagged.length)}, such as ${JSON.stringify(flagged[0])}, are not stored.`,
-    )
-  }
+  const keys = parseKeyFile(bytes, name, folder)
   await using connection = await connect(flags, context)
   const writes = await differences(connection.client, keys, name)
   const batches = batchesOf(writes)
@@ -76,17 +72,15 @@ async function runImport(flags: Flags, context: CommandContext): Promise<void> {
   const unchanged = keys.length - writes.length
   const { out } = context.io
   if (connection.json) {
-    out(jsonLine({ created, changed, unchanged, folders, ...present({ revision }) }))
+    out(jsonLine({ created, changed, unchanged, ...present({ revision }) }))
     return
   }
   for (const { key, isNew } of dryRun ? writes : []) {
     out(`${isNew ? 'create' : 'change'} ${JSON.stringify(key)}`)
   }
   const [create, change] = dryRun ? ['Would create', 'change'] : ['Created', 'changed']
-  const skipped =
-    folders === 0 ? '' : `, ${folders} ${folders === 1 ? 'folder' : 'folders'} skipped`
   out(
-    `${create} ${keyCount(created.length)} and ${change} ${changed.length}; ${unchanged} unchanged${skipped}.`,
+    `${create} ${keyCount(created.length)} and ${change} ${changed.length}; ${unchanged} unchanged.`,
   )
 }
 
@@ -96,22 +90,32 @@ async function differences(
   name: string,
 ): Promise<Write[]> {
   if (keys.length === 0) return []
-  const writes = new Map(keys.map((one): [string, Write] => [one.key, { ...one, isNew: true }]))
+  const inFile = new Map(keys.map((one) => [one.key, one]))
+  const writes = new Map(keys.map((one): [string, Write] => [one.key, writeOf(one)]))
   const problems: string[] = []
   const query = { prefix: commonFolder(keys), consistency: 'linearizable' } as const
-  for await (const { key, value = new Uint8Array(), lease } of client.kv.every(query)) {
-    const write = writes.get(key)
-    if (write === undefined) continue
+  for await (const stored of client.kv.every(query)) {
+    const { key, value = new Uint8Array(), lease } = stored
+    const wanted = inFile.get(key)
+    if (wanted === undefined) continue
+    const write = writeOf(wanted, stored)
     // A put would take the key from the process that holds the lease.
     if (lease !== undefined) {
       problems.push(
         `The key ${JSON.stringify(key)} belongs to the lease ${lease}. Delete the key, or remove it from the file.`,
       )
-    } else if (Buffer.compare(value, write.value) === 0) writes.delete(key)
-    else writes.set(key, { ...write, isNew: false })
+    } else if (write.flags === undefined && Buffer.compare(value, write.value) === 0)
+      writes.delete(key)
+    else writes.set(key, write)
   }
   demandNoProblems(name, problems)
   return [...writes.values()]
+}
+
+/** Has flags only if they change, since nodes of 0.2.0 refuse them. */
+function writeOf({ key, value, flags }: FileKey, stored?: ListedKey): Write {
+  const isSame = flags === (stored?.flags ?? '0')
+  return { key, value, flags: isSame ? undefined : flags, isNew: stored === undefined }
 }
 
 function commonFolder(keys: readonly FileKey[]): string {
@@ -143,8 +147,12 @@ async function rehearse(client: Client, batch: Batch): Promise<void> {
   const compares = [true, false].map((exists) => ({ key, exists }))
   await client.txn({
     compares,
-    then: batch.map((write) => ({ put: { key: write.key, value: '' } })),
+    then: batch.map((write) => putOf({ ...write, value: new Uint8Array() })),
   })
+}
+
+function putOf({ key, value, flags }: Write): TxnOperation {
+  return { put: { key, value, ...present({ flags }) } }
 }
 
 async function writeAll(
@@ -156,8 +164,7 @@ async function writeAll(
   let written = 0
   for (const batch of batches) {
     try {
-      const then = batch.map(({ key, value }) => ({ put: { key, value } }))
-      revision = (await client.txn({ then })).revision
+      revision = (await client.txn({ then: batch.map(putOf) })).revision
     } catch (error) {
       if (written > 0) {
         context.warn(

@@ -26,7 +26,8 @@ export interface KvQuery {
 }
 
 export interface KvPage {
-  readonly entries: readonly KeyValue[]
+  /** `flags` is absent for 0. */
+  readonly entries: readonly (KeyValue & { readonly flags?: string })[]
   readonly folders: readonly string[]
   readonly more: boolean
   /** The last key or folder that was read. A search may have read further than its last match. */

@@ -71,7 +71,13 @@ export class Kv {
   }
 
   list(query: KvQuery): KvPage {
-    return listKeys(this.#core.tables.kv, query)
+    const { kv, marks } = this.#core.tables
+    const page = listKeys(kv, query)
+    const entries = page.entries.map((entry) => {
+      const flags = marks.flagsOf(entry.key, entry)
+      return flags === undefined ? entry : { ...entry, flags }
+    })
+    return { ...page, entries }
   }
 
   /**

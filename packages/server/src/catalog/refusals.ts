@@ -12,6 +12,14 @@ import {
 } from '@rollcall/protocol/errors'
 import { KV_LIMITS } from './limits.ts'
 
+const FLAGS = /^(?:0|[1-9]\d{0,19})$/
+const FLAGS_END = 2n ** 64n
+
+export function checkFlags(flags: string): void {
+  if (flags === '0' || (FLAGS.test(flags) && BigInt(flags) < FLAGS_END)) return
+  throw invalidArgument('The flags must be an integer from 0 to 2^64 - 1.', { field: 'flags' })
+}
+
 export function keyNotFound(key: string): RegistryError {
   const message = `The key "${key}" does not exist; create it first.`
   return new RegistryError('key_not_found', message, { details: { key } })

@@ -16,7 +16,15 @@ import { presentEntry } from './kv-feed.ts'
 import type { AmongLeases } from './leases/find-lease.ts'
 import { useLeases } from './leases/lease-use.ts'
 import { KV_LIMITS, TXN_LIMITS } from './limits.ts'
-import { checkDeletePrefix, checkKey, checkRevision, checkText, checkValue } from './refusals.ts'
+import {
+  checkDeletePrefix,
+  checkFlags,
+  checkKey,
+  checkRevision,
+  checkText,
+  checkValue,
+} from './refusals.ts'
+import { writeFlags } from './sessions/records.ts'
 
 /** A condition on the users' keys. */
 export type TxnCompare =
@@ -28,7 +36,15 @@ export type TxnCompare =
   | { readonly prefix: string; readonly unchangedSince: number }
 
 export type TxnOperation =
-  | { readonly put: { readonly key: string; readonly value: Uint8Array; readonly lease?: number } }
+  | {
+      readonly put: {
+        readonly key: string
+        readonly value: Uint8Array
+        readonly lease?: number
+        /** Default: the key keeps its flags. */
+        readonly flags?: string
+      }
+    }
   | { readonly delete: { readonly key: string } }
   | { readonly deletePrefix: { readonly prefix: string } }
   | { readonly get: { readonly key: string } }
@@ -63,15 +79,21 @@ export class TxnRunner {
   }
 
   async run(txn: Txn, options: TxnOptions = {}): Promise<TxnAnswer> {
-    checkOperations(txn.then.length + txn.otherwise.length)
+    const [thenFlags, otherFlags] = [flagWrites(txn.then), flagWrites(txn.otherwise)]
+    checkOperations(txn.then.length + txn.otherwise.length + thenFlags.length + otherFlags.length)
     const compares = txn.compares.map(toCompare)
     const then = toBranch(txn.then)
     const otherwise = toBranch(txn.otherwise)
     return this.#idempotent.once(options.idempotency, async (marks) => {
       const commit = {
         compares,
-        then: [...then, ...(await this.#usedBy(txn.then, options)), ...marks],
-        otherwise: [...otherwise, ...(await this.#usedBy(txn.otherwise, options)), ...marks],
+        then: [...then, ...thenFlags, ...(await this.#usedBy(txn.then, options)), ...marks],
+        otherwise: [
+          ...otherwise,
+          ...otherFlags,
+          ...(await this.#usedBy(txn.otherwise, options)),
+          ...marks,
+        ],
       }
       const result = await this.#history.commit(commit, options)
       const { revision, succeeded } = result
@@ -96,6 +118,14 @@ export class TxnRunner {
 function checkOperations(count: number): void {
   const { operations } = TXN_LIMITS
   if (count > operations) throw limitExceeded('operations in one commit', operations, count)
+}
+
+function flagWrites(operations: readonly TxnOperation[]): readonly Operation[] {
+  return operations.flatMap((operation) => {
+    if (!('put' in operation) || operation.put.flags === undefined) return []
+    checkFlags(operation.put.flags)
+    return [writeFlags(operation.put.key, operation.put.flags)]
+  })
 }
 
 function toCompare(compare: TxnCompare): Compare {

@@ -19,6 +19,8 @@ export interface Revised {
   readonly modRevision: number
 }
 
+type Created = Pick<KeyValue, 'createRevision'>
+
 export interface Delay extends Revised {
   /** On the monotonic clock. Each node counts from when it saw the record, so never too short. */
   readonly untilMs: number
@@ -56,9 +58,14 @@ export class MarkTable implements Reducer {
 
   present(held: HeldKey): MarkedKey {
     const { key, value, createRevision, modRevision, lease } = presentHeld(held)
-    const flags = valid(this.#flags.get(key), held)?.flags ?? '0'
+    const flags = this.flagsOf(key, held) ?? '0'
     const { count: lockCount = 0, holder } = valid(this.#holds.get(key), held) ?? {}
     return { key, value, createRevision, modRevision, lease, flags, lockCount, holder }
+  }
+
+  /** Returns undefined for 0. */
+  flagsOf(key: string, held: Created): string | undefined {
+    return valid(this.#flags.get(key), held)?.flags
   }
 
   /** Returns the keys that a session holds. */
@@ -126,6 +133,6 @@ export class MarkTable implements Reducer {
   }
 }
 
-function valid<T extends Revised>(mark: T | undefined, held: HeldKey | undefined): T | undefined {
+function valid<T extends Revised>(mark: T | undefined, held: Created | undefined): T | undefined {
   return mark && held && mark.modRevision >= held.createRevision ? mark : undefined
 }

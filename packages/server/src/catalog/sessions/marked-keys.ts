@@ -1,11 +1,11 @@
-import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { limitExceeded } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { History, Signed } from '../history/history.ts'
 import { kvKey, userKey } from '../key-schema.ts'
 import type { AmongLeases } from '../leases/find-lease.ts'
 import { KV_LIMITS, MARKED_LIMITS } from '../limits.ts'
 import { Lost, untilWon } from '../lost-races.ts'
-import { checkKey, checkText, checkValue } from '../refusals.ts'
+import { checkFlags, checkKey, checkText, checkValue } from '../refusals.ts'
 import { WriteQueue } from '../write-queue.ts'
 import type { Horizon } from './horizon.ts'
 import {
@@ -35,9 +35,6 @@ export interface StepsAnswer {
 }
 
 type StepOptions = Signed & AmongLeases & Readable
-
-const FLAGS = /^(?:0|[1-9]\d{0,19})$/
-const FLAGS_END = 2n ** 64n
 
 /** The users' keys with their marks: flags, and the session that holds them. */
 export class MarkedKeys {
@@ -201,6 +198,5 @@ function checkStep(step: KeyStep): void {
   } else checkKey(step.key)
   if (!('value' in step)) return
   checkValue(step.value)
-  if (step.flags === '0' || (FLAGS.test(step.flags) && BigInt(step.flags) < FLAGS_END)) return
-  throw invalidArgument('The flags must be an integer from 0 to 2^64 - 1.', { field: 'flags' })
+  checkFlags(step.flags)
 }

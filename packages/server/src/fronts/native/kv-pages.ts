@@ -36,7 +36,8 @@ export function kvPageOf(kv: Kv, query: KvPageQuery, pageMax: number): Omit<KvLi
   const entries: KvEntry[] = []
   let bytes = 0
   for (const entry of found.entries) {
-    entries.push(presentEntry(entry, query.keysOnly))
+    const shown = presentEntry(entry, query.keysOnly)
+    entries.push(entry.flags === undefined ? shown : { ...shown, flags: entry.flags })
     if (query.keysOnly !== true) bytes += entry.value.length
     if (bytes > PAGE_MAX_BYTES) break
   }

@@ -66,9 +66,8 @@ function operationOf(
   valueField: string,
 ): TxnOperation {
   if (!('put' in operation)) return operation
-  const { key, valueBase64, lease } = operation.put
-  const value = bytesOf(valueBase64, valueField)
-  return { put: { key, value, ...(lease !== undefined && { lease }) } }
+  const { valueBase64, ...put } = operation.put
+  return { put: { ...put, value: bytesOf(valueBase64, valueField) } }
 }
 
 function presentResult(result: TxnResult): TxnAnswer['results'][number] {
