@@ -122,6 +122,7 @@ export class FastPath {
     for (const served of this.#byMethod.get(method) ?? []) {
       const match = served.route.match(url)
       if (!match) continue
+      if (served.route.call.needsHooks?.(url) === true) return undefined
       const params = served.route.paramsOf(match)
       const query = params && served.route.queryOf(match)
       if (!query) return undefined

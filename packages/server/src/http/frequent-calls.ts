@@ -42,6 +42,8 @@ export interface FrequentCall<
    * leaves the request to `otherwise`.
    */
   handle(request: PlainRequest<Parts>): PlainAnswer | Promise<PlainAnswer> | undefined
+  /** Selects URLs that the fast path leaves to the framework, since a hook of the front handles them. */
+  needsHooks?: (url: string) => boolean
   /** Answers the requests that need their connection, such as long polls. */
   otherwise?(request: FastifyRequest<Parts>, reply: FastifyReply): Promise<FastifyReply>
 }

@@ -15,6 +15,7 @@ import { addCatalogWrites } from './catalog-writes.ts'
 import { addKvRoutes } from './kv-routes.ts'
 import { addListRoutes } from './list-routes.ts'
 import type { ConsulOptions } from './options.ts'
+import { indentOnRequest } from './pretty.ts'
 import { refuseOtherRoutes } from './refusals.ts'
 import { Registrar } from './registrar.ts'
 import { RegistrationIndex } from './registration-index.ts'
@@ -28,6 +29,7 @@ export const consulRoutes: FastifyPluginAsync<ConsulOptions> = async (app, optio
   await app.register(
     async (api) => {
       takeBytes(api)
+      indentOnRequest(api)
       answerFailures(api, {
         ...options,
         answer: (reply, { failure }) => sendFailure(reply, failure),

@@ -225,3 +225,24 @@ test('a session belongs to its principal, and lists hide the keys that it may no
   expect((await txn('delete-tree', 'a/')).status).toBe(403)
   expect((await t.ask('DELETE /v1/kv/a/?recurse', bob)).status).toBe(403)
 })
+
+test('?pretty indents JSON as Consul does, and leaves values and errors alone', async () => {
+  await using t = await setUpApp()
+  const { url } = await t.listen()
+  const read = async (path: string) => (await t.withTurns(fetch(`${url}/v1/${path}`))).text()
+  const key = encodeURIComponent('a"{,:}\\é')
+  expect(await put(t, `${key}?pretty&flags=${LOCK_FLAGS}`, `{"a":[${'1,'.repeat(999)}1]}`)).toBe(
+    'true\n',
+  )
+  for (const path of ['kv/?recurse', 'kv/?keys', 'agent/self?', 'agent/checks?']) {
+    const plain = await read(path)
+    const indented = JSON.stringify(JSON.parse(plain.replace(LOCK_FLAGS, '123')), undefined, 4)
+    const expected = `${indented.replace('"Flags": 123', `"Flags": ${LOCK_FLAGS}`)}\n`
+    expect(await read(`${path}&pretty=true`)).toBe(expected)
+    expect(plain).not.toContain('\n')
+  }
+  for (const path of [`kv/${key}?raw`, 'kv/none?', 'kv/?index=x']) {
+    expect(await read(`${path}&pretty`)).toBe(await read(path))
+  }
+  expect(await read('kv/?keys&separator=pretty&prettyish')).not.toContain('\n')
+})
