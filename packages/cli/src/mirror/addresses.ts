@@ -31,7 +31,7 @@ export function rollcallAddress(system: System, settings: RegistrySettings): Add
   const { token = '' } = settings
   if (settings.servers.length === 0) throw invalidArgument('--server names no node.')
   const headers = {
-    // All callers behind proxies are one agent of Consul. So mirrors on any machine share their copies.
+    // With this, mirrors on all machines are one agent of Consul, and share their copies.
     via: '1.1 rollcall-mirror',
     ...(token !== '' && { authorization: `Bearer ${checkedToken(token)}` }),
   }

@@ -25,7 +25,7 @@ export const ACCESS_FIELDS = {
     maxItems: PROXIES_MAX,
     ...notes({
       description:
-        'Proxies whose `X-Forwarded-For` header gives the address of a client, for the networks of `access` and for the audit log.',
+        'Proxies whose `X-Forwarded-For` header gives the address of a client, for the networks of `access`, for the audit log and to tell clients of Consul apart.',
       placeholder: 'NETWORK,…',
       form: `a list, or a text separated by commas, of at most ${PROXIES_MAX} IP addresses or networks such as 10.1.0.0/16`,
       defaultText: 'none',

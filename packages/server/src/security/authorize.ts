@@ -10,7 +10,7 @@ import { timingSafeEqual } from 'node:crypto'
 import { RegistryError } from '@rollcall/protocol'
 import { ANONYMOUS, type AccessList, type Principal } from './access-list.ts'
 import { CALLERS, type Caller } from './caller.ts'
-import { clientAddress, Networks, parseNetwork } from './networks.ts'
+import { clientAddress, forwardedMachine, Networks, parseNetwork } from './networks.ts'
 
 /** Routes that need no token, since they only show whether the node is alive and ready. */
 const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz'])
@@ -52,7 +52,7 @@ export function createAuthorize(token: string | undefined, options: AccessOption
   const root = token === undefined ? undefined : Buffer.from(token)
   const networks = trustedProxies.flatMap((text) => parseNetwork(text) ?? [])
   const proxies = new Networks(networks.map((network) => [network, true] as const))
-  return (credentials) => {
+  const identify: Authorize = (credentials) => {
     const address = clientAddress(credentials.address, credentials.forwardedFor, proxies)
     if (!root && !file) return at(address, CALLERS.anyone)
     if (isOpen(credentials)) return at(address, CALLERS.anonymous)
@@ -72,6 +72,13 @@ export function createAuthorize(token: string | undefined, options: AccessOption
     if (principal) return callerOf(principal, 'token', address)
     if (root && isSame(Buffer.from(shown), root)) return at(address, CALLERS.root)
     throw unauthenticated(list ? UNKNOWN_TOKEN : WRONG_TOKEN, address)
+  }
+  if (networks.length === 0) return identify
+  return (credentials) => {
+    const caller = identify(credentials)
+    const { address, forwardedFor } = credentials
+    const machine = forwardedFor && forwardedMachine(address, forwardedFor, proxies)
+    return machine ? { ...caller, forwardedMachine: machine } : caller
   }
 }
 

@@ -15,6 +15,8 @@ export interface Caller {
   readonly rights: Rights
   /** The IP address of the client, also behind a trusted proxy. */
   readonly address: string | undefined
+  /** Only behind a trusted proxy: the IP address of the machine of the client. */
+  readonly forwardedMachine?: string
 }
 
 const OPERATOR = whole('operator', AREAS, 'write')

@@ -56,8 +56,33 @@ export function clientAddress(
   forwardedFor: string | undefined,
   proxies: Networks<true>,
 ): string | undefined {
+  if (forwardedFor === undefined) return unmapped(connected)
+  return wayOf(connected, forwardedFor, proxies).at(-1)
+}
+
+/**
+ * Returns the machine of a client that a trusted proxy has named; undefined for other clients. A
+ * client on loopback is on the machine of the proxy that it has called.
+ */
+export function forwardedMachine(
+  connected: string | undefined,
+  forwardedFor: string,
+  proxies: Networks<true>,
+): string | undefined {
+  const way = wayOf(connected, forwardedFor, proxies)
+  if (way.length === 1) return undefined
+  const at = way.findLastIndex((address) => address !== '127.0.0.1' && address !== '::1')
+  return way.at(at)
+}
+
+/** Returns the addresses from the connection back to the client. */
+function wayOf(
+  connected: string | undefined,
+  forwardedFor: string,
+  proxies: Networks<true>,
+): (string | undefined)[] {
   let address = unmapped(connected)
-  if (forwardedFor === undefined) return address
+  const way = [address]
   let end = forwardedFor.length
   while (end > 0 && proxies.find(address)) {
     const comma = forwardedFor.lastIndexOf(',', end - 1)
@@ -67,9 +92,10 @@ export function clientAddress(
       .trim()
       .replace(/^\[(.*)\](?::\d+)?$|^([\d.]+):\d+$/, '$1$2')
     address = isIP(hop) === 0 ? undefined : unmapped(hop)
+    way.push(address)
     end = comma
   }
-  return address
+  return way
 }
 
 /** A socket that listens on `::` reports IPv4 clients in the form of IPv6. */

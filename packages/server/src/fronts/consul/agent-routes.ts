@@ -12,7 +12,7 @@ import { DONE, textAnswer, unsupported } from './answers.ts'
 import { checkIn, invalidCheck, statusIn, textIn } from './check-body.ts'
 import { MAINTENANCE_CHECK, NODE_MAINTENANCE_CHECK } from './entry.ts'
 import { Fields, jsonIn } from './fields.ts'
-import { isOfAgent, UNIQUE_IDS } from './ids.ts'
+import { isOfAgent, TRUST_PROXY, UNIQUE_IDS } from './ids.ts'
 import { beginMaintenance, endMaintenance, type MaintenanceKey } from './maintenance.ts'
 import { HIDDEN } from './options.ts'
 import { Query } from './query.ts'
@@ -89,7 +89,8 @@ async function maintainNode(registrar: Registrar, request: Request): Promise<Pla
   demandSome(request.operations)
   const all = name === PROXY ? [] : [...registrar.index.find('node', name)].filter(isOfAgent)
   if (all.length === 0 && (reason !== undefined || name === PROXY)) {
-    const wayOut = 'send it from the machine of the services without a proxy, or name a service'
+    const wayOut =
+      'send it from the machine of the services, directly or through one of --trusted-proxies, or name a service'
     throw unsupported('maintenance of a node without services', wayOut)
   }
   demandWrite(request.operations, all)
@@ -174,7 +175,9 @@ function nodeOf(
   if (address !== undefined)
     return { node: name, ...(address !== name && { nodeAddress: address }) }
   if (ofService !== undefined) return { node: ofService, via: 'proxy' }
-  throw invalidArgument('Behind a proxy, the address of the caller is unknown; set Address.')
+  throw invalidArgument(
+    `Behind a proxy, the address of the caller is unknown; set Address, or ${TRUST_PROXY}.`,
+  )
 }
 
 function bodyOf({ body }: Request): Fields {

@@ -12,17 +12,22 @@ import { directAddress } from '../../operations/index.ts'
 export interface Agent {
   /** The name of its node, or `PROXY`. */
   readonly name: string
-  /** Undefined behind a proxy. */
+  /** Undefined for `PROXY`. */
   readonly address: string | undefined
 }
 
-/** All callers behind proxies are one agent with this name. */
+/** All callers behind proxies that are not trusted are one agent with this name. */
 export const PROXY = ''
 
 let here: Agent | undefined
 
-export function agentOf({ socket, headers }: Pick<PlainRequest, 'socket' | 'headers'>): Agent {
-  const address = directAddress(socket.remoteAddress, headers)?.replace(/^::ffff:(?=.*\.)|%.*/, '')
+export function agentOf(request: Pick<PlainRequest, 'operations' | 'socket' | 'headers'>): Agent {
+  const { operations, socket, headers } = request
+  // Mirrors on all machines share their copies.
+  const isMirror = headers.via?.includes('rollcall-mirror') === true
+  const forwarded = isMirror ? undefined : operations.caller.forwardedMachine
+  const known = forwarded ?? directAddress(socket.remoteAddress, headers)
+  const address = known?.replace(/^::ffff:(?=.*\.)|%.*/, '')
   if (address !== '127.0.0.1' && address !== '::1') return { name: address ?? PROXY, address }
   // The clients of the nodes on other machines have this address too.
   return (here ??= { name: hostname(), address: '127.0.0.1' })

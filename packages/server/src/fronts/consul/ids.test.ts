@@ -4,7 +4,10 @@ import { setUpConsulAgent, spring } from '../../testing/consul-agent-harness.ts'
 import { meantByOther } from './ids.ts'
 import { RegistrationIndex } from './registration-index.ts'
 
-const t = await setUpConsulAgent({ limits: { changeRingSize: 16 } })
+const t = await setUpConsulAgent({
+  limits: { changeRingSize: 16 },
+  trustedProxies: ['10.6.0.0/24', '127.0.0.1'],
+})
 afterAll(() => t[Symbol.asyncDispose]())
 beforeEach(async () => {
   t.targets.failing.clear()
@@ -135,6 +138,7 @@ test('a container that returns with a new IP address and its old name takes its 
 describe.each([
   ['NAT', t.from('10.4.0.1')],
   ['a proxy', t.from('10.4.0.1', { 'x-forwarded-for': '10.5.0.1' })],
+  ['a trusted proxy that names no address', t.from('10.6.0.1', { 'x-forwarded-for': 'unknown' })],
 ])('behind %s', (_what, behind) => {
   test('a second replica is refused, until the first is down', async () => {
     await behind.register(spring(A, TTL))
@@ -168,6 +172,49 @@ describe.each([
     await behind.put('agent/check/pass/service:b')
     await behind.deregister('a')
     expect(t.stored()).toEqual([`b:${B} up`])
+  })
+})
+
+describe('behind a trusted proxy', () => {
+  const through = (proxy: string, client: string, more = {}) =>
+    t.from(proxy, { 'x-forwarded-for': client, ...more })
+
+  test('replicas with one id report and end only themselves, through any proxy', async () => {
+    await through('10.6.0.1', A).register(spring(A, TTL))
+    await through('10.6.0.1', `${A}, ${B}`).register(spring(B, { ...TTL, Address: '' }))
+    await through('10.6.0.2', B).put(PASS)
+    expect(t.stored()).toEqual([`orders-8080:${A} starting`, `orders-8080:${B} up`])
+    await through('10.6.0.2', A).deregister()
+    await through('10.6.0.2', A).deregister()
+    expect(t.stored()).toEqual([`orders-8080:${B} up`])
+    expect(await b.read('agent/services')).toHaveProperty('orders-8080')
+  })
+
+  test('another proxy cannot name a replica, and the refusal names the option', async () => {
+    await a.register(spring(A, TTL))
+    await b.register(spring(B, TTL))
+    const other = through('10.4.0.1', A)
+    const text = expect.stringContaining('--trusted-proxies') as string
+    expect(await other.deregister()).toEqual({ status: 400, text })
+    expect(await other.put(PASS)).toEqual({ status: 500, text })
+    expect(await other.register({ Name: 'orders' })).toEqual({ status: 400, text })
+  })
+
+  test.each([
+    ['127.0.0.1', '10.6.0.1', '10.6.0.1'],
+    ['127.0.0.1, 10.6.0.2', '10.6.0.1', '10.6.0.2'],
+    [`${B}, ::1`, '10.6.0.1', '10.6.0.1'],
+    ['::1', '127.0.0.1', '127.0.0.1'],
+  ])('the client %s of %s is on the machine %s', async (client, proxy, machine) => {
+    await through(proxy, client).register({ Name: 'orders' })
+    expect(await t.from(machine).read('agent/services')).toHaveProperty('orders')
+  })
+
+  test('mirrors on all machines are one agent', async () => {
+    const mirror = { via: '1.1 rollcall-mirror, 1.1 balancer' }
+    await through('10.6.0.1', A, mirror).register(spring('web', TTL))
+    const seen = await through('10.6.0.1', B, mirror).read('agent/services')
+    expect(seen).toHaveProperty('orders-8080')
   })
 })
 

@@ -31,8 +31,9 @@ export interface Arrival {
   readonly nowMs: number
 }
 
-export const UNIQUE_IDS =
-  'Give each instance its own id; in Spring, set spring.cloud.consul.discovery.instance-id.'
+export const TRUST_PROXY =
+  'let the proxy send X-Forwarded-For, and list it in --trusted-proxies of the nodes'
+export const UNIQUE_IDS = `Give each instance its own id; in Spring, set spring.cloud.consul.discovery.instance-id. Behind a proxy, you can instead ${TRUST_PROXY}.`
 
 const AGENTS_MAX = 8
 /** A replica that has never been up may still be starting for so long. */
