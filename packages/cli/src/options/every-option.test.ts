@@ -26,7 +26,6 @@ const LATER: readonly RegExp[] = [
   /^agent --(publish-arguments|config|program-names|dry-run)$/,
   // `export.test.ts` checks what they write.
   /^(kv|resource) export --(file|format)$/,
-  /^kv import --(file|dry-run)$/,
   /^group get --shards$/,
   // It reads the group first: `group-scale.test.ts`.
   /^group scale --(ttl|grace|run-timeout)$/,
@@ -38,6 +37,8 @@ const LATER: readonly RegExp[] = [
   // `sentinel.test.ts` and `sentinel-input.test.ts`.
   /^sentinel (get|rules \w+) --(wait|encoding)$/,
   /^doctor --(ignore|data|config)$/,
+  // `mirror.test.ts` and `planner.test.ts`.
+  /^mirror --(interval|keep)$/,
 ]
 
 const PRELUDE: readonly (readonly [RegExp, Answer])[] = [
@@ -96,6 +97,9 @@ async function effectsOf(words: readonly string[]) {
       ? PRELUDE.find(([request]) => request.test(`${seen.method} ${seen.path}`))
       : undefined
     if (prelude) return prelude[1]
+    if (words.includes('import') && seen.path.endsWith('/kv')) {
+      return { status: 200, body: { entries: [], next: null, revision: 1 } }
+    }
     // These read the settings before they write them.
     if (/^group (put|set) /.test(words.join(' ')) && seen.method === 'GET') {
       return {
@@ -114,7 +118,7 @@ async function effectsOf(words: readonly string[]) {
     refuse()
     return refusal(403, 'forbidden')
   })
-  const paths = words.map((word) => (word in FILES ? join(folder, word) : word))
+  const paths = words.map(pathOf)
   const running = begin(paths, { env: { ROLLCALL_SERVER: registry.url }, input: '{}' })
   await Promise.race([refused, running.code])
   running.stop()
@@ -137,33 +141,75 @@ function textOf({ method, path, query, headers, body }: Seen): string {
     .replaceAll(new RegExp(`(:|%3A)${process.pid}(:|%3A)\\w+`, 'g'), '')
 }
 
+/** Returns the first round of a mirror. Its examples name a registry, so this starts its own. */
+async function roundOf(options: readonly string[]) {
+  const requests = new Set<string>()
+  let readings = 0
+  const eureka = (app: string) =>
+    standIn(({ method, path, headers, body }): Answer => {
+      if (path === '/eureka/apps' && (readings += 1) > 2) running.stop()
+      const { leaseInfo, metadata } =
+        (body as { instance?: Record<string, unknown> } | undefined)?.instance ?? {}
+      const seen = [app, method, path, headers.authorization, leaseInfo, metadata]
+      if (readings <= 2) requests.add(JSON.stringify(seen))
+      const application = [{ instance: [{ app, instanceId: 'i', status: 'UP' }] }]
+      return { status: 200, body: { applications: { application } } }
+    })
+  await using own = await eureka('A')
+  await using other = await eureka('ZZ')
+  const words = ['mirror', 'eureka', other.url, '--interval', '100ms', ...options]
+  const running = begin(words.map(pathOf), { env: { ROLLCALL_SERVER: own.url } })
+  const { warnings } = parseOnly(words)
+  return { code: await running.code, requests: [...requests].sort(), warnings }
+}
+
+function pathOf(word: string): string {
+  return word in FILES ? join(folder, word) : word
+}
+
 const commands = runnableCommands()
   .filter(({ options }) => options.some(({ long }) => long === '--server'))
-  // Its examples name another registry. `mirror.test.ts` starts one, and tries each option.
-  .filter((command) => commandPath(command) !== 'mirror')
   .map((command): [string, Command] => [commandPath(command), command])
 
-test.each(commands)('no option of "%s" is silently ignored', async (path, command) => {
-  const example = firstExample(command)
-  const plain = await effectsOf(example)
-  expect(plain.requests).not.toEqual([])
-  expect(await effectsOf(example), 'two runs must not differ by themselves').toEqual(plain)
+test.each(commands.filter(([path]) => path !== 'mirror'))(
+  'no option of "%s" is silently ignored',
+  async (path, command) => {
+    const example = firstExample(command)
+    const plain = await effectsOf(example)
+    expect(plain.requests).not.toEqual([])
+    expect(await effectsOf(example), 'two runs must not differ by themselves').toEqual(plain)
 
-  for (const option of command.options) {
-    const [flag = '', ...value] = wordsOf(option)
-    if (LATER.some((pattern) => pattern.test(`${path} ${flag}`))) continue
-    const at = example.indexOf(flag)
-    const without = example.filter(
-      (_, index) => at === -1 || index < at || index > at + value.length,
-    )
-    const words = at !== -1 && value.length === 0 ? without : withOptions(without, [flag, ...value])
-    const { warnings } = parseOnly(words)
+    for (const option of command.options) {
+      const [flag = '', ...value] = wordsOf(option)
+      if (LATER.some((pattern) => pattern.test(`${path} ${flag}`))) continue
+      const at = example.indexOf(flag)
+      const without = example.filter(
+        (_, index) => at === -1 || index < at || index > at + value.length,
+      )
+      const words =
+        at !== -1 && value.length === 0 ? without : withOptions(without, [flag, ...value])
+      const { warnings } = parseOnly(words)
 
-    const effects = await effectsOf(words)
+      const effects = await effectsOf(words)
 
-    expect.soft(effects, `${flag} changes nothing`).not.toEqual(plain)
-    if (warnings.length > 0) {
-      expect.soft(effects.requests, `${flag} has an effect, but warns`).toEqual(plain.requests)
+      expect.soft(effects, `${flag} changes nothing`).not.toEqual(plain)
+      if (warnings.length > 0) {
+        expect.soft(effects.requests, `${flag} has an effect, but warns`).toEqual(plain.requests)
+      }
     }
+  },
+)
+
+test('no option of "mirror" is silently ignored', async () => {
+  const options = (new Map(commands).get('mirror')?.options ?? [])
+    .map(wordsOf)
+    .filter(([flag]) => !LATER.some((pattern) => pattern.test(`mirror ${flag}`)))
+  const [plain, again, ...rounds] = await Promise.all([[], [], ...options].map(roundOf))
+
+  expect(plain?.requests.filter((request) => request.includes('POST'))).toHaveLength(2)
+  expect(again, 'two runs must not differ by themselves').toEqual(plain)
+  expect(rounds).not.toEqual([])
+  for (const [at, round] of rounds.entries()) {
+    expect.soft(round, `${options[at]?.[0]} changes nothing`).not.toEqual(plain)
   }
 })
