@@ -9,6 +9,7 @@ import { shownName, storedName } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { jsonLine } from '../output.ts'
+import { withSuggestion } from '../similar-names.ts'
 
 const HELP = `
 A client that still runs registers its instance again at its next renewal. To keep traffic away
@@ -24,7 +25,9 @@ export function addCancel(program: Command, context: CommandContext): void {
     .addHelpText('after', HELP)
   withClientOptions(command).action(async (service: string, id: string, flags: ClientFlags) => {
     await using connection = await connect(flags, context)
-    await connection.client.cancel({ service, id })
+    await connection.client
+      .cancel({ service, id })
+      .catch(withSuggestion(connection, { service, id }))
     const { out } = context.io
     if (connection.json) out(jsonLine({ cancelled: { service, id } }))
     else out(`Cancelled ${shownName(service)} ${shownName(id)}.`)

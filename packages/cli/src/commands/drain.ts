@@ -9,6 +9,7 @@ import { storedName, withShownNames, type Instance } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { jsonLine } from '../output.ts'
+import { withSuggestion } from '../similar-names.ts'
 
 const HELP = `
 The instance stays listed with the status out_of_service, so clients send it no new requests. It
@@ -35,7 +36,9 @@ function addKind(program: Command, kind: keyof typeof KINDS, context: CommandCon
   return withClientOptions(command).action(
     async (service: string, id: string, flags: ClientFlags) => {
       await using connection = await connect(flags, context)
-      const instance = await connection.client.patch({ service, id }, { statusOverride })
+      const instance = await connection.client
+        .patch({ service, id }, { statusOverride })
+        .catch(withSuggestion(connection, { service, id }))
       context.io.out(connection.json ? jsonLine(instance) : withShownNames(sentence(instance)))
     },
   )

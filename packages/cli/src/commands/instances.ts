@@ -17,6 +17,7 @@ import type { CommandContext } from '../context.ts'
 import { filtersOf, withFilters, type FilterFlags } from '../filters.ts'
 import { jsonLine, tableLines, timeText } from '../output.ts'
 import { protectedText } from '../protected-text.ts'
+import { withSuggestion } from '../similar-names.ts'
 
 type Flags = ClientFlags & FilterFlags & { readonly near?: string }
 
@@ -34,10 +35,12 @@ export function addInstances(program: Command, context: CommandContext): void {
     if (near !== undefined && registrySettings(flags, context.env).zone !== undefined) {
       context.warn('--near has no effect, since --zone or ROLLCALL_ZONE selects only one zone.')
     }
-    const view = await connection.client.service(service, {
-      ...filtersOf(flags),
-      ...(near !== undefined && { near }),
-    })
+    const view = await connection.client
+      .service(service, {
+        ...filtersOf(flags),
+        ...(near !== undefined && { near }),
+      })
+      .catch(withSuggestion(connection, { service }))
     invariant(view !== undefined, 'a read that does not wait for a change returns a view')
     const { out } = context.io
     if (connection.json) {

@@ -15,6 +15,7 @@ import { connect, withClientOptions, type ClientFlags } from '../client-options.
 import type { CommandContext } from '../context.ts'
 import { jsonLine } from '../output.ts'
 import { protectedText } from '../protected-text.ts'
+import { withSuggestion } from '../similar-names.ts'
 
 export function addProtection(program: Command, context: CommandContext): void {
   const command = program
@@ -25,7 +26,9 @@ export function addProtection(program: Command, context: CommandContext): void {
   withClientOptions(command).action(
     async (service: string, action: ProtectionAction, flags: ClientFlags) => {
       await using connection = await connect(flags, context)
-      const answer = await connection.client.protect(service, action)
+      const answer = await connection.client
+        .protect(service, action)
+        .catch(withSuggestion(connection, { service }))
       const { out } = context.io
       if (connection.json) {
         out(jsonLine(answer))

@@ -6,12 +6,13 @@
 
 import type { Command } from 'commander'
 import type { WatchEvent } from '@rollcall/client'
-import { shownName, storedName, type Instance } from '@rollcall/protocol'
+import { shownName, storedName, withShownNames, type Instance } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { filtersOf, withFilters, type FilterFlags } from '../filters.ts'
 import { jsonLine } from '../output.ts'
 import { protectedText } from '../protected-text.ts'
+import { suggestionFor } from '../similar-names.ts'
 
 type Flags = ClientFlags & FilterFlags
 
@@ -29,9 +30,14 @@ export function addWatch(program: Command, context: CommandContext): void {
       signal: lifetime.signal,
     }
     const { out } = context.io
+    const unseen = new Set(query.services)
     for await (const event of connection.client.watch(query)) {
       if (connection.json) out(jsonLine(event))
       else for (const line of linesOf(event)) out(line)
+      if (event.kind !== 'snapshot' || event.data.known || !unseen.delete(event.data.service))
+        continue
+      const found = await suggestionFor(connection, { service: event.data.service })
+      if (found) context.warn(withShownNames(found.sentence))
     }
   })
 }
