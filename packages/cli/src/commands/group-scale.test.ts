@@ -31,21 +31,25 @@ async function setUp(group = 'g') {
   }
 }
 
-test.concurrent('runs the command on one machine, at first and after each change', async () => {
-  await using s = await setUp('g'.repeat(128))
-  const first = s.scale("say('a' + n)")
-  await s.untilOutput('a2')
-  const second = s.scale("say('b' + n)")
-  await s.resize(5)
-  await until('it has scaled twice', () => first.err[1])
-  first.signal('SIGTERM')
-  expect(await first.code).toBe(143)
-  await s.untilOutput('b5')
-  second.signal('SIGINT')
-  expect(await second.code).toBe(130)
-  expect(await s.output()).toBe('a2;a5;b5;')
-  expect(first.err[1]).toMatch(/^Scaled g+ to 5\.$/)
-})
+test.concurrent(
+  'runs on one machine: at first, when a copy joins, and at each change',
+  async () => {
+    await using s = await setUp('g'.repeat(128))
+    const first = s.scale("say('a' + n)")
+    await s.untilOutput('a2')
+    const second = s.scale("say('b' + n)")
+    await s.untilOutput('a2;a2')
+    await s.resize(5)
+    await until('it has scaled three times', () => first.err[2])
+    first.signal('SIGTERM')
+    expect(await first.code).toBe(143)
+    await s.untilOutput('b5')
+    second.signal('SIGINT')
+    expect(await second.code).toBe(130)
+    expect(await s.output()).toBe('a2;a2;a5;b5;')
+    expect(first.err[2]).toMatch(/^Scaled g+ to 5\.$/)
+  },
+)
 
 test.concurrent('retries with the newest number, and lets another machine try', async () => {
   await using s = await setUp()

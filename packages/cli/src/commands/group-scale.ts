@@ -48,9 +48,10 @@ const HELP = `
 In the arguments of COMMAND, {desired} stands for the number, also within a word. The group needs
 --shards-per-member and --max-members: see "rollcall group set".
 
-Start it on several machines: one of them runs COMMAND, at first and whenever the number changes.
-ROLLCALL_LEADER_TOKEN holds the fencing token. If COMMAND fails or exceeds --run-timeout, another
-machine takes over, or this one tries again within 30 s, with the newest number.
+Start it on several machines: one of them runs COMMAND, at first, whenever the number changes, and
+when another one starts or returns. ROLLCALL_LEADER_TOKEN holds the fencing token. If COMMAND fails
+or exceeds --run-timeout, another machine takes over, or this one tries again within 30 s, with the
+newest number.
 ${HELD_HELP}`
 
 export function addScale(group: Command, context: CommandContext): void {
@@ -129,11 +130,17 @@ class Scaler {
     const { group, log, io, json, supervisor } = this.#job
     const { signal } = held
     let applied: number | undefined
+    let newestToken = held.token
     do {
-      const desired = await this.#read(signal).catch((error: unknown) => {
+      const [desired, token] = await Promise.all([
+        this.#read(signal),
+        this.#newestToken(signal),
+      ]).catch((error: unknown) => {
         if (!signal.aborted) this.#noteUnread(error)
-        return null
+        return [null, 0] as const
       })
+      // A copy that joins may have been suspended, while its command applied an older number.
+      if (token > newestToken) [applied, newestToken] = [undefined, token]
       if (desired === null || desired === applied || !held.isLeading) continue
       const { code, isMissing, failure } = await this.#apply(desired, held)
       if (signal.aborted || supervisor.stopCode !== undefined) break
@@ -181,6 +188,13 @@ class Scaler {
     throw invalidArgument(
       `The group "${group}" does not say how many members it needs. Run, for example: rollcall group set ${shellWord(group)} --shards-per-member 10 --max-members 5`,
     )
+  }
+
+  /** Of the copy that has joined the election last. */
+  async #newestToken(signal: AbortSignal): Promise<number> {
+    const { client, group } = this.#job
+    const { queue } = await client.elections.get(electionOf(group), { signal })
+    return queue.at(-1)?.token ?? 0
   }
 
   #noteUnread(error: unknown): void {
