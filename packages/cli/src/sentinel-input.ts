@@ -9,6 +9,7 @@ import {
   decodeText,
   invalidArgument,
   parseJsonText,
+  SENTINEL_RULE_KINDS,
   type SentinelRule,
   type SentinelRuleKind,
 } from '@rollcall/protocol'
@@ -23,26 +24,62 @@ export interface RulesSource {
 const STRING = /"(?:[^"\\\n]|\\.)*"/
 const STRING_OR_COMMENT = new RegExp(`(${STRING.source})|//.*|/\\*[^]*?\\*/`, 'g')
 const STRING_OR_LAST_COMMA = new RegExp(`(${STRING.source}|[[{]\\s*,)|,(?=\\s*[\\]}])`, 'g')
+const SHOWN_MAX = 60
 
-/** Accepts a list or `{rules}`, as JSON or YAML. Throws `invalid_argument`. */
+/**
+ * Accepts a list or `{rules}`, as JSON or YAML, and the answers of the original dashboard and of
+ * Nacos. Throws `invalid_argument`.
+ */
 export async function parseRules(bytes: Uint8Array, source: RulesSource): Promise<SentinelRule[]> {
   const { name, kind, encoding } = source
-  const content = await contentOf(decodeText(bytes, { name, encoding, option: '--encoding' }), name)
+  const text = decodeText(bytes, { name, encoding, option: '--encoding' })
+  const content = await unwrapped(await contentOf(text, name), name)
   // An empty input is more often a failed command than the wish to lift all limits.
   if (content === undefined) throw invalidArgument(`${name} is empty. For no rules, write [].`)
   const whole = isObject(content) ? content : { rules: content }
   if (typeof whole['kind'] === 'string' && whole['kind'] !== kind) {
-    throw invalidArgument(`${name} has rules of the kind ${whole['kind']}, not ${kind}.`)
-  }
-  const { rules } = whole
-  if (!Array.isArray(rules)) {
     throw invalidArgument(
-      `${name} must be a list of rules, or have one in "rules". Put a single rule in [ ] too.`,
+      `${name} has rules of the kind ${whole['kind']}, not ${kind}. Name that kind, or another file.`,
     )
   }
-  if (rules.every(isObject)) return rules
-  const number = rules.findIndex((rule) => !isObject(rule)) + 1
-  throw invalidArgument(`${name} has no fields in rule ${number}; each rule must be an object.`)
+  const { rules } = whole
+  if (!Array.isArray(rules)) throw invalidArgument(`${name} ${whyNoList(content, kind)}`)
+  return rules.map((rule: unknown, index) => {
+    const place = `in rule ${index + 1}`
+    if (!isObject(rule)) {
+      throw invalidArgument(`${name} has no fields ${place}; each rule must be an object.`)
+    }
+    // The registry refuses this key before it looks at the rules, so it cannot name the rule.
+    if (!JSON.stringify(rule).includes('"__proto__":')) return rule
+    throw invalidArgument(`${name} has the field "__proto__" ${place}; remove it.`)
+  })
+}
+
+/** The original dashboard has the list in `data`. Nacos has its text in `data`, `content` or both. */
+async function unwrapped(given: unknown, name: string): Promise<unknown> {
+  if (!isObject(given) || 'rules' in given) return given
+  const { success, code = 0, msg, message, data = given } = given
+  if (success === false || !['0', '200'].includes(JSON.stringify(code).replaceAll('"', ''))) {
+    const failure = shown(msg ?? message ?? code)
+    throw invalidArgument(`${name} reports a failure: ${failure}. Export the rules again.`)
+  }
+  const inner = isObject(data) ? (data['content'] ?? given) : data
+  if (typeof inner !== 'string') return inner
+  return contentOf(inner, `The configuration in ${name.replace(/^The/, 'the')}`)
+}
+
+function whyNoList(content: unknown, kind: SentinelRuleKind): string {
+  const form = 'must be a list of rules in JSON or YAML'
+  if (typeof content === 'string') return `${form}, but starts with ${shown(content)}.`
+  const fields = isObject(content) ? content : {}
+  const lists = SENTINEL_RULE_KINDS.filter((one) => Array.isArray(fields[one])).map(shown)
+  return lists.length > 0
+    ? `has lists in ${lists.join(', ')}. Give only the list of ${kind} rules, as with: jq .${kind}`
+    : `${form}, or have one in "rules". Put a single rule in [ ] too.`
+}
+
+function shown(value: unknown): string {
+  return JSON.stringify(typeof value === 'string' ? value.slice(0, SHOWN_MAX) : value)
 }
 
 async function contentOf(text: string, name: string): Promise<unknown> {
@@ -51,6 +88,9 @@ async function contentOf(text: string, name: string): Promise<unknown> {
     // Sentinel's own parser accepts comments and a last comma, so the files of its users have them.
     const json = blanked(blanked(text, STRING_OR_COMMENT), STRING_OR_LAST_COMMA)
     return parseJsonText(json, name)
+  }
+  if (start.startsWith('<')) {
+    throw invalidArgument(`${name} is HTML or XML, such as a login page. Save the rules as JSON.`)
   }
   const { parseDocuments } = await import('@rollcall/inventory')
   // Each value stays text, such as the resource `1.10`. The registry knows which fields are numbers.

@@ -20,6 +20,8 @@ export interface Shape {
   readonly type?: string
   readonly const?: unknown
   readonly enum?: readonly unknown[]
+  /** The first is shown in messages. */
+  readonly examples?: readonly unknown[]
   readonly anyOf?: readonly Shape[]
   readonly pattern?: string
   readonly minLength?: number
@@ -94,6 +96,7 @@ export function formOfPattern(pattern: string): string {
 
 /** Returns a small value that the schema accepts. */
 export function exampleOf(shape: Shape): unknown {
+  if (shape.examples) return shape.examples[0]
   if (shape.anyOf?.[0]) return exampleOf(shape.anyOf[0])
   const choices = choicesOf(shape)
   if (choices) return choices[0]

@@ -26,6 +26,7 @@ const SHOWN_MAX = 60
 const OF_DASHBOARD = ['app', 'ip', 'port', 'gmtCreate', 'gmtModified']
 /** The state of a circuit breaker, which clients before 1.8 report with its rule. */
 const OF_STATE = ['passCount', 'cut']
+const OF_GATEWAY = ['resourceMode', 'intervalSec', 'intervalUnit', 'paramItem', 'apiName']
 /** The original dashboard before 1.6.3 has another name for this field. */
 const RENAMED = new Map([['avgLoad', 'highestSystemLoad']])
 
@@ -184,8 +185,16 @@ function formOf({ type, choices, min, max }: SentinelField): string {
 function hintFor(name: string, fields: SentinelFields): string {
   const known = Object.keys(fields)
   const owners = Object.entries(SENTINEL_RULE_FIELDS).filter(([, of]) => Object.hasOwn(of, name))
-  const kinds = owners.map(([kind]) => kind).join(' and ')
-  if (kinds !== '' && 'resource' in fields) return `it belongs to ${kinds} rules`
+  const kinds = owners
+    .map(([kind]) => kind)
+    .join(', ')
+    .replace(/, (?=\w+$)/, ' and ')
+  if (kinds !== '' && 'resource' in fields) {
+    return `it belongs to ${kinds} rules. Remove it, or store the list as the right kind`
+  }
+  if (OF_GATEWAY.includes(name)) {
+    return 'it belongs to the rules of gateways, which Rollcall does not manage. Keep them in their data source'
+  }
   const meant = closest(shortened(name), known)
   return meant === undefined ? `the fields are ${known.join(', ')}` : `you may mean "${meant}"`
 }

@@ -17,7 +17,10 @@ export type DeliveryState = (typeof DELIVERY_STATES)[number]
 
 const closed = { additionalProperties: false } as const
 const Kind = Type.Enum([...SENTINEL_RULE_KINDS])
-const Rules = Type.Array(Type.Record(Type.String(), Type.Unknown()), {
+const Rule = Type.Record(Type.String(), Type.Unknown(), {
+  examples: [{ resource: 'checkout', count: 5 }],
+})
+const Rules = Type.Array(Rule, {
   description: "In Sentinel's own format.",
 })
 const IfRevision = Type.Optional(
@@ -47,7 +50,7 @@ export const SentinelRollbackBody = Type.Object(
     ),
     ifRevision: IfRevision,
   },
-  closed,
+  { ...closed, examples: [{}] },
 )
 export type SentinelRollbackBody = Static<typeof SentinelRollbackBody>
 
@@ -74,7 +77,7 @@ export const SentinelAdoptBody = Type.Object(
     ),
     replace: Type.Optional(Type.Boolean({ description: 'Also kinds that are already stored.' })),
   },
-  closed,
+  { ...closed, examples: [{}] },
 )
 export type SentinelAdoptBody = Static<typeof SentinelAdoptBody>
 

@@ -5,7 +5,12 @@
  */
 
 import type { Command } from 'commander'
-import type { SentinelMetrics, SentinelPoint, SentinelResources } from '@rollcall/protocol'
+import {
+  shellWord,
+  type SentinelMetrics,
+  type SentinelPoint,
+  type SentinelResources,
+} from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { countText } from '../import-text.ts'
@@ -36,6 +41,11 @@ export function addSentinelMetrics(sentinel: Command, context: CommandContext): 
     const rows = answer.resources.map(({ resource, machines }) => [resource, String(machines)])
     if (connection.json) io.out(jsonLine(answer))
     else print(answer, tableLines(['RESOURCE', 'MACHINES'], rows, io), context)
+    if (!connection.json && isEmpty(answer)) {
+      context.warn(
+        'No healthy machine has such a resource. A machine knows a resource after its first call.',
+      )
+    }
   })
   const metrics = listing(sentinel, 'metrics')
     .description('show the calls of the last five minutes, summed over the machines')
@@ -50,6 +60,11 @@ export function addSentinelMetrics(sentinel: Command, context: CommandContext): 
       resource === undefined ? ['RESOURCE', sumsOf(answer)] : ['TIME', secondsOf(answer)]
     if (connection.json) io.out(jsonLine(answer))
     else print(answer, tableLines([first, ...CALLS], rows, io), context)
+    if (!connection.json && isEmpty(answer)) {
+      context.warn(
+        `No such calls in the last five minutes. For the names, see: rollcall sentinel resources ${shellWord(app)}`,
+      )
+    }
   })
 }
 
@@ -59,6 +74,10 @@ function listing(sentinel: Command, name: string): Command {
     .argument('<app>')
     .option('--search <TEXT>', 'only resources with TEXT in their name')
     .option('--limit <COUNT>', 'how many resources to show', wholeNumber('--limit'))
+}
+
+function isEmpty({ total, missing }: SentinelResources | SentinelMetrics): boolean {
+  return total === 0 && missing.length === 0
 }
 
 /** Says on stderr what the table lacks. */

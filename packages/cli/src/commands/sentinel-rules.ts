@@ -6,9 +6,11 @@
 
 import { Argument, type Command } from 'commander'
 import {
+  invalidArgument,
   LIMITS,
   RegistryError,
   SENTINEL_RULE_KINDS,
+  shellWord,
   shownName,
   type SentinelRuleKind,
   type SentinelRules,
@@ -36,10 +38,12 @@ interface Flags extends WaitFlags {
 type Action = (app: string, kind: SentinelRuleKind, flags: Flags) => Promise<void>
 
 const HEADINGS = ['REVISION', 'TIME', 'PRINCIPAL', 'RULES']
+const SEE_LIST = 'For the applications and their kinds of rules, see: rollcall sentinel list'
 
 const HELP = `
 Reads standard input unless --file names a file: a list of rules in Sentinel's format, or an
-object with that list in "rules", as JSON or YAML. The output of "sentinel rules get" is accepted.
+object with that list in "rules", as JSON or YAML. The output of "sentinel rules get" is accepted,
+and so are the answers of the original dashboard and of Nacos.
 
   [{"resource": "checkout", "count": 5}]
 
@@ -57,7 +61,7 @@ export function addSentinelRules(sentinel: Command, context: CommandContext): vo
   const get = add('get', 'print the rules of one kind').option(
     '--revision <REVISION>',
     'a version from "sentinel rules history"',
-    wholeNumber('--revision'),
+    revisionOf('--revision'),
   )
   withClientOptions(get).action(getRules(context))
   const set = add('set', 'replace the rules of one kind, and send them to the machines')
@@ -71,7 +75,7 @@ export function addSentinelRules(sentinel: Command, context: CommandContext): vo
   const back = add('rollback', 'bring back an earlier version, as a new write').option(
     '--to <REVISION>',
     'a version from "sentinel rules history"; default: the one before the last change',
-    wholeNumber('--to'),
+    revisionOf('--to'),
   )
   withClientOptions(withWait(withIfRevision(back))).action(rollback(context))
 }
@@ -82,6 +86,15 @@ function withIfRevision(command: Command): Command {
     'only if the rules have this revision; 0: only if none are stored',
     wholeNumber('--if-revision'),
   )
+}
+
+function revisionOf(option: string): (text: string) => number {
+  return (text) => {
+    if (/^0*[1-9]\d*$/.test(text)) return wholeNumber(option)(text)
+    throw invalidArgument(
+      `${option} must be a revision from "rollcall sentinel rules history APP KIND", not "${text}".`,
+    )
+  }
 }
 
 function getRules(context: CommandContext): Action {
@@ -102,12 +115,16 @@ function getRules(context: CommandContext): Action {
 function versionIn({ app, kind, versions }: SentinelRulesHistory, revision: number): SentinelRules {
   const rules = versions.find((version) => version.revision === revision)?.rules
   if (rules) return { app, kind, revision, rules }
-  throw missing(`The history has no ${subjectOf({ app, kind })} at revision ${revision}.`)
+  const see = `rollcall sentinel rules history ${shellWord(shownName(app))} ${kind}`
+  throw missing(
+    `The history has no ${subjectOf({ app, kind })} at revision ${revision}; see: ${see}`,
+  )
 }
 
 function setRules(context: CommandContext): Action {
   return async (app, kind, flags) => {
-    const { file, encoding, ifRevision } = flags
+    const { encoding, ifRevision } = flags
+    const file = flags.file === '-' ? undefined : flags.file
     const maxBytes = LIMITS.catalogBodyMaxBytes
     const input = file === undefined ? context.readInput(maxBytes) : readInputFile(file, maxBytes)
     const name = file === undefined ? 'The input' : `The file "${file}"`
@@ -124,7 +141,7 @@ function deleteRules(context: CommandContext): Action {
     await using connection = await connect(flags, context)
     const { sentinel } = connection.client
     const { ifRevision } = flags
-    if (ifRevision === undefined) {
+    if (ifRevision === undefined || ifRevision === 0) {
       demandStored(await sentinel.rules({ app, kind }, { consistency: 'linearizable' }))
     }
     const answer = await sentinel.deleteRules({ app, kind }, present({ ifRevision }))
@@ -136,7 +153,9 @@ function history(context: CommandContext): Action {
   return async (app, kind, flags) => {
     await using connection = await connect(flags, context)
     const answer = await connection.client.sentinel.history({ app, kind })
-    if (answer.versions.length === 0) throw missing(`The ${subjectOf(answer)} have no history.`)
+    if (answer.versions.length === 0) {
+      throw missing(`The ${subjectOf(answer)} have no history. ${SEE_LIST}`)
+    }
     const rows = answer.versions.map(({ revision, at, principal, rules }) => [
       String(revision),
       timeText(at),
@@ -191,7 +210,7 @@ async function report(
 }
 
 function demandStored(found: SentinelRules): void {
-  if (found.revision === 0) throw missing(`No ${subjectOf(found)} are stored.`)
+  if (found.revision === 0) throw missing(`No ${subjectOf(found)} are stored. ${SEE_LIST}`)
 }
 
 function subjectOf({ app, kind }: Pick<SentinelRules, 'app' | 'kind'>): string {

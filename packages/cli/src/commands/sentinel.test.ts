@@ -63,11 +63,22 @@ test('sets rules, compares their revision, and rolls them back', async () => {
 })
 
 test.each([
-  ['rules get none flow', '', 3, 'No flow rules of none are stored.'],
-  ['rules get none flow --revision 1', '', 3, 'no flow rules of none at revision 1'],
+  ['rules get none flow', '', 3, 'No flow rules of none are stored. For the applications and'],
+  ['rules get none flow --revision 1', '', 3, 'see: rollcall sentinel rules history none flow'],
   ['rules delete none flow', '', 3, 'No flow rules of none are stored.'],
-  ['rules history none flow', '', 3, 'have no history'],
-  ['rules rollback none flow', '', 3, 'no earlier version'],
+  ['rules delete none flow --if-revision 0', '', 3, 'No flow rules of none are stored.'],
+  ['rules history none flow', '', 3, 'have no history. For the applications and'],
+  ['rules rollback none flow', '', 3, 'no earlier version; "rollcall sentinel rules history'],
+  ['rules rollback none flow --to 0', '', 2, '--to must be a revision from "rollcall sentinel'],
+  ['rules get none flow --revision -1', '', 2, '--revision must be a revision from'],
+  ['rules rollback none flow 3', '', 2, 'To name a revision, use --to REVISION.'],
+  ['rules get none', '', 2, 'It is one of flow, degrade, system, authority, param.'],
+  ['rules list none', '', 2, 'The commands are get, set, delete, history, rollback.'],
+  ['rules set none flow --file -', '', 2, 'The input is empty'],
+  ['metrics none checkout', '', 2, 'To name a resource, use --resource NAME.'],
+  ['metrics none --limit 201', '', 1, '--limit needs 201, but the limit'],
+  ['adopt none', '', 3, 'no healthy machine; "rollcall sentinel get none"'],
+  ['adopt none --machine 10.0.0.1', '', 3, 'Name one as IP:PORT'],
   ['get none', '', 3, 'no machines and no rules'],
   ['metrics none', '', 3, 'no machines and no rules'],
   ['resources none', '', 3, 'no machines and no rules'],
@@ -108,6 +119,19 @@ test('finds a machine, and adopts its rules once', async () => {
     code: 1,
     text: expect.stringContaining('status 500'),
   })
+})
+
+test('says why a table is empty', async () => {
+  await using _ = await machineOf('idle')
+  for (const [line, sentence] of [
+    ['resources idle', 'A machine knows a resource after its first call.'],
+    ['metrics idle --resource a', 'For the names, see: rollcall sentinel resources idle'],
+  ] as const) {
+    expect(await sentinel(line)).toMatchObject({
+      code: 0,
+      err: [expect.stringContaining(sentence)],
+    })
+  }
 })
 
 test('sums the calls of each resource, and says what the tables lack', async () => {

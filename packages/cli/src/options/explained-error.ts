@@ -25,6 +25,15 @@ const OPTION_OF: Readonly<Record<string, string>> = {
 const FIELD_OF: Readonly<Record<string, string>> = {
   'shards in a group': 'count',
   'shards of a member': 'capacity',
+  'resources of Sentinel in an answer': 'limit',
+  'resources with metrics in an answer': 'limit',
+}
+
+/** What a further argument is likely to be, by the option that takes it. */
+const EXCESS_HINTS: Readonly<Record<string, string>> = {
+  '--file': 'To name a file, use --file FILE.',
+  '--to <REVISION>': 'To name a revision, use --to REVISION.',
+  '--resource <NAME>': 'To name a resource, use --resource NAME.',
 }
 
 export function explained(error: unknown, line: Located): unknown {
@@ -91,10 +100,8 @@ function argumentWith(reason: unknown, { registeredArguments, args }: Command): 
 
 function withHint(error: CommanderError, { command, globals, rest }: Located): CommanderError {
   const sentence = (message: string) => new CommanderError(error.exitCode, error.code, message)
-  const takesFile = command.options.some(({ long }) => long === '--file')
-  if (error.code === 'commander.excessArguments' && takesFile) {
-    return sentence(`${error.message} To name a file, use --file FILE.`)
-  }
+  const hint = hintOfWords(error, command)
+  if (hint !== undefined) return sentence(`${error.message.replace(/\.$/, '')}. ${hint}`)
   if (error.code !== 'commander.unknownOption') return error
   const names = GLOBAL_OPTIONS.map(({ long }) => long)
   const own = GLOBAL_OPTIONS.find(({ long }) => long === rest[0])
@@ -107,4 +114,21 @@ function withHint(error: CommanderError, { command, globals, rest }: Located): C
   const isMoved = globals.some((word) => error.message.endsWith(`'${word}'`))
   if (isMoved || command.registeredArguments.length === 0) return error
   return sentence(`${error.message}. Put "--" before arguments that start with "-".`)
+}
+
+/** For an argument or a command that is missing, unknown or too many. */
+function hintOfWords({ code, message }: CommanderError, command: Command): string | undefined {
+  if (code === 'commander.excessArguments') {
+    const hints = command.options.map(
+      ({ flags, long = '' }) => EXCESS_HINTS[flags] ?? EXCESS_HINTS[long],
+    )
+    return hints.find((hint) => hint !== undefined)
+  }
+  if (code === 'commander.missingArgument') {
+    const choices = command.registeredArguments[command.args.length]?.argChoices
+    return choices && `It is one of ${choices.join(', ')}.`
+  }
+  const isUnknown = code === 'commander.unknownCommand' && !message.includes('Did you mean')
+  if (!isUnknown || !command.parent) return undefined
+  return `The commands are ${command.commands.map((one) => one.name()).join(', ')}.`
 }

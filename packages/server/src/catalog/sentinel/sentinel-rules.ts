@@ -209,7 +209,7 @@ function conflict(place: RulesPlace, expected: number, actual: number): Registry
 
 function versionNotFound(place: RulesPlace, revision: number | undefined): RegistryError {
   const version = revision === undefined ? 'earlier version' : `version ${revision}`
-  const message = `The ${place.kind} rules of "${place.app}" have no ${version}; list their history.`
+  const message = `The ${place.kind} rules of "${place.app}" have no ${version}; "rollcall sentinel rules history ${place.app} ${place.kind}" lists their versions.`
   const details = { key: nameOf(place), ...(revision !== undefined && { revision }) }
   return new RegistryError('key_not_found', message, { details })
 }

@@ -88,13 +88,23 @@ export function takeAsJson(app: FastifyInstance, { types, clock, isStrict }: Jso
       }
       void parse(request, text, (error, body) => {
         // The framework's message names a content type that the request may not have.
-        if (error) done(refusal('invalid_json', 'The body is not JSON.'))
+        if (error) done(refusal('invalid_json', faultOf(text)))
         else done(null, body)
       })
     }
     if (text.length > LONG_BODY_CHARS) inLine(clock, read)
     else read()
   })
+}
+
+/** Of a text that the framework's parser has refused. */
+function faultOf(text: string): string {
+  try {
+    JSON.parse(text.replace(/^\uFEFF/, ''))
+  } catch {
+    return 'The body is not JSON.'
+  }
+  return 'The body has the key "__proto__", or "prototype" inside "constructor"; remove or rename it.'
 }
 
 /** A body may be a file, as with `curl --data-binary`. Only a suspect one is decoded twice. */

@@ -45,6 +45,20 @@ test('a team changes only its rules, and history and audit log name it', async (
   })
 })
 
+test('a body of another form is refused with one that works', async () => {
+  await using t = await setUpApp()
+  t.cluster.hidesOthers = true
+  const detailOf = async (line: string, sent?: unknown) =>
+    String((await t.api(line, { body: sent })).body['detail'])
+  const example = /such as (.*), not a list/.exec(await detailOf(`PUT ${FLOW}`, body.rules))?.[1]
+  expect((await t.api(`PUT ${FLOW}`, { body: JSON.parse(example ?? '') })).status).toBe(200)
+  expect(await detailOf(`POST ${FLOW}/rollback`)).toContain('such as {}')
+  expect(await detailOf('POST /sentinel/apps/pay/adopt')).toContain('such as {}')
+  expect(await detailOf(`PUT ${FLOW}`, JSON.parse('{"rules":[{"__proto__":1}]}'))).toMatch(
+    /has the key "__proto__".*; remove or rename it/,
+  )
+})
+
 test('nodes with separate catalogs refuse every write of rules', async () => {
   await using t = await setUpApp()
   t.cluster.hidesOthers = false
