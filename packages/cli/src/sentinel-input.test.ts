@@ -50,6 +50,8 @@ test.each([
   ['config data not exist', 'starts with "config data not exist"'],
   ['[{}, {"__proto__":{}}]', 'has the field "__proto__" in rule 2; remove it'],
   ['- __proto__: 1', 'has the field "__proto__" in rule 1'],
+  ['```json\n[]\n```', 'Remove the lines with ```'],
+  ['- resource: a\n  count:\u00A05', 'no-break space in line 2; replace it'],
   ['[{}, null]', 'in rule 2'],
   ['[,]', 'is not JSON'],
   ['[/* one\n two */ {"count" 1}]', 'line 2, column 18'],

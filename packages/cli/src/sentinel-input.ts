@@ -92,6 +92,13 @@ async function contentOf(text: string, name: string): Promise<unknown> {
   if (start.startsWith('<')) {
     throw invalidArgument(`${name} is HTML or XML, such as a login page. Save the rules as JSON.`)
   }
+  if (start.startsWith('```')) {
+    throw invalidArgument(`${name} is Markdown. Remove the lines with \`\`\`.`)
+  }
+  const line = text.split('\n').findIndex((one) => /^[\s-]*\w*:?\u00A0/.test(one)) + 1
+  if (line > 0) {
+    throw invalidArgument(`${name} has a no-break space in line ${line}; replace it with a space.`)
+  }
   const { parseDocuments } = await import('@rollcall/inventory')
   // Each value stays text, such as the resource `1.10`. The registry knows which fields are numbers.
   const documents = parseDocuments(text, name)

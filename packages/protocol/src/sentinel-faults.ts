@@ -35,7 +35,7 @@ export function faultOf(kind: SentinelRuleKind, rule: SentinelRule): Fault | und
       reason: 'must be from 0 to 1, since "grade": 1 makes it a share of errors',
     }
   }
-  return ofPattern(rule) ?? ofWindow(rule) ?? ofItems(rule)
+  return ofCallers(kind, rule) ?? ofPattern(rule) ?? ofWindow(rule) ?? ofItems(rule)
 }
 
 /** As the last of a list, such a rule even turns off all others. */
@@ -45,6 +45,17 @@ function ofSystem(rule: SentinelRule): Fault | undefined {
     .map(([name]) => name)
   if (limits.some((name) => Number(rule[name]) >= 0)) return undefined
   return { field: '', reason: `sets no limit; give it one of ${limits.join(', ')}` }
+}
+
+/** A client compares the names exactly, so a caller that is denied in "a, b" would pass. */
+function ofCallers(kind: SentinelRuleKind, { limitApp }: SentinelRule): Fault | undefined {
+  const field = 'limitApp'
+  if (typeof limitApp !== 'string' || limitApp.trim() === '') return undefined
+  if (kind === 'authority' && /(?:^|,)\s|\s(?:,|$)|，/.test(limitApp)) {
+    return { field, reason: 'must separate the callers by "," without spaces, as in "a,b"' }
+  }
+  if (kind !== 'flow' || limitApp === limitApp.trim()) return undefined
+  return { field, reason: 'must not begin or end with a space' }
 }
 
 function ofPattern({

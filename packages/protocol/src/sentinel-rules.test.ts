@@ -48,6 +48,7 @@ test.each<[Kind, object]>([
 test.each<[Kind, object, object]>([
   ['flow', { ...EXPORTED, ...FLOW, refResource: null, warmUpPeriodSec: null }, FLOW],
   ['flow', { resource: '/pay', count: '5.0', regex: 'false' }, { ...FLOW, regex: false }],
+  ['flow', { ...FLOW, regex: 'False' }, { ...FLOW, regex: false }],
   ['degrade', { ...DEGRADE, passCount: 0 }, DEGRADE],
   ['system', { ...EXPORTED, avgLoad: 4 }, { highestSystemLoad: 4 }],
   ['authority', { ...EXPORTED, ...AUTHORITY, rule: AUTHORITY }, AUTHORITY],
@@ -86,6 +87,9 @@ test.each<[Kind, unknown, string]>([
   ['system', { qps: -1 }, 'Rule 1 sets no limit'],
   ['system', { highestCpuUsage: 80 }, '"highestCpuUsage" must be a number up to 1'],
   ['authority', { resource: 'a' }, '"limitApp" is missing'],
+  ['authority', { ...AUTHORITY, limitApp: 'a, b' }, '"limitApp" must separate the callers'],
+  ['authority', { ...AUTHORITY, limitApp: 'a，b' }, '"limitApp" must separate the callers'],
+  ['flow', { ...FLOW, limitApp: 'a ' }, '"limitApp" must not begin or end with a space'],
   ['param', FLOW, '"paramIdx" is missing'],
   ['param', { count: 6, rule: PARAM }, '"count" has another value inside "rule"'],
   ['param', { ...PARAM, paramFlowItemList: {} }, 'must be a list, not an object'],

@@ -147,7 +147,7 @@ function converted(
   const text = String(given)
   if (type === 'text')
     return typeof given === 'number' && Math.abs(given) >= 2 ** 53 ? undefined : text
-  if (type === 'boolean') return text === 'true' || (text === 'false' ? false : undefined)
+  if (type === 'boolean') return /^(?:true|false)$/i.test(text) ? /^t/i.test(text) : undefined
   if (type === 'list' || !(typeof given === 'number' || DECIMAL.test(text))) return undefined
   const number = Number(text)
   if (type === 'number') return Number.isFinite(number) ? number : undefined

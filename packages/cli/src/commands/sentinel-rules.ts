@@ -132,8 +132,20 @@ function setRules(context: CommandContext): Action {
     await using connection = await connect(flags, context)
     const { sentinel } = connection.client
     const written = await sentinel.putRules({ app, kind }, rules, present({ ifRevision }))
+    warnOfSpaces(written, context)
     await report(written, { connection, waitMs: flags.wait }, context)
   }
+}
+
+/** No refusal, since a resource such as an SQL statement may have such a name. */
+function warnOfSpaces({ rules }: SentinelRules, { warn }: CommandContext): void {
+  const at = rules.findIndex(
+    ({ resource }) => typeof resource === 'string' && resource !== resource.trim(),
+  )
+  if (at < 0) return
+  warn(
+    `The resource ${JSON.stringify(rules[at]?.['resource'])} of rule ${at + 1} begins or ends with a space. Remove it, unless the name in the application has it too.`,
+  )
 }
 
 function deleteRules(context: CommandContext): Action {

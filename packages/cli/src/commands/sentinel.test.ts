@@ -121,6 +121,11 @@ test('finds a machine, and adopts its rules once', async () => {
   })
 })
 
+test('warns of a space at the end of a resource', async () => {
+  const { err } = await sentinel('rules set spaces flow', '[{"resource":"a ","count":1}]')
+  expect(err[0]).toContain('The resource "a " of rule 1 begins or ends with a space')
+})
+
 test('says why a table is empty', async () => {
   await using _ = await machineOf('idle')
   for (const [line, sentence] of [

@@ -69,6 +69,7 @@ export function ruleSentence(kind: SentinelRuleKind, rule: SentinelRule): string
     ...PARTS[kind](rule as Known),
     rule['clusterMode'] === true && 'counted by a token server',
     rule['regex'] === true && 'for each resource that matches',
+    resourceOf(rule) !== resourceOf(rule).trim() && 'only for the name with its outer spaces',
   ]
   return parts.filter(Boolean).join(', ')
 }

@@ -135,3 +135,7 @@ test('a refused field is named as in the form', () => {
     undefined,
   ])
 })
+
+test('the sentence of a rule shows a space that the name of its resource hides', () => {
+  expect(ruleSentence('flow', { resource: ' a', count: 1 })).toContain('with its outer spaces')
+})

@@ -21,6 +21,7 @@ const ALL = 20
 /** A client sends its first heartbeat after 5 s, and then one every 10 s. */
 const TWO_HEARTBEATS = { timeout: 25_000, interval: 500 }
 const CHINESE = '订单/查询 a+b&c=100%'
+const FORCE_UTF8 = 'server.servlet.encoding.force=true'
 
 let site: Site
 let shop: Shop
@@ -112,11 +113,11 @@ test('a rule from code survives rules of other kinds, and reaches a new machine 
   for (const one of [first, second]) await one.kill9()
 })
 
-test.each(['current', 'netty', 'old'] as const)(
+test.each(['current', 'netty', 'old', 'spring'] as const)(
   'all five kinds take effect in the %s client, and read back',
   async (release) => {
     const app = `all-${release}`
-    const client = await start(app, { release, node: 'n3' })
+    const client = await start(app, { release, node: 'n3', settings: [FORCE_UTF8] })
     const rules = {
       flow: [{ resource: CHINESE, count: 3 }],
       degrade: [{ resource: 'failing', grade: 2, count: 1, timeWindow: 600 }],
@@ -144,6 +145,40 @@ test.each(['current', 'netty', 'old'] as const)(
     await client.kill9()
   },
 )
+
+test('Spring without UTF-8 gets its rules, and the answers say that it garbles names', async () => {
+  const client = await start('latin', { release: 'spring' })
+  await store(
+    'latin',
+    'flow',
+    [CHINESE, 'café'].map((resource) => ({ resource, count: 3 })),
+  )
+  expect([await client.passed(CHINESE), await client.passed('café')]).toEqual([3, 3])
+  for (const command of ['metrics', 'resources']) {
+    const read = () => site.sentinel([command, 'latin', '--search', 'café'])
+    await expect.poll(read, TWO_HEARTBEATS).toMatchObject({
+      resources: [{ resource: 'café' }],
+      missing: [{ reason: expect.stringContaining(FORCE_UTF8) }],
+    })
+  }
+  await client.kill9()
+})
+
+test('Spring with a context path serves no command, and the answers say what to do', async () => {
+  const settings = ['server.servlet.context-path=/shop']
+  const client = await start('nested', { release: 'spring', settings })
+  // No other path would help.
+  expect(await site.statusOf(`http://${client.machine.address}:8719/shop/version`)).toBe(404)
+  const failure = { reason: expect.stringContaining('no context path') }
+  await site.sentinel(['rules', 'set', 'nested', 'param', '--file', await site.file('none', '[]')])
+  await expect
+    .poll(() => site.sentinel(['get', 'nested']), TWO_HEARTBEATS)
+    .toMatchObject({ machines: [{ delivery: 'failed', ...failure }] })
+  for (const command of ['metrics', 'resources']) {
+    expect(await site.sentinel([command, 'nested'])).toMatchObject({ missing: [failure] })
+  }
+  await client.kill9()
+})
 
 test('the limit holds again after a restart of the client, and without the node that sent it', async () => {
   const sender = await senderOfShop()

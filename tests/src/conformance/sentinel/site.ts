@@ -39,6 +39,8 @@ export interface ShopOptions {
   readonly machine?: Plug
   /** Whether its code has an authority rule. */
   readonly hasRule?: boolean
+  /** Further system properties, as `NAME=VALUE`. */
+  readonly settings?: readonly string[]
 }
 
 /** A running `Shop.java`. */
@@ -69,8 +71,9 @@ export class Site implements AsyncDisposable {
   }
 
   async startNodes(): Promise<void> {
-    const source = join(import.meta.dirname, 'Shop.java')
-    await run(['javac', '-cp', await classPathOf('old'), '-d', this.#folder.path, source])
+    const sources = ['Shop.java', 'WebShop.java'].map((name) => join(import.meta.dirname, name))
+    const classPath = `${await classPathOf('old')}:${await classPathOf('spring')}`
+    await run(['javac', '-cp', classPath, '-d', this.#folder.path, ...sources])
     const access = await this.file('access.yaml', ACCESS)
     for (const id of NODES) {
       const plug = await this.#network.add()
@@ -106,6 +109,11 @@ export class Site implements AsyncDisposable {
     return JSON.parse(child.stdout.join('')) as Answer
   }
 
+  async statusOf(url: string): Promise<number> {
+    const curl = ['curl', '-s', '--noproxy', '*', '-o', '/dev/null', '-w', '%{http_code}', url]
+    return Number(await run(['nsenter', this.#desk.net, ...curl]))
+  }
+
   async file(name: string, text: string): Promise<string> {
     const path = join(this.#folder.path, name)
     await writeFile(path, text, { mode: 0o700 })
@@ -120,9 +128,11 @@ export class Site implements AsyncDisposable {
       `csp.sentinel.heartbeat.client.ip=${machine.address}`,
       `csp.sentinel.log.dir=${join(this.#folder.path, machine.address)}`,
       `shop.hasRule=${hasRule}`,
+      ...(given.settings ?? []),
     ].map((setting) => `-D${setting}`)
     const classPath = `${await classPathOf(release)}:${this.#folder.path}`
-    const java = this.#start(machine, ['java', '-Xmx128m', ...settings, '-cp', classPath, 'Shop'])
+    const main = release === 'spring' ? 'WebShop' : 'Shop'
+    const java = this.#start(machine, ['java', '-Xmx128m', ...settings, '-cp', classPath, main])
     let bursts = 0
     const passed = (resource: string, caller = 'anyone'): Promise<number> => {
       const id = `burst-${(bursts += 1)}`

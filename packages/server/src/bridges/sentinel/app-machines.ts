@@ -19,7 +19,7 @@ import type { RuleDelivery } from './delivery.ts'
 import type { SentinelDirectory } from './directory.ts'
 import { idOf } from './machine.ts'
 import { SENDING, type MachineState } from './recipient.ts'
-import { getCommand, isGarbled, rulesIn, type RuleList } from './rule-formats.ts'
+import { GARBLES, getCommand, isGarbled, rulesIn, type RuleList } from './rule-formats.ts'
 import { NO_RULES, reasonOf, type Port } from './shipment.ts'
 
 export interface AppMachinesOptions {
@@ -56,8 +56,6 @@ const HELD_WITHIN_MS = 5_000
 /** Five such answers fit into the answer of a node. */
 const HELD_MAX_BYTES = 1_536 * 1_024
 const MACHINES_TRIED = 3
-const GARBLED =
-  'the machine garbles characters outside ASCII in its answer; start it with -Dfile.encoding=UTF-8'
 const UNHEALTHY: MachineState = { delivery: 'unhealthy', reason: 'it sends no heartbeats' }
 const UNHEARD: MachineState = { delivery: 'pending', reason: 'the nodes await its next heartbeat' }
 
@@ -151,7 +149,7 @@ export class AppMachines {
     if (result.outcome === 'answered') {
       const rules = rulesIn(result.text)
       if (!rules) return { kind, reason: NO_RULES.reason }
-      return isGarbled(rules) ? { kind, reason: GARBLED } : { kind, rules }
+      return isGarbled(JSON.stringify(rules)) ? { kind, reason: GARBLES } : { kind, rules }
     }
     if (result.outcome === 'rejected' || result.isTooLarge === true) {
       const lacksModule =
@@ -165,7 +163,7 @@ export class AppMachines {
 }
 
 function noMachine({ app, machine }: HeldQuery): RegistryError {
-  const which = machine === undefined ? '' : ` ${JSON.stringify(machine)}`
-  const message = `The application "${app}" has no healthy machine${which}; list its machines.`
+  const which = machine === undefined ? '' : ` ${JSON.stringify(machine)}. Name one as IP:PORT`
+  const message = `The application "${app}" has no healthy machine${which}; "rollcall sentinel get ${app}" lists its machines.`
   return new RegistryError('instance_not_found', message, { details: { app } })
 }

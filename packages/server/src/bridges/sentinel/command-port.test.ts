@@ -23,6 +23,18 @@ test.each([
   expect(await createCommandPort().call(at(machine), GET)).toMatchObject({ reason })
 })
 
+test.each([
+  [404, 'no context path'],
+  [401, 'without a login'],
+  [302, 'without a login'],
+])('says what to do about the status %i of an application', async (status, advice) => {
+  await using machine = await SentinelStandIn.open()
+  machine.script = () => [status, '']
+  expect(await createCommandPort().call(at(machine), GET)).toMatchObject({
+    reason: expect.stringContaining(advice),
+  })
+})
+
 test('does not connect to a machine that the rule refuses', async () => {
   await using machine = await SentinelStandIn.open()
   const result = await createCommandPort().call({ ...at(machine), origin: {} }, GET)

@@ -35,6 +35,8 @@ export interface CallFailure {
   readonly reason: string
   /** Whether the client lacks the module of this command. */
   readonly isUnknownCommand?: boolean
+  /** Whether the status is 404, which may also mean that no command has a path. */
+  readonly isNotFound?: boolean
   readonly isTooLarge?: boolean
 }
 
@@ -199,7 +201,17 @@ function resultOf(bytes: Buffer): CallResult {
   if (!answer) return { outcome: 'failed', reason: 'the answer is not HTTP, or incomplete' }
   const { status, text } = answer
   if (status === 200) return { outcome: 'answered', text }
-  // `spring-mvc` leaves unknown paths to the application.
-  const isUnknownCommand = status === 404 || text.startsWith('Unknown command')
-  return { outcome: 'rejected', reason: `the answer has status ${status}`, isUnknownCommand }
+  const reason = `the answer has status ${status}${adviceFor(status)}`
+  const isNotFound = status === 404
+  const isUnknownCommand = isNotFound || text.startsWith('Unknown command')
+  return { outcome: 'rejected', reason, isUnknownCommand, isNotFound }
+}
+
+/** With `spring-mvc`, the filters of the application come first, and it gets all unknown paths. */
+function adviceFor(status: number): string {
+  if (status === 404) {
+    return '; spring-mvc needs its two beans, and no context path or servlet path; otherwise use simple-http'
+  }
+  const isLogin = [302, 303, 401, 403].includes(status)
+  return isLogin ? "; the application must let the nodes call Sentinel's paths without a login" : ''
 }

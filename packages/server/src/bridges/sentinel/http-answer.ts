@@ -5,6 +5,8 @@
  * @module
  */
 
+import { isUtf8 } from 'node:buffer'
+
 export interface HttpAnswer {
   readonly status: number
   readonly text: string
@@ -16,6 +18,8 @@ const STATUS_LINE = /^HTTP\/1\.\d (\d{3})\b/
 const LENGTH = /\ncontent-length: *(\d+)/i
 const CHUNKED = /\ntransfer-encoding: *chunked/i
 const CHARSET = /\ncontent-type:[^\n]*charset=(gbk|gb2312|gb18030|big5|iso-8859-1)/i
+/** Sentinel's own servers send no date. */
+const OF_SERVLET = /\ndate:/i
 
 /** Returns the size of a whole answer that starts with these bytes, if its head gives one. */
 export function announcedBytes(start: Buffer): number | undefined {
@@ -32,7 +36,9 @@ export function answerIn(bytes: Buffer): HttpAnswer | undefined {
   const rest = bytes.subarray(head.length)
   const body = CHUNKED.test(head) ? withoutChunks(rest) : rest
   if (!body) return undefined
-  const charset = CHARSET.exec(head)?.[1]
+  // `spring-mvc` names no character set, and a servlet container then writes Latin-1.
+  const isLatin1 = OF_SERVLET.test(head) && !isUtf8(body)
+  const charset = CHARSET.exec(head)?.[1] ?? (isLatin1 ? 'iso-8859-1' : undefined)
   const text = charset === undefined ? body.toString() : new TextDecoder(charset).decode(body)
   return { status: Number(status), text }
 }

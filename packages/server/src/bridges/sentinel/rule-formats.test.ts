@@ -41,6 +41,7 @@ test.each<Case>([
   ['the state of an old breaker', 'degrade', [A], [{ ...A, cut: true, limitApp: 'default' }]],
   ['split system rules', 'system', [{ qps: 9, avgRt: 5 }, { qps: 7 }], [{ avgRt: 5 }, { qps: 7 }]],
   ['garbled names', 'flow', [{ ...A, resource: '订单/1' }], [{ ...A, resource: '??/1' }]],
+  ['names in Latin-1', 'flow', [{ ...A, resource: '订单/é' }], [{ ...A, resource: '??/é' }]],
 ])('a client may answer with %s', (_, ...compared) => {
   expect(differenceOf(...compared)).toBeUndefined()
 })
@@ -71,4 +72,10 @@ test.each([
   ['another protocol', '-ERR unknown\r\n\r\n', undefined],
 ])('reads an answer with %s', (_, bytes, text) => {
   expect(answerIn(Buffer.from(bytes))?.text).toBe(text)
+})
+
+test('reads the Latin-1 of a servlet container', () => {
+  const textOf = (head: string) => answerIn(Buffer.from(`${head}\r\n\r\ncafé`, 'latin1'))?.text
+  expect(textOf('HTTP/1.1 200 \r\nDate: today')).toBe('café')
+  expect(textOf('HTTP/1.1 200 OK')).toBe('caf\uFFFD')
 })

@@ -18,6 +18,9 @@ import type { Command } from './command-port.ts'
 
 export type RuleList = readonly SentinelRule[]
 
+export const GARBLES =
+  'it garbles names outside ASCII; start it with -Dfile.encoding=UTF-8, and for spring-mvc also with -Dserver.servlet.encoding.force=true'
+
 /** What a client writes for characters that its JVM or servlet container cannot encode. */
 const GARBLED = /[^\0->@-~]+/g
 const SHOWN_MAX = 60
@@ -67,8 +70,8 @@ export function rulesIn(text: string): RuleList | undefined {
 }
 
 /** Whether a client has replaced characters that it could not encode. */
-export function isGarbled(rules: RuleList): boolean {
-  return rules.some((rule) => /\uFFFD|\?\?/.test(JSON.stringify(rule)))
+export function isGarbled(text: string): boolean {
+  return /\uFFFD|\?\?/.test(text)
 }
 
 /** Returns how the rules of a machine differ from the stored ones; undefined if they act the same. */
@@ -79,7 +82,7 @@ export function differenceOf(
 ): string | undefined {
   const wanted = formsOf(kind, stored)
   const found = formsOf(kind, held)
-  const isLossy = found.every((form) => !/[^\0-~\uFFFD]/.test(form))
+  const isLossy = found.every((form) => !/[^\0-\u00FF\uFFFD]/.test(form))
   const blur = (form: string): string => (isLossy ? form.replaceAll(GARBLED, '?') : form)
   const has = new Set(found.map(blur))
   const at = wanted.findIndex((form) => !has.has(blur(form)))

@@ -91,7 +91,9 @@ export class Shipment {
 export function reasonOf(kind: SentinelRuleKind, failure: CallFailure): string {
   if (failure.outcome !== 'rejected') return failure.reason
   if (failure.isUnknownCommand !== true) return `${kind} rules: ${failure.reason}`
-  return kind === 'param'
-    ? 'it has no parameter rules; add sentinel-parameter-flow-control to the application'
-    : "its port does not know Sentinel's commands"
+  const lack =
+    kind === 'param'
+      ? 'it has no parameter rules; add sentinel-parameter-flow-control to the application'
+      : "its port does not know Sentinel's commands"
+  return failure.isNotFound === true ? `${lack} (${failure.reason})` : lack
 }

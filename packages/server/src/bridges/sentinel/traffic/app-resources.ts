@@ -6,6 +6,7 @@
  */
 
 import type { CalledMachine } from '../callers.ts'
+import { GARBLES, isGarbled } from '../rule-formats.ts'
 import { knownResourcesOf } from './formats.ts'
 import { NOT_SENTINEL } from './metric-feed.ts'
 import { Polls } from './polls.ts'
@@ -71,8 +72,11 @@ export class AppResources {
     if (result.outcome !== 'answered') return result.reason
     const known = knownResourcesOf(result.text)
     if (!known) return NOT_SENTINEL
-    if (!this.#own.has(machine.id) || this.#add(machine.id, [...known.names])) return undefined
-    return 'its resources exceed the limit for names of resources'
+    if (!this.#own.has(machine.id)) return undefined
+    const names = [...known.names]
+    if (!this.#add(machine.id, names))
+      return 'its resources exceed the limit for names of resources'
+    return names.some(isGarbled) ? GARBLES : undefined
   }
 
   #add(machine: string, names: readonly string[]): boolean {

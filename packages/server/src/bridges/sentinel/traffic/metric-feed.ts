@@ -9,6 +9,7 @@
 
 import type { Clock } from '@rollcall/runtime'
 import type { Callee, CommandPort } from '../command-port.ts'
+import { GARBLES, isGarbled } from '../rule-formats.ts'
 import { knownResourcesOf, metricPageOf, secondOf, type MetricLine } from './formats.ts'
 import type { Sums } from './sums.ts'
 
@@ -90,6 +91,7 @@ export class MetricFeed {
         this.#comparedMs = -Infinity
         return 'its clock has jumped, and its metric log has times in the future'
       }
+      if (isGarbled(result.text)) this.#lose(GARBLES)
       if (page.unreadable > 0) this.#lose('some lines of its metrics are unreadable')
       if (page.count < maxLines) return undefined
       if (this.#position === before) break

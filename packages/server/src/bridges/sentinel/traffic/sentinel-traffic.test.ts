@@ -213,6 +213,16 @@ test('reads the answers of all versions, and names the machines that answer some
   expect(metrics.missing).toEqual(expect.arrayContaining(expected))
 })
 
+test('names a machine that garbles names, and keeps its calls', async () => {
+  const { a, log, machine, passed } = await setUp('a')
+  machine(0).resources = ['/??']
+  log(0, { ...pay(-9, 1), resource: '/??' })
+  const missing = [{ machine: machine(0).id, reason: expect.stringContaining('garbles') }]
+  const metrics = await a.metrics('shop', ALL)
+  expect([passed(metrics), metrics.missing]).toEqual([[[-9, 1]], missing])
+  expect(await a.resources('shop', ALL)).toMatchObject({ total: 1, missing })
+})
+
 test('waits once for a machine that hangs', async () => {
   const { a, clock, log, machine, passed } = await setUp('a', 'a')
   machine(1).behavior = 'hang'
