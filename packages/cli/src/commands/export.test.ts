@@ -5,6 +5,8 @@ import { expect, onTestFinished, test } from 'vitest'
 import { accessText } from '@rollcall/server/testing'
 import { readSettled } from '../export-output.ts'
 import { openRegistry } from '../testing/registry.ts'
+import { run } from '../testing/run.ts'
+import { standIn } from '../testing/stand-in.ts'
 
 const keyFile = (...entries: unknown[]) => ({ input: JSON.stringify(entries) })
 const many = (count: number) =>
@@ -128,6 +130,25 @@ test("keeps Consul's flags and folders through an edit, an export and an import"
     const body = { then: [{ put: { key: 'c/b', valueBase64: '', flags } }] }
     expect((await r.t.api('POST /txn', { body })).status).toBe(400)
   }
+})
+
+test('says that a node of 0.2.0 cannot store flags', async () => {
+  const detail = 'body.then.0.put has an unknown field "flags"; omit it or correct its name.'
+  await using old = await standIn(({ method }) =>
+    method === 'GET'
+      ? { status: 200, body: { entries: [], next: null, revision: 1 } }
+      : {
+          status: 400,
+          body: {
+            type: 'urn:rollcall:error:invalid_argument',
+            code: 'invalid_argument',
+            status: 400,
+            detail,
+          },
+        },
+  )
+  const { err } = await run(['kv', 'import', '--server', old.url], keyFile({ key: 'a', flags: 1 }))
+  expect(err).toEqual([expect.stringContaining('Upgrade it')])
 })
 
 test('names each wrong entry, and writes nothing', async () => {

@@ -6,8 +6,10 @@
 
 import type { Command } from 'commander'
 import type { ListedKey, TxnOperation } from '@rollcall/client'
+import { invalidArgument } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags, type Connection } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
+import { isRegistryError } from '../errors.ts'
 import { readInputFile } from '../input-file.ts'
 import { demandNoProblems, parseKeyFile, type FileKey } from '../key-file.ts'
 import { jsonLine } from '../output.ts'
@@ -65,8 +67,10 @@ async function runImport(flags: Flags, context: CommandContext): Promise<void> {
   const writes = await differences(connection.client, keys, name)
   const batches = batchesOf(writes)
   if (dryRun || batches.length > 1)
-    for (const batch of batches) await rehearse(connection.client, batch)
-  const revision = dryRun ? undefined : await writeAll(connection.client, batches, context)
+    for (const batch of batches) await rehearse(connection.client, batch).catch(withOldNode)
+  const revision = dryRun
+    ? undefined
+    : await writeAll(connection.client, batches, context).catch(withOldNode)
   const created = writes.filter(({ isNew }) => isNew).map(({ key }) => key)
   const changed = writes.filter(({ isNew }) => !isNew).map(({ key }) => key)
   const unchanged = keys.length - writes.length
@@ -149,6 +153,13 @@ async function rehearse(client: Client, batch: Batch): Promise<void> {
     compares,
     then: batch.map((write) => putOf({ ...write, value: new Uint8Array() })),
   })
+}
+
+function withOldNode(error: unknown): never {
+  if (!isRegistryError(error) || !error.message.includes('unknown field "flags"')) throw error
+  throw invalidArgument(
+    'This node runs a release that cannot store flags. Upgrade it, or name a newer node in --server.',
+  )
 }
 
 function putOf({ key, value, flags }: Write): TxnOperation {

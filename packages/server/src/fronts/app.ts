@@ -143,6 +143,8 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   const app = fastify({
     bodyLimit: limits.bodyMaxBytes,
     routerOptions: { maxParamLength: PARAM_MAX_LENGTH },
+    // Scripts append a path to an address that ends in a slash. Consul and Eureka accept that.
+    rewriteUrl: ({ url = '' }) => url.replace(/^\/(?=\/(?:v1|eureka)\/)/, ''),
     forceCloseConnections: 'idle',
     // Requests that arrive during the shutdown get the usual answers; readiness explains rejections.
     return503OnClosing: false,

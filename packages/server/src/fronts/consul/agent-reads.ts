@@ -69,7 +69,13 @@ function showService(read: Read): PlainAnswer {
     throw unsupported('waiting for a hash', 'watch /v1/health/service/NAME')
   }
   const service = entryById(read)?.Service
-  if (!service) return textAnswer(404, `unknown service ID: ${read.request.params['*']}`)
+  const id = read.request.params['*']
+  if (!service && /^(?:deregister|maintenance)\//.test(id)) {
+    // Consul before 1.0 accepted any method.
+    const refused = textAnswer(405, 'This path does not support GET; use PUT.')
+    return { ...refused, headers: { ...refused.headers, allow: 'PUT' } }
+  }
+  if (!service) return textAnswer(404, `unknown service ID: ${id}`)
   const hash = digestOf(service).slice(0, 16)
   const answer = json({ ...service, ContentHash: hash })
   return { ...answer, headers: { ...answer.headers, 'x-consul-contenthash': hash } }

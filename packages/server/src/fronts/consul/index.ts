@@ -15,11 +15,12 @@ import { addCatalogWrites } from './catalog-writes.ts'
 import { addKvRoutes } from './kv-routes.ts'
 import { addListRoutes } from './list-routes.ts'
 import type { ConsulOptions } from './options.ts'
-import { indentOnRequest } from './pretty.ts'
+import { indentOnRequest, isPretty } from './pretty.ts'
 import { refuseOtherRoutes } from './refusals.ts'
 import { Registrar } from './registrar.ts'
 import { RegistrationIndex } from './registration-index.ts'
 import { addSessionRoutes } from './session-routes.ts'
+import { hasOddSlashes, redirectOddSlashes } from './slashes.ts'
 import { addStatusRoutes } from './status-routes.ts'
 import { addTxnRoute } from './txn-route.ts'
 
@@ -29,7 +30,7 @@ export const consulRoutes: FastifyPluginAsync<ConsulOptions> = async (app, optio
   await app.register(
     async (api) => {
       takeBytes(api)
-      indentOnRequest(api)
+      addHooks(api)
       answerFailures(api, {
         ...options,
         answer: (reply, { failure }) => sendFailure(reply, failure),
@@ -44,6 +45,14 @@ export const consulRoutes: FastifyPluginAsync<ConsulOptions> = async (app, optio
     },
     { prefix: '/v1' },
   )
+}
+
+function addHooks(api: FastifyInstance): void {
+  redirectOddSlashes(api)
+  indentOnRequest(api)
+  api.addHook('onRoute', ({ config }) => {
+    if (config?.frequent) config.frequent.needsHooks = (url) => isPretty(url) || hasOddSlashes(url)
+  })
 }
 
 function addRegistrationRoutes(api: FastifyInstance, options: ConsulOptions): void {

@@ -1,3 +1,4 @@
+import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { accessText, as, setUpApp, type Answer, type AppHarness } from '../../testing/index.ts'
 
@@ -245,4 +246,30 @@ test('?pretty indents JSON as Consul does, and leaves values and errors alone', 
     expect(await read(`${path}&pretty`)).toBe(await read(path))
   }
   expect(await read('kv/?keys&separator=pretty&prettyish')).not.toContain('\n')
+})
+
+test('paths and bodies of shell scripts are treated as in Consul', async () => {
+  await using t = await setUpApp()
+  const { url } = await t.listen()
+  const send = async (path: string, init?: RequestInit) => {
+    const answer = await t.withTurns(fetch(url + path, init))
+    return `${answer.status} ${await answer.text()}`
+  }
+  await put(t, 'a/b')
+  await put(t, '%2Fa%2F%2Fb', 'other')
+  for (const path of ['/v1/kv//a/b', '/v1/kv/a///b', '/v1//kv/a/b', '//v1/kv/a/b']) {
+    expect([path, await send(`${path}?raw&x=//`)]).toEqual([path, '200 v'])
+  }
+  expect(await send('/v1/kv/%2Fa%2F%2Fb?raw')).toBe('200 other')
+  for (const path of ['/v1/kv//?recurse', '/v1/kv?recurse']) {
+    expect(await send(path, { method: 'DELETE' })).toMatch(/^400 .*use \/v1\/kv\/\./)
+  }
+  expect(await send('/v1/kv/c//d', { method: 'PUT' })).toMatch(/^400 .*%2F/)
+  expect(await send('/v1/kv?keys')).toBe('200 ["/a//b","a/b"]')
+  expect(await send('//eureka/apps')).toMatch(/^200 <applications>/)
+  expect(await send('/v1/agent/service/deregister/web')).toMatch(/^405 .*use PUT/)
+
+  const body = gzipSync('v')
+  await send('/v1/kv/z', { method: 'PUT', headers: { 'content-encoding': 'gzip' }, body })
+  expect(entriesOf(await t.ask('GET /v1/kv/z'))).toMatchObject([{ Value: body.toString('base64') }])
 })

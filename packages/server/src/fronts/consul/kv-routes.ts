@@ -47,6 +47,8 @@ export function addKvRoutes(api: FastifyInstance, options: ConsulOptions): void 
     url: PATH,
     schema: HIDDEN,
     bodyLimit: options.limits.catalogBodyMaxBytes,
+    // As in Consul, a value stays compressed.
+    config: { streamsBody: true },
     takes: 'bytes',
     handle: put,
   })

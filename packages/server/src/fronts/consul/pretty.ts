@@ -12,11 +12,7 @@ const PRETTY = /^[^?]*\?(?:.*&)?pretty(?:[=&]|$)/
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\[\]|\{\}|[[\]{},:]/g
 const INDENT = '    '
 
-/** Call it before the routes are added. */
 export function indentOnRequest(api: FastifyInstance): void {
-  api.addHook('onRoute', ({ config }) => {
-    if (config?.frequent) config.frequent.needsHooks = isPretty
-  })
   api.addHook('onRequest', ({ url, headers }, _reply, done) => {
     // Routes and earlier hooks would compress the answer before it is indented.
     if (isPretty(url)) delete headers['accept-encoding']
@@ -29,7 +25,7 @@ export function indentOnRequest(api: FastifyInstance): void {
   })
 }
 
-function isPretty(url: string): boolean {
+export function isPretty(url: string): boolean {
   return url.includes('pretty') && PRETTY.test(url)
 }
 

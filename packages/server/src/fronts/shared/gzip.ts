@@ -95,7 +95,7 @@ function isText(payload: unknown, type: unknown): payload is string | Buffer {
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** Whether the route reads its body as a stream, and decompresses it itself. */
+    /** Whether the route gets its body as it was sent, such as a stream that it decompresses itself. */
     streamsBody?: boolean
   }
 }
