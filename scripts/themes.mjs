@@ -71,7 +71,7 @@ const workers = (perCore) => `--maxWorkers=${Math.ceil(availableParallelism() * 
  * @type {readonly Theme[]}
  */
 export const THEMES = [
-  check('format', 'node_modules/prettier/bin/prettier.cjs', '--check', '--log-level=warn', '.'),
+  check('format', 'node_modules/oxfmt/bin/oxfmt', '--check'),
   check('lint', 'node_modules/oxlint/bin/oxlint', '--type-aware', '--deny-warnings'),
   check(
     'imports',

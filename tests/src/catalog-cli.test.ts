@@ -66,27 +66,24 @@ test.concurrent('puts, reads, lists, watches and deletes keys', async () => {
   expect(watch.stderr).toEqual([])
 })
 
-test.concurrent(
-  'reads a transaction from a file, and the exit code shows which branch ran',
-  async () => {
-    await using server = await startServer()
-    await using folder = await temporaryFolder()
-    const env = { ROLLCALL_SERVER: server.url }
-    const file = join(folder.path, 'txn.json')
-    const txn = {
-      compares: [{ key: 'lock', exists: false }],
-      then: [{ put: { key: 'lock', value: 'mine' } }],
-      otherwise: [{ get: { key: 'lock' } }],
-    }
-    await writeFile(file, JSON.stringify(txn))
-    const first = await runCli(['txn', '--file', file], env)
-    expect(first).toMatchObject({ code: 0, stderr: '' })
-    expect(first.stdout).toMatch(/^Succeeded, at revision \d+\.\nput \d+$/)
-    const second = await runCli(['txn', '--file', file], env)
-    expect(second).toMatchObject({ code: 1, stderr: '' })
-    expect(second.stdout).toMatch(/^Not done.*\ngot \d+ "mine"$/)
-  },
-)
+test.concurrent('reads a transaction from a file, and the exit code shows which branch ran', async () => {
+  await using server = await startServer()
+  await using folder = await temporaryFolder()
+  const env = { ROLLCALL_SERVER: server.url }
+  const file = join(folder.path, 'txn.json')
+  const txn = {
+    compares: [{ key: 'lock', exists: false }],
+    then: [{ put: { key: 'lock', value: 'mine' } }],
+    otherwise: [{ get: { key: 'lock' } }],
+  }
+  await writeFile(file, JSON.stringify(txn))
+  const first = await runCli(['txn', '--file', file], env)
+  expect(first).toMatchObject({ code: 0, stderr: '' })
+  expect(first.stdout).toMatch(/^Succeeded, at revision \d+\.\nput \d+$/)
+  const second = await runCli(['txn', '--file', file], env)
+  expect(second).toMatchObject({ code: 1, stderr: '' })
+  expect(second.stdout).toMatch(/^Not done.*\ngot \d+ "mine"$/)
+})
 
 test.concurrent('grants, shows, renews and revokes a lease', async () => {
   await using server = await startServer()
@@ -105,36 +102,33 @@ test.concurrent('grants, shows, renews and revokes a lease', async () => {
   expect((await runCli(['lease', 'keepalive', id], env)).code).toBe(3)
 })
 
-test.concurrent(
-  'forwards signals to a command under a lease, and deletes its keys when it ends',
-  async () => {
-    await using server = await startServer()
-    await using client = new CatalogClient(server.url)
-    const env = { ROLLCALL_SERVER: server.url }
-    await using run = startJob(env, ['--put', 'job/a=1', '--put', 'job/b=2'])
-    const id = await leaseOf(run)
-    expect(await client.read<GrantAnswer>(`/leases/${id}`)).toMatchObject({ name: 'job' })
-    expect((await client.list('job/')).map(({ key, lease }) => [key, lease])).toEqual([
-      ['job/a', id],
-      ['job/b', id],
-    ])
-    const bornMs = systemClock.monotonicMs()
-    const outlived = () => systemClock.monotonicMs() - bornMs > 1.5 * TTL_MS || undefined
-    await until('it has outlived its ttl', outlived)
-    expect(await client.list('job/')).toHaveLength(2)
+test.concurrent('forwards signals to a command under a lease, and deletes its keys when it ends', async () => {
+  await using server = await startServer()
+  await using client = new CatalogClient(server.url)
+  const env = { ROLLCALL_SERVER: server.url }
+  await using run = startJob(env, ['--put', 'job/a=1', '--put', 'job/b=2'])
+  const id = await leaseOf(run)
+  expect(await client.read<GrantAnswer>(`/leases/${id}`)).toMatchObject({ name: 'job' })
+  expect((await client.list('job/')).map(({ key, lease }) => [key, lease])).toEqual([
+    ['job/a', id],
+    ['job/b', id],
+  ])
+  const bornMs = systemClock.monotonicMs()
+  const outlived = () => systemClock.monotonicMs() - bornMs > 1.5 * TTL_MS || undefined
+  await until('it has outlived its ttl', outlived)
+  expect(await client.list('job/')).toHaveLength(2)
 
-    expect(await run.stop('SIGTERM')).toMatchObject({ code: 7 })
-    expect(run.stdout).toContain('got SIGTERM')
-    expect(await client.list('job/')).toEqual([])
-    expect((await client.ask(`/leases/${id}`)).status).toBe(404)
+  expect(await run.stop('SIGTERM')).toMatchObject({ code: 7 })
+  expect(run.stdout).toContain('got SIGTERM')
+  expect(await client.list('job/')).toEqual([])
+  expect((await client.ask(`/leases/${id}`)).status).toBe(404)
 
-    const exits = ['lease', 'run', '--ttl', '1m', '--', process.execPath, '-e', 'process.exit(5)']
-    expect((await runCli(exits, env)).code).toBe(5)
-    const unknown = ['lease', 'run', '--ttl', '1m', '--', 'no-such-command-anywhere']
-    expect((await runCli(unknown, env)).code).toBe(127)
-    expect(await client.leases('')).toEqual([])
-  },
-)
+  const exits = ['lease', 'run', '--ttl', '1m', '--', process.execPath, '-e', 'process.exit(5)']
+  expect((await runCli(exits, env)).code).toBe(5)
+  const unknown = ['lease', 'run', '--ttl', '1m', '--', 'no-such-command-anywhere']
+  expect((await runCli(unknown, env)).code).toBe(127)
+  expect(await client.leases('')).toEqual([])
+})
 
 test.concurrent('deletes the keys of a killed lease holder after a ttl', async () => {
   await using server = await startServer()

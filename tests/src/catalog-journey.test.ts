@@ -127,72 +127,66 @@ test.concurrent('a transaction runs one of its branches, at a single revision', 
   expect(done(cleared).answer.results).toEqual([{ deleted: 1 }, { deleted: 0 }])
 })
 
-test.concurrent(
-  'linearizable reads and reads with a minimum revision include the last confirmed write',
-  async () => {
-    await using node = await setUp()
-    const { client } = node
-    for (let count = 0; count < 50; count += 1) {
-      const { revision } = done(await client.put('clock', String(count)))
-      const [linear, least] = await Promise.all([
-        client.ask('/kv/clock?consistency=linearizable'),
-        client.ask('/kv/clock', { headers: { [HEADERS.minRevision]: String(revision) } }),
-      ])
-      for (const answer of [linear, least]) {
-        expect(Number(answer.bytes.toString())).toBe(count)
-        expect(Number(answer.headers[HEADERS.revision])).toBeGreaterThanOrEqual(revision)
-      }
-    }
-  },
-)
-
-test.concurrent(
-  'a watch resumes after its last event, and a long poll waits for the next change',
-  async () => {
-    await using node = await setUp()
-    const { client, server } = node
-    done(await client.put('shop/a', '1'))
-    const url = `${server.url}${API_BASE}/watch?kv=shop/&service=till`
-    const first = await EventStream.open(url)
-    const told = await first.next('the keys', ({ event }) => event === 'kv-snapshot')
-    expect(told.data).toMatchObject({ prefix: 'shop/', entries: [{ key: 'shop/a' }], more: false })
-    const { revision } = done(await client.put('shop/b', '2'))
-    const change = await first.next('the change', ({ event }) => event === 'kv')
-    expect(change.data).toEqual({
-      revision,
-      puts: [{ key: 'shop/b', valueBase64: base64('2'), modRevision: revision }],
-      deletes: [],
-    })
-    await first[Symbol.asyncDispose]()
-
-    const both = { then: [{ delete: { key: 'shop/a' } }, putOf('shop/c'), putOf('elsewhere')] }
-    const missed = done(await client.txn(both))
-    done(await client.put('elsewhere', 'x'))
-    const body = registration()
-    await callJson(instanceUrl(server.url, 'till', 't-1'), { method: 'PUT', body })
-    await using second = await EventStream.open(url, { 'last-event-id': change.id ?? '' })
-    const later = await second.next('what was missed', ({ event }) => event === 'kv')
-    expect(later.data).toMatchObject({
-      revision: missed.revision,
-      puts: [{ key: 'shop/c' }],
-      deletes: ['shop/a'],
-    })
-    await second.next('the instance', ({ event }) => event === 'change')
-    expect(second.events.map(({ event }) => event).sort()).toEqual(['change', 'kv'])
-
-    const quiet = await client.ask(`/kv?prefix=shop/&after=${missed.revision}&wait=50ms`)
-    expect(quiet.status).toBe(304)
-    const poll = client.read<KvList>(`/kv?prefix=shop/&after=${missed.revision}&wait=20s`)
-    const key = client.ask(`/kv/shop/b?after=${revision}&wait=20s`)
-    const next = done(await client.put('shop/b', '3'))
-    expect((await poll).entries).toMatchObject([
-      { key: 'shop/b', valueBase64: base64('3') },
-      { key: 'shop/c' },
+test.concurrent('linearizable reads and reads with a minimum revision include the last confirmed write', async () => {
+  await using node = await setUp()
+  const { client } = node
+  for (let count = 0; count < 50; count += 1) {
+    const { revision } = done(await client.put('clock', String(count)))
+    const [linear, least] = await Promise.all([
+      client.ask('/kv/clock?consistency=linearizable'),
+      client.ask('/kv/clock', { headers: { [HEADERS.minRevision]: String(revision) } }),
     ])
-    expect((await poll).revision).toBeGreaterThanOrEqual(next.revision)
-    expect((await key).bytes.toString()).toBe('3')
-  },
-)
+    for (const answer of [linear, least]) {
+      expect(Number(answer.bytes.toString())).toBe(count)
+      expect(Number(answer.headers[HEADERS.revision])).toBeGreaterThanOrEqual(revision)
+    }
+  }
+})
+
+test.concurrent('a watch resumes after its last event, and a long poll waits for the next change', async () => {
+  await using node = await setUp()
+  const { client, server } = node
+  done(await client.put('shop/a', '1'))
+  const url = `${server.url}${API_BASE}/watch?kv=shop/&service=till`
+  const first = await EventStream.open(url)
+  const told = await first.next('the keys', ({ event }) => event === 'kv-snapshot')
+  expect(told.data).toMatchObject({ prefix: 'shop/', entries: [{ key: 'shop/a' }], more: false })
+  const { revision } = done(await client.put('shop/b', '2'))
+  const change = await first.next('the change', ({ event }) => event === 'kv')
+  expect(change.data).toEqual({
+    revision,
+    puts: [{ key: 'shop/b', valueBase64: base64('2'), modRevision: revision }],
+    deletes: [],
+  })
+  await first[Symbol.asyncDispose]()
+
+  const both = { then: [{ delete: { key: 'shop/a' } }, putOf('shop/c'), putOf('elsewhere')] }
+  const missed = done(await client.txn(both))
+  done(await client.put('elsewhere', 'x'))
+  const body = registration()
+  await callJson(instanceUrl(server.url, 'till', 't-1'), { method: 'PUT', body })
+  await using second = await EventStream.open(url, { 'last-event-id': change.id ?? '' })
+  const later = await second.next('what was missed', ({ event }) => event === 'kv')
+  expect(later.data).toMatchObject({
+    revision: missed.revision,
+    puts: [{ key: 'shop/c' }],
+    deletes: ['shop/a'],
+  })
+  await second.next('the instance', ({ event }) => event === 'change')
+  expect(second.events.map(({ event }) => event).sort()).toEqual(['change', 'kv'])
+
+  const quiet = await client.ask(`/kv?prefix=shop/&after=${missed.revision}&wait=50ms`)
+  expect(quiet.status).toBe(304)
+  const poll = client.read<KvList>(`/kv?prefix=shop/&after=${missed.revision}&wait=20s`)
+  const key = client.ask(`/kv/shop/b?after=${revision}&wait=20s`)
+  const next = done(await client.put('shop/b', '3'))
+  expect((await poll).entries).toMatchObject([
+    { key: 'shop/b', valueBase64: base64('3') },
+    { key: 'shop/c' },
+  ])
+  expect((await poll).revision).toBeGreaterThanOrEqual(next.revision)
+  expect((await key).bytes.toString()).toBe('3')
+})
 
 test.concurrent('applies a request with an idempotency key once, also across a kill', async () => {
   await using node = await setUp()
@@ -216,43 +210,40 @@ test.concurrent('applies a request with an idempotency key once, also across a k
   expect((await next.client.get('once'))?.value).toBe('two')
 })
 
-test.concurrent(
-  'deletes the keys of a lease in one revision when it is revoked or expires',
-  async () => {
-    await using node = await setUp()
-    const { client, server } = node
-    await using watch = await EventStream.open(`${server.url}${API_BASE}/watch?kv=job/`)
-    await watch.next('the keys', ({ event }) => event === 'kv-snapshot')
-    const sentMs = systemClock.monotonicMs()
-    const lapsing = done(await client.grant(TTL_MS, 'job/lapsing')).answer
-    const kept = done(await client.grant(TTL_MS, 'job/kept')).answer
-    const revoked = done(await client.grant(TTL_MS, 'job/revoked')).answer
-    for (const { id, name } of [lapsing, kept, revoked]) await attach(client, id, name)
-    const detail = await client.read<LeaseView>(`/leases/${kept.id}`)
-    expect(detail).toMatchObject({ state: 'ALIVE', kind: 'native', ttlMs: TTL_MS })
-    expect(detail.keys.toSorted()).toEqual(['job/kept/0', 'job/kept/1', 'job/kept/2'])
-    expect((await client.leases('job/')).map(({ id }) => id).sort(byNumber)).toEqual(
-      [lapsing.id, kept.id, revoked.id].sort(byNumber),
-    )
-    expect((await client.ask(`/leases/${revoked.id}`, { method: 'DELETE' })).status).toBe(204)
-    expect(await endOf(watch, 'job/revoked')).toMatchObject({ puts: [], deletes: keysOf(revoked) })
+test.concurrent('deletes the keys of a lease in one revision when it is revoked or expires', async () => {
+  await using node = await setUp()
+  const { client, server } = node
+  await using watch = await EventStream.open(`${server.url}${API_BASE}/watch?kv=job/`)
+  await watch.next('the keys', ({ event }) => event === 'kv-snapshot')
+  const sentMs = systemClock.monotonicMs()
+  const lapsing = done(await client.grant(TTL_MS, 'job/lapsing')).answer
+  const kept = done(await client.grant(TTL_MS, 'job/kept')).answer
+  const revoked = done(await client.grant(TTL_MS, 'job/revoked')).answer
+  for (const { id, name } of [lapsing, kept, revoked]) await attach(client, id, name)
+  const detail = await client.read<LeaseView>(`/leases/${kept.id}`)
+  expect(detail).toMatchObject({ state: 'ALIVE', kind: 'native', ttlMs: TTL_MS })
+  expect(detail.keys.toSorted()).toEqual(['job/kept/0', 'job/kept/1', 'job/kept/2'])
+  expect((await client.leases('job/')).map(({ id }) => id).sort(byNumber)).toEqual(
+    [lapsing.id, kept.id, revoked.id].sort(byNumber),
+  )
+  expect((await client.ask(`/leases/${revoked.id}`, { method: 'DELETE' })).status).toBe(204)
+  expect(await endOf(watch, 'job/revoked')).toMatchObject({ puts: [], deletes: keysOf(revoked) })
 
-    const stopping = new AbortController()
-    const keeping = keepAlive(client, kept, stopping.signal)
-    const lapsed = await watch.next('the end of the lease', endsIn('job/lapsing'))
-    expect(lapsed.data).toMatchObject({ puts: [], deletes: keysOf(lapsing) })
-    expect(lapsed.atMs - sentMs).toBeGreaterThan(TTL_MS)
-    expect(refusal(await client.keepAlive(lapsing.id))).toBe('lease_not_found')
-    stopping.abort()
-    await keeping
-    expect(watch.events.filter(endsIn('job/kept'))).toEqual([])
-    const remaining = await client.read<KeepAliveAnswer>('/leases/keepalive', {
-      method: 'POST',
-      json: { ids: [kept.id, lapsing.id] },
-    })
-    expect(remaining).toEqual({ renewed: [{ id: kept.id, ttlMs: TTL_MS }], missing: [lapsing.id] })
-  },
-)
+  const stopping = new AbortController()
+  const keeping = keepAlive(client, kept, stopping.signal)
+  const lapsed = await watch.next('the end of the lease', endsIn('job/lapsing'))
+  expect(lapsed.data).toMatchObject({ puts: [], deletes: keysOf(lapsing) })
+  expect(lapsed.atMs - sentMs).toBeGreaterThan(TTL_MS)
+  expect(refusal(await client.keepAlive(lapsing.id))).toBe('lease_not_found')
+  stopping.abort()
+  await keeping
+  expect(watch.events.filter(endsIn('job/kept'))).toEqual([])
+  const remaining = await client.read<KeepAliveAnswer>('/leases/keepalive', {
+    method: 'POST',
+    json: { ids: [kept.id, lapsing.id] },
+  })
+  expect(remaining).toEqual({ renewed: [{ id: kept.id, ttlMs: TTL_MS }], missing: [lapsing.id] })
+})
 
 test.concurrent('a lease and its keys survive a kill and get a new full ttl', async () => {
   await using first = await setUp()

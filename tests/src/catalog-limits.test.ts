@@ -100,24 +100,23 @@ const CASES: readonly Case[] = [
   ['a watch after an invalid token', '/watch?kv=a&after=~', {}, 400, 'invalid_argument'],
 ]
 
-test.concurrent(
-  'accepts values up to each limit and rejects larger ones with the name of the limit',
-  async ({ expect }) => {
-    await using server = await startServer()
-    await using client = new CatalogClient(server.url)
-    for (const [what, path, request, status, code] of CASES) {
-      const answer = await client.ask(path, request)
-      const problem = answer.status >= 400 ? (jsonOf(answer) as Problem) : undefined
-      expect
-        .soft([what, answer.status, problem?.code, problem])
-        .toEqual([what, status, code, problem])
-      if (problem?.code !== 'limit_exceeded') continue
-      const { limit, what: name } = problem.details
-      expect.soft([what, name, limit]).toEqual([what, expect.any(String), expect.any(Number)])
-      expect.soft(problem.detail).toContain(String(limit))
-    }
-  },
-)
+test.concurrent('accepts values up to each limit and rejects larger ones with the name of the limit', async ({
+  expect,
+}) => {
+  await using server = await startServer()
+  await using client = new CatalogClient(server.url)
+  for (const [what, path, request, status, code] of CASES) {
+    const answer = await client.ask(path, request)
+    const problem = answer.status >= 400 ? (jsonOf(answer) as Problem) : undefined
+    expect
+      .soft([what, answer.status, problem?.code, problem])
+      .toEqual([what, status, code, problem])
+    if (problem?.code !== 'limit_exceeded') continue
+    const { limit, what: name } = problem.details
+    expect.soft([what, name, limit]).toEqual([what, expect.any(String), expect.any(Number)])
+    expect.soft(problem.detail).toContain(String(limit))
+  }
+})
 
 test.concurrent('deletes a prefix with 10,000 keys at once and rejects one with more', async () => {
   await using server = await startServer()

@@ -42,42 +42,39 @@ test.concurrent('returns a binary value byte for byte, also after a kill', async
   expect(await curl(key)).toMatchObject({ status: 404, text: '' })
 })
 
-test.concurrent(
-  'two services keep their keys through a kill, and the keys of a stopped service are deleted',
-  async () => {
-    await using first = await startServer()
-    const { http, data, url } = first
-    await using one = await serviceAt(url, { name: '/esq/node-1', key: 'nodeinfo' })
-    await using two = await serviceAt(url, { name: '/esq/node-2', key: 'nodeinfo1' })
-    expect(one.id).toMatch(/^[1-9]\d*$/)
-    expect(Number.isSafeInteger(Number(one.id))).toBe(true)
-    await keptAlive([one, two], 1)
-    expect(await found(url, 'nodeinfo')).toBe(`[${dataOf('/esq/node-1')}]`)
-    expect(await found(url, 'nodeinfo1')).toBe(`[${dataOf('/esq/node-2')}]`)
-    expect(await found(url, 'nodeinfo', '/esq/node-2')).toBe('[]')
-    await using witness = new Witness(url, 'nodeinfo')
+test.concurrent('two services keep their keys through a kill, and the keys of a stopped service are deleted', async () => {
+  await using first = await startServer()
+  const { http, data, url } = first
+  await using one = await serviceAt(url, { name: '/esq/node-1', key: 'nodeinfo' })
+  await using two = await serviceAt(url, { name: '/esq/node-2', key: 'nodeinfo1' })
+  expect(one.id).toMatch(/^[1-9]\d*$/)
+  expect(Number.isSafeInteger(Number(one.id))).toBe(true)
+  await keptAlive([one, two], 1)
+  expect(await found(url, 'nodeinfo')).toBe(`[${dataOf('/esq/node-1')}]`)
+  expect(await found(url, 'nodeinfo1')).toBe(`[${dataOf('/esq/node-2')}]`)
+  expect(await found(url, 'nodeinfo', '/esq/node-2')).toBe('[]')
+  await using witness = new Witness(url, 'nodeinfo')
 
-    await first.kill9()
-    await witness.misses(2)
-    await using second = await startServer({ data, http })
-    await keptAlive([one, two], 3)
-    expect(await found(url, 'nodeinfo1')).toBe(`[${dataOf('/esq/node-2')}]`)
+  await first.kill9()
+  await witness.misses(2)
+  await using second = await startServer({ data, http })
+  await keptAlive([one, two], 3)
+  expect(await found(url, 'nodeinfo1')).toBe(`[${dataOf('/esq/node-2')}]`)
 
-    await two.stop()
-    const goneMs = await gone(url, 'nodeinfo1')
-    expect(goneMs - two.lastSentMs).toBeGreaterThan(TTL_MS)
-    expect(await keepAlive(second, two.id)).toEqual([404, '"can not find this Lease"'])
+  await two.stop()
+  const goneMs = await gone(url, 'nodeinfo1')
+  expect(goneMs - two.lastSentMs).toBeGreaterThan(TTL_MS)
+  expect(await keepAlive(second, two.id)).toEqual([404, '"can not find this Lease"'])
 
-    await one.stop()
-    await witness.stop()
-    expect(witness.answers.size).toBe(1)
-    expect([...witness.answers]).toEqual([`[${dataOf('/esq/node-1')}]`])
-    const revoke = await curl(`${url}/lease/revoke/${one.id}`, { method: 'POST' })
-    expect([revoke.status, revoke.text]).toEqual([200, 'null'])
-    expect(await found(url, 'nodeinfo')).toBe('[]')
-    expect((await curl(`${url}/lease/revoke/${one.id}`, { method: 'POST' })).status).toBe(404)
-  },
-)
+  await one.stop()
+  await witness.stop()
+  expect(witness.answers.size).toBe(1)
+  expect([...witness.answers]).toEqual([`[${dataOf('/esq/node-1')}]`])
+  const revoke = await curl(`${url}/lease/revoke/${one.id}`, { method: 'POST' })
+  expect([revoke.status, revoke.text]).toEqual([200, 'null'])
+  expect(await found(url, 'nodeinfo')).toBe('[]')
+  expect((await curl(`${url}/lease/revoke/${one.id}`, { method: 'POST' })).status).toBe(404)
+})
 
 test.concurrent('leases without renewals live for one full ttl after a restart', async () => {
   await using first = await startServer()

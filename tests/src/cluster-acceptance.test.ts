@@ -45,76 +45,70 @@ async function setUp({ ttlMs }: { readonly ttlMs: number }) {
   return { start, urlOf, [Symbol.asyncDispose]: dispose }
 }
 
-test.concurrent(
-  'three nodes start one by one, and a write on any of them reaches all',
-  async () => {
-    // No client renews the instances.
-    await using site = await setUp({ ttlMs: HOUR_MS })
-    const first = await site.start('n1')
-    expect((await clusterOf(first.url)).instances).toMatchObject({ ready: true, alive: 1 })
-    expect(await nodesOf(first.url)).toEqual([addressOf(first)])
-    await registerAt(first.url, { service: 'shop', ids: ['by-native'] }, { ttlMs: HOUR_MS })
+test.concurrent('three nodes start one by one, and a write on any of them reaches all', async () => {
+  // No client renews the instances.
+  await using site = await setUp({ ttlMs: HOUR_MS })
+  const first = await site.start('n1')
+  expect((await clusterOf(first.url)).instances).toMatchObject({ ready: true, alive: 1 })
+  expect(await nodesOf(first.url)).toEqual([addressOf(first)])
+  await registerAt(first.url, { service: 'shop', ids: ['by-native'] }, { ttlMs: HOUR_MS })
 
-    // Polls from before the start, since the first response of a node must include the instance.
-    await using witness = new Witness({
-      urls: NODES.map(site.urlOf),
-      service: 'shop',
-      expected: ['by-native'],
-    })
-    const second = await site.start('n2')
-    expect(await idsAt(second.url, 'shop')).toEqual(new Set(['by-native']))
-    await untilNodes([first, second])
-    const bilibili = 'register?zone=default&env=default&appid=shop&hostname=by-bilibili&status=1'
-    await call(`${second.url}/discovery/${bilibili}&addrs=http%3A%2F%2F1.1.1.1%3A80`, {
-      method: 'POST',
-    })
-    await untilAllShow([first.url, second.url], {
-      service: 'shop',
-      ids: ['by-native', 'by-bilibili'],
-    })
-    witness.expected.add('by-bilibili')
+  // Polls from before the start, since the first response of a node must include the instance.
+  await using witness = new Witness({
+    urls: NODES.map(site.urlOf),
+    service: 'shop',
+    expected: ['by-native'],
+  })
+  const second = await site.start('n2')
+  expect(await idsAt(second.url, 'shop')).toEqual(new Set(['by-native']))
+  await untilNodes([first, second])
+  const bilibili = 'register?zone=default&env=default&appid=shop&hostname=by-bilibili&status=1'
+  await call(`${second.url}/discovery/${bilibili}&addrs=http%3A%2F%2F1.1.1.1%3A80`, {
+    method: 'POST',
+  })
+  await untilAllShow([first.url, second.url], {
+    service: 'shop',
+    ids: ['by-native', 'by-bilibili'],
+  })
+  witness.expected.add('by-bilibili')
 
-    const third = await site.start('n3')
-    const all = [first, second, third]
-    expect(await idsAt(third.url, 'shop')).toEqual(new Set(['by-native', 'by-bilibili']))
-    await untilNodes(all)
-    const article = { env: 'default', appid: 'shop', hostname: 'by-article', version: '1' }
-    await callJson(`${third.url}/api/register`, {
-      method: 'POST',
-      body: { ...article, addrs: ['http://1.1.1.1:80'], status: 1 },
-    })
-    const ids = ['by-native', 'by-bilibili', 'by-article']
-    const urls = all.map(({ url }) => url)
-    await untilAllShow(urls, { service: 'shop', ids })
-    expect(witness.lapses).toEqual([])
-    await Promise.all(urls.map((url) => expectMembers(url, 3)))
-    for (const server of all) expect(complaintsIn(server.stderr)).toEqual([])
-  },
-)
+  const third = await site.start('n3')
+  const all = [first, second, third]
+  expect(await idsAt(third.url, 'shop')).toEqual(new Set(['by-native', 'by-bilibili']))
+  await untilNodes(all)
+  const article = { env: 'default', appid: 'shop', hostname: 'by-article', version: '1' }
+  await callJson(`${third.url}/api/register`, {
+    method: 'POST',
+    body: { ...article, addrs: ['http://1.1.1.1:80'], status: 1 },
+  })
+  const ids = ['by-native', 'by-bilibili', 'by-article']
+  const urls = all.map(({ url }) => url)
+  await untilAllShow(urls, { service: 'shop', ids })
+  expect(witness.lapses).toEqual([])
+  await Promise.all(urls.map((url) => expectMembers(url, 3)))
+  for (const server of all) expect(complaintsIn(server.stderr)).toEqual([])
+})
 
-test.concurrent(
-  'the others remove a stopped node at once, after any signal, and a killed one soon',
-  async () => {
-    await using site = await setUp({ ttlMs: TTL_MS })
-    const [first, second] = await Promise.all([site.start('n1'), site.start('n2')])
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const) {
-      const third = await site.start('n3')
-      await untilNodes([first, second, third])
-      expect([signal, await third.stop(signal)]).toMatchObject([signal, { code: 0, signal: null }])
-      await untilNodes([first, second])
-      for (const { url } of [first, second]) {
-        expect([signal, (await explainNode(url, 'n3')).verdict]).toEqual([signal, 'cancelled'])
-      }
-    }
-
+test.concurrent('the others remove a stopped node at once, after any signal, and a killed one soon', async () => {
+  await using site = await setUp({ ttlMs: TTL_MS })
+  const [first, second] = await Promise.all([site.start('n1'), site.start('n2')])
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const) {
     const third = await site.start('n3')
     await untilNodes([first, second, third])
-    await third.kill9()
-    expect(await nodesOf(first.url)).toHaveLength(3)
-    await until('the killed node is gone', () => isGone([first, second], third))
-    expect((await explainNode(first.url, 'n3')).verdict).toBe('hidden')
-  },
-)
+    expect([signal, await third.stop(signal)]).toMatchObject([signal, { code: 0, signal: null }])
+    await untilNodes([first, second])
+    for (const { url } of [first, second]) {
+      expect([signal, (await explainNode(url, 'n3')).verdict]).toEqual([signal, 'cancelled'])
+    }
+  }
+
+  const third = await site.start('n3')
+  await untilNodes([first, second, third])
+  await third.kill9()
+  expect(await nodesOf(first.url)).toHaveLength(3)
+  await until('the killed node is gone', () => isGone([first, second], third))
+  expect((await explainNode(first.url, 'n3')).verdict).toBe('hidden')
+})
 
 async function isGone(from: readonly Server[], who: Server): Promise<true | undefined> {
   const lists = await Promise.all(from.map(({ url }) => nodesOf(url)))

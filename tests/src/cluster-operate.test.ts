@@ -123,24 +123,19 @@ test.concurrent('a machine that returns with new names does not isolate the othe
   ])
 })
 
-test.concurrent(
-  'a second node with the same id exits with an error, and the first keeps running',
-  async () => {
-    await using cluster = await Cluster.start({ names: ['a', 'b'] })
-    const data = `${cluster.node('a').data}/other`
-    const args = ['server', '--http', '127.0.0.1:0', '--data', data, '--id', 'a']
-    for (const peer of ['a', 'b']) {
-      const refused = await runCli([...args, '--peers', new URL(cluster.url(peer)).host])
-      expect([peer, refused]).toMatchObject([peer, { code: 1, stdout: '' }])
-      expect(refused.stderr).toMatch(
-        /Another node named "a" already runs at 127\.0\.0\.1:\d+;.*--id/,
-      )
-    }
-    expect((await call(`${cluster.url('a')}/readyz`)).status).toBe(200)
-    await registerAt(cluster.url('a'), { service: 'shop', ids: ['one'] }, STEADY)
-    await untilAllShow(cluster.urls, { service: 'shop', ids: ['one'] })
-  },
-)
+test.concurrent('a second node with the same id exits with an error, and the first keeps running', async () => {
+  await using cluster = await Cluster.start({ names: ['a', 'b'] })
+  const data = `${cluster.node('a').data}/other`
+  const args = ['server', '--http', '127.0.0.1:0', '--data', data, '--id', 'a']
+  for (const peer of ['a', 'b']) {
+    const refused = await runCli([...args, '--peers', new URL(cluster.url(peer)).host])
+    expect([peer, refused]).toMatchObject([peer, { code: 1, stdout: '' }])
+    expect(refused.stderr).toMatch(/Another node named "a" already runs at 127\.0\.0\.1:\d+;.*--id/)
+  }
+  expect((await call(`${cluster.url('a')}/readyz`)).status).toBe(200)
+  await registerAt(cluster.url('a'), { service: 'shop', ids: ['one'] }, STEADY)
+  await untilAllShow(cluster.urls, { service: 'shop', ids: ['one'] })
+})
 
 test.concurrent('nodes with different secrets form no cluster, and log the reason', async () => {
   const [atA, atB] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`]

@@ -59,88 +59,82 @@ test.concurrent('merges the changes of both sides after a node was isolated for 
   expect([...witnessA.lapses, ...witness.lapses]).toEqual([])
 })
 
-test.concurrent(
-  'merges the changes of both sides after a node could receive but not send for 20 s',
-  async () => {
-    await using cluster = await Cluster.start()
-    const [a, b, c] = urlsOf(cluster)
-    await prepare(cluster)
-    await using atB = new Fleet({ url: b, service: 'short', ids: ['at-a', 'at-b'] })
-    await using witness = new Witness({
-      urls: [b, c],
-      service: 'short',
-      expected: ['at-a', 'at-b'],
-    })
-    const sinceMs = systemClock.monotonicMs()
-    cluster.cutOff('a', 'out')
-    await untilStates(b, { a: 'lost', b: 'alive', c: 'alive' })
-    await changeAt(a, 'x')
-    await changeAt(b, 'y')
-    // It receives heartbeats, but no changes, because the others need confirmations.
-    await untilStates(a, { a: 'alive', b: 'alive', c: 'alive' })
-    await untilAllShow([c], {
-      service: 'shop',
-      ids: ['x-keep', 'y-keep', 'x-cancel', 'y-new'],
-    })
-    await untilCutFor(sinceMs)
+test.concurrent('merges the changes of both sides after a node could receive but not send for 20 s', async () => {
+  await using cluster = await Cluster.start()
+  const [a, b, c] = urlsOf(cluster)
+  await prepare(cluster)
+  await using atB = new Fleet({ url: b, service: 'short', ids: ['at-a', 'at-b'] })
+  await using witness = new Witness({
+    urls: [b, c],
+    service: 'short',
+    expected: ['at-a', 'at-b'],
+  })
+  const sinceMs = systemClock.monotonicMs()
+  cluster.cutOff('a', 'out')
+  await untilStates(b, { a: 'lost', b: 'alive', c: 'alive' })
+  await changeAt(a, 'x')
+  await changeAt(b, 'y')
+  // It receives heartbeats, but no changes, because the others need confirmations.
+  await untilStates(a, { a: 'alive', b: 'alive', c: 'alive' })
+  await untilAllShow([c], {
+    service: 'shop',
+    ids: ['x-keep', 'y-keep', 'x-cancel', 'y-new'],
+  })
+  await untilCutFor(sinceMs)
 
-    cluster.mend()
-    await cluster.agree()
-    await expectBothChanges(cluster)
-    await witness.lookAgain()
-    expect(witness.lapses).toEqual([])
-    await atB.stop()
-    expect(atB.missing).toEqual([])
-  },
-)
+  cluster.mend()
+  await cluster.agree()
+  await expectBothChanges(cluster)
+  await witness.lookAgain()
+  expect(witness.lapses).toEqual([])
+  await atB.stop()
+  expect(atB.missing).toEqual([])
+})
 
-test.concurrent(
-  'two nodes without a connection receive the changes of each other through the third',
-  async () => {
-    await using cluster = await Cluster.start()
-    const [a, b, c] = urlsOf(cluster)
-    await prepare(cluster)
-    await using atB = new Fleet({ url: b, service: 'short', ids: ['at-a', 'at-b'] })
-    await using witness = new Witness({
-      urls: [a, b, c],
-      service: 'short',
-      expected: ['at-a', 'at-b'],
-    })
-    const sinceMs = systemClock.monotonicMs()
-    cluster.cable('a', 'b').cut()
-    cluster.cable('b', 'a').cut()
-    await changeAt(a, 'x')
-    await changeAt(b, 'y')
-    const ids = ['x-keep', 'x-new', 'y-keep', 'y-new']
-    await untilAllShow([a, b, c], { service: 'shop', ids })
-    // Both now route through the third node, so every renewal at b reaches its home.
-    const passesOn = async () => ((await metric(c, RELAYED)) ?? 0) > 0 || undefined
-    await until('the third passes on what the two say to each other', passesOn)
-    await registerAt(a, { service: 'round', ids: ['one'] })
-    await untilAllShow([b], { service: 'round', ids: ['one'] })
-    await using round = new Fleet({ url: b, service: 'round', ids: ['one'] })
-    const sinceRoundMs = systemClock.monotonicMs()
-    await untilCutFor(sinceMs)
-    const outlived = () => systemClock.monotonicMs() - sinceRoundMs > 1.5 * TTL_MS || undefined
-    await until('it has been renewed for longer than its ttl', outlived)
-    expect(await callJson<Instance>(instanceUrl(b, 'round', 'one'))).toMatchObject({ home: 'a' })
-    for (const url of [a, b, c]) {
-      expect(await statesOf(url)).toEqual({ a: 'alive', b: 'alive', c: 'alive' })
-    }
-    await expectBothChanges(cluster)
-    // One of the two nodes is the home, and the other receives the renewals.
-    expect(witness.lapses).toEqual([])
-    await round.stop()
-    expect(round.missing).toEqual([])
+test.concurrent('two nodes without a connection receive the changes of each other through the third', async () => {
+  await using cluster = await Cluster.start()
+  const [a, b, c] = urlsOf(cluster)
+  await prepare(cluster)
+  await using atB = new Fleet({ url: b, service: 'short', ids: ['at-a', 'at-b'] })
+  await using witness = new Witness({
+    urls: [a, b, c],
+    service: 'short',
+    expected: ['at-a', 'at-b'],
+  })
+  const sinceMs = systemClock.monotonicMs()
+  cluster.cable('a', 'b').cut()
+  cluster.cable('b', 'a').cut()
+  await changeAt(a, 'x')
+  await changeAt(b, 'y')
+  const ids = ['x-keep', 'x-new', 'y-keep', 'y-new']
+  await untilAllShow([a, b, c], { service: 'shop', ids })
+  // Both now route through the third node, so every renewal at b reaches its home.
+  const passesOn = async () => ((await metric(c, RELAYED)) ?? 0) > 0 || undefined
+  await until('the third passes on what the two say to each other', passesOn)
+  await registerAt(a, { service: 'round', ids: ['one'] })
+  await untilAllShow([b], { service: 'round', ids: ['one'] })
+  await using round = new Fleet({ url: b, service: 'round', ids: ['one'] })
+  const sinceRoundMs = systemClock.monotonicMs()
+  await untilCutFor(sinceMs)
+  const outlived = () => systemClock.monotonicMs() - sinceRoundMs > 1.5 * TTL_MS || undefined
+  await until('it has been renewed for longer than its ttl', outlived)
+  expect(await callJson<Instance>(instanceUrl(b, 'round', 'one'))).toMatchObject({ home: 'a' })
+  for (const url of [a, b, c]) {
+    expect(await statesOf(url)).toEqual({ a: 'alive', b: 'alive', c: 'alive' })
+  }
+  await expectBothChanges(cluster)
+  // One of the two nodes is the home, and the other receives the renewals.
+  expect(witness.lapses).toEqual([])
+  await round.stop()
+  expect(round.missing).toEqual([])
 
-    cluster.mend()
-    await cluster.agree()
-    await witness.lookAgain()
-    expect(witness.lapses).toEqual([])
-    await atB.stop()
-    expect(atB.missing).toEqual([])
-  },
-)
+  cluster.mend()
+  await cluster.agree()
+  await witness.lookAgain()
+  expect(witness.lapses).toEqual([])
+  await atB.stop()
+  expect(atB.missing).toEqual([])
+})
 
 test.concurrent('nodes with slow connections converge', async () => {
   await using cluster = await Cluster.start()

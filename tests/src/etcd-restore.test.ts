@@ -96,30 +96,27 @@ test.concurrent('a restore succeeds if a member of etcd is killed during it', as
   done(await client.put('after', 'it'))
 })
 
-test.concurrent(
-  'a restore without a majority fails and keeps the old content, and a later one succeeds',
-  async () => {
-    await using etcd = await EtcdMembers.start({ members: 3 })
-    await using server = await nodeOn(etcd, 'n1')
-    await using client = new CatalogClient(server.url)
-    await fill(server.url)
-    {
-      await using restoring = new Restoring(server.url, newFile.length)
-      await sendUntilWriting(restoring)
-      const stopped = etcd.members.slice(0, 2)
-      for (const member of stopped) member.signal('SIGSTOP')
-      expect((await restoring.answer()).body).toMatchObject({ code: 'unavailable' })
-      for (const member of stopped) member.signal('SIGCONT')
-    }
-    const isWritten = async () =>
-      (await client.put('old/0000000', OLD.value)).kind === 'done' || undefined
-    await until('it takes writes again', isWritten)
-    expect(await held(client)).toBe('old')
-    await untilRestored(server)
-    await untilHeld(client, 'new')
-    await untilOnly(etcd, NEW.keys)
-  },
-)
+test.concurrent('a restore without a majority fails and keeps the old content, and a later one succeeds', async () => {
+  await using etcd = await EtcdMembers.start({ members: 3 })
+  await using server = await nodeOn(etcd, 'n1')
+  await using client = new CatalogClient(server.url)
+  await fill(server.url)
+  {
+    await using restoring = new Restoring(server.url, newFile.length)
+    await sendUntilWriting(restoring)
+    const stopped = etcd.members.slice(0, 2)
+    for (const member of stopped) member.signal('SIGSTOP')
+    expect((await restoring.answer()).body).toMatchObject({ code: 'unavailable' })
+    for (const member of stopped) member.signal('SIGCONT')
+  }
+  const isWritten = async () =>
+    (await client.put('old/0000000', OLD.value)).kind === 'done' || undefined
+  await until('it takes writes again', isWritten)
+  expect(await held(client)).toBe('old')
+  await untilRestored(server)
+  await untilHeld(client, 'new')
+  await untilOnly(etcd, NEW.keys)
+})
 
 function nodeOn(etcd: EtcdMembers, id: string): Promise<Server> {
   return startServer({ args: ['--id', id, '--etcd', etcd.endpoints.join(',')] })

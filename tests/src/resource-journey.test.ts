@@ -60,66 +60,61 @@ function talkTo({ url }: Pick<Server, 'url'>) {
 
 const idsOf = ({ hits }: SearchAnswer) => hits.map(({ id }) => id).sort()
 
-test.concurrent(
-  'creates, fills, searches, moves and renames namespaces over HTTP and with the command line',
-  async () => {
-    await using server = await startServer()
-    const t = talkTo(server)
-    const cli = (...argv: string[]) => runCli(argv, t.env)
+test.concurrent('creates, fills, searches, moves and renames namespaces over HTTP and with the command line', async () => {
+  await using server = await startServer()
+  const t = talkTo(server)
+  const cli = (...argv: string[]) => runCli(argv, t.env)
 
-    await t.create('', 'shop', 'inner')
-    expect((await cli('ns', 'create', 'shop/db', '--comment', 'databases')).code).toBe(0)
-    await t.create('/shop', 'web', 'leaf')
-    await t.add('shop/db', 'db-1', { os: 'linux' })
-    const added = await cli(
-      'resource',
-      'add',
-      'machine',
-      'hostname=db-2',
-      'os=bsd',
-      '--ns',
-      'shop/db',
-      '--id',
-      'db-2',
-    )
-    expect(added).toMatchObject({ code: 0, stdout: 'db-2' })
-    await t.add('shop/web', 'web-1', { os: 'linux' })
-    expect((await cli('resource', 'add', 'machine', 'hostname=db-1', '--ns', 'shop/db')).code).toBe(
-      1,
-    )
+  await t.create('', 'shop', 'inner')
+  expect((await cli('ns', 'create', 'shop/db', '--comment', 'databases')).code).toBe(0)
+  await t.create('/shop', 'web', 'leaf')
+  await t.add('shop/db', 'db-1', { os: 'linux' })
+  const added = await cli(
+    'resource',
+    'add',
+    'machine',
+    'hostname=db-2',
+    'os=bsd',
+    '--ns',
+    'shop/db',
+    '--id',
+    'db-2',
+  )
+  expect(added).toMatchObject({ code: 0, stdout: 'db-2' })
+  await t.add('shop/web', 'web-1', { os: 'linux' })
+  expect((await cli('resource', 'add', 'machine', 'hostname=db-1', '--ns', 'shop/db')).code).toBe(1)
 
-    expect(idsOf(await t.search('key=os&value=linux&ns=shop'))).toEqual(['db-1', 'web-1'])
-    expect(idsOf(await t.search('q=db&mode=prefix'))).toEqual(['db-1', 'db-2'])
-    expect(idsOf(await t.search('q=b-1&mode=contains'))).toEqual(['db-1', 'web-1'])
-    expect(idsOf(await t.search(`q=${encodeURIComponent('^(db|web)-1$')}&mode=regex`))).toEqual([
-      'db-1',
-      'web-1',
-    ])
-    expect(idsOf(await t.search('q=db'))).toEqual([])
-    const found = await runCliJson<{ hits: Resource[] }>(['search', 'bsd', '--ns', 'shop'], t.env)
-    expect(found.hits).toMatchObject([{ id: 'db-2', ns: 'shop/db', matched: ['os'] }])
-    expect((await cli('search', 'a(', '--mode', 'regex')).code).toBe(2)
+  expect(idsOf(await t.search('key=os&value=linux&ns=shop'))).toEqual(['db-1', 'web-1'])
+  expect(idsOf(await t.search('q=db&mode=prefix'))).toEqual(['db-1', 'db-2'])
+  expect(idsOf(await t.search('q=b-1&mode=contains'))).toEqual(['db-1', 'web-1'])
+  expect(idsOf(await t.search(`q=${encodeURIComponent('^(db|web)-1$')}&mode=regex`))).toEqual([
+    'db-1',
+    'web-1',
+  ])
+  expect(idsOf(await t.search('q=db'))).toEqual([])
+  const found = await runCliJson<{ hits: Resource[] }>(['search', 'bsd', '--ns', 'shop'], t.env)
+  expect(found.hits).toMatchObject([{ id: 'db-2', ns: 'shop/db', matched: ['os'] }])
+  expect((await cli('search', 'a(', '--mode', 'regex')).code).toBe(2)
 
-    expect((await t.move('shop/db', 'shop/web', ['db-2'])).resources).toMatchObject([
-      { id: 'db-2', ns: 'shop/web' },
-    ])
-    const before = await t.everything()
-    expect((await cli('ns', 'move', 'shop', 'store')).stdout).toMatch(/^Moved shop to store at /)
-    expect((await call(t.at('/namespaces/shop'))).status).toBe(404)
-    const after = await t.everything()
-    const renamed = before.resources.map((row) => ({ ...row, ns: row.ns.replace('shop', 'store') }))
-    expect(after.resources).toEqual(renamed)
-    expect(idsOf(await t.search('q=linux&ns=store/web'))).toEqual(['web-1'])
-    expect((await cli('resource', 'list', 'machine', '--ns', 'store/web')).stdout).toMatch(
-      /^db-2 +store\/web +\d+ +hostname=db-2 os=bsd$/m,
-    )
-    expect((await cli('ns', 'delete', 'store/db')).code).toBe(1)
-    expect((await cli('resource', 'delete', 'machine', 'db-1')).code).toBe(0)
-    expect((await cli('ns', 'delete', 'store/db')).code).toBe(0)
-    expect((await cli('ns', 'get', 'store/db')).code).toBe(3)
-    expect(complaintsIn(server.stderr)).toEqual([])
-  },
-)
+  expect((await t.move('shop/db', 'shop/web', ['db-2'])).resources).toMatchObject([
+    { id: 'db-2', ns: 'shop/web' },
+  ])
+  const before = await t.everything()
+  expect((await cli('ns', 'move', 'shop', 'store')).stdout).toMatch(/^Moved shop to store at /)
+  expect((await call(t.at('/namespaces/shop'))).status).toBe(404)
+  const after = await t.everything()
+  const renamed = before.resources.map((row) => ({ ...row, ns: row.ns.replace('shop', 'store') }))
+  expect(after.resources).toEqual(renamed)
+  expect(idsOf(await t.search('q=linux&ns=store/web'))).toEqual(['web-1'])
+  expect((await cli('resource', 'list', 'machine', '--ns', 'store/web')).stdout).toMatch(
+    /^db-2 +store\/web +\d+ +hostname=db-2 os=bsd$/m,
+  )
+  expect((await cli('ns', 'delete', 'store/db')).code).toBe(1)
+  expect((await cli('resource', 'delete', 'machine', 'db-1')).code).toBe(0)
+  expect((await cli('ns', 'delete', 'store/db')).code).toBe(0)
+  expect((await cli('ns', 'get', 'store/db')).code).toBe(3)
+  expect(complaintsIn(server.stderr)).toEqual([])
+})
 
 /** The events of a watcher in order, each change as a short text. */
 function toldBy(streams: readonly EventStream[]): string[] {
@@ -137,40 +132,37 @@ function textOf({ event, data }: SseEvent): string[] {
   ]
 }
 
-test.concurrent(
-  'a watch of a namespace delivers each change once, also across a reconnect',
-  async () => {
-    await using server = await startServer()
-    const t = talkTo(server)
-    await t.create('', 'shop', 'inner')
-    await t.create('/shop', 'db', 'leaf')
-    await using first = await t.watch('shop')
-    const page = await first.next('what is there', ({ event }) => event === 'ns-snapshot')
-    const { namespaces } = page.data as NsSnapshotEvent
-    expect(namespaces.map(({ path }) => path)).toEqual(['shop', 'shop/db'])
+test.concurrent('a watch of a namespace delivers each change once, also across a reconnect', async () => {
+  await using server = await startServer()
+  const t = talkTo(server)
+  await t.create('', 'shop', 'inner')
+  await t.create('/shop', 'db', 'leaf')
+  await using first = await t.watch('shop')
+  const page = await first.next('what is there', ({ event }) => event === 'ns-snapshot')
+  const { namespaces } = page.data as NsSnapshotEvent
+  expect(namespaces.map(({ path }) => path)).toEqual(['shop', 'shop/db'])
 
-    await t.add('shop/db', 'a')
-    await t.create('', 'elsewhere', 'leaf')
-    await first.next('the machine', (event) => textOf(event).includes('+ shop/db a'))
-    const { id } = first.events.findLast((event) => event.id !== undefined) ?? {}
-    await first[Symbol.asyncDispose]()
+  await t.add('shop/db', 'a')
+  await t.create('', 'elsewhere', 'leaf')
+  await first.next('the machine', (event) => textOf(event).includes('+ shop/db a'))
+  const { id } = first.events.findLast((event) => event.id !== undefined) ?? {}
+  await first[Symbol.asyncDispose]()
 
-    await t.add('shop/db', 'b')
-    await t.merge('a', { os: 'linux' })
-    await using second = await t.watch('shop', id)
-    await t.change('shop/db', { name: 'data' })
-    await t.move('shop/data', 'elsewhere', ['b'])
-    await second.next('the move', (event) => textOf(event).includes('- shop/data b'))
-    expect(second.events.some(({ event }) => event === 'ns-snapshot')).toBe(false)
-    expect(toldBy([first, second])).toEqual([
-      '+ shop/db a',
-      '+ shop/db b',
-      '+ shop/db a',
-      'shop/db > shop/data',
-      '- shop/data b',
-    ])
-  },
-)
+  await t.add('shop/db', 'b')
+  await t.merge('a', { os: 'linux' })
+  await using second = await t.watch('shop', id)
+  await t.change('shop/db', { name: 'data' })
+  await t.move('shop/data', 'elsewhere', ['b'])
+  await second.next('the move', (event) => textOf(event).includes('- shop/data b'))
+  expect(second.events.some(({ event }) => event === 'ns-snapshot')).toBe(false)
+  expect(toldBy([first, second])).toEqual([
+    '+ shop/db a',
+    '+ shop/db b',
+    '+ shop/db a',
+    'shop/db > shop/data',
+    '- shop/data b',
+  ])
+})
 
 test.concurrent('the watch of the command line resumes after a lost connection', async () => {
   await using server = await startServer()

@@ -32,44 +32,41 @@ interface Printed {
   readonly pass: number
 }
 
-test.concurrent(
-  'two fetchers share the machines, and one continues when the other is killed',
-  async () => {
-    await using node = await startServer()
-    await using client = new RollcallClient({ servers: [node.url] })
-    await using machines = await startMachines(node.url, '127.0.0.1', CALLS)
-    await using others = await startMachines(node.url, '127.0.0.2', [5])
-    const options = { args: [...PROGRAM, '127.0.0.1/32'], env: { ROLLCALL_SERVER: node.url } }
-    await using first = new Child(options)
-    await using second = new Child(options)
-    const countsOf = () =>
-      CALLS.map((calls) => countSeconds([...first.stdout, ...second.stdout], calls))
+test.concurrent('two fetchers share the machines, and one continues when the other is killed', async () => {
+  await using node = await startServer()
+  await using client = new RollcallClient({ servers: [node.url] })
+  await using machines = await startMachines(node.url, '127.0.0.1', CALLS)
+  await using others = await startMachines(node.url, '127.0.0.2', [5])
+  const options = { args: [...PROGRAM, '127.0.0.1/32'], env: { ROLLCALL_SERVER: node.url } }
+  await using first = new Child(options)
+  await using second = new Child(options)
+  const countsOf = () =>
+    CALLS.map((calls) => countSeconds([...first.stdout, ...second.stdout], calls))
 
-    for (const fetcher of [first, second]) await fetcher.line('metrics', (line) => line)
-    for (const shard of machines.shards) {
-      await until('the machine has a checkpoint', () => client.groups.checkpoint(GROUP, shard))
-    }
-    const before = countsOf().flatMap((seconds) => [...seconds.values()])
-    expect(new Set(before)).toEqual(new Set([1]))
+  for (const fetcher of [first, second]) await fetcher.line('metrics', (line) => line)
+  for (const shard of machines.shards) {
+    await until('the machine has a checkpoint', () => client.groups.checkpoint(GROUP, shard))
+  }
+  const before = countsOf().flatMap((seconds) => [...seconds.values()])
+  expect(new Set(before)).toEqual(new Set([1]))
 
-    await first.kill9()
-    const killedAtMs = systemClock.wallMs()
-    await until(
-      'all machines have metrics of a time after the kill',
-      () => countsOf().every((seconds) => Math.max(...seconds.keys()) > killedAtMs) || undefined,
-    )
-    for (const seconds of countsOf()) {
-      const times = [...seconds.keys()].sort((left, right) => left - right)
-      const [from = 0] = times
-      expect(times).toEqual(times.map((_, at) => from + at * 1_000))
-      const repeated = [...seconds.values()].filter((count) => count !== 1)
-      expect(repeated.length).toBeLessThanOrEqual(REPEATED_MAX)
-    }
-    expect(await second.stop()).toEqual({ code: null, signal: 'SIGTERM' })
-    expect(await client.groups.get(GROUP)).toMatchObject({ members: [] })
-    expect(others.requests).toBe(0)
-  },
-)
+  await first.kill9()
+  const killedAtMs = systemClock.wallMs()
+  await until(
+    'all machines have metrics of a time after the kill',
+    () => countsOf().every((seconds) => Math.max(...seconds.keys()) > killedAtMs) || undefined,
+  )
+  for (const seconds of countsOf()) {
+    const times = [...seconds.keys()].sort((left, right) => left - right)
+    const [from = 0] = times
+    expect(times).toEqual(times.map((_, at) => from + at * 1_000))
+    const repeated = [...seconds.values()].filter((count) => count !== 1)
+    expect(repeated.length).toBeLessThanOrEqual(REPEATED_MAX)
+  }
+  expect(await second.stop()).toEqual({ code: null, signal: 'SIGTERM' })
+  expect(await client.groups.get(GROUP)).toMatchObject({ members: [] })
+  expect(others.requests).toBe(0)
+})
 
 test.concurrent('the pool follows the desired number, and counts each call once', async () => {
   await using node = await startServer()

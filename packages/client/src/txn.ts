@@ -16,7 +16,8 @@ import { base64Of, fromBase64, type Value } from './values.ts'
 
 /** A condition. The revisions of a missing key are 0. */
 export type TxnCompare =
-  Exclude<SentCompare, { valueBase64: string }> | { readonly key: string; readonly value: Value }
+  | Exclude<SentCompare, { valueBase64: string }>
+  | { readonly key: string; readonly value: Value }
 
 /** A branch must not write the same key twice. */
 export type TxnOperation =

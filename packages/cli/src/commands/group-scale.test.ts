@@ -31,25 +31,22 @@ async function setUp(group = 'g') {
   }
 }
 
-test.concurrent(
-  'runs on one machine: at first, when a copy joins, and at each change',
-  async () => {
-    await using s = await setUp('g'.repeat(128))
-    const first = s.scale("say('a' + n)")
-    await s.untilOutput('a2')
-    const second = s.scale("say('b' + n)")
-    await s.untilOutput('a2;a2')
-    await s.resize(5)
-    await until('it has scaled three times', () => first.err[2])
-    first.signal('SIGTERM')
-    expect(await first.code).toBe(143)
-    await s.untilOutput('b5')
-    second.signal('SIGINT')
-    expect(await second.code).toBe(130)
-    expect(await s.output()).toBe('a2;a2;a5;b5;')
-    expect(first.err[2]).toMatch(/^Scaled g+ to 5\.$/)
-  },
-)
+test.concurrent('runs on one machine: at first, when a copy joins, and at each change', async () => {
+  await using s = await setUp('g'.repeat(128))
+  const first = s.scale("say('a' + n)")
+  await s.untilOutput('a2')
+  const second = s.scale("say('b' + n)")
+  await s.untilOutput('a2;a2')
+  await s.resize(5)
+  await until('it has scaled three times', () => first.err[2])
+  first.signal('SIGTERM')
+  expect(await first.code).toBe(143)
+  await s.untilOutput('b5')
+  second.signal('SIGINT')
+  expect(await second.code).toBe(130)
+  expect(await s.output()).toBe('a2;a2;a5;b5;')
+  expect(first.err[2]).toMatch(/^Scaled g+ to 5\.$/)
+})
 
 test.concurrent('retries with the newest number, and lets another machine try', async () => {
   await using s = await setUp()
@@ -64,18 +61,15 @@ test.concurrent('retries with the newest number, and lets another machine try', 
   expect(failing.err[0]).toBe('Could not scale to 2, retrying: The command ended with 5.')
 })
 
-test.concurrent(
-  'stops a command that hangs, and retries even if it then exits with 0',
-  async () => {
-    await using s = await setUp()
-    const script = 'trap "exit 0" TERM; sleep 10{desired} & wait'
-    const run = s.begin(['group', 'scale', 'g', '--run-timeout', '200ms', '--', 'sh', '-c', script])
-    await until('it has tried twice', () => run.err[1])
-    run.signal('SIGTERM')
-    expect(await run.code).toBe(143)
-    expect(run.err[1]).toContain('retrying: The command has not ended within 200 ms.')
-  },
-)
+test.concurrent('stops a command that hangs, and retries even if it then exits with 0', async () => {
+  await using s = await setUp()
+  const script = 'trap "exit 0" TERM; sleep 10{desired} & wait'
+  const run = s.begin(['group', 'scale', 'g', '--run-timeout', '200ms', '--', 'sh', '-c', script])
+  await until('it has tried twice', () => run.err[1])
+  run.signal('SIGTERM')
+  expect(await run.code).toBe(143)
+  expect(run.err[1]).toContain('retrying: The command has not ended within 200 ms.')
+})
 
 test.concurrent('stops the command when the lead is lost, and runs it again', async () => {
   await using s = await setUp()

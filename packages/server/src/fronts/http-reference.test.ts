@@ -36,7 +36,8 @@ test('it has every parameter and every field of a body', async () => {
   for (const { name, parameters = [], requestBody } of await operationsOf(t.app)) {
     const body = sections.find(({ operation }) => operation === name)?.body ?? ''
     const schema = requestBody?.content['application/json']?.schema as
-      { properties: Record<string, unknown> } | undefined
+      | { properties: Record<string, unknown> }
+      | undefined
     const inQuery = parameters.filter((parameter) => parameter.in === 'query')
     const named = [
       ...inQuery.map((parameter) => parameter.name),

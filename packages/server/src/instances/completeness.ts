@@ -10,7 +10,8 @@ import type { Neighbours } from './neighbours.ts'
 
 /** Why instances may be missing. `starting`: they may not have arrived yet. `isolated`: this node is cut off. */
 export type Gap =
-  { readonly reason: 'starting'; readonly forMs: number } | { readonly reason: 'isolated' }
+  | { readonly reason: 'starting'; readonly forMs: number }
+  | { readonly reason: 'isolated' }
 
 export class Completeness {
   #sinceMs: number

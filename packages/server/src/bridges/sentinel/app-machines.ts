@@ -42,7 +42,8 @@ export interface HeldQuery {
 
 /** The rules of a machine, or why they cannot be used. */
 export type HeldKind = { readonly kind: SentinelRuleKind } & (
-  { readonly rules: RuleList } | { readonly reason: string; readonly lacksModule?: boolean }
+  | { readonly rules: RuleList }
+  | { readonly reason: string; readonly lacksModule?: boolean }
 )
 
 interface StatesQuestion {

@@ -14,7 +14,11 @@ export const PATTERN_STEPS_MAX = 50_000_000
 
 /** A list has the shape of its items. An object with the key `*` is a map. */
 export type Shape =
-  'text' | 'number' | 'flag' | readonly [Shape] | { readonly [key: string]: Shape }
+  | 'text'
+  | 'number'
+  | 'flag'
+  | readonly [Shape]
+  | { readonly [key: string]: Shape }
 
 export interface Filter {
   readonly isEmpty: boolean

@@ -59,7 +59,8 @@ export class Dial implements Actor {
   readonly #address: string
   readonly #options: DialOptions
   #open:
-    { readonly name: string; readonly peer: PeerIdentity; readonly channel: Channel } | undefined
+    | { readonly name: string; readonly peer: PeerIdentity; readonly channel: Channel }
+    | undefined
   /** The last refusal that was reported, to report each only once. */
   #reported: string | undefined
   /** Since when the other node reports that the id of this node is taken. */

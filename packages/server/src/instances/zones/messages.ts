@@ -101,7 +101,12 @@ export interface WriteMessage {
 }
 
 export type ZoneMessage =
-  FollowMessage | PageMessage | NextMessage | EndMessage | NotesMessage | WriteMessage
+  | FollowMessage
+  | PageMessage
+  | NextMessage
+  | EndMessage
+  | NotesMessage
+  | WriteMessage
 
 /** Returns false if there is no channel to the node, or if it is full. */
 export type Send = (to: string, message: ZoneMessage) => boolean
