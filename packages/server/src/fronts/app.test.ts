@@ -34,6 +34,10 @@ describe('an unknown route', () => {
     expect(await allowed(`GET ${A}/heartbeat`)).toBe('POST')
     expect(await allowed('DELETE /registry/v1/services/web')).toBe('GET, HEAD')
     expect(await allowed('PUT /healthz')).toBe('GET, HEAD')
+    expect(await allowed('PUT /openapi.json?a=/b')).toBe('GET, HEAD')
+    // A fixed name wins over a parameter, whether or not the other path has the method.
+    for (const method of ['DELETE', 'TRACE'])
+      expect(await allowed(`${method} /registry/v1/leases/keepalive`)).toBe('POST')
     expect(await allowed('POST /registry/v1/watch')).toBe('GET')
     expect(await allowed('OPTIONS /registry/v1/services')).toBe('GET, HEAD')
     expect((await t.ask('HEAD /registry/v1/watch?service=web')).status).toBe(405)

@@ -10,15 +10,24 @@ import type { FastifyInstance } from 'fastify'
 const CREATED = 'fastify.initialization'
 const DISPLAY_NAME = Symbol.for('fastify.display-name')
 
-/** Builds an app and lists its routes, such as `GET /registry/v1/kv/x`, with `x` for each parameter. */
+/**
+ * Builds an app and lists its routes, such as `GET /registry/v1/kv/x`, with `x` for each parameter.
+ * The list includes the methods that a path refuses.
+ */
 export function withRoutes<T>(build: () => T): { readonly built: T; readonly routes: string[] } {
   const routes: string[] = []
+  const seen = new Set<string>()
   const listen = (message: unknown) => {
     const { fastify } = message as { readonly fastify: FastifyInstance }
     namePlugins(fastify)
-    fastify.addHook('onRoute', ({ method, url }) => {
+    fastify.addHook('onRoute', ({ method, url, schema, config }) => {
+      const isWildcard = url.includes('*') && schema?.hide === true
+      const refusesOthers = !isWildcard && config?.sharesPathWith === undefined
+      if (refusesOthers && seen.has(url)) return
+      seen.add(url)
       const path = url.replaceAll(/:\w+|\*/g, 'x')
-      routes.push(...[method].flat().map((each) => `${each} ${path}`))
+      const methods = refusesOthers ? fastify.supportedMethods : [method].flat()
+      routes.push(...methods.map((each) => `${each} ${path}`))
     })
   }
   subscribe(CREATED, listen)

@@ -1,10 +1,13 @@
 /**
  * Answers 405 instead of 404 if a path exists but does not support the method.
  *
+ * A route for each such method would double the time that a node needs for its routes. So only those
+ * get one that the router would otherwise give to another path.
+ *
  * @module
  */
 
-import type { FastifyInstance } from 'fastify'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { refusal } from '../../http/problem.ts'
 
 /** Call it before the first route, and the function that it returns after the last one. */
@@ -12,6 +15,9 @@ export function refuseOtherMethods(app: FastifyInstance): () => void {
   const methodsByUrl = new Map<string, Set<string>>()
   const sharedWith = new Map<string, string>()
   let isCollecting = true
+  let patterns: readonly (readonly [string, RegExp])[] | undefined
+  const allowedAt = (url: string): readonly string[] =>
+    [url, sharedWith.get(url) ?? ''].flatMap((one) => [...(methodsByUrl.get(one) ?? [])]).sort()
   app.addHook('onRoute', ({ url, method, schema, config, prefix }) => {
     // The wildcard route of the documentation matches any file; a missing file is 404.
     if (!isCollecting || (url.includes('*') && schema?.hide === true)) return
@@ -21,29 +27,52 @@ export function refuseOtherMethods(app: FastifyInstance): () => void {
     const shared = config?.sharesPathWith
     if (shared !== undefined) sharedWith.set(url, `${prefix}${shared}`)
   })
+  // Before the body is parsed, since an error about the body would mislead.
+  app.addHook('onRequest', (request, reply, done) => {
+    if (request.is404) {
+      patterns ??= patternsOf([...methodsByUrl.keys()])
+      const [url] = patterns.find(([, pattern]) => pattern.test(request.url)) ?? []
+      const allowed = url === undefined ? [request.method] : allowedAt(url)
+      if (!allowed.includes(request.method)) refuse(request, reply, allowed)
+    }
+    done()
+  })
   return () => {
     isCollecting = false
-    for (const [url, methods] of methodsByUrl) {
-      const shared = methodsByUrl.get(sharedWith.get(url) ?? '') ?? new Set()
-      const others = app.supportedMethods.filter(
-        (method) => !methods.has(method) && !shared.has(method),
-      )
-      if (others.length === 0) continue
-      const allow = [...methods, ...shared].sort().join(', ')
+    const misled = [...methodsByUrl.keys()].map((url) => {
+      const allowed = allowedAt(url)
+      const isMisled = (method: string): boolean =>
+        !allowed.includes(method) && app.findRoute({ method, url }) !== null
+      return { url, allowed, method: app.supportedMethods.filter(isMisled) }
+    })
+    for (const { url, allowed, method } of misled) {
+      if (method.length === 0) continue
       app.route({
         url,
-        method: others,
+        method,
         schema: { hide: true },
-        // Rejects the method before the body is parsed, since an error about the body would mislead.
-        onRequest: (request, reply) => {
-          reply.header('allow', allow)
-          const message = `This path does not support ${request.method}; use ${allow}.`
-          throw refusal('method_not_allowed', message)
-        },
+        onRequest: (request, reply) => refuse(request, reply, allowed),
         handler: () => {},
       })
     }
   }
+}
+
+function refuse(request: FastifyRequest, reply: FastifyReply, allowed: readonly string[]): never {
+  const allow = allowed.join(', ')
+  void reply.header('allow', allow)
+  throw refusal('method_not_allowed', `This path does not support ${request.method}; use ${allow}.`)
+}
+
+/** In the order of the router: a fixed name before a parameter, and that before a wildcard. */
+function patternsOf(urls: readonly string[]): (readonly [string, RegExp])[] {
+  const rankOf = (url: string): string => url.replaceAll(/:\w+/g, '}').replace('*', '~')
+  return urls
+    .toSorted((one, other) => (rankOf(one) < rankOf(other) ? -1 : 1))
+    .map((url) => {
+      const path = url.replaceAll('.', '\\.').replace('*', '[^?]*').replaceAll(/:\w+/g, '[^/?]*')
+      return [url, new RegExp(`^${path}(?:\\?|$)`)]
+    })
 }
 
 declare module 'fastify' {
