@@ -49,7 +49,9 @@ class Client implements Known {
     const answer = await this.send(call)
     if (call.line(this).endsWith('/create')) this.sessions.push(String((answer.body as Json)['ID']))
     const all = await this.#ask('GET /v1/kv/?recurse')
+    const before = this.#keys
     this.#keys = all.status === 200 ? (all.body as Json[]) : []
+    if (isDeepStrictEqual(before, this.#keys)) this.#blurTransient(answer)
     const seen = [this.comparable(answer), this.comparable(all)]
     for (const key of this.#set) if (this.indexOf(String(key)) === 0) this.#set.delete(key)
     return seen
@@ -70,6 +72,16 @@ class Client implements Known {
       return sessions.map((one) => JSON.stringify(one)).sort()
     })
     return { status, value }
+  }
+
+  /** Of a key that a transaction has created and deleted, only the form of the indexes is compared. */
+  #blurTransient({ body }: Answer): void {
+    for (const { KV } of (body as { Results?: { KV: Json }[] | null } | null)?.Results ?? []) {
+      if (this.indexOf(String(KV['Key'])) !== 0) continue
+      KV['areValid'] = [KV['CreateIndex'], KV['ModifyIndex']].every((index) => Number(index) > 0)
+      delete KV['CreateIndex']
+      delete KV['ModifyIndex']
+    }
   }
 
   #writeOf(index: unknown): number | undefined {

@@ -132,7 +132,7 @@ export class MarkedKeys {
     if (steps.length > limit) throw limitExceeded('steps in one write', limit, steps.length)
     for (const step of steps) checkStep(step)
     const written = steps.filter(isWriteStep).map(({ key }) => key)
-    if (written.length === 0) return unwritten(this.#draft(steps, options))
+    if (written.length === 0) return this.#unwritten(this.#draft(steps, options))
     const subject = { what: written[0] ?? '', lossesMax: MARKED_LIMITS.losses }
     return this.#queue.run({ exclusive: written }, () =>
       untilWon(this.#core, subject, () => this.#attempt(steps, options)),
@@ -147,7 +147,7 @@ export class MarkedKeys {
       await this.#core.readable({ consistency: 'linearizable' })
       draft = this.#draft(steps, options)
       commit = draft.commit()
-      if (!commit) return unwritten(draft)
+      if (!commit) return this.#unwritten(draft)
     }
     const readAt = this.#core.view.revision
     const { succeeded, revision } = await this.#history.commit(commit, options)
@@ -161,6 +161,13 @@ export class MarkedKeys {
         .map((entry) => committedAt(revision, entry))
     })
     return { hasWritten: true, failures: [], results }
+  }
+
+  /** The steps may have created a key and deleted it again, which needs no commit. */
+  #unwritten({ failures, results }: KeyDraft): StepsAnswer {
+    const { revision } = this.#core.view
+    const shown = results.map((entries) => entries.map((entry) => committedAt(revision, entry)))
+    return { hasWritten: false, failures, results: failures.length > 0 ? [] : shown }
   }
 
   /** Returns the deletes between two revisions, which the compare of a prefix does not detect. */
@@ -180,10 +187,6 @@ export class MarkedKeys {
     }
     return new KeyDraft(source, steps)
   }
-}
-
-function unwritten({ failures, results }: KeyDraft): StepsAnswer {
-  return { hasWritten: false, failures, results: failures.length > 0 ? [] : results }
 }
 
 function committedAt(revision: number, entry: MarkedKey): MarkedKey {

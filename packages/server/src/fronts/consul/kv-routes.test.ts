@@ -159,6 +159,16 @@ test('a transaction applies all operations in order, or none', async () => {
   expect(done.body['Results']).toEqual([{ KV: { ...entry, Value: null } }, { KV: entry }])
 })
 
+test('a key that one transaction creates and deletes has an index that clients can read', async () => {
+  await using t = await setUpApp()
+  await put(t, 'other')
+  const index = indexOf(await t.ask('GET /v1/kv/other'))
+  const body = ['set', 'delete'].map((Verb) => ({ KV: { Verb, Key: 'brief' } }))
+  expect((await t.ask('PUT /v1/txn', { body })).body['Results']).toMatchObject([
+    { KV: { Key: 'brief', CreateIndex: index, ModifyIndex: index } },
+  ])
+})
+
 test('a waiter wakes when the session of the holder expires, and acquires after the lock delay', async () => {
   await using t = await setUpApp()
   const [a, b] = [await session(t, { ttl: '10s', lockdelay: '5s' }), await session(t)]
