@@ -1,8 +1,9 @@
 /**
  * Answers 405 instead of 404 if a path exists but does not support the method.
  *
- * A route for each such method would double the time that a node needs for its routes. So only those
- * get one that the router would otherwise give to another path.
+ * Routes for all unsupported methods would slow the start of a node. So a hook answers the requests
+ * that match no route. A method gets a route only where it would match another path, as
+ * `DELETE /leases/keepalive` matches `/leases/:id`.
  *
  * @module
  */
@@ -32,8 +33,8 @@ export function refuseOtherMethods(app: FastifyInstance): () => void {
     if (request.is404) {
       patterns ??= patternsOf([...methodsByUrl.keys()])
       const [url] = patterns.find(([, pattern]) => pattern.test(request.url)) ?? []
-      const allowed = url === undefined ? [request.method] : allowedAt(url)
-      if (!allowed.includes(request.method)) refuse(request, reply, allowed)
+      const allowed = url === undefined ? undefined : allowedAt(url)
+      if (allowed && !allowed.includes(request.method)) refuse(request, reply, allowed)
     }
     done()
   })
@@ -66,6 +67,7 @@ function refuse(request: FastifyRequest, reply: FastifyReply, allowed: readonly 
 
 /** In the order of the router: a fixed name before a parameter, and that before a wildcard. */
 function patternsOf(urls: readonly string[]): (readonly [string, RegExp])[] {
+  // `}` and `~` sort after all characters of fixed names.
   const rankOf = (url: string): string => url.replaceAll(/:\w+/g, '}').replace('*', '~')
   return urls
     .toSorted((one, other) => (rankOf(one) < rankOf(other) ? -1 : 1))
