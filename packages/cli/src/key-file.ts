@@ -4,7 +4,13 @@
  * @module
  */
 
-import { LIMITS, decodeText, invalidArgument, parseJsonText } from '@rollcall/protocol'
+import {
+  LIMITS,
+  decodeText,
+  invalidArgument,
+  parseJsonText,
+  withFlagsAsText,
+} from '@rollcall/protocol'
 import { base64Of } from './value-text.ts'
 
 export interface FileKey {
@@ -34,9 +40,7 @@ export function keyFileParts(keys: readonly FileKey[]): string[] {
 
 /** Puts `prefix` before each key. Throws `invalid_argument` with the entries that have problems. */
 export function parseKeyFile(bytes: Uint8Array, name: string, prefix: string): FileKey[] {
-  const text = decodeText(bytes, { name })
-  // A number would round flags of 64 bits. The pattern cannot match inside a string of JSON.
-  const list = parseJsonText(text.replaceAll(/("flags"\s*:\s*)(\d{16,})/gi, '$1"$2"'), name)
+  const list = parseJsonText(withFlagsAsText(decodeText(bytes, { name })), name)
   if (!Array.isArray(list)) {
     throw invalidArgument(
       `${name} must hold a list such as [{"key": "a", "value": "MTAw"}], as "kv export" writes it.`,

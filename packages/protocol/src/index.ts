@@ -235,7 +235,7 @@ export {
   ServiceView,
   type ProtectionAction,
 } from './service.ts'
-export { parseJsonText } from './json-text.ts'
+export { parseJsonText, withFlagsAsText } from './json-text.ts'
 export { decodePem, decodeText, type TextOptions } from './text-file.ts'
 export { ServiceTimeline, TimelineEvent } from './timeline.ts'
 export {

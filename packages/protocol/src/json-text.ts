@@ -102,3 +102,9 @@ class Scanner {
     return isThere
   }
 }
+
+/** Turns Consul's long `Flags` into strings, since a number would round 64 bits. */
+export function withFlagsAsText(json: string): string {
+  // The pattern cannot match inside a string of JSON.
+  return json.replaceAll(/("flags"\s*:\s*)(\d{16,})/gi, '$1"$2"')
+}

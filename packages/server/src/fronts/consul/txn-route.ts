@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, withFlagsAsText } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import { sendPlain, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import { isWriteStep, type KeyStep, type StepFailure } from '../../operations/index.ts'
@@ -30,7 +30,10 @@ export function addTxnRoute(api: FastifyInstance, { limits }: ConsulOptions): vo
 async function run(request: PlainRequest): Promise<PlainAnswer> {
   const { catalog } = request.operations
   const query = new Query(request)
-  const operations = jsonIn(withFlagsAsText(request.body))
+  const { body } = request
+  const operations = jsonIn(
+    Buffer.isBuffer(body) ? Buffer.from(withFlagsAsText(body.toString())) : body,
+  )
   if (!Array.isArray(operations)) {
     throw invalidArgument('Failed to parse body: send a list of operations.')
   }
@@ -55,12 +58,6 @@ async function run(request: PlainRequest): Promise<PlainAnswer> {
     headers,
     body: `{${outcome}${isRead ? READ_FIELDS : ''}}`,
   }
-}
-
-/** A number would round flags of 64 bits. The pattern cannot match inside a string of JSON. */
-function withFlagsAsText(body: unknown): unknown {
-  if (!Buffer.isBuffer(body)) return body
-  return Buffer.from(body.toString().replaceAll(/("flags"\s*:\s*)(\d{16,})/gi, '$1"$2"'))
 }
 
 function stepOf(operation: Fields): KeyStep {
