@@ -4,7 +4,12 @@
  * @module
  */
 
-import { invalidArgument, withShownNames, type RegistryError } from '@rollcall/protocol'
+import {
+  invalidArgument,
+  withShownNames,
+  type ErrorCode,
+  type RegistryError,
+} from '@rollcall/protocol'
 import type { FastifyReply } from 'fastify'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import { INTERNAL, RETRY_AFTER_S } from '../../http/problem.ts'
@@ -58,8 +63,10 @@ function answerTo({ code, message }: RegistryError): PlainAnswer {
     return textAnswer(403, 'Permission denied: send a valid token in the header "X-Consul-Token".')
   }
   const text = withShownNames(message)
-  return textAnswer(
-    PLAIN_STATUS_OF[code],
-    code === 'forbidden' ? `Permission denied: ${text}` : text,
-  )
+  return textAnswer(statusOf(code), code === 'forbidden' ? `Permission denied: ${text}` : text)
+}
+
+/** Consul's clients retry after 500. After 503 they give up, and with it their lock or leadership. */
+function statusOf(code: ErrorCode): number {
+  return Math.min(PLAIN_STATUS_OF[code], 500)
 }

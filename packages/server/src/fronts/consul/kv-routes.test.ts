@@ -138,7 +138,18 @@ test('a node that is cut off ends the consistent reads that wait, and keeps the 
   t.catalog.engine.cutOff()
   await t.catalog.clock.advance(0)
   await t.clock.advance(2_000)
-  expect([(await strict.answer).status, t.waiters.count]).toEqual([503, 1])
+  expect([(await strict.answer).status, t.waiters.count]).toEqual([500, 1])
+})
+
+test('a node that stops or starts answers with the status that clients retry', async () => {
+  await using t = await setUpApp()
+  const id = await session(t)
+  const { answer } = await blocked(t, 'kv/l?consistent')
+  t.waiters.drain()
+  t.readiness.block('node', 'stopping')
+  const calls = [`PUT /v1/session/renew/${id}`, `PUT /v1/kv/l?acquire=${id}`, 'GET /v1/kv/l']
+  const answers = await Promise.all([answer, ...calls.map((line) => t.ask(line))])
+  expect(answers.map(({ status }) => status)).toEqual([500, 500, 500, 500])
 })
 
 test('a transaction applies all operations in order, or none', async () => {

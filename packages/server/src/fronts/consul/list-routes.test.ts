@@ -201,7 +201,7 @@ test('a node that may lack instances makes no client drop them', async () => {
   t.plane.core.completeness.startOver(t.plane.core.time.nowMs())
   expect(idsIn(await t.ask(WEB))).toEqual(['a'])
   for (const line of [`${WEB}?index=5`, `${WEB}2`, 'GET /v1/catalog/services']) {
-    expect([line, (await t.ask(line)).status]).toEqual([line, 503])
+    expect([line, (await t.ask(line)).status]).toEqual([line, 500])
   }
 })
 
