@@ -4,8 +4,7 @@
  * @module
  */
 
-import type { Caller, Need, Rights } from '../security/index.ts'
-import { AUDITED, SIGNED, type Describe } from './audited.ts'
+import type { AuditSubject, Caller, Need, Rights } from '../security/index.ts'
 import { decide, demand } from './decide.ts'
 import type { Planes } from './planes.ts'
 import { describeBy, recorded } from './record.ts'
@@ -18,8 +17,11 @@ import { TABLE } from './table.ts'
  */
 export type Operations = Offered<Planes, typeof TABLE> & {
   readonly caller: Caller
-  /** Refuses before the first of several calls, which must be allowed whole or not at all. */
-  readonly demand: (operation: string, needs: Iterable<Need>) => void
+  /**
+   * Refuses before the first of several calls, which must be allowed whole or not at all. `subject`
+   * is what the request has named, for the audit log.
+   */
+  readonly demand: (operation: string, needs: Iterable<Need>, subject?: AuditSubject) => void
 }
 
 type Part = Readonly<Record<string, unknown>>
@@ -27,10 +29,12 @@ type Method = (...args: readonly unknown[]) => unknown
 type Offer = new (caller: Caller) => { readonly caller: Caller }
 
 export function createOperations(planes: Planes): (caller: Caller) => Operations {
-  const Offered = offerOf(planes, { part: { ...planes }, rules: TABLE, audited: AUDITED, path: '' })
-  define(Offered, 'demand', (caller): Operations['demand'] => (operation, needs) => {
-    recorded({ audit: planes.audit, caller, operation, describe: undefined }, [], () => {
+  const Offered = offerOf(planes, { part: { ...planes }, rules: TABLE, path: '' })
+  define(Offered, 'demand', (caller): Operations['demand'] => (operation, needs, subject) => {
+    const describe = subject && ((_: unknown, isAllowed: unknown) => (isAllowed ? [] : [subject]))
+    recorded({ audit: planes.audit, caller, operation, describe }, [], () => {
       for (const need of needs) demand({ caller, operation }, need)
+      return true
     })
   })
   return (caller) => new Offered(caller) as Operations
@@ -51,12 +55,11 @@ export function oncePerRights<T>(
 interface Branch {
   readonly part: Part
   readonly rules: Part
-  readonly audited: Part | undefined
   readonly path: string
 }
 
 /** Each request gets its own operations. With a class, that costs one small object for each part. */
-function offerOf(planes: Planes, { part, rules, audited, path }: Branch): Offer {
+function offerOf(planes: Planes, { part, rules, path }: Branch): Offer {
   class Offered {
     readonly caller: Caller
 
@@ -71,13 +74,11 @@ function offerOf(planes: Planes, { part, rules, audited, path }: Branch): Offer 
     else if (entry === OPEN) define(Offered, name, () => method)
     else if (typeof part[name] === 'function') {
       const rule = entry as Rule<readonly unknown[]>
-      const describe = (audited?.[name] as Describe | undefined) ?? describeBy(rule)
-      define(Offered, name, methodOf(planes, { operation, rule, method, describe }))
+      define(Offered, name, methodOf(planes, { operation, rule, method }))
     } else if (part[name] !== undefined) {
       const Inner = offerOf(planes, {
         part: part[name] as Part,
         rules: entry as Part,
-        audited: audited?.[name] as Part | undefined,
         path: `${operation}.`,
       })
       define(Offered, name, (caller) => new Inner(caller))
@@ -90,29 +91,30 @@ interface Row {
   readonly operation: string
   readonly rule: Rule<readonly unknown[]>
   readonly method: Method
-  readonly describe: Describe | undefined
 }
 
 /** A call with all rights and without a line in the audit log is the method of the plane itself. */
 function methodOf(planes: Planes, row: Row): (caller: Caller) => Method {
   const { operation, rule, method } = row
   const { audit } = planes
-  const describe = audit.hasLog ? row.describe : undefined
-  const signedAt = audit.hasPrincipals ? SIGNED.get(operation) : undefined
+  const describe = audit.hasLog ? (rule.audit ?? describeBy(rule)) : undefined
+  const signs: number | undefined = rule.signs
   return (caller) => {
     const { isAll } = caller.rights
-    if (isAll && !describe && signedAt === undefined) return method
+    if (isAll && !describe && signs === undefined) return method
     return (...given) => {
-      const args = signedAt === undefined ? given : signed(given, signedAt, caller)
+      const principal = audit.hasPrincipals ? caller.principal : undefined
+      const { address } = caller
+      const args = signs === undefined ? given : signed(given, signs, { principal, address })
       const call = { planes, audit, caller, operation, rule, method, describe }
       return recorded(call, args, () => (isAll ? method(...args) : decide(call, args)))
     }
   }
 }
 
-function signed(given: readonly unknown[], at: number, { principal }: Caller): unknown[] {
+function signed(given: readonly unknown[], at: number, signature: object): unknown[] {
   const args = [...given]
-  args[at] = { ...(given[at] as object | undefined), principal }
+  args[at] = { ...(given[at] as object | undefined), ...signature }
   return args
 }
 

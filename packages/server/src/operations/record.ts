@@ -6,9 +6,8 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import { isChange, isRefusal, type Audit, type AuditSubject } from '../security/index.ts'
-import type { Describe } from './audited.ts'
 import type { Attempt } from './decide.ts'
-import type { Rule } from './rules.ts'
+import type { Describe, Rule } from './rules.ts'
 
 export interface Recording extends Attempt {
   readonly audit: Audit

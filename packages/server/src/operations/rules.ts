@@ -5,7 +5,7 @@
  */
 
 import type { Area } from '@rollcall/protocol'
-import type { Caller, Need } from '../security/index.ts'
+import type { AuditSubject, Caller, Need } from '../security/index.ts'
 import type { Planes } from './planes.ts'
 
 /** A name, or a need whose area and level are those of the rule unless it has its own. */
@@ -21,18 +21,47 @@ export interface Scope {
   readonly demand: (touched: Touched) => void
 }
 
-export interface Rule<Args extends readonly unknown[], Result = unknown> {
+/** `result` is undefined if the call has failed. Each subject gets a line in the audit log. */
+export type Describe<Args = readonly unknown[], Result = unknown> = (
+  args: Args,
+  result: Result | undefined,
+) => readonly AuditSubject[]
+
+/** The positions of the arguments that have a field `principal`. */
+type Signable<Args extends readonly unknown[]> = {
+  [K in keyof Args]-?: 'principal' extends keyof NonNullable<Args[K]>
+    ? K extends `${infer At extends number}`
+      ? At
+      : never
+    : never
+}[number]
+
+/** The optional parts of a rule. */
+interface Details<Args extends readonly unknown[], Result> {
+  /**
+   * Replaces the method for a caller who has these rights, but not all rights. It omits what the
+   * caller may not read, or checks rights that depend on the stored data.
+   */
+  readonly limited?: (scope: Scope, ...args: Args) => Result
+  /**
+   * Says what the call concerns. An empty list means that it was a heartbeat or changed nothing, so
+   * it gets no line. Default: the first name that a write touches, and nothing for other calls.
+   */
+  readonly audit?: Describe<Args, Awaited<Result>>
+  /** The argument that gets the principal and the address of the caller, which the plane stores. */
+  readonly signs?: Signable<Args>
+}
+
+export interface Rule<Args extends readonly unknown[], Result = unknown> extends Details<
+  Args,
+  Result
+> {
   readonly area: Area
   readonly may: Need['may']
   /** Whether it only keeps something alive, which is no change for the audit log. */
   readonly isRenewal: boolean
   /** Returns the rights that a call with these arguments needs. */
   readonly touches: (...args: Args) => Touched | readonly Touched[]
-  /**
-   * Replaces the method for a caller who has these rights, but not all rights. It omits what the
-   * caller may not read, or checks rights that depend on the stored data.
-   */
-  readonly limited: ((scope: Scope, ...args: Args) => Result) | undefined
 }
 
 /** For methods that tell about the node, are part of many answers, and show no content. */
@@ -64,15 +93,25 @@ export const someBelow = (name: string): Touched => ({ name, below: 'some' })
 export const all = (): Touched => below('')
 export const some = (): Touched => someBelow('')
 
+/** The arguments of a method whose first one is a `T`. */
+export type First<T> = readonly [T, ...unknown[]]
+
+/** A function in place of the details is `limited`. */
 type Declare = <Args extends readonly unknown[], Result>(
   touches: NoInfer<Rule<Args>['touches']>,
-  limited?: NoInfer<(scope: Scope, ...args: Args) => Result>,
+  details?: NoInfer<Details<Args, Result> | Details<Args, Result>['limited']>,
 ) => Rule<Args, Result>
 
 /** Returns the ways to declare an operation of an area. */
 export function area(name: Area): Readonly<Record<'reads' | 'writes' | 'renews', Declare>> {
   const declare =
     (may: Need['may'], isRenewal = false): Declare =>
-    (touches, limited) => ({ area: name, may, isRenewal, touches, limited })
+    (touches, details) => ({
+      area: name,
+      may,
+      isRenewal,
+      touches,
+      ...(typeof details === 'function' ? { limited: details } : details),
+    })
   return { reads: declare('read'), writes: declare('write'), renews: declare('write', true) }
 }

@@ -1,7 +1,7 @@
 /**
- * All that a caller can do. Each row names a method of a plane, its area, whether it writes, and the
- * names that it touches. Arguments and results are those of the method. `table/` has the rows for
- * the data of users.
+ * All that a caller can do. Each row names a method of a plane, its area, whether it writes, the
+ * names that it touches, and what the audit log says about it. Arguments and results are those of
+ * the method. `table/` has the rows for the data of users.
  *
  * @module
  */
@@ -30,8 +30,11 @@ export const TABLE = {
     ...tree,
     sentinelRules,
     backups: {
-      restore: operator.writes(all),
-      open: operator.reads(all),
+      restore: operator.writes(all, {
+        audit: ([, options]) => (options?.isDryRun === true ? [] : [{}]),
+      }),
+      // The only read with a line, since it copies every value.
+      open: operator.reads(all, { audit: () => [{}] }),
       status: operator.reads(all),
     },
   },
@@ -53,7 +56,7 @@ export const TABLE = {
     add: operator.writes(({ id }) => id),
     promote: operator.writes(itself),
     remove: operator.writes(itself),
-    transfer: operator.writes(all),
+    transfer: operator.writes(all, { audit: ([to], leader) => [{ to: leader ?? to }] }),
     recover: operator.writes(all),
   },
   audit: { recent: operator.reads(all) },

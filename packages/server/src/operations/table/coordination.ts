@@ -6,21 +6,40 @@
 
 import { EVERY_APP, SENTINEL_ENV } from '../../bridges/index.ts'
 import type { Catalog, GroupEntry, Groups, Queues, ShardSource } from '../../catalog/index.ts'
-import { area, itself, some, someBelow, type Rules, type Scope, type Touched } from '../rules.ts'
+import type { AuditSubject } from '../../security/index.ts'
+import {
+  area,
+  itself,
+  some,
+  someBelow,
+  type First,
+  type Rules,
+  type Scope,
+  type Touched,
+} from '../rules.ts'
 import { usable } from './lease-rights.ts'
 
-const { reads, writes } = area('coordination')
+const { reads, renews, writes } = area('coordination')
 
 const named = ({ name }: { readonly name: string }): Touched => name
 const group = (place: { readonly group: string }): Touched => place.group
 const groupsOf = ({ planes }: Scope): Groups => planes.catalog.groups
 
+const queued = ([{ name, candidate }]: First<
+  Record<'name' | 'candidate', string>
+>): AuditSubject[] => [{ name, id: candidate }]
+const worker = ([{ group: name, member }]: First<
+  Record<'group' | 'member', string>
+>): AuditSubject[] => [{ name, id: member }]
+
 const queues = (use: 'leaders' | 'locks') =>
   ({
-    enter: writes(named, (scope, request) =>
-      scope.planes.catalog[use].enter({ ...request, among: usable(scope) }),
-    ),
-    leave: writes(named),
+    enter: writes(named, {
+      limited: (scope, request) =>
+        scope.planes.catalog[use].enter({ ...request, among: usable(scope) }),
+      audit: queued,
+    }),
+    leave: writes(named, { audit: queued }),
     first: reads(itself),
     queue: reads(itself),
     subscribe: reads(itself),
@@ -40,36 +59,40 @@ const groups = {
     return groupsOf(scope).put(name, spec, { ...options, checkSource })
   }),
   delete: writes(itself),
-  saveCheckpoint: writes(group),
+  saveCheckpoint: renews(group),
   get: reads(itself, readableGroup),
   drainsOf: reads(itself),
   subscribe: reads(itself),
   from: reads(some, readableGroups),
   members: {
-    join: writes(group, (scope, request) =>
-      groupsOf(scope).members.join({
-        ...request,
-        among: usable(scope),
-        checkSource: sourceCheck(scope),
-      }),
-    ),
-    edit: writes(group),
-    leave: writes(group),
+    join: writes(group, {
+      limited: (scope, request) =>
+        groupsOf(scope).members.join({
+          ...request,
+          among: usable(scope),
+          checkSource: sourceCheck(scope),
+        }),
+      audit: worker,
+    }),
+    edit: writes(group, { audit: worker }),
+    leave: writes(group, { audit: worker }),
     assignmentAfter: reads(group, (scope, membership, generation) => {
       readableGroup(scope, membership.group)
       return groupsOf(scope).members.assignmentAfter(membership, generation)
     }),
   },
-  reports: { acknowledge: writes(group), report: writes(group) },
+  reports: { acknowledge: renews(group), report: renews(group) },
 } satisfies Rules<Groups>
 
 export const queuesAndGroups = {
-  leaders: { ...queues('leaders'), proclaim: writes(named) },
+  leaders: { ...queues('leaders'), proclaim: writes(named, { audit: queued }) },
   locks: {
     ...queues('locks'),
-    enterIfFree: writes(named, (scope, request) =>
-      scope.planes.catalog.locks.enterIfFree({ ...request, among: usable(scope) }),
-    ),
+    enterIfFree: writes(named, {
+      limited: (scope, request) =>
+        scope.planes.catalog.locks.enterIfFree({ ...request, among: usable(scope) }),
+      audit: queued,
+    }),
     held: reads(itself),
   },
   groups,

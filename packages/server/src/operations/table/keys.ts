@@ -5,6 +5,7 @@
  */
 
 import type { Catalog, Txn, TxnOperation } from '../../catalog/index.ts'
+import type { AuditSubject } from '../../security/index.ts'
 import {
   all,
   area,
@@ -25,16 +26,24 @@ const keys = area('keys')
 const operator = area('operator')
 
 export const keysAndLeases = {
-  txn: keys.writes(keysOf, (scope, txn, options) =>
-    scope.planes.catalog.txn(txn, { ...options, among: usable(scope) }),
-  ),
+  txn: keys.writes(keysOf, {
+    limited: (scope, txn, options) =>
+      scope.planes.catalog.txn(txn, { ...options, among: usable(scope) }),
+    audit: ([{ then, otherwise }], answer) => {
+      const ran = answer?.succeeded === false ? otherwise : then
+      return (answer ? ran : [...then, ...otherwise]).flatMap(subjectOf)
+    },
+    signs: 1,
+  }),
   kv: {
     onRestart: OPEN,
-    put: keys.writes(itself, (scope, ...[key, value, options]) =>
-      scope.planes.catalog.kv.put(key, value, { ...options, among: usable(scope) }),
-    ),
-    delete: keys.writes(itself),
-    deletePrefix: keys.writes(below),
+    put: keys.writes(itself, {
+      limited: (scope, ...[key, value, options]) =>
+        scope.planes.catalog.kv.put(key, value, { ...options, among: usable(scope) }),
+      signs: 2,
+    }),
+    delete: keys.writes(itself, { signs: 1 }),
+    deletePrefix: keys.writes(below, { signs: 1 }),
     get: keys.reads(itself),
     peek: keys.reads(itself),
     list: keys.reads(
@@ -56,8 +65,8 @@ export const keysAndLeases = {
   kvHistory: {
     of: keys.reads(itself),
     retention: operator.reads(all),
-    keep: operator.writes(all),
-    forget: operator.writes(all),
+    keep: operator.writes(all, { audit: ([name]) => [{ name }] }),
+    forget: operator.writes(all, { audit: ([name]) => [{ name }] }),
   },
   leases,
   keyedLeases,
@@ -78,4 +87,10 @@ function keyOf(operation: TxnOperation): Touched {
   if ('deletePrefix' in operation) return below(operation.deletePrefix.prefix)
   if ('put' in operation) return operation.put.key
   return 'get' in operation ? { name: operation.get.key, may: 'read' } : operation.delete.key
+}
+
+function subjectOf(operation: TxnOperation): AuditSubject[] {
+  if ('put' in operation) return [{ name: operation.put.key, action: 'put' }]
+  if ('delete' in operation) return [{ name: operation.delete.key, action: 'delete' }]
+  return 'get' in operation ? [] : [{ name: operation.deletePrefix.prefix, action: 'deletePrefix' }]
 }

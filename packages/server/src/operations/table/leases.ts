@@ -5,7 +5,16 @@
  */
 
 import type { KeyedLeases, NativeLeases } from '../../catalog/index.ts'
-import { area, some, someBelow, type Rules, type Scope, type Touched } from '../rules.ts'
+import type { AuditSubject } from '../../security/index.ts'
+import {
+  area,
+  some,
+  someBelow,
+  type First,
+  type Rules,
+  type Scope,
+  type Touched,
+} from '../rules.ts'
 import { readableKeys } from './key-views.ts'
 import { demandLeases, isPublished, managed, usable } from './lease-rights.ts'
 
@@ -15,18 +24,28 @@ const byLease = (): readonly Touched[] => []
 const nativeOf = ({ planes }: Scope): NativeLeases => planes.catalog.leases
 const keyedOf = ({ planes }: Scope): KeyedLeases => planes.catalog.keyedLeases
 
+const granted = (
+  [{ name }]: First<{ readonly name?: string | undefined }>,
+  lease: { readonly id: number } | undefined,
+): AuditSubject[] => [{ name, id: lease?.id.toString() }]
+const revoked = ([id]: First<number>): AuditSubject[] => [{ id: String(id) }]
+
 export const leases = {
-  grant: writes(byLease, (scope, request) => {
-    demandLeases(scope, 'write')
-    return nativeOf(scope).grant(request)
+  grant: writes(byLease, {
+    limited: (scope, request) => {
+      demandLeases(scope, 'write')
+      return nativeOf(scope).grant(request)
+    },
+    audit: granted,
   }),
   keepAlive: renews(byLease, (scope, ids) => {
     demandLeases(scope, 'write')
     return nativeOf(scope).keepAlive(ids, { among: usable(scope) })
   }),
-  revoke: writes(byLease, (scope, id) =>
-    nativeOf(scope).revoke(id, { among: managed(scope, 'write') }),
-  ),
+  revoke: writes(byLease, {
+    limited: (scope, id) => nativeOf(scope).revoke(id, { among: managed(scope, 'write') }),
+    audit: revoked,
+  }),
   get: reads(byLease, (scope, id) =>
     nativeOf(scope)
       .get(id, { among: managed(scope, 'read') })
@@ -42,14 +61,17 @@ export const leases = {
 } satisfies Rules<NativeLeases>
 
 export const keyedLeases = {
-  grant: writes(({ name }) => name),
-  keepAlive: renews(some, (scope, id, entry) =>
-    keyedOf(scope).keepAlive(id, entry, { among: usable(scope) }),
-  ),
+  grant: writes(({ name }) => name, { audit: granted }),
+  keepAlive: renews(some, {
+    limited: (scope, id, entry) => keyedOf(scope).keepAlive(id, entry, { among: usable(scope) }),
+    // The heartbeat of raftd's clients also sets their key.
+    audit: ([id, { key }], hasWritten) => (hasWritten ? [{ name: key, id: String(id) }] : []),
+  }),
   refreshAll: renews(some, (scope, id) => keyedOf(scope).refreshAll(id, { among: usable(scope) })),
-  revoke: writes(byLease, (scope, id) =>
-    keyedOf(scope).revoke(id, { among: managed(scope, 'write') }),
-  ),
+  revoke: writes(byLease, {
+    limited: (scope, id) => keyedOf(scope).revoke(id, { among: managed(scope, 'write') }),
+    audit: revoked,
+  }),
   get: reads(byLease, (scope, id) => keyedOf(scope).get(id, { among: managed(scope, 'read') })),
   find: reads(
     ({ namePrefix }) => someBelow(namePrefix),

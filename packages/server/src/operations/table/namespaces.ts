@@ -13,7 +13,9 @@ import type {
   ResourceOperation,
   Resources,
   ResourceTarget,
+  Transfer,
 } from '../../catalog/index.ts'
+import type { AuditSubject } from '../../security/index.ts'
 import {
   area,
   below,
@@ -22,6 +24,7 @@ import {
   OPEN,
   some,
   someBelow,
+  type First,
   type Rules,
   type Scope,
   type Touched,
@@ -38,7 +41,9 @@ const namespaces = {
   rootName: FACT,
   onRestart: OPEN,
   create: writes((parent, { name }) => childOf(parent, name)),
-  change: writes(changed),
+  change: writes(changed, {
+    audit: ([name], written) => [{ name, to: written?.namespace.path }],
+  }),
   delete: writes(below),
   get: reads(someBelow, (scope, path) => readablePart(scope, treeOf(scope).get(path))),
   find: reads(some, (scope, path) => viewOf(scope, treeOf(scope).find(path))),
@@ -66,15 +71,21 @@ const namespaces = {
 } satisfies Rules<Namespaces>
 
 const resources = {
-  add: writes(inNs),
-  replace: writes(inNs),
-  merge: writes(inNs, (scope, target, ...rest) =>
-    scope.planes.catalog.resources.merge(amongReadable(scope, target), ...rest),
-  ),
-  delete: writes(inNs, (scope, target, options) =>
-    scope.planes.catalog.resources.delete(amongReadable(scope, target), options),
-  ),
-  batch: writes((_type, operations) => [...operations.map(nsOf), some()]),
+  add: writes(inNs, { audit: rowsOf }),
+  replace: writes(inNs, { audit: ([{ ns, type }]) => [{ name: ns, type }] }),
+  merge: writes(inNs, {
+    limited: (scope, target, ...rest) =>
+      scope.planes.catalog.resources.merge(amongReadable(scope, target), ...rest),
+    audit: rowsOf,
+  }),
+  delete: writes(inNs, {
+    limited: (scope, target, options) =>
+      scope.planes.catalog.resources.delete(amongReadable(scope, target), options),
+    audit: rowsOf,
+  }),
+  batch: writes((_type, operations) => [...operations.map(nsOf), some()], {
+    audit: ([type, operations]) => operations.map((one) => ({ type, ...subjectOf(one) })),
+  }),
   // A missing right is the problem of one operation, which then reveals nothing else.
   check: reads(some, ({ planes, demand }, type, operations) =>
     planes.catalog.resources.check(type, operations, {
@@ -83,8 +94,8 @@ const resources = {
       },
     }),
   ),
-  copy: writes(({ from, to }) => [{ name: from, may: 'read' }, to]),
-  move: writes(({ from, to }) => [from, to]),
+  copy: writes(({ from, to }) => [{ name: from, may: 'read' }, to], { audit: transferred }),
+  move: writes(({ from, to }) => [from, to], { audit: transferred }),
   list: reads(
     ({ ns }) => someBelow(ns),
     ({ planes, may }, query) => planes.catalog.resources.list({ ...query, among: may }),
@@ -103,13 +114,20 @@ const reportsOf = ({ planes }: Scope): Touched => ({ ...REPORT, env: planes.inst
 const inSomeEnv = (): Touched => ({ ...REPORT, below: 'some' })
 
 const machines = {
-  register: writes(inSomeEnv, (scope, ...args) => {
-    scope.demand(reportsOf(scope))
-    return scope.planes.catalog.machines.register(...args)
+  register: writes(inSomeEnv, {
+    limited: (scope, ...args) => {
+      scope.demand(reportsOf(scope))
+      return scope.planes.catalog.machines.register(...args)
+    },
+    // Agents repeat this call.
+    audit: ([name], placed) => (placed?.created === false ? [] : [{ name }]),
   }),
-  rename: writes(inSomeEnv, (scope, ...args) => {
-    scope.demand(reportsOf(scope))
-    return scope.planes.catalog.machines.rename(...args)
+  rename: writes(inSomeEnv, {
+    limited: (scope, ...args) => {
+      scope.demand(reportsOf(scope))
+      return scope.planes.catalog.machines.rename(...args)
+    },
+    audit: ([name, to]) => [{ name, to: to.hostname }],
   }),
   placements: reads(some, async ({ planes, may }, hostnames) => {
     const placements = await planes.catalog.machines.placements(hostnames)
@@ -148,9 +166,9 @@ export const tree = {
     },
   ),
   subtrees: {
-    restore: writes(
-      (_upload, { ns }) => below(ns),
-      ({ planes, may, demand }, upload, options) =>
+    restore: writes((_upload, { ns }) => below(ns), {
+      audit: ([, { ns, isDryRun }]) => (isDryRun === true ? [] : [{ name: ns }]),
+      limited: ({ planes, may, demand }, upload, options) =>
         planes.catalog.subtrees.restore(upload, {
           ...options,
           guard: {
@@ -161,7 +179,7 @@ export const tree = {
             readable: (name) => may({ name, may: 'read' }),
           },
         }),
-    ),
+    }),
   },
   types: {
     put: operator.writes(itself),
@@ -196,4 +214,28 @@ function amongReadable({ may, demand }: Scope, target: ResourceTarget): Resource
 function nsOf(operation: ResourceOperation): string {
   if ('add' in operation) return operation.add.ns
   return 'update' in operation ? operation.update.ns : operation.delete.ns
+}
+
+interface Place {
+  readonly ns?: string | undefined
+  readonly id?: string
+}
+
+/** A write by id may concern several namespaces, which only its result names. */
+function rowsOf(
+  [place]: First<Place & { readonly type: string }>,
+  written: { readonly resources: readonly Place[] } | undefined,
+): AuditSubject[] {
+  const rows = written?.resources.length ? written.resources : [place]
+  return rows.map(({ ns, id }) => ({ name: ns, type: place.type, id }))
+}
+
+function transferred([{ type, from, to, ids }]: First<Transfer>): AuditSubject[] {
+  return ids.map((id) => ({ name: from, type, id, to }))
+}
+
+function subjectOf(operation: ResourceOperation): AuditSubject {
+  if ('add' in operation) return { name: operation.add.ns, id: operation.add.id, action: 'add' }
+  const { ns, id } = 'update' in operation ? operation.update : operation.delete
+  return { name: ns, id, action: 'update' in operation ? 'update' : 'delete' }
 }

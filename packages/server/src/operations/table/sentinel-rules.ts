@@ -6,11 +6,17 @@
 
 import type { AppMachines, SentinelTraffic } from '../../bridges/index.ts'
 import type { SentinelRuleSets } from '../../catalog/index.ts'
-import { area, itself, type Rules, type Touched } from '../rules.ts'
+import type { AuditSubject } from '../../security/index.ts'
+import { area, itself, type First, type Rules, type Touched } from '../rules.ts'
 
 const { reads, renews, writes } = area('sentinel')
 
 const app = (place: { readonly app: string }): Touched => place.app
+
+const ruleSet = (
+  [{ app: name, kind }]: First<Record<'app' | 'kind', string>>,
+  written: { readonly hasChanged: boolean } | undefined,
+): AuditSubject[] => (written?.hasChanged === false ? [] : [{ name, type: kind }])
 
 export const sentinelTraffic = {
   resources: reads(itself),
@@ -20,9 +26,9 @@ export const sentinelTraffic = {
 export const sentinelRules = {
   get: reads(itself),
   history: reads(app),
-  put: writes(app),
-  remove: writes(app),
-  rollback: writes(app),
+  put: writes(app, { audit: ruleSet, signs: 2 }),
+  remove: writes(app, { audit: ruleSet, signs: 1 }),
+  rollback: writes(app, { audit: ruleSet, signs: 1 }),
 } satisfies Rules<SentinelRuleSets>
 
 export const sentinelMachines = {

@@ -10,13 +10,38 @@ import {
   type PersistentInstances,
   type SentinelDirectory,
 } from '../../bridges/index.ts'
-import { inEnvOrder, type InstancePlane, type ServiceKey } from '../../instances/index.ts'
-import { area, FACT, OPEN, some, type Rules, type Scope, type Touched } from '../rules.ts'
+import {
+  inEnvOrder,
+  type InstancePlane,
+  type InstanceRef,
+  type Patch,
+  type Registered,
+  type ServiceKey,
+} from '../../instances/index.ts'
+import type { AuditSubject } from '../../security/index.ts'
+import {
+  area,
+  FACT,
+  OPEN,
+  some,
+  type First,
+  type Rules,
+  type Scope,
+  type Touched,
+} from '../rules.ts'
 
 const services = area('services')
 
 const service = ({ service: name, env }: ServiceKey): Touched => ({ name, env })
 const app = (name: string): Touched => ({ name, env: SENTINEL_ENV })
+
+const instance = ([{ service: name, env, id }]: First<InstanceRef>): AuditSubject[] => [
+  { name, env, id },
+]
+const registered = (
+  [{ ref }]: First<{ readonly ref: InstanceRef }>,
+  result: Registered | undefined,
+): AuditSubject[] => (result?.isRenewal ? [] : instance([ref]))
 
 export const instances = {
   place: FACT,
@@ -24,16 +49,18 @@ export const instances = {
   gapToPeers: FACT,
   token: OPEN,
   deliveredToken: OPEN,
-  register: services.writes(({ ref }) => service(ref)),
+  register: services.writes(({ ref }) => service(ref), { audit: registered }),
   checkLimits: services.renews(({ ref }) => service(ref)),
   renew: services.renews(service),
   renewLive: services.renews(service),
   renewMany: services.renews((items) => (items.length > 0 ? items.map(service) : some())),
-  set: services.writes(service),
-  setAnywhere: services.writes(service),
-  cancel: services.writes(service),
-  cancelAnywhere: services.writes(service),
-  protect: services.writes(service),
+  set: services.writes(service, { audit: patched, signs: 2 }),
+  setAnywhere: services.writes(service, { audit: patched, signs: 2 }),
+  cancel: services.writes(service, { audit: instance, signs: 2 }),
+  cancelAnywhere: services.writes(service, { audit: instance, signs: 2 }),
+  protect: services.writes(service, {
+    audit: ([{ service: name, env }, action]) => [{ name, env, action }],
+  }),
   instance: services.reads(serviceOrNodes),
   snapshot: services.reads(serviceOrNodes),
   revisionOf: services.reads(serviceOrNodes),
@@ -69,7 +96,7 @@ export const instances = {
 } satisfies Rules<InstancePlane>
 
 export const persistent = {
-  register: services.writes(({ ref }) => service(ref)),
+  register: services.writes(({ ref }) => service(ref), { audit: registered }),
   report: services.renews(service),
   bodyOf: services.renews(service),
   replaceForeign: services.renews(service),
@@ -77,7 +104,11 @@ export const persistent = {
 
 export const sentinel = {
   beat: services.renews((heartbeat) => app(heartbeat.app)),
-  remove: services.writes(app),
+  remove: services.writes(app, {
+    audit: ([name, { ip, port }], isRemoved) =>
+      isRemoved === false ? [] : [{ name, env: SENTINEL_ENV, id: `${ip}:${port}` }],
+    signs: 2,
+  }),
   find: services.reads(app),
   names: services.reads(
     () => ({ name: '', env: SENTINEL_ENV, below: 'some' }),
@@ -95,4 +126,9 @@ function serviceOrNodes(key: ServiceKey): Touched {
 
 function readableBy({ may }: Scope): (key: ServiceKey) => boolean {
   return (key) => may(service(key))
+}
+
+function patched([ref, patch]: readonly [InstanceRef, Patch, ...unknown[]]): AuditSubject[] {
+  const { statusOverride } = patch
+  return [{ ...instance([ref])[0], action: statusOverride === null ? 'lift' : statusOverride }]
 }

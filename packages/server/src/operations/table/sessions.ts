@@ -28,26 +28,38 @@ export const marked = {
   changedBelow: reads(someBelow, (scope, prefix) =>
     markedOf(scope).changedBelow(prefix, readable(scope)),
   ),
-  put: writes(itself),
+  put: writes(itself, { signs: 2 }),
   apply: writes(
     (steps) => (steps.length > 0 ? steps.map(needOf) : { name: '', below: 'some', may: 'read' }),
-    (scope, steps, options) =>
-      markedOf(scope).apply(steps, { ...options, ...readable(scope), among: usable(scope) }),
+    {
+      limited: (scope, steps, options) =>
+        markedOf(scope).apply(steps, { ...options, ...readable(scope), among: usable(scope) }),
+      audit: ([steps], answer) =>
+        answer?.hasWritten === false
+          ? []
+          : steps.filter(isWriteStep).map(({ key, kind }) => ({ name: key, action: kind })),
+      signs: 1,
+    },
   ),
 } satisfies Rules<MarkedKeys>
 
 export const sessions = {
-  create: writes(bySession, (scope, request, signed) => {
-    demandLeases(scope, 'write')
-    return sessionsOf(scope).create(request, signed)
+  create: writes(bySession, {
+    limited: (scope, request, signed) => {
+      demandLeases(scope, 'write')
+      return sessionsOf(scope).create(request, signed)
+    },
+    audit: (_, session) => [{ id: session?.id }],
+    signs: 1,
   }),
   renew: renews(bySession, (scope, id) => {
     demandLeases(scope, 'write')
     return sessionsOf(scope).renew(id, { among: usable(scope) })
   }),
-  destroy: writes(bySession, (scope, id) =>
-    sessionsOf(scope).destroy(id, { among: managed(scope, 'write') }),
-  ),
+  destroy: writes(bySession, {
+    limited: (scope, id) => sessionsOf(scope).destroy(id, { among: managed(scope, 'write') }),
+    audit: ([id], hasEnded) => (hasEnded === false ? [] : [{ id }]),
+  }),
   get: reads(bySession, (scope, id) =>
     sessionsOf(scope).get(id, { among: managed(scope, 'read') }),
   ),
