@@ -69,6 +69,15 @@ export function withShownNames(text: string): string {
   )
 }
 
+/**
+ * Returns a text that is equal for all stored names that some protocol takes for one. Eureka and
+ * Consul ignore case. DNS also reads `.`, `_`, `:` and `/` as `-`, since many resolvers accept only that.
+ */
+export function foldName(stored: string): string {
+  const name = stored.includes(MARK) ? escapeName(originalName(stored).toUpperCase()) : stored
+  return name.toLowerCase().replace(/[._:/]/g, '-')
+}
+
 function codeOf(character: string): string {
   const unit = character.charCodeAt(0)
   const digits = (unit % WIDE_FROM).toString(RADIX).padStart(DIGITS, '0')

@@ -2,10 +2,14 @@
  * Decides what a list of policies allows. The rule with the longest prefix decides. Among equally
  * long ones `none` wins, and otherwise the highest level. What no rule names is refused.
  *
+ * Clients find a service in other spellings too. So a write of a service must be allowed twice: as it
+ * is spelled, and with `foldName` applied to the name, the env and all rules.
+ *
  * @module
  */
 
 import { AREAS, LEVELS, type AccessRule, type Area, type Level } from './access.ts'
+import { foldName } from './escaped-names.ts'
 
 /** A right that a call needs. */
 export interface Need {
@@ -24,7 +28,10 @@ export interface Decision {
   readonly rule: AccessRule | undefined
 }
 
-/** The rules of one area of a policy. */
+/** `spellings` has the rules of `services` under their folded prefixes. */
+type Part = Area | 'spellings'
+
+/** The rules of one part of a policy. */
 interface Index {
   readonly byPrefix: Map<string, AccessRule[]>
   /** Of the prefixes, the longest first. */
@@ -35,23 +42,26 @@ interface Index {
 /** A named list of rules. Principals share it, so it is indexed only once. */
 export class Policy {
   readonly rules: readonly AccessRule[]
-  readonly #indexes = new Map<Area, Index>()
+  readonly #indexes = new Map<Part, Index>()
 
   constructor(rules: readonly AccessRule[]) {
     this.rules = rules
-    for (const rule of rules) this.#add(rule)
+    for (const rule of rules) {
+      this.#add(rule.area, keyOf(rule.area, rule.prefix), rule)
+      if (rule.area === 'services') this.#add('spellings', foldName(rule.prefix), rule)
+    }
     for (const { lengths } of this.#indexes.values()) lengths.sort((a, b) => b - a)
   }
 
   /** Returns the rule that decides for a key of `keyOf`, among those of this policy and `best`. */
-  match(area: Area, { key, env }: Place, best?: AccessRule): AccessRule | undefined {
-    const index = this.#indexes.get(area)
+  match(part: Part, { key, env }: Place, best?: AccessRule): AccessRule | undefined {
+    const index = this.#indexes.get(part)
     if (!index) return best
     for (const length of index.lengths) {
       const rules = length <= key.length && index.byPrefix.get(key.slice(0, length))
       if (!rules) continue
       let found: AccessRule | undefined
-      for (const rule of rules) if ((rule.env ?? env) === env) found = stronger(found, rule)
+      for (const rule of rules) if (isInEnv(rule, env, part)) found = stronger(found, rule)
       if (found) return stronger(best, found)
     }
     return best
@@ -65,14 +75,13 @@ export class Policy {
     return this.#indexes.get(area)?.envs ?? []
   }
 
-  #add(rule: AccessRule): void {
-    const key = keyOf(rule.area, rule.prefix)
-    const index: Index = this.#indexes.get(rule.area) ?? {
+  #add(part: Part, key: string, rule: AccessRule): void {
+    const index: Index = this.#indexes.get(part) ?? {
       byPrefix: new Map(),
       lengths: [],
       envs: new Set(),
     }
-    this.#indexes.set(rule.area, index)
+    this.#indexes.set(part, index)
     index.byPrefix.set(key, [...(index.byPrefix.get(key) ?? []), rule])
     if (!index.lengths.includes(key.length)) index.lengths.push(key.length)
     if (rule.env !== undefined) index.envs.add(rule.env)
@@ -114,7 +123,11 @@ export class Rights {
     const { area, name, env, below } = need
     const key = keyOf(area, name)
     const own = this.#match(area, { key, env })
-    if (below === undefined) return own
+    if (below === undefined) {
+      if (area !== 'services' || need.may !== 'write' || !grants(own, need)) return own
+      const folded = this.#match('spellings', { key: foldName(name), env })
+      return grants(folded, need) ? own : folded
+    }
     // One place that refuses decides for `all`, and one that allows decides for `some`.
     const decides = (rule: AccessRule | undefined) => grants(rule, need) === (below === 'some')
     if (decides(own)) return own
@@ -125,9 +138,9 @@ export class Rights {
     return own
   }
 
-  #match(area: Area, place: Place): AccessRule | undefined {
+  #match(part: Part, place: Place): AccessRule | undefined {
     let best: AccessRule | undefined
-    for (const policy of this.#policies) best = policy.match(area, place, best)
+    for (const policy of this.#policies) best = policy.match(part, place, best)
     return best
   }
 
@@ -147,6 +160,11 @@ export class Rights {
 /** A slash at the end makes the prefix of a namespace end at a whole segment. */
 function keyOf(area: Area, name: string): string {
   return area === 'namespaces' && name !== '' ? `${name}/` : name
+}
+
+function isInEnv({ env: own }: AccessRule, env: string | undefined, part: Part): boolean {
+  if (own === undefined || own === env) return true
+  return part === 'spellings' && env !== undefined && foldName(own) === foldName(env)
 }
 
 function stronger(one: AccessRule | undefined, other: AccessRule): AccessRule {

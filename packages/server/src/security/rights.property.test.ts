@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { AccessRule } from '@rollcall/protocol'
+import { escapeName, type AccessRule } from '@rollcall/protocol'
 import { Policy, Rights, type Need } from './rights.ts'
 
 /** All texts of up to four letters, which is one more than the longest prefix. */
@@ -61,4 +61,31 @@ test('the prefix of a namespace ends at a whole segment', () => {
   )
   expect(readable).toEqual(['bank/pay', 'bank/pay/db'])
   expect(rights.allows({ area: 'namespaces', may: 'read', name: 'ban', below: 'some' })).toBe(false)
+})
+
+test.each([
+  ['pay-api', 'prod', true],
+  ['Pay_API', 'prod', true],
+  ['hrm', 'prod', true],
+  ['Hr-leave', 'prod', false],
+  ['hr_leave', 'prod', false],
+  ['HR.leave', 'prod', false],
+  [escapeName('\u017fales-eu'), 'prod', false],
+  [escapeName('\u00c4rzte'), 'prod', false],
+  ['bank-core', 'dev', true],
+  ['bank-core', 'PROD', false],
+])('a rule against a service holds for its other spellings: %s in %s', (name, env, isAllowed) => {
+  const of = (prefix: string, may: AccessRule['may'], more = {}): AccessRule => ({
+    policy: 'p',
+    area: 'services',
+    prefix,
+    may,
+    ...more,
+  })
+  const rights = new Rights([
+    new Policy([of('', 'write'), of('hr-', 'none'), of('sales-', 'read')]),
+    new Policy([of(escapeName('\u00e4rzte'), 'none'), of('bank-', 'none', { env: 'prod' })]),
+  ])
+  expect(rights.allows({ area: 'services', may: 'write', name, env })).toBe(isAllowed)
+  expect(rights.allows({ area: 'services', may: 'read', name, env })).toBe(true)
 })
