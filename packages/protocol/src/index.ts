@@ -71,7 +71,14 @@ export {
   type ErrorDetails,
   type RegistryErrorOptions,
 } from './errors.ts'
-export { escapeName, originalName, shownName, storedName, withShownNames } from './escaped-names.ts'
+export {
+  escapeName,
+  foldName,
+  originalName,
+  shownName,
+  storedName,
+  withShownNames,
+} from './escaped-names.ts'
 export { Explanation, HISTORY_EVENTS, HistoryEvent, SimilarName, VERDICTS } from './explain.ts'
 export type { HistoryEventName, Verdict } from './explain.ts'
 export {
@@ -110,7 +117,12 @@ export {
   RegistrationsBody,
 } from './registrations.ts'
 export {
+  CHECK_STATUSES,
+  type CheckStatus,
   INSTANCE_STATUSES,
+  InstanceCheck,
+  PROTOCOLS,
+  type Protocol,
   Instance,
   InstanceStatus,
   Name,

@@ -104,6 +104,42 @@ export const PatchBody = Type.Object(
 )
 export type PatchBody = Static<typeof PatchBody>
 
+export const PROTOCOLS = [
+  'native',
+  'bilibili',
+  'article',
+  'eureka',
+  'consul',
+  'lodastack',
+  'sentinel',
+] as const
+export type Protocol = (typeof PROTOCOLS)[number]
+
+export const CHECK_STATUSES = ['passing', 'warning', 'critical'] as const
+export type CheckStatus = (typeof CHECK_STATUSES)[number]
+
+export const InstanceCheck = Type.Object({
+  id: Type.String(),
+  kind: Type.Enum(['called', 'reported'], {
+    description: 'Whether the nodes run it, or a client reports its results.',
+  }),
+  status: Type.Enum([...CHECK_STATUSES], {
+    description: 'An instance stays `up` with `warning`. A check without a result is `critical`.',
+  }),
+  note: Type.String({ description: 'The note of the last report, or why the check fails.' }),
+  since: Type.Optional(
+    Type.Integer({ description: 'Epoch milliseconds; the last change of `status`.' }),
+  ),
+  ttlMs: Type.Optional(Type.Integer({ description: 'The longest time between two reports.' })),
+  reportedBy: Type.Optional(
+    Type.String({
+      description:
+        'The principal that reported this state, if another one registered the instance.',
+    }),
+  ),
+})
+export type InstanceCheck = Static<typeof InstanceCheck>
+
 export const Instance = Type.Object({
   service: Type.String(),
   env: Type.String(),
@@ -124,6 +160,31 @@ export const Instance = Type.Object({
   statusOverride: Type.Optional(InstanceStatus),
   persistent: Type.Optional(
     Type.Boolean({ description: 'True if it stays without renewals; otherwise absent.' }),
+  ),
+  protocol: Type.Optional(
+    Type.String({
+      description: `The protocol that registered it, if known: ${PROTOCOLS.join(', ')}.`,
+    }),
+  ),
+  registeredBy: Type.Optional(
+    Type.Object(
+      { principal: Type.Optional(Type.String()), address: Type.Optional(Type.String()) },
+      {
+        description:
+          'The caller that registered it. Only in the read of one instance, and in `explain`.',
+      },
+    ),
+  ),
+  aliases: Type.Optional(
+    Type.Array(Type.String(), {
+      description:
+        "Other names under which clients of Eureka, Consul and DNS find it: Eureka's `vipAddress`.",
+    }),
+  ),
+  checkStates: Type.Optional(
+    Type.Array(InstanceCheck, {
+      description: "Checks with states of their own, such as those of Consul's clients.",
+    }),
   ),
   ttlMs: Type.Integer(),
   registeredAt: Type.Integer({

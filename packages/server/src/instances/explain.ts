@@ -20,7 +20,8 @@ import {
   type InstanceRecord,
   type LiveRecord,
 } from './record/record.ts'
-import type { Checker } from './record/persistence.ts'
+import { checksOf, type Checker } from './record/persistence.ts'
+import { registrantOf } from './record/registrant.ts'
 import { similarNames } from './similar.ts'
 import { inEnvOrder } from './table.ts'
 import { whyAbsent } from './zones/guest.ts'
@@ -58,7 +59,12 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   const elsewhere = placesElsewhere(core, query)
   const entry = bestEntry(core, query)
   const more =
-    entry?.isShown() === true ? persistenceText(entry.record) + othersText(core, query, entry) : ''
+    entry?.isShown() === true
+      ? originText(query, entry) +
+        persistenceText(entry.record) +
+        warningsText(entry) +
+        othersText(core, query, entry)
+      : ''
   const similar = entry || elsewhere.length > 0 ? [] : similarNames(core, query)
   const zones = core.zones?.views(query) ?? []
   const { verdict, because } = entry
@@ -145,6 +151,23 @@ function whoSetStatus(record: LiveRecord): string {
   const { statusReason, persistence } = record.content
   if (persistence && (persistence.checker !== 'none' || persistence.checks)) return statusReason
   return statusReason === '' ? 'its client set it' : `its client ${reasonText(statusReason)}`
+}
+
+/** The instances of one service may have different origins. */
+function originText({ id }: ExplainQuery, { record }: ShownInstance): string {
+  const { protocol, principal, address } = registrantOf(record.content)
+  if (id === undefined || protocol === undefined) return ''
+  const by = principal === undefined ? '' : ` by principal "${principal}"`
+  const from = address === undefined ? '' : ` from ${address}`
+  return ` It was registered${by}${from} with the protocol "${protocol}".`
+}
+
+function warningsText({ id, record }: ShownInstance): string {
+  const warnings = checksOf(record.content.persistence).filter(({ status }) => status === 'warning')
+  const noted = (note: string): string => (note === '' ? '' : ` (${note})`)
+  return warnings
+    .map((check) => ` The check "${check.id}" of "${id}" warns${noted(check.note)}.`)
+    .join('')
 }
 
 function persistenceText({ life, content: { persistence, status } }: LiveRecord): string {

@@ -10,7 +10,14 @@ export type { Changed } from './change-set.ts'
 export type { ShownInstance } from './entry.ts'
 export type { Explanation, ExplainQuery, Place } from './explain.ts'
 export { cancelledRevision } from './persistent.ts'
-export type { Checker, CheckState } from './record/persistence.ts'
+export { aliasesOf } from './record/aliases.ts'
+export { checksOf, checkStatusOf, type Checker, type CheckState } from './record/persistence.ts'
+export {
+  isSameRegistrant,
+  registrantOf,
+  registrantText,
+  type Registering,
+} from './record/registrant.ts'
 export type { Facts, FactsRequest } from './record/facts.ts'
 export type { InstanceMetrics } from './instance-metrics.ts'
 export type { LoadTally } from './load.ts'

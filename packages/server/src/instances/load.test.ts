@@ -37,6 +37,7 @@ function stored(id: string, about: StoredOf = {}): StoredInstance {
         statusReason: '',
         persistence: null,
         foreign: '',
+        registrant: '',
         unknownFacts: [],
         registeredAtMs: stampedMs,
         upSinceMs: stampedMs,

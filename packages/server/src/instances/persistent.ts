@@ -51,6 +51,10 @@ export class PersistentRecords {
     return this.#core.time.nowMs()
   }
 
+  wallMs(): number {
+    return this.#core.options.clock.wallMs()
+  }
+
   /** When a client last renewed an instance with checks, and whether all its renewals come here. */
   renewalsOf(key: InstanceKey): { readonly renewedAtMs: number; readonly isHome: boolean } {
     const core = this.#core

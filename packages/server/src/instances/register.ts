@@ -25,11 +25,12 @@ import {
   type Life,
   type LiveRecord,
 } from './record/record.ts'
+import { registrantText, type Registering } from './record/registrant.ts'
 import { renewEntry } from './renew.ts'
 import { checkRoom } from './room.ts'
 import { CLIENT, compareStamps, lifetimeOf, type Stamp } from './record/stamp.ts'
 
-export interface RegisterRequest extends Spreading {
+export interface RegisterRequest extends Spreading, Registering {
   readonly ref: InstanceRef
   readonly facts: FactsRequest
   /** Epoch milliseconds at which the client process started. */
@@ -49,7 +50,8 @@ export function register(core: PlaneCore, request: RegisterRequest) {
   checkName(ref)
   const nowMs = core.time.nowMs()
   checkSession(session)
-  const facts = completeFacts(request.facts, limits.defaultTtlMs)
+  const given = completeFacts(request.facts, limits.defaultTtlMs)
+  const facts = { ...given, registrant: registrantText(request) }
   const found = find(core, ref)
   checkPorts(facts.addresses, found && isLive(found.record) ? found.record.content.addresses : [])
   const known = found?.record.life ?? null

@@ -97,7 +97,10 @@ export type {
   Written,
 } from '../catalog/index.ts'
 export {
+  aliasesOf,
+  checksOf,
   effectiveStatus,
+  registrantOf,
   serviceKeyText,
   statusOverride,
   statusReason,
@@ -119,12 +122,7 @@ export type {
   ShownInstance,
   Spreading,
 } from '../instances/index.ts'
-export {
-  shownChecks,
-  type CheckStatus,
-  type PersistentBody,
-  type ShownCheck,
-} from '../bridges/index.ts'
+export type { PersistentBody } from '../bridges/index.ts'
 export type { CalledCheck, ReportedCheck } from '../catalog/index.ts'
 export type { ClusterHealth, ClusterNode } from './cluster-view.ts'
 export type { KeyStep, MarkedKey, NewSession, Session, StepFailure } from '../catalog/index.ts'

@@ -72,6 +72,7 @@ export function liveRecord(written: Written = {}): InstanceRecord {
     statusReason: '',
     persistence: null,
     foreign: '',
+    registrant: '',
   }
   const life: Life = {
     lifetime,

@@ -6,31 +6,14 @@
  */
 
 import { UNCHECKED, worstOf, type Health } from '@rollcall/checks'
-import { LIMITS } from '@rollcall/protocol'
+import { LIMITS, type CheckStatus } from '@rollcall/protocol'
 import type { Definition } from '../../catalog/index.ts'
-import type { CheckState, Facts, InstanceRecord } from '../../instances/index.ts'
-
-export type CheckStatus = Exclude<CheckState['status'], 'starting'>
-
-export interface ShownCheck {
-  readonly key: string
-  /** A check without a result, and one whose ttl has passed, is `critical`. */
-  readonly status: CheckStatus
-  /** The note of the last report, or why a call has failed. Empty after a call that has passed. */
-  readonly output: string
-  /** Whether its ttl has passed without a report. */
-  readonly isLapsed: boolean
-}
-
-/** The checks of an instance that have keys: first the called ones, then the reported ones. */
-export function shownChecks({ persistence }: Pick<Facts, 'persistence'>): ShownCheck[] {
-  return (persistence?.checks ?? []).map(({ key, status, output, isLapsed = false }) => ({
-    key,
-    status: isLapsed || status === 'starting' ? 'critical' : status,
-    output,
-    isLapsed,
-  }))
-}
+import {
+  checkStatusOf,
+  type CheckState,
+  type Facts,
+  type InstanceRecord,
+} from '../../instances/index.ts'
 
 export function isReported({ reports }: CheckState): boolean {
   return reports !== undefined
@@ -79,6 +62,20 @@ export function calledStates({ checks = [] }: Definition, all: Health): CheckSta
   })
 }
 
+/** Gives each state the time of its last change, which is now if its status differs from that in the record. */
+export function dated(
+  states: readonly CheckState[],
+  record: InstanceRecord,
+  wallMs: number,
+): CheckState[] {
+  const before = statesIn(record)
+  return states.map(({ sinceMs: _sinceMs, ...state }) => {
+    const old = before.find(({ key }) => key === state.key)
+    const sinceMs = old && checkStatusOf(old) === checkStatusOf(state) ? old.sinceMs : wallMs
+    return sinceMs === undefined ? state : { ...state, sinceMs }
+  })
+}
+
 function statesIn({ life, content }: InstanceRecord): readonly CheckState[] {
   return (life?.cancelled === false ? content?.persistence?.checks : undefined) ?? []
 }
@@ -98,7 +95,8 @@ function healthOf(state: CheckState): Health {
   return { status: status === 'critical' ? 'down' : 'starting', reason }
 }
 
-function reportedReason({ key, status, output }: CheckState): string {
+function reportedReason({ key, status, output, principal }: CheckState): string {
   if (status === 'starting') return `its check "${key}" has no report yet`
-  return `it reports that its check "${key}" fails${output === '' ? '' : ` (${output})`}`
+  const who = principal === undefined ? 'it' : `principal "${principal}"`
+  return `${who} reports that its check "${key}" fails${output === '' ? '' : ` (${output})`}`
 }

@@ -9,7 +9,8 @@ import { BreakableEngine } from '../../testing/breakable-engine.ts'
 import { createPersistent, scriptedTargets } from '../../testing/persistent-harness.ts'
 import { keyOfId, testNodes, WALL_MS } from '../../testing/replication-harness.ts'
 import { SimProcess } from '../../testing/simulation/sim-process.ts'
-import { CallingNodes, shownChecks, type PersistentBody } from '../index.ts'
+import { checksOf } from '../../instances/index.ts'
+import { CallingNodes, type PersistentBody } from '../index.ts'
 
 const NAMES = ['n1', 'n2', 'n3']
 const IDS = Array.from({ length: 12 }, (_, at) => `i${at}`)
@@ -84,7 +85,7 @@ function world() {
     const statuses = () => shown().map(({ record }) => record.content.status)
     const homes = () => [...new Set(shown().map(({ record }) => record.life.home.node))].sort()
     const explain = (id: string) => plane.explain(keyOfId(id)).sentence
-    const checks = () => shown().map(({ record }) => shownChecks(record.content))
+    const checks = () => shown().map(({ record }) => checksOf(record.content.persistence))
     const reads = { checks, statuses, homes, explain, seen, watch }
     return { ...reads, plane, process, engine, catalog, targets, register, persistent }
   }
@@ -305,7 +306,7 @@ describe('checks that instances report', () => {
     for (const { targets } of t.all) targets.failing.add(81)
     await t.reportTo([t.n1, t.n2], ['other'])
     expect(states()).toEqual(['passing,critical,critical,passing'])
-    expect(t.n2.checks()[0]?.[1]?.output).toBe('port 81 is closed')
+    expect(t.n2.checks()[0]?.[1]?.note).toBe('port 81 is closed')
     for (const { targets } of t.all) targets.failing.clear()
     await t.reportTo([t.n1, t.n2], ['ttl'])
     expect([states(), t.n1.statuses()]).toEqual([

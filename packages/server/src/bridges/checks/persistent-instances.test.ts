@@ -12,7 +12,9 @@ import {
   type AppSetUp,
 } from '../../testing/index.ts'
 import { CALL_SETTINGS, scriptedTargets } from '../../testing/persistent-harness.ts'
-import { shownChecks, type CheckStatus, type PersistentBody } from '../index.ts'
+import type { CheckStatus } from '@rollcall/protocol'
+import { checksOf } from '../../instances/index.ts'
+import type { PersistentBody } from '../index.ts'
 
 const PATH = '/services/db/instances/a'
 const KEY = { env: 'default', service: 'db', zone: 'z1', id: 'a' }
@@ -275,7 +277,7 @@ describe('checks with keys', () => {
     return {
       ...t,
       content,
-      shown: () => shownChecks(content()).map(({ status, output }) => `${status} ${output}`),
+      shown: () => checksOf(content().persistence).map(({ status, note }) => `${status} ${note}`),
       define: (body: Partial<PersistentBody>, from = '127.0.0.1') =>
         t.persistent.register({ ref: KEY, body: { ...DB, ...body }, from }),
       report: (status: CheckStatus, note = '', key = 'ttl') =>
@@ -302,7 +304,7 @@ describe('checks with keys', () => {
     expect(await t.read()).toMatchObject({ status: 'up', weight: 7, version: '2' })
     expect(t.shown()).toEqual(['warning slow'])
     await t.pass(3_000)
-    expect(shownChecks(t.content())).toMatchObject([{ status: 'critical', isLapsed: true }])
+    expect(t.shown()).toEqual([expect.stringMatching(/^critical TTL expired/)])
   })
 
   test('lead to a removal, whose time begins again with a registration', async () => {

@@ -11,6 +11,9 @@ import type { Catalog } from '../../catalog/index.ts'
 import {
   isLive,
   isPatched,
+  isSameRegistrant,
+  registrantText,
+  type Registering,
   type InstanceKey,
   type InstanceRef,
   type Registered,
@@ -29,7 +32,7 @@ export interface PersistentOptions extends Omit<KeeperOptions, 'definitions' | '
   readonly addressesOf: (name: string) => Promise<readonly string[]>
 }
 
-export interface PersistentRequest {
+export interface PersistentRequest extends Registering {
   readonly ref: InstanceRef
   readonly body: PersistentBody
   /** See `directAddress`. */
@@ -66,7 +69,7 @@ export class PersistentInstances implements Actor {
    * Stores the definition, and shows the instance. Rejects with `invalid_argument`, `limit_exceeded`,
    * `forbidden`, `ambiguous_zone`, `catalog_not_shared`, or because the catalog is unavailable.
    *
-   * A front sets `body.persistent`, and gives each check a `key`; `shownChecks` then reads their
+   * A front sets `body.persistent`, and gives each check a `key`; `checksOf` then reads their
    * states from the record on any node. A check keeps its state while its key stays. Readers see
    * `body.foreign`, so it must not repeat the headers, body or query of a check.
    */
@@ -100,7 +103,12 @@ export class PersistentInstances implements Actor {
     const { instances, definitions } = this.#options
     const stored = definitions.get(instances.resolve(ref))
     if (!stored) return undefined
-    const { origin: _origin, callsLoopback: _callsLoopback, ...body } = stored.definition
+    const {
+      origin: _origin,
+      callsLoopback: _loopback,
+      registrant: _by,
+      ...body
+    } = stored.definition
     return { ...body, persistent: true }
   }
 
@@ -124,11 +132,17 @@ export class PersistentInstances implements Actor {
     if (now && isLive(record)) publish(this.#options, now, verdictIn(record, now))
   }
 
-  async #register(key: InstanceKey, { body, from }: PersistentRequest): Promise<Registered> {
+  async #register(key: InstanceKey, request: PersistentRequest): Promise<Registered> {
+    const { body, from } = request
     const { instances, definitions, nodes, rule, definitionsMax } = this.#options
     const { persistent } = instances
     const addressesOf = (name: string) => this.#options.addressesOf(name).catch(() => [])
-    const definition = await define(body, { rule: rule(), from, addressesOf })
+    const defined = await define(body, { rule: rule(), from, addressesOf })
+    const [known = '', sent] = [
+      definitions.get(key)?.definition.registrant,
+      registrantText(request),
+    ]
+    const definition = { ...defined, registrant: isSameRegistrant(known, sent) ? known : sent }
     const { addresses } = persistent.complete(key, factsOf(definition))
     persistent.checkRoom(key)
     if (nodes.areSeparate) throw catalogNotShared()

@@ -6,24 +6,27 @@
  * @module
  */
 
-import { LIMITS } from '@rollcall/protocol'
+import { LIMITS, type CheckStatus } from '@rollcall/protocol'
 import {
   isLive,
   isPatched,
+  registrantOf,
   type CheckState,
   type InstancePlane,
   type InstanceRef,
 } from '../../instances/index.ts'
-import { isReported, statusOf, type CheckStatus } from './check-states.ts'
+import { dated, isReported, statusOf } from './check-states.ts'
 
 export interface Report {
   readonly key: string
   readonly status: CheckStatus
   /** Readers of the service see it. A long one is cut. */
   readonly note?: string | undefined
+  readonly principal?: string | undefined
 }
 
-export type ReportOutcome = 'same' | 'changed' | 'unknown' | 'called'
+/** `changed`: the check has another status now. `noted`: it has only another note. */
+export type ReportOutcome = 'same' | 'noted' | 'changed' | 'unknown' | 'called'
 
 /** The time in which the report at another node arrives. */
 const TRAVEL_MS = 1_000
@@ -33,7 +36,7 @@ const PATIENCE_TTLS = 3
 export function report(
   instances: InstancePlane,
   ref: InstanceRef,
-  { key, status, note = '' }: Report,
+  { key, status, note = '', principal }: Report,
 ): ReportOutcome {
   const place = instances.resolve(ref)
   const record = instances.persistent.recordOf(place)
@@ -47,13 +50,18 @@ export function report(
   const isSame = before.status === status && before.output === output && before.isLapsed !== true
   const isRenewal = isRenewed(before, persistence.checks)
   if (!isSame || (!isRenewal && before.ttlMs !== undefined)) {
-    const after = { ...lapsed(before, false), status, output, reports: (before.reports ?? 0) + 1 }
-    const checks = persistence.checks.map((state) => (state === before ? after : state))
+    const { principal: _earlier, ...kept } = lapsed(before, false)
+    const isOther = principal !== undefined && principal !== registrantOf(content).principal
+    const reports = (before.reports ?? 0) + 1
+    const after = { ...kept, status, output, reports, ...(isOther && { principal }) }
+    const states = persistence.checks.map((state) => (state === before ? after : state))
+    const checks = dated(states, record, instances.persistent.wallMs())
     const facts = { ...content, ...statusOf(checks), persistence: { ...persistence, checks } }
     instances.persistent.write(place, { facts, isNew: false, isPatched: isPatched(content) })
   }
   if (isRenewal) instances.renewLive(place)
-  return isSame ? 'same' : 'changed'
+  if (before.status !== status || before.isLapsed === true) return 'changed'
+  return isSame ? 'same' : 'noted'
 }
 
 /** All times are those of the plane, which exclude stalls. */

@@ -15,7 +15,7 @@
 
 import { together, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
-import type { InstancePlane, ShownInstance, Spreading } from '../../instances/index.ts'
+import type { InstancePlane, Registering, ShownInstance, Spreading } from '../../instances/index.ts'
 import { AppChanges } from './app-changes.ts'
 import { silentSinceMs, type HealthOptions } from './health.ts'
 import { listApps, type AppQuery, type AppSummary } from './app-list.ts'
@@ -144,8 +144,11 @@ export class SentinelDirectory implements Actor {
     this.#onBeat = listener
   }
 
-  /** Stores a heartbeat. `from` is the result of `directAddress`. Throws as `InstancePlane.register`. */
-  beat(heartbeat: Heartbeat, from?: string): void {
+  /**
+   * Stores a heartbeat, and returns whether its machine has appeared with it. `from` is the result of
+   * `directAddress`. Throws as `InstancePlane.register`.
+   */
+  beat(heartbeat: Heartbeat, from?: string, caller: Registering = {}): boolean {
     const { instances, origins } = this.#options
     const { zone } = instances.place
     const ref = { env: SENTINEL_ENV, zone, service: heartbeat.app, id: idOf(heartbeat) }
@@ -153,8 +156,10 @@ export class SentinelDirectory implements Actor {
     const origin = origins.write({ ...heartbeat, id: ref.id }, from)
     const metadata = { ...facts.metadata, [ORIGIN_KEY]: origin }
     const ttlMs = this.#settings.unhealthyAfterMs
-    instances.register({ ref, facts: { ...facts, metadata, ttlMs } })
+    const request = { ...caller, ref, facts: { ...facts, metadata, ttlMs } }
+    const { created } = instances.register({ ...request, protocol: 'sentinel' })
     this.#onBeat(heartbeat.app, ref.id)
+    return created
   }
 
   /** The names of all applications, sorted. */

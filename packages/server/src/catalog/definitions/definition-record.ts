@@ -48,6 +48,7 @@ export const Definition = Type.Object({
   checks: Type.Optional(Type.Array(CalledCheck)),
   reported: Type.Optional(Type.Array(ReportedCheck)),
   foreign: Type.Optional(Type.String()),
+  registrant: Type.Optional(Type.String()),
   /** Where the registration came from. Only with checks. */
   origin: Type.Optional(
     Type.Object({ address: Type.Optional(Type.String()), machine: Type.Optional(Type.String()) }),

@@ -98,7 +98,8 @@ function register(instances: Instances, parameters: Parameters): Outcome {
   const facts = readFacts(parameters)
   const newer = newerThan(instances, key, peerTime(parameters, 'dirty_timestamp'))
   if (newer) return newer
-  instances.register({ ref: key, facts, local: parameters.flag('replication') })
+  const local = parameters.flag('replication')
+  instances.register({ ref: key, facts, local, protocol: 'bilibili' })
   return { code: OK }
 }
 

@@ -162,7 +162,7 @@ function report(
   else {
     demandWrite(operations, [meant])
     const outcome = operations.persistent.report(meant.key, { key, status, note })
-    if (outcome === 'same' || outcome === 'changed') return DONE
+    if (outcome !== 'unknown' && outcome !== 'called') return DONE
   }
   const why = meant === 'ambiguous' ? `Several instances have or had this id. ${UNIQUE_IDS} ` : ''
   return textAnswer(500, `${why}CheckID ${JSON.stringify(key)} does not have associated TTL`)

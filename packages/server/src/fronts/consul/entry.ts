@@ -5,13 +5,8 @@
  */
 
 import { isIP } from 'node:net'
-import { CHECKS_METADATA_KEY, originalName } from '@rollcall/protocol'
-import {
-  shownChecks,
-  statusOverride,
-  type ShownCheck,
-  type ShownInstance,
-} from '../../operations/index.ts'
+import { CHECKS_METADATA_KEY, originalName, type InstanceCheck } from '@rollcall/protocol'
+import { checksOf, statusOverride, type ShownInstance } from '../../operations/index.ts'
 import { maintenanceOf, type MaintenanceKey } from './maintenance.ts'
 import {
   MAINTENANCE_KEY,
@@ -171,9 +166,9 @@ function statesOf(instance: ShownInstance, registration: Registration, name: str
   const { record } = instance
   const { id, checks = [] } = registration
   const override = statusOverride(record)
-  const shown = shownChecks(record.content)
+  const shown = checksOf(record.content.persistence)
   const states = checks.map((check): CheckState => {
-    const own = shown.find(({ key }) => key === check.id)
+    const own = shown.find((one) => one.id === check.id)
     return {
       CheckID: check.id,
       Name: check.name ?? `Service '${name}' check`,
@@ -202,13 +197,9 @@ function maintenanceState(kind: MaintenanceKey, reason: string, id: string): Che
 
 /** A check without a state of its own has that of the instance. */
 function resultOf(
-  own: ShownCheck | undefined,
+  own: InstanceCheck | undefined,
   content: Content,
 ): Pick<ConsulCheck, 'Status' | 'Output'> {
-  if (own?.isLapsed === true) {
-    const last = own.output === '' ? '' : ` (last output before timeout follows): ${own.output}`
-    return { Status: 'critical', Output: `TTL expired${last}` }
-  }
-  if (own) return { Status: own.status, Output: own.output }
+  if (own) return { Status: own.status, Output: own.note }
   return { Status: content.status === 'up' ? 'passing' : 'critical', Output: content.statusReason }
 }

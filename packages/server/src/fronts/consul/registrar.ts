@@ -250,7 +250,9 @@ async function store(
 ): Promise<void> {
   const body = definitionOf(facts, registration, checks)
   const from = directAddress(socket.remoteAddress, headers)
-  await operations.persistent.register({ ref: key, body, from }).catch(withWayOut)
+  await operations.persistent
+    .register({ ref: key, body, from, protocol: 'consul' })
+    .catch(withWayOut)
   for (const { kept, result } of checks) {
     if (result) operations.persistent.report(key, { key: kept.id, ...result })
   }

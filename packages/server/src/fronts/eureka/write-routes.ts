@@ -105,7 +105,8 @@ function register(request: Request, names: AnyCase): PlainAnswer {
   const ref = own
     ? keyOf(own)
     : { env: instances.place.env, service: serviceOf(app, fields.vipAddress), id: storedId(id) }
-  const before = statusOverride(instances.register({ ref, facts }).instance.record)
+  const { instance } = instances.register({ ref, facts, protocol: 'eureka' })
+  const before = statusOverride(instance.record)
   // As in the original, no override keeps an instance up whose client reports a problem.
   if (before === 'up' && facts.status !== 'up') instances.set(ref, { statusOverride: null })
   else if (!before && override && override !== 'up')

@@ -58,7 +58,8 @@ export class Reports {
       instances.renew(ref)
       instances.set(ref, { metadata: this.#metadataOf(report, undefined) })
     } else {
-      instances.register({ ref, facts: this.#factsOf(report, this.#metadataOf(report, placedAt)) })
+      const facts = this.#factsOf(report, this.#metadataOf(report, placedAt))
+      instances.register({ ref, facts, protocol: 'lodastack' })
     }
     if (report.oldHostname !== report.newHostname) this.#drop(report)
   }

@@ -7,7 +7,7 @@
 import { Explanation, Name, Problem, ServiceTimeline } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import { presentInstance } from '../shared/present-instance.ts'
+import { presentInDetail } from '../shared/present-instance.ts'
 import { ENV, ServiceParams } from './places.ts'
 
 const ExplainQuery = Type.Object(
@@ -57,7 +57,7 @@ export const explainRoutes: FastifyPluginAsync<ExplainRoutesOptions> = async (ap
       return {
         verdict,
         sentence,
-        ...(instance && { instance: presentInstance(instance) }),
+        ...(instance && { instance: presentInDetail(instance) }),
         elsewhere: [...elsewhere],
         ...(similar.length > 0 && { similar: [...similar] }),
         history: history.map(({ atMs, event, detail }) => ({

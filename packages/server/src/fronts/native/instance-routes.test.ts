@@ -15,6 +15,7 @@ describe('PUT an instance', () => {
     expect(answer.body).toEqual({
       service: 'web',
       env: 'default',
+      protocol: 'native',
       zone: 'z1',
       id: 'a',
       hostname: '',
@@ -50,7 +51,8 @@ describe('PUT an instance', () => {
     const put = await t.api(`PUT ${A}${query}`, { body: { ...facts, session: SESSION } })
     expect(put.body).toMatchObject({ ...facts, env: 'prod', zone: 'eu/1', upSince: 0 })
     const got = await t.api(`GET ${A}${query}`)
-    expect(got.body).toEqual({ ...put.body, lastRenewedAt: NOW })
+    const registeredBy = { address: '127.0.0.1' }
+    expect(got.body).toEqual({ ...put.body, registeredBy, lastRenewedAt: NOW })
   })
 
   test('omits the reason of the client while an operator overrides the status', async () => {

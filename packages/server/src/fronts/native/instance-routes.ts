@@ -28,7 +28,7 @@ import {
   type Registered,
 } from '../../operations/index.ts'
 import { jsonAnswer } from '../shared/json-type.ts'
-import { presentInstance } from '../shared/present-instance.ts'
+import { presentInDetail, presentInstance } from '../shared/present-instance.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { goneFirst } from '../shared/renewal-errors.ts'
 import { InstanceParams, PlaceQuery, refOf } from './places.ts'
@@ -127,12 +127,17 @@ export const instanceRoutes: FastifyPluginAsync<InstanceRoutesOptions> = async (
       if (isDefinition(request.body)) return undefined
       const { session, ...facts } = request.body
       const { instances } = request.operations
-      return answerOf(instances.register({ ref: at(request), facts, session }))
+      return answerOf(instances.register({ ref: at(request), facts, session, protocol: 'native' }))
     },
     otherwise: async (request, reply) => {
       const { operations, body, socket, headers } = request
       const from = directAddress(socket.remoteAddress, headers)
-      const registered = await operations.persistent.register({ ref: at(request), body, from })
+      const registered = await operations.persistent.register({
+        ref: at(request),
+        body,
+        from,
+        protocol: 'native',
+      })
       return sendPlain(reply, answerOf(registered))
     },
   })
@@ -155,7 +160,7 @@ export const instanceRoutes: FastifyPluginAsync<InstanceRoutesOptions> = async (
 
   app.get<About<PlaceQuery>>(PATH, { schema: SCHEMAS.read }, (request) => {
     const { instance, lastRenewedAtMs } = request.operations.instances.instance(at(request))
-    return presentInstance(instance, lastRenewedAtMs)
+    return presentInDetail(instance, lastRenewedAtMs)
   })
 
   app.patch<About<PlaceQuery, PatchBody>>(PATH, { schema: SCHEMAS.set }, async (request) =>

@@ -89,7 +89,7 @@ function register(request: FastifyRequest<Route>, item: RegistrationItem): Regis
   const { instances } = request.operations
   const { service, id, env = instances.place.env, zone, session } = item
   const ref = { env, service, zone, id }
-  return resultOf(request, instances.register({ ref, facts: item, session }))
+  return resultOf(request, instances.register({ ref, facts: item, session, protocol: 'native' }))
 }
 
 async function define(
@@ -100,7 +100,7 @@ async function define(
   const { service, id, env = instances.place.env, zone, ...body } = item
   const from = directAddress(request.socket.remoteAddress, request.headers)
   const ref = { env, service, zone, id }
-  return resultOf(request, await persistent.register({ ref, body, from }))
+  return resultOf(request, await persistent.register({ ref, body, from, protocol: 'native' }))
 }
 
 function resultOf(

@@ -6,19 +6,24 @@
 
 import type { Instance, Protected } from '@rollcall/protocol'
 import {
+  aliasesOf,
+  checksOf,
   effectiveStatus,
+  registrantOf,
   statusOverride,
   statusReason,
   type ProtectionState,
   type ShownInstance,
 } from '../../operations/index.ts'
 
-/** Presents an instance for the native API. `lastRenewedAtMs` is known only to its home node. */
-export function presentInstance(shown: ShownInstance, lastRenewedAtMs?: number): Instance {
+/** Presents an instance for the native API. */
+export function presentInstance(shown: ShownInstance): Instance {
   const { service, zone, id, record, revision, heldSinceMs, homeZone } = shown
   const { content, life } = record
   const override = statusOverride(record)
   const reason = statusReason(record)
+  const { protocol } = registrantOf(content)
+  const aliases = aliasesOf(service.name, content.foreign)
   return {
     service: service.name,
     env: service.env,
@@ -34,6 +39,9 @@ export function presentInstance(shown: ShownInstance, lastRenewedAtMs?: number):
     ...(reason !== '' && { statusReason: reason }),
     ...(override !== undefined && { statusOverride: override }),
     ...(content.persistence && { persistent: true }),
+    ...(protocol !== undefined && { protocol }),
+    ...(aliases.length > 0 && { aliases: [...aliases] }),
+    ...(content.persistence?.checks && { checkStates: checksOf(content.persistence) }),
     ttlMs: content.ttlMs,
     registeredAt: content.registeredAtMs,
     upSince: content.upSinceMs,
@@ -43,6 +51,16 @@ export function presentInstance(shown: ShownInstance, lastRenewedAtMs?: number):
     ...(heldSinceMs > 0 && { heldSince: heldSinceMs }),
     ...(homeZone && { homeZone: homeZone.zone }),
     ...(homeZone?.state === 'unreachable' && { unreachableSince: homeZone.unreachableSinceMs }),
+  }
+}
+
+/** Adds what lists omit. `lastRenewedAtMs` is known only to the home node. */
+export function presentInDetail(shown: ShownInstance, lastRenewedAtMs?: number): Instance {
+  const { principal, address } = registrantOf(shown.record.content)
+  const registeredBy = { ...(principal && { principal }), ...(address && { address }) }
+  return {
+    ...presentInstance(shown),
+    ...((principal ?? address) !== undefined && { registeredBy }),
     ...(lastRenewedAtMs !== undefined && { lastRenewedAt: lastRenewedAtMs }),
   }
 }

@@ -17,6 +17,7 @@ import {
   type InstanceStatus,
 } from '@rollcall/protocol'
 import { isPersistence, isSamePersistence, type Persistence } from './persistence.ts'
+import { isSameRegistrant } from './registrant.ts'
 
 interface Fact<T> {
   /** The default when the client, a file or another node omits the value. */
@@ -66,8 +67,9 @@ export const FACTS = {
     isValid: isPersistence,
     isEqual: isSamePersistence,
   }),
-  /** The fields of another protocol that no fact models. Only its front reads them. */
+  /** The fields of another protocol that no fact models, as the name of the protocol and JSON. */
   foreign: text('characters of other fields', LIMITS.foreignMaxLength),
+  registrant: fact<string>({ absent: '', isValid: isText, isEqual: isSameRegistrant }),
 }
 
 export type Facts = {

@@ -26,6 +26,7 @@ const content: fc.Arbitrary<Content> = fc
     statusReason: '',
     persistence: null,
     foreign: '',
+    registrant: '',
     unknownFacts: isWhole ? ['new'] : [],
     hostname: `h ${text(parts.lifetime)} ${text(parts.contentVersion)}`,
     addresses: [],

@@ -6,6 +6,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
+import type { CheckStatus, InstanceCheck } from '@rollcall/protocol'
 
 /**
  * Whose checks decide the status. `none`: it has no checks. `home`: those of its home. `asked`: they
@@ -18,8 +19,12 @@ export type Checker = 'none' | 'home' | 'asked' | 'second' | 'nobody'
 export interface CheckState {
   readonly key: string
   /** `starting`: it has not passed yet, nor failed often enough. */
-  readonly status: 'starting' | 'passing' | 'warning' | 'critical'
+  readonly status: 'starting' | CheckStatus
   readonly output: string
+  /** Epoch milliseconds at which it last began to pass, warn or fail. */
+  readonly sinceMs?: number
+  /** The principal of the report, unless that one has registered the instance. */
+  readonly principal?: string
   /** Only if the instance reports it: counts the reports that were written to the record. */
   readonly reports?: number
   readonly ttlMs?: number
@@ -35,6 +40,29 @@ export interface Persistence {
   readonly second?: string
   /** All its checks, if they have keys. `checker` is only about those that the nodes call. */
   readonly checks?: readonly CheckState[]
+}
+
+/** The checks that have states, as all protocols show them: first the called ones, then the reported ones. */
+export function checksOf(persistence: Persistence | null): InstanceCheck[] {
+  return (persistence?.checks ?? []).map((state) => {
+    const { key, output, sinceMs, ttlMs, principal, isLapsed } = state
+    const last = output === '' ? '' : ` (last output before timeout follows): ${output}`
+    return {
+      id: key,
+      kind: state.reports === undefined ? 'called' : 'reported',
+      status: checkStatusOf(state),
+      // Users of Consul know these words.
+      note: isLapsed === true ? `TTL expired${last}` : output,
+      ...(sinceMs !== undefined && { since: sinceMs }),
+      ...(ttlMs !== undefined && { ttlMs }),
+      ...(principal !== undefined && isLapsed !== true && { reportedBy: principal }),
+    }
+  })
+}
+
+/** A check without a result, and one whose ttl has passed, is `critical`. */
+export function checkStatusOf({ status, isLapsed }: CheckState): CheckStatus {
+  return isLapsed === true || status === 'starting' ? 'critical' : status
 }
 
 export function isPersistence(value: unknown): boolean {

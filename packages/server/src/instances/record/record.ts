@@ -88,6 +88,7 @@ export function contentOf(facts: Facts, version: Omit<Content, keyof Facts>): Co
     statusReason: facts.statusReason,
     persistence: facts.persistence,
     foreign: facts.foreign,
+    registrant: facts.registrant,
     lifetime: version.lifetime,
     contentVersion: version.contentVersion,
     clientVersion: version.clientVersion,

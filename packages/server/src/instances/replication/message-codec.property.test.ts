@@ -51,6 +51,7 @@ const unpatched = plain({
   ttlMs: fc.integer({ min: 9_000, max: 86_400_000 }),
   statusReason: text,
   foreign: fc.string(),
+  registrant: fc.string(),
   persistence: fc.option(plain({ revision: fc.nat(), checker: fc.constant('home' as const) })),
 })
 /** Without -0, which JSON writes as 0. */

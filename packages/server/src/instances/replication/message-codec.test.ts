@@ -26,6 +26,7 @@ const CONTENT: Content = {
   statusReason: '',
   persistence: null,
   foreign: '',
+  registrant: '',
   unknownFacts: [],
   hostname: 'h',
   addresses: ['http://h:80'],

@@ -40,6 +40,7 @@ export function roughBytes({ key, record: { content } }: ShippedRecord): number 
   let bytes = STAMPS_BYTES + key.id.length
   if (!content) return bytes
   bytes += content.hostname.length + content.version.length + content.foreign.length
+  bytes += content.registrant.length
   for (const address of content.addresses) bytes += address.length + 3
   for (const tag of content.tags) bytes += tag.length + 3
   for (const check of content.persistence?.checks ?? []) bytes += JSON.stringify(check).length

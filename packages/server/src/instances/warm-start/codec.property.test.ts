@@ -48,6 +48,7 @@ const content: fc.Arbitrary<Content> = fc
     statusReason: '',
     persistence: null,
     foreign: '',
+    registrant: '',
     unknownFacts: [],
   }))
 const place = fc.record({ env: name, service: name, zone: name })

@@ -11,11 +11,13 @@ import {
   type SentinelDirectory,
 } from '../../bridges/index.ts'
 import {
+  aliasesOf,
   inEnvOrder,
   type InstancePlane,
   type InstanceRef,
   type Patch,
   type Registered,
+  type RegisterRequest,
   type ServiceKey,
 } from '../../instances/index.ts'
 import type { AuditSubject } from '../../security/index.ts'
@@ -43,13 +45,27 @@ const registered = (
   result: Registered | undefined,
 ): AuditSubject[] => (result?.isRenewal ? [] : instance([ref]))
 
+/** Clients of Eureka write an alias in any case, so its spelling in lower case is enough too. */
+function demandAliases({ may, demand }: Scope, { ref, facts }: RegisterRequest): void {
+  for (const name of aliasesOf(ref.service, facts.foreign)) {
+    if (!may({ name: name.toLowerCase(), env: ref.env })) demand({ name, env: ref.env })
+  }
+}
+
 export const instances = {
   place: FACT,
   gap: FACT,
   gapToPeers: FACT,
   token: OPEN,
   deliveredToken: OPEN,
-  register: services.writes(({ ref }) => service(ref), { audit: registered }),
+  register: services.writes(({ ref }) => service(ref), {
+    limited: (scope, request) => {
+      demandAliases(scope, request)
+      return scope.planes.instances.register(request)
+    },
+    audit: registered,
+    signs: 0,
+  }),
   checkLimits: services.renews(({ ref }) => service(ref)),
   renew: services.renews(service),
   renewLive: services.renews(service),
@@ -96,14 +112,24 @@ export const instances = {
 } satisfies Rules<InstancePlane>
 
 export const persistent = {
-  register: services.writes(({ ref }) => service(ref), { audit: registered }),
-  report: services.renews(service),
+  register: services.writes(({ ref }) => service(ref), { audit: registered, signs: 0 }),
+  report: services.renews(service, {
+    audit: ([ref, { key, status }], outcome) =>
+      outcome === undefined || outcome === 'changed'
+        ? [{ ...instance([ref])[0], type: key, action: status }]
+        : [],
+    signs: 1,
+  }),
   bodyOf: services.renews(service),
   replaceForeign: services.renews(service),
 } satisfies Rules<PersistentInstances>
 
 export const sentinel = {
-  beat: services.renews((heartbeat) => app(heartbeat.app)),
+  beat: services.renews((heartbeat) => app(heartbeat.app), {
+    audit: ([{ app: name, ip, port }], hasAppeared) =>
+      hasAppeared === false ? [] : [{ name, env: SENTINEL_ENV, id: `${ip}:${port}` }],
+    signs: 2,
+  }),
   remove: services.writes(app, {
     audit: ([name, { ip, port }], isRemoved) =>
       isRemoved === false ? [] : [{ name, env: SENTINEL_ENV, id: `${ip}:${port}` }],
