@@ -97,6 +97,6 @@ export type KvRetentionRule = Static<typeof KvRetentionRule>
 export const KvRetention = Type.Object({
   rules: Type.Array(KvRetentionRule),
   bytes: Type.Integer({ description: 'The size of all versions.' }),
-  maxBytes: Type.Integer({ description: 'Above this size, the oldest versions are deleted.' }),
+  maxBytes: Type.Integer({ description: 'Above it, the largest user loses its oldest versions.' }),
 })
 export type KvRetention = Static<typeof KvRetention>

@@ -147,6 +147,41 @@ test('a full history drops its oldest versions, and a full engine still deletes'
   expect(kv.get('first')).toBeUndefined()
 })
 
+test.each([
+  { how: 'to one key', hr: 'hr', pay: 'pay', key: 'pay/big' },
+  { how: 'to many keys', hr: 'hr', pay: 'pay', key: 'pay#/big' },
+  { how: 'beside versions without a principal', pay: 'pay', key: 'pay#/big' },
+  { how: 'without principals', key: 'pay/#' },
+])('the largest user of a full history pays first: $how', async ({ hr, pay, key }) => {
+  await using t = await setUpCatalog({ hasPrincipals: true })
+  const { kv, kvHistory, sentinelRules } = t.catalog
+  const flow = { app: 'hr', kind: 'flow' } as const
+  await kvHistory.keep('', 100)
+  for (const count of [1, 2, 3]) {
+    await kv.put('hr/leave', large(String(count)), { principal: hr })
+    await sentinelRules.put(flow, [{ resource: 'a', count }], { principal: hr })
+  }
+  for (let at = 10; at < 100; at += 1)
+    await kv.put(key.replace('#', String(at)), large(String(at)), { principal: pay })
+  await t.clock.advance(0)
+  expect(kvHistory.retention().bytes).toBeLessThanOrEqual(HISTORY_LIMITS.bytes)
+  expect(story(t.catalog, 'hr/leave')).toHaveLength(3)
+  expect(sentinelRules.history(flow)).toHaveLength(3)
+})
+
+test('the copies of values from before a rule count for the principal that replaces them', async () => {
+  await using t = await setUpCatalog()
+  const { kv, kvHistory } = t.catalog
+  const keys = Array.from({ length: 70 }, (_, at) => `pay${at}/big`)
+  for (const key of keys) await kv.put(key, large('a'))
+  await kvHistory.keep('', 100)
+  for (const text of '123') await kv.put('hr/leave', large(text))
+  for (const key of keys) await kv.put(key, bytes('b'), { principal: 'pay' })
+  await t.clock.advance(0)
+  expect(kvHistory.retention().bytes).toBeLessThanOrEqual(HISTORY_LIMITS.bytes)
+  expect(story(t.catalog, 'hr/leave')).toHaveLength(3)
+})
+
 test('versions keep their revisions in a backup and in a moved catalog', async () => {
   await using t = await setUpCatalog()
   await t.catalog.kvHistory.keep('', 5)

@@ -1,8 +1,11 @@
 import { RegistryError } from '@rollcall/protocol/errors'
+import type { Clock } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
+import { inSlices } from '../engine/slices.ts'
 import { HISTORY_LIMITS } from '../limits.ts'
 import type { HistoryTable } from './history-table.ts'
+import { Payers } from './payers.ts'
 import { inCommits } from './plan-versions.ts'
 import { changesOf, type StoredVersion } from './versions.ts'
 
@@ -40,7 +43,7 @@ export class Trimmer {
     this.#next = undefined
     try {
       await this.#core.isBehind(this.#revision)
-      const surplus = surplusOf(this.#core.tables.history, subjects)
+      const surplus = await surplusOf(this.#core.tables.history, subjects, this.#core.options.clock)
       for (const commit of inCommits(surplus.map((key): Operation => ({ kind: 'delete', key })))) {
         await this.#core.isBehind((await this.#core.commit(commit)).revision)
       }
@@ -51,8 +54,12 @@ export class Trimmer {
   }
 }
 
-/** Returns the keys of the surplus records of some subjects, and the oldest of a full history. */
-function surplusOf(table: HistoryTable, subjects: Iterable<string>): string[] {
+/** Returns the keys of the surplus records of some subjects, and those that a full history loses. */
+async function surplusOf(
+  table: HistoryTable,
+  subjects: Iterable<string>,
+  clock: Clock,
+): Promise<string[]> {
   const surplus = new Set<StoredVersion>()
   for (const subject of subjects) {
     const records = table.of(subject)
@@ -63,12 +70,14 @@ function surplusOf(table: HistoryTable, subjects: Iterable<string>): string[] {
   let { bytes } = table
   for (const { cost } of surplus) bytes -= cost
   if (bytes > HISTORY_LIMITS.bytes) {
-    const all = [...table.subjects()].flatMap((subject) => table.of(subject))
-    for (const record of all.sort((left, right) => left.written - right.written)) {
-      if (bytes <= HISTORY_LIMITS.bytes * TRIMMED_SHARE) break
-      if (!surplus.has(record)) bytes -= record.cost
-      surplus.add(record)
-    }
+    const payers = new Payers()
+    await inSlices(clock, table.subjects(), (subject) => {
+      payers.add(
+        subject,
+        table.of(subject).filter((record) => !surplus.has(record)),
+      )
+    })
+    for (const record of payers.beyond(HISTORY_LIMITS.bytes * TRIMMED_SHARE)) surplus.add(record)
   }
   return Array.from(surplus, ({ key }) => key)
 }
