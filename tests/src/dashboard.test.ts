@@ -492,7 +492,7 @@ test('a downloaded backup restores the catalog, and a wrong file changes nothing
     .setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer: Buffer.from('a\n') })
   await tab.getByRole('alert').waitFor()
   await tab.getByLabel('Backup file').setInputFiles(await download.path())
-  await sees(tab, 'This replaces the whole catalog')
+  await sees(tab, /This replaces the whole catalog.* would delete /)
   expect(await valueOf('flags/new-checkout')).toBe('off')
   await press(tab, 'Restore')
   await sees(tab, /Restored \d+ records/)

@@ -22,8 +22,13 @@ export interface RestoreOptions {
    * 0.3.0 reject it.
    */
   readonly ns?: string
-  /** Only check the file, without a change. */
+  /** Only checks the file, and reports in `deleted` what the restore would delete. */
   readonly dryRun?: boolean
+  /**
+   * Adds the backup's registrations of Consul's agent API even if the registry has some. The present
+   * ones stay in any case. Nodes before 0.4.0 reject it.
+   */
+  readonly consulServices?: boolean
   /** Aborts the call. A restore continues once the server has received the whole file. */
   readonly signal?: AbortSignal
 }
@@ -31,12 +36,16 @@ export interface RestoreOptions {
 export async function sendRestore(
   transport: HttpTransport,
   file: Pick<Call, 'upload' | 'bytes' | 'headers'>,
-  { ns, dryRun, signal }: RestoreOptions,
+  { ns, dryRun, consulServices, signal }: RestoreOptions,
 ): Promise<RestoreAnswer> {
   const upload = transport.upload({
     ...file,
     method: 'POST',
-    path: withQuery(PATH, { ns, dryRun: dryRun === true ? '1' : undefined }),
+    path: withQuery(PATH, {
+      ns,
+      dryRun: dryRun === true ? '1' : undefined,
+      consulServices: consulServices === true ? '1' : undefined,
+    }),
     headers: { 'content-type': BACKUP_TYPE, ...file.headers },
     timeoutMs: Number.POSITIVE_INFINITY,
     signal,

@@ -5,7 +5,8 @@
  * @module
  */
 
-import { Type, type Static } from 'typebox'
+import { Type, type Static, type TInteger } from 'typebox'
+import { DELETED_NOUNS, type DeletedKind } from './restore-text.ts'
 
 export const SubtreeChange = Type.Object({
   action: Type.Enum(['added', 'changed', 'removed', 'skipped']),
@@ -32,6 +33,25 @@ const SubtreeReport = Type.Object(
   { description: 'Only for the restore of a subtree.' },
 )
 
+const Deleted = Type.Object(
+  Object.fromEntries(Object.keys(DELETED_NOUNS).map((kind) => [kind, Type.Integer()])) as Record<
+    DeletedKind,
+    TInteger
+  >,
+  { description: 'What the restore would delete. Only for a dry run of the whole catalog.' },
+)
+
+const ConsulServices = Type.Object(
+  {
+    kept: Type.Integer({ description: 'Those of the registry, which stay as they are.' }),
+    restored: Type.Integer({ description: 'Those that only the backup has, and that are added.' }),
+    skipped: Type.Integer({
+      description: 'Those that only the backup has, and that are left out.',
+    }),
+  },
+  { description: "Registrations of Consul's agent API. Absent for a subtree." },
+)
+
 export const RestoreAnswer = Type.Object({
   generation: Type.Integer({ description: 'Generation of the current content.' }),
   revision: Type.Integer({
@@ -42,6 +62,8 @@ export const RestoreAnswer = Type.Object({
     description: 'Number of writes that arrived during the restore and were discarded.',
   }),
   tookMs: Type.Integer(),
+  deleted: Type.Optional(Deleted),
+  consulServices: Type.Optional(ConsulServices),
   subtree: Type.Optional(SubtreeReport),
 })
 export type RestoreAnswer = Static<typeof RestoreAnswer>

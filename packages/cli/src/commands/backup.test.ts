@@ -90,6 +90,7 @@ test('a dry run checks the backup and changes nothing', async () => {
   await s.put('later', '3')
   const done = await restore(s.registry, s.file, '--dry-run')
   expect(done.text).toContain('is complete, with 2 keys')
+  expect(done.out.at(-1)).toBe('The restore would delete 1 key.')
   expect(s.registry.t.catalog.catalog.kv.get('later')).toBeDefined()
 })
 

@@ -11,6 +11,7 @@ import type { RollcallClient } from '@rollcall/client'
 import {
   invalidArgument,
   RegistryError,
+  restoreEffects,
   type RestoreStatus,
   type SubtreeChange,
 } from '@rollcall/protocol'
@@ -27,6 +28,7 @@ import { present } from '../present.ts'
 interface Flags extends ClientFlags {
   readonly ns?: string
   readonly dryRun?: true
+  readonly consulServices?: true
 }
 
 /** How often the command polls the progress. */
@@ -45,7 +47,14 @@ export function addRestore(program: Command, context: CommandContext): void {
       '--ns <PATH>',
       'only this namespace and those below; removes what was added there since',
     )
-    .option('--dry-run', 'only check the file and the free space; with --ns, list the changes')
+    .option(
+      '--dry-run',
+      'only check the file and count what would be deleted; with --ns, list the changes',
+    )
+    .option(
+      '--consul-services',
+      "also add the backup's services of Consul's agent API to the present ones",
+    )
   withClientOptions(command).action(async (path: string, flags: Flags) => {
     if (flags.ns === '')
       throw invalidArgument('--ns is empty; give a path, or / for the whole tree.')
@@ -59,15 +68,15 @@ export function addRestore(program: Command, context: CommandContext): void {
       json || ns !== undefined ? undefined : printProgress(client, context, over.signal)
     try {
       const file = { open: () => createReadStream(path), bytes, gzip }
-      const { dryRun } = flags
+      const { dryRun, consulServices } = flags
       const { signal } = lifetime
-      const options = { ...present({ ns, dryRun }), signal }
+      const options = { ...present({ ns, dryRun, consulServices }), signal }
       const answer = await unlessInterrupted(signal, interrupted(flags), () =>
         client.backups.restore(file, options),
       )
       if (json) context.io.out(jsonLine(answer))
       else if (answer.subtree) printSubtree(answer.subtree, flags, context)
-      else context.io.out(dryRun === true ? checkedText(answer.count) : doneText(answer))
+      else printWhole(answer, flags, context)
     } finally {
       over.abort()
       await printing
@@ -76,6 +85,12 @@ export function addRestore(program: Command, context: CommandContext): void {
 }
 
 type Answer = Awaited<ReturnType<RollcallClient['backups']['restore']>>
+
+function printWhole(answer: Answer, { dryRun }: Flags, { io }: CommandContext): void {
+  io.out(dryRun ? checkedText(answer.count) : doneText(answer))
+  for (const line of restoreEffects(answer)) io.out(line)
+  if (answer.consulServices?.skipped) io.out('--consul-services adds those too.')
+}
 
 function printSubtree(
   { counts, changes }: NonNullable<Answer['subtree']>,

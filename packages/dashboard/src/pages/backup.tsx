@@ -4,6 +4,7 @@
  * @module
  */
 
+import { restoreEffects } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { useMay, writing } from '../live/identity.ts'
 import { status } from '../live/roll.ts'
@@ -25,6 +26,7 @@ const STEPS = {
 export function BackupPage(): ReactNode {
   const [doing, setDoing] = useState('')
   const [error, setError] = useState<Error>()
+  const [consulServices, setConsulServices] = useState(false)
   const mayRestore = useMay()(writing('operator', ''))
   const begin = (what: string, work: () => Promise<void>): void => {
     if (doing) return
@@ -38,12 +40,12 @@ export function BackupPage(): ReactNode {
     const file = input.files?.[0]
     // The same file may be chosen again.
     input.value = ''
-    if (file) begin(STEPS.verifying, () => askToRestore(file))
+    if (file) begin(STEPS.verifying, () => askToRestore(file, consulServices))
   }
   return (
     <Page
       title="Backup"
-      lead="A backup contains the catalog at one revision. It contains no instances, since their clients register them again."
+      lead="A backup contains the catalog at one revision. Of the instances it contains only the persistent ones, since clients register the others again."
       error={error}
       aside={
         <Card title="On the command line">
@@ -67,6 +69,14 @@ export function BackupPage(): ReactNode {
         <>
           <h2>Restore</h2>
           <p>The node checks the file first. Nothing changes before you confirm.</p>
+          <label className="box">
+            <input
+              type="checkbox"
+              checked={consulServices}
+              onChange={({ target }) => setConsulServices(target.checked)}
+            />
+            <span>Also add the backup's services of Consul's agent API to the present ones</span>
+          </label>
           <label>
             Backup file
             <input type="file" onChange={({ target }) => choose(target)} />
@@ -89,14 +99,16 @@ async function download(onBytes: (bytes: number) => void): Promise<void> {
   outcome.set(`Downloaded ${count(records, 'record')} (${size(file.size)}).`)
 }
 
-async function askToRestore(file: File): Promise<void> {
-  const checked = await api().backups.restore(file, { dryRun: true })
+async function askToRestore(file: File, consulServices: boolean): Promise<void> {
+  const checked = await api().backups.restore(file, { dryRun: true, consulServices })
   ask({
     label: 'Restore',
-    effect: `This replaces the whole catalog, with ${count(status.value?.keys ?? 0, 'key')} and all namespaces, by ${count(checked.count, 'record')} from ${quoted(file.name)}. All leaders, locks and workers begin again. Only another backup can undo it.`,
+    effect: `This replaces the whole catalog, with ${count(status.value?.keys ?? 0, 'key')} and all namespaces, by ${count(checked.count, 'record')} from ${quoted(file.name)}. ${restoreEffects(checked).join(' ')} All leaders, locks and workers begin again. Only another backup can undo it.`,
     progress: <Progress />,
     async run() {
-      const { count: records, replacedWrites } = await api().backups.restore(file)
+      const { count: records, replacedWrites } = await api().backups.restore(file, {
+        consulServices,
+      })
       return `Restored ${count(records, 'record')}, and discarded ${count(replacedWrites, 'write')} that arrived meanwhile.`
     },
   })

@@ -206,6 +206,11 @@ export interface Restorable {
   readonly revision: number
   readonly leases: readonly Lease[]
   pages(): AsyncIterable<readonly Pick<KeyValue, 'key' | 'value' | 'lease'>[]>
+  /**
+   * The keys below one prefix, which `pages` then omits. The engine reads them last, and afterwards
+   * does only work that depends on their size. So they can be copied from the content that is replaced.
+   */
+  readonly last?: { readonly prefix: string; readonly pages: Restorable['pages'] }
 }
 
 export interface EngineMember {

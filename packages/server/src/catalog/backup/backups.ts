@@ -3,6 +3,8 @@ import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Replaced } from '../engine.ts'
 import { BACKUPS_AT_ONCE, RESTORE_WAIT_MS } from '../limits.ts'
 import { restoreInProgress, unavailable } from '../refusals.ts'
+import type { Deletions } from './deletions.ts'
+import type { ConsulServices } from './restored-definitions.ts'
 import { runRestore, type Step, type RestoreState } from './restore-run.ts'
 import { Spool } from './spool.ts'
 import { writeBackup } from './write-backup.ts'
@@ -18,6 +20,8 @@ export interface BackupFile extends AsyncDisposable {
 export interface RestoreOptions {
   /** Checks the file and changes nothing. */
   readonly isDryRun?: boolean | undefined
+  /** Adds the registrations of Consul's agent API in the backup even if the registry has some. */
+  readonly withConsulServices?: boolean | undefined
   /** The size of the upload, if known. Only the progress depends on it. */
   readonly bytes?: number | undefined
 }
@@ -29,6 +33,10 @@ export interface RestoreAnswer extends Written {
   /** Revisions committed while the new content was being written; the restore replaced them. */
   readonly replacedWrites: number
   readonly tookMs: number
+  /** Absent for a subtree. */
+  readonly consulServices?: ConsulServices
+  /** What the restore would delete. Only for a dry run of the whole catalog. */
+  readonly deleted?: Deletions
 }
 
 export interface RestoreStatus {
@@ -86,7 +94,8 @@ export class Backups {
   }
 
   /**
-   * Replaces all content with that of a backup, atomically. The upload is stored on the disk first;
+   * Replaces all content with that of a backup, atomically, but keeps the registrations of Consul's
+   * agent API. The upload is stored on the disk first;
    * from then on the restore continues even if the client disconnects. Resolves when the view of
    * this node has the new content, or after a minute.
    *
@@ -142,26 +151,27 @@ export class Backups {
 
   async #restore(
     upload: AsyncIterable<Uint8Array>,
-    { isDryRun = false, bytes }: RestoreOptions,
+    { isDryRun = false, withConsulServices = false, bytes }: RestoreOptions,
   ): Promise<RestoreAnswer> {
     const { engine, clock, spoolFolder } = this.#core.options
     const startedMs = clock.monotonicMs()
     const tookMs = () => Math.round(clock.monotonicMs() - startedMs)
-    const { count, replaced } = await runRestore(upload, {
+    const { replaced, ...counts } = await runRestore(upload, {
       engine,
       clock,
       folder: spoolFolder,
       isDryRun,
+      withConsulServices,
       bytes,
       signal: this.#stopping.signal,
       onStep: (step) => {
         this.#step = step
       },
     })
-    if (!replaced) return { ...this.#unchanged(), count, replacedWrites: 0, tookMs: tookMs() }
+    if (!replaced) return { ...this.#unchanged(), ...counts, replacedWrites: 0, tookMs: tookMs() }
     const isBehind = await this.#shown(replaced)
     const { revision, generation, lostRevisions: replacedWrites } = replaced
-    return { revision, generation, isBehind, count, replacedWrites, tookMs: tookMs() }
+    return { revision, generation, isBehind, ...counts, replacedWrites, tookMs: tookMs() }
   }
 
   #unchanged() {

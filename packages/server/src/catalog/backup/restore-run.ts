@@ -7,11 +7,18 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { Clock } from '@rollcall/runtime'
-import type { Engine, Replaced, Restorable } from '../engine.ts'
+import { invariant, type Clock } from '@rollcall/runtime'
+import { holdDefinitions, type RestoreHold } from '../definitions/restore-hold.ts'
+import type { Engine, Replaced } from '../engine.ts'
 import { Slices } from '../engine/slices.ts'
 import { BackupReader, type BackupSummary } from './backup-reader.ts'
-import type { BackupEntry } from './parse-line.ts'
+import { countDeletions, type Deletions } from './deletions.ts'
+import type { Restored } from '../engine/restore-check.ts'
+import {
+  DEFINITIONS_PREFIX,
+  restoredDefinitions,
+  type ConsulServices,
+} from './restored-definitions.ts'
 import { Spool } from './spool.ts'
 
 /**
@@ -32,10 +39,12 @@ export interface Step {
 }
 
 export interface RestoreRunOptions {
-  readonly engine: Pick<Engine, 'checkSpace' | 'restore'>
+  readonly engine: Engine
   readonly clock: Clock
   readonly folder: string
   readonly isDryRun: boolean
+  /** See `DefinitionChoice`. */
+  readonly withConsulServices: boolean
   /** The size of the upload, if known. */
   readonly bytes: number | undefined
   /** Cancels the restore, unless the new content is valid already. */
@@ -47,21 +56,77 @@ export interface RestoreRunAnswer {
   readonly count: number
   /** Undefined for a dry run. */
   readonly replaced: Replaced | undefined
+  readonly consulServices: ConsulServices
+  /** Only for a dry run. */
+  readonly deleted?: Deletions
 }
 
 export async function runRestore(
   upload: AsyncIterable<Uint8Array>,
   options: RestoreRunOptions,
 ): Promise<RestoreRunAnswer> {
-  const { engine, folder, isDryRun, signal, onStep } = options
+  const { engine, folder, isDryRun, onStep } = options
   await using spool = await Spool.open(folder)
   const summary = await receive(upload, spool, options)
   const count = summary.size.entries
   await engine.checkSpace(summary.size)
-  if (isDryRun) return { count, replaced: undefined }
+  if (isDryRun) return { count, replaced: undefined, ...(await preview(spool, options)) }
   onStep({ state: 'writing', progress: 0 })
-  const replaced = await engine.restore(sourceOf(spool, summary, options), signal)
-  return { count, replaced }
+  return { count, ...(await replace(spool, summary, options)) }
+}
+
+async function preview(
+  spool: Spool,
+  options: RestoreRunOptions,
+): Promise<Required<Pick<RestoreRunAnswer, 'consulServices' | 'deleted'>>> {
+  const { engine, clock, signal } = options
+  const saved: Restored[] = []
+  await using snapshot = await engine.snapshot()
+  const pages = untilStopped(pagesOf(spool, { clock, saved, onProgress: () => {} }), signal)
+  const others = await countDeletions(snapshot, pages, clock)
+  const { consulServices, deleted: persistentInstances } = await restoredDefinitions(saved, options)
+  return { consulServices, deleted: { ...others, persistentInstances } }
+}
+
+/** Writes the definitions last, while a hold keeps all nodes from changing them. */
+async function replace(
+  spool: Spool,
+  { header: { revision }, leases }: BackupSummary,
+  options: RestoreRunOptions,
+): Promise<Pick<RestoreRunAnswer, 'replaced' | 'consulServices'>> {
+  const { engine, clock, signal, onStep } = options
+  const begunAt = await engine.revision()
+  const saved: Restored[] = []
+  const keptRevisions = new Set<number>()
+  let hold: RestoreHold | undefined
+  let consulServices: ConsulServices | undefined
+  async function* definitions(): AsyncGenerator<readonly Restored[], void, undefined> {
+    onStep({ state: 'flipping', progress: undefined })
+    hold = await holdDefinitions(engine, clock)
+    const chosen = await restoredDefinitions(saved, options)
+    consulServices = chosen.consulServices
+    for (const { modRevision } of chosen.kept)
+      if (modRevision > begunAt) keptRevisions.add(modRevision)
+    const page = new Page()
+    for (const entry of chosen.entries) if (page.fill(entry)) yield page.take()
+    yield page.take()
+    await hold.confirm()
+  }
+  const onProgress = (progress: number): void => {
+    onStep({ state: 'writing', progress })
+  }
+  try {
+    const pages = (): AsyncIterable<readonly Restored[]> =>
+      pagesOf(spool, { clock, saved, onProgress })
+    const last = { prefix: DEFINITIONS_PREFIX, pages: definitions }
+    const replaced = await engine.restore({ revision, leases, pages, last }, signal)
+    invariant(consulServices !== undefined, 'an engine reads the last part of a source')
+    // The engine also counts the commit of the hold.
+    const lostRevisions = Math.max(0, replaced.lostRevisions - keptRevisions.size - 1)
+    return { replaced: { ...replaced, lostRevisions }, consulServices }
+  } finally {
+    await hold?.[Symbol.asyncDispose]()
+  }
 }
 
 /**
@@ -91,10 +156,10 @@ async function receive(
 }
 
 /** Ends with the upload, or immediately when `signal` aborts, even if the client sends nothing. */
-export async function* untilStopped(
-  upload: AsyncIterable<Uint8Array>,
+export async function* untilStopped<Chunk>(
+  upload: AsyncIterable<Chunk>,
   signal: AbortSignal,
-): AsyncGenerator<Uint8Array, void, undefined> {
+): AsyncGenerator<Chunk, void, undefined> {
   const chunks = upload[Symbol.asyncIterator]()
   try {
     for (;;) {
@@ -122,49 +187,48 @@ function unlessStopped<T>(next: Promise<T>, signal: AbortSignal): Promise<T> {
   })
 }
 
-function sourceOf(
+interface Reading {
+  readonly clock: Clock
+  /** Receives the definitions of persistent instances, which the pages omit. */
+  readonly saved: Restored[]
+  readonly onProgress: (progress: number) => void
+}
+
+async function* pagesOf(
   spool: Spool,
-  { header, leases }: BackupSummary,
-  { clock, onStep }: RestoreRunOptions,
-): Restorable {
-  return {
-    revision: header.revision,
-    leases,
-    async *pages() {
-      const reader = new BackupReader()
-      const slices = new Slices(clock)
-      let readBytes = 0
-      let page = new Page()
-      for await (const chunk of spool.read()) {
-        for (const entry of reader.take(chunk)) {
-          page.add(entry)
-          if (slices.isOver()) await slices.pause()
-          if (!page.isFull) continue
-          yield page.entries
-          page = new Page()
-        }
-        readBytes += chunk.length
-        onStep({ state: 'writing', progress: share(readBytes, spool.bytes) })
-      }
-      // Detects a disk that returns other bytes than were written.
-      reader.finish()
-      yield page.entries
-      onStep({ state: 'flipping', progress: undefined })
-    },
+  { clock, saved, onProgress }: Reading,
+): AsyncGenerator<readonly Restored[], void, undefined> {
+  const reader = new BackupReader()
+  const slices = new Slices(clock)
+  const page = new Page()
+  let readBytes = 0
+  for await (const chunk of spool.read()) {
+    for (const entry of reader.take(chunk)) {
+      if (entry.key.startsWith(DEFINITIONS_PREFIX)) saved.push(entry)
+      else if (page.fill(entry)) yield page.take()
+      if (slices.isOver()) await slices.pause()
+    }
+    readBytes += chunk.length
+    onProgress(share(readBytes, spool.bytes))
   }
+  // Detects a disk that returns other bytes than were written.
+  reader.finish()
+  yield page.take()
 }
 
 class Page {
-  readonly entries: BackupEntry[] = []
+  readonly #entries: Restored[] = []
   #bytes = 0
 
-  get isFull(): boolean {
-    return this.entries.length >= PAGE.entries || this.#bytes >= PAGE.bytes
+  /** Adds an entry, and returns whether the page is full. */
+  fill(entry: Restored): boolean {
+    this.#bytes += entry.key.length + entry.value.length
+    return this.#entries.push(entry) >= PAGE.entries || this.#bytes >= PAGE.bytes
   }
 
-  add(entry: BackupEntry): void {
-    this.entries.push(entry)
-    this.#bytes += entry.key.length + entry.value.length
+  take(): readonly Restored[] {
+    this.#bytes = 0
+    return this.#entries.splice(0)
   }
 }
 

@@ -3,9 +3,10 @@ import { limitExceeded } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
 import { definitionKey, editsKey, FAMILY, type DefinedPlace } from '../key-schema.ts'
-import { commitOrLose, Lost, untilWon } from '../lost-races.ts'
+import { Lost, untilWon } from '../lost-races.ts'
 import { encode, lastingEdits, type Definition, type Edits } from './definition-record.ts'
 import type { DefinitionTable, StoredDefinition } from './definition-table.ts'
+import { commitUnlessHeld } from './restore-hold.ts'
 
 export interface Defined {
   readonly outcome: 'created' | 'changed' | 'same'
@@ -84,20 +85,21 @@ export class Definitions {
   }
 
   /** Has no effect if the definition has changed since. */
-  async replace(before: StoredDefinition, definition: Definition): Promise<void> {
-    await this.#write(before.place, definition, before)
+  async replace({ place, revision }: StoredDefinition, definition: Definition): Promise<void> {
+    await this.#whileAt(place, revision, () => this.#puts(place, definition, this.get(place)))
   }
 
   /** Has no effect if the definition has changed since. */
   async edit({ place, revision }: StoredDefinition, edits: Edits): Promise<void> {
-    await this.#commit([isAt(place, revision)], [editsWrite(place, edits)])
+    await this.#whileAt(place, revision, () => [editsWrite(place, edits)])
   }
 
   /** With `ifRevision`, it has no effect on a definition that has changed since. */
   async remove(place: DefinedPlace, ifRevision?: number): Promise<void> {
-    const compares = ifRevision === undefined ? [] : [isAt(place, ifRevision)]
     const removal: Operation = { kind: 'delete', key: definitionKey(place) }
-    await this.#commit(compares, [removal, editsWrite(place, NO_EDITS)])
+    const then = [removal, editsWrite(place, NO_EDITS)]
+    if (ifRevision !== undefined) await this.#whileAt(place, ifRevision, () => then)
+    else await untilWon(this.#core, place.id, () => this.#commit([], then))
   }
 
   get #table(): DefinitionTable | undefined {
@@ -121,25 +123,51 @@ export class Definitions {
     definition: Definition,
     before: StoredDefinition | undefined,
   ): Promise<Defined | Lost> {
-    const edits = this.editsOf(place)
-    const lasting = before ? lastingEdits(edits, before.definition, definition) : NO_EDITS
-    const revision = await commitOrLose(this.#core, {
-      compares: [isAt(place, before?.revision ?? 0)],
-      then: [
-        { kind: 'put', key: definitionKey(place), value: encode(definition) },
-        ...(isDeepStrictEqual(edits, lasting) ? [] : [editsWrite(place, lasting)]),
-      ],
-    })
+    const compares = [isAt(place, before?.revision ?? 0)]
+    const revision = await this.#commit(compares, this.#puts(place, definition, before))
     if (revision instanceof Lost) return revision
-    await this.#core.isBehind(revision)
     const createRevision = before?.createRevision ?? revision
     const stored = { place, definition, createRevision, revision }
     return { outcome: before ? 'changed' : 'created', stored }
   }
 
-  async #commit(compares: readonly Compare[], then: readonly Operation[]): Promise<void> {
-    const { revision } = await this.#core.commit({ compares, then })
-    await this.#core.isBehind(revision)
+  #puts(
+    place: DefinedPlace,
+    definition: Definition,
+    before: StoredDefinition | undefined,
+  ): Operation[] {
+    const edits = this.editsOf(place)
+    const lasting = before ? lastingEdits(edits, before.definition, definition) : NO_EDITS
+    return [
+      { kind: 'put', key: definitionKey(place), value: encode(definition) },
+      ...(isDeepStrictEqual(edits, lasting) ? [] : [editsWrite(place, lasting)]),
+    ]
+  }
+
+  /**
+   * Commits unless the definition has changed since a revision. A restore that overtakes the commit
+   * and keeps the definition gives it a new revision, which does not count as a change.
+   */
+  async #whileAt(place: DefinedPlace, since: number, then: () => Operation[]): Promise<void> {
+    const [table, before] = [this.#table, this.get(place)]
+    let revision = since
+    await untilWon(this.#core, place.id, async (): Promise<number | Lost | undefined> => {
+      const result = await this.#commit([isAt(place, revision)], then())
+      if (!(result instanceof Lost)) return result
+      const now = this.get(place)
+      const isKept =
+        this.#table !== table &&
+        before?.revision === revision &&
+        isDeepStrictEqual(now?.definition, before.definition)
+      if (now && isKept) revision = now.revision
+      return now?.revision === revision ? result : undefined
+    })
+  }
+
+  async #commit(compares: readonly Compare[], then: readonly Operation[]): Promise<number | Lost> {
+    const revision = await commitUnlessHeld(this.#core, { compares, then })
+    if (!(revision instanceof Lost)) await this.#core.isBehind(revision)
+    return revision
   }
 }
 

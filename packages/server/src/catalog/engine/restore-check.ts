@@ -38,6 +38,14 @@ export class RestoreCheck {
     }
   }
 
+  /** The parts of the source. Read each completely, since the order of keys starts again with the next. */
+  *parts(): Generator<NonNullable<Restorable['last']>, void, undefined> {
+    const source = this.#source
+    yield { prefix: '', pages: () => source.pages() }
+    this.#last = undefined
+    if (source.last) yield source.last
+  }
+
   entry({ key, value, lease }: { key: string; value: Uint8Array; lease: number }): void {
     const bytes = checkKey(key) + value.byteLength
     if (bytes > COMMIT_LIMITS.bytes) {

@@ -78,7 +78,7 @@ export async function restoreInto(options: RestoreOptions): Promise<Restored> {
 class Restore {
   readonly #options: RestoreOptions
   readonly #check: RestoreCheck
-  readonly #digest = new ContentDigest()
+  #digest = new ContentDigest()
   #puts: RequestOp[] = []
   #bytes = 0
 
@@ -90,15 +90,18 @@ class Restore {
   async run(): Promise<Restored> {
     const begunAt = await this.#revision()
     await this.#grantLeases()
-    for await (const page of this.#options.source.pages()) {
-      for (const entry of page) {
-        this.#checkGoing()
-        this.#check.entry(entry)
-        await this.#add(entry)
+    for (const part of this.#check.parts()) {
+      this.#digest = new ContentDigest()
+      for await (const page of part.pages()) {
+        for (const entry of page) {
+          this.#checkGoing()
+          this.#check.entry(entry)
+          await this.#add(entry)
+        }
       }
+      await this.#flush()
+      await this.#readBack(part.prefix)
     }
-    await this.#flush()
-    await this.#readBack()
     this.#checkGoing()
     return { begunAt, generation: await this.#switch(begunAt) }
   }
@@ -166,12 +169,12 @@ class Restore {
     if (!succeeded) throw lockLost()
   }
 
-  /** Compares the written content with the source. */
-  async #readBack(): Promise<void> {
+  /** Compares the content below a prefix with the part of the source that was just written. */
+  async #readBack(prefix: string): Promise<void> {
     const { number, session, reader } = this.#options
     const there = new ContentDigest()
     const revision = await this.#revision()
-    for await (const chunk of reader.chunks(session.keyspace.below(number, ''), { revision })) {
+    for await (const chunk of reader.chunks(session.keyspace.below(number, prefix), { revision })) {
       this.#checkGoing()
       for (const { key, value } of chunk) there.add(key, value)
     }

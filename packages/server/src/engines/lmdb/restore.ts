@@ -49,14 +49,16 @@ export async function restoreInto(options: RestoreOptions): Promise<Replaced> {
     const key = leaseKey(generation, id)
     await slices.add([{ table: store.leases, key, value: numberKey(ttlMs) }])
   }
-  for await (const page of source.pages()) {
-    for (const entry of page) {
-      if (signal.aborted) throw cancelled()
-      check.entry(entry)
-      await slices.add(writesOf(store, generation, entry))
+  for (const part of check.parts()) {
+    for await (const page of part.pages()) {
+      for (const entry of page) {
+        if (signal.aborted) throw cancelled()
+        check.entry(entry)
+        await slices.add(writesOf(store, generation, entry))
+      }
     }
+    await slices.flush()
   }
-  await slices.flush()
   if (signal.aborted) throw cancelled()
   return await committer.alone(async () => {
     const lostRevisions = committer.state.revision - begunAt

@@ -21,12 +21,14 @@ export async function readRestorable(
 ): Promise<ReadSource> {
   const check = new RestoreCheck(source)
   const entries: Restored[] = []
-  for await (const page of source.pages()) {
-    if (signal.aborted) throw cancelled()
-    await inSlices(clock, page, ({ key, value, lease }) => {
-      check.entry({ key, value, lease })
-      entries.push({ key, value, lease })
-    })
+  for (const part of check.parts()) {
+    for await (const page of part.pages()) {
+      if (signal.aborted) throw cancelled()
+      await inSlices(clock, page, ({ key, value, lease }) => {
+        check.entry({ key, value, lease })
+        entries.push({ key, value, lease })
+      })
+    }
   }
   if (signal.aborted) throw cancelled()
   return { check, entries }

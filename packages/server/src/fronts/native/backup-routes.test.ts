@@ -87,6 +87,7 @@ test.each<[string, (file: Buffer) => [Buffer, Record<string, string>]]>([
     revision: Number(answer.headers['x-rollcall-revision']),
     count: 2,
     replacedWrites: 0,
+    consulServices: { kept: 0, restored: 0, skipped: 0 },
     tookMs: expect.any(Number),
   })
   expect((await t.api('GET /kv/a')).text).toBe('1')

@@ -5,7 +5,13 @@
  */
 
 import type { Readable } from 'node:stream'
-import { BACKUP_TYPE, Problem, RestoreAnswer, RestoreStatus } from '@rollcall/protocol'
+import {
+  BACKUP_TYPE,
+  invalidArgument,
+  Problem,
+  RestoreAnswer,
+  RestoreStatus,
+} from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
@@ -19,6 +25,11 @@ const RestoreQuery = Type.Object(
     ns: Type.Optional(Type.String({ description: 'Restore only this namespace and those below.' })),
     dryRun: Type.Optional(
       Type.Enum(['0', '1'], { description: '1: check the backup without restoring it.' }),
+    ),
+    consulServices: Type.Optional(
+      Type.Enum(['0', '1'], {
+        description: "1: add the backup's registrations of Consul's agent API to the present ones.",
+      }),
     ),
   },
   closed,
@@ -78,11 +89,22 @@ export const backupRoutes: FastifyPluginAsync<BackupRoutesOptions> = async (app,
     '/restore',
     { schema: SCHEMAS.restore, bodyLimit: options.limits.restoreBodyMaxBytes },
     async (request, reply): Promise<RestoreAnswer> => {
-      const isDryRun = request.query.dryRun === '1'
-      const answer = await restoreFrom(options, request, { reply, isDryRun, ns: request.query.ns })
-      const { generation, revision, count, replacedWrites, tookMs, subtree } = answer
+      const { ns, dryRun, consulServices } = request.query
+      const [isDryRun, withConsulServices] = [dryRun === '1', consulServices === '1']
+      if (withConsulServices && ns !== undefined) {
+        const message =
+          'A subtree has no services of Consul. Omit them, or restore the whole catalog.'
+        throw invalidArgument(message, { field: 'consulServices' })
+      }
+      const answer = await restoreFrom(options, request, {
+        reply,
+        isDryRun,
+        withConsulServices,
+        ns,
+      })
       tellWritten(reply, answer)
-      return { generation, revision, count, replacedWrites, tookMs, ...(subtree && { subtree }) }
+      const { isBehind: _isBehind, ...body } = answer
+      return body
     },
   )
 

@@ -72,6 +72,7 @@ export async function sendBackup(
 export interface RestoreFromOptions {
   readonly reply: FastifyReply
   readonly isDryRun?: boolean
+  readonly withConsulServices?: boolean
   /** Restores only this subtree. */
   readonly ns?: string | undefined
 }
@@ -85,15 +86,16 @@ type Restored = RestoreAnswer & Partial<SubtreeAnswer>
 export async function restoreFrom(
   options: BackupExchangeOptions,
   request: FastifyRequest,
-  { reply, isDryRun = false, ns }: RestoreFromOptions,
+  restore: RestoreFromOptions,
 ): Promise<Restored> {
   const { log } = options
+  const { isDryRun = false, ns } = restore
   // The address is unknown once the client has disconnected, and the restore may outlast it.
   const fields = { ...requesterOf(request.raw), isDryRun, ...(ns !== undefined && { ns }) }
   try {
-    const answer = await restored(options, request, { reply, isDryRun, ns })
-    const { revision, generation, count: keys, replacedWrites } = answer
-    const content = { revision, generation, keys, replacedWrites }
+    const answer = await restored(options, request, restore)
+    const { revision, generation, count: keys, replacedWrites, consulServices } = answer
+    const content = { revision, generation, keys, replacedWrites, consulServices }
     log.info({ ...fields, ...content }, isDryRun ? 'checked a backup' : 'restored a backup')
     return answer
   } catch (error) {
@@ -106,7 +108,7 @@ export async function restoreFrom(
 async function restored(
   { limits }: BackupExchangeOptions,
   request: FastifyRequest,
-  { reply, isDryRun, ns }: RestoreFromOptions,
+  { reply, isDryRun, withConsulServices, ns }: RestoreFromOptions,
 ): Promise<Restored> {
   waitOnPurpose(reply.raw)
   const upload = backupUpload(request, {
@@ -121,6 +123,7 @@ async function restored(
     if (ns !== undefined) return await catalog.subtrees.restore(upload.chunks, { ns, isDryRun })
     return await catalog.backups.restore(upload.chunks, {
       isDryRun,
+      withConsulServices,
       bytes: upload.bytes,
     })
   } finally {

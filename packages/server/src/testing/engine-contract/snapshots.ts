@@ -45,6 +45,27 @@ export function snapshotContract(kind: EngineKind): void {
     expect(await contentOf(engine, 'new')).toEqual({ new: 'after' })
   })
 
+  test('a restore reads the last part of a source after all others, and takes commits until then', async () => {
+    const { engine } = await live(kind)
+    const entry = (key: string, value = 'saved') => ({ key, value: bytes(value), lease: 0 })
+    async function* pages() {
+      yield [entry('a/1'), entry('z/1')]
+      await doAll(engine, put('p/1', 'late'))
+    }
+    async function* copied() {
+      await doAll(engine, put('p/2', 'later'))
+      yield (await engine.range({ prefix: 'p/', limit: 10 })).entries
+    }
+    const last = { prefix: 'p/', pages: copied }
+    await engine.restore({ revision: 1, leases: [], pages, last }, never)
+    expect(await contentOf(engine)).toEqual({
+      'a/1': 'saved',
+      'p/1': 'late',
+      'p/2': 'later',
+      'z/1': 'saved',
+    })
+  })
+
   test('pages with large values are small', async () => {
     const { engine } = await live(kind)
     for (let at = 0; at < 5; at += 1) {

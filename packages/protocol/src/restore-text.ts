@@ -1,0 +1,45 @@
+/**
+ * Describes the answer of a restore, with the same words in the command and the dashboard.
+ *
+ * @module
+ */
+
+import type { RestoreAnswer } from './backup.ts'
+
+/** The singular of each kind that the preview of a restore counts. */
+export const DELETED_NOUNS = {
+  keys: 'key',
+  versions: 'version',
+  leases: 'lease',
+  sessions: 'session',
+  candidates: 'lock or leader candidate',
+  namespaces: 'namespace',
+  resources: 'resource',
+  templates: 'template',
+  types: 'type description',
+  persistentInstances: 'persistent instance',
+  sentinelRules: 'Sentinel rule',
+  sentinelMachines: 'Sentinel machine',
+  groups: 'worker group',
+  workers: 'worker',
+  checkpoints: 'checkpoint',
+} as const
+export type DeletedKind = keyof typeof DELETED_NOUNS
+
+/** Returns sentences about deletions and Consul's services. Nodes before 0.4.0 report neither. */
+export function restoreEffects({ deleted, consulServices }: RestoreAnswer): string[] {
+  const { kept = 0, restored = 0, skipped = 0 } = consulServices ?? {}
+  const services = `Services of Consul's agent API: ${kept} kept as they are, ${restored} from the backup added, ${skipped} from the backup left out.`
+  return [
+    ...(deleted ? [`The restore would delete ${deletedText(deleted)}.`] : []),
+    ...(kept + restored + skipped > 0 ? [services] : []),
+  ]
+}
+
+function deletedText(deleted: Readonly<Record<DeletedKind, number>>): string {
+  const parts = Object.entries(DELETED_NOUNS).flatMap(([kind, noun]) => {
+    const count = deleted[kind as DeletedKind]
+    return count > 0 ? [`${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`] : []
+  })
+  return parts.length > 0 ? parts.join(', ') : 'nothing'
+}

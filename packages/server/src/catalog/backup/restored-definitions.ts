@@ -1,0 +1,133 @@
+/**
+ * Chooses the definitions of persistent instances for the restored content. Registrations of Consul's
+ * agent API describe what runs now, so the present ones stay. All others come from the backup.
+ *
+ * @module
+ */
+
+import type { Clock } from '@rollcall/runtime'
+import { agentRegistrationOf } from '../definitions/agent-registration.ts'
+import { decode, type Definition } from '../definitions/definition-record.ts'
+import type { Engine, KeyValue } from '../engine.ts'
+import { inSlices } from '../engine/slices.ts'
+import { compareKeys } from '../key-order.ts'
+import { definitionKey, FAMILY, parseDefinitionKey } from '../key-schema.ts'
+import type { Restored } from '../engine/restore-check.ts'
+
+export const DEFINITIONS_PREFIX: string = `${FAMILY.definition}/`
+const PAGE_ENTRIES = 1_000
+
+/** The numbers of registrations of Consul's agent API. */
+export interface ConsulServices {
+  /** Those of the registry, which all stay. */
+  readonly kept: number
+  /** Those that only the backup has, and that the restore brings or leaves out. */
+  readonly restored: number
+  readonly skipped: number
+}
+
+export interface RestoredDefinitions {
+  /** Sorted. */
+  readonly entries: Iterable<Restored>
+  /** The entries that come from the present content. */
+  readonly kept: readonly KeyValue[]
+  readonly consulServices: ConsulServices
+  /** Present definitions that the new content lacks. */
+  readonly deleted: number
+}
+
+export interface DefinitionChoice {
+  readonly engine: Pick<Engine, 'range'>
+  readonly clock: Clock
+  /** Adds the registrations of the backup even if the registry has some. */
+  readonly withConsulServices: boolean
+}
+
+/** `saved`: the entries of the backup below `DEFINITIONS_PREFIX`. */
+export async function restoredDefinitions(
+  saved: readonly Restored[],
+  { engine, clock, withConsulServices }: DefinitionChoice,
+): Promise<RestoredDefinitions> {
+  const present = await classify(await presentEntries(engine), clock)
+  const backup = await classify(saved, clock)
+  const running = new Set<string>()
+  const keptKeys = new Set<string>()
+  const kept: KeyValue[] = []
+  await inSlices(clock, present, ({ entry, owner, registration }) => {
+    if (registration === undefined) return
+    running.add(registration)
+    keptKeys.add(owner)
+    kept.push(entry)
+  })
+  const isWanted = withConsulServices || kept.length === 0
+  const consulServices = { kept: keptKeys.size, restored: 0, skipped: 0 }
+  const brought: Restored[] = []
+  const broughtKeys = new Set<string>()
+  await inSlices(clock, backup, ({ entry, owner, registration }) => {
+    if (keptKeys.has(owner) || (registration !== undefined && running.has(registration))) return
+    if (registration !== undefined && entry.key === owner) {
+      consulServices[isWanted ? 'restored' : 'skipped'] += 1
+    }
+    if (registration !== undefined && !isWanted) return
+    brought.push(entry)
+    broughtKeys.add(owner)
+  })
+  let deleted = 0
+  await inSlices(clock, present, ({ entry: { key }, owner }) => {
+    if (key === owner && !keptKeys.has(key) && !broughtKeys.has(key)) deleted += 1
+  })
+  return { entries: inOrder(kept, brought), kept, consulServices, deleted }
+}
+
+/** A definition, or its edits. */
+interface Classified<Entry> {
+  readonly entry: Entry
+  /** The key of the definition. */
+  readonly owner: string
+  /** Undefined unless the definition came through Consul's agent API. */
+  readonly registration: string | undefined
+}
+
+/** Expects sorted entries, in which a definition precedes its edits. */
+async function classify<Entry extends Restored>(
+  entries: readonly Entry[],
+  clock: Clock,
+): Promise<Classified<Entry>[]> {
+  const registrations = new Map<string, string>()
+  const classified: Classified<Entry>[] = []
+  await inSlices(clock, entries, (entry) => {
+    const parsed = parseDefinitionKey(entry.key)
+    if (!parsed) return
+    const owner = definitionKey(parsed.place)
+    const id = entry.key === owner && agentRegistrationOf(decode(entry.value) as Definition)
+    if (id) registrations.set(owner, `${parsed.place.env} ${id}`)
+    classified.push({ entry, owner, registration: registrations.get(owner) })
+  })
+  return classified
+}
+
+async function presentEntries(engine: Pick<Engine, 'range'>): Promise<KeyValue[]> {
+  const entries: KeyValue[] = []
+  for (;;) {
+    const after = entries.at(-1)?.key
+    const query = { prefix: DEFINITIONS_PREFIX, limit: PAGE_ENTRIES }
+    const page = await engine.range(after === undefined ? query : { ...query, after })
+    entries.push(...page.entries)
+    if (!page.more) return entries
+  }
+}
+
+function* inOrder(
+  left: readonly Restored[],
+  right: readonly Restored[],
+): Generator<Restored, void, undefined> {
+  let at = 0
+  for (const entry of left) {
+    for (let next = right[at]; next && compareKeys(next.key, entry.key) < 0; next = right[at]) {
+      yield next
+      at += 1
+    }
+    yield entry
+  }
+  yield* right.slice(at)
+}

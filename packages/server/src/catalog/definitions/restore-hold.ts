@@ -1,0 +1,80 @@
+/**
+ * Delays the writes of definitions on all nodes during the last step of a restore, which copies some
+ * of them into the new content. The hold is a key of the old content, so it ends with the restore. Its
+ * lease ends it if the restoring node stops.
+ *
+ * It has the form of the hold of a type, which backups and the views of all releases know.
+ *
+ * @module
+ */
+
+import { hasCode, RegistryError } from '@rollcall/protocol/errors'
+import { start, type Clock } from '@rollcall/runtime'
+import type { CatalogCore } from '../catalog-core.ts'
+import type { Commit, Compare, Engine } from '../engine.ts'
+import { holdKey } from '../key-schema.ts'
+import { HOLD_MS, READ_WAIT_MS } from '../limits.ts'
+import { commitOrLose, Lost } from '../lost-races.ts'
+import { shuttingDown, unavailable } from '../refusals.ts'
+
+/** No type begins with `!`. */
+const NAME = '!definitions'
+const IS_FREE: Compare = { kind: 'exists', key: holdKey(NAME), exists: false }
+
+export interface RestoreHold extends AsyncDisposable {
+  /** Rejects with `unavailable` if the hold has ended, so that definitions may have changed. */
+  confirm(): Promise<void>
+}
+
+export async function holdDefinitions(
+  engine: Pick<Engine, 'leases' | 'commit'>,
+  clock: Clock,
+): Promise<RestoreHold> {
+  const { id: lease } = await engine.leases.grant({ ttlMs: HOLD_MS })
+  const value = Buffer.from('held')
+  await engine.commit({ compares: [], then: [{ kind: 'put', key: holdKey(NAME), value, lease }] })
+  const confirm = async (): Promise<void> => {
+    const [renewed] = await engine.leases.keepAlive([lease])
+    if (renewed) return
+    throw unavailable('The node stalled at the end of the restore; nothing was changed. Try again.')
+  }
+  const renewing = start({
+    async run(signal: AbortSignal): Promise<void> {
+      while (await clock.sleep(HOLD_MS / 5, signal)) await confirm().catch(ignoreRefusal)
+    },
+  })
+  return {
+    confirm,
+    async [Symbol.asyncDispose](): Promise<void> {
+      await renewing[Symbol.asyncDispose]()
+      await engine.leases.revoke(lease).catch(ignoreRefusal)
+    },
+  }
+}
+
+/**
+ * As `commitOrLose`, but a commit also loses against a restore. It returns `Lost` only after the
+ * restore, or rejects with `unavailable` if that takes long.
+ */
+export async function commitUnlessHeld(core: CatalogCore, commit: Commit): Promise<number | Lost> {
+  const { view, waiters } = core
+  const next = view.revision + 1
+  const compares = [...commit.compares, IS_FREE]
+  const result = await commitOrLose(core, { ...commit, compares }).catch((error: unknown) => {
+    if (hasCode(error, 'generation_changed')) return new Lost(next)
+    throw error
+  })
+  if (!(result instanceof Lost)) return result
+  await core.isBehind(result.revision)
+  while (core.tables.types.hold(NAME).isHeld) {
+    const end = await waiters.wait(view.revision + 1, READ_WAIT_MS)
+    if (end === 'stopped') throw shuttingDown()
+    if (end === 'late') throw unavailable('A backup is being restored; try again in a moment.')
+  }
+  return result
+}
+
+/** The lease is gone after a restore, and ends by itself if the engine is unavailable. */
+function ignoreRefusal(error: unknown): void {
+  if (!(error instanceof RegistryError)) throw error
+}
