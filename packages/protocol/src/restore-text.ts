@@ -4,8 +4,6 @@
  * @module
  */
 
-import type { RestoreAnswer } from './backup.ts'
-
 /** The singular of each kind that the preview of a restore counts. */
 export const DELETED_NOUNS = {
   keys: 'key',
@@ -26,8 +24,14 @@ export const DELETED_NOUNS = {
 } as const
 export type DeletedKind = keyof typeof DELETED_NOUNS
 
+/** The parts of `RestoreAnswer` that are described. */
+interface Effects {
+  readonly deleted?: Readonly<Record<DeletedKind, number>>
+  readonly consulServices?: Readonly<Record<'kept' | 'restored' | 'skipped', number>>
+}
+
 /** Returns sentences about deletions and Consul's services. Nodes before 0.4.0 report neither. */
-export function restoreEffects({ deleted, consulServices }: RestoreAnswer): string[] {
+export function restoreEffects({ deleted, consulServices }: Effects): string[] {
   const { kept = 0, restored = 0, skipped = 0 } = consulServices ?? {}
   const services = `Services of Consul's agent API: ${kept} kept as they are, ${restored} from the backup added, ${skipped} from the backup left out.`
   return [
