@@ -1,5 +1,6 @@
 import { defineConfig, type Plugin } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { omittedFrom } from './scripts/test-runs.ts'
 
 /** Runs at the end of a module. V8 gives fast properties to an object that is used as a prototype. */
 const SETTLE_EXPORTS = `
@@ -26,7 +27,7 @@ const ALONE = ['tests/src/*pressure.test.ts']
 
 /** Short files whose tests take long. */
 const LONG =
-  /(tests\/src\/(catalog-crash|cluster-(acceptance|home-loss|join)|dashboard-access|etcd-restore|foreign|groups|members(-\w+)?|one-owner|package|robustness|secret-rotation)|test\/cluster\/cluster|(engine|member-in-cluster|own-member)\.etcd)\.test\.ts$/
+  /(tests\/src\/(catalog-crash|cluster-(acceptance|home-loss|join)|dashboard(-access)?|etcd-restore|foreign|groups|members(-\w+)?|one-owner|package|robustness|secret-rotation)|test\/cluster\/cluster|(engine|member-in-cluster|own-member)\.etcd)\.test\.ts$/
 
 /** Starts the long files first, so that the last ones are short and all workers end together. */
 class LongFirst extends BaseSequencer {
@@ -37,7 +38,16 @@ class LongFirst extends BaseSequencer {
   }
 }
 
+/** `scripts/test.mjs` names the run. Without one, every file can be run, in its short form. */
+const RUN = process.env['TEST_RUN']
+const OMITTED = [
+  '**/node_modules/**',
+  ...(RUN === 'short' || RUN === 'long' ? omittedFrom(RUN) : []),
+]
+
 const COMMON = {
+  exclude: OMITTED,
+  setupFiles: ['tests/src/support/seed-properties.ts'],
   // Detects tests that hang. A busy machine may take ten times as long as an idle one.
   testTimeout: 300_000,
   hookTimeout: 300_000,
@@ -69,7 +79,7 @@ export default defineConfig({
             'bench/src/**/*.test.ts',
             'tests/src/{robustness/validation,robustness/operator,soak}/**/*.test.ts',
           ],
-          exclude: ['**/*.etcd.test.ts', '**/node_modules/**'],
+          exclude: [...OMITTED, '**/*.etcd.test.ts'],
         },
       },
       {
@@ -98,6 +108,7 @@ export default defineConfig({
           globalSetup: 'scripts/setup.mjs',
           include: ['tests/src/**/*.test.ts'],
           exclude: [
+            ...OMITTED,
             ...ALONE,
             'tests/src/{conformance,robustness/validation,robustness/operator,soak}/**',
           ],

@@ -1,7 +1,7 @@
 /**
  * `npm run simulate`: runs the simulated cluster with many seeds, on all cores.
  *
- *     npm run simulate                                   the tests of the simulator, as `npm test` runs them
+ *     npm run simulate                                   the tests of the simulator, as `npm run test:long` runs them
  *     npm run simulate -- --seeds 10000 --nodes 5        chaos among five nodes
  *     npm run simulate -- --seeds 500                    all scenarios in turn
  *     npm run simulate -- --scenario partial --seed 7    one run again, with its events if it fails
@@ -117,6 +117,7 @@ async function runTests(): Promise<void> {
   const vitest = fileURLToPath(new URL('../node_modules/vitest/vitest.mjs', import.meta.url))
   const child = spawn(process.execPath, [vitest, 'run', '--project', 'simulator'], {
     stdio: 'inherit',
+    env: { ...process.env, TEST_RUN: 'long' },
   })
   process.exitCode = await new Promise<number>((resolve) => {
     child.on('exit', (code) => {

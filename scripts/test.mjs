@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * `npm test`: runs all checks and tests.
+ * `npm test` runs all checks and the short tests, and `npm run test:long` the long tests.
  *
  * Each theme runs even if earlier ones failed. The last line of the output is always
  * `N passed, N failed`. `npm test -- unit process` runs only the named themes.
@@ -14,19 +14,20 @@ import { Child, describeEnd, stopRequests } from './child.mjs'
 import { ROOT, StepFailure, formatSeconds } from './run-step.mjs'
 import { setUp } from './setup.mjs'
 import { formatTable, sumUp, tallyCheck, tallyTests } from './tally.mjs'
-import { THEMES, reportOf, selectThemes } from './themes.mjs'
+import { reportOf, selectThemes, themesOf } from './themes.mjs'
 
-// Stops a hanging theme, so that the summary is printed. A run on two cores takes half of this; the
-// rest is for slow machines.
+// Stops a hanging theme, so that the summary is printed. The long run on two cores takes less than
+// half of this; the rest is for slow machines.
 const BUDGET_MS = 35 * 60_000
 const STOP_WITHIN_MS = 10_000
+const RUN = process.argv[2] === '--long' ? 'long' : 'short'
 
 process.exitCode = await main()
 
 async function main() {
-  const selected = selectThemes(process.argv.slice(2))
+  const selected = selectThemes(process.argv.slice(RUN === 'long' ? 3 : 2), RUN)
   if (typeof selected === 'string') {
-    const names = [...new Set(THEMES.flatMap(({ name, group }) => [group, name]))]
+    const names = [...new Set(themesOf(RUN).flatMap(({ name, group }) => [group, name]))]
     process.stderr.write(`There is no theme "${selected}". There are: ${names.join(', ')}.\n`)
     return 2
   }
@@ -98,7 +99,7 @@ async function runTheme(theme, stop) {
 async function runToEnd(theme, stop) {
   const runner = new Child({
     args: theme.args,
-    env: process.env,
+    env: { ...process.env, TEST_RUN: RUN },
     stdin: 'ignore',
     stdout: 'inherit',
   })

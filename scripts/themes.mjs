@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * The themes of `npm test`, in the order in which they run: the fastest first.
+ * The themes of `npm test` and `npm run test:long`, in the order in which they run: the fastest first.
  *
  * The build is part of the setup, which `npm test` counts too.
  *
@@ -86,25 +86,36 @@ export const THEMES = [
   check('build', 'node_modules/typescript-native/bin/tsc', '-b', 'tsconfig.build.json'),
   check('types', 'node_modules/typescript-native/bin/tsc', '-p', 'tsconfig.json'),
   tests('unit', 'check', workers(1.5)),
-  tests('simulator', 'simulator'),
-  // These tests mostly wait, while the simulator only computes.
-  { ...tests('etcd', 'etcd', workers(2)), stage: 'simulator', needs: ['etcd'] },
+  { ...tests('simulator', 'simulator'), stage: 'unit' },
+  // These tests mostly wait, while the other two mostly compute.
+  { ...tests('etcd', 'etcd', workers(2)), stage: 'unit', needs: ['etcd'] },
   { ...tests('process', 'process', workers(2)), needs: ['etcd', 'chromium'] },
   tests('alone', 'process'),
 ]
 
 /**
- * Returns the themes with these names or groups, in their fixed order, or all themes without names.
+ * Returns the themes of a run. The checks are short, and the tests that run alone are long.
+ *
+ * @param {'short' | 'long'} run
+ */
+export function themesOf(run) {
+  return THEMES.filter(({ name, kind }) => (run === 'long' ? kind === 'tests' : name !== 'alone'))
+}
+
+/**
+ * Returns the themes with these names or groups, in their fixed order, or all of the run without names.
  * Returns the first unknown name as a string.
  *
  * @param {readonly string[]} names
+ * @param {'short' | 'long'} run
  * @returns {readonly Theme[] | string}
  */
-export function selectThemes(names) {
+export function selectThemes(names, run) {
+  const themes = themesOf(run)
   const isNamed = (/** @type {Theme} */ theme, /** @type {string} */ name) =>
     theme.name === name || theme.group === name
-  const unknown = names.find((name) => !THEMES.some((theme) => isNamed(theme, name)))
+  const unknown = names.find((name) => !themes.some((theme) => isNamed(theme, name)))
   if (unknown !== undefined) return unknown
-  if (names.length === 0) return THEMES
-  return THEMES.filter((theme) => names.some((name) => isNamed(theme, name)))
+  if (names.length === 0) return themes
+  return themes.filter((theme) => names.some((name) => isNamed(theme, name)))
 }

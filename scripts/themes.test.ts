@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { THEMES, selectThemes } from './themes.mjs'
+import { THEMES, selectThemes, themesOf } from './themes.mjs'
 
 const scriptsOfRoot = (
   JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as {
@@ -10,26 +10,30 @@ const scriptsOfRoot = (
 
 /** The names of the selected themes, in the order in which they run. */
 function selected(...names: string[]): readonly string[] {
-  const themes = selectThemes(names)
+  const themes = selectThemes(names, 'short')
   if (typeof themes === 'string') throw new Error(`"${themes}" selects nothing.`)
   return themes.map((theme) => theme.name)
 }
 
 test('selects all themes without a name', () => {
   const checks = ['format', 'lint', 'imports', 'build', 'types', 'unit']
-  expect(selected()).toEqual([...checks, 'simulator', 'etcd', 'process', 'alone'])
+  expect(selected()).toEqual([...checks, 'simulator', 'etcd', 'process'])
+})
+
+test('the long run has all themes of tests, and no checks', () => {
+  const names = themesOf('long').map(({ name }) => name)
+  expect(names).toEqual(['unit', 'simulator', 'etcd', 'process', 'alone'])
 })
 
 test('selects themes by name or group, in their fixed order', () => {
   expect(selected('unit')).toEqual(['unit'])
-  expect(selected('process', 'unit')).toEqual(['unit', 'process', 'alone'])
-  expect(selected('alone')).toEqual(['alone'])
+  expect(selected('process', 'unit')).toEqual(['unit', 'process'])
   expect(selected('check')).toEqual(['format', 'lint', 'imports', 'build', 'types', 'unit'])
   expect(selected('check', 'lint')).toEqual(selected('check'))
 })
 
 test('returns an unknown name', () => {
-  expect(selectThemes(['unit', 'units'])).toBe('units')
+  expect(selectThemes(['unit', 'units'], 'short')).toBe('units')
 })
 
 test('retries no test', () => {

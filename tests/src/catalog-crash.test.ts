@@ -4,7 +4,8 @@
  * @module
  */
 
-import { systemClock, systemRandom } from '@rollcall/runtime'
+import { systemClock } from '@rollcall/runtime'
+import { byRun, testSeed } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { runCrashRounds } from './support/catalog-crash/rounds.ts'
 import { complaintsIn } from './support/complaints.ts'
@@ -12,8 +13,8 @@ import { startCli } from './support/run-cli.ts'
 import { startServer } from './support/spawn-server.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'
 
-const ROUNDS = 10
-const SEED = Number(process.env['SEED'] ?? Math.floor(systemRandom() * 2 ** 31))
+const ROUNDS = byRun(2, 10)
+const SEED = testSeed()
 
 test(`keeps all confirmed writes after a kill at a random moment (SEED=${SEED})`, async () => {
   await using folder = await temporaryFolder()

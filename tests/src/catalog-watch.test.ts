@@ -6,8 +6,8 @@
  */
 
 import { API_BASE, type KvSnapshotEvent } from '@rollcall/protocol'
-import { seededRandom, systemClock, systemRandom } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { seededRandom, systemClock } from '@rollcall/runtime'
+import { testSeed, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { base64, CatalogClient, done, textOf } from './support/catalog-client.ts'
 import { History } from './support/catalog-watch/history.ts'
@@ -17,7 +17,7 @@ import { startServer, type Server } from './support/spawn-server.ts'
 import { EventStream } from './support/sse.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'
 
-const SEED = Number(process.env['SEED'] ?? Math.floor(systemRandom() * 2 ** 31))
+const SEED = testSeed()
 const WRITERS = 8
 const WRITTEN_PER_ROUND = 600
 const LATER_MAX_MS = 300

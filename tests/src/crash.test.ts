@@ -8,8 +8,8 @@ import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ServiceView } from '@rollcall/protocol'
-import { seededRandom, systemClock, systemRandom, type Random } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { seededRandom, systemClock, type Random } from '@rollcall/runtime'
+import { byRun, testSeed, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { complaintsIn } from './support/complaints.ts'
 import { call, callJson, instanceUrl, registration, serviceUrl } from './support/http.ts'
@@ -18,8 +18,8 @@ import { temporaryFolder } from './support/temporary-folder.ts'
 import { Traffic } from './support/traffic.ts'
 
 const FILE = 'instances.ndjson'
-const ROUNDS = 5
-const SEED = Number(process.env['SEED'] ?? Math.floor(systemRandom() * 2 ** 31))
+const ROUNDS = byRun(1, 5)
+const SEED = testSeed()
 const REGISTRATIONS_MAX = 150
 const STOPPING_MAX_MS = 400
 /** A change that was answered this long ago survives a kill. */

@@ -4,18 +4,16 @@
  * @module
  */
 
-import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
-import { join } from 'node:path'
 import { API_BASE } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { call } from './support/http.ts'
+import { expectAll, writeSome } from './support/member-keys.ts'
 import { MemberNodes } from './support/member-nodes.ts'
 import { untilMetric } from './support/metrics.ts'
 import { runCli } from './support/run-cli.ts'
-import { temporaryFolder } from './support/temporary-folder.ts'
 
 const IDS = ['n1', 'n2', 'n3']
 const WRITES_WITHIN_MS = 5_000
@@ -26,18 +24,6 @@ async function startThree(): Promise<MemberNodes> {
   await Promise.all(['n2', 'n3'].map((id) => nodes.start(id)))
   await nodes.untilVoters('n1', 3)
   return nodes
-}
-
-/** Writes ten keys, and returns those that were acknowledged. */
-async function writeSome(nodes: MemberNodes, id: string, prefix: string): Promise<string[]> {
-  const keys = Array.from({ length: 10 }, (_, at) => `${prefix}/${at}`)
-  const statuses = await Promise.all(keys.map((key) => nodes.put(id, key, key)))
-  return keys.filter((_, at) => statuses[at] === 200)
-}
-
-async function expectAll(nodes: MemberNodes, id: string, keys: readonly string[]): Promise<void> {
-  const found = await Promise.all(keys.map((key) => nodes.read(id, key)))
-  expect(found).toEqual(keys)
 }
 
 /** The tests use one cluster, one after the other. Each leaves three members that run. */
@@ -111,74 +97,5 @@ describe('three nodes', () => {
     expect((await nodes.clusterOf('n4')).catalog).toMatchObject({ voters: 3, faultTolerance: 0 })
     await Promise.all(['n2', 'n3'].map((id) => nodes.start(id)))
     await nodes.untilVoters('n1', 3)
-  })
-})
-
-test('a node that ran alone becomes the first of a cluster, with its catalog', async () => {
-  await using nodes = new MemberNodes()
-  const alone = await nodes.start('n1', { hasMember: false })
-  const written = await writeSome(nodes, 'n1', 'old')
-  await using folder = await temporaryFolder()
-  const backup = join(folder.path, 'backup')
-  expect((await runCli(['backup', backup, '--server', alone.url])).code).toBe(0)
-  await alone.stop()
-
-  await nodes.start('n1')
-  await expectAll(nodes, 'n1', written)
-  expect(await nodes.put('n1', 'new', 'new')).toBe(200)
-  await nodes.server('n1').stop()
-  await expect(nodes.start('n1', { hasMember: false })).rejects.toThrow('--raft HOST:PORT')
-
-  const { url } = await nodes.start('n1')
-  await expectAll(nodes, 'n1', [...written, 'new'])
-  expect((await runCli(['restore', backup, '--server', url])).code).toBe(0)
-  await expectAll(nodes, 'n1', written)
-  await expect(nodes.read('n1', 'new')).rejects.toThrow('404')
-})
-
-test('a node with a catalog of its own does not join, and one without a member does', async () => {
-  await using nodes = new MemberNodes()
-  await nodes.start('n1')
-  await nodes.put('n1', 'shared', 'shared')
-  const other = await nodes.start('n2', { join: null, hasMember: false })
-  await nodes.put('n2', 'own', 'own')
-  await other.stop()
-  await expect(nodes.start('n2')).rejects.toThrow('rollcall backup')
-  await expect(nodes.start('n2', { hasMember: false })).rejects.toThrow('rollcall backup')
-
-  await nodes.start('n3', { hasMember: false })
-  await expectAll(nodes, 'n3', ['shared'])
-  expect(await nodes.put('n3', 'through', 'through')).toBe(200)
-  await expectAll(nodes, 'n1', ['through'])
-  expect((await nodes.clusterOf('n3')).catalog).toMatchObject({ leader: 'n1', voters: 1 })
-})
-
-test('a single node that has lost its member founds a cluster that others can join', async () => {
-  await using nodes = new MemberNodes()
-  await nodes.start('n1')
-  await until(
-    'the node remembers its cluster',
-    () => existsSync(join(nodes.dataOf('n1'), 'cluster.json')) || undefined,
-  )
-  await nodes.server('n1').stop()
-  await rm(join(nodes.dataOf('n1'), 'member'), { recursive: true })
-  await nodes.start('n1')
-  await nodes.start('n2', { hasMember: false })
-  const tokenOf = async (id: string) => (await nodes.clusterOf(id)).catalog?.clusterToken
-  const token = await until('the second node has joined', () => tokenOf('n2'))
-  expect(await tokenOf('n1')).toBe(token)
-  expect(await nodes.put('n2', 'a', 'a')).toBe(200)
-})
-
-test('nodes with a secret use TLS, and reject a node with another secret', async () => {
-  const secret = 'a-secret-of-some-length'
-  await using nodes = new MemberNodes({ ROLLCALL_TOKEN: 'token', ROLLCALL_CLUSTER_SECRET: secret })
-  await nodes.start('n1')
-  await nodes.start('n2')
-  expect(
-    await runCli(['members', '--server', nodes.server('n2').url, '--token', 'token']),
-  ).toMatchObject({
-    code: 0,
-    stdout: expect.stringMatching(/n1 .* leader\nn2 .* (follower|learner)/),
   })
 })

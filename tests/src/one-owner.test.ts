@@ -7,7 +7,8 @@
 
 import { join } from 'node:path'
 import { API_BASE, type GroupView } from '@rollcall/protocol'
-import { sample, seededRandom, systemRandom } from '@rollcall/runtime'
+import { sample, seededRandom } from '@rollcall/runtime'
+import { testSeed } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { callJson } from './support/http.ts'
 import { Contest } from './support/one-owner/contest.ts'
@@ -15,7 +16,7 @@ import { handOversOf, overlapsOf } from './support/one-owner/item-log.ts'
 import { startServer } from './support/spawn-server.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'
 
-const SEED = Number(process.env['SEED'] ?? Math.floor(systemRandom() * 2 ** 31))
+const SEED = testSeed()
 
 const STEPS: readonly ((contest: Contest) => Promise<void>)[] = [
   (contest) => contest.stopOwner('SIGINT'),

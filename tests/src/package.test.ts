@@ -10,7 +10,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Instance } from '@rollcall/protocol'
-import { Child, freePort, ROOT, until } from '@rollcall/runtime/testing'
+import { byRun, Child, freePort, ROOT, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { call, callJson, instanceUrl } from './support/http.ts'
 import { descendantsOf, runs } from './support/processes.ts'
@@ -23,7 +23,7 @@ await registry.register('orders', { port: 8080 })
 const { address } = await registry.service('billing').pick()
 `
 
-test.each(['archive', 'git'])(
+test.each(byRun(['archive'], ['archive', 'git']))(
   'runs the main job and the SDK when installed from %s',
   async (from) => {
     await using folder = await temporaryFolder()

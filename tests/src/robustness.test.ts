@@ -4,12 +4,12 @@
  * @module
  */
 
-import { systemRandom } from '@rollcall/runtime'
+import { testSeed } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { describeRun } from './robustness/report/lines.ts'
 import { run } from './robustness/run.ts'
 
-const SEED = Number(process.env['SEED'] ?? Math.floor(systemRandom() * 2 ** 31))
+const SEED = testSeed()
 const LASTS_MS = 25_000
 /** A tenth of the usual number on a busy machine. */
 const DONE_MIN = 100

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { instanceOf, until } from '@rollcall/runtime/testing'
+import { instanceOf, until, type Seen } from '@rollcall/runtime/testing'
 import { begin, run } from '../testing/run.ts'
 import { events, refusal, standIn } from '../testing/stand-in.ts'
 
@@ -27,8 +27,12 @@ const stream = [
   { event: 'resync', data: { reason: 'slow' } },
 ]
 
+/** The command also asks for names like that of the unknown service. */
+const watched = ({ path }: Seen) =>
+  path.endsWith('/watch') ? events(...stream) : refusal(404, 'service_not_found')
+
 test('watch prints existing instances, then changes, until it is stopped', async () => {
-  await using registry = await standIn(() => events(...stream))
+  await using registry = await standIn(watched)
   const filters = ['--status', 'up', '--meta', 'a=b', '--env', 'prod']
 
   const running = begin(['watch', 'orders', 'new', '--server', registry.url, ...filters])
@@ -52,7 +56,7 @@ test('watch prints existing instances, then changes, until it is stopped', async
 })
 
 test('watch --json prints one event per line', async () => {
-  await using registry = await standIn(() => events(...stream))
+  await using registry = await standIn(watched)
 
   const running = begin(['watch', 'orders', 'new', '--json', '--server', registry.url])
   await until('all events came', () => running.out[3])

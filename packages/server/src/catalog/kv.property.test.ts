@@ -4,6 +4,7 @@
  */
 
 import { hasCode } from '@rollcall/protocol/errors'
+import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { setUpCatalog, type CatalogHarness } from '../testing/catalog-harness.ts'
@@ -318,6 +319,6 @@ test('keys, watches and revisions match a plain map, despite failures', async ()
         run.check()
       },
     ),
-    { numRuns: 100 },
+    { numRuns: byRun(20, 100) },
   )
 })

@@ -1,3 +1,4 @@
+import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { OrderedMap } from './ordered-map.ts'
@@ -34,7 +35,7 @@ test('deletes many keys together, in any position and order', () => {
         expect(map.size).toBe(model.size)
       }
     }),
-    { numRuns: 60 },
+    { numRuns: byRun(12, 60) },
   )
 })
 

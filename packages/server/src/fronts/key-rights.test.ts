@@ -1,4 +1,5 @@
 import type { AccessRule } from '@rollcall/protocol'
+import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { accessText, as, openWatch, setUpApp, type AppHarness } from '../testing/index.ts'
@@ -157,7 +158,7 @@ test('what a principal may not read changes none of its answers', async () => {
       for (const lease of leases) expect(await usesOf(t, lease)).toEqual(ofNoLease)
     }),
     {
-      numRuns: 4,
+      numRuns: byRun(1, 4),
       examples: [[{ ...HIDDEN, owner: undefined }], [{ keys: ['z'], names: ['a'], owner: 'shop' }]],
     },
   )

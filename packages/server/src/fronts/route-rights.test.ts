@@ -2,7 +2,7 @@ import { Agent, request as sendRequest, type IncomingMessage } from 'node:http'
 import { Agent as TlsAgent } from 'node:https'
 import { text as textOf } from 'node:stream/consumers'
 import { AREAS, type Area, type Level } from '@rollcall/protocol'
-import { createAuthority, until } from '@rollcall/runtime/testing'
+import { byRun, createAuthority, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import type { CatalogMembers } from '../operations/catalog-members.ts'
 import { TABLE } from '../operations/table.ts'
@@ -232,7 +232,7 @@ async function walk(t: Walker, kind: Kind) {
   return { faults, fast }
 }
 
-test.each(Object.keys(KINDS) as Kind[])(
+test.each(byRun<Kind[]>(['token'], Object.keys(KINDS) as Kind[]))(
   'every route serves a principal by %s only with its right',
   async (kind) => {
     await using t = await setUp(kind)

@@ -1,5 +1,6 @@
 import { silentLog, type LogFields } from '@rollcall/runtime'
 import { Pool, type Dispatcher } from 'undici'
+import { byRun } from '@rollcall/runtime/testing'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { dial, openWatch, setUpApp, type AppHarness, type AppSetUp } from '../testing/index.ts'
 
@@ -92,7 +93,7 @@ test('requires the token on every route of every protocol', async () => {
   expect(stateOf(t)).toBe(before)
 })
 
-describe.each(Object.entries(FOREIGN_PAGES))('%s', (_, headers) => {
+describe.each(Object.entries(FOREIGN_PAGES).slice(byRun(-2, 0)))('%s', (_, headers) => {
   test('is rejected on every route of every protocol, with any token', async () => {
     await using t = await setUpWire({ token: TOKEN, origins: [PAGE] })
     const before = stateOf(t)

@@ -1,16 +1,15 @@
 /** `FUZZ_RUNS=1000000` makes this a long fuzzing run, and `FUZZ_SEED` replays a failure. */
 
-import { randomInt } from 'node:crypto'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { Duplex } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { FakeClock } from '@rollcall/runtime/testing'
+import { byRun, FakeClock, testSeed } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { createHttpServer, type HttpServerOptions } from './http-server.ts'
 
-const RUNS = Number(process.env['FUZZ_RUNS'] ?? 3_000)
-const SEED = Number(process.env['FUZZ_SEED'] ?? randomInt(2 ** 31))
+const RUNS = Number(process.env['FUZZ_RUNS'] ?? byRun(500, 3_000))
+const SEED = Number(process.env['FUZZ_SEED'] ?? testSeed())
 
 const GET = 'GET /fast HTTP/1.1\r\nHost: x\r\n\r\n'
 const HARMLESS = ['Accept: */*', 'Via: a', 'Via:b ', 'X-Empty:', 'Connection: keep-alive']

@@ -1,3 +1,4 @@
+import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { endedRecord, liveRecord, looseEntry, WALL_MS } from '../testing/replication-harness.ts'
@@ -58,7 +59,7 @@ test('the sums after any sequence of changes equal a new count', () => {
         expect(new Set(digest.entries(bucket, 64))).toEqual(new Set(inBucket))
       }
     }),
-    { numRuns: 60 },
+    { numRuns: byRun(12, 60) },
   )
 })
 
@@ -74,7 +75,7 @@ test('equal tables have equal roots, regardless of the order of their changes', 
       expect(digestOf(one).root).toEqual(digestOf(other).root)
       expect(digestOf(one).differing(digestOf(other).sums(1_024), 0, NOW_MS)).toEqual([])
     }),
-    { numRuns: 30 },
+    { numRuns: byRun(6, 30) },
   )
 })
 
@@ -91,7 +92,7 @@ test('folded sums are the sums of the contents of fewer buckets', () => {
       }
       expect(digestOf(entries).sums(buckets)).toEqual(expected)
     }),
-    { numRuns: 30 },
+    { numRuns: byRun(6, 30) },
   )
 })
 
@@ -107,6 +108,6 @@ test('exactly the buckets with different records differ', () => {
       const found = digestOf(ours).differing(digestOf(theirs).sums(buckets), 0, NOW_MS)
       expect(found).toEqual([...new Set(differing)].toSorted((one, other) => one - other))
     }),
-    { numRuns: 30 },
+    { numRuns: byRun(6, 30) },
   )
 })

@@ -1,3 +1,4 @@
+import { byRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import {
   describeFailure,
@@ -6,6 +7,7 @@ import {
   SCENARIOS,
   type Outcome,
 } from './scenarios/scenarios.ts'
+import type { Scenario } from './scenarios/scenario.ts'
 import { addResult, noTotals, overused } from '../totals.ts'
 
 /** `SEED=7` replays one seed of every scenario, `SEED=7 RUNS=100` runs 100 seeds from there. */
@@ -20,7 +22,7 @@ const totals = noTotals()
 
 function usualRuns({ name, isLong = false }: (typeof SCENARIOS)[number]): number {
   if (isLong) return 1
-  return name.startsWith('chaos') ? 36 : 4
+  return name.startsWith('chaos') ? byRun(2, 36) : byRun(1, 4)
 }
 
 function mustHold(outcome: Outcome): void {
@@ -28,7 +30,9 @@ function mustHold(outcome: Outcome): void {
   if (outcome.violations.length > 0) throw new Error(describeFailure(outcome))
 }
 
-for (const scenario of SCENARIOS) {
+const SHORT = SCENARIOS.filter(({ isLong }) => isLong !== true)
+
+for (const scenario of byRun<readonly Scenario[]>(SHORT, SCENARIOS)) {
   test(`a cluster keeps its promises through ${scenario.name}`, async () => {
     for (const seed of seeds({ usual: usualRuns(scenario) }))
       mustHold(await runScenario(scenario, seed))
@@ -47,7 +51,9 @@ test('exceptions are rare, and the runs had events', () => {
     'overrides',
     'client left',
   ]
-  expect(rare.filter((name) => (totals.counts[name] ?? 0) < totals.runs)).toEqual([])
+  // Most events come from chaos, which has few seeds in the short run.
+  const least = byRun(1, totals.runs)
+  expect(rare.filter((name) => (totals.counts[name] ?? 0) < least)).toEqual([])
 })
 
 test('the same seed gives the same run', async () => {

@@ -1,8 +1,10 @@
+import { byRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { runZones, TEN_ZONES_EVERY } from './world.ts'
 
 test('zones agree after faults between and inside them, and watchers see each change once', async () => {
-  for (const seed of [...Array.from({ length: 24 }, (_, at) => at + 1), TEN_ZONES_EVERY]) {
+  const all = [...Array.from({ length: 24 }, (_, at) => at + 1), TEN_ZONES_EVERY]
+  for (const seed of byRun([1, 2], all)) {
     const { failure, counts } = await runZones(seed)
     expect(failure?.story).toBeUndefined()
     expect(counts['changes seen in other zones']).toBeGreaterThan(20)

@@ -3,6 +3,7 @@
  * waits.
  */
 
+import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { setUpCatalog, type CatalogHarness } from '../../testing/catalog-harness.ts'
@@ -201,6 +202,6 @@ test('leases and raftd keys end one ttl after their last renewal, never earlier'
         await run.stop()
       },
     ),
-    { numRuns: 100 },
+    { numRuns: byRun(20, 100) },
   )
 })

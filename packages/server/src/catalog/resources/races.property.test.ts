@@ -4,6 +4,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
+import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../testing/catalog-harness.ts'
@@ -107,7 +108,7 @@ test('two nodes have the same valid tree after any concurrent writes, and so has
         expect(machines.find('h1')).toHaveLength(fresh.catalog.machines.find('h1').length)
       }
     }),
-    { numRuns: 150 },
+    { numRuns: byRun(30, 150) },
   )
 })
 

@@ -1,4 +1,5 @@
 import { systemClock } from '@rollcall/runtime'
+import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { FAMILY, namespaceKey, rowKey } from '../key-schema.ts'
@@ -102,7 +103,7 @@ test('returns the rows of a frequent value in full pages, in order, and each rem
       expect([...always].filter((id) => !all.has(id))).toEqual([])
       expect(returned.filter((id) => !ever.has(id))).toEqual([])
     }),
-    { numRuns: 100 },
+    { numRuns: byRun(20, 100) },
   )
 })
 

@@ -1,4 +1,5 @@
 import { systemClock } from '@rollcall/runtime'
+import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { FAMILY, namespaceKey, rowKey } from '../key-schema.ts'
@@ -227,7 +228,7 @@ test('a page is correct at the time of its answer, whatever changes during the s
       }
       throw new Error('there is no end to the pages')
     }),
-    { numRuns: 600 },
+    { numRuns: byRun(120, 600) },
   )
 })
 
@@ -261,6 +262,6 @@ test('all pages together return each permanent match once, and nothing that neve
       )
       for (const stored of always) expect(times.get(stored)).toBe(1)
     }),
-    { numRuns: 400 },
+    { numRuns: byRun(80, 400) },
   )
 })

@@ -1,3 +1,4 @@
+import { byRun } from '@rollcall/runtime/testing'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { merge } from '../record/merge.ts'
@@ -200,7 +201,7 @@ test('reads the message that it has written', () => {
       const decoder = new MessageDecoder()
       for (const one of messages) expect(decoder.decode(encodeMessage(one))).toStrictEqual(one)
     }),
-    { numRuns: 300 },
+    { numRuns: byRun(60, 300) },
   )
 })
 
@@ -280,7 +281,7 @@ test('a message with any replaced part is either read as a valid one or rejected
       for (const [path, value] of changes) replaceAt(parts, path, value)
       holdsSound(JSON.stringify(parts))
     }),
-    { numRuns: 1_000 },
+    { numRuns: byRun(200, 1_000) },
   )
 })
 
@@ -293,7 +294,7 @@ test('a truncated or changed text is either read as a valid message or rejected'
       expect(new MessageDecoder().decode(whole.slice(0, at))).toBeUndefined()
       holdsSound(whole.slice(0, at) + instead + whole.slice(at + length))
     }),
-    { numRuns: 500 },
+    { numRuns: byRun(100, 500) },
   )
 })
 

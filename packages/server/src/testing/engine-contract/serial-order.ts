@@ -5,13 +5,14 @@
  * @module
  */
 
+import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Commit, CommitResult, Compare, Engine, Operation } from '../../catalog/engine.ts'
 import { live, watched, type EngineKind } from './home.ts'
 import { Model } from './model.ts'
 
-const RUNS = 15
+const RUNS = byRun(3, 15)
 
 // With few keys, nearly all commits conflict. Some keys are prefixes of others.
 const key = fc.constantFrom('a', 'a/1', 'a/2', 'b', 'b/1')

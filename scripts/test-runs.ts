@@ -1,0 +1,76 @@
+/**
+ * Divides the test files between `npm test` and `npm run test:long`. A file is in the short run
+ * unless it is listed here. The long run has the listed files, and repeats those that have more
+ * seeds, rounds or rows in it.
+ *
+ * @module
+ */
+
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { ROOT } from './run-step.mjs'
+
+const filesIn = (folder: string, names: string): string[] =>
+  names
+    .trim()
+    .split(/\s+/)
+    .map((name) => `${folder}/${name}.test.ts`)
+
+/** Files, and folders with a slash. The short run has another real case of each behaviour. */
+export const ONLY_LONG: readonly string[] = [
+  // Tests of the checkers, and of the tools that measure.
+  'bench/src/',
+  'packages/server/test/cluster/ablation/',
+  'packages/server/test/cluster/checks/',
+  'tests/src/robustness/',
+  'tests/src/soak/',
+  // Pressure.
+  ...filesIn('tests/src', 'catalog-pressure cluster-join open-files pressure uploads'),
+  // The same question to each route or option.
+  'packages/cli/src/options/every-option.test.ts',
+  'packages/server/src/fronts/empty-bodies.test.ts',
+  // Faults and operations in real time.
+  ...filesIn(
+    'packages/server/src/engines/etcd',
+    `lost-answers.etcd members.etcd tunnel.etcd member/maintenance.etcd member/own-member.etcd
+     member/member-in-cluster.etcd member/recover-catalog.etcd member/version-check.etcd`,
+  ),
+  ...filesIn(
+    'tests/src',
+    `catalog-faults catalog-restore cluster-home-loss cluster-operate cluster-partition
+     cluster-restart etcd-nodes etcd-restore faults lost-catalog members-apart members-founding
+     members-joining members-moving members-recover one-owner robustness secret-rotation`,
+  ),
+  // Real processes for what unit tests and the simulator show in one process.
+  ...filesIn(
+    'tests/src',
+    `access agent-rules catalog-cli catalog-limits catalog-raftd catalog-watch cluster-admission
+     dashboard-access doctor foreign groups locks lodastack lodastack-nodes persistent
+     register-program resource-journey sdk-examples sentinel sentinel-fetchers timeline warm-start
+     zones`,
+  ),
+]
+
+/** `runEngineContract` has a property too. */
+const DEPENDS_ON_RUN = /\b(?:byRun|testSeed|runEngineContract)\b|'fast-check'/
+
+export function testFiles(): string[] {
+  const below = (folder: string): string[] =>
+    readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
+      const path = `${folder}/${entry.name}`
+      if (entry.isDirectory())
+        return /^(?:node_modules|dist|\..*)$/.test(entry.name) ? [] : below(path)
+      return path.endsWith('.test.ts') ? [path] : []
+    })
+  return ['bench', 'packages', 'scripts', 'tests'].flatMap(below)
+}
+
+/** Returns the test files that a run omits. */
+export function omittedFrom(run: 'short' | 'long'): string[] {
+  const isListed = (file: string): boolean => ONLY_LONG.some((start) => file.startsWith(start))
+  return testFiles().filter((file) =>
+    run === 'short'
+      ? isListed(file)
+      : !isListed(file) && !DEPENDS_ON_RUN.test(readFileSync(join(ROOT, file), 'utf8')),
+  )
+}
