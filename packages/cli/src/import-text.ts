@@ -5,6 +5,7 @@
  */
 
 import type { ImportPlan, ImportProgress, PropertyChanges } from '@rollcall/inventory'
+import { faultsText } from '@rollcall/protocol'
 import { propertiesText } from './properties.ts'
 
 const SHOWN_OF_EACH_KIND = 20
@@ -55,6 +56,11 @@ export function previewLines(plan: ImportPlan): string[] {
       (one) => `row ${one.row}, ${one.name} from ${one.from} to ${one.to}`,
     ),
     ...firstLines('remove', plan.removals, (one) => `${one.name} from ${one.ns}`),
+    ...firstLines(
+      'incomplete',
+      plan.incomplete,
+      (one) => `row ${one.row}, ${one.name} in ${one.ns}: ${faultsText(one.faults)}`,
+    ),
     summaryText(plan, 'planned'),
   ]
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
+import { faultsText, invalidArgument, type Resource } from '@rollcall/protocol'
 
 type Properties = Readonly<Record<string, string>>
 
@@ -22,6 +22,12 @@ export function propertiesOf(pairs: readonly string[]): Properties {
 export function propertiesText(properties: Properties): string {
   const names = Object.keys(properties).sort()
   return names.map((name) => `${name}=${valueText(properties[name] ?? '')}`).join(' ') || '-'
+}
+
+/** Formats the properties of a resource, and what an incomplete one lacks. */
+export function contentText({ properties, incomplete }: Resource): string {
+  const text = propertiesText(properties)
+  return incomplete ? `${text} (incomplete: ${faultsText(incomplete)})` : text
 }
 
 function valueText(value: string): string {

@@ -14,6 +14,7 @@ export type {
   ImportProblem,
   ImportProgress,
   ImportRequest,
+  IncompleteRow,
   PlannedAdd,
   PlannedMove,
   PlannedRemoval,

@@ -211,11 +211,20 @@ export {
 } from './reach.ts'
 export { checkPorts } from './ports.ts'
 export { Health, NotReady, Problem } from './problem.ts'
-export { ResourceType, ResourceTypeList, TypeBody } from './resource-type.ts'
+export { ALARM, BUILT_IN_FIELDS, COLLECT, incompleteOf, withDerived } from './built-in-fields.ts'
+export {
+  addedFaults,
+  faultsText,
+  fieldFaults,
+  IS_MISSING,
+  isFieldRequired,
+} from './field-faults.ts'
+export { ResourceField, ResourceType, ResourceTypeList, TypeBody } from './resource-type.ts'
 export {
   BatchAnswer,
   BatchBody,
   BatchCheck,
+  FieldFault,
   NewResource,
   PlacementAnswer,
   PlacementBody,

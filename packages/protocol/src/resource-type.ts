@@ -25,6 +25,32 @@ export const TypeBody = Type.Object(
 )
 export type TypeBody = Static<typeof TypeBody>
 
+const Condition = Type.Record(Type.String(), Type.String(), {
+  description: 'Holds if the resource has all these properties with these values.',
+})
+
+/** A property that a built-in type describes. */
+export const ResourceField = Type.Object({
+  name: Type.String(),
+  description: Type.String(),
+  example: Type.Optional(Type.String()),
+  default: Type.Optional(Type.String({ description: 'Applies if the property is absent.' })),
+  required: Type.Optional(Type.Boolean()),
+  requiredIf: Type.Optional(Condition),
+  requiredUnless: Type.Optional(Condition),
+  choices: Type.Optional(Type.Array(Type.String(), { description: 'The valid values.' })),
+  formats: Type.Optional(
+    Type.Array(
+      Type.Object({
+        when: Type.Optional(Condition),
+        pattern: Type.String({ description: 'A regular expression that the value must match.' }),
+        reason: Type.String({ description: 'The fault of a value that does not match.' }),
+      }),
+    ),
+  ),
+})
+export type ResourceField = Static<typeof ResourceField>
+
 export const ResourceType = Type.Object({
   type: Type.String(),
   primaryKey: Type.Union([Type.String(), Type.Null()]),
@@ -32,6 +58,12 @@ export const ResourceType = Type.Object({
   revision: Type.Integer({
     description: 'Revision of the description; 0 for a built-in type.',
   }),
+  fields: Type.Optional(
+    Type.Array(ResourceField, {
+      description:
+        'Only for `alarm` and `collect`. A resource that does not fit them is stored, and marked as incomplete.',
+    }),
+  ),
 })
 export type ResourceType = Static<typeof ResourceType>
 

@@ -18,12 +18,24 @@ const PropertiesPatch = Type.Record(Type.String(), Type.Union([Type.String(), Ty
 const Id = Type.String({ minLength: 1, description: 'Default: a generated id.' })
 const Path = Type.String({ description: 'The path of a namespace.' })
 
+export const FieldFault = Type.Object({
+  property: Type.String(),
+  reason: Type.String({ description: 'Follows the name in a sentence, such as `is missing`.' }),
+})
+export type FieldFault = Static<typeof FieldFault>
+
 export const Resource = Type.Object({
   id: Type.String({ description: 'Does not change when the resource is moved.' }),
   ns: Type.String({ description: 'The path of the namespace that holds it.' }),
   type: Type.String(),
   properties: Properties,
   revision: Type.Integer({ description: 'Revision of its last change.' }),
+  incomplete: Type.Optional(
+    Type.Array(FieldFault, {
+      description:
+        "Where it does not fit the fields of its type. lodastack's services do not receive it. Absent: it is complete.",
+    }),
+  ),
 })
 export type Resource = Static<typeof Resource>
 

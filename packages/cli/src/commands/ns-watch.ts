@@ -13,7 +13,7 @@ import { pathOf, pathText } from '../namespace-path.ts'
 import { wholeNumber } from '../numbers.ts'
 import { jsonLine } from '../output.ts'
 import { present } from '../present.ts'
-import { propertiesText } from '../properties.ts'
+import { contentText } from '../properties.ts'
 
 interface Flags extends ClientFlags {
   readonly from?: number
@@ -70,6 +70,6 @@ function namespaceText({ path, kind, match }: Namespace): string {
   return `${pathText(path)} ${kind}${match === null ? '' : ` match ${match}`}`
 }
 
-function rowText({ ns, type, id, properties }: Resource): string {
-  return `${pathText(ns)} ${type} ${id} ${propertiesText(properties)}`
+function rowText(resource: Resource): string {
+  return `${pathText(resource.ns)} ${resource.type} ${resource.id} ${contentText(resource)}`
 }

@@ -288,3 +288,25 @@ test('progress has a line for each 10,000 items and for the end, and none for a 
   )
   expect(textOf({ phase: 'checking', done: 7, total: 7 })).toBeUndefined()
 })
+
+test('stores incomplete rows, and names them in the preview and in a warning', async () => {
+  await using r = await withShop()
+  const csv = 'name,Measurement_Type,port|web,PORT,|cpu,CPU,|db,,'
+  const preview = await r.put('collect --ns pool --dry-run', csv)
+  expect(preview.code).toBe(0)
+  expect(preview.out.slice(3)).toEqual([
+    'incomplete row 2, web in pool: port is missing',
+    'incomplete row 4, db in pool: measurement_type is missing',
+    'Would add 3 resources.',
+  ])
+  const { err } = await r.put('collect --ns pool', csv)
+  expect(err.join()).toContain('2 resources are incomplete')
+  expect(await r.list('collect')).toHaveLength(3)
+  // The stored properties count too, and so does a row without a change.
+  const next = await r.put('collect --ns pool --update --dry-run --json', 'name,port|web,80|db,')
+  expect(JSON.parse(next.text)).toMatchObject({
+    incomplete: [{ row: 3, name: 'db', faults: [{ property: 'measurement_type' }] }],
+  })
+  const listed = (await r.line('resource list collect --json')).text
+  expect((await r.line('resource import collect', listed)).err.join()).not.toContain('skipped')
+})

@@ -102,8 +102,9 @@ async function runImport(type: string, flags: Flags, context: CommandContext): P
     return
   }
   const refusal = inventory.refusalOf(plan.problems)
-  const { adds, updates, moves, removals, unchanged, problems } = plan
-  if (json) context.io.out(jsonLine({ adds, updates, moves, removals, unchanged, problems }))
+  const { adds, updates, moves, removals, unchanged, incomplete, problems } = plan
+  const preview = { adds, updates, moves, removals, unchanged, problems }
+  if (json) context.io.out(jsonLine({ ...preview, ...(incomplete.length > 0 && { incomplete }) }))
   else for (const line of previewLines(plan)) context.io.out(line)
   if (refusal) throw refusal
 }

@@ -10,6 +10,7 @@ import {
   decodeText,
   invalidArgument,
   parseJsonText,
+  type ResourceField,
   type ResourceType,
   type TypeBody,
 } from '@rollcall/protocol'
@@ -18,6 +19,7 @@ import type { CommandContext } from '../context.ts'
 import { readInputFile } from '../input-file.ts'
 import { jsonLine, tableLines } from '../output.ts'
 import { present } from '../present.ts'
+import { propertiesText } from '../properties.ts'
 
 interface DescribeFlags extends ClientFlags {
   readonly primaryKey?: string
@@ -26,6 +28,7 @@ interface DescribeFlags extends ClientFlags {
 }
 
 const HEADINGS = ['TYPE', 'PRIMARY KEY', 'SCHEMA', 'REVISION']
+const FIELD_HEADINGS = ['FIELD', 'REQUIRED', 'VALUE', 'DESCRIPTION']
 const SCHEMA_MAX_BYTES = 1_024 * 1_024
 
 export function addResourceTypes(resource: Command, context: CommandContext): void {
@@ -37,13 +40,21 @@ function addTypes(resource: Command, context: CommandContext): void {
   const command = resource
     .command('types')
     .description('list the types that have a description, including the built-in ones')
-  withClientOptions(command).action(async (flags: ClientFlags) => {
+    .argument('[type]', 'show only this type, with its fields')
+  withClientOptions(command).action(async (type: string | undefined, flags: ClientFlags) => {
     await using connection = await connect(flags, context)
     const types: ResourceType[] = []
-    for await (const each of connection.client.types.every()) types.push(each)
-    const { out } = context.io
-    if (connection.json) out(jsonLine({ types }))
-    else for (const line of tableLines(HEADINGS, types.map(rowOf), context.io)) out(line)
+    for await (const each of connection.client.types.every()) {
+      if (type === undefined || each.type === type) types.push(each)
+    }
+    if (type !== undefined && types.length === 0) throw typeNotFound(type)
+    const { io } = context
+    const fields = type === undefined ? undefined : types[0]?.fields
+    const lines = [
+      ...tableLines(HEADINGS, types.map(rowOf), io),
+      ...(fields ? ['', ...tableLines(FIELD_HEADINGS, fields.map(fieldRowOf), io)] : []),
+    ]
+    for (const line of connection.json ? [jsonLine({ types })] : lines) io.out(line)
   })
 }
 
@@ -94,4 +105,20 @@ function typeNotFound(type: string): RegistryError {
 
 function rowOf({ type, primaryKey, schema, revision }: ResourceType): string[] {
   return [type, primaryKey ?? '-', schema === null ? '-' : 'yes', String(revision)]
+}
+
+function fieldRowOf(field: ResourceField): string[] {
+  return [field.name, requiredText(field), valuesText(field), field.description]
+}
+
+function requiredText({ required, requiredIf, requiredUnless }: ResourceField): string {
+  if (requiredIf) return `if ${propertiesText(requiredIf)}`
+  if (requiredUnless) return `unless ${propertiesText(requiredUnless)}`
+  return required === true ? 'yes' : 'no'
+}
+
+function valuesText({ choices, default: value, example }: ResourceField): string {
+  if (choices) return choices.join(', ')
+  if (value !== undefined) return `default: ${value}`
+  return example === undefined ? '-' : `such as ${example}`
 }

@@ -146,3 +146,21 @@ test.each([
   const { code, err } = await run(argv, { input: '[]' })
   expect([code, err]).toEqual([2, [expect.stringMatching(sentence)]])
 })
+
+test('says what an incomplete resource lacks, and lists the fields of its type', async () => {
+  await using r = await withShop()
+  const lines = async (line: string) => (await r.run(line.split(' '))).out
+  const added = await r.run('resource add collect name=cpu --ns pool --id c'.split(' '))
+  expect(added).toMatchObject({ code: 0, out: ['c'] })
+  expect(added.err.join()).toContain(
+    "not sent to lodastack's services: measurement_type is missing",
+  )
+  for (const line of ['resource list collect', 'resource get collect c', 'search cpu']) {
+    expect((await lines(line))[1]).toMatch(/name=cpu \(incomplete: measurement_type is missing\)$/)
+  }
+  expect((await lines('resource set collect c measurement_type=CPU'))[1]).toMatch(/name=cpu$/)
+  expect(await lines('resource types collect')).toContainEqual(
+    expect.stringMatching(/^port +if measurement_type=PORT +such as 80 /),
+  )
+  expect((await r.run(['resource', 'types', 'rack'])).code).not.toBe(0)
+})

@@ -5,7 +5,7 @@
  */
 
 import type { Command } from 'commander'
-import { RegistryError, invalidArgument, type Resource } from '@rollcall/protocol'
+import { RegistryError, faultsText, invalidArgument, type Resource } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { collect } from '../filters.ts'
@@ -14,7 +14,7 @@ import { pathOf, pathText } from '../namespace-path.ts'
 import { wholeNumber } from '../numbers.ts'
 import { jsonLine, tableLines } from '../output.ts'
 import { present } from '../present.ts'
-import { propertiesOf, propertiesText } from '../properties.ts'
+import { contentText, propertiesOf } from '../properties.ts'
 import { addResourceExport } from './resource-export.ts'
 import { addResourceImport } from './resource-import.ts'
 import { addResourceTransfers } from './resource-transfer.ts'
@@ -110,6 +110,11 @@ function addAdd(resource: Command, context: CommandContext): void {
       await using connection = await connect(flags, context)
       const resource = { properties, ...present({ id: flags.id }) }
       const added = await connection.client.resources.add(placeOf(type, flags), resource)
+      if (added.incomplete) {
+        context.warn(
+          `The ${type} is stored, but not sent to lodastack's services: ${faultsText(added.incomplete)}. "rollcall resource types ${type}" lists its fields.`,
+        )
+      }
       // Only the id, so that a script can use the output as it is.
       context.io.out(connection.json ? jsonLine(added) : added.id)
     },
@@ -186,8 +191,8 @@ function show(rows: readonly Resource[], json: boolean, { io }: CommandContext):
   else for (const line of tableLines(HEADINGS, rows.map(rowOf), io)) io.out(line)
 }
 
-function rowOf({ id, ns, revision, properties }: Resource): string[] {
-  return [id, pathText(ns), String(revision), propertiesText(properties)]
+function rowOf(resource: Resource): string[] {
+  return [resource.id, pathText(resource.ns), String(resource.revision), contentText(resource)]
 }
 
 function resourceNotFound(type: string, id: string): RegistryError {

@@ -22,7 +22,7 @@ import { pathOf, pathText } from '../namespace-path.ts'
 import { wholeNumber } from '../numbers.ts'
 import { jsonLine, tableLines } from '../output.ts'
 import { present } from '../present.ts'
-import { propertiesText } from '../properties.ts'
+import { contentText } from '../properties.ts'
 
 interface Flags extends ClientFlags, FreshnessFlags {
   readonly key?: string
@@ -91,6 +91,6 @@ function soughtBy(value: string | undefined, { key, mode, where = [] }: Flags): 
   throw invalidArgument('--key and --mode belong to the value; each --where has its own.')
 }
 
-function rowOf({ type, id, ns, matched, properties }: SearchHit): string[] {
-  return [type, id, pathText(ns), matched.join(','), propertiesText(properties)]
+function rowOf(hit: SearchHit): string[] {
+  return [hit.type, hit.id, pathText(hit.ns), hit.matched.join(','), contentText(hit)]
 }

@@ -117,7 +117,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'rollcall resource import queue --ns shop/db --file queues.json',
     'rollcall resource import queue --ns shop/db --file queues.json --key name --update --dry-run',
   ],
-  'resource types': ['rollcall resource types'],
+  'resource types': ['rollcall resource types', 'rollcall resource types alarm'],
   'resource export': [
     'rollcall resource export queue --ns shop --file shop.json',
     'rollcall resource export machine --format ansible --file hosts.yaml',

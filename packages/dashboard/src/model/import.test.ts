@@ -21,10 +21,14 @@ test('a preview has problems and removals first, and both values of a change', (
     removals: [{ ...at, name: 'c' }],
     problems: [{ rows: [4, 6], code: 'already_exists', message: 'It differs; use --update.' }],
     unchanged: 0,
+    incomplete: [
+      { row: 5, ns: 'pool', name: 'd', faults: [{ property: 'port', reason: 'is missing' }] },
+    ],
     notes: [],
   })
   expect(lines.map(({ kind, rows, name, details }) => [kind, rows, name, ...details])).toEqual([
     ['problem', [4, 6], '', 'It differs; use “Update”.'],
+    ['incomplete', [5], 'd', 'port is missing'],
     ['remove', [], 'c'],
     ['move', [3], 'b', 'pool → web'],
     ['change', [3], 'b', 'ip: “” → none'],

@@ -5,6 +5,7 @@
  */
 
 import type { ImportPlan, ImportRequest } from '@rollcall/inventory'
+import { faultsText } from '@rollcall/protocol'
 
 export interface Choices {
   readonly update: boolean
@@ -14,7 +15,7 @@ export interface Choices {
   readonly key: string
 }
 
-export const KINDS = ['problem', 'remove', 'move', 'change', 'add'] as const
+export const KINDS = ['problem', 'incomplete', 'remove', 'move', 'change', 'add'] as const
 export type Kind = (typeof KINDS)[number]
 
 export interface Line {
@@ -80,6 +81,13 @@ export function linesOf(plan: Omit<ImportPlan, 'work'>): Line[] {
       name: '',
       ns: '',
       details: [inWordsOfPage(message)],
+    })),
+    ...plan.incomplete.map(({ row, name, ns, faults }) => ({
+      kind: 'incomplete' as const,
+      rows: [row],
+      name,
+      ns,
+      details: [faultsText(faults)],
     })),
     ...plan.removals.map(({ name, ns }) => ({
       kind: 'remove' as const,

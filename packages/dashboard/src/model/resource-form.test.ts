@@ -1,5 +1,13 @@
+import { BUILT_IN_FIELDS } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
-import { draftOf, fieldsOf, patchOf, propertiesOf, type Pair } from './resource-form.ts'
+import {
+  checkFields,
+  draftOf,
+  fieldsOf,
+  patchOf,
+  propertiesOf,
+  type Pair,
+} from './resource-form.ts'
 
 const machine = fieldsOf({ type: 'machine', primaryKey: 'hostname', schema: null })
 
@@ -42,4 +50,19 @@ test('rejects a value without a name, and a repeated name', () => {
   const values = new Map([['hostname', 'a']])
   expect(() => propertiesOf({ values, pairs: [['', 'x']] }, machine)).toThrow('needs a name')
   expect(() => propertiesOf({ values, pairs: [['hostname', 'b']] }, machine)).toThrow('twice')
+})
+
+test('the form of a built-in type follows its fields, unless a user has given it a schema', () => {
+  const fields = [...(BUILT_IN_FIELDS.get('collect') ?? [])]
+  const collect = { type: 'collect', primaryKey: 'name', schema: null, fields }
+  const port = { name: 'web', measurement_type: 'PORT' }
+  const required = (values = {}) =>
+    fieldsOf(collect, values).flatMap(({ name, isRequired }) => (isRequired ? name : []))
+  expect(required()).toEqual(['name', 'measurement_type'])
+  expect(required(port)).toEqual(['name', 'measurement_type', 'port'])
+  expect(() => checkFields(collect, port)).toThrow('port is missing')
+  expect(() => checkFields(collect, { ...port, interval: '5' }, port)).not.toThrow()
+  const own = { ...collect, schema: { required: ['owner'] } }
+  expect(fieldsOf(own).map(({ name }) => name)).toEqual(['name', 'owner'])
+  expect(() => checkFields(own, port)).not.toThrow()
 })

@@ -4,13 +4,20 @@
  * @module
  */
 
-import type { Resource, ResourceType } from '@rollcall/protocol'
+import {
+  addedFaults,
+  faultsText,
+  isFieldRequired,
+  type Resource,
+  type ResourceField,
+  type ResourceType,
+} from '@rollcall/protocol'
 import { MACHINE } from './tree.ts'
 
 type Properties = Resource['properties']
 type Keywords = Readonly<Record<string, unknown>>
 
-export type Described = Pick<ResourceType, 'type' | 'primaryKey' | 'schema'>
+export type Described = Pick<ResourceType, 'type' | 'primaryKey' | 'schema' | 'fields'>
 
 export interface PropertyField {
   readonly name: string
@@ -28,8 +35,31 @@ export interface Draft {
   readonly pairs: readonly Pair[]
 }
 
+/** Returns the fields for these values, which may decide whether a field is required. */
+export function fieldsOf(described: Described, values: Properties = {}): PropertyField[] {
+  const fields = builtInOf(described)?.map((field) => ({
+    name: field.name,
+    isRequired: isFieldRequired(field, values),
+    hint: field.description + (field.default ? ` Default: ${field.default}.` : ''),
+    example: field.example,
+    choices: field.choices,
+  }))
+  return fields ?? fieldsOfSchema(described)
+}
+
+/** Throws if a new resource is incomplete, or if a change adds a fault. */
+export function checkFields(described: Described, after: Properties, before?: Properties): void {
+  const faults = addedFaults(builtInOf(described) ?? [], after, before)
+  if (faults.length > 0) throw new Error(`Nothing was saved: ${faultsText(faults)}.`)
+}
+
+/** With a schema, a user may have given the type another meaning, so the form follows the schema. */
+function builtInOf({ schema, fields }: Described): readonly ResourceField[] | undefined {
+  return schema ? undefined : fields
+}
+
 /** The primary key, then the required properties, then the others that the schema names. */
-export function fieldsOf({ type, primaryKey, schema }: Described): PropertyField[] {
+function fieldsOfSchema({ type, primaryKey, schema }: Described): PropertyField[] {
   const described = new Map(Object.entries(keywordsOf(schema?.['properties'])))
   const required = [...(primaryKey ? [primaryKey] : []), ...(textsOf(schema?.['required']) ?? [])]
   const usual = type === MACHINE && !schema ? ['ip'] : []

@@ -26,6 +26,7 @@ const PHASES: Readonly<Record<ImportProgress['phase'], string>> = {
 }
 const RESUME = 'The changes that were written stay. A new preview shows the rest.'
 const ROWS_SHOWN = 100
+const STRESSED: ReadonlySet<Kind> = new Set(['problem', 'incomplete', 'remove'])
 
 const COLUMNS: readonly Column<Line>[] = [
   {
@@ -33,7 +34,7 @@ const COLUMNS: readonly Column<Line>[] = [
     width: 'clamp(5rem, 9vw, 12rem)',
     cell: ({ kind, rows }) => (
       <>
-        <b className={kind === 'problem' || kind === 'remove' ? 'reason' : undefined}>{kind}</b>
+        <b className={STRESSED.has(kind) ? 'reason' : undefined}>{kind}</b>
         {rows.length > 0 && (
           <small>
             {rows.length === 1 ? 'row' : 'rows'} {some(rows.map(String), ROWS_SHOWN)}

@@ -4,12 +4,13 @@
  * @module
  */
 
-import type { NamespaceTree, Resource } from '@rollcall/protocol'
+import type { FieldFault, NamespaceTree, Resource } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { readTree, readTypes, undescribed } from '../live/catalog.ts'
 import { useMay, writing } from '../live/identity.ts'
 import { api } from '../live/session.ts'
 import {
+  checkFields,
   draftOf,
   fieldsOf,
   patchOf,
@@ -67,7 +68,8 @@ function AddForm({
   const [type, setType] = useState(first)
   const [ns, setNs] = useState(isFixed ? tree.path : '')
   const [draft, setDraft] = useState<Draft>({ values: new Map(), pairs: [['', '']] })
-  const fields = fieldsOf(types.find((one) => one.type === type) ?? undescribed(type))
+  const described = types.find((one) => one.type === type) ?? undescribed(type)
+  const fields = fieldsOf(described, Object.fromEntries(draft.values))
   return (
     <Form
       label={label}
@@ -78,6 +80,7 @@ function AddForm({
       }
       run={async () => {
         const properties = propertiesOf(draft, fields)
+        checkFields(described, properties)
         if (ns === '' && !isFixed) {
           const { placeMachine } = await import('./with-inventory.ts')
           return `Added ${quoted(properties['hostname'] ?? '')} to ${some(await placeMachine(properties))}.`
@@ -140,7 +143,7 @@ export function EditResource({ resource }: { readonly resource: Resource }): Rea
       load={async () => (
         <EditForm
           resource={resource}
-          fields={fieldsOf((await api().types.get(type)) ?? undescribed(type))}
+          described={(await api().types.get(type)) ?? undescribed(type)}
         />
       )}
     />
@@ -149,36 +152,42 @@ export function EditResource({ resource }: { readonly resource: Resource }): Rea
 
 function EditForm({
   resource,
-  fields,
+  described,
 }: {
   readonly resource: Resource
-  readonly fields: readonly PropertyField[]
+  readonly described: Described
 }): ReactNode {
   const { properties: before, revision: ifRevision } = resource
-  const [draft, setDraft] = useState(() => draftOf(before, fields))
+  const [draft, setDraft] = useState(() => draftOf(before, fieldsOf(described)))
+  const fields = fieldsOf(described, Object.fromEntries(draft.values))
   const name = quoted(nameOf(resource))
   return (
     <Form
       label="Edit"
       effect={`This changes ${name}, if it still has the revision ${ifRevision}.`}
       run={async () => {
-        const patch = patchOf(before, propertiesOf(draft, fields, before))
+        const after = propertiesOf(draft, fields, before)
+        checkFields(described, after, before)
+        const patch = patchOf(before, after)
         if (Object.keys(patch).length === 0) return `Nothing has changed in ${name}.`
         await api().resources.merge(resource, patch, { ifRevision })
         return `Saved ${name}.`
       }}
     >
-      <Properties fields={fields} draft={draft} onChange={setDraft} />
+      <Properties fields={fields} faults={resource.incomplete} draft={draft} onChange={setDraft} />
     </Form>
   )
 }
 
 function Properties({
   fields,
+  faults = [],
   draft,
   onChange,
 }: {
   readonly fields: readonly PropertyField[]
+  /** Those of the stored resource. */
+  readonly faults?: readonly FieldFault[] | undefined
   readonly draft: Draft
   readonly onChange: (draft: Draft) => void
 }): ReactNode {
@@ -190,6 +199,7 @@ function Properties({
           <Value
             key={field.name}
             field={field}
+            mayStayEmpty={faults.some(({ property }) => property === field.name)}
             value={values.get(field.name) ?? ''}
             onChange={(value) =>
               onChange({ pairs, values: new Map(values).set(field.name, value) })
@@ -207,10 +217,13 @@ function Properties({
 
 function Value({
   field: { name, isRequired, hint, example, choices },
+  mayStayEmpty,
   value,
   onChange,
 }: {
   readonly field: PropertyField
+  /** An incomplete resource can be repaired in steps. */
+  readonly mayStayEmpty: boolean
   readonly value: string
   readonly onChange: (value: string) => void
 }): ReactNode {
@@ -218,7 +231,7 @@ function Value({
   const [Text] = useState<'textarea' | 'input'>(/[\r\n]/.test(value) ? 'textarea' : 'input')
   const common = {
     value,
-    required: isRequired,
+    required: isRequired && !mayStayEmpty,
     onChange: ({ target }: { readonly target: { readonly value: string } }) =>
       onChange(target.value),
   }
@@ -226,6 +239,7 @@ function Value({
     <label>
       <span>
         <bdi>{name}</bdi> {!isRequired && <span className="soft">(optional)</span>}
+        {isRequired && mayStayEmpty && value === '' && <span className="reason">(missing)</span>}
       </span>
       {choices ? (
         <select {...common}>

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Resource } from '@rollcall/protocol'
+import { faultsText, type Resource } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { writing } from '../live/identity.ts'
 import { useVersion } from '../live/roll.ts'
@@ -24,8 +24,9 @@ export function toResource({ type, ns, id, template }: Placed): string {
   return to('resource', { type, ns, id, template: template ? '1' : '' })
 }
 
-export function textsOfResource({ type, ns, properties }: Resource): Texts {
-  return [`${type} in ${ns}`, ...Object.entries(properties).map((pair) => pair.join('='))]
+export function textsOfResource({ type, ns, properties, incomplete }: Resource): Texts {
+  const pairs = Object.entries(properties).map((pair) => pair.join('='))
+  return [`${incomplete ? 'incomplete ' : ''}${type} in ${ns}`, ...pairs]
 }
 
 export function Resources({
@@ -50,12 +51,15 @@ export function Resources({
     },
     {
       title: 'Properties',
-      cell: ({ properties }) => (
-        <code className="clipped">
-          {Object.entries(properties)
-            .map((pair) => pair.join('='))
-            .join('  ')}
-        </code>
+      cell: ({ properties, incomplete }) => (
+        <>
+          <code className="clipped">
+            {Object.entries(properties)
+              .map((pair) => pair.join('='))
+              .join('  ')}
+          </code>
+          {incomplete && <small className="reason">Incomplete: {faultsText(incomplete)}</small>}
+        </>
       ),
     },
   ]
@@ -106,6 +110,11 @@ export function ResourcePage({ type = '', ns = '', id = '', ...params }: Params)
         )
       }
     >
+      {resource?.incomplete && (
+        <p className="reason">
+          Incomplete, and not sent to lodastack’s services: {faultsText(resource.incomplete)}.
+        </p>
+      )}
       {resource && <Facts of={resource.properties} />}
     </Page>
   )

@@ -31,7 +31,14 @@ interface Flat {
 const VALUES_MAX = 4_096
 const DEPTH_MAX = 16
 /** The fields of a resource in the API. */
-const FIELDS: ReadonlySet<string> = new Set(['id', 'ns', 'properties', 'type', 'revision'])
+const FIELDS: ReadonlySet<string> = new Set([
+  'id',
+  'ns',
+  'properties',
+  'type',
+  'revision',
+  'incomplete',
+])
 
 /** Returns the resources of a list, or of an object around a list; else undefined. */
 export function listIn(document: unknown): readonly unknown[] | undefined {

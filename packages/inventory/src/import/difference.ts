@@ -1,9 +1,10 @@
-import type { ErrorCode, Resource } from '@rollcall/protocol'
+import { fieldFaults, type ErrorCode, type Resource, type ResourceField } from '@rollcall/protocol'
 import type { Row } from '../row.ts'
 import { groupBy } from './group-by.ts'
 import { repeated, type Match, type MatchRules } from './match.ts'
 import type {
   ImportProblem,
+  IncompleteRow,
   PlannedAdd,
   PlannedMove,
   PlannedRemoval,
@@ -17,6 +18,7 @@ import { changesOf, patchOf, valueOf, withChanges } from './properties.ts'
 export interface DifferenceRules extends MatchRules {
   /** Nodes of version 0.2 reject `ifRevision` in a batch. */
   readonly comparesRevisions: boolean
+  readonly fields: readonly ResourceField[]
 }
 
 /** The changes that make the registry agree with the rows, for people and as operations. */
@@ -25,6 +27,7 @@ export class Difference {
   readonly updates: PlannedUpdate[] = []
   readonly moves: PlannedMove[] = []
   readonly removals: PlannedRemoval[] = []
+  readonly incomplete: IncompleteRow[] = []
   readonly steps: Step[] = []
   readonly #problems: ImportProblem[] = []
   readonly #rules: DifferenceRules
@@ -80,6 +83,7 @@ export class Difference {
   #add(row: Row, ns: string, resource: Pick<Row, 'id' | 'properties'>): void {
     const { id, properties } = resource
     this.adds.push({ row: row.number, ns, name: this.#nameOf(resource), id, properties })
+    this.#checkFields(row, ns, resource)
     this.#insert(row, ns, resource)
   }
 
@@ -107,6 +111,7 @@ export class Difference {
     if (changes)
       this.updates.push({ row: row.number, ns, name: this.#nameOf(resource), id, changes })
     const properties = withChanges(resource.properties, changes)
+    this.#checkFields(row, ns, { id, properties })
     const isRenamed = valueOf(properties, primaryKey) !== valueOf(resource.properties, primaryKey)
     if (isRenamed || ns !== resource.ns) {
       // As two operations, so that resources can swap their names or places.
@@ -116,6 +121,12 @@ export class Difference {
       const operation = { update: { ...this.#target(resource), properties: patchOf(changes) } }
       this.steps.push({ row: row.number, ns, operation, properties })
     }
+  }
+
+  #checkFields(row: Row, ns: string, resource: Pick<Row, 'id' | 'properties'>): void {
+    const faults = fieldFaults(this.#rules.fields, resource.properties)
+    if (faults.length === 0) return
+    this.incomplete.push({ row: row.number, ns, name: this.#nameOf(resource), faults })
   }
 
   #insert(row: Row, ns: string, { id, properties }: Pick<Row, 'id' | 'properties'>): void {

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { LIMITS, invalidArgument, type Resource } from '@rollcall/protocol'
+import { LIMITS, faultsText, invalidArgument, type Resource } from '@rollcall/protocol'
 import { batchesOf } from './batches.ts'
 import { PROBED_PROBLEMS_MAX, checkBatches, hasCheckRoute } from './check.ts'
 import { compare } from './compare.ts'
-import type { ImportClient, ImportPlan, ImportRequest } from './plan.ts'
+import type { ImportClient, ImportPlan, ImportRequest, IncompleteRow } from './plan.ts'
 import { joinProblems } from './problems.ts'
 import { MACHINE, MAINTAINED, valueOf } from './properties.ts'
 
@@ -28,22 +28,23 @@ export async function planImport(client: ImportClient, given: ImportRequest): Pr
   const request = isById ? { ...given, key: undefined } : given
   const { type, rows, ns, key, place, signal, onProgress } = request
   const read = signal ? { signal } : {}
-  const primaryKey = (await client.types.get(type, read))?.primaryKey ?? undefined
+  const described = await client.types.get(type, read)
+  const primaryKey = described?.primaryKey ?? undefined
   checkColumns(request, primaryKey)
   const hasRoute = await hasCheckRoute(client, type, request)
   if (place === true && !hasRoute) {
     throw invalidArgument('--place needs a node of version 0.3 or later; upgrade it, or use --ns.')
   }
   const top = ns === undefined ? undefined : await client.namespaces.get(ns, { ...read, depth: 0 })
-  const update = request.update === true
+  const rules = { type, columns: rows.columns, primaryKey, key, update: request.update === true }
   const { difference, ids, problems } = compare(request, {
-    rules: { type, columns: rows.columns, primaryKey, key, update, comparesRevisions: hasRoute },
+    rules: { ...rules, fields: described?.fields ?? [], comparesRevisions: hasRoute },
     // For a namespace that does not exist, this throws.
     existing: await readExisting(client, request, place === true && top ? '' : (ns ?? '')),
     isLeaf: top?.kind === 'leaf' || request.replace === true,
     placements: place === true ? await readPlacements(client, request, primaryKey) : new Map(),
   })
-  const { adds, updates, moves, removals, steps } = difference
+  const { adds, updates, moves, removals, incomplete, steps } = difference
   const batches = batchesOf(steps, primaryKey)
   const checking = { client, type, primaryKey, hasRoute, signal, onProgress }
   const refused = await checkBatches(batches, checking)
@@ -56,7 +57,7 @@ export async function planImport(client: ImportClient, given: ImportRequest): Pr
     ...steps.flatMap(({ row }) => row ?? []),
     ...all.flatMap((one) => one.rows),
   ])
-  const notes = [...rows.notes]
+  const notes = [...rows.notes, ...notesOn(incomplete)]
   if (!hasRoute && refused.length >= PROBED_PROBLEMS_MAX) {
     notes.push(`With a node of version 0.2, the check ends after ${PROBED_PROBLEMS_MAX} problems.`)
   }
@@ -65,7 +66,16 @@ export async function planImport(client: ImportClient, given: ImportRequest): Pr
   }
   const work = { batches, ids, replaces: request.replace === true ? ns : undefined }
   const unchanged = rows.rows.length - busy.size
-  return { type, adds, updates, moves, removals, unchanged, problems: all, notes, work }
+  return { type, adds, updates, moves, removals, unchanged, incomplete, problems: all, notes, work }
+}
+
+function notesOn(incomplete: readonly IncompleteRow[]): string[] {
+  const [first] = incomplete
+  if (!first) return []
+  const subject = incomplete.length === 1 ? '1 resource is' : `${incomplete.length} resources are`
+  return [
+    `${subject} incomplete, and not sent to lodastack's services. Row ${first.row}: ${faultsText(first.faults)}.`,
+  ]
 }
 
 /** Throws `invalid_argument` for options that do not fit each other. Needs no file. */
@@ -98,6 +108,7 @@ export async function knownProperties(client: ImportClient, type: string): Promi
     ...(described?.primaryKey ? [described.primaryKey] : []),
     ...Object.keys(typeof declared === 'object' ? (declared ?? {}) : {}),
     ...resources.flatMap(({ properties }) => Object.keys(properties)),
+    ...(described?.fields ?? []).map(({ name }) => name),
   ])
   return [...names].filter((name) => type !== MACHINE || !MAINTAINED.includes(name))
 }

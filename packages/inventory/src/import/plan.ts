@@ -5,7 +5,7 @@
  */
 
 import type { RollcallClient } from '@rollcall/client/browser'
-import type { ErrorCode, ResourceOperation } from '@rollcall/protocol'
+import type { ErrorCode, FieldFault, ResourceOperation } from '@rollcall/protocol'
 import type { Rows } from '../row.ts'
 
 /** The client of the browser or of Node.js. */
@@ -81,6 +81,14 @@ export interface PlannedRemoval {
   readonly id: string
 }
 
+/** A row whose resource does not fit the fields of its type after the import. It is stored anyway. */
+export interface IncompleteRow {
+  readonly row: number
+  readonly ns: string
+  readonly name: string
+  readonly faults: readonly FieldFault[]
+}
+
 export interface ImportProblem {
   /** All rows that have this problem, in order. Empty if it concerns no row. */
   readonly rows: readonly number[]
@@ -107,6 +115,8 @@ export interface ImportPlan {
   readonly removals: readonly PlannedRemoval[]
   /** The number of rows that need no write. */
   readonly unchanged: number
+  /** Includes rows that need no write. */
+  readonly incomplete: readonly IncompleteRow[]
   /** Sorted by row. A plan with problems cannot be applied. */
   readonly problems: readonly ImportProblem[]
   /** Sentences for the user, including the notes of the rows. */

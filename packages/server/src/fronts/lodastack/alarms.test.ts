@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { asAlarm, asAlarmTemplate, asAlarmUpdate, shownAlarm } from './alarms.ts'
+import { shownAlarm } from './alarms.ts'
+import { added, updating } from './completed.ts'
 import { setUpLodastack, type Fields } from './testing/calls.ts'
 
 const ALARM_TYPE: Fields = {
@@ -18,6 +19,10 @@ const ALARM_TYPE: Fields = {
 }
 const DEFAULTS = { blockstep: '5', maxblocktime: '60', rp: 'loda', enable: 'true' }
 const { value: _value, expression: _expression, ...BARE } = ALARM_TYPE
+
+const asAlarm = (given: Fields) => added({ type: 'alarm' }, given)
+const asAlarmTemplate = (given: Fields) => added({ type: 'alarm', template: true }, given)
+const asAlarmUpdate = (update: Fields) => updating({ type: 'alarm' }, update, ALARM_TYPE)
 
 async function setUpTree() {
   const s = await setUpLodastack()

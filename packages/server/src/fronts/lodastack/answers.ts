@@ -17,13 +17,15 @@ const SUCCESS = 'success'
 /** Small pieces are joined to chunks of this many characters. */
 const CHUNK = 16_384
 
+type Pieces = Iterable<string> | AsyncIterable<string>
+
 /** Answers a read. */
 export function sendData(reply: FastifyReply, data: unknown): FastifyReply {
   return send(reply, { status: OK, data, message: '' })
 }
 
 /** Answers a read with pieces of encoded JSON. */
-export function sendPieces(reply: FastifyReply, pieces: Iterable<string>): FastifyReply {
+export function sendPieces(reply: FastifyReply, pieces: Pieces): FastifyReply {
   return reply
     .code(OK)
     .type(JSON_TYPE)
@@ -56,9 +58,9 @@ function send(reply: FastifyReply, { status, data, message }: Envelope): Fastify
   return reply.code(status).type(JSON_TYPE).send(body)
 }
 
-function* enveloped(pieces: Iterable<string>): Iterable<string> {
+async function* enveloped(pieces: Pieces): AsyncIterable<string> {
   let chunk = `{"httpstatus":${OK},"data":`
-  for (const piece of pieces) {
+  for await (const piece of pieces) {
     chunk += piece
     if (chunk.length < CHUNK) continue
     yield chunk

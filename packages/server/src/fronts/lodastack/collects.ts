@@ -1,22 +1,15 @@
 /**
- * Collects. Agents derive the names of measurements from them, so the collect of a
- * measurement can be found by its name.
+ * Finds collects by their measurements. Agents derive the names of measurements from those of the
+ * collects.
  *
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
-import type { Properties } from '../../operations/index.ts'
-
-export const COLLECT = 'collect'
+import { COLLECT, withDerived } from '@rollcall/protocol'
+import type { Resource, Resources } from '../../operations/index.ts'
 
 const SEPARATOR = '.'
-const PROCESS = 'PROC'
-const PORT = 'PORT'
-/** Types whose collects have a name of the user. All others measure the system and have fixed names. */
-const TYPES: ReadonlySet<string> = new Set([PROCESS, PORT, 'PLUGIN', 'API'])
-/** Excludes the dot, which separates the parts of a measurement. */
-const NAME = /^[A-Za-z0-9-]+$/
+const PAGE = 1_000
 
 /** The parts of a measurement that name its collect, by the first part. `min`: the least number of parts. */
 const PARTS: Readonly<
@@ -26,45 +19,6 @@ const PARTS: Readonly<
   PLUGIN: { from: 0, to: 2, min: 2 },
   PORT: { from: 0, to: Infinity, min: 2 },
   RUN: { from: 1, to: 3, min: 4 },
-}
-
-/**
- * Returns a collect to store, with its type and port in the name: `PROC.nginx`, `PORT.web.80`. Throws
- * `invalid_argument` for an invalid name, and if a field is missing without which agents skip it.
- */
-export function asCollect(collect: Properties): Properties {
-  const { measurement_type: type = '', name = '', port = '' } = collect
-  const [fault] = faultsOf(collect)
-  if (fault) throw invalidArgument(fault.message, { field: fault.field })
-  if (!TYPES.has(type) || name.startsWith(type + SEPARATOR)) return collect
-  // Names of processes may contain dots, such as python2.7.
-  const own = type === PROCESS ? name.replaceAll(SEPARATOR, '-') : name
-  if (!NAME.test(own)) {
-    const message = `The name of a collect of type ${type} may contain only letters, digits and dashes.`
-    throw invalidArgument(message, { field: 'name' })
-  }
-  const parts = type === PORT ? [type, own, port] : [type, own]
-  return { ...collect, name: parts.join(SEPARATOR) }
-}
-
-/** Throws `invalid_argument` if an update adds a fault to a collect. */
-export function checkCollectUpdate(update: Properties, stored: Properties): void {
-  const before = new Set(faultsOf(stored).map(({ message }) => message))
-  const fault = faultsOf({ ...stored, ...update }).find(({ message }) => !before.has(message))
-  if (fault) throw invalidArgument(fault.message, { field: fault.field })
-}
-
-function faultsOf(collect: Properties): readonly { field: string; message: string }[] {
-  const { measurement_type: type, interval = '' } = collect
-  const required = ['name', 'measurement_type', ...(type === PORT ? ['port'] : [])]
-  const faults = required
-    .filter((field) => (collect[field] ?? '') === '')
-    .map((field) => ({
-      field,
-      message: `${field} is missing${field === 'port' ? '' : '; every collect requires it'}.`,
-    }))
-  if (/^\d*$/.test(interval)) return faults
-  return [...faults, { field: 'interval', message: 'interval must be a number of seconds.' }]
 }
 
 /**
@@ -79,4 +33,22 @@ export function collectsOf(measurements: readonly string[]): readonly string[] {
     return parts.slice(which.from, which.to).join(SEPARATOR)
   })
   return [...new Set(names)]
+}
+
+/** Returns the collects of a leaf that agents receive under these names. The stored name may be shorter. */
+export function* collectsNamed(
+  resources: Resources,
+  ns: string,
+  names: ReadonlySet<string>,
+): Iterable<Resource> {
+  let after: string | undefined
+  do {
+    const page = resources.list({ type: COLLECT, ns, after, limit: PAGE })
+    for (const collect of page.resources) {
+      // An inner namespace lists the collects of its leaves, and has none itself.
+      if (collect.ns !== ns) return
+      if (names.has(withDerived(COLLECT, collect.properties)['name'] ?? '')) yield collect
+    }
+    after = page.next
+  } while (after !== undefined)
 }

@@ -30,7 +30,7 @@ import { addGroupRoutes } from './group-routes.ts'
 import { addNamespaceWrites, getNamespaces } from './namespace-routes.ts'
 import { addResourceLists } from './resource-lists.ts'
 import type { ReportsOptions } from './reports.ts'
-import { listResources, searchResources } from './resource-reads.ts'
+import { listResources, searchResources, type Reader } from './resource-reads.ts'
 import { addResourceForms, addResourceWrites } from './resource-writes.ts'
 import { addSignInRoutes, type SignInOptions } from './sign-in-routes.ts'
 import { addStatusRoutes } from './status-routes.ts'
@@ -77,7 +77,7 @@ export const lodastackRoutes: FastifyPluginAsync<LodastackOptions> = async (app,
 function addFormRoutes(api: FastifyInstance, options: LodastackOptions): void {
   readView(api)
   addNamespaceWrites(api)
-  addReads(api)
+  addReads(api, options)
   addResourceForms(api)
   addAgentReads(api, options)
   addStatusRoutes(api)
@@ -102,12 +102,23 @@ const ALIASES = {
   search: ['', '/event'],
 } as const
 
-function addReads(api: FastifyInstance): void {
+function addReads(api: FastifyInstance, { clock }: LodastackOptions): void {
   const schema = { hide: true }
   for (const before of ALIASES.ns) api.get(`${before}/ns`, { schema }, getNamespaces)
-  for (const before of ALIASES.resource) api.get(`${before}/resource`, { schema }, listResources)
-  for (const before of ALIASES.search)
-    api.get(`${before}/resource/search`, { schema }, searchResources)
+  for (const before of ALIASES.resource) {
+    api.get(`${before}/resource`, { schema }, (request, reply) =>
+      listResources(request, reply, { reader: readerAt(before), clock }),
+    )
+  }
+  for (const before of ALIASES.search) {
+    api.get(`${before}/resource/search`, { schema }, (request, reply) =>
+      searchResources(request, reply, readerAt(before)),
+    )
+  }
+}
+
+function readerAt(prefix: string): Reader {
+  return prefix === '' ? 'page' : 'service'
 }
 
 /** Delays requests until the node has a view of the catalog. Rejects a write that asks for a dry run. */

@@ -68,7 +68,7 @@ function updatesOf(
 ): readonly ResourceOperation[] {
   const update = updateOf(item.properties('update'))
   return targetsOf(catalog, item, item.text('type') === MACHINE).map((target) => {
-    const stored = storedAt(catalog.resources, { ...kind, ...target })
+    const stored = storedAt(catalog.resources, { ...kind, ...target })?.properties
     return { update: { ...target, properties: updating(kind, update, stored) } }
   })
 }

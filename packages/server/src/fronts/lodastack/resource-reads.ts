@@ -4,15 +4,18 @@
  * @module
  */
 
-import { hasCode, invalidArgument } from '@rollcall/protocol'
+import { hasCode, incompleteOf, invalidArgument } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type {
-  Catalog,
-  Ending,
-  Properties,
-  ResourcePlace,
-  SearchMode,
-  SearchQuery,
+import {
+  Slices,
+  type Catalog,
+  type Ending,
+  type Properties,
+  type Resource,
+  type ResourcePlace,
+  type SearchMode,
+  type SearchQuery,
 } from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { whenGone } from '../../http/when-gone.ts'
@@ -20,28 +23,42 @@ import { sendData, sendPieces } from './answers.ts'
 import { shown } from './completed.ts'
 import { nsOf, pathOf, placeOf, typeOf } from './ns.ts'
 
+/** The page shows incomplete resources, so that people can repair them. Services do not receive them. */
+export type Reader = 'page' | 'service'
+
 /** Lists are streamed page by page, so that a long one is never whole in memory. */
 const PAGE = 1_000
 /** A pattern without these characters matches the same as a search for the text. */
 const PATTERN = /[\\^$.*+?()[\]{}|]/
 
 /** Answers with the resources of a namespace and all leaves below it. */
-export function listResources(request: FastifyRequest, reply: FastifyReply): FastifyReply {
+export function listResources(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  { reader, clock }: { readonly reader: Reader; readonly clock: Clock },
+): FastifyReply {
   const { catalog } = request.operations
   const fields = new Fields(request)
   const place = placeOf(fields.text('ns'), fields.text('type'), catalog.namespaces)
   // Read the first page before the answer starts, since errors of the request occur there.
-  return sendPieces(reply, listed(catalog, place, pageOf(catalog, place)))
+  const first = pageOf(catalog, place)
+  return sendPieces(reply, listed(catalog, place, { first, reader, slices: new Slices(clock) }))
 }
 
-function* listed(
+interface Listing {
+  readonly first: ReturnType<typeof pageOf>
+  readonly reader: Reader
+  readonly slices: Slices
+}
+
+async function* listed(
   catalog: Catalog,
   place: ResourcePlace,
-  first: ReturnType<typeof pageOf>,
-): Iterable<string> {
+  { first, reader, slices }: Listing,
+): AsyncIterable<string> {
   let separator = '['
   for (let page = first; ; page = pageOf(catalog, place, page.next)) {
-    const rows = page.resources.map((resource) =>
+    const rows = sentTo(reader, page.resources).map((resource) =>
       JSON.stringify(shown(place, resource, catalog.namespaces)),
     )
     if (rows.length > 0) {
@@ -49,8 +66,15 @@ function* listed(
       separator = ','
     }
     if (page.next === undefined) break
+    // Omitted rows fill no socket, so a long list of them would never pause by itself.
+    if (slices.isOver(PAGE)) await slices.pause()
   }
   yield separator === '[' ? '[]' : ']'
+}
+
+function sentTo(reader: Reader, resources: readonly Resource[]): readonly Resource[] {
+  if (reader === 'page') return resources
+  return resources.filter(({ type, properties }) => !incompleteOf(type, properties))
 }
 
 function pageOf({ resources }: Catalog, place: ResourcePlace, after?: string) {
@@ -61,6 +85,7 @@ function pageOf({ resources }: Catalog, place: ResourcePlace, after?: string) {
 export async function searchResources(
   request: FastifyRequest,
   reply: FastifyReply,
+  reader: Reader,
 ): Promise<FastifyReply> {
   const { catalog } = request.operations
   const { namespaces } = catalog
@@ -79,7 +104,7 @@ export async function searchResources(
   try {
     const query = { type, ns, value, ...(key !== '' && { key }) }
     const modes = modesOf(fields.text('mod'), value)
-    return sendData(reply, await found(catalog, { query, modes, ending }))
+    return sendData(reply, await found(catalog, { query, modes, ending, reader }))
   } finally {
     stop()
   }
@@ -96,16 +121,17 @@ interface Searching {
   /** Tried in order until one finds something. */
   readonly modes: readonly SearchMode[]
   readonly ending: Ending
+  readonly reader: Reader
 }
 
 async function found(
   catalog: Catalog,
-  { query, modes, ending }: Searching,
+  { query, modes, ...searching }: Searching,
 ): Promise<Readonly<Record<string, readonly Properties[]>>> {
   const byNs = new Map<string, Properties[]>()
   for (const mode of modes) {
     try {
-      await collect(catalog, { ...query, mode, limit: PAGE }, { byNs, ending })
+      await collect(catalog, { ...query, mode, limit: PAGE }, { ...searching, byNs })
     } catch (error) {
       // The value is not a valid pattern, so search for it as text.
       if (mode !== 'regex' || !hasCode(error, 'invalid_argument')) throw error
@@ -118,12 +144,16 @@ async function found(
 async function collect(
   { search, namespaces }: Catalog,
   query: SearchQuery,
-  { byNs, ending }: { readonly byNs: Map<string, Properties[]>; readonly ending: Ending },
+  {
+    byNs,
+    ending,
+    reader,
+  }: Pick<Searching, 'ending' | 'reader'> & { readonly byNs: Map<string, Properties[]> },
 ): Promise<void> {
   let after: string | undefined
   do {
     const page = await search({ ...query, after }, ending)
-    for (const resource of page.hits) {
+    for (const resource of sentTo(reader, page.hits)) {
       const ns = nsOf(resource.ns, namespaces)
       const row = shown({}, resource, namespaces)
       const rows = byNs.get(ns)

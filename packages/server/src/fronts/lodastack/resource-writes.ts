@@ -5,13 +5,13 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
-import { hasCode, invalidArgument, RegistryError } from '@rollcall/protocol'
+import { COLLECT, hasCode, invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { ResourceOperation, Resources, Transfer } from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { sendDone } from './answers.ts'
 import { Body } from './bodies.ts'
-import { COLLECT, collectsOf } from './collects.ts'
+import { collectsNamed, collectsOf } from './collects.ts'
 import { idsOf, itemsOf } from './comma-list.ts'
 import { added, copied, replacing, updating } from './completed.ts'
 import { pathOf, placeOf, typeOf } from './ns.ts'
@@ -31,7 +31,7 @@ export function addResourceWrites(api: FastifyInstance, bodyLimit: number): void
     const rows = body.propertyLists('resourcelist').map((row) => {
       const { properties, id } = resourceOf(row)
       const stored = id === undefined ? undefined : storedAt(resources, { ...place, id })
-      return { id, properties: replacing(place, properties, stored) }
+      return { id, properties: replacing(place, properties, { stored, tree: namespaces }) }
     })
     if (rows.length === 0) throw invalidArgument('empty resources', { field: 'resourcelist' })
     await resources.replace(place, rows)
@@ -57,7 +57,7 @@ export function addResourceWrites(api: FastifyInstance, bodyLimit: number): void
     const body = new Body(request.body)
     const place = placeOf(body.text('ns'), body.text('type'), namespaces)
     const id = body.required('resourceid')
-    const stored = storedAt(resources, { ...place, id })
+    const stored = storedAt(resources, { ...place, id })?.properties
     await resources.merge({ ...place, id }, updating(place, body.properties('update'), stored))
     return sendDone(reply)
   })
@@ -99,7 +99,7 @@ export function addResourceForms(api: FastifyInstance): void {
     request.operations.demand('catalog.resources.batch', [
       { area: 'namespaces', may: 'write', name: ns },
     ])
-    const known = names.flatMap((name) => resources.byKey(COLLECT, ns, name) ?? [])
+    const known = [...collectsNamed(resources, ns, new Set(names))]
     const operations = known.map(({ id }): ResourceOperation => ({ delete: { ns, id } }))
     if (operations.length > 0) await resources.batch(COLLECT, operations)
     return sendDone(reply)
@@ -110,7 +110,7 @@ export function addResourceForms(api: FastifyInstance): void {
 function copy(resources: Resources, transfer: Transfer): Promise<unknown> {
   const { type, from, to, ids } = transfer
   const originals = ids
-    .map((id) => storedAt(resources, { type, ns: from, id }))
+    .map((id) => storedAt(resources, { type, ns: from, id })?.properties)
     .filter((row) => row !== undefined)
   const copies = originals.map((original) => copied(type, original))
   if (originals.length < ids.length || isDeepStrictEqual(copies, originals)) {

@@ -45,13 +45,13 @@ export function updateOf(update: Properties): Properties {
   })
 }
 
-/** Returns the properties of a resource that a write is about to change or copy, if it exists. */
+/** Returns the resource that a write is about to change or copy, if it exists. */
 export function storedAt(
   resources: Resources,
   { type, id, ns, template }: ResourcePlace & { readonly id: string },
-): Properties | undefined {
+): Resource | undefined {
   try {
-    return resources.byId(type, id, { ns, template })[0]?.properties
+    return resources.byId(type, id, { ns, template })[0]
   } catch (error) {
     // The write fails too, and names the right that it needs.
     if (error instanceof RegistryError) return undefined

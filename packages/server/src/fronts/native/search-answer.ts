@@ -1,4 +1,4 @@
-import type { SearchAnswer } from '@rollcall/protocol'
+import { incompleteOf, type SearchAnswer } from '@rollcall/protocol'
 import type { SearchHit } from '../../operations/index.ts'
 import { JsonBytes } from '../shared/json-bytes.ts'
 
@@ -6,7 +6,7 @@ export type Answer = Omit<SearchAnswer, 'hits'> & { readonly hits: readonly Sear
 
 const json = new JsonBytes()
 
-/** Encodes an answer to the same JSON as `JSON.stringify`. */
+/** Encodes an answer to the same JSON as `JSON.stringify`, and marks the hits that are incomplete. */
 export function encodeAnswer({ hits, next, tookMs, scanned }: Answer): Buffer {
   json.begin()
   json.raw('{"hits":[')
@@ -41,6 +41,8 @@ function encodeHit({ id, ns, type, properties, revision, matched }: SearchHit): 
   }
   json.raw('},"revision":')
   json.raw(String(revision))
+  const incomplete = incompleteOf(type, properties)
+  if (incomplete) json.raw(`,"incomplete":${JSON.stringify(incomplete)}`)
   json.raw(',"matched":[')
   separator = ''
   for (const name of matched) {

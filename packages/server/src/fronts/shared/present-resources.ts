@@ -4,11 +4,13 @@
  * @module
  */
 
-import type {
-  Namespace as SentNamespace,
-  NamespaceTree as SentTree,
-  Resource as SentResource,
-  ResourceType as SentType,
+import {
+  BUILT_IN_FIELDS,
+  incompleteOf,
+  type Namespace as SentNamespace,
+  type NamespaceTree as SentTree,
+  type Resource as SentResource,
+  type ResourceType as SentType,
 } from '@rollcall/protocol'
 import type { Namespace, NamespaceTree, Resource, ResourceType } from '../../operations/index.ts'
 
@@ -26,10 +28,14 @@ export function presentTree(tree: NamespaceTree): SentTree {
 }
 
 export function presentResource({ id, ns, type, properties, revision }: Resource): SentResource {
-  return { id, ns, type, properties, revision }
+  const resource = { id, ns, type, properties, revision }
+  const incomplete = incompleteOf(type, properties)
+  return incomplete ? { ...resource, incomplete } : resource
 }
 
 export function presentType(described: ResourceType): SentType {
   const { type, primaryKey = null, schema = null, revision } = described
-  return { type, primaryKey, schema: schema as SentType['schema'], revision }
+  const sent = { type, primaryKey, schema: schema as SentType['schema'], revision }
+  const fields = BUILT_IN_FIELDS.get(type)
+  return fields ? { ...sent, fields: [...fields] } : sent
 }
