@@ -10,6 +10,7 @@ import { withoutRepeats, type Actor, type Random } from '@rollcall/runtime'
 import type { InstanceKey } from '../../instances/index.ts'
 import { Blindness } from './blindness.ts'
 import { Duty, textOf, type DutyParts } from './duty.ts'
+import type { OwnChecks } from './own-checks.ts'
 import { withinSockets, type SocketOptions } from './sockets.ts'
 
 export interface KeeperOptions
@@ -40,10 +41,10 @@ export class Keeper implements Actor {
       ...options,
       log: failureLog,
     })
-    const onChange = (duty: Duty): void => {
-      this.#mark(duty.key)
+    const onChange = ({ key }: OwnChecks): void => {
+      this.#mark(key)
     }
-    const runner = new CheckRunner<Duty>({ prober, clock, random, onChange })
+    const runner = new CheckRunner<OwnChecks>({ prober, clock, random, onChange })
     const disturbedAtMs = (): number => this.#disturbedAtMs
     this.#parts = { ...options, runner, blindness, failureLog, disturbedAtMs }
     instances.persistent.follow((key) => {
@@ -54,7 +55,7 @@ export class Keeper implements Actor {
   /** The instances that this node renews, and those of them whose checks it may not run. */
   counts(): { readonly kept: number; readonly refused: number } {
     const kept = [...this.#duties.values()].filter(({ isFirst }) => isFirst)
-    return { kept: kept.length, refused: kept.filter(({ isRefused }) => isRefused).length }
+    return { kept: kept.length, refused: kept.filter(({ checks }) => checks.isRefused).length }
   }
 
   async run(signal: AbortSignal): Promise<void> {

@@ -20,13 +20,13 @@ export interface Verdict {
 }
 
 /** `none`: there is no second node. `silent`: it has not answered in time. */
-export type Second = 'present' | 'silent' | 'none'
+export type SecondAnswer = 'present' | 'silent' | 'none'
 
 export function needsSecond({ checker }: Verdict): boolean {
   return checker === 'asked' || checker === 'second'
 }
 
-export function verdictOfFirst(published: Verdict, own: Health, second: Second): Verdict {
+export function verdictOfFirst(published: Verdict, own: Health, second: SecondAnswer): Verdict {
   if (own.status === 'starting') {
     return published.health.status === 'starting' ? { health: own, checker: 'home' } : published
   }

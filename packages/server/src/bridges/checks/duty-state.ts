@@ -1,0 +1,109 @@
+/**
+ * The state of this node for one persistent instance. Pure. Each review derives it anew from both
+ * planes, so there is no event that a node could miss. `SPEC.md` has the transitions.
+ *
+ * @module
+ */
+
+import type { StoredDefinition } from '../../catalog/index.ts'
+import { isLive, type InstanceRecord } from '../../instances/index.ts'
+import { verdictIn } from './listing.ts'
+import { needsSecond, type Verdict } from './verdict.ts'
+
+export interface DutyFacts {
+  readonly node: string
+  /** Undefined if the view has no definition, or if there is no view. */
+  readonly defined: Defined | undefined
+  readonly record: InstanceRecord
+  /** Undefined until this node has a view of the catalog. */
+  readonly viewRevision: number | undefined
+  /** The revision of the definition that a cancel in the instance plane has ended; 0 without a cancel. */
+  readonly cancelledRevision: number
+  /** Whether this node knows no other node that runs checks. */
+  readonly isAlone: boolean
+  /** Whether the node that last changed the definition has had the time to write the record too. */
+  readonly isSettled: boolean
+}
+
+export interface Defined {
+  readonly stored: StoredDefinition
+  /** The nodes in the order in which they take the work. */
+  readonly ranks: readonly string[]
+  /** False if the checks call loopback, and no live node is on that machine. */
+  readonly canCheck: boolean
+}
+
+export type DutyState =
+  /** There is neither a definition nor a live persistent record. */
+  | { readonly kind: 'gone' }
+  /** Other nodes do the work. */
+  | { readonly kind: 'idle' }
+  /** This node has a record, and no view in which to look for its definition. */
+  | { readonly kind: 'viewless'; readonly renews: boolean; readonly ttlMs: number }
+  /** This node is the home of a record whose definition is not in the view. */
+  | { readonly kind: 'orphaned'; readonly isCertain: boolean }
+  /** The instance was cancelled where the catalog could not be written, and is still defined. */
+  | { readonly kind: 'cancelled'; readonly isFirst: boolean; readonly revision: number }
+  /** One plane is ahead of the other, so a write could undo a newer one. */
+  | { readonly kind: 'settling'; readonly isFirst: boolean; readonly renews: boolean }
+  /** This node is asked as the second, but the first has not written the record of this definition. */
+  | { readonly kind: 'standby' }
+  | First
+  | Second
+
+/** This node takes the place of the client: it runs the checks, and writes and renews the record. */
+export interface First {
+  readonly kind: 'first'
+  readonly stored: StoredDefinition
+  readonly published: Verdict
+  readonly canCheck: boolean
+  readonly hasSecond: boolean
+}
+
+/** The checks of the first node fail, so this node runs them too, and its results decide. */
+export interface Second {
+  readonly kind: 'second'
+  readonly stored: StoredDefinition
+  readonly published: Verdict
+}
+
+export function dutyState(facts: DutyFacts): DutyState {
+  return facts.defined ? withDefinition(facts, facts.defined) : withoutDefinition(facts)
+}
+
+/** Whether the state is one of the node that ranks first. */
+export function ranksFirst(state: DutyState): boolean {
+  return 'isFirst' in state ? state.isFirst : state.kind === 'first'
+}
+
+function withoutDefinition(facts: DutyFacts): DutyState {
+  const { node, record, viewRevision, isAlone, isSettled } = facts
+  if (!isLive(record) || !record.content.persistence) return { kind: 'gone' }
+  const { ttlMs, persistence } = record.content
+  // After a start without the catalog, the last status is the best that is known.
+  if (viewRevision === undefined) return { kind: 'viewless', renews: isAlone, ttlMs }
+  // Only the home cancels the record. If the home is lost, no node renews the record, and it lapses.
+  if (record.life.home.node !== node) return { kind: 'idle' }
+  // A view that is older than the record may lack a definition that was only just written.
+  return { kind: 'orphaned', isCertain: viewRevision >= persistence.revision && isSettled }
+}
+
+function withDefinition(facts: DutyFacts, { stored, ranks, canCheck }: Defined): DutyState {
+  const { node, record, viewRevision = 0, cancelledRevision, isSettled } = facts
+  const { revision } = stored
+  const isFirst = ranks[0] === node
+  if (cancelledRevision >= revision) return { kind: 'cancelled', isFirst, revision }
+
+  const published = verdictIn(record, stored)
+  const isSecond = ranks[1] === node && canCheck && needsSecond(published)
+  if (!isFirst && !isSecond) return { kind: 'idle' }
+
+  const recordRevision = record.content?.persistence?.revision ?? 0
+  const isViewBehind = recordRevision > Math.max(revision, viewRevision)
+  const isRecordOnItsWay = recordRevision < revision && !isSettled
+  if (isViewBehind || isRecordOnItsWay) {
+    return { kind: 'settling', isFirst, renews: isFirst && recordRevision > 0 }
+  }
+  if (isFirst) return { kind: 'first', stored, published, canCheck, hasSecond: ranks.length > 1 }
+  return recordRevision === revision ? { kind: 'second', stored, published } : { kind: 'standby' }
+}

@@ -1,0 +1,122 @@
+/**
+ * The three timers of the first node: for the answer of the second node, for the reports of the
+ * instance, and for its removal. They are not handed over, so a new first node starts them again.
+ *
+ * @module
+ */
+
+import { CHECK_DEFAULTS } from '@rollcall/protocol'
+import type { StoredDefinition } from '../../catalog/index.ts'
+import type { CheckState, InstancePlane, InstanceRecord } from '../../instances/index.ts'
+import type { CallingNodes } from '../calls/calling-nodes.ts'
+import type { Blindness } from './blindness.ts'
+import { reportedIn, statusOf } from './check-states.ts'
+import type { First } from './duty-state.ts'
+import type { OwnChecks } from './own-checks.ts'
+import { Silence } from './reports.ts'
+import { verdictOfFirst, type Verdict } from './verdict.ts'
+
+export interface FirstNodeParts {
+  readonly instances: InstancePlane
+  readonly nodes: CallingNodes
+  readonly blindness: Blindness
+  /** The time of the plane at which a node last came, went or was quiet. */
+  readonly disturbedAtMs: () => number
+}
+
+export interface Judgement {
+  readonly verdict: Verdict
+  /** Whether the instance has been down for its `removeAfterDownMs`. */
+  readonly isRemovalDue: boolean
+  /** The monotonic time at which the next timer ends. */
+  readonly dueAtMs: number
+}
+
+/** The time for a second node, besides the timeout of the checks. */
+const ANSWER_MS = 15_000
+
+export class FirstNode {
+  readonly #checks: OwnChecks
+  readonly #parts: FirstNodeParts
+  #askedAtMs: number | undefined
+  /** A new definition restarts these timers, since its registration is a sign of life. */
+  #since: { readonly revision: number; silence?: Silence; downAtMs?: number } = { revision: 0 }
+
+  constructor(checks: OwnChecks, parts: FirstNodeParts) {
+    this.#checks = checks
+    this.#parts = parts
+  }
+
+  judge(state: First, record: InstanceRecord, nowMs: number): Judgement {
+    const { stored } = state
+    if (this.#since.revision !== stored.revision) this.#since = { revision: stored.revision }
+    const { called, silentAtMs } = this.#called(state, nowMs)
+    const { states: reported, leftMs } = this.#reported(stored, record)
+    const verdict = { ...called, reported }
+    const removalAtMs = this.#removalAtMs(stored, verdict, nowMs)
+    const coming = [silentAtMs, removalAtMs].filter((atMs) => atMs > nowMs)
+    const dueAtMs = Math.min(nowMs + leftMs, ...coming)
+    return { verdict, isRemovalDue: removalAtMs <= nowMs, dueAtMs }
+  }
+
+  /** `silentAtMs`: when this node stops waiting for the second, and decides alone. */
+  #called(
+    { stored, published, canCheck, hasSecond }: First,
+    nowMs: number,
+  ): { readonly called: Verdict; readonly silentAtMs: number } {
+    const { checks, callsLoopback } = stored.definition
+    if (!checks || !canCheck) {
+      this.#stopChecks()
+      const checker = checks ? 'nobody' : 'none'
+      return { called: { health: published.health, checker }, silentAtMs: Infinity }
+    }
+    // Checks time out before a node notices that it is cut off. Such failures are not yet published,
+    // and say nothing about the target, so the checks start again.
+    const found = this.#checks.health
+    const isNews = found?.status === 'down' && published.health.status !== 'down'
+    if (isNews && !callsLoopback && this.#parts.blindness.explains(found.reason)) this.#stopChecks()
+
+    const own = this.#checks.run(stored, published.health)
+    this.#askedAtMs = published.checker === 'asked' ? (this.#askedAtMs ?? nowMs) : undefined
+    const timeoutsMs = checks.map(({ timeoutMs = CHECK_DEFAULTS.timeoutMs }) => timeoutMs)
+    const silentAtMs = (this.#askedAtMs ?? Infinity) + ANSWER_MS + Math.max(...timeoutsMs)
+    const second = nowMs >= silentAtMs ? 'silent' : 'present'
+    return { called: verdictOfFirst(published, own, hasSecond ? second : 'none'), silentAtMs }
+  }
+
+  /** `leftMs`: the time until the next reported check may lapse. */
+  #reported(
+    { definition }: StoredDefinition,
+    record: InstanceRecord,
+  ): { readonly states: readonly CheckState[]; readonly leftMs: number } {
+    if (!definition.reported) return { states: [], leftMs: Infinity }
+    const { instances, nodes, disturbedAtMs } = this.#parts
+    const { renewedAtMs, isHome } = instances.persistent.renewalsOf(this.#checks.key)
+    this.#since.silence ??= new Silence()
+    return this.#since.silence.judge(reportedIn(record, definition), {
+      nowMs: instances.persistent.nowMs(),
+      renewedAtMs,
+      disturbedAtMs: disturbedAtMs(),
+      wasDeaf: !isHome || nodes.isCutOff,
+      hasPeers: nodes.live.length > 1,
+    })
+  }
+
+  /** A removal is final, so a failure counts only if this node itself cannot be its cause. */
+  #removalAtMs({ definition }: StoredDefinition, verdict: Verdict, nowMs: number): number {
+    const { removeAfterDownMs } = definition
+    if (removeAfterDownMs === undefined) return Infinity
+    const { health: own, isRefused } = this.#checks
+    const isDown =
+      (own?.status === 'down' && verdict.health.status === 'down' && !isRefused) ||
+      (statusOf(verdict.reported ?? []).status === 'down' && !this.#parts.nodes.isCutOff)
+    if (isDown) return (this.#since.downAtMs ??= nowMs) + removeAfterDownMs
+    delete this.#since.downAtMs
+    return Infinity
+  }
+
+  #stopChecks(): void {
+    this.#checks.stop()
+    this.#askedAtMs = undefined
+  }
+}
