@@ -95,7 +95,7 @@ policies:
   const buttons = () => tab.locator('.head button').allInnerTexts()
   await sees(tab, 'office by network')
   expect(await tab.locator('h1').innerText()).toBe('Keys')
-  expect([await links(), await buttons()]).toEqual(['Keys 0,Leases,Manual', []])
+  expect([await links(), await buttons()]).toEqual(['Keys 0,Leases and sessions,Manual', []])
 
   await press(tab, 'Sign in')
   await tab.getByLabel('Token').fill('pay')

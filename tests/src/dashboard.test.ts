@@ -10,8 +10,6 @@ import { createServer, type AddressInfo } from 'node:net'
 import { RollcallClient } from '@rollcall/client'
 import { escapeName } from '@rollcall/protocol'
 import { untilAborted } from '@rollcall/runtime'
-import axe from 'axe-core'
-import type { Page } from 'playwright-core'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { launchChromium } from '../../scripts/debian/launch-chromium.ts'
 import { fillSample } from './demo/sample.ts'
@@ -19,7 +17,7 @@ import { runSentinelSample } from './demo/sentinel.ts'
 import { registration } from './support/http.ts'
 import { startCli } from './support/run-cli.ts'
 import { startServer } from './support/spawn-server.ts'
-import { act, openTab, press, sees } from './support/tab.ts'
+import { act, edit, flawsOf, openTab, press, sees } from './support/tab.ts'
 
 const [server, browser] = await Promise.all([startServer(), launchChromium()])
 const context = await browser.newContext()
@@ -201,23 +199,8 @@ test('axe finds nothing, and nothing is wider than the screen: narrow and dark, 
     'key?name=config/orders': 'retries',
   }
   const tab = await open()
-  await tab.evaluate(axe.source)
   const found: unknown[] = []
-  const examine = async (page: string) => {
-    for (const [width, colorScheme] of [
-      [375, 'dark'],
-      [1_440, 'light'],
-    ] as const) {
-      await tab.setViewportSize({ width, height: 800 })
-      await tab.emulateMedia({ colorScheme })
-      const violations = await tab.evaluate<axe.Result[]>(
-        'axe.run({ resultTypes: ["violations"] }).then((all) => all.violations)',
-      )
-      found.push(...violations.map(({ id, nodes }) => [page, width, id, nodes[0]?.html]))
-      if (await tab.evaluate('document.documentElement.scrollWidth > innerWidth'))
-        found.push([page, width, 'too wide'])
-    }
-  }
+  const examine = async (page: string) => found.push(...(await flawsOf(tab, page)))
   for (const [page, text] of Object.entries(pages)) {
     await tab.goto(`${server.url}/ui/#${page}`)
     await sees(tab, text)
@@ -274,12 +257,6 @@ test('an operator changes and deletes an instance, and ends a protection', async
   expect(await act(tab, 'Let them go')).toMatch(/removes \d+ instances.* → Ended/)
   await sees(tab, 'No instance is listed')
 })
-
-async function edit(tab: Page, value: string): Promise<void> {
-  await press(tab, 'Edit')
-  await tab.getByRole('dialog').getByLabel('Value').fill(value)
-  await press(tab, 'Review')
-}
 
 test('a key is found in its folder, saved despite a warning, and rolled back', async () => {
   await client.kv.put('apps/web/app.json', '{"limit": 1}')

@@ -16,6 +16,7 @@ import { addDrain } from './commands/drain.ts'
 import { addExplain } from './commands/explain.ts'
 import { addGroup } from './commands/group.ts'
 import { addHelp } from './commands/help.ts'
+import { addHolders, addSession } from './commands/holders.ts'
 import { addInstances } from './commands/instances.ts'
 import { addKv } from './commands/kv.ts'
 import { addLeader } from './commands/leader.ts'
@@ -65,7 +66,7 @@ const TOPICS: Readonly<Record<string, readonly AddCommand[]>> = {
     addMirror,
   ],
   'Locks, leaders and worker groups': [addLock, addLocks, addLeader, addLeaders, addWork, addGroup],
-  'Keys and leases': [addKv, addTxn, addLease],
+  'Keys and leases': [addKv, addTxn, addLease, addSession, addHolders],
   'Namespaces and resources': [addNs, addResource, addSearch, addLodastack],
   'Alibaba Sentinel': [addSentinel],
   'Operate a cluster': [addMembers, addDoctor, addBackup, addRestore],

@@ -117,3 +117,12 @@ function bytesOf(text: unknown): Uint8Array | undefined {
   const bytes = Buffer.from(joined, 'base64')
   return bytes.toString('base64') === joined ? bytes : undefined
 }
+
+/** Returns the deepest folder that contains all the keys. */
+export function commonFolder(keys: readonly Pick<FileKey, 'key'>[]): string {
+  let folder = keys[0]?.key ?? ''
+  for (const { key } of keys) {
+    while (!key.startsWith(folder)) folder = folder.replace(/[^/]*\/?$/, '')
+  }
+  return folder
+}

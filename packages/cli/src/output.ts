@@ -16,6 +16,21 @@ export function tableLines(
   return layOut(plain, columns)
 }
 
+/**
+ * Returns the headings and rows of a table whose last columns are optional. An optional column is
+ * omitted if all its cells are `-`.
+ */
+export function withUsed(
+  headings: readonly string[],
+  optional: readonly string[],
+  rows: readonly (readonly string[])[],
+): [headings: string[], rows: string[][]] {
+  const all = [...headings, ...optional]
+  const isUsed = all.map((_, at) => at < headings.length || rows.some((row) => row[at] !== '-'))
+  const used = (cells: readonly string[]): string[] => cells.filter((_, at) => isUsed[at])
+  return [used(all), rows.map(used)]
+}
+
 export function jsonLine(value: unknown): string {
   return JSON.stringify(value)
 }

@@ -18,3 +18,10 @@ export async function readAll(stream: Readable, maxBytes: number): Promise<Uint8
   }
   return Buffer.concat(chunks)
 }
+
+/** Reads all items of a list with pages. */
+export async function allOf<Item>(every: AsyncIterable<Item>): Promise<Item[]> {
+  const items: Item[] = []
+  for await (const item of every) items.push(item)
+  return items
+}

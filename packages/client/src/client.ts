@@ -9,7 +9,8 @@ import { API_BASE, type AuditAnswer, type AuditLine, type AuditQuery } from '@ro
 import { systemClock, type Logger } from '@rollcall/runtime'
 import { Backups } from './backups.ts'
 import { CatalogCalls } from './catalog-calls.ts'
-import { CommonClient, partsOf, type CommonOptions, type Platform } from './common-client.ts'
+import { partsOf, type CommonOptions, type Platform } from './client-parts.ts'
+import { CommonClient } from './common-client.ts'
 import { Duties } from './duties.ts'
 import { lead, type LeadOptions, type OwnLead } from './lead.ts'
 import { withQuery } from './paths.ts'
@@ -20,7 +21,8 @@ import { UndiciSender } from './undici-sender.ts'
 import { withLock, type OwnLock, type WithLockOptions } from './with-lock.ts'
 import { work, type WorkOptions } from './work/work.ts'
 
-export { DEFAULT_TIMEOUT_MS, type ServiceQuery } from './common-client.ts'
+export { DEFAULT_TIMEOUT_MS } from './client-parts.ts'
+export type { ServiceQuery } from './common-client.ts'
 
 const DEFAULT_SERVER = 'http://127.0.0.1:7070'
 

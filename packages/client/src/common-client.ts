@@ -31,18 +31,12 @@ import {
   type SearchHit,
   type ServiceView,
 } from '@rollcall/protocol'
-import {
-  silentLog,
-  systemRandom,
-  withoutRepeats,
-  type Clock,
-  type Logger,
-  type Random,
-} from '@rollcall/runtime'
 import { CatalogCalls, type WriteOptions } from './catalog-calls.ts'
+import type { CommonOptions } from './client-parts.ts'
 import { Elections } from './elections.ts'
 import { Groups } from './groups.ts'
-import { HttpTransport, type Call } from './http-transport.ts'
+import { Holders } from './holders.ts'
+import type { Call, HttpTransport } from './http-transport.ts'
 import { Kv } from './kv.ts'
 import { Leases } from './leases.ts'
 import { Locks } from './locks.ts'
@@ -65,28 +59,9 @@ import { follow, type WatchOptions } from './reconnecting.ts'
 import { ResourceTypes } from './resource-types.ts'
 import { Resources } from './resources.ts'
 import { everyHit, search, type SearchQuery } from './search.ts'
-import type { Sender } from './sender.ts'
 import { sendTxn, type Txn, type TxnAnswer } from './txn.ts'
 import { ServiceViews } from './service-views.ts'
 import { watch, type WatchEvent, type WatchQuery } from './watch.ts'
-
-export const DEFAULT_TIMEOUT_MS = 10_000
-
-export interface CommonOptions {
-  /** Sent as `Authorization: Bearer`; required if the server has a token. */
-  readonly token?: string
-  /** The default env of all calls. Absent: that of the node. */
-  readonly env?: string
-  /**
-   * The default zone of all calls. Absent: that of the node, and all zones for lists and watches.
-   */
-  readonly zone?: string
-  /** How long to wait for the response of one server, default 10 s. Long polls add their wait. */
-  readonly timeoutMs?: number
-  readonly clock?: Clock
-  readonly random?: Random
-  readonly log?: Logger
-}
 
 export interface ServiceQuery extends Filters {
   readonly env?: string
@@ -100,27 +75,6 @@ export interface ServiceQuery extends Filters {
   readonly signal?: AbortSignal
 }
 
-/** What differs between Node.js and browsers. */
-export interface Platform {
-  readonly servers: readonly string[]
-  readonly clock: Clock
-  readonly createSender: (parts: { timeoutMs: number; clock: Clock; log: Logger }) => Sender
-}
-
-/**
- * Creates what all calls of a client share. Throws `invalid_argument` for a malformed server or
- * token.
- */
-export function partsOf(options: CommonOptions, platform: Platform): WatchOptions {
-  const { servers, createSender } = platform
-  const { token, timeoutMs = DEFAULT_TIMEOUT_MS } = options
-  const { clock = platform.clock, random = systemRandom } = options
-  const log = withoutRepeats(options.log ?? silentLog, clock)
-  const sender = createSender({ timeoutMs, clock, log })
-  const transport = new HttpTransport({ sender, servers, token, timeoutMs, clock, random, log })
-  return { transport, clock, random, log }
-}
-
 /**
  * Calls a registry. All calls throw `RegistryError`, with the code of the registry or `unavailable`
  * if no server answered. In the latter case the request may have been applied.
@@ -129,6 +83,8 @@ export class CommonClient implements AsyncDisposable {
   /** Keys and values. */
   readonly kv: Kv
   readonly leases: Leases
+  /** Leases and sessions, with what they hold. */
+  readonly holders: Holders
   readonly elections: Elections
   /** Worker groups. */
   readonly groups: Groups
@@ -153,6 +109,7 @@ export class CommonClient implements AsyncDisposable {
     this.#catalog = new CatalogCalls({ transport, random, log })
     this.kv = new Kv(this.#catalog, this.#watchOptions)
     this.leases = new Leases(this.#catalog)
+    this.holders = new Holders(this.#catalog)
     this.elections = new Elections(this.#catalog, this.#watchOptions)
     this.groups = new Groups(this.#catalog)
     this.locks = new Locks(this.#catalog)

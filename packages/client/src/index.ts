@@ -15,9 +15,12 @@ export { RegistryError, hasCode } from '@rollcall/protocol'
 export type {
   ErrorCode,
   Explanation,
+  HeldKey,
+  Holder,
   Identity,
   Instance,
   InstanceStatus,
+  KeySession,
   Namespace,
   NamespacePatch,
   NamespaceTree,
@@ -43,6 +46,7 @@ export type {
   SentinelRulesHistory,
   ServiceSummary,
   ServiceView,
+  SessionView,
 } from '@rollcall/protocol'
 export type { Logger } from '@rollcall/runtime'
 export type { Deleted } from './absence.ts'
@@ -81,6 +85,7 @@ export type {
 } from './groups.ts'
 export type { LeadOptions, OwnLead } from './lead.ts'
 export { LeaseKeeper, type LeaseKeeperOptions } from './lease-keeper.ts'
+export type { HeldKeyQuery, HolderQuery, Holders } from './holders.ts'
 export type { KeepAliveOptions, LeaseListQuery, Leases } from './leases.ts'
 export type { LockListQuery, LockRequest, Locks } from './locks.ts'
 export type { NamespaceReadOptions, Namespaces } from './namespaces.ts'

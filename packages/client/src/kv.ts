@@ -8,6 +8,7 @@ import {
   API_BASE,
   HEADERS,
   RegistryError,
+  type KeySession,
   type KvDeleted,
   type KvEntry as SentEntry,
   type KvHistory,
@@ -44,6 +45,8 @@ export interface KvEntry {
   readonly createRevision: number
   /** The lease with which the key ends. */
   readonly lease?: number
+  /** The session that holds the key. Only a list has more than its id. */
+  readonly session?: KeySession
 }
 
 /** An entry of a list; without a value if the query has `keysOnly`. */
@@ -207,12 +210,14 @@ function pathOf(key: string, base: string = PATH): string {
 
 function entryOf(key: string, answer: Answer): KvEntry {
   const lease = answer.header(HEADERS.lease)
+  const id = answer.header(HEADERS.session)
   return {
     key,
     value: answer.bytes,
     modRevision: taggedRevision(answer),
     createRevision: numberIn(answer, HEADERS.createRevision),
     ...(lease === undefined ? {} : { lease: Number(lease) }),
+    ...(id === undefined ? {} : { session: { id } }),
   }
 }
 

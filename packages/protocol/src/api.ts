@@ -22,6 +22,8 @@ export const HEADERS = {
   stale: 'x-rollcall-stale',
   createRevision: 'x-rollcall-create-revision',
   lease: 'x-rollcall-lease',
+  /** The session that holds the key. */
+  session: 'x-rollcall-session',
   /** In requests: the minimum revision of the read. */
   minRevision: 'x-rollcall-min-revision',
   /** In requests: a repeated write with the same key is applied once. */

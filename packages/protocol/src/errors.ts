@@ -18,6 +18,7 @@ export const ERROR_CODES = [
   'namespace_not_found',
   'resource_not_found',
   'lease_not_found',
+  'session_not_found',
   'group_not_found',
   'member_not_found',
   'route_not_found',

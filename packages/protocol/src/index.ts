@@ -112,6 +112,15 @@ export {
 } from './group-setting-texts.ts'
 export { HeartbeatItem, HeartbeatsAnswer, HeartbeatsBody, InstanceRef } from './heartbeat.ts'
 export {
+  Held,
+  Holder,
+  HolderKind,
+  HolderList,
+  HeldKey,
+  HeldKeyList,
+  SessionView,
+} from './holder.ts'
+export {
   RegistrationItem,
   RegistrationResult,
   RegistrationsAnswer,
@@ -133,6 +142,7 @@ export {
 } from './instance.ts'
 export {
   Key,
+  KeySession,
   KvDeleted,
   KvEntry,
   KvHistory,

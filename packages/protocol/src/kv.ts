@@ -26,6 +26,17 @@ export const KeyFlags = Type.String({
   description: "The flags of Consul's clients: an unsigned number of 64 bits, in decimal.",
 })
 
+export const KeySession = Type.Object(
+  {
+    id: Type.String(),
+    name: Type.Optional(Type.String()),
+    node: Type.Optional(Type.String()),
+    owner: Type.Optional(Type.String()),
+  },
+  { description: 'The session that holds the key. Only its id, unless the caller may read it.' },
+)
+export type KeySession = Static<typeof KeySession>
+
 export const KvEntry = Type.Object({
   key: Type.String(),
   valueBase64: Type.Optional(Type.String({ description: 'Omitted with `keysOnly`.' })),
@@ -35,6 +46,7 @@ export const KvEntry = Type.Object({
     Type.Integer({ description: 'The lease with which the key ends; absent if there is none.' }),
   ),
   flags: Type.Optional(KeyFlags),
+  session: Type.Optional(KeySession),
 })
 export type KvEntry = Static<typeof KvEntry>
 

@@ -67,9 +67,11 @@ export interface NodeStatus {
   readonly catalog: CatalogState
   readonly keys: number
   readonly leases: number
+  /** Absent from nodes before 0.4.0. */
+  readonly sessions?: number
 }
 
-/** `elections` includes locks, and `namespaces` their resources and templates. */
+/** `leases` includes sessions, `elections` locks, and `namespaces` their resources and templates. */
 export type CatalogPart = 'keys' | 'leases' | 'elections' | 'groups' | 'namespaces'
 
 export interface KeyChange {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import axe from 'axe-core'
 import type { BrowserContext, Page } from 'playwright-core'
 import { expect, onTestFinished } from 'vitest'
 
@@ -50,4 +51,31 @@ export async function act(
   for (const [name, value] of Object.entries(fields)) await dialog.getByLabel(name).fill(value)
   await press(tab, label)
   return `${before} → ${await tab.locator('.outcome, dialog .notice').innerText()}`
+}
+
+/** Edits the key of the page, up to the review. */
+export async function edit(tab: Page, value: string): Promise<void> {
+  await press(tab, 'Edit')
+  await tab.getByRole('dialog').getByLabel('Value').fill(value)
+  await press(tab, 'Review')
+}
+
+/** Returns what axe finds, and whether the page is too wide: narrow and dark, wide and light. */
+export async function flawsOf(tab: Page, page: string): Promise<unknown[]> {
+  if (await tab.evaluate('typeof axe === "undefined"')) await tab.evaluate(axe.source)
+  const found: unknown[] = []
+  for (const [width, colorScheme] of [
+    [375, 'dark'],
+    [1_440, 'light'],
+  ] as const) {
+    await tab.setViewportSize({ width, height: 800 })
+    await tab.emulateMedia({ colorScheme })
+    const violations = await tab.evaluate<axe.Result[]>(
+      'axe.run({ resultTypes: ["violations"] }).then((all) => all.violations)',
+    )
+    found.push(...violations.map(({ id, nodes }) => [page, width, id, nodes[0]?.html]))
+    if (await tab.evaluate('document.documentElement.scrollWidth > innerWidth'))
+      found.push([page, width, 'too wide'])
+  }
+  return found
 }

@@ -9,6 +9,7 @@ import { RegistryError, type KvHistory, type KvVersion } from '@rollcall/protoco
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
+import { heldKey, ifAnswered, warningOf } from '../held-keys.ts'
 import { wholeNumber } from '../numbers.ts'
 import { jsonLine, tableLines, timeText } from '../output.ts'
 import { present } from '../present.ts'
@@ -101,7 +102,9 @@ function addRollback(kv: Command, context: CommandContext): void {
   withClientOptions(command).action(async (key: string, flags: RollbackFlags) => {
     await using connection = await connect(flags, context)
     const { to, ifRevision } = flags
+    const held = await ifAnswered(heldKey(connection.client, key))
     const answer = await connection.client.kv.rollback(key, present({ to, ifRevision }))
+    if (held) context.warn(warningOf(held, answer.deleted ? 'delete' : 'put'))
     const done = answer.deleted
       ? `Deleted ${key}, as revision ${answer.to} did.`
       : `Set ${key} to its value of revision ${answer.to}. It is now at revision ${answer.revision}.`

@@ -10,8 +10,9 @@ import { invalidArgument } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags, type Connection } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { isRegistryError } from '../errors.ts'
+import { warnOfHeldKeys } from '../held-keys.ts'
 import { readInputFile } from '../input-file.ts'
-import { demandNoProblems, parseKeyFile, type FileKey } from '../key-file.ts'
+import { commonFolder, demandNoProblems, parseKeyFile, type FileKey } from '../key-file.ts'
 import { jsonLine } from '../output.ts'
 import { present } from '../present.ts'
 import { keyCount } from './kv-export.ts'
@@ -65,6 +66,8 @@ async function runImport(flags: Flags, context: CommandContext): Promise<void> {
   const keys = parseKeyFile(bytes, name, folder)
   await using connection = await connect(flags, context)
   const writes = await differences(connection.client, keys, name)
+  const puts = writes.flatMap(({ key, isNew }) => (isNew ? [] : { key, does: 'put' as const }))
+  await warnOfHeldKeys(connection.client, puts, context)
   const batches = batchesOf(writes)
   if (dryRun || batches.length > 1)
     for (const batch of batches) await rehearse(connection.client, batch).catch(withOldNode)
@@ -120,14 +123,6 @@ async function differences(
 function writeOf({ key, value, flags }: FileKey, stored?: ListedKey): Write {
   const isSame = flags === (stored?.flags ?? '0')
   return { key, value, flags: isSame ? undefined : flags, isNew: stored === undefined }
-}
-
-function commonFolder(keys: readonly FileKey[]): string {
-  let folder = keys[0]?.key ?? ''
-  for (const { key } of keys) {
-    while (!key.startsWith(folder)) folder = folder.replace(/[^/]*\/?$/, '')
-  }
-  return folder
 }
 
 function batchesOf(writes: readonly Write[]): Batch[] {

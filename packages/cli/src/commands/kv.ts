@@ -10,8 +10,9 @@ import { LIMITS, RegistryError, invalidArgument } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
+import { heldKey, heldSentence, ifAnswered, warnOfHeldKeys } from '../held-keys.ts'
 import { leaseId, wholeNumber } from '../numbers.ts'
-import { jsonLine, tableLines } from '../output.ts'
+import { jsonLine, tableLines, withUsed } from '../output.ts'
 import { present } from '../present.ts'
 import { base64Of } from '../value-text.ts'
 import { addKvHistory } from './kv-history.ts'
@@ -58,8 +59,12 @@ function addGet(kv: Command, context: CommandContext): void {
       await using connection = await connect(flags, context)
       const entry = await connection.client.kv.get(key, freshnessOf(flags))
       if (!entry) throw keyNotFound(key)
-      if (connection.json) context.io.out(jsonLine(jsonOf(entry)))
-      else await context.io.bytes(entry.value)
+      const held = entry.session && (await ifAnswered(heldKey(connection.client, key)))
+      if (connection.json) context.io.out(jsonLine(jsonOf({ ...entry, ...held })))
+      else {
+        if (held) context.io.err(heldSentence(held))
+        await context.io.bytes(entry.value)
+      }
     },
   )
 }
@@ -81,6 +86,7 @@ function addPut(kv: Command, context: CommandContext): void {
       const value = text ?? (await context.readInput(LIMITS.kvValueMaxBytes))
       await using connection = await connect(flags, context)
       const { ifRevision, lease } = flags
+      await warnOfHeldKeys(connection.client, [{ key, does: 'put' }], context)
       const answer = await connection.client.kv.put(key, value, present({ ifRevision, lease }))
       const done = answer.created ? 'Created' : 'Changed'
       if (connection.json) context.io.out(jsonLine(answer))
@@ -113,6 +119,7 @@ function addDelete(kv: Command, context: CommandContext): void {
 async function deleteKey(key: string, flags: DeleteFlags, context: CommandContext): Promise<void> {
   await using connection = await connect(flags, context)
   const { ifRevision } = flags
+  await warnOfHeldKeys(connection.client, [{ key, does: 'delete' }], context)
   const { deleted, revision } = await connection.client.kv.delete(key, present({ ifRevision }))
   if (!deleted) throw keyNotFound(key)
   if (connection.json) context.io.out(jsonLine({ deleted: 1, revision }))
@@ -125,6 +132,7 @@ async function deletePrefix(
   context: CommandContext,
 ): Promise<void> {
   await using connection = await connect(flags, context)
+  await warnOfHeldKeys(connection.client, [{ key: prefix, does: 'deletePrefix' }], context)
   const answer = await connection.client.kv.deletePrefix(prefix)
   const count = answer.deleted === 1 ? '1 key' : `${answer.deleted} keys`
   if (connection.json) context.io.out(jsonLine(answer))
@@ -151,18 +159,21 @@ function addList(kv: Command, context: CommandContext): void {
     else {
       const rows: string[][] = []
       for await (const entry of found) rows.push(rowOf(entry))
-      for (const line of tableLines(HEADINGS, rows, context.io)) out(line)
+      for (const line of tableLines(...withUsed(HEADINGS, ['SESSION', 'HOLDER'], rows), context.io))
+        out(line)
     }
   })
 }
 
-function rowOf({ key, value, modRevision, createRevision, lease }: ListedKey): string[] {
+function rowOf({ key, value, modRevision, createRevision, lease, session }: ListedKey): string[] {
   return [
     key,
     String(value?.length ?? 0),
     String(modRevision),
     String(createRevision),
     lease === undefined ? '-' : String(lease),
+    session?.id ?? '-',
+    session?.name || '-',
   ]
 }
 

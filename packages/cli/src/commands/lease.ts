@@ -10,6 +10,7 @@ import { connect, withClientOptions, type ClientFlags } from '../client-options.
 import type { CommandContext } from '../context.ts'
 import { formatDuration, parseDuration } from '../durations.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
+import { ifAnswered } from '../held-keys.ts'
 import { leaseId } from '../numbers.ts'
 import { jsonLine, tableLines } from '../output.ts'
 import { present } from '../present.ts'
@@ -25,6 +26,7 @@ interface ListFlags extends ClientFlags, FreshnessFlags {
 }
 
 const HEADINGS = ['ID', 'NAME', 'KIND', 'TTL', 'STATE']
+const SESSIONS_TOO = 'There are also sessions, which can hold keys; see: rollcall holders'
 
 export function addLease(program: Command, context: CommandContext): void {
   const lease = program
@@ -87,6 +89,9 @@ function addList(lease: Command, context: CommandContext): void {
     const { out } = context.io
     if (connection.json) out(jsonLine({ leases }))
     else for (const line of tableLines(HEADINGS, leases.map(rowOf), context.io)) out(line)
+    if (connection.json) return
+    const read = connection.client.holders.list({ ...query, kind: 'session', limit: 1 })
+    if ((await ifAnswered(read))?.holders.length) context.io.err(SESSIONS_TOO)
   })
 }
 

@@ -5,12 +5,13 @@
  */
 
 import type { Command } from 'commander'
-import type { LockSummary } from '@rollcall/protocol'
+import { hasCode, type HeldKey, type LockSummary } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
-import { jsonLine, tableLines, timeText } from '../output.ts'
+import { jsonLine, tableLines, timeText, withUsed } from '../output.ts'
 import { present } from '../present.ts'
+import { allOf } from '../read-all.ts'
 
 interface Flags extends ClientFlags, FreshnessFlags {
   readonly prefix?: string
@@ -20,7 +21,10 @@ const HEADINGS = ['NAME', 'OWNER', 'TOKEN', 'LEASE', 'REQUESTED', 'WAITING']
 
 const HELP = `
 REQUESTED is the time at which the owner requested the lock, and WAITING the number of owners in
-its queue. To take a lock from its owner, revoke its lease: rollcall lease revoke LEASE.`
+its queue. To take a lock from its owner, revoke its lease: rollcall lease revoke LEASE.
+
+The keys that clients of Consul have locked follow, each with its SESSION. To take them from their
+holder, end the session: rollcall session end SESSION. With --json, they are in "keys".`
 
 export function addLocks(program: Command, context: CommandContext): void {
   const command = program
@@ -31,14 +35,25 @@ export function addLocks(program: Command, context: CommandContext): void {
   withClientOptions(withFreshness(command)).action(async (flags: Flags) => {
     await using connection = await connect(flags, context)
     const query = { ...freshnessOf(flags), ...present({ prefix: flags.prefix }) }
-    const locks: LockSummary[] = []
-    for await (const each of connection.client.locks.every(query)) locks.push(each)
+    const locks = await allOf(connection.client.locks.every(query))
+    const keys = await allOf(connection.client.holders.everyKey(query)).catch(withOldNode)
+    const table = withUsed(HEADINGS, ['SESSION'], [...locks.map(rowOf), ...keys.map(keyRowOf)])
     const { out } = context.io
-    if (connection.json) out(jsonLine({ locks }))
-    else for (const line of tableLines(HEADINGS, locks.map(rowOf), context.io)) out(line)
+    if (connection.json) out(jsonLine({ locks, ...(keys.length > 0 && { keys }) }))
+    else for (const line of tableLines(...table, context.io)) out(line)
   })
 }
 
+/** A node before 0.4.0 does not list held keys. */
+function withOldNode(error: unknown): HeldKey[] {
+  if (!hasCode(error, 'route_not_found')) throw error
+  return []
+}
+
 function rowOf({ name, owner, token, lease, since, waiting }: LockSummary): string[] {
-  return [name, owner, String(token), String(lease), timeText(since), String(waiting)]
+  return [name, owner, String(token), String(lease), timeText(since), String(waiting), '-']
+}
+
+function keyRowOf({ key, session }: HeldKey): string[] {
+  return [key, session.name || '-', '-', '-', '-', '-', session.id]
 }

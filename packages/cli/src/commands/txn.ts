@@ -5,11 +5,12 @@
  */
 
 import type { Command } from 'commander'
-import type { TxnAnswer, TxnResult } from '@rollcall/client'
+import type { TxnAnswer, TxnOperation, TxnResult } from '@rollcall/client'
 import { decodeText, LIMITS } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { EXIT } from '../errors.ts'
+import { warnOfHeldKeys, type KeyWrite } from '../held-keys.ts'
 import { readInputFile } from '../input-file.ts'
 import { jsonLine } from '../output.ts'
 import { parseTxn } from '../txn-input.ts'
@@ -45,12 +46,20 @@ export function addTxn(program: Command, context: CommandContext): void {
     const input = file === undefined ? context.readInput(maxBytes) : readInputFile(file, maxBytes)
     const txn = parseTxn(decodeText(await input, { name: 'The transaction' }))
     await using connection = await connect(flags, context)
+    const operations = [...(txn.then ?? []), ...(txn.otherwise ?? [])]
+    await warnOfHeldKeys(connection.client, operations.flatMap(writeOf), context)
     const answer = await connection.client.txn(txn)
     const { out } = context.io
     if (connection.json) out(jsonLine({ ...answer, results: answer.results.map(wireOf) }))
     else for (const line of linesOf(answer)) out(line)
     if (!answer.succeeded) context.exitWith(EXIT.failed)
   })
+}
+
+function writeOf(operation: TxnOperation): KeyWrite[] {
+  if ('put' in operation) return [{ key: operation.put.key, does: 'put' }]
+  if ('delete' in operation) return [{ key: operation.delete.key, does: 'delete' }]
+  return 'get' in operation ? [] : [{ key: operation.deletePrefix.prefix, does: 'deletePrefix' }]
 }
 
 function linesOf({ succeeded, revision, results }: TxnAnswer): readonly string[] {

@@ -40,8 +40,10 @@ test('the first example of each command works, and prints only JSON with --json'
     body: { addresses: ['http://127.0.0.1:1'] },
   })
   const { text: lease } = await registry.run(['lease', 'grant', '--ttl', '10m'])
+  const session = String((await registry.t.ask('PUT /v1/session/create')).body['ID'])
   const real = (word: string) => {
     if (/\.(json|ndjson)$/.test(word)) return join(folder, word)
+    if (/^[\da-f-]{36}$/.test(word)) return session
     return /^\d{16}$/.test(word) ? lease : word
   }
 

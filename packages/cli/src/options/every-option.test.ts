@@ -92,6 +92,8 @@ async function effectsOf(words: readonly string[]) {
     if (seen.path === '/readyz') return { status: 200, body: {} }
     if (seen.path.endsWith('/agent-rules')) return { status: 200, body: { rules: [] } }
     if (messages === undefined) requests.push(textOf(seen))
+    // A write first asks whether a session holds its key.
+    if (seen.path.endsWith('/held-keys')) return { status: 200, body: { keys: [], next: null } }
     // A command that runs a program first gets a lease, and perhaps creates its group.
     const prelude = words.includes('--')
       ? PRELUDE.find(([request]) => request.test(`${seen.method} ${seen.path}`))

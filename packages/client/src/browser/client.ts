@@ -4,7 +4,8 @@
  * @module
  */
 
-import { CommonClient, partsOf, type CommonOptions } from '../common-client.ts'
+import { partsOf, type CommonOptions } from '../client-parts.ts'
+import { CommonClient } from '../common-client.ts'
 import { Backups } from './backups.ts'
 import { browserClock } from './clock.ts'
 import { fetchSender } from './fetch-sender.ts'

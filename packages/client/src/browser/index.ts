@@ -17,9 +17,12 @@ export { RegistryError, hasCode } from '@rollcall/protocol'
 export type {
   ErrorCode,
   Explanation,
+  HeldKey,
+  Holder,
   Identity,
   Instance,
   InstanceStatus,
+  KeySession,
   Namespace,
   NamespacePatch,
   NamespaceTree,
@@ -35,6 +38,7 @@ export type {
   SearchHit,
   ServiceSummary,
   ServiceView,
+  SessionView,
 } from '@rollcall/protocol'
 export type { Logger } from '@rollcall/runtime'
 export type { Deleted } from '../absence.ts'
@@ -70,6 +74,7 @@ export type {
 export type { KvRetention } from '../kv-retention.ts'
 export type { KvRollbackOptions, KvRolledBack } from '../kv-rollback.ts'
 export type { KvPutEvent, KvWatchEvent, KvWatchQuery } from '../kv-watch.ts'
+export type { HeldKeyQuery, HolderQuery, Holders } from '../holders.ts'
 export type { KeepAliveOptions, LeaseListQuery, Leases } from '../leases.ts'
 export type { LockListQuery, LockRequest, Locks } from '../locks.ts'
 export type { NamespaceReadOptions, Namespaces } from '../namespaces.ts'

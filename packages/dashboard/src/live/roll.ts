@@ -33,7 +33,7 @@ export function useVersion(part: CatalogPart): number {
 }
 
 /** Undefined for a principal that may not read all of them, to which the node reports 0. */
-export function useTotal(of: 'keys' | 'leases'): number | undefined {
+export function useTotal(of: 'keys' | 'leases' | 'sessions'): number | undefined {
   const may = useMay()
   const total = status.useOnly((node) => node?.[of])
   const areas = of === 'keys' ? (['operator', 'keys'] as const) : (['operator'] as const)

@@ -15,6 +15,7 @@ import { focus } from '../parts/focus.ts'
 import { Failure } from '../parts/page.tsx'
 import { quoted, size } from '../parts/text.tsx'
 import type { DifferenceProps } from './key-difference.tsx'
+import { heldSentence, useHolder } from './sessions.tsx'
 
 export interface Draft {
   readonly key: string
@@ -119,6 +120,7 @@ function Review({ draft, label, keepsLease, onBack }: ReviewProps): ReactNode {
   const [base, setBase] = useState(draft.base)
   const [isRunning, setRunning] = useState(false)
   const [error, setError] = useState<Error>()
+  const holder = useHolder(base)
   const save = async (button: HTMLElement): Promise<void> => {
     const lease = keepsLease && base?.lease
     try {
@@ -141,6 +143,13 @@ function Review({ draft, label, keepsLease, onBack }: ReviewProps): ReactNode {
           ? `This replaces the value of ${quoted(key)}, if it still has the revision ${base.modRevision}.`
           : `This creates ${quoted(key)}, if it does not exist.`}
       </p>
+      <Failure
+        error={
+          holder && {
+            message: `${heldSentence(holder)} It keeps the lock, but its client may rely on the value.`,
+          }
+        }
+      />
       <ValueDifference before={base?.value} after={value} savedTo={key} />
       <Failure error={error} />
       <div className="actions">

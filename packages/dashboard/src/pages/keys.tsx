@@ -5,6 +5,7 @@
  */
 
 import type { KvEntry, KvPage, ListedKey } from '@rollcall/client/browser'
+import type { KeySession } from '@rollcall/protocol'
 import { Fragment, useMemo, type ReactNode } from 'react'
 import { useMay, writing } from '../live/identity.ts'
 import { keyChanges, useTotal, useVersion } from '../live/roll.ts'
@@ -20,6 +21,7 @@ import { Ago, Command, count, quoted, size } from '../parts/text.tsx'
 import { editKey } from './key-editor.tsx'
 import { History } from './key-history.tsx'
 import { LeaseLink } from './leases.tsx'
+import { heldSentence, SessionLink, useHolder } from './sessions.tsx'
 
 const CHANGES_MAX = 50
 const HEX_BYTES = 1_024
@@ -39,10 +41,23 @@ function columnsIn(folder: string): readonly Column<Row>[] {
       ),
     },
     {
-      title: 'Lease',
-      width: '11rem',
+      title: 'Held by',
+      width: '14rem',
       look: 'end wide',
-      cell: ({ lease }) => lease && <LeaseLink id={lease} />,
+      cell: ({ lease, session }) => (
+        <>
+          {session && (
+            <>
+              session <SessionLink {...session} />{' '}
+            </>
+          )}
+          {lease && (
+            <>
+              lease <LeaseLink id={lease} />
+            </>
+          )}
+        </>
+      ),
     },
     {
       title: 'Revision',
@@ -123,6 +138,7 @@ export function KeyPage({ name = '' }: Params): ReactNode {
     async () => (await api().kv.get(name)) ?? null,
     [useVersion('keys')],
   )
+  const holder = useHolder(entry)
   const text = entry ? textOf(entry.value) : undefined
   return (
     <Page
@@ -139,13 +155,18 @@ export function KeyPage({ name = '' }: Params): ReactNode {
                     It ends with lease <LeaseLink id={entry.lease} />.{' '}
                   </>
                 )}
+                {holder && (
+                  <>
+                    The session <SessionLink {...holder} /> holds it as a lock.{' '}
+                  </>
+                )}
                 {text === undefined &&
                   'The value is not text, so its start is shown in hexadecimal.'}
               </>
             )
       }
       error={error}
-      actions={entry && <Actions entry={entry} text={text} />}
+      actions={entry && <Actions entry={entry} text={text} holder={holder} />}
       aside={
         <>
           <Changes matches={(key) => key === name} />
@@ -171,9 +192,11 @@ export function KeyPage({ name = '' }: Params): ReactNode {
 function Actions({
   entry,
   text,
+  holder,
 }: {
   readonly entry: KvEntry
   readonly text: string | undefined
+  readonly holder: KeySession | undefined
 }): ReactNode {
   const { key, modRevision: ifRevision } = entry
   const mayEdit = useMay()(writing('keys', key)) && text !== undefined
@@ -184,6 +207,10 @@ function Actions({
         needs={writing('keys', key)}
         label="Delete"
         effect={`This deletes ${quoted(key)}, if it still has the revision ${ifRevision}.`}
+        warning={
+          holder &&
+          `${heldSentence(holder)} A delete frees the lock at once, possibly before its client has stopped.`
+        }
         run={async () => {
           await api().kv.delete(key, { ifRevision })
           return `Deleted ${quoted(key)}.`

@@ -1,10 +1,10 @@
 /**
- * The leaders of elections and the owners of locks.
+ * The leaders of elections and the owners of locks, with the keys that sessions hold.
  *
  * @module
  */
 
-import type { LockSummary } from '@rollcall/protocol'
+import type { HeldKey, LockSummary } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
@@ -13,6 +13,7 @@ import { Page } from '../parts/page.tsx'
 import { to } from '../parts/route.ts'
 import { Table, type Column } from '../parts/table.tsx'
 import { Ago } from '../parts/text.tsx'
+import { HELD_KEY, SessionLink } from './sessions.tsx'
 
 const COLUMNS: readonly Column<LockSummary>[] = [
   { title: 'Name', cell: ({ name }) => <b>{name}</b> },
@@ -25,14 +26,22 @@ const COLUMNS: readonly Column<LockSummary>[] = [
   { title: 'Waiting', width: '5rem', look: 'end', cell: ({ waiting }) => waiting },
 ]
 
+const KEY_COLUMNS: readonly Column<HeldKey>[] = [
+  HELD_KEY,
+  { title: 'Session', cell: ({ session }) => <SessionLink {...session} /> },
+  { title: 'Node', look: 'wide', cell: ({ session }) => session.node },
+]
+
 export function LeadersPage(): ReactNode {
   const version = useVersion('elections')
   const leaders = useList(everyLeader, [version])
   const locks = useList(() => api().locks.every(), [version])
+  const keys = useList(() => api().holders.everyKey(), [useVersion('keys')])
+  const hasKeys = keys.value?.length !== 0
   return (
     <Page
       title="Leaders and locks"
-      lead="One process at a time holds each of them. To hand one over, open its holder and revoke the lease."
+      lead="One process at a time holds each of them. To hand one over, open its holder, and revoke the lease or end the session."
     >
       <h2>Leaders</h2>
       <Table
@@ -48,17 +57,28 @@ export function LeadersPage(): ReactNode {
         }
       />
       <h2>Locks</h2>
-      <Table
-        label="Locks"
-        rows={locks}
-        columns={COLUMNS}
-        keyOf={({ name }) => name}
-        empty={
-          <>
-            No lock is held. Take one with <code>rollcall lock NAME -- COMMAND</code>.
-          </>
-        }
-      />
+      {(locks.value?.length !== 0 || !hasKeys) && (
+        <Table
+          label="Locks"
+          rows={locks}
+          columns={COLUMNS}
+          keyOf={({ name }) => name}
+          empty={
+            <>
+              No lock is held. Take one with <code>rollcall lock NAME -- COMMAND</code>.
+            </>
+          }
+        />
+      )}
+      {hasKeys && (
+        <Table
+          label="Keys that sessions hold"
+          rows={keys}
+          columns={KEY_COLUMNS}
+          keyOf={({ key }) => key}
+          empty=""
+        />
+      )}
     </Page>
   )
 }

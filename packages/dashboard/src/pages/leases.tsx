@@ -1,12 +1,11 @@
 /**
- * All leases, and one lease with its keys.
+ * All leases and sessions, and one lease with its keys.
  *
  * @module
  */
 
-import type { LeaseSummary } from '@rollcall/protocol'
-import type { ReactNode } from 'react'
-import { useMay, writing } from '../live/identity.ts'
+import type { Holder } from '@rollcall/protocol'
+import { Fragment, type ReactNode } from 'react'
 import { useTotal, useVersion } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useEvery, useFiltered, useRead } from '../live/use-read.ts'
@@ -15,18 +14,29 @@ import { Filter, Page } from '../parts/page.tsx'
 import { to, type Params } from '../parts/route.ts'
 import { Table, type Column } from '../parts/table.tsx'
 import { count, span } from '../parts/text.tsx'
+import { REMAINING_MS, ttlText, useEnding } from './sessions.tsx'
 
-/** Renewals are no changes, so the remaining time is read at this interval. */
-const REMAINING_MS = 5_000
+const PAGE_OF = { key: 'key', lock: 'leaders', election: 'leaders', group: 'group' } as const
+const HOLDS_SHOWN = 2
 
-const COLUMNS: readonly Column<LeaseSummary>[] = [
+const COLUMNS: readonly Column<Holder>[] = [
   {
-    title: 'Lease',
-    cell: ({ id, name }) => <a href={to('lease', { id: String(id) })}>{name || id}</a>,
+    title: 'Holder',
+    cell: ({ kind, id, name }) => <a href={to(kind, { id })}>{name || id}</a>,
   },
-  { title: 'Id', look: 'wide', cell: ({ id }) => id },
-  { title: 'Protocol', look: 'wide', cell: ({ kind }) => kind },
-  { title: 'Ttl', width: '6rem', look: 'end', cell: ({ ttlMs }) => span(ttlMs) },
+  {
+    title: 'Kind',
+    look: 'wide',
+    cell: ({ kind, protocol, node }) => (
+      <>
+        {protocol} {kind}
+        {node && <bdi> on {node}</bdi>}
+      </>
+    ),
+  },
+  { title: 'Owner', width: '8rem', look: 'wide', cell: ({ owner }) => owner },
+  { title: 'Holds', cell: (holder) => <Holds {...holder} /> },
+  { title: 'Ttl', width: '5rem', look: 'end', cell: ttlText },
 ]
 const KEYS: readonly Column<string>[] = [
   { title: 'Key', cell: (name) => <a href={to('key', { name })}>{name}</a> },
@@ -36,32 +46,61 @@ export function LeaseLink({ id }: { readonly id: number }): ReactNode {
   return <a href={to('lease', { id: String(id) })}>{id}</a>
 }
 
+function Holds({ holds, holdsMore }: Holder): ReactNode {
+  const others = holds.length - HOLDS_SHOWN
+  return (
+    <>
+      {holds.slice(0, HOLDS_SHOWN).map(({ kind, name }, at) => (
+        <Fragment key={at}>
+          {at > 0 && ', '}
+          {kind !== 'key' && `${kind} `}
+          <a href={to(PAGE_OF[kind], { name })}>
+            <bdi>{name}</bdi>
+          </a>
+        </Fragment>
+      ))}
+      {others > 0 && (holdsMore ? ' and more' : ` and ${others} more`)}
+    </>
+  )
+}
+
 export function LeasesPage({ q: name = '' }: Params): ReactNode {
-  const leases = useFiltered<LeaseSummary>(
+  const holders = useFiltered<Holder>(
     {
       typed: name,
-      all: () => api().leases.every(),
-      indexed: [() => api().leases.every({ name }), 'the start of a name'],
-      textsOf: (lease) => [lease.name, lease.id, lease.kind, span(lease.ttlMs)],
+      all: () => api().holders.every(),
+      indexed: [() => api().holders.every({ name }), 'the start of a name'],
+      textsOf: (one) => [
+        one.name,
+        one.id,
+        one.kind,
+        one.protocol,
+        one.node,
+        one.owner,
+        ...one.holds.map((held) => held.name),
+        ttlText(one),
+      ],
       keyOf: ({ id }) => id,
     },
-    [useVersion('leases')],
+    [useVersion('leases'), useVersion('keys'), useVersion('elections'), useVersion('groups')],
   )
-  const all = useTotal('leases')
+  const [leases, sessions = 0] = [useTotal('leases'), useTotal('sessions')]
   const scope =
-    all === undefined ? 'The leases that you may read' : `The catalog has ${count(all, 'lease')}`
+    leases === undefined
+      ? 'The leases and sessions that you may read'
+      : `The catalog has ${count(leases, 'lease')} and ${count(sessions, 'session')}`
   return (
     <Page
-      title="Leases"
-      lead={`${scope}. Keys, locks and shards end with their lease.`}
-      actions={<Filter label="Filter leases" />}
+      title="Leases and sessions"
+      lead={`${scope}. Keys, locks and shards end with their lease. Clients of Consul lock keys with sessions.`}
+      actions={<Filter label="Filter leases and sessions" />}
     >
       <Table
-        label="Leases"
-        rows={leases}
+        label="Leases and sessions"
+        rows={holders}
         columns={COLUMNS}
         keyOf={({ id }) => id}
-        empty="No lease matches."
+        empty="No lease or session matches."
       />
     </Page>
   )
@@ -72,16 +111,11 @@ export function LeasePage({ id = '' }: Params): ReactNode {
     () => api().leases.get(Number(id)),
     [useVersion('leases'), useVersion('keys'), useEvery(REMAINING_MS)],
   )
-  // Only an operator sees the leases of other principals.
-  const may = useMay()
-  const own = (['keys', 'coordination'] as const).map((area) =>
-    writing(area, '', { below: 'some' }),
-  )
-  const revoking = own.find(may) ?? writing('operator', '')
+  const revoking = useEnding()
   return (
     <Page
       title={lease?.name || `Lease ${id}`}
-      above={<a href={to('leases')}>Leases</a>}
+      above={<a href={to('leases')}>Leases and sessions</a>}
       lead={
         lease &&
         `Lease ${id} ends in ${span(lease.remainingMs)} unless it is renewed. Its ttl is ${span(lease.ttlMs)}.`

@@ -25,6 +25,8 @@ export interface Field {
 export interface Plan {
   readonly label: string
   readonly effect: string
+  /** A harm that the action causes in the present state. */
+  readonly warning?: string | undefined
   readonly fields?: readonly Field[]
   /** Receives the values of the fields. Resolves with what has happened. */
   readonly run: (...values: string[]) => Promise<string>
@@ -82,7 +84,7 @@ export function Outcome(): ReactNode {
 
 /** `children` are fields that keep their own state. */
 export function Form(plan: Plan & { readonly children?: ReactNode }): ReactNode {
-  const { label, effect, fields = [], run, progress, children } = plan
+  const { label, effect, warning, fields = [], run, progress, children } = plan
   const [isRunning, setRunning] = useState(false)
   const [error, setError] = useState<Error>()
   const submit = async (form: HTMLFormElement): Promise<void> => {
@@ -106,6 +108,7 @@ export function Form(plan: Plan & { readonly children?: ReactNode }): ReactNode 
       }}
     >
       <p>{effect}</p>
+      <Failure error={warning ? { message: warning } : undefined} />
       <div className={fields.length > 3 ? 'pairs' : undefined}>
         {fields.map((field) => (
           <label key={field.label}>

@@ -19,6 +19,7 @@ export type PageName =
   | 'key'
   | 'leases'
   | 'lease'
+  | 'session'
   | 'leaders'
   | 'groups'
   | 'group'

@@ -22,6 +22,7 @@ import { ResourcePage } from '../pages/resources.tsx'
 import { ApplicationPage, ApplicationsPage } from '../pages/sentinel-apps.tsx'
 import { ServicePage } from '../pages/service.tsx'
 import { ServicesPage } from '../pages/services.tsx'
+import { SessionPage } from '../pages/sessions.tsx'
 import { Outcome } from '../parts/action.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { Failure, Page } from '../parts/page.tsx'
@@ -53,6 +54,7 @@ const PAGES: Readonly<Record<PageName, readonly [(params: Params) => ReactNode, 
   key: [KeyPage, 'keys'],
   leases: [LeasesPage, 'leases'],
   lease: [LeasePage, 'leases'],
+  session: [SessionPage, 'leases'],
   leaders: [LeadersPage, 'leaders'],
   groups: [GroupsPage, 'groups'],
   group: [GroupPage, 'groups'],
@@ -71,7 +73,7 @@ const ENTRIES: readonly Entry[] = [
   ['sentinel', 'Sentinel', '', ['sentinel']],
   ['namespaces', 'Namespaces', 'Catalog', ['namespaces']],
   ['keys', 'Keys', 'Catalog', ['keys']],
-  ['leases', 'Leases', 'Catalog', ['keys', 'coordination', 'operator']],
+  ['leases', 'Leases and sessions', 'Catalog', ['keys', 'coordination', 'operator']],
   ['leaders', 'Leaders and locks', 'Coordination', ['coordination']],
   ['groups', 'Worker groups', 'Coordination', ['coordination']],
   ['cluster', 'Cluster', 'Registry', ['operator']],
@@ -120,9 +122,10 @@ function Navigation({ current }: { readonly current: PageName | undefined }): Re
   const isLive = trouble.use() === undefined
   const entries = useEntries()
   const [isOpen, setOpen] = useState(false)
+  const [leases, sessions = 0] = [useTotal('leases'), useTotal('sessions')]
   const counts: Partial<Record<PageName, number | undefined>> = {
     keys: useTotal('keys'),
-    leases: useTotal('leases'),
+    leases: leases === undefined ? undefined : leases + sessions,
     cluster: node?.members,
   }
   return (

@@ -9,6 +9,7 @@ import type { EngineCluster } from './engine.ts'
 import { Groups } from './groups/groups.ts'
 import { History } from './history/history.ts'
 import { KvHistory } from './history/kv-history.ts'
+import { Holders } from './holders/holders.ts'
 import { Holds } from './holds.ts'
 import { IdempotentWrites } from './idempotency.ts'
 import { FAMILY } from './key-schema.ts'
@@ -39,6 +40,7 @@ const PARTS = [
   [FAMILY.kv, 'keys'],
   [FAMILY.history, 'keys'],
   [FAMILY.lease, 'leases'],
+  [FAMILY.session, 'leases'],
   [FAMILY.election, 'elections'],
   [FAMILY.group, 'groups'],
   [FAMILY.drain, 'groups'],
@@ -65,6 +67,8 @@ export interface CatalogStatus {
   readonly keys: number
   /** Leases in the view. */
   readonly leases: number
+  /** Living sessions in the view. */
+  readonly sessions: number
 }
 
 /**
@@ -77,6 +81,7 @@ export class Catalog implements Actor {
   readonly kvHistory: KvHistory
   readonly marked: MarkedKeys
   readonly sessions: Sessions
+  readonly holders: Holders
   readonly leases: NativeLeases
   readonly keyedLeases: KeyedLeases
   readonly elections: Elections
@@ -112,6 +117,7 @@ export class Catalog implements Actor {
     this.#sweeper = new Sweeper(core, this.#history)
     this.marked = new MarkedKeys(core, this.#history, horizon)
     this.sessions = new Sessions(core, this.#sweeper, horizon)
+    this.holders = new Holders(core)
     this.groups = new Groups(core, idempotent)
     this.leases = new NativeLeases(core, idempotent, (meta) => this.groups.members.evict(meta))
     this.keyedLeases = new KeyedLeases(core)
@@ -215,6 +221,7 @@ export class Catalog implements Actor {
       cluster,
       keys: view.isBuilt ? view.tables.kv.size : 0,
       leases: view.isBuilt ? view.tables.leases.size : 0,
+      sessions: view.isBuilt ? view.tables.sessions.livingCount : 0,
     }
   }
 }

@@ -8,7 +8,9 @@ import type { KeyValue } from './engine.ts'
 import { compareKeys } from './key-order.ts'
 import { kvKey, userKey } from './key-schema.ts'
 import { endOf, type KeySelection } from './key-selection.ts'
+import type { LeaseFilter } from './leases/find-lease.ts'
 import { KV_LIMITS } from './limits.ts'
+import type { KeySession } from './sessions/sessions.ts'
 import { presentHeld, type HeldKey, type KvTable } from './view/kv-table.ts'
 
 export interface KvQuery {
@@ -19,6 +21,8 @@ export interface KvQuery {
   readonly limit: number
   /** Default: all keys. */
   readonly among?: KeySelection | undefined
+  /** The sessions that an entry may describe. Default: all. */
+  readonly sessions?: LeaseFilter | undefined
   /** Keys that contain it after the prefix are returned as their folder, which ends with it. */
   readonly separator?: string | undefined
   /** Words that a key must all contain, in any letter case. */
@@ -27,7 +31,10 @@ export interface KvQuery {
 
 export interface KvPage {
   /** `flags` is absent for 0. */
-  readonly entries: readonly (KeyValue & { readonly flags?: string })[]
+  readonly entries: readonly (KeyValue & {
+    readonly flags?: string
+    readonly session?: KeySession
+  })[]
   readonly folders: readonly string[]
   readonly more: boolean
   /** The last key or folder that was read. A search may have read further than its last match. */

@@ -25,6 +25,7 @@ import {
   keyNotFound,
   revisionConflict,
 } from './refusals.ts'
+import { keySessions } from './sessions/sessions.ts'
 
 /** The state of a key that a write requires. Use one of the two. */
 export interface KvCondition {
@@ -65,17 +66,26 @@ export class Kv {
     return held && presentHeld(held)
   }
 
-  /** As `get`, without a copy of the value. The key in the result has its family in front. */
-  peek(key: string): HeldKey | undefined {
-    return this.#core.tables.kv.get(kvKey(key))
+  /**
+   * As `get`, without a copy of the value, and with the id of the session that holds the key. The key
+   * in the result has its family in front.
+   */
+  peek(key: string): (HeldKey & { readonly session?: string }) | undefined {
+    const { kv, marks } = this.#core.tables
+    const held = kv.get(kvKey(key))
+    const session = marks.holderOf(key, held)
+    return held && session !== undefined ? { ...held, session } : held
   }
 
   list(query: KvQuery): KvPage {
     const { kv, marks } = this.#core.tables
     const page = listKeys(kv, query)
+    const sessionOf = keySessions(this.#core.tables, { among: query.sessions })
     const entries = page.entries.map((entry) => {
       const flags = marks.flagsOf(entry.key, entry)
-      return flags === undefined ? entry : { ...entry, flags }
+      const holder = marks.holderOf(entry.key, entry)
+      const flagged = flags === undefined ? entry : { ...entry, flags }
+      return holder === undefined ? flagged : { ...flagged, session: sessionOf(holder) }
     })
     return { ...page, entries }
   }

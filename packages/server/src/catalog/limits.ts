@@ -67,6 +67,9 @@ export const LEASE_LIMITS = {
   keysPerLease: 1_000,
 } as const
 
+/** What a list of holders names of each holder. */
+export const HOLDINGS_LISTED = 10
+
 export const ELECTION_LIMITS = {
   nameBytes: 512,
   /** After `%` and `/` are escaped. Name and candidate must fit into one key. */

@@ -30,6 +30,11 @@ export function leaseNotFound(lease: number): RegistryError {
   return new RegistryError('lease_not_found', message, { details: { lease } })
 }
 
+export function sessionNotFound(session: string): RegistryError {
+  const message = `Session "${session}" does not exist or has ended; list the sessions to see the present ones.`
+  return new RegistryError('session_not_found', message, { details: { session } })
+}
+
 export function namespaceNotFound(path: string): RegistryError {
   const message = `The namespace "${path}" does not exist; create it first.`
   return new RegistryError('namespace_not_found', message, { details: { path } })

@@ -3,6 +3,7 @@ import { RESYNC_REASONS, REMOVAL_REASONS, VERDICTS } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { NOT_A_CLUSTER } from '../testing/bad-catalog-rows.ts'
 import { memoryAudit, grantShards, openWatch, operationsOf, setUpApp } from '../testing/index.ts'
+import { newSession } from '../testing/sound-calls.ts'
 import { openEvents } from '../testing/watch-reader.ts'
 
 const text = readFileSync(new URL('../../../../docs/reference/http.md', import.meta.url), 'utf8')
@@ -61,6 +62,7 @@ test('its examples work', async () => {
   await using t = await setUpApp({ auditLog: memoryAudit() })
   const { port } = await t.listen()
   t.cluster.hidesOthers = true
+  const { id: session } = await newSession(t)
   let lease = ''
   let token = ''
   let inc = ''
@@ -69,7 +71,11 @@ test('its examples work', async () => {
     const command = /^```sh\n(curl .*)\n```$/m.exec(body)?.[1]
     expect([operation, command]).toEqual([operation, expect.any(String)])
     const { method, url, headers, data } = parseCurl(
-      (command ?? '').replace('$LEASE', lease).replace('$TOKEN', token).replace('$INC', inc),
+      (command ?? '')
+        .replace('$LEASE', lease)
+        .replace('$SESSION', session)
+        .replace('$TOKEN', token)
+        .replace('$INC', inc),
     )
     const pattern = operation.replace(/\{(key|path)\}/, '[^?]+').replaceAll(/\{\w+\}/g, '[^/?]+')
     expect(`${method} ${url}`).toMatch(new RegExp(`^${pattern}(\\?|$)`))

@@ -42,8 +42,10 @@ export {
   keyNotFound,
   leaseNotFound,
   MACHINE,
+  noteFields,
   OWN_TYPES,
   reportOf,
+  sessionNotFound,
   Slices,
   unreleased,
 } from '../catalog/index.ts'
@@ -57,6 +59,7 @@ export type {
   GroupEntry,
   GroupSpec,
   HeldKey,
+  HolderPlace,
   Idempotency,
   KeyedLeaseEntry,
   KeyValue,

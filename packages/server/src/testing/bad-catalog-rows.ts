@@ -7,6 +7,7 @@
  */
 
 import type { ErrorCode } from '@rollcall/protocol'
+import { nextOf } from '../fronts/native/cursors.ts'
 import { fileOf } from './backup-files.ts'
 import {
   badFreshness,
@@ -27,6 +28,7 @@ import { SENTINEL_ROWS, SENTINEL_SOUND } from './bad-sentinel-rows.ts'
 const BASE = '/registry/v1'
 const KEY = `${BASE}/kv/{key}`
 const LEASE = `${BASE}/leases/{id}`
+const SESSION = `${BASE}/sessions/{id}`
 const V = 'dg=='
 
 /** A valid call for each operation, in an order in which they succeed. */
@@ -47,6 +49,10 @@ export const CATALOG_SOUND: Readonly<Record<string, SoundCall>> = {
   [`GET ${LEASE}`]: { path: { id: '7' } },
   [`POST ${LEASE}/keepalive`]: { path: { id: '7' } },
   [`DELETE ${LEASE}`]: { path: { id: '7' } },
+  [`GET ${BASE}/holders`]: {},
+  [`GET ${BASE}/held-keys`]: {},
+  [`GET ${SESSION}`]: {},
+  [`DELETE ${SESSION}`]: {},
   ...LOCK_SOUND,
   ...ELECTION_SOUND,
   ...GROUP_SOUND,
@@ -263,6 +269,27 @@ export const CATALOG_ROWS: Readonly<Record<string, readonly Row[]>> = {
       body: { ids },
     })),
     { what: 'no ids', code: 'invalid_argument', body: {}, field: 'body' },
+  ],
+  [`GET ${BASE}/holders`]: [
+    ...badPages(`GET ${BASE}/holders?`),
+    bad('an unknown kind', `GET ${BASE}/holders?kind=lock`),
+    bad(
+      'a cursor without a holder',
+      `GET ${BASE}/holders?cursor=${nextOf('lease x y', ['holders', '', undefined])}`,
+    ),
+    ...badFreshness(`GET ${BASE}/holders`),
+  ],
+  [`GET ${BASE}/held-keys`]: [
+    ...badPages(`GET ${BASE}/held-keys?`),
+    bad('an empty session', `GET ${BASE}/held-keys?session=`),
+    ...badFreshness(`GET ${BASE}/held-keys`),
+  ],
+  [`GET ${SESSION}`]: [
+    bad('an unknown session', `GET ${BASE}/sessions/a`, 'session_not_found'),
+    ...badFreshness(`GET ${BASE}/sessions/a`),
+  ],
+  [`DELETE ${SESSION}`]: [
+    bad('an unknown session', `DELETE ${BASE}/sessions/a`, 'session_not_found'),
   ],
   ...LOCK_ROWS,
   ...ELECTION_ROWS,

@@ -53,7 +53,7 @@ const NATIVE_AREAS: readonly (readonly [RegExp, Area])[] = [
   [/^(PUT|DELETE) \/types/, 'operator'],
   [/ \/(cluster|doctor|backup|restore|audit|kv-retention)/, 'operator'],
   [/ \/(services|instances|heartbeats|explain|watch|prometheus)/, 'services'],
-  [/ \/(kv|txn|leases)/, 'keys'],
+  [/ \/(kv|txn|leases|holders|held-keys|sessions)/, 'keys'],
   [/ \/(locks|elections|groups)/, 'coordination'],
   [/ \/(namespaces|types|resources|search|agent-rules|placements)/, 'namespaces'],
   [/ \/sentinel/, 'sentinel'],
@@ -71,7 +71,8 @@ function native(name: string, sound: SoundCall): RouteCall {
     areas: areas ? [areas] : [],
     may,
     // A lease exists only for the callers that may use it.
-    ...(name.includes('/leases') && { ...LEASES, servedWith: 'write' }),
+    ...(/\/(leases|sessions)/.test(name) && { ...LEASES, servedWith: 'write' }),
+    ...(/\/(holders|held-keys)$/.test(name) && LEASES),
     ...(name.endsWith('/agent-rules') && { instead: ['services'] }),
   }
 }

@@ -17,15 +17,17 @@ export class Sequence {
     this.#t = t
   }
 
-  /** Creates the instance, key and lease that a call may need, and returns its request. */
+  /** Creates the instance, key, lease and session that a call may need, and returns its request. */
   async prepare(name: string, sound: SoundCall): Promise<{ line: string; body: unknown }> {
     const { kv, leases } = this.#t.catalog.catalog
     this.#t.register()
     if (name.endsWith('/adopt')) await this.#t.sentinelMachine()
     await kv.put('a', Buffer.from('v'))
     const { id } = await leases.grant({ ttlMs: 5_000 })
-    const isOfLease = name.includes('/leases/{id}')
-    const line = lineOf(name, isOfLease ? { ...sound, path: { id: String(id) } } : sound)
+    let { path } = sound
+    if (name.includes('/leases/{id}')) path = { id: String(id) }
+    if (name.includes('/sessions/{id}')) path = await newSession(this.#t)
+    const line = lineOf(name, path ? { ...sound, path } : sound)
     const { body } = withIds(sound, { lease: id, token: this.#token, inc: this.#inc })
     return { line: line.replace('inc=7', `inc=${String(this.#inc)}`), body }
   }
@@ -38,6 +40,11 @@ export class Sequence {
       this.#token = await grantShards(this.#t, 'g')
     }
   }
+}
+
+/** Creates a session without an owner. */
+export function newSession({ catalog: { catalog } }: AppHarness): Promise<{ readonly id: string }> {
+  return catalog.sessions.create({ ttlMs: undefined, atEnd: 'release', lockDelayMs: 0, note: '' })
 }
 
 /** The content of the catalog for the rows. */

@@ -11,7 +11,7 @@ import type { LeaseKind, LeaseMeta } from './lease-meta.ts'
 
 /** Something that ends with a native lease. `internal` is a candidacy of a node. */
 export interface Holding {
-  readonly kind: 'key' | 'queue' | 'group' | 'internal'
+  readonly kind: 'key' | 'lock' | 'election' | 'group' | 'internal'
   readonly name: string
 }
 
@@ -28,6 +28,8 @@ export interface AmongLeases {
   /** The call treats all other leases like those that have ended. Default: all leases. */
   readonly among?: LeaseFilter | undefined
 }
+
+const QUEUE_KINDS = ['lock', 'election'] as const
 
 export function isAmong(core: CatalogCore, meta: LeaseMeta, { among }: AmongLeases): boolean {
   if (!among) return true
@@ -54,11 +56,14 @@ export async function leaseFromElsewhere(
   return meta
 }
 
-function* holdingsOf({ tables }: CatalogCore, id: number): Iterable<Holding> {
+/** Includes the queues in which the lease only waits. */
+export function* holdingsOf({ tables }: CatalogCore, id: number): Iterable<Holding> {
   for (const stored of tables.kv.ofLease(id)) yield { kind: 'key', name: userKey(stored) }
   for (const { group } of tables.groups.under(id)) yield { kind: 'group', name: group }
   for (const name of tables.elections.under(id)) {
-    const prefix = Object.values(QUEUE_PREFIXES).find((one) => name.startsWith(one))
-    yield prefix ? { kind: 'queue', name: name.slice(prefix.length) } : { kind: 'internal', name }
+    const kind = QUEUE_KINDS.find((one) => name.startsWith(QUEUE_PREFIXES[one]))
+    yield kind
+      ? { kind, name: name.slice(QUEUE_PREFIXES[kind].length) }
+      : { kind: 'internal', name }
   }
 }

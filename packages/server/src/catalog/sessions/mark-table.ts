@@ -1,6 +1,8 @@
 import type { Clock } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
+import { compareKeys } from '../key-order.ts'
 import { FAMILY, KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
+import { OrderedMap } from '../ordered-map.ts'
 import { presentHeld, type HeldKey, type KvTable } from '../view/kv-table.ts'
 import type { Reducer } from '../view/reducer.ts'
 import { decode, HORIZON_KEY, markKey, MARKS, parseMarkKey, type Mark } from './records.ts'
@@ -41,6 +43,8 @@ export class MarkTable implements Reducer {
   readonly #flags = new Map<string, Mark<'f'> & Revised>()
   readonly #holds = new Map<string, Mark<'h'> & Revised>()
   readonly #ofHolder = new Map<string, Set<string>>()
+  /** The keys whose mark names a holder. */
+  readonly #locked = new OrderedMap<string, string>(undefined, compareKeys)
   readonly #kv: KvTable
   readonly #sessions: SessionTable
   readonly #clock: Clock | undefined
@@ -66,6 +70,18 @@ export class MarkTable implements Reducer {
   /** Returns undefined for 0. */
   flagsOf(key: string, held: Created): string | undefined {
     return valid(this.#flags.get(key), held)?.flags
+  }
+
+  /** Returns the id of a session. */
+  holderOf(key: string, held: Created | undefined): string | undefined {
+    return valid(this.#holds.get(key), held)?.holder
+  }
+
+  /** Returns the keys that sessions hold, sorted, from a key on. Each comes with its holder. */
+  *lockedFrom(from: string): Generator<readonly [string, string], void, undefined> {
+    for (const [key, holder] of this.#locked.entries(from)) {
+      if (this.holderOf(key, this.#kv.get(kvKey(key))) === holder) yield [key, holder]
+    }
   }
 
   /** Returns the keys that a session holds. */
@@ -118,6 +134,7 @@ export class MarkTable implements Reducer {
     else if (place) {
       const holder = this.#holds.get(place.key)?.holder ?? ''
       this.#holds.delete(place.key)
+      this.#locked.delete(place.key)
       const keys = this.#ofHolder.get(holder)
       keys?.delete(place.key)
       if (keys?.size === 0) this.#ofHolder.delete(holder)
@@ -128,6 +145,7 @@ export class MarkTable implements Reducer {
     this.#holds.set(key, hold)
     const { holder } = hold
     if (holder === undefined) return
+    this.#locked.set(key, holder)
     this.#ofHolder.set(holder, (this.#ofHolder.get(holder) ?? new Set<string>()).add(key))
     if (!this.#sessions.living(holder)) this.#sessions.suspects.add(holder)
   }

@@ -34,7 +34,7 @@ export const SessionRecord = Type.Object({
   atEnd: Type.Enum(['release', 'delete']),
   /** How long nobody can acquire these keys afterwards. */
   lockDelayMs: DelayMs,
-  /** Any text of its creator. */
+  /** See `note.ts`. */
   note: Type.String(),
   owner: Type.Optional(Type.String()),
 })

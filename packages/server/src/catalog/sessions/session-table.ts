@@ -1,18 +1,24 @@
 import type { KeyValue } from '../engine.ts'
+import { compareKeys } from '../key-order.ts'
 import { FAMILY } from '../key-schema.ts'
+import { OrderedMap } from '../ordered-map.ts'
 import type { Reducer } from '../view/reducer.ts'
+import { describedBy, type Described } from './note.ts'
 import { decode, parseSessionKey, SessionRecord } from './records.ts'
 
-export interface Session extends SessionRecord {
+export interface Session extends SessionRecord, Described {
   readonly id: string
   readonly createRevision: number
 }
+
+type Place = Pick<Session, 'name' | 'id'>
 
 export class SessionTable implements Reducer {
   readonly family = FAMILY.session
   /** Sessions that may have ended and left something behind. The sweeper takes them out. */
   readonly suspects = new Set<string>()
   readonly #records = new Map<string, Session>()
+  readonly #order = new OrderedMap<Place, Session>(undefined, comparePlaces)
   /** The engine lease of each living session; 0: it has no ttl. */
   readonly #leases = new Map<string, number>()
   #hasChanged = false
@@ -20,6 +26,10 @@ export class SessionTable implements Reducer {
 
   get size(): number {
     return this.#records.size
+  }
+
+  get livingCount(): number {
+    return this.#leases.size
   }
 
   /** The last revision that started or ended a session in this view; 0 without one. */
@@ -45,6 +55,13 @@ export class SessionTable implements Reducer {
     return [...this.#records.values()].filter(({ id }) => this.#leases.has(id))
   }
 
+  /** Returns the living sessions after a place, sorted by name, then id. */
+  *after(place: Place): Generator<Session, void, undefined> {
+    for (const [{ id }, session] of this.#order.entries(place)) {
+      if (this.#leases.has(id) && comparePlaces(session, place) > 0) yield session
+    }
+  }
+
   put({ key, value, lease, createRevision }: KeyValue): void {
     const { id, isAlive } = parseSessionKey(key)
     if (isAlive) {
@@ -52,7 +69,7 @@ export class SessionTable implements Reducer {
       this.#hasChanged = true
     } else {
       const record = decode(SessionRecord, value)
-      if (record) this.#records.set(id, { ...record, id, createRevision })
+      if (record) this.#putRecord({ ...record, ...describedBy(record.note), id, createRevision })
     }
     if (this.living(id)) this.suspects.delete(id)
     else this.suspects.add(id)
@@ -61,7 +78,7 @@ export class SessionTable implements Reducer {
   delete(stored: string): void {
     const { id, isAlive } = parseSessionKey(stored)
     if (!isAlive) {
-      this.#records.delete(id)
+      this.#deleteRecord(id)
       return
     }
     this.#leases.delete(id)
@@ -74,4 +91,20 @@ export class SessionTable implements Reducer {
     if (this.#hasChanged) this.#changedAt = revision
     this.#hasChanged = false
   }
+
+  #putRecord(session: Session): void {
+    this.#deleteRecord(session.id)
+    this.#records.set(session.id, session)
+    this.#order.set(session, session)
+  }
+
+  #deleteRecord(id: string): void {
+    const session = this.#records.get(id)
+    if (session) this.#order.delete(session)
+    this.#records.delete(id)
+  }
+}
+
+function comparePlaces(left: Place, right: Place): number {
+  return compareKeys(left.name, right.name) || compareKeys(left.id, right.id)
 }

@@ -30,6 +30,25 @@ export function knownSession(
   return among({ name: '', kind: 'native', owner: session.owner, holdings }) ? session : undefined
 }
 
+/** The session that holds a key. It has only its id if the caller may not see it, or it has ended. */
+export type KeySession = Pick<Session, 'id'> & Partial<Pick<Session, 'name' | 'node' | 'owner'>>
+
+/** Returns a lookup for one read. It asks the filter once for each session. */
+export function keySessions(tables: ViewTables, how: AmongLeases): (id: string) => KeySession {
+  const known = new Map<string, KeySession>()
+  const find = (id: string): KeySession => {
+    const session = knownSession(tables, id, how)
+    if (!session) return { id }
+    const { name, node, owner } = session
+    return { id, name, node, ...(owner !== undefined && { owner }) }
+  }
+  return (id) => {
+    const found = known.get(id) ?? find(id)
+    known.set(id, found)
+    return found
+  }
+}
+
 /** Sessions hold keys. Unlike a lease, a session needs no ttl, and its keys may outlive it. */
 export class Sessions {
   readonly #core: CatalogCore

@@ -32,6 +32,7 @@ export const CODE_OF: Readonly<Record<ErrorCode, number>> = {
   namespace_not_found: 404,
   resource_not_found: 404,
   lease_not_found: 404,
+  session_not_found: 404,
   group_not_found: 404,
   member_not_found: 404,
   route_not_found: 404,

@@ -37,6 +37,7 @@ export const CODE_OF: Readonly<Record<ErrorCode, number>> = {
   namespace_not_found: NOT_FOUND,
   resource_not_found: NOT_FOUND,
   lease_not_found: NOT_FOUND,
+  session_not_found: NOT_FOUND,
   group_not_found: NOT_FOUND,
   member_not_found: NOT_FOUND,
   route_not_found: NOT_FOUND,

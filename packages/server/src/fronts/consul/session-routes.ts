@@ -8,7 +8,12 @@ import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
-import type { NewSession, Operations, Session } from '../../operations/index.ts'
+import {
+  noteFields,
+  type NewSession,
+  type Operations,
+  type Session,
+} from '../../operations/index.ts'
 import { jsonAnswer } from '../shared/json-type.ts'
 import { mustShareCatalog } from '../shared/separate-catalogs.ts'
 import { indexedAnswer, textAnswer, unsupported } from './answers.ts'
@@ -69,8 +74,10 @@ export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): 
   })
   addRead('node/*', (sessions, request) => {
     const name = nameIn(request, 'node name').toLowerCase()
-    const all = sessions.list().map(present)
-    return all.filter(({ Node }) => typeof Node === 'string' && Node.toLowerCase() === name)
+    return sessions
+      .list()
+      .filter(({ node }) => node.toLowerCase() === name)
+      .map(present)
   })
 }
 
@@ -93,16 +100,7 @@ function nameIn({ params }: PlainRequest<Named>, what: string): string {
 }
 
 function present({ id, note, createRevision }: Session): Readonly<Record<string, unknown>> {
-  return { ID: id, ...fieldsIn(note), CreateIndex: createRevision, ModifyIndex: createRevision }
-}
-
-/** A restored backup may contain any note. */
-function fieldsIn(note: string): object {
-  try {
-    return { ...(JSON.parse(note) as object) }
-  } catch {
-    return {}
-  }
+  return { ID: id, ...noteFields(note), CreateIndex: createRevision, ModifyIndex: createRevision }
 }
 
 function newSessionOf(fields: Fields, node: string): NewSession {

@@ -13,6 +13,7 @@ import { agentRuleRoutes } from './agent-rule-routes.ts'
 import { backupRoutes, type BackupRoutesOptions } from './backup-routes.ts'
 import { electionRoutes } from './election-routes.ts'
 import { groupRoutes } from './group-routes.ts'
+import { holderRoutes } from './holder-routes.ts'
 import { kvHistoryRoutes } from './kv-history-routes.ts'
 import { kvRoutes, type KvRoutesOptions } from './kv-routes.ts'
 import { leaseRoutes } from './lease-routes.ts'
@@ -47,6 +48,7 @@ export const catalogRoutes: FastifyPluginAsync<CatalogRoutesOptions> = async (ap
   await app.register(kvHistoryRoutes)
   await app.register(txnRoutes, options)
   await app.register(leaseRoutes, options)
+  await app.register(holderRoutes, options)
   await app.register(lockRoutes, options)
   await app.register(electionRoutes, options)
   await app.register(groupRoutes, options)

@@ -5,7 +5,7 @@
  */
 
 import { createHash } from 'node:crypto'
-import { LIMITS, invalidArgument, limitExceeded } from '@rollcall/protocol'
+import { LIMITS, invalidArgument, limitExceeded, type RegistryError } from '@rollcall/protocol'
 import { Type } from 'typebox'
 
 /** Query parameters that lists share. A cursor may contain a long path. */
@@ -48,8 +48,13 @@ function parseCursor(cursor: string, list: ListIdentity): string {
   const text = Buffer.from(cursor, 'base64url').toString()
   const after = text.slice(DIGEST_LENGTH)
   if (text.startsWith(digestOf(list)) && formatCursor(after, list) === cursor) return after
+  throw foreignCursor()
+}
+
+/** The error for a cursor that the list has not returned. */
+export function foreignCursor(): RegistryError {
   const message = 'The cursor does not belong to this list; omit it to start from the first page.'
-  throw invalidArgument(message, { field: 'cursor' })
+  return invalidArgument(message, { field: 'cursor' })
 }
 
 function digestOf(list: ListIdentity): string {

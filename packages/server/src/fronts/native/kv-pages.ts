@@ -37,7 +37,9 @@ export function kvPageOf(kv: Kv, query: KvPageQuery, pageMax: number): Omit<KvLi
   let bytes = 0
   for (const entry of found.entries) {
     const shown = presentEntry(entry, query.keysOnly)
-    entries.push(entry.flags === undefined ? shown : { ...shown, flags: entry.flags })
+    if (entry.flags !== undefined) shown.flags = entry.flags
+    if (entry.session) shown.session = entry.session
+    entries.push(shown)
     if (query.keysOnly !== true) bytes += entry.value.length
     if (bytes > PAGE_MAX_BYTES) break
   }

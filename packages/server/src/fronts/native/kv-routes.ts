@@ -169,6 +169,7 @@ const PATH = '/kv/*'
 /** Clients that send `Accept: application/json` with every request also get the bytes of a value. */
 const VALUE_TYPES = ['application/octet-stream', 'application/json']
 const NO_BYTES = new Uint8Array()
+const VISIBLE = /^[!-~]{1,128}$/
 const CHECKED = { checksTags: true }
 
 export const kvRoutes: FastifyPluginAsync<KvRoutesOptions> = async (app, options) => {
@@ -272,12 +273,14 @@ function valueAnswer(request: PlainRequest<Read>, point: ReadPoint): PlainAnswer
   const key = request.params['*']
   const held = request.operations.catalog.kv.peek(key)
   if (!held) throw keyNotFound(key)
-  const { value, modRevision, createRevision, lease } = held
+  const { value, modRevision, createRevision, lease, session } = held
   const headers: Record<string, string | number> = { etag: `"${modRevision}"` }
   headers[HEADERS.revision] = point.revision
   headers[HEADERS.createRevision] = createRevision
   if (point.staleMs !== undefined) headers[HEADERS.stale] = Math.round(point.staleMs)
   if (lease > 0) headers[HEADERS.lease] = lease
+  // A restored backup may name any holder.
+  if (session !== undefined && VISIBLE.test(session)) headers[HEADERS.session] = session
   const seen = request.headers['if-none-match']
   if (seen !== undefined && isSeen(seen, String(modRevision))) return { status: 304, headers }
   headers['content-type'] = 'application/octet-stream'

@@ -17,8 +17,9 @@ import {
   type Rules,
   type Touched,
 } from '../rules.ts'
+import { holders } from './holders.ts'
 import { changesView, readableKeys } from './key-views.ts'
-import { usable } from './lease-rights.ts'
+import { managed, usable } from './lease-rights.ts'
 import { keyedLeases, leases } from './leases.ts'
 import { marked, sessions } from './sessions.ts'
 
@@ -48,7 +49,12 @@ export const keysAndLeases = {
     peek: keys.reads(itself),
     list: keys.reads(
       ({ prefix }) => someBelow(prefix),
-      (scope, query) => scope.planes.catalog.kv.list({ ...query, among: readableKeys(scope) }),
+      (scope, query) =>
+        scope.planes.catalog.kv.list({
+          ...query,
+          among: readableKeys(scope),
+          sessions: managed(scope, 'read'),
+        }),
     ),
     subscribe: keys.reads(someBelow, (scope, prefix, listener) =>
       scope.planes.catalog.kv.subscribe(prefix, (changes) => {
@@ -72,6 +78,7 @@ export const keysAndLeases = {
   keyedLeases,
   marked,
   sessions,
+  holders,
 } satisfies Rules<Catalog>
 
 /** Both branches count, so that a refusal does not reveal the result of a compare. */

@@ -8,9 +8,10 @@ import type { Holding, LeaseFacts, LeaseFilter } from '../../catalog/index.ts'
 import type { Need } from '../../security/index.ts'
 import type { Scope } from '../rules.ts'
 
-const AREA_OF = {
+export const AREA_OF = {
   key: 'keys',
-  queue: 'coordination',
+  lock: 'coordination',
+  election: 'coordination',
   group: 'coordination',
   internal: 'operator',
 } as const satisfies Record<Holding['kind'], Need['area']>

@@ -28,7 +28,7 @@ export const catalogState = {
     const status = planes.catalog.status()
     if (may({ name: '', below: 'all' })) return status
     const keys = may({ area: 'keys', name: '', below: 'all' }) ? status.keys : 0
-    return { ...status, keys, leases: 0, sizeBytes: 0 }
+    return { ...status, keys, leases: 0, sessions: 0, sizeBytes: 0 }
   }),
   subscribe: reads(nothing, (scope, listener) =>
     scope.planes.catalog.subscribe((part) => {

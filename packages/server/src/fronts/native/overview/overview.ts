@@ -139,7 +139,7 @@ export class Overview {
 function statusOf({ instances, health, catalog }: Operations): NodeStatus {
   const { node, env, zone } = instances.place
   const { members, alive, isIsolated: isolated, unreachableZones } = health()
-  const { state, keys, leases } = catalog.status()
+  const { state, keys, leases, sessions } = catalog.status()
   return {
     node,
     env,
@@ -151,5 +151,6 @@ function statusOf({ instances, health, catalog }: Operations): NodeStatus {
     catalog: state,
     keys,
     leases,
+    sessions,
   }
 }

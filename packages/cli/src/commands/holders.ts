@@ -1,0 +1,138 @@
+/**
+ * `rollcall holders` and `rollcall session`: who holds what, and the sessions of Consul's clients.
+ *
+ * @module
+ */
+
+import type { Command } from 'commander'
+import {
+  hasCode,
+  RegistryError,
+  type Holder,
+  type HolderKind,
+  type SessionView,
+} from '@rollcall/protocol'
+import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
+import type { CommandContext } from '../context.ts'
+import { formatDuration } from '../durations.ts'
+import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
+import { sessionText } from '../held-keys.ts'
+import { jsonLine, tableLines } from '../output.ts'
+import { present } from '../present.ts'
+import { allOf } from '../read-all.ts'
+
+type ReadFlags = ClientFlags & FreshnessFlags
+
+interface Listing {
+  /** Default: both kinds. */
+  readonly kind?: HolderKind
+  readonly headings: readonly string[]
+  readonly rowOf: (holder: Holder) => string[]
+}
+
+const HOLDERS: Listing = {
+  headings: ['KIND', 'ID', 'NAME', 'OWNER', 'TTL', 'HOLDS'],
+  rowOf: (one) => [one.kind, one.id, one.name || '-', one.owner ?? '-', ttlOf(one), holdsOf(one)],
+}
+
+const SESSIONS: Listing = {
+  kind: 'session',
+  headings: ['ID', 'NAME', 'NODE', 'OWNER', 'TTL', 'BEHAVIOR', 'KEYS'],
+  rowOf: (one) => [
+    one.id,
+    ...[one.name, one.node, one.owner].map((text) => text || '-'),
+    ttlOf(one),
+    one.atEnd,
+    holdsOf(one),
+  ],
+}
+
+const END_HELP = `
+Its keys are released or deleted, as after Consul's session/destroy. Other clients can acquire them
+after the lock delay of the session, possibly before its own client has stopped.`
+
+export function addHolders(program: Command, context: CommandContext): void {
+  const command = program
+    .command('holders')
+    .description('list leases and sessions with what they hold')
+  addListing(command, HOLDERS, context)
+}
+
+export function addSession(program: Command, context: CommandContext): void {
+  const session = program
+    .command('session')
+    .description("show and end the sessions of Consul's clients")
+  addListing(session.command('list').description('list sessions, by name'), SESSIONS, context)
+  addGet(session, context)
+  addEnd(session, context)
+}
+
+function addListing(command: Command, listing: Listing, context: CommandContext): void {
+  const { kind, headings, rowOf } = listing
+  command.option('--name <PREFIX>', 'only those whose name starts with PREFIX')
+  withClientOptions(withFreshness(command)).action(async (flags: ReadFlags & { name?: string }) => {
+    await using connection = await connect(flags, context)
+    const query = { ...freshnessOf(flags), ...present({ name: flags.name, kind }) }
+    const holders = await allOf(connection.client.holders.every(query)).catch(withOldNode)
+    const { out } = context.io
+    if (connection.json) out(jsonLine(kind ? { sessions: holders } : { holders }))
+    else for (const line of tableLines(headings, holders.map(rowOf), context.io)) out(line)
+  })
+}
+
+function addGet(session: Command, context: CommandContext): void {
+  const command = session
+    .command('get')
+    .description('show a session with all its keys')
+    .argument('<id>')
+  withClientOptions(withFreshness(command)).action(async (id: string, flags: ReadFlags) => {
+    await using connection = await connect(flags, context)
+    const { holders } = connection.client
+    const view = await holders.session(id, freshnessOf(flags)).catch(withOldNode)
+    const keys = (await allOf(holders.everyKey({ session: id }))).map(({ key }) => key)
+    const lines = connection.json ? [jsonLine({ ...view, keys })] : [...sentencesOf(view), ...keys]
+    for (const line of lines) context.io.out(line)
+  })
+}
+
+function addEnd(session: Command, context: CommandContext): void {
+  const command = session
+    .command('end')
+    .description('end a session, which loses its locks')
+    .argument('<id>')
+    .addHelpText('after', END_HELP)
+  withClientOptions(command).action(async (id: string, flags: ClientFlags) => {
+    await using connection = await connect(flags, context)
+    await connection.client.holders.endSession(id).catch(withOldNode)
+    context.io.out(connection.json ? jsonLine({ ended: id }) : `Ended session ${id}.`)
+  })
+}
+
+function sentencesOf(view: SessionView): string[] {
+  const { owner, remainingMs, atEnd, lockDelayMs } = view
+  const life =
+    remainingMs === undefined
+      ? 'has no ttl, and lives until it is ended'
+      : `has a ttl of ${ttlOf(view)}, and ends in ${formatDuration(Math.round(remainingMs / 1_000) * 1_000)} unless it is renewed`
+  const delay = lockDelayMs > 0 ? `, with a lock delay of ${formatDuration(lockDelayMs)}` : ''
+  return [
+    `The ${sessionText(view)}${owner ? ` of ${owner}` : ''} ${life}.`,
+    `Its end ${atEnd}s its keys${delay}.`,
+  ]
+}
+
+function ttlOf({ ttlMs }: Holder): string {
+  return ttlMs === undefined ? 'none' : formatDuration(ttlMs)
+}
+
+function holdsOf({ holds, holdsMore }: Holder): string {
+  const names = holds.map(({ kind, name }) => (kind === 'key' ? name : `${kind} ${name}`))
+  return `${names.join(', ') || '-'}${holdsMore ? ' and more' : ''}`
+}
+
+function withOldNode(error: unknown): never {
+  if (!hasCode(error, 'route_not_found')) throw error
+  const message =
+    "This node runs a release before 0.4.0, which shows sessions only in Consul's API. Upgrade it, or name a newer node in --server."
+  throw new RegistryError('precondition_failed', message)
+}

@@ -1,0 +1,56 @@
+/**
+ * The options of a client, and the parts that all its calls share.
+ *
+ * @module
+ */
+
+import {
+  silentLog,
+  systemRandom,
+  withoutRepeats,
+  type Clock,
+  type Logger,
+  type Random,
+} from '@rollcall/runtime'
+import { HttpTransport } from './http-transport.ts'
+import type { WatchOptions } from './reconnecting.ts'
+import type { Sender } from './sender.ts'
+
+export const DEFAULT_TIMEOUT_MS = 10_000
+
+export interface CommonOptions {
+  /** Sent as `Authorization: Bearer`; required if the server has a token. */
+  readonly token?: string
+  /** The default env of all calls. Absent: that of the node. */
+  readonly env?: string
+  /**
+   * The default zone of all calls. Absent: that of the node, and all zones for lists and watches.
+   */
+  readonly zone?: string
+  /** How long to wait for the response of one server, default 10 s. Long polls add their wait. */
+  readonly timeoutMs?: number
+  readonly clock?: Clock
+  readonly random?: Random
+  readonly log?: Logger
+}
+
+/** What differs between Node.js and browsers. */
+export interface Platform {
+  readonly servers: readonly string[]
+  readonly clock: Clock
+  readonly createSender: (parts: { timeoutMs: number; clock: Clock; log: Logger }) => Sender
+}
+
+/**
+ * Creates what all calls of a client share. Throws `invalid_argument` for a malformed server or
+ * token.
+ */
+export function partsOf(options: CommonOptions, platform: Platform): WatchOptions {
+  const { servers, createSender } = platform
+  const { token, timeoutMs = DEFAULT_TIMEOUT_MS } = options
+  const { clock = platform.clock, random = systemRandom } = options
+  const log = withoutRepeats(options.log ?? silentLog, clock)
+  const sender = createSender({ timeoutMs, clock, log })
+  const transport = new HttpTransport({ sender, servers, token, timeoutMs, clock, random, log })
+  return { transport, clock, random, log }
+}

@@ -1,0 +1,55 @@
+/**
+ * Leases and sessions as holders of keys, locks and other things.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { KeySession } from './kv.ts'
+
+const Next = Type.Union([Type.String(), Type.Null()])
+
+export const HolderKind = Type.Enum(['lease', 'session'])
+export type HolderKind = Static<typeof HolderKind>
+
+export const Held = Type.Object({
+  kind: Type.Enum(['key', 'lock', 'election', 'group']),
+  name: Type.String(),
+})
+export type Held = Static<typeof Held>
+
+export const Holder = Type.Object({
+  kind: HolderKind,
+  id: Type.String({ description: 'That of a lease is a whole number.' }),
+  name: Type.String(),
+  protocol: Type.String({ description: '`native`, `raftd` or `consul`.' }),
+  owner: Type.Optional(Type.String({ description: 'Only from a node with an access file.' })),
+  node: Type.Optional(Type.String({ description: 'The node that a session names.' })),
+  ttlMs: Type.Optional(
+    Type.Integer({
+      description: 'A session lasts twice as long, or without it until it is ended.',
+    }),
+  ),
+  atEnd: Type.Enum(['release', 'delete'], { description: 'What its end does to its keys.' }),
+  holds: Type.Array(Held, { description: 'Up to 10.' }),
+  holdsMore: Type.Boolean(),
+})
+export type Holder = Static<typeof Holder>
+
+export const HolderList = Type.Object({ holders: Type.Array(Holder), next: Next })
+export type HolderList = Static<typeof HolderList>
+
+export const SessionView = Type.Object({
+  ...Holder.properties,
+  remainingMs: Type.Optional(
+    Type.Integer({ description: 'Time until a session with a ttl ends if it is not renewed.' }),
+  ),
+  lockDelayMs: Type.Number({ description: 'How long its keys cannot be acquired after its end.' }),
+})
+export type SessionView = Static<typeof SessionView>
+
+export const HeldKey = Type.Object({ key: Type.String(), session: KeySession })
+export type HeldKey = Static<typeof HeldKey>
+
+export const HeldKeyList = Type.Object({ keys: Type.Array(HeldKey), next: Next })
+export type HeldKeyList = Static<typeof HeldKeyList>

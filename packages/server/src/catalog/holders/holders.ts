@@ -1,0 +1,158 @@
+import type { CatalogCore } from '../catalog-core.ts'
+import { Slices } from '../engine/slices.ts'
+import { compareKeys } from '../key-order.ts'
+import { isAmong } from '../leases/find-lease.ts'
+import type { LeaseMeta } from '../leases/lease-meta.ts'
+import { sessionNotFound } from '../refusals.ts'
+import type { Session } from '../sessions/session-table.ts'
+import { keySessions, knownSession, type KeySession } from '../sessions/sessions.ts'
+import {
+  leaseHolder,
+  sessionHolder,
+  type Holder,
+  type HolderPlace,
+  type HolderView,
+} from './holder.ts'
+
+export interface HolderQuery extends HolderView {
+  readonly namePrefix: string
+  /** Default: both kinds. */
+  readonly kind?: HolderPlace['kind'] | undefined
+  readonly after?: HolderPlace | undefined
+  readonly limit: number
+}
+
+export interface LockedKeyQuery extends HolderView {
+  readonly prefix: string
+  /** The id of a session. Default: all. */
+  readonly session?: string | undefined
+  readonly after?: string | undefined
+  readonly limit: number
+}
+
+export interface SessionDetail extends Holder {
+  /** Absent without a ttl. */
+  readonly remainingMs?: number
+  readonly lockDelayMs: number
+}
+
+export interface LockedKey {
+  readonly key: string
+  readonly session: KeySession
+}
+
+export interface Page<Item> {
+  readonly items: Item[]
+  readonly more: boolean
+}
+
+/** Who holds what: leases with their keys, locks, leads and groups, and sessions with their keys. */
+export class Holders {
+  readonly #core: CatalogCore
+
+  constructor(core: CatalogCore) {
+    this.#core = core
+  }
+
+  /** Returns leases and sessions, sorted as `HolderPlace` says. */
+  list(query: HolderQuery): Promise<Page<Holder>> {
+    const core = this.#core
+    return this.#page<LeaseMeta | Session, Holder>(
+      query.limit,
+      (last) => this.#sorted(query, last ? placeOf(last) : query.after),
+      (one) => {
+        if (isSession(one)) {
+          return knownSession(core.tables, one.id, query) && sessionHolder(core, one, query)
+        }
+        return isAmong(core, one, query) ? leaseHolder(core, one, query) : undefined
+      },
+    )
+  }
+
+  /** Returns the keys that sessions hold, sorted. */
+  keys(query: LockedKeyQuery): Promise<Page<LockedKey>> {
+    const { session, mayRead } = query
+    const sessionOf = keySessions(this.#core.tables, query)
+    return this.#page<readonly [string, string], LockedKey>(
+      query.limit,
+      (last) => this.#locked(query.prefix, last?.[0] ?? query.after),
+      ([key, id]) =>
+        (session ?? id) === id && mayRead?.({ kind: 'key', name: key }) !== false
+          ? { key, session: sessionOf(id) }
+          : undefined,
+    )
+  }
+
+  /** Rejects with `session_not_found`. */
+  async session(id: string, view: HolderView = {}): Promise<SessionDetail> {
+    const { tables, options } = this.#core
+    const session = knownSession(tables, id, view)
+    if (!session) throw sessionNotFound(id)
+    const detail = { ...sessionHolder(this.#core, session, view), lockDelayMs: session.lockDelayMs }
+    const lease = tables.sessions.leaseOf(id)
+    if (lease === 0) return detail
+    const state = await options.engine.leases.timeToLive(lease)
+    if (!state) throw sessionNotFound(id)
+    return { ...detail, remainingMs: state.remainingMs }
+  }
+
+  *#sorted(query: HolderQuery, after: HolderPlace | undefined): Iterable<LeaseMeta | Session> {
+    const { namePrefix, kind } = query
+    const { tables } = this.#core
+    const { name = namePrefix, id = '0' } = after ?? {}
+    const isAfterSession = after?.kind === 'session'
+    const leaseAfter = { name, id: isAfterSession ? Number.POSITIVE_INFINITY : Number(id) }
+    const leases = tables.leases.named(namePrefix, leaseAfter)
+    let lease = kind === 'session' ? undefined : leases.next().value
+    const sessions = tables.sessions.after({ name, id: isAfterSession ? id : '' })
+    for (const session of kind === 'lease' ? [] : sessions) {
+      if (!session.name.startsWith(namePrefix)) break
+      for (; lease && compareKeys(lease.name, session.name) <= 0; lease = leases.next().value) {
+        yield lease
+      }
+      yield session
+    }
+    for (; lease; lease = leases.next().value) yield lease
+  }
+
+  *#locked(prefix: string, after: string | undefined): Iterable<readonly [string, string]> {
+    for (const locked of this.#core.tables.marks.lockedFrom(after ?? prefix)) {
+      if (!locked[0].startsWith(prefix)) return
+      if (locked[0] !== after) yield locked
+    }
+  }
+
+  /**
+   * Fills a page in slices, since a caller may see only a few of many rows. The view changes during
+   * a pause, so each slice asks for the rows after the last one.
+   */
+  async #page<Row, Item>(
+    limit: number,
+    rowsAfter: (last: Row | undefined) => Iterable<Row>,
+    itemOf: (row: Row) => Item | undefined,
+  ): Promise<Page<Item>> {
+    const slices = new Slices(this.#core.options.clock)
+    const items: Item[] = []
+    for (let last: Row | undefined; ; await slices.pause()) {
+      const rows = rowsAfter(last)
+      last = undefined
+      for (const row of rows) {
+        const item = itemOf(row)
+        if (item !== undefined && items.length === limit) return { items, more: true }
+        if (item !== undefined) items.push(item)
+        if (!slices.isOver()) continue
+        last = row
+        break
+      }
+      if (last === undefined) return { items, more: false }
+    }
+  }
+}
+
+function isSession(one: LeaseMeta | Session): one is Session {
+  return typeof one.id === 'string'
+}
+
+function placeOf(one: LeaseMeta | Session): HolderPlace {
+  return { name: one.name, kind: isSession(one) ? 'session' : 'lease', id: String(one.id) }
+}

@@ -1,0 +1,41 @@
+/**
+ * The note of a session is the JSON of its fields in Consul's form. Three of them describe it in
+ * all protocols.
+ *
+ * @module
+ */
+
+export interface Described {
+  readonly name: string
+  readonly node: string
+  /** As its client has stated it. The engine lease of the session lasts longer. */
+  readonly statedTtlMs: number | undefined
+}
+
+const MS_OF: Readonly<Record<string, number>> = { h: 36e5, m: 6e4, s: 1e3, ms: 1, ns: 1e-6 }
+const PART = /([\d.]+)([^\d.]+)/g
+
+/** A restored backup may contain any note. */
+export function noteFields(note: string): Readonly<Record<string, unknown>> {
+  try {
+    return { ...(JSON.parse(note) as object) }
+  } catch {
+    return {}
+  }
+}
+
+export function describedBy(note: string): Described {
+  const { Name, Node, TTL } = noteFields(note)
+  let ms = 0
+  for (const [, count, unit = ''] of textOf(TTL).matchAll(PART)) {
+    // The other units are the spellings of microseconds.
+    ms += Number(count) * (MS_OF[unit] ?? 1e-3)
+  }
+  const statedTtlMs = ms > 0 && Number.isFinite(ms) ? Math.round(ms) : undefined
+  return { name: textOf(Name), node: textOf(Node), statedTtlMs }
+}
+
+/** JSON can contain half of a surrogate pair, which a cursor in UTF-8 cannot. */
+function textOf(field: unknown): string {
+  return typeof field === 'string' ? Buffer.from(field).toString() : ''
+}
