@@ -21,7 +21,7 @@ async function setUp(first: ErrorCode | Resource[]) {
         registry.asked += 1
         if (typeof answer === 'string') return Promise.reject(new RegistryError(answer, 'No.'))
         const token = JSON.stringify(answer)
-        const list = { namespaces: ['web'], rules: answer, token }
+        const list = { namespaces: ['guest', 'web'], guests: ['guest'], rules: answer, token }
         return Promise.resolve(token === options?.after ? undefined : list)
       },
     },
@@ -97,3 +97,9 @@ test.each(['forbidden', 'route_not_found'] as const)(
     expect([t.registry.asked, t.warnings.length]).toEqual([3, 1])
   },
 )
+
+test('puts the rules of a guest last, whatever their order', async () => {
+  await using t = await setUp([])
+  const guest = { ...rule('1', { name: 'a', order: '0' }), ns: 'guest' }
+  expect(await t.after([guest, rule('2', { name: 'b' })])).toEqual(['b', 'a'])
+})

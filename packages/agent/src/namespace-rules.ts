@@ -107,12 +107,16 @@ export class NamespaceRules implements Actor {
     log.warn({ reason: reasonOf(error) }, 'cannot read the rules of the namespaces')
   }
 
-  #take({ namespaces, rules, token }: AgentRuleList): void {
+  #take({ namespaces, guests = [], rules, token }: AgentRuleList): void {
     const reported = this.#wrong
     this.#wrong = new Map()
     this.namespaces = namespaces
     this.#token = token
-    this.#rules = rules.flatMap((rule) => this.#read(rule, reported) ?? []).sort(byOrder)
+    // The rules of a guest must not take a listener from the team that has the machine.
+    const isGuest = ({ ns }: Resource): boolean => guests.includes(ns)
+    this.#rules = [rules.filter((rule) => !isGuest(rule)), rules.filter(isGuest)].flatMap((part) =>
+      part.flatMap((rule) => this.#read(rule, reported) ?? []).sort(byOrder),
+    )
   }
 
   /** Does not rely on the registry to have checked a rule. A wrong one stays as it was before. */

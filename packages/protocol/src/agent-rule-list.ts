@@ -11,6 +11,11 @@ export const AgentRuleList = Type.Object({
   namespaces: Type.Array(Type.String(), {
     description: 'The leaves that contain the machine, or in which it would be placed.',
   }),
+  guests: Type.Optional(
+    Type.Array(Type.String(), {
+      description: 'Those of the leaves whose rules come after all others, whatever their `order`.',
+    }),
+  ),
   rules: Type.Array(Resource),
   token: Type.String({ description: 'Send it as `after` to get 304 while nothing has changed.' }),
 })
