@@ -4,6 +4,8 @@ import type { CatalogMetrics } from './catalog-metrics.ts'
 import type { Commit, CommitResult, Engine } from './engine.ts'
 import { READ_WAIT_MS, WRITE_WAIT_MS } from './limits.ts'
 import { checkRevision, shuttingDown, unavailable } from './refusals.ts'
+import type { FoldName } from './machines/host-index.ts'
+import { Placement } from './machines/placement.ts'
 import { RevisionWaiters } from './revision-waiters.ts'
 import type { RuleKind, Rules } from './sentinel/rule-table.ts'
 import { SharedQuestion } from './engine/shared-question.ts'
@@ -44,6 +46,8 @@ export interface CatalogOptions {
   readonly rootName?: string | undefined
   /** Whether the node tells principals apart. Otherwise it stores no name of one. */
   readonly hasPrincipals?: boolean | undefined
+  /** Says which spellings are one hostname. Default: none are. */
+  readonly foldName?: FoldName
   /** Throws for the properties of an `agent-rule` that an agent would refuse. */
   readonly checkAgentRule?: (properties: Readonly<Record<string, string>>) => void
   /** Returns Sentinel's rules as they are stored. Throws for one that a client would ignore. */
@@ -63,6 +67,7 @@ export class CatalogCore {
   readonly waiters: RevisionWaiters
   readonly view: View
   readonly freshness: Freshness
+  readonly placement: Placement = new Placement()
   /** Aborted when the plane stops. */
   readonly stopping = new AbortController()
   readonly #newestOfEngine: SharedQuestion<number>

@@ -11,7 +11,8 @@
  * t/<nsId>/…                  the same for templates
  * y/<type>                    the description of a type
  * y/<type>/!hold              set while a node holds the type; see `holds.ts`
- * h/<hostname>                put whenever a machine appears in the tree
+ * h/<hostname>                put whenever a machine appears in the tree; also with the folded name
+ * h/%match                    put whenever a leaf gets a `match` rule
  * k/<key>                     a user's key
  * l/<id>/!meta                a lease: name, ttl, state, kind
  * l/<id>/k/<key>              a key inside a raftd lease, under an engine lease of its own
@@ -368,6 +369,9 @@ export function parseTypeKey(stored: string): { kind: 'type' | 'hold'; type: str
     ? { kind: 'type', type: stored.slice(2) }
     : { kind: 'hold', type: stored.slice(2, slash) }
 }
+
+/** No escaped hostname has this form. */
+export const MATCH_RULES_KEY: string = `${FAMILY.host}/%match`
 
 export function hostKey(hostname: string): string {
   return `${FAMILY.host}/${escapeName(hostname)}`

@@ -103,10 +103,6 @@ export interface AppOptions {
   readonly trafficPlans?: TrafficPlans | undefined
   readonly metrics: Metrics
   readonly limits: HttpLimits
-  /** The ttl of a machine after a report of lodastack's agent. */
-  readonly reportTtlMs: number
-  /** Whether a report adds a machine that is in no namespace. Default: true. */
-  readonly registersMachines?: boolean
   readonly clock: Clock
   readonly log: Logger
 }

@@ -6,10 +6,17 @@ import { byRun, createAuthority, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import type { CatalogMembers } from '../operations/catalog-members.ts'
 import { TABLE } from '../operations/table.ts'
-import { hashToken, parseAccessFile, parseTlsFiles, type AccessList } from '../security/index.ts'
+import {
+  CALLERS,
+  hashToken,
+  parseAccessFile,
+  parseTlsFiles,
+  type AccessList,
+} from '../security/index.ts'
 import { EVERY_ROUTE, OPEN_ROUTES, type RouteCall } from '../testing/every-route.ts'
 import { as, memoryAudit, setUpApp, soon, type AppHarness } from '../testing/index.ts'
 import { fill, Sequence } from '../testing/sound-calls.ts'
+import { MachineNames } from './dns/machine-names.ts'
 
 /** The entry of each kind of principal in the access file. */
 const KINDS = {
@@ -90,7 +97,7 @@ async function setUp(kind: Kind) {
   const used = new Set<string>()
   const isTls = kind === 'certificate'
   const t = await setUpApp({
-    token: 'of root',
+    token: 'root',
     access: accessOf(kind, [], 'none'),
     ...(isTls && { tls: { files: { current: files, onChange() {} }, allowsPlain: false } }),
     auditLog: memoryAudit(),
@@ -232,12 +239,26 @@ async function walk(t: Walker, kind: Kind) {
   return { faults, fast }
 }
 
+/** Asks for a machine in two leaves by DNS and as Prometheus, which the walk does not. */
+async function askForMachines(t: Awaited<ReturnType<typeof setUp>>): Promise<void> {
+  const { namespaces, machines } = t.catalog.catalog
+  for (const name of ['one', 'two'])
+    await namespaces.create('', { name, kind: 'leaf', match: '^both$' })
+  await machines.register('both', {})
+  await t.api('GET /prometheus/targets?kind=machines&port=1', as('root'))
+  const operations = recording(t.operationsOf(CALLERS.root), t.used)
+  const names = new MachineNames(1)
+  names.machine(['none'], operations)
+  names.namespace(['one'], operations)
+}
+
 test.each(byRun<Kind[]>(['token'], Object.keys(KINDS) as Kind[]))(
   'every route serves a principal by %s only with its right',
   async (kind) => {
     await using t = await setUp(kind)
     const { faults, fast } = await walk(t, kind)
     expect.soft(faults).toEqual([])
+    await askForMachines(t)
     expect.soft(ROWS.filter((row) => !t.used.has(row))).toEqual([])
     expect([...fast]).toEqual(
       expect.arrayContaining([

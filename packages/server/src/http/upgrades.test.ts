@@ -80,6 +80,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
       health: () => expect.unreachable(),
       catalog: catalog.catalog,
       sentinel: createDirectory({ instances: plane, catalog: catalog.catalog, clock }),
+      machineReports: { report: () => expect.unreachable(), renew() {}, envs: () => [] },
       sentinelTraffic: {
         resources: () => expect.unreachable(),
         metrics: () => expect.unreachable(),
@@ -109,7 +110,6 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
     readiness: new Readiness(),
     waiters: new Waiters(10),
     metrics,
-    reportTtlMs: 1_800_000,
     limits: {
       bodyMaxBytes: 65_536,
       heartbeatsBodyMaxBytes: 65_536,

@@ -11,6 +11,7 @@ import {
   CallingNodes,
   GroupCoordinator,
   MachinePresence,
+  MachineReports,
   NodeShares,
   PersistentInstances,
   type SentinelDirectory,
@@ -45,6 +46,7 @@ export interface BridgesOptions {
 
 export interface Bridges {
   readonly presence: MachinePresence
+  readonly machineReports: MachineReports
   readonly sentinel: SentinelDirectory
   readonly calls: SentinelParts
   readonly coordinator: GroupCoordinator
@@ -81,6 +83,7 @@ export function createBridges(options: BridgesOptions): Bridges {
   const all = together(machines, calls.all, coordinator, persistent)
   return {
     presence: machines,
+    machineReports: new MachineReports({ ...parts, reportTtlMs, registers: register }),
     sentinel,
     calls,
     sentinelTraffic: calls.traffic,

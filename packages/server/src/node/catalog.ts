@@ -9,7 +9,13 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { decodePem, invalidArgument, readSentinelRules, RegistryError } from '@rollcall/protocol'
+import {
+  decodePem,
+  foldName,
+  invalidArgument,
+  readSentinelRules,
+  RegistryError,
+} from '@rollcall/protocol'
 import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import {
   start,
@@ -85,6 +91,7 @@ export class NodeCatalog implements AsyncDisposable {
       node: config.id,
       rootName: config.rootName,
       hasPrincipals: config.access !== undefined,
+      foldName,
       checkAgentRule,
       readSentinelRules,
       engine,

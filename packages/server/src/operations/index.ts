@@ -30,7 +30,7 @@ export type CatalogMembers = NonNullable<Operations['catalogMembers']>
 
 // Their arguments and results, and pure functions of these.
 export { directAddress } from '../security/index.ts'
-export { isDefinition, PLACED_AT, REPORT_TAG, SENTINEL_ENV } from '../bridges/index.ts'
+export { isDefinition, SENTINEL_ENV } from '../bridges/index.ts'
 export type { Heartbeat, ListedMachine, SentinelApp, ShardCounts } from '../bridges/index.ts'
 export {
   ackOf,
@@ -127,6 +127,7 @@ export type {
 } from '../instances/index.ts'
 export type { PersistentBody } from '../bridges/index.ts'
 export type { CalledCheck, ReportedCheck } from '../catalog/index.ts'
+export { machineNotFound, reportedIps, type Report } from '../bridges/index.ts'
 export type { ClusterHealth, ClusterNode } from './cluster-view.ts'
 export type { KeyStep, MarkedKey, NewSession, Session, StepFailure } from '../catalog/index.ts'
 export type { RulesWritten } from '../catalog/index.ts'

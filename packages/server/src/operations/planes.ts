@@ -8,6 +8,7 @@ import type { Diagnosis } from '@rollcall/protocol'
 import type {
   AppMachines,
   GroupCoordinator,
+  MachineReports,
   PersistentInstances,
   SentinelDirectory,
   SentinelTraffic,
@@ -26,6 +27,7 @@ export interface Planes {
     PersistentInstances,
     'register' | 'report' | 'bodyOf' | 'replaceForeign'
   >
+  readonly machineReports: Pick<MachineReports, 'report' | 'renew' | 'envs'>
   readonly sentinel: SentinelDirectory
   readonly sentinelTraffic: Pick<SentinelTraffic, 'resources' | 'metrics'>
   readonly sentinelMachines: Pick<AppMachines, 'show' | 'held'>

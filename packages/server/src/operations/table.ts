@@ -10,6 +10,7 @@ import type { Planes } from './planes.ts'
 import { all, area, FACT, itself, OPEN, type Rules } from './rules.ts'
 import { queuesAndGroups } from './table/coordination.ts'
 import { keysAndLeases } from './table/keys.ts'
+import { machineReports } from './table/machines.ts'
 import { tree } from './table/namespaces.ts'
 import { catalogState } from './table/node.ts'
 import { sentinelMachines, sentinelRules, sentinelTraffic } from './table/sentinel-rules.ts'
@@ -23,6 +24,7 @@ export const TABLE = {
   sentinel,
   sentinelTraffic,
   sentinelMachines,
+  machineReports,
   catalog: {
     ...catalogState,
     ...keysAndLeases,

@@ -11,6 +11,7 @@ import { until, type FakeClock, type SentinelStandIn } from '@rollcall/runtime/t
 import type { FastifyInstance, InjectOptions, LightMyRequestResponse } from 'fastify'
 import {
   GroupCoordinator,
+  MachineReports,
   type PersistentInstances,
   type PersistentOptions,
   type SentinelDirectory,
@@ -119,7 +120,7 @@ const LIMITS: HttpLimits = {
   connectionsMax: 1_000,
 }
 
-const REPORT_TTL_MS = 1_800_000
+const REPORTS = { reportTtlMs: 1_800_000, registers: true }
 
 /** Creates the server of an empty, ready node: node `n1`, env `default`, zone `z1`, in a cluster of three. */
 export async function setUpApp(setUp: AppSetUp = {}) {
@@ -163,6 +164,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     audit,
     instances: plane,
     catalog: served,
+    machineReports: new MachineReports({ instances: plane, catalog: served, clock, ...REPORTS }),
     sentinel,
     sentinelTraffic: createTraffic(sentinel, clock),
     sentinelMachines: createDelivery({
@@ -199,7 +201,6 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     waiters,
     metrics,
     limits: { ...LIMITS, ...limits },
-    reportTtlMs: REPORT_TTL_MS,
     clock,
     log,
   }

@@ -8,7 +8,7 @@ import { randomUUID } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { readSentinelRules } from '@rollcall/protocol'
+import { foldName, readSentinelRules } from '@rollcall/protocol'
 import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import { seededRandom, silentLog, start, type Logger } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
@@ -54,6 +54,7 @@ export async function setUpCatalog(setUp: CatalogSetUp = {}): Promise<CatalogHar
       node: of,
       rootName,
       hasPrincipals: setUp.hasPrincipals,
+      foldName,
       checkAgentRule,
       readSentinelRules,
       engine,

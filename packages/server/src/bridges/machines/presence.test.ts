@@ -1,6 +1,6 @@
 import { silentLog, start } from '@rollcall/runtime'
 import { afterEach, describe, expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { setUpCatalog, type CatalogSetUp } from '../../testing/catalog-harness.ts'
 import { setUpPlane } from '../../testing/index.ts'
 import { MachinePresence, type MachinePresenceSettings } from './presence.ts'
 import { PLACED_AT, REPORT_TAG } from './unplaced.ts'
@@ -22,9 +22,9 @@ afterEach(async () => {
 })
 
 /** An instance plane and a catalog with one clock, connected by the bridge. */
-async function setUp(settings: Partial<MachinePresenceSettings> = {}) {
+async function setUp(settings: Partial<MachinePresenceSettings> = {}, node: CatalogSetUp = {}) {
   const { plane, clock } = setUpPlane()
-  const { catalog, engine, another, ...rest } = await setUpCatalog({ clock })
+  const { catalog, engine, another, ...rest } = await setUpCatalog({ ...node, clock })
   opened.push(rest, start(plane))
   const hearing = { is: true }
   const follow = (of = catalog, instances = plane) => {
@@ -437,4 +437,32 @@ test('what could not be written is written later', async () => {
   s.engine.mend()
   await s.pass(10_000, 'new')
   expect([s.statuses('h'), s.statuses('new')]).toEqual([['dead'], ['online']])
+})
+
+describe('with an access file', () => {
+  async function setUpShared(guest: Record<string, string>, own: Record<string, string> = {}) {
+    const s = await setUp({}, { hasPrincipals: true })
+    await s.catalog.namespaces.create('', { name: 'guest', kind: 'leaf' })
+    await s.add('pool', { hostname: 'h', ...own })
+    await s.add('guest', { hostname: 'h', ...guest })
+    s.follow()
+    const status = (ns: string) =>
+      s.catalog.resources.byKey('machine', ns, 'h')?.properties['status']
+    return { ...s, both: () => [status('pool'), status('guest')] }
+  }
+
+  test('a row that is offline does not stop the status of the other rows', async () => {
+    const s = await setUpShared({ status: 'offline' })
+    await s.pass(MINUTE_MS, 'h')
+    expect(s.both()).toEqual(['online', 'offline'])
+    s.cancel('h')
+    await s.pass(11 * MINUTE_MS)
+    expect(s.both()).toEqual(['dead', 'offline'])
+  })
+
+  test('the end of a sleep wakes only its own row', async () => {
+    const s = await setUpShared({ status: 'offline', sleep: '1' }, { status: 'repair' })
+    await s.pass(MINUTE_MS, 'h')
+    expect(s.both()).toEqual(['repair', 'online'])
+  })
 })

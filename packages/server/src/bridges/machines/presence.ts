@@ -139,22 +139,28 @@ export class MachinePresence implements Actor {
   }
 
   /** Returns what to do for a machine that is present. */
-  #taskFor(hostname: string): Task | Registration | undefined {
+  #tasksFor(hostname: string): readonly (Task | Registration)[] {
     const { catalog, settings, clock } = this.#options
     const sighting = this.#sightings.of(hostname)
-    if (!sighting) return undefined
+    if (!sighting) return []
     const rows = catalog.machines.find(hostname)
     if (rows.length === 0) {
       const { shown } = sighting
       this.#unplaced.dropReport(shown, catalog.readNow()?.revision ?? 0)
       const isDue = settings.register && this.#unplaced.isAlive(shown)
-      return isDue ? { hostname, verdict: 'register', shown } : undefined
+      return isDue ? [{ hostname, verdict: 'register', shown }] : []
     }
     this.#unplaced.forget(hostname)
-    if (!settings.presence) return undefined
+    if (!settings.presence) return []
     const sightings = this.#sightings
     const absences = this.#absences
-    return reviewSeen(hostname, rows, { sightings, absences, settings, wallMs: clock.wallMs() })
+    return reviewSeen(hostname, rows, {
+      catalog,
+      sightings,
+      absences,
+      settings,
+      wallMs: clock.wallMs(),
+    })
   }
 
   async #updateAppeared(signal: AbortSignal): Promise<void> {
@@ -206,7 +212,7 @@ export class MachinePresence implements Actor {
     const unregistered = new Set<string>()
     for (let at = 0; at < hostnames.length && !signal.aborted; at += SLICE) {
       const some = hostnames.slice(at, at + SLICE)
-      const tasks = some.flatMap((hostname) => this.#taskFor(hostname) ?? [])
+      const tasks = some.flatMap((hostname) => this.#tasksFor(hostname))
       for (const task of tasks) if (task.verdict === 'register') unregistered.add(task.hostname)
       const due = tasks.filter(
         ({ verdict, hostname }) => verdict !== 'register' || before.has(hostname),

@@ -26,12 +26,14 @@ import type { Sightings } from './sightings.ts'
 /** The parts of the catalog that the bridge uses. */
 export interface MachineCatalog {
   readonly resources: Pick<Resources, 'list'>
-  readonly machines: Pick<Machines, 'find' | 'register' | 'merge' | 'remove'>
+  readonly machines: Pick<Machines, 'hasTeams' | 'find' | 'register' | 'merge' | 'remove'>
 }
 
 /** A change of one machine. `revision` is that of its resources at the review. */
 export interface Task {
   readonly hostname: string
+  /** Undefined: the resources in all namespaces. */
+  readonly ns: string | undefined
   readonly verdict: Exclude<Verdict, 'keep'>
   readonly revision: number
 }
@@ -52,6 +54,20 @@ export interface ReviewOptions {
   readonly yieldTurn: () => Promise<boolean>
 }
 
+/** The tasks that declare one machine dead. */
+interface Dying {
+  readonly hostname: string
+  readonly absentMs: number
+  readonly tasks: readonly Task[]
+}
+
+/** Resources of a machine that have one status. */
+interface Reviewed extends Pick<Task, 'hostname' | 'ns'> {
+  readonly state: MachineState
+  readonly sight: Sight
+  readonly verdict: Verdict
+}
+
 /** Takes a few milliseconds. */
 const PAGE = 250
 
@@ -59,7 +75,8 @@ const PAGE = 250
 export async function reviewAll(options: ReviewOptions): Promise<Review | undefined> {
   const { catalog, absences, yieldTurn } = options
   const hostnames = new Set<string>()
-  const dying: (Task & { readonly absentMs: number })[] = []
+  const subjects = new Set<string>()
+  const dying: Dying[] = []
   const tasks: Task[] = []
   const fleet = { online: 0, diedLately: 0 }
   let after: string | undefined
@@ -69,58 +86,78 @@ export async function reviewAll(options: ReviewOptions): Promise<Review | undefi
       const hostname = properties[HOSTNAME] ?? ''
       if (hostname === '' || hostnames.has(hostname)) continue
       hostnames.add(hostname)
-      const { state, sight, verdict } = review(hostname, catalog.machines.find(hostname), options)
-      if (isOnline(state)) fleet.online += 1
-      else if (hasDiedLately(state, options.wallMs)) fleet.diedLately += 1
-      if (verdict === 'keep') continue
-      const task = { hostname, verdict, revision: state.revision }
-      if (verdict !== 'die' || sight.kind !== 'absent') tasks.push(task)
-      else dying.push({ ...task, absentMs: sight.forMs })
+      const parts = review(hostname, catalog.machines.find(hostname), options)
+      for (const part of parts) subjects.add(subjectOf(part))
+      if (parts.some(({ state }) => isOnline(state))) fleet.online += 1
+      else if (parts.some(({ state }) => hasDiedLately(state, options.wallMs)))
+        fleet.diedLately += 1
+      tasks.push(...parts.filter(({ verdict }) => verdict !== 'die').flatMap(tasksOf))
+      const deaths = parts.filter(({ verdict }) => verdict === 'die')
+      const sight = deaths[0]?.sight
+      if (sight?.kind !== 'absent') continue
+      dying.push({ hostname, absentMs: sight.forMs, tasks: deaths.flatMap(tasksOf) })
     }
     after = page.next
     if (!(await yieldTurn())) return undefined
   } while (after !== undefined)
-  absences.keep(hostnames)
+  absences.keep(subjects)
   const allowed = dying.sort(longestAbsentFirst).slice(0, deathsAllowed(fleet))
-  return { tasks: [...tasks, ...allowed], heldBack: dying.length - allowed.length }
+  return {
+    tasks: [...tasks, ...allowed.flatMap((one) => one.tasks)],
+    heldBack: dying.length - allowed.length,
+  }
 }
 
-/** Returns what to write for one machine that is present, if anything. */
+/** Returns what to write for one machine that is present. */
 export function reviewSeen(
   hostname: string,
   rows: readonly Resource[],
-  options: Omit<ReviewOptions, 'catalog' | 'yieldTurn'>,
-): Task | undefined {
-  const { verdict, state } = review(hostname, rows, options)
-  return verdict === 'keep' || verdict === 'die'
-    ? undefined
-    : { hostname, verdict, revision: state.revision }
+  options: Omit<ReviewOptions, 'yieldTurn'>,
+): readonly Task[] {
+  return review(hostname, rows, options)
+    .filter(({ verdict }) => verdict !== 'die')
+    .flatMap(tasksOf)
 }
 
+/** Returns the name under which `Absences` knows some resources of a machine. */
+export function subjectOf({ hostname, ns }: Pick<Task, 'hostname' | 'ns'>): string {
+  return ns === undefined ? hostname : `${ns} ${hostname}`
+}
+
+/** With teams, each resource has its own status, so that no team changes that of another. */
 function review(
   hostname: string,
   rows: readonly Resource[],
-  options: Omit<ReviewOptions, 'catalog' | 'yieldTurn'>,
-): { readonly state: MachineState; readonly sight: Sight; readonly verdict: Verdict } {
-  const { settings, wallMs } = options
-  const state = stateOf(rows)
-  const sight = sightOf(hostname, options)
-  return { state, sight, verdict: judge(state, sight, { ...settings, wallMs }) }
+  options: Omit<ReviewOptions, 'yieldTurn'>,
+): readonly Reviewed[] {
+  const { catalog, settings, wallMs } = options
+  const parts = catalog.machines.hasTeams
+    ? rows.map((row) => ({ ns: row.ns, state: stateOf([row]) }))
+    : [{ ns: undefined, state: stateOf(rows) }]
+  return parts.map(({ ns, state }) => {
+    const sight = sightOf({ hostname, ns }, options)
+    return { hostname, ns, state, sight, verdict: judge(state, sight, { ...settings, wallMs }) }
+  })
+}
+
+function tasksOf({ hostname, ns, verdict, state: { revision } }: Reviewed): readonly Task[] {
+  return verdict === 'keep' ? [] : [{ hostname, ns, verdict, revision }]
 }
 
 function sightOf(
-  hostname: string,
+  part: Pick<Task, 'hostname' | 'ns'>,
   { sightings, absences }: Pick<ReviewOptions, 'sightings' | 'absences'>,
 ): Sight {
-  const sighting = sightings.of(hostname)
-  if (!sighting) return { kind: 'absent', forMs: absences.absent(hostname) }
+  const sighting = sightings.of(part.hostname)
+  const subject = subjectOf(part)
+  if (!sighting) return { kind: 'absent', forMs: absences.absent(subject) }
   if (sighting.isHeld) {
     // It is unknown how long the machine has been silent, so it gets a grace period when protection
     // ends.
-    absences.forget(hostname)
+    absences.forget(subject)
     return { kind: 'held' }
   }
-  absences.present(hostname)
+  absences.present(subject)
   return { kind: 'present' }
 }
 

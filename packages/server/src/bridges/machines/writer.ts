@@ -10,7 +10,7 @@ import { withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import type { ShownInstance } from '../../instances/index.ts'
 import type { Absences } from './absences.ts'
 import { STATUS, writtenBy } from './judgement.ts'
-import type { MachineCatalog, Task } from './review.ts'
+import { subjectOf, type MachineCatalog, type Task } from './review.ts'
 
 /** A machine that is in no namespace. */
 export interface Registration {
@@ -95,11 +95,11 @@ export class PresenceWriter {
       await machines.register(hostname, propertiesOf(task.shown))
       return
     }
-    const unlessNewer = { ifRevision: task.revision }
+    const unlessNewer = { ns: task.ns, ifRevision: task.revision }
     if (verdict === 'remove') await machines.remove(hostname, unlessNewer)
     else await machines.merge(hostname, writtenBy(verdict, clock.wallMs()), unlessNewer)
     // After its sleep, the machine gets a grace period, however long it was absent.
-    if (verdict === 'wake') absences.forget(hostname)
+    if (verdict === 'wake') absences.forget(subjectOf(task))
   }
 
   #log(done: Readonly<Record<string, number>>, failures: readonly RegistryError[]): void {

@@ -3,17 +3,22 @@
  * that adds or removes one compares it. The rows of a machine may be in different namespaces, so
  * only this key keeps two nodes from registering it twice.
  *
+ * A commit also puts the key of the folded hostname, and one key for all `match` rules if it sets one.
+ * A write whose rights depend on other spellings and on the rules compares these.
+ *
  * A write that holds the type does not put these keys, since all other writes compare the hold. The
  * key of a machine that such a write deletes remains, without effect.
  *
  * @module
  */
 
+import type { CatalogCore } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
-import { hostKey, keyOfPrimary } from '../key-schema.ts'
-import { HOSTNAME, MACHINE } from '../resource-types/known-types.ts'
+import { hostKey, MATCH_RULES_KEY } from '../key-schema.ts'
+import { MACHINE } from '../resource-types/known-types.ts'
+import type { ResourceRow } from '../resources/resource-index.ts'
 import type { RowChange } from '../resources/row-draft.ts'
-import type { HostIndex } from './host-index.ts'
+import { hostnameOf } from './host-index.ts'
 
 const MARK = new Uint8Array()
 
@@ -22,41 +27,53 @@ export interface HostMarks {
   readonly operations: readonly Operation[]
 }
 
-/** No machine with this name was added since the view was at that revision. */
-export function isUnmarked(hostname: string, viewRevision: number): Compare {
-  const key = hostKey(hostname)
-  return { kind: 'revision', key, of: 'mod', is: '<', revision: viewRevision + 1 }
-}
+/** For a commit that sets a `match` rule. */
+export const MARK_RULES: Operation = { kind: 'put', key: MATCH_RULES_KEY, value: MARK }
 
-export function markHost(hostname: string): Operation {
-  return { kind: 'put', key: hostKey(hostname), value: MARK }
+/** No `match` rule was set since the view was at that revision. */
+export function areRulesAsSeen(viewRevision: number): Compare {
+  return isUnmarked(MATCH_RULES_KEY, viewRevision)
 }
 
 /** Returns the compares and operations that a change of machines needs. */
 export function markHosts(
+  { tables: { hosts }, view: { revision } }: CatalogCore,
   changes: Iterable<RowChange>,
-  hosts: HostIndex,
-  viewRevision: number,
+  { isClaimChecked }: { readonly isClaimChecked: boolean },
 ): HostMarks {
   const appears = new Set<string>()
-  const goes = new Map<string, number>()
-  for (const { before, after } of changes) {
-    const row = before ?? after
-    if (row?.type !== MACHINE || (before && after)) continue
-    const hostname = row.properties[HOSTNAME] ?? ''
-    if (after) appears.add(hostname)
-    else goes.set(hostname, (goes.get(hostname) ?? 0) + 1)
+  const gone = new Set<ResourceRow>()
+  for (const { at, before, after } of changes) {
+    if (at.type !== MACHINE) continue
+    if (after && !before) appears.add(hostnameOf(after))
+    if (before && !after) gone.add(before)
   }
-  const ends = Array.from(goes).filter(
-    ([name, count]) => !appears.has(name) && hosts.rows(keyOfPrimary(name)).length === count,
+  const withFolded = (names: Iterable<string>): Set<string> =>
+    new Set(Array.from(names).flatMap((name) => [name, hosts.fold(name)]))
+  const goes = Array.from(gone, hostnameOf)
+  const marked = withFolded(appears)
+  const rowsOf = (name: string): readonly ResourceRow[] =>
+    name === hosts.fold(name) ? hosts.spelled(name) : hosts.rows(name)
+  const ends = [...withFolded(goes)].filter(
+    (name) => !marked.has(name) && rowsOf(name).every((row) => gone.has(row)),
   )
+  const compared = new Set([...(isClaimChecked ? marked : appears), ...goes])
   return {
-    compares: Array.from(new Set([...appears, ...goes.keys()]), (name) =>
-      isUnmarked(name, viewRevision),
-    ),
+    compares: [
+      ...Array.from(compared, (name) => isUnmarked(hostKey(name), revision)),
+      ...(isClaimChecked && appears.size > 0 ? [areRulesAsSeen(revision)] : []),
+    ],
     operations: [
-      ...Array.from(appears, markHost),
-      ...ends.map(([name]): Operation => ({ kind: 'delete', key: hostKey(name) })),
+      ...Array.from(marked, (name): Operation => ({
+        kind: 'put',
+        key: hostKey(name),
+        value: MARK,
+      })),
+      ...ends.map((name): Operation => ({ kind: 'delete', key: hostKey(name) })),
     ],
   }
+}
+
+function isUnmarked(key: string, viewRevision: number): Compare {
+  return { kind: 'revision', key, of: 'mod', is: '<', revision: viewRevision + 1 }
 }

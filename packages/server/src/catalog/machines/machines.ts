@@ -2,7 +2,7 @@ import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import type { WriteOptions, IdempotentWrites } from '../idempotency.ts'
 import type { Written, CatalogCore } from '../catalog-core.ts'
 import { Slices } from '../engine/slices.ts'
-import { FAMILY, keyOfPrimary } from '../key-schema.ts'
+import { FAMILY } from '../key-schema.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
 import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
 import {
@@ -13,21 +13,24 @@ import {
   revisionConflict,
 } from '../refusals.ts'
 import type { Properties } from '../resources/resource-record.ts'
-import { presentRow, type Resource } from '../resources/present-row.ts'
+import type { Resource } from '../resources/present-row.ts'
 import type { ResourceWritten, RowWriter } from '../resources/row-writer.ts'
-import { AGENT_RULE, HOSTNAME, MACHINE } from '../resource-types/known-types.ts'
+import { HOSTNAME, MACHINE } from '../resource-types/known-types.ts'
 import { mergeProperties } from '../resources/resource-checks.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
 import type { Patch } from '../resources/resource-writes.ts'
 import type { RowWrite } from '../resources/row-attempt.ts'
 import { drawUuid } from '../uuid.ts'
-import { Placement } from './placement.ts'
+import { claimsOf, type Claiming } from './host-claims.ts'
+import { MachineReads } from './machine-reads.ts'
 
-/** Of one machine, whose agent reads them in one answer. */
-const AGENT_RULES_MAX = 256
 const STEPS_PER_HOSTNAME = 16
 
-type IfRevision = { readonly ifRevision?: number | undefined }
+interface SomeRows {
+  /** Undefined: the rows in all namespaces. */
+  readonly ns?: string | undefined
+  readonly ifRevision?: number | undefined
+}
 
 export interface MachinesOptions {
   readonly core: CatalogCore
@@ -37,12 +40,17 @@ export interface MachinesOptions {
 }
 
 /** Machines by hostname. A machine has a row in each namespace that contains it. */
-export class Machines {
+export class Machines extends MachineReads {
   readonly #options: MachinesOptions
-  readonly #placement = new Placement()
 
   constructor(options: MachinesOptions) {
+    super(options.core, options.reads)
     this.#options = options
+  }
+
+  /** Whether the rows of a machine may belong to different teams. */
+  get hasTeams(): boolean {
+    return this.#options.core.options.hasPrincipals === true
   }
 
   /**
@@ -77,45 +85,12 @@ export class Machines {
     const paths: string[][] = []
     for (const hostname of hostnames) {
       checkText('primary key', hostname, RESOURCE_LIMITS.keyBytes)
-      const leaves = this.#placement.of(hostname, core.tables.namespaces)
+      const leaves = core.placement.of(hostname, core.tables.namespaces)
       paths.push(leaves.map((leaf) => reads.path(leaf)).sort())
       // One hostname may be compared with thousands of rules.
       if (slices.isOver(STEPS_PER_HOSTNAME)) await slices.pause()
     }
     return paths
-  }
-
-  /** Returns every row of a hostname. */
-  find(hostname: string): readonly Resource[] {
-    return this.#rows(hostname).map((row) => this.#present(row))
-  }
-
-  /**
-   * Returns the namespaces of a machine and the rules in them. For a new machine, these are the ones
-   * in which `register` would place it. Throws `limit_exceeded`.
-   */
-  agentRules(hostname: string): {
-    readonly namespaces: readonly string[]
-    readonly rules: readonly Resource[]
-  } {
-    const { core, reads } = this.#options
-    const { namespaces, resources } = core.tables
-    const rows = this.#rows(hostname)
-    const ids =
-      rows.length > 0
-        ? rows.map(({ nsId }) => nsId).sort()
-        : this.#placement
-            .of(hostname, namespaces)
-            .map(({ id }) => id)
-            .sort()
-    const count = ids.reduce((sum, id) => sum + resources.countOf(AGENT_RULE, id), 0)
-    if (count > AGENT_RULES_MAX) throw limitExceeded('rules of a machine', AGENT_RULES_MAX, count)
-    return {
-      namespaces: ids.map((id) => reads.pathOf(id)).sort(),
-      rules: ids.flatMap((id) =>
-        Array.from(resources.rows(AGENT_RULE, id), (row) => this.#present(row)),
-      ),
-    }
   }
 
   /**
@@ -125,7 +100,7 @@ export class Machines {
   async merge(
     hostname: string,
     properties: Patch,
-    options: WriteOptions & IfRevision = {},
+    options: WriteOptions & SomeRows = {},
   ): Promise<ResourceWritten> {
     const { [HOSTNAME]: named = hostname } = properties
     if (named !== hostname) {
@@ -134,7 +109,7 @@ export class Machines {
       })
     }
     return this.#write([hostname], options, (draft) => {
-      const rows = this.#asSeen(hostname, options.ifRevision)
+      const rows = this.#asSeen(hostname, options)
       return rows.map((row) => draft.change(row, mergeProperties(row.properties, properties)))
     })
   }
@@ -142,7 +117,7 @@ export class Machines {
   /**
    * Changes the hostname, which may stay the same, and merges properties. With a serial number, changes
    * only rows with that number or without one. Rejects with `resource_not_found`, also if no row has
-   * the number, or `already_exists`.
+   * the number, `already_exists` or `forbidden`.
    */
   async rename(
     hostname: string,
@@ -156,10 +131,12 @@ export class Machines {
        */
       readonly takeOver?: Properties | undefined
     },
-    options: WriteOptions = {},
+    options: WriteOptions & Claiming = {},
   ): Promise<ResourceWritten> {
     const { hostname: name, properties = {}, sn, takeOver } = to
     return this.#write([hostname, name], options, (draft) => {
+      const claims = claimsOf(this.#options.core, options)
+      for (const one of [hostname, name]) claims?.checkReport(one)
       const rows = this.#asSeen(hostname).filter((row) => isOfSerial(row, sn))
       if (rows.length === 0) throw resourceNotFound({ type: MACHINE, id: hostname })
       const holders = name === hostname ? [] : this.#rows(name)
@@ -178,12 +155,9 @@ export class Machines {
   }
 
   /** Removes every row. Rejects as `merge` does. */
-  async remove(
-    hostname: string,
-    options: WriteOptions & IfRevision = {},
-  ): Promise<ResourceWritten> {
+  async remove(hostname: string, options: WriteOptions & SomeRows = {}): Promise<ResourceWritten> {
     return this.#write([hostname], options, (draft) => {
-      const rows = this.#asSeen(hostname, options.ifRevision)
+      const rows = this.#asSeen(hostname, options)
       for (const row of rows) draft.remove(row)
       return rows
     })
@@ -202,7 +176,7 @@ export class Machines {
         created = rows.length === 0
         if (!created) return rows
         const own = { ...properties, [HOSTNAME]: hostname }
-        return this.#placement
+        return core.placement
           .of(hostname, core.tables.namespaces)
           .map(({ id }) => draft.add(id, { id: drawUuid(core.options.random), properties: own }))
       },
@@ -221,23 +195,22 @@ export class Machines {
   }
 
   #rows(hostname: string): readonly ResourceRow[] {
-    return this.#options.core.tables.hosts.rows(keyOfPrimary(hostname))
+    return this.#options.core.tables.hosts.rows(hostname)
   }
 
   /** Throws `resource_not_found`, and `revision_conflict` if a row is newer than `ifRevision`. */
-  #asSeen(hostname: string, ifRevision?: number): readonly ResourceRow[] {
+  #asSeen(hostname: string, { ns, ifRevision }: SomeRows = {}): readonly ResourceRow[] {
     if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
-    const rows = this.#rows(hostname)
+    const { reads } = this.#options
+    const rows = this.#rows(hostname).filter(
+      ({ nsId }) => ns === undefined || reads.pathOf(nsId) === ns,
+    )
     if (rows.length === 0) throw resourceNotFound({ type: MACHINE, id: hostname })
     const actual = Math.max(...rows.map(({ revision }) => revision))
     if (ifRevision !== undefined && actual > ifRevision) {
       throw revisionConflict({ key: hostname, expected: ifRevision, actual })
     }
     return rows
-  }
-
-  #present(row: ResourceRow): Resource {
-    return presentRow(row, this.#options.reads.pathOf(row.nsId), row.revision)
   }
 }
 

@@ -6,6 +6,7 @@ import { checkRevision, revisionConflict } from '../refusals.ts'
 import {
   checkFree,
   checkNotBuiltIn,
+  claimMatch,
   isAsSeen,
   isFree,
   putName,
@@ -42,12 +43,14 @@ export async function changeNamespace(
   return untilWon(core, path, async () => {
     const node = reads.get(path)
     checkIfRevision(node, path, patch.ifRevision)
+    const claim = await claimMatch(write, patched(node, patch, undefined), node.match)
+    if (reads.find(path) !== node) return new Lost(core.view.revision)
     const target = patch.parent === undefined ? undefined : reads.inner(patch.parent)
     const record = patched(node, patch, target)
     const isElsewhere = record.parent !== node.parent || record.name !== node.name
     if (isElsewhere || node.id === ROOT_ID) checkNotBuiltIn(node, path)
-    const compares: Compare[] = [isAsSeen(node)]
-    const then: Operation[] = [putNode(node.id, record)]
+    const compares: Compare[] = [isAsSeen(node), ...claim.compares]
+    const then: Operation[] = [putNode(node.id, record), ...claim.operations]
     if (isElsewhere) {
       checkFree(write, record.parent, record.name)
       compares.push(isFree(record.parent, record.name))

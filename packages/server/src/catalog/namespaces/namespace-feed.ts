@@ -31,12 +31,19 @@ export class NamespaceFeed {
   readonly #listeners = new PrefixListeners<NamespaceChanges>()
   readonly #restarts = new Set<{ readonly listener: (reason: RestartReason) => void }>()
   #revision = 0
+  #version = 0
+
+  /** Grows with each change of the tree or its content, and with each new view. */
+  get version(): number {
+    return this.#version
+  }
 
   /** Adds the changes of a revision. The tables must contain them already. */
   append(revision: number, changed: TreeChanges, namespaces: NamespaceTable): void {
     this.#revision = revision
     const changes = keepChanges(changed, namespaces)
     if (changes.length === 0) return
+    this.#version += 1
     this.#ring.append({ revision, changes })
     if (!this.#listeners.isEmpty) this.#notify({ revision, changes }, namespaces)
   }
@@ -46,6 +53,7 @@ export class NamespaceFeed {
    */
   restart(revision: number, reason?: RestartReason): void {
     this.#revision = revision
+    this.#version += 1
     this.#ring.restart(revision)
     if (reason === undefined) return
     for (const { listener } of Array.from(this.#restarts)) listener(reason)

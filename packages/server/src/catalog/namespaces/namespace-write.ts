@@ -7,6 +7,8 @@
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
 import { namespaceKey, siblingKey } from '../key-schema.ts'
+import { claimsOf, type Claiming } from '../machines/host-claims.ts'
+import { MARK_RULES, type HostMarks } from '../machines/host-marks.ts'
 import { alreadyExists, forbidden, placeName } from '../refusals.ts'
 import { BUILT_IN, encodeNamespace, type NamespaceRecord } from './namespace-record.ts'
 import type { NamespaceNode } from './namespace-table.ts'
@@ -17,7 +19,7 @@ export interface NamespaceWritten extends Written {
   readonly namespace: Namespace
 }
 
-export interface NamespaceWrite {
+export interface NamespaceWrite extends Claiming {
   readonly core: CatalogCore
   readonly reads: NamespaceReads
   /** Added to the commit. */
@@ -45,6 +47,22 @@ export function putNode(id: string, record: NamespaceRecord): Operation {
 
 export function putName(id: string, { parent, name }: NamespaceRecord): Operation {
   return { kind: 'put', key: siblingKey(parent, name), value: Buffer.from(id) }
+}
+
+/**
+ * Returns what a commit needs that gives a namespace a `match` rule in place of `before`. Rejects with
+ * `forbidden` if the rule could find machines of others.
+ */
+export async function claimMatch(
+  write: Pick<NamespaceWrite, 'core' | 'hosts'>,
+  { kind, match }: Pick<NamespaceRecord, 'kind' | 'match'>,
+  before?: string,
+): Promise<HostMarks> {
+  if (kind !== 'leaf' || match === undefined || match === before) {
+    return { compares: [], operations: [] }
+  }
+  const compare = await claimsOf(write.core, write)?.checkMatch(match)
+  return { compares: compare ? [compare] : [], operations: [MARK_RULES] }
 }
 
 /** Throws `forbidden` for a built-in namespace. */

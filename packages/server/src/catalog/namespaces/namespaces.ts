@@ -2,6 +2,7 @@ import { invalidArgument } from '@rollcall/protocol/errors'
 import type { WriteOptions, IdempotentWrites } from '../idempotency.ts'
 import type { Written, CatalogCore } from '../catalog-core.ts'
 import type { RestartReason } from '../kv-feed.ts'
+import type { Claiming } from '../machines/host-claims.ts'
 import type { AmongPaths, NamespaceTree, NamespaceReads } from './namespace-reads.ts'
 import type { Namespace } from './present-node.ts'
 import type { NamespaceChanges } from './namespace-feed.ts'
@@ -38,6 +39,11 @@ export class Namespaces {
     this.rootName = reads.rootName
   }
 
+  /** Returns a number that grows when the tree or its content changes, for caches on this node. */
+  version(): number {
+    return this.#core.view.namespaceFeed.version
+  }
+
   get(path: string): Namespace {
     return this.#reads.present(this.#reads.get(path))
   }
@@ -70,16 +76,17 @@ export class Namespaces {
 
   /**
    * Creates a namespace with copies of the templates of its parent. Rejects with `invalid_parent` (the
-   * parent is a leaf), `already_exists`, `invalid_argument` or `limit_exceeded`.
+   * parent is a leaf), `already_exists`, `invalid_argument`, `limit_exceeded` or `forbidden` (machines of
+   * others).
    */
   create(
     parent: string,
     namespace: NewNamespace,
-    { idempotency }: WriteOptions = {},
+    { idempotency, hosts }: WriteOptions & Claiming = {},
   ): Promise<NamespaceWritten> {
     return this.#idempotent.once(idempotency, (marks) =>
       createNamespace(
-        { core: this.#core, reads: this.#reads, templates: this.#templates, marks },
+        { core: this.#core, reads: this.#reads, templates: this.#templates, marks, hosts },
         parent,
         namespace,
       ),
@@ -88,15 +95,15 @@ export class Namespaces {
 
   /**
    * Rejects with `would_cycle`, `invalid_parent`, `already_exists`, `revision_conflict` or `forbidden`
-   * (the root).
+   * (the root, or machines of others).
    */
   change(
     path: string,
     patch: NamespacePatch,
-    { idempotency }: WriteOptions = {},
+    { idempotency, hosts }: WriteOptions & Claiming = {},
   ): Promise<NamespaceWritten> {
     return this.#idempotent.once(idempotency, (marks) =>
-      changeNamespace({ core: this.#core, reads: this.#reads, marks }, path, patch),
+      changeNamespace({ core: this.#core, reads: this.#reads, marks, hosts }, path, patch),
     )
   }
 

@@ -2,6 +2,7 @@ import type { CatalogCore } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
 import type { Holds } from '../holds.ts'
 import { FAMILY, heldPrefix, type ListFamily } from '../key-schema.ts'
+import { claimsOf, type Claiming } from '../machines/host-claims.ts'
 import { markHosts } from '../machines/host-marks.ts'
 import { OWN_TYPES } from '../resource-types/known-types.ts'
 import type { Properties } from '../resources/resource-record.ts'
@@ -18,7 +19,7 @@ export interface TemplateCopiesOptions {
 }
 
 /** Changes what a new namespace contains. */
-export interface FirstContent {
+export interface FirstContent extends Claiming {
   /** Further resources by type; for an inner namespace, templates. */
   readonly resources?: ReadonlyMap<string, readonly Properties[]> | undefined
   /** Returns the properties of the copy of a template. Throws to reject the namespace. */
@@ -61,16 +62,14 @@ export class TemplateCopies {
     const compares: Compare[] = [{ kind: 'unchanged_since', prefix, revision }]
     const operations: Operation[] = []
     for (const type of this.#types(parent.id, content)) {
-      const draft = this.#draft(type, family)
+      const draft = this.#draft(type, family, content)
       for (const properties of this.#rows(type, parent.id, content)) {
         draft.add(child.id, { id: drawUuid(core.options.random), properties })
       }
       const changes = Array.from(draft.changes())
-      const hosts = markHosts(
-        family === FAMILY.resource ? changes : [],
-        core.tables.hosts,
-        revision,
-      )
+      const hosts = markHosts(core, family === FAMILY.resource ? changes : [], {
+        isClaimChecked: content.hosts !== undefined,
+      })
       compares.push(holds.isAsSeen(type), ...hosts.compares)
       operations.push(...planRows(family, changes).operations, ...hosts.operations)
     }
@@ -94,13 +93,14 @@ export class TemplateCopies {
     }
   }
 
-  #draft(name: string, family: ListFamily): RowDraft {
+  #draft(name: string, family: ListFamily, claiming: Claiming): RowDraft {
     const { core, schemas } = this.#options
     const { templates, resources, types } = core.tables
     const type = types.get(name)
     return new RowDraft({
       table: family === FAMILY.resource ? resources : templates,
       type,
+      claims: claimsOf(core, claiming),
       checkSchema: (properties) => {
         schemas.check(type, properties)
       },

@@ -2,6 +2,7 @@ import { invalidArgument } from '@rollcall/protocol/errors'
 import type { WriteOptions, IdempotentWrites } from '../idempotency.ts'
 import type { CatalogCore } from '../catalog-core.ts'
 import { FAMILY, keyOfPrimary, type ListFamily } from '../key-schema.ts'
+import type { Claiming } from '../machines/host-claims.ts'
 import type { AmongPaths, NamespaceReads } from '../namespaces/namespace-reads.ts'
 import { checkRevision } from '../refusals.ts'
 import {
@@ -42,6 +43,7 @@ export interface ResourceTarget {
   readonly template?: boolean | undefined
 }
 
+type RowOptions = WriteOptions & Claiming
 type IfRevision = { readonly ifRevision?: number | undefined }
 
 export interface ResourcesOptions {
@@ -57,7 +59,7 @@ export interface ResourcesOptions {
  *
  * Writes reject with `namespace_not_found`, `resource_not_found`, `already_exists` (the primary key
  * exists), `schema_violation`, `revision_conflict`, `limit_exceeded` (4,000 rows, 1 MiB),
- * `invalid_parent` (an inner namespace holds no resources) or `invalid_argument`.
+ * `invalid_parent` (an inner namespace holds no resources), `forbidden` (a machine of others) or `invalid_argument`.
  */
 export class Resources {
   readonly #options: ResourcesOptions
@@ -114,7 +116,7 @@ export class Resources {
   async add(
     { type, ns, template }: ResourcePlace,
     resource: NewResource,
-    options?: WriteOptions,
+    options?: RowOptions,
   ): Promise<ResourceWritten> {
     return this.#write({ type, template, options }, addResource(this.#at(ns, template), resource))
   }
@@ -126,7 +128,7 @@ export class Resources {
   async replace(
     { type, ns, template }: ResourcePlace,
     resources: readonly NewResource[],
-    options: WriteOptions & IfRevision = {},
+    options: RowOptions & IfRevision = {},
   ): Promise<ResourceWritten> {
     const { ifRevision } = options
     if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
@@ -139,7 +141,7 @@ export class Resources {
   async merge(
     target: ResourceTarget,
     properties: Patch,
-    options: WriteOptions & IfRevision = {},
+    options: RowOptions & IfRevision = {},
   ): Promise<ResourceWritten> {
     const { type, id, template } = target
     const { ifRevision } = options
@@ -153,7 +155,7 @@ export class Resources {
     )
   }
 
-  async delete(target: ResourceTarget, options?: WriteOptions): Promise<ResourceWritten> {
+  async delete(target: ResourceTarget, options?: RowOptions): Promise<ResourceWritten> {
     const { type, id, template } = target
     return this.#write(
       { type, template, options, ids: [id] },
@@ -168,7 +170,7 @@ export class Resources {
   async batch(
     type: string,
     operations: readonly ResourceOperation[],
-    options: WriteOptions & { readonly template?: boolean | undefined } = {},
+    options: RowOptions & { readonly template?: boolean | undefined } = {},
   ): Promise<ResourceWritten> {
     const { template } = options
     const ids = operations.flatMap((operation) => idOf(operation) ?? [])
@@ -180,27 +182,27 @@ export class Resources {
   async check(
     type: string,
     operations: readonly ResourceOperation[],
-    { admit }: CheckOptions = {},
+    { admit, hosts }: CheckOptions & Claiming = {},
   ): Promise<readonly OperationProblem[]> {
     const problems: OperationProblem[] = []
     const report = (problem: OperationProblem): void => void problems.push(problem)
     const decide = checkResources(this.#at(), operations, { admit, report })
-    const write = { type, family: FAMILY.resource, objects: [], marks: [], decide }
+    const write = { type, family: FAMILY.resource, objects: [], marks: [], decide, hosts }
     await this.#options.writer.rehearse(write)
     return problems
   }
 
   /** Moves resources to another namespace. They keep their ids. */
-  async move(transfer: Transfer, options?: WriteOptions): Promise<ResourceWritten> {
+  async move(transfer: Transfer, options?: RowOptions): Promise<ResourceWritten> {
     return this.#transfer('move', transfer, options)
   }
 
   /** Copies resources to another namespace. The copies get new ids. */
-  async copy(transfer: Transfer, options?: WriteOptions): Promise<ResourceWritten> {
+  async copy(transfer: Transfer, options?: RowOptions): Promise<ResourceWritten> {
     return this.#transfer('copy', transfer, options)
   }
 
-  #transfer(how: 'move' | 'copy', transfer: Transfer, options?: WriteOptions) {
+  #transfer(how: 'move' | 'copy', transfer: Transfer, options?: RowOptions) {
     const { type, ids } = transfer
     return this.#write({ type, options, ids }, transferResources(this.#at(), how, transfer))
   }
@@ -210,7 +212,7 @@ export class Resources {
     const { type, template, options, ids = [] } = write
     const family = familyOf(template)
     return idempotent.once(options?.idempotency, (marks) =>
-      writer.write({ type, family, objects: ids, marks, decide }),
+      writer.write({ type, family, objects: ids, marks, decide, hosts: options?.hosts }),
     )
   }
 
@@ -227,7 +229,7 @@ export class Resources {
 interface Write {
   readonly type: string
   readonly template?: boolean | undefined
-  readonly options?: WriteOptions | undefined
+  readonly options?: RowOptions | undefined
   /** Ids of the resources that change. Writes of the same id on one node run one after another. */
   readonly ids?: readonly string[]
 }

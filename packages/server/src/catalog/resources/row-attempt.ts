@@ -1,6 +1,7 @@
 import type { CatalogCore } from '../catalog-core.ts'
 import { COMMIT_LIMITS, type Operation } from '../engine.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
+import { claimsOf, type Claiming } from '../machines/host-claims.ts'
 import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
 import { agentRuleCheck } from '../resource-types/agent-rules.ts'
 import type { SchemaChecks } from '../resource-types/schema-checks.ts'
@@ -10,7 +11,7 @@ import { RowPlan } from './row-commit.ts'
 import { RowDraft, type DraftRow } from './row-draft.ts'
 import { SeenPaths } from './seen-paths.ts'
 
-export interface RowWrite {
+export interface RowWrite extends Claiming {
   readonly type: string
   readonly family: ListFamily
   /**
@@ -65,6 +66,7 @@ export class RowAttempt {
     this.draft = new RowDraft({
       table: write.family === FAMILY.resource ? tables.resources : tables.templates,
       type,
+      claims: claimsOf(core, write),
       checkSchema: (properties) => {
         schemas.check(type, properties)
         checkRule?.(properties)

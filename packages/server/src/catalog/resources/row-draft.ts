@@ -1,6 +1,8 @@
 import type { RegistryError } from '@rollcall/protocol/errors'
+import { hostnameOf } from '../machines/host-index.ts'
 import { alreadyExists } from '../refusals.ts'
 import type { Properties } from './resource-record.ts'
+import { MACHINE } from '../resource-types/known-types.ts'
 import type { ResourceType } from '../resource-types/type-table.ts'
 import type { ResourceRow } from './resource-index.ts'
 import { checkId, checkProperties, sameProperties, storedKey } from './resource-checks.ts'
@@ -24,6 +26,8 @@ export interface RowDraftOptions {
   readonly type: ResourceType
   /** Throws `schema_violation`. */
   readonly checkSchema: (properties: Properties) => void
+  /** Judges each hostname that a namespace gets. Undefined: the caller may have every machine. */
+  readonly claims?: { checkRow(hostname: string): void } | undefined
 }
 
 /**
@@ -34,15 +38,17 @@ export class RowDraft {
   readonly type: ResourceType
   readonly #table: ResourceTable
   readonly #checkSchema: (properties: Properties) => void
+  readonly #claims: RowDraftOptions['claims']
   readonly #changes = new Map<string, Omit<RowChange, 'isSame'>>()
   /** The keys of changed rows by id; undefined if the row was removed. */
   readonly #ids = new Map<string, string | undefined>()
   #needsHold = false
 
-  constructor({ table, type, checkSchema }: RowDraftOptions) {
+  constructor({ table, type, checkSchema, claims }: RowDraftOptions) {
     this.#table = table
     this.type = type
     this.#checkSchema = checkSchema
+    this.#claims = type.type === MACHINE ? claims : undefined
   }
 
   /** Whether the write depends on more than the keys that it changes. */
@@ -93,7 +99,7 @@ export class RowDraft {
     return this.#stored(nsId, id)
   }
 
-  /** Throws `already_exists`, `schema_violation`, `invalid_argument`, `limit_exceeded`. */
+  /** Throws `already_exists`, `schema_violation`, `invalid_argument`, `limit_exceeded`, `forbidden`. */
   add(nsId: string, { id, properties }: Pick<DraftRow, 'id' | 'properties'>): DraftRow {
     if (this.byId(nsId, id)) {
       const { type } = this.type
@@ -133,6 +139,9 @@ export class RowDraft {
     const key = storedKey(primaryKey, id, properties)
     this.#checkSchema(properties)
     if (this.byKey(nsId, key)) throw keyTaken(this.type, properties)
+    if (this.#claims && !this.#table.row(type, nsId, key)) {
+      this.#claims.checkRow(hostnameOf({ properties }))
+    }
     return this.#keep({ nsId, type, key, id, properties })
   }
 

@@ -83,7 +83,7 @@ export class RowWriter {
     if (attempt.needsHold) return TOO_WIDE
     const { places, seen, operations } = attempt.plan
     const changes = write.family === FAMILY.resource ? attempt.draft.changes() : []
-    const hosts = markHosts(changes, core.tables.hosts, core.view.revision)
+    const hosts = markHosts(core, changes, { isClaimChecked: write.hosts !== undefined })
     const compares = [holds.isAsSeen(write.type), ...places, ...seen, ...hosts.compares]
     if (compares.length > COMMIT_LIMITS.compares) return TOO_WIDE
     const revision = await commitOrLose(core, {

@@ -9,6 +9,8 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import { Slices } from '../engine/slices.ts'
 import { FAMILY, rowKey, type ListFamily } from '../key-schema.ts'
+import { claimsOf, type Claiming } from '../machines/host-claims.ts'
+import { hostnameOf } from '../machines/host-index.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import { POOL_ID } from '../namespaces/namespace-record.ts'
 import { alreadyExists } from '../refusals.ts'
@@ -43,7 +45,7 @@ export interface RowChanges {
   readonly removals: DraftRow[]
 }
 
-export interface RowsPlanOptions {
+export interface RowsPlanOptions extends Claiming {
   readonly core: CatalogCore
   readonly saved: SavedSubtree
   readonly tree: TreePlan
@@ -147,10 +149,15 @@ export class RowsPlan {
       return false
     }
     const isMachine = type === MACHINE && list.family === FAMILY.resource
-    const others = isMachine ? [...ofId, ...core.tables.hosts.rows(key)] : ofId
+    const others = isMachine ? [...ofId, ...core.tables.hosts.rows(hostnameOf(row))] : ofId
     const moved = now ? undefined : others.find((other) => this.#hasMoved(list, other))
     if (moved) {
       report.add({ action: 'skipped', ...subjectOf(list, row), detail: this.#placeOf(moved) })
+      return false
+    }
+    if (type === MACHINE && now?.key !== key && !this.#mayAdd(hostnameOf(row))) {
+      const detail = 'its hostname may belong to others; ask an operator to add it'
+      report.add({ action: 'skipped', ...subjectOf(list, row), detail })
       return false
     }
     checkId(id)
@@ -160,6 +167,10 @@ export class RowsPlan {
     const action = now ? 'changed' : 'added'
     report.add({ action, ...subjectOf(list, row), ...(detail !== undefined && { detail }) })
     return true
+  }
+
+  #mayAdd(hostname: string): boolean {
+    return claimsOf(this.#options.core, this.#options)?.mayAdd(hostname) ?? true
   }
 
   /** The pool is no new home of a machine: its agent puts it there when its namespace is gone. */

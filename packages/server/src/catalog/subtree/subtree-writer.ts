@@ -10,9 +10,10 @@ import type { CatalogCore, Written } from '../catalog-core.ts'
 import { COMMIT_LIMITS } from '../engine.ts'
 import { namespaceKey } from '../key-schema.ts'
 import { commitOrLose, Lost } from '../lost-races.ts'
+import type { Claiming } from '../machines/host-claims.ts'
 import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
 import type { NamespaceNode } from '../namespaces/namespace-table.ts'
-import { isFree, isThere, putName, putNode } from '../namespaces/namespace-write.ts'
+import { claimMatch, isFree, isThere, putName, putNode } from '../namespaces/namespace-write.ts'
 import type { Namespaces } from '../namespaces/namespaces.ts'
 import { unavailable } from '../refusals.ts'
 import type { ResourceTypes } from '../resource-types/resource-types.ts'
@@ -23,7 +24,7 @@ import { drawUuid } from '../uuid.ts'
 import type { RowChanges, RowsPlan } from './rows-plan.ts'
 import { differingSettings, type PlannedNode, type TreePlan } from './tree-plan.ts'
 
-export interface SubtreeParts {
+export interface SubtreeParts extends Claiming {
   readonly core: CatalogCore
   readonly reads: NamespaceReads
   readonly namespaces: Namespaces
@@ -79,6 +80,7 @@ export class SubtreeWriter {
   async #create({ id, saved }: PlannedNode): Promise<void> {
     const { core, reads } = this.#parts
     const { path, name, kind, match, comment } = saved
+    const claim = await claimMatch(this.#parts, saved)
     const parent = reads.inner(parentOf(path))
     const record = { parent: parent.id, name, kind, match, comment }
     const revision = await commitOrLose(core, {
@@ -86,21 +88,22 @@ export class SubtreeWriter {
         ...isThere(parent),
         isFree(parent.id, name),
         { kind: 'exists', key: namespaceKey(id), exists: false },
+        ...claim.compares,
       ],
-      then: [putNode(id, record), putName(id, record)],
+      then: [putNode(id, record), putName(id, record), ...claim.operations],
     })
     if (revision instanceof Lost) throw changedMeanwhile(path)
     await this.#seen({ revision })
   }
 
   async #change({ id, saved }: PlannedNode): Promise<void> {
-    const { reads, namespaces } = this.#parts
+    const { reads, namespaces, hosts } = this.#parts
     const now = this.#inside(id)
     const path = reads.path(now)
     if (path === saved.path && differingSettings(now, saved).length === 0) return
     const { name, match = null, comment } = saved
     const place = path === saved.path ? {} : { name, parent: parentOf(saved.path) }
-    await this.#seen(namespaces.change(path, { ...place, match, comment }))
+    await this.#seen(namespaces.change(path, { ...place, match, comment }, { hosts }))
   }
 
   async #writeRows(list: RowChanges, which: 'puts' | 'removals'): Promise<void> {
@@ -112,6 +115,7 @@ export class SubtreeWriter {
         family,
         objects: [],
         marks: [],
+        hosts: this.#parts.hosts,
         *decide(draft) {
           for (const row of batch) {
             const { nsId, id, key } = row

@@ -1,7 +1,9 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { RestoreAnswer } from '../backup/backups.ts'
 import { untilStopped } from '../backup/restore-run.ts'
+import type { Claiming } from '../machines/host-claims.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
+import { withAllowedRules } from './allowed-rules.ts'
 import { RowsPlan } from './rows-plan.ts'
 import { readSubtree } from './saved-subtree.ts'
 import { SubtreeReport } from './subtree-report.ts'
@@ -9,7 +11,7 @@ import { SubtreeWriter, type SubtreeParts } from './subtree-writer.ts'
 import { planTree } from './tree-plan.ts'
 
 /** The rights of a caller outside the subtree. The first two throw if a right is missing. */
-export interface SubtreeGuard {
+export interface SubtreeGuard extends Claiming {
   readonly createParent: (path: string) => void
   readonly describeType: (type: string) => void
   readonly readable: AmongPaths
@@ -64,13 +66,16 @@ export class Subtrees {
     const { core } = this.#parts
     const { clock, engine } = core.options
     const startedMs = clock.monotonicMs()
-    const saved = await readSubtree(untilStopped(upload, core.stopping.signal), ns, clock)
+    const file = await readSubtree(untilStopped(upload, core.stopping.signal), ns, clock)
     await core.readable({ consistency: 'linearizable' })
     const report = new SubtreeReport()
+    const hosts = guard?.hosts
+    const saved = await withAllowedRules({ core, hosts }, file, report)
     const tree = planTree(core, saved, report)
     for (const parent of tree.parents) guard?.createParent(parent.saved.path)
     const rows = new RowsPlan({
       core,
+      hosts,
       saved,
       tree,
       report,
@@ -78,7 +83,10 @@ export class Subtrees {
     })
     await rows.build()
     for (const type of rows.types.keys()) guard?.describeType(type)
-    if (!isDryRun) await new SubtreeWriter(this.#parts, ns).apply(tree, rows).catch(throwUnfinished)
+    if (!isDryRun)
+      await new SubtreeWriter({ ...this.#parts, hosts }, ns)
+        .apply(tree, rows)
+        .catch(throwUnfinished)
     return {
       revision: core.view.revision,
       isBehind: false,

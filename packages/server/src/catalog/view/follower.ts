@@ -19,6 +19,7 @@ import type { CatalogMetrics } from '../catalog-metrics.ts'
 import type { Batch, Engine } from '../engine.ts'
 import { Slices } from '../engine/slices.ts'
 import type { RestartReason } from '../kv-feed.ts'
+import type { FoldName } from '../machines/host-index.ts'
 import type { Freshness } from './freshness.ts'
 import { ViewTables } from './tables.ts'
 import type { View } from './view.ts'
@@ -36,6 +37,7 @@ export interface FollowerOptions {
   readonly random: Random
   readonly log: Logger
   readonly metrics: CatalogMetrics
+  readonly foldName?: FoldName
 }
 
 export class ViewFollower implements Actor {
@@ -90,7 +92,7 @@ export class ViewFollower implements Actor {
   async #build(why: RestartReason | 'start', signal: AbortSignal): Promise<void> {
     const { engine, view, clock, log, metrics } = this.#options
     const startedMs = clock.monotonicMs()
-    const tables = new ViewTables(clock)
+    const tables = new ViewTables(clock, this.#options.foldName)
     const slices = new Slices(clock)
     let entries = 0
     await using snapshot = await engine.snapshot()

@@ -9,7 +9,7 @@ import { HistoryTable } from '../history/history-table.ts'
 import { FAMILY, type ListFamily } from '../key-schema.ts'
 import { OwnerTable } from '../leases/lease-owners.ts'
 import { LeaseTable } from '../leases/lease-table.ts'
-import { HostIndex } from '../machines/host-index.ts'
+import { HostIndex, type FoldName } from '../machines/host-index.ts'
 import { NamespaceTable } from '../namespaces/namespace-table.ts'
 import { TypeTable } from '../resource-types/type-table.ts'
 import { ChangedRows, type ChangedList } from '../resources/changed-rows.ts'
@@ -31,7 +31,7 @@ export class ViewTables {
   readonly groups = new GroupTable()
   readonly drains = new DrainTable()
   readonly namespaces = new NamespaceTable()
-  readonly hosts = new HostIndex()
+  readonly hosts: HostIndex
   /** The index for searches. */
   readonly search: SearchIndex
   readonly resources: ResourceTable
@@ -48,9 +48,10 @@ export class ViewTables {
 
   /**
    * With a clock, the index of searches updates itself in the background after `openSearch`.
-   * Without a clock, only searches update it.
+   * Without a clock, only searches update it. Without `foldName`, a hostname has one spelling.
    */
-  constructor(clock?: Clock) {
+  constructor(clock?: Clock, foldName: FoldName = (name) => name) {
+    this.hosts = new HostIndex(foldName)
     this.search = new SearchIndex(clock)
     this.marks = new MarkTable(this.kv, this.sessions, clock)
     const heard = (family: ListFamily) => this.#changed.listener(family)

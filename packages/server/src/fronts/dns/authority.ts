@@ -67,14 +67,13 @@ export class Authority implements Disposable {
       .map((name) => domainOf(name, options))
       .sort((a, b) => b.labels.length - a.labels.length)
     this.#services = new ServiceNames(all.instances, options)
-    this.#machines = new MachineNames(all.catalog, options)
+    this.#machines = new MachineNames(ttl)
     this.#own = addressRecords([parseHost(ownHost) ?? []].flat(), ttl)
     this.#zonesOf = oncePerRights((operations) => rescanned(clock, () => zonesOf(operations)))
   }
 
   [Symbol.dispose](): void {
     this.#services[Symbol.dispose]()
-    this.#machines[Symbol.dispose]()
   }
 
   /** Returns undefined for a name in none of the domains. */

@@ -5,68 +5,32 @@
  */
 
 import { isLoopback } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
-import {
-  HOSTNAME,
-  MACHINE,
-  type Catalog,
-  type Operations,
-  type Resource,
-} from '../../operations/index.ts'
+import { MACHINE, type Operations, type Resource } from '../../operations/index.ts'
 import { joinLabels } from './names.ts'
 import { createRecordCache } from './record-cache.ts'
 import { addressRecords, NO_RECORDS, parseHost, type Host, type RecordSet } from './records.ts'
-import { rescanned } from './rescanned.ts'
-import { Spellings, unlessRefused } from './spellings.ts'
+import { unlessRefused } from './spellings.ts'
 
 /** More addresses fit into no message. */
 const MACHINES_MAX = 4_096
 const ABSENT: ReadonlySet<string | undefined> = new Set(['dead', 'offline'])
 
-export class MachineNames implements Disposable {
+export class MachineNames {
   readonly #ttl: number
   readonly #cache = createRecordCache()
-  readonly #unusual: () => Spellings<string>
-  readonly #unsubscribe: () => void
-  /** Counts the changes of the tree. The revision of the catalog also changes with each key. */
-  #revision = 0
 
-  /** `all` has every right, and serves only to find spellings. */
-  constructor(all: Catalog, { ttl, clock }: { readonly ttl: number; readonly clock: Clock }) {
+  constructor(ttl: number) {
     this.#ttl = ttl
-    let last: { readonly revision: number; readonly names: Spellings<string> } | undefined
-    this.#unusual = rescanned(clock, () => {
-      const revision = this.#revision
-      if (last?.revision !== revision) last = { revision, names: unusualNames(all) }
-      return last.names
-    })
-    const changed = (): void => {
-      this.#revision += 1
-    }
-    const ends = [
-      all.subscribe((part) => {
-        if (part === 'namespaces') changed()
-      }),
-      all.namespaces.onRestart(changed),
-    ]
-    this.#unsubscribe = () => {
-      for (const end of ends) end()
-    }
-  }
-
-  [Symbol.dispose](): void {
-    this.#unsubscribe()
   }
 
   /** Returns undefined if the machine does not exist for the caller. */
   machine(head: readonly string[], operations: Operations): RecordSet | undefined {
     if (head.length === 0) return NO_RECORDS
     const { machines } = operations.catalog
-    const exists = (hostname: string): boolean => machines.find(hostname).length > 0
     const asked = joinLabels(head)
-    const hostname = exists(asked) ? asked : this.#unusual().find(asked).find(exists)
-    if (hostname !== undefined) return this.#recordsOf(machines.find(hostname), operations)
-    return this.#unusual().hasBelow(asked, exists) ? NO_RECORDS : undefined
+    const rows = machines.lookUp(asked)
+    if (rows.length > 0) return this.#recordsOf(rows, operations)
+    return machines.hasBelow(asked) ? NO_RECORDS : undefined
   }
 
   /** `head` goes from the leaf up, without the root. */
@@ -75,16 +39,19 @@ export class MachineNames implements Disposable {
     const ns = head.toReversed().join('/')
     const { catalog, caller } = operations
     const id = `${caller.rights.digest} ${isLoopback(caller.address ?? '')} ${ns}`
+    const missing = ns === '' ? NO_RECORDS : undefined
+    const revision = unlessRefused(catalog.namespaces.version)
+    if (revision === undefined) return missing
     const cached = this.#cache.get(id)
-    if (cached?.revision === this.#revision) return cached.records
+    if (cached?.revision === revision) return cached.records
     const list = (): readonly Resource[] | undefined =>
       catalog.namespaces.find(ns) &&
       catalog.resources.list({ type: MACHINE, ns, limit: MACHINES_MAX }).resources
     const rows = unlessRefused(list)
-    if (!rows) return ns === '' ? NO_RECORDS : undefined
+    if (!rows) return missing
     const present = rows.filter(({ properties }) => !ABSENT.has(properties['status']))
     const records = this.#recordsOf(present.length > 0 ? present : rows, operations)
-    this.#cache.set(id, { revision: this.#revision, records })
+    this.#cache.set(id, { revision, records })
     return records
   }
 
@@ -110,14 +77,4 @@ function mainHosts(hosts: readonly Host[]): Host[] {
   return hosts.filter(
     (host) => host.text.startsWith('10.') || host === hosts.find(({ type }) => type === host.type),
   )
-}
-
-/** The hostnames that differ from their folded form, or need several labels. */
-function unusualNames({ resources }: Catalog): Spellings<string> {
-  const names = new Spellings<string>()
-  const rows = resources.list({ type: MACHINE, ns: '', limit: Infinity }).resources
-  for (const hostname of new Set(rows.map(({ properties }) => properties[HOSTNAME] ?? ''))) {
-    if (!/^[a-z\d-]{0,63}$/.test(hostname)) names.add(hostname, hostname)
-  }
-  return names
 }

@@ -54,7 +54,6 @@ test('follows changes of the tree, and offers loopback only on loopback', async 
   await add(dns, 'db', { hostname: 'db3', ip: '127.0.0.1' })
   expect(dns.look('db.shop.loda')).toBe('192.168.0.3, 192.168.0.4')
   expect(dns.look('db.shop.loda', 'A', { source: '::1' })).toContain('127.0.0.1')
-  dns.app.run(1_000)
   expect(dns.look('db2.node.rollcall')).toBe('192.168.0.4')
 })
 

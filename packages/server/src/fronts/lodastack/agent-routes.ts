@@ -4,29 +4,28 @@
  * @module
  */
 
-import { invalidArgument, MACHINE_SERVICE, RegistryError } from '@rollcall/protocol'
+import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
-import { toWrite } from '../../operations/index.ts'
+import type { Operations } from '../../operations/index.ts'
 import { Fields } from '../shared/form-fields.ts'
 import { sendData, sendDone, sendPieces } from './answers.ts'
 import { Body, propertiesOf } from './bodies.ts'
-import { changeMachine } from './machine-changes.ts'
 import { nsOf, pathOf } from './ns.ts'
 import { readReport } from './report.ts'
-import { Reports, type ReportJson, type ReportsOptions } from './reports.ts'
+import { reportsOf, type ReportJson } from './reports.ts'
 import { asMachine, hostnameOf, resourceOf } from './rows.ts'
 
 const schema = { hide: true }
 
 /** Adds the routes for agents, with JSON bodies. */
-export function addAgentWrites(api: FastifyInstance, options: ReportsOptions): void {
+export function addAgentWrites(api: FastifyInstance): void {
   api.post('/agent/ns', { schema }, async ({ body, operations }, reply) => {
     const { namespaces, machines } = operations.catalog
     const machine = propertiesOf('body', body ?? {})
     const hostname = hostnameOf(machine)
     const { properties: given } = resourceOf(machine)
     const { places } = await machines.register(hostname, asMachine(withIp(given)))
-    new Reports(operations, options).renew(hostname)
+    operations.machineReports.renew(hostname)
     const ids = Array.from(places, ([path, id]) => [nsOf(path, namespaces), id] as const)
     return sendData(reply, Object.fromEntries(ids))
   })
@@ -37,37 +36,29 @@ export function addAgentWrites(api: FastifyInstance, options: ReportsOptions): v
     url: '/agent/report',
     schema,
     handler: async ({ body, operations }, reply) => {
-      const { machines } = operations.catalog
-      const report = readReport(new Body(body))
-      const { env } = operations.instances.place
-      operations.demand('instances.register', [toWrite({ env, service: MACHINE_SERVICE })])
-      const reports = new Reports(operations, options)
-      reports.check(report)
-      const { registersMachines: registers = true } = options
-      const isNameInUse = reports.isNameInUse(report)
-      reports.keep(report, await changeMachine(machines, { report, isNameInUse, registers }))
+      await operations.machineReports.report(readReport(new Body(body)))
       return sendDone(reply)
     },
   })
 }
 
 /** Adds the routes that read reports. */
-export function addAgentReads(api: FastifyInstance, options: ReportsOptions): void {
+export function addAgentReads(api: FastifyInstance): void {
   api.get('/agents', { schema }, ({ operations }, reply) =>
-    sendPieces(reply, objectOf(new Reports(operations, options).all())),
+    sendPieces(reply, objectOf(reportsOf(operations))),
   )
 
   api.get('/agent', { schema }, (request, reply) => {
-    const { catalog } = request.operations
-    const reports = new Reports(request.operations, options)
+    const { operations } = request
+    const { catalog } = operations
     const fields = new Fields(request)
     const [ip, ns] = [fields.text('ip'), fields.text('ns')]
-    if (ip !== '') return sendData(reply, newestAt(reports, ip))
+    if (ip !== '') return sendData(reply, newestAt(operations, ip))
     if (ns === '') throw invalidArgument('ip or ns is missing.', { field: 'ip' })
     const { path } = catalog.namespaces.get(pathOf(ns, catalog.namespaces))
     const isThere = (hostname: string) =>
       catalog.machines.find(hostname).some((row) => isAtOrBelow(row.ns, path))
-    return sendPieces(reply, listOf(reports.all(), isThere))
+    return sendPieces(reply, listOf(reportsOf(operations), isThere))
   })
 }
 
@@ -78,9 +69,9 @@ function withIp({ ips, ...properties }: Readonly<Record<string, string>>) {
     : { ...properties, ip: ips }
 }
 
-function newestAt(reports: Reports, ip: string): ReportJson {
+function newestAt(operations: Operations, ip: string): ReportJson {
   let newest: ReportJson | undefined
-  for (const [, report] of reports.all()) {
+  for (const [, report] of reportsOf(operations)) {
     if (!report.newiplist.includes(ip)) continue
     if (!newest || report.utime > newest.utime) newest = report
   }

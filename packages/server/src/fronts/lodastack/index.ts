@@ -8,8 +8,7 @@
  *               │                ├─▶ sign-in-routes ────────────────▶ principals
  *               │                └─▶ status-routes
  *               ├─▶ bodies ──────┬─▶ resource-writes, -lists ─▶ rows ▶ resources
- *               │                └─▶ agent-routes ─┬─▶ machine-changes ▶ machines
- *               │                                  └─▶ reports ───────▶ infra.machine
+ *               │                └─▶ agent-routes ──▶ report ─────────▶ machines, their reports
  *               └─▶ backup-routes ─────────────────────────────────▶ backups
  *
  * @module
@@ -29,14 +28,13 @@ import { addDashboardForms, addDashboardWrites } from './dashboard-routes.ts'
 import { addGroupRoutes } from './group-routes.ts'
 import { addNamespaceWrites, getNamespaces } from './namespace-routes.ts'
 import { addResourceLists } from './resource-lists.ts'
-import type { ReportsOptions } from './reports.ts'
 import { listResources, searchResources, type Reader } from './resource-reads.ts'
 import { addResourceForms, addResourceWrites } from './resource-writes.ts'
 import { addSignInRoutes, type SignInOptions } from './sign-in-routes.ts'
 import { addStatusRoutes } from './status-routes.ts'
 import { addUserRoutes } from './user-routes.ts'
 
-export interface LodastackOptions extends ReportsOptions, SignInOptions {
+export interface LodastackOptions extends SignInOptions {
   readonly readiness: Readiness
   readonly limits: {
     readonly catalogBodyMaxBytes: number
@@ -79,7 +77,7 @@ function addFormRoutes(api: FastifyInstance, options: LodastackOptions): void {
   addNamespaceWrites(api)
   addReads(api, options)
   addResourceForms(api)
-  addAgentReads(api, options)
+  addAgentReads(api)
   addStatusRoutes(api)
   addGroupRoutes(api)
   addUserRoutes(api)
@@ -91,7 +89,7 @@ function addJsonRoutes(api: FastifyInstance, options: LodastackOptions): void {
   readView(api)
   addResourceWrites(api, limits.catalogBodyMaxBytes)
   addResourceLists(api, limits.catalogBodyMaxBytes)
-  addAgentWrites(api, options)
+  addAgentWrites(api)
   addDashboardWrites(api, limits.catalogBodyMaxBytes)
 }
 

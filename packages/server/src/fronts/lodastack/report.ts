@@ -5,26 +5,12 @@
  */
 
 import { invalidArgument, isName, LIMITS } from '@rollcall/protocol'
+import type { Report } from '../../operations/index.ts'
 import type { Body } from './bodies.ts'
 
-export interface Report {
-  readonly oldHostname: string
-  readonly newHostname: string
-  readonly oldIps: readonly string[]
-  readonly newIps: readonly string[]
-  readonly sn: string
-  /** Whether the agent marks the report as a change of hostname or addresses. */
-  readonly isUpdate: boolean
-  /** Fields about the agent itself, by their names in the protocol. */
-  readonly agent: Readonly<Record<string, string>>
-}
-
 const AGENT_FIELDS = ['version', 'commit', 'branch', 'buildtime', 'goversion', 'agenttype'] as const
-
-/** Whether a report has changes. By the original's documentation, two hostnames suffice. */
-export function tellsOfChange({ isUpdate, oldHostname, newHostname }: Report): boolean {
-  return isUpdate || oldHostname !== newHostname
-}
+/** This service reports for the switches that it has read from the catalog. */
+const PROXY = 'alarm-adapter'
 
 /**
  * Parses a report. Throws `invalid_argument`.
@@ -41,6 +27,7 @@ export function readReport(body: Body): Report {
     newIps: body.texts('newiplist'),
     sn: body.text('sn'),
     isUpdate: body.flag('update'),
+    isProxy: body.text('agenttype') === PROXY,
     agent: Object.fromEntries(
       AGENT_FIELDS.flatMap((name) => {
         const text = body.text(name)
@@ -48,14 +35,6 @@ export function readReport(body: Body): Report {
       }),
     ),
   }
-}
-
-/** Whether the properties of a machine are compatible with a serial number. */
-export function isSameMachine(
-  { sn: known = '' }: Readonly<Record<string, string>>,
-  sn: string,
-): boolean {
-  return known === '' || sn === '' || known === sn
 }
 
 function hostnameIn(body: Body, field: string): string {

@@ -9,6 +9,7 @@ import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import {
   MACHINE,
+  machineNotFound,
   toWriteSome,
   type Catalog,
   type Resource,
@@ -18,7 +19,6 @@ import { sendDone } from './answers.ts'
 import { bodiesOf, type Body } from './bodies.ts'
 import { idsOf } from './comma-list.ts'
 import { updating } from './completed.ts'
-import { machineNotFound } from './machine-changes.ts'
 import { pathOf, typeOf } from './ns.ts'
 import { storedAt, updateOf } from './rows.ts'
 

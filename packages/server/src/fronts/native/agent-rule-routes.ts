@@ -42,11 +42,16 @@ export const agentRuleRoutes: FastifyPluginAsync = async (app) => {
     async (request, reply) => {
       await readable(request, reply)
       const { hostname, after } = request.query
-      const { namespaces, rules } = request.operations.catalog.machines.agentRules(hostname)
-      const state = [namespaces, rules.map(({ ns, id, revision }) => [ns, id, revision])]
+      const { namespaces, guests, rules } = request.operations.catalog.machines.agentRules(hostname)
+      const state = [namespaces, ...guests, rules.map(({ ns, id, revision }) => [ns, id, revision])]
       const token = createHash('sha256').update(JSON.stringify(state)).digest('base64url')
       if (token === after) return reply.code(304).send()
-      return { namespaces, rules: rules.map((rule) => presentResource(rule)), token }
+      return {
+        namespaces,
+        ...(guests.length > 0 && { guests }),
+        rules: rules.map((rule) => presentResource(rule)),
+        token,
+      }
     },
   )
 }

@@ -4,10 +4,8 @@
  * @module
  */
 
-import { MACHINE_SERVICE } from '@rollcall/protocol'
 import type {
   Catalog,
-  Machines,
   NamespacePatch,
   Namespaces,
   ResourceOperation,
@@ -29,6 +27,7 @@ import {
   type Scope,
   type Touched,
 } from '../rules.ts'
+import { claiming, machines } from './machines.ts'
 import { changesView, isShown, readablePart, treeView, viewOf } from './namespace-views.ts'
 
 const { reads, writes } = area('namespaces')
@@ -36,12 +35,20 @@ const operator = area('operator')
 
 const inNs = ({ ns }: { readonly ns?: string | undefined } = {}): Touched => ns ?? some()
 const treeOf = ({ planes }: Scope): Namespaces => planes.catalog.namespaces
+const rowsIn = ({ planes }: Scope): Resources => planes.catalog.resources
 
 const namespaces = {
   rootName: FACT,
   onRestart: OPEN,
-  create: writes((parent, { name }) => childOf(parent, name)),
+  version: reads(some),
+  create: writes(
+    (parent, { name }) => childOf(parent, name),
+    (scope, ...[parent, namespace, options]) =>
+      treeOf(scope).create(parent, namespace, claiming(scope, options)),
+  ),
   change: writes(changed, {
+    limited: (scope, ...[path, patch, options]) =>
+      treeOf(scope).change(path, patch, claiming(scope, options)),
     audit: ([name], written) => [{ name, to: written?.namespace.path }],
   }),
   delete: writes(below),
@@ -71,31 +78,48 @@ const namespaces = {
 } satisfies Rules<Namespaces>
 
 const resources = {
-  add: writes(inNs, { audit: rowsOf }),
-  replace: writes(inNs, { audit: ([{ ns, type }]) => [{ name: ns, type }] }),
+  add: writes(inNs, {
+    limited: (scope, ...[place, resource, options]) =>
+      rowsIn(scope).add(place, resource, claiming(scope, options)),
+    audit: rowsOf,
+  }),
+  replace: writes(inNs, {
+    limited: (scope, ...[place, list, options]) =>
+      rowsIn(scope).replace(place, list, claiming(scope, options)),
+    audit: ([{ ns, type }]) => [{ name: ns, type }],
+  }),
   merge: writes(inNs, {
-    limited: (scope, target, ...rest) =>
-      scope.planes.catalog.resources.merge(amongReadable(scope, target), ...rest),
+    limited: (scope, ...[target, patch, options]) =>
+      rowsIn(scope).merge(amongReadable(scope, target), patch, claiming(scope, options)),
     audit: rowsOf,
   }),
   delete: writes(inNs, {
     limited: (scope, target, options) =>
-      scope.planes.catalog.resources.delete(amongReadable(scope, target), options),
+      rowsIn(scope).delete(amongReadable(scope, target), options),
     audit: rowsOf,
   }),
   batch: writes((_type, operations) => [...operations.map(nsOf), some()], {
+    limited: (scope, ...[type, operations, options]) =>
+      rowsIn(scope).batch(type, operations, claiming(scope, options)),
     audit: ([type, operations]) => operations.map((one) => ({ type, ...subjectOf(one) })),
   }),
   // A missing right is the problem of one operation, which then reveals nothing else.
-  check: reads(some, ({ planes, demand }, type, operations) =>
-    planes.catalog.resources.check(type, operations, {
+  check: reads(some, (scope, type, operations) =>
+    rowsIn(scope).check(type, operations, {
+      ...claiming(scope, {}),
       admit: (operation) => {
-        demand({ name: nsOf(operation), may: 'write' })
+        scope.demand({ name: nsOf(operation), may: 'write' })
       },
     }),
   ),
-  copy: writes(({ from, to }) => [{ name: from, may: 'read' }, to], { audit: transferred }),
-  move: writes(({ from, to }) => [from, to], { audit: transferred }),
+  copy: writes(({ from, to }) => [{ name: from, may: 'read' }, to], {
+    limited: (scope, transfer, options) => rowsIn(scope).copy(transfer, claiming(scope, options)),
+    audit: transferred,
+  }),
+  move: writes(({ from, to }) => [from, to], {
+    limited: (scope, transfer, options) => rowsIn(scope).move(transfer, claiming(scope, options)),
+    audit: transferred,
+  }),
   list: reads(
     ({ ns }) => someBelow(ns),
     ({ planes, may }, query) => planes.catalog.resources.list({ ...query, among: may }),
@@ -107,51 +131,6 @@ const resources = {
   ),
   byKey: reads((_type, ns) => itself(ns)),
 } satisfies Rules<Resources>
-
-/** An instance of this service adds its machine to the tree too, so reports need the same right. */
-const REPORT = { area: 'services', may: 'write', name: MACHINE_SERVICE } as const
-const reportsOf = ({ planes }: Scope): Touched => ({ ...REPORT, env: planes.instances.place.env })
-const inSomeEnv = (): Touched => ({ ...REPORT, below: 'some' })
-
-const machines = {
-  register: writes(inSomeEnv, {
-    limited: (scope, ...args) => {
-      scope.demand(reportsOf(scope))
-      return scope.planes.catalog.machines.register(...args)
-    },
-    // Agents repeat this call.
-    audit: ([name], placed) => (placed?.created === false ? [] : [{ name }]),
-  }),
-  rename: writes(inSomeEnv, {
-    limited: (scope, ...args) => {
-      scope.demand(reportsOf(scope))
-      return scope.planes.catalog.machines.rename(...args)
-    },
-    audit: ([name, to]) => [{ name, to: to.hostname }],
-  }),
-  placements: reads(some, async ({ planes, may }, hostnames) => {
-    const placements = await planes.catalog.machines.placements(hostnames)
-    return placements.map((paths) => (paths.every((path) => may(path)) ? paths : []))
-  }),
-  // An agent learns the namespaces of a machine, as it does from `register`.
-  find: reads(
-    () => [],
-    (scope, hostname) => {
-      const rows = scope.planes.catalog.machines.find(hostname)
-      return scope.may(reportsOf(scope)) ? rows : rows.filter(({ ns }) => scope.may(ns))
-    },
-  ),
-  // An agent reads its rules without a right on namespaces. A part of them would name services wrongly.
-  agentRules: reads(
-    () => [],
-    (scope, hostname) => {
-      if (!scope.may(some())) scope.demand(reportsOf(scope))
-      const found = scope.planes.catalog.machines.agentRules(hostname)
-      if (!found.namespaces.every((ns) => scope.may(ns))) scope.demand(reportsOf(scope))
-      return found
-    },
-  ),
-} satisfies Rules<Machines>
 
 export const tree = {
   namespaces,
@@ -168,15 +147,16 @@ export const tree = {
   subtrees: {
     restore: writes((_upload, { ns }) => below(ns), {
       audit: ([, { ns, isDryRun }]) => (isDryRun === true ? [] : [{ name: ns }]),
-      limited: ({ planes, may, demand }, upload, options) =>
-        planes.catalog.subtrees.restore(upload, {
+      limited: (scope, upload, options) =>
+        scope.planes.catalog.subtrees.restore(upload, {
           ...options,
           guard: {
-            createParent: demand,
+            ...claiming(scope, {}),
+            createParent: scope.demand,
             describeType: (name) => {
-              demand({ area: 'operator', name })
+              scope.demand({ area: 'operator', name })
             },
-            readable: (name) => may({ name, may: 'read' }),
+            readable: (name) => scope.may({ name, may: 'read' }),
           },
         }),
     }),

@@ -10,7 +10,6 @@ import {
   effectiveStatus,
   HOSTNAME,
   MACHINE,
-  toReadSome,
   type Operations,
   type Resource,
   type ServiceKey,
@@ -80,9 +79,11 @@ export async function machinesOf(reading: Reading): Promise<Subject[]> {
       machines.set(key, asMachine(subject, rows))
   }
   // The right to read the tree is enough for the machines in it.
-  const isSkipped = reading.hasCatalog && !mayReadAgents(operations)
-  const envs = isSkipped ? [] : instances.elsewhere({ env: NO_ENV, service: MACHINE_SERVICE })
-  for (const found of envs.filter((each) => env === '*' || each.env === env)) {
+  const envs = reading.hasCatalog
+    ? operations.machineReports.envs()
+    : instances.elsewhere({ env: NO_ENV, service: MACHINE_SERVICE })
+  const isSkipped = envs === undefined
+  for (const found of envs?.filter((each) => env === '*' || each.env === env) ?? []) {
     for (const shown of instances.snapshot({ env: found.env, service: MACHINE_SERVICE })
       .instances) {
       if (shown.homeZone) add(`${shown.id} ${shown.zone}`, subjectOf(shown, []))
@@ -100,21 +101,20 @@ export async function machinesOf(reading: Reading): Promise<Subject[]> {
   return [...machines.values()]
 }
 
-function mayReadAgents({ caller }: Operations): boolean {
-  return caller.rights.allows(toReadSome('services', MACHINE_SERVICE))
-}
-
-/** Returns the rows of each hostname, by the path of their namespace. */
-async function resourcesOf(reading: Reading): Promise<Map<string, Resource[]>> {
+/** Returns the rows of each hostname, the deciding ones first. */
+async function resourcesOf(reading: Reading): Promise<Map<string, readonly Resource[]>> {
   const { operations, slices, hasCatalog } = reading
-  const rows = new Map<string, Resource[]>()
+  const rows = new Map<string, readonly Resource[]>()
   if (!hasCatalog) return rows
   let after: string | undefined
   do {
     const page = operations.catalog.resources.list({ type: MACHINE, ns: '', after, limit: PAGE })
     for (const row of page.resources) {
       const hostname = row.properties[HOSTNAME] ?? ''
-      rows.set(hostname, [...(rows.get(hostname) ?? []), row])
+      rows.set(
+        hostname,
+        rows.has(hostname) ? operations.catalog.machines.describe(hostname) : [row],
+      )
     }
     after = page.next
     if (slices.isOver(PAGE)) await slices.pause()

@@ -1,0 +1,200 @@
+/**
+ * Applies the reports of agents to both planes. A report changes the rows of its machine, and is
+ * stored as an instance of `infra.machine`. So it is replicated to all nodes, and counts as a heartbeat.
+ *
+ * @module
+ */
+
+import { hasCode, isName, MACHINE_SERVICE } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import { WriteQueue, type Claiming } from '../../catalog/index.ts'
+import type {
+  FactsRequest,
+  InstanceKey,
+  InstancePlane,
+  ShownInstance,
+} from '../../instances/index.ts'
+import { changeMachine, type Changed, type Effect, type MachineChange } from './machine-changes.ts'
+import { isSameMachine, type Report } from './report.ts'
+import { PLACED_AT, REPORT_TAG } from './unplaced.ts'
+
+const SEPARATOR = ','
+/** The limit of the old and of the new addresses in an instance. The catalog receives all of them. */
+const IPS_CHARACTERS = 1_500
+/** A name that no env has, so `elsewhere` returns all envs. */
+const NO_ENV = ''
+
+export interface MachineReportsOptions {
+  readonly instances: InstancePlane
+  readonly catalog: Pick<MachineChange, 'machines'>
+  readonly clock: Pick<Clock, 'wallMs'>
+  /** The ttl of a machine after a report. */
+  readonly reportTtlMs: number
+  /** Whether a report adds a machine that is in no namespace. */
+  readonly registers: boolean
+}
+
+export interface Reporter extends Claiming {
+  readonly principal?: string | undefined
+  readonly address?: string | undefined
+}
+
+type Metadata = Readonly<Record<string, string>>
+
+export class MachineReports {
+  readonly #options: MachineReportsOptions
+  /** Each report decides from the result of the last one for its hostnames. */
+  readonly #queue = new WriteQueue()
+
+  constructor(options: MachineReportsOptions) {
+    this.#options = options
+  }
+
+  /** A routine report has no effect, and is only a heartbeat. Rejects as `changeMachine` does. */
+  report(
+    report: Report,
+    { hosts, ...signature }: Reporter = {},
+  ): Promise<{ readonly effect: Effect | undefined }> {
+    const { oldHostname, newHostname } = report
+    return this.#queue.run({ exclusive: [oldHostname, newHostname] }, async () => {
+      this.#checkLimits(report)
+      const changed = await this.#change(report, { hosts }).catch((error: unknown) => {
+        if (!hasCode(error, 'resource_not_found') && !hasCode(error, 'already_exists')) throw error
+        // Another node may have applied the same report meanwhile.
+        return this.#change(report, { hosts })
+      })
+      const [row] = this.#options.catalog.machines.find(newHostname)
+      const effect = this.#keep(report, changed?.revision ?? row?.revision, signature)
+      const isDropped = oldHostname !== newHostname && this.#drop(report, signature)
+      return { effect: changed?.effect ?? (isDropped ? 'rename' : effect) }
+    })
+  }
+
+  /** Renews the machine of an agent that has reported before. */
+  renew(hostname: string): void {
+    if (isName(hostname)) this.#options.instances.renewLive(this.#keyOf(hostname))
+  }
+
+  /** Returns the envs in which agents run. Undefined stands for a caller that may not know them. */
+  envs(): readonly { readonly env: string }[] | undefined {
+    return this.#options.instances.elsewhere({ env: NO_ENV, service: MACHINE_SERVICE })
+  }
+
+  #change(report: Report, { hosts }: Claiming): Promise<Changed | undefined> {
+    const { catalog, registers } = this.#options
+    const isNameInUse = this.#isNameInUse(report)
+    return changeMachine({ machines: catalog.machines, report, isNameInUse, registers, hosts })
+  }
+
+  /** Throws `limit_exceeded` if `#keep` would, and changes nothing. */
+  #checkLimits(report: Report): void {
+    const ref = this.#keyOf(report.newHostname)
+    const known = this.#find(ref)
+    const kept = known && !isReport(known) ? known.record.content.metadata : {}
+    const metadata = { ...kept, ...this.#metadataOf(report, Number.MAX_SAFE_INTEGER) }
+    this.#options.instances.checkLimits({ ref, facts: this.#factsOf(report, metadata) })
+  }
+
+  /** Stores a report and renews the machine. The catalog has the machine at the revision `placedAt`. */
+  #keep(report: Report, placedAt: number | undefined, signature: Reporter): Effect | undefined {
+    const { instances } = this.#options
+    const ref = this.#keyOf(report.newHostname)
+    const before = this.#find(ref)?.record.content
+    if (before && !before.tags.includes(REPORT_TAG)) {
+      // Another agent has registered this machine and renews it, so keep its ttl.
+      instances.renew(ref)
+      instances.set(ref, { metadata: this.#metadataOf(report, undefined) }, signature)
+    } else {
+      const facts = this.#factsOf(report, this.#metadataOf(report, placedAt))
+      instances.register({ ref, facts, protocol: 'lodastack', ...signature })
+    }
+    if (!before) return 'appear'
+    const ips = textOf(report.newIps)
+    return ips === '' || ips === reportedIps(before.metadata).join(SEPARATOR)
+      ? undefined
+      : 'address'
+  }
+
+  /** Whether another machine is present under the new hostname, by serial number or else by address. */
+  #isNameInUse({ newHostname, newIps, oldIps, sn }: Report): boolean {
+    const metadata = this.#find(this.#keyOf(newHostname))?.record.content.metadata
+    if (!metadata) return false
+    const { sn: known = '' } = metadata
+    if (sn !== '' && known !== '') return sn !== known
+    const own = new Set([...newIps, ...oldIps])
+    return !reportedIps(metadata).some((ip) => own.has(ip))
+  }
+
+  #factsOf({ newHostname: hostname }: Report, metadata: Metadata): FactsRequest {
+    const { reportTtlMs: ttlMs } = this.#options
+    return { addresses: [], hostname, tags: [REPORT_TAG], ttlMs, metadata }
+  }
+
+  #metadataOf(report: Report, placedAt: number | undefined): Metadata {
+    const { instances, clock } = this.#options
+    const { oldHostname, newHostname, newIps, oldIps, sn, isUpdate, agent } = report
+    const ip = textOf(newIps)
+    const oldip = textOf(oldIps)
+    return {
+      ...agent,
+      ...(sn !== '' && { sn }),
+      ...(ip !== '' && { ip }),
+      ...(oldip !== ip && { oldip }),
+      ...(oldHostname !== newHostname && { oldhostname: oldHostname }),
+      ...(isUpdate && { update: 'true' }),
+      ...(placedAt !== undefined && { [PLACED_AT]: `${placedAt}@${instances.place.node}` }),
+      utime: new Date(clock.wallMs()).toISOString(),
+    }
+  }
+
+  /** Cancels the instance with the old hostname, unless it belongs to another machine. */
+  #drop({ oldHostname, sn }: Report, signature: Reporter): boolean {
+    const ref = this.#keyOf(oldHostname)
+    const known = this.#find(ref)
+    if (!known || !isReport(known) || !isSameMachine(known.record.content.metadata, sn))
+      return false
+    this.#options.instances.cancel(ref, undefined, signature)
+    return true
+  }
+
+  #find(key: InstanceKey): ShownInstance | undefined {
+    try {
+      const { instance } = this.#options.instances.instance(key)
+      return instance.homeZone ? undefined : instance
+    } catch (error) {
+      if (hasCode(error, 'instance_not_found')) return undefined
+      throw error
+    }
+  }
+
+  /** Keeps the zone of a machine that is already registered. */
+  #keyOf(hostname: string): InstanceKey {
+    const { instances } = this.#options
+    const { env, zone } = instances.place
+    const ref = { env, service: MACHINE_SERVICE, id: hostname }
+    try {
+      return instances.resolve(ref)
+    } catch (error) {
+      // Several zones have this hostname; the zone of this node is the most likely.
+      if (hasCode(error, 'ambiguous_zone')) return { ...ref, zone }
+      throw error
+    }
+  }
+}
+
+/** Returns the addresses in the metadata of an instance of `infra.machine`, from any agent. */
+export function reportedIps({ ip, addresses = '' }: Metadata): readonly string[] {
+  const text = ip ?? addresses
+  return text === '' ? [] : text.split(SEPARATOR)
+}
+
+function isReport({ record }: ShownInstance): boolean {
+  return record.content.tags.includes(REPORT_TAG)
+}
+
+/** Returns as many of the first addresses as fit. */
+function textOf(ips: readonly string[]): string {
+  const list = ips.join(SEPARATOR)
+  if (list.length <= IPS_CHARACTERS) return list
+  return list.slice(0, Math.max(0, list.lastIndexOf(SEPARATOR, IPS_CHARACTERS)))
+}

@@ -1,0 +1,149 @@
+/**
+ * What DNS, Prometheus and agents get for a machine. With an access file, the rows of a machine may
+ * belong to several teams. Some of them are then its *home* and decide, and the others are *guests*.
+ *
+ * @module
+ */
+
+import { limitExceeded } from '@rollcall/protocol/errors'
+import type { CatalogCore } from '../catalog-core.ts'
+import type { AmongPaths, NamespaceReads } from '../namespaces/namespace-reads.ts'
+import { AGENT_RULE } from '../resource-types/known-types.ts'
+import { presentRow, type Resource } from '../resources/present-row.ts'
+import { mergeProperties } from '../resources/resource-checks.ts'
+import type { ResourceRow } from '../resources/resource-index.ts'
+import { hostnameOf } from './host-index.ts'
+
+/** Of one machine, whose agent reads them in one answer. */
+const AGENT_RULES_MAX = 256
+/** With more rows below a name, the name exists for every caller. Limits the work for a query. */
+const BELOW_MAX = 64
+/** Removes the properties that say where a machine is, and whether it runs. */
+const ONLY_AT_HOME = { ip: null, addresses: null, status: null, sleep: null, deadSince: null }
+
+/** The namespaces of a caller with limited rights. */
+export interface Viewer {
+  readonly mayRead: AmongPaths
+  readonly mayWrite: AmongPaths
+}
+
+export interface AgentRules {
+  readonly namespaces: readonly string[]
+  /** The namespaces whose rules apply only to listeners that no rule of the others takes. */
+  readonly guests: readonly string[]
+  readonly rules: readonly Resource[]
+}
+
+export class MachineReads {
+  readonly #core: CatalogCore
+  readonly #reads: NamespaceReads
+
+  constructor(core: CatalogCore, reads: NamespaceReads) {
+    this.#core = core
+    this.#reads = reads
+  }
+
+  /** Returns every row of a hostname. */
+  find(hostname: string, viewer?: Viewer): readonly Resource[] {
+    const rows = this.#seen(this.#core.tables.hosts.rows(hostname), viewer)
+    return rows.map((row) => this.#present(row))
+  }
+
+  /**
+   * Returns the rows of a hostname by their path, and those of guests last and without their address
+   * and status.
+   */
+  describe(hostname: string, viewer?: Viewer): readonly Resource[] {
+    const rows = this.#seen(this.#core.tables.hosts.rows(hostname), viewer)
+    const home = this.#homeRows(rows, viewer)
+    const guests = rows
+      .filter((row) => !home.includes(row))
+      .map((row) => ({ ...row, properties: mergeProperties(row.properties, ONLY_AT_HOME) }))
+    // A slash sorts first, as in the list of a subtree.
+    const orderOf = ({ ns }: Resource): string => ns.replaceAll('/', ' ')
+    return [home, guests].flatMap((part) =>
+      part.map((row) => this.#present(row)).sort((a, b) => (orderOf(a) < orderOf(b) ? -1 : 1)),
+    )
+  }
+
+  /**
+   * Returns the home rows of the machine that a name in lower case stands for. A hostname that
+   * differs only in case comes before other spellings, and lower case before capitals.
+   */
+  lookUp(name: string, viewer?: Viewer): readonly Resource[] {
+    const all = this.#seen(this.#core.tables.hosts.spelled(name), viewer)
+    const same = all.filter((row) => hostnameOf(row).toLowerCase() === name)
+    const home = this.#homeRows(same.length > 0 ? same : all, viewer)
+    const hostname = home.map(hostnameOf).sort().at(-1)
+    return home.filter((row) => hostnameOf(row) === hostname).map((row) => this.#present(row))
+  }
+
+  /** Whether a name is the end of a hostname with further labels. */
+  hasBelow(name: string, viewer?: Viewer): boolean {
+    const rows = this.#core.tables.hosts.below(name)
+    return rows.size > BELOW_MAX || this.#seen([...rows], viewer).length > 0
+  }
+
+  /**
+   * Returns the namespaces of a machine and the rules in them. For a new machine, these are the ones
+   * in which it would be placed. Throws `limit_exceeded`.
+   */
+  agentRules(hostname: string, viewer?: Pick<Viewer, 'mayWrite'>): AgentRules {
+    const { tables, placement } = this.#core
+    const { namespaces, resources, hosts } = tables
+    const rows = hosts.rows(hostname)
+    const places = (
+      rows.length > 0
+        ? rows.map(({ nsId }) => nsId)
+        : placement.of(hostname, namespaces).map(({ id }) => id)
+    )
+      .sort()
+      .map((nsId) => ({ nsId, hostname }))
+    const home = this.#home(places, viewer)
+    const countOf = (some: readonly Place[]): number =>
+      some.reduce((sum, { nsId }) => sum + resources.countOf(AGENT_RULE, nsId), 0)
+    // Otherwise a guest could keep all rules from the agent.
+    const sent = countOf(places) > AGENT_RULES_MAX ? home : places
+    const count = countOf(sent)
+    if (count > AGENT_RULES_MAX) throw limitExceeded('rules of a machine', AGENT_RULES_MAX, count)
+    const pathsOf = (some: readonly Place[]): string[] =>
+      some.map(({ nsId }) => this.#reads.pathOf(nsId)).sort()
+    return {
+      namespaces: pathsOf(places),
+      guests: pathsOf(places.filter((place) => !home.includes(place))),
+      rules: sent.flatMap(({ nsId }) =>
+        Array.from(resources.rows(AGENT_RULE, nsId), (row) => this.#present(row)),
+      ),
+    }
+  }
+
+  #homeRows(rows: readonly ResourceRow[], viewer: Viewer | undefined): readonly ResourceRow[] {
+    const places = rows.map((row) => ({ row, nsId: row.nsId, hostname: hostnameOf(row) }))
+    return this.#home(places, viewer).map(({ row }) => row)
+  }
+
+  /** The leaves that the viewer may write, or else those whose rule finds the machine, or else all. */
+  #home<T extends Place>(places: readonly T[], viewer?: Pick<Viewer, 'mayWrite'>): readonly T[] {
+    const { options, tables, placement } = this.#core
+    if (places.length < 2 || options.hasPrincipals !== true) return places
+    const own = places.filter(({ nsId }) => viewer?.mayWrite(this.#reads.pathOf(nsId)))
+    if (own.length > 0) return own
+    const placed = places.filter(({ nsId, hostname }) =>
+      placement.finds(tables.namespaces.get(nsId)?.match, hostname),
+    )
+    return placed.length > 0 ? placed : places
+  }
+
+  #seen(rows: readonly ResourceRow[], viewer: Viewer | undefined): readonly ResourceRow[] {
+    return viewer ? rows.filter(({ nsId }) => viewer.mayRead(this.#reads.pathOf(nsId))) : rows
+  }
+
+  #present(row: ResourceRow): Resource {
+    return presentRow(row, this.#reads.pathOf(row.nsId), row.revision)
+  }
+}
+
+interface Place {
+  readonly nsId: string
+  readonly hostname: string
+}

@@ -1,0 +1,103 @@
+/**
+ * The operations on machines by their hostname, and the rights that decide who has a machine.
+ *
+ * @module
+ */
+
+import { MACHINE_SERVICE } from '@rollcall/protocol'
+import type { MachineReports } from '../../bridges/index.ts'
+import type { Claiming, Machines, Viewer } from '../../catalog/index.ts'
+import { area, some, type Rules, type Scope, type Touched } from '../rules.ts'
+
+const { reads, writes, renews } = area('namespaces')
+
+/** An instance of this service adds its machine to the tree too, so reports need the same right. */
+const REPORT = { area: 'services', may: 'write', name: MACHINE_SERVICE } as const
+const reportsOf = ({ planes }: Scope): Touched => ({ ...REPORT, env: planes.instances.place.env })
+const inSomeEnv = (): Touched => ({ ...REPORT, below: 'some' })
+const nothing = (): readonly Touched[] => []
+const machinesOf = ({ planes }: Scope): Machines => planes.catalog.machines
+
+export const machines = {
+  register: writes(inSomeEnv, {
+    limited: (scope, ...args) => {
+      scope.demand(reportsOf(scope))
+      return machinesOf(scope).register(...args)
+    },
+    // Agents repeat this call.
+    audit: ([name], placed) => (placed?.created === false ? [] : [{ name }]),
+  }),
+  placements: reads(some, async (scope, hostnames) => {
+    const placements = await machinesOf(scope).placements(hostnames)
+    return placements.map((paths) => (paths.every((path) => scope.may(path)) ? paths : []))
+  }),
+  find: reads(nothing, (scope, hostname) => machinesOf(scope).find(hostname, viewerOf(scope))),
+  lookUp: reads(nothing, (scope, name) => machinesOf(scope).lookUp(name, viewerOf(scope))),
+  hasBelow: reads(nothing, (scope, name) => machinesOf(scope).hasBelow(name, viewerOf(scope))),
+  describe: reads(some, (scope, hostname) =>
+    machinesOf(scope).describe(hostname, { ...viewerOf(scope), mayRead: scope.may }),
+  ),
+  // An agent reads its rules without a right on namespaces. A part of them would name services wrongly.
+  agentRules: reads(nothing, (scope, hostname) => {
+    if (!scope.may(some())) scope.demand(reportsOf(scope))
+    const found = machinesOf(scope).agentRules(hostname, viewerOf(scope))
+    if (!found.namespaces.every((ns) => scope.may(ns))) scope.demand(reportsOf(scope))
+    return found
+  }),
+} satisfies Rules<Machines>
+
+export const machineReports = {
+  report: writes(inSomeEnv, {
+    limited: (scope, report, reporter) => {
+      scope.demand(reportsOf(scope))
+      // A principal without a namespace of its own speaks for the agents of all machines.
+      const options = scope.may(some()) ? claiming(scope, reporter) : reporter
+      return scope.planes.machineReports.report(report, options)
+    },
+    audit: ([{ oldHostname, newHostname }], reported) => {
+      const action = reported?.effect
+      if (reported && action === undefined) return []
+      const isRename = reported ? action === 'rename' : oldHostname !== newHostname
+      return [
+        isRename ? { name: oldHostname, to: newHostname, action } : { name: newHostname, action },
+      ]
+    },
+    signs: 1,
+  }),
+  renew: renews(inSomeEnv, (scope, hostname) => {
+    scope.demand(reportsOf(scope))
+    scope.planes.machineReports.renew(hostname)
+  }),
+  envs: reads(nothing, ({ planes, may }) => {
+    const agents = { ...REPORT, may: 'read' } as const
+    if (!may({ ...agents, below: 'some' })) return undefined
+    return planes.machineReports.envs()?.filter(({ env }) => may({ ...agents, env }))
+  }),
+} satisfies Rules<MachineReports>
+
+/** Adds the rights by which a write may give a namespace a hostname or a `match` rule. */
+export function claiming<Options extends object>(
+  scope: Scope,
+  options: Options | undefined,
+): Partial<Options> & Claiming {
+  const { planes, caller, may } = scope
+  const given: Partial<Options> = options ?? {}
+  if (may({ name: '', below: 'all', may: 'write' })) return given
+  const ownsNames = (start: string): boolean => {
+    const { env } = planes.instances.place
+    const need = { area: 'services', may: 'write', name: start, env } as const
+    // A rule for all services, as agents have it, does not say which names are those of a team.
+    const isOwn = caller.rights.decide(need).rule?.prefix !== ''
+    return isOwn && caller.rights.allows({ ...need, below: 'all' })
+  }
+  return { ...given, hosts: { mayWrite: (name) => may({ name, may: 'write' }), ownsNames } }
+}
+
+/** An agent learns the namespaces of a machine, as it does from `register`. */
+function viewerOf(scope: Scope): Viewer {
+  const { may } = scope
+  return {
+    mayRead: (name) => may(name) || may(reportsOf(scope)),
+    mayWrite: (name) => may({ name, may: 'write' }),
+  }
+}
