@@ -31,7 +31,7 @@ export class SmallDisk implements AsyncDisposable {
     } catch (error) {
       await folder[Symbol.asyncDispose]()
       const message =
-        'This test fills a disk, and mounts a small one for that, which takes root: run `sudo npm run test:long -- process`.'
+        'This test fills a disk, and mounts a small one for that, which takes root: run the tests with sudo.'
       throw new Error(message, { cause: error })
     }
     return new SmallDisk(folder)
