@@ -100,11 +100,12 @@ test('has types for each kind of module resolution, and can be required', async 
   )
   const compiler = join(ROOT, 'node_modules/typescript/bin/tsc')
   const options = ['--strict', '--noEmit', '--skipDefaultLibCheck', '--target', 'es2021']
-  for (const how of [
+  const resolutions = [
     '--module node16 service.ts page.ts nest.cts',
     '--module esnext --moduleResolution bundler service.ts page.ts',
     '--module commonjs --moduleResolution node10 --ignoreDeprecations 6.0 nest.cts',
-  ]) {
+  ]
+  for (const how of byRun(resolutions.slice(0, 1), resolutions)) {
     await run(process.execPath, [compiler, ...options, ...how.split(' ')], { cwd }).catch(
       (error: { stdout: string }) => expect.fail(`${how}: ${error.stdout}`),
     )
