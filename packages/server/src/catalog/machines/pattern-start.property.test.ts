@@ -10,13 +10,14 @@ const HOSTNAMES = ['', 'a', 'b', 'A', 'aa', 'ab', 'ba', 'a.', 'abb', 'bab', 'a.b
 
 test('every hostname that a pattern finds has its start', () => {
   const patterns = fc.array(fc.constantFrom(...PIECES), { maxLength: 5 })
-  const property = fc.property(fc.constantFrom('^a', '^ab'), patterns, (first, pieces) => {
+  const property = fc.property(fc.constantFrom<string>('^a', '^ab'), patterns, (first, pieces) => {
     const pattern = first + pieces.join('')
     const { text, isWhole } = startOf(pattern)
     expect(foundBy(pattern).filter((hostname) => !hostname.startsWith(text))).toEqual([])
     if (isWhole) expect(foundBy(pattern)).toEqual(HOSTNAMES.filter((name) => name.startsWith(text)))
   })
-  fc.assert(property, { seed: 1, numRuns: byRun(1_000, 20_000) })
+  const examples: [string, string[]][] = [['^a', ['+', '\\Q\\E', '?']]]
+  fc.assert(property, { seed: 1, numRuns: byRun(1_000, 20_000), examples })
 })
 
 function foundBy(text: string): readonly string[] {

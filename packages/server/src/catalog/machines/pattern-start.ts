@@ -8,7 +8,7 @@ const START = /^\^((?:[\w-]|\\\.)*)(.*)$/s
 /** Such as `(web|db)`. If its `(` is escaped or in a class, its `|` is still inside brackets. */
 const PLAIN_GROUP = /\((?:\?:)?[\w|-]*\)/g
 /** A repetition, or something empty after which one may follow. It applies to the last character. */
-const MAY_OMIT = /^(?:[?*{]|\(\?[^:]|\\Q)/
+const MAY_OMIT = /^(?:[?*+{]|\(\?[^:]|\\Q)/
 
 export interface PatternStart {
   /** Empty if the pattern is not of the form `^text…`. */
