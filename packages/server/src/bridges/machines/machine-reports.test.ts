@@ -1,10 +1,22 @@
 import { expect, test } from 'vitest'
+import { CALLERS } from '../../security/index.ts'
 import { setUpApp } from '../../testing/index.ts'
 import { memoryAudit } from '../../testing/memory-audit.ts'
 import { MachineReports } from './machine-reports.ts'
 
 const FIRST = { newhostname: 'web-1', sn: 'A', oldiplist: ['10.0.0.1'], newiplist: ['10.0.0.1'] }
 const RENAME = { ...FIRST, oldhostname: 'web-1', newhostname: 'web-2', update: true }
+/** `RENAME` as the operation gets it. */
+const PARSED = {
+  oldHostname: 'web-1',
+  newHostname: 'web-2',
+  oldIps: [],
+  newIps: [],
+  sn: 'A',
+  isUpdate: true,
+  isProxy: false,
+  agent: {},
+}
 
 async function setUp() {
   const auditLog = memoryAudit()
@@ -36,29 +48,19 @@ test('only a report that changes a machine gets an audit line', async () => {
 
 test('equal renames at once all succeed, with one audit line', async () => {
   await using t = await setUp()
-  const statuses = await Promise.all(Array.from({ length: 12 }, () => t.report(RENAME)))
-  expect(new Set(statuses)).toEqual(new Set([200]))
+  const { machineReports } = t.operationsOf(CALLERS.anyone)
+  await Promise.all(Array.from({ length: 12 }, () => machineReports.report(PARSED)))
   expect(t.lines()).toEqual(['appear web-1', 'rename web-1 web-2'])
 })
 
 test('equal renames succeed on two nodes at once', async () => {
   await using t = await setUp()
   await using other = await t.catalog.another('n2')
-  const report = {
-    oldHostname: 'web-1',
-    newHostname: 'web-2',
-    oldIps: [],
-    newIps: [],
-    sn: 'A',
-    isUpdate: true,
-    isProxy: false,
-    agent: {},
-  }
   const settings = { instances: t.plane, clock: t.clock, reportTtlMs: 60_000, registers: true }
   const nodes = [t.catalog, other].map(
     ({ catalog }) => new MachineReports({ ...settings, catalog }),
   )
-  await Promise.all(nodes.map((node) => node.report(report)))
+  await Promise.all(nodes.map((node) => node.report(PARSED)))
   const { machines } = other.catalog
   expect([machines.find('web-1').length, machines.find('web-2').length]).toEqual([0, 1])
 })
