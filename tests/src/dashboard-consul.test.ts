@@ -55,3 +55,31 @@ test("a lock of Consul's client appears, writes of its key warn, and an operator
   await sees(tab, 'and 0 sessions')
   expect(await client.kv.get('pg/leader')).not.toHaveProperty('session')
 })
+
+test('a check that warns is not plain green, and each page names it with its note', async () => {
+  const Checks = ['disk', 'jobs'].map((CheckID) => ({ CheckID, TTL: '1h', Status: 'passing' }))
+  const body = JSON.stringify({ Name: 'store', ID: 's-1', Port: 80, Checks })
+  await fetch(`${server.url}/v1/agent/service/register`, { method: 'PUT', body })
+  const tab = await open('services')
+  const row = tab.getByRole('row', { name: 'store' })
+  await row.locator('.square.up').waitFor()
+  await fetch(`${server.url}/v1/agent/check/warn/disk?note=<b>nearly full`, { method: 'PUT' })
+  await row.getByText('warning: <b>nearly full').waitFor()
+  await sees(tab, '1 service has warnings')
+  await row.locator('.square.warning').click()
+  await tab.getByRole('row', { name: /disk needs a report.* warning .*<b>nearly full/ }).waitFor()
+  await tab.getByRole('row', { name: /jobs .* passing/ }).waitFor()
+  await tab
+    .getByRole('definition')
+    .filter({ hasText: /^consul$/ })
+    .waitFor()
+  expect(await flawsOf(tab, 'instance')).toEqual([])
+  const { hostname } = (await client.findInstances('s-1'))[0] ?? {}
+  for (const page of ['service?service=store', `machine?name=${hostname}`]) {
+    await tab.goto(`${server.url}/ui/#${page}`)
+    const name =
+      /through consul.*up, with a warning disk ?: warning ?, <b>nearly full jobs ?: passing/
+    await tab.getByRole('row', { name }).waitFor()
+    expect(await flawsOf(tab, page)).toEqual([])
+  }
+})

@@ -19,6 +19,7 @@ export type {
   Holder,
   Identity,
   Instance,
+  InstanceCheck,
   InstanceStatus,
   KeySession,
   Namespace,

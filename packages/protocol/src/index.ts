@@ -312,6 +312,7 @@ export {
   type RollGroup,
   type RollState,
   type ServiceRoll,
+  type WarnedInstance,
 } from './overview.ts'
 export {
   DELIVERY_STATES,

@@ -33,6 +33,14 @@ export interface GoneInstance {
   readonly reason: 'cancelled' | 'evicted' | 'hidden'
 }
 
+/** An instance that is up, although one of its checks warns. */
+export interface WarnedInstance {
+  readonly zone: string
+  readonly id: string
+  /** The start of the note of the first such check, or else its id. */
+  readonly note: string
+}
+
 /** A service in brief. One without groups has ceased to exist. */
 export interface ServiceRoll {
   readonly env: string
@@ -46,6 +54,8 @@ export interface ServiceRoll {
   readonly groups: readonly RollGroup[]
   /** The latest 100, newest first. */
   readonly gone: readonly GoneInstance[]
+  /** Up to 100; absent without any. */
+  readonly warnings?: readonly WarnedInstance[]
 }
 
 /** Event `services`: first all services, then those that change. */

@@ -15,6 +15,7 @@ import {
   type ServiceTimeline,
 } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
+import { checkLines } from '../check-lines.ts'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext, Io } from '../context.ts'
 import { jsonLine, tableLines, timeText } from '../output.ts'
@@ -84,7 +85,7 @@ function timelineOf({ sentences, events, eventCount, node }: ServiceTimeline, io
 }
 
 function linesOf(
-  { verdict, sentence, elsewhere, similar = [], history, node }: Explanation,
+  { verdict, sentence, elsewhere, similar = [], history, node, instance }: Explanation,
   io: Io,
 ): string[] {
   const places = elsewhere.map(({ env, zone, id }) => [env, zone, id].map(shownName))
@@ -97,6 +98,7 @@ function linesOf(
   return [
     `${verdict}: ${withShownNames(sentence)}`,
     `Answered by node ${node}.`,
+    ...checkLines(instance ? [instance] : [], io),
     ...(places.length === 0 ? [] : ['', ...tableLines(['ELSEWHERE IN', 'ZONE', 'ID'], places, io)]),
     ...(names.length === 0
       ? []

@@ -80,7 +80,8 @@ test.each<[string, string, ((key: string) => object)?]>([
 
 test('a rollback and a delete of a folder warn too', async () => {
   await using r = await setUp()
-  await r.run(['kv', 'put', 'db/leader', 'x'])
+  for (const key of ['db/lead', 'db/leader']) await r.run(['kv', 'put', key, 'x'])
+  expect(await r.run(['kv', 'rollback', 'db/lead'])).toMatchObject({ code: 0, err: [] })
   for (const line of ['kv rollback db/leader', 'kv delete --prefix db/']) {
     const { code, err } = await r.run(line.split(' '))
     expect([code, err]).toEqual([0, [expect.stringContaining(r.held)]])
@@ -94,9 +95,10 @@ test('with an older node, the other commands work, and the new ones say what to 
       : { status: 200, body: { locks: [], leases: [], next: null } },
   )
   const ask = (line: string) => run([...line.split(' '), '--server', old.url])
-  for (const line of ['locks', 'lease list', 'kv put a b']) {
+  for (const line of ['lease list', 'kv put a b']) {
     expect(await ask(line)).toMatchObject({ code: 0, err: [] })
   }
+  expect(await ask('locks')).toMatchObject({ code: 0, err: [expect.stringContaining('omits')] })
   expect(await ask('session list')).toMatchObject({
     code: 1,
     err: [expect.stringContaining('Upgrade')],

@@ -7,15 +7,16 @@
 import type { Command } from 'commander'
 import { shownName, storedName, type Instance } from '@rollcall/protocol'
 import { invariant } from '@rollcall/runtime'
+import { checkLines, checksCell } from '../check-lines.ts'
 import {
   connect,
   registrySettings,
   withClientOptions,
   type ClientFlags,
 } from '../client-options.ts'
-import type { CommandContext } from '../context.ts'
+import type { CommandContext, Io } from '../context.ts'
 import { filtersOf, withFilters, type FilterFlags } from '../filters.ts'
-import { jsonLine, tableLines, timeText } from '../output.ts'
+import { jsonLine, tableLines, timeText, withUsed } from '../output.ts'
 import { protectedText } from '../protected-text.ts'
 import { withSuggestion } from '../similar-names.ts'
 
@@ -47,10 +48,17 @@ export function addInstances(program: Command, context: CommandContext): void {
       out(jsonLine(view))
       return
     }
-    for (const line of tableLines(HEADINGS, view.instances.map(rowOf), context.io)) out(line)
+    for (const line of linesOf(view.instances, context.io)) out(line)
     const protection = protectedText(view.protected)
     if (protection !== undefined) out(protection)
   })
+}
+
+/** A script gets one line for each instance. A terminal would have no room for the last column. */
+function linesOf(instances: readonly Instance[], io: Io): string[] {
+  const rows = instances.map((one) => [...rowOf(one), io.isTerminal ? '-' : checksCell(one)])
+  const table = tableLines(...withUsed(HEADINGS, ['PROTOCOL', 'ALIASES', 'CHECKS'], rows), io)
+  return io.isTerminal ? [...table, ...checkLines(instances, io)] : table
 }
 
 function rowOf(instance: Instance): string[] {
@@ -63,6 +71,8 @@ function rowOf(instance: Instance): string[] {
     String(weight),
     tags.join(',') || '-',
     heldText(instance),
+    instance.protocol ?? '-',
+    instance.aliases?.map(shownName).join(',') ?? '-',
   ]
 }
 

@@ -36,7 +36,9 @@ export function addLocks(program: Command, context: CommandContext): void {
     await using connection = await connect(flags, context)
     const query = { ...freshnessOf(flags), ...present({ prefix: flags.prefix }) }
     const locks = await allOf(connection.client.locks.every(query))
-    const keys = await allOf(connection.client.holders.everyKey(query)).catch(withOldNode)
+    const keys = await allOf(connection.client.holders.everyKey(query)).catch((error: unknown) =>
+      withOldNode(error, context),
+    )
     const table = withUsed(HEADINGS, ['SESSION'], [...locks.map(rowOf), ...keys.map(keyRowOf)])
     const { out } = context.io
     if (connection.json) out(jsonLine({ locks, ...(keys.length > 0 && { keys }) }))
@@ -44,9 +46,9 @@ export function addLocks(program: Command, context: CommandContext): void {
   })
 }
 
-/** A node before 0.4.0 does not list held keys. */
-function withOldNode(error: unknown): HeldKey[] {
+function withOldNode(error: unknown, { warn }: CommandContext): HeldKey[] {
   if (!hasCode(error, 'route_not_found')) throw error
+  warn("This node runs a release before 0.4.0, and omits the locks of Consul's clients.")
   return []
 }
 

@@ -21,6 +21,7 @@ export type {
   Holder,
   Identity,
   Instance,
+  InstanceCheck,
   InstanceStatus,
   KeySession,
   Namespace,

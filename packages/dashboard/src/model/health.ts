@@ -15,10 +15,14 @@ import {
 } from '@rollcall/protocol'
 import type { Texts } from './filter.ts'
 
+/** `warning`: up, although a check warns. Sums count it as up. */
+export type ShownState = RollState | 'warning'
+
 /** In the order of the squares. */
-export const STATE_NAMES: Readonly<Record<RollState, string>> = {
+export const STATE_NAMES: Readonly<Record<ShownState, string>> = {
   up: 'up',
   older: 'up, older version',
+  warning: 'up, with a warning',
   starting: 'starting',
   held: 'kept by protection',
   unreachable: 'zone unreachable',
@@ -29,7 +33,14 @@ export const STATE_NAMES: Readonly<Record<RollState, string>> = {
 export const FAILING: readonly RollState[] = ['down', 'unreachable', 'held']
 export const ON_LOOPBACK = 'loopback: only its own machine can use it'
 
-const WORST_FIRST: readonly RollState[] = [...FAILING, 'starting', 'out_of_service', 'up']
+const REASONS_MAX = 3
+const WORST_FIRST: readonly ShownState[] = [
+  ...FAILING,
+  'warning',
+  'starting',
+  'out_of_service',
+  'up',
+]
 
 export function total(groups: readonly RollGroup[], ...states: readonly RollState[]): number {
   return groups.reduce((sum, { state, count }) => sum + (states.includes(state) ? count : 0), 0)
@@ -43,12 +54,12 @@ export function listed(groups: readonly RollGroup[]): number {
  * Failing without an instance that is up; failing in part; in doubt; healthy; a service of the
  * registry itself. A cancelled instance is no failure.
  */
-export function rankOfService({ service, groups, gone }: ServiceRoll): number {
+export function rankOfService({ service, groups, gone, warnings }: ServiceRoll): number {
   const hasUp = total(groups, 'up', 'older') > 0
   const hasLost = gone.some(({ reason }) => reason !== 'cancelled')
   if (total(groups, ...FAILING) > 0) return hasUp ? 1 : 0
   if (!hasUp && hasLost) return 0
-  if (hasLost || (!hasUp && listed(groups) > 0)) return 2
+  if (hasLost || warnings || (!hasUp && listed(groups) > 0)) return 2
   return service.startsWith(RESERVED_PREFIX) ? 4 : 3
 }
 
@@ -56,8 +67,14 @@ export function reasonsOf({ groups }: ServiceRoll): string[] {
   return [...new Set(groups.flatMap(({ reasons = [] }) => reasons))]
 }
 
-export function textsOfService({ service, versions, groups }: ServiceRoll): Texts {
+export function warningsOf({ warnings = [] }: ServiceRoll): string[] {
+  return [...new Set(warnings.map(({ note }) => `warning: ${note}`))].slice(0, REASONS_MAX)
+}
+
+export function textsOfService(roll: ServiceRoll): Texts {
+  const { service, versions, groups } = roll
   return [
+    ...warningsOf(roll),
     service,
     ...versions,
     ...groups.flatMap(({ zone, state, reasons = [] }) => [zone, STATE_NAMES[state], ...reasons]),
@@ -68,10 +85,17 @@ export function stateOf({ status, heldSince, unreachableSince }: Instance): Roll
   return unreachableSince ? 'unreachable' : heldSince ? 'held' : status
 }
 
-export function rankOfInstance(instance: Instance): number {
-  return WORST_FIRST.indexOf(stateOf(instance))
+export function shownStateOf(instance: Instance): ShownState {
+  const state = stateOf(instance)
+  const warns = instance.checkStates?.some(({ status }) => status === 'warning')
+  return state === 'up' && warns ? 'warning' : state
 }
 
+export function rankOfInstance(instance: Instance): number {
+  return WORST_FIRST.indexOf(shownStateOf(instance))
+}
+
+/** The targets of the checks that the agent, `register` or the nodes run. */
 export function checksOf({ metadata }: Instance): string[] {
   return metadata[CHECKS_METADATA_KEY]?.match(/\S+/g) ?? []
 }
@@ -80,9 +104,11 @@ export function isOnLoopback({ addresses }: Instance): boolean {
   return addresses.length > 0 && addresses.every(isLoopbackAddress)
 }
 
-/** What sets an instance apart from those that a client renews and that all machines reach. */
+/** What sets an instance apart from those that a native client renews and that all machines reach. */
 export function marksOf(instance: Instance): string[] {
+  const { protocol = 'native' } = instance
   return [
+    ...(protocol === 'native' ? [] : [`through ${protocol}`]),
     ...(instance.persistent ? ['persistent'] : []),
     ...(isOnLoopback(instance) ? [ON_LOOPBACK] : []),
   ]
@@ -91,7 +117,9 @@ export function marksOf(instance: Instance): string[] {
 export function textsOfInstance(instance: Instance): Texts {
   const { id, hostname, zone, version, status, statusReason, addresses, tags } = instance
   return [
-    [id, hostname, zone, version, status, statusReason, STATE_NAMES[stateOf(instance)]],
+    [id, hostname, zone, version, status, statusReason, STATE_NAMES[shownStateOf(instance)]],
+    instance.aliases ?? [],
+    instance.checkStates?.flatMap((check) => [check.id, check.status, check.note]) ?? [],
     addresses,
     tags,
     checksOf(instance),

@@ -4,22 +4,62 @@
  * @module
  */
 
-import { originalName, type Explanation, type Instance } from '@rollcall/protocol'
+import {
+  originalName,
+  type Explanation,
+  type Instance,
+  type InstanceCheck,
+} from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { writing } from '../live/identity.ts'
 import { useRollOf } from '../live/roll.ts'
 import { api } from '../live/session.ts'
 import { useEvery, useRead } from '../live/use-read.ts'
-import { checksOf, isOnLoopback, ON_LOOPBACK, stateOf, total } from '../model/health.ts'
+import {
+  checksOf,
+  isOnLoopback,
+  ON_LOOPBACK,
+  shownStateOf,
+  stateOf,
+  total,
+} from '../model/health.ts'
 import { withOriginalNames } from '../model/names.ts'
 import { Action } from '../parts/action.tsx'
+import { CheckState } from '../parts/instance.tsx'
 import { Card, Facts, Page } from '../parts/page.tsx'
 import { to, type Params } from '../parts/route.ts'
 import { State } from '../parts/squares.tsx'
+import { Table, type Column } from '../parts/table.tsx'
 import { Ago, Command, count, span, words } from '../parts/text.tsx'
 
 /** Heartbeats are no changes, so the time of the last one is read at this interval. */
 const RENEWALS_MS = 10_000
+
+const CHECK_COLUMNS: readonly Column<InstanceCheck>[] = [
+  {
+    title: 'Check',
+    cell: ({ id, ttlMs, reportedBy }) => (
+      <>
+        <bdi>{id}</bdi>
+        <small>
+          {ttlMs === undefined ? 'run by the nodes' : `needs a report every ${span(ttlMs)}`}
+          {reportedBy && `, reported by ${reportedBy}`}
+        </small>
+      </>
+    ),
+  },
+  {
+    title: 'State',
+    width: '7rem',
+    cell: ({ status, since }) => (
+      <>
+        <CheckState status={status} />
+        <small>{since !== undefined && <Ago at={since} />}</small>
+      </>
+    ),
+  },
+  { title: 'Note', cell: ({ note }) => <bdi>{note}</bdi> },
+]
 
 export function InstancePage({ env = '', service = '', zone, id = '' }: Params): ReactNode {
   const roll = useRollOf({ env, service })
@@ -83,6 +123,7 @@ export function History({ events }: { readonly events: Explanation['history'] })
 function Details({ instance }: { readonly instance: Instance }): ReactNode {
   const { addresses, hostname, version, zone, weight, tags, ttlMs, home, homeZone, metadata } =
     instance
+  const { checkStates = [], aliases, registeredBy: by } = instance
   const checks = checksOf(instance)
   const stored = [instance.service, instance.id].filter((name) => originalName(name) !== name)
   const tracker = homeZone ? `zone ${homeZone}` : `node ${home}`
@@ -90,7 +131,7 @@ function Details({ instance }: { readonly instance: Instance }): ReactNode {
     <>
       <Facts
         of={{
-          Status: <State state={stateOf(instance)} />,
+          Status: <State state={shownStateOf(instance)} />,
           Reason: instance.statusReason,
           Checks: checks.length > 0 ? <code>{checks.join(', ')}</code> : undefined,
           Addresses: (
@@ -107,12 +148,32 @@ function Details({ instance }: { readonly instance: Instance }): ReactNode {
           Zone: zone,
           Weight: weight,
           Tags: tags.join(', ') || undefined,
-          Registered: <Ago at={instance.registeredAt} />,
+          Aliases: aliases?.map(originalName).join(', '),
+          Protocol: instance.protocol,
+          Registered: (
+            <>
+              <Ago at={instance.registeredAt} />
+              {by?.principal && ` by ${by.principal}`}
+              {by?.address && ` from ${by.address}`}
+            </>
+          ),
           Heartbeats: instance.persistent
             ? `none: it is persistent, and kept by ${tracker} until it is cancelled`
             : `due within ${span(ttlMs)}, tracked by ${tracker}`,
         }}
       />
+      {checkStates.length > 0 && (
+        <>
+          <h2>Checks</h2>
+          <Table
+            label="Checks"
+            rows={{ value: checkStates }}
+            columns={CHECK_COLUMNS}
+            keyOf={({ id }) => id}
+            empty=""
+          />
+        </>
+      )}
       {Object.keys(metadata).length > 0 && (
         <>
           <h2>Metadata</h2>

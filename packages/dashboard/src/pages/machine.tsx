@@ -133,7 +133,8 @@ function useInstancesOn(hostname: string): Read<FoundInstances> {
 
 function checksText(instance: Instance): string {
   const checks = checksOf(instance)
-  return checks.length === 0 ? NO_CHECK : `checked by ${checks.join(', ')}`
+  if (checks.length > 0) return `checked by ${checks.join(', ')}`
+  return instance.checkStates?.length ? '' : NO_CHECK
 }
 
 function Lead({

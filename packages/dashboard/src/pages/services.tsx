@@ -4,7 +4,7 @@
  * @module
  */
 
-import { originalName, type RollState, type ServiceRoll } from '@rollcall/protocol'
+import { originalName, type ServiceRoll } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { roll } from '../live/roll.ts'
 import { matcher } from '../model/filter.ts'
@@ -16,6 +16,8 @@ import {
   STATE_NAMES,
   textsOfService,
   total,
+  warningsOf,
+  type ShownState,
 } from '../model/health.ts'
 import { byRank } from '../model/order.ts'
 import { Card, Choice, Filter, Page } from '../parts/page.tsx'
@@ -48,6 +50,11 @@ const COLUMNS: readonly Column<ServiceRoll>[] = [
             <bdi>{reason}</bdi>
           </small>
         ))}
+        {warningsOf(service).map((warning) => (
+          <small key={warning}>
+            <bdi>{warning}</bdi>
+          </small>
+        ))}
       </>
     ),
   },
@@ -74,7 +81,7 @@ export function ServicesPage({ env = '', zone = '', q = '', state }: Params): Re
   const groups = services.flatMap((service) => service.groups)
   const rows = services
     .filter(matcher(q, textsOfService))
-    .filter((service) => !state || service.groups.some((group) => group.state === state))
+    .filter((service) => !state || hasState(service, state))
     .sort((left, right) => (originalName(left.service) < originalName(right.service) ? -1 : 1))
   const href = (of: string): string => to('services', { env, zone, state: of })
   return (
@@ -110,10 +117,10 @@ export function ServicesPage({ env = '', zone = '', q = '', state }: Params): Re
         .map((service) => (
           <Protection key={service.service} roll={service} />
         ))}
-      <Legend groups={groups} href={href} />
+      <Legend groups={groups} hasWarnings={services.some(({ warnings }) => warnings)} href={href} />
       {state && (
         <p>
-          Only services with the state “{STATE_NAMES[state as RollState] ?? state}”.{' '}
+          Only services with the state “{STATE_NAMES[state as ShownState] ?? state}”.{' '}
           <a href={href('')}>Show all</a>
         </p>
       )}
@@ -138,6 +145,7 @@ function Lead({
   const groups = services.flatMap((service) => service.groups)
   const gone = total(groups, 'gone')
   const failing = services.filter((service) => total(service.groups, ...FAILING) > 0).length
+  const warning = services.filter(({ warnings }) => warnings).length
   return (
     <>
       <b>{number(total(groups, 'up', 'older'))}</b> of {count(listed(groups), 'instance')} in{' '}
@@ -147,13 +155,20 @@ function Lead({
           {count(failing, 'service')} {failing === 1 ? 'has' : 'have'} failures.{' '}
         </b>
       )}
+      {warning > 0 && `${count(warning, 'service')} ${warning === 1 ? 'has' : 'have'} warnings. `}
       {gone > 0 && <a href={goneHref}>{number(gone)} left in the last 15 minutes.</a>}
     </>
   )
 }
 
-function inZone(service: ServiceRoll, zone: string): ServiceRoll[] {
+function hasState({ groups, warnings }: ServiceRoll, state: string): boolean {
+  return state === 'warning' ? warnings !== undefined : groups.some((one) => one.state === state)
+}
+
+function inZone({ warnings: all = [], ...service }: ServiceRoll, zone: string): ServiceRoll[] {
   const isThere = (item: { readonly zone: string }): boolean => item.zone === zone
   const groups = service.groups.filter(isThere)
-  return groups.length > 0 ? [{ ...service, groups, gone: service.gone.filter(isThere) }] : []
+  const [gone, warnings] = [service.gone.filter(isThere), all.filter(isThere)]
+  if (groups.length === 0) return []
+  return [{ ...service, groups, gone, ...(warnings.length > 0 && { warnings }) }]
 }

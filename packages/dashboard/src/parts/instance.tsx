@@ -4,24 +4,40 @@
  * @module
  */
 
-import type { Instance } from '@rollcall/protocol'
+import type { Instance, InstanceCheck } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
-import { marksOf, stateOf } from '../model/health.ts'
+import { marksOf, shownStateOf } from '../model/health.ts'
 import { State } from './squares.tsx'
 
 interface Props {
   readonly instance: Instance
 }
 
+/** The page of the instance has the whole note. */
+const NOTE_LENGTH = 100
+const CHECK_STATES = { passing: 'up', warning: 'warning', critical: 'down' } as const
+
+export function CheckState({ status }: Pick<InstanceCheck, 'status'>): ReactNode {
+  return <State state={CHECK_STATES[status]}>{status}</State>
+}
+
 export function Status({ instance }: Props): ReactNode {
   return (
     <>
-      <State state={stateOf(instance)} />
+      <State state={shownStateOf(instance)} />
       {instance.statusReason && (
         <small className={instance.status === 'down' ? 'reason' : undefined}>
           <bdi>{instance.statusReason}</bdi>
         </small>
       )}
+      {instance.checkStates?.map(({ id, status, note }) => (
+        <small key={id}>
+          <bdi>{id}</bdi>: {status}
+          {note && !instance.statusReason?.includes(note) && (
+            <bdi>, {note.length > NOTE_LENGTH ? `${note.slice(0, NOTE_LENGTH)}…` : note}</bdi>
+          )}
+        </small>
+      ))}
     </>
   )
 }

@@ -6,31 +6,41 @@
 
 import { originalName, type RollGroup, type RollState, type ServiceRoll } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
-import { STATE_NAMES, total } from '../model/health.ts'
+import { FAILING, STATE_NAMES, total, type ShownState } from '../model/health.ts'
 import { to, toInstance } from './route.ts'
 import { number } from './text.tsx'
 
-const STATES = Object.keys(STATE_NAMES) as readonly RollState[]
+const STATES = Object.keys(STATE_NAMES).filter((state) => state !== 'warning') as RollState[]
 const SQUARES_MAX = 100
 
 /** A click on a square is a shortcut. With the keyboard, the page of the service leads to the same places. */
 export function Squares({
-  roll: { env, service, groups },
+  roll: { env, service, groups, warnings = [] },
 }: {
   readonly roll: ServiceRoll
 }): ReactNode {
   const states = STATES.filter((state) => total(groups, state) > 0)
+  const warned = new Set(warnings.map(({ zone, id }) => `${zone} ${id}`))
   const squaresOf = (state: RollState): ReactNode[] => {
     const known = groups.flatMap(({ zone, ids, ...group }) =>
-      group.state === state ? ids.map((id) => ({ zone, id })) : [],
+      group.state === state
+        ? ids.map((id) => ({
+            zone,
+            id,
+            shown:
+              warned.has(`${zone} ${id}`) && !FAILING.includes(state)
+                ? ('warning' as const)
+                : state,
+          }))
+        : [],
     )
     const squares = known
       .slice(0, SQUARES_MAX)
-      .map(({ zone, id }) => (
+      .map(({ zone, id, shown }) => (
         <i
           key={`${zone} ${id}`}
-          className={`square ${state}`}
-          title={`${originalName(id)} in ${zone}: ${STATE_NAMES[state]}`}
+          className={`square ${shown}`}
+          title={`${originalName(id)} in ${zone}: ${STATE_NAMES[shown]}`}
           onClick={() => location.assign(toInstance({ env, service, zone, id }))}
         />
       ))
@@ -59,7 +69,7 @@ export function State({
   state,
   children = STATE_NAMES[state],
 }: {
-  readonly state: RollState
+  readonly state: ShownState
   readonly children?: ReactNode
 }): ReactNode {
   return (
@@ -73,10 +83,12 @@ export function State({
 /** Explains the states that occur, each with a link to its services. */
 export function Legend({
   groups,
+  hasWarnings,
   href,
 }: {
   readonly groups: readonly RollGroup[]
-  readonly href: (state: RollState) => string
+  readonly hasWarnings: boolean
+  readonly href: (state: ShownState) => string
 }): ReactNode {
   const totals = STATES.map((state) => [state, total(groups, state)] as const).filter(
     ([, sum]) => sum > 0,
@@ -90,6 +102,11 @@ export function Legend({
           </State>
         </a>
       ))}
+      {hasWarnings && (
+        <a href={href('warning')}>
+          <State state="warning" />
+        </a>
+      )}
     </p>
   )
 }

@@ -4,9 +4,19 @@
  * @module
  */
 
-import type { ServiceRoll } from '@rollcall/protocol'
-import { serviceKeyText, type Instances, type ServiceKey } from '../../../operations/index.ts'
+import type { ServiceRoll, WarnedInstance } from '@rollcall/protocol'
+import {
+  checksOf,
+  effectiveStatus,
+  serviceKeyText,
+  type Instances,
+  type ServiceKey,
+  type ShownInstance,
+} from '../../../operations/index.ts'
 import { presentProtection } from '../../shared/present-instance.ts'
+
+const WARNINGS_MAX = 100
+const NOTE_LENGTH = 200
 
 export class Rolls {
   readonly #instances: Instances
@@ -25,6 +35,7 @@ export class Rolls {
     const snapshot = this.#instances.snapshot(key)
     const { env, service, revision, changedAtMs: changedAt } = snapshot
     const { versions, groups, gone, expiresAtMs } = this.#instances.roll(key)
+    const warnings = warningsOf(snapshot.instances)
     const roll: ServiceRoll = {
       env,
       service,
@@ -34,6 +45,7 @@ export class Rolls {
       versions,
       groups,
       gone,
+      ...(warnings.length > 0 && { warnings }),
     }
     const json = JSON.stringify(roll)
     if (groups.length > 0) this.#encoded.set(text, json)
@@ -50,4 +62,16 @@ export class Rolls {
   expired(wallMs: number): ServiceKey[] {
     return [...this.#expiring.values()].filter(({ atMs }) => atMs <= wallMs).map(({ key }) => key)
   }
+}
+
+function warningsOf(instances: Iterable<ShownInstance>): WarnedInstance[] {
+  const warnings: WarnedInstance[] = []
+  for (const { zone, id, record } of instances) {
+    const { persistence } = record.content
+    if (!persistence?.checks || effectiveStatus(record) !== 'up') continue
+    const check = checksOf(persistence).find(({ status }) => status === 'warning')
+    if (check) warnings.push({ zone, id, note: (check.note || check.id).slice(0, NOTE_LENGTH) })
+    if (warnings.length === WARNINGS_MAX) break
+  }
+  return warnings
 }
