@@ -3,7 +3,7 @@
  *
  *     FILE ─▶ FILE.old ─ only its changes ─▶ FILE.changes ─▶ FILE.changes.old ─▶ deleted
  *
- * So refusals never delete a change. Every write opens FILE by its name, so another program may
+ * So refusals never delete a change. The last file has a fair share of each principal. Every write opens FILE by its name, so another program may
  * move or truncate it at any time.
  *
  * @module
@@ -14,6 +14,7 @@ import { dirname } from 'node:path'
 import { invalidArgument, RegistryError, type AuditLine, type AuditQuery } from '@rollcall/protocol'
 import { isSystemError } from '@rollcall/runtime'
 import type { AuditSink } from './audit-log.ts'
+import { fairShareOf } from './fair-share.ts'
 import { isLineOfChange } from './line.ts'
 import { linesOf, newestLines } from './read-lines.ts'
 
@@ -109,8 +110,7 @@ export class AuditFiles implements AuditSink {
     let bytes = 0
     for await (const text of changesOf(old)) bytes += Buffer.byteLength(text)
     if (bytes === 0) return
-    if ((await sizeOf(this.#changes)) + bytes > this.#fileMaxBytes)
-      await unlessMissing(rename(this.#changes, this.#oldChanges))
+    if ((await sizeOf(this.#changes)) + bytes > this.#fileMaxBytes) await this.#archive()
     await using kept = await open(this.#changes, 'a+', 0o600)
     await endLine(kept)
     const { size } = await kept.stat()
@@ -121,6 +121,26 @@ export class AuditFiles implements AuditSink {
       await kept.truncate(size)
       throw error
     }
+  }
+
+  /** Moves FILE.changes into FILE.changes.old. Without room for a further file, it replaces that one. */
+  async #archive(): Promise<void> {
+    const merged = `${this.#oldChanges}.new`
+    try {
+      await using older = await unlessMissing(open(this.#oldChanges, 'r'))
+      await using newer = await unlessMissing(open(this.#changes, 'r'))
+      await using target = await open(merged, 'w', 0o600)
+      const files = [older, newer].filter((file) => file !== undefined)
+      for await (const text of fairShareOf(files, this.#fileMaxBytes)) await target.appendFile(text)
+      await target.datasync()
+    } catch (error) {
+      if (!isSystemError(error)) throw error
+      await rm(merged, { force: true })
+      await unlessMissing(rename(this.#changes, this.#oldChanges))
+      return
+    }
+    await rename(merged, this.#oldChanges)
+    await rm(this.#changes, { force: true })
   }
 }
 

@@ -82,6 +82,17 @@ test('a flood of refusals deletes no change, and the files stay within the limit
   expect(await bytes()).toBeLessThanOrEqual(MAX_BYTES)
 })
 
+test('a flood of changes deletes only those of its principal', async () => {
+  const { audit, names } = await setUp()
+  const ofHr = Array.from({ length: 20 }, (_, at) => `hr-${at}`)
+  const ofPay = Array.from({ length: 2_000 }, (_, at) => `pay-${at}`)
+  for (const name of ofHr) audit.write(event(name, 'ok', 'hr'))
+  for (const name of ofPay) audit.write(event(name))
+  const kept = await names()
+  expect(kept.length).toBeLessThan(500)
+  expect(kept).toEqual([...ofHr, ...ofPay.slice(ofHr.length - kept.length)])
+})
+
 test('reads a long file backwards without losing a line, after a line that a crash has torn', async () => {
   const all = Array.from({ length: 6_000 }, (_, at) => `ключ-${at}`)
   const text = all.map((name) => `${JSON.stringify({ time: '', ...event(name) })}\n`).join('')
