@@ -10,10 +10,13 @@ import { FollowedFiles, readFiles, type FollowedFilesOptions } from '@rollcall/r
 import type { Config } from '../config/index.ts'
 import type { AppOptions } from '../fronts/app.ts'
 import {
+  CALLERS,
   createAuthorize,
   createBrowserRule,
   parseAccessFile,
   type AccessList,
+  type Audit,
+  type AuditEvent,
 } from '../security/index.ts'
 
 export type AccessFile = FollowedFiles<AccessList>
@@ -52,6 +55,27 @@ export function admissionOf(
     authorize: createAuthorize(token, { file, trustedProxies }),
     accessFile: file,
   }
+}
+
+/**
+ * Writes the digest of the file into the audit log, since the file may have changed while the node was
+ * down. Each later version gets a line for each principal that differs.
+ */
+export function auditAccessFile(
+  file: Pick<AccessFile, 'current' | 'onChange'>,
+  audit: Pick<Audit, 'record'>,
+): void {
+  let last = file.current
+  const line = (operation: string): AuditEvent => {
+    const id = last.digest.slice(0, DIGEST_CHARACTERS)
+    return { principal: CALLERS.node.principal, by: 'file', operation, id, result: 'ok' }
+  }
+  audit.record(line('access.load'))
+  file.onChange((current) => {
+    const changes = current.changesSince(last)
+    last = current
+    for (const change of changes) audit.record({ ...line('access.change'), ...change })
+  })
 }
 
 export function accessMetadata(file: AccessFile | undefined): Readonly<Record<string, string>> {

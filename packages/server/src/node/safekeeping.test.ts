@@ -29,8 +29,9 @@ test('a node with an access file logs its last request before it stops, and make
     expect(checks).toEqual(expect.arrayContaining(['audit', 'backups']))
     await (await fetch(`${api}/services`, as('wrong'))).text()
   }
-  expect(JSON.parse(await readFile(join(data, 'audit.log'), 'utf8'))).toMatchObject({
-    node: 'n1',
-    result: 'unauthenticated',
-  })
+  const lines = (await readFile(join(data, 'audit.log'), 'utf8')).trimEnd().split('\n')
+  expect(lines.map((line): unknown => JSON.parse(line))).toMatchObject([
+    { node: 'n1', operation: 'access.load' },
+    { node: 'n1', result: 'unauthenticated' },
+  ])
 })

@@ -11,6 +11,7 @@ import { backupEveryMs, type Config } from '../config/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
 import { Audit } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
+import { auditAccessFile, type AccessFile } from './access.ts'
 import { auditRisks, eventOf, openAuditLog, type AuditParts } from './audit/index.ts'
 import { BackupFolder } from './backups/backup-folder.ts'
 import { ScheduledBackups } from './backups/scheduled-backups.ts'
@@ -21,6 +22,7 @@ export interface SafekeepingParts extends AuditParts {
   readonly metrics: Metrics
   readonly catalog: Catalog
   readonly instances: InstancePlane
+  readonly access: AccessFile | undefined
 }
 
 /** Stop it after the port has closed, so that the last requests are in the audit log. */
@@ -38,9 +40,11 @@ export async function openSafekeeping(parts: SafekeepingParts): Promise<Safekeep
   const backups = backupsOf(parts)
   instances.core.onZoneWrite = (write) => log?.write(eventOf(write))
   const hasPrincipals = config.access !== undefined
+  const audit = new Audit({ log, refusals: metrics.accessRefusals, hasPrincipals })
+  if (parts.access) auditAccessFile(parts.access, audit)
   return {
     ...together({ run: untilAborted }, ...[log, backups].flatMap((part) => part ?? [])),
-    audit: new Audit({ log, refusals: metrics.accessRefusals, hasPrincipals }),
+    audit,
     beginBackups: () => backups?.begin(),
     findings: async () => ({
       ...(log && { audit: auditRisks(log) }),

@@ -19,6 +19,11 @@ export interface Principal {
   readonly rights: Rights
 }
 
+export interface PrincipalChange {
+  readonly name: string
+  readonly action: 'add' | 'change' | 'remove'
+}
+
 export const ANONYMOUS = CALLERS.anonymous.principal
 
 /** Returns the form in which the file has a token. */
@@ -43,12 +48,20 @@ export class AccessList {
     const by = (field: 'tokens' | 'certificates' | 'networks') =>
       new Map(principals.flatMap((one) => one[field].map((text) => [text, one] as const)))
     this.principals = new Map(principals.map((one) => [one.name, one]))
-    this.digest = digestOf(
-      principals.map((one) => JSON.stringify({ ...one, rights: one.rights.digest })).sort(),
-    )
+    this.digest = digestOf(principals.map(textOf).sort())
     this.networks = new Networks(by('networks'))
     this.#byHash = by('tokens')
     this.#byCertificate = by('certificates')
+  }
+
+  /** Returns the principals whose credentials or rights differ from those in an earlier version. */
+  changesSince(earlier: AccessList): PrincipalChange[] {
+    const names = new Set([...earlier.principals.keys(), ...this.principals.keys()])
+    return [...names].flatMap((name): PrincipalChange[] => {
+      const [before, after] = [earlier.principals.get(name), this.principals.get(name)]
+      if (!before || !after) return [{ name, action: after ? 'add' : 'remove' }]
+      return textOf(before) === textOf(after) ? [] : [{ name, action: 'change' }]
+    })
   }
 
   byToken(token: string): Principal | undefined {
@@ -67,4 +80,8 @@ export class AccessList {
     }
     return undefined
   }
+}
+
+function textOf(principal: Principal): string {
+  return JSON.stringify({ ...principal, rights: principal.rights.digest })
 }

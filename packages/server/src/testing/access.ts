@@ -30,18 +30,18 @@ export function as(principal: string): { readonly headers: Readonly<Record<strin
 /** An access file without a disk. */
 export class ChangingAccess {
   current: AccessList
-  readonly #listeners: (() => void)[] = []
+  readonly #listeners: ((current: AccessList) => void)[] = []
 
   constructor(text: string) {
     this.current = parseAccessFile('access.yaml', text)
   }
 
-  onChange(listener: () => void): void {
+  onChange(listener: (current: AccessList) => void): void {
     this.#listeners.push(listener)
   }
 
   write(text: string): void {
     this.current = parseAccessFile('access.yaml', text)
-    for (const listener of this.#listeners) listener()
+    for (const listener of this.#listeners) listener(this.current)
   }
 }
