@@ -49,7 +49,7 @@ describe('a node that is not ready', () => {
     const native = (await operationsOf(t.app)).filter(
       ({ name, path }) => path.startsWith('/registry/v1') && !LOOKS.has(name),
     )
-    expect(native).toHaveLength(97)
+    expect(native).toHaveLength(101)
     for (const { method, path } of native) {
       const line = `${method} ${path.replaceAll(/[{}]/g, '')}?service=web`
       const answer = await t.ask(line, method === 'PUT' ? { body: { addresses: [] } } : {})
@@ -204,6 +204,10 @@ describe('openapi.json', () => {
     'PUT /registry/v1/groups/{name}/members/{member}/report': ['204 4XX', true],
     'PUT /registry/v1/groups/{name}/shards/{shard}/checkpoint': ['204 4XX', true],
     'GET /registry/v1/groups/{name}/shards/{shard}/checkpoint': ['200 204 4XX', false],
+    'GET /registry/v1/holders': ['200 4XX', false],
+    'GET /registry/v1/held-keys': ['200 4XX', false],
+    'GET /registry/v1/sessions/{id}': ['200 4XX', false],
+    'DELETE /registry/v1/sessions/{id}': ['204 4XX', false],
     'DELETE /registry/v1/leases/{id}': ['204 4XX', false],
     'POST /registry/v1/leases/{id}/keepalive': ['200 4XX', false],
     'POST /registry/v1/leases/keepalive': ['200 4XX', true],

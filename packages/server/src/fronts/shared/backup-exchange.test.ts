@@ -46,6 +46,7 @@ test.each(['/registry/v1/restore', '/api/v1/restore'])(
         generation: 2,
         keys: 1,
         replacedWrites: 0,
+        consulServices: { kept: 0, restored: 0, skipped: 0 },
       },
     ])
     const refused = await t.logged(`POST ${path}`, FILE.subarray(1))

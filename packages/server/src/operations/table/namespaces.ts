@@ -129,7 +129,6 @@ const resources = {
     ({ planes, may }, ...args) =>
       planes.catalog.resources.byId(...args).filter(({ ns }) => may(ns)),
   ),
-  byKey: reads((_type, ns) => itself(ns)),
 } satisfies Rules<Resources>
 
 export const tree = {
