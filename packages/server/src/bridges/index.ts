@@ -32,3 +32,24 @@ export { CommandPort, type CommandPortOptions } from './sentinel/command-port.ts
 export { Origins } from './sentinel/origin.ts'
 export { AppMachines } from './sentinel/app-machines.ts'
 export { RuleDelivery, type DeliveryOptions } from './sentinel/delivery.ts'
+export { hostAndPortOf, placesOf, type HostAndPort, type Place } from './locations/host-and-port.ts'
+export { hostsOfMachine, Locations, machineNameOf } from './locations/locations.ts'
+export type { ServiceFacts, WantedCheck } from './local-ids/definition.ts'
+export { TRUST_PROXY, UNIQUE_IDS } from './local-ids/ids.ts'
+export { LocalIds, type Writer } from './local-ids/local-ids.ts'
+export {
+  MAINTENANCE_KEY,
+  maintenanceOf,
+  NODE_CHECKS,
+  NODE_MAINTENANCE_KEY,
+  type MaintenanceKey,
+} from './local-ids/maintenance.ts'
+export { Registrar } from './local-ids/registrar.ts'
+export type { Indexed } from './local-ids/registration-index.ts'
+export {
+  PROXY,
+  registrationIn,
+  type Agent,
+  type KeptCheck,
+  type Registration,
+} from './local-ids/registration.ts'

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
 import { CALLERS } from '../security/index.ts'
 import { accessText, as, memoryAudit, setUpApp } from '../testing/index.ts'
+import { setUpConsulAgent } from '../testing/consul-agent-harness.ts'
+import { recordingLog } from '../testing/recording-log.ts'
 
 const ACCESS = accessText({
   pay: [
@@ -111,4 +113,61 @@ test('a node without an audit log counts refusals, and says how to get one', asy
   expect(await t.metrics.text()).toContain('\nrollcall_access_refusals_total 1\n')
   const { status, text } = await t.api('GET /audit', as('secret'))
   expect([status, text]).toEqual([412, expect.stringContaining('--audit-log')])
+})
+
+test("logs Consul's calls as what they are, with the instance that they mean", async () => {
+  const auditLog = memoryAudit()
+  const all = [{ area: 'services', prefix: '', may: 'write' } as const]
+  const access = accessText({ hr: all, ops: all, pay: [{ ...all[0], prefix: 'pay' }] })
+  await using t = await setUpConsulAgent({ access, auditLog })
+  const [hr, ops, pay] = ['hr', 'ops', 'pay'].map((name) => t.from('10.0.0.5', as(name).headers))
+  await hr?.register({
+    ID: 'x',
+    Name: 'hr',
+    Check: { CheckID: 'ttl', TTL: '1m', Status: 'passing' },
+  })
+  for (const note of ['', 'one', 'two']) await hr?.put(`agent/check/pass/ttl?note=${note}`)
+  await pay?.put('agent/check/fail/ttl')
+  await pay?.put('agent/service/maintenance/x?enable=true')
+  await pay?.deregister('x')
+  await ops?.put('agent/check/fail/ttl?note=repair')
+  const fields = ['principal', 'operation', 'name', 'id', 'type', 'action', 'result'] as const
+  expect(
+    auditLog.lines.map((line) => fields.flatMap((name) => line[name] ?? []).join(' ')),
+  ).toEqual([
+    'hr persistent.register hr x:10.0.0.5 ok',
+    'pay persistent.report hr x:10.0.0.5 forbidden',
+    'pay instances.set hr x:10.0.0.5 forbidden',
+    'pay instances.cancelAnywhere hr x:10.0.0.5 forbidden',
+    'ops persistent.report hr x:10.0.0.5 ttl critical ok',
+  ])
+  const { body } = await t.api('GET /explain?service=hr&id=x:10.0.0.5', as('hr'))
+  expect(body['sentence']).toContain('principal "ops" reports that its check "ttl" fails (repair)')
+  expect(body['sentence']).toContain('by principal "hr" from 10.0.0.5 with the protocol "consul"')
+  const check = { id: 'ttl', kind: 'reported', status: 'critical', note: 'repair', ttlMs: 60_000 }
+  expect(body['instance']).toMatchObject({
+    checkStates: [{ ...check, reportedBy: 'ops', since: t.clock.wallMs() }],
+  })
+})
+
+test('logs a machine of Sentinel when it appears, and none of its heartbeats', async () => {
+  await using t = await setUp()
+  for (let beats = 0; beats < 3; beats += 1) {
+    await t.ask('GET /registry/machine?app=shop&ip=10.0.0.1&port=8719', as('root-token'))
+  }
+  expect(t.taken()).toEqual(['root token sentinel.beat shop infra.sentinel 10.0.0.1:8719 ok'])
+})
+
+test.each([
+  '/v1/acl/info/hunter2',
+  '//v1/acl/destroy/hunter2',
+  '/v1/ACL/token/hunter2',
+  '/v1/kv/a;token=hunter2',
+])('no log has the token in %s', async (path) => {
+  const [auditLog, { log, lines }] = [memoryAudit(), recordingLog()]
+  await using t = await setUpApp({ access: ACCESS, auditLog, log })
+  await t.ask(`GET ${path}`)
+  if (!path.includes('/kv/')) await t.ask(`GET ${path}`, as('pay'))
+  expect(auditLog.lines).toMatchObject([{ result: 'unauthenticated' }])
+  expect(JSON.stringify([auditLog.lines, lines])).not.toContain('hunter2')
 })

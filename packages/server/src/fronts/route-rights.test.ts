@@ -17,6 +17,7 @@ import { EVERY_ROUTE, OPEN_ROUTES, type RouteCall } from '../testing/every-route
 import { as, memoryAudit, setUpApp, soon, type AppHarness } from '../testing/index.ts'
 import { fill, Sequence } from '../testing/sound-calls.ts'
 import { MachineNames } from './dns/machine-names.ts'
+import { ServiceNames } from './dns/service-names.ts'
 
 /** The entry of each kind of principal in the access file. */
 const KINDS = {
@@ -63,8 +64,8 @@ function rowsOf(rules: object, before = ''): string[] {
 /** Adds the rows that the fronts use to `used`. */
 function recording<T extends object>(part: T, used: Set<string>, before = ''): T {
   return new Proxy(part, {
-    get(target, name) {
-      const value: unknown = Reflect.get(target, name)
+    get(target, name, receiver) {
+      const value: unknown = Reflect.get(target, name, receiver)
       const path = before + String(name)
       if (!ROWS.some((row) => row.startsWith(`${path}.`))) used.add(path)
       else if (value) return recording(value, used, `${path}.`)
@@ -239,7 +240,7 @@ async function walk(t: Walker, kind: Kind) {
   return { faults, fast }
 }
 
-/** Asks for a machine in two leaves by DNS and as Prometheus, which the walk does not. */
+/** Asks for a machine in two leaves by DNS and as Prometheus, and for a service by DNS, which the walk does not. */
 async function askForMachines(t: Awaited<ReturnType<typeof setUp>>): Promise<void> {
   const { namespaces, machines } = t.catalog.catalog
   for (const name of ['one', 'two'])
@@ -250,6 +251,8 @@ async function askForMachines(t: Awaited<ReturnType<typeof setUp>>): Promise<voi
   const names = new MachineNames(1)
   names.machine(['none'], operations)
   names.namespace(['one'], operations)
+  const name = { kind: 'service', head: ['none'], env: undefined, zone: undefined } as const
+  new ServiceNames({ ttl: 1, clock: t.clock }).find(name, { operations, domain: 'rollcall' })
 }
 
 test.each(byRun<Kind[]>(['token'], Object.keys(KINDS) as Kind[]))(

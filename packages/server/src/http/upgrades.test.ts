@@ -11,6 +11,7 @@ import { threeMembers } from '../testing/three-members.ts'
 import { PEER_VERSION, type PeerListener } from '../instances/index.ts'
 import { createMetrics } from '../telemetry/index.ts'
 import { Audit, createAuthorize, createBrowserRule, issueCertificate } from '../security/index.ts'
+import { LocalIds, Locations } from '../bridges/index.ts'
 import { createOperations } from '../operations/index.ts'
 import { createApp } from '../fronts/app.ts'
 import { createPeerTransport } from './peers/index.ts'
@@ -86,6 +87,8 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
         metrics: () => expect.unreachable(),
       },
       sentinelMachines: { show: () => expect.unreachable(), held: () => expect.unreachable() },
+      localIds: new LocalIds({ instances: plane, clock }),
+      locations: new Locations({ instances: plane, clock }),
       persistent: {
         register: () => expect.unreachable(),
         report: () => 'unknown',

@@ -15,6 +15,9 @@ import { ChangeSet, type Changed } from './change-set.ts'
 import { COALESCE_MS } from './constants.ts'
 import type { Entry, ServiceTable } from './entry.ts'
 
+/** After more changes, reading all services is about as fast as finding the changed ones. */
+const SERVICES_SINCE_MAX = 4_096
+
 interface Change {
   readonly entry: Entry
   /** Why the instance disappeared, if it did. */
@@ -148,6 +151,14 @@ export class ChangeFeed {
       at = change.previous
     }
     return changes.changed
+  }
+
+  /** Returns the services that changed after a revision; undefined if there were many changes since. */
+  servicesSince(revision: number): ServiceKey[] | undefined {
+    if (this.#revision - revision > Math.min(this.#ringSize, SERVICES_SINCE_MAX)) return undefined
+    const services = new Set<ServiceTable | undefined>()
+    for (let at = this.#revision; at > revision; at -= 1) services.add(this.#at(at)?.entry.service)
+    return [...services].flatMap((one) => (one ? { env: one.env, service: one.name } : []))
   }
 
   /** Searches the whole ring, since a service that was dropped in between has lost its links. */

@@ -66,10 +66,14 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
         othersText(core, query, entry)
       : ''
   const similar = entry || elsewhere.length > 0 ? [] : similarNames(core, query)
+  const aliased = [...core.table.names.byAlias.of(query.service)]
+  const isAlias = aliased.some(
+    ({ env, name }) => env === similar[0]?.env && name === similar[0].service,
+  )
   const zones = core.zones?.views(query) ?? []
   const { verdict, because } = entry
     ? judge(core, entry)
-    : judgeAbsence(query, { elsewhere, similar, zones, gap: gapOf(core) })
+    : judgeAbsence(query, { elsewhere, similar, zones, gap: gapOf(core), isAlias })
   return {
     verdict,
     sentence: `${subject(query)} ${because}${more}`,
@@ -206,11 +210,13 @@ interface Surroundings {
   /** The zones that have the service, if this node does not copy it. */
   readonly zones: readonly ZoneView[]
   readonly gap: Gap | undefined
+  /** Whether the name is an alias of the first similar service. */
+  readonly isAlias: boolean
 }
 
 function judgeAbsence(
   { env, zone }: ExplainQuery,
-  { elsewhere, similar, zones, gap }: Surroundings,
+  { elsewhere, similar, zones, gap, isAlias }: Surroundings,
 ): Judgement {
   if (zones.length > 0)
     return { verdict: 'other_zone', because: `is not known on this node; ${whereToAsk(zones)}.` }
@@ -226,7 +232,10 @@ function judgeAbsence(
   }
   const [closest] = similar
   if (closest) {
-    const because = `is not known in env "${env}" on this node, but there is ${nameText(closest)}. Check the name and the env.`
+    const advice = isAlias
+      ? 'This name is its alias, which only clients of Eureka, Consul and DNS can use.'
+      : 'Check the name and the env.'
+    const because = `is not known in env "${env}" on this node, but there is ${nameText(closest)}. ${advice}`
     return { verdict: 'never_registered', because }
   }
   if (gap) {

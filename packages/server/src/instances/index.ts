@@ -10,6 +10,8 @@ export type { Changed } from './change-set.ts'
 export type { ShownInstance } from './entry.ts'
 export type { Explanation, ExplainQuery, Place } from './explain.ts'
 export { cancelledRevision } from './persistent.ts'
+export { hasAlias, inCapitals } from './names/service-names.ts'
+export { foreignFact, foreignFields } from './record/foreign.ts'
 export { aliasesOf } from './record/aliases.ts'
 export { checksOf, checkStatusOf, type Checker, type CheckState } from './record/persistence.ts'
 export {

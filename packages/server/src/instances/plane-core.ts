@@ -29,6 +29,7 @@ import { LapseLog } from './lapse-log.ts'
 import { Memory } from './memory.ts'
 import { checkRoom } from './room.ts'
 import { merge } from './record/merge.ts'
+import { shownForeign } from './names/name-index.ts'
 import { NOBODY, type Neighbours, type OtherZones } from './neighbours.ts'
 import type { Spreading, ZoneWrite } from './spreading.ts'
 import { PlaneTime } from './plane-time.ts'
@@ -349,13 +350,15 @@ export class PlaneCore {
     return this.ageLeftMs(entry) <= QUIET_MS
   }
 
-  /** Changes an entry, and updates the counts of its service. */
+  /** Changes an entry, and updates the counts and the aliases of its service. */
   recount(entry: Entry, change: () => void): void {
     const { service } = entry
     const shownBefore = service.shownCount
+    const foreignBefore = shownForeign(entry)
     service.count(entry, -1)
     change()
     service.count(entry, 1)
+    this.table.names.follow(entry, foreignBefore)
     this.shownServices += Number(service.shownCount > 0) - Number(shownBefore > 0)
   }
 

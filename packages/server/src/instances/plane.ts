@@ -18,6 +18,7 @@ import type { FactsRequest } from './record/facts.ts'
 import { find, findGuests, findShown, instanceNotFound, resolve } from './find.ts'
 import { superseded } from './record/lifetime.ts'
 import { lastRenewedWallMs, leave, onStall, sweep } from './lapse.ts'
+import { ServiceNames } from './names/service-names.ts'
 import { NOBODY, type Neighbours } from './neighbours.ts'
 import { cancelledRevision, PersistentRecords } from './persistent.ts'
 import { load, type LoadTally } from './load.ts'
@@ -68,6 +69,7 @@ export class InstancePlane implements Actor {
   /** Records nothing before its `begin` is called. */
   readonly timeline: Timeline
   readonly persistent: PersistentRecords
+  readonly names: ServiceNames
   readonly #core: PlaneCore
   /** A sweep that needs more than one turn of the event loop. */
   #sweep: Generator<void> | undefined
@@ -85,6 +87,7 @@ export class InstancePlane implements Actor {
     })
     this.#core = core
     this.persistent = new PersistentRecords(core)
+    this.names = new ServiceNames(core)
     this.timeline = new Timeline(options)
   }
 
@@ -296,6 +299,21 @@ export class InstancePlane implements Actor {
   /** The revision of a service; undefined for an unknown service. It changes whenever the snapshot changes. */
   revisionOf(key: ServiceKey): number | undefined {
     return this.#core.table.service(key)?.revision
+  }
+
+  /** The revision of the last change of any service. */
+  get revision(): number {
+    return this.#core.feed.revision
+  }
+
+  /** See `ChangeFeed.servicesSince`. */
+  changedSince(revision: number): ServiceKey[] | undefined {
+    return this.#core.feed.servicesSince(revision)
+  }
+
+  /** For a cache that callers share: tests whether the caller may read a service. Undefined: it may read all. */
+  readable(_env: string): ((service: string) => boolean) | undefined {
+    return undefined
   }
 
   /** Why its lists may lack live instances; undefined when they are complete. */

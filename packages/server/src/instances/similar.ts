@@ -59,6 +59,9 @@ function* similarInstances(core: PlaneCore, service: string, asked: string): Ite
 }
 
 function* similarServices(core: PlaneCore, asked: string): Iterable<Found> {
+  for (const { env, name: service } of core.table.names.byAlias.of(asked)) {
+    yield { name: { env, service }, distance: 0 }
+  }
   const matcher = new NameMatcher(asked)
   for (const { env, name: service, shownCount } of core.table.services()) {
     const distance = shownCount > 0 ? matcher.distanceTo(service) : undefined

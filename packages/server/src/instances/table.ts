@@ -6,6 +6,7 @@
 
 import { serviceKeyText, type InstanceKey, type ServiceKey } from './record/instance-key.ts'
 import { type Entry, ServiceTable } from './entry.ts'
+import { NameIndex } from './names/name-index.ts'
 
 interface Placed {
   readonly text: string
@@ -13,9 +14,9 @@ interface Placed {
 }
 
 export class Table {
+  readonly names = new NameIndex()
   /** By env, then by name. Two look-ups are cheaper than building a joined key. */
   readonly #envs = new Map<string, Map<string, ServiceTable>>()
-  readonly #byName = new Map<string, Set<ServiceTable>>()
   /** A cache for lists. Cleared when a service is added or removed. */
   #sorted: readonly Placed[] | undefined
 
@@ -37,7 +38,7 @@ export class Table {
     if (!service) {
       service = new ServiceTable(key, revision)
       this.#env(key.env).set(key.service, service)
-      this.#namesakes(key.service).add(service)
+      this.names.count(service, 1)
       this.#sorted = undefined
     }
     return service
@@ -53,15 +54,13 @@ export class Table {
     if (service.records > 0 || service.guests) return
     this.#env(service.env).delete(service.name)
     if (this.#env(service.env).size === 0) this.#envs.delete(service.env)
-    const namesakes = this.#namesakes(service.name)
-    namesakes.delete(service)
-    if (namesakes.size === 0) this.#byName.delete(service.name)
+    this.names.count(service, -1)
     this.#sorted = undefined
   }
 
   /** The services with a name in all envs. */
   named(name: string): Iterable<ServiceTable> {
-    return this.#byName.get(name) ?? []
+    return [...this.names.byName.of(name)].filter((service) => service.name === name)
   }
 
   *services(): Iterable<ServiceTable> {
@@ -80,12 +79,6 @@ export class Table {
     const services = this.#envs.get(env) ?? new Map<string, ServiceTable>()
     this.#envs.set(env, services)
     return services
-  }
-
-  #namesakes(name: string): Set<ServiceTable> {
-    const namesakes = this.#byName.get(name) ?? new Set()
-    this.#byName.set(name, namesakes)
-    return namesakes
   }
 
   /** Services sorted by env and name, from the first key after `after`. */

@@ -10,6 +10,8 @@ import { together, type Actor, type Clock, type Logger, type Random } from '@rol
 import {
   CallingNodes,
   GroupCoordinator,
+  LocalIds,
+  Locations,
   MachinePresence,
   MachineReports,
   NodeShares,
@@ -53,6 +55,8 @@ export interface Bridges {
   readonly callers: CallingNodes
   readonly sentinelTraffic: SentinelTraffic
   readonly persistent: PersistentInstances
+  readonly localIds: LocalIds
+  readonly locations: Locations
   readonly all: Actor
 }
 
@@ -90,6 +94,8 @@ export function createBridges(options: BridgesOptions): Bridges {
     coordinator,
     callers,
     persistent,
+    localIds: new LocalIds(parts),
+    locations: new Locations(parts),
     all,
   }
 }

@@ -156,6 +156,8 @@ export class RegistryNode implements Actor {
       sentinelTraffic: bridges.sentinelTraffic,
       sentinelMachines: bridges.calls.machines,
       persistent: bridges.persistent,
+      localIds: bridges.localIds,
+      locations: bridges.locations,
       cluster: cluster.view,
       coordinator: bridges.coordinator,
       catalogMembers: members && catalogMembersOf(members, this.#options.clock),

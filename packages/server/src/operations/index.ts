@@ -103,6 +103,10 @@ export {
   aliasesOf,
   checksOf,
   effectiveStatus,
+  foreignFact,
+  foreignFields,
+  hasAlias,
+  inCapitals,
   registrantOf,
   serviceKeyText,
   statusOverride,
@@ -125,6 +129,33 @@ export type {
   ShownInstance,
   Spreading,
 } from '../instances/index.ts'
+export {
+  hostAndPortOf,
+  hostsOfMachine,
+  machineNameOf,
+  placesOf,
+  type HostAndPort,
+  type Place,
+} from '../bridges/index.ts'
+export {
+  MAINTENANCE_KEY,
+  maintenanceOf,
+  NODE_CHECKS,
+  NODE_MAINTENANCE_KEY,
+  PROXY,
+  registrationIn,
+  TRUST_PROXY,
+  UNIQUE_IDS,
+} from '../bridges/index.ts'
+export type {
+  Agent,
+  Indexed,
+  KeptCheck,
+  MaintenanceKey,
+  Registration,
+  ServiceFacts,
+  WantedCheck,
+} from '../bridges/index.ts'
 export type { PersistentBody } from '../bridges/index.ts'
 export type { CalledCheck, ReportedCheck } from '../catalog/index.ts'
 export { machineNotFound, reportedIps, type Report } from '../bridges/index.ts'

@@ -4,25 +4,24 @@
  * @module
  */
 
-import type { AuditSubject, Caller, Need, Rights } from '../security/index.ts'
+import { Registrar } from '../bridges/index.ts'
+import type { Caller, Rights } from '../security/index.ts'
 import { decide, demand } from './decide.ts'
 import type { Planes } from './planes.ts'
 import { describeBy, recorded } from './record.ts'
-import { FACT, OPEN, type Offered, type Rule } from './rules.ts'
+import { FACT, OPEN, type CallerAndDemand, type Offered, type Rule } from './rules.ts'
 import { TABLE } from './table.ts'
+import { writerOf } from './writer.ts'
 
 /**
  * What one caller can do. A call that the caller may not make throws `forbidden`, or
  * `unauthenticated` for an anonymous caller. The parts are getters, so a spread does not copy them.
  */
-export type Operations = Offered<Planes, typeof TABLE> & {
-  readonly caller: Caller
-  /**
-   * Refuses before the first of several calls, which must be allowed whole or not at all. `subject`
-   * is what the request has named, for the audit log.
-   */
-  readonly demand: (operation: string, needs: Iterable<Need>, subject?: AuditSubject) => void
-}
+export type Operations = Offered<Planes, typeof TABLE> &
+  CallerAndDemand & {
+    /** The instances whose ids are local to the machine of the caller. */
+    readonly localIds: Registrar
+  }
 
 type Part = Readonly<Record<string, unknown>>
 type Method = (...args: readonly unknown[]) => unknown
@@ -31,11 +30,17 @@ type Offer = new (caller: Caller) => { readonly caller: Caller }
 export function createOperations(planes: Planes): (caller: Caller) => Operations {
   const Offered = offerOf(planes, { part: { ...planes }, rules: TABLE, path: '' })
   define(Offered, 'demand', (caller): Operations['demand'] => (operation, needs, subject) => {
+    if (caller.rights.isAll) return
     const describe = subject && ((_: unknown, isAllowed: unknown) => (isAllowed ? [] : [subject]))
     recorded({ audit: planes.audit, caller, operation, describe }, [], () => {
       for (const need of needs) demand({ caller, operation }, need)
       return true
     })
+  })
+  Object.defineProperty(Offered.prototype, 'localIds', {
+    get(this: Operations) {
+      return new Registrar(planes.localIds, writerOf(this))
+    },
   })
   return (caller) => new Offered(caller) as Operations
 }

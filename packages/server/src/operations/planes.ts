@@ -9,6 +9,8 @@ import type {
   AppMachines,
   GroupCoordinator,
   MachineReports,
+  LocalIds,
+  Locations,
   PersistentInstances,
   SentinelDirectory,
   SentinelTraffic,
@@ -28,6 +30,8 @@ export interface Planes {
     'register' | 'report' | 'bodyOf' | 'replaceForeign'
   >
   readonly machineReports: Pick<MachineReports, 'report' | 'renew' | 'envs'>
+  readonly localIds: LocalIds
+  readonly locations: Locations
   readonly sentinel: SentinelDirectory
   readonly sentinelTraffic: Pick<SentinelTraffic, 'resources' | 'metrics'>
   readonly sentinelMachines: Pick<AppMachines, 'show' | 'held'>

@@ -76,6 +76,15 @@ export type Rules<T> = {
     : typeof FACT | Rules<NonNullable<T[K]>>
 }
 
+export interface CallerAndDemand {
+  readonly caller: Caller
+  /**
+   * Refuses before the first of several calls, which must be allowed whole or not at all. `subject`
+   * is what the request has named, for the audit log.
+   */
+  readonly demand: (operation: string, needs: Iterable<Need>, subject?: AuditSubject) => void
+}
+
 /** The part of `T` that has rules in `R`. */
 export type Offered<T, R> = T extends undefined
   ? undefined

@@ -40,7 +40,8 @@ export const TABLE = {
       status: operator.reads(all),
     },
   },
-  // These only compute from a group that the caller has read.
+  // These only compute from an instance or a group that the caller has read.
+  locations: { offered: OPEN },
   coordinator: { node: FACT, planOf: OPEN, countsOf: OPEN },
   health: OPEN,
   cluster: {

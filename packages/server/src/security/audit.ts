@@ -47,6 +47,16 @@ export function isRefusal(error: unknown): error is RegistryError {
   return error.code === 'forbidden' || error.code === 'unauthenticated'
 }
 
+/** Treats what the caller may not read as missing. */
+export function unlessRefused<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch (error) {
+    if (isRefusal(error)) return undefined
+    throw error
+  }
+}
+
 export class Audit {
   readonly hasLog: boolean
   readonly hasPrincipals: boolean

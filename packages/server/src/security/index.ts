@@ -47,6 +47,7 @@ export {
   Audit,
   isChange,
   isRefusal,
+  unlessRefused,
   type AuditEvent,
   type AuditSubject,
   type AuditWriter,

@@ -12,6 +12,8 @@ import type { FastifyInstance, InjectOptions, LightMyRequestResponse } from 'fas
 import {
   GroupCoordinator,
   MachineReports,
+  LocalIds,
+  Locations,
   type PersistentInstances,
   type PersistentOptions,
   type SentinelDirectory,
@@ -94,6 +96,8 @@ export interface AppHarness extends PlaneHarness, AsyncDisposable {
   readonly coordinator: GroupCoordinator
   /** Checks and renews persistent instances when a test starts it. They need `cluster.hidesOthers`. */
   readonly persistent: PersistentInstances
+  /** Stores the machines of Sentinel's clients when a test starts it. */
+  readonly sentinel: SentinelDirectory
   /** Opens the one machine of the application `shop` of Sentinel, and sends its heartbeat. */
   sentinelMachine(): Promise<SentinelStandIn>
   /** Calls a route of the native API: `api('GET /services/web')`. */
@@ -174,6 +178,8 @@ export async function setUpApp(setUp: AppSetUp = {}) {
       clock,
     }).machines,
     persistent,
+    localIds: new LocalIds({ instances: plane, clock }),
+    locations: new Locations({ instances: plane, clock }),
     coordinator,
     cluster,
     health: () => healthOf(cluster),
@@ -238,7 +244,8 @@ type Parts = PlaneHarness &
     | 'catalog'
     | 'coordinator'
     | 'persistent'
-  > & { readonly sentinel: SentinelDirectory }
+    | 'sentinel'
+  >
 
 function harnessOf(parts: Parts): AppHarness {
   const { app, clock, waiters, metrics, catalog } = parts

@@ -162,6 +162,10 @@ const CONSUL_AGENT = [
   services.writes('PUT /v1/agent/service/register', {
     body: { Name: 'web', Check: { TTL: '1m' } },
   }),
+  services.reads('GET /v1/catalog/nodes?index=9000000000000000&wait=1s', {
+    outcome: 200,
+    waits: true,
+  }),
   services.writes('PUT /v1/agent/check/register', {
     body: { Name: 'a', ServiceID: 'web', TTL: '1m' },
   }),

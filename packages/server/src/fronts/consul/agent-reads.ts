@@ -8,23 +8,20 @@
 import { originalName } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
+import { NODE_CHECKS, type Indexed } from '../../operations/index.ts'
 import { digestOf } from '../../security/index.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import type { WithId } from './agent-routes.ts'
 import { agentOf } from './agent.ts'
 import { textAnswer, unsupported } from './answers.ts'
-import { entryOf, MAINTENANCE_CHECK, NODE_MAINTENANCE_CHECK } from './entry.ts'
+import { entryOf, MAINTENANCE_CHECK } from './entry.ts'
 import type { ConsulCheck, ConsulEntry } from './entry.ts'
 import { compileFilter } from './filter.ts'
-import { isOfAgent } from './ids.ts'
 import { HIDDEN } from './options.ts'
 import { DATACENTER, Query } from './query.ts'
-import { ambiguous, demandSome, mayRead, type Registrar } from './registrar.ts'
-import type { Indexed } from './registration-index.ts'
 import { CHECK_SHAPE, SERVICE_SHAPE } from './shapes.ts'
 
 interface Read {
-  readonly registrar: Registrar
   readonly request: FastifyRequest<WithId>
   readonly query: Query
 }
@@ -41,11 +38,10 @@ const HANDLERS: Readonly<Record<string, (read: Read) => PlainAnswer>> = {
   'health/service/name/*': healthByName,
 }
 
-export function addAgentReads(api: FastifyInstance, registrar: Registrar): void {
+export function addAgentReads(api: FastifyInstance): void {
   for (const [path, handler] of Object.entries(HANDLERS)) {
     api.get<WithId>(`/agent/${path}`, { schema: HIDDEN }, (request, reply) => {
-      demandSome(request.operations, 'read')
-      return sendPlain(reply, handler({ registrar, request, query: new Query(request) }))
+      return sendPlain(reply, handler({ request, query: new Query(request) }))
     })
   }
 }
@@ -112,24 +108,19 @@ function healthOf(entry: ConsulEntry): object {
 
 function worstOf(checks: readonly ConsulCheck[]): Aggregated {
   const found = checks.map(({ CheckID: id, Status: status }): Aggregated =>
-    id === NODE_MAINTENANCE_CHECK || id.startsWith(MAINTENANCE_CHECK) ? 'maintenance' : status,
+    id === NODE_CHECKS.maintenance || id.startsWith(MAINTENANCE_CHECK) ? 'maintenance' : status,
   )
   return (Object.keys(STATUSES) as Aggregated[]).find((one) => found.includes(one)) ?? 'passing'
 }
 
-function entryById({ registrar, request }: Read): ConsulEntry | undefined {
-  const meant = registrar.find(request, 'id', request.params['*'])
-  if (meant === 'ambiguous') {
-    const holders = [...registrar.index.find('id', request.params['*'])]
-    if (holders.some(({ key }) => mayRead(request.operations, key))) throw ambiguous()
-  }
-  const isShown = typeof meant !== 'string' && mayRead(request.operations, meant.key)
-  return isShown ? presented(meant) : undefined
+function entryById({ request }: Read): ConsulEntry | undefined {
+  const asked = { agent: agentOf(request), by: 'id', id: request.params['*'] } as const
+  const found = request.operations.localIds.resolver.find(asked)
+  return found && presented(found)
 }
 
-function ownOf({ registrar, request }: Read): Indexed[] {
-  const all = [...registrar.index.find('node', agentOf(request).name)]
-  return all.filter((one) => isOfAgent(one) && mayRead(request.operations, one.key))
+function ownOf({ request }: Read): Indexed[] {
+  return request.operations.localIds.resolver.ofAgent(agentOf(request))
 }
 
 function presented({ instance }: Indexed): ConsulEntry {

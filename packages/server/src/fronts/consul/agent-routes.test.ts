@@ -241,7 +241,6 @@ test('a caller neither sees nor changes the services of others, even on its mach
   expect([await shop.read('agent/services'), await shop.read('agent/checks')]).toEqual([{}, {}])
   expect((await shop.get('agent/service/x')).status).toBe(404)
   for (const { status, text } of [
-    await shop.register({ ID: 'x', Name: 'shop' }),
     await shop.deregister('x'),
     await shop.put('agent/check/pass/service:x'),
     await shop.put('agent/maintenance?enable=true'),
@@ -249,5 +248,23 @@ test('a caller neither sees nor changes the services of others, even on its mach
   ]) {
     expect([status, text.includes('payments')]).toEqual([403, false])
   }
+  expect([own.stored('payments'), own.stored('shop')]).toEqual([[`x:${A} starting`], []])
+})
+
+test.each([
+  ['only its own services', 'shop'],
+  ['all services', ''],
+])('a team that may write %s shares ids with another on its machine', async (_what, prefix) => {
+  const rule = (own: string) => [{ area: 'services', prefix: own, may: 'write' } as const]
+  await using own = await setUpConsulAgent({
+    access: accessText({ pay: rule('pay'), shop: rule(prefix) }),
+  })
+  const [pay, shop] = [own.from(A, as('pay').headers), own.from(A, as('shop').headers)]
+  const Check = { CheckID: 'alive', TTL: '1m' }
+  await shop.register({ ID: 'x', Name: 'shop', Check })
+  await pay.register({ ID: 'x', Name: 'payments', Check })
+  expect((await shop.put('agent/check/pass/alive')).status).toBe(200)
+  expect([own.stored('payments'), own.stored('shop')]).toEqual([[`x:${A} starting`], [`x:${A} up`]])
+  await shop.deregister('x')
   expect([own.stored('payments'), own.stored('shop')]).toEqual([[`x:${A} starting`], []])
 })

@@ -4,22 +4,18 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, type CheckStatus } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
-import { agentOf, PROXY, type Agent } from './agent.ts'
+import { NODE_CHECKS, PROXY, TRUST_PROXY, UNIQUE_IDS } from '../../operations/index.ts'
+import type { Agent, Registration } from '../../operations/index.ts'
+import { agentOf, senderOf } from './agent.ts'
 import { DONE, textAnswer, unsupported } from './answers.ts'
 import { checkIn, invalidCheck, statusIn, textIn } from './check-body.ts'
-import { MAINTENANCE_CHECK, NODE_MAINTENANCE_CHECK } from './entry.ts'
+import { MAINTENANCE_CHECK } from './entry.ts'
 import { Fields, jsonIn } from './fields.ts'
-import { isOfAgent, TRUST_PROXY, UNIQUE_IDS } from './ids.ts'
-import { beginMaintenance, endMaintenance, type MaintenanceKey } from './maintenance.ts'
 import { HIDDEN } from './options.ts'
 import { Query } from './query.ts'
-import { demandSome, demandWrite, type Registrar } from './registrar.ts'
-import type { Indexed } from './registration-index.ts'
-import { MAINTENANCE_KEY, NODE_MAINTENANCE_KEY } from './registration.ts'
-import type { CheckStatus, Registration } from './registration.ts'
 import { checksIn, refuseNamespaces, serviceIn } from './service-body.ts'
 
 /** The rest of the path is an id, which may contain slashes. */
@@ -27,7 +23,7 @@ export interface WithId {
   readonly Params: { readonly '*': string }
 }
 type Request = PlainRequest<WithId>
-type Handler = (registrar: Registrar, request: Request) => PlainAnswer | Promise<PlainAnswer>
+type Handler = (request: Request) => PlainAnswer | Promise<PlainAnswer>
 
 /** The limit of Consul for a request. */
 export const BODY_MAX_BYTES = 512 * 1_024
@@ -45,7 +41,7 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   'check/update/*': updateCheck,
 }
 
-export function addAgentRoutes(api: FastifyInstance, registrar: Registrar): void {
+export function addAgentRoutes(api: FastifyInstance): void {
   for (const [path, handler] of Object.entries(HANDLERS)) {
     declareFrequent<WithId>(api, {
       method: 'PUT',
@@ -53,68 +49,49 @@ export function addAgentRoutes(api: FastifyInstance, registrar: Registrar): void
       schema: HIDDEN,
       takes: 'bytes',
       bodyLimit: BODY_MAX_BYTES,
-      handle: (request) => handler(registrar, request),
+      handle: handler,
     })
   }
 }
 
-async function registerService(registrar: Registrar, request: Request): Promise<PlainAnswer> {
+async function registerService(request: Request): Promise<PlainAnswer> {
   const replacesChecks = new Query(request).flag('replace-existing-checks')
   const fields = bodyOf(request)
   const { kept, ...service } = serviceIn(fields, 'Name')
   const checks = checksIn(fields, kept.id)
   fields.refuseUnread()
   const registration = { ...kept, ...nodeOf(agentOf(request), kept.address) }
-  await registrar.register(request, { ...service, registration, checks, replacesChecks })
+  const wanted = { ...service, registration, checks, replacesChecks, from: senderOf(request) }
+  await request.operations.localIds.register(wanted)
   return DONE
 }
 
-async function deregisterService(registrar: Registrar, request: Request): Promise<PlainAnswer> {
-  const found = registrar.findToWrite(request, 'id', idIn(request))
-  if (found) await registrar.deregister(request.operations, found)
+async function deregisterService(request: Request): Promise<PlainAnswer> {
+  await request.operations.localIds.deregister({
+    agent: agentOf(request),
+    by: 'id',
+    id: idIn(request),
+  })
   return DONE
 }
 
-async function maintainService(registrar: Registrar, request: Request): Promise<PlainAnswer> {
-  const reason = reasonIn(request)
-  const id = idIn(request)
-  const found = registrar.findToWrite(request, 'id', id)
-  if (!found) return textAnswer(404, `No service registered with ID ${JSON.stringify(id)}`)
-  return await maintain(request, [found], { key: MAINTENANCE_KEY, reason })
+async function maintainService(request: Request): Promise<PlainAnswer> {
+  const [reason, id] = [reasonIn(request), idIn(request)]
+  const asked = { agent: agentOf(request), by: 'id', id } as const
+  if (await request.operations.localIds.maintain(asked, reason)) return DONE
+  return textAnswer(404, `No service registered with ID ${JSON.stringify(id)}`)
 }
 
-async function maintainNode(registrar: Registrar, request: Request): Promise<PlainAnswer> {
-  const reason = reasonIn(request)
-  const { name } = agentOf(request)
-  demandSome(request.operations)
-  const all = name === PROXY ? [] : [...registrar.index.find('node', name)].filter(isOfAgent)
-  if (all.length === 0 && (reason !== undefined || name === PROXY)) {
-    const wayOut =
-      'send it from the machine of the services, directly or through one of --trusted-proxies, or name a service'
-    throw unsupported('maintenance of a node without services', wayOut)
-  }
-  demandWrite(request.operations, all)
-  const isMarked = ({ instance }: Indexed): boolean =>
-    NODE_MAINTENANCE_KEY in instance.record.content.metadata
-  const affected = reason === undefined ? all.filter(isMarked) : all
-  return await maintain(request, affected, { key: NODE_MAINTENANCE_KEY, reason })
+async function maintainNode(request: Request): Promise<PlainAnswer> {
+  const [reason, agent] = [reasonIn(request), agentOf(request)]
+  const hasServices = await request.operations.localIds.maintainNode(agent, reason)
+  if (hasServices || (reason === undefined && agent.name !== PROXY)) return DONE
+  const wayOut =
+    'send it from the machine of the services, directly or through one of --trusted-proxies, or name a service'
+  throw unsupported('maintenance of a node without services', wayOut)
 }
 
-/** Without a reason, it ends the maintenance. */
-async function maintain(
-  { operations: { instances } }: Request,
-  all: readonly Indexed[],
-  { key: kind, reason }: { key: MaintenanceKey; reason: string | undefined },
-): Promise<PlainAnswer> {
-  for (const { key, instance } of all) {
-    const isOver = reason === undefined
-    instances.set(key, isOver ? endMaintenance(kind, instance) : beginMaintenance(kind, reason))
-  }
-  await Promise.all(all.map(({ key }) => instances.shipped(key)))
-  return DONE
-}
-
-async function registerCheck(registrar: Registrar, request: Request): Promise<PlainAnswer> {
+async function registerCheck(request: Request): Promise<PlainAnswer> {
   const fields = bodyOf(request)
   refuseNamespaces(fields)
   const [name, serviceId] = [textIn(fields, 'Name'), textIn(fields, 'ServiceID')]
@@ -122,49 +99,42 @@ async function registerCheck(registrar: Registrar, request: Request): Promise<Pl
   const check = checkIn(fields, textIn(fields, 'ID') ?? name)
   if (!check) throw invalidCheck('set HTTP, TCP, GRPC or TTL')
   if (serviceId === undefined) throw unsupported('checks of a node', 'set ServiceID')
-  const found = registrar.findToWrite(request, 'id', serviceId)
-  if (found && (await registrar.changeChecks(request, found, { added: [check] }))) return DONE
+  const asked = { agent: agentOf(request), by: 'id', id: serviceId } as const
+  const change = { added: [check], from: senderOf(request) }
+  if (await request.operations.localIds.changeChecks(asked, change)) return DONE
   return textAnswer(404, `ServiceID ${JSON.stringify(serviceId)} does not exist`)
 }
 
-async function deregisterCheck(registrar: Registrar, request: Request): Promise<PlainAnswer> {
+async function deregisterCheck(request: Request): Promise<PlainAnswer> {
   const id = idIn(request)
-  if (id === NODE_MAINTENANCE_CHECK || id.startsWith(MAINTENANCE_CHECK)) {
+  if (id === NODE_CHECKS.maintenance || id.startsWith(MAINTENANCE_CHECK)) {
     throw unsupported('the removal of a check of maintenance', 'end it with ?enable=false')
   }
-  const found = registrar.findToWrite(request, 'check', id)
-  if (found) await registrar.changeChecks(request, found, { removed: id })
+  const asked = { agent: agentOf(request), by: 'check', id } as const
+  await request.operations.localIds.changeChecks(asked, { removed: id, from: senderOf(request) })
   return DONE
 }
 
 function reportAs(status: CheckStatus): Handler {
-  return (registrar, request) =>
-    report(registrar, request, { status, note: new Query(request).text('note') })
+  return (request) => report(request, { status, note: new Query(request).text('note') })
 }
 
-function updateCheck(registrar: Registrar, request: Request): PlainAnswer {
+function updateCheck(request: Request): PlainAnswer {
   const fields = bodyOf(request)
   const status = statusIn(fields)
   if (!status) throw invalidArgument('Invalid check status; use passing, warning or critical.')
-  return report(registrar, request, { status, note: fields.text('Output') ?? '' })
+  return report(request, { status, note: fields.text('Output') ?? '' })
 }
 
 /** Every release of Spring registers again after 500, and some clients look for these words. */
 function report(
-  registrar: Registrar,
   request: Request,
   { status, note }: { status: CheckStatus; note: string },
 ): PlainAnswer {
-  const { operations } = request
   const key = request.params['*']
-  const meant = registrar.find(request, 'check', key)
-  if (typeof meant === 'string') demandSome(operations)
-  else {
-    demandWrite(operations, [meant])
-    const outcome = operations.persistent.report(meant.key, { key, status, note })
-    if (outcome !== 'unknown' && outcome !== 'called') return DONE
-  }
-  const why = meant === 'ambiguous' ? `Several instances have or had this id. ${UNIQUE_IDS} ` : ''
+  const outcome = request.operations.localIds.report(agentOf(request), { key, status, note })
+  if (outcome === 'done') return DONE
+  const why = outcome === 'ambiguous' ? `Several instances have or had this id. ${UNIQUE_IDS} ` : ''
   return textAnswer(500, `${why}CheckID ${JSON.stringify(key)} does not have associated TTL`)
 }
 

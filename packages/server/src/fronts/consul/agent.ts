@@ -7,21 +7,13 @@
 
 import { hostname } from 'node:os'
 import type { PlainRequest } from '../../http/frequent-calls.ts'
-import { directAddress } from '../../operations/index.ts'
+import { directAddress, PROXY, type Agent } from '../../operations/index.ts'
 
-export interface Agent {
-  /** The name of its node, or `PROXY`. */
-  readonly name: string
-  /** Undefined for `PROXY`. */
-  readonly address: string | undefined
-}
-
-/** All callers behind proxies that are not trusted are one agent with this name. */
-export const PROXY = ''
+type Asking = Pick<PlainRequest, 'operations' | 'socket' | 'headers'>
 
 let here: Agent | undefined
 
-export function agentOf(request: Pick<PlainRequest, 'operations' | 'socket' | 'headers'>): Agent {
+export function agentOf(request: Asking): Agent {
   const { operations, socket, headers } = request
   // Mirrors on all machines share their copies.
   const isMirror = headers.via?.includes('rollcall-mirror') === true
@@ -31,4 +23,9 @@ export function agentOf(request: Pick<PlainRequest, 'operations' | 'socket' | 'h
   if (address !== '127.0.0.1' && address !== '::1') return { name: address ?? PROXY, address }
   // The clients of the nodes on other machines have this address too.
   return (here ??= { name: hostname(), address: '127.0.0.1' })
+}
+
+/** The address that the checks of a registration may call. */
+export function senderOf({ socket, headers }: Asking): string | undefined {
+  return directAddress(socket.remoteAddress, headers)
 }

@@ -21,6 +21,10 @@ const TEXT_HEADERS = {
   'x-content-type-options': 'nosniff',
 }
 
+/** Completes the refusal of an address that a check would call. */
+const WITHOUT_CALLS =
+  ' A TTL check needs no call; in Spring, set spring.cloud.consul.discovery.heartbeat.enabled.'
+
 /** The answer to most writes. */
 export const DONE: PlainAnswer = { status: 200, headers: {}, isShared: true }
 
@@ -58,11 +62,11 @@ export function sendFailure(reply: FastifyReply, failure: RegistryError = INTERN
 }
 
 /** Clients recognize a missing right by the status and by the first words. */
-function answerTo({ code, message }: RegistryError): PlainAnswer {
+function answerTo({ code, message, details }: RegistryError): PlainAnswer {
   if (code === 'unauthenticated') {
     return textAnswer(403, 'Permission denied: send a valid token in the header "X-Consul-Token".')
   }
-  const text = withShownNames(message)
+  const text = withShownNames(message) + ('check' in details ? WITHOUT_CALLS : '')
   return textAnswer(statusOf(code), code === 'forbidden' ? `Permission denied: ${text}` : text)
 }
 

@@ -7,20 +7,18 @@
 import { invalidArgument, LIMITS } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
+import type { Registration, WantedCheck } from '../../operations/index.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { BODY_MAX_BYTES } from './agent-routes.ts'
+import { senderOf } from './agent.ts'
 import { unsupported } from './answers.ts'
-import { catalogCheckIn, invalidCheck, textIn, type WantedCheck } from './check-body.ts'
+import { catalogCheckIn, invalidCheck, textIn } from './check-body.ts'
 import { Fields, jsonIn } from './fields.ts'
 import { HIDDEN } from './options.ts'
 import { checkDatacenter, Query } from './query.ts'
-import { checkComplete, demandSome, demandWrite, type Registrar } from './registrar.ts'
-import { inBoth, type Indexed } from './registration-index.ts'
-import type { Registration } from './registration.ts'
 import { refuseNamespaces, serviceIn } from './service-body.ts'
 
 interface Write {
-  readonly registrar: Registrar
   readonly request: PlainRequest
   readonly fields: Fields
   readonly node: string
@@ -28,7 +26,7 @@ interface Write {
 
 const TRUE: PlainAnswer = { status: 200, headers: { 'content-type': JSON_TYPE }, body: 'true' }
 
-export function addCatalogWrites(api: FastifyInstance, registrar: Registrar): void {
+export function addCatalogWrites(api: FastifyInstance): void {
   for (const [path, apply] of Object.entries({ register, deregister })) {
     declareFrequent(api, {
       method: 'PUT',
@@ -37,7 +35,6 @@ export function addCatalogWrites(api: FastifyInstance, registrar: Registrar): vo
       takes: 'bytes',
       bodyLimit: BODY_MAX_BYTES,
       handle: async (request) => {
-        demandSome(request.operations)
         const fields = new Fields(jsonIn(request.body))
         const datacenter = textIn(fields, 'Datacenter') ?? new Query(request).text('dc')
         checkDatacenter(datacenter, request.operations)
@@ -48,7 +45,7 @@ export function addCatalogWrites(api: FastifyInstance, registrar: Registrar): vo
             `Must provide a Node of 1 to ${LIMITS.hostnameMaxLength} characters.`,
           )
         }
-        await apply({ registrar, request, fields, node })
+        await apply({ request, fields, node })
         return TRUE
       },
     })
@@ -56,7 +53,8 @@ export function addCatalogWrites(api: FastifyInstance, registrar: Registrar): vo
 }
 
 async function register(write: Write): Promise<void> {
-  const { registrar, request, fields } = write
+  const { request, fields, node } = write
+  const [{ localIds }, from] = [request.operations, senderOf(request)]
   const given = fields.object('Service')
   const { serviceId, checks } = checksIn(fields)
   if (given && !given.isEmpty) {
@@ -64,34 +62,25 @@ async function register(write: Write): Promise<void> {
     if ((serviceId ?? kept.id) !== kept.id)
       throw invalidCheck('ServiceID must be the ID of Service')
     const registration = { ...kept, ...nodeIn(write, kept.id) }
-    await registrar.register(request, { ...service, registration, checks, replacesChecks: false })
+    await localIds.register({ ...service, registration, checks, replacesChecks: false, from })
     return
   }
   if (serviceId === undefined) throw unsupported('nodes without a service', 'add Service')
-  const [found] = findToWrite(write, 'id', serviceId)
-  if (found && (await registrar.changeChecks(request, found, { added: checks }))) return
+  if (await localIds.changeChecks({ node, by: 'id', id: serviceId }, { added: checks, from }))
+    return
   throw invalidCheck('the node has no service with its ServiceID; add Service')
 }
 
-async function deregister(write: Write): Promise<void> {
-  const { registrar, request, fields, node } = write
-  const [serviceId, removed] = [textIn(fields, 'ServiceID'), textIn(fields, 'CheckID')]
-  if (serviceId === undefined && removed !== undefined) {
-    const all = findToWrite(write, 'check', removed)
-    await Promise.all(all.map((one) => registrar.changeChecks(request, one, { removed })))
-    return
-  }
-  const all =
-    serviceId === undefined ? findToWrite(write, 'node', node) : findToWrite(write, 'id', serviceId)
-  await Promise.all(all.map((one) => registrar.deregister(request.operations, one)))
-}
-
-function findToWrite(write: Write, by: 'id' | 'check' | 'node', text: string): Indexed[] {
-  const { registrar, request, node } = write
-  const found = inBoth(registrar.index.find('node', node), registrar.index.find(by, text))
-  if (found.length === 0) checkComplete(request.operations)
-  demandWrite(request.operations, found)
-  return found
+async function deregister({ request, fields, node }: Write): Promise<void> {
+  const { localIds } = request.operations
+  const [id, removed] = [textIn(fields, 'ServiceID'), textIn(fields, 'CheckID')]
+  if (id !== undefined) await localIds.deregister({ node, by: 'id', id })
+  else if (removed === undefined) await localIds.deregister({ node })
+  else
+    await localIds.changeChecks(
+      { node, by: 'check', id: removed },
+      { removed, from: senderOf(request) },
+    )
 }
 
 function checksIn(fields: Fields): { serviceId: string | undefined; checks: WantedCheck[] } {
@@ -107,12 +96,11 @@ function checksIn(fields: Fields): { serviceId: string | undefined; checks: Want
 }
 
 /** A service of an agent stays with that agent. */
-function nodeIn({ registrar, fields, node }: Write, id: string): Omit<Registration, 'id'> {
-  const onNode = registrar.index.find('node', node)
-  const [old] = inBoth(onNode, registrar.index.find('id', id))
-  const [neighbour] = onNode
+function nodeIn({ request, fields, node }: Write, id: string): Omit<Registration, 'id'> {
+  const { resolver } = request.operations.localIds
+  const old = resolver.firstOn(node, id)
   const isOfAgent = old !== undefined && old.registration.via !== 'catalog'
-  const skipped = fields.flag('SkipNodeUpdate') === true ? neighbour : undefined
+  const skipped = fields.flag('SkipNodeUpdate') === true ? resolver.firstOn(node) : undefined
   const known = (isOfAgent ? old : skipped)?.registration
   const nodeAddress = known ? (known.nodeAddress ?? node) : textIn(fields, 'Address')
   if (nodeAddress === undefined) throw invalidArgument('Must provide the Address of the node.')

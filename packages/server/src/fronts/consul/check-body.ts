@@ -4,20 +4,10 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
-import type { CalledCheck, ReportedCheck } from '../../operations/index.ts'
+import { CHECK_STATUSES, invalidArgument, type CheckStatus } from '@rollcall/protocol'
+import type { CalledCheck, KeptCheck, WantedCheck } from '../../operations/index.ts'
 import { unsupported } from './answers.ts'
 import type { Fields } from './fields.ts'
-import { CHECK_STATUSES, type CheckStatus, type KeptCheck } from './registration.ts'
-
-/** Has either `called` or `reported`. */
-export interface WantedCheck {
-  readonly kept: KeptCheck
-  readonly called?: CalledCheck | undefined
-  readonly reported?: ReportedCheck | undefined
-  /** The result that `catalog/register` states. */
-  readonly result?: { readonly status: CheckStatus; readonly note: string }
-}
 
 const KINDS = 'use an HTTP, TCP, gRPC or TTL check'
 const LACKING: readonly (readonly [string, readonly string[]])[] = [

@@ -5,16 +5,25 @@
  */
 
 import { isIP } from 'node:net'
-import { CHECKS_METADATA_KEY, originalName, type InstanceCheck } from '@rollcall/protocol'
-import { checksOf, statusOverride, type ShownInstance } from '../../operations/index.ts'
-import { maintenanceOf, type MaintenanceKey } from './maintenance.ts'
 import {
+  CHECKS_METADATA_KEY,
+  originalName,
+  type CheckStatus,
+  type InstanceCheck,
+} from '@rollcall/protocol'
+import {
+  checksOf,
   MAINTENANCE_KEY,
+  maintenanceOf,
+  NODE_CHECKS,
   NODE_MAINTENANCE_KEY,
   registrationIn,
-  type CheckStatus,
+  statusOverride,
+  type MaintenanceKey,
+  type Place,
   type Registration,
-} from './registration.ts'
+  type ShownInstance,
+} from '../../operations/index.ts'
 
 type Texts = Readonly<Record<string, string>>
 type Content = ShownInstance['record']['content']
@@ -63,18 +72,17 @@ export interface ConsulEntry {
 
 export interface EntryOptions {
   readonly datacenter: string
-  /** Where an instance of another protocol listens. An IPv6 host has no brackets. */
-  readonly endpoint?: { readonly host: string; readonly port: number } | undefined
+  /** Where an instance of another protocol listens. */
+  readonly place?: Place | undefined
 }
 
 type CheckState = Pick<ConsulCheck, 'CheckID' | 'Name' | 'Status'> & Partial<ConsulCheck>
 
 export const MAINTENANCE_CHECK = '_service_maintenance:'
-export const NODE_MAINTENANCE_CHECK = '_node_maintenance'
 const OF_NODE = { ServiceID: '', ServiceName: '', ServiceTags: [] }
 const NO_REASON = 'The instance is drained, and no reason was given.'
 const SERF_HEALTH: CheckState = {
-  CheckID: 'serfHealth',
+  CheckID: NODE_CHECKS.alive,
   Name: 'Serf Health Status',
   Status: 'passing',
   Output: 'Agent alive and reachable',
@@ -103,15 +111,15 @@ export function entryOf(instance: ShownInstance, options: EntryOptions): ConsulE
 }
 
 /** The registration that an instance of another protocol would have. */
-function asIf({ id: stored, record }: ShownInstance, { endpoint }: EntryOptions): Registration {
+function asIf({ id: stored }: ShownInstance, { place }: EntryOptions): Registration {
   const id = originalName(stored)
-  const address = endpoint?.host ?? record.content.hostname
+  const address = place?.host ?? ''
   return {
     id,
     node: address === '' ? id : address,
     nodeAddress: address,
     address,
-    port: endpoint?.port ?? 0,
+    port: place?.port ?? 0,
     checks: [{ id: `service:${id}`, type: 'ttl' }],
   }
 }
@@ -181,7 +189,14 @@ function statesOf(instance: ShownInstance, registration: Registration, name: str
     override === undefined ? record.content.status === 'out_of_service' : override !== 'up'
   const kinds = maintenanceOf(instance)
   if (isDrained && kinds.length === 0) kinds.push([MAINTENANCE_KEY, ''])
-  return [...states, ...kinds.map(([kind, reason]) => maintenanceState(kind, reason, id))]
+  // Clients apply the check of a node to all its services, and any caller can name a node.
+  const isOnOwnNode = registration.via === undefined && record.content.foreign.startsWith('consul ')
+  return [
+    ...states,
+    ...kinds.map(([kind, reason]) =>
+      maintenanceState(isOnOwnNode ? kind : MAINTENANCE_KEY, reason, id),
+    ),
+  ]
 }
 
 function maintenanceState(kind: MaintenanceKey, reason: string, id: string): CheckState {
@@ -192,7 +207,7 @@ function maintenanceState(kind: MaintenanceKey, reason: string, id: string): Che
   } as const
   return kind === MAINTENANCE_KEY
     ? { CheckID: MAINTENANCE_CHECK + id, Name: 'Service Maintenance Mode', ...state }
-    : { CheckID: NODE_MAINTENANCE_CHECK, Name: 'Node Maintenance Mode', ...state, ...OF_NODE }
+    : { CheckID: NODE_CHECKS.maintenance, Name: 'Node Maintenance Mode', ...state, ...OF_NODE }
 }
 
 /** A check without a state of its own has that of the instance. */

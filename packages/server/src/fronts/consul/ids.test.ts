@@ -1,8 +1,7 @@
 import { afterAll, beforeEach, describe, expect, test } from 'vitest'
-import { CALLERS } from '../../security/index.ts'
 import { setUpConsulAgent, spring } from '../../testing/consul-agent-harness.ts'
-import { meantByOther } from './ids.ts'
-import { RegistrationIndex } from './registration-index.ts'
+import { meantByOther } from '../../bridges/local-ids/ids.ts'
+import { RegistrationIndex } from '../../bridges/local-ids/registration-index.ts'
 
 const t = await setUpConsulAgent({
   limits: { changeRingSize: 16 },
@@ -65,9 +64,9 @@ describe('replicas with one id', () => {
     await b.deregister()
     await t.from('10.1.0.3').register(spring('10.1.0.3'))
     await a.deregister()
-    using index = new RegistrationIndex(t.operationsOf(CALLERS.node).instances)
+    const finder = { index: new RegistrationIndex(t.plane), among: () => true }
     const meantBy = (name: string) =>
-      meantByOther(index, { agent: { name, address: name }, by: 'id', id: 'orders-8080' })
+      meantByOther(finder, { agent: { name, address: name }, by: 'id', id: 'orders-8080' })
     expect(meantBy(B)).toBe('gone')
     expect(meantBy('10.2.0.1')).toMatchObject({ key: { id: 'orders-8080:10.1.0.3' } })
   })

@@ -6,7 +6,6 @@
  */
 
 import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
-import { CALLERS } from '../../security/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { addAgentReads } from './agent-reads.ts'
 import { addAgentRoutes } from './agent-routes.ts'
@@ -17,8 +16,6 @@ import { addListRoutes } from './list-routes.ts'
 import type { ConsulOptions } from './options.ts'
 import { indentOnRequest, isPretty } from './pretty.ts'
 import { refuseOtherRoutes } from './refusals.ts'
-import { Registrar } from './registrar.ts'
-import { RegistrationIndex } from './registration-index.ts'
 import { addSessionRoutes } from './session-routes.ts'
 import { hasOddSlashes, redirectOddSlashes } from './slashes.ts'
 import { addStatusRoutes } from './status-routes.ts'
@@ -37,7 +34,9 @@ export const consulRoutes: FastifyPluginAsync<ConsulOptions> = async (app, optio
       })
       addListRoutes(api, options)
       addStatusRoutes(api, options)
-      addRegistrationRoutes(api, options)
+      addAgentRoutes(api)
+      addAgentReads(api)
+      addCatalogWrites(api)
       addKvRoutes(api, options)
       addTxnRoute(api, options)
       addSessionRoutes(api, options)
@@ -53,17 +52,6 @@ function addHooks(api: FastifyInstance): void {
   api.addHook('onRoute', ({ config }) => {
     if (config?.frequent) config.frequent.needsHooks = (url) => isPretty(url) || hasOddSlashes(url)
   })
-}
-
-function addRegistrationRoutes(api: FastifyInstance, options: ConsulOptions): void {
-  const index = new RegistrationIndex(options.operationsOf(CALLERS.node).instances)
-  const registrar = new Registrar(index, options.clock)
-  api.addHook('onClose', async () => {
-    registrar[Symbol.dispose]()
-  })
-  addAgentRoutes(api, registrar)
-  addAgentReads(api, registrar)
-  addCatalogWrites(api, registrar)
 }
 
 /** Clients send JSON with any content type. Handlers get a buffer, or undefined without a body. */

@@ -4,11 +4,10 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
+import { CHECK_STATUSES, invalidArgument } from '@rollcall/protocol'
 import type { ConsulCheck } from './entry.ts'
 import { compileFilter, type Filter, type Shape } from './filter.ts'
 import type { Listed, Row } from './listed.ts'
-import { CHECK_STATUSES } from './registration.ts'
 import { CATALOG_SHAPE, CHECK_SHAPE, HEALTH_SHAPE, NODE_SHAPE, SERVICE_SHAPE } from './shapes.ts'
 
 /** All that a list depends on, except the instances and the caller. */
@@ -185,10 +184,13 @@ function summaryOf(all: readonly Listed[]): Row[] {
 
 /** The node comes first, also if the filter leaves none of its services. */
 function ofNode(all: readonly Listed[], filter: Filter, before: (id: string) => string): Row[] {
-  return all.flatMap(({ node, entry: { Service }, service }) => [
-    { key: '', json: node.json },
-    ...(filter.matches(Service)
-      ? [{ key: ` ${Service.ID}`, json: before(Service.ID) + JSON.stringify(service) }]
-      : []),
-  ])
+  return all.flatMap((of) => {
+    const { Service } = of.entry
+    const key = ` ${Service.ID}`
+    const json = (): string => before(Service.ID) + JSON.stringify(of.service)
+    return [
+      { ...of.node, key: '' },
+      ...(filter.matches(Service) ? [{ key, json: json(), of }] : []),
+    ]
+  })
 }

@@ -13,7 +13,7 @@ import {
 import { UNPLACED_WAIT_MS } from './blocking.ts'
 import { BLIND_WAIT_MS } from './list-routes.ts'
 import { REST_MAX_MS } from './lists.ts'
-import { PAUSE_MS } from './service-changes.ts'
+import { PAUSE_MS } from '../../instances/names/name-waits.ts'
 
 const WEB = 'GET /v1/health/service/web'
 const at = (host: string) => ({ addresses: [`http://${host}:80`] })
@@ -75,7 +75,7 @@ test('selects, orders and presents native instances', async () => {
     ['PUT /v1/acl/token', 'ACLs'],
     ['POST /v1/query', 'prepared queries'],
     ['PUT /v1/event/fire/a', 'events'],
-    ['GET /v1/internal/ui/nodes?token=a', 'GET /v1/internal/ui/nodes;'],
+    ['GET /v1/internal/ui/nodes?token=a', 'GET /v1/internal/ui;'],
   ] as const) {
     const { status, text } = await t.ask(line)
     expect([line, status, text]).toEqual([line, 400, expect.stringContaining(words)])

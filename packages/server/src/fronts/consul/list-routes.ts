@@ -8,7 +8,6 @@ import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { declareFrequent, sendPlain, type PlainRequest } from '../../http/frequent-calls.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
-import { CALLERS } from '../../security/index.ts'
 import { nameIn } from '../shared/foreign-names.ts'
 import { acceptsGzip } from '../shared/gzip.ts'
 import { indexedAnswer } from './answers.ts'
@@ -33,10 +32,7 @@ interface Asked extends Wanted {
 }
 
 export function addListRoutes(api: FastifyInstance, options: ConsulOptions): void {
-  let created: Lists | undefined
-  const lists = (): Lists =>
-    (created ??= new Lists(options.operationsOf(CALLERS.node).instances, options.clock))
-  api.addHook('onClose', async () => created?.[Symbol.dispose]())
+  const lists = new Lists(options.clock)
 
   for (const path of Object.keys(LIST_KINDS) as ListPath[]) {
     const isBlind = ({ operations }: PlainRequest): boolean =>
@@ -48,20 +44,20 @@ export function addListRoutes(api: FastifyInstance, options: ConsulOptions): voi
       handle(request) {
         const asked = askedIn(request, path)
         if (isBlind(request)) return asked.query.index === 0 ? NO_SERVICES : undefined
-        if (asked.query.index > 0 && lists().restMsOf(asked) > 0) return undefined
-        const reading = readerOf(lists(), asked)()
+        if (asked.query.index > 0 && lists.restMsOf(asked) > 0) return undefined
+        const reading = readerOf(lists, asked)()
         return reading.since === 'changed' ? reading.answer : undefined
       },
       async otherwise(request, reply) {
         const asked = askedIn(request, path)
         const { index, waitMs } = asked.query
-        const restMs = Math.min(waitMs, isBlind(request) ? BLIND_WAIT_MS : lists().restMsOf(asked))
+        const restMs = Math.min(waitMs, isBlind(request) ? BLIND_WAIT_MS : lists.restMsOf(asked))
         if (restMs > 0) await pause(reply, options, restMs)
         if (isBlind(request)) return sendPlain(reply, NO_SERVICES)
         return answerBlocking(reply, options, {
           query: { index, waitMs: waitMs - restMs },
-          read: readerOf(lists(), asked),
-          listen: (wake) => lists().changes.listen(asked.service, wake),
+          read: readerOf(lists, asked),
+          listen: (wake) => request.operations.instances.names.listen(asked.service, wake),
         })
       },
     })

@@ -36,8 +36,8 @@ const LIST_BYTES = 2_048
 const PART_BYTES = 200
 
 export class List {
-  /** The count of `ServiceChanges` that it reflects. */
-  count: number | undefined
+  /** The revision of the plane that it reflects. */
+  revision: number | undefined
   state: ListState = { digest: '', index: 0 }
   isEmpty = true
   /** Blocking queries do not update it before this monotonic time. */
@@ -113,6 +113,8 @@ export class List {
 /** Among rows with one key, all nodes choose the same. */
 function byKey(a: Row, b: Row): number {
   if (a.key !== b.key) return a.key < b.key ? -1 : 1
+  const age = (a.of?.registeredAtMs ?? 0) - (b.of?.registeredAtMs ?? 0)
+  if (age !== 0) return age
   return a.json === b.json ? 0 : Number(a.json > b.json) * 2 - 1
 }
 

@@ -6,8 +6,7 @@
  */
 
 import { hash } from 'node:crypto'
-import { wallMsOf, type ShownInstance } from '../../operations/index.ts'
-import { hostAndPortOf } from '../shared/host-and-port.ts'
+import { placesOf, wallMsOf, type ShownInstance } from '../../operations/index.ts'
 import { entryOf, type ConsulCheck, type ConsulEntry } from './entry.ts'
 import { DATACENTER } from './query.ts'
 
@@ -18,7 +17,7 @@ export interface Row {
   readonly json: string
   /** Changes the index like `json`, but is not sent. */
   readonly unsent?: string
-  /** For `near`. */
+  /** For `near`, and to choose among rows with one key. */
   readonly of?: Listed
 }
 
@@ -31,6 +30,8 @@ export class Listed {
   readonly revision: number
   readonly zone: string
   readonly entry: ConsulEntry
+  /** The oldest registration describes a node that several name, so that a later one cannot change it. */
+  readonly registeredAtMs: number
   readonly #key: string
   readonly #indexes: typeof NODE_INDEXES
   #health: Row | undefined
@@ -43,10 +44,12 @@ export class Listed {
     const { revision, zone, id, service, record } = instance
     this.revision = revision
     this.zone = zone
-    this.entry = entryOf(instance, { datacenter: DATACENTER, endpoint: hostAndPortOf(addresses) })
+    const [place] = placesOf(record.content, addresses)
+    this.entry = entryOf(instance, { datacenter: DATACENTER, place })
     this.#key = `\0${service.name}\0${zone}\0${id}`
     const { registeredAtMs, contentVersion } = record.content
     const overriddenAtMs = record.override ? wallMsOf(record.override.over) : 0
+    this.registeredAtMs = registeredAtMs
     this.#indexes = {
       CreateIndex: registeredAtMs,
       ModifyIndex: Math.max(registeredAtMs, wallMsOf(contentVersion), overriddenAtMs),

@@ -8,18 +8,17 @@ import { isLoopbackAddress, RESERVED_PREFIX } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
 import {
+  hasAlias,
+  inCapitals,
   toReadSome,
-  type Instances,
   type Operations,
+  type ServiceKey,
   type ShownInstance,
 } from '../../operations/index.ts'
 import type { Need } from '../../security/index.ts'
-import { AnyCase } from '../shared/any-case.ts'
-import { OfferedAddresses } from '../shared/offered-addresses.ts'
 import { ListForm, type Selection } from './list-forms.ts'
 import { List, type Source, type Sources } from './list.ts'
 import { Listed } from './listed.ts'
-import { ServiceChanges } from './service-changes.ts'
 
 const CACHE_MAX_BYTES = 256 * 1_024 * 1_024
 const SLOW_UPDATE_MS = 5
@@ -33,67 +32,50 @@ export interface Wanted {
   readonly service: string | undefined
 }
 
-export class Lists implements Disposable {
-  readonly changes: ServiceChanges
+export class Lists {
   readonly #clock: Clock
-  readonly #anyCase: AnyCase
-  readonly #offered: OfferedAddresses
   readonly #listed = new WeakMap<ShownInstance, Listed>()
   readonly #lists = new LRUCache<string, List>({ maxSize: CACHE_MAX_BYTES })
 
-  /** `all` has every right. It serves only to notice changes, and to find spellings and machines. */
-  constructor(all: Instances, clock: Clock) {
-    this.changes = new ServiceChanges(all, clock)
+  constructor(clock: Clock) {
     this.#clock = clock
-    this.#anyCase = new AnyCase(all)
-    this.#offered = new OfferedAddresses({ instances: all, clock })
   }
 
   /** Throws `forbidden`, `unauthenticated`, `invalid_argument` and `limit_exceeded`. */
   get(wanted: Wanted): List {
-    const { caller } = wanted.operations
     const id = idOf(wanted)
     const list = this.#current(id, wanted)
     if (list.local.length === 0) return list
+    const { caller, locations } = wanted.operations
+    const offered: Offered = ({ id: stored, record }) =>
+      locations.offered({ id: stored, facts: record.content }, caller.address)
     // All callers that are offered the same addresses share a list.
     const omitted = list.local.flatMap((one) => {
-      const isOffered = this.#offered.of(one, caller.address) === one.record.content.addresses
+      const isOffered = offered(one) === one.record.content.addresses
       return isOffered ? [] : `${one.service.name} ${one.zone} ${one.id}`
     })
     if (omitted.length === 0) return list
-    return this.#current(id + omitted.join(), wanted, (one) =>
-      this.#offered.of(one, caller.address),
-    )
+    return this.#current(id + omitted.join(), wanted, offered)
   }
 
   /** Returns how long a blocking query should wait before it reads, so that watchers of a long list cannot keep the node busy. */
   restMsOf(wanted: Wanted): number {
     const list = this.#lists.peek(idOf(wanted))
-    if (!list || list.count === this.changes.count) return 0
+    if (!list || list.revision === wanted.operations.instances.revision) return 0
     return Math.max(0, Math.ceil(list.restsUntilMs - this.#clock.monotonicMs()))
   }
 
-  [Symbol.dispose](): void {
-    this.changes[Symbol.dispose]()
-    this.#anyCase[Symbol.dispose]()
-  }
-
   #current(id: string, wanted: Wanted, offered?: Offered): List {
-    const { count } = this.changes
-    const known = this.#lists.get(id)
-    if (known?.count === count) return known
     const { operations, selection } = wanted
+    const { revision, place } = operations.instances
+    const known = this.#lists.get(id)
+    if (known?.revision === revision) return known
     // A copy, since a slice of the URL would keep the URL in memory, and with it a token.
-    const list =
-      known ?? new List(new ListForm(structuredClone(selection), operations.instances.place.zone))
+    const list = known ?? new List(new ListForm(structuredClone(selection), place.zone))
     const { bytes } = list
     const startMs = this.#clock.monotonicMs()
-    list.update(
-      this.#toRead(list, wanted),
-      this.#sourcesOf(operations, offered),
-      this.#clock.wallMs(),
-    )
-    list.count = count
+    list.update(this.#toRead(list, wanted), this.#sourcesOf(wanted, offered), this.#clock.wallMs())
+    list.revision = revision
     const endMs = this.#clock.monotonicMs()
     if (endMs - startMs > SLOW_UPDATE_MS) {
       list.restsUntilMs = endMs + Math.min(REST_PER_UPDATE * (endMs - startMs), REST_MAX_MS)
@@ -109,29 +91,39 @@ export class Lists implements Disposable {
   #toRead(list: List, { operations, service }: Wanted): Iterable<string> {
     const { instances } = operations
     const { env } = instances.place
+    const namesOf = (keys: Iterable<ServiceKey>): string[] =>
+      [...keys].filter((key) => key.env === env).map((key) => key.service)
     if (service !== undefined) {
       // Services of other protocols are stored in lower case.
-      if (list.count === undefined && !mayRead(operations, service.toLowerCase())) {
+      if (
+        list.revision === undefined &&
+        instances.readable(env)?.(service.toLowerCase()) === false
+      ) {
         instances.revisionOf({ env, service })
       }
-      return [...list.services, ...this.#anyCase.spellingsOf(service)]
+      const { names } = instances
+      const found = [...names.inAnyCase({ env, service }), ...names.withAlias({ env, service })]
+      return [...list.services, ...namesOf(found)]
     }
-    const changed = list.count === undefined ? undefined : this.changes.since(list.count)
-    if (changed) return changed
+    const changed = list.revision === undefined ? undefined : instances.changedSince(list.revision)
+    if (changed) return namesOf(changed)
     operations.demand('instances.serviceKeys', [toList(operations)])
-    const keys = [...instances.serviceKeys()].filter((key) => key.env === env)
-    return [...list.services, ...keys.map((key) => key.service)]
+    return [...list.services, ...namesOf(instances.serviceKeys())]
   }
 
-  #sourcesOf(operations: Operations, offered: Offered | undefined): Sources {
-    const { instances } = operations
+  #sourcesOf(
+    { operations: { instances }, service: asked }: Wanted,
+    offered: Offered | undefined,
+  ): Sources {
     const { env } = instances.place
     return {
       revisionOf: (service) =>
-        !service.startsWith(RESERVED_PREFIX) && mayRead(operations, service)
-          ? instances.revisionOf({ env, service })
-          : undefined,
-      read: (service) => this.#sourceOf(instances.snapshot({ env, service }).instances, offered),
+        service.startsWith(RESERVED_PREFIX) ? undefined : instances.revisionOf({ env, service }),
+      read: (service) => {
+        const all = [...instances.snapshot({ env, service }).instances]
+        const isWhole = asked === undefined || inCapitals(asked) === inCapitals(service)
+        return this.#sourceOf(isWhole ? all : all.filter((one) => hasAlias(one, asked)), offered)
+      },
     }
   }
 
@@ -167,9 +159,4 @@ function idOf({ operations, selection }: Wanted): string {
 /** The right that a list of all services needs. */
 export function toList({ instances }: Operations): Need {
   return { ...toReadSome('services'), env: instances.place.env }
-}
-
-/** Asking first keeps services that a list omits out of the audit log. */
-function mayRead({ caller, instances }: Operations, name: string): boolean {
-  return caller.rights.allows({ area: 'services', may: 'read', name, env: instances.place.env })
 }

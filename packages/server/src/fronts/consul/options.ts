@@ -1,13 +1,10 @@
 import type { Clock } from '@rollcall/runtime'
 import type { Readiness } from '../../http/readiness.ts'
-import type { Operations } from '../../operations/index.ts'
-import type { Caller } from '../../security/index.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 
 /** What the route files of this front get from the server. */
 export interface ConsulOptions {
   readonly version: string
-  readonly operationsOf: (caller: Caller) => Operations
   readonly readiness: Readiness
   readonly waits: PollWaits
   readonly limits: { readonly catalogBodyMaxBytes: number; readonly waitMaxMs: number }

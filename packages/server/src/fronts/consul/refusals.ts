@@ -6,9 +6,8 @@
  */
 
 import type { FastifyInstance } from 'fastify'
+import { startOfPath } from '../../http/audit-refusal.ts'
 import { unsupported } from './answers.ts'
-
-const SHOWN_MAX_LENGTH = 100
 
 /** The start of the path below `/v1`, the feature, and what to do instead. */
 const FEATURES: readonly (readonly [RegExp, string, string])[] = [
@@ -40,11 +39,10 @@ const FEATURES: readonly (readonly [RegExp, string, string])[] = [
 
 export function refuseOtherRoutes(api: FastifyInstance): void {
   api.setNotFoundHandler(({ method, url }) => {
-    // The query may contain a token.
-    const [path = ''] = url.split(/[?#;]/, 1)
+    const path = startOfPath(url)
     const [, feature, wayOut] = FEATURES.find(([start]) => start.test(path.slice(4))) ?? []
     throw unsupported(
-      feature ?? `${method} ${path.slice(0, SHOWN_MAX_LENGTH)}`,
+      feature ?? `${method} ${path}`,
       wayOut ?? 'docs/reference/consul.md lists the routes',
     )
   })

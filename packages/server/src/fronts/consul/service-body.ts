@@ -1,18 +1,15 @@
 /**
- * Reads the service of a request, and turns it into a definition. Pure.
+ * Reads the service of a request. Pure.
  *
  * @module
  */
 
-import { isIP } from 'node:net'
-import { HOST_NAME_PATTERN, invalidArgument, isLoopback, LIMITS } from '@rollcall/protocol'
-import type { PersistentBody } from '../../operations/index.ts'
-import { foreignFact } from '../shared/foreign-fact.ts'
+import { invalidArgument } from '@rollcall/protocol'
+import type { Registration, ServiceFacts, WantedCheck } from '../../operations/index.ts'
 import { nameIn } from '../shared/foreign-names.ts'
 import { unsupported } from './answers.ts'
-import { checkIn, isEmpty, textIn, type WantedCheck } from './check-body.ts'
+import { checkIn, isEmpty, textIn } from './check-body.ts'
 import type { Fields } from './fields.ts'
-import { addressIn, type Registration } from './registration.ts'
 
 export interface WantedService {
   /** The stored name. */
@@ -21,10 +18,9 @@ export interface WantedService {
     Registration,
     'id' | 'address' | 'port' | 'tagged' | 'warningWeight' | 'tagOverride'
   >
-  readonly facts: Pick<PersistentBody, 'tags' | 'metadata' | 'weight'>
+  readonly facts: ServiceFacts
 }
 
-const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
 const PORT_MAX = 65_535
 const ID_MAX_LENGTH = 256
 
@@ -79,49 +75,6 @@ export function refuseNamespaces(fields: Fields): void {
     if (['', 'default'].includes(fields.text(name) ?? '')) continue
     throw unsupported("Consul's namespaces and partitions", `omit ${name}`)
   }
-}
-
-export function definitionOf(
-  facts: WantedService['facts'],
-  { checks: _checks, ...registration }: Registration,
-  checks: readonly WantedCheck[],
-): PersistentBody {
-  const kept = checks.map((check) => check.kept)
-  const removals = kept.flatMap(({ removeAfterMs }) => removeAfterMs ?? [])
-  const { port, node, via } = registration
-  const host = addressIn(registration).replace(/^\[(.*)\]$/, '$1')
-  const inUrl = isIP(host) === 6 && !host.includes('%') ? `[${host}]` : host
-  const isHost = (inUrl !== host || HOST_NAME.test(host)) && host.length <= LIMITS.hostnameMaxLength
-  const authority = `${inUrl}:${port}`
-  // Loopback is offered only on the machine with this name.
-  const hostname = isLoopback(host) && via === undefined ? node : host
-  return {
-    persistent: true,
-    tags: facts.tags ?? [],
-    metadata: facts.metadata ?? {},
-    weight: facts.weight ?? 1,
-    addresses: isHost && port ? [`${schemeOf(facts, checks, authority)}://${authority}`] : [],
-    ...(isHost && { hostname }),
-    checks: checks.flatMap(({ called }) => called ?? []),
-    reported: checks.flatMap(({ reported }) => reported ?? []),
-    ...(removals.length > 0 && { removeAfterDownMs: Math.min(...removals) }),
-    foreign: foreignFact('consul', { ...registration, ...(kept.length > 0 && { checks: kept }) }),
-  }
-}
-
-/** Consul has no schemes. Spring states `secure`, and a check of the same port shows the protocol. */
-function schemeOf(
-  { metadata }: WantedService['facts'],
-  checks: readonly WantedCheck[],
-  authority: string,
-): string {
-  if (metadata?.['secure'] === 'true') return 'https'
-  const port = authority.slice(authority.lastIndexOf(':'))
-  for (const { called } of checks) {
-    const [, scheme, checked] = /^(https|grpcs?):\/\/([^/?#]*)/.exec(called?.target ?? '') ?? []
-    if (scheme !== undefined && checked?.endsWith(port) === true) return scheme
-  }
-  return 'http'
 }
 
 function refuseLacking(fields: Fields): void {

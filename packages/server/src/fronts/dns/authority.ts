@@ -22,7 +22,7 @@ import {
 } from './records.ts'
 import { rescanned } from './rescanned.ts'
 import { ServiceNames } from './service-names.ts'
-import { unlessRefused } from './spellings.ts'
+import { unlessRefused } from '../../security/index.ts'
 import type { Query, Reply } from './wire.ts'
 
 export interface AuthorityOptions {
@@ -32,8 +32,8 @@ export interface AuthorityOptions {
   readonly ttl: number
   /** The address of `ns.DOMAIN`. */
   readonly ownHost: string
-  /** The operations of the node itself. */
-  readonly all: Operations
+  /** The name of the root namespace, which is a domain too. */
+  readonly rootName: string
   readonly clock: Clock
   readonly random: Random
 }
@@ -50,7 +50,7 @@ interface Domain {
 /** `unsure`: the node lacks data, so it cannot say that the name does not exist. */
 type Found = RecordSet | 'missing' | 'unsure'
 
-export class Authority implements Disposable {
+export class Authority {
   readonly #options: AuthorityOptions
   /** The longest first. */
   readonly #domains: readonly Domain[]
@@ -60,20 +60,15 @@ export class Authority implements Disposable {
   readonly #zonesOf: (operations: Operations) => () => ReadonlySet<string>
 
   constructor(options: AuthorityOptions) {
-    const { domains, ttl, all, clock, ownHost } = options
+    const { domains, ttl, rootName, clock, ownHost } = options
     this.#options = options
-    const { rootName } = all.catalog.namespaces
     this.#domains = [...new Set([...domains, rootName])]
       .map((name) => domainOf(name, options))
       .sort((a, b) => b.labels.length - a.labels.length)
-    this.#services = new ServiceNames(all.instances, options)
+    this.#services = new ServiceNames(options)
     this.#machines = new MachineNames(ttl)
     this.#own = addressRecords([parseHost(ownHost) ?? []].flat(), ttl)
     this.#zonesOf = oncePerRights((operations) => rescanned(clock, () => zonesOf(operations)))
-  }
-
-  [Symbol.dispose](): void {
-    this.#services[Symbol.dispose]()
   }
 
   /** Returns undefined for a name in none of the domains. */

@@ -6,7 +6,7 @@
  */
 
 import { Memo } from '../../http/memo.ts'
-import { splitAddress } from '../shared/host-and-port.ts'
+import type { Place } from '../../operations/index.ts'
 import { fold } from './names.ts'
 import {
   encodeRecord,
@@ -33,16 +33,17 @@ export class Endpoint {
   readonly place: string
   /** A, AAAA or CNAME. */
   readonly record: EncodedRecord
-  readonly #port: number
+  /** Without one, it has no SRV record. */
+  readonly port: number | undefined
   readonly #ttl: number
   #last: (Srv & EncodedRecord) | undefined
 
-  constructor({ scheme, host, port }: { scheme: string; host: Host; port: number }, ttl: number) {
+  constructor({ scheme, port }: Place, host: Host, ttl: number) {
     this.scheme = fold(scheme)
     this.host = host
     this.place = `${host.text} ${port}`
     this.record = hostRecord(host, ttl)
-    this.#port = port
+    this.port = port
     this.#ttl = ttl
   }
 
@@ -52,22 +53,22 @@ export class Endpoint {
     if (last?.priority === priority && last.weight === weight && last.domain === domain) {
       return last.bytes
     }
-    const data = { priority, weight, port: this.#port, target: targetOf(this.host, domain) }
+    const data = { priority, weight, port: this.port ?? 0, target: targetOf(this.host, domain) }
     this.#last = { ...srv, ...encodeRecord({ name: '.', type: 'SRV', ttl: this.#ttl, data }) }
     return this.#last.bytes
   }
 }
 
-/** Returns undefined for an address that DNS cannot express. */
-export type EndpointOf = (address: string) => Endpoint | undefined
+/** Returns undefined for a host that DNS cannot express. */
+export type EndpointOf = (place: Place) => Endpoint | undefined
 
 export function createEndpoints(ttl: number): EndpointOf {
   const known = new Memo<Endpoint>(ENDPOINTS_MAX)
-  return (address) => {
-    const found = known.get(address)
+  return (place) => {
+    const key = `${place.scheme} ${place.host} ${place.port}`
+    const found = known.get(key)
     if (found) return found
-    const parts = splitAddress(address)
-    const host = parts && parseHost(parts.host)
-    return host && known.offer(address, new Endpoint({ ...parts, host }, ttl))
+    const host = parseHost(place.host)
+    return host && known.offer(key, new Endpoint(place, host, ttl))
   }
 }

@@ -39,7 +39,6 @@ export async function serveDns(options: DnsOptions): Promise<DnsServer> {
   const responder = new Responder(options)
   const connections = new TcpConnections(responder, clock)
   const { udp, tcp } = await openPorts(listenAt, connections).catch((error: unknown) => {
-    responder[Symbol.dispose]()
     throw listenFailure(error, listenAt, '--dns')
   })
   const log = withoutRepeats(options.log, clock)
@@ -56,7 +55,6 @@ export async function serveDns(options: DnsOptions): Promise<DnsServer> {
       const closed = [once(udp.close(), 'close'), once(tcp.close(), 'close')]
       connections.closeAll()
       await Promise.all(closed)
-      responder[Symbol.dispose]()
     },
   }
 }

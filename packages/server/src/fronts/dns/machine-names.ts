@@ -9,7 +9,7 @@ import { MACHINE, type Operations, type Resource } from '../../operations/index.
 import { joinLabels } from './names.ts'
 import { createRecordCache } from './record-cache.ts'
 import { addressRecords, NO_RECORDS, parseHost, type Host, type RecordSet } from './records.ts'
-import { unlessRefused } from './spellings.ts'
+import { unlessRefused } from '../../security/index.ts'
 
 /** More addresses fit into no message. */
 const MACHINES_MAX = 4_096

@@ -8,12 +8,11 @@ import { isLoopback } from '@rollcall/protocol'
 import { withoutRepeats, type Logger } from '@rollcall/runtime'
 import type { Readiness } from '../../http/readiness.ts'
 import type { Operations } from '../../operations/index.ts'
-import { CALLERS, type Authorize, type Caller } from '../../security/index.ts'
+import { CALLERS, unlessRefused, type Authorize, type Caller } from '../../security/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { Authority, type AuthorityOptions } from './authority.ts'
 import { QueryRate } from './query-rate.ts'
 import { TYPES } from './records.ts'
-import { unlessRefused } from './spellings.ts'
 import {
   PLAIN_UDP_BYTES,
   readQuery,
@@ -32,7 +31,7 @@ const REFUSED: Reply = { rcode: 'refused' }
 
 export type Transport = 'udp' | 'tcp'
 
-export interface ResponderOptions extends Omit<AuthorityOptions, 'all'> {
+export interface ResponderOptions extends Omit<AuthorityOptions, 'rootName'> {
   /** Queries a second for each source. By default, only other machines have a limit. */
   readonly rate: number | undefined
   readonly authorize: Authorize
@@ -42,7 +41,7 @@ export interface ResponderOptions extends Omit<AuthorityOptions, 'all'> {
   readonly log: Logger
 }
 
-export class Responder implements Disposable {
+export class Responder {
   readonly #options: ResponderOptions
   readonly #authority: Authority
   readonly #writer: ResponseWriter
@@ -52,13 +51,10 @@ export class Responder implements Disposable {
 
   constructor(options: ResponderOptions) {
     this.#options = options
-    this.#authority = new Authority({ ...options, all: options.operationsOf(CALLERS.node) })
+    const { rootName } = options.operationsOf(CALLERS.anonymous).catalog.namespaces
+    this.#authority = new Authority({ ...options, rootName })
     this.#writer = new ResponseWriter(options.random)
     this.#log = withoutRepeats(options.log, options.clock)
-  }
-
-  [Symbol.dispose](): void {
-    this.#authority[Symbol.dispose]()
   }
 
   /** Returns undefined if the message gets no response. Never throws. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { effectiveStatus, type ShownInstance } from '../../operations/index.ts'
+import { effectiveStatus, placesOf, type ShownInstance } from '../../operations/index.ts'
 import type { Endpoint, EndpointOf } from './endpoints.ts'
 import { endsOf, fold } from './names.ts'
 import {
@@ -55,7 +55,7 @@ export function serviceRecords(
   const inZone = [...instances].filter((one) => zone === undefined || fold(one.zone) === zone)
   const members = inZone.map((one) => memberOf(one, selection)).filter((one) => one !== undefined)
   const records = recordsOf(members, selection)
-  if (records.srv) return records
+  if (records.a ?? records.aaaa ?? records.cname) return records
   const isAbove = (tag: string): boolean => endsOf(tag).some((end) => end === selector)
   if (inZone.some(({ record }) => record.content.tags.some(isAbove))) return NO_RECORDS
   return members.length > 0 ? UNUSABLE : undefined
@@ -63,12 +63,12 @@ export function serviceRecords(
 
 function memberOf(instance: ShownInstance, selection: Selection): Member | undefined {
   const { selector, ownZone, offered, endpointOf } = selection
-  const { tags, addresses } = instance.record.content
-  const isWhole = selector === undefined || tags.some((tag) => fold(tag) === selector)
+  const { content } = instance.record
+  const isWhole = selector === undefined || content.tags.some((tag) => fold(tag) === selector)
   const fits = (one: Endpoint | undefined): one is Endpoint =>
     one !== undefined && (isWhole || one.scheme === selector)
-  if (!isWhole && !addresses.map(endpointOf).some(fits)) return undefined
-  const endpoints = offered(instance).map(endpointOf).filter(fits)
+  if (!isWhole && !placesOf(content).map(endpointOf).some(fits)) return undefined
+  const endpoints = placesOf(content, offered(instance)).map(endpointOf).filter(fits)
   const atSite = instance.zone === ownZone ? 0 : 1
   return { instance, endpoints, distance: instance.homeZone ? 2 : atSite }
 }
@@ -137,7 +137,7 @@ function srvRecords(
     const records: EncodedRecord[] = []
     for (const member of tier) {
       const [endpoint] = member.endpoints
-      if (!endpoint || places.has(endpoint.place)) continue
+      if (endpoint?.port === undefined || places.has(endpoint.place)) continue
       places.add(endpoint.place)
       const weight = Math.max(1, Math.round(weightOf(member) * step))
       const bytes = endpoint.srvBytes({ priority: spills ? 1 : at + 1, weight, domain })

@@ -1,5 +1,6 @@
 /**
- * The instances of the default env by application, and the changes of the last three minutes.
+ * The rows of all answers: the instances of the default env by application, and the changes of the
+ * last three minutes.
  *
  * A client adds a delta to its copy, and fetches everything if the counts in the hash differ from its
  * own. The counts cannot show that one instance has replaced another. So a delta has every instance
@@ -13,13 +14,13 @@ import { originalName } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import {
   effectiveStatus,
+  hostAndPortOf,
+  inCapitals,
   statusOverride,
-  type Instances,
+  type HostAndPort,
+  type Operations,
   type ShownInstance,
 } from '../../operations/index.ts'
-import { foldedName, type AnyCase } from '../shared/any-case.ts'
-import { hostAndPortOf } from '../shared/host-and-port.ts'
-import { OfferedAddresses } from '../shared/offered-addresses.ts'
 import { idOf, storedFields } from './fields.ts'
 import { isReserved } from './names.ts'
 import type { Row } from './rows.ts'
@@ -47,8 +48,6 @@ export interface App {
   /** By id. */
   readonly rows: ReadonlyMap<string, Row>
   readonly shares: readonly Share[]
-  /** The names in `vipAddress` and `secureVipAddress` of its rows. */
-  readonly vips: ReadonlySet<string>
 }
 
 /** One of the services of an application, and the time of their last change. */
@@ -63,9 +62,8 @@ interface Change {
 }
 
 export interface DirectoryOptions {
-  /** With all rights. */
-  readonly instances: Instances
-  readonly names: AnyCase
+  /** With all rights, since callers share the rows. Each answer has those that its caller may read. */
+  readonly all: Operations
   readonly clock: Clock
 }
 
@@ -79,7 +77,6 @@ export class Directory implements Disposable {
   /** Whether `NEAR` and `FAR` have ever had different rows. */
   hasAudiences = false
   readonly #options: DirectoryOptions
-  readonly #offered: OfferedAddresses
   readonly #unsubscribe: () => void
   /** The services that have changed since the last update, with the monotonic time of that change. */
   readonly #changed = new Map<string, number>()
@@ -91,10 +88,10 @@ export class Directory implements Disposable {
   #cancel: (() => void) | undefined
 
   constructor(options: DirectoryOptions) {
-    const { instances, clock } = options
+    const { clock } = options
+    const { instances } = options.all
     const { env } = instances.place
     this.#options = options
-    this.#offered = new OfferedAddresses(options)
     const offsetMs = clock.monotonicMs() - clock.wallMs()
     for (const { service } of instances.list({ env })) {
       const { changedAtMs } = instances.snapshot({ env, service })
@@ -115,7 +112,7 @@ export class Directory implements Disposable {
     if (this.#changed.size > 0) {
       const apps = new Map<string, Changed>()
       for (const [service, atMs] of this.#changed) {
-        const app = foldedName(service)
+        const app = inCapitals(service)
         apps.set(app, { service, atMs: Math.max(atMs, apps.get(app)?.atMs ?? atMs) })
       }
       this.#changed.clear()
@@ -140,12 +137,13 @@ export class Directory implements Disposable {
   }
 
   #read(app: string, { service, atMs }: Changed): void {
-    const { instances, names, clock } = this.#options
+    const { all, clock } = this.#options
+    const { instances } = all
     const before = this.apps.get(app)?.rows
     const rows = new Map<string, Row>()
     const changed: Row[] = []
-    for (const spelling of names.spellingsOf(service)) {
-      const snapshot = instances.snapshot({ env: instances.place.env, service: spelling })
+    for (const key of instances.names.inAnyCase({ env: instances.place.env, service })) {
+      const snapshot = instances.snapshot(key)
       // Sorted, so that all nodes give an id that is used twice to the same instance.
       for (const shown of [...snapshot.instances].sort(byZone)) {
         const row = this.#rowOf(app, shown, rows)
@@ -183,8 +181,8 @@ export class Directory implements Disposable {
     const { record, service, zone } = shown
     const { foreign, hostname } = record.content
     const fields = storedFields(foreign)
-    const far = fields ? undefined : hostAndPortOf(this.#offered.of(shown, undefined))
-    const target = fields ? undefined : (far ?? hostAndPortOf(this.#offered.of(shown, '127.0.0.1')))
+    const far = fields ? undefined : this.#targetFor(shown, undefined)
+    const target = fields ? undefined : (far ?? this.#targetFor(shown, '127.0.0.1'))
     if (!fields && !target) return undefined
     const audiences = fields || far ? EVERYONE : NEAR
     this.hasAudiences ||= audiences !== EVERYONE
@@ -207,6 +205,10 @@ export class Directory implements Disposable {
       vipAddress: fields?.vipAddress,
       secureVipAddress: fields?.secureVipAddress,
     }
+  }
+
+  #targetFor({ id, record }: ShownInstance, caller: string | undefined): HostAndPort | undefined {
+    return hostAndPortOf(this.#options.all.locations.offered({ id, facts: record.content }, caller))
   }
 
   #remember(app: string, rows: readonly Row[], atMs: number): void {
@@ -261,20 +263,13 @@ function inOrderOfDelta(changes: Iterable<Change>): Row[] {
 
 function appOf(rows: ReadonlyMap<string, Row>, state: number): App {
   const shares: Share[] = []
-  const lists = new Set<string | undefined>()
-  for (const { service, audiences, status, vipAddress, secureVipAddress } of rows.values()) {
+  for (const { service, audiences, status } of rows.values()) {
     let share = shares.find((one) => one.service === service && one.audiences === audiences)
     if (!share) shares.push((share = { service, audiences, counts: STATUSES.map(() => 0) }))
     const at = STATUSES.indexOf(status)
     share.counts[at] = (share.counts[at] ?? 0) + 1
-    lists.add(vipAddress).add(secureVipAddress)
   }
-  return {
-    state,
-    rows,
-    shares,
-    vips: new Set([...lists].flatMap((list) => list?.split(',') ?? [])),
-  }
+  return { state, rows, shares }
 }
 
 function byZone({ zone: left }: ShownInstance, { zone: right }: ShownInstance): number {

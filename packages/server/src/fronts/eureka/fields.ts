@@ -6,7 +6,7 @@
  */
 
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
-import { foreignFields } from '../shared/foreign-fact.ts'
+import { foreignFields } from '../../operations/index.ts'
 
 export type Sent = Readonly<Record<string, unknown>>
 export type Pairs = Readonly<Record<string, string>>

@@ -14,7 +14,6 @@ import type { Readiness } from '../../http/readiness.ts'
 import type { Operations } from '../../operations/index.ts'
 import { CALLERS, type Caller } from '../../security/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
-import { AnyCase } from '../shared/any-case.ts'
 import { sendEurekaError } from './errors.ts'
 import { addReadRoutes, Reader } from './read-routes.ts'
 import { addWriteRoutes } from './write-routes.ts'
@@ -41,14 +40,10 @@ const REFUSED: readonly (readonly [RegExp, string])[] = [
 const NO_ROUTE = 'Eureka has no such path. The service URL of a client ends with /eureka/.'
 
 export const eurekaRoutes: FastifyPluginAsync<EurekaOptions> = async (app, options) => {
-  const { instances } = options.operationsOf(CALLERS.node)
-  const names = new AnyCase(instances)
   let reader: Reader | undefined
-  const readerOf = (): Reader => (reader ??= new Reader({ instances, names, clock: options.clock }))
-  app.addHook('onClose', async () => {
-    reader?.[Symbol.dispose]()
-    names[Symbol.dispose]()
-  })
+  const readerOf = (): Reader =>
+    (reader ??= new Reader({ all: options.operationsOf(CALLERS.node), clock: options.clock }))
+  app.addHook('onClose', async () => reader?.[Symbol.dispose]())
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, bytes, done) => {
     done(null, bytes.toString())
@@ -59,7 +54,7 @@ export const eurekaRoutes: FastifyPluginAsync<EurekaOptions> = async (app, optio
   })
   const addRoutes = async (api: FastifyInstance): Promise<void> => {
     for (const end of ['', '/']) {
-      addWriteRoutes(api, end, names)
+      addWriteRoutes(api, end)
       addReadRoutes(api, end, readerOf)
     }
     api.setNotFoundHandler(({ url }, reply) => {

@@ -1,15 +1,14 @@
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test, vi } from 'vitest'
 import { setUpApp } from '../../testing/index.ts'
-import { AnyCase } from '../shared/any-case.ts'
+import { CALLERS } from '../../security/index.ts'
 import { Directory } from './directory.ts'
 import { ListAnswers, type List } from './list-answers.ts'
 
 test('a long list lets other work run, and has the state of its request or a later one', async () => {
   await using t = await setUpApp()
   t.registerMany(1_000, 'i')
-  using names = new AnyCase(t.plane)
-  using directory = new Directory({ instances: t.plane, names, clock: t.clock })
+  using directory = new Directory({ all: t.operationsOf(CALLERS.node), clock: t.clock })
   const clock = new FakeClock()
   let nowMs = 0
   vi.spyOn(clock, 'monotonicMs').mockImplementation(() => (nowMs += 100))

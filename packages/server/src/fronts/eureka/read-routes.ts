@@ -4,12 +4,12 @@
  * @module
  */
 
-import { isLoopback } from '@rollcall/protocol'
+import { escapeName, isLoopback } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import { LRUCache } from 'lru-cache'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import { refusal } from '../../http/problem.ts'
-import { toReadSome } from '../../operations/index.ts'
+import { inCapitals, toReadSome } from '../../operations/index.ts'
 import { Directory, FAR, NEAR, type App, type DirectoryOptions, type Share } from './directory.ts'
 import { formatFor } from './formats.ts'
 import { ListAnswers, type List } from './list-answers.ts'
@@ -54,10 +54,8 @@ export function addReadRoutes(api: FastifyInstance, end: string, readerOf: () =>
       ...(path === '/apps/delta' && { config: { sharesPathWith: `/apps/:app${end}` } }),
       handle(request) {
         const { operations } = request
-        if (!operations.caller.rights.isAll) {
-          const { env } = operations.instances.place
-          operations.demand('instances.list', [{ ...toReadSome('services'), env }])
-        }
+        const { env } = operations.instances.place
+        operations.demand('instances.list', [{ ...toReadSome('services'), env }])
         const reader = readerOf()
         return read(reader, request, reader.viewOf(request))
       },
@@ -89,16 +87,15 @@ export class Reader implements Disposable {
     const { env } = operations.instances.place
     const isNear = !this.#directory.hasAudiences || isWithNode(address, socket.localAddress)
     const audience = isNear ? NEAR : FAR
-    const need = { area: 'services', may: 'read', env } as const
-    if (rights.isAll || rights.allows({ ...need, name: '', below: 'all' })) {
+    const isReadable = operations.instances.readable(env)
+    if (!isReadable)
       return { id: String(audience), sees: ({ audiences }) => (audiences & audience) !== 0 }
-    }
     const allowed = new Map<string, boolean>()
     return {
       id: `${audience}${rights.digest}`,
-      sees({ service: name, audiences }) {
-        if (!allowed.has(name)) allowed.set(name, rights.allows({ ...need, name }))
-        return allowed.get(name) === true && (audiences & audience) !== 0
+      sees({ service, audiences }) {
+        if (!allowed.has(service)) allowed.set(service, isReadable(service))
+        return allowed.get(service) === true && (audiences & audience) !== 0
       },
     }
   }
@@ -118,8 +115,8 @@ export class Reader implements Disposable {
 
   /** An incomplete node answers too, since a client removes only the instances that a delta names. */
   delta({ headers, operations }: Request, view: View): Answer {
-    const { instances, clock } = this.#options
-    if (instances.gapToPeers)
+    const { clock } = this.#options
+    if (operations.instances.gapToPeers)
       this.#deltaAtMs.set(operations.caller.address ?? '', clock.monotonicMs())
     const list: List = {
       id: `${view.id} delta`,
@@ -156,11 +153,16 @@ export class Reader implements Disposable {
       state,
       rows() {
         const name = vip.toUpperCase()
-        const named = apps.get(name)
+        const { names, place } = request.operations.instances
+        const key = { env: place.env, service: escapeName(vip.trim()) }
         const fits = (row: Row): boolean =>
           row.target ? row.app === name : row[field]?.split(',').includes(vip) === true
-        const some = [...apps.values()].filter((app) => app === named || app.vips.has(vip))
-        return rowsOf(some, (row) => fits(row) && view.sees(row))
+        const found = [...names.inAnySpelling(key), ...names.withAlias(key)]
+        const some = new Set(found.map(({ service }) => inCapitals(service)))
+        return rowsOf(
+          [...some].flatMap((one) => apps.get(one) ?? []),
+          (row) => fits(row) && view.sees(row),
+        )
       },
       hash: (rows) =>
         hashOf(STATUSES.map((one) => rows.filter(({ status }) => status === one).length)),
@@ -169,26 +171,22 @@ export class Reader implements Disposable {
     return this.#answers.get(list, request.headers)
   }
 
+  /** Of several applications with the id, the first to register it has it. */
   instance({ params, headers, operations }: Request, view: View): PlainAnswer {
     const { apps } = this.#directory
     const name = (params as Partial<Params>).app?.toUpperCase()
-    for (const app of name === undefined ? apps.values() : [apps.get(name)]) {
-      const row = app?.rows.get(params.id)
-      if (!row || !view.sees(row)) continue
-      const { instances } = operations
-      const ref = {
-        env: instances.place.env,
-        service: row.service,
-        zone: row.zone,
-        id: row.storedId,
-      }
-      const format = formatFor(headers)
-      const [start, end] = format.root('instance')
-      const shown = present(row, instances.instance(ref).lastRenewedAtMs)
-      const body = start + format.instance(shown) + end
-      return { status: 200, headers: { 'content-type': format.type }, body }
-    }
-    return NOT_FOUND
+    const [row] = (name === undefined ? [...apps.values()] : [apps.get(name)])
+      .flatMap((app) => app?.rows.get(params.id) ?? [])
+      .filter(view.sees)
+      .sort((a, b) => a.record.content.registeredAtMs - b.record.content.registeredAtMs)
+    if (!row) return NOT_FOUND
+    const { instances } = operations
+    const { service, zone, storedId: id } = row
+    const { lastRenewedAtMs } = instances.instance({ env: instances.place.env, service, zone, id })
+    const format = formatFor(headers)
+    const [start, end] = format.root('instance')
+    const body = start + format.instance(present(row, lastRenewedAtMs)) + end
+    return { status: 200, headers: { 'content-type': format.type }, body }
   }
 
   [Symbol.dispose](): void {
@@ -200,8 +198,8 @@ export class Reader implements Disposable {
    * removed nothing and may be the last one, so it refuses only the clients that have a copy.
    */
   #mustBeComplete({ operations }: Request): void {
-    const { instances, clock } = this.#options
-    const gap = instances.gapToPeers
+    const { clock } = this.#options
+    const gap = operations.instances.gapToPeers
     if (gap === undefined) return
     const deltaAtMs = this.#deltaAtMs.get(operations.caller.address ?? '') ?? -Infinity
     if (gap === 'isolated' && clock.monotonicMs() - deltaAtMs > RECONCILE_MS) return

@@ -5,8 +5,12 @@
  */
 
 import { originalName } from '@rollcall/protocol'
-import { statusOverride, wallMsOf, type ShownInstance } from '../../operations/index.ts'
-import type { HostAndPort } from '../shared/host-and-port.ts'
+import {
+  statusOverride,
+  wallMsOf,
+  type HostAndPort,
+  type ShownInstance,
+} from '../../operations/index.ts'
 import { PORT, SECURE_PORT, storedFields, TEXTS, type Fields, type Pairs } from './fields.ts'
 import { LEASE_S, RENEWAL_S } from './registration.ts'
 import { SHOWN, type Status } from './statuses.ts'

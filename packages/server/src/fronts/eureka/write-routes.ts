@@ -4,7 +4,7 @@
  * @module
  */
 
-import { hasCode, invalidArgument, type InstanceStatus } from '@rollcall/protocol'
+import { invalidArgument, type InstanceStatus } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
@@ -16,11 +16,9 @@ import {
   toWriteSome,
   wallMsOf,
   type InstanceKey,
-  type InstanceRef,
   type Instances,
   type ShownInstance,
 } from '../../operations/index.ts'
-import type { AnyCase } from '../shared/any-case.ts'
 import { dirtyTimeIn, pairsOf, storedFields, timeIn, type Fields } from './fields.ts'
 import { isReserved, serviceOf, storedId } from './names.ts'
 import { readRegistration } from './registration.ts'
@@ -50,20 +48,20 @@ const CHANGES: readonly (readonly ['PUT' | 'DELETE', string, string, Change])[] 
 ]
 
 /** `end` follows each path. */
-export function addWriteRoutes(api: FastifyInstance, end: string, names: AnyCase): void {
+export function addWriteRoutes(api: FastifyInstance, end: string): void {
   declareFrequent<{ Params: Params }>(api, {
     method: 'POST',
     url: `/apps/:app${end}`,
     schema,
     takes: 'form',
-    handle: (request) => register(request, names),
+    handle: (request) => register(request),
   })
   declareFrequent<{ Params: Params }>(api, {
     method: 'PUT',
     url: `/apps/:app/:id${end}`,
     schema,
     takes: 'bytes',
-    handle: (request) => renew(request, names),
+    handle: (request) => renew(request),
   })
   for (const [method, path, operation, change] of CHANGES) {
     api.route<{ Params: Params }>({
@@ -72,12 +70,8 @@ export function addWriteRoutes(api: FastifyInstance, end: string, names: AnyCase
       schema,
       async handler(request, reply) {
         const { operations, params, url } = request
-        const { env } = operations.instances.place
-        const found = find(request, names, params.id)
-        const service = found?.service.name ?? serviceOf(params.app.toUpperCase())
-        if (!found && writable(request, names).length === 0) {
-          operations.demand(operation, [toWrite({ env, service })])
-        }
+        const found = find(request, params.id)
+        if (!found) demandApp(request, operation)
         if (found) await change(operations.instances, found, queryOf(url))
         return sendPlain(reply, found ? OK : NOT_FOUND)
       },
@@ -85,7 +79,7 @@ export function addWriteRoutes(api: FastifyInstance, end: string, names: AnyCase
   }
 }
 
-function register(request: Request, names: AnyCase): PlainAnswer {
+function register(request: Request): PlainAnswer {
   const { instances } = request.operations
   const app = request.params.app.toUpperCase()
   const body = typeof request.body === 'string' ? request.body : ''
@@ -96,7 +90,7 @@ function register(request: Request, names: AnyCase): PlainAnswer {
       'Names under "infra." are reserved; choose another application name.',
     )
   }
-  const found = find(request, names, id)
+  const found = find(request, id)
   const own = found?.homeZone ? undefined : found
   if (own && isOlder(fields, own)) {
     instances.renew(keyOf(own))
@@ -119,14 +113,14 @@ function isOlder({ lastDirtyTimestamp: sent }: Fields, { record }: ShownInstance
   return sent !== undefined && sent < (dirtyTimeIn(record.content.foreign) ?? -Infinity)
 }
 
-function renew(request: Request, names: AnyCase): PlainAnswer {
+function renew(request: Request): PlainAnswer {
   const { operations, params, url } = request
-  const found = find(request, names, params.id)
+  const found = find(request, params.id)
   if (!found) {
     // Only the registration tells in which case the name is written.
-    operations.demand('instances.renew', [
-      { ...toWriteSome('services'), env: operations.instances.place.env },
-    ])
+    const { env } = operations.instances.place
+    const subject = { name: params.app.toLowerCase(), env, id: params.id }
+    operations.demand('instances.renew', [{ ...toWriteSome('services'), env }], subject)
     return NOT_FOUND
   }
   const { content } = found.record
@@ -195,37 +189,24 @@ function queryOf(url: string): URLSearchParams {
   return new URLSearchParams(at < 0 ? '' : url.slice(at + 1))
 }
 
-/** Returns the services of an application that the caller may write. */
-function writable({ operations, params }: Request, names: AnyCase): readonly string[] {
+/** Finds only what the caller may write. */
+function find(
+  { operations: { instances }, params }: Request,
+  id: string,
+): ShownInstance | undefined {
   const app = params.app.toUpperCase()
-  const spellings = isReserved(app) ? [] : names.spellingsOf(serviceOf(app))
-  const { rights } = operations.caller
-  if (rights.isAll) return spellings
-  const { env } = operations.instances.place
-  return spellings.filter((service) => rights.allows(toWrite({ env, service })))
-}
-
-function find(request: Request, names: AnyCase, id: string): ShownInstance | undefined {
-  const { instances } = request.operations
+  if (isReserved(app)) return undefined
   const { env } = instances.place
-  for (const service of writable(request, names)) {
-    const found = lookUp(instances, { env, service, id: storedId(id) })
-    if (found) return found
-  }
-  return undefined
+  return instances.names.instance({ env, service: serviceOf(app), id: storedId(id) })
 }
 
-/** Eureka has no zones. Nodes of two zones may accept the same registration at once. */
-function lookUp(instances: Instances, ref: InstanceRef): ShownInstance | undefined {
-  try {
-    return instances.instance(ref).instance
-  } catch (error) {
-    if (hasCode(error, 'instance_not_found')) return undefined
-    if (!hasCode(error, 'ambiguous_zone') || ref.zone !== undefined) throw error
-    const zones = error.details['zones'] as readonly string[]
-    const { zone } = instances.place
-    return lookUp(instances, { ...ref, zone: zones.includes(zone) ? zone : (zones[0] ?? zone) })
-  }
+/** Refuses a caller without the right for the application, which would otherwise get 404. */
+function demandApp({ operations, params }: Request, operation: string): void {
+  const { place, names } = operations.instances
+  const asked = { env: place.env, service: serviceOf(params.app.toUpperCase()) }
+  const [key = asked] = names.inAnyCase(asked)
+  const subject = { name: key.service, env: key.env, id: params.id }
+  operations.demand(operation, [toWrite(key)], subject)
 }
 
 function keyOf({ service, zone, id }: ShownInstance): InstanceKey {

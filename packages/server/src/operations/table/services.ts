@@ -37,6 +37,9 @@ const services = area('services')
 const service = ({ service: name, env }: ServiceKey): Touched => ({ name, env })
 const app = (name: string): Touched => ({ name, env: SENTINEL_ENV })
 
+const nothing = (): [] => []
+const namesOf = ({ planes }: Scope): InstancePlane['names'] => planes.instances.names
+
 const instance = ([{ service: name, env, id }]: First<InstanceRef>): AuditSubject[] => [
   { name, env, id },
 ]
@@ -52,8 +55,34 @@ function demandAliases({ may, demand }: Scope, { ref, facts }: RegisterRequest):
   }
 }
 
+/** A name that the caller may not read does not exist. */
+const names = {
+  inAnyCase: services.reads(nothing, (scope, key) =>
+    namesOf(scope).inAnyCase(key).filter(readableBy(scope)),
+  ),
+  inAnySpelling: services.reads(nothing, (scope, key) =>
+    namesOf(scope)
+      .inAnySpelling(key)
+      .filter((one) => scope.may(serviceOrNodes(one))),
+  ),
+  withAlias: services.reads(nothing, (scope, key) =>
+    namesOf(scope).withAlias(key).filter(readableBy(scope)),
+  ),
+  endingIn: services.reads(nothing, (scope, key) =>
+    namesOf(scope)
+      .endingIn(key)
+      ?.filter((one) => scope.may(serviceOrNodes(one))),
+  ),
+  // A write follows, so an id means only the instances that the caller may write.
+  instance: services.renews(nothing, (scope, ref) =>
+    namesOf(scope).instance(ref, (key) => scope.may(service(key))),
+  ),
+  listen: services.reads(some),
+} satisfies Rules<InstancePlane['names']>
+
 export const instances = {
   place: FACT,
+  revision: FACT,
   gap: FACT,
   gapToPeers: FACT,
   token: OPEN,
@@ -107,6 +136,13 @@ export const instances = {
       if (may(service(key))) listener(key)
     }),
   ),
+  changedSince: services.reads(some, (scope, revision) =>
+    scope.planes.instances.changedSince(revision)?.filter(readableBy(scope)),
+  ),
+  readable: services.reads(nothing, ({ may }, env) =>
+    may({ name: '', env, below: 'all' }) ? undefined : (name) => may({ name, env }),
+  ),
+  names,
 } satisfies Rules<InstancePlane>
 
 export const persistent = {

@@ -74,7 +74,6 @@ export async function setUpDns(
       return answers.length === 0 ? 'NODATA' : answers.map(dataOf).sort().join(', ')
     },
     async [Symbol.asyncDispose]() {
-      responder[Symbol.dispose]()
       await app[Symbol.asyncDispose]()
     },
   }

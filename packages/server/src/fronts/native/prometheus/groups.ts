@@ -6,6 +6,7 @@
 
 import type { InstanceStatus, Whereabouts } from '@rollcall/protocol'
 import { Type, type Static } from 'typebox'
+import type { Place } from '../../../operations/index.ts'
 
 export const TargetGroup = Type.Object({
   targets: Type.Array(Type.String(), { description: 'One `host:port`.' }),
@@ -30,19 +31,19 @@ export interface Subject {
 }
 
 const META = '__meta_rollcall_'
-const ADDRESS = /^([^:/]+):\/\/(\[[^\]]+\]|[^:/]+):(\d+)/
 
-/** Uses the first HTTP address of `addresses`, or else the first. Undefined without one. */
+/** Uses the first place with HTTP, or else the first. Undefined without a place or a port. */
 export function groupOf(
   subject: Subject,
-  addresses: readonly string[],
+  places: readonly Place[],
   givenPort: number | undefined,
 ): TargetGroup | undefined {
-  const address = addresses.find((each) => /^https?:/i.test(each)) ?? addresses[0] ?? ''
-  const [, scheme = '', host, ownPort] = ADDRESS.exec(address) ?? []
-  if (host === undefined) return undefined
+  const place = places.find((one) => /^https?$/i.test(one.scheme)) ?? places[0]
+  const port = givenPort ?? place?.port
+  if (!place || port === undefined) return undefined
   const { facts, namespaces, properties } = subject
-  const port = String(givenPort ?? ownPort)
+  const { scheme, port: ownPort } = place
+  const host = place.host.includes(':') ? `[${place.host}]` : place.host
   const labels: Record<string, string> = {
     __meta_rollcall_service: subject.service,
     __meta_rollcall_id: subject.id,

@@ -10,17 +10,14 @@ import { Problem, RegistryError } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type } from 'typebox'
-import { Slices, toReadSome, type Operations } from '../../../operations/index.ts'
-import { CALLERS, type Caller } from '../../../security/index.ts'
+import { placesOf, Slices, toReadSome } from '../../../operations/index.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
-import { OfferedAddresses } from '../../shared/offered-addresses.ts'
 import { groupOf, TargetGroup, type Subject } from './groups.ts'
 import { checkQuery, filterOf, TargetsQuery } from './query.ts'
 import { sorted } from './sorted.ts'
 import { instancesOf, machinesOf, servicesOf, type Reading } from './subjects.ts'
 
 export interface PrometheusOptions {
-  readonly operationsOf: (caller: Caller) => Operations
   readonly clock: Clock
 }
 
@@ -36,8 +33,6 @@ const SCHEMA = {
 
 export const prometheusRoutes: FastifyPluginAsync<PrometheusOptions> = async (app, options) => {
   const { clock } = options
-  const { instances } = options.operationsOf(CALLERS.node)
-  const offered = new OfferedAddresses({ instances, clock })
 
   app.get<{ Querystring: TargetsQuery }>(
     '/prometheus/targets',
@@ -51,7 +46,7 @@ export const prometheusRoutes: FastifyPluginAsync<PrometheusOptions> = async (ap
       checkComplete(reading)
       const machines = services ? [] : await machinesOf(reading)
       const lists = services?.map((key) => () => instancesOf(reading, key)) ?? [() => machines]
-      const chunks = Readable.from(encode(lists, reading, offered), { objectMode: false })
+      const chunks = Readable.from(encode(lists, reading), { objectMode: false })
       return reply.type(JSON_TYPE).send(chunks)
     },
   )
@@ -76,7 +71,6 @@ function checkComplete({ operations: { instances, catalog }, query, hasCatalog }
 async function* encode(
   lists: readonly (() => Promise<Subject[]> | Subject[])[],
   { operations, query, slices }: Reading,
-  offered: OfferedAddresses,
 ): AsyncGenerator<string> {
   const fits = filterOf(query)
   let text = '['
@@ -85,8 +79,8 @@ async function* encode(
     for (const subject of await sorted(await list(), slices)) {
       if (slices.isOver()) await slices.pause()
       if (!fits(subject)) continue
-      const addresses = offered.among(subject, operations.caller.address)
-      const group = groupOf(subject, addresses, query.port)
+      const addresses = operations.locations.offered(subject, operations.caller.address)
+      const group = groupOf(subject, placesOf(subject.facts, addresses), query.port)
       if (!group) continue
       text += separator + JSON.stringify(group)
       separator = ','

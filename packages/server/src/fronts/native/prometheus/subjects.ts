@@ -9,14 +9,15 @@ import { isLoopback, MACHINE_SERVICE, RESERVED_PREFIX } from '@rollcall/protocol
 import {
   effectiveStatus,
   HOSTNAME,
+  hostsOfMachine,
   MACHINE,
+  machineNameOf,
   type Operations,
   type Resource,
   type ServiceKey,
   type ShownInstance,
   type Slices,
 } from '../../../operations/index.ts'
-import { hostsOfMachine, machineNameOf } from '../../shared/offered-addresses.ts'
 import type { Subject } from './groups.ts'
 import { listOf, type TargetsQuery } from './query.ts'
 

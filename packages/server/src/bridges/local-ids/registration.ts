@@ -1,5 +1,5 @@
 /**
- * What a registration through Consul's API keeps in the fact `foreign`. Fields with their default
+ * What a registration with a local id keeps in the fact `foreign`. Fields with their default
  * are omitted, since every node holds this text for every instance.
  *
  * @module
@@ -7,16 +7,19 @@
 
 import { isLoopback } from '@rollcall/protocol'
 import { Type, type Static } from 'typebox'
-import { foreignFields } from '../shared/foreign-fact.ts'
-import { compile } from '../shared/validation.ts'
-import { PROXY } from './agent.ts'
+import { Compile, type Validator } from 'typebox/compile'
+import { foreignFields } from '../../instances/index.ts'
 
-export const CHECK_STATUSES = ['passing', 'warning', 'critical'] as const
-export type CheckStatus = (typeof CHECK_STATUSES)[number]
+/** The machine of a caller. It stands for the agent to which the ids of the caller are local. */
+export interface Agent {
+  /** The name of its node, or `PROXY`. */
+  readonly name: string
+  /** Undefined for `PROXY`. */
+  readonly address: string | undefined
+}
 
-/** The metadata that marks a drain as maintenance of a service or a node. Its value is the reason. */
-export const MAINTENANCE_KEY = 'rollcall.maintenance'
-export const NODE_MAINTENANCE_KEY = 'rollcall.node-maintenance'
+/** All callers behind proxies that are not trusted are one agent with this name. */
+export const PROXY = ''
 
 const Text = Type.Optional(Type.String())
 const Texts = Type.Optional(Type.Record(Type.String(), Type.String()))
@@ -58,12 +61,14 @@ const Registration = Type.Object({
 })
 export type Registration = Static<typeof Registration>
 
-const validate = compile({ schema: Registration })
+let validator: Validator | undefined
 
 /** Returns undefined for an instance of another protocol, and for a fact that is not valid. */
 export function registrationIn(foreign: string): Registration | undefined {
   const fields = foreignFields('consul', foreign)
-  return fields && validate(fields) === true ? (fields as Registration) : undefined
+  return fields && (validator ??= Compile(Registration)).Check(fields)
+    ? (fields as Registration)
+    : undefined
 }
 
 /** Returns undefined for a registration of `catalog/register`, which belongs to no agent. */

@@ -16,7 +16,7 @@ import {
   type Whereabouts,
 } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import type { Instances, ShownInstance } from '../../operations/index.ts'
+import type { InstancePlane } from '../../instances/index.ts'
 
 export interface Machine {
   readonly hostname: string
@@ -29,9 +29,8 @@ interface Placed {
   readonly facts: Whereabouts
 }
 
-export interface OfferedAddressesOptions {
-  /** With all rights, since a caller need not be allowed to read `infra.machine`. */
-  readonly instances: Pick<Instances, 'elsewhere' | 'instance'>
+export interface LocationsOptions {
+  readonly instances: Pick<InstancePlane, 'elsewhere' | 'instance'>
   readonly clock: Pick<Clock, 'monotonicMs'>
   /** The machine of the node. Default: as the system reports it. */
   readonly ownMachine?: (() => Machine) | undefined
@@ -41,25 +40,20 @@ const REMEMBER_MS = 1_000
 /** A name that no env has, so `elsewhere` returns all envs. */
 const NO_ENV = ''
 
-/** Create one and keep it: it remembers the machines for a second. */
-export class OfferedAddresses {
-  readonly #options: OfferedAddressesOptions
+/** It remembers the machines for a second. */
+export class Locations {
+  readonly #options: LocationsOptions
   /** The addresses by hostname; undefined for a name that is no machine. */
   readonly #machines = new Map<string, readonly string[] | undefined>()
   #own: Machine | undefined
   #untilMs = 0
 
-  constructor(options: OfferedAddressesOptions) {
+  constructor(options: LocationsOptions) {
     this.#options = options
   }
 
   /** Returns the addresses of an instance for a caller with this IP address, in their order. */
-  of({ id, record }: ShownInstance, caller: string | undefined): readonly string[] {
-    return this.among({ id, facts: record.content }, caller)
-  }
-
-  /** Like `of`, for anything with addresses. */
-  among(instance: Placed, caller: string | undefined): readonly string[] {
+  offered(instance: Placed, caller: string | undefined): readonly string[] {
     return reachableAddresses(instance.facts.addresses, () => this.#isElsewhere(instance, caller))
   }
 

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
-import { CALLERS } from '../../security/index.ts'
 import { setUpApp } from '../../testing/app-harness.ts'
-import { OfferedAddresses } from './offered-addresses.ts'
+import { Locations } from './locations.ts'
 
 const LOCAL = 'http://127.0.0.1:80'
 const CARD = 'http://10.0.0.9:80'
@@ -21,16 +20,16 @@ test.each([
   await h.api('PUT /services/infra.machine/instances/b?env=other', {
     body: { addresses: [], metadata: { addresses: '10.0.0.2,fd00::2' } },
   })
-  const offered = new OfferedAddresses({
-    instances: h.operationsOf(CALLERS.node).instances,
+  const locations = new Locations({
+    instances: h.plane,
     clock: h.clock,
     ownMachine: () => ({ hostname: 'node', addresses: ['10.0.0.1'] }),
   })
   const instance = { hostname: 'web-1', addresses: [LOCAL], tags: [], metadata: {}, ...facts }
   expect(
-    EVERYBODY.filter((ip) => offered.among({ id: 'b', facts: instance }, ip).includes(LOCAL)),
+    EVERYBODY.filter((ip) => locations.offered({ id: 'b', facts: instance }, ip).includes(LOCAL)),
   ).toEqual(expected)
   expect(
-    offered.among({ id: 'b', facts: { ...instance, addresses: [LOCAL, CARD] } }, '10.0.0.3'),
+    locations.offered({ id: 'b', facts: { ...instance, addresses: [LOCAL, CARD] } }, '10.0.0.3'),
   ).toEqual([CARD])
 })

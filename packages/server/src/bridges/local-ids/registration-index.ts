@@ -1,13 +1,17 @@
 /**
- * Finds the registrations of this front by their id, the id of a check, their node or their host. It is
+ * Finds the registrations by their local id, the id of a check, their node or their host. It is
  * derived from the instances, so it is the same on every node and after a restart.
  *
  * @module
  */
 
-import type { InstanceKey, Instances, ServiceKey, ShownInstance } from '../../operations/index.ts'
-import { PROXY } from './agent.ts'
-import { hostIn, registrationIn, type Registration } from './registration.ts'
+import type {
+  InstanceKey,
+  InstancePlane,
+  ServiceKey,
+  ShownInstance,
+} from '../../instances/index.ts'
+import { hostIn, PROXY, registrationIn, type Registration } from './registration.ts'
 
 export interface Indexed {
   readonly key: InstanceKey
@@ -26,13 +30,16 @@ interface Followed {
   readonly indexed: Map<string, Indexed>
 }
 
-type All = Pick<Instances, 'place' | 'serviceKeys' | 'subscribeAll' | 'snapshot' | 'resume'>
+type Instances = Pick<
+  InstancePlane,
+  'place' | 'serviceKeys' | 'subscribeAll' | 'snapshot' | 'resume'
+>
 
 const NONE: ReadonlySet<Indexed> = new Set()
 
 /** Covers the default env. Has no index and no subscription before its first use. */
-export class RegistrationIndex implements Disposable {
-  readonly #all: All
+export class RegistrationIndex {
+  readonly #instances: Instances
   readonly #sets: Record<By, Map<string, Set<Indexed>>> = {
     id: new Map(),
     check: new Map(),
@@ -41,14 +48,13 @@ export class RegistrationIndex implements Disposable {
   }
   readonly #services = new Map<string, Followed>()
   readonly #changed = new Set<string>()
-  #unsubscribe: (() => void) | undefined
+  #hasBegun = false
 
-  /** `all` has every right. */
-  constructor(all: All) {
-    this.#all = all
+  constructor(instances: Instances) {
+    this.#instances = instances
   }
 
-  /** The caller of a request may lack the right to read the results. Consume them before you await. */
+  /** Consume the results before you await. */
   find(by: By, text: string): ReadonlySet<Indexed> {
     this.#catchUp()
     return this.#sets[by].get(text) ?? NONE
@@ -59,26 +65,24 @@ export class RegistrationIndex implements Disposable {
     return this.#services.get(service)?.indexed.get(`${zone} ${id}`)
   }
 
-  [Symbol.dispose](): void {
-    this.#unsubscribe?.()
-  }
-
   #begin(): void {
-    const { env } = this.#all.place
-    this.#unsubscribe = this.#all.subscribeAll((key) => {
+    const { env } = this.#instances.place
+    this.#hasBegun = true
+    this.#instances.subscribeAll((key) => {
       if (key.env === env) this.#changed.add(key.service)
     })
-    for (const key of this.#all.serviceKeys()) if (key.env === env) this.#changed.add(key.service)
+    for (const key of this.#instances.serviceKeys())
+      if (key.env === env) this.#changed.add(key.service)
   }
 
   #catchUp(): void {
-    if (!this.#unsubscribe) this.#begin()
+    if (!this.#hasBegun) this.#begin()
     for (const service of this.#changed) {
       this.#changed.delete(service)
-      const key = { env: this.#all.place.env, service }
-      const { token, own } = this.#all.snapshot(key)
+      const key = { env: this.#instances.place.env, service }
+      const { token, own } = this.#instances.snapshot(key)
       const before = this.#services.get(service)
-      const resumed = before && this.#all.resume(key, before.token)
+      const resumed = before && this.#instances.resume(key, before.token)
       const followed = before ?? { token, indexed: new Map<string, Indexed>() }
       followed.token = token
       if (resumed?.kind === 'changes') {
@@ -95,7 +99,7 @@ export class RegistrationIndex implements Disposable {
   }
 
   #isEmpty(key: ServiceKey): boolean {
-    return this.#all.snapshot(key).own[Symbol.iterator]().next().done === true
+    return this.#instances.snapshot(key).own[Symbol.iterator]().next().done === true
   }
 
   #put(

@@ -6,14 +6,16 @@
  */
 
 import { isIP } from 'node:net'
-import { escapeName } from '@rollcall/protocol'
+import { escapeName, isName } from '@rollcall/protocol'
 import { digestOf } from '../../security/index.ts'
-import { faultOfName } from '../shared/foreign-names.ts'
-import type { Agent } from './agent.ts'
 import { inBoth, type Indexed, type RegistrationIndex } from './registration-index.ts'
-import { addressIn, agentIn, hostIn, type Registration } from './registration.ts'
+import { addressIn, agentIn, hostIn, type Agent, type Registration } from './registration.ts'
 
-type Finder = Pick<RegistrationIndex, 'find'>
+/** The index, and the registrations in it that exist for the caller. */
+export interface Finder {
+  readonly index: Pick<RegistrationIndex, 'find'>
+  readonly among: (indexed: Indexed) => boolean
+}
 
 export interface Asked {
   readonly agent: Agent
@@ -40,15 +42,16 @@ const AGENTS_MAX = 8
 const STARTING_MS = 60_000
 
 /** Returns the registrations with this id that came from the caller, or else those on its host. */
-export function ownedBy(index: Finder, { agent, by, id }: Asked): Indexed[] {
-  const holders = index.find(by, id)
-  const own = inBoth(holders, index.find('node', agent.name)).filter(isOfAgent)
-  return own.length > 0 ? own : inBoth(holders, index.find('host', agent.name)).filter(isOfAgent)
+export function ownedBy({ index, among }: Finder, { agent, by, id }: Asked): Indexed[] {
+  const on = (place: 'node' | 'host'): Indexed[] =>
+    inBoth(index.find(by, id), index.find(place, agent.name)).filter(isOfAgent).filter(among)
+  const own = on('node')
+  return own.length > 0 ? own : on('host')
 }
 
 /** For a caller that owns nothing with the id, such as the script of an operator. */
-export function meantByOther(index: Finder, { agent, by, id }: Asked): Meant {
-  const [first, second] = firstOfAgents(index.find(by, id), 2)
+export function meantByOther({ index, among }: Finder, { agent, by, id }: Asked): Meant {
+  const [first, second] = firstOfAgents(index.find(by, id), 2, among)
   if (!first) return 'unknown'
   const { agents = [] } = first.registration
   if (agents === true) return 'ambiguous'
@@ -57,20 +60,24 @@ export function meantByOther(index: Finder, { agent, by, id }: Asked): Meant {
 }
 
 /** Returns what the registration would replace. */
-export function replacedBy(index: Finder, registration: Registration): Indexed[] {
+export function replacedBy({ index, among }: Finder, registration: Registration): Indexed[] {
   const holders = index.find('id', registration.id)
   const agent = agentIn(registration)
-  const onNode = inBoth(holders, index.find('node', agent ?? registration.node))
+  const onNode = inBoth(holders, index.find('node', agent ?? registration.node)).filter(among)
   if (agent === undefined) return onNode
   const own = onNode.filter((old) => agentIn(old.registration) === agent)
   const atSamePlace = inBoth(holders, index.find('host', hostIn(registration))).filter(
-    (old) => isOfAgent(old) && old.registration.port === registration.port,
+    (old) => isOfAgent(old) && among(old) && old.registration.port === registration.port,
   )
   return [...new Set([...own, ...atSamePlace])]
 }
 
 /** Returns the id under which a registration is stored: `ID:HOST`, unless that is taken or too long. */
-export function storedIdOf(index: Finder, arrival: Arrival, replaced: readonly Indexed[]): string {
+export function storedIdOf(
+  { index }: Finder,
+  arrival: Arrival,
+  replaced: readonly Indexed[],
+): string {
   const { service, registration } = arrival
   const { id, via, port = 0 } = registration
   const host = hostIn(registration)
@@ -83,7 +90,8 @@ export function storedIdOf(index: Finder, arrival: Arrival, replaced: readonly I
   const suffix = neighbours.length === 0 ? '' : `:${via === 'catalog' ? via : port}`
   const text = `${id}:${place}${suffix}`
   const isTaken = neighbours.some(({ key }) => key.id === escapeName(text))
-  if (!isTaken && !place.includes(':') && faultOfName(text) === undefined) return escapeName(text)
+  if (!isTaken && !place.includes(':') && !text.includes('\uFFFD') && isName(escapeName(text)))
+    return escapeName(text)
   const digest = digestOf([id, host, suffix, registration.node]).slice(0, 16)
   return `${id.slice(0, 100).replaceAll(/[^\w-]/g, '-')}:${digest}`
 }
@@ -93,13 +101,13 @@ export function storedIdOf(index: Finder, arrival: Arrival, replaced: readonly I
  * have. Where there are many, earlier registrations have marked the others.
  */
 export function sharersOf(
-  index: Finder,
+  { index, among }: Finder,
   registration: Registration,
 ): { readonly sharers: readonly Indexed[]; readonly agents: Registration['agents'] } {
   if (registration.via === 'catalog') return { sharers: [], agents: undefined }
   const sets = (registration.checks ?? []).map(({ id }) => index.find('check', id))
   sets.push(index.find('id', registration.id))
-  const sharers = [...new Set(sets.flatMap((set) => firstOfAgents(set, 2 * AGENTS_MAX)))]
+  const sharers = [...new Set(sets.flatMap((set) => firstOfAgents(set, 2 * AGENTS_MAX, among)))]
   const names = new Set<string>()
   for (const one of [registration, ...sharers.map((sharer) => sharer.registration)]) {
     const { agents = [] } = one
@@ -124,8 +132,12 @@ export function mayBeReplica({ key, instance, registration }: Indexed, arrival: 
   return status !== 'down' || (upSinceMs === 0 && arrival.nowMs - registeredAtMs < STARTING_MS)
 }
 
-function firstOfAgents(set: ReadonlySet<Indexed>, count: number): Indexed[] {
+function firstOfAgents(
+  set: ReadonlySet<Indexed>,
+  count: number,
+  among: Finder['among'],
+): Indexed[] {
   const found: Indexed[] = []
-  for (const indexed of set) if (isOfAgent(indexed) && found.push(indexed) === count) break
+  for (const one of set) if (isOfAgent(one) && among(one) && found.push(one) === count) break
   return found
 }

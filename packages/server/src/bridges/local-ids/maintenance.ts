@@ -5,10 +5,20 @@
  */
 
 import { LIMITS } from '@rollcall/protocol'
-import type { Patch, ShownInstance } from '../../operations/index.ts'
-import { MAINTENANCE_KEY, NODE_MAINTENANCE_KEY } from './registration.ts'
+import type { Patch, ShownInstance } from '../../instances/index.ts'
 
-export const MAINTENANCE_KEYS = [MAINTENANCE_KEY, NODE_MAINTENANCE_KEY] as const
+/** The metadata that marks a drain as maintenance of a service or a node. Its value is the reason. */
+export const MAINTENANCE_KEY = 'rollcall.maintenance'
+export const NODE_MAINTENANCE_KEY = 'rollcall.node-maintenance'
+
+/** The ids of the checks that clients apply to every service of a node. */
+export const NODE_CHECKS = { alive: 'serfHealth', maintenance: '_node_maintenance' } as const
+
+export function isCheckOfNode(id: string): boolean {
+  return id === NODE_CHECKS.alive || id === NODE_CHECKS.maintenance
+}
+
+const MAINTENANCE_KEYS = [MAINTENANCE_KEY, NODE_MAINTENANCE_KEY] as const
 export type MaintenanceKey = (typeof MAINTENANCE_KEYS)[number]
 
 export function beginMaintenance(key: MaintenanceKey, reason: string): Patch {

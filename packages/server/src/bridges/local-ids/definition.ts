@@ -1,0 +1,88 @@
+/**
+ * Turns a registration with its checks into the definition of a persistent instance, and back. Pure.
+ *
+ * @module
+ */
+
+import { isIP } from 'node:net'
+import { HOST_NAME_PATTERN, isLoopback, LIMITS, type CheckStatus } from '@rollcall/protocol'
+import type { CalledCheck, ReportedCheck } from '../../catalog/index.ts'
+import { foreignFact } from '../../instances/index.ts'
+import type { PersistentBody } from '../checks/define.ts'
+import { addressIn, type KeptCheck, type Registration } from './registration.ts'
+
+export type ServiceFacts = Pick<PersistentBody, 'tags' | 'metadata' | 'weight'>
+
+/** Has either `called` or `reported`. */
+export interface WantedCheck {
+  readonly kept: KeptCheck
+  readonly called?: CalledCheck | undefined
+  readonly reported?: ReportedCheck | undefined
+  /** The result that the registration itself states. */
+  readonly result?: { readonly status: CheckStatus; readonly note: string }
+}
+
+const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
+
+export function definitionOf(
+  facts: ServiceFacts,
+  { checks: _checks, ...registration }: Registration,
+  checks: readonly WantedCheck[],
+): PersistentBody {
+  const kept = checks.map((check) => check.kept)
+  const removals = kept.flatMap(({ removeAfterMs }) => removeAfterMs ?? [])
+  const { port, node, via } = registration
+  const host = addressIn(registration).replace(/^\[(.*)\]$/, '$1')
+  const inUrl = isIP(host) === 6 && !host.includes('%') ? `[${host}]` : host
+  const isHost = (inUrl !== host || HOST_NAME.test(host)) && host.length <= LIMITS.hostnameMaxLength
+  const authority = `${inUrl}:${port}`
+  // Loopback is offered only on the machine with this name.
+  const hostname = isLoopback(host) && via === undefined ? node : host
+  return {
+    persistent: true,
+    tags: facts.tags ?? [],
+    metadata: facts.metadata ?? {},
+    weight: facts.weight ?? 1,
+    addresses: isHost && port ? [`${schemeOf(facts, checks, authority)}://${authority}`] : [],
+    ...(isHost && { hostname }),
+    checks: checks.flatMap(({ called }) => called ?? []),
+    reported: checks.flatMap(({ reported }) => reported ?? []),
+    ...(removals.length > 0 && { removeAfterDownMs: Math.min(...removals) }),
+    foreign: foreignFact('consul', { ...registration, ...(kept.length > 0 && { checks: kept }) }),
+  }
+}
+
+/** Consul has no schemes. Spring states `secure`, and a check of the same port shows the protocol. */
+function schemeOf(
+  { metadata }: ServiceFacts,
+  checks: readonly WantedCheck[],
+  authority: string,
+): string {
+  if (metadata?.['secure'] === 'true') return 'https'
+  const port = authority.slice(authority.lastIndexOf(':'))
+  for (const { called } of checks) {
+    const [, scheme, checked] = /^(https|grpcs?):\/\/([^/?#]*)/.exec(called?.target ?? '') ?? []
+    if (scheme !== undefined && checked?.endsWith(port) === true) return scheme
+  }
+  return 'http'
+}
+
+export function checksIn(
+  body: PersistentBody | undefined,
+  { checks = [] }: Registration,
+): WantedCheck[] {
+  return checks.flatMap((kept) => {
+    const called = body?.checks?.find((check) => check.key === kept.id)
+    const reported = body?.reported?.find((check) => check.key === kept.id)
+    return (called ?? reported) ? [{ kept, called, reported }] : []
+  })
+}
+
+/** Keeps the order, so that a repeated registration is the same definition. */
+export function merged(
+  before: readonly WantedCheck[],
+  added: readonly WantedCheck[],
+): WantedCheck[] {
+  const all = [...before, ...added].map((check) => [check.kept.id, check] as const)
+  return [...new Map(all).values()]
+}

@@ -1,0 +1,65 @@
+/**
+ * Instances whose ids are local to the machine of their client, as in Consul's agent API. They are
+ * persistent instances. `docs/adr/0036-consul-ids-and-agents.md` has the reasons.
+ *
+ *      request ─▶ registrar ─▶ the operations of the caller, which guard and audit each step
+ *                     └─▶ resolver ─▶ ids ─▶ registration-index ◀── the instance plane
+ *
+ * @module
+ */
+
+import type { Clock } from '@rollcall/runtime'
+import type { InstanceKey, InstancePlane, ServiceKey } from '../../instances/index.ts'
+import type { PersistentInstances } from '../checks/persistent-instances.ts'
+import { RegistrationIndex } from './registration-index.ts'
+
+/** The operations that a refusal can name. */
+export type Step =
+  | 'instances.list'
+  | 'instances.set'
+  | 'instances.cancelAnywhere'
+  | 'persistent.register'
+  | 'persistent.report'
+
+/** A caller, with its rights and its operations. */
+export interface Writer {
+  readonly principal: string
+  readonly instances: Pick<
+    InstancePlane,
+    'place' | 'gapToPeers' | 'set' | 'cancel' | 'cancelAnywhere' | 'shipped'
+  >
+  readonly persistent: Pick<
+    PersistentInstances,
+    'register' | 'report' | 'bodyOf' | 'replaceForeign'
+  >
+  /** Without a service: for all of the default env. */
+  may(level: 'read' | 'write', key?: ServiceKey): boolean
+  /** Refuses unless the caller may write the instance. The error names no service that it may not read. */
+  demand(step: Step, key: ServiceKey & Partial<InstanceKey>): void
+  /** Refuses a caller without the right for any service, which would otherwise learn that an id is unknown. */
+  demandSome(step: Step, id: string): void
+}
+
+/** The state that all callers share. */
+export class LocalIds {
+  readonly index: RegistrationIndex
+  readonly clock: Pick<Clock, 'wallMs' | 'after'>
+  /** The end of the last change of each id. */
+  readonly #changing = new Map<string, Promise<unknown>>()
+
+  constructor({ instances, clock }: { instances: InstancePlane; clock: LocalIds['clock'] }) {
+    this.index = new RegistrationIndex(instances)
+    this.clock = clock
+  }
+
+  /** Runs the changes of one id in the order of their arrival. */
+  async inTurn<T>(id: string, change: () => Promise<T>): Promise<T> {
+    const changed = this.#changing.get(id)?.then(change, change) ?? change()
+    this.#changing.set(id, changed)
+    try {
+      return await changed
+    } finally {
+      if (this.#changing.get(id) === changed) this.#changing.delete(id)
+    }
+  }
+}

@@ -1,0 +1,266 @@
+/**
+ * The writes of one caller to registrations with local ids.
+ *
+ * @module
+ */
+
+import { isDeepStrictEqual } from 'node:util'
+import { RegistryError } from '@rollcall/protocol'
+import { foreignFact, type InstanceKey } from '../../instances/index.ts'
+import type { Report } from '../checks/reports.ts'
+import {
+  checksIn,
+  definitionOf,
+  merged,
+  type ServiceFacts,
+  type WantedCheck,
+} from './definition.ts'
+import { isOfAgent, mayBeReplica, replacedBy, sharersOf, storedIdOf, UNIQUE_IDS } from './ids.ts'
+import type { Asked } from './ids.ts'
+import type { LocalIds, Writer } from './local-ids.ts'
+import { beginMaintenance, endMaintenance, maintenanceOf } from './maintenance.ts'
+import { isCheckOfNode, MAINTENANCE_KEY, NODE_MAINTENANCE_KEY } from './maintenance.ts'
+import type { MaintenanceKey } from './maintenance.ts'
+import type { Indexed } from './registration-index.ts'
+import { addressIn, agentIn, PROXY, type Agent, type Registration } from './registration.ts'
+import { Resolver, type Target } from './resolver.ts'
+
+export interface Wanted {
+  /** The stored name. */
+  readonly service: string
+  readonly facts: ServiceFacts
+  readonly registration: Registration
+  readonly checks: readonly WantedCheck[]
+  /** Otherwise, earlier checks with other ids stay. */
+  readonly replacesChecks: boolean
+  /** See `directAddress`. */
+  readonly from: string | undefined
+}
+
+export interface CheckChange extends Pick<Wanted, 'from'> {
+  readonly added?: readonly WantedCheck[]
+  readonly removed?: string
+}
+
+/** By then, the registrations of the same moment on other nodes have arrived. */
+const REVIEW_AFTER_MS = 1_000
+
+export class Registrar {
+  readonly resolver: Resolver
+  readonly #shared: LocalIds
+  readonly #writer: Writer
+
+  constructor(shared: LocalIds, writer: Writer) {
+    this.resolver = new Resolver(shared.index, writer)
+    this.#shared = shared
+    this.#writer = writer
+  }
+
+  async register(wanted: Wanted): Promise<void> {
+    const { service, registration } = wanted
+    const { env } = this.#writer.instances.place
+    this.#writer.demand('persistent.register', { env, service, id: registration.id })
+    await this.#shared.inTurn(registration.id, () => this.#register(wanted))
+  }
+
+  async deregister(target: Target): Promise<void> {
+    const found = this.resolver.toWrite('instances.cancelAnywhere', target)
+    await this.#eachInTurn(found, async (current) => {
+      // An earlier mark may have failed.
+      await this.#markSharers(current.registration)
+      await this.#cancel(current)
+    })
+  }
+
+  /** Returns false if the service is unknown. */
+  async changeChecks(target: Target, { added = [], removed, from }: CheckChange): Promise<boolean> {
+    const found = this.resolver.toWrite('persistent.register', target)
+    return await this.#eachInTurn(found, async ({ key, registration }) => {
+      const body = this.#writer.persistent.bodyOf(key)
+      if (!body) throw new RegistryError('not_ready', 'This node lacks the definition; retry.')
+      const before = checksIn(body, registration).filter(({ kept }) => kept.id !== removed)
+      const checks = merged(before, added)
+      await this.#store(key, { facts: body, registration, checks, from })
+      await this.#markSharers({ ...registration, checks: keptOf(checks) })
+    })
+  }
+
+  /** `unknown` also stands for a check that the nodes call. */
+  report(agent: Agent, report: Report): 'done' | 'unknown' | 'ambiguous' {
+    const asked = { agent, by: 'check', id: report.key } as const
+    const meant = this.resolver.meantToWrite('persistent.report', asked)
+    if (typeof meant === 'string') return meant === 'ambiguous' ? meant : 'unknown'
+    const outcome = this.#writer.persistent.report(meant.key, report)
+    return outcome === 'unknown' || outcome === 'called' ? 'unknown' : 'done'
+  }
+
+  /** Without a reason, it ends the maintenance. Returns false if the service is unknown. */
+  async maintain(asked: Asked, reason: string | undefined): Promise<boolean> {
+    const found = this.resolver.toWrite('instances.set', asked)
+    await this.#maintain(found, MAINTENANCE_KEY, reason)
+    return found.length > 0
+  }
+
+  /**
+   * The same for all services of an agent. Clients apply it to the whole node, so it needs the right
+   * for all that has registered from there. Returns false if the agent has no services.
+   */
+  async maintainNode({ name }: Agent, reason: string | undefined): Promise<boolean> {
+    this.#writer.demandSome('instances.set', name)
+    const all = name === PROXY ? [] : [...this.#shared.index.find('node', name)].filter(isOfAgent)
+    const isMarked = ({ instance }: Indexed): boolean =>
+      NODE_MAINTENANCE_KEY in instance.record.content.metadata
+    for (const { key, registration } of reason === undefined ? [] : all) {
+      if (registration.via === undefined) this.#writer.demand('instances.set', key)
+    }
+    const own = all.filter(this.resolver.writable.among)
+    await this.#maintain(
+      reason === undefined ? own.filter(isMarked) : own,
+      NODE_MAINTENANCE_KEY,
+      reason,
+    )
+    return own.length > 0
+  }
+
+  async #register(wanted: Wanted): Promise<void> {
+    const { instances, persistent } = this.#writer
+    const { writable } = this.resolver
+    const { service } = wanted
+    const arrival = {
+      service,
+      registration: wanted.registration,
+      nowMs: this.#shared.clock.wallMs(),
+    }
+    const replaced = replacedBy(writable, wanted.registration)
+    const replica = replaced.find((old) => mayBeReplica(old, arrival))
+    if (replica) await this.#refuseBeside(replica)
+    const id = storedIdOf(writable, arrival, replaced)
+    const same = replaced.find(({ key }) => key.service === service && key.id === id)
+    const key = same?.key ?? { env: instances.place.env, zone: instances.place.zone, service, id }
+    const stays = replaced.find((old) => isSamePlace(old.registration, wanted.registration))
+    const keeps = stays && !wanted.replacesChecks
+    const before = keeps ? checksIn(persistent.bodyOf(stays.key), stays.registration) : []
+    const checks = merged(before, wanted.checks)
+    const checked = { ...wanted.registration, checks: keptOf(checks) }
+    const { agents } = sharersOf(writable, checked)
+    const registration = { ...checked, ...(agents && { agents }) }
+    const inherited = same ? [] : this.#maintenanceFor(registration, replaced)
+    await this.#store(key, { ...wanted, registration, checks })
+    for (const [kind, reason] of inherited) instances.set(key, beginMaintenance(kind, reason))
+    await Promise.all(replaced.filter((old) => old !== same).map((old) => this.#cancel(old)))
+    await this.#markSharers(registration)
+    if (same) return
+    this.#reviewLater(key)
+    // The next call of the client may reach another node.
+    await instances.shipped(key)
+  }
+
+  async #store(
+    key: InstanceKey,
+    { facts, registration, checks, from }: Omit<Wanted, 'service' | 'replacesChecks'>,
+  ): Promise<void> {
+    const { persistent } = this.#writer
+    const ofNode = checks.find(({ kept }) => isCheckOfNode(kept.id))?.kept.id
+    if (ofNode !== undefined && !this.#writer.may('write')) {
+      const message = `Clients apply a check "${ofNode}" to all services of its node, which needs the right to write all services; choose another id.`
+      throw new RegistryError('invalid_argument', message)
+    }
+    const body = definitionOf(facts, registration, checks)
+    await persistent.register({ ref: key, body, from, protocol: 'consul' })
+    for (const { kept, result } of checks) {
+      if (result) persistent.report(key, { key: kept.id, ...result })
+    }
+  }
+
+  /** Returns false if all have ended before their turn. */
+  async #eachInTurn(
+    all: readonly Indexed[],
+    change: (current: Indexed) => Promise<void>,
+  ): Promise<boolean> {
+    const changes = all.map(({ key, registration }) =>
+      this.#shared.inTurn(registration.id, async () => {
+        const current = this.#shared.index.at(key)
+        if (current) await change(current)
+        return current !== undefined
+      }),
+    )
+    return (await Promise.all(changes)).includes(true)
+  }
+
+  /** A drain outlives its instance, but maintenance ends with the service. */
+  async #cancel({ key, instance }: Indexed): Promise<void> {
+    const { instances } = this.#writer
+    if (maintenanceOf(instance).length === 0 || instance.record.life.cancelled) {
+      await instances.cancelAnywhere(key)
+      return
+    }
+    // In one turn, so that no reader sees it in service.
+    instances.set(key, { statusOverride: null })
+    instances.cancel(key)
+    await instances.shipped(key)
+  }
+
+  async #maintain(
+    all: readonly Indexed[],
+    kind: MaintenanceKey,
+    reason: string | undefined,
+  ): Promise<void> {
+    const { instances } = this.#writer
+    for (const { key, instance } of all) {
+      const isOver = reason === undefined
+      instances.set(key, isOver ? endMaintenance(kind, instance) : beginMaintenance(kind, reason))
+    }
+    await Promise.all(all.map(({ key }) => instances.shipped(key)))
+  }
+
+  /** A new instance takes over the maintenance of the one that it replaces, or that of its node. */
+  #maintenanceFor(
+    { node }: Registration,
+    [old]: readonly Indexed[],
+  ): ReturnType<typeof maintenanceOf> {
+    if (old) return maintenanceOf(old.instance)
+    const neighbour = this.resolver.firstOn(node)
+    const kinds = neighbour ? maintenanceOf(neighbour.instance) : []
+    return kinds.filter(([kind]) => kind === NODE_MAINTENANCE_KEY)
+  }
+
+  /** Marks the first replica, so that the deregistration of the refused one cannot remove it. */
+  async #refuseBeside(first: Indexed): Promise<never> {
+    await this.#replace(first, { isContested: true })
+    const message = `An instance with another address and working checks has this id, and was registered from the same address, as behind a proxy or NAT. ${UNIQUE_IDS} To move an instance, remove it with "rollcall cancel" first.`
+    throw new RegistryError('already_exists', message)
+  }
+
+  /** Replicas that register at the same time on different nodes do not see each other at first. */
+  #reviewLater(key: InstanceKey): void {
+    const review = (): void => {
+      const registration = this.#shared.index.at(key)?.registration
+      if (!registration) return
+      this.#markSharers(registration).catch((error: unknown) => {
+        // The next registration or deregistration with this id repeats it.
+        if (!(error instanceof RegistryError)) throw error
+      })
+    }
+    this.#shared.clock.after(REVIEW_AFTER_MS, review, 'background')
+  }
+
+  async #markSharers(registration: Registration): Promise<void> {
+    const { sharers, agents } = sharersOf(this.resolver.writable, registration)
+    const unmarked = sharers.filter((one) => !isDeepStrictEqual(one.registration.agents, agents))
+    await Promise.all(unmarked.map((one) => this.#replace(one, { agents })))
+  }
+
+  #replace({ key, foreign: before, registration }: Indexed, fields: object): Promise<void> {
+    const after = foreignFact('consul', { ...registration, ...fields })
+    return this.#writer.persistent.replaceForeign(key, { before, after })
+  }
+}
+
+function keptOf(checks: readonly WantedCheck[]): NonNullable<Registration['checks']> {
+  return checks.map(({ kept }) => kept)
+}
+
+function isSamePlace(left: Registration, right: Registration): boolean {
+  const isSameAgent = agentIn(left) === agentIn(right)
+  return isSameAgent && (left.via === 'catalog' || addressIn(left) === addressIn(right))
+}

@@ -1,0 +1,73 @@
+/**
+ * The one index of the names under which clients find a service: its name in any spelling, the aliases
+ * of its visible instances, and the ends of a name with dots. All keys are results of `foldName`.
+ *
+ * @module
+ */
+
+import { foldName } from '@rollcall/protocol'
+import type { Entry, ServiceTable } from '../entry.ts'
+import { aliasesOf } from '../record/aliases.ts'
+
+/** A label of DNS. A longer part of a name takes several. */
+const LABEL = /[^.]{1,63}/g
+
+/** Counts, since each instance with an alias adds its service. */
+export class ServicesByKey {
+  readonly #all = new Map<string, Map<ServiceTable, number>>()
+
+  of(name: string): Iterable<ServiceTable> {
+    return this.#all.get(foldName(name))?.keys() ?? []
+  }
+
+  count(keys: Iterable<string>, service: ServiceTable, by: 1 | -1): void {
+    for (const key of keys) {
+      const counts = this.#all.get(key) ?? new Map<ServiceTable, number>()
+      const count = (counts.get(service) ?? 0) + by
+      if (count > 0) this.#all.set(key, counts.set(service, count))
+      else if (counts.delete(service) && counts.size === 0) this.#all.delete(key)
+    }
+  }
+}
+
+/** Covers all envs. */
+export class NameIndex {
+  readonly byName = new ServicesByKey()
+  readonly byAlias = new ServicesByKey()
+  /** `pay.api.eu` is under `api.eu` and `eu`, for which a resolver may ask before the whole name. */
+  readonly byEnd = new ServicesByKey()
+  /** Called with the key of an alias when an instance that has or had it may have changed. */
+  onAlias: (key: string) => void = () => {}
+  /** Only the visible entries that have aliases. */
+  readonly #aliases = new Map<Entry, readonly string[]>()
+
+  /** Adds (1) or removes (-1) a service. */
+  count(service: ServiceTable, by: 1 | -1): void {
+    const { name } = service
+    // DNS shows an escaped name with `-` for `:`, and then `foldName` cannot restore its letters.
+    this.byName.count(new Set([name, name.replaceAll(':', '-')].map(foldName)), service, by)
+    const ends = [...name.matchAll(LABEL)].slice(1).map(({ index }) => foldName(name.slice(index)))
+    this.byEnd.count(ends, service, by)
+  }
+
+  /** Call it after each change of an entry, with the result of `shownForeign` before the change. */
+  follow(entry: Entry, foreignBefore: string): void {
+    const { service } = entry
+    const foreign = shownForeign(entry)
+    if (foreign === '' && foreignBefore === '') return
+    const before = this.#aliases.get(entry) ?? []
+    for (const key of before) this.onAlias(key)
+    if (foreign === foreignBefore) return
+    const after = aliasesOf(service.name, foreign).map(foldName)
+    this.byAlias.count(before, service, -1)
+    this.byAlias.count(after, service, 1)
+    if (after.length > 0) this.#aliases.set(entry, after)
+    else this.#aliases.delete(entry)
+    for (const key of after) this.onAlias(key)
+  }
+}
+
+/** The fact that contains the aliases; empty for an entry that clients do not see. */
+export function shownForeign(entry: Entry): string {
+  return entry.isShown() ? entry.record.content.foreign : ''
+}

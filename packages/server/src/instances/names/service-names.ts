@@ -1,0 +1,106 @@
+/**
+ * Finds services for the protocols in which one service has several names.
+ *
+ * @module
+ */
+
+import { foldName, originalName, RESERVED_PREFIX } from '@rollcall/protocol'
+import type { ServiceTable, ShownInstance } from '../entry.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import { aliasesOf } from '../record/aliases.ts'
+import type { InstanceRef, ServiceKey } from '../record/instance-key.ts'
+import { NameWaits } from './name-waits.ts'
+
+/** Limits the work for a query of DNS. */
+const BELOW_MAX = 64
+
+/** Returns a text that is equal for stored names that differ only in case: their original in capitals. */
+export function inCapitals(stored: string): string {
+  return originalName(stored).toUpperCase()
+}
+
+/**
+ * Whether clients of Consul and DNS find an instance under an alias. Releases that stored no registrant
+ * did not check the right for an alias either, so their aliases count only in Eureka.
+ */
+export function hasAlias({ service, record: { content } }: ShownInstance, name: string): boolean {
+  if (content.registrant === '') return false
+  return aliasesOf(service.name, content.foreign).some((one) => foldName(one) === foldName(name))
+}
+
+/** The services that it returns may have no visible instance. Lower case comes before capitals. */
+export class ServiceNames {
+  readonly #core: PlaneCore
+  readonly #waits: NameWaits
+
+  constructor(core: PlaneCore) {
+    this.#core = core
+    this.#waits = new NameWaits(core)
+  }
+
+  /** The services of the env whose names differ at most in case, as Eureka and Consul compare them. */
+  inAnyCase({ env, service }: ServiceKey): ServiceKey[] {
+    const isSame = ({ name }: ServiceTable): boolean =>
+      name === service || inCapitals(name) === inCapitals(service)
+    const found = [...this.#core.table.names.byName.of(service)]
+    return keysOf(found.filter((one) => one.env === env && isSame(one)))
+  }
+
+  /** The services whose name and env are the same for DNS. */
+  inAnySpelling(key: ServiceKey): ServiceKey[] {
+    return keysOf(inEnv(this.#core.table.names.byName.of(key.service), key))
+  }
+
+  /** The services with an instance that has this alias. A reserved name is no alias. */
+  withAlias(key: ServiceKey): ServiceKey[] {
+    const found = inEnv(this.#core.table.names.byAlias.of(key.service), key)
+    const isReserved = found.length > 0 && this.inAnySpelling(key).some(isOfRegistry)
+    return isReserved ? [] : keysOf(found)
+  }
+
+  /** The services with a longer name that ends in this one after a dot. Undefined if they are many. */
+  endingIn(key: ServiceKey): ServiceKey[] | undefined {
+    const found: ServiceTable[] = []
+    for (const one of this.#core.table.names.byEnd.of(key.service)) {
+      if (found.push(one) > BELOW_MAX) return undefined
+    }
+    return keysOf(inEnv(found, key))
+  }
+
+  /**
+   * Finds a visible instance of a service in any case, for a protocol without zones. Nodes of two zones
+   * may accept the same registration at once, so the zone of this node comes first.
+   */
+  instance(
+    ref: Omit<InstanceRef, 'zone'>,
+    among: (key: ServiceKey) => boolean = () => true,
+  ): ShownInstance | undefined {
+    const { table, options } = this.#core
+    const rankOf = ({ zone, homeZone }: ShownInstance): string =>
+      `${Number(homeZone !== undefined)}${Number(zone !== options.zone)}${zone}`
+    for (const key of this.inAnyCase(ref).filter(among)) {
+      const service = table.service(key)
+      const found = [...(service?.shown(service.withGuests(ref.id)) ?? [])]
+      if (found.length > 0) return found.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a))
+    }
+    return undefined
+  }
+
+  /** See `NameWaits.listen`. */
+  listen(name: string | undefined, wake: () => void): () => void {
+    return this.#waits.listen(name, wake)
+  }
+}
+
+function isOfRegistry({ service }: ServiceKey): boolean {
+  return service.startsWith(RESERVED_PREFIX)
+}
+
+function inEnv(services: Iterable<ServiceTable>, { env }: ServiceKey): ServiceTable[] {
+  return [...services].filter((one) => one.env === env || foldName(one.env) === foldName(env))
+}
+
+function keysOf(services: ServiceTable[]): ServiceKey[] {
+  if (services.length > 1) services.sort((a, b) => (a.name + a.env < b.name + b.env ? 1 : -1))
+  return services.map(({ env, name }) => ({ env, service: name }))
+}
