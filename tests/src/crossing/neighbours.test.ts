@@ -160,6 +160,7 @@ const registration = fc.record({
     fc.tuple(name, name).map((names) => names.join(', ')),
   ),
   host: oneOf(MACHINE, '10.6.6.6'),
+  port: oneOf(80, 81),
 })
 const step = fc.record({
   principal: oneOf('pay', 'others'),
@@ -179,7 +180,7 @@ test('no calls of another principal change what the clients of hr get for its se
       expect(before).toMatchObject({ 'PUT /v1/agent/check/pass/alive': '200 ', vips: 8 })
       for (const { principal, from, act } of steps) {
         const client = node.client(principal, from)
-        if ('way' in act) await WAYS_IN[act.way]?.register(client, { ...act, port: 80 })
+        if ('way' in act) await WAYS_IN[act.way]?.register(client, act)
         else await client(act[0].replace(SESSION, session), { body: act[1] })
       }
       await node.pass(2_000)

@@ -31,7 +31,7 @@ export async function startNode(rules: Parameters<typeof accessText>[0]) {
   const client =
     (principal: string, remoteAddress = '10.9.0.1'): Client =>
     async (line, { body, headers } = {}) => {
-      const [method, url = ''] = line.split(' ') as ['GET', string]
+      const [method, url] = line.split(' ') as ['GET', string]
       const type = body !== undefined && { 'content-type': 'application/json' }
       const answer = await app.app.inject({
         method,

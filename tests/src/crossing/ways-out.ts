@@ -28,7 +28,7 @@ export interface WayOut {
   /** Whether the request names the service. Otherwise the answer has all. */
   readonly isByName: boolean
   /** Runs before the registration, so that a watch receives it as a change and a cache gets outdated. */
-  begin(asking: Asking): Promise<Look>
+  readonly begin: (asking: Asking) => Promise<Look>
 }
 
 type Begin = WayOut['begin']

@@ -118,7 +118,11 @@ test('a node without an audit log counts refusals, and says how to get one', asy
 test("logs Consul's calls as what they are, with the instance that they mean", async () => {
   const auditLog = memoryAudit()
   const all = [{ area: 'services', prefix: '', may: 'write' } as const]
-  const access = accessText({ hr: all, ops: all, pay: [{ ...all[0], prefix: 'pay' }] })
+  const access = accessText({
+    hr: all,
+    ops: all,
+    pay: [{ area: 'services', prefix: 'pay', may: 'write' }],
+  })
   await using t = await setUpConsulAgent({ access, auditLog })
   const [hr, ops, pay] = ['hr', 'ops', 'pay'].map((name) => t.from('10.0.0.5', as(name).headers))
   await hr?.register({

@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { InstanceStatus } from '@rollcall/protocol'
 import { UNKNOWN } from './constants.ts'
 import type { LossSet } from './protection/loss-set.ts'
 import type { ServiceKey } from './record/instance-key.ts'
@@ -262,4 +263,9 @@ export class ServiceTable {
     if (inZone === 0) this.#shownByZone.delete(entry.zone)
     else this.#shownByZone.set(entry.zone, inZone)
   }
+}
+
+/** The status that clients see; undefined for an instance that they do not see. */
+export function shownStatus(entry: Entry): InstanceStatus | undefined {
+  return entry.isShown() ? effectiveStatus(entry.record) : undefined
 }

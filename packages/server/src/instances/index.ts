@@ -23,7 +23,7 @@ export {
 export type { Facts, FactsRequest } from './record/facts.ts'
 export type { InstanceMetrics } from './instance-metrics.ts'
 export type { LoadTally } from './load.ts'
-export { InstancePlane, type BatchRenewal, type PlaneStats, type Registered } from './plane.ts'
+export { InstancePlane, type BatchRenewal, type Registered } from './plane.ts'
 export type { PlaneLimits, PlaneOptions } from './plane-core.ts'
 export type { Spreading, ZoneWrite } from './spreading.ts'
 export type { ProtectionState } from './protection/protection.ts'
@@ -58,7 +58,7 @@ export { noReplicationMetrics, type ReplicationMetrics } from './replication/rep
 export type { ReplicationState } from './replication/replication-state.ts'
 export { Replicator } from './replication/replicator.ts'
 export type { Resumption } from './resume.ts'
-export type { ListQuery, ServiceSnapshot, ServiceSummary } from './views.ts'
+export type { ListQuery, PlaneStats, ServiceSnapshot, ServiceSummary } from './views.ts'
 export { wallMsOf } from './record/stamp.ts'
 export { WarmStart, type WarmStartOptions } from './warm-start/warm-start.ts'
 export {

@@ -19,7 +19,7 @@ import { ChangeFeed } from './change-feed.ts'
 import { Completeness } from './completeness.ts'
 import { HORIZON_MS, MEMBER_HORIZON_MS, QUIET_MS, UNKNOWN } from './constants.ts'
 import { Digest } from './digest.ts'
-import type { Entry, Standing } from './entry.ts'
+import { shownStatus, type Entry, type Standing } from './entry.ts'
 import { hasSameFacts, sameToClients } from './record/likeness.ts'
 import { remember, withReason } from './history.ts'
 import { Homes } from './homes.ts'
@@ -34,13 +34,7 @@ import { NOBODY, type Neighbours, type OtherZones } from './neighbours.ts'
 import type { Spreading, ZoneWrite } from './spreading.ts'
 import { PlaneTime } from './plane-time.ts'
 import { Protection } from './protection/protection.ts'
-import {
-  effectiveStatus,
-  isLive,
-  POLICY_ID,
-  vouched,
-  type InstanceRecord,
-} from './record/record.ts'
+import { isLive, POLICY_ID, vouched, type InstanceRecord } from './record/record.ts'
 import { wallMsOf, type Origin } from './record/stamp.ts'
 import { Table } from './table.ts'
 import { TimingWheel } from './timing-wheel.ts'
@@ -394,9 +388,4 @@ export class PlaneCore {
 export interface PlaneReactions {
   readonly onStall: (delayMs: number) => void
   readonly leave: (entry: Entry) => void
-}
-
-/** The status that clients see; undefined for an instance that they do not see. */
-export function shownStatus(entry: Entry): InstanceStatus | undefined {
-  return entry.isShown() ? effectiveStatus(entry.record) : undefined
 }

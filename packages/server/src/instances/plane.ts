@@ -33,7 +33,7 @@ import { rollOf, type Roll } from './roll.ts'
 import { protect, set } from './set.ts'
 import { lookBack, type TimelineQuery } from './timeline/look-back.ts'
 import { Timeline } from './timeline/timeline.ts'
-import { elsewhere, list, snapshot, type ListQuery } from './views.ts'
+import { elsewhere, list, snapshot, statsOf, type ListQuery, type PlaneStats } from './views.ts'
 
 export interface Registered {
   /** True if the instance was registered with the same content. */
@@ -49,20 +49,6 @@ export interface BatchRenewal {
   readonly superseded: readonly number[]
   /** The node id of the home of each renewed instance. */
   readonly homes: ReadonlyMap<number, string>
-}
-
-export interface PlaneStats {
-  /** Services with a visible instance. */
-  readonly services: number
-  /** Live records and tombstones. */
-  readonly records: number
-  /** Visible and hidden instances. */
-  readonly live: number
-  readonly shown: number
-  readonly tombstones: number
-  readonly held: number
-  readonly protectedServices: number
-  readonly revision: number
 }
 
 export class InstancePlane implements Actor {
@@ -396,17 +382,7 @@ export class InstancePlane implements Actor {
   }
 
   stats(): PlaneStats {
-    const { shownServices, liveCount, shownCount, tombstones, protection, feed } = this.#core
-    return {
-      services: shownServices,
-      records: liveCount + tombstones.size,
-      live: liveCount,
-      shown: shownCount,
-      tombstones: tombstones.size,
-      held: protection.heldCount,
-      protectedServices: protection.holdingCount,
-      revision: feed.revision,
-    }
+    return statsOf(this.#core)
   }
 }
 

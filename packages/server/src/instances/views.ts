@@ -128,3 +128,31 @@ export function elsewhere(core: PlaneCore, { env, service }: ServiceKey) {
   }
   return inEnvOrder(found)
 }
+
+export interface PlaneStats {
+  /** Services with a visible instance. */
+  readonly services: number
+  /** Live records and tombstones. */
+  readonly records: number
+  /** Visible and hidden instances. */
+  readonly live: number
+  readonly shown: number
+  readonly tombstones: number
+  readonly held: number
+  readonly protectedServices: number
+  readonly revision: number
+}
+
+export function statsOf(core: PlaneCore): PlaneStats {
+  const { shownServices, liveCount, shownCount, tombstones, protection, feed } = core
+  return {
+    services: shownServices,
+    records: liveCount + tombstones.size,
+    live: liveCount,
+    shown: shownCount,
+    tombstones: tombstones.size,
+    held: protection.heldCount,
+    protectedServices: protection.holdingCount,
+    revision: feed.revision,
+  }
+}

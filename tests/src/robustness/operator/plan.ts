@@ -35,7 +35,8 @@ const ORIGINS: Readonly<Record<string, Step>> = {
   'found-with-join': foundWithJoin,
   'found-with-peers': foundWithPeers,
   'upgrade-0.1.0': upgradePeers,
-  'upgrade-0.2.0': upgradeMembers,
+  'upgrade-0.2.0': (scene) => upgradeMembers(scene, '0.2.0'),
+  'upgrade-0.3.0': (scene) => upgradeMembers(scene, '0.3.0'),
 }
 
 const STEPS: Readonly<Record<string, Step>> = {

@@ -49,7 +49,6 @@ class Sleepers {
   readonly #clock: Timers
   readonly #byName = new Map<string, Set<() => void>>()
   readonly #due = new Set<string>()
-  #cancel: (() => void) | undefined
   #notBeforeMs = 0
 
   constructor(clock: Timers) {
@@ -70,20 +69,19 @@ class Sleepers {
 
   wake(name: string): void {
     if (!this.#byName.has(name)) return
+    const isPlanned = this.#due.size > 0
     this.#due.add(name)
-    this.#cancel ??= this.#clock.after(
-      Math.max(0, Math.ceil(this.#notBeforeMs - this.#clock.monotonicMs())),
-      () => {
-        this.#round()
-      },
-    )
+    if (isPlanned) return
+    const pauseMs = Math.max(0, Math.ceil(this.#notBeforeMs - this.#clock.monotonicMs()))
+    this.#clock.after(pauseMs, () => {
+      this.#round()
+    })
   }
 
   #round(): void {
     const startMs = this.#clock.monotonicMs()
     const wakes = [...this.#due].flatMap((name) => [...(this.#byName.get(name) ?? [])])
     this.#due.clear()
-    this.#cancel = undefined
     for (const wake of wakes) wake()
     const endMs = this.#clock.monotonicMs()
     this.#notBeforeMs = endMs + Math.max(PAUSE_MS, PAUSE_PER_ROUND * (endMs - startMs))

@@ -10,8 +10,8 @@
 
 import { DISCOVERY_SERVICE, type InstanceStatus } from '@rollcall/protocol'
 import { isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
-import type { Entry } from '../entry.ts'
-import { shownStatus, type ChangeNote, type PlaneCore } from '../plane-core.ts'
+import { shownStatus, type Entry } from '../entry.ts'
+import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { Segments, type SegmentLimits } from './segments.ts'
 import {

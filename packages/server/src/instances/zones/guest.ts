@@ -5,9 +5,9 @@
  * @module
  */
 
-import type { Guest, HomeZone, Place } from '../entry.ts'
+import { shownStatus, type Guest, type HomeZone, type Place } from '../entry.ts'
 import { overrideNote, withPrincipal } from '../history.ts'
-import { shownStatus, type ChangeNote, type PlaneCore } from '../plane-core.ts'
+import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import { sameToClients } from '../record/likeness.ts'
 import { statusOverride, type InstanceRecord } from '../record/record.ts'
 

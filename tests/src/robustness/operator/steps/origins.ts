@@ -12,7 +12,7 @@ import { COMMAND } from '../../../support/run-cli.ts'
 import { oneOf } from '../../dice.ts'
 import { judgeKept } from '../../validation/content.ts'
 import type { OperatedNode } from '../operated-node.ts'
-import { commandOf } from '../releases.ts'
+import { commandOf, type Release } from '../releases.ts'
 import { linger, roll, startAll, type Scene } from '../scene.ts'
 
 const KEYS = Array.from({ length: 50 }, (_, at) => `own/${at}`)
@@ -27,10 +27,10 @@ export async function foundWithPeers(scene: Scene): Promise<void> {
   await foundWithJoin(scene)
 }
 
-/** Nodes of 0.2.0 with members, started as its manual shows, are upgraded one by one. */
-export async function upgradeMembers(scene: Scene): Promise<void> {
+/** Nodes of a release with members, started as its manual shows, are upgraded one by one. */
+export async function upgradeMembers(scene: Scene, release: Release): Promise<void> {
   const { cluster, clients, note } = scene
-  const command = await commandOf('0.2.0', note)
+  const command = await commandOf(release, note)
   const [first] = cluster.nodes
   for (const node of cluster.nodes) {
     node.set({ command, others: node === first ? [] : ['--join', first.line.http] })
