@@ -19,7 +19,7 @@ export const AuditLine = Type.Object({
   operation: Type.String({ description: 'Such as `catalog.kv.put`, or a method and a route.' }),
   name: text('The service, key, namespace, lock, group or node.'),
   env: text('The env of a service.'),
-  type: text('The type of a resource.'),
+  type: text('The type of a resource, or the check of a report.'),
   id: text('The instance, resource, lease, candidate or worker.'),
   to: text('The target of a move, a copy or a rename.'),
   action: text('What an operation with several effects did.'),
