@@ -27,6 +27,8 @@ import { CLIENT, type Origin, type Stamp } from './stamp.ts'
 export interface RecordSource {
   readonly reader: PartReader
   readonly origins: readonly Origin[]
+  /** For content without later facts. */
+  readonly registrant?: string
 }
 
 /** Stamps and times before the facts. */
@@ -91,11 +93,11 @@ export function withLaterFacts(content: Content, facts: readonly unknown[]): Con
   return contentOf({ ...content, ...knownLaterFacts(facts) }, { ...content, unknownFacts })
 }
 
-/** True when content has facts that the first release does not know. */
-export function hasLaterFacts(content: Content): boolean {
+/** True when content has facts that the first release does not know, other than `except`. */
+export function hasLaterFacts(content: Content, except?: FactName): boolean {
   return (
     content.unknownFacts.length > 0 ||
-    LATER_FACTS.some((name) => content[name] !== FACTS[name].absent)
+    LATER_FACTS.some((name) => name !== except && content[name] !== FACTS[name].absent)
   )
 }
 
@@ -164,7 +166,7 @@ function readContent(part: unknown, source: RecordSource): Content {
   const fields = source.reader.fields(part, CONTENT_FIELDS, fieldsMax)
   const contentVersion = readStamp(fields, 2, source)
   const hasClientVersion = fields.length > CONTENT_FIELDS
-  const content = contentOf(firstFactsOf(fields), {
+  const content = contentOf(firstFactsOf(fields, source.registrant), {
     lifetime: readStamp(fields, 0, source),
     contentVersion,
     clientVersion: hasClientVersion ? readStamp(fields, CONTENT_FIELDS, source) : contentVersion,
@@ -177,9 +179,10 @@ function readContent(part: unknown, source: RecordSource): Content {
     : content
 }
 
-function firstFactsOf(fields: readonly unknown[]): Facts {
+function firstFactsOf(fields: readonly unknown[], registrant = ''): Facts {
   const facts: Partial<Record<FactName, unknown>> = knownLaterFacts([])
   for (const [at, name] of FIRST_RELEASE_FACTS.entries()) facts[name] = fields[FIRST_FACT_AT + at]
+  facts.registrant = registrant
   return facts as Facts
 }
 

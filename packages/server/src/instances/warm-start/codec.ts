@@ -5,6 +5,7 @@
  * @module
  */
 
+import { isName } from '@rollcall/protocol'
 import { withPrincipals, type InstanceRecord, type StoredInstance } from '../record/record.ts'
 import { NO_MEMORY, type KeptMemory } from '../memory.ts'
 import type { InstanceKey } from '../record/instance-key.ts'
@@ -81,7 +82,7 @@ export function encodeEnd(count: number, sha256: string): string {
   return JSON.stringify({ end: true, count, sha256 })
 }
 
-/** Writes a live instance or a policy, without the facts that the first release does not know. */
+/** Writes a live instance or a policy, without the facts that the first release would reject. */
 export function encodeInstance(stored: StoredInstance): string {
   return encode(stored, { life: liveParts, content: contentParts })
 }
@@ -105,6 +106,7 @@ interface PartWriters {
 function encode({ key, record }: StoredInstance, parts: PartWriters): string {
   const { life, content, override } = record
   const origins = new LineOrigins()
+  const registrant = parts.content === contentParts ? content?.registrant : undefined
   return JSON.stringify([
     key.env,
     key.service,
@@ -113,7 +115,7 @@ function encode({ key, record }: StoredInstance, parts: PartWriters): string {
     life && parts.life(life, origins),
     content && parts.content(content, origins),
     override && overrideParts(override, origins),
-    origins.withPrincipals(record),
+    origins.withPrincipals(record, registrant),
   ])
 }
 
@@ -123,6 +125,17 @@ function encode({ key, record }: StoredInstance, parts: PartWriters): string {
  */
 const CANCELLED_BY = 'principal:cancel'
 const OVERRIDDEN_BY = 'principal:override'
+
+/** The registrant comes last: this mark with its protocol, its principal with 1, and its address with 2. */
+const REGISTERED_WITH = 'registrant:'
+
+function registrantIn(origins: readonly Origin[]): string {
+  const at = origins.findLastIndex(({ node, inc }) => inc === 0 && node.startsWith(REGISTERED_WITH))
+  const protocol = origins[at]?.node.slice(REGISTERED_WITH.length)
+  const part = (wanted: number): string | undefined =>
+    origins.find(({ inc }, index) => index > at && inc === wanted)?.node
+  return protocol === undefined ? '' : [protocol, part(1), part(2)].join(' ')
+}
 
 function principalAfter(mark: string, origins: readonly Origin[]): string | undefined {
   const at = origins.findIndex(({ node, inc }) => inc === 0 && node === mark)
@@ -141,9 +154,13 @@ class LineOrigins implements OriginWriter {
   }
 
   /** Returns the list. Call it after the last stamp. */
-  withPrincipals({ life, override }: InstanceRecord): unknown[] {
+  withPrincipals({ life, override }: InstanceRecord, registrant = ''): unknown[] {
     if (life?.principal) this.pairs.push([CANCELLED_BY, 0], [life.principal, 1])
     if (override?.principal) this.pairs.push([OVERRIDDEN_BY, 0], [override.principal, 1])
+    if (registrant === '') return this.pairs
+    for (const [inc, part] of (REGISTERED_WITH + registrant).split(' ', 3).entries()) {
+      if (isName(part)) this.pairs.push([part, inc])
+    }
     return this.pairs
   }
 }
@@ -178,7 +195,8 @@ export class InstanceDecoder {
     const reader = new PartReader()
     const parts = reader.fields(parseJson(line), 8)
     const origins = this.#origins.read(parts[7], reader)
-    const record = withPrincipals(readRecord([parts[4], parts[5], parts[6]], { reader, origins }), [
+    const source = { reader, origins, registrant: registrantIn(origins) }
+    const record = withPrincipals(readRecord([parts[4], parts[5], parts[6]], source), [
       principalAfter(CANCELLED_BY, origins),
       principalAfter(OVERRIDDEN_BY, origins),
     ])

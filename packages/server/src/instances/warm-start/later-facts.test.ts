@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { registrantOf } from '../record/registrant.ts'
 import { setUp } from './testing/set-up.ts'
 
 /** A node with an instance from a newer release. */
@@ -43,6 +44,23 @@ test('the reason for a status survives a restart', async () => {
   node.register('a', 'web', { status: 'down', statusReason: 'no database' })
   await node.stop()
   expect((await restart()).entry()?.record.content?.statusReason).toBe('no database')
+})
+
+test.each([
+  { protocol: 'native', principal: 'pay', address: 'fd00::5' },
+  { protocol: 'bilibili', address: '10.0.0.5' },
+  { protocol: 'sentinel' },
+] as const)('the registrant survives a restart without a second file: %j', async (registrant) => {
+  const disk = setUp()
+  const [node, next] = [disk.node(), disk.node()]
+  const ref = { env: 'default', service: 'web', id: 'a' }
+  node.plane.register({ ref, facts: { addresses: [] }, ...registrant })
+  node.plane.set(ref, { statusOverride: 'down' }, { principal: 'ops' })
+  await node.stop()
+  expect(disk.names()).toEqual(['instances.ndjson'])
+  await next.load()
+  const { content, override } = next.plane.instance(ref).instance.record
+  expect([registrantOf(content), override?.principal]).toEqual([registrant, 'ops'])
 })
 
 test('ignores facts for another version of the content', async () => {

@@ -18,10 +18,15 @@ export interface LaterFacts {
   readonly facts: readonly unknown[]
 }
 
+/** Every instance has a registrant, so the first file has it too, and most instances need no second line. */
+export function needsSecondFile(content: Content): boolean {
+  return hasLaterFacts(content, 'registrant')
+}
+
 /** Returns `[version, facts]`; undefined for an instance without such facts. */
 export function encodeLaterFacts(stored: StoredInstance): string | undefined {
   const { content } = stored.record
-  if (!content || !hasLaterFacts(content)) return undefined
+  if (!content || !needsSecondFile(content)) return undefined
   return JSON.stringify([versionOf(stored, content), laterFactsOf(content)])
 }
 

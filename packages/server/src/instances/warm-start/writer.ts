@@ -12,11 +12,10 @@
 import type { Clock } from '@rollcall/runtime'
 import type { Entry } from '../entry.ts'
 import type { StoredInstance } from '../record/record.ts'
-import { hasLaterFacts } from '../record/record-codec.ts'
 import { encodeChange, encodeInstance, type Header } from './codec.ts'
 import type { DiskFile } from './disk.ts'
 import { syncFolder, unlistedFile, type WarmStartFiles } from './files.ts'
-import { encodeLaterFacts } from './later-facts.ts'
+import { encodeLaterFacts, needsSecondFile } from './later-facts.ts'
 import { TableLines, type TableLinesOptions, type Written } from './table-lines.ts'
 
 export interface WriteJob {
@@ -45,7 +44,7 @@ export async function writeTable(job: WriteJob, signal: AbortSignal): Promise<Wr
   if (job.hasUnlisted === true && !(await writeUnlisted(job, signal))) return undefined
   let hasMore = false
   const encode = (stored: StoredInstance) => {
-    hasMore ||= stored.record.content !== null && hasLaterFacts(stored.record.content)
+    hasMore ||= stored.record.content !== null && needsSecondFile(stored.record.content)
     return encodeInstance(stored)
   }
   const written = await writeFile({ ...job, file, kind: 'listed', encode }, signal)
