@@ -22,6 +22,7 @@ export const ONLY_LONG: readonly string[] = [
   'bench/src/',
   'packages/server/test/cluster/ablation/',
   'packages/server/test/cluster/checks/',
+  'packages/server/test/cluster/regressions.test.ts',
   'tests/src/robustness/',
   'tests/src/soak/',
   // Pressure.
@@ -45,14 +46,14 @@ export const ONLY_LONG: readonly string[] = [
   ...filesIn(
     'tests/src',
     `access agent-rules catalog-cli catalog-limits catalog-raftd catalog-watch cluster-admission
-     dashboard-access doctor foreign groups locks lodastack lodastack-nodes persistent
+     dashboard-access doctor foreign groups locks log lodastack lodastack-nodes persistent
      register-program resource-journey sdk-examples sentinel sentinel-fetchers timeline warm-start
      zones`,
   ),
 ]
 
 /** `runEngineContract` has a property too. */
-const DEPENDS_ON_RUN = /\b(?:byRun|testSeed|runEngineContract)\b|'fast-check'/
+const DEPENDS_ON_RUN = /\b(?:byRun|inLongRun|testSeed|runEngineContract)\b|'fast-check'/
 
 export function testFiles(): string[] {
   const below = (folder: string): string[] =>

@@ -93,13 +93,18 @@ export const THEMES = [
   tests('alone', 'process'),
 ]
 
+/** `types` has checked the source of `build`, which adds the declarations of each package. */
+const LONG_ONLY = ['build', 'alone']
+
 /**
- * Returns the themes of a run. The checks are short, and the tests that run alone are long.
+ * Returns the themes of a run.
  *
  * @param {'short' | 'long'} run
  */
 export function themesOf(run) {
-  return THEMES.filter(({ name, kind }) => (run === 'long' ? kind === 'tests' : name !== 'alone'))
+  return THEMES.filter(({ name, kind }) =>
+    LONG_ONLY.includes(name) ? run === 'long' : run === 'short' || kind === 'tests',
+  )
 }
 
 /**

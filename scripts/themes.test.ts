@@ -16,19 +16,19 @@ function selected(...names: string[]): readonly string[] {
 }
 
 test('selects all themes without a name', () => {
-  const checks = ['format', 'lint', 'imports', 'build', 'types', 'unit']
+  const checks = ['format', 'lint', 'imports', 'types', 'unit']
   expect(selected()).toEqual([...checks, 'simulator', 'etcd', 'process'])
 })
 
 test('the long run has all themes of tests, and no checks', () => {
   const names = themesOf('long').map(({ name }) => name)
-  expect(names).toEqual(['unit', 'simulator', 'etcd', 'process', 'alone'])
+  expect(names).toEqual(['build', 'unit', 'simulator', 'etcd', 'process', 'alone'])
 })
 
 test('selects themes by name or group, in their fixed order', () => {
   expect(selected('unit')).toEqual(['unit'])
   expect(selected('process', 'unit')).toEqual(['unit', 'process'])
-  expect(selected('check')).toEqual(['format', 'lint', 'imports', 'build', 'types', 'unit'])
+  expect(selected('check')).toEqual(['format', 'lint', 'imports', 'types', 'unit'])
   expect(selected('check', 'lint')).toEqual(selected('check'))
 })
 

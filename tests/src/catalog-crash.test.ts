@@ -13,7 +13,7 @@ import { startCli } from './support/run-cli.ts'
 import { startServer } from './support/spawn-server.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'
 
-const ROUNDS = byRun(2, 10)
+const ROUNDS = byRun(1, 10)
 const SEED = testSeed()
 
 test(`keeps all confirmed writes after a kill at a random moment (SEED=${SEED})`, async () => {

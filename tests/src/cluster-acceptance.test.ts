@@ -6,7 +6,7 @@
  */
 
 import { API_BASE, type Explanation } from '@rollcall/protocol'
-import { freePort, until } from '@rollcall/runtime/testing'
+import { byRun, freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { clusterOf } from './support/cluster-status.ts'
 import { complaintsIn } from './support/complaints.ts'
@@ -92,7 +92,10 @@ test.concurrent('three nodes start one by one, and a write on any of them reache
 test.concurrent('the others remove a stopped node at once, after any signal, and a killed one soon', async () => {
   await using site = await setUp({ ttlMs: TTL_MS })
   const [first, second] = await Promise.all([site.start('n1'), site.start('n2')])
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const) {
+  for (const signal of byRun<NodeJS.Signals[]>(
+    ['SIGTERM'],
+    ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'],
+  )) {
     const third = await site.start('n3')
     await untilNodes([first, second, third])
     expect([signal, await third.stop(signal)]).toMatchObject([signal, { code: 0, signal: null }])

@@ -10,6 +10,7 @@ import { createServer, type AddressInfo } from 'node:net'
 import { RollcallClient } from '@rollcall/client'
 import { escapeName } from '@rollcall/protocol'
 import { untilAborted } from '@rollcall/runtime'
+import { byRun, inLongRun } from '@rollcall/runtime/testing'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { launchChromium } from '../../scripts/debian/launch-chromium.ts'
 import { fillSample } from './demo/sample.ts'
@@ -201,7 +202,8 @@ test('axe finds nothing, and nothing is wider than the screen: narrow and dark, 
   const tab = await open()
   const found: unknown[] = []
   const examine = async (page: string) => found.push(...(await flawsOf(tab, page)))
-  for (const [page, text] of Object.entries(pages)) {
+  const all = Object.entries(pages)
+  for (const [page, text] of byRun([...all.slice(0, 2), ...all.slice(-1)], all)) {
     await tab.goto(`${server.url}/ui/#${page}`)
     await sees(tab, text)
     await examine(page)
@@ -239,7 +241,7 @@ test('the keyboard alone finds an instance and takes it out of service', async (
   await type('Escape / m - 3', 'instance of mailer')
 })
 
-test('an operator changes and deletes an instance, and ends a protection', async () => {
+inLongRun(test)('an operator changes and deletes an instance, and ends a protection', async () => {
   const at = { service: 'search-index', id: 's-7' }
   const tab = await open('instance?service=search-index&id=s-7')
   expect(await act(tab, 'Put back in service')).toContain('→ s-7 is now up')

@@ -6,7 +6,7 @@
 
 import { API_BASE, type Explanation, type Instance, type Problem } from '@rollcall/protocol'
 import type { ServiceList, ServiceView } from '@rollcall/protocol'
-import { freePort, until } from '@rollcall/runtime/testing'
+import { inLongRun, freePort, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { call, callJson, instanceUrl, registration, serviceUrl, TTL_MS } from './support/http.ts'
 import { runCli, runCliJson, startCli } from './support/run-cli.ts'
@@ -106,31 +106,34 @@ test('the command line registers, renews beyond the ttl, watches, and cancels wh
   expect(watch.stderr).toEqual([])
 })
 
-test('the exit code distinguishes success, failure, wrong usage and not found', async () => {
-  await using server = await startServer()
-  const env = { ROLLCALL_SERVER: server.url }
-  const ends = async (code: number, sentence: RegExp, ...args: string[]) => {
-    const result = await runCli(args, env)
-    const { stderr } = result
-    expect({ args, stderr, code: result.code }).toEqual({ args, stderr, code })
-    expect(result.stderr).toMatch(sentence)
-  }
-  await ends(0, /^$/, '--version')
-  await ends(2, /shopp/, 'shopp')
-  await ends(2, /--ttl must be a duration/, 'register', 'shop', 'a', '--ttl', 'long')
-  await ends(2, /^--ttl must be from 9s /, 'register', 'shop', 'a', '--ttl', '1s')
-  await ends(3, /"shop"/, 'instances', 'shop')
-  await ends(3, /"nobody"/, 'cancel', 'shop', 'nobody')
-  const unused = `http://127.0.0.1:${await freePort()}`
-  await ends(1, new RegExp(`tried ${unused} `), 'services', '--server', unused)
+inLongRun(test)(
+  'the exit code distinguishes success, failure, wrong usage and not found',
+  async () => {
+    await using server = await startServer()
+    const env = { ROLLCALL_SERVER: server.url }
+    const ends = async (code: number, sentence: RegExp, ...args: string[]) => {
+      const result = await runCli(args, env)
+      const { stderr } = result
+      expect({ args, stderr, code: result.code }).toEqual({ args, stderr, code })
+      expect(result.stderr).toMatch(sentence)
+    }
+    await ends(0, /^$/, '--version')
+    await ends(2, /shopp/, 'shopp')
+    await ends(2, /--ttl must be a duration/, 'register', 'shop', 'a', '--ttl', 'long')
+    await ends(2, /^--ttl must be from 9s /, 'register', 'shop', 'a', '--ttl', '1s')
+    await ends(3, /"shop"/, 'instances', 'shop')
+    await ends(3, /"nobody"/, 'cancel', 'shop', 'nobody')
+    const unused = `http://127.0.0.1:${await freePort()}`
+    await ends(1, new RegExp(`tried ${unused} `), 'services', '--server', unused)
 
-  const failed = await runCli(['services', '--json', '--server', unused], env)
-  expect(failed.code).toBe(1)
-  expect(JSON.parse(failed.stderr)).toMatchObject({
-    code: 'unavailable',
-    detail: expect.stringContaining(unused) as unknown,
-  })
-})
+    const failed = await runCli(['services', '--json', '--server', unused], env)
+    expect(failed.code).toBe(1)
+    expect(JSON.parse(failed.stderr)).toMatchObject({
+      code: 'unavailable',
+      detail: expect.stringContaining(unused) as unknown,
+    })
+  },
+)
 
 test('config print shows the origin of each value and hides the token', async () => {
   const env = { ROLLCALL_ZONE: 'attic' }

@@ -7,7 +7,7 @@
 import { rm } from 'node:fs/promises'
 import { API_BASE } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
-import { until } from '@rollcall/runtime/testing'
+import { inLongRun, until } from '@rollcall/runtime/testing'
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { call } from './support/http.ts'
 import { expectAll, writeSome } from './support/member-keys.ts'
@@ -66,7 +66,7 @@ describe('three nodes', () => {
     await expectAll(nodes, leader, [...written, 'after'])
   })
 
-  test('a node can hand the leadership over, leave, and join again', async () => {
+  inLongRun(test)('a node can hand the leadership over, leave, and join again', async () => {
     const { url } = nodes.server('n2')
     const next = (await nodes.clusterOf('n2')).catalog?.leader === 'n3' ? 'n2' : 'n3'
     expect(await runCli(['members', 'transfer', next, '--server', url])).toMatchObject({
@@ -81,21 +81,26 @@ describe('three nodes', () => {
     await nodes.untilVoters('n2', 3)
   })
 
-  test('stopped members count, also on a node without a member and after a restart', async () => {
-    await nodes.start('n4', { hasMember: false })
-    await nodes.untilVoters('n1', 3)
-    await until('n4 has joined', async () => (await nodes.clusterOf('n4')).catalog?.clusterToken)
-    await Promise.all(['n2', 'n3'].map((id) => nodes.server(id).stop()))
-    await Promise.all(['n1', 'n4'].map((id) => nodes.server(id).stop()))
-    const left = await Promise.all([nodes.start('n1'), nodes.start('n4', { hasMember: false })])
-    for (const { url } of left) {
-      await untilMetric(url, 'rollcall_members_alive', 2)
-      await untilMetric(url, 'rollcall_members', 4)
-      expect((await call(`${url}/readyz?catalog=1`)).status).toBe(503)
-      expect((await call(`${url}${API_BASE}/doctor`)).text).toMatch(/n2 is stopped.*n3 is stopped/)
-    }
-    expect((await nodes.clusterOf('n4')).catalog).toMatchObject({ voters: 3, faultTolerance: 0 })
-    await Promise.all(['n2', 'n3'].map((id) => nodes.start(id)))
-    await nodes.untilVoters('n1', 3)
-  })
+  inLongRun(test)(
+    'stopped members count, also on a node without a member and after a restart',
+    async () => {
+      await nodes.start('n4', { hasMember: false })
+      await nodes.untilVoters('n1', 3)
+      await until('n4 has joined', async () => (await nodes.clusterOf('n4')).catalog?.clusterToken)
+      await Promise.all(['n2', 'n3'].map((id) => nodes.server(id).stop()))
+      await Promise.all(['n1', 'n4'].map((id) => nodes.server(id).stop()))
+      const left = await Promise.all([nodes.start('n1'), nodes.start('n4', { hasMember: false })])
+      for (const { url } of left) {
+        await untilMetric(url, 'rollcall_members_alive', 2)
+        await untilMetric(url, 'rollcall_members', 4)
+        expect((await call(`${url}/readyz?catalog=1`)).status).toBe(503)
+        expect((await call(`${url}${API_BASE}/doctor`)).text).toMatch(
+          /n2 is stopped.*n3 is stopped/,
+        )
+      }
+      expect((await nodes.clusterOf('n4')).catalog).toMatchObject({ voters: 3, faultTolerance: 0 })
+      await Promise.all(['n2', 'n3'].map((id) => nodes.start(id)))
+      await nodes.untilVoters('n1', 3)
+    },
+  )
 })

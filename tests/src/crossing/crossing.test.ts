@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { MACHINE_SERVICE, PROTOCOLS, storedName } from '@rollcall/protocol'
+import { byRun } from '@rollcall/runtime/testing'
 import { describe, expect, test } from 'vitest'
 import { startNode } from './node.ts'
 import { SHAPES, WAYS_IN, type Shape, type ShapeName } from './ways-in.ts'
@@ -51,6 +52,8 @@ const RULES = {
 const ROWS = Object.entries(WAYS_IN).flatMap(([into, way]) =>
   (Object.keys(SHAPES) as ShapeName[])
     .filter((shape) => !way.lacks.includes(shape))
+    // The short run has each way in, and each shape.
+    .filter((_shape, at) => byRun(at === 0 || into === 'Eureka', true))
     .map((shape) => [into, shape, way] as const),
 )
 

@@ -187,5 +187,5 @@ test('no calls of another principal change what the clients of hr get for its se
       expect(await viewOf(node, hr, session)).toEqual(before)
     },
   )
-  await fc.assert(property, { seed: testSeed(), numRuns: byRun(5, 50), endOnFailure: true })
+  await fc.assert(property, { seed: testSeed(), numRuns: byRun(2, 50), endOnFailure: true })
 })

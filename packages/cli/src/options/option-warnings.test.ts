@@ -1,3 +1,4 @@
+import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { commandPath } from '../command-path.ts'
 import { firstExample, parseOnly, runnableCommands, withOptions } from '../testing/command-tree.ts'
@@ -53,7 +54,7 @@ test.each([
   expect(warningsOf(line)).toEqual([])
 })
 
-test('every option that accepts 47s warns about 47', () => {
+inLongRun(test)('every option that accepts 47s warns about 47', () => {
   const accepts = (words: readonly string[]) => {
     try {
       return parseOnly(words)

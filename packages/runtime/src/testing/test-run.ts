@@ -16,3 +16,10 @@ export function byRun<Value>(short: Value, long: Value): Value {
 export function testSeed(): number {
   return Number(process.env['SEED'] ?? byRun(1, randomInt(2 ** 31)))
 }
+
+/** Declares a test only in the long run: `inLongRun(test)('…', …)`. The short run must have a similar one. */
+export function inLongRun<Args extends unknown[]>(
+  declare: (...args: Args) => void,
+): (...args: Args) => void {
+  return byRun(() => {}, declare)
+}

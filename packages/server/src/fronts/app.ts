@@ -81,7 +81,21 @@ export interface HttpLimits {
   readonly connectionsMax: number
 }
 
+const ROUTES_OF = {
+  bilibili: bilibiliRoutes,
+  eureka: eurekaRoutes,
+  consul: consulRoutes,
+  article: articleRoutes,
+  raftd: raftdRoutes,
+  lodastack: lodastackRoutes,
+  sentinel: sentinelRoutes,
+}
+export type ForeignFront = keyof typeof ROUTES_OF
+const FOREIGN_FRONTS = Object.keys(ROUTES_OF) as ForeignFront[]
+
 export interface AppOptions {
+  /** The protocols besides the native one. Default: all. */
+  readonly fronts?: readonly ForeignFront[] | undefined
   readonly node: string
   readonly version: string
   readonly operationsOf: (caller: Caller) => Operations
@@ -178,13 +192,7 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   await app.register(watchRoutes, options)
   await app.register(overviewRoutes, options)
   await app.register(uiRoutes)
-  await app.register(bilibiliRoutes, options)
-  await app.register(eurekaRoutes, options)
-  await app.register(consulRoutes, options)
-  await app.register(articleRoutes, options)
-  await app.register(raftdRoutes, options)
-  await app.register(lodastackRoutes, options)
-  await app.register(sentinelRoutes, options)
+  for (const name of options.fronts ?? FOREIGN_FRONTS) await app.register(ROUTES_OF[name], options)
   answerOtherMethods()
   return app
 }

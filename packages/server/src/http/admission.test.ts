@@ -1,6 +1,6 @@
 import { silentLog, type LogFields } from '@rollcall/runtime'
 import { Pool, type Dispatcher } from 'undici'
-import { byRun } from '@rollcall/runtime/testing'
+import { byRun, inLongRun } from '@rollcall/runtime/testing'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { dial, openWatch, setUpApp, type AppHarness, type AppSetUp } from '../testing/index.ts'
 
@@ -109,7 +109,7 @@ describe.each(Object.entries(FOREIGN_PAGES).slice(byRun(-2, 0)))('%s', (_, heade
   })
 })
 
-test('accepts links from other sites to reads, and rejects their forms', async () => {
+inLongRun(test)('accepts links from other sites to reads, and rejects their forms', async () => {
   await using t = await setUpApp()
   const headers = {
     'sec-fetch-site': 'cross-site',
@@ -123,7 +123,7 @@ test('accepts links from other sites to reads, and rejects their forms', async (
   }
 })
 
-test('accepts requests of the pages of the node itself on every route', async () => {
+inLongRun(test)('accepts requests of the pages of the node itself on every route', async () => {
   await using t = await setUpApp()
   const headers = { host: 'n1.test:9000', origin: 'http://n1.test:9000' }
   for (const line of t.routes) {

@@ -3,6 +3,7 @@ import { createServer } from 'node:http'
 import { connect, type AddressInfo, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { API_BASE } from '@rollcall/protocol'
+import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { issueCertificate, tlsBetweenNodes } from '../security/index.ts'
 import { recordingLog, setUpApp, soon, type AppSetUp } from '../testing/index.ts'
@@ -56,7 +57,7 @@ test('refuses a node with another secret, and both ends log the reason', async (
   expect(t.lines[0]).toMatch(/refused a peer connection.*start both with the same --cluster-secret/)
 })
 
-test('two nodes with old secrets connect exactly if they share a secret', async () => {
+inLongRun(test)('two nodes with old secrets connect exactly if they share a secret', async () => {
   const secretOf = (letter: string) => letter.repeat(16)
   const nodes = await Promise.all(
     ['a', 'b', 'ba', 'ab', 'ca', 'cd'].map(async (name) => {

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { API_BASE } from '@rollcall/protocol'
 import { systemClock, systemRandom } from '@rollcall/runtime'
-import { createAuthority, until } from '@rollcall/runtime/testing'
+import { inLongRun, createAuthority, until } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { loadConfig, type Flags } from '../config/index.ts'
 import { startNode as startPeer } from '../http/peers/testing/set-up.ts'
@@ -73,22 +73,25 @@ test('follows its files, and reports an unusable one and an expiry', async () =>
   expect(await node.read(`${API_BASE}/doctor`)).toMatch(/--tls-cert.* expires on .*; replace it\./)
 })
 
-test('nodes with only --peers link over TLS, and show each address with its scheme', async () => {
-  const clusterSecret = SECRET
-  const n1 = await startNode({ clusterSecret })
-  const peers = n1.address
-  const [n2, far] = await Promise.all([
-    startNode({ id: 'n2', clusterSecret, peers }, false),
-    startNode({ id: 'far', zone: 'far', clusterSecret, peers, tlsAllowPlain: true }),
-  ])
-  await n1.untilHas(`${API_BASE}/cluster/members`, `"http://${n2.address}"`)
-  await n1.untilHas(`${API_BASE}/cluster/members`, `"https://${n1.address}"`)
-  await n1.untilHas(`${API_BASE}/cluster`, `"https://${far.address}"`)
-  const both = `["https://${far.address}","http://${far.address}"]`
-  await far.untilHas(`${API_BASE}/services/infra.discovery`, both)
-  expect((await far.read('/discovery/nodes')).split(far.address)).toHaveLength(2)
-  expect([...n1.lines, ...n2.lines, ...far.lines].join()).not.toMatch(/not encrypted|refused/)
-})
+inLongRun(test)(
+  'nodes with only --peers link over TLS, and show each address with its scheme',
+  async () => {
+    const clusterSecret = SECRET
+    const n1 = await startNode({ clusterSecret })
+    const peers = n1.address
+    const [n2, far] = await Promise.all([
+      startNode({ id: 'n2', clusterSecret, peers }, false),
+      startNode({ id: 'far', zone: 'far', clusterSecret, peers, tlsAllowPlain: true }),
+    ])
+    await n1.untilHas(`${API_BASE}/cluster/members`, `"http://${n2.address}"`)
+    await n1.untilHas(`${API_BASE}/cluster/members`, `"https://${n1.address}"`)
+    await n1.untilHas(`${API_BASE}/cluster`, `"https://${far.address}"`)
+    const both = `["https://${far.address}","http://${far.address}"]`
+    await far.untilHas(`${API_BASE}/services/infra.discovery`, both)
+    expect((await far.read('/discovery/nodes')).split(far.address)).toHaveLength(2)
+    expect([...n1.lines, ...n2.lines, ...far.lines].join()).not.toMatch(/not encrypted|refused/)
+  },
+)
 
 test('links with a node without TLS in plain text, and says so', async () => {
   await using first = await startPeer({ node: 'first', zone: 'far', secret: SECRET, version: 2 })

@@ -30,6 +30,7 @@ import { createMetrics, instanceMetrics, type Metrics } from '../telemetry/index
 import { ChangingAccess } from './access.ts'
 import { setUpCatalog, type CatalogHarness } from './catalog-harness.ts'
 import { setUpPlane, type PlaneHarness } from './plane-harness.ts'
+import { neededFronts, refuseLeftOut } from './needed-fronts.ts'
 import { createPersistent } from './persistent-harness.ts'
 import { withRoutes } from './route-list.ts'
 import { soon } from './soon.ts'
@@ -191,6 +192,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     },
   })
   const options: AppOptions = {
+    fronts: neededFronts(),
     node: plane.place.node,
     version: '0.0.0-test',
     operationsOf: (caller) => setUp.observe?.(operationsOf(caller)) ?? operationsOf(caller),
@@ -212,6 +214,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
   }
   const { built, routes } = withRoutes(() => createApp(options))
   const app = await built
+  refuseLeftOut(app, options.fronts)
   await app.ready()
   return harnessOf({
     ...harness,

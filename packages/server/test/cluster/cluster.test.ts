@@ -22,7 +22,7 @@ const totals = noTotals()
 
 function usualRuns({ name, isLong = false }: (typeof SCENARIOS)[number]): number {
   if (isLong) return 1
-  return name.startsWith('chaos') ? byRun(2, 36) : byRun(1, 4)
+  return name.startsWith('chaos') ? byRun(1, 36) : byRun(1, 4)
 }
 
 function mustHold(outcome: Outcome): void {

@@ -1,4 +1,5 @@
 import { silentLog, start } from '@rollcall/runtime'
+import { inLongRun } from '@rollcall/runtime/testing'
 import { afterEach, describe, expect, test } from 'vitest'
 import { setUpCatalog, type CatalogSetUp } from '../../testing/catalog-harness.ts'
 import { setUpPlane } from '../../testing/index.ts'
@@ -210,7 +211,7 @@ describe('a new machine', () => {
     expect([s.statuses('h'), s.statuses('other')]).toEqual([['online'], []])
   })
 
-  test('is only registered if presence is disabled', async () => {
+  inLongRun(test)('is only registered if presence is disabled', async () => {
     const s = await setUp({ presence: false })
     s.follow()
     await s.pass(10_000, 'h')
@@ -254,7 +255,7 @@ describe('a machine that disappears', () => {
     }
   })
 
-  test('is not dead if it returns in time, even repeatedly', async () => {
+  inLongRun(test)('is not dead if it returns in time, even repeatedly', async () => {
     const s = await setUp()
     s.follow()
     await s.pass(MINUTE_MS, 'h')
@@ -275,7 +276,7 @@ describe('a machine that disappears', () => {
     expect(s.statuses('h')).toEqual(['dead'])
   })
 
-  test('is removed after the configured time, if there is one', async () => {
+  inLongRun(test)('is removed after the configured time, if there is one', async () => {
     const s = await setUp({ removeAfterMs: 60 * MINUTE_MS })
     s.follow()
     await s.pass(MINUTE_MS, 'h')
@@ -352,15 +353,18 @@ describe('a registry that could not receive heartbeats', () => {
     return s
   }
 
-  test('declares no machine dead after a start before the slowest agent has reported', async () => {
-    const s = await setUpFleet()
-    s.follow()
-    await s.pass(25 * MINUTE_MS)
-    await s.pass(60 * MINUTE_MS, ...fleet)
-    expect(s.tally(fleet)).toEqual({ online: 40 })
-  })
+  inLongRun(test)(
+    'declares no machine dead after a start before the slowest agent has reported',
+    async () => {
+      const s = await setUpFleet()
+      s.follow()
+      await s.pass(25 * MINUTE_MS)
+      await s.pass(60 * MINUTE_MS, ...fleet)
+      expect(s.tally(fleet)).toEqual({ online: 40 })
+    },
+  )
 
-  test('declares no machine dead while it is isolated, nor soon after', async () => {
+  inLongRun(test)('declares no machine dead while it is isolated, nor soon after', async () => {
     const s = await setUpFleet()
     s.follow()
     await s.pass(MINUTE_MS, ...fleet.slice(1))
@@ -392,25 +396,30 @@ describe('a registry that could not receive heartbeats', () => {
     expect(s.tally(fleet)).toEqual({ online: 40 })
   })
 
-  test('limits deaths if many machines disappear at once, after protection has ended', async () => {
-    const s = await setUpFleet()
-    const { presence } = s.follow()
-    await s.pass(5 * MINUTE_MS, ...fleet)
-    // The instance plane retains all of them for an hour, and then removes them.
-    await s.pass(60 * MINUTE_MS)
-    expect(s.plane.snapshot({ env: 'default', service: 'infra.machine' }).protected).not.toBeNull()
-    await s.pass(40 * MINUTE_MS)
-    expect(s.tally(fleet)).toEqual({ online: 40 })
-    await s.pass(5 * MINUTE_MS)
-    expect(s.tally(fleet)).toEqual({ online: 34, dead: 6 })
-    expect(presence.heldBack).toBe(34)
-    await s.pass(60 * MINUTE_MS)
-    expect(s.tally(fleet)['dead']).toBeGreaterThan(6)
-    expect(s.tally(fleet)['dead']).toBeLessThanOrEqual(12)
-    await s.pass(10_000, ...fleet)
-    expect(s.tally(fleet)).toEqual({ online: 40 })
-    expect(presence.heldBack).toBe(0)
-  })
+  inLongRun(test)(
+    'limits deaths if many machines disappear at once, after protection has ended',
+    async () => {
+      const s = await setUpFleet()
+      const { presence } = s.follow()
+      await s.pass(5 * MINUTE_MS, ...fleet)
+      // The instance plane retains all of them for an hour, and then removes them.
+      await s.pass(60 * MINUTE_MS)
+      expect(
+        s.plane.snapshot({ env: 'default', service: 'infra.machine' }).protected,
+      ).not.toBeNull()
+      await s.pass(40 * MINUTE_MS)
+      expect(s.tally(fleet)).toEqual({ online: 40 })
+      await s.pass(5 * MINUTE_MS)
+      expect(s.tally(fleet)).toEqual({ online: 34, dead: 6 })
+      expect(presence.heldBack).toBe(34)
+      await s.pass(60 * MINUTE_MS)
+      expect(s.tally(fleet)['dead']).toBeGreaterThan(6)
+      expect(s.tally(fleet)['dead']).toBeLessThanOrEqual(12)
+      await s.pass(10_000, ...fleet)
+      expect(s.tally(fleet)).toEqual({ online: 40 })
+      expect(presence.heldBack).toBe(0)
+    },
+  )
 })
 
 test('two nodes with one catalog reach the same result', async () => {

@@ -1,4 +1,5 @@
 import { RegistryError } from '@rollcall/protocol/errors'
+import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../testing/catalog-harness.ts'
 import { aLittleLater, endings } from '../../testing/tree-content.ts'
@@ -102,7 +103,7 @@ test('existing resources get a new primary key, unless two would have the same o
   await t.add({ slot: 'a' })
 })
 
-test('limits the number of resources whose primary key changes', async () => {
+inLongRun(test)('limits the number of resources whose primary key changes', async () => {
   await using t = await setUp()
   const { rows, rekeyedRows } = RESOURCE_LIMITS
   const all = Array.from({ length: rekeyedRows }, (_, at) => ({ properties: { slot: `s${at}` } }))

@@ -1,3 +1,4 @@
+import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { gathered, inPieces } from '../../testing/backup-files.ts'
 import { accessText, as, setUpApp } from '../../testing/index.ts'
@@ -133,7 +134,7 @@ test('changes nothing if the file, the path or a resource does not fit', async (
   await expect(t.restore('shop/web')).rejects.toMatchObject({ code: 'invalid_parent' })
 })
 
-test('restores more rows, bytes and namespaces than one commit takes', async () => {
+inLongRun(test)('restores more rows, bytes and namespaces than one commit takes', async () => {
   await using t = await setUp()
   for (let at = 0; at < 100; at += 1)
     await t.namespaces.create('shop', { name: `n${at}`, kind: 'leaf' })

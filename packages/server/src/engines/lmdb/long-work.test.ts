@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { seededRandom, silentLog, start, systemClock } from '@rollcall/runtime'
-import { FakeClock, until } from '@rollcall/runtime/testing'
+import { inLongRun, FakeClock, until } from '@rollcall/runtime/testing'
 import { open as openDatabase } from 'lmdb'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Restorable } from '../../catalog/engine.ts'
@@ -102,28 +102,31 @@ test('a delete by prefix lets other work run while it reads the keys', async () 
   expect(turns).toBeGreaterThan(6)
 })
 
-test('removes the content before a restore, and the remains of a failed one', async () => {
-  const { folder, open } = setUp()
-  {
-    await using engine = await open()
-    await doAll(engine, put('a', '1'))
-    const never = new AbortController().signal
-    await expect(engine.restore(sourceOf(5_000, true), never)).rejects.toThrow('source failed')
-    expect(await contentOf(engine)).toEqual({ a: '1' })
-  }
-  expect((await countKeys(folder))['kv']).toBeGreaterThan(3_000)
-  {
-    const engine = await open()
-    const running = start(engine)
-    const { revision } = await engine.restore(sourceOf(3_000), new AbortController().signal)
-    expect(await engine.revision()).toBe(revision)
-    expect(Object.keys(await contentOf(engine))).toHaveLength(3_000)
-    await new Promise((resolve) => {
-      systemClock.after(2_500, () => {
-        resolve(undefined)
+inLongRun(test)(
+  'removes the content before a restore, and the remains of a failed one',
+  async () => {
+    const { folder, open } = setUp()
+    {
+      await using engine = await open()
+      await doAll(engine, put('a', '1'))
+      const never = new AbortController().signal
+      await expect(engine.restore(sourceOf(5_000, true), never)).rejects.toThrow('source failed')
+      expect(await contentOf(engine)).toEqual({ a: '1' })
+    }
+    expect((await countKeys(folder))['kv']).toBeGreaterThan(3_000)
+    {
+      const engine = await open()
+      const running = start(engine)
+      const { revision } = await engine.restore(sourceOf(3_000), new AbortController().signal)
+      expect(await engine.revision()).toBe(revision)
+      expect(Object.keys(await contentOf(engine))).toHaveLength(3_000)
+      await new Promise((resolve) => {
+        systemClock.after(2_500, () => {
+          resolve(undefined)
+        })
       })
-    })
-    await running[Symbol.asyncDispose]()
-  }
-  expect(await countKeys(folder)).toEqual({ kv: 3_000, leased: 500, leases: 1 })
-})
+      await running[Symbol.asyncDispose]()
+    }
+    expect(await countKeys(folder)).toEqual({ kv: 3_000, leased: 500, leases: 1 })
+  },
+)

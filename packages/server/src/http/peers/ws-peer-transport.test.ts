@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { createServer as createWebServer, get, type IncomingMessage } from 'node:http'
 import { createServer, type Socket } from 'node:net'
 import { json } from 'node:stream/consumers'
+import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { PEER_VERSION, type PeerMessage } from '../../instances/index.ts'
 import { completeFacts } from '../../instances/record/facts.ts'
@@ -340,7 +341,7 @@ test('refuses a peer that sends a message above the size limit', async () => {
   expect(b.events.counted).toEqual(['too_big'])
 })
 
-test('limits the data for a peer that never reads', async () => {
+inLongRun(test)('limits the data for a peer that never reads', async () => {
   await using pair = await startPair()
   const { a, b } = pair
   await soon('b has accepted a', () => b.events.accepted.length === 1)

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { createHash } from 'node:crypto'
 import { seededRandom } from '@rollcall/runtime'
+import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { encodeEnd } from './codec.ts'
 import { DamagedFileError, readTable } from './reader.ts'
@@ -60,7 +61,7 @@ test('rejects a file that is truncated anywhere', async () => {
   }
 })
 
-test('rejects a file with one changed byte', async () => {
+inLongRun(test)('rejects a file with one changed byte', async () => {
   const { whole, path } = await stopped()
   const random = seededRandom(7)
   for (let at = 0; at < whole.length; at += 1) {
