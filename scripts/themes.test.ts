@@ -20,7 +20,7 @@ test('selects all themes without a name', () => {
   expect(selected()).toEqual([...checks, 'simulator', 'etcd', 'process'])
 })
 
-test('the long run has all themes of tests, and no checks', () => {
+test('the long run has the build and all themes of tests', () => {
   const names = themesOf('long').map(({ name }) => name)
   expect(names).toEqual(['build', 'unit', 'simulator', 'etcd', 'process', 'alone'])
 })

@@ -78,6 +78,14 @@ export function foldName(stored: string): string {
   return name.toLowerCase().replace(/[._:/]/g, '-')
 }
 
+/**
+ * The folded ends of a name of several DNS labels: `api-eu` and `eu` of `pay.api.eu`. A resolver may
+ * ask for each before the whole name. A part of more than 63 characters takes several labels.
+ */
+export function foldedEnds(name: string): string[] {
+  return [...name.matchAll(/[^.]{1,63}/g)].slice(1).map(({ index }) => foldName(name.slice(index)))
+}
+
 function codeOf(character: string): string {
   const unit = character.charCodeAt(0)
   const digits = (unit % WIDE_FROM).toString(RADIX).padStart(DIGITS, '0')

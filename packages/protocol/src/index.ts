@@ -74,6 +74,7 @@ export {
 } from './errors.ts'
 export {
   escapeName,
+  foldedEnds,
   foldName,
   originalName,
   shownName,

@@ -134,6 +134,8 @@ test("logs Consul's calls as what they are, with the instance that they mean", a
   await pay?.put('agent/check/fail/ttl')
   await pay?.put('agent/service/maintenance/x?enable=true')
   await pay?.deregister('x')
+  await ops?.put('agent/check/register', { Name: 'other', ServiceID: 'x', TTL: '1m' })
+  await ops?.put('agent/check/deregister/other')
   await ops?.put('agent/check/fail/ttl?note=repair')
   const fields = ['principal', 'operation', 'name', 'id', 'type', 'action', 'result'] as const
   expect(
@@ -143,6 +145,8 @@ test("logs Consul's calls as what they are, with the instance that they mean", a
     'pay persistent.report hr x:10.0.0.5 forbidden',
     'pay instances.set hr x:10.0.0.5 forbidden',
     'pay instances.cancelAnywhere hr x:10.0.0.5 forbidden',
+    'ops persistent.register hr x:10.0.0.5 ok',
+    'ops persistent.register hr x:10.0.0.5 ok',
     'ops persistent.report hr x:10.0.0.5 ttl critical ok',
   ])
   const { body } = await t.api('GET /explain?service=hr&id=x:10.0.0.5', as('hr'))

@@ -15,6 +15,7 @@ const access = accessText({
   blind: [write('namespaces', 'pay')],
   pooling: [write('namespaces', 'pay'), write('namespaces', 'pool')],
   reporting: [write('namespaces', 'pay'), write('services', '')],
+  naming: [...teamRules('pay'), write('services', 'infra.machine')],
   agent: [write('services', '')],
   admin: [write('namespaces', '')],
 })
@@ -162,8 +163,11 @@ test('a new leaf gets no machine of others from a template', async () => {
 test.each([
   ['reporting', 'pay-1', 'hr-1', 403],
   ['reporting', 'pay-1', 'hr-9', 403],
+  ['reporting', 'pay-1', 'HR.9', 403],
+  ['reporting', 'pay-1', 'spare-1', 403],
   ['reporting', 'hr-1', 'pay-2', 403],
-  ['reporting', 'pay-1', 'pay-2', 200],
+  ['reporting', 'pay-1', 'pay-2', 403],
+  ['naming', 'pay-1', 'pay-2', 200],
   ['reporting', 'spare-1', 'spare-2', 200],
   ['agent', 'hr-1', 'pay-2', 200],
 ])('%s reports the rename of %s to %s: %i', async (...[who, oldhostname, newhostname, status]) => {

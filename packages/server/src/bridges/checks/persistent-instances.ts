@@ -32,6 +32,7 @@ export interface PersistentOptions extends Omit<KeeperOptions, 'definitions' | '
   readonly addressesOf: (name: string) => Promise<readonly string[]>
 }
 
+/** Without a protocol, the instance keeps its registrant. */
 export interface PersistentRequest extends Registering {
   readonly ref: InstanceRef
   readonly body: PersistentBody
@@ -142,7 +143,8 @@ export class PersistentInstances implements Actor {
       definitions.get(key)?.definition.registrant,
       registrantText(request),
     ]
-    const definition = { ...defined, registrant: isSameRegistrant(known, sent) ? known : sent }
+    const isKept = sent === '' || isSameRegistrant(known, sent)
+    const definition = { ...defined, registrant: isKept ? known : sent }
     const { addresses } = persistent.complete(key, factsOf(definition))
     persistent.checkRoom(key)
     if (nodes.areSeparate) throw catalogNotShared()

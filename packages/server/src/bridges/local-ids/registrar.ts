@@ -6,7 +6,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { RegistryError } from '@rollcall/protocol'
-import { foreignFact, type InstanceKey } from '../../instances/index.ts'
+import { foreignFact, type InstanceKey, type Registering } from '../../instances/index.ts'
 import type { Report } from '../checks/reports.ts'
 import {
   checksIn,
@@ -41,6 +41,8 @@ export interface CheckChange extends Pick<Wanted, 'from'> {
   readonly added?: readonly WantedCheck[]
   readonly removed?: string
 }
+
+type Stored = Omit<Wanted, 'service' | 'replacesChecks'> & Pick<Registering, 'protocol'>
 
 /** By then, the registrations of the same moment on other nodes have arrived. */
 const REVIEW_AFTER_MS = 1_000
@@ -145,7 +147,7 @@ export class Registrar {
     const { agents } = sharersOf(writable, checked)
     const registration = { ...checked, ...(agents && { agents }) }
     const inherited = same ? [] : this.#maintenanceFor(registration, replaced)
-    await this.#store(key, { ...wanted, registration, checks })
+    await this.#store(key, { ...wanted, registration, checks, protocol: 'consul' })
     for (const [kind, reason] of inherited) instances.set(key, beginMaintenance(kind, reason))
     await Promise.all(replaced.filter((old) => old !== same).map((old) => this.#cancel(old)))
     await this.#markSharers(registration)
@@ -157,7 +159,7 @@ export class Registrar {
 
   async #store(
     key: InstanceKey,
-    { facts, registration, checks, from }: Omit<Wanted, 'service' | 'replacesChecks'>,
+    { facts, registration, checks, from, protocol }: Stored,
   ): Promise<void> {
     const { persistent } = this.#writer
     const ofNode = checks.find(({ kept }) => isCheckOfNode(kept.id))?.kept.id
@@ -166,7 +168,7 @@ export class Registrar {
       throw new RegistryError('invalid_argument', message)
     }
     const body = definitionOf(facts, registration, checks)
-    await persistent.register({ ref: key, body, from, protocol: 'consul' })
+    await persistent.register({ ref: key, body, from, protocol })
     for (const { kept, result } of checks) {
       if (result) persistent.report(key, { key: kept.id, ...result })
     }

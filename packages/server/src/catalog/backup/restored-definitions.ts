@@ -6,7 +6,7 @@
  */
 
 import type { Clock } from '@rollcall/runtime'
-import { agentRegistrationOf } from '../definitions/agent-registration.ts'
+import { agentRegistrationOf, type AgentRegistration } from '../definitions/agent-registration.ts'
 import { decode, type Definition } from '../definitions/definition-record.ts'
 import type { Engine, KeyValue } from '../engine.ts'
 import { inSlices } from '../engine/slices.ts'
@@ -50,12 +50,15 @@ export async function restoredDefinitions(
 ): Promise<RestoredDefinitions> {
   const present = await classify(await presentEntries(engine), clock)
   const backup = await classify(saved, clock)
-  const running = new Set<string>()
+  const principalsOf = new Map<string, string[]>()
+  const isRunning = ({ localId, principal }: AgentRegistration): boolean =>
+    principalsOf.get(localId)?.some((one) => one === principal || !one || !principal) === true
   const keptKeys = new Set<string>()
   const kept: KeyValue[] = []
   await inSlices(clock, present, ({ entry, owner, registration }) => {
     if (registration === undefined) return
-    running.add(registration)
+    const { localId, principal } = registration
+    principalsOf.set(localId, [...(principalsOf.get(localId) ?? []), principal])
     keptKeys.add(owner)
     kept.push(entry)
   })
@@ -64,7 +67,7 @@ export async function restoredDefinitions(
   const brought: Restored[] = []
   const broughtKeys = new Set<string>()
   await inSlices(clock, backup, ({ entry, owner, registration }) => {
-    if (keptKeys.has(owner) || (registration !== undefined && running.has(registration))) return
+    if (keptKeys.has(owner) || (registration !== undefined && isRunning(registration))) return
     if (registration !== undefined && entry.key === owner) {
       consulServices[isWanted ? 'restored' : 'skipped'] += 1
     }
@@ -85,7 +88,7 @@ interface Classified<Entry> {
   /** The key of the definition. */
   readonly owner: string
   /** Undefined unless the definition came through Consul's agent API. */
-  readonly registration: string | undefined
+  readonly registration: AgentRegistration | undefined
 }
 
 /** Expects sorted entries, in which a definition precedes its edits. */
@@ -93,14 +96,14 @@ async function classify<Entry extends Restored>(
   entries: readonly Entry[],
   clock: Clock,
 ): Promise<Classified<Entry>[]> {
-  const registrations = new Map<string, string>()
+  const registrations = new Map<string, AgentRegistration>()
   const classified: Classified<Entry>[] = []
   await inSlices(clock, entries, (entry) => {
     const parsed = parseDefinitionKey(entry.key)
     if (!parsed) return
     const owner = definitionKey(parsed.place)
-    const id = entry.key === owner && agentRegistrationOf(decode(entry.value) as Definition)
-    if (id) registrations.set(owner, `${parsed.place.env} ${id}`)
+    const found = entry.key === owner && agentRegistrationOf(decode(entry.value) as Definition)
+    if (found) registrations.set(owner, { ...found, localId: parsed.place.env + found.localId })
     classified.push({ entry, owner, registration: registrations.get(owner) })
   })
   return classified

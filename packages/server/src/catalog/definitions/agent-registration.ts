@@ -16,16 +16,22 @@ const Fields = Type.Object({
   via: Type.Optional(Type.String()),
 })
 
-/**
- * Returns the agent and the id of such a registration as one text, which stays the same when the
- * service changes its name or address. Returns undefined for other definitions.
- */
-export function agentRegistrationOf({ foreign = '' }: Definition): string | undefined {
+export interface AgentRegistration {
+  /** The agent and the id as one text, which stays the same when the service changes its name or address. */
+  readonly localId: string
+  /** Two principals on one machine may use the same id. Empty if unknown. */
+  readonly principal: string
+}
+
+/** Returns undefined for other definitions. */
+export function agentRegistrationOf(definition: Definition): AgentRegistration | undefined {
+  const { foreign = '', registrant = '' } = definition
   if (!foreign.startsWith(PREFIX)) return undefined
   try {
     const fields: unknown = JSON.parse(foreign.slice(PREFIX.length))
     if (!Check(Fields, fields) || fields.via === 'catalog') return undefined
-    return JSON.stringify([fields.node, fields.id])
+    const [, principal = ''] = registrant.split(' ')
+    return { localId: JSON.stringify([fields.node, fields.id]), principal }
   } catch {
     return undefined
   }

@@ -4,6 +4,7 @@ import type { Written, CatalogCore } from '../catalog-core.ts'
 import { Slices } from '../engine/slices.ts'
 import { FAMILY } from '../key-schema.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
+import { POOL_ID } from '../namespaces/namespace-record.ts'
 import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
 import {
   alreadyExists,
@@ -139,6 +140,8 @@ export class Machines extends MachineReads {
       for (const one of [hostname, name]) claims?.checkReport(one)
       const rows = this.#asSeen(hostname).filter((row) => isOfSerial(row, sn))
       if (rows.length === 0) throw resourceNotFound({ type: MACHINE, id: hostname })
+      // The leaves of the renamed rows get the new hostname, as by a new row.
+      if (name !== hostname && rows.some(({ nsId }) => nsId !== POOL_ID)) claims?.checkRow(name)
       const holders = name === hostname ? [] : this.#rows(name)
       if (holders.length > 0 && !takeOver) {
         const message = `The machine "${name}" already exists; rename or remove it first.`

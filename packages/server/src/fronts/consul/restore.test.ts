@@ -1,9 +1,10 @@
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
+import { accessText, as } from '../../testing/access.ts'
 import { setUpConsulAgent, spring } from '../../testing/consul-agent-harness.ts'
 
-async function setUp() {
-  const t = await setUpConsulAgent()
+async function setUp(options = {}) {
+  const t = await setUpConsulAgent(options)
   const restore = async (body: Buffer, query = '') => {
     let isOver = false
     const answer = t.api(`POST /restore${query}`, { body }).finally(() => (isOver = true))
@@ -53,4 +54,19 @@ test('the restore of a subtree rejects the request for services', async () => {
   const { bytes } = await t.api('GET /backup')
   const { status, body } = await t.restore(bytes, '?ns=pool&consulServices=1')
   expect([status, body['details']]).toEqual([400, { field: 'consulServices' }])
+})
+
+test('a restore on request brings the service of a team whose id another team uses', async () => {
+  const rule = (prefix: string) => [{ area: 'services', prefix, may: 'write' } as const]
+  const anonymous = [{ area: 'operator', prefix: '', may: 'write' } as const]
+  await using t = await setUp({
+    access: accessText({ pay: rule('pay'), hr: rule('hr'), anonymous }),
+  })
+  const [pay, hr] = [t.from('10.0.0.4', as('pay').headers), t.from('10.0.0.4', as('hr').headers)]
+  await hr.register({ ID: 'web', Name: 'hr' })
+  const { bytes } = await t.api('GET /backup')
+  await hr.deregister('web')
+  await pay.register({ ID: 'web', Name: 'pay' })
+  const { body } = await t.restore(bytes, '?consulServices=1')
+  expect(body['consulServices']).toEqual({ kept: 1, restored: 1, skipped: 0 })
 })

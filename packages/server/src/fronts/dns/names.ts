@@ -86,9 +86,3 @@ export function joinLabels(labels: readonly string[]): string {
 export function fold(name: string): string {
   return name.toLowerCase().replace(/[._:/]/g, '-')
 }
-
-/** The folded ends of a name of several labels. A resolver may ask for each before the whole name. */
-export function endsOf(name: string): string[] {
-  const labels = name.match(/[^.]{1,63}/g) ?? []
-  return labels.slice(1).map((_, at) => fold(joinLabels(labels.slice(at + 1))))
-}

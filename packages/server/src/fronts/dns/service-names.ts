@@ -7,6 +7,7 @@
 import { isLoopbackAddress } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import {
+  aliasesOf,
   hasAlias,
   type Operations,
   type ServiceKey,
@@ -64,7 +65,7 @@ export class ServiceNames {
       const wanted = { key, aliased: names.withAlias(asked), name, selector, zone }
       const records = this.#read(wanted, asking)
       // The service `v2-orders` must not hide the instances of `orders` with the tag `v2`.
-      const isExact = !name.includes('.') || key?.service.toLowerCase() === name
+      const isExact = !name.includes('.') || hasSameDots(wanted, asking.operations)
       if (records && records !== UNUSABLE) {
         if (isExact) return records
         respelled ??= records
@@ -130,6 +131,18 @@ function closestFirst(keys: ServiceKey[], asked: ServiceKey): ServiceKey[] {
   const distanceOf = ({ env, service }: ServiceKey): number =>
     2 * Number(env !== asked.env) + Number(service.toLowerCase() !== asked.service)
   return keys.length > 1 ? keys.sort((a, b) => distanceOf(a) - distanceOf(b)) : keys
+}
+
+/** Whether the service or an alias is spelled as in the query, and not with `-` or `_` for a dot. */
+function hasSameDots({ key, aliased, name }: Wanted, { instances }: Operations): boolean {
+  if (key?.service.toLowerCase() === name) return true
+  for (const one of aliased) {
+    for (const { record } of instances.snapshot(one).instances) {
+      const aliases = aliasesOf(one.service, record.content.foreign)
+      if (aliases.some((alias) => alias.toLowerCase() === name)) return true
+    }
+  }
+  return false
 }
 
 function instancesOf({ key, aliased, name }: Wanted, { instances }: Operations): ShownInstance[] {

@@ -4,9 +4,10 @@
  * @module
  */
 
+import { foldedEnds } from '@rollcall/protocol'
 import { effectiveStatus, placesOf, type ShownInstance } from '../../operations/index.ts'
 import type { Endpoint, EndpointOf } from './endpoints.ts'
-import { endsOf, fold } from './names.ts'
+import { fold } from './names.ts'
 import {
   NO_RECORDS,
   tiersOf,
@@ -56,7 +57,7 @@ export function serviceRecords(
   const members = inZone.map((one) => memberOf(one, selection)).filter((one) => one !== undefined)
   const records = recordsOf(members, selection)
   if (records.a ?? records.aaaa ?? records.cname) return records
-  const isAbove = (tag: string): boolean => endsOf(tag).some((end) => end === selector)
+  const isAbove = (tag: string): boolean => foldedEnds(tag).some((end) => end === selector)
   if (inZone.some(({ record }) => record.content.tags.some(isAbove))) return NO_RECORDS
   return members.length > 0 ? UNUSABLE : undefined
 }

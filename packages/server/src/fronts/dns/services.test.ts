@@ -245,3 +245,19 @@ test('does not deny a name while the node is not ready, or may lack instances', 
   dns.app.readiness.block('instances', 'loading')
   expect(dns.look('web.service.rollcall')).toBe('SERVFAIL')
 })
+
+test('a name with dots is a service or an alias, then a tag, and then a name with other punctuation', async () => {
+  await using dns = await setUpDns()
+  const look = () => dns.look('hr.api.service.rollcall')
+  dns.app.register({ service: 'hr-api', id: 'a' }, at('10.0.0.1'))
+  expect(look()).toBe('10.0.0.1')
+  dns.app.register({ service: 'api', id: 'a' }, at('10.0.0.2', { tags: ['hr'] }))
+  expect(look()).toBe('10.0.0.2')
+  const facts = at('10.0.0.3', { foreign: 'eureka {"vipAddress":"HR.api"}' })
+  dns.app.plane.register({
+    ref: { env: 'default', service: 'hr', id: 'a' },
+    facts,
+    protocol: 'eureka',
+  })
+  expect(look()).toBe('10.0.0.1, 10.0.0.3')
+})

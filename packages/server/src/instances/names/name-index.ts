@@ -5,12 +5,9 @@
  * @module
  */
 
-import { foldName } from '@rollcall/protocol'
+import { foldedEnds, foldName } from '@rollcall/protocol'
 import type { Entry, ServiceTable } from '../entry.ts'
 import { aliasesOf } from '../record/aliases.ts'
-
-/** A label of DNS. A longer part of a name takes several. */
-const LABEL = /[^.]{1,63}/g
 
 /** Counts, since each instance with an alias adds its service. */
 export class ServicesByKey {
@@ -34,7 +31,7 @@ export class ServicesByKey {
 export class NameIndex {
   readonly byName = new ServicesByKey()
   readonly byAlias = new ServicesByKey()
-  /** `pay.api.eu` is under `api.eu` and `eu`, for which a resolver may ask before the whole name. */
+  /** See `foldedEnds`. */
   readonly byEnd = new ServicesByKey()
   /** Called with the key of an alias when an instance that has or had it may have changed. */
   onAlias: (key: string) => void = () => {}
@@ -46,8 +43,7 @@ export class NameIndex {
     const { name } = service
     // DNS shows an escaped name with `-` for `:`, and then `foldName` cannot restore its letters.
     this.byName.count(new Set([name, name.replaceAll(':', '-')].map(foldName)), service, by)
-    const ends = [...name.matchAll(LABEL)].slice(1).map(({ index }) => foldName(name.slice(index)))
-    this.byEnd.count(ends, service, by)
+    this.byEnd.count(foldedEnds(name), service, by)
   }
 
   /** Call it after each change of an entry, with the result of `shownForeign` before the change. */
