@@ -449,26 +449,23 @@ test('registers in a batch again when an unavailable server is back', async () =
   expect(s.puts('b')).toHaveLength(0)
 })
 
-inLongRun(test)(
-  'registers thousands of instances at an older node, sixteen at a time',
-  async () => {
-    const held: (() => void)[] = []
-    await using s = await setUp((seen, response) => {
-      const answer = () => healthy(seen, response)
-      if (s.registered.length === 0) answer()
-      else held.push(answer)
-    })
-    for (let id = 0; id < 1_000; id += 1) s.registrar.put(registrationOf(`i${id}`))
-    await s.until('sixteen are under way', () => held.length >= 16)
-    await s.clock.advance(1_000)
-    expect(held).toHaveLength(16)
+inLongRun(test)('registers thousands at an older node, sixteen at a time', async () => {
+  const held: (() => void)[] = []
+  await using s = await setUp((seen, response) => {
+    const answer = () => healthy(seen, response)
+    if (s.registered.length === 0) answer()
+    else held.push(answer)
+  })
+  for (let id = 0; id < 1_000; id += 1) s.registrar.put(registrationOf(`i${id}`))
+  await s.until('sixteen are under way', () => held.length >= 16)
+  await s.clock.advance(1_000)
+  expect(held).toHaveLength(16)
 
-    s.far.script = healthy
-    for (const answer of held) answer()
-    await s.registrar.settled()
-    expect(s.registered).toHaveLength(1_000)
-  },
-)
+  s.far.script = healthy
+  for (const answer of held) answer()
+  await s.registrar.settled()
+  expect(s.registered).toHaveLength(1_000)
+})
 
 test('run() rejects with the error of a callback', async () => {
   await using far = await StandIn.open(healthy)

@@ -17,9 +17,9 @@ export function testSeed(): number {
   return Number(process.env['SEED'] ?? byRun(1, randomInt(2 ** 31)))
 }
 
+type DeclareTest = (title: string, run: () => Promise<void> | void) => void
+
 /** Declares a test only in the long run: `inLongRun(test)('…', …)`. The short run must have a similar one. */
-export function inLongRun<Args extends unknown[]>(
-  declare: (...args: Args) => void,
-): (...args: Args) => void {
+export function inLongRun(declare: DeclareTest): DeclareTest {
   return byRun(() => {}, declare)
 }

@@ -8,7 +8,12 @@
 import accepts from '@fastify/accepts'
 import { HEADERS } from '@rollcall/protocol'
 import { withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
-import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify'
+import fastify, {
+  type FastifyInstance,
+  type FastifyPluginAsync,
+  type FastifyReply,
+  type FastifyRequest,
+} from 'fastify'
 import type { Operations } from '../operations/index.ts'
 import {
   CALLERS,
@@ -192,7 +197,10 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   await app.register(watchRoutes, options)
   await app.register(overviewRoutes, options)
   await app.register(uiRoutes)
-  for (const name of options.fronts ?? FOREIGN_FRONTS) await app.register(ROUTES_OF[name], options)
+  for (const name of options.fronts ?? FOREIGN_FRONTS) {
+    const routes: FastifyPluginAsync<typeof options> = ROUTES_OF[name]
+    await app.register(routes, options)
+  }
   answerOtherMethods()
   return app
 }
