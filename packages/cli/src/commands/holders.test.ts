@@ -1,3 +1,4 @@
+import { accessText, as } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { openRegistry } from '../testing/registry.ts'
 import { run } from '../testing/run.ts'
@@ -103,4 +104,16 @@ test('with an older node, the other commands work, and the new ones say what to 
     code: 1,
     err: [expect.stringContaining('Upgrade')],
   })
+})
+
+test('a team sees its locks with only one of the rights for keys and coordination', async () => {
+  const rule = (area: 'keys' | 'coordination') => [{ area, prefix: 'db/', may: 'write' } as const]
+  await using r = await openRegistry({
+    access: accessText({ keys: rule('keys'), locks: rule('coordination') }),
+  })
+  const id = String((await r.t.ask('PUT /v1/session/create', as('keys'))).body['ID'])
+  await r.t.ask(`PUT /v1/kv/db/leader?acquire=${id}`, as('keys'))
+  const locksOf = (token: string) => r.run(['locks', '--json', '--token', token])
+  expect((await locksOf('keys')).text).toContain('"key":"db/leader"')
+  expect((await locksOf('locks')).text).toBe('{"locks":[]}')
 })

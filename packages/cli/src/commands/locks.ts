@@ -35,10 +35,15 @@ export function addLocks(program: Command, context: CommandContext): void {
   withClientOptions(withFreshness(command)).action(async (flags: Flags) => {
     await using connection = await connect(flags, context)
     const query = { ...freshnessOf(flags), ...present({ prefix: flags.prefix }) }
-    const locks = await allOf(connection.client.locks.every(query))
-    const keys = await allOf(connection.client.holders.everyKey(query)).catch((error: unknown) =>
-      withOldNode(error, context),
+    const { client } = connection
+    const keys = await allOf(client.holders.everyKey(query)).catch((error: unknown) =>
+      withoutKeys(error, context),
     )
+    // The locks of Consul's clients need only the right for their keys.
+    const locks = await allOf(client.locks.every(query)).catch((error: unknown) => {
+      if (keys.length > 0 && hasCode(error, 'forbidden')) return []
+      throw error
+    })
     const table = withUsed(HEADINGS, ['SESSION'], [...locks.map(rowOf), ...keys.map(keyRowOf)])
     const { out } = context.io
     if (connection.json) out(jsonLine({ locks, ...(keys.length > 0 && { keys }) }))
@@ -46,7 +51,9 @@ export function addLocks(program: Command, context: CommandContext): void {
   })
 }
 
-function withOldNode(error: unknown, { warn }: CommandContext): HeldKey[] {
+/** A caller may have the right for locks, and none for keys. */
+function withoutKeys(error: unknown, { warn }: CommandContext): HeldKey[] {
+  if (hasCode(error, 'forbidden') || hasCode(error, 'unauthenticated')) return []
   if (!hasCode(error, 'route_not_found')) throw error
   warn("This node runs a release before 0.4.0, and omits the locks of Consul's clients.")
   return []

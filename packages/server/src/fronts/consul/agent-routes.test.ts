@@ -268,3 +268,26 @@ test.each([
   await shop.deregister('x')
   expect([own.stored('payments'), own.stored('shop')]).toEqual([[`x:${A} starting`], []])
 })
+
+test.each(['serfHealth', '_node_maintenance'])(
+  'only a caller with the right for all services gives a check the id %s',
+  async (CheckID) => {
+    const rule = (prefix: string) => [{ area: 'services', prefix, may: 'write' } as const]
+    await using own = await setUpConsulAgent({
+      access: accessText({ pay: rule('pay'), all: rule('') }),
+    })
+    const body = {
+      Node: 'db',
+      Address: A,
+      Service: { Service: 'pay' },
+      Check: { CheckID, ServiceID: 'pay' },
+    }
+    const register = async (name: string) =>
+      (await own.from(A, as(name).headers).put('catalog/register', body)).status
+    expect([await register('pay'), own.stored('pay'), await register('all')]).toEqual([
+      400,
+      [],
+      200,
+    ])
+  },
+)
