@@ -100,6 +100,10 @@ class Site {
     )
     await this.parts.network.publish(Object.fromEntries(names))
     await until('doctor finds no risk', () => this.rollcall(DOCTOR), SLOWLY)
+    // The ignored check would also report a member without a vote, and then the loss of a node is final.
+    const voters = async () => (await this.rollcall(['members'])).match(/\b(?:leader|follower)\b/g)
+    const haveVotes = async () => (await voters())?.length === names.length || undefined
+    await until('all members vote', haveVotes, SLOWLY)
   }
 
   async variables(file: string): Promise<Record<string, string>> {
