@@ -147,7 +147,7 @@ export class Registrar {
     const { agents } = sharersOf(writable, checked)
     const registration = { ...checked, ...(agents && { agents }) }
     const inherited = same ? [] : this.#maintenanceFor(registration, replaced)
-    await this.#store(key, { ...wanted, registration, checks, protocol: 'consul' })
+    await this.#store(key, { protocol: 'consul', ...wanted, registration, checks })
     for (const [kind, reason] of inherited) instances.set(key, beginMaintenance(kind, reason))
     await Promise.all(replaced.filter((old) => old !== same).map((old) => this.#cancel(old)))
     await this.#markSharers(registration)

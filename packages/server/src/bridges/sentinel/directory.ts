@@ -157,7 +157,7 @@ export class SentinelDirectory implements Actor {
     const metadata = { ...facts.metadata, [ORIGIN_KEY]: origin }
     const ttlMs = this.#settings.unhealthyAfterMs
     const request = { ...caller, ref, facts: { ...facts, metadata, ttlMs } }
-    const { created } = instances.register({ ...request, protocol: 'sentinel' })
+    const { created } = instances.register({ protocol: 'sentinel', ...request })
     this.#onBeat(heartbeat.app, ref.id)
     return created
   }

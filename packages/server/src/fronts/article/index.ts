@@ -59,7 +59,7 @@ function addWriteRoutes(api: FastifyInstance): void {
     handle({ body, operations: { instances } }) {
       const request = new ArticleRequest(body)
       const written = { ref: request.key(instances.place.zone), facts: request.facts() }
-      instances.register({ ...written, ...request.spreading(), protocol: 'article' })
+      instances.register({ protocol: 'article', ...written, ...request.spreading() })
       return DONE
     },
   })

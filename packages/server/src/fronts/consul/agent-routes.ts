@@ -61,7 +61,7 @@ async function registerService(request: Request): Promise<PlainAnswer> {
   const checks = checksIn(fields, kept.id)
   fields.refuseUnread()
   const registration = { ...kept, ...nodeOf(agentOf(request), kept.address) }
-  const wanted = { ...service, registration, checks, replacesChecks, from: senderOf(request) }
+  const wanted = { registration, checks, replacesChecks, from: senderOf(request), ...service }
   await request.operations.localIds.register(wanted)
   return DONE
 }

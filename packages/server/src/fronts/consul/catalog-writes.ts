@@ -62,7 +62,7 @@ async function register(write: Write): Promise<void> {
     if ((serviceId ?? kept.id) !== kept.id)
       throw invalidCheck('ServiceID must be the ID of Service')
     const registration = { ...kept, ...nodeIn(write, kept.id) }
-    await localIds.register({ ...service, registration, checks, replacesChecks: false, from })
+    await localIds.register({ registration, checks, replacesChecks: false, from, ...service })
     return
   }
   if (serviceId === undefined) throw unsupported('nodes without a service', 'add Service')
