@@ -4,11 +4,17 @@
  * @module
  */
 
+import { isIP } from 'node:net'
 import { Type } from 'typebox'
 import { limit, notes, type LimitNotes } from './field-notes.ts'
-import { LISTEN_ADDRESS_FORM } from './listen-address.ts'
+import { formatListenAddress, LISTEN_ADDRESS_FORM, parseListenAddress } from './listen-address.ts'
+
+/** The value of `dnsResolver` with which a node asks no other server. */
+export const NO_RESOLVER = 'none'
 
 const DOMAINS_MAX = 16
+const RESOLVERS_MAX = 4
+const DNS_PORT = 53
 /** Leaves room for the target of an SRV record with an IPv6 address. */
 const DOMAIN = /^(?=.{1,128}$)[a-z\d-]{1,63}(\.[a-z\d-]{1,63})*$/
 
@@ -59,10 +65,44 @@ export const DNS_FIELDS = {
     { minimum: 0, maximum: 86_400 },
   ),
   dnsRate: Type.Optional(Type.Integer({ minimum: 1, maximum: 10_000_000, ...RATE })),
+  dnsAnswers: limit(
+    100,
+    {
+      description:
+        'Records in one DNS answer. A name with more gets a new random choice for each query.',
+      placeholder: 'COUNT',
+      unit: 'records',
+      raising:
+        'BIND rejects an answer with more than 100 records, unless its `max-records-per-type` is raised too.',
+      lowering:
+        'A load balancer sees only some instances of a larger service, and others at each query.',
+    },
+    { maximum: 4_096 },
+  ),
+  dnsResolver: Type.Array(Type.String(), {
+    default: [],
+    maxItems: RESOLVERS_MAX,
+    ...notes({
+      description:
+        'DNS servers that the node asks for the addresses of instances that have a host name. With `none`, it asks no server, and answers the host name as a CNAME.',
+      placeholder: 'IP[:PORT],…',
+      form: `none, or a list or a text separated by commas of at most ${RESOLVERS_MAX} IP addresses with an optional port, such as 10.0.0.2 or [fd00::2]:5353`,
+      defaultText: 'the name servers of the machine',
+      changing: 'Clients get the addresses that the new servers know.',
+    }),
+  }),
 }
 
 /** Returns the domain in lower case and without outer dots; undefined if it is not valid. */
 export function parseDomain(text: string): string | undefined {
   const domain = text.toLowerCase().replace(/^\.|\.$/g, '')
   return DOMAIN.test(domain) ? domain : undefined
+}
+
+/** Returns `IP:PORT` or `NO_RESOLVER`; undefined for any other text. */
+export function parseResolver(text: string): string | undefined {
+  if (text === NO_RESOLVER) return text
+  const address = isIP(text) === 0 ? parseListenAddress(text) : { host: text, port: DNS_PORT }
+  const isValid = address && address.port > 0 && isIP(address.host) !== 0 && !text.includes('%')
+  return isValid ? formatListenAddress(address) : undefined
 }

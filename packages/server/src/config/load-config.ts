@@ -136,6 +136,7 @@ function configOf(
     callNetworks: Object.freeze(settings.callNetworks),
     zoneServices: Object.freeze(settings.zoneServices),
     dnsDomain: Object.freeze(settings.dnsDomain),
+    dnsResolver: Object.freeze(settings.dnsResolver),
     limits: Object.freeze(settings.limits),
   })
 }

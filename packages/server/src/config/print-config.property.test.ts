@@ -49,6 +49,7 @@ function valueOf(field: ConfigField): fc.Arbitrary<string | number | boolean> {
   const { key, kind, schema, secret } = field
   if (key === 'http' || key === 'dns') return http
   if (key === 'dnsDomain') return fc.stringMatching(/^[a-z]{1,9}(,[a-z]{1,9}\.org)?$/)
+  if (key === 'dnsResolver') return fc.ipV4().map((address) => `${address},[::1]:5353`)
   if (key === 'peers' || key === 'join') return peers
   if (key === 'advertise' || key === 'raft') return advertise
   if (key === 'etcd') return etcd

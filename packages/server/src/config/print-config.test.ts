@@ -13,7 +13,7 @@ test('prints every value with its origin', () => {
     ROLLCALL_PEERS: 'a:1,[::1]:2',
   }
   const text = printConfig(load({ http: '[::1]:0' }, env))
-  expect(text.split('\n').slice(0, 41)).toEqual([
+  expect(text.split('\n').slice(0, 43)).toEqual([
     'id: "web-1" # default',
     'http: "[::1]:0" # flag',
     'data: "./.rollcall" # default',
@@ -55,6 +55,8 @@ test('prints every value with its origin', () => {
     'dnsDomain: ["rollcall"] # default',
     'dnsTtl: 0 # default',
     '# dnsRate: not set (default)',
+    'dnsAnswers: 100 # default',
+    'dnsResolver: [] # default',
   ])
   expect(text.match(/^limits:$/gm)).toHaveLength(1)
   expect(text).toContain('\nmachines:\n  presence: true # default\n')

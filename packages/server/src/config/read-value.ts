@@ -6,7 +6,7 @@
 
 import { Value } from 'typebox/value'
 import { parseProxy } from './access-schema.ts'
-import { parseDomain } from './dns-schema.ts'
+import { parseDomain, parseResolver } from './dns-schema.ts'
 import { parseEtcdUrl } from './etcd-schema.ts'
 import { SECRET_MASK, type ConfigField } from './fields.ts'
 import { shown, type RawSetting } from './layer.ts'
@@ -31,6 +31,7 @@ const ITEMS: Readonly<Record<string, (text: string) => string | undefined>> = {
   etcd: parseEtcdUrl,
   origins: parseOrigin,
   dnsDomain: parseDomain,
+  dnsResolver: parseResolver,
   trustedProxies: parseProxy,
   callNetworks: parseProxy,
   zoneServices: parseZoneRule,

@@ -234,6 +234,7 @@ export interface Config extends Readonly<
     | 'callNetworks'
     | 'zoneServices'
     | 'dnsDomain'
+    | 'dnsResolver'
     | 'machines'
     | 'sentinel'
     | 'limits'
@@ -252,6 +253,7 @@ export interface Config extends Readonly<
   readonly callNetworks: readonly string[]
   readonly zoneServices: readonly string[]
   readonly dnsDomain: readonly string[]
+  readonly dnsResolver: readonly string[]
   readonly machines: ConfigMachines
   readonly sentinel: ConfigSentinel
   readonly limits: ConfigLimits

@@ -253,6 +253,9 @@ async function askForMachines(t: Awaited<ReturnType<typeof setUp>>): Promise<voi
   names.namespace(['one'], operations)
   const name = { kind: 'service', head: ['none'], env: undefined, zone: undefined } as const
   new ServiceNames({ ttl: 1, clock: t.clock }).find(name, { operations, domain: 'rollcall' })
+  operations.catalog.machines.namesAt('10.0.0.1')
+  operations.locations.hostAddresses.of('db.example.org', 4)
+  await operations.locations.byAddress.servicesAt('10.0.0.1')
 }
 
 test.each(byRun<Kind[]>(['token'], Object.keys(KINDS) as Kind[]))(

@@ -28,6 +28,7 @@ import type { CallRule } from '../security/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { followCallRule } from './calls.ts'
 import { openFilesMax } from './open-files.ts'
+import { createResolver } from './resolver.ts'
 import { createSentinel, type SentinelOptions, type SentinelParts } from './sentinel.ts'
 
 export interface BridgesOptions {
@@ -84,7 +85,8 @@ export function createBridges(options: BridgesOptions): Bridges {
   const calls = createSentinel({ ...options, nodes: callers, shares, rule })
   const sentinel = calls.directory
   const coordinator = new GroupCoordinator({ ...parts, node: config.id, sentinel })
-  const all = together(machines, calls.all, coordinator, persistent)
+  const resolver = createResolver(config.dnsResolver)
+  const all = together(machines, calls.all, coordinator, persistent, resolver)
   return {
     presence: machines,
     machineReports: new MachineReports({ ...parts, reportTtlMs, registers: register }),
@@ -95,7 +97,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     callers,
     persistent,
     localIds: new LocalIds(parts),
-    locations: new Locations(parts),
+    locations: new Locations({ ...parts, resolve: resolver.resolve }),
     all,
   }
 }

@@ -1,13 +1,17 @@
+import { createSocket } from 'node:dgram'
 import { Resolver } from 'node:dns/promises'
+import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { seededRandom, start, systemClock } from '@rollcall/runtime'
+import { decode, encode, type Answer } from 'dns-packet'
 import { expect, onTestFinished, test } from 'vitest'
 import { loadConfig, type Flags } from '../config/index.ts'
 import { recordingLog } from '../testing/recording-log.ts'
 import { soon } from '../testing/soon.ts'
 import { RegistryNode } from './node.ts'
+import { createResolver } from './resolver.ts'
 
 function nodeWith(flags: Flags): { readonly node: RegistryNode; readonly lines: string[] } {
   const { config } = loadConfig({
@@ -56,4 +60,42 @@ test('refuses an address that other machines can reach, unless networks are name
 
 test.each(['a..b', 'a b', 'x'.repeat(64), '.'])('rejects the domain %j', (domain) => {
   expect(() => nodeWith({ dnsDomain: domain })).toThrow('--dns-domain must be')
+})
+
+test.each(['dns.example.org', '10.0.0.1:0', 'fe80::1%eth0'])(
+  'rejects the resolver %j',
+  (dnsResolver) => {
+    expect(() => nodeWith({ dnsResolver })).toThrow('--dns-resolver must be')
+  },
+)
+
+test('asks the named resolver, and tells a missing name from a missing family and a failure', async () => {
+  const rcodes: Record<string, number> = { 'broken.test': 2, 'gone.test': 3 }
+  const chain: Answer[] = [
+    { name: 'db.test', type: 'CNAME', ttl: 20, data: 'primary.test' },
+    { name: 'primary.test', type: 'A', ttl: 60, data: '10.8.0.1' },
+  ]
+  const upstream = createSocket('udp4', (message, { port, address }) => {
+    const { id, questions = [] } = decode(message)
+    const { name = '', type } = questions[0] ?? {}
+    const answers = name === 'db.test' ? chain.slice(0, type === 'A' ? 2 : 1) : []
+    const response = encode({ id, type: 'response', flags: rcodes[name] ?? 0, questions, answers })
+    if (name !== 'slow.test') upstream.send(response, port, address)
+  })
+  await once(upstream.bind(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void upstream.close())
+  const resolver = createResolver([`127.0.0.1:${upstream.address().port}`])
+  const slow = resolver.resolve?.('slow.test', 4)
+  {
+    await using _running = start(resolver)
+    expect(await resolver.resolve?.('db.test', 4)).toEqual({
+      addresses: ['10.8.0.1'],
+      ttlMs: 20_000,
+    })
+    expect(await resolver.resolve?.('db.test', 6)).toMatchObject({ addresses: [] })
+    expect(await resolver.resolve?.('gone.test', 4)).toMatchObject({ addresses: undefined })
+    await expect(resolver.resolve?.('broken.test', 4)).rejects.toThrow('ESERVFAIL')
+  }
+  expect(await slow).toMatchObject({ addresses: undefined })
+  expect(createResolver(['none']).resolve).toBeUndefined()
 })

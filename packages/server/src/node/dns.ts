@@ -31,6 +31,7 @@ export async function openDns(parts: DnsParts): Promise<AsyncDisposable | undefi
     listenAt,
     domains: config.dnsDomain,
     ttl: config.dnsTtl,
+    answersMax: config.dnsAnswers,
     rate: config.dnsRate,
     ownHost: EVERY_ADDRESS.has(listenAt.host) ? advertised : listenAt.host,
     // A query has no token, and no header of a proxy.

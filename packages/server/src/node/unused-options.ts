@@ -37,6 +37,8 @@ const RULES: Readonly<Partial<Record<keyof Config, Rule>>> = {
   dnsDomain: forDns,
   dnsTtl: forDns,
   dnsRate: forDns,
+  dnsAnswers: forDns,
+  dnsResolver: forDns,
   tlsClientCa: ({ access }) =>
     access === undefined ? 'only the file of --access gives rights to certificates' : undefined,
   tlsAllowPlain: ({ tlsAllowPlain, tlsCert }) =>

@@ -134,6 +134,7 @@ export {
   hostsOfMachine,
   machineNameOf,
   placesOf,
+  secondFamilyOf,
   type HostAndPort,
   type Place,
 } from '../bridges/index.ts'

@@ -14,7 +14,7 @@ import { machineReports } from './table/machines.ts'
 import { tree } from './table/namespaces.ts'
 import { catalogState } from './table/node.ts'
 import { sentinelMachines, sentinelRules, sentinelTraffic } from './table/sentinel-rules.ts'
-import { instances, persistent, sentinel } from './table/services.ts'
+import { instances, locations, persistent, sentinel } from './table/services.ts'
 
 const operator = area('operator')
 
@@ -40,8 +40,8 @@ export const TABLE = {
       status: operator.reads(all),
     },
   },
-  // These only compute from an instance or a group that the caller has read.
-  locations: { offered: OPEN },
+  locations,
+  // These only compute from a group that the caller has read.
   coordinator: { node: FACT, planOf: OPEN, countsOf: OPEN },
   health: OPEN,
   cluster: {

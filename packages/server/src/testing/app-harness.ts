@@ -16,6 +16,7 @@ import {
   Locations,
   type PersistentInstances,
   type PersistentOptions,
+  type Resolve,
   type SentinelDirectory,
 } from '../bridges/index.ts'
 import { createApp, type AppOptions, type HttpLimits } from '../fronts/app.ts'
@@ -56,6 +57,8 @@ export interface AppSetUp {
   readonly rootName?: string
   readonly catalogMembers?: Planes['catalogMembers']
   readonly persistent?: Partial<Omit<PersistentOptions, 'catalog'>>
+  /** The resolver of the node. By default, it has none. */
+  readonly resolve?: Resolve
   /** Lets a test observe the operations of each request. */
   readonly observe?: (operations: Operations) => Operations
   /** Returns the served catalog. By default, the catalog of the harness. */
@@ -180,7 +183,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     }).machines,
     persistent,
     localIds: new LocalIds({ instances: plane, clock }),
-    locations: new Locations({ instances: plane, clock }),
+    locations: new Locations({ instances: plane, clock, log, resolve: setUp.resolve }),
     coordinator,
     cluster,
     health: () => healthOf(cluster),

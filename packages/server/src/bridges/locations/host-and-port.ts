@@ -6,6 +6,7 @@
 
 import { isIP } from 'node:net'
 import { HOST_NAME_PATTERN, isLoopback, type Whereabouts } from '@rollcall/protocol'
+import { addressIn, registrationIn } from '../local-ids/registration.ts'
 
 const ADDRESS = /^([^:]+):\/\/(?:\[(.*?)\]|([^:]+)):(\d+)/
 const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
@@ -34,6 +35,21 @@ export function placesOf(
   if (addresses.length > 0) return offered.flatMap((address) => splitAddress(address) ?? [])
   const isHost = HOST_NAME.test(hostname) || isIP(hostname) !== 0
   return isHost && !isLoopback(hostname) ? [{ scheme: '', host: hostname }] : []
+}
+
+/**
+ * Returns the IPv6 address of an instance that is registered with an IPv4 address, or the reverse.
+ * Consul's clients state it in `TaggedAddresses`, of the service or else of the node whose address it has.
+ */
+export function secondFamilyOf({ foreign }: { readonly foreign: string }): string | undefined {
+  const registration = foreign.includes('"lan_ipv') ? registrationIn(foreign) : undefined
+  const first = registration ? isIP(addressIn(registration).replace(/^\[|\]$/g, '')) : 0
+  if (!registration || first === 0) return undefined
+  const { address, tagged, nodeTagged } = registration
+  const second = first === 4 ? 6 : 4
+  const tag = `lan_ipv${second}`
+  const host = tagged?.[tag]?.Address ?? (address === undefined ? nodeTagged?.[tag] : undefined)
+  return host !== undefined && isIP(host) === second && !isLoopback(host) ? host : undefined
 }
 
 /** The first place with a port, for clients that need one. */

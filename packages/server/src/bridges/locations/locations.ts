@@ -15,8 +15,10 @@ import {
   statedMachine,
   type Whereabouts,
 } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { silentLog, type Clock, type Logger } from '@rollcall/runtime'
 import type { InstancePlane } from '../../instances/index.ts'
+import { AddressIndex, type IndexedInstances } from './address-index.ts'
+import { HostAddresses, type Resolve } from './host-addresses.ts'
 
 export interface Machine {
   readonly hostname: string
@@ -30,8 +32,11 @@ interface Placed {
 }
 
 export interface LocationsOptions {
-  readonly instances: Pick<InstancePlane, 'elsewhere' | 'instance'>
-  readonly clock: Pick<Clock, 'monotonicMs'>
+  readonly instances: Pick<InstancePlane, 'elsewhere' | 'instance'> & IndexedInstances
+  readonly clock: Clock
+  readonly log?: Logger
+  /** The resolver of the node. */
+  readonly resolve?: Resolve | undefined
   /** The machine of the node. Default: as the system reports it. */
   readonly ownMachine?: (() => Machine) | undefined
 }
@@ -42,6 +47,8 @@ const NO_ENV = ''
 
 /** It remembers the machines for a second. */
 export class Locations {
+  readonly hostAddresses: HostAddresses
+  readonly byAddress: AddressIndex
   readonly #options: LocationsOptions
   /** The addresses by hostname; undefined for a name that is no machine. */
   readonly #machines = new Map<string, readonly string[] | undefined>()
@@ -49,7 +56,10 @@ export class Locations {
   #untilMs = 0
 
   constructor(options: LocationsOptions) {
+    const { instances, clock, resolve, log = silentLog } = options
     this.#options = options
+    this.hostAddresses = new HostAddresses({ resolve, clock, log })
+    this.byAddress = new AddressIndex(instances, clock)
   }
 
   /** Returns the addresses of an instance for a caller with this IP address, in their order. */

@@ -18,6 +18,8 @@ import { hostnameOf } from './host-index.ts'
 const AGENT_RULES_MAX = 256
 /** With more rows below a name, the name exists for every caller. Limits the work for a query. */
 const BELOW_MAX = 64
+/** An address in more rows, such as that of a bridge for containers, identifies no machine. */
+const SHARING_MAX = 64
 /** Removes the properties that say where a machine is, and whether it runs. */
 const ONLY_AT_HOME = { ip: null, addresses: null, status: null, sleep: null, deadSince: null }
 
@@ -76,6 +78,13 @@ export class MachineReads {
     const home = this.#homeRows(same.length > 0 ? same : all, viewer)
     const hostname = home.map(hostnameOf).sort().at(-1)
     return home.filter((row) => hostnameOf(row) === hostname).map((row) => this.#present(row))
+  }
+
+  /** Returns the sorted hostnames of the rows that have an address in their `ip`. */
+  namesAt(ip: string, viewer?: Viewer): readonly string[] {
+    const rows = this.#core.tables.ips.rows(ip)
+    if (rows.size > SHARING_MAX) return []
+    return [...new Set(this.#seen([...rows], viewer).map(hostnameOf))].sort()
   }
 
   /** Whether a name is the end of a hostname with further labels. */

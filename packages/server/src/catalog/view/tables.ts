@@ -10,6 +10,7 @@ import { FAMILY, type ListFamily } from '../key-schema.ts'
 import { OwnerTable } from '../leases/lease-owners.ts'
 import { LeaseTable } from '../leases/lease-table.ts'
 import { HostIndex, type FoldName } from '../machines/host-index.ts'
+import { IpIndex } from '../machines/ip-index.ts'
 import { NamespaceTable } from '../namespaces/namespace-table.ts'
 import { TypeTable } from '../resource-types/type-table.ts'
 import { ChangedRows, type ChangedList } from '../resources/changed-rows.ts'
@@ -32,6 +33,7 @@ export class ViewTables {
   readonly drains = new DrainTable()
   readonly namespaces = new NamespaceTable()
   readonly hosts: HostIndex
+  readonly ips = new IpIndex()
   /** The index for searches. */
   readonly search: SearchIndex
   readonly resources: ResourceTable
@@ -55,7 +57,11 @@ export class ViewTables {
     this.search = new SearchIndex(clock)
     this.marks = new MarkTable(this.kv, this.sessions, clock)
     const heard = (family: ListFamily) => this.#changed.listener(family)
-    this.resources = new ResourceTable(FAMILY.resource, [this.hosts, heard(FAMILY.resource)])
+    this.resources = new ResourceTable(FAMILY.resource, [
+      this.hosts,
+      this.ips,
+      heard(FAMILY.resource),
+    ])
     this.templates = new ResourceTable(FAMILY.template, [heard(FAMILY.template)])
     if (!clock) this.resources.addIndex(this.search)
     const { kv, leases, elections, groups, namespaces, resources, templates, types } = this

@@ -6,11 +6,11 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { PlainRequest } from '../../http/frequent-calls.ts'
+import { DATACENTER } from '../shared/datacenter.ts'
 import { unsupported } from './answers.ts'
 import { durationMsOf } from './durations.ts'
 
-/** The name of the only data centre. It is the same on all nodes, since clients change nodes. */
-export const DATACENTER = 'dc1'
+export { DATACENTER }
 
 const WAIT_DEFAULT_MS = 300_000
 const WAIT_MAX_MS = 600_000

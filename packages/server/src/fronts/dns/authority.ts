@@ -7,29 +7,35 @@
 
 import type { Clock, Random } from '@rollcall/runtime'
 import { oncePerRights, type Operations } from '../../operations/index.ts'
+import { DATACENTER } from '../shared/datacenter.ts'
+import { HostNames, type AddressType } from './host-names.ts'
 import { MachineNames } from './machine-names.ts'
-import { fold, parseName, type Name } from './names.ts'
+import { fold, parseName, spells, type Name } from './names.ts'
 import {
   addressRecords,
   encodeRecord,
   hostOfHex,
   NO_RECORDS,
   parseHost,
+  subsetOf,
   TYPES,
   type EncodedRecord,
   type RecordSet,
   type Tiers,
 } from './records.ts'
 import { rescanned } from './rescanned.ts'
+import { isReverse, ReverseNames } from './reverse-names.ts'
 import { ServiceNames } from './service-names.ts'
 import { unlessRefused } from '../../security/index.ts'
-import type { Query, Reply } from './wire.ts'
+import type { LaterReply, Query, Reply } from './wire.ts'
 
 export interface AuthorityOptions {
   /** In lower case, without a dot at the end. */
   readonly domains: readonly string[]
   /** In seconds. */
   readonly ttl: number
+  /** Records in one answer. */
+  readonly answersMax: number
   /** The address of `ns.DOMAIN`. */
   readonly ownHost: string
   /** The name of the root namespace, which is a domain too. */
@@ -50,12 +56,20 @@ interface Domain {
 /** `unsure`: the node lacks data, so it cannot say that the name does not exist. */
 type Found = RecordSet | 'missing' | 'unsure'
 
+const ADDRESS_TYPES = new Map<number, AddressType>([
+  [TYPES.a, 'a'],
+  [TYPES.aaaa, 'aaaa'],
+  [TYPES.any, 'a'],
+])
+
 export class Authority {
   readonly #options: AuthorityOptions
   /** The longest first. */
   readonly #domains: readonly Domain[]
   readonly #services: ServiceNames
   readonly #machines: MachineNames
+  readonly #hostNames: HostNames
+  readonly #reverse: ReverseNames
   readonly #own: RecordSet
   readonly #zonesOf: (operations: Operations) => () => ReadonlySet<string>
 
@@ -67,20 +81,32 @@ export class Authority {
       .sort((a, b) => b.labels.length - a.labels.length)
     this.#services = new ServiceNames(options)
     this.#machines = new MachineNames(ttl)
+    this.#reverse = new ReverseNames({ domain: domains[0] ?? '', ttl, machines: this.#machines })
+    this.#hostNames = new HostNames({
+      ...options,
+      isOwn: (name) => this.#domainOf(name.split('.')) !== undefined,
+      findOwn: (name, operations) => this.#findOwn(name.split('.'), operations),
+    })
     this.#own = addressRecords([parseHost(ownHost) ?? []].flat(), ttl)
     this.#zonesOf = oncePerRights((operations) => rescanned(clock, () => zonesOf(operations)))
   }
 
-  /** Returns undefined for a name in none of the domains. */
-  domainOf({ labels }: Query): Domain | undefined {
+  /** Returns the function that answers a query; undefined for a name in none of the domains. */
+  answererOf(query: Query): ((operations: Operations) => Reply | LaterReply) | undefined {
+    const domain = this.#domainOf(query.labels)
+    if (domain) return (operations) => this.#answer(query, domain, operations)
+    if (isReverse(query.labels)) return (operations) => this.#reverse.answer(query, operations)
+    return undefined
+  }
+
+  #domainOf(labels: readonly string[]): Domain | undefined {
     return this.#domains.find((domain) => {
       const start = labels.length - domain.labels.length
       return domain.labels.every((label, at) => labels[start + at] === label)
     })
   }
 
-  answer(query: Query, domain: Domain, operations: Operations): Reply {
-    const { labels, type } = query
+  #answer({ labels, type }: Query, domain: Domain, operations: Operations): Reply | LaterReply {
     const after = labels.length - domain.labels.length
     if (after === 0 && type === TYPES.soa) return { rcode: 'noerror', answers: [[domain.soa]] }
     if (after === 0 && type === TYPES.ns) return { rcode: 'noerror', answers: [[domain.ns]] }
@@ -88,23 +114,36 @@ export class Authority {
     if (found === 'unsure') return { rcode: 'servfail' }
     const authority = { record: domain.soa, after }
     if (found === 'missing') return { rcode: 'nxdomain', authority }
-    const answers = this.#ofType(found, query)
-    return answers ? { rcode: 'noerror', answers } : { rcode: 'noerror', authority }
+    const { answersMax, random } = this.#options
+    const replyOf = (tiers: Tiers = []): Reply =>
+      tiers.length > 0
+        ? { rcode: 'noerror', answers: subsetOf(tiers, answersMax, random) }
+        : { rcode: 'noerror', authority }
+    const { cname, srv, hasHostNames } = found
+    if (type === TYPES.srv) {
+      if (!srv || !hasHostNames) return replyOf(srv)
+      return replyOf(this.#hostNames.withGlue(subsetOf(srv, answersMax, random), operations))
+    }
+    const addressType = ADDRESS_TYPES.get(type)
+    if (!cname)
+      return replyOf(
+        type === TYPES.any ? (found.a ?? found.aaaa) : addressType && found[addressType],
+      )
+    // Such a name is for SRV records, which a resolver would not find behind a CNAME.
+    if (labels[0]?.startsWith('_')) return replyOf()
+    const alias = subsetOf(cname, 1, random)
+    if (!addressType) return replyOf(type === TYPES.cname ? alias : [])
+    const { read, updates } = this.#hostNames.follow(cname, addressType, operations)
+    // The resolver of the client may know a host name that the node cannot resolve.
+    const reply = (): Reply => replyOf(read() ?? alias)
+    if (updates.length === 0) return reply()
+    return { now: reply(), later: () => Promise.all(updates).then(reply) }
   }
 
-  #ofType({ a, aaaa, cname, srv }: RecordSet, { type, labels }: Query): Tiers | undefined {
-    if (type === TYPES.srv) return srv
-    if (cname) {
-      // A cache would follow the alias for SRV queries too.
-      if (labels[0]?.startsWith('_')) return undefined
-      const isAddress = [TYPES.a, TYPES.aaaa, TYPES.cname, TYPES.any].some((one) => one === type)
-      const [nearest = []] = cname
-      const at = Math.floor(this.#options.random() * nearest.length)
-      return isAddress ? [nearest.slice(at, at + 1)] : undefined
-    }
-    if (type === TYPES.any) return a ?? aaaa
-    if (type === TYPES.a) return a
-    return type === TYPES.aaaa ? aaaa : undefined
+  #findOwn(labels: readonly string[], operations: Operations): RecordSet | undefined {
+    const domain = this.#domainOf(labels)
+    const found = domain && this.#find(labels.slice(0, -domain.labels.length), domain, operations)
+    return typeof found === 'string' ? undefined : found
   }
 
   #find(labels: readonly string[], domain: Domain, operations: Operations): Found {
@@ -116,20 +155,23 @@ export class Authority {
     if (kind === 'place') return NO_RECORDS
     if (kind === 'addr') return this.#address(head)
     const { place, gapToPeers } = operations.instances
-    const isOwnZone = zone === undefined || zone === fold(place.zone)
+    const isDatacenter = name.mayBeDatacenter && zone === DATACENTER
     if (kind === 'node' || kind === 'namespace') {
+      const isOwnZone = zone === undefined || isDatacenter || spells(zone, place.zone)
       if (head.length === 0 && !isOwnZone) return NO_RECORDS
       return isOwnZone ? this.#inCatalog(kind, head, operations) : 'missing'
     }
-    const found =
-      kind === 'service'
-        ? this.#services.find(name, { operations, domain: domain.name })
-        : this.#zone(name, operations)
-    return found ?? (gapToPeers === undefined ? 'missing' : 'unsure')
+    const missing = gapToPeers === undefined ? 'missing' : 'unsure'
+    if (kind === 'bare-zone')
+      return isDatacenter || this.#isZone(name, operations) ? NO_RECORDS : missing
+    // Consul's data centre has all zones, unless a zone has its name.
+    const wanted =
+      isDatacenter && !this.#isZone(name, operations) ? { ...name, zone: undefined } : name
+    return this.#services.find(wanted, { operations, domain: domain.name }) ?? missing
   }
 
-  #zone({ zone = '' }: Name, operations: Operations): RecordSet | undefined {
-    return this.#zonesOf(operations)().has(zone) ? NO_RECORDS : undefined
+  #isZone({ zone = '' }: Name, operations: Operations): boolean {
+    return this.#zonesOf(operations)().has(fold(zone))
   }
 
   #address(head: readonly string[]): Found {

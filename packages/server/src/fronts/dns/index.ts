@@ -69,12 +69,18 @@ function answerPackets(udp: Socket, responder: Responder, clock: Clock): () => v
   const flush = (): void => {
     for (const [response, port, address] of waiting.splice(0)) udp.send(response, port, address)
   }
+  let isOpen = true
+  const send = (response: Buffer, port: number, address: string): void => {
+    if (isOpen && waiting.push([response, port, address]) === 1) cancel = clock.after(0, flush)
+  }
   udp.on('message', (message, { address, port }) => {
     if (port === 0 || udp.getSendQueueCount() >= SEND_QUEUE_MAX) return
     const response = responder.respond(message, address, 'udp')
-    if (response && waiting.push([response, port, address]) === 1) cancel = clock.after(0, flush)
+    if (response instanceof Promise) void response.then((later) => send(later, port, address))
+    else if (response) send(response, port, address)
   })
   return () => {
+    isOpen = false
     cancel?.()
   }
 }

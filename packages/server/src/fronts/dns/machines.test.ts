@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest'
-import { setUpDns, type DnsHarness } from './testing/set-up.ts'
+import { reverseOf, setUpDns, type DnsHarness } from './testing/set-up.ts'
 
 /** Has the leaves `shop/web` and `shop/db`. */
 async function withMachines(access?: string): Promise<DnsHarness> {
-  const dns = await setUpDns({ rootName: 'loda', ...(access && { access }) })
+  const limits = { changeRingSize: 16 }
+  const dns = await setUpDns({ rootName: 'loda', limits, ...(access && { access }) })
   const { namespaces } = dns.app.catalog.catalog
   await namespaces.create('', { name: 'shop', kind: 'inner' })
   for (const name of ['web', 'db']) await namespaces.create('shop', { name, kind: 'leaf' })
@@ -13,7 +14,7 @@ async function withMachines(access?: string): Promise<DnsHarness> {
   return dns
 }
 
-function add(dns: DnsHarness, leaf: string, properties: Record<string, string>): Promise<unknown> {
+function add(dns: DnsHarness, leaf: string, properties: Record<string, string>) {
   return dns.app.catalog.catalog.resources.add(
     { type: 'machine', ns: `shop/${leaf}` },
     { properties },
@@ -25,6 +26,8 @@ test('answers machines, and the machines of a namespace', async () => {
   const expected = {
     'WEB-1.node.rollcall': '10.0.0.1, 10.1.0.1',
     'web-2.node.z1.dc.rollcall': '10.0.0.2',
+    'web-2.node.dc1.rollcall': '10.0.0.2',
+    'web-2.node.dc1.dc.rollcall': '10.0.0.2',
     'web-2.node.z2.dc.rollcall': 'NXDOMAIN',
     'db1.example.org.node.rollcall': '192.168.0.3',
     'example.org.node.rollcall': 'NODATA',
@@ -99,8 +102,73 @@ policies:
     '10.0.0.1, 10.1.0.1',
     ...Array.from({ length: 6 }, () => 'NXDOMAIN'),
   ])
+  dns.app.register({ service: 'pay.bank' }, { addresses: ['http://10.5.0.1:80'] })
+  const namesFor = (source: string) =>
+    Promise.all(['192.168.0.3', '10.5.0.1'].map((ip) => dns.find(reverseOf(ip), 'PTR', { source })))
+  expect(await namesFor('10.2.0.1')).toEqual([
+    'db1.example.org.node.rollcall',
+    'pay.bank.service.rollcall',
+  ])
+  expect(await namesFor('10.1.0.1')).toEqual(['NXDOMAIN', 'NXDOMAIN'])
+  expect(await namesFor('10.3.0.1')).toEqual(['REFUSED', 'REFUSED'])
   expect(new Set(from('10.3.0.1'))).toEqual(new Set(['REFUSED']))
   dns.app.accessFile?.write(access('none'))
   expect(from('10.1.0.1')[0]).toBe('NXDOMAIN')
   expect(dns.lines).toEqual([])
+})
+
+test('answers an address with the name of its machine, or else of a service', async () => {
+  await using dns = await withMachines()
+  const at = (host: string) => ({ addresses: [`http://${host}:80`] })
+  dns.app.register({ service: 'web' }, at('10.0.0.1'))
+  dns.app.register({ service: 'Team/pay' }, at('10.0.5.1'))
+  dns.app.register({ service: 'a', env: 'prod.eu' }, at('10.0.5.1'))
+  dns.app.register({ service: 'b', env: 'prod.eu' }, at('[2001:DB8:0::7]'))
+  dns.app.register({ service: 'local' }, at('127.0.0.1'))
+  dns.app.register({ service: 'infra.machine' }, at('10.0.5.2'))
+  const expected = {
+    '10.0.0.1': 'web-1.node.rollcall',
+    '2001:db8::1': 'web-1.node.rollcall',
+    '10.0.5.1': 'team-pay.service.rollcall',
+    '2001:db8::7': 'b.service.prod-eu.env.rollcall',
+    '172.17.0.1': 'NXDOMAIN',
+    '10.0.5.2': 'NXDOMAIN',
+    'fd00::1': 'NXDOMAIN',
+    '127.0.0.1': 'REFUSED',
+    '198.51.100.1': 'REFUSED',
+  }
+  for (const [ip, name] of Object.entries(expected)) {
+    expect([ip, await dns.find(reverseOf(ip), 'PTR')]).toEqual([ip, name])
+    if (name.includes('.')) expect(dns.look(name, ip.includes(':') ? 'AAAA' : 'A')).toContain(ip)
+  }
+  for (const name of ['10', '0.0.10', '1.0.0.10']) {
+    const reply = { rcode: 'NOERROR', flag_aa: true, answers: [], authorities: [] }
+    expect(dns.ask(`${name}.in-addr.arpa`)).toMatchObject(reply)
+  }
+  for (const name of ['x.0.0.10', '01.0.0.10', '1.1.0.0.10']) {
+    expect(dns.look(`${name}.in-addr.arpa`, 'PTR')).toBe('REFUSED')
+  }
+})
+
+test('follows the changes of addresses, and denies none while it may lack instances', async () => {
+  await using dns = await withMachines()
+  const { plane } = dns.app
+  const found = async () =>
+    (await Promise.all([1, 2].map((n) => dns.find(`${n}.5.0.10.in-addr.arpa`, 'PTR')))).join()
+  const register = (id: string, n: number) =>
+    dns.app.register({ id }, { addresses: [`http://10.0.5.${n}:80`] })
+  expect(await found()).toBe('NXDOMAIN,NXDOMAIN')
+  for (const id of ['a', 'b']) register(id, 1)
+  expect(await found()).toBe('web.service.rollcall,NXDOMAIN')
+  register('a', 2)
+  expect(await found()).toBe('web.service.rollcall,web.service.rollcall')
+  plane.cancel(dns.app.ref({ id: 'b' }))
+  const { resources } = await add(dns, 'db', { hostname: 'db2', ip: '10.0.5.2' })
+  expect(await found()).toBe('NXDOMAIN,db2.node.rollcall')
+  // More changes than the feed keeps.
+  for (let n = 0; n < 50; n += 1) register('a', 3 + (n % 2))
+  register('a', 1)
+  await dns.app.catalog.catalog.resources.delete({ type: 'machine', id: resources[0]?.id ?? '' })
+  plane.core.completeness.startOver(plane.core.time.nowMs())
+  expect(await found()).toBe('web.service.rollcall,SERVFAIL')
 })

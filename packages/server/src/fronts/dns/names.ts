@@ -18,14 +18,15 @@ export interface Name {
   /** The labels before the kind. */
   readonly head: readonly string[]
   readonly env: string | undefined
-  /** Folded. */
   readonly zone: string | undefined
+  /** Whether the zone is written as Consul writes a data centre: alone, or before `dc`. */
+  readonly mayBeDatacenter: boolean
 }
 
 /** One way to read the labels of a service. */
 export interface Reading {
   readonly service: string
-  /** A tag or a scheme. Folded. */
+  /** A tag or a scheme. */
   readonly selector: string | undefined
 }
 
@@ -33,6 +34,7 @@ export interface Reading {
 export function parseName(labels: readonly string[]): Name | undefined {
   const place: { env?: string; zone?: string } = {}
   let kind: Name['kind'] = 'place'
+  let mayBeDatacenter = true
   let end = labels.length
   while (end > 0) {
     const label = labels[end - 1] ?? ''
@@ -46,11 +48,12 @@ export function parseName(labels: readonly string[]): Name | undefined {
     const qualifier = QUALIFIERS.get(label)
     if (place[qualifier ?? 'zone'] !== undefined) return undefined
     if (!qualifier) kind = 'bare-zone'
+    if (label === 'zone') mayBeDatacenter = false
     end -= qualifier ? 2 : 1
     place[qualifier ?? 'zone'] = labels[end] ?? ''
   }
   const head = labels.slice(0, Math.max(end, 0))
-  return { kind, head, env: place.env, zone: place.zone && fold(place.zone) }
+  return { kind, head, env: place.env, zone: place.zone, mayBeDatacenter }
 }
 
 /** Returns the readings of the labels before `service`, the longest service name first. */
@@ -58,7 +61,7 @@ export function* readingsOf(head: readonly string[]): Iterable<Reading> {
   const last = head.at(-1) ?? ''
   if (last.startsWith('_')) {
     const service = joinLabels(head.slice(0, -1)).replace(/^_/, '')
-    yield { service, selector: last === '_tcp' ? undefined : fold(last.slice(1)) }
+    yield { service, selector: last === '_tcp' ? undefined : last.slice(1) }
     return
   }
   for (let at = 0; at < head.length; at += 1) {
@@ -70,7 +73,7 @@ export function* readingsOf(head: readonly string[]): Iterable<Reading> {
 function selectorOf(labels: readonly string[]): string | undefined {
   const text = joinLabels(labels)
   if (text === '' || text === '_tcp') return undefined
-  return fold(/^_(.+)\._tcp$/.exec(text)?.[1] ?? text)
+  return /^_(.+)\._tcp$/.exec(text)?.[1] ?? text
 }
 
 /** A label of the greatest length continues in the next one. */
@@ -85,4 +88,28 @@ export function joinLabels(labels: readonly string[]): string {
 /** Names are equal in DNS if their folded forms are. Many resolvers accept only letters, digits and `-`. */
 export function fold(name: string): string {
   return name.toLowerCase().replace(/[._:/]/g, '-')
+}
+
+/** Whether a part of a query spells a tag or a zone, in any case and with `-` for other punctuation. */
+export function spells(asked: string, name: string): boolean {
+  if (asked.length !== name.length || fold(asked) !== fold(name)) return false
+  const lower = name.toLowerCase()
+  return asked.split('').every((character, at) => character === '-' || character === lower[at])
+}
+
+/** Returns the one name, in lower case, that a part of a query means. The same punctuation wins. */
+export function meantBy(asked: string, names: readonly string[]): string | undefined {
+  const fitting = [...new Set(names)].filter((name) => spells(asked, name))
+  // A hyphen sorts before the characters that it stands for.
+  return fitting.map((name) => name.toLowerCase()).sort()[0]
+}
+
+/** Returns the labels with which a query asks for a name of the registry. */
+export function labelsOf(name: string): string[] {
+  return (
+    name
+      .toLowerCase()
+      .replace(/[:/]/g, '-')
+      .match(/[^.]{1,63}/g) ?? []
+  )
 }

@@ -11,7 +11,15 @@ import { soon } from '../../testing/soon.ts'
 import { serveDns } from './index.ts'
 import { QueryRate } from './query-rate.ts'
 import { CONNECTIONS_MAX, IDLE_MS } from './tcp-connections.ts'
-import { FAR, optionsOf, queryOf, responseOf, setUpDns, type DnsHarness } from './testing/set-up.ts'
+import {
+  FAR,
+  framed,
+  optionsOf,
+  queryOf,
+  responseOf,
+  setUpDns,
+  type DnsHarness,
+} from './testing/set-up.ts'
 
 const WEB = '_web._tcp.service.rollcall'
 
@@ -22,7 +30,7 @@ function fill({ app }: DnsHarness, count: number): void {
 }
 
 test('fills a truncated response with as many records as fit', async () => {
-  await using dns = await setUpDns()
+  await using dns = await setUpDns({ answersMax: 4_096 })
   fill(dns, 500)
   const recordBytes = 42
   const cases = [
@@ -32,7 +40,7 @@ test('fills a truncated response with as many records as fit', async () => {
     ['127.0.0.1', 4_096, 4_096],
   ] as const
   for (const [source, size, maxBytes] of cases) {
-    const message = dns.responder.respond(queryOf(WEB, 'SRV', size), source, 'udp')
+    const message = await dns.responder.respond(queryOf(WEB, 'SRV', size), source, 'udp')
     expect(message?.length).toBeLessThanOrEqual(maxBytes)
     const { flag_tc: isTruncated, answers, additionals } = responseOf(message)
     const frameBytes = queryOf(WEB, 'SRV', size).length
@@ -121,10 +129,6 @@ test('counts further sources together when it knows too many', () => {
 
 function serve({ options }: Pick<DnsHarness, 'options'>, port = 0): ReturnType<typeof serveDns> {
   return serveDns({ ...options, listenAt: { host: '127.0.0.1', port } })
-}
-
-function framed(message: Buffer): Buffer {
-  return Buffer.concat([Buffer.from([message.length >> 8, message.length & 255]), message])
 }
 
 /** Returns a connection that the server has accepted. */

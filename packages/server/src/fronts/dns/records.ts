@@ -7,12 +7,14 @@
 import { isIP } from 'node:net'
 import { encode, type Answer } from 'dns-packet'
 import ipaddr from 'ipaddr.js'
+import type { Random } from '@rollcall/runtime'
 
 export const TYPES = {
   a: 1,
   ns: 2,
   cname: 5,
   soa: 6,
+  ptr: 12,
   aaaa: 28,
   srv: 33,
   ixfr: 251,
@@ -31,14 +33,22 @@ export interface EncodedRecord {
   readonly bytes: Buffer
   /** Of an SRV record: the address record of its target. Equal targets share one buffer. */
   readonly glue?: Buffer | undefined
+  /** Of a CNAME, and of an SRV record whose target is no IP address: the host name. */
+  readonly hostName?: string
 }
 
 /** Groups of records, the preferred one first. The order within a group has no meaning. */
 export type Tiers = readonly EncodedRecord[][]
 
 /** The records of a name that exists. */
-export type RecordSet = {
-  readonly [Type in 'a' | 'aaaa' | 'cname' | 'srv']?: Tiers | undefined
+export interface RecordSet {
+  readonly a?: Tiers | undefined
+  readonly aaaa?: Tiers | undefined
+  /** The host names of a service without any IP address. */
+  readonly cname?: Tiers | undefined
+  readonly srv?: Tiers | undefined
+  /** Whether an SRV record has a `hostName`. */
+  readonly hasHostNames?: boolean | undefined
 }
 
 /** A name without records, such as one that only has names below it. */
@@ -76,7 +86,8 @@ export function hostOfHex(label: string): Host | undefined {
 
 export function hostRecord({ type, text }: Host, ttl: number): EncodedRecord {
   const name = ({ a: 'A', aaaa: 'AAAA', cname: 'CNAME' } as const)[type]
-  return encodeRecord({ name: '.', type: name, ttl, data: text })
+  const record = encodeRecord({ name: '.', type: name, ttl, data: text })
+  return type === 'cname' ? { ...record, hostName: text } : record
 }
 
 /** The address records of hosts, each address once. */
@@ -93,10 +104,32 @@ export function tiersOf(groups: Tiers): Tiers | undefined {
   return filled.length > 0 ? filled : undefined
 }
 
-export function countOf(set: RecordSet | undefined): number {
-  return Object.values(set ?? {})
+export function countOf({ a, aaaa, cname, srv }: RecordSet = NO_RECORDS): number {
+  return [a, aaaa, cname, srv]
     .flatMap((tiers) => tiers ?? [])
     .reduce((sum, tier) => sum + tier.length, 0)
+}
+
+/** One step of a shuffle in place: moves a random record from `at` or later to `at`, and returns it. */
+export function draw(tier: EncodedRecord[], at: number, random: Random): EncodedRecord {
+  const drawn = at + Math.floor(random() * (tier.length - at))
+  const record = tier[drawn] as EncodedRecord
+  tier[drawn] = tier[at] as EncodedRecord
+  tier[at] = record
+  return record
+}
+
+/** Returns at most `count` records: the preferred groups whole, and a random part of the next one. */
+export function subsetOf(tiers: Tiers, count: number, random: Random): Tiers {
+  const subset: EncodedRecord[][] = []
+  let left = count
+  for (const tier of tiers) {
+    if (left === 0) break
+    const isWhole = tier.length <= left
+    subset.push(isWhole ? tier : Array.from({ length: left }, (_, at) => draw(tier, at, random)))
+    left = isWhole ? left - tier.length : 0
+  }
+  return subset
 }
 
 /** The name of the record must be `.`. */

@@ -18,10 +18,13 @@ import {
   readQuery,
   ResponseWriter,
   UNFRAGMENTED_BYTES,
+  type LaterReply,
   type Query,
   type Reply,
 } from './wire.ts'
 
+/** Queries that wait for a lookup. Further ones get the reply that is possible without it. */
+export const WAITING_MAX = 1_024
 const DEFAULT_RATE = 10_000
 const TCP_MAX_BYTES = 0xff_ff
 /** Loopback does not fragment. macOS sends no larger packets than 9,216 bytes. */
@@ -48,6 +51,7 @@ export class Responder {
   readonly #log: Logger
   /** Separate, so that forged packets cannot use up the rate of a source over TCP. */
   readonly #rates = { udp: new QueryRate(), tcp: new QueryRate() }
+  #waiting = 0
 
   constructor(options: ResponderOptions) {
     this.#options = options
@@ -57,8 +61,15 @@ export class Responder {
     this.#log = withoutRepeats(options.log, options.clock)
   }
 
-  /** Returns undefined if the message gets no response. Never throws. */
-  respond(message: Buffer, source: string, transport: Transport): Buffer | undefined {
+  /**
+   * Returns undefined if the message gets no response, and a promise if the response needs a lookup.
+   * Never throws or rejects.
+   */
+  respond(
+    message: Buffer,
+    source: string,
+    transport: Transport,
+  ): Buffer | Promise<Buffer> | undefined {
     const { metrics, clock, rate = isLoopback(source) ? Infinity : DEFAULT_RATE } = this.#options
     const excess = this.#rates[transport].count(source, clock.monotonicMs()) - rate
     if (excess > 0) return this.#limited(message, transport, excess)
@@ -68,7 +79,26 @@ export class Responder {
       return undefined
     }
     const reply = this.#reply(query, source)
-    const response = this.#writer.write(query, reply, maxBytesOf(query, source, transport))
+    const maxBytes = maxBytesOf(query, source, transport)
+    if ('rcode' in reply) return this.#write(query, reply, maxBytes)
+    if (this.#waiting >= WAITING_MAX) return this.#write(query, reply.now, maxBytes)
+    return this.#awaited(reply).then((later) => this.#write(query, later, maxBytes))
+  }
+
+  async #awaited({ later }: LaterReply): Promise<Reply> {
+    this.#waiting += 1
+    try {
+      return await later()
+    } catch (error) {
+      return this.#failed(error)
+    } finally {
+      this.#waiting -= 1
+    }
+  }
+
+  #write(query: Query, reply: Reply, maxBytes: number): Buffer {
+    const { metrics } = this.#options
+    const response = this.#writer.write(query, reply, maxBytes)
     metrics.dnsQueries[outcomeOf(reply)].inc()
     if (response.readUInt8(2) & 2) metrics.dnsTruncated.inc()
     return response
@@ -83,23 +113,27 @@ export class Responder {
     return query && this.#writer.write(query, reply, PLAIN_UDP_BYTES)
   }
 
-  #reply(query: Query, address: string): Reply {
+  #reply(query: Query, address: string): Reply | LaterReply {
     const { authorize, operationsOf, readiness } = this.#options
     const { fault, klass, type } = query
     if (fault) return { rcode: fault }
     if (klass !== CLASSES.internet && klass !== CLASSES.any) return REFUSED
-    const domain = this.#authority.domainOf(query)
-    if (!domain || type === TYPES.axfr || type === TYPES.ixfr) return REFUSED
+    const answer = this.#authority.answererOf(query)
+    if (!answer || type === TYPES.axfr || type === TYPES.ixfr) return REFUSED
     try {
       const credentials = { path: '', authorizationHeader: undefined, address }
       const caller = unlessRefused(() => authorize(credentials))
       if (!caller) return REFUSED
       if (!readiness.isReady) return { rcode: 'servfail' }
-      return this.#authority.answer(query, domain, operationsOf(caller))
+      return answer(operationsOf(caller))
     } catch (error) {
-      this.#log.error({ err: error }, 'failed to answer a DNS query')
-      return { rcode: 'servfail' }
+      return this.#failed(error)
     }
+  }
+
+  #failed(error: unknown): Reply {
+    this.#log.error({ err: error }, 'failed to answer a DNS query')
+    return { rcode: 'servfail' }
   }
 }
 

@@ -49,7 +49,10 @@ export class ServiceNames {
   }
 
   /** Returns undefined if the name does not exist for the caller. */
-  find({ head, env: givenEnv, zone }: Name, asking: Asking): RecordSet | undefined {
+  find(
+    { head, env: givenEnv, zone }: Pick<Name, 'head' | 'env' | 'zone'>,
+    asking: Asking,
+  ): RecordSet | undefined {
     if (head.length === 0 || (head.length === 1 && head[0]?.startsWith('_'))) return NO_RECORDS
     const { names, place } = asking.operations.instances
     const env = givenEnv ?? place.env

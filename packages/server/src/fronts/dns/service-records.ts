@@ -5,9 +5,14 @@
  */
 
 import { foldedEnds } from '@rollcall/protocol'
-import { effectiveStatus, placesOf, type ShownInstance } from '../../operations/index.ts'
+import {
+  effectiveStatus,
+  placesOf,
+  secondFamilyOf,
+  type ShownInstance,
+} from '../../operations/index.ts'
 import type { Endpoint, EndpointOf } from './endpoints.ts'
-import { fold } from './names.ts'
+import { fold, meantBy } from './names.ts'
 import {
   NO_RECORDS,
   tiersOf,
@@ -29,9 +34,8 @@ const RECORDS_MAX = 4_096
 export const UNUSABLE: RecordSet = {}
 
 export interface Selection {
-  /** A tag, or else a scheme. Folded. */
+  /** A tag, or else a scheme. */
   readonly selector: string | undefined
-  /** Folded. */
   readonly zone: string | undefined
   readonly ownZone: string
   readonly domain: string
@@ -52,24 +56,47 @@ export function serviceRecords(
   instances: Iterable<ShownInstance>,
   selection: Selection,
 ): RecordSet | undefined {
-  const { zone, selector } = selection
-  const inZone = [...instances].filter((one) => zone === undefined || fold(one.zone) === zone)
-  const members = inZone.map((one) => memberOf(one, selection)).filter((one) => one !== undefined)
+  const { selector, zone } = selection
+  const all = [...instances]
+  const inZone = instancesIn(zone, all)
+  const tag = selector === undefined ? undefined : meantBy(selector, tagsOf(all))
+  const scheme = selector === undefined ? undefined : fold(selector)
+  const members = inZone.flatMap((one) => memberOf(one, { tag, scheme }, selection) ?? [])
   const records = recordsOf(members, selection)
   if (records.a ?? records.aaaa ?? records.cname) return records
-  const isAbove = (tag: string): boolean => foldedEnds(tag).some((end) => end === selector)
-  if (inZone.some(({ record }) => record.content.tags.some(isAbove))) return NO_RECORDS
+  if (scheme && tagsOf(inZone).some((one) => foldedEnds(one).includes(scheme))) return NO_RECORDS
   return members.length > 0 ? UNUSABLE : undefined
 }
 
-function memberOf(instance: ShownInstance, selection: Selection): Member | undefined {
-  const { selector, ownZone, offered, endpointOf } = selection
+function tagsOf(instances: readonly ShownInstance[]): string[] {
+  return instances.flatMap(({ record }) => record.content.tags)
+}
+
+function instancesIn(asked: string | undefined, all: ShownInstance[]): ShownInstance[] {
+  if (asked === undefined) return all
+  const zone = meantBy(
+    asked,
+    all.map((one) => one.zone),
+  )
+  return all.filter((one) => one.zone.toLowerCase() === zone)
+}
+
+/** Without a `scheme`, every instance is a member with all its addresses. */
+function memberOf(
+  instance: ShownInstance,
+  { tag, scheme }: Readonly<Record<'tag' | 'scheme', string | undefined>>,
+  { ownZone, offered, endpointOf }: Selection,
+): Member | undefined {
   const { content } = instance.record
-  const isWhole = selector === undefined || content.tags.some((tag) => fold(tag) === selector)
+  const isWhole = scheme === undefined || content.tags.some((one) => one.toLowerCase() === tag)
   const fits = (one: Endpoint | undefined): one is Endpoint =>
-    one !== undefined && (isWhole || one.scheme === selector)
+    one !== undefined && (isWhole || one.scheme === scheme)
   if (!isWhole && !placesOf(content).map(endpointOf).some(fits)) return undefined
-  const endpoints = placesOf(content, offered(instance)).map(endpointOf).filter(fits)
+  const places = placesOf(content, offered(instance))
+  const [first] = places
+  const second = secondFamilyOf(content)
+  if (first && second !== undefined) places.push({ ...first, host: second })
+  const endpoints = places.map(endpointOf).filter(fits)
   const atSite = instance.zone === ownZone ? 0 : 1
   return { instance, endpoints, distance: instance.homeZone ? 2 : atSite }
 }
@@ -89,12 +116,11 @@ function recordsOf(members: readonly Member[], selection: Selection): RecordSet 
     tiersOf(tiers.map((tier) => newHosts(tier, type, hosts)))
   const [a, aaaa] = [ofType('a'), ofType('aaaa')]
   const cname = (a ?? aaaa) ? undefined : ofType('cname')
-  return {
-    a,
-    aaaa,
-    cname,
-    srv: tiersOf(srvRecords(tiers, { domain: selection.domain, hosts, spills })),
-  }
+  // With one priority, an answer that is too small for all instances is drawn from all zones.
+  const byPriority = spills ? [tiers.flat()] : tiers
+  const srv = tiersOf(srvRecords(byPriority, { domain: selection.domain, hosts }))
+  const hasHostNames = srv?.some((tier) => tier.some(({ hostName }) => hostName !== undefined))
+  return { a, aaaa, cname, srv, hasHostNames }
 }
 
 function usableOf(members: readonly Member[]): Member[] {
@@ -128,7 +154,7 @@ function newHosts(tier: readonly Member[], type: Host['type'], hosts: Hosts): En
 /** One record for each instance, since its further addresses may speak other protocols. */
 function srvRecords(
   tiers: readonly Member[][],
-  { hosts, domain, spills }: { hosts: Hosts; domain: string; spills: boolean },
+  { hosts, domain }: { hosts: Hosts; domain: string },
 ): Tiers {
   const weightOf = ({ instance }: Member): number => Math.max(1, instance.record.content.weight)
   const heaviest = Math.max(1, ...tiers.map((tier) => Math.max(...tier.map(weightOf))))
@@ -141,9 +167,11 @@ function srvRecords(
       if (endpoint?.port === undefined || places.has(endpoint.place)) continue
       places.add(endpoint.place)
       const weight = Math.max(1, Math.round(weightOf(member) * step))
-      const bytes = endpoint.srvBytes({ priority: spills ? 1 : at + 1, weight, domain })
+      const bytes = endpoint.srvBytes({ priority: at + 1, weight, domain })
       const { type, text } = endpoint.host
-      records.push({ bytes, glue: type === 'cname' ? undefined : hosts.get(text)?.bytes })
+      records.push(
+        type === 'cname' ? { bytes, hostName: text } : { bytes, glue: hosts.get(text)?.bytes },
+      )
     }
     return records
   })

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest'
 import type { FactsRequest, ShownInstance } from '../../operations/index.ts'
 import { createEndpoints } from './endpoints.ts'
 import { serviceRecords } from './service-records.ts'
-import { dataOf, setUpDns } from './testing/set-up.ts'
+import { dataOf, reverseOf, setUpDns } from './testing/set-up.ts'
 
 const at = (host: string, facts: Partial<FactsRequest> = {}) => ({
   addresses: [`http://${host}:80`],
@@ -176,7 +176,7 @@ test('answers NODATA for each name on the way to a service, as QNAME minimisatio
   }
 })
 
-test('answers a host name as an alias or a target, and omits what DNS cannot express', async () => {
+test('without a resolver, answers a host name as an alias or a target, and omits what DNS cannot express', async () => {
   await using dns = await setUpDns()
   dns.app.register({ id: 'a' }, at('DB.example.org'))
   dns.app.register({ id: 'b' }, at(`${'x'.repeat(64)}.org`))
@@ -260,4 +260,89 @@ test('a name with dots is a service or an alias, then a tag, and then a name wit
     protocol: 'eureka',
   })
   expect(look()).toBe('10.0.0.1, 10.0.0.3')
+})
+
+test('answers a new subset of a large service each time, the nearest instances first', async () => {
+  await using dns = await setUpDns()
+  dns.app.register({ id: 'far', zone: 'z2' }, at('10.0.1.1'))
+  for (let n = 1; n <= 120; n += 1) dns.app.register({ id: `i${n}` }, at(`10.0.0.${n}`))
+  for (const type of ['A', 'SRV'] as const) {
+    const responses = Array.from({ length: 10 }, () =>
+      dns.ask('web.service.rollcall', type, { transport: 'tcp' }),
+    )
+    const subsets = responses.map(({ answers }) => new Set(answers.map(dataOf)))
+    expect(new Set(subsets.map(({ size }) => size))).toEqual(new Set([100]))
+    expect(responses.some(({ flag_tc: isTruncated }) => isTruncated)).toBe(false)
+    expect(new Set(subsets.flatMap((subset) => [...subset])).size).toBe(120)
+  }
+})
+
+test('draws a subset of SRV records from all zones when most of the nearest have failed', async () => {
+  await using dns = await setUpDns({ answersMax: 1 })
+  dns.app.register({ id: 'far', zone: 'z2' }, at('10.0.1.1'))
+  dns.app.register({ id: 'near' }, at('10.0.0.1'))
+  const drawn = () =>
+    new Set(Array.from({ length: 20 }, () => dns.look('_web._tcp.rollcall', 'SRV')))
+  expect(drawn().size).toBe(1)
+  for (const id of ['a', 'b']) dns.app.register({ id }, at('10.0.0.9', { status: 'down' }))
+  expect(drawn().size).toBe(2)
+})
+
+test('keeps tags and zones apart that differ only in punctuation', async () => {
+  await using dns = await setUpDns()
+  const spellings = ['a_b', 'A-b', 'a.b']
+  const forms = ['%.web.service', '_web._%.service', 'web.service.%.zone']
+  const found = (name: string) =>
+    [...new Set(forms.map((form) => dns.look(`${form.replace('%', name)}.rollcall`)))].join()
+  for (const [n, name] of spellings.entries()) {
+    dns.app.register({ id: `i${n}`, zone: name }, at(`10.0.0.${n}`, { tags: [name, `${name}c`] }))
+  }
+  expect(['a_b', 'a-b'].map(found)).toEqual(['10.0.0.0', '10.0.0.1'])
+  expect(dns.look('a.b.web.service.rollcall')).toBe('10.0.0.2')
+  expect(dns.look('a-b.web.service.a_b.zone.rollcall')).toBe('NXDOMAIN')
+  dns.app.plane.cancel(dns.app.ref({ id: 'i0', zone: 'a_b' }))
+  expect(found('a_b')).toBe('NXDOMAIN')
+  dns.app.plane.cancel(dns.app.ref({ id: 'i1', zone: 'A-b' }))
+  expect(found('a-b')).toBe('10.0.0.2')
+})
+
+test("takes Consul's data centre for all zones, unless a zone has its name", async () => {
+  await using dns = await setUpDns()
+  dns.app.register({ id: 'a' }, at('10.0.0.1', { tags: ['blue'] }))
+  dns.app.register({ id: 'b', zone: 'z2' }, at('10.0.0.2', { tags: ['blue'] }))
+  const names = ['web.service.dc1', 'blue.web.service.DC1.dc', '_web._tcp.dc1']
+  const found = () => [...new Set(names.map((name) => dns.look(`${name}.rollcall`)))]
+  expect(found()).toEqual(['10.0.0.1, 10.0.0.2'])
+  const others = ['dc1', 'service.dc1', 'web.service.dc1.zone', 'web.service.dc2']
+  expect(others.map((name) => dns.look(`${name}.rollcall`)).join()).toBe(
+    'NODATA,NODATA,NXDOMAIN,NXDOMAIN',
+  )
+  dns.app.register({ id: 'c', zone: 'dc1' }, at('10.0.0.3', { tags: ['blue'] }))
+  dns.app.run(1_000)
+  expect(found()).toEqual(['10.0.0.3'])
+})
+
+test("has the other family of addresses from Consul's tagged addresses", async () => {
+  await using dns = await setUpDns()
+  dns.app.cluster.hidesOthers = true
+  const register = (ID: string, Address: string, tagged: Record<string, string>) => {
+    const pairs = Object.entries(tagged).map(([tag, one]) => [tag, { Address: one, Port: 80 }])
+    const facts = { ID, Name: 'web', Address, Port: 80, TaggedAddresses: Object.fromEntries(pairs) }
+    return dns.app.ask('PUT /v1/agent/service/register', { body: facts })
+  }
+  await register('a', '10.0.0.1', {
+    lan_ipv4: '10.9.0.1',
+    lan_ipv6: 'fd00::1',
+    wan_ipv6: 'fd09::1',
+  })
+  await register('b', 'fd00::2', { lan_ipv4: '10.0.0.2' })
+  await register('c', '10.0.0.3', { lan_ipv6: 'no address' })
+  const node = { Node: 'm', Address: '10.0.0.4', TaggedAddresses: { lan_ipv6: 'fd00::4' } }
+  await dns.app.ask('PUT /v1/catalog/register', {
+    body: { ...node, Service: { Service: 'web', Port: 80 } },
+  })
+  expect(dns.look('web.service.rollcall')).toBe('10.0.0.1, 10.0.0.2, 10.0.0.3, 10.0.0.4')
+  expect(dns.look('web.service.rollcall', 'AAAA')).toBe('fd00::1, fd00::2, fd00::4')
+  expect(dns.ask('web.service.rollcall', 'SRV').answers).toHaveLength(4)
+  expect(await dns.find(reverseOf('fd00::1'), 'PTR')).toBe('web.service.rollcall')
 })

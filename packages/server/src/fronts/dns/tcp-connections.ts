@@ -1,5 +1,6 @@
 /**
  * DNS over TCP: each message follows its length, and a connection carries any number of queries.
+ * A response that waits for a lookup lets later ones pass, as RFC 7766 allows.
  *
  * @module
  */
@@ -51,6 +52,7 @@ export class TcpConnections {
       cancel()
       this.#open.delete(socket)
     })
+    const late = new Set<Promise<unknown>>()
     let count = 0
     try {
       for await (const message of messagesOf(socket)) {
@@ -59,11 +61,19 @@ export class TcpConnections {
         this.#open.add(socket)
         cancel()
         cancel = this.#clock.after(IDLE_MS, close)
+        if (response instanceof Promise) {
+          const sent: Promise<unknown> = response
+            .then((later) => written(socket, later))
+            .then(() => late.delete(sent))
+          late.add(sent)
+        }
         // The next query waits, so that a client that does not read cannot fill the memory.
-        await written(socket, response)
+        if (!(response instanceof Promise)) await written(socket, response)
+        else if (socket.writableNeedDrain) await Promise.all(late)
         count += 1
         if (count % BATCH === 0) await new Promise<void>((resolve) => this.#clock.after(0, resolve))
       }
+      await Promise.all(late)
     } catch {
       // The connection was reset or closed. `respond` does not throw.
     }
@@ -74,7 +84,8 @@ export class TcpConnections {
 /** Ends at a message that is too long for a query. */
 async function* messagesOf(socket: Socket): AsyncIterable<Buffer> {
   let rest: Buffer = Buffer.alloc(0)
-  for await (const chunk of socket as AsyncIterable<Buffer>) {
+  // A client may end its side before its last response is ready.
+  for await (const chunk of socket.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     rest = rest.length > 0 ? Buffer.concat([rest, chunk]) : chunk
     while (rest.length >= 2) {
       const length = rest.readUInt16BE(0)

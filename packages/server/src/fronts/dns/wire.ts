@@ -7,7 +7,7 @@
 
 import { decode, type DecodedPacket } from 'dns-packet'
 import type { Random } from '@rollcall/runtime'
-import { SRV_TARGET_AT, type EncodedRecord, type Tiers } from './records.ts'
+import { draw, SRV_TARGET_AT, type EncodedRecord, type Tiers } from './records.ts'
 
 export const RCODES = {
   noerror: 0,
@@ -63,6 +63,13 @@ export interface Reply {
   readonly authority?: { readonly record: EncodedRecord; readonly after: number }
   /** Asks the client to repeat the query over TCP. */
   readonly isTruncated?: boolean
+}
+
+/** A reply that needs a lookup. Its promise is created only if the query may wait. */
+export interface LaterReply {
+  readonly later: () => Promise<Reply>
+  /** For a query that may not wait. */
+  readonly now: Reply
 }
 
 /** Returns undefined for a message that gets no response, so that two servers cannot form a loop. */
@@ -139,10 +146,12 @@ export class ResponseWriter {
     if (edns) this.#addOpt(rcode, edns.flags)
     const total = answers.reduce((sum, tier) => sum + tier.length, 0)
     const isTruncated = reply.isTruncated === true || count < total || hasSoa === false
+    const isAuthoritative =
+      rcode === RCODES.nxdomain || (rcode === RCODES.noerror && !reply.isTruncated)
     const flags =
       FLAGS.response |
       (message.readUInt16BE(2) & ECHOED) |
-      (total > 0 || authority ? FLAGS.authoritative : 0) |
+      (isAuthoritative ? FLAGS.authoritative : 0) |
       (isTruncated ? FLAGS.truncated : 0)
     buffer.writeUInt16BE(flags | (rcode & 0xf), 2)
     buffer.writeUInt16BE(questionEnd > HEADER_BYTES ? 1 : 0, 4)
@@ -157,10 +166,7 @@ export class ResponseWriter {
     let count = 0
     for (const tier of tiers) {
       for (let next = 0; next < tier.length; next += 1) {
-        const drawn = next + Math.floor(this.#random() * (tier.length - next))
-        const record = tier[drawn] as EncodedRecord
-        tier[drawn] = tier[next] as EncodedRecord
-        tier[next] = record
+        const record = draw(tier, next, this.#random)
         const targetAt = this.#at + 2 + SRV_TARGET_AT
         if (!this.#add(HEADER_BYTES, record.bytes)) return count
         if (record.glue && targetAt <= POINTER_MAX) glue.set(record.glue, targetAt)

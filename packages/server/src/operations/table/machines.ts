@@ -33,6 +33,7 @@ export const machines = {
   }),
   find: reads(nothing, (scope, hostname) => machinesOf(scope).find(hostname, viewerOf(scope))),
   lookUp: reads(nothing, (scope, name) => machinesOf(scope).lookUp(name, viewerOf(scope))),
+  namesAt: reads(nothing, (scope, ip) => machinesOf(scope).namesAt(ip, viewerOf(scope))),
   hasBelow: reads(nothing, (scope, name) => machinesOf(scope).hasBelow(name, viewerOf(scope))),
   describe: reads(some, (scope, hostname) =>
     machinesOf(scope).describe(hostname, { ...viewerOf(scope), mayRead: scope.may }),

@@ -7,6 +7,7 @@
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import {
   SENTINEL_ENV,
+  type Locations,
   type PersistentInstances,
   type SentinelDirectory,
 } from '../../bridges/index.ts'
@@ -144,6 +145,17 @@ export const instances = {
   ),
   names,
 } satisfies Rules<InstancePlane>
+
+export const locations = {
+  // It only computes from an instance that the caller has read.
+  offered: OPEN,
+  hostAddresses: { of: services.reads(some) },
+  byAddress: {
+    servicesAt: services.reads(nothing, async (scope, ip) =>
+      (await scope.planes.locations.byAddress.servicesAt(ip)).filter(readableBy(scope)),
+    ),
+  },
+} satisfies Rules<Locations>
 
 export const persistent = {
   register: services.writes(({ ref }) => service(ref), { audit: registered, signs: 0 }),

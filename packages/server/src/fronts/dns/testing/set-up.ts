@@ -5,6 +5,7 @@
  */
 
 import { decode, encode, type Answer, type Packet, type RecordType } from 'dns-packet'
+import ipaddr from 'ipaddr.js'
 import { seededRandom } from '@rollcall/runtime'
 import { createAuthorize } from '../../../security/index.ts'
 import { setUpApp, type AppHarness, type AppSetUp } from '../../../testing/app-harness.ts'
@@ -37,12 +38,14 @@ export interface DnsHarness extends AsyncDisposable {
   ask(name: string, type?: RecordType, asked?: Asked): Response
   /** The sorted data of the answers; without any, `NODATA` or the response code. */
   look(name: string, type?: RecordType, asked?: Asked): string
+  /** As `look`, for a response that may need a lookup. */
+  find(name: string, type?: RecordType, asked?: Asked): Promise<string>
 }
 
 export const FAR = '192.0.2.1'
 
 export async function setUpDns(
-  setUp: AppSetUp & { readonly rate?: number } = {},
+  setUp: AppSetUp & { readonly rate?: number; readonly answersMax?: number } = {},
 ): Promise<DnsHarness> {
   const app = await setUpApp(setUp)
   const { log, lines } = recordingLog()
@@ -50,6 +53,7 @@ export async function setUpDns(
     ...app,
     domains: ['rollcall', 'sd.example.org'],
     ttl: 7,
+    answersMax: setUp.answersMax ?? 100,
     rate: setUp.rate,
     ownHost: '10.9.9.9',
     authorize: createAuthorize(undefined, { file: app.accessFile }),
@@ -57,22 +61,21 @@ export async function setUpDns(
     log,
   }
   const responder = new Responder(options)
-  const ask: DnsHarness['ask'] = (
-    name,
-    type = 'A',
-    { source = FAR, transport = 'udp', size } = {},
-  ) => responseOf(responder.respond(queryOf(name, type, size), source, transport))
+  const respond = (name: string, type?: RecordType, asked: Asked = {}) =>
+    responder.respond(
+      queryOf(name, type, asked.size),
+      asked.source ?? FAR,
+      asked.transport ?? 'udp',
+    )
+  const ask: DnsHarness['ask'] = (...question) => responseOf(respond(...question))
   return {
     app,
     options,
     responder,
     lines,
     ask,
-    look(...question) {
-      const { rcode, answers } = ask(...question)
-      if (rcode !== 'NOERROR') return rcode
-      return answers.length === 0 ? 'NODATA' : answers.map(dataOf).sort().join(', ')
-    },
+    look: (...question) => summaryOf(ask(...question)),
+    find: async (...question) => summaryOf(responseOf(await respond(...question))),
     async [Symbol.asyncDispose]() {
       await app[Symbol.asyncDispose]()
     },
@@ -84,14 +87,31 @@ export function queryOf(name: string, type: RecordType = 'A', size?: number): Bu
   return encode({ id: 77, type: 'query', questions: [{ name, type }], additionals })
 }
 
+/** The name of the PTR record of an address. */
+export function reverseOf(ip: string): string {
+  const bytes = ipaddr.parse(ip).toByteArray()
+  if (bytes.length === 4) return `${bytes.reverse().join('.')}.in-addr.arpa`
+  return `${Buffer.from(bytes).toString('hex').split('').reverse().join('.')}.ip6.arpa`
+}
+
+/** A message with its length, as TCP carries it. */
+export function framed(message: Buffer): Buffer {
+  return Buffer.concat([Buffer.from([message.length >> 8, message.length & 255]), message])
+}
+
 export function optionsOf(udpPayloadSize: number, ednsVersion = 0): Answer {
   const rest = { extendedRcode: 0, flags: 0, flag_do: false, options: [] }
   return { name: '.', type: 'OPT', udpPayloadSize, ednsVersion, ...rest }
 }
 
-export function responseOf(message: Buffer | undefined): Response {
-  if (!message) throw new Error('There is no response.')
+export function responseOf(message: ReturnType<Responder['respond']>): Response {
+  if (!Buffer.isBuffer(message)) throw new Error('There is no response, or not yet.')
   return decode(message) as unknown as Response
+}
+
+function summaryOf({ rcode, answers }: Response): string {
+  if (rcode !== 'NOERROR') return rcode
+  return answers.length === 0 ? 'NODATA' : answers.map(dataOf).sort().join(', ')
 }
 
 export function dataOf(record: Answer): string {

@@ -1,0 +1,114 @@
+/**
+ * Finds the services that have an instance at an IP address. It is derived from the instances, and
+ * costs nothing before its first use.
+ *
+ * @module
+ */
+
+import { RESERVED_PREFIX } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import { normalIp, Slices } from '../../catalog/index.ts'
+import {
+  serviceKeyText,
+  type InstancePlane,
+  type ServiceKey,
+  type ShownInstance,
+} from '../../instances/index.ts'
+import { placesOf, secondFamilyOf } from './host-and-port.ts'
+
+export type IndexedInstances = Pick<
+  InstancePlane,
+  'serviceKeys' | 'subscribeAll' | 'snapshot' | 'resume'
+>
+
+interface Followed {
+  readonly key: ServiceKey
+  token: string | undefined
+  /** The addresses of each instance that has any. */
+  readonly ips: Map<object, readonly string[]>
+}
+
+export class AddressIndex {
+  readonly #instances: IndexedInstances
+  readonly #clock: Clock
+  /** Counts, since several instances of a service may share an address. */
+  readonly #byIp = new Map<string, Map<ServiceKey, number>>()
+  readonly #services = new Map<string, Followed>()
+  #changed: Map<string, ServiceKey> | undefined
+  #running: Promise<void> = Promise.resolve()
+  #next: Promise<void> | undefined
+
+  constructor(instances: IndexedInstances, clock: Clock) {
+    this.#instances = instances
+    this.#clock = clock
+  }
+
+  /** Omits the services of the registry itself. The result has all changes from before the call. */
+  async servicesAt(ip: string): Promise<ServiceKey[]> {
+    // A pass that already runs may have missed a change, so all new callers share the next one.
+    this.#next ??= this.#running.then(() => {
+      this.#next = undefined
+      return (this.#running = this.#catchUp())
+    })
+    await this.#next
+    return [...(this.#byIp.get(normalIp(ip) ?? '')?.keys() ?? [])]
+  }
+
+  async #catchUp(): Promise<void> {
+    const changed = this.#changed?.values() ?? this.#begin()
+    this.#changed = new Map()
+    const slices = new Slices(this.#clock)
+    for (const { env, service } of changed) {
+      if (env.startsWith(RESERVED_PREFIX) || service.startsWith(RESERVED_PREFIX)) continue
+      const key = { env, service }
+      const id = serviceKeyText(key)
+      const followed = this.#services.get(id) ?? { key, token: undefined, ips: new Map() }
+      for (const [entry, instance] of this.#changesOf(followed)) {
+        this.#put(followed, entry, instance ? ipsOf(instance) : [])
+        if (slices.isOver()) await slices.pause()
+      }
+      if (followed.ips.size > 0) this.#services.set(id, followed)
+      else this.#services.delete(id)
+    }
+  }
+
+  #begin(): ServiceKey[] {
+    this.#instances.subscribeAll((key) => this.#changed?.set(serviceKeyText(key), key))
+    return [...this.#instances.serviceKeys()]
+  }
+
+  /** Yields each entry that may have changed, with its instance if that is visible. */
+  *#changesOf(followed: Followed): Iterable<readonly [object, ShownInstance | undefined]> {
+    const { key, token, ips } = followed
+    const snapshot = this.#instances.snapshot(key)
+    const resumed = token === undefined ? undefined : this.#instances.resume(key, token)
+    followed.token = snapshot.token
+    if (resumed?.kind === 'changes') {
+      for (const entry of resumed.changes.changed.keys()) {
+        yield [entry, entry.isShown() ? entry : undefined]
+      }
+      return
+    }
+    for (const entry of ips.keys()) yield [entry, undefined]
+    for (const instance of snapshot.instances) yield [instance, instance]
+  }
+
+  #put({ key, ips }: Followed, entry: object, after: readonly string[]): void {
+    for (const ip of ips.get(entry) ?? []) this.#count(ip, key, -1)
+    for (const ip of after) this.#count(ip, key, 1)
+    if (after.length > 0) ips.set(entry, after)
+    else ips.delete(entry)
+  }
+
+  #count(ip: string, key: ServiceKey, by: 1 | -1): void {
+    const counts = this.#byIp.get(ip) ?? new Map<ServiceKey, number>()
+    const count = (counts.get(key) ?? 0) + by
+    if (count > 0) this.#byIp.set(ip, counts.set(key, count))
+    else if (counts.delete(key) && counts.size === 0) this.#byIp.delete(ip)
+  }
+}
+
+function ipsOf({ record: { content } }: ShownInstance): string[] {
+  const hosts = [...placesOf(content).map(({ host }) => host), secondFamilyOf(content) ?? '']
+  return hosts.flatMap((host) => normalIp(host) ?? [])
+}

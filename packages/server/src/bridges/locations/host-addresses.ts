@@ -1,0 +1,116 @@
+/**
+ * The addresses of the host names that instances have, as the resolver of the node last gave them.
+ * Each name has one lookup at most, and a caller waits only for the names that it needs.
+ *
+ * @module
+ */
+
+import { LRUCache } from 'lru-cache'
+import { withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
+
+export const WAIT_MS = 1_000
+export const LOOKUPS_MAX = 1_024
+/** Also the time for which a failure or a name without addresses is kept. */
+export const KEEP_MIN_MS = 5_000
+export const KEEP_MAX_MS = 300_000
+/** While the resolver fails, a name keeps its last addresses for this time. */
+export const STALE_MAX_MS = 3_600_000
+/** After a failure, callers do not wait for the name during this time. */
+const DISTRUST_MS = 30_000
+/** Each family of a name counts. */
+const NAMES_MAX = 32_768
+const ADDRESSES_MAX = 32
+
+export type Family = 4 | 6
+
+export interface Resolved {
+  /** Undefined if the name does not exist; empty if it has no address of the family. */
+  readonly addresses: readonly string[] | undefined
+  readonly ttlMs: number
+}
+
+/** Rejects if the resolver fails or does not answer. */
+export type Resolve = (name: string, family: Family) => Promise<Resolved>
+
+export interface HostAddressesOptions {
+  /** Without it, no name has addresses. */
+  readonly resolve?: Resolve | undefined
+  readonly clock: Clock
+  readonly log: Logger
+}
+
+export interface KnownAddresses extends Pick<Resolved, 'addresses'> {
+  /** Set while a lookup is worth waiting for. Resolves within `WAIT_MS`; ask again then. */
+  readonly updated: Promise<void> | undefined
+}
+
+interface Entry {
+  addresses?: readonly string[] | undefined
+  resolvedAtMs: number
+  failedAtMs: number
+  freshUntilMs: number
+  updated?: Promise<void> | undefined
+}
+
+const NEW: Entry = { resolvedAtMs: -Infinity, failedAtMs: -Infinity, freshUntilMs: -Infinity }
+
+export class HostAddresses {
+  readonly #resolve: Resolve | undefined
+  readonly #clock: Clock
+  readonly #log: Logger
+  readonly #entries = new LRUCache<string, Entry>({ max: NAMES_MAX })
+  #lookups = 0
+
+  constructor({ resolve, clock, log }: HostAddressesOptions) {
+    this.#resolve = resolve
+    this.#clock = clock
+    this.#log = withoutRepeats(log, clock)
+  }
+
+  /** Returns what is known now, and starts a lookup if that is too old. Pass only the host of an instance. */
+  of(name: string, family: Family): KnownAddresses {
+    const resolve = this.#resolve
+    if (!resolve) return { addresses: undefined, updated: undefined }
+    const key = `${family} ${name}`
+    const entry = this.#entries.get(key) ?? { ...NEW }
+    const nowMs = this.#clock.monotonicMs()
+    if (nowMs >= entry.freshUntilMs && this.#lookups < LOOKUPS_MAX) {
+      this.#entries.set(key, entry)
+      const ended = this.#lookUp(entry, name, resolve(name, family))
+      if (nowMs >= entry.failedAtMs + DISTRUST_MS) this.#offerToWait(entry, ended)
+    }
+    const addresses = nowMs < entry.resolvedAtMs + STALE_MAX_MS ? entry.addresses : undefined
+    return { addresses, updated: entry.updated }
+  }
+
+  /** Never rejects. */
+  async #lookUp(entry: Entry, name: string, resolving: Promise<Resolved>): Promise<void> {
+    entry.freshUntilMs = Infinity
+    this.#lookups += 1
+    let keepMs = KEEP_MIN_MS
+    try {
+      const { addresses, ttlMs } = await resolving
+      entry.addresses = addresses?.slice(0, ADDRESSES_MAX).sort()
+      entry.resolvedAtMs = this.#clock.monotonicMs()
+      entry.failedAtMs = -Infinity
+      keepMs = Math.min(Math.max(ttlMs, KEEP_MIN_MS), KEEP_MAX_MS)
+    } catch (error) {
+      entry.failedAtMs = this.#clock.monotonicMs()
+      const reason = error instanceof Error ? error.message : String(error)
+      this.#log.warn({ host: name, reason }, 'failed to resolve the host name of an instance')
+    }
+    this.#lookups -= 1
+    entry.freshUntilMs = this.#clock.monotonicMs() + keepMs
+  }
+
+  #offerToWait(entry: Entry, ended: Promise<void>): void {
+    entry.updated = new Promise((resolve) => {
+      const end = (): void => {
+        entry.updated = undefined
+        resolve()
+      }
+      const cancel = this.#clock.after(WAIT_MS, end, 'background')
+      void ended.then(cancel).then(end)
+    })
+  }
+}
