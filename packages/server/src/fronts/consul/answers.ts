@@ -25,6 +25,10 @@ const TEXT_HEADERS = {
 const WITHOUT_CALLS =
   ' A TTL check needs no call; in Spring, set spring.cloud.consul.discovery.heartbeat.enabled.'
 
+const KEY_ROUTES = /^\/v1\/(?:kv|txn)\b/
+const SIZE_CODES = new Set<ErrorCode>(['limit_exceeded', 'uri_too_long'])
+const VALUE_LIMITS = new Set<unknown>(['value bytes', 'request body bytes'])
+
 /** The answer to most writes. */
 export const DONE: PlainAnswer = { status: 200, headers: {}, isShared: true }
 
@@ -53,12 +57,23 @@ export function isConsulUrl(url: string): boolean {
 
 /** Sends an error. Undefined stands for a bug. */
 export function sendFailure(reply: FastifyReply, failure: RegistryError = INTERNAL): FastifyReply {
-  const { status, headers, body } = answerTo(failure)
+  const { status, headers, body } = tooLarge(failure, reply.request.url) ?? answerTo(failure)
   const retryAfterS = RETRY_AFTER_S[failure.code]
   if (retryAfterS !== undefined) void reply.header('retry-after', retryAfterS)
   // Otherwise, refused queries would use up the connections that checks need.
   if (failure.code === 'too_many_watchers') void reply.header('connection', 'close')
   return reply.removeHeader('www-authenticate').code(status).headers(headers).send(body)
+}
+
+/**
+ * Refuses a size as Consul does in its routes of keys. OpenTofu splits its state after "too large".
+ * Vault looks for "Value exceeds" after a put, and for "is too large" after a transaction.
+ */
+function tooLarge({ code, message, details }: RegistryError, url: string): PlainAnswer | undefined {
+  if (!SIZE_CODES.has(code) || !KEY_ROUTES.test(url)) return undefined
+  const isValue = VALUE_LIMITS.has(details['what'])
+  const start = isValue ? 'Value exceeds its limit, so the request' : 'The request or its answer'
+  return textAnswer(413, `${start} is too large. ${message}`)
 }
 
 /** Clients recognize a missing right by the status and by the first words. */
