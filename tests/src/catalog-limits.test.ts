@@ -37,12 +37,13 @@ type Case = readonly [
 ]
 
 const KEY_MAX = 'k'.repeat(LIMITS.kvKeyMaxBytes)
+const NAME_MAX = 'n'.repeat(LIMITS.leaseNameMaxBytes)
 const NO_LEASE = Number.MAX_SAFE_INTEGER
 
 const CASES: readonly Case[] = [
-  ['a key of 512 bytes', pathOf(KEY_MAX), PUT, 200],
-  ['a key of 513 bytes', pathOf(`${KEY_MAX}k`), PUT, 413, 'limit_exceeded'],
-  ['a key of 514 bytes in 257 characters', pathOf('é'.repeat(257)), PUT, 413, 'limit_exceeded'],
+  ['a key of 1,900 bytes', pathOf(KEY_MAX), PUT, 200],
+  ['a key of 1,901 bytes', pathOf(`${KEY_MAX}k`), PUT, 413, 'limit_exceeded'],
+  ['a key of 1,902 bytes in 951 letters', pathOf('é'.repeat(951)), PUT, 413, 'limit_exceeded'],
   ['a key that is not UTF-8', '/kv/%FF', PUT, 400, 'invalid_argument'],
   ['a key with a NUL', pathOf('a\0b'), PUT, 200],
   ['no value', pathOf('empty'), { method: 'PUT' }, 200],
@@ -88,8 +89,8 @@ const CASES: readonly Case[] = [
   ['a ttl of a day', '/leases', post({ ttlMs: LIMITS.leaseTtlMaxMs }), 201],
   ['a longer ttl', '/leases', post({ ttlMs: LIMITS.leaseTtlMaxMs + 1 }), 400, 'invalid_argument'],
   ['no ttl', '/leases', post({ name: 'a' }), 400, 'invalid_argument'],
-  ['a name of 512 bytes', '/leases', post({ ttlMs: 2_000, name: KEY_MAX }), 201],
-  ['a name of 513', '/leases', post({ ttlMs: 2_000, name: `${KEY_MAX}k` }), 413, 'limit_exceeded'],
+  ['a name of 512 bytes', '/leases', post({ ttlMs: 2_000, name: NAME_MAX }), 201],
+  ['a name of 513', '/leases', post({ ttlMs: 2_000, name: `${NAME_MAX}k` }), 413, 'limit_exceeded'],
   ['a renewal of a missing lease', `/leases/${NO_LEASE}/keepalive`, post(), 404, 'lease_not_found'],
   ['an id that is not a number', '/leases/abc', {}, 400, 'invalid_argument'],
   ['an id of 2^53', `/leases/${2 ** 53}`, {}, 400, 'invalid_argument'],

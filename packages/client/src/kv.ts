@@ -93,7 +93,7 @@ export interface KvDeleteOptions extends WriteOptions {
   readonly ifRevision?: number
 }
 
-/** Keys of 1 to 512 bytes of UTF-8, values of up to 1 MiB. */
+/** Keys of 1 to 1,900 bytes of UTF-8, values of up to 1 MiB. */
 export class Kv {
   /** The prefixes whose keys have a history. */
   readonly retention: KvRetention

@@ -19,7 +19,7 @@ export const LeaseId = Type.Integer({
 })
 
 /** The catalog checks the length in bytes, which causes `limit_exceeded`. */
-export const Key = Type.String({ minLength: 1, description: '1 to 512 bytes of UTF-8.' })
+export const Key = Type.String({ minLength: 1, description: '1 to 1,900 bytes of UTF-8.' })
 
 /** A number of JSON would round them. The catalog checks the range. */
 export const KeyFlags = Type.String({

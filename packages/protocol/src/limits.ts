@@ -55,7 +55,7 @@ export const LIMITS = {
   sessionAheadMaxMs: 23 * 3_600_000,
 
   /** UTF-8 bytes of a key. */
-  kvKeyMaxBytes: 512,
+  kvKeyMaxBytes: 1_900,
   kvValueMaxBytes: 1_024 * 1_024,
   /** Keys that one request deletes by prefix. */
   kvPrefixDeleteMax: 10_000,

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { inLongRun } from '@rollcall/runtime/testing'
 import { accessText } from '@rollcall/server/testing'
 import { readSettled } from '../export-output.ts'
 import { openRegistry } from '../testing/registry.ts'
@@ -156,7 +157,7 @@ test('names each wrong entry, and writes nothing', async () => {
   const wrong = [
     { key: 'b', value: '100' },
     { key: 'a/0' },
-    { key: 'k'.repeat(513) },
+    { key: 'k'.repeat(1_901) },
     { key: 'c', val: 'MQ==' },
     7,
     { key: 'd', flags: -1 },
@@ -165,9 +166,20 @@ test('names each wrong entry, and writes nothing', async () => {
   const { code, err } = await r.run(['kv', 'import'], keyFile(...many(1), ...wrong))
   expect(code).toBe(2)
   expect(err.join('\n')).toMatch(
-    /7 problems.*Entry 2: .*not base64.*Entries 1 and 3.*Entry 4: .*513 bytes.*Entry 5.*Entry 6.*Entry 7: the flags.*Entry 8: the flags/s,
+    /7 problems.*Entry 2: .*not base64.*Entries 1 and 3.*Entry 4: .*1901 bytes.*Entry 5.*Entry 6.*Entry 7: the flags.*Entry 8: the flags/s,
   )
   expect((await r.run(['kv', 'export'])).bytes.toString()).toBe('[]\n')
+})
+
+inLongRun(test)('imports and exports several pages of the longest keys', async () => {
+  await using r = await openRegistry()
+  const keys = many(1_001).map(({ key, value }) => ({
+    key: key.padEnd(1_900, 'x'),
+    flags: 1,
+    value,
+  }))
+  expect((await r.run(['kv', 'import'], keyFile(...keys))).text).toMatch(/^Created 1,?001 keys/)
+  expect(JSON.parse((await r.run(['kv', 'export'])).bytes.toString())).toHaveLength(1_001)
 })
 
 test('neither exports nor overwrites a key with a lease', async () => {

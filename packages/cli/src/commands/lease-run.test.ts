@@ -105,7 +105,7 @@ test('kills a command that ignores SIGTERM, after the grace', async () => {
 
 test('does not start the command if the keys cannot be put', async () => {
   await using s = await setUp()
-  const long = `${'k'.repeat(513)}=v`
+  const long = `${'k'.repeat(1_901)}=v`
   const argv = ['lease', 'run', '--ttl', '15s', '--put', long, ...s.script("say('up')")]
   expect((await s.run(argv)).code).toBe(1)
   expect(await s.output()).toBe('')

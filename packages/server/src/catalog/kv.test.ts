@@ -136,16 +136,16 @@ test('a page continues after the last key, and shows whether more follow', async
 test.each([
   ['an empty key', '', 'invalid_argument'],
   ['half of a surrogate pair', 'a\ud800', 'invalid_argument'],
-  ['a key of 513 bytes', 'ö'.repeat(256) + 'x', 'limit_exceeded'],
+  ['a key of 1,901 bytes', 'ö'.repeat(950) + 'x', 'limit_exceeded'],
 ])('rejects %s', async (_, key, code) => {
   await using harness = await setUpCatalog()
   await expect(harness.catalog.kv.put(key, bytes(''))).rejects.toMatchObject({ code })
 })
 
-test('accepts keys of 512 bytes and values of 1 MiB, and rejects longer ones', async () => {
+test('accepts keys of 1,900 bytes and values of 1 MiB, and rejects longer ones', async () => {
   await using harness = await setUpCatalog()
   const { kv } = harness.catalog
-  const key = 'ö'.repeat(256)
+  const key = 'ö'.repeat(950)
   await kv.put(key, new Uint8Array(1_048_576))
   expect(kv.get(key)?.value.length).toBe(1_048_576)
   await expect(kv.put(key, new Uint8Array(1_048_577))).rejects.toMatchObject({

@@ -47,7 +47,7 @@ export interface KvPutAnswer extends Written {
 }
 
 /**
- * The users' keys: 1 to 512 bytes of UTF-8, with values of up to 1 MiB. Reads are synchronous and
+ * The users' keys: 1 to 1,900 bytes of UTF-8, with values of up to 1 MiB. Reads are synchronous and
  * come from the view. Each write is one commit.
  */
 export class Kv {

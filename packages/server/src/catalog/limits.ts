@@ -5,8 +5,11 @@
  */
 
 export const KV_LIMITS = {
-  /** UTF-8 bytes of a key; also of a key inside a lease and of a candidate's name. */
-  keyBytes: 512,
+  /**
+   * UTF-8 bytes of a key, also inside a lease. The key of a version has 41 more, and must fit
+   * `COMMIT_LIMITS.keyBytes`.
+   */
+  keyBytes: 1_900,
   valueBytes: 1_024 * 1_024,
   /** Keys that one page of a search reads. */
   searchedKeys: 5_000,
@@ -18,7 +21,7 @@ export const HISTORY_LIMITS = {
   versions: 100,
   /** Of all versions. Every node holds them in memory. */
   bytes: 64 * 1_024 * 1_024,
-  /** Counted for each version besides its record, for its key and its place in the view. */
+  /** Counted for each version besides its record, for its key and its place in the view. A longer key counts in full. */
   bytesEach: 1_024,
 } as const
 
@@ -72,8 +75,9 @@ export const HOLDINGS_LISTED = 10
 
 export const ELECTION_LIMITS = {
   nameBytes: 512,
-  /** After `%` and `/` are escaped. Name and candidate must fit into one key. */
+  /** After `%` and `/` are escaped. */
   escapedNameBytes: 600,
+  candidateBytes: 512,
   candidates: 1_000,
 } as const
 

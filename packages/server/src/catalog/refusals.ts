@@ -107,9 +107,9 @@ export function checkText(what: string, text: string, bytesMax: number): void {
   }
 }
 
-export function checkKey(key: string): void {
+export function checkKey(key: string, bytesMax: number = KV_LIMITS.keyBytes): void {
   if (key === '') throw invalidArgument('A key must have at least one byte.', { field: 'key' })
-  checkText('key', key, KV_LIMITS.keyBytes)
+  checkText('key', key, bytesMax)
 }
 
 /** An empty prefix would delete everything. */

@@ -161,7 +161,7 @@ const LEFT: readonly Sent[] = [
   ),
   register('web/instances/w-1', FACTS, { 'if-none-match': '*' }),
   register('web/instances/w-1', FACTS, { 'content-type': 'text/plain' }),
-  ...['a?ifRevision=7', 'a?lease=7', 'a?consistency=linearizable', 'x'.repeat(513)].map((key) =>
+  ...['a?ifRevision=7', 'a?lease=7', 'a?consistency=linearizable', 'x'.repeat(1_901)].map((key) =>
     put(key, 'other'),
   ),
   put('a', 'other', { 'idempotency-key': 'k k' }),

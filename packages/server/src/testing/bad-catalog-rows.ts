@@ -80,7 +80,7 @@ const badKeys = (method: string): Row[] => [
 ]
 
 const longKey = (method: string): Row =>
-  bad('a key of 513 bytes', `${method} ${BASE}/kv/${'%C3%A9'.repeat(256)}x`, 'limit_exceeded')
+  bad('a key of 1,901 bytes', `${method} ${BASE}/kv/${'%C3%A9'.repeat(950)}x`, 'limit_exceeded')
 
 const txn = (what: string, body: unknown, code: ErrorCode = 'invalid_argument'): Row => ({
   what,
@@ -131,8 +131,8 @@ const TXN_ROWS: readonly Row[] = [
     'lease_not_found',
   ),
   txn(
-    'a key of 513 bytes',
-    { then: [{ put: { key: 'k'.repeat(513), valueBase64: V } }] },
+    'a key of 1,901 bytes',
+    { then: [{ put: { key: 'k'.repeat(1_901), valueBase64: V } }] },
     'limit_exceeded',
   ),
   txn(

@@ -68,7 +68,7 @@ export class Elections {
   async campaign(request: CampaignRequest): Promise<CampaignAnswer> {
     const { name, candidate, lease, value, idempotency, unlessLed } = request
     checkElection(name)
-    checkKey(candidate)
+    checkCandidateName(candidate)
     checkValue(value)
     const key = candidacyKey(name, candidate)
     const serial = electionPrefix(name)
@@ -199,8 +199,12 @@ export class Elections {
 
 function checkCandidate({ name, candidate, token }: ResignRequest): void {
   checkElection(name)
-  checkKey(candidate)
+  checkCandidateName(candidate)
   checkRevision('token', token)
+}
+
+function checkCandidateName(candidate: string): void {
+  checkKey(candidate, ELECTION_LIMITS.candidateBytes)
 }
 
 function checkElection(name: string): void {

@@ -12,8 +12,8 @@ export const COMMIT_LIMITS = {
   bytes: 1_024 * 1_024 + 64 * 1_024,
   /** Keys that one commit may delete by prefix, or read for `unchanged_since`. */
   prefixKeys: 10_000,
-  /** UTF-8 bytes of a key. */
-  keyBytes: 1_200,
+  /** UTF-8 bytes of a key. LMDB takes 1,978, of which its engine needs up to 13. */
+  keyBytes: 1_960,
 } as const
 
 /** Keys that are attached to one lease. They end in one revision. */

@@ -54,7 +54,7 @@ export class HistoryTable implements Reducer {
     const { atMs, principal, bytes } = decoded.head
     const revision = revisionOf(decoded.head, modRevision)
     const value = decoded.value && packValue(decoded.value)
-    const cost = record.length + HISTORY_LIMITS.bytesEach
+    const cost = record.length + Math.max(HISTORY_LIMITS.bytesEach, key.length)
     const versions = this.#bySubject.get(place.subject) ?? new Map<string, StoredVersion>()
     versions.set(key, { key, written: modRevision, cost, revision, atMs, principal, bytes, value })
     this.#bySubject.set(place.subject, versions)

@@ -17,7 +17,7 @@ import {
   type StepFailure,
 } from './key-draft.ts'
 import type { MarkedKey } from './mark-table.ts'
-import { heldBelow, listMarked } from './marked-list.ts'
+import { heldBelow, listMarked, listNames } from './marked-list.ts'
 import { writeFlags } from './records.ts'
 import { knownSession } from './sessions.ts'
 
@@ -60,15 +60,7 @@ export class MarkedKeys {
 
   /** Returns the sorted names, each cut after the first separator that follows the prefix. */
   names(prefix: string, separator: string, { mayRead }: Readable = {}): string[] {
-    const { listedKeys } = MARKED_LIMITS
-    const names = new Set<string>()
-    for (const held of heldBelow(this.#core.tables.kv, prefix, mayRead)) {
-      const key = userKey(held.key)
-      const at = separator === '' ? -1 : key.indexOf(separator, prefix.length)
-      const { size } = names.add(at < 0 ? key : key.slice(0, at + separator.length))
-      if (size > listedKeys) throw limitExceeded('keys in one list', listedKeys, size)
-    }
-    return [...names]
+    return listNames(this.#core.tables.kv, { prefix, separator }, mayRead)
   }
 
   /** Wait for this before `changedAt`, so that all nodes return the same for the same content. */

@@ -27,14 +27,36 @@ export function listMarked(
   prefix: string,
   has?: Has,
 ): MarkedKey[] {
-  const { listedKeys, listedBytes } = MARKED_LIMITS
   const found: HeldKey[] = []
   let bytes = 0
   for (const held of heldBelow(kv, prefix, has)) {
     bytes += held.key.length + held.value.length
-    if (bytes > listedBytes) throw limitExceeded('bytes in one list', listedBytes, bytes)
-    const count = found.push(held)
-    if (count > listedKeys) throw limitExceeded('keys in one list', listedKeys, count)
+    checkSize(found.push(held), bytes)
   }
   return found.map((held) => marks.present(held))
+}
+
+/** Cuts each key after the first separator that follows the prefix. Throws `limit_exceeded`. */
+export function listNames(
+  kv: KvTable,
+  { prefix, separator }: { readonly prefix: string; readonly separator: string },
+  has?: Has,
+): string[] {
+  const names: string[] = []
+  let bytes = 0
+  for (const held of heldBelow(kv, prefix, has)) {
+    const key = userKey(held.key)
+    const at = separator === '' ? -1 : key.indexOf(separator, prefix.length)
+    const name = at < 0 ? key : key.slice(0, at + separator.length)
+    if (name === names.at(-1)) continue
+    bytes += name.length
+    checkSize(names.push(name), bytes)
+  }
+  return names
+}
+
+function checkSize(keys: number, bytes: number): void {
+  const { listedKeys, listedBytes } = MARKED_LIMITS
+  if (bytes > listedBytes) throw limitExceeded('bytes in one list', listedBytes, bytes)
+  if (keys > listedKeys) throw limitExceeded('keys in one list', listedKeys, keys)
 }

@@ -29,6 +29,10 @@ const PAGE_BYTES = 4_096
 const OVERHEAD_BYTES = 128 * 1_024
 /** Large transactions write to adjacent keys, which share pages. */
 const COPIED_MAX_BYTES = 2 * 1_024 * 1_024
+/** A page holds only two of the longest keys, so their tree is deep, and a write copies each level. */
+const KEY_BYTES_PER_LEVEL = 128
+/** A key is stored in its leaf and may be in a branch, and both pages may be half empty. */
+const KEY_COPIES = 4
 
 export class SpaceReserve {
   readonly #folder: string
@@ -80,9 +84,13 @@ export class SpaceReserve {
 
 /** How much a transaction can add to the file if it finds no free pages. */
 export function growthOf(writes: readonly StoreWrite[]): number {
-  let bytes = OVERHEAD_BYTES + Math.min(writes.length * PAGE_BYTES, COPIED_MAX_BYTES)
-  for (const { value } of writes) bytes += 2 * (value?.length ?? 0)
-  return bytes
+  let copiedPages = 0
+  let addedBytes = 0
+  for (const { key, value } of writes) {
+    copiedPages += Math.ceil(key.length / KEY_BYTES_PER_LEVEL)
+    if (value) addedBytes += 2 * value.length + KEY_COPIES * key.length
+  }
+  return OVERHEAD_BYTES + Math.min(copiedPages * PAGE_BYTES, COPIED_MAX_BYTES) + addedBytes
 }
 
 function fullReserveOf(reservedBytes: number): number {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { AUDIT_LINES_MAX, AuditAnswer, Problem } from '@rollcall/protocol'
+import { AUDIT_LINES_MAX, AuditAnswer, LIMITS, Problem } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
 
@@ -13,7 +13,7 @@ const Query = Type.Object(
     principal: Type.Optional(Type.String({ minLength: 1, maxLength: 128 })),
     name: Type.Optional(
       Type.String({
-        maxLength: 1_024,
+        maxLength: LIMITS.kvKeyMaxBytes,
         description: 'Only lines whose name starts with this text.',
       }),
     ),

@@ -34,6 +34,7 @@ import {
   tellRead,
   tellWritten,
 } from './catalog-reads.ts'
+import { PAGING } from './cursors.ts'
 import { isSeen } from './entity-tags.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { kvPageOf } from './kv-pages.ts'
@@ -61,8 +62,7 @@ type ReadQuery = Static<typeof ReadQuery>
 const ListQuery = Type.Object(
   {
     prefix: Type.Optional(Type.String({ description: 'Default: every key.' })),
-    limit: Type.Optional(Type.Integer({ minimum: 1 })),
-    cursor: Type.Optional(Type.String({ minLength: 1, maxLength: 1_024 })),
+    ...PAGING,
     keysOnly: Type.Optional(Type.Enum(['0', '1'], { description: '1: omit the values.' })),
     separator: Type.Optional(
       Type.String({

@@ -71,7 +71,12 @@ test.each([
 describe('errors', () => {
   test.each([
     { what: 'an empty key', line: 'GET /key/', status: 400 },
-    { what: 'a key that is too long', line: `PUT /key/${'a'.repeat(513)}`, body: 'x', status: 413 },
+    {
+      what: 'a key that is too long',
+      line: `PUT /key/${'a'.repeat(1_901)}`,
+      body: 'x',
+      status: 413,
+    },
     {
       what: 'a value that is too long',
       line: 'PUT /key/a',

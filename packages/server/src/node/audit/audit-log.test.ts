@@ -40,7 +40,7 @@ test('a stop writes the last lines, each on one line, for the owner only', async
   const lines = (await readFile(path, 'utf8')).split(/[^ -~…]/)
   expect(lines.map((line) => line && (JSON.parse(line) as unknown))).toMatchObject([
     { time: '2023-11-14T22:13:20.000Z', node: 'n1', name, result: 'forbidden' },
-    { name: `${'b'.repeat(1_024)}…` },
+    { name: `${'b'.repeat(1_900)}…` },
     '',
   ])
   expect((await stat(path)).mode & 0o777).toBe(0o600)

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { AuditLine } from '@rollcall/protocol'
+import { LIMITS, type AuditLine } from '@rollcall/protocol'
 import { isChange, type AuditEvent } from '../../security/index.ts'
 
 /** As long as the longest key. Only invalid names are longer. */
-const TEXT_MAX_LENGTH = 1_024
+const TEXT_MAX_LENGTH = LIMITS.kvKeyMaxBytes
 /** JSON allows these, but they end lines in some readers, or control terminals. */
 const UNSAFE = /[\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2066-\u2069]/g
 /** Quotes inside texts are escaped, so a text cannot imitate the field. */

@@ -56,6 +56,20 @@ export function limitContract(kind: EngineKind): void {
     expect(entries[0]?.value.byteLength).toBe(value.byteLength)
   })
 
+  test('pages through the longest keys, and deletes them by prefix and with their lease', async () => {
+    const { engine } = await live(kind)
+    const { id } = await engine.leases.grant({ ttlMs: 60_000 })
+    const keys = repeat(20, (at) => `${10 + at}`.padStart(COMMIT_LIMITS.keyBytes, 'x'))
+    const [first = '', second = ''] = keys
+    await doAll(engine, ...keys.map((key) => put(key, 'v', id)))
+    const { entries } = await engine.range({ prefix: 'x', after: first, limit: 100 })
+    expect(entries.map(({ key }) => key)).toEqual(keys.slice(1))
+    const { results } = await doAll(engine, removeBelow(second))
+    expect(results).toEqual([{ kind: 'deleted', count: 1 }])
+    await engine.leases.revoke(id)
+    expect((await engine.range({ prefix: '', limit: 1 })).entries).toEqual([])
+  })
+
   test('a commit can delete or compare up to 10,000 keys by prefix', async () => {
     const { engine } = await live(kind)
     await fill(engine, COMMIT_LIMITS.prefixKeys)
