@@ -9,11 +9,22 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { CACHE } from './paths.ts'
 
+interface Source {
+  readonly version: string
+  /** The argument for which the program prints its version. */
+  readonly asks: string
+  /** Default: the name of the program. */
+  readonly packageName?: string
+}
+
 const PROGRAMS = {
   consul: { version: '1.7.3', asks: 'version' },
   traefik: { version: '3.7.1', asks: 'version' },
   prometheus: { version: '2.34.0', asks: '--version' },
-}
+  vault: { version: '2.0.1', asks: 'version' },
+  tofu: { version: '1.11.5', asks: 'version', packageName: 'opentofu' },
+  postgres: { version: '18.6', asks: '--version', packageName: 'postgresql' },
+} satisfies Record<string, Source>
 
 export type ProgramName = keyof typeof PROGRAMS
 
@@ -47,14 +58,15 @@ export async function findProgram(name: ProgramName): Promise<Program> {
 async function tryProgram(name: ProgramName, path: string): Promise<Program | undefined> {
   const said = await promisify(execFile)(path, [PROGRAMS[name].asks]).catch(() => undefined)
   const text = `${said?.stdout}${said?.stderr}`
-  const version = /^.*?(\d+\.\d+\.\d+)/.exec(text)?.[1] ?? 'unknown'
+  const version = /^.*?(\d+(?:\.\d+){1,2})/.exec(text)?.[1] ?? 'unknown'
   // Debian builds Prometheus without `consul_sd`.
   const isUnfit = name === 'prometheus' && text.includes('debian')
   return said === undefined || isUnfit ? undefined : { path, version }
 }
 
 async function install(name: ProgramName, prefix: string): Promise<void> {
-  const wanted = `${name}=${PROGRAMS[name].version}`
+  const { packageName = name, version }: Source = PROGRAMS[name]
+  const wanted = `${packageName}=${version}`
   const args = ['create', '-y', '-q', '-p', prefix, '-c', 'conda-forge', wanted]
   await promisify(execFile)('micromamba', args).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error

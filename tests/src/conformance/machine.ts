@@ -26,7 +26,8 @@ export class Machine implements AsyncDisposable {
     const { address, net } = await network.add()
     const apart = ['unshare', '--uts', '--pid', '--mount-proc', '--kill-child']
     const names = hosts === undefined ? '' : `mount --bind '${hosts}' /etc/hosts;`
-    const script = `hostname ${hostname}; ${names} echo open; exec cat`
+    // The shell stays the first process, since it reaps orphans. Patroni would wait for ever for a zombie.
+    const script = `hostname ${hostname}; ${names} echo open; cat; exit`
     const args = [net, ...apart, 'sh', '-ec', script]
     const init = new Child({ program: 'nsenter', args, hasInput: true })
     await init.line('that the machine runs', (line) => line)

@@ -1,5 +1,5 @@
 /**
- * Runs the programs of this machine, and downloads others from Debian into `.cache/debian`.
+ * Runs the programs of this machine, and downloads others from Debian and PyPI into `.cache`.
  *
  * @module
  */
@@ -22,7 +22,7 @@ export async function run(
 
 /** Returns the folder with the files of a package of Debian 12 and of its `libraries`. Installs nothing. */
 export function debianPackage(name: string, libraries: readonly string[] = []): Promise<string> {
-  return cached(name, async (folder) => {
+  return cached(`debian/${name}`, async (folder) => {
     const { main } = await ownSources()
     const apt = await Apt.open(`${folder}.apt`, [{ ...main, suite: 'bookworm' }])
     await apt.unpack([name, ...libraries], folder)
@@ -32,7 +32,7 @@ export function debianPackage(name: string, libraries: readonly string[] = []): 
 
 /** Returns the folder with a minimal system of a release of Debian. Needs root. */
 export function debianRoot(release: string): Promise<string> {
-  return cached(`root-${release}`, async (folder) => {
+  return cached(`debian/root-${release}`, async (folder) => {
     const tool = await debianPackage('debootstrap')
     await run([join(tool, 'usr/sbin/debootstrap'), '--variant=minbase', release, folder], {
       env: { DEBOOTSTRAP_DIR: join(tool, 'usr/share/debootstrap') },
@@ -40,8 +40,16 @@ export function debianRoot(release: string): Promise<string> {
   })
 }
 
+/** Returns a folder for `PYTHONPATH` with a package of PyPI, such as `patroni[consul]==4.1.5`. */
+export function pythonPackage(requirement: string): Promise<string> {
+  return cached(`python/${requirement.replaceAll(/[^\w.]+/g, '-')}`, async (folder) => {
+    const options = ['--disable-pip-version-check', '--target', folder]
+    await run(['python3', '-m', 'pip', 'install', ...options, requirement])
+  })
+}
+
 async function cached(name: string, create: (folder: string) => Promise<void>): Promise<string> {
-  const folder = join(ROOT, '.cache/debian', name)
+  const folder = join(ROOT, '.cache', name)
   if (existsSync(folder)) return folder
   // An interrupted debootstrap may have left /proc mounted.
   await run(['rm', '-rf', '--one-file-system', `${folder}.new`])
