@@ -6,7 +6,13 @@
 
 import type { Command } from 'commander'
 import type { Sentinel } from '@rollcall/client'
-import { RegistryError, shownName, type SentinelApp, type SentinelRules } from '@rollcall/protocol'
+import {
+  isGatewayKind,
+  RegistryError,
+  shownName,
+  type SentinelApp,
+  type SentinelRules,
+} from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import type { ClientFlags } from './client-options.ts'
 import type { Io } from './context.ts'
@@ -58,8 +64,19 @@ function problemOf(state: SentinelApp, written: SentinelRules | undefined): stri
   const healthy = state.machines.filter((machine) => machine.healthy)
   if (healthy.length === 0) return `${shownName(state.app)} has no healthy machine.`
   const behind = healthy.filter(({ delivery }) => delivery !== 'current').length
-  if (behind === 0) return undefined
-  return `The rules are not current on ${behind} of ${healthy.length} healthy machines.`
+  if (behind > 0)
+    return `The rules are not current on ${behind} of ${healthy.length} healthy machines.`
+  if (!written || healthy.some((machine) => hasRules(machine, written))) return undefined
+  return `No healthy machine of ${shownName(state.app)} is a gateway.`
+}
+
+/** A machine that is no gateway is current without the kinds of gateways, and has a reason. */
+export function hasRules(
+  { delivery, reason }: SentinelApp['machines'][number],
+  { kind, revision }: SentinelRules,
+): boolean {
+  const isExempt = reason !== undefined && revision > 0 && isGatewayKind(kind)
+  return delivery === 'current' && !isExempt
 }
 
 /** The registry answers for any name, so a typing error would look like an idle application. */

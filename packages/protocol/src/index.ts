@@ -317,6 +317,7 @@ export {
 } from './overview.ts'
 export {
   DELIVERY_STATES,
+  isGatewayKind,
   SENTINEL_RULE_KINDS,
   SentinelAdoptBody,
   SentinelAdoption,

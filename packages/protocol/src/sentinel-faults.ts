@@ -13,6 +13,12 @@ export interface Fault {
   readonly reason: string
 }
 
+/** The attribute of a gateway's rule, or a path of an API group. */
+interface Match {
+  readonly pattern?: string
+  readonly matchStrategy?: number
+}
+
 /** The bits of Java's whole numbers, by the names that clients know. */
 const BITS = new Map([
   ['byte', 8],
@@ -24,11 +30,15 @@ const BITS = new Map([
   ['long', 64],
   ['java.lang.Long', 64],
 ])
+const NO_PATTERN =
+  'is no regular expression of Java; write .* for any text, and \\ before a literal { ( or ['
 const FRACTION = /^(?:double|float|java\.lang\.(?:Double|Float))$/
 
 /** Returns undefined for a rule that clients use. */
 export function faultOf(kind: SentinelRuleKind, rule: SentinelRule): Fault | undefined {
   if (kind === 'system') return ofSystem(rule)
+  if (kind === 'gateway') return ofAttribute(rule)
+  if (kind === 'api') return ofPaths(rule)
   if (kind === 'degrade' && rule['grade'] === 1 && Number(rule['count']) > 1) {
     return {
       field: 'count',
@@ -36,6 +46,53 @@ export function faultOf(kind: SentinelRuleKind, rule: SentinelRule): Fault | und
     }
   }
   return ofCallers(kind, rule) ?? ofPattern(rule) ?? ofWindow(rule) ?? ofItems(rule)
+}
+
+/** Returns a check for the rules of one list, in their order, against the earlier ones. */
+export function conflictsIn(
+  kind: SentinelRuleKind,
+): (rule: SentinelRule, index: number) => Fault | undefined {
+  const field = kind === 'api' ? 'apiName' : 'resource'
+  const seen = new Map<unknown, { readonly index: number; readonly mode: unknown }>()
+  return ({ resourceMode: mode = 0, paramItem, [field]: name }, index) => {
+    if (kind !== 'authority' && kind !== 'api' && paramItem === undefined) return undefined
+    const first = seen.get(name)
+    if (!first) {
+      seen.set(name, { index, mode })
+      return undefined
+    }
+    const other = `that of rule ${first.index + 1}`
+    if (kind === 'gateway') {
+      const reason = `differs from ${other} for the same resource, so a gateway would use none of its rules`
+      return mode === first.mode ? undefined : { field: 'resourceMode', reason }
+    }
+    const only =
+      kind === 'api'
+        ? 'API group of a name; list all paths'
+        : 'authority rule for a resource; list all callers'
+    return { field, reason: `is also ${other}, and clients use only one ${only} in one` }
+  }
+}
+
+/** With an invalid expression, a gateway limits every value. */
+function ofAttribute({ paramItem = {} }: SentinelRule): Fault | undefined {
+  const { pattern = '', matchStrategy } = paramItem as Match
+  if (matchStrategy !== 2 || isJavaPattern(pattern)) return undefined
+  return { field: 'paramItem.pattern', reason: NO_PATTERN }
+}
+
+function ofPaths({ predicateItems }: SentinelRule): Fault | undefined {
+  const paths = predicateItems as readonly Match[]
+  if (paths.length === 0) return { field: '', reason: 'has no paths; give it at least one' }
+  for (const [at, { pattern = '', matchStrategy }] of paths.entries()) {
+    const field = `predicateItems[${at}].pattern`
+    if (matchStrategy === 2 && !isJavaPattern(pattern)) return { field, reason: NO_PATTERN }
+    // Sentinel names 1 "prefix", but reads a pattern of Ant.
+    if (matchStrategy === 1 && !/[*?]|\{[^{]*\}/.test(pattern)) {
+      return { field, reason: 'has no wildcard, so it matches no path; end it with /**' }
+    }
+  }
+  return undefined
 }
 
 /** As the last of a list, such a rule even turns off all others. */
@@ -68,10 +125,7 @@ function ofPattern({
   if (clusterMode === true || controlBehavior !== 0) {
     return { field: 'regex', reason: 'needs "clusterMode": false and "controlBehavior": 0' }
   }
-  if (isJavaPattern(String(resource))) return undefined
-  const reason =
-    'is no regular expression of Java; write .* for any text, and \\ before a literal { ( or ['
-  return { field: 'resource', reason }
+  return isJavaPattern(String(resource)) ? undefined : { field: 'resource', reason: NO_PATTERN }
 }
 
 /** Checks groups, classes and repetitions, after removing the syntax in which JavaScript differs. */

@@ -23,6 +23,8 @@ export interface SentinelField {
   readonly when?: Readonly<Record<string, readonly (number | boolean)[]>>
   /** Forms can hide it. */
   readonly isRare?: boolean
+  /** Of a list: a client keeps each item once, and in any order. */
+  readonly isSet?: boolean
   readonly fields?: SentinelFields
 }
 
@@ -230,6 +232,26 @@ const authority: SentinelFields = {
   ...COMMON,
 }
 
+/** A gateway turns each of its rules into a parameter rule, so both kinds have these. */
+const gradeInPeriod: SentinelField = {
+  ...grade,
+  choices: { 0: 'concurrent calls', 1: 'calls per period' },
+}
+const period: SentinelField = { ...positive('Period (s)', 1), type: 'long' }
+const burst: SentinelField = {
+  type: 'int',
+  label: 'Additional calls in a burst',
+  default: 0,
+  min: 0,
+}
+const rejectOrQueue: SentinelField = {
+  type: 'int',
+  label: 'Above the limit',
+  default: 0,
+  choices: { 0: 'reject', 2: 'queue' },
+}
+const longestWait: SentinelField = { type: 'int', label: 'Longest wait (ms)', default: 0, min: 0 }
+
 const param: SentinelFields = {
   resource,
   paramIdx: {
@@ -239,16 +261,11 @@ const param: SentinelFields = {
     isRequired: true,
   },
   count: { ...limit, label: 'Limit for each value' },
-  grade: { ...grade, choices: { 0: 'concurrent calls', 1: 'calls per period' } },
-  durationInSec: { ...positive('Period (s)', 1), type: 'long' },
-  burstCount: { type: 'int', label: 'Additional calls in a burst', default: 0, min: 0 },
-  controlBehavior: {
-    type: 'int',
-    label: 'Above the limit',
-    default: 0,
-    choices: { 0: 'reject', 2: 'queue' },
-  },
-  maxQueueingTimeMs: { type: 'int', label: 'Longest wait (ms)', default: 0, min: 0 },
+  grade: gradeInPeriod,
+  durationInSec: period,
+  burstCount: burst,
+  controlBehavior: rejectOrQueue,
+  maxQueueingTimeMs: longestWait,
   paramFlowItemList: {
     type: 'list',
     label: 'Values with a limit of their own',
@@ -275,10 +292,82 @@ const param: SentinelFields = {
   ...COMMON,
 }
 
+const gateway: SentinelFields = {
+  resource: { ...resource, meaning: 'The id of a route, or the name of an API group.' },
+  resourceMode: {
+    type: 'int',
+    label: 'The resource is',
+    default: 0,
+    choices: { 0: 'a route', 1: 'an API group' },
+  },
+  count: limit,
+  grade: gradeInPeriod,
+  intervalSec: period,
+  burst,
+  controlBehavior: rejectOrQueue,
+  maxQueueingTimeoutMs: { ...longestWait, default: 500 },
+  paramItem: {
+    type: 'object',
+    label: 'Count each value of an attribute',
+    fields: {
+      parseStrategy: {
+        type: 'int',
+        label: 'Attribute',
+        default: 0,
+        choices: { 0: 'client address', 1: 'host', 2: 'header', 3: 'URL parameter', 4: 'cookie' },
+      },
+      fieldName: {
+        type: 'text',
+        label: 'Name of the attribute',
+        isRequired: true,
+        when: { parseStrategy: [2, 3, 4] },
+      },
+      pattern: {
+        type: 'text',
+        label: 'Only values that match',
+        meaning: 'Empty: all values.',
+        default: '',
+      },
+      // Sentinel names 1 "prefix", but ignores the pattern of such a rule.
+      matchStrategy: {
+        type: 'int',
+        label: 'Match as',
+        default: 0,
+        choices: { 0: 'the whole value', 2: 'a regular expression', 3: 'a part of the value' },
+      },
+    },
+  },
+}
+
+const api: SentinelFields = {
+  apiName: { type: 'text', label: 'Name', isRequired: true },
+  predicateItems: {
+    type: 'list',
+    label: 'Paths',
+    isRequired: true,
+    isSet: true,
+    fields: {
+      pattern: { type: 'text', label: 'Path', isRequired: true },
+      matchStrategy: {
+        type: 'int',
+        label: 'Match as',
+        default: 0,
+        choices: {
+          0: 'the whole path',
+          1: 'a pattern such as /shop/**',
+          2: 'a regular expression',
+        },
+      },
+    },
+  },
+}
+
 export const SENTINEL_RULE_FIELDS: Readonly<Record<SentinelRuleKind, SentinelFields>> = {
   flow,
   degrade,
   system,
   authority,
   param,
+  gateway,
+  api,
 }

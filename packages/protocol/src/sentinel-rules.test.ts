@@ -17,6 +17,8 @@ const item = (object: unknown, classType: string) => ({
   ...PARAM,
   paramFlowItemList: [{ object, classType, count: 1 }],
 })
+const by = (paramItem: object) => ({ ...FLOW, paramItem })
+const group = (...predicateItems: object[]) => ({ apiName: 'orders', predicateItems })
 const clustered = (clusterConfig: object) => ({ ...FLOW, clusterMode: true, clusterConfig })
 
 function refusalOf(kind: Kind, rules: readonly unknown[]): RegistryError {
@@ -41,6 +43,9 @@ test.each<[Kind, object]>([
   ['param', { ...item('', 'java.lang.String'), paramIdx: -1, ...IDLE }],
   ['param', item('-128', 'byte')],
   ['param', item('1.5e3d', 'double')],
+  ['gateway', { ...by({}), resourceMode: 1, intervalSec: 60, burst: 2 }],
+  ['gateway', by({ parseStrategy: 2, fieldName: 'X-User', pattern: '\\d+', matchStrategy: 2 })],
+  ['api', group({ pattern: '/a' }, { pattern: '/b/{id}', matchStrategy: 1 })],
 ])('keeps the %s rule %j', (kind, rule) => {
   expect(readSentinelRules(kind, [rule])).toEqual([rule])
 })
@@ -54,6 +59,15 @@ test.each<[Kind, object, object]>([
   ['authority', { ...EXPORTED, ...AUTHORITY, rule: AUTHORITY }, AUTHORITY],
   ['param', { ...EXPORTED, rule: { ...PARAM, clusterConfig: null } }, PARAM],
   ['param', item(7, 'int'), item('7', 'int')],
+  ['flow', { ...FLOW, id: '09007199254740993' }, { ...FLOW, id: '9007199254740993' }],
+  ['gateway', by({ index: 1, parseStrategy: 1, pattern: null }), by({ parseStrategy: 1 })],
+  [
+    'gateway',
+    { ...EXPORTED, ...FLOW, interval: 2, intervalUnit: 1 },
+    { ...FLOW, intervalSec: 120 },
+  ],
+  ['gateway', { ...FLOW, interval: '5', intervalSec: 5 }, { ...FLOW, intervalSec: 5 }],
+  ['api', { id: 1, ...group({ pattern: '/a' }) }, group({ pattern: '/a' })],
 ])('converts the %s rule %j', (kind, rule, stored) => {
   expect(readSentinelRules(kind, [rule])).toStrictEqual([stored])
 })
@@ -73,8 +87,8 @@ test.each<[Kind, unknown, string]>([
   ['flow', { ...FLOW, maxQueueingTimeMs: 2 ** 31 }, 'up to 2147483647'],
   ['flow', { ...FLOW, controlBehaviour: 1 }, 'you may mean "controlBehavior"'],
   ['flow', { ...FLOW, qps: 1 }, '"qps" is unknown; it belongs to system rules. Remove it, or'],
-  ['system', FLOW, 'it belongs to flow, degrade and param rules'],
-  ['flow', { ...FLOW, resourceMode: 0 }, 'it belongs to the rules of gateways'],
+  ['system', FLOW, 'it belongs to flow, degrade, param and gateway rules'],
+  ['flow', { ...FLOW, resourceMode: 0 }, 'it belongs to gateway rules'],
   ['flow', JSON.parse('{"__proto__":{"count":1}}'), '"__proto__" is unknown'],
   ['flow', { ...FLOW, clusterMode: true }, '"clusterConfig" is missing'],
   ['flow', clustered({}), '"clusterConfig.flowId" is missing'],
@@ -96,6 +110,19 @@ test.each<[Kind, unknown, string]>([
   ['param', { ...PARAM, paramFlowItemList: [{ object: 'a' }] }, '[0].count" is missing'],
   ['param', item('128', 'byte'), '"paramFlowItemList[0].object" is no value of the type byte'],
   ['param', item('x', 'java.lang.Double'), 'is no value'],
+  ['gateway', { ...FLOW, grade: 0, intervalSec: 0 }, '"intervalSec" must'],
+  ['gateway', { ...FLOW, interval: 1, intervalUnit: 4 }, '"intervalUnit" must be 0 (seconds)'],
+  ['gateway', { ...FLOW, interval: 0 }, '"interval" must be a whole number of at least 1'],
+  ['gateway', { ...FLOW, interval: 1, intervalUnit: 1, intervalSec: 1 }, 'another period'],
+  ['gateway', { ...FLOW, paramItem: 'ip' }, '"paramItem" must be an object'],
+  ['gateway', by({ parseStrategy: 2 }), '"paramItem.fieldName" is missing'],
+  ['gateway', by({ pattern: '10.', matchStrategy: 1 }), '"paramItem.matchStrategy" must'],
+  ['gateway', by({ pattern: '*', matchStrategy: 2 }), '"paramItem.pattern" is no regular'],
+  ['api', FLOW, 'store the list as the right kind'],
+  ['api', group(), 'Rule 1 has no paths'],
+  ['api', group({}), '"predicateItems[0].pattern" is missing'],
+  ['api', group({ pattern: '/a', matchStrategy: 1 }), 'matches no path; end it with /**'],
+  ['api', group({ pattern: '/a/**', matchStrategy: 2 }), 'is no regular expression'],
 ])('refuses the %s rule %j', (kind, rule, message) => {
   expect(refusalOf(kind, [rule]).message).toContain(message)
 })
@@ -121,6 +148,16 @@ test('names the position of a rule, and refuses a second authority rule of a res
   expect(message).toContain('Rule 2: "resource" is also that of rule 1')
   expect(details).toMatchObject({ index: 1, field: 'body.rules[1].resource' })
   expect(readSentinelRules('flow', [FLOW, FLOW])).toHaveLength(2)
+})
+
+test('refuses the rules of a gateway that would turn off earlier ones', () => {
+  const groups = [group({ pattern: '/a' }), group({ pattern: '/b' })]
+  expect(refusalOf('api', groups).message).toContain('Rule 2: "apiName" is also that of rule 1')
+  const rules = [by({}), by({ parseStrategy: 1 }), { ...FLOW, resourceMode: 1 }]
+  expect(readSentinelRules('gateway', rules)).toEqual(rules)
+  expect(refusalOf('gateway', [...rules, { ...by({}), resourceMode: 1 }]).message).toContain(
+    'Rule 4: "resourceMode" differs from that of rule 1',
+  )
 })
 
 test('takes 10,000 rules', () => {

@@ -14,8 +14,8 @@ import {
   type SentinelField,
   type SentinelFields,
 } from './sentinel-fields.ts'
-import { faultOf } from './sentinel-faults.ts'
-import type { SentinelRule, SentinelRuleKind } from './sentinel.ts'
+import { conflictsIn, faultOf } from './sentinel-faults.ts'
+import { isGatewayKind, type SentinelRule, type SentinelRuleKind } from './sentinel.ts'
 
 const RULES_MAX = 10_000
 /** Resources can be SQL statements, or signatures of methods. */
@@ -26,9 +26,10 @@ const SHOWN_MAX = 60
 const OF_DASHBOARD = ['app', 'ip', 'port', 'gmtCreate', 'gmtModified']
 /** The state of a circuit breaker, which clients before 1.8 report with its rule. */
 const OF_STATE = ['passCount', 'cut']
-const OF_GATEWAY = ['resourceMode', 'intervalSec', 'intervalUnit', 'paramItem', 'apiName']
 /** The original dashboard before 1.6.3 has another name for this field. */
 const RENAMED = new Map([['avgLoad', 'highestSystemLoad']])
+/** The seconds of each `intervalUnit` of the original dashboard. */
+const UNITS_SEC = [1, 60, 3_600, 86_400]
 
 const DECIMAL = /^-?\d+(?:\.\d+)?$/
 const INT_MAX = 2 ** 31 - 1
@@ -61,20 +62,38 @@ export function readSentinelRules(
   given: readonly unknown[],
 ): SentinelRule[] {
   if (given.length > RULES_MAX) throw limitExceeded('Sentinel rules', RULES_MAX, given.length)
-  const resources = new Map<unknown, number>()
+  const conflictOf = conflictsIn(kind)
   return given.map((one, index) => {
     const place = { index, path: '', applies: true }
-    const rule = readObject(SENTINEL_RULE_FIELDS[kind], unwrapped(one, place), place)
-    const fault = faultOf(kind, rule)
+    const plain = unwrapped(one, place)
+    const fields = isGatewayKind(kind) && isObject(plain) ? ofGateway(plain, place) : plain
+    const rule = readObject(SENTINEL_RULE_FIELDS[kind], fields, place)
+    const fault = faultOf(kind, rule) ?? conflictOf(rule, index)
     if (fault) throw refused(inside(place, fault.field), fault.reason)
-    const first = resources.get(rule['resource'])
-    if (kind === 'authority' && first !== undefined) {
-      const reason = `is also that of rule ${first + 1}, and clients use only one authority rule for a resource; list all callers in one`
-      throw refused(inside(place, 'resource'), reason)
-    }
-    resources.set(rule['resource'], index)
     return rule
   })
+}
+
+/**
+ * Drops the `index` that a gateway adds, and the `id` that it lacks. Converts the period of the
+ * original dashboard, which a gateway would ignore.
+ */
+function ofGateway(given: SentinelRule, place: Place): SentinelRule {
+  const { paramItem, interval, intervalUnit = 0, ...others } = given
+  const item = isObject(paramItem) ? { ...paramItem, index: null } : (paramItem ?? null)
+  const rule = { ...others, id: null, paramItem: item }
+  if (interval === undefined) return rule
+  const unitSec = UNITS_SEC[Number(converted('int', intervalUnit))]
+  if (unitSec === undefined) {
+    const form = '0 (seconds), 1 (minutes), 2 (hours) or 3 (days)'
+    throw wrong(inside(place, 'intervalUnit'), form, intervalUnit)
+  }
+  const at = inside(place, 'interval')
+  const intervalSec = unitSec * Number(readValue({ type: 'int', label: '', min: 1 }, interval, at))
+  if (converted('long', others['intervalSec'] ?? intervalSec) !== intervalSec) {
+    throw refused(at, 'gives another period than "intervalSec"; remove one of them')
+  }
+  return { ...rule, intervalSec }
 }
 
 /** The original dashboard wraps some kinds in `rule`, and may repeat their fields beside it. */
@@ -156,7 +175,7 @@ function converted(
   }
   // Without quotes, such a number has already lost digits.
   const isLong = type === 'long' && typeof given === 'string' && /^\d{1,19}$/.test(text)
-  return isLong && BigInt(text) < 2n ** 63n ? text : undefined
+  return isLong && BigInt(text) < 2n ** 63n ? String(BigInt(text)) : undefined
 }
 
 function isInBounds(
@@ -189,11 +208,8 @@ function hintFor(name: string, fields: SentinelFields): string {
     .map(([kind]) => kind)
     .join(', ')
     .replace(/, (?=\w+$)/, ' and ')
-  if (kinds !== '' && 'resource' in fields) {
+  if (kinds !== '' && ('resource' in fields || 'apiName' in fields)) {
     return `it belongs to ${kinds} rules. Remove it, or store the list as the right kind`
-  }
-  if (OF_GATEWAY.includes(name)) {
-    return 'it belongs to the rules of gateways, which Rollcall does not manage. Keep them in their data source'
   }
   const meant = closest(shortened(name), known)
   return meant === undefined ? `the fields are ${known.join(', ')}` : `you may mean "${meant}"`

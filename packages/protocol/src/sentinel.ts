@@ -6,8 +6,21 @@
 
 import { Type, type Static } from 'typebox'
 
-export const SENTINEL_RULE_KINDS = ['flow', 'degrade', 'system', 'authority', 'param'] as const
+export const SENTINEL_RULE_KINDS = [
+  'flow',
+  'degrade',
+  'system',
+  'authority',
+  'param',
+  'gateway',
+  'api',
+] as const
 export type SentinelRuleKind = (typeof SENTINEL_RULE_KINDS)[number]
+
+/** Whether only gateways take this kind: their flow rules, and their API groups. */
+export function isGatewayKind(kind: SentinelRuleKind): boolean {
+  return kind === 'gateway' || kind === 'api'
+}
 
 /** One rule in Sentinel's own format. */
 export type SentinelRule = Readonly<Record<string, unknown>>
@@ -118,11 +131,14 @@ export const SentinelMachine = Type.Object({
   id: MachineId,
   hostname: Type.String(),
   version: Type.String({ description: 'Of Sentinel.' }),
+  gateway: Type.Optional(Type.Boolean({ description: 'True if it reports that it is a gateway.' })),
   healthy: Type.Boolean(),
   lastHeartbeatAt: Type.Integer({ description: 'Epoch milliseconds.' }),
   node: Type.Optional(Type.String({ description: 'The node that calls it.' })),
   delivery: Type.Enum([...DELIVERY_STATES], { description: 'Whether it has the stored rules.' }),
-  reason: Type.Optional(Type.String({ description: 'Why it is not `current`.' })),
+  reason: Type.Optional(
+    Type.String({ description: 'Why it is not `current`, or why some rules do not apply to it.' }),
+  ),
 })
 export type SentinelMachine = Static<typeof SentinelMachine>
 

@@ -24,7 +24,13 @@ import { readInputFile } from '../input-file.ts'
 import { wholeNumber } from '../numbers.ts'
 import { jsonLine, tableLines, timeText } from '../output.ts'
 import { present } from '../present.ts'
-import { machineLines, untilCurrent, withWait, type WaitFlags } from '../sentinel-delivery.ts'
+import {
+  hasRules,
+  machineLines,
+  untilCurrent,
+  withWait,
+  type WaitFlags,
+} from '../sentinel-delivery.ts'
 import { parseRules } from '../sentinel-input.ts'
 
 interface Flags extends WaitFlags {
@@ -46,6 +52,11 @@ object with that list in "rules", as JSON or YAML. The output of "sentinel rules
 and so are the answers of the original dashboard and of Nacos.
 
   [{"resource": "checkout", "count": 5}]
+
+The kind "gateway" has the flow rules of a gateway, and "api" its API groups:
+
+  [{"resource": "orders", "resourceMode": 1, "count": 5, "intervalSec": 60}]
+  [{"apiName": "orders", "predicateItems": [{"pattern": "/orders/**", "matchStrategy": 1}]}]
 
 The list replaces all rules of this kind on the machines, also those from code. [] removes them.`
 
@@ -212,7 +223,7 @@ async function report(
   }
   const { state, problem } = await untilCurrent(client.sentinel, { app, waitMs, written })
   const { machines } = state
-  const behind = machines.filter(({ delivery }) => delivery !== 'current')
+  const behind = machines.filter((machine) => !hasRules(machine, written))
   const current = `Current on ${countText(machines.length - behind.length, 'machine')}.`
   const lines = [...(problem === undefined ? [current] : []), ...machineLines(behind, io)]
   for (const line of json ? [jsonLine({ ...written, machines })] : lines) io.out(line)

@@ -72,7 +72,7 @@ test.each([
   ['rules rollback none flow --to 0', '', 2, '--to must be a revision from "rollcall sentinel'],
   ['rules get none flow --revision -1', '', 2, '--revision must be a revision from'],
   ['rules rollback none flow 3', '', 2, 'To name a revision, use --to REVISION.'],
-  ['rules get none', '', 2, 'It is one of flow, degrade, system, authority, param.'],
+  ['rules get none', '', 2, 'It is one of flow, degrade, system, authority, param, gateway, api.'],
   ['rules list none', '', 2, 'The commands are get, set, delete, history, rollback.'],
   ['rules set none flow --file -', '', 2, 'The input is empty'],
   ['metrics none checkout', '', 2, 'To name a resource, use --resource NAME.'],
@@ -170,19 +170,23 @@ test('sums the calls of each resource, and says what the tables lack', async () 
 })
 
 /** Answers the reads of the application with these states, and then with the last one. */
-async function waitThrough(wait: string, states: readonly (readonly [number, ...string[]])[]) {
+async function waitThrough(
+  wait: string,
+  states: readonly (readonly [number, ...string[]])[],
+  kind: SentinelRules['kind'] = 'flow',
+) {
   let reads = 0
   await using registry = await standIn(({ method }) => {
-    const written = { app: 'a', kind: 'flow', revision: 7, rules: [] }
+    const written = { app: 'a', kind, revision: 7, rules: [] }
     if (method === 'PUT') return { status: 200, body: written }
     const [revision, ...all] = states[Math.min(reads++, states.length - 1)] ?? [0]
-    const rules: SentinelApp['rules'] = [{ kind: 'flow', revision, count: 0 }]
+    const rules: SentinelApp['rules'] = [{ kind, revision, count: 0 }]
     const machines = all.map((delivery, at) => {
       return { id: `m${at}`, healthy: delivery !== 'unhealthy', delivery, reason: 'the reason' }
     })
     return { status: 200, body: { app: 'a', rules, machines } }
   })
-  const words = `sentinel rules set a flow --wait ${wait} --server ${registry.url}`.split(' ')
+  const words = `sentinel rules set a ${kind} --wait ${wait} --server ${registry.url}`.split(' ')
   return { ...(await run(words, { input: '[]' })), reads }
 }
 
@@ -204,5 +208,13 @@ test.each([
     code: 1,
     text: expect.stringMatching(/(failed|unhealthy) +the reason$/),
     err: [expect.stringContaining(sentence)],
+  })
+})
+
+test('--wait fails for the rules of a gateway if no machine is one', async () => {
+  expect(await waitThrough('1ms', [[7, 'current']], 'gateway')).toMatchObject({
+    code: 1,
+    text: expect.stringMatching(/current +the reason$/),
+    err: [expect.stringContaining('No healthy machine of a is a gateway')],
   })
 })

@@ -139,6 +139,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'sentinel rules set': [
     'rollcall sentinel rules set shop flow --file flow.json',
     'rollcall sentinel rules set shop flow --file flow.json --if-revision 42 --wait 10s',
+    'rollcall sentinel rules set edge gateway --file gateway.json',
   ],
   'sentinel rules delete': ['rollcall sentinel rules delete shop flow'],
   'sentinel rules history': ['rollcall sentinel rules history shop flow'],

@@ -40,6 +40,12 @@ export interface ParamItem {
   readonly count?: number | undefined
 }
 
+/** A path of an API group. */
+export interface PathItem {
+  readonly pattern?: string
+  readonly matchStrategy?: number
+}
+
 const SHARE = { isShare: true, min: 0, max: 100, meaning: '' }
 /** The `count` of a circuit breaker, by its `grade`. */
 const THRESHOLDS: readonly Partial<FormField>[] = [
@@ -70,7 +76,11 @@ export function ruleForm(draft: RuleDraft): { fields: FormField[]; rule: Sentine
       if (!isEditable(name, own) || !appliesTo(own, edited, table)) continue
       const path = prefix + name
       if (own.fields) {
-        edited[name] = walk(own.fields, (stored[name] ?? {}) as SentinelRule, `${path}.`)
+        // An optional object has a switch.
+        const text = typed[path] ?? String(own.isRequired ?? stored[name] !== undefined)
+        if (!own.isRequired) fields.push({ ...own, type: 'boolean', path, key: path, text })
+        const inner = (stored[name] ?? {}) as SentinelRule
+        edited[name] = text === 'true' ? walk(own.fields, inner, `${path}.`) : undefined
         continue
       }
       const isThreshold = kind === 'degrade' && name === 'count'
@@ -78,7 +88,7 @@ export function ruleForm(draft: RuleDraft): { fields: FormField[]; rule: Sentine
       const field = {
         ...own,
         ...(isThreshold ? THRESHOLDS[grade] : CHANGES[`${kind} ${name}`]),
-        isRare: prefix !== '' || own.isRare === true,
+        isRare: prefix === 'clusterConfig.' || own.isRare === true,
       }
       const key = `${path} ${field.label}`
       const hasOtherUnit = isThreshold && grade !== (stored['grade'] ?? 0)
@@ -116,7 +126,7 @@ export function laterIndex(
   if (same >= 0) return same
   const onlyIn = (one: readonly SentinelRule[], other: readonly SentinelRule[]): SentinelRule[] => {
     const known = new Set(other.map(ruleText))
-    return one.filter((each) => each['resource'] === rule['resource'] && !known.has(ruleText(each)))
+    return one.filter((each) => resourceOf(each) === resourceOf(rule) && !known.has(ruleText(each)))
   }
   const [added, ...more] = onlyIn(after, before)
   const isClear = added && more.length === 0 && onlyIn(before, after).length === 1
@@ -134,8 +144,8 @@ export function limitIndex(rules: readonly SentinelRule[], resource: unknown): n
 /** The node names a refused field as Sentinel does: `body.rules[0].count`. */
 export function labelAt(refused: string, fields: readonly FormField[]): string | undefined {
   const path = refused.replace(/^body\.rules\[\d+\]\.?/, '')
-  const item = /^paramFlowItemList\[(\d+)\]/.exec(path)?.[1]
-  if (item) return `Exception ${Number(item) + 1}`
+  const [, list, item] = /^(\w+)\[(\d+)\]/.exec(path) ?? []
+  if (item) return `${list === 'predicateItems' ? 'Path' : 'Exception'} ${Number(item) + 1}`
   return path === '' ? 'This rule' : fields.find((field) => field.path === path)?.label
 }
 
@@ -147,6 +157,15 @@ export function ruleText(rule: SentinelRule): string {
 
 export function itemsOf({ paramFlowItemList: items }: SentinelRule): readonly ParamItem[] {
   return Array.isArray(items) ? (items as ParamItem[]) : []
+}
+
+export function pathsOf({ predicateItems: paths }: SentinelRule): readonly PathItem[] {
+  return Array.isArray(paths) ? (paths as PathItem[]) : []
+}
+
+/** The name of an API group is a resource too. Empty for a system rule. */
+export function resourceOf({ apiName, resource = apiName }: SentinelRule): string {
+  return typeof resource === 'string' ? resource : ''
 }
 
 /** The rare texts and the id have no effect, and the list has its own inputs. */

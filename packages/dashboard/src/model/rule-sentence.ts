@@ -4,8 +4,13 @@
  * @module
  */
 
-import type { SentinelRule, SentinelRuleKind } from '@rollcall/protocol'
-import { itemsOf, percent, ruleForm, ruleText } from './rule-form.ts'
+import {
+  isObject,
+  SENTINEL_RULE_FIELDS,
+  type SentinelRule,
+  type SentinelRuleKind,
+} from '@rollcall/protocol'
+import { itemsOf, pathsOf, percent, resourceOf, ruleForm, ruleText } from './rule-form.ts'
 
 /** The node has checked the types of the fields that Sentinel knows. */
 type Known = Readonly<Partial<Record<string, string | number | boolean>>>
@@ -17,6 +22,8 @@ export const KIND_NAMES: Readonly<Record<SentinelRuleKind, string>> = {
   system: 'system rule',
   authority: 'authority rule',
   param: 'parameter rule',
+  gateway: 'gateway rule',
+  api: 'API group',
 }
 
 const AT_ONCE = 'at the same time'
@@ -26,7 +33,7 @@ const PARTS: Readonly<Record<SentinelRuleKind, (rule: Known) => Parts>> = {
     const { count, grade = 1, limitApp, strategy, refResource, controlBehavior } = rule
     const excess = grade === 1 ? controlBehavior : 0
     return [
-      `At most ${calls(count)} ${grade === 1 ? 'a second' : AT_ONCE}`,
+      `At most ${calls(count)} ${periodOf(grade)}`,
       limitApp === 'other'
         ? 'from each caller without a rule of its own'
         : Boolean(limitApp) && limitApp !== 'default' && `from ${limitApp}`,
@@ -53,15 +60,27 @@ const PARTS: Readonly<Record<SentinelRuleKind, (rule: Known) => Parts>> = {
     `${strategy === 1 ? 'Blocks' : 'Allows only'} ${limitApp}`,
   ],
   param: (rule) => {
-    const { count, grade = 1, paramIdx, durationInSec = 1, controlBehavior } = rule
-    const period = durationInSec === 1 ? 'a second' : `in ${durationInSec} s`
+    const { count, grade = 1, paramIdx, durationInSec, controlBehavior } = rule
     const items = itemsOf(rule).length
     return [
-      `At most ${calls(count)} ${grade === 1 ? period : AT_ONCE} for each value of argument ${paramIdx}`,
+      `At most ${calls(count)} ${periodOf(grade, durationInSec)} for each value of argument ${paramIdx}`,
       grade === 1 && controlBehavior === 2 && `waiting up to ${rule['maxQueueingTimeMs'] ?? 0} ms`,
       items > 0 && `with ${items === 1 ? 'one exception' : `${items} exceptions`}`,
     ]
   },
+  gateway: ({ count, grade = 1, intervalSec, burst, controlBehavior, paramItem, ...rule }) => [
+    `At most ${calls(count)} ${periodOf(grade, intervalSec)} to the ${rule['resourceMode'] === 1 ? 'API group' : 'route'}`,
+    isObject(paramItem) && attributeOf(paramItem as Known),
+    grade === 1 &&
+      (controlBehavior === 2
+        ? `waiting up to ${rule['maxQueueingTimeoutMs'] ?? 500} ms`
+        : Boolean(burst) && `${burst} more in a burst`),
+  ],
+  api: (rule) =>
+    pathsOf(rule).map(
+      ({ pattern, matchStrategy }, at) =>
+        `${at === 0 ? 'Groups the calls of ' : ''}${matchStrategy ? 'paths that match ' : ''}${pattern}`,
+    ),
 }
 
 export function ruleSentence(kind: SentinelRuleKind, rule: SentinelRule): string {
@@ -100,9 +119,18 @@ export function rulesText({
   return [textOf(before, after), textOf(after, before)]
 }
 
-/** Empty for a system rule. */
-export function resourceOf({ resource }: SentinelRule): string {
-  return typeof resource === 'string' ? resource : ''
+/** The part of a gateway's rule about the attribute by which it counts. */
+function attributeOf({ parseStrategy = 0, fieldName, pattern, matchStrategy }: Known): string {
+  const names = SENTINEL_RULE_FIELDS.gateway['paramItem']?.fields?.['parseStrategy']?.choices
+  const attribute = names?.[Number(parseStrategy)]
+  const verb = matchStrategy === 2 ? 'matches' : matchStrategy === 3 ? 'contains' : 'is'
+  const each = Number(parseStrategy) < 2 ? attribute : `value of the ${attribute} ${fieldName}`
+  return `for each ${each}${pattern ? ` that ${verb} ${pattern}` : ''}`
+}
+
+function periodOf(grade: Known[string] = 1, seconds: Known[string] = 1): string {
+  if (grade !== 1) return AT_ONCE
+  return seconds === 1 ? 'a second' : `in ${seconds} s`
 }
 
 function calls(count: Known[string]): string {

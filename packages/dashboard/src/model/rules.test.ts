@@ -3,6 +3,8 @@ import { expect, test } from 'vitest'
 import { labelAt, laterIndex, limitIndex, ruleForm, withRule } from './rule-form.ts'
 import { ruleSentence, rulesText } from './rule-sentence.ts'
 
+const BY_ATTRIBUTE = 'Count each value of an attribute'
+
 /** Types into the fields with these labels, one after the other. */
 function fill(kind: SentinelRuleKind, rule: SentinelRule, texts: Record<string, string> = {}) {
   const typed: Record<string, string> = {}
@@ -42,6 +44,31 @@ test.each([
     { Resource: 'r', Argument: '0', 'Limit for each value': '0', 'Period (s)': '60' },
     { resource: 'r', paramIdx: 0, count: 0, durationInSec: 60 },
     'At most 0 calls in 60 s for each value of argument 0',
+  ],
+  [
+    'gateway',
+    { Resource: 'r', Limit: '5', 'Period (s)': '60', 'Additional calls in a burst': '2' },
+    { resource: 'r', count: 5, intervalSec: 60, burst: 2 },
+    'At most 5 calls in 60 s to the route, 2 more in a burst',
+  ],
+  [
+    'gateway',
+    {
+      Resource: 'r',
+      'The resource is': '1',
+      Limit: '5',
+      [BY_ATTRIBUTE]: 'true',
+      Attribute: '4',
+      'Name of the attribute': 'plan',
+      'Only values that match': 'free',
+    },
+    {
+      resource: 'r',
+      resourceMode: 1,
+      count: 5,
+      paramItem: { parseStrategy: 4, fieldName: 'plan', pattern: 'free' },
+    },
+    'At most 5 calls a second to the API group, for each value of the cookie plan that is free',
   ],
 ] as const)('a %s form gives a rule that the node accepts: %j', (...row) => {
   const [kind, texts, stored, sentence] = row
@@ -138,4 +165,26 @@ test('a refused field is named as in the form', () => {
 
 test('the sentence of a rule shows a space that the name of its resource hides', () => {
   expect(ruleSentence('flow', { resource: ' a', count: 1 })).toContain('with its outer spaces')
+})
+
+test("an edit keeps the attribute of a gateway's rule, until it is switched off", () => {
+  const rule = { resource: 'r', count: 1, paramItem: {} }
+  expect(fill('gateway', rule).rule).toEqual(rule)
+  expect(ruleSentence('gateway', rule)).toContain('for each client address')
+  expect(fill('gateway', rule, { [BY_ATTRIBUTE]: 'false' }).rule).toEqual({
+    resource: 'r',
+    count: 1,
+  })
+})
+
+test('an API group is known by its name, and a refusal names its path', () => {
+  const group = (apiName: string, pattern: string) => ({
+    apiName,
+    predicateItems: [{ pattern: '/a' }, { pattern, matchStrategy: 1 }],
+  })
+  expect(rulesText({ kind: 'api', before: [], after: [group('g', '/b/**')] })[1]).toBe(
+    'g: Groups the calls of /a, paths that match /b/**',
+  )
+  expect(laterIndex([group('g', '/b*')], 0, [group('h', '/b*'), group('g', '/c*')])).toBe(1)
+  expect(labelAt('body.rules[0].predicateItems[1].pattern', [])).toBe('Path 2')
 })

@@ -118,7 +118,9 @@ export function ApplicationPage({ name: app = '', q = '', ...params }: Params): 
       </div>
       {tab === 'calls' && <Calls {...part} resource={params.resource ?? ''} />}
       {tab === 'resources' && <Resources {...part} />}
-      {stored.value && tab === 'rules' && <Rules {...part} />}
+      {stored.value && tab === 'rules' && (
+        <Rules {...part} hasGateway={value?.machines.some(({ gateway }) => gateway) ?? false} />
+      )}
       {value && tab === 'machines' && <Machines app={value} q={q} />}
     </Page>
   )

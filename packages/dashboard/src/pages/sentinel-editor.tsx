@@ -6,7 +6,7 @@
  */
 
 import { hasCode } from '@rollcall/client/browser'
-import type { SentinelRule, SentinelRules } from '@rollcall/protocol'
+import { isGatewayKind, type SentinelRule, type SentinelRules } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { writing } from '../live/identity.ts'
 import { adoptRules, putRules, readLatest, type RulesAt } from '../live/sentinel.ts'
@@ -15,10 +15,10 @@ import {
   labelAt,
   laterIndex,
   limitIndex,
+  pathsOf,
   ruleForm,
   withRule,
   type FormField,
-  type ParamItem,
   type Typed,
 } from '../model/rule-form.ts'
 import { KIND_NAMES, ruleSentence } from '../model/rule-sentence.ts'
@@ -27,7 +27,7 @@ import { openDialog } from '../parts/dialog.tsx'
 import { Failure } from '../parts/page.tsx'
 import { count } from '../parts/text.tsx'
 import { RulesDifference } from './sentinel-history.tsx'
-import { Items, RuleInputs } from './sentinel-inputs.tsx'
+import { Items, Paths, RuleInputs } from './sentinel-inputs.tsx'
 
 /** What a save replaces. */
 interface Target {
@@ -67,13 +67,13 @@ export function editRule(base: SentinelRules, index: number): void {
 function Editor({ first }: { readonly first: Target }): ReactNode {
   const [target, setTarget] = useState(first)
   const [typed, setTyped] = useState<Typed>({})
-  const [items, setItems] = useState<readonly ParamItem[]>()
+  const [lists, setLists] = useState<SentinelRule>({})
   const { base, index, change } = target
   const { kind } = base
   const name = KIND_NAMES[kind]
   const { fields, rule: edited } = ruleForm({ kind, rule: target.rule, typed })
-  const rule: SentinelRule = { ...edited, ...(items && { paramFlowItemList: items }) }
-  const isLocal = kind !== 'authority' && rule['clusterMode'] !== true
+  const rule: SentinelRule = { ...edited, ...lists }
+  const isLocal = kind !== 'authority' && kind !== 'api' && rule['clusterMode'] !== true
   const onType = (key: string, text: string): void => setTyped((all) => ({ ...all, [key]: text }))
   const moveTo = (later: SentinelRules, title: string): number => {
     const isLimit =
@@ -104,12 +104,20 @@ function Editor({ first }: { readonly first: Target }): ReactNode {
   return (
     <Form
       label="Save"
-      effect={`This ${index < 0 ? 'adds a' : 'changes one'} ${name} on all machines.${isLocal ? ' Each machine counts its own calls.' : ''}`}
+      effect={`This ${index < 0 ? 'adds' : 'changes'} one ${name} on all machines.${isLocal ? ' Each machine counts its own calls.' : ''}`}
       run={save}
     >
       <RuleInputs fields={fields.filter(({ isRare }) => !isRare)} onType={onType} />
-      {kind === 'param' && <Items items={itemsOf(rule)} onChange={setItems} />}
-      {kind !== 'system' && (
+      {kind === 'param' && (
+        <Items
+          items={itemsOf(rule)}
+          onChange={(paramFlowItemList) => setLists({ paramFlowItemList })}
+        />
+      )}
+      {kind === 'api' && (
+        <Paths paths={pathsOf(rule)} onChange={(predicateItems) => setLists({ predicateItems })} />
+      )}
+      {kind !== 'system' && !isGatewayKind(kind) && (
         <details open={first.rule['clusterMode'] === true || undefined}>
           <summary>More fields</summary>
           <RuleInputs fields={fields.filter(({ isRare }) => isRare)} onType={onType} />

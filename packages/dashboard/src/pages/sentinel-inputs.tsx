@@ -4,12 +4,14 @@
  * @module
  */
 
+import { SENTINEL_RULE_FIELDS } from '@rollcall/protocol'
 import { useId, type ReactNode } from 'react'
-import { NO_LIMIT, type FormField, type ParamItem } from '../model/rule-form.ts'
+import { NO_LIMIT, type FormField, type ParamItem, type PathItem } from '../model/rule-form.ts'
 
 const STRING = 'java.lang.String'
 const JAVA_TYPES = [STRING, 'int', 'long', 'double', 'float', 'boolean', 'char', 'byte', 'short']
 
+const PATH_MATCHES = SENTINEL_RULE_FIELDS.api['predicateItems']?.fields?.['matchStrategy']?.choices
 const SWITCH = { false: 'no', true: 'yes' }
 
 type OnType = (key: string, text: string) => void
@@ -58,13 +60,7 @@ function RuleInput({
     <div>
       <label htmlFor={id}>{label}</label>
       {choices ? (
-        <select {...common}>
-          {Object.entries(choices).map(([value, words]) => (
-            <option key={value} value={value}>
-              {words}
-            </option>
-          ))}
-        </select>
+        <select {...common}>{optionsOf(choices)}</select>
       ) : (
         <input
           {...common}
@@ -132,4 +128,56 @@ export function Items({
       </button>
     </fieldset>
   )
+}
+
+/** The paths of an API group. A new group starts with an empty one. */
+export function Paths({
+  paths: given,
+  onChange,
+}: {
+  readonly paths: readonly PathItem[]
+  readonly onChange: (paths: readonly PathItem[]) => void
+}): ReactNode {
+  const paths = given.length === 0 ? [{}] : given
+  return (
+    <fieldset className="items paths">
+      <legend>Paths, and how each is matched</legend>
+      {paths.map((path: PathItem, at) => {
+        const change = (part: PathItem): void => onChange(paths.with(at, { ...path, ...part }))
+        return (
+          <div key={at} className="pair">
+            <input
+              aria-label={`Path ${at + 1}`}
+              required
+              spellCheck={false}
+              autoCapitalize="none"
+              value={path.pattern ?? ''}
+              onChange={({ target }) => change({ pattern: target.value })}
+            />
+            <select
+              aria-label={`Match ${at + 1}`}
+              value={path.matchStrategy ?? 0}
+              onChange={({ target }) => change({ matchStrategy: Number(target.value) })}
+            >
+              {optionsOf(PATH_MATCHES)}
+            </select>
+            <button type="button" onClick={() => onChange(paths.toSpliced(at, 1))}>
+              Remove
+            </button>
+          </div>
+        )
+      })}
+      <button type="button" onClick={() => onChange([...paths, {}])}>
+        Add path
+      </button>
+    </fieldset>
+  )
+}
+
+function optionsOf(choices: Readonly<Record<string, string>> = {}): ReactNode {
+  return Object.entries(choices).map(([value, words]) => (
+    <option key={value} value={value}>
+      {words}
+    </option>
+  ))
 }

@@ -5,16 +5,18 @@
  */
 
 import {
+  isGatewayKind,
   SENTINEL_RULE_KINDS,
   type SentinelRule,
   type SentinelRuleKind,
   type SentinelRules,
 } from '@rollcall/protocol'
-import type { ReactNode } from 'react'
+import { useState, type ReactNode } from 'react'
 import { useMay, writing } from '../live/identity.ts'
 import { adoptRules, deleteRules, putRules } from '../live/sentinel.ts'
 import { matcher } from '../model/filter.ts'
-import { KIND_NAMES, resourceOf, ruleSentence } from '../model/rule-sentence.ts'
+import { resourceOf } from '../model/rule-form.ts'
+import { KIND_NAMES, ruleSentence } from '../model/rule-sentence.ts'
 import { Action } from '../parts/action.tsx'
 import { openDialog } from '../parts/dialog.tsx'
 import { to } from '../parts/route.ts'
@@ -32,16 +34,29 @@ const TITLES: Readonly<Record<SentinelRuleKind, string>> = {
   system: 'System rules',
   authority: 'Authority rules',
   param: 'Parameter rules',
+  gateway: 'Gateway rules',
+  api: 'API groups',
 }
 const KEEP = 'keep them'
+const GATEWAY_KINDS = SENTINEL_RULE_KINDS.filter(isGatewayKind)
+const COMMON_KINDS = SENTINEL_RULE_KINDS.filter((kind) => !isGatewayKind(kind))
 
-export function Rules({ app, q, stored }: TabProps): ReactNode {
+/** An application may have no machines yet, and a gateway need not report its type. */
+export function Rules({
+  app,
+  q,
+  stored,
+  hasGateway,
+}: TabProps & { readonly hasGateway: boolean }): ReactNode {
+  const [isAsked, setAsked] = useState(false)
+  const isGateway = hasGateway || isAsked || stored.some(({ kind }) => isGatewayKind(kind))
   return (
     <>
       <div className="actions">
         <Adopt app={app} />
+        {!isGateway && <button onClick={() => setAsked(true)}>Show the rules of gateways</button>}
       </div>
-      {SENTINEL_RULE_KINDS.map((kind) => (
+      {[...(isGateway ? GATEWAY_KINDS : []), ...COMMON_KINDS].map((kind) => (
         <Kind
           key={kind}
           q={q}
@@ -116,7 +131,7 @@ function columnsOf(base: SentinelRules): Column<Row>[] {
           <Action
             needs={writing('sentinel', app)}
             label="Delete"
-            effect={`This removes a ${KIND_NAMES[kind]} of ${resourceOf(rule) ? quoted(resourceOf(rule)) : 'the application'} from all machines: ${ruleSentence(kind, rule)}.`}
+            effect={`This removes ${kind === 'api' ? 'the API group' : `a ${KIND_NAMES[kind]} of`} ${resourceOf(rule) ? quoted(resourceOf(rule)) : 'the application'} from all machines: ${ruleSentence(kind, rule)}.`}
             run={async () => {
               await putRules(base, rules.toSpliced(index, 1))
               return `Deleted the ${KIND_NAMES[kind]}.`

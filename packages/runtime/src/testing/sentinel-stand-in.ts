@@ -27,6 +27,12 @@ export interface SentinelSecond {
 }
 
 const KINDS = ['flow', 'degrade', 'system', 'authority']
+const OF_GATEWAYS = new Map([
+  ['gateway/getRules', 'gateway'],
+  ['gateway/updateRules', 'gateway'],
+  ['gateway/getApiDefinitions', 'api'],
+  ['gateway/updateApiDefinitions', 'api'],
+])
 const FLOOD = Buffer.alloc(65_536, 'x')
 
 export class SentinelStandIn implements AsyncDisposable {
@@ -42,6 +48,7 @@ export class SentinelStandIn implements AsyncDisposable {
   resources: readonly string[] = []
   behavior: SentinelBehavior = 'answer'
   hasParamModule = true
+  hasGatewayAdapter = false
   /** Its clock, in epoch milliseconds. */
   now: () => number = () => systemClock.wallMs()
   /** May replace the answer to a command with `[status, body]`. */
@@ -95,10 +102,12 @@ export class SentinelStandIn implements AsyncDisposable {
 
   #answer(name: string, params: URLSearchParams): [number, string] {
     const isParam = this.hasParamModule && /^[gs]etParamFlowRules$/.test(name)
-    if (isParam || /^[gs]etRules$/.test(name)) {
-      const kind = isParam ? 'param' : (params.get('type') ?? '')
-      if (!isParam && !KINDS.includes(kind)) return [400, 'invalid type']
-      if (name.startsWith('get')) return [200, JSON.stringify(this.rules.get(kind) ?? [])]
+    const ofGateway = this.hasGatewayAdapter ? OF_GATEWAYS.get(name) : undefined
+    const ownKind = isParam ? 'param' : ofGateway
+    if (ownKind !== undefined || /^[gs]etRules$/.test(name)) {
+      const kind = ownKind ?? params.get('type') ?? ''
+      if (ownKind === undefined && !KINDS.includes(kind)) return [400, 'invalid type']
+      if (/\bget/.test(name)) return [200, JSON.stringify(this.rules.get(kind) ?? [])]
       // Sentinel decodes the rules a second time.
       const data = new URLSearchParams(`data=${params.get('data')?.replaceAll('&', '%26')}`)
       const rules = JSON.parse(data.get('data') ?? '') as Rule[]

@@ -35,7 +35,7 @@ export const SENTINEL_SOUND: Readonly<Record<string, SoundCall>> = {
 }
 
 const badPlaces = (method: string, end = ''): Row[] => [
-  bad('an unknown kind', `${method} ${APPS}/shop/rules/gateway${end}`),
+  bad('an unknown kind', `${method} ${APPS}/shop/rules/flows${end}`),
   bad('a name that is not escaped', `${method} ${APPS}/a%20b/rules/flow${end}`),
 ]
 
@@ -56,7 +56,7 @@ export const SENTINEL_ROWS: Readonly<Record<string, readonly Row[]>> = {
   ],
   [`POST ${APPS}/{app}/adopt`]: [
     bad('a name that is not escaped', `POST ${APPS}/a%20b/adopt`),
-    { what: 'an unknown kind', code: 'invalid_argument', body: { kinds: ['gateway'] } },
+    { what: 'an unknown kind', code: 'invalid_argument', body: { kinds: ['flows'] } },
     { what: 'an unknown machine', code: 'instance_not_found', body: { machine: '127.0.0.1:1' } },
   ],
   [`PUT ${RULES}`]: [

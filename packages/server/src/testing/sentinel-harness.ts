@@ -90,8 +90,13 @@ export async function openMachine(
 
 export function beat(
   directory: Pick<SentinelDirectory, 'beat'>,
-  { ip, port, version = '1.8.8' }: { ip: string; port: number; version?: string },
+  {
+    ip,
+    port,
+    version = '1.8.8',
+    appType = 0,
+  }: { ip: string; port: number; version?: string; appType?: number },
   app = 'shop',
 ): void {
-  directory.beat({ app, ip, port, hostname: 'h', appType: 0, version }, ip)
+  directory.beat({ app, ip, port, hostname: 'h', appType, version }, ip)
 }

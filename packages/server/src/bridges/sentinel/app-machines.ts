@@ -6,6 +6,7 @@
 
 import {
   invalidArgument,
+  isGatewayKind,
   RegistryError,
   SENTINEL_RULE_KINDS,
   type SentinelApp,
@@ -15,12 +16,13 @@ import {
 import type { Catalog } from '../../catalog/index.ts'
 import type { NodeShares, Topic } from '../calls/node-shares.ts'
 import type { CalledMachine, SentinelCallers } from './callers.ts'
+import type { CallFailure } from './command-port.ts'
 import type { RuleDelivery } from './delivery.ts'
 import type { SentinelDirectory } from './directory.ts'
-import { idOf } from './machine.ts'
+import { idOf, reportsGateway } from './machine.ts'
 import { SENDING, type MachineState } from './recipient.ts'
 import { GARBLES, getCommand, isGarbled, rulesIn, type RuleList } from './rule-formats.ts'
-import { NO_RULES, reasonOf, type Port } from './shipment.ts'
+import { NO_RULES, obstacleOf, reasonOf, type Port } from './shipment.ts'
 
 export interface AppMachinesOptions {
   readonly catalog: Pick<Catalog, 'sentinelRules'>
@@ -43,7 +45,11 @@ export interface HeldQuery {
 /** The rules of a machine, or why they cannot be used. */
 export type HeldKind = { readonly kind: SentinelRuleKind } & (
   | { readonly rules: RuleList }
-  | { readonly reason: string; readonly lacksModule?: boolean }
+  | {
+      readonly reason: string
+      /** The machine cannot have rules of this kind, so none are missed. */
+      readonly lacksModule?: boolean
+    }
 )
 
 interface StatesQuestion {
@@ -60,20 +66,31 @@ const MACHINES_TRIED = 3
 const UNHEALTHY: MachineState = { delivery: 'unhealthy', reason: 'it sends no heartbeats' }
 const UNHEARD: MachineState = { delivery: 'pending', reason: 'the nodes await its next heartbeat' }
 
+interface Topics {
+  readonly states: Topic<StatesQuestion, [string, MachineState][]>
+  readonly held: Topic<HeldQuery, HeldKind[]>
+}
+
 export class AppMachines {
   readonly #options: AppMachinesOptions
-  readonly #states: Topic<StatesQuestion, [string, MachineState][]>
-  readonly #held: Topic<HeldQuery, HeldKind[]>
+  readonly #common: Topics
+  /**
+   * The same questions, where they concern the kinds of gateways. A node of 0.3.0 skips those kinds,
+   * and would call its machines current. Under these names, it says that it cannot answer.
+   */
+  readonly #ofGateways: Topics
 
   constructor(options: AppMachinesOptions) {
     const { shares } = options
+    const topics = (prefix: string): Topics => ({
+      states: shares.topic(`${prefix}-states`, STATES_WITHIN_MS, (question: StatesQuestion) =>
+        this.#ownStates(question),
+      ),
+      held: shares.topic(`${prefix}-held`, HELD_WITHIN_MS, (query: HeldQuery) => this.#read(query)),
+    })
     this.#options = options
-    this.#states = shares.topic('sentinel-states', STATES_WITHIN_MS, (question: StatesQuestion) =>
-      this.#ownStates(question),
-    )
-    this.#held = shares.topic('sentinel-held', HELD_WITHIN_MS, (query: HeldQuery) =>
-      this.#read(query),
-    )
+    this.#common = topics('sentinel')
+    this.#ofGateways = topics('sentinel-gateway')
   }
 
   /** An unknown application has no rules and no machines. */
@@ -86,13 +103,15 @@ export class AppMachines {
     const listed = directory.find(app)?.machines ?? []
     const nodes = new Map(callers.all(app).map(({ id, node }) => [id, node]))
     const question = { app, revision: this.#revisionOf(app) }
-    const { answers, failures } = await this.#states.askAll(question, nodes.values())
+    const topics = rules.some(({ kind }) => isGatewayKind(kind)) ? this.#ofGateways : this.#common
+    const { answers, failures } = await topics.states.askAll(question, nodes.values())
     const states = new Map([...answers.values()].flat())
     const machines = listed.map((machine): SentinelMachine => {
       const { hostname, version, isHealthy: healthy, lastHeartbeatMs: lastHeartbeatAt } = machine
       const id = idOf(machine)
       const node = nodes.get(id)
-      const facts = { id, hostname, version, healthy, lastHeartbeatAt }
+      const gateway = reportsGateway(machine) && { gateway: true }
+      const facts = { id, hostname, version, ...gateway, healthy, lastHeartbeatAt }
       if (node === undefined) return { ...facts, ...(healthy ? UNHEARD : UNHEALTHY) }
       const reason = failures.get(node) ?? 'another node is taking it over'
       return { ...facts, node, ...(states.get(id) ?? { delivery: 'pending', reason }) }
@@ -113,15 +132,33 @@ export class AppMachines {
       .filter(({ id, node }) => node !== undefined && id === (chosen ?? id))
       .sort((a, b) => rank(a) - rank(b))
     let failure: RegistryError | undefined
-    for (const { id: machine, node = '' } of candidates.slice(0, MACHINES_TRIED)) {
+    for (const machine of candidates.slice(0, MACHINES_TRIED)) {
       try {
-        return { machine, kinds: await this.#held.ask(node, { ...query, machine }) }
+        return { machine: machine.id, kinds: await this.#heldBy(machine, query) }
       } catch (error) {
         if (!(error instanceof RegistryError)) throw error
         failure ??= error
       }
     }
     throw failure ?? noMachine(query)
+  }
+
+  async #heldBy(machine: SentinelMachine, { app, kinds }: HeldQuery): Promise<HeldKind[]> {
+    const { id, node = '', gateway = false } = machine
+    const ask = async ({ held }: Topics, some: readonly SentinelRuleKind[]): Promise<HeldKind[]> =>
+      some.length === 0 ? [] : held.ask(node, { app, machine: id, kinds: some })
+    const ofGateways = kinds.filter(isGatewayKind)
+    const common = await ask(
+      this.#common,
+      kinds.filter((kind) => !isGatewayKind(kind)),
+    )
+    try {
+      return [...common, ...(await ask(this.#ofGateways, ofGateways))]
+    } catch (error) {
+      if (!(error instanceof RegistryError) || common.length === 0) throw error
+      const unread = { reason: error.message, lacksModule: !gateway }
+      return [...common, ...ofGateways.map((kind) => ({ kind, ...unread }))]
+    }
   }
 
   #revisionOf(app: string): number {
@@ -146,21 +183,28 @@ export class AppMachines {
   }
 
   async #readKind(machine: CalledMachine, kind: SentinelRuleKind): Promise<HeldKind> {
+    const obstacle = obstacleOf(kind, machine)
+    if (obstacle) return { kind, reason: obstacle.reason, lacksModule: true }
     const result = await this.#options.port.call(machine, getCommand(kind, HELD_MAX_BYTES))
     if (result.outcome === 'answered') {
       const rules = rulesIn(result.text)
-      if (!rules) return { kind, reason: NO_RULES.reason }
+      if (!rules)
+        return { kind, reason: NO_RULES.reason, lacksModule: lacks(machine, kind, NO_RULES) }
       return isGarbled(JSON.stringify(rules)) ? { kind, reason: GARBLES } : { kind, rules }
     }
     if (result.outcome === 'rejected' || result.isTooLarge === true) {
-      const lacksModule =
-        kind === 'param' && result.outcome === 'rejected' && result.isUnknownCommand === true
-      return { kind, reason: reasonOf(kind, result), lacksModule }
+      return { kind, reason: reasonOf(kind, result), lacksModule: lacks(machine, kind, result) }
     }
     const message = `The rules of ${machine.id} cannot be read: ${result.reason}.`
     if (result.outcome === 'not_called') throw invalidArgument(message)
     throw new RegistryError('unavailable', `${message} Try again, or name another machine.`)
   }
+}
+
+/** With `spring-mvc`, an application answers the commands that it lacks in its own way. */
+function lacks(machine: CalledMachine, kind: SentinelRuleKind, failure: CallFailure): boolean {
+  if (isGatewayKind(kind)) return failure.outcome === 'rejected' && !machine.reportsGateway
+  return kind === 'param' && failure.isUnknownCommand === true
 }
 
 function noMachine({ app, machine }: HeldQuery): RegistryError {

@@ -8,12 +8,14 @@ import { isLoopbackIp, type CallOrigin } from '../../security/index.ts'
 import type { CallingNodes } from '../calls/calling-nodes.ts'
 import { rankFor } from '../calls/division.ts'
 import type { SentinelDirectory } from './directory.ts'
-import { addressOf, type SentinelMachine } from './machine.ts'
+import { addressOf, recordOf, reportsGateway, type SentinelMachine } from './machine.ts'
 import { ORIGIN_KEY, type Origins } from './origin.ts'
 
 export interface CalledMachine extends SentinelMachine {
   /** Of Sentinel. */
   readonly version: string
+  /** Whether its heartbeats say that it is a gateway. */
+  readonly reportsGateway: boolean
   /** Undefined if no node that calls machines has accepted its last heartbeat. */
   readonly origin: CallOrigin | undefined
   /** The node that calls it, or that says why it does not: see `CommandPort.refusal`. */
@@ -40,7 +42,9 @@ export class SentinelCallers {
   /** The healthy machines of an application. */
   all(app: string): readonly CalledMachine[] {
     const { directory, nodes, origins, node: self } = this.#options
-    return directory.healthy(app).flatMap(({ id, record: { content } }) => {
+    return directory.healthy(app).flatMap((shown) => {
+      const { id } = shown
+      const { content } = shown.record
       const address = addressOf(id)
       if (!address) return []
       const machine = { app, id, ...address, hostname: content.hostname, version: content.version }
@@ -51,7 +55,8 @@ export class SentinelCallers {
       // Only a loopback address has a machine in its origin.
       const near = nodes.live.filter((node) => node.machine === origin?.machine)
       const able = near.length > 0 && isLoopbackIp(address.ip) ? near : nodes.live
-      return [{ ...machine, origin, node: rankFor(`${app}/${id}`, able)[0] ?? self }]
+      const node = rankFor(`${app}/${id}`, able)[0] ?? self
+      return [{ ...machine, reportsGateway: reportsGateway(recordOf(shown)), origin, node }]
     })
   }
 

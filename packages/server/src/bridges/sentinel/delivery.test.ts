@@ -86,7 +86,8 @@ async function setUp(ids = ['n1']) {
   }
 }
 
-const sets = ({ commands }: SentinelStandIn) => commands.filter((name) => name.startsWith('set'))
+const sets = ({ commands }: SentinelStandIn) =>
+  commands.filter((name) => /^set|\/update/.test(name))
 
 test('calls no machine without stored rules, and touches only the stored kinds', async () => {
   const t = await setUp()
@@ -236,4 +237,65 @@ test('lists a machine that it may not call, with the reason', async () => {
   await t.put(limit(5))
   expect(await t.stateOf(machine)).toContain('not_called: the heartbeat came through a proxy')
   expect(machine.commands).toEqual([])
+})
+
+test('sends a rule for the last argument once, although the machine writes its position into it', async () => {
+  const t = await setUp()
+  const machine = await t.open()
+  const rule = { resource: 'a', count: 5 }
+  await t.put([{ ...rule, paramIdx: -1 }], 'param')
+  machine.rules.set('param', [{ ...rule, paramIdx: 2 }])
+  await t.pass(5_000)
+  expect(machine.commands.slice(2)).toEqual(['getParamFlowRules'])
+  expect(await t.stateOf(machine)).toBe('current')
+})
+
+test('only gateways get their kinds, and only a gateway fails without the adapter', async () => {
+  const t = await setUp()
+  const [gateway, plain, broken] = await Promise.all([t.open(), t.open(), t.open()])
+  gateway.hasGatewayAdapter = true
+  beat(t.directory, { ip: broken.ip, port: broken.port, appType: 11 })
+  const api = [{ apiName: 'orders', predicateItems: [{ pattern: '/订单' }] }]
+  await t.put(api, 'api')
+  await t.put(limit(5), 'gateway')
+  await t.pass(5_400)
+  expect(Object.fromEntries(gateway.rules)).toEqual({ api, gateway: limit(5) })
+  expect(await Promise.all([gateway, plain, broken].map((one) => t.stateOf(one)))).toEqual([
+    'current',
+    expect.stringContaining('current: it is no gateway'),
+    expect.stringMatching(/^failed: .* add Sentinel's adapter/),
+  ])
+  expect([sets(gateway).length, sets(plain).length]).toEqual([2, 2])
+  expect(t.nodes[0]?.delivery.counts()).toEqual({ kept: 3, behind: 1 })
+
+  plain.hasGatewayAdapter = true
+  await t.pass(5_000)
+  expect([plain.rules.size, await t.stateOf(plain)]).toEqual([2, 'current'])
+})
+
+test('leaves the parameter rules of a gateway of 1.6.0 alone, since they are its own limits', async () => {
+  const t = await setUp()
+  const machine = await t.open()
+  beat(t.directory, { ip: machine.ip, port: machine.port, version: '1.6.0', appType: 1 })
+  await t.put([], 'param')
+  expect(await t.stateOf(machine)).toContain('failed: param rules: Sentinel 1.6.0')
+  const held = await t.nodes[0]?.machines.held({ app: 'shop', kinds: ['param'] })
+  expect([held?.kinds, machine.commands]).toMatchObject([[{ lacksModule: true }], []])
+})
+
+test('a machine whose node does not know the kinds of gateways is not current with them', async () => {
+  const t = await setUp()
+  const machine = await t.open()
+  const old = t.links.add('n0')
+  old.topic('sentinel-states', 0, () => [[machine.id, { delivery: 'current' }]])
+  old.topic('sentinel-held', 0, () => [{ kind: 'flow', rules: [] }])
+  t.world.live = [{ id: 'n0', machine: 'here', isStale: false }]
+  await t.put(limit(5))
+  expect(await t.stateOf(machine)).toBe('current')
+  const held = await t.nodes[0]?.machines.held({ app: 'shop', kinds: ['flow', 'api'] })
+  expect(held?.kinds).toMatchObject([{ rules: [] }, { kind: 'api', lacksModule: true }])
+
+  await t.put(limit(5), 'gateway')
+  await t.put(limit(6))
+  expect(await t.stateOf(machine)).toContain('pending: The node n0 runs another release')
 })

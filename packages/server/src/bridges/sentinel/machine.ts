@@ -30,7 +30,14 @@ export type MachineAddress = Pick<SentinelMachine, 'ip' | 'port'>
 export interface Heartbeat extends Omit<SentinelMachine, 'id'>, Omit<SentinelRecord, 'seenAtMs'> {}
 
 const APP_TYPE = 'appType'
+/** Sentinel's own type, and those that Spring Cloud Alibaba sets for its gateway and for Zuul. */
+const GATEWAY_TYPES = [1, 11, 12]
 const PORT = /^(?:0|[1-9]\d{0,4})$/
+
+/** A gateway may also omit its type. */
+export function reportsGateway({ appType }: Pick<Heartbeat, 'appType'>): boolean {
+  return GATEWAY_TYPES.includes(appType)
+}
 
 export function idOf({ ip, port }: MachineAddress): string {
   return `${ip}:${port}`

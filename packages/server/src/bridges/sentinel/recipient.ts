@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { SentinelMachine, SentinelRuleKind } from '@rollcall/protocol'
+import { isGatewayKind, type SentinelMachine, type SentinelRuleKind } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { SentinelRuleSets, StoredRules } from '../../catalog/index.ts'
 import type { CalledMachine } from './callers.ts'
@@ -48,6 +48,10 @@ const PAUSE_MIN_MS = 500
 
 export const SENDING: MachineState = { delivery: 'pending', reason: 'the rules are being sent' }
 const CURRENT: MachineState = { delivery: 'current' }
+const NO_GATEWAY: MachineState = {
+  delivery: 'current',
+  reason: 'it is no gateway, so gateway and api rules do not apply',
+}
 const UNCERTAIN: MachineState = {
   delivery: 'pending',
   reason: 'it has other rules, which may be newer: the catalog is unavailable to its node',
@@ -79,8 +83,11 @@ export class Recipient {
     if (this.#unreached) return this.#unreached
     const kinds = [...this.#parts.rules.of(this.machine.app)]
     const states = kinds.map(([kind, stored]) => this.#resultOf(kind, stored)?.state ?? SENDING)
-    const failed = states.find(({ delivery }) => delivery === 'failed')
-    return failed ?? states.find((state) => state !== CURRENT) ?? CURRENT
+    return (
+      states.find(({ delivery }) => delivery === 'failed') ??
+      states.find(({ delivery }) => delivery !== 'current') ??
+      (states.includes(NO_GATEWAY) ? NO_GATEWAY : CURRENT)
+    )
   }
 
   /** A heartbeat may be the first of a new process, and does not show it. */
@@ -137,7 +144,7 @@ export class Recipient {
     if (!stored) return undefined
     const shipment = shipmentOf(kind, stored)
     const last = this.#resultOf(kind, stored)
-    const wasCurrent = last?.state === CURRENT
+    const wasCurrent = last?.state.delivery === 'current'
     const isFutile = this.#parts.clock.monotonicMs() < (last?.futileUntilMs ?? 0)
     // A new version is always sent: the answers of some clients do not show all characters.
     let found = wasCurrent || isFutile ? await shipment.compare(port, this.machine) : undefined
@@ -157,7 +164,7 @@ export class Recipient {
     if (failure) return this.#note(kind, stored, failure)
     await this.#parts.afterOthers()
     const sent = await shipment.compare(port, this.machine)
-    if (wasCurrent && sent.outcome === 'same') this.#restored(kind)
+    if (last?.state === CURRENT && sent.outcome === 'same') this.#restored(kind)
     return this.#note(kind, stored, sent)
   }
 
@@ -184,11 +191,18 @@ export class Recipient {
         digest,
         futileUntilMs,
       })
+    } else if (
+      isGatewayKind(kind) &&
+      found.isUnknownCommand === true &&
+      !this.machine.reportsGateway
+    ) {
+      this.#results.set(kind, { stored, state: NO_GATEWAY })
     } else {
       const delivery = found.outcome === 'not_called' ? 'not_called' : 'failed'
       const state: MachineState = { delivery, reason: reasonOf(kind, found) }
       const isReached = found.outcome === 'rejected'
-      if (isReached || last?.state !== CURRENT) this.#results.set(kind, { stored, state })
+      if (isReached || last?.state.delivery !== 'current')
+        this.#results.set(kind, { stored, state })
       if (!isReached) return state
     }
     return undefined

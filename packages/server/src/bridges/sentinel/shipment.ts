@@ -5,11 +5,11 @@
  */
 
 import { createHash } from 'node:crypto'
-import type { SentinelRuleKind } from '@rollcall/protocol'
+import { isGatewayKind, type SentinelRuleKind } from '@rollcall/protocol'
 import type { CalledMachine } from './callers.ts'
 import type { CallFailure, Command, CommandPort } from './command-port.ts'
+import { differenceOf, outlineOf } from './rule-difference.ts'
 import {
-  differenceOf,
   getCommand,
   isAccepted,
   mayNeedGet,
@@ -57,7 +57,7 @@ export class Shipment {
   }
 
   async compare(port: Port, machine: CalledMachine): Promise<Comparison> {
-    const result = await port.call(machine, this.#get)
+    const result = obstacleOf(this.#kind, machine) ?? (await port.call(machine, this.#get))
     if (result.outcome !== 'answered') {
       if (result.isTooLarge !== true) return result
       const reason = `answers with far more than the stored ${this.#kind} rules`
@@ -68,7 +68,7 @@ export class Shipment {
     if (!held) return NO_RULES
     const reason = differenceOf(this.#kind, this.#rules, held)
     if (reason !== undefined) {
-      const digest = createHash('sha256').update(result.text).digest('base64')
+      const digest = createHash('sha256').update(outlineOf(this.#kind, held)).digest('base64')
       return { outcome: 'different', reason, isEmpty: held.length === 0, digest }
     }
     this.#matching = result.text
@@ -77,6 +77,8 @@ export class Shipment {
 
   /** Returns undefined if the machine accepts the rules. It also does if it ignores some. */
   async send(port: Port, machine: CalledMachine): Promise<CallFailure | undefined> {
+    const obstacle = obstacleOf(this.#kind, machine)
+    if (obstacle) return obstacle
     let result = await port.call(machine, this.#set)
     if (['rejected', 'failed'].includes(result.outcome) && mayNeedGet(machine.version)) {
       result = await port.call(machine, { ...this.#set, method: 'GET' })
@@ -87,13 +89,28 @@ export class Shipment {
   }
 }
 
+/** Returns why a machine must not get or give one kind, although it knows the commands. */
+export function obstacleOf(
+  kind: SentinelRuleKind,
+  { version, reportsGateway }: CalledMachine,
+): CallFailure | undefined {
+  if (kind !== 'param' || version !== '1.6.0' || !reportsGateway) return undefined
+  const reason = "Sentinel 1.6.0 keeps a gateway's own limits in their place; upgrade it"
+  return { outcome: 'rejected', reason }
+}
+
 /** Returns the sentence for a failed command about one kind of rules. */
 export function reasonOf(kind: SentinelRuleKind, failure: CallFailure): string {
   if (failure.outcome !== 'rejected') return failure.reason
   if (failure.isUnknownCommand !== true) return `${kind} rules: ${failure.reason}`
-  const lack =
-    kind === 'param'
-      ? 'it has no parameter rules; add sentinel-parameter-flow-control to the application'
-      : "its port does not know Sentinel's commands"
-  return failure.isNotFound === true ? `${lack} (${failure.reason})` : lack
+  return failure.isNotFound === true ? `${lackOf(kind)} (${failure.reason})` : lackOf(kind)
+}
+
+function lackOf(kind: SentinelRuleKind): string {
+  if (isGatewayKind(kind)) {
+    return "it has no rules of gateways; add Sentinel's adapter for its gateway to the application"
+  }
+  return kind === 'param'
+    ? 'it has no parameter rules; add sentinel-parameter-flow-control to the application'
+    : "its port does not know Sentinel's commands"
 }

@@ -4,7 +4,7 @@ import { KvTable } from '../view/kv-table.ts'
 import type { Reducer } from '../view/reducer.ts'
 
 /** Those of `protocol`, which the catalog does not import. */
-const RULE_KINDS = ['flow', 'degrade', 'system', 'authority', 'param'] as const
+const RULE_KINDS = ['flow', 'degrade', 'system', 'authority', 'param', 'gateway', 'api'] as const
 export type RuleKind = (typeof RULE_KINDS)[number]
 
 /** In Sentinel's own format. */

@@ -32,6 +32,7 @@ async function setUp(...callers: string[]) {
           ip,
           port: at,
           hostname: '',
+          reportsGateway: false,
           version: '1.8.8',
           origin: { address: ip, machine: 'here' },
           node: views[node][index] ?? '',

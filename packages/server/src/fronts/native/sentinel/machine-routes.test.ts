@@ -41,3 +41,27 @@ test('adopts the kinds of which a machine has rules, and replaces only on reques
   await t.ask(`GET ${machine.heartbeat('shop')}`, { headers: { 'x-forwarded-for': '127.0.0.1' } })
   expect(await adopt()).toMatchObject({ code: 'invalid_argument', detail: because('a proxy') })
 })
+
+test('adopts the rules of a gateway, and says only on request that a machine is none', async () => {
+  await using t = await setUpApp()
+  t.cluster.hidesOthers = true
+  const adopt = async (body = {}) => (await t.api('POST /sentinel/apps/shop/adopt', { body })).body
+  const machine = await t.sentinelMachine()
+  machine.script = (name) => (name.startsWith('gateway/') ? [401, 'Log in.'] : undefined)
+  expect(await adopt()).toMatchObject({ skipped: { length: 5 } })
+  expect(await adopt({ kinds: ['api'] })).toMatchObject({ skipped: [{ failed: false }] })
+  await t.ask(`GET ${machine.heartbeat('shop')}&app_type=1`)
+  expect(await adopt({ kinds: ['api'] })).toMatchObject({ skipped: [{ failed: true }] })
+
+  const api = [{ apiName: 'a', predicateItems: [{ pattern: '/a' }] }]
+  machine.script = () => undefined
+  machine.hasGatewayAdapter = true
+  machine.rules.set('api', api).set('gateway', [{ ...FLOW[0], paramItem: { index: 0 } }])
+  expect(await adopt()).toHaveProperty('adopted', [
+    expect.objectContaining({ kind: 'gateway', rules: [{ ...FLOW[0], paramItem: {} }] }),
+    expect.objectContaining({ kind: 'api', rules: api }),
+  ])
+  expect((await t.api('GET /sentinel/apps/shop')).body).toMatchObject({
+    machines: [{ gateway: true }],
+  })
+})
