@@ -9,7 +9,6 @@ import type {
   SentinelAppList,
   SentinelMetrics,
   SentinelResources,
-  SentinelRule,
   SentinelRuleKind,
 } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
@@ -42,11 +41,6 @@ async function start(app: string, options: Partial<ShopOptions> = {}) {
     return (await site.sentinel<SentinelAppList>(words)).apps[0]
   })
   return started
-}
-
-async function store(app: string, kind: SentinelRuleKind, rules: readonly SentinelRule[]) {
-  const file = await site.file('rules.json', JSON.stringify(rules))
-  await site.sentinel(['rules', 'set', app, kind, '--file', file, '--wait', '20s'])
 }
 
 async function senderOfShop(): Promise<string> {
@@ -126,7 +120,7 @@ test.each(['current', 'netty', 'old', 'spring'] as const)(
       param: [{ resource: 'item', paramIdx: 0, count: 2 }],
     }
     for (const [kind, list] of Object.entries(rules))
-      await store(app, kind as SentinelRuleKind, list)
+      await site.store(app, kind as SentinelRuleKind, list)
 
     expect(await client.passed(CHINESE)).toBe(3)
     expect(await client.passed('failing')).toBeLessThan(7)
@@ -148,7 +142,7 @@ test.each(['current', 'netty', 'old', 'spring'] as const)(
 
 test('Spring without UTF-8 gets its rules, and the answers say that it garbles names', async () => {
   const client = await start('latin', { release: 'spring' })
-  await store(
+  await site.store(
     'latin',
     'flow',
     [CHINESE, 'café'].map((resource) => ({ resource, count: 3 })),
@@ -194,8 +188,8 @@ test('the limit holds again after a restart of the client, and without the node 
   await expect.poll(() => shop.passed('checkout'), { timeout: 60_000 }).toBe(5)
   expect(await senderOfShop()).not.toBe(sender)
 
-  await store('shop', 'flow', [{ resource: 'checkout', count: 9 }])
+  await site.store('shop', 'flow', [{ resource: 'checkout', count: 9 }])
   expect(await shop.passed('checkout')).toBe(9)
-  await store('shop', 'flow', [])
+  await site.store('shop', 'flow', [])
   expect(await shop.passed('checkout')).toBe(ALL)
 })

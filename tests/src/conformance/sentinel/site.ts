@@ -5,11 +5,12 @@
  * @module
  */
 
-import { writeFile } from 'node:fs/promises'
+import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Cluster } from '@rollcall/protocol'
+import type { Cluster, SentinelRule, SentinelRuleKind } from '@rollcall/protocol'
 import { Child, until } from '@rollcall/runtime/testing'
 import type { Browser } from 'playwright-core'
+import { buildJava } from '../../../../bench/src/tools/maven.ts'
 import { chromiumPath, launchChromium } from '../../../../scripts/debian/launch-chromium.ts'
 import { COMMAND } from '../../support/run-cli.ts'
 import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
@@ -49,6 +50,12 @@ export interface Shop {
   /** Returns how many of 20 calls within a second pass. */
   readonly passed: (resource: string, caller?: string) => Promise<number>
   readonly kill9: () => Promise<void>
+}
+
+/** A running `Gateway.java`. */
+export interface Gateway extends Pick<Shop, 'machine' | 'kill9'> {
+  /** Returns how many of 20 requests pass. `header` is `NAME: VALUE`. */
+  readonly passed: (path: string, header?: string) => Promise<number>
 }
 
 export class Site implements AsyncDisposable {
@@ -109,6 +116,20 @@ export class Site implements AsyncDisposable {
     return JSON.parse(child.stdout.join('')) as Answer
   }
 
+  /** Stores rules with the command, and waits until the machines have them. */
+  async store(app: string, kind: SentinelRuleKind, rules: readonly SentinelRule[]): Promise<void> {
+    const file = await this.file('rules.json', JSON.stringify(rules))
+    await this.sentinel(['rules', 'set', app, kind, '--file', file, '--wait', '60s'])
+  }
+
+  /** Returns how often `simple-http` on a machine has logged a command. */
+  async timesCalled({ address }: Plug, command: string): Promise<number> {
+    const folder = join(this.#folder.path, address)
+    const logs = (await readdir(folder)).filter((name) => /^command-center\.log.*\d$/.test(name))
+    const texts = await Promise.all(logs.map((name) => readFile(join(folder, name), 'utf8')))
+    return texts.join('').split(new RegExp(`[Ss]ocket income: \\w+ /${command}\\b`)).length - 1
+  }
+
   async statusOf(url: string): Promise<number> {
     const curl = ['curl', '-s', '--noproxy', '*', '-o', '/dev/null', '-w', '%{http_code}', url]
     return Number(await run(['nsenter', this.#desk.net, ...curl]))
@@ -122,17 +143,10 @@ export class Site implements AsyncDisposable {
 
   async startShop({ app, release, node, hasRule = false, ...given }: ShopOptions): Promise<Shop> {
     const machine = given.machine ?? (await this.#network.add())
-    const settings = [
-      `project.name=${app}`,
-      `csp.sentinel.dashboard.server=${this.#httpOf(node)}`,
-      `csp.sentinel.heartbeat.client.ip=${machine.address}`,
-      `csp.sentinel.log.dir=${join(this.#folder.path, machine.address)}`,
-      `shop.hasRule=${hasRule}`,
-      ...(given.settings ?? []),
-    ].map((setting) => `-D${setting}`)
+    const settings = [`shop.hasRule=${hasRule}`, ...(given.settings ?? [])]
     const classPath = `${await classPathOf(release)}:${this.#folder.path}`
     const main = release === 'spring' ? 'WebShop' : 'Shop'
-    const java = this.#start(machine, ['java', '-Xmx128m', ...settings, '-cp', classPath, main])
+    const java = this.#startJava({ app, node, machine, settings }, [classPath, main])
     let bursts = 0
     const passed = (resource: string, caller = 'anyone'): Promise<number> => {
       const id = `burst-${(bursts += 1)}`
@@ -140,6 +154,24 @@ export class Site implements AsyncDisposable {
       return java.line(id, (line) =>
         line.startsWith(`${id} `) ? Number(line.slice(id.length)) : undefined,
       )
+    }
+    return { machine, passed, kill9: () => java.kill9() }
+  }
+
+  async startGateway(
+    given: Omit<ShopOptions, 'release' | 'hasRule'> & { readonly release: 'current' | 'old' },
+  ): Promise<Gateway> {
+    const profiles = given.release === 'old' ? ['-Pold'] : []
+    const classPath = await buildJava(join(import.meta.dirname, 'gateway'), profiles)
+    const machine = given.machine ?? (await this.#network.add())
+    const java = this.#startJava({ ...given, machine }, [classPath, 'Gateway'])
+    await java.line('its start', (line) => line.includes('Started Gateway') || undefined)
+    const passed = async (path: string, header = 'X-None: 1'): Promise<number> => {
+      const curl = ['curl', '-s', '--noproxy', '*', '-H', header, '-w', '\n=%{http_code}\n']
+      const urls = `http://${machine.address}:8080${path}?call=[1-20]`
+      const output = await run(['nsenter', this.#desk.net, ...curl, urls])
+      if (output.match(/^=(?:204|429)$/gm)?.length !== 20) throw new Error(output)
+      return output.match(/^=204$/gm)?.length ?? 0
     }
     return { machine, passed, kill9: () => java.kill9() }
   }
@@ -154,6 +186,25 @@ export class Site implements AsyncDisposable {
     for (const child of this.#children) await child.kill9()
     await this.#network[Symbol.asyncDispose]()
     await this.#folder[Symbol.asyncDispose]()
+  }
+
+  #startJava(
+    {
+      app,
+      node,
+      machine,
+      settings = [],
+    }: Omit<ShopOptions, 'release'> & { readonly machine: Plug },
+    [classPath, main]: readonly [string, string],
+  ): Child {
+    const properties = [
+      `project.name=${app}`,
+      `csp.sentinel.dashboard.server=${this.#httpOf(node)}`,
+      `csp.sentinel.heartbeat.client.ip=${machine.address}`,
+      `csp.sentinel.log.dir=${join(this.#folder.path, machine.address)}`,
+      ...settings,
+    ].map((setting) => `-D${setting}`)
+    return this.#start(machine, ['java', '-Xmx128m', ...properties, '-cp', classPath, main])
   }
 
   #start({ net }: Plug, command: readonly string[]): Child {
