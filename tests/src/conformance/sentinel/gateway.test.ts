@@ -91,11 +91,12 @@ describe.each(['current', 'old'] as const)('the %s gateway', (release) => {
       await gateway.passed('/shop/cart'),
       await gateway.passed('/shop/v2'),
       await gateway.passed('/shop/other'),
+      await gateway.passed('/search/without-header'),
     ]
-    expect(await passed()).toEqual([5, 3, 1, 6, 0, 0, ALL])
+    expect(await passed()).toEqual([5, 3, 1, 6, 0, 0, ALL, ALL])
 
     await afterTwoComparisons(gateway.machine, 'gateway/getRules')
-    expect(await passed()).toEqual([0, 0, 0, 0, 0, 0, ALL])
+    expect(await passed()).toEqual([0, 0, 0, 0, 0, 0, ALL, ALL])
     const sets = ['gateway/updateRules', 'gateway/updateApiDefinitions', 'setParamFlowRules']
     const times = sets.map((command) => site.timesCalled(gateway.machine, command))
     expect(await Promise.all(times)).toEqual([1, 1, 1])

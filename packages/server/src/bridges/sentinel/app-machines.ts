@@ -47,8 +47,10 @@ export type HeldKind = { readonly kind: SentinelRuleKind } & (
   | { readonly rules: RuleList }
   | {
       readonly reason: string
-      /** The machine cannot have rules of this kind, so none are missed. */
+      /** Nothing indicates that the machine has rules of this kind. */
       readonly lacksModule?: boolean
+      /** The machine was not asked, or did not answer. */
+      readonly isUnread?: boolean
     }
 )
 
@@ -156,7 +158,7 @@ export class AppMachines {
       return [...common, ...(await ask(this.#ofGateways, ofGateways))]
     } catch (error) {
       if (!(error instanceof RegistryError) || common.length === 0) throw error
-      const unread = { reason: error.message, lacksModule: !gateway }
+      const unread = { reason: error.message, lacksModule: !gateway, isUnread: true }
       return [...common, ...ofGateways.map((kind) => ({ kind, ...unread }))]
     }
   }

@@ -293,7 +293,7 @@ test('a machine whose node does not know the kinds of gateways is not current wi
   await t.put(limit(5))
   expect(await t.stateOf(machine)).toBe('current')
   const held = await t.nodes[0]?.machines.held({ app: 'shop', kinds: ['flow', 'api'] })
-  expect(held?.kinds).toMatchObject([{ rules: [] }, { kind: 'api', lacksModule: true }])
+  expect(held?.kinds).toMatchObject([{ rules: [] }, { lacksModule: true, isUnread: true }])
 
   await t.put(limit(5), 'gateway')
   await t.put(limit(6))

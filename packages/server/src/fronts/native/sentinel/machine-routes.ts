@@ -80,9 +80,9 @@ async function adopt(
   const options = { ifRevision: body.replace === true ? undefined : 0 }
   for (const found of held.kinds) {
     const { kind } = found
-    // Most machines are no gateways, which is no news.
-    if (!body.kinds && isGatewayKind(kind) && 'reason' in found && found.lacksModule === true)
-      continue
+    const isLacking = 'reason' in found && found.lacksModule === true && found.isUnread !== true
+    // Most machines are no gateways, so an adoption of all kinds does not mention it.
+    if (isLacking && isGatewayKind(kind) && !body.kinds) continue
     const skip = (reason: string, failed = false) => adoption.skipped.push({ kind, reason, failed })
     if ('reason' in found) skip(found.reason, found.lacksModule !== true)
     else if (found.rules.length === 0 && !body.kinds) skip('the machine has none')
