@@ -18,7 +18,7 @@ export interface Tofu {
   finish(): Promise<void>
 }
 
-/** The state contains an output of `bytes` letters. */
+/** The state contains an output of `bytes` spaces. */
 export async function prepareTofu(site: Site, bytes: number): Promise<Tofu> {
   const { path: program } = await findProgram('tofu')
   const finished = site.path('finished')
@@ -26,7 +26,8 @@ export async function prepareTofu(site: Site, bytes: number): Promise<Tofu> {
   await site.file('tofu/main.tf.json', {
     terraform: { backend: { consul: { address: REGISTRY, path: TOFU_STATE } } },
     resource: { terraform_data: { slow: { provisioner: [{ 'local-exec': wait }] } } },
-    output: { large: { value: 'x'.repeat(bytes), sensitive: true } },
+    // A literal of this size takes seconds to parse.
+    output: { large: { value: `\${format("%${bytes}s", "")}`, sensitive: true } },
   })
   const env = { CHECKPOINT_DISABLE: '1', TF_INPUT: '0', TF_CLI_ARGS: '-no-color' }
   const start = (...args: readonly string[]): Child =>
