@@ -28,10 +28,11 @@ export async function consulVersion(): Promise<string | undefined> {
   return (await findProgram('consul').catch(() => undefined))?.version
 }
 
-/** Waits until the member leads. `settings` are added to its configuration. */
+/** Waits until the member leads. `settings` are added to its configuration, and `options` to its command. */
 export async function startConsul(
   core: Core,
   settings: Readonly<Record<string, unknown>> = {},
+  options: readonly string[] = [],
 ): Promise<Consul> {
   await using started = new Leftovers()
   const folder = started.use(await temporaryFolder())
@@ -42,6 +43,7 @@ export async function startConsul(
     serf_lan: await unlockedPort(),
     serf_wan: -1,
     grpc: -1,
+    ...(settings['ports'] as object | undefined),
   }
   const config = {
     ...settings,
@@ -55,7 +57,7 @@ export async function startConsul(
     disable_update_check: true,
     log_level: 'err',
   }
-  const args = ['agent', '-hcl', JSON.stringify(config)]
+  const args = ['agent', '-hcl', JSON.stringify(config), ...options]
   const { path: program } = await findProgram('consul')
   const child = started.use(new Child({ program, args, core }))
   const url = `http://127.0.0.1:${ports.http}`

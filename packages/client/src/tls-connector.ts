@@ -7,7 +7,8 @@
 
 import { X509Certificate } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
-import { createSecureContext } from 'node:tls'
+import { isIP } from 'node:net'
+import { checkServerIdentity, createSecureContext, type ConnectionOptions } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
 import { decodePem, invalidArgument, type RegistryError } from '@rollcall/protocol'
 import { isError, type Clock, type Logger } from '@rollcall/runtime'
@@ -17,9 +18,19 @@ import { TLS_OPTIONS, type TlsOptions } from './tls-options.ts'
 
 type Field = keyof TlsOptions
 type Texts = Readonly<Partial<Record<Field, string>>>
+type Identity = Pick<ConnectionOptions, 'servername' | 'checkServerIdentity' | 'rejectUnauthorized'>
+type Settings = Identity & { readonly timeout: number }
+
+/** Exceptions to the check of a server's certificate, for servers of other products. */
+export interface ServerCheck {
+  /** The name that the certificate must have, in place of the host of the URL. */
+  readonly name: string | undefined
+  readonly isSkipped: boolean
+}
 
 export interface ConnectorOptions {
   readonly tls: TlsOptions
+  readonly serverCheck?: ServerCheck | undefined
   readonly timeoutMs: number
   readonly clock: Pick<Clock, 'wallMs'>
   readonly log: Logger
@@ -42,15 +53,14 @@ const CERTIFICATE = /-----BEGIN (TRUSTED )?CERTIFICATE-----[^-]+-----END [A-Z ]+
 
 /** Throws `invalid_argument` if the options are unusable now. Later it keeps the last good ones. */
 export function createConnector(options: ConnectorOptions): buildConnector.connector {
-  const { tls, timeoutMs, clock, log } = options
-  if (TLS_OPTIONS.every((field) => tls[field] === undefined)) {
-    return buildConnector({ timeout: timeoutMs })
-  }
-  let loaded = load(readAll(tls), timeoutMs)
+  const { tls, serverCheck, timeoutMs, clock, log } = options
+  const settings = { timeout: timeoutMs, ...(serverCheck && identityOf(serverCheck)) }
+  if (TLS_OPTIONS.every((field) => tls[field] === undefined)) return buildConnector(settings)
+  let loaded = load(readAll(tls), settings)
   return (target, callback) => {
     try {
       const texts = readAll(tls)
-      if (!isDeepStrictEqual(texts, loaded.texts)) loaded = load(texts, timeoutMs)
+      if (!isDeepStrictEqual(texts, loaded.texts)) loaded = load(texts, settings)
     } catch (error) {
       if (!isRegistryError(error)) throw error
       log.warn({ reason: error.message }, 'cannot use a changed file; keeping the last good one')
@@ -60,6 +70,17 @@ export function createConnector(options: ConnectorOptions): buildConnector.conne
       log.warn({ reason }, 'the client certificate has expired')
     }
     loaded.connect(target, callback)
+  }
+}
+
+function identityOf({ name, isSkipped }: ServerCheck): Identity {
+  const skipped = isSkipped && { rejectUnauthorized: false }
+  if (name === undefined) return { ...skipped }
+  return {
+    ...skipped,
+    // The handshake has no place for an IP address.
+    ...(isIP(name) === 0 && { servername: name }),
+    checkServerIdentity: (_host, certificate) => checkServerIdentity(name, certificate),
   }
 }
 
@@ -94,7 +115,7 @@ function textOf(content: string | Uint8Array, field: Field): string {
   return text.replaceAll(/^[ \t]+/gm, '')
 }
 
-function load(texts: Texts, timeout: number): Loaded {
+function load(texts: Texts, settings: Settings): Loaded {
   const { ca, clientCert: cert, clientKey: key = cert } = texts
   if (ca !== undefined) firstCertificate(ca, 'ca')
   if (cert === undefined && key !== undefined) {
@@ -109,7 +130,7 @@ function load(texts: Texts, timeout: number): Loaded {
   try {
     const secureContext = createSecureContext({ ca, cert, key })
     const expiresMs = own ? Date.parse(own.validTo) : Infinity
-    return { texts, connect: buildConnector({ timeout, secureContext }), expiresMs }
+    return { texts, connect: buildConnector({ ...settings, secureContext }), expiresMs }
   } catch (error) {
     const code = isError(error) && 'code' in error ? String(error.code) : 'unknown'
     const fix = 'it must be the key of the client certificate, without a passphrase'

@@ -16,6 +16,8 @@ export interface App {
   readonly port: number
   /** Only for Consul. */
   readonly address?: string
+  /** Only for Eureka. */
+  readonly status?: string
   readonly metadata?: Readonly<Record<string, string>>
 }
 
@@ -72,14 +74,14 @@ function eureka(send: Send): Omit<Registry, 'url'> {
   const pathOf = ({ service, id }: App) => `/eureka/apps/${service.toUpperCase()}/${id}`
   const type = 'com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo'
   return {
-    register: ({ service, id, port, metadata }) =>
+    register: ({ service, id, port, metadata, status = 'UP' }) =>
       send('POST', `/eureka/apps/${service.toUpperCase()}`, {
         instance: {
           instanceId: id,
           app: service.toUpperCase(),
           hostName: '127.0.0.1',
           ipAddr: '127.0.0.1',
-          status: 'UP',
+          status,
           port: { $: port, '@enabled': 'true' },
           vipAddress: 'blue',
           dataCenterInfo: { '@class': type, name: 'MyOwn' },

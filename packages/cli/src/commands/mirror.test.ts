@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -73,6 +73,79 @@ test('reports a refused instance once, and copies the others with --name and --t
   expect(other.seen.filter(({ headers }) => headers.authorization)).toEqual([])
 })
 
+test('goes on with the others while the writes of many instances always fail', async () => {
+  const odd = Array.from({ length: 20 }, (_, at) => `ODD${at}`)
+  await using own = await standIn((seen) =>
+    seen.path.includes('/ODD') ? { status: 502 } : eureka()(seen),
+  )
+  await using other = await standIn(eureka(...odd, 'A'))
+
+  const running = begin(['mirror', 'eureka', other.url, '--server', own.url, '--interval', '100ms'])
+  await until('A is copied', () => running.out[0])
+  running.stop()
+
+  expect(await running.code).toBe(0)
+  expect(running.out.map(withoutHash)).toEqual(['Rollcall: add A i UP'])
+  expect(running.err.slice(1)).toEqual([expect.stringMatching(/^Cannot write .* of "ODD\d"\./)])
+})
+
+test('changes only the metadata that would break the XML of Eureka, and says so once', async () => {
+  const metadata = { 团队: 'pay', 区域: 'east', 'a/b': '😀', 'a:b': 'x\u0001' }
+  const instance = ['i', 'j'].map((instanceId) => ({
+    app: 'A',
+    instanceId,
+    status: 'UP',
+    metadata,
+  }))
+  const body = { applications: { application: [{ instance }] } }
+  await using own = await standIn(() => ({ status: 200, body }))
+  await using other = await standIn(() => ({ status: 200, body }))
+
+  const running = begin(['mirror', 'eureka', other.url, '--server', own.url])
+  await until('all are copied', () => running.out[3])
+  running.stop()
+  await running.code
+
+  const [inOwn, inOther] = [own, other].map((side) => side.asked('POST', '/eureka/apps/A')[0]?.body)
+  const { 'a:b': _, ...plain } = metadata
+  expect(inOwn).toMatchObject({ instance: { metadata } })
+  expect(inOther).toMatchObject({ instance: { metadata: { ...plain, a_b: 'x ' } } })
+  expect(running.err.slice(1)).toEqual(['In Eureka, the key "a:b" of metadata becomes "a_b".'])
+  const ofI = other.seen.filter(({ path }) => path.includes('/A/i-'))
+  expect(ofI.map(({ method, query }) => `${method} ${query['value']}`)).toEqual([
+    'PUT UP',
+    'DELETE UP',
+  ])
+})
+
+/** Has one instance of each service, and refuses a name with a line break. */
+function consul(
+  ...names: readonly string[]
+): (seen: Pick<Seen, 'path'>) => { status: number; body?: unknown } {
+  return ({ path }) => {
+    const [, name] = path.split('/v1/health/service/')
+    if (name?.includes('%0A')) return { status: 400 }
+    if (name) return { status: 200, body: [{ Service: { ID: 'i', Service: name } }] }
+    const listed = path === '/v1/catalog/services' ? names : []
+    return { status: 200, body: Object.fromEntries(listed.map((one) => [one, []])) }
+  }
+}
+
+test('names a service that Consul cannot list once, and copies the others', async () => {
+  await using own = await standIn(consul())
+  await using other = await standIn(consul('o\ndd', 'a'))
+
+  const running = begin(['mirror', 'consul', other.url, '--server', own.url, '--interval', '100ms'])
+  await until('three rounds', () => other.asked('GET', '/v1/agent/checks')[3])
+  running.stop()
+
+  expect(await running.code).toBe(0)
+  expect(running.out.map(withoutHash)).toEqual(['Rollcall: add a i passing'])
+  expect(running.err.slice(1)).toEqual([
+    expect.stringMatching(/^Skipping the service "o\\ndd" .*400/),
+  ])
+})
+
 const BASIC = { authorization: `Basic ${btoa('me:s3cret/')}` }
 const TOKEN = { 'x-consul-token': 's3cret/' }
 
@@ -80,6 +153,7 @@ test.each([
   { system: 'eureka', login: 'me:s3cret%2F@' },
   { system: 'eureka', more: ['--credentials', file('login', 'me:s3cret/\n')] },
   { system: 'consul', env: { CONSUL_HTTP_TOKEN: 's3cret/' } },
+  { system: 'consul', env: { CONSUL_HTTP_AUTH: 'me:s3cret/' } },
   { system: 'consul', env: { CONSUL_HTTP_TOKEN_FILE: file('token', 's3cret/\r\n') } },
 ])('sends credentials only to $system, and prints none', async (given) => {
   const { system, login = '', more = [], env = {} } = given
@@ -91,7 +165,9 @@ test.each([
   const { code, err } = await run(words, { env })
 
   expect(code).toBe(1)
-  expect(other.seen[0]?.headers).toMatchObject(system === 'eureka' ? BASIC : TOKEN)
+  expect(other.seen[0]?.headers).toMatchObject(
+    system === 'eureka' || 'CONSUL_HTTP_AUTH' in env ? BASIC : TOKEN,
+  )
   expect(err.join()).toMatch(/answered 403 .*\*\*\*.* Check the credentials/)
   expect(JSON.stringify([err, own.seen])).not.toMatch(/s3cret|bWU6/)
 })
@@ -157,4 +233,37 @@ test('checks the certificate of the other side, and shows its own', async () => 
 
   expect(untrusted).toMatchObject({ code: 1, err: [expect.stringContaining('--other-ca')] })
   expect(trusted.out.map(withoutHash)).toEqual(['Rollcall: add A i UP'])
+})
+
+test('follows the variables of the consul command for TLS', async () => {
+  const authority = await createAuthority()
+  const tls = await authority.server({ names: ['server.dc1.consul', '192.0.2.1'] })
+  const other = createServer(tls, ({ url = '' }, response) => {
+    response.end(JSON.stringify(consul('a')({ path: url }).body))
+  })
+  await new Promise<void>((resolve) => void other.listen(0, '127.0.0.1', resolve))
+  onTestFinished(() => void other.close())
+  await using own = await standIn(consul())
+  mkdirSync(join(folder, 'authorities/deep'), { recursive: true })
+  file('authorities/README', 'No certificate')
+  file('authorities/deep/ca.pem', authority.ca)
+  const address = `127.0.0.1:${(other.address() as AddressInfo).port}`
+  const resultWith = async (...variables: readonly object[]) => {
+    const env = Object.assign({ CONSUL_HTTP_SSL: 'true' }, ...variables) as Record<string, string>
+    const words = ['mirror', 'consul', address, '--server', own.url, '--dry-run']
+    const { code, err } = await run(words, { env })
+    return `${code} ${err.join()}`
+  }
+  const trust = { CONSUL_CAPATH: join(folder, 'authorities') }
+  const named = (name: string) => ({ CONSUL_TLS_SERVER_NAME: name })
+
+  expect(await resultWith(trust, named('server.dc1.consul'))).toBe('0 ')
+  expect(await resultWith(trust, named('192.0.2.1:8501'))).toBe('0 ')
+  expect(await resultWith(trust)).toMatch(/^1 .*ALTNAME.*CONSUL_TLS_SERVER_NAME/)
+  expect(await resultWith(trust, named('other.consul'))).toMatch(/^1 .*ALTNAME/)
+  expect(await resultWith(named('server.dc1.consul'))).toMatch(/^1 .*--other-ca/)
+  expect(await resultWith({ CONSUL_HTTP_SSL_VERIFY: 'true' })).toMatch(/^1 /)
+  expect(await resultWith({ CONSUL_HTTP_SSL_VERIFY: 'False' })).toMatch(/^0 .*does not check/)
+  expect(await resultWith({ CONSUL_HTTP_SSL_VERIFY: 'no' })).toMatch(/^2 .*true or false/)
+  expect(await resultWith({ CONSUL_CAPATH: join(folder, 'none') })).toMatch(/^2 .*cannot be read/)
 })

@@ -67,7 +67,10 @@ function withMirrorOptions(command: Command): Command {
       '--credentials <FILE>',
       "contains USER:PASSWORD of Eureka, or Consul's token (env: CONSUL_HTTP_TOKEN_FILE, or the token in CONSUL_HTTP_TOKEN)",
     )
-    .option('--other-ca <FILE>', 'authorities of the other registry, as PEM (env: CONSUL_CACERT)')
+    .option(
+      '--other-ca <FILE>',
+      'authorities of the other registry, as PEM (env: CONSUL_CACERT, or a folder in CONSUL_CAPATH)',
+    )
     .option('--other-cert <FILE>', 'identifies the mirror there, as PEM (env: CONSUL_CLIENT_CERT)')
     .option('--other-key <FILE>', 'the key of --other-cert (env: CONSUL_CLIENT_KEY)')
 }

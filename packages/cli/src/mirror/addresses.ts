@@ -6,10 +6,12 @@
  */
 
 import type { TlsOptions } from '@rollcall/client'
+import type { ServerCheck } from '@rollcall/client/http'
 import { invalidArgument } from '@rollcall/protocol'
 import { setIn, type RegistrySettings } from '../client-options.ts'
 import type { Environment } from '../context.ts'
 import { readInputFile } from '../input-file.ts'
+import { authoritiesIn, serverCheckIn, withScheme } from './consul-variables.ts'
 import type { EndpointOptions, Server } from './endpoint.ts'
 
 const CREDENTIALS_MAX_BYTES = 4_096
@@ -18,6 +20,7 @@ export type System = 'eureka' | 'consul'
 
 export interface Address extends Pick<EndpointOptions, 'servers' | 'secrets' | 'tlsAdvice'> {
   readonly tls: TlsOptions
+  readonly serverCheck?: ServerCheck
 }
 
 export interface OtherFlags {
@@ -49,8 +52,10 @@ export async function otherAddress(
   flags: OtherFlags,
   env: Environment,
 ): Promise<Address> {
-  const ofConsul = (name: string) => (system === 'consul' ? setIn(env, name) : undefined)
-  const parsed = urls.split(/,\s*(?=https?:\/\/)/).map((text) => urlOf(text, 'The URL'))
+  const variables = system === 'consul' ? env : {}
+  const ofConsul = (name: string) => setIn(variables, name)
+  const texts = (system === 'consul' ? withScheme(urls, env) : urls).split(/,\s*(?=https?:\/\/)/)
+  const parsed = texts.map((text) => urlOf(text, 'The URL'))
   if (system === 'consul' && parsed.length > 1) {
     throw invalidArgument('Give the URL of one agent of Consul: copies belong to that agent.')
   }
@@ -59,9 +64,10 @@ export async function otherAddress(
   if (system === 'eureka' && given?.includes(':') === false) {
     throw invalidArgument('The file of --credentials must contain USER:PASSWORD.')
   }
+  const consulLogin = ofConsul('CONSUL_HTTP_AUTH')?.replace(/^[^:]*$/, '$&:')
   const secrets: string[] = []
   const servers = parsed.map((url): Server => {
-    const login = (system === 'eureka' ? given : undefined) ?? loginIn(url)
+    const login = (system === 'eureka' ? given : undefined) ?? loginIn(url) ?? consulLogin
     const basic = login && Buffer.from(login).toString('base64')
     const token = system === 'consul' && given !== undefined ? checkedToken(given) : undefined
     secrets.push(...[basic, login?.replace(/^.*?:/, ''), token].flatMap((one) => one || []))
@@ -73,12 +79,13 @@ export async function otherAddress(
     return { url: baseOf(url) + path, headers }
   })
   const tls = {
-    ca: flags.otherCa ?? ofConsul('CONSUL_CACERT'),
+    ca: flags.otherCa ?? (await authoritiesIn(variables)),
     clientCert: flags.otherCert ?? ofConsul('CONSUL_CLIENT_CERT'),
     clientKey: flags.otherKey ?? ofConsul('CONSUL_CLIENT_KEY'),
   }
-  const tlsAdvice = 'Check the scheme, --other-ca, --other-cert and --other-key.'
-  return { servers, secrets, tls, tlsAdvice }
+  const name = system === 'consul' ? ' CONSUL_TLS_SERVER_NAME,' : ''
+  const tlsAdvice = `Check the scheme,${name} --other-ca, --other-cert and --other-key.`
+  return { servers, secrets, tls, serverCheck: serverCheckIn(variables), tlsAdvice }
 }
 
 /** An `@` in the path is the rest of a password that contains a slash. */

@@ -8,43 +8,32 @@
 
 import { eachOf } from '@rollcall/client/http'
 import { API_BASE, DISCOVERY_SERVICE } from '@rollcall/protocol'
-import { notUnderstood, segmentOf, type Answer, type Endpoint } from './endpoint.ts'
-import {
-  metadataOf,
-  objectOf,
-  textOf,
-  withValidKeys,
-  type Entry,
-  type Question,
-  type Reading,
-  type Side,
-} from './side.ts'
+import { ConsulCatalog, entryOf, READS_AT_ONCE, SERVICES_PATH } from './consul-catalog.ts'
+import { isRateLimit, notUnderstood, segmentOf, type Answer, type Endpoint } from './endpoint.ts'
+import type { KeyRule } from './metadata-keys.ts'
+import { objectOf, textOf, type Entry, type Question, type Reading, type Side } from './side.ts'
 
-const READS_AT_ONCE = 8
-const INVALID_IN_KEY = /[^\w-]|(?<=^consul)-/g
+const CONSUL_KEYS: KeyRule = { invalid: /[^\w-]|(?<=^consul)-/gu, maxLength: 128 }
 /** Consul 1.7 answers 500 where later releases answer 404. */
 const UNKNOWN = /unknown (check|service)|does not have associated TTL/i
 /** The smallest `DeregisterCriticalServiceAfter`. */
 const CRITICAL_MIN_MS = 60_000
 
-interface Catalog {
-  readonly entries: readonly Entry[]
-  /** In lower case. A token that may not read nodes sees these services without instances. */
-  readonly empty: ReadonlySet<string>
-}
-
 export class ConsulSide implements Side {
+  readonly keyRule: KeyRule
   readonly #endpoint: Endpoint
+  readonly #catalog: ConsulCatalog
   readonly #ttlMs: number
   readonly #isRollcall: boolean
   /** A new one begins when the servers may have lost data, which the agents then send again. */
   #epoch = 0
   #index = 0
   #starts = ''
-  #last: { readonly stamp: string | undefined; readonly catalog: Catalog } | undefined
 
   constructor(endpoint: Endpoint, { ttlMs, isRollcall }: { ttlMs: number; isRollcall: boolean }) {
+    this.keyRule = isRollcall ? {} : CONSUL_KEYS
     this.#endpoint = endpoint
+    this.#catalog = new ConsulCatalog(endpoint)
     this.#ttlMs = ttlMs
     this.#isRollcall = isRollcall
   }
@@ -53,8 +42,9 @@ export class ConsulSide implements Side {
     try {
       return await this.#read(question)
     } catch (error) {
+      if (isRateLimit(error)) throw error
       this.#epoch += 1
-      this.#last = undefined
+      this.#catalog.distrust()
       throw error
     }
   }
@@ -64,7 +54,7 @@ export class ConsulSide implements Side {
       ...copy.fields,
       ID: copy.id,
       Name: copy.service,
-      Meta: withValidKeys(copy.metadata, INVALID_IN_KEY),
+      Meta: copy.metadata,
       Check: {
         Name: 'Status of the original, by rollcall mirror',
         Status: copy.status,
@@ -85,16 +75,16 @@ export class ConsulSide implements Side {
     return this.#call(`/v1/agent/service/deregister/${segmentOf(id)}`)
   }
 
-  async #read({ wants, expected }: Question): Promise<Reading> {
+  async #read({ wants, expected, isLate }: Question): Promise<Reading> {
     const writable = await this.#readAgent()
-    const answer = await this.#endpoint.get('/v1/catalog/services')
+    const answer = await this.#endpoint.get(SERVICES_PATH)
     if (objectOf(answer.json) !== answer.json) throw notUnderstood(answer)
     const index = Number(indexOf(answer))
     const all = Object.keys(objectOf(answer.json))
     const names = all.filter(wants)
     const isRaft = !this.#isRollcall && all.includes('consul') && names.length > 0
     const stamp = isRaft ? await this.#readStamp(index, names) : undefined
-    const { entries, empty } = await this.#readCatalog(names, stamp)
+    const { empty, ...catalog } = await this.#catalog.read({ names, stamp, isLate })
     const listed = new Set(names.map((name) => name.toLowerCase()))
     const hidden = new Set<string>()
     await eachOf(expected, READS_AT_ONCE, async (service) => {
@@ -106,9 +96,11 @@ export class ConsulSide implements Side {
     if (index < this.#index || starts !== this.#starts) this.#epoch += 1
     this.#index = index
     this.#starts = starts
-    const hides = (service: string) => hidden.has(service.toLowerCase())
+    const failed = [...catalog.unreadable.keys()].map((name) => name.toLowerCase())
+    const unknown = new Set([...hidden, ...failed, ...catalog.postponed])
+    const hides = (service: string) => unknown.has(service.toLowerCase())
     const doubt = doubtOf(answer, hidden)
-    return { entries, writable, ended: [], epoch: this.#epoch, hides, doubt }
+    return { ...catalog, writable, ended: [], epoch: this.#epoch, hides, doubt }
   }
 
   async #readAgent(): Promise<Entry[]> {
@@ -136,33 +128,10 @@ export class ConsulSide implements Side {
       .join()
   }
 
-  async #readCatalog(names: readonly string[], stamp: string | undefined): Promise<Catalog> {
-    if (stamp !== undefined && this.#last?.stamp === stamp) return this.#last.catalog
-    const catalog = { entries: [] as Entry[], empty: new Set<string>() }
-    await eachOf(names, READS_AT_ONCE, async (name) => {
-      const items = await this.#readService(name)
-      if (items.length === 0) catalog.empty.add(name.toLowerCase())
-      // The proxies and gateways of the service mesh have a kind.
-      const plain = items.filter((item) => !objectOf(objectOf(item)['Service'])['Kind'])
-      for (const item of plain) catalog.entries.push(entryOf(item))
-      return true
-    })
-    this.#last = { stamp, catalog }
-    return catalog
-  }
-
-  /** Consul registers names that no path can express. */
-  async #readService(name: string): Promise<readonly unknown[]> {
-    if (/(^|\/)\.{0,2}(\/|$)/.test(name)) return []
-    const answer = await this.#endpoint.get(`/v1/health/service/${segmentOf(name)}`)
-    if (!Array.isArray(answer.json)) throw notUnderstood(answer)
-    return answer.json as unknown[]
-  }
-
   /** Lists omit what a token may not read, but this call refuses it. */
   async #isDenied(service: string): Promise<boolean> {
     const path = `/v1/agent/health/service/name/${segmentOf(service)}`
-    return (await this.#endpoint.send('GET', path)).status === 403
+    return (await this.#endpoint.askHealth(path)).status === 403
   }
 
   async #call(path: string, body?: object): Promise<boolean> {
@@ -182,30 +151,4 @@ function doubtOf({ url }: Answer, hidden: ReadonlySet<string>): string | undefin
 
 function indexOf({ header }: Answer): string {
   return header('x-consul-index') ?? '0'
-}
-
-/** Takes an item of `/v1/health/service`. Its checks include those of its node, and maintenance. */
-function entryOf(item: unknown): Entry {
-  const { Node, Service, Checks } = objectOf(item)
-  const node = objectOf(Node)
-  const { ID, Service: name, Address, Meta, Tags, Port, Weights, ...rest } = objectOf(Service)
-  const address = textOf(Address) || textOf(node['Address'])
-  const statuses = [Checks ?? []].flat().map((check) => objectOf(check)['Status'])
-  const isCritical = statuses.some((status) => status !== 'passing' && status !== 'warning')
-  return {
-    service: textOf(name),
-    id: textOf(ID),
-    // Rollcall would refuse another address for a known id, so it gets a new copy.
-    place: `${textOf(node['Node'])} ${address}`,
-    status: isCritical ? 'critical' : statuses.includes('warning') ? 'warning' : 'passing',
-    metadata: metadataOf(Meta),
-    fields: {
-      Address: address,
-      Port,
-      Tags,
-      // Rollcall allows a weight of 0, which Consul refuses.
-      Weights: objectOf(Weights)['Passing'] === 0 ? undefined : Weights,
-      TaggedAddresses: rest['TaggedAddresses'],
-    },
-  }
 }

@@ -12,6 +12,7 @@
 
 import { createHash } from 'node:crypto'
 import { RESERVED_PREFIX } from '@rollcall/protocol'
+import { renamedKeys, type KeyRule } from './metadata-keys.ts'
 import { MARK_KEY, objectOf, type Entry, type Identity, type Reading } from './side.ts'
 
 const ID_START_MAX_LENGTH = 64
@@ -23,15 +24,19 @@ export interface Route {
   readonly name: string
   readonly isToRollcall: boolean
   readonly wants: (service: string) => boolean
+  /** That of the target. */
+  readonly keyRule: KeyRule
 }
 
 export interface Copy extends Entry {
   /** Equal for copies with the same content and status. */
   readonly state: string
+  /** The keys of the original's metadata that have another name in the copy. */
+  readonly renamed?: ReadonlyMap<string, string>
 }
 
 /** What the source of a route says about the copies, by their ids. */
-export interface Wanted extends Pick<Reading, 'epoch' | 'hides'> {
+export interface Wanted extends Pick<Reading, 'epoch' | 'hides' | 'postponed'> {
   readonly copies: ReadonlyMap<string, Copy>
   readonly ended: ReadonlySet<string>
 }
@@ -51,6 +56,11 @@ export function listedOf({ writable }: Reading, route: Route): ReadonlyMap<strin
   const isOwn = (entry: Entry) =>
     labelIn(entry) === labelOf(route) && /-mirror-[0-9a-f]{12}$/.test(entry.id)
   return byId(writable.filter((one) => isOwn(one) && route.wants(one.service)).map(withState))
+}
+
+/** The mark covers only the original. An older mirror may have given the keys other names. */
+export function hasKeysOf(listed: Copy, wanted: Copy): boolean {
+  return Object.keys(wanted.metadata).every((key) => Object.hasOwn(listed.metadata, key))
 }
 
 /** Returns a test for names of services. Patterns ignore case, and `*` matches any text. */
@@ -82,7 +92,14 @@ function copyOf(original: Entry, route: Route): Copy {
   const { service, metadata, fields } = original
   const mark = `${labelOf(route)} ${hashOf([service, metadata, fields])}`
   const id = copyIdOf(original, route)
-  return withState({ ...original, id, place: '', metadata: { ...metadata, [MARK_KEY]: mark } })
+  const marked = { ...metadata, [MARK_KEY]: mark }
+  const copy = withState({ ...original, id, place: '', metadata: marked })
+  const renamed = renamedKeys(Object.keys(marked), route.keyRule)
+  if (renamed.size === 0) return copy
+  const pairs = Object.entries(marked).map(
+    ([key, text]) => [renamed.get(key) ?? key, text] as const,
+  )
+  return { ...copy, metadata: Object.fromEntries(pairs), renamed }
 }
 
 /** The id is valid in every protocol, and unique among all services and nodes. */

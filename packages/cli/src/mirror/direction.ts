@@ -9,7 +9,7 @@ import type { Clock } from '@rollcall/runtime'
 import { isRegistryError } from '../errors.ts'
 import { listedOf, wantedOf, type Route } from './copies.ts'
 import { Planner, type Outcome, type PlannerOptions, type Step } from './planner.ts'
-import type { Report } from './report.ts'
+import type { Failure, Report } from './report.ts'
 import type { Reading, Side } from './side.ts'
 
 const WRITES_AT_ONCE = 8
@@ -35,6 +35,7 @@ export class Direction {
   readonly target: NamedSide
   readonly planner: Planner
   readonly #options: DirectionOptions
+  #isTargetRead = false
 
   constructor(options: DirectionOptions) {
     this.source = options.source
@@ -47,6 +48,7 @@ export class Direction {
     const { route, clock } = this.#options
     const source = readings.get(this.source)
     const target = readings.get(this.target)
+    this.#isTargetRead = target !== undefined
     return this.planner.plan({
       wanted: source && wantedOf(source, route),
       listed: target && listedOf(target, route),
@@ -72,7 +74,7 @@ export class Direction {
     const { clock, report } = this.#options
     const { name } = this.target
     let left = steps.length
-    let failure: string | undefined
+    let failure: Failure | undefined
     await eachOf(steps, WRITES_AT_ONCE, async (step) => {
       try {
         const outcome = await this.#carryOut(step)
@@ -81,8 +83,10 @@ export class Direction {
         left -= 1
       } catch (error) {
         if (!isRegistryError(error)) throw error
-        if (error.code === 'unavailable') failure = error.message
-        else if (this.planner.record(step, 'refused', clock.monotonicMs())) {
+        if (error.code === 'unavailable') {
+          failure ??= { step, reason: error.message }
+          if (this.#isTargetRead) this.planner.record(step, 'failed', clock.monotonicMs())
+        } else if (this.planner.record(step, 'refused', clock.monotonicMs())) {
           report.refusal(step, name, error.message)
         }
       }

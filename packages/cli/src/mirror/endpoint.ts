@@ -9,11 +9,15 @@ import { gunzip } from 'node:zlib'
 import { shortReason, type HttpRequest, type Sender } from '@rollcall/client/http'
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import { LinkedSignal, reasonOf, type Clock } from '@rollcall/runtime'
+import { isRegistryError } from '../errors.ts'
 
 const ANSWER_MAX_BYTES = 256 * 1_024 * 1_024
 const REASON_MAX_LENGTH = 200
 /** These say nothing about the request, and another server may do better. */
 const UNAVAILABLE: ReadonlySet<number> = new Set([401, 408, 429, 502, 503, 504])
+const TOO_MANY_REQUESTS = 429
+/** The pauses before the repetitions of a request that a rate limit has refused. */
+const LIMITED_PAUSES_MS = [100, 200, 400, 800, 1_600, 3_200]
 
 export interface Server {
   /** Without credentials, and without a slash at the end. */
@@ -56,7 +60,7 @@ export class Endpoint {
 
   /** Reads a JSON document. Throws `unavailable` for any other answer, such as that of an incomplete node. */
   async get(path: string): Promise<Answer & { readonly json: unknown }> {
-    const answer = await this.#call({ method: 'GET', path }, (status) => status === 200)
+    const answer = await this.#call({ method: 'GET', path }, ({ status }) => status === 200)
     try {
       return { ...answer, json: JSON.parse(answer.text) }
     } catch {
@@ -66,7 +70,13 @@ export class Endpoint {
 
   /** Throws `unavailable` if no server can judge the request. */
   send(method: Call['method'], path: string, body?: object): Promise<Answer> {
-    return this.#call({ method, path, body }, (status) => !UNAVAILABLE.has(status))
+    return this.#call({ method, path, body }, (answer) => !isUnavailable(answer))
+  }
+
+  /** Like `send`, for a route that sends its list with 429 or 503 if the items are unhealthy. */
+  askHealth(path: string): Promise<Answer> {
+    const isFinal = (answer: Answer) => !isUnavailable(answer) || answer.text.startsWith('[')
+    return this.#call({ method: 'GET', path }, isFinal)
   }
 
   /** Throws `invalid_argument` unless the answer is a success. */
@@ -74,25 +84,43 @@ export class Endpoint {
     if (answer.status >= 300) throw invalidArgument(this.#failureOf(answer))
   }
 
-  async #call(call: Call, isFinal: (status: number) => boolean): Promise<Answer> {
+  async #call(call: Call, isFinal: (answer: Answer) => boolean): Promise<Answer> {
+    const { clock, signal } = this.#options
+    for (const pauseMs of LIMITED_PAUSES_MS) {
+      try {
+        return await this.#askEach(call, isFinal)
+      } catch (error) {
+        if (!isRateLimit(error)) throw error
+      }
+      // Many requests pause at once, and Node.js warns of more than ten listeners on one signal.
+      using linked = new LinkedSignal(signal)
+      if (!(await clock.sleep(pauseMs, linked.signal))) throw reasonOf(signal)
+    }
+    return this.#askEach(call, isFinal)
+  }
+
+  async #askEach(call: Call, isFinal: (answer: Answer) => boolean): Promise<Answer> {
     const { servers, signal, tlsAdvice } = this.#options
     const failures: string[] = []
+    let isLimited = true
     for (const server of [...servers.slice(this.#first), ...servers.slice(0, this.#first)]) {
       try {
         const answer = await this.#ask(server, call)
-        if (isFinal(answer.status)) {
+        if (isFinal(answer)) {
           this.#first = servers.indexOf(server)
           return answer
         }
         failures.push(this.#failureOf(answer))
+        isLimited &&= answer.status === TOO_MANY_REQUESTS
       } catch (error) {
         if (signal.aborted) throw reasonOf(signal)
+        isLimited = false
         const reason = shortReason(error)
         const advice = /CERT|SSL|TLS|UNABLE_TO/.test(reason) ? ` ${tlsAdvice}` : ''
         failures.push(`${server.url} failed (${reason}).${advice}`)
       }
     }
-    throw new RegistryError('unavailable', failures.join(' '))
+    throw new RegistryError('unavailable', failures.join(' '), { details: { isLimited } })
   }
 
   async #ask({ url, headers }: Server, { method, path, body }: Call): Promise<Answer> {
@@ -129,6 +157,16 @@ export class Endpoint {
     const advice = status === 401 || status === 403 ? ' Check the credentials.' : ''
     return `${url} answered ${status}${reason && ` (${reason})`}.${advice}`
   }
+}
+
+/** Whether all servers have answered with 429. They are alive, and have lost no data. */
+export function isRateLimit(error: unknown): boolean {
+  return isRegistryError(error) && error.details['isLimited'] === true
+}
+
+/** In Consul's protocol, Rollcall sends 500 in place of 503, with `Retry-After`. */
+function isUnavailable({ status, header }: Answer): boolean {
+  return UNAVAILABLE.has(status) || (status === 500 && header('retry-after') !== undefined)
 }
 
 /** The error for a page of another program, which must not count as an empty registry. */

@@ -5,15 +5,8 @@
  */
 
 import { notUnderstood, segmentOf, type Endpoint } from './endpoint.ts'
-import {
-  metadataOf,
-  objectOf,
-  textOf,
-  withValidKeys,
-  type Entry,
-  type Reading,
-  type Side,
-} from './side.ts'
+import type { KeyRule } from './metadata-keys.ts'
+import { metadataOf, objectOf, textOf, type Entry, type Reading, type Side } from './side.ts'
 
 type Instance = Readonly<Record<string, unknown>>
 
@@ -23,16 +16,29 @@ const FIELDS = (
   'secureVipAddress homePageUrl statusPageUrl healthCheckUrl secureHealthCheckUrl asgName'
 ).split(' ')
 
-/** Eureka writes the keys of metadata as names of XML elements, without a check. */
-const NOT_XML_NAME = /^[^A-Za-z_]|[^\w.-]/g
-const NOT_XML_TEXT = /(?![\t\n\r])\p{Cc}/gu
+/**
+ * Eureka's XML does not escape these, nor an empty key. One such instance would make the whole
+ * list unreadable for strict parsers, such as that of Python's client.
+ */
+const NOT_XML_NAME = /:/gu
+const NOT_XML_TEXT = /[^\t\n\r -\uFFFD\u{10000}-\u{10FFFF}]/gu
+
+export interface EurekaOptions {
+  readonly ttlMs: number
+  readonly renewMs: number
+  readonly isRollcall: boolean
+}
 
 export class EurekaSide implements Side {
+  readonly keyRule: KeyRule
   readonly #endpoint: Endpoint
   readonly #leaseInfo: object
+  readonly #isRollcall: boolean
 
-  constructor(endpoint: Endpoint, { ttlMs, renewMs }: { ttlMs: number; renewMs: number }) {
+  constructor(endpoint: Endpoint, { ttlMs, renewMs, isRollcall }: EurekaOptions) {
+    this.keyRule = isRollcall ? {} : { invalid: NOT_XML_NAME }
     this.#endpoint = endpoint
+    this.#isRollcall = isRollcall
     this.#leaseInfo = {
       renewalIntervalInSecs: Math.ceil(renewMs / 1_000),
       durationInSecs: Math.ceil(ttlMs / 1_000),
@@ -51,17 +57,17 @@ export class EurekaSide implements Side {
   }
 
   async put(copy: Entry): Promise<void> {
-    const { id, service, status, fields } = copy
-    const pairs = Object.entries(withValidKeys(copy.metadata, NOT_XML_NAME))
-    const metadata = Object.fromEntries(
-      pairs.map(([key, value]) => [key, value.replace(NOT_XML_TEXT, ' ')]),
-    )
-    const instance = { ...fields, instanceId: id, status, metadata, leaseInfo: this.#leaseInfo }
+    const { id, service, status, metadata, fields } = copy
+    const whole = { ...fields, instanceId: id, status, metadata, leaseInfo: this.#leaseInfo }
+    const instance = this.#isRollcall ? whole : withXmlTexts(whole)
     const endpoint = this.#endpoint
     endpoint.check(await endpoint.send('POST', `/apps/${segmentOf(service)}`, { instance }))
-    // A registration cannot change between UP and OUT_OF_SERVICE; only an override can.
-    const method = status === 'OUT_OF_SERVICE' ? 'PUT' : 'DELETE'
-    await this.#call(method, `${pathOf(copy)}/status?value=${segmentOf(status)}`)
+    // In Eureka, only an override changes between UP and OUT_OF_SERVICE. A copy that was registered
+    // as OUT_OF_SERVICE has no override to remove, so UP must be set as one first.
+    const path = `${pathOf(copy)}/status?value=${segmentOf(status)}`
+    const isOut = status === 'OUT_OF_SERVICE'
+    if (isOut || (status === 'UP' && !this.#isRollcall)) await this.#call('PUT', path)
+    if (!isOut) await this.#call('DELETE', path)
   }
 
   renew(copy: Entry): Promise<boolean> {
@@ -86,6 +92,13 @@ export class EurekaSide implements Side {
     this.#endpoint.check(answer)
     return true
   }
+}
+
+function withXmlTexts(value: unknown): unknown {
+  if (typeof value === 'string') return value.replace(NOT_XML_TEXT, ' ')
+  if (objectOf(value) !== value) return value
+  const pairs = Object.entries(objectOf(value))
+  return Object.fromEntries(pairs.map(([key, part]) => [key, withXmlTexts(part)]))
 }
 
 function jsonIn(text: string): unknown {

@@ -61,15 +61,22 @@ export async function runMirror(command: MirrorCommand, { io, env }: Context): P
   const senders: Sender[] = []
   const sideAt = (address: Address) => {
     const log = lineLog(io, { json })
-    const sender = new UndiciSender({ tls: address.tls, timeoutMs, clock, log })
+    const { tls, serverCheck } = address
+    const sender = new UndiciSender({ tls, serverCheck, timeoutMs, clock, log })
     senders.push(sender)
     const endpoint = new Endpoint({ ...address, sender, timeoutMs, clock, signal })
+    const options = { ttlMs, renewMs, isRollcall: address === own }
     return system === 'eureka'
-      ? new EurekaSide(endpoint, { ttlMs, renewMs })
-      : new ConsulSide(endpoint, { ttlMs, isRollcall: address === own })
+      ? new EurekaSide(endpoint, options)
+      : new ConsulSide(endpoint, options)
   }
   try {
     const report = new Report(io, { json })
+    if (other.serverCheck?.isSkipped && other.servers.some(({ url }) => url.startsWith('https:'))) {
+      report.note(
+        "CONSUL_HTTP_SSL_VERIFY is false: the mirror does not check Consul's certificate.",
+      )
+    }
     const mirror = new Mirror({
       rollcall: { name: 'Rollcall', side: sideAt(own) },
       other: { name: system === 'eureka' ? 'Eureka' : 'Consul', side: sideAt(other) },

@@ -14,6 +14,8 @@ import type { Reading } from './side.ts'
 
 /** Thousands of writes must not delay the next reading for long. */
 const WRITING_MAX_MS = 5_000
+/** Nor must a slow reading delay the renewals. */
+const READING_MAX_MS = 5_000
 
 export interface MirrorOptions extends PlannerOptions, Pick<Route, 'name' | 'wants'> {
   readonly rollcall: NamedSide
@@ -35,7 +37,8 @@ export class Mirror {
       .filter((isToRollcall) => only === undefined || isToRollcall === (only === 'to-rollcall'))
       .map((isToRollcall) => {
         const [source, target] = isToRollcall ? [other, rollcall] : [rollcall, other]
-        return new Direction({ ...options, source, target, route: { name, wants, isToRollcall } })
+        const route = { name, wants, isToRollcall, keyRule: target.side.keyRule }
+        return new Direction({ ...options, source, target, route })
       })
   }
 
@@ -53,7 +56,7 @@ export class Mirror {
 
   /** Removes all copies. Returns false if some may be left. */
   async remove(): Promise<boolean> {
-    const readings = await this.#read()
+    const readings = await this.#read(Infinity)
     const results = await Promise.all(
       this.#directions.map(async (one) => {
         const isDone = await one.apply(one.planRemoval(readings, { unlisted: true }), Infinity)
@@ -63,38 +66,40 @@ export class Mirror {
     return results.every(Boolean)
   }
 
-  /** Reports the steps of the first round, or of `remove`. Returns false if a side has not answered. */
+  /** Reports the steps of the first round, or of `remove`. Returns false if some may be missing. */
   async dryRun({ isRemoval }: { isRemoval: boolean }): Promise<boolean> {
-    const readings = await this.#read()
+    const readings = await this.#read(Infinity)
     for (const one of this.#directions) {
       const steps: Step[] = isRemoval
         ? one.planRemoval(readings, { unlisted: false })
         : one.plan(readings)
       for (const step of steps) this.#options.report.step(step, one.target.name)
     }
-    return readings.size === 2
+    return readings.size === 2 && [...readings.values()].every(({ postponed }) => !postponed?.size)
   }
 
   /** Returns true if the time for writes has run out. */
   async #round(): Promise<boolean> {
     const { clock } = this.#options
-    const readings = await this.#read()
+    const readings = await this.#read(clock.monotonicMs() + READING_MAX_MS)
     const untilMs = clock.monotonicMs() + WRITING_MAX_MS
     await Promise.all(this.#directions.map((one) => one.apply(one.plan(readings), untilMs)))
     return clock.monotonicMs() >= untilMs
   }
 
-  async #read(): Promise<Readings> {
-    const { rollcall, other, report } = this.#options
+  async #read(untilMs: number): Promise<Readings> {
+    const { rollcall, other, report, clock } = this.#options
+    const isLate = () => clock.monotonicMs() >= untilMs
     const readings = new Map<NamedSide, Reading>()
     const read = async (named: NamedSide): Promise<void> => {
       const outgoing = this.#directions.find(({ source }) => source === named)
       const expected = outgoing?.planner.services() ?? new Set<string>()
       const wants = outgoing ? this.#options.wants : () => false
       try {
-        const reading = await named.side.read({ wants, expected })
+        const reading = await named.side.read({ wants, expected, isLate })
         readings.set(named, reading)
         report.reads(named.name, undefined)
+        report.gaps(named.name, reading)
         const isLacking = [...expected].some(reading.hides)
         report.doubts(named.name, isLacking ? reading.doubt : undefined)
       } catch (error) {

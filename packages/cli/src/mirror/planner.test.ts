@@ -5,7 +5,12 @@ import type { Entry, Reading } from './side.ts'
 
 const RENEW_MS = 30_000
 const KEEP_MS = 300_000
-const INWARD: Route = { name: 'eureka', isToRollcall: true, wants: serviceFilter(undefined, []) }
+const INWARD: Route = {
+  name: 'eureka',
+  isToRollcall: true,
+  wants: serviceFilter(undefined, []),
+  keyRule: {},
+}
 const OUTWARD: Route = { ...INWARD, isToRollcall: false }
 
 function entry(id: string, more: Partial<Entry> = {}): Entry {
@@ -109,6 +114,17 @@ describe('the planner', () => {
     expect(steps).toEqual(['update a DOWN', 'renew b UP'])
   })
 
+  test('writes a copy again whose keys an older mirror has renamed', () => {
+    const original = entry('a', { metadata: { 团队: 'pay' } })
+    const old = copiesOf([original], { ...INWARD, keyRule: { invalid: /\W(?!mirror)/gu } })
+    const [atOnce, later] = [mirror(), mirror()]
+    later(0, [undefined, old])
+    later(1_000, [reading([original]), old])
+
+    expect(atOnce(0, [reading([original]), old])).toEqual(['update a UP'])
+    expect(later(1_000 + SETTLE_MS, [reading([original]), old])).toEqual(['update a UP'])
+  })
+
   test('lets another mirror know better for a while, then corrects the target', () => {
     const round = mirror()
     round(0, [reading([a]), copiesOf([a])])
@@ -157,6 +173,15 @@ describe('the planner', () => {
     expect(round(KEEP_MS, [reading([]), copiesOf([a])])).toEqual(['renew a UP'])
   })
 
+  test('counts the time in which the service of a missing original waits for its turn', () => {
+    const round = mirror()
+    const postponed = reading([], { hides: () => true, postponed: new Set(['orders']) })
+    round(0, [reading([]), copiesOf([a])])
+
+    expect(round(KEEP_MS, [postponed, copiesOf([a])])).toEqual(['renew a UP'])
+    expect(round(KEEP_MS + 1, [reading([]), copiesOf([a])])).toEqual(['remove a UP'])
+  })
+
   test('fills a target again that has restarted without its data', () => {
     const round = mirror()
     round(0, [reading([a]), []])
@@ -186,6 +211,8 @@ describe('the planner', () => {
     expect(round(1_000, sight, 'refused')).toEqual(['update a DOWN'])
     expect(round(RENEW_MS, sight, 'refused')).toEqual([])
     expect(round(1_000 + RENEW_MS, sight, 'refused')).toEqual(['update a DOWN again'])
+    const starting = reading([entry('a', { status: 'STARTING' })])
+    expect(round(2_000 + RENEW_MS, [starting], 'refused')).toEqual(['update a STARTING again'])
   })
 
   test('remembers an end until the removal has succeeded', () => {

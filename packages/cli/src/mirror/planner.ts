@@ -7,7 +7,7 @@
  * @module
  */
 
-import type { Copy, Wanted } from './copies.ts'
+import { hasKeysOf, type Copy, type Wanted } from './copies.ts'
 
 /** Eureka's caches are up to 30 s behind, and so may be those of another mirror's server. */
 export const SETTLE_MS = 75_000
@@ -17,8 +17,8 @@ export interface Step {
   readonly copy: Copy
 }
 
-/** `unknown`: the target does not have the copy. */
-export type Outcome = 'done' | 'unknown' | 'refused'
+/** `unknown`: the target does not have the copy. `failed`: it can be read, but has not judged the step. */
+export type Outcome = 'done' | 'unknown' | 'refused' | 'failed'
 
 export interface PlannerOptions {
   readonly renewMs: number
@@ -44,11 +44,15 @@ interface Tracked {
   isListed?: boolean
   missingSinceMs?: number | undefined
   differsSinceMs?: number | undefined
-  refused?: { readonly step: string; readonly retryAtMs: number } | undefined
+  refused?: { readonly step: Step; readonly retryAtMs: number } | undefined
+  failedAtMs?: number | undefined
 }
 
 /** A round may end early. Then copies that are wrong or would lapse have had their turn. */
 const URGENCY: readonly Step['action'][] = ['remove', 'update', 'renew', 'add']
+
+/** The state of a copy that must be written again, whatever its mark says. */
+const OUTDATED = ''
 
 export class Planner {
   readonly #options: PlannerOptions
@@ -73,20 +77,29 @@ export class Planner {
       const copy = sight.wanted?.copies.get(id)
       const step = copy ? this.#follow(tracked, copy, sight) : this.#miss(tracked, sight)
       const { refused } = tracked
-      if (!step || (refused?.step === nameOf(step) && sight.nowMs < refused.retryAtMs)) return []
-      return [step]
+      const isWaiting = step && refused && isSame(refused.step, step)
+      return !step || (isWaiting && sight.nowMs < refused.retryAtMs) ? [] : [step]
     })
-    return URGENCY.flatMap((action) => steps.filter((step) => step.action === action))
+    // A failure ends the writes of a round. A step that always fails must not block the others.
+    const failedAtMs = ({ copy }: Step) => this.#tracked.get(copy.id)?.failedAtMs
+    const urgent = URGENCY.flatMap((action) => steps.filter((step) => step.action === action))
+    const failed = urgent.filter((step) => failedAtMs(step) !== undefined)
+    return [
+      ...urgent.filter((step) => failedAtMs(step) === undefined),
+      ...failed.sort((a, b) => (failedAtMs(a) ?? 0) - (failedAtMs(b) ?? 0)),
+    ]
   }
 
-  /** Returns false if the target has only repeated a refusal. */
+  /** Returns false if the target has only repeated a refusal, also for another state of the copy. */
   record(step: Step, outcome: Outcome, nowMs: number): boolean {
     const { id, state } = step.copy
     const tracked = this.#tracked.get(id)
     if (!tracked) return true
+    tracked.failedAtMs = outcome === 'failed' ? nowMs : undefined
+    if (outcome === 'failed') return true
     const nextMs = nowMs + this.#options.renewMs
-    const isRepeated = outcome === 'refused' && tracked.refused?.step === nameOf(step)
-    tracked.refused = outcome === 'refused' ? { step: nameOf(step), retryAtMs: nextMs } : undefined
+    const isRepeated = tracked.refused?.step.action === step.action
+    tracked.refused = outcome === 'refused' ? { step, retryAtMs: nextMs } : undefined
     if (outcome === 'refused') return !isRepeated
     tracked.renewAtMs = nextMs
     if (step.action === 'remove') {
@@ -111,7 +124,8 @@ export class Planner {
     this.#wasListed = listed !== undefined
     for (const [id, copy] of listed ?? []) {
       if (this.#tracked.has(id) || this.#removedAtMs.has(id)) continue
-      this.#tracked.set(id, { copy, written: copy.state, renewAtMs: nowMs })
+      const written = hasKeysOf(copy, wanted?.copies.get(id) ?? copy) ? copy.state : OUTDATED
+      this.#tracked.set(id, { copy, written, renewAtMs: nowMs })
     }
     for (const [id, copy] of wanted?.copies ?? []) {
       if (this.#tracked.has(id)) continue
@@ -129,7 +143,8 @@ export class Planner {
       tracked.renewAtMs = Math.min(tracked.renewAtMs, nowMs + 1)
     }
     tracked.isListed = listed?.has(copy.id) ?? false
-    const differs = listed !== undefined && listed.get(copy.id)?.state !== copy.state
+    const found = listed?.get(copy.id)
+    const differs = listed !== undefined && !(found?.state === copy.state && hasKeysOf(found, copy))
     tracked.differsSinceMs = differs ? (tracked.differsSinceMs ?? nowMs) : undefined
     if (tracked.written === undefined) return { action: 'add', copy }
     const isWrong = nowMs - (tracked.differsSinceMs ?? nowMs) >= SETTLE_MS
@@ -141,7 +156,9 @@ export class Planner {
   #miss(tracked: Tracked, { wanted, listed, nowMs }: Sight): Step | undefined {
     const { id, service } = tracked.copy
     const isMissing = wanted !== undefined && !wanted.hides(service)
-    tracked.missingSinceMs = isMissing ? (tracked.missingSinceMs ?? nowMs) : undefined
+    if (isMissing) tracked.missingSinceMs ??= nowMs
+    // A service of a large catalog may be postponed in most rounds, and the time must still run out.
+    else if (!wanted?.postponed?.has(service.toLowerCase())) tracked.missingSinceMs = undefined
     tracked.hasEnded ||=
       wanted?.ended.has(id) === true ||
       (isMissing && wanted.epoch !== undefined && wanted.epoch === tracked.epoch) ||
@@ -153,6 +170,6 @@ export class Planner {
   }
 }
 
-function nameOf({ action, copy }: Step): string {
-  return `${action} ${copy.state}`
+function isSame(one: Step, other: Step): boolean {
+  return one.action === other.action && one.copy.state === other.copy.state
 }

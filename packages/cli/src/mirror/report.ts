@@ -7,27 +7,42 @@
 import type { Io } from '../context.ts'
 import { jsonLine, plainText } from '../output.ts'
 import type { Step } from './planner.ts'
+import type { Reading } from './side.ts'
+
+/** Keys of metadata may contain a time or an id, and then never repeat. */
+const NOTICES_MAX = 1_000
+
+export interface Failure {
+  readonly step: Step
+  readonly reason: string
+}
 
 export class Report {
   readonly #io: Pick<Io, 'out' | 'err'>
   readonly #json: boolean
   /** The conditions that hold now. */
   readonly #problems = new Set<string>()
+  readonly #notices = new Set<string>()
+  /** The names of services, by side. */
+  readonly #unreadable = new Map<string, ReadonlySet<string>>()
 
   constructor(io: Pick<Io, 'out' | 'err'>, { json }: { json: boolean }) {
     this.#io = io
     this.#json = json
   }
 
-  step({ action, copy: { service, id, status } }: Step, side: string): void {
+  step({ action, copy: { service, id, status, renamed } }: Step, side: string): void {
     if (action === 'renew') return
+    for (const [key, name] of action === 'remove' ? [] : (renamed ?? [])) {
+      this.#once(`In ${side}, the key ${JSON.stringify(key)} of metadata becomes "${name}".`)
+    }
     const state = action === 'remove' ? '' : ` ${status}`
     const line = oneLine(`${side}: ${action} ${service} ${id}${state}`)
     this.#io.out(this.#json ? jsonLine({ side, action, service, id, status }) : line)
   }
 
-  refusal({ action, copy }: Step, side: string, reason: string): void {
-    this.#say('warn', `${side} refuses to ${action} "${copy.id}" of "${copy.service}": ${reason}`)
+  refusal(step: Step, side: string, reason: string): void {
+    this.#say('warn', `${side} refuses to ${wordsOf(step)}: ${reason}`)
   }
 
   /** `failure` is undefined if the side has answered. */
@@ -36,8 +51,25 @@ export class Report {
     this.#condition(`${side} can be read again.`, begin)
   }
 
-  writes(side: string, failure: string | undefined): void {
-    const begin = failure && `Cannot write to ${side}. ${failure}`
+  /** Names the services that a reading lacks, unless the previous one lacked them too. */
+  gaps(side: string, { unreadable, postponed }: Reading): void {
+    const before = this.#unreadable.get(side)
+    this.#unreadable.set(side, new Set(unreadable?.keys()))
+    for (const [service, reason] of unreadable ?? []) {
+      if (before?.has(service)) continue
+      const name = JSON.stringify(service)
+      this.#say('warn', `Skipping the service ${name} while ${side} fails to list it. ${reason}`)
+    }
+    if (postponed?.size) {
+      this.#once(
+        `${side} is slow or limits the rate of requests. Its services are read in turns, so their copies follow later.`,
+      )
+    }
+  }
+
+  writes(side: string, failure: Failure | undefined): void {
+    const begin =
+      failure && `Cannot write to ${side}, to ${wordsOf(failure.step)}. ${failure.reason}`
     this.#condition(`${side} accepts writes again.`, begin)
   }
 
@@ -60,9 +92,19 @@ export class Report {
     }
   }
 
+  #once(message: string): void {
+    if (this.#notices.has(message) || this.#notices.size >= NOTICES_MAX) return
+    this.#notices.add(message)
+    this.#say('warn', message)
+  }
+
   #say(level: 'info' | 'warn', message: string): void {
     this.#io.err(this.#json ? jsonLine({ level, message }) : oneLine(message))
   }
+}
+
+function wordsOf({ action, copy }: Step): string {
+  return `${action} "${copy.id}" of ${JSON.stringify(copy.service)}`
 }
 
 function oneLine(text: string): string {

@@ -5,6 +5,8 @@
  * @module
  */
 
+import type { KeyRule } from './metadata-keys.ts'
+
 /** The key in the metadata of a copy. Consul accepts no dot in it. */
 export const MARK_KEY = 'rollcall-mirror'
 
@@ -35,6 +37,10 @@ export interface Reading {
   readonly hides: (service: string) => boolean
   /** Why the reading hides services, as a sentence. */
   readonly doubt?: string | undefined
+  /** Why single services cannot be read, by their names. The reading hides them. */
+  readonly unreadable?: ReadonlyMap<string, string>
+  /** The services that wait for a later reading, in lower case. This one hides them. */
+  readonly postponed?: ReadonlySet<string>
 }
 
 export interface Question {
@@ -42,10 +48,14 @@ export interface Question {
   readonly wants: (service: string) => boolean
   /** The services that have copies on the opposite side. */
   readonly expected: ReadonlySet<string>
+  /** True when the side should postpone the services that it has not read yet. */
+  readonly isLate: () => boolean
 }
 
 /** Calls throw `unavailable` if the side cannot work now, and `invalid_argument` if it refuses. */
 export interface Side {
+  /** The keys of metadata that a copy may have here. */
+  readonly keyRule: KeyRule
   read(question: Question): Promise<Reading>
   /** Creates or replaces a copy. */
   put(copy: Entry, what: { readonly isNew: boolean }): Promise<void>
@@ -69,16 +79,4 @@ export function textOf(value: unknown): string {
 export function metadataOf(value: unknown): Record<string, string> {
   const pairs = Object.entries(objectOf(value)).filter(([key]) => key !== '@class')
   return Object.fromEntries(pairs.map(([key, text]) => [key, textOf(text)]))
-}
-
-/** Replaces each match of `invalid` in the keys. A key that was valid wins over a renamed one. */
-export function withValidKeys(
-  metadata: Entry['metadata'],
-  invalid: RegExp,
-): Record<string, string> {
-  const pairs = Object.entries(metadata).flatMap(([key, value]): [string, string][] => {
-    const valid = key.replace(invalid, '_') || '_'
-    return valid !== key && Object.hasOwn(metadata, valid) ? [] : [[valid, value]]
-  })
-  return Object.fromEntries(pairs)
 }

@@ -130,7 +130,9 @@ test(
 
     await untilLists(eureka.other, 'chain', ['a 80 up', 'copy of odd 80 up'])
     await untilLists(consul.other, 'chain', ['copy of a 80 up'])
-    expect(await (await fetch(`${sides.eureka.url}/eureka/apps/CHAIN`)).text()).toMatch(/<a_+b>/)
+    expect(await (await fetch(`${sides.eureka.url}/eureka/apps/CHAIN`)).text()).toContain(
+      '<a_.0020b>',
+    )
     await eureka.other.cancel(app)
     await untilLists(consul.other, 'chain', [])
 

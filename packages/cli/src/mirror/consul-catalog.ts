@@ -1,0 +1,126 @@
+/**
+ * The instances of Consul's catalog. Each service needs a request of its own, and may fail alone.
+ *
+ * @module
+ */
+
+import { eachOf } from '@rollcall/client/http'
+import { invalidArgument } from '@rollcall/protocol'
+import { isRegistryError } from '../errors.ts'
+import { isRateLimit, notUnderstood, segmentOf, type Endpoint } from './endpoint.ts'
+import { metadataOf, objectOf, textOf, type Entry, type Question, type Reading } from './side.ts'
+
+export const READS_AT_ONCE = 8
+export const SERVICES_PATH = '/v1/catalog/services'
+/** Consul registers such names, but redirects the path of their instances to another name. */
+const NOT_IN_PATH = /(^|\/)\.{0,2}(\/|$)/
+
+export interface Catalog extends Required<Pick<Reading, 'entries' | 'unreadable' | 'postponed'>> {
+  /** In lower case. A token that may not read nodes sees these services without instances. */
+  readonly empty: ReadonlySet<string>
+}
+
+export interface CatalogQuestion extends Pick<Question, 'isLate'> {
+  readonly names: readonly string[]
+  /** Changes with every change of the catalog. Undefined if the side has nothing like it. */
+  readonly stamp: string | undefined
+}
+
+interface Service {
+  readonly stamp?: string | undefined
+  readonly entries: readonly Entry[]
+  readonly isEmpty?: boolean
+  readonly failure?: string
+}
+
+export class ConsulCatalog {
+  readonly #endpoint: Endpoint
+  /** In the order in which they were last read. */
+  readonly #services = new Map<string, Service>()
+
+  constructor(endpoint: Endpoint) {
+    this.#endpoint = endpoint
+  }
+
+  /** Begins with the services that have waited longest, so that all get their turn under a rate limit. */
+  async read({ names, stamp, isLate }: CatalogQuestion): Promise<Catalog> {
+    const services = this.#services
+    const listed = new Set(names)
+    for (const name of services.keys()) if (!listed.has(name)) services.delete(name)
+    const inTurn = [...names.filter((name) => !services.has(name)), ...services.keys()]
+    const due = new Set(inTurn.filter((name) => !stamp || services.get(name)?.stamp !== stamp))
+    await eachOf([...due], READS_AT_ONCE, async (name) => {
+      const service = await this.#readService(name, stamp)
+      if (!service) return false
+      services.delete(name)
+      services.set(name, service)
+      due.delete(name)
+      return !isLate()
+    })
+    const all = [...services]
+    return {
+      // Old entries would undo the writes of a mirror that has read the service since.
+      entries: all.flatMap(([name, { entries }]) => (due.has(name) ? [] : entries)),
+      empty: new Set(all.flatMap(([name, { isEmpty }]) => (isEmpty ? [name.toLowerCase()] : []))),
+      unreadable: new Map(all.flatMap(([name, { failure }]) => (failure ? [[name, failure]] : []))),
+      postponed: new Set([...due].map((name) => name.toLowerCase())),
+    }
+  }
+
+  /** Makes the next reading ask for all services. The servers may repeat an index with other data. */
+  distrust(): void {
+    for (const [name, one] of this.#services) this.#services.set(name, { ...one, stamp: undefined })
+  }
+
+  /** Returns undefined if a rate limit lasts. Throws if the whole side fails. */
+  async #readService(name: string, stamp: string | undefined): Promise<Service | undefined> {
+    try {
+      const items = await this.#itemsOf(name)
+      // The proxies and gateways of the service mesh have a kind.
+      const plain = items.filter((item) => !objectOf(objectOf(item)['Service'])['Kind'])
+      return { stamp, entries: plain.map(entryOf), isEmpty: items.length === 0 }
+    } catch (error) {
+      if (!isRegistryError(error)) throw error
+      if (isRateLimit(error)) return undefined
+      const isNew = error.code === 'unavailable' && !this.#services.get(name)?.failure
+      // The service is at fault only if the side still answers.
+      if (isNew) await this.#endpoint.get(SERVICES_PATH)
+      return { entries: [], failure: error.message }
+    }
+  }
+
+  async #itemsOf(name: string): Promise<readonly unknown[]> {
+    if (NOT_IN_PATH.test(name)) {
+      throw invalidArgument('No URL can express its name. Rename it, or omit it with --except.')
+    }
+    const answer = await this.#endpoint.get(`/v1/health/service/${segmentOf(name)}`)
+    if (!Array.isArray(answer.json)) throw notUnderstood(answer)
+    return answer.json as unknown[]
+  }
+}
+
+/** Takes an item of `/v1/health/service`. Its checks include those of its node, and maintenance. */
+export function entryOf(item: unknown): Entry {
+  const { Node, Service, Checks } = objectOf(item)
+  const node = objectOf(Node)
+  const { ID, Service: name, Address, Meta, Tags, Port, Weights, ...rest } = objectOf(Service)
+  const address = textOf(Address) || textOf(node['Address'])
+  const statuses = [Checks ?? []].flat().map((check) => objectOf(check)['Status'])
+  const isCritical = statuses.some((status) => status !== 'passing' && status !== 'warning')
+  return {
+    service: textOf(name),
+    id: textOf(ID),
+    // Rollcall would refuse another address for a known id, so it gets a new copy.
+    place: `${textOf(node['Node'])} ${address}`,
+    status: isCritical ? 'critical' : statuses.includes('warning') ? 'warning' : 'passing',
+    metadata: metadataOf(Meta),
+    fields: {
+      Address: address,
+      Port,
+      Tags,
+      // Rollcall allows a weight of 0, which Consul refuses.
+      Weights: objectOf(Weights)['Passing'] === 0 ? undefined : Weights,
+      TaggedAddresses: rest['TaggedAddresses'],
+    },
+  }
+}
