@@ -21,3 +21,24 @@ test.for<[string, string | undefined]>([
   const problem = await new Prober(systemClock).probe(planCheck({ target }, undefined))
   expect(problem?.reason.replace(`${target} `, '')).toBe(says)
 })
+
+test('sends the user and password of a URL to its own server only, and shows neither', async () => {
+  const heard: (string | undefined)[] = []
+  const listen = async (answer: () => string) => {
+    const server = createServer((socket) => {
+      socket.once('data', (head) => {
+        heard.push(/^authorization: (.*)\r/im.exec(String(head))?.[1])
+        socket.end(`HTTP/1.1 ${answer()}\r\n\r\n`)
+      })
+    }).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    return Object.assign(server, { at: `127.0.0.1:${(server.address() as AddressInfo).port}` })
+  }
+  await using other = await listen(() => '401')
+  await using own = await listen(() => `302\r\nlocation: ${heard[1] ? `//${other.at}` : '/b'}`)
+  const check = planCheck({ target: `http://me:p%40ß%@${own.at}/a` }, undefined)
+  const problem = await new Prober(systemClock).probe(check, { followsRedirects: true })
+  const basic = `Basic ${Buffer.from('me:p@ß%').toString('base64')}`
+  expect(heard).toEqual([basic, basic, undefined])
+  expect(problem?.reason).toBe(`http://${own.at}/a answers 401`)
+})

@@ -52,7 +52,9 @@ function requestText(subject: NetworkSubject): string {
   const { method = 'GET', headers = [], body = '' } = subject.http ?? {}
   const host = subject.name ?? authorityOf(subject).replace(subject.isTls ? /:443$/ : /:80$/, '')
   const given = headers.filter(([name]) => !FRAMING.test(name))
-  const defaults = Object.entries({ Host: host, 'User-Agent': USER_AGENT, Accept: '*/*' }).filter(
+  const { authorization: Authorization } = subject
+  const usual = { Host: host, 'User-Agent': USER_AGENT, Accept: '*/*' }
+  const defaults = Object.entries(Authorization ? { ...usual, Authorization } : usual).filter(
     ([name]) => !given.some(([other]) => other.toLowerCase() === name.toLowerCase()),
   )
   const lines = [...defaults, ...given].map(([name, value]) => `${name}: ${value}\r\n`).join('')

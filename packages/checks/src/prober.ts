@@ -157,5 +157,8 @@ function redirected(from: NetworkSubject, location: string): NetworkSubject | un
   const next = endpointOf(url.origin + url.pathname + url.search, undefined)
   // The name stands for the same machine, whatever it resolves to.
   const isSameHost = next.host === from.host || next.host === from.name
-  return isSameHost ? { ...from, ...next, host: from.host } : next
+  if (!isSameHost) return next
+  const { authorization: _secret, ...open } = from
+  const isSameServer = next.port === from.port && next.isTls === from.isTls
+  return { ...(isSameServer ? from : open), ...next, host: from.host }
 }

@@ -33,9 +33,9 @@ function rowsOf({ id, checkStates = [], metadata, statusReason = '-' }: Instance
   if (checkStates.length === 0) {
     return targets ? [[shownName(id), targets, '-', '-', '-', '-', statusReason]] : []
   }
-  return checkStates.map(({ id: check, status, ttlMs, since, reportedBy = '-', note }) => [
+  return checkStates.map(({ id: check, ofNode, status, ttlMs, since, reportedBy = '-', note }) => [
     shownName(id),
-    check,
+    ofNode === undefined ? check : `${check} of node ${ofNode}`,
     status,
     ttlMs === undefined ? '-' : formatDuration(ttlMs),
     since === undefined ? '-' : timeText(since),

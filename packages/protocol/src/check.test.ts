@@ -25,7 +25,8 @@ test.each([
   ['tcp', undefined, 'needs an address'],
   ['tcp://db.test', ADDRESS, 'needs a port'],
   ['tcp:/health', ADDRESS, 'cannot have a path'],
-  ['http://me:secret@h/?key=secret', ADDRESS, 'The check "http://h/" cannot send a user'],
+  ['tcp://me:secret@h:1', ADDRESS, 'The check "tcp://h:1" cannot send a user'],
+  ['http://me:sec/r#et@h/?key=secret', ADDRESS, 'The check "http://h/" is not known'],
 ])('refuses %s at %s', (target, address, message) => {
   expect(() => endpointOf(target, address)).toThrow(message)
 })

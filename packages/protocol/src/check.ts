@@ -57,6 +57,8 @@ export interface Endpoint {
   readonly port: number
   /** For HTTP the path with its query, for gRPC the name of the service. */
   readonly path: string
+  /** The value of the header `Authorization`, from the user and password of an HTTP URL. It is secret. */
+  readonly authorization?: string
 }
 
 const SCHEMES: ReadonlyMap<string, Pick<Endpoint, 'kind' | 'isTls'> & { port?: number }> = new Map([
@@ -87,19 +89,32 @@ export function endpointOf(target: string, address: string | undefined): Endpoin
   if (!scheme || !authority || !URL.canParse(text)) {
     throw refuse(`is not known. Use ${TARGET_FORMS}.`)
   }
-  if (authority.includes('@')) throw refuse('cannot send a user or a password. Use a URL without.')
+  const hasUser = authority.includes('@')
+  if (hasUser && (scheme.kind !== 'http' || !hasOwnHost(target))) {
+    throw refuse('cannot send a user or a password. Only the URL of an HTTP check may have them.')
+  }
   const url = new URL(text)
   const port = Number(/:(\d+)$/.exec(authority)?.[1] ?? scheme.port ?? 0)
   if (port === 0) throw refuse('needs a port from 1 to 65535.')
   const { kind, isTls } = scheme
   if (kind === 'tcp' && url.pathname !== '/') throw refuse('cannot have a path. Use "http:/PATH".')
   const path = kind === 'http' ? url.pathname + url.search : url.pathname.slice(1)
-  return { kind, isTls, host: url.hostname.replace(/^\[|\]$/g, ''), port, path }
+  const endpoint = { kind, isTls, host: url.hostname.replace(/^\[|\]$/g, ''), port, path }
+  return hasUser ? { ...endpoint, authorization: basicOf(url) } : endpoint
+}
+
+/** `URL` has escaped all bytes beyond ASCII, and `btoa` takes one character for each byte. */
+function basicOf({ username, password }: URL): string {
+  const byteOf = (_escape: string, hex: string): string =>
+    String.fromCodePoint(Number.parseInt(hex, 16))
+  return `Basic ${btoa(`${username}:${password}`.replaceAll(/%([\da-f]{2})/gi, byteOf))}`
 }
 
 /** A target without the parts that may be secret. */
 export function shownTarget(target: string): string {
-  return target.replace(/[?#].*/s, '').replace(/\/\/[^/]*@/, '//')
+  // A password with an unescaped `/`, `?` or `#` makes the URL invalid, but is no less secret.
+  const user = URL.canParse(target) ? /\/\/[^/?#]*@/ : /\/\/.*@/s
+  return target.replace(user, '//').replace(/[?#].*/s, '')
 }
 
 /** The value of `CHECKS_METADATA_KEY`. A check without a target is a command, which is not shown. */

@@ -17,6 +17,7 @@ export const CHECKS = [
   'versions',
   'catalog',
   'etcd',
+  'sessions',
   'audit',
   'backups',
 ] as const

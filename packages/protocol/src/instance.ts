@@ -131,6 +131,11 @@ export const InstanceCheck = Type.Object({
     Type.Integer({ description: 'Epoch milliseconds; the last change of `status`.' }),
   ),
   ttlMs: Type.Optional(Type.Integer({ description: 'The longest time between two reports.' })),
+  ofNode: Type.Optional(
+    Type.String({
+      description: 'The node of Consul that has this check. It counts for all its services.',
+    }),
+  ),
   reportedBy: Type.Optional(
     Type.String({
       description:

@@ -36,6 +36,8 @@ export const LEASE_ID_PATTERN = '^[1-9][0-9]{0,15}$'
 export const RESERVED_PREFIX = 'infra.'
 export const MACHINE_SERVICE = 'infra.machine'
 export const DISCOVERY_SERVICE = 'infra.discovery'
+/** Has an instance for each node of Consul's API that exists apart from its services. */
+export const CONSUL_NODE_SERVICE = 'infra.consul-node'
 
 /** The metadata of an instance that names its checks, separated by spaces. */
 export const CHECKS_METADATA_KEY = 'rollcall.checks'

@@ -35,14 +35,17 @@ import { Ago, Command, count, span, words } from '../parts/text.tsx'
 /** Heartbeats are no changes, so the time of the last one is read at this interval. */
 const RENEWALS_MS = 10_000
 
+const HOW_CHECKED = { called: 'run by the nodes', reported: 'holds until the next report' }
+
 const CHECK_COLUMNS: readonly Column<InstanceCheck>[] = [
   {
     title: 'Check',
-    cell: ({ id, ttlMs, reportedBy }) => (
+    cell: ({ id, kind, ttlMs, reportedBy, ofNode }) => (
       <>
         <bdi>{id}</bdi>
         <small>
-          {ttlMs === undefined ? 'run by the nodes' : `needs a report every ${span(ttlMs)}`}
+          {ttlMs === undefined ? HOW_CHECKED[kind] : `needs a report every ${span(ttlMs)}`}
+          {ofNode && `, for all services of ${ofNode}`}
           {reportedBy && `, reported by ${reportedBy}`}
         </small>
       </>

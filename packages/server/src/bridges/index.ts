@@ -40,15 +40,23 @@ export type { ServiceFacts, WantedCheck } from './local-ids/definition.ts'
 export { TRUST_PROXY, UNIQUE_IDS } from './local-ids/ids.ts'
 export { LocalIds, type Writer } from './local-ids/local-ids.ts'
 export {
+  isMadeByAgent,
+  MAINTENANCE_CHECK,
   MAINTENANCE_KEY,
   maintenanceOf,
   NODE_CHECKS,
   NODE_MAINTENANCE_KEY,
   type MaintenanceKey,
 } from './local-ids/maintenance.ts'
+export { CatalogWriter, type CatalogEntry } from './consul-nodes/catalog-writer.ts'
+export { ConsulNodes } from './consul-nodes/consul-nodes.ts'
+export { nodeOfAgent, takenOver, type NodeFields } from './consul-nodes/node-record.ts'
+export { tiesFor, type WantedTies } from './consul-nodes/ties.ts'
 export { Registrar } from './local-ids/registrar.ts'
 export type { Indexed } from './local-ids/registration-index.ts'
 export {
+  isNode,
+  NODE_ID,
   PROXY,
   registrationIn,
   type Agent,

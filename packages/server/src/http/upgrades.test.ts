@@ -91,6 +91,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
       locations: new Locations({ instances: plane, clock }),
       persistent: {
         register: () => expect.unreachable(),
+        validate: () => Promise.resolve(),
         report: () => 'unknown',
         bodyOf: () => undefined,
         replaceForeign: () => expect.unreachable(),

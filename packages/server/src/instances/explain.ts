@@ -178,9 +178,9 @@ function persistenceText({ life, content: { persistence, status } }: LiveRecord)
   if (!persistence) return ''
   const home = `node "${life.home.node}"`
   const texts: Record<Checker, string> = {
-    none: persistence.checks
+    none: persistence.checks?.some(({ ofNode }) => !ofNode)
       ? `and reports its health itself, which ${home} watches`
-      : 'has no checks, and stays until it is cancelled',
+      : `has no checks${persistence.checks ? ' of its own' : ''}, and stays until it is cancelled`,
     home: `and ${home} checks it`,
     asked: `and its checks fail on ${home}, which waits for a second node to confirm that`,
     second: `and its checks fail on ${home}, ${status === 'up' ? 'but pass' : 'and also'} on node "${persistence.second}"`,

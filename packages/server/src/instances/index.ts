@@ -70,3 +70,4 @@ export {
 export { whereToAsk } from './zones/selection.ts'
 export { ZoneFile } from './zones/zone-file.ts'
 export { inEnvOrder } from './table.ts'
+export { checkNewName } from './register.ts'

@@ -12,7 +12,7 @@ import { completeFacts, isSameFacts, type Facts, type FactsRequest } from './rec
 import type { InstanceKey } from './record/instance-key.ts'
 import { contentOf, EMPTY_RECORD, isLive, type InstanceRecord } from './record/record.ts'
 import { CLIENT } from './record/stamp.ts'
-import { admit, checkName } from './register.ts'
+import { admit, checkName, checkNewName } from './register.ts'
 import { extend } from './renew.ts'
 
 export interface PersistentWrite {
@@ -72,7 +72,9 @@ export class PersistentRecords {
 
   /** Completes the facts of a definition. Throws `limit_exceeded`, `invalid_argument`, `forbidden`. */
   complete(key: InstanceKey, facts: FactsRequest): Facts {
-    checkName(key)
+    // The nodes of Consul come through its API alone.
+    if (facts.foreign === undefined) checkNewName(key)
+    else checkName(key)
     return completeFacts(facts, this.#core.options.limits.defaultTtlMs)
   }
 

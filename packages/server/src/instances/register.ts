@@ -6,7 +6,13 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { InstanceRef } from './record/instance-key.ts'
-import { checkPorts, DISCOVERY_SERVICE, MACHINE_SERVICE, RESERVED_PREFIX } from '@rollcall/protocol'
+import {
+  checkPorts,
+  CONSUL_NODE_SERVICE,
+  DISCOVERY_SERVICE,
+  MACHINE_SERVICE,
+  RESERVED_PREFIX,
+} from '@rollcall/protocol'
 import { watchDeadline } from './deadline.ts'
 import type { Entry } from './entry.ts'
 import { UNKNOWN } from './constants.ts'
@@ -47,7 +53,7 @@ export type RegisterOutcome = 'created' | 'changed' | 'renewed'
 export function register(core: PlaneCore, request: RegisterRequest) {
   const { ref, session, local } = request
   const { clock, limits, metrics } = core.options
-  checkName(ref)
+  checkNewName(ref)
   const nowMs = core.time.nowMs()
   checkSession(session)
   const given = completeFacts(request.facts, limits.defaultTtlMs)
@@ -231,8 +237,13 @@ function isPersistent({ service, env, id }: InstanceRef): RegistryError {
   return new RegistryError('already_exists', message, { details: { service, env, id } })
 }
 
+/** Rejects a change of a service that only the registry changes. */
+export function checkName(ref: Pick<InstanceRef, 'service'>): void {
+  if (ref.service !== CONSUL_NODE_SERVICE) checkNewName(ref)
+}
+
 /** Rejects names under `infra.`, except for machines, which agents register. */
-export function checkName({ service }: Pick<InstanceRef, 'service'>): void {
+export function checkNewName({ service }: Pick<InstanceRef, 'service'>): void {
   if (!service.startsWith(RESERVED_PREFIX) || service === MACHINE_SERVICE) return
   const message = `Names under "${RESERVED_PREFIX}" are reserved for the registry; choose another name than "${service}".`
   throw new RegistryError('forbidden', message, { details: { service } })

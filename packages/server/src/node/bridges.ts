@@ -9,6 +9,7 @@ import { Prober, systemLookup } from '@rollcall/checks'
 import { together, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import {
   CallingNodes,
+  ConsulNodes,
   GroupCoordinator,
   LocalIds,
   Locations,
@@ -57,6 +58,7 @@ export interface Bridges {
   readonly sentinelTraffic: SentinelTraffic
   readonly persistent: PersistentInstances
   readonly localIds: LocalIds
+  readonly consulNodes: ConsulNodes
   readonly locations: Locations
   readonly all: Actor
 }
@@ -86,7 +88,9 @@ export function createBridges(options: BridgesOptions): Bridges {
   const sentinel = calls.directory
   const coordinator = new GroupCoordinator({ ...parts, node: config.id, sentinel })
   const resolver = createResolver(config.dnsResolver)
-  const all = together(machines, calls.all, coordinator, persistent, resolver)
+  const localIds = new LocalIds(parts)
+  const consulNodes = new ConsulNodes({ ...parts, persistent, localIds, nodes: callers })
+  const all = together(machines, calls.all, coordinator, persistent, consulNodes, resolver)
   return {
     presence: machines,
     machineReports: new MachineReports({ ...parts, reportTtlMs, registers: register }),
@@ -96,8 +100,9 @@ export function createBridges(options: BridgesOptions): Bridges {
     coordinator,
     callers,
     persistent,
-    localIds: new LocalIds(parts),
     locations: new Locations({ ...parts, resolve: resolver.resolve }),
+    localIds,
+    consulNodes,
     all,
   }
 }

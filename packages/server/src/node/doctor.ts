@@ -8,6 +8,7 @@
 import { join } from 'node:path'
 import { DISCOVERY_SERVICE, type Diagnosis } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
+import type { ConsulNodes } from '../bridges/index.ts'
 import type { Catalog } from '../catalog/index.ts'
 import type { Config } from '../config/index.ts'
 import { needsRepair } from '../engines/etcd/member/version-check.ts'
@@ -20,7 +21,7 @@ import {
   addressRisks,
   differentAccessRisks,
 } from './checks/access.ts'
-import { catalogRisks, etcdRisks, quotaRisks } from './checks/catalog.ts'
+import { catalogRisks, etcdRisks, quotaRisks, sessionRisks } from './checks/catalog.ts'
 import {
   certificateRisks,
   readCertificates,
@@ -51,6 +52,7 @@ export interface ClusterParts {
   readonly instances: Pick<InstancePlane, 'place' | 'snapshot'>
   readonly cluster: ClusterView
   readonly catalog: Pick<Catalog, 'status'>
+  readonly consulNodes: Pick<ConsulNodes, 'endlessSessions'>
   /** The audit log and the scheduled backups. */
   readonly records: { findings(): Promise<Findings> }
   /** Set if the catalog is in a cluster of members. */
@@ -101,16 +103,18 @@ async function findInRelease(folder: string, { members }: ClusterParts): Promise
 
 function findInCluster(
   { peers }: Config,
-  { instances, cluster, catalog, members: ofCatalog }: ClusterParts,
+  { instances, cluster, catalog, members: ofCatalog, consulNodes }: ClusterParts,
   ofRelease: readonly string[],
 ): Findings {
   const members = cluster.members()
   const { hasOthers } = cluster
   const zones = cluster.zones()
   const status = catalog.status()
+  const endless = consulNodes.endlessSessions()
   const hasPeers = hasOthers || members.some(({ isStopped }) => isStopped)
   return {
     catalog: catalogRisks({ status, hasOthers }),
+    ...(endless.length > 0 && { sessions: sessionRisks(endless) }),
     ...(status.engine === 'etcd' && {
       etcd: [
         ...etcdRisks(status),

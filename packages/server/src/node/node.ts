@@ -162,7 +162,8 @@ export class RegistryNode implements Actor {
       coordinator: bridges.coordinator,
       catalogMembers: members && catalogMembersOf(members, this.#options.clock),
       peers: [...cluster.acceptors, ...(members ? [members.acceptor] : [])],
-      diagnose: () => diagnose(checking, { ...planes, cluster: cluster.view, members, records }),
+      diagnose: () =>
+        diagnose(checking, { ...planes, ...bridges, cluster: cluster.view, members, records }),
     })
     await using _port = atEnd(() => {
       // Browsers may wait for a node that stops before it was ready.

@@ -139,8 +139,14 @@ export {
   type Place,
 } from '../bridges/index.ts'
 export {
+  isMadeByAgent,
+  isNode,
+  MAINTENANCE_CHECK,
   MAINTENANCE_KEY,
   maintenanceOf,
+  NODE_ID,
+  nodeOfAgent,
+  takenOver,
   NODE_CHECKS,
   NODE_MAINTENANCE_KEY,
   PROXY,
@@ -150,6 +156,8 @@ export {
 } from '../bridges/index.ts'
 export type {
   Agent,
+  CatalogEntry,
+  NodeFields,
   Indexed,
   KeptCheck,
   MaintenanceKey,

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { Registrar } from '../bridges/index.ts'
+import { CatalogWriter, Registrar, tiesFor, type WantedTies } from '../bridges/index.ts'
 import type { Caller, Rights } from '../security/index.ts'
 import { decide, demand } from './decide.ts'
 import type { Planes } from './planes.ts'
@@ -21,6 +21,10 @@ export type Operations = Offered<Planes, typeof TABLE> &
   CallerAndDemand & {
     /** The instances whose ids are local to the machine of the caller. */
     readonly localIds: Registrar
+    /** The same instances, for a caller that names their node. */
+    readonly namedNodes: CatalogWriter
+    /** See `tiesFor`. */
+    readonly tiesFor: (wanted: WantedTies) => string[]
   }
 
 type Part = Readonly<Record<string, unknown>>
@@ -37,12 +41,25 @@ export function createOperations(planes: Planes): (caller: Caller) => Operations
       return true
     })
   })
-  Object.defineProperty(Offered.prototype, 'localIds', {
-    get(this: Operations) {
-      return new Registrar(planes.localIds, writerOf(this))
-    },
-  })
+  defineLocalIds(Offered, planes)
   return (caller) => new Offered(caller) as Operations
+}
+
+/** These make several calls of the table for one request. */
+function defineLocalIds(offer: Offer, { localIds: shared, catalog }: Planes): void {
+  const parts: { [Name in keyof Operations]?: (own: Operations) => Operations[Name] } = {
+    localIds: (own) => new Registrar(shared, writerOf(own, catalog)),
+    namedNodes: (own) => new CatalogWriter(shared, writerOf(own, catalog)),
+    tiesFor: (own) => (wanted) =>
+      tiesFor({ index: shared.index, resolver: own.localIds.resolver }, wanted),
+  }
+  for (const [name, partOf] of Object.entries(parts)) {
+    Object.defineProperty(offer.prototype, name, {
+      get(this: Operations) {
+        return partOf(this)
+      },
+    })
+  }
 }
 
 /** Remembers one result for callers with the same rights, such as the topics of their watches. */

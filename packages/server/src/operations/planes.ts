@@ -27,7 +27,7 @@ export interface Planes {
   readonly catalog: Catalog
   readonly persistent: Pick<
     PersistentInstances,
-    'register' | 'report' | 'bodyOf' | 'replaceForeign'
+    'register' | 'validate' | 'report' | 'bodyOf' | 'replaceForeign'
   >
   readonly machineReports: Pick<MachineReports, 'report' | 'renew' | 'envs'>
   readonly localIds: LocalIds

@@ -6,13 +6,16 @@
  */
 
 import type { Writer } from '../bridges/index.ts'
-import type { Need } from '../security/index.ts'
+import { unlessRefused, type Need } from '../security/index.ts'
 import { toWrite } from './needs.ts'
 import type { Planes } from './planes.ts'
 import type { CallerAndDemand, Offered } from './rules.ts'
 import type { TABLE } from './table.ts'
 
-export function writerOf(operations: Offered<Planes, typeof TABLE> & CallerAndDemand): Writer {
+export function writerOf(
+  operations: Offered<Planes, typeof TABLE> & CallerAndDemand,
+  { sessions }: Planes['catalog'],
+): Writer {
   const { caller, instances, persistent } = operations
   const { principal, rights } = caller
   const { env } = instances.place
@@ -24,6 +27,11 @@ export function writerOf(operations: Offered<Planes, typeof TABLE> & CallerAndDe
     instances,
     persistent,
     may,
+    async endSessions(tie) {
+      const { sessions: own } = operations.catalog
+      const tied = [...(sessions.byTie().get(tie) ?? [])]
+      await Promise.all(tied.map(async (id) => unlessRefused(() => own.destroy(id))))
+    },
     demand(step, key) {
       if (may('write', key)) return
       // A key without a zone is what the caller has sent itself.

@@ -10,6 +10,7 @@ import { silentLog, type Logger } from '@rollcall/runtime'
 import { until, type FakeClock, type SentinelStandIn } from '@rollcall/runtime/testing'
 import type { FastifyInstance, InjectOptions, LightMyRequestResponse } from 'fastify'
 import {
+  ConsulNodes,
   GroupCoordinator,
   MachineReports,
   LocalIds,
@@ -100,6 +101,8 @@ export interface AppHarness extends PlaneHarness, AsyncDisposable {
   readonly coordinator: GroupCoordinator
   /** Checks and renews persistent instances when a test starts it. They need `cluster.hidesOthers`. */
   readonly persistent: PersistentInstances
+  /** Follows machines and ends sessions when a test starts it. */
+  readonly consulNodes: ConsulNodes
   /** Stores the machines of Sentinel's clients when a test starts it. */
   readonly sentinel: SentinelDirectory
   /** Opens the one machine of the application `shop` of Sentinel, and sends its heartbeat. */
@@ -163,6 +166,17 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     clock,
     ...setUp.persistent,
   })
+  const localIds = new LocalIds({ instances: plane, clock })
+  const consulNodes = new ConsulNodes({
+    instances: plane,
+    catalog: served,
+    persistent,
+    localIds,
+    nodes: { live: [{ id: plane.place.node, machine: 'here', isStale: false }] },
+    isHearing: () => readiness.isReady,
+    clock,
+    log,
+  })
   const audit = new Audit({
     log: setUp.auditLog,
     refusals: metrics.accessRefusals,
@@ -182,8 +196,8 @@ export async function setUpApp(setUp: AppSetUp = {}) {
       clock,
     }).machines,
     persistent,
-    localIds: new LocalIds({ instances: plane, clock }),
     locations: new Locations({ instances: plane, clock, log, resolve: setUp.resolve }),
+    localIds,
     coordinator,
     cluster,
     health: () => healthOf(cluster),
@@ -232,6 +246,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     catalog,
     coordinator,
     persistent,
+    consulNodes,
     sentinel,
   })
 }
@@ -249,6 +264,7 @@ type Parts = PlaneHarness &
     | 'cluster'
     | 'catalog'
     | 'coordinator'
+    | 'consulNodes'
     | 'persistent'
     | 'sentinel'
   >

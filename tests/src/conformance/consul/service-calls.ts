@@ -74,6 +74,12 @@ export function writeOf(random: Random): Call {
   const id = pick(IDS)
   const path = id.replaceAll(' ', '%20')
   const node = pick(NODES)
+  const described = {
+    Node: node,
+    Address: pick(['192.0.2.1', '192.0.2.2']),
+    NodeMeta: pick([{ rack: 'r1' }, { rack: 'r2' }, null]),
+    SkipNodeUpdate: pick([false, false, true]),
+  }
   const register = (): Call => ({
     line: 'PUT /v1/agent/service/register',
     body: {
@@ -103,30 +109,22 @@ export function writeOf(random: Random): Call {
     () => ({
       line: 'PUT /v1/catalog/register',
       body: {
-        Node: node,
-        Address: `192.0.2.${NODES.indexOf(node) + 1}`,
-        NodeMeta: { rack: `r${NODES.indexOf(node) + 1}` },
+        ...described,
         Service: { ID: id, Service: nameOf(id), ...serviceOf(random) },
         Check: { CheckID: `of-${id}`, Name: 'outside', ServiceID: id, Status: pick(STATES) },
       },
     }),
     () => ({ line: 'PUT /v1/catalog/deregister', body: { Node: node, ServiceID: id } }),
+    () => ({ line: 'PUT /v1/catalog/register', body: described }),
+    () => ({
+      line: 'PUT /v1/catalog/deregister',
+      body: { Node: node, ...(random() < 0.7 && { CheckID: `of-${id}` }) },
+    }),
   ])()
 }
 
-/** Each node keeps this service, since Rollcall lists no node without one. */
-export const FIRST_CALLS: readonly Call[] = [
-  { line: 'PUT /v1/agent/service/register', body: { Name: 'base' } },
-  ...NODES.map((Node, at) => ({
-    line: 'PUT /v1/catalog/register',
-    body: {
-      Node,
-      Address: `192.0.2.${at + 1}`,
-      NodeMeta: { rack: `r${at + 1}` },
-      Service: { Service: 'base' },
-    },
-  })),
-]
+/** Rollcall lists the node of an agent only while it has a service or a check. */
+export const FIRST_CALL: Call = { line: 'PUT /v1/agent/service/register', body: { Name: 'base' } }
 
 function nameOf(id: string): string {
   return SERVICES[IDS.indexOf(id) % SERVICES.length] ?? ''

@@ -8,9 +8,9 @@
 import { hostname } from 'node:os'
 import { isDeepStrictEqual } from 'node:util'
 import { seededRandom } from '@rollcall/runtime'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, test, vi } from 'vitest'
 import { SEED, startPair, without, type Answer } from './pair.ts'
-import { FIRST_CALLS, readOf, writeOf } from './service-calls.ts'
+import { FIRST_CALL, readOf, writeOf } from './service-calls.ts'
 
 const WRITES = Number(process.env['WRITES'] ?? 400)
 const READS_PER_WRITE = 8
@@ -59,7 +59,7 @@ test(`answers seeded calls for services, the catalog and health as Consul does (
   const writes: string[] = []
   const earlier = new Map<string, Answer>()
   let filled = 0
-  for (const { line, body } of FIRST_CALLS) await pair.both(line, body)
+  await pair.both(FIRST_CALL.line, FIRST_CALL.body)
   for (let count = 0; count < WRITES; count += 1) {
     const write = writeOf(random)
     writes.push(`${write.line} ${JSON.stringify(write.body)}`)
@@ -85,6 +85,50 @@ test(`answers seeded calls for services, the catalog and health as Consul does (
   }
   expect(filled).toBeGreaterThan((WRITES * READS_PER_WRITE) / 4)
 }, 300_000)
+
+/** The checks of a node reach its services, and end its sessions, a moment after the call. */
+test('both apply the checks of a node to its services, and end sessions with their checks', async () => {
+  const ext = { Node: 'far', Address: '192.0.2.9' }
+  const ping = (Status: string) => ({ ...ext, Check: { Name: 'ping', Notes: 'n', Status } })
+  const service = { Name: 'tied', Check: { TTL: '10m', Status: 'passing' } }
+  const steps: [string, object?][] = [
+    ['catalog/register', { ...ping('passing'), Service: { Service: 'tied' } }],
+    ['agent/service/register', service],
+    ['agent/check/register', { Name: 'disk', TTL: '10m', Notes: 'n' }],
+    ['session/create', { Name: 'refused', NodeChecks: ['disk'] }],
+    ['session/create', { Name: 'refused', ServiceChecks: [{ ID: 'none' }] }],
+    ['agent/check/warn/disk?note=full'],
+    ['session/create', { Name: 'disk', NodeChecks: ['disk'] }],
+    ['session/create', { Name: 'old', Checks: ['serfHealth', 'service:tied'] }],
+    ['session/create', { Name: 'service', ServiceChecks: [{ ID: 'service:tied' }] }],
+    ['session/create', { Name: 'ping', Node: 'far', NodeChecks: ['ping'] }],
+    ['session/create', { Name: 'far', Node: 'far', Checks: [] }],
+    ['agent/check/fail/service:tied'],
+    ['catalog/register', ping('critical')],
+    ['agent/check/deregister/disk'],
+    ['catalog/deregister', { Node: 'far', CheckID: 'ping' }],
+    ['catalog/deregister', { Node: 'far' }],
+  ]
+  const reads = ['health/service/tied', 'health/service/tied?passing', 'health/node/far']
+  const sessionsIn = ({ body }: Answer) =>
+    comparable({
+      status: 200,
+      index: 0,
+      body: (body as Json[]).map((one) => ({ ...one, ID: one['Name'] })),
+    })
+  for (const [path, body] of steps) {
+    const [theirs, ours] = await pair.both(`PUT /v1/${path}`, body)
+    expect(ours.status === 200, `After ${path}`).toBe(theirs.status === 200)
+    await vi.waitFor(async () => {
+      for (const read of reads) {
+        const [expected, actual] = await pair.both(`GET /v1/${read}`)
+        expect(comparable(actual), `${path}\n${read}`).toEqual(comparable(expected))
+      }
+      const [expected, actual] = await pair.both('GET /v1/session/list')
+      expect(sessionsIn(actual), `After ${path}`).toEqual(sessionsIn(expected))
+    }, 10_000)
+  }
+}, 120_000)
 
 test.each([
   'health/service/web?passing=maybe',

@@ -39,7 +39,7 @@ export function reportedIn(record: InstanceRecord, { reported = [] }: Definition
 /** The health that follows from the called checks; undefined if they have no keys. */
 export function calledIn(record: InstanceRecord, { checks }: Definition): Health | undefined {
   if (checks?.[0]?.key === undefined) return undefined
-  const before = statesIn(record).filter((state) => !isReported(state))
+  const before = statesIn(record).filter((state) => !isReported(state) && !state.ofNode)
   const parts = checks.map(({ key = '', firstStatus }) =>
     healthOf(
       before.find((old) => old.key === key) ?? { key, status: firstOf(firstStatus), output: '' },
@@ -69,7 +69,9 @@ export function dated(
   wallMs: number,
 ): CheckState[] {
   const before = statesIn(record)
-  return states.map(({ sinceMs: _sinceMs, ...state }) => {
+  return states.map((given) => {
+    if (given.ofNode) return given
+    const { sinceMs: _sinceMs, ...state } = given
     const old = before.find(({ key }) => key === state.key)
     const sinceMs = old && checkStatusOf(old) === checkStatusOf(state) ? old.sinceMs : wallMs
     return sinceMs === undefined ? state : { ...state, sinceMs }
@@ -91,12 +93,18 @@ function healthOf(state: CheckState): Health {
   }
   if (status === 'passing') return { status: 'up' }
   if (status === 'warning') return { status: 'up', warning: output }
-  const reason = isReported(state) ? reportedReason(state) : output || UNCHECKED.reason
-  return { status: status === 'critical' ? 'down' : 'starting', reason }
+  return { status: status === 'critical' ? 'down' : 'starting', reason: reasonOf(state) }
 }
 
-function reportedReason({ key, status, output, principal }: CheckState): string {
+function reasonOf(state: CheckState): string {
+  const { key, status, output, principal, ofNode } = state
+  const fails = `fails${output === '' ? '' : ` (${output})`}`
+  if (ofNode) {
+    const what = status === 'starting' ? 'has not passed yet' : fails
+    return `the check "${key}" of its node "${ofNode.node}" ${what}`
+  }
+  if (!isReported(state)) return output || UNCHECKED.reason
   if (status === 'starting') return `its check "${key}" has no report yet`
   const who = principal === undefined ? 'it' : `principal "${principal}"`
-  return `${who} reports that its check "${key}" fails${output === '' ? '' : ` (${output})`}`
+  return `${who} reports that its check "${key}" ${fails}`
 }

@@ -36,8 +36,7 @@ let validator: Validator | undefined
 
 export interface Surroundings {
   readonly rule: CallRule
-  /** See `directAddress`. */
-  readonly from: string | undefined
+  readonly origin: NonNullable<Definition['origin']>
   /** Resolves to no addresses if the name is unknown now. */
   readonly addressesOf: (name: string) => Promise<readonly string[]>
 }
@@ -55,8 +54,7 @@ export async function define(
   checkFields(body)
   const { checks, ...facts } = asStored(body)
   if (!checks) return facts
-  const { rule, from, addressesOf } = surroundings
-  const origin = rule.originOf(from)
+  const { rule, origin, addressesOf } = surroundings
   const endpoints = checks.map(({ target }) => ({
     target,
     ...endpointOf(target, facts.addresses[0]),

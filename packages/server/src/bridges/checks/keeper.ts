@@ -58,6 +58,11 @@ export class Keeper implements Actor {
     return { kept: kept.length, refused: kept.filter(({ checks }) => checks.isRefused).length }
   }
 
+  /** Reviews an instance soon, for a change that its own record and definition do not show. */
+  review(key: InstanceKey): void {
+    this.#mark(key)
+  }
+
   async run(signal: AbortSignal): Promise<void> {
     const { instances, definitions, nodes, runner, clock } = this.#parts
     nodes.look()

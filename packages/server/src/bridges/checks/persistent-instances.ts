@@ -7,7 +7,7 @@
 
 import { checkPorts, RegistryError } from '@rollcall/protocol'
 import type { Actor } from '@rollcall/runtime'
-import type { Catalog } from '../../catalog/index.ts'
+import type { Catalog, Definition } from '../../catalog/index.ts'
 import {
   isLive,
   isPatched,
@@ -38,6 +38,8 @@ export interface PersistentRequest extends Registering {
   readonly body: PersistentBody
   /** See `directAddress`. */
   readonly from: string | undefined
+  /** For a change that adds no call: the checks may call what they could before, whoever sends it. */
+  readonly keepsOrigin?: boolean | undefined
 }
 
 export class PersistentInstances implements Actor {
@@ -87,6 +89,18 @@ export class PersistentInstances implements Actor {
     }
   }
 
+  /** Rejects as `register` would for the content of the request, and changes nothing. */
+  async validate(request: PersistentRequest): Promise<void> {
+    const { instances } = this.#options
+    const key = instances.resolve(request.ref)
+    instances.persistent.complete(key, factsOf(await this.#define(key, request)))
+  }
+
+  /** See `Keeper.review`. */
+  review(key: InstanceKey): void {
+    this.#keeper.review(key)
+  }
+
   /**
    * Takes the result of a check in `body.reported`, at any node and without the catalog. Returns
    * `unknown` if there is no such instance or key, and `called` for a check that the nodes run.
@@ -134,11 +148,9 @@ export class PersistentInstances implements Actor {
   }
 
   async #register(key: InstanceKey, request: PersistentRequest): Promise<Registered> {
-    const { body, from } = request
-    const { instances, definitions, nodes, rule, definitionsMax } = this.#options
+    const { instances, definitions, nodes, definitionsMax } = this.#options
     const { persistent } = instances
-    const addressesOf = (name: string) => this.#options.addressesOf(name).catch(() => [])
-    const defined = await define(body, { rule: rule(), from, addressesOf })
+    const defined = await this.#define(key, request)
     const [known = '', sent] = [
       definitions.get(key)?.definition.registrant,
       registrantText(request),
@@ -162,6 +174,14 @@ export class PersistentInstances implements Actor {
     const verdict = verdictIn(persistent.recordOf(key), stored)
     const { instance } = publish(this.#options, stored, verdict)
     return { created: outcome === 'created', isRenewal: outcome === 'same', instance }
+  }
+
+  #define(key: InstanceKey, { body, from, keepsOrigin }: PersistentRequest): Promise<Definition> {
+    const rule = this.#options.rule()
+    const before = keepsOrigin === true ? this.#options.definitions.get(key) : undefined
+    const origin = before?.definition.origin ?? rule.originOf(from)
+    const addressesOf = (name: string) => this.#options.addressesOf(name).catch(() => [])
+    return define(body, { rule, origin, addressesOf })
   }
 
   /** A new definition would drop a patch that the keeper has not stored yet. */

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Definitions, Edits, StoredDefinition } from '../../catalog/index.ts'
 import type { InstancePlane, ShownInstance } from '../../instances/index.ts'
+import { checksOfNode } from '../consul-nodes/node-checks.ts'
 import { calledStates, dated, reportedIn } from './check-states.ts'
 import { editsIn, factsOf, listed } from './listing.ts'
 import type { Verdict } from './verdict.ts'
@@ -25,7 +26,8 @@ export function publish(
   const edits = editsIn(record, defined, { edits: saved, revision })
   const isSaved = isDeepStrictEqual(edits, saved)
   const reported = verdict.reported ?? reportedIn(record, definition)
-  const states = [...calledStates(definition, verdict.health), ...reported]
+  const ofNode = checksOfNode(instances, stored)
+  const states = [...calledStates(definition, verdict.health), ...reported, ...ofNode]
   const checks = dated(states, record, instances.persistent.wallMs())
   const instance = instances.persistent.write(place, {
     facts: listed(defined, { edits, revision }, { ...verdict, checks }),

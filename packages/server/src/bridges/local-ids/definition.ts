@@ -7,9 +7,9 @@
 import { isIP } from 'node:net'
 import { HOST_NAME_PATTERN, isLoopback, LIMITS, type CheckStatus } from '@rollcall/protocol'
 import type { CalledCheck, ReportedCheck } from '../../catalog/index.ts'
-import { foreignFact } from '../../instances/index.ts'
 import type { PersistentBody } from '../checks/define.ts'
-import { addressIn, type KeptCheck, type Registration } from './registration.ts'
+import { NODE_CHECKS } from './maintenance.ts'
+import { addressIn, foreignOf, isNode, type KeptCheck, type Registration } from './registration.ts'
 
 export type ServiceFacts = Pick<PersistentBody, 'tags' | 'metadata' | 'weight'>
 
@@ -23,6 +23,8 @@ export interface WantedCheck {
 }
 
 const HOST_NAME = new RegExp(HOST_NAME_PATTERN)
+/** The nodes report it themselves; see `consul-nodes/liveness.ts`. */
+const MACHINE_CHECK: ReportedCheck = { key: NODE_CHECKS.alive, firstStatus: 'passing' }
 
 export function definitionOf(
   facts: ServiceFacts,
@@ -30,8 +32,9 @@ export function definitionOf(
   checks: readonly WantedCheck[],
 ): PersistentBody {
   const kept = checks.map((check) => check.kept)
-  const removals = kept.flatMap(({ removeAfterMs }) => removeAfterMs ?? [])
-  const { port, node, via } = registration
+  // As in Consul, no check removes a node.
+  const removals = isNode(registration) ? [] : kept.flatMap((one) => one.removeAfterMs ?? [])
+  const { port, node, via, machine } = registration
   const host = addressIn(registration).replace(/^\[(.*)\]$/, '$1')
   const inUrl = isIP(host) === 6 && !host.includes('%') ? `[${host}]` : host
   const isHost = (inUrl !== host || HOST_NAME.test(host)) && host.length <= LIMITS.hostnameMaxLength
@@ -46,9 +49,12 @@ export function definitionOf(
     addresses: isHost && port ? [`${schemeOf(facts, checks, authority)}://${authority}`] : [],
     ...(isHost && { hostname }),
     checks: checks.flatMap(({ called }) => called ?? []),
-    reported: checks.flatMap(({ reported }) => reported ?? []),
+    reported: [
+      ...checks.flatMap(({ reported }) => reported ?? []),
+      ...(machine === undefined ? [] : [MACHINE_CHECK]),
+    ],
     ...(removals.length > 0 && { removeAfterDownMs: Math.min(...removals) }),
-    foreign: foreignFact('consul', { ...registration, ...(kept.length > 0 && { checks: kept }) }),
+    foreign: foreignOf({ ...registration, ...(kept.length > 0 && { checks: kept }) }),
   }
 }
 

@@ -9,7 +9,14 @@ import { isIP } from 'node:net'
 import { escapeName, isName } from '@rollcall/protocol'
 import { digestOf } from '../../security/index.ts'
 import { inBoth, type Indexed, type RegistrationIndex } from './registration-index.ts'
-import { addressIn, agentIn, hostIn, type Agent, type Registration } from './registration.ts'
+import {
+  addressIn,
+  agentIn,
+  hostIn,
+  isNode,
+  type Agent,
+  type Registration,
+} from './registration.ts'
 
 /** The index, and the registrations in it that exist for the caller. */
 export interface Finder {
@@ -104,7 +111,8 @@ export function sharersOf(
   { index, among }: Finder,
   registration: Registration,
 ): { readonly sharers: readonly Indexed[]; readonly agents: Registration['agents'] } {
-  if (registration.via === 'catalog') return { sharers: [], agents: undefined }
+  if (registration.via === 'catalog' || isNode(registration))
+    return { sharers: [], agents: undefined }
   const sets = (registration.checks ?? []).map(({ id }) => index.find('check', id))
   sets.push(index.find('id', registration.id))
   const sharers = [...new Set(sets.flatMap((set) => firstOfAgents(set, 2 * AGENTS_MAX, among)))]
@@ -122,6 +130,10 @@ export function isOfAgent({ registration }: Indexed): boolean {
   return registration.via !== 'catalog'
 }
 
+export function isService({ registration }: Indexed): boolean {
+  return !isNode(registration)
+}
+
 /** Whether a registration that would be replaced may be another replica behind the same proxy or NAT. */
 export function mayBeReplica({ key, instance, registration }: Indexed, arrival: Arrival): boolean {
   const agent = agentIn(arrival.registration)
@@ -132,12 +144,15 @@ export function mayBeReplica({ key, instance, registration }: Indexed, arrival: 
   return status !== 'down' || (upSinceMs === 0 && arrival.nowMs - registeredAtMs < STARTING_MS)
 }
 
+/** Omits nodes, whose checks are never meant by a caller on another machine. */
 function firstOfAgents(
   set: ReadonlySet<Indexed>,
   count: number,
   among: Finder['among'],
 ): Indexed[] {
   const found: Indexed[] = []
-  for (const one of set) if (isOfAgent(one) && among(one) && found.push(one) === count) break
+  for (const one of set) {
+    if (isOfAgent(one) && isService(one) && among(one) && found.push(one) === count) break
+  }
   return found
 }

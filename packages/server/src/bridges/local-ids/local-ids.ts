@@ -8,6 +8,7 @@
  * @module
  */
 
+import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { InstanceKey, InstancePlane, ServiceKey } from '../../instances/index.ts'
 import type { PersistentInstances } from '../checks/persistent-instances.ts'
@@ -30,8 +31,10 @@ export interface Writer {
   >
   readonly persistent: Pick<
     PersistentInstances,
-    'register' | 'report' | 'bodyOf' | 'replaceForeign'
+    'register' | 'validate' | 'report' | 'bodyOf' | 'replaceForeign'
   >
+  /** Ends the sessions with a tie, as far as the caller may. */
+  endSessions(tie: string): Promise<void>
   /** Without a service: for all of the default env. */
   may(level: 'read' | 'write', key?: ServiceKey): boolean
   /** Refuses unless the caller may write the instance. The error names no service that it may not read. */
@@ -44,12 +47,21 @@ export interface Writer {
 export class LocalIds {
   readonly index: RegistrationIndex
   readonly clock: Pick<Clock, 'wallMs' | 'after'>
+  readonly #instances: InstancePlane
   /** The end of the last change of each id. */
   readonly #changing = new Map<string, Promise<unknown>>()
 
   constructor({ instances, clock }: { instances: InstancePlane; clock: LocalIds['clock'] }) {
     this.index = new RegistrationIndex(instances)
     this.clock = clock
+    this.#instances = instances
+  }
+
+  /** Earlier releases refuse to renew an instance of `infra.consul-node`. */
+  get canStoreNodes(): boolean {
+    const { env } = this.#instances.place
+    const { own } = this.#instances.snapshot({ env, service: DISCOVERY_SERVICE })
+    return ![...own].some(({ record }) => /^0\.[1-3]\./.test(record.content.version))
   }
 
   /** Runs the changes of one id in the order of their arrival. */

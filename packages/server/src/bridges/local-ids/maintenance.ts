@@ -14,6 +14,9 @@ export const NODE_MAINTENANCE_KEY = 'rollcall.node-maintenance'
 /** The ids of the checks that clients apply to every service of a node. */
 export const NODE_CHECKS = { alive: 'serfHealth', maintenance: '_node_maintenance' } as const
 
+/** The id of the service follows. */
+export const MAINTENANCE_CHECK = '_service_maintenance:'
+
 export function isCheckOfNode(id: string): boolean {
   return id === NODE_CHECKS.alive || id === NODE_CHECKS.maintenance
 }
@@ -39,4 +42,9 @@ export function maintenanceOf({ record }: ShownInstance): (readonly [Maintenance
     const reason = record.content.metadata[key]
     return reason === undefined ? [] : [[key, reason] as const]
   })
+}
+
+/** Whether a check with this id shows the state of an agent or a maintenance, and has no definition. */
+export function isMadeByAgent(id: string): boolean {
+  return isCheckOfNode(id) || id.startsWith(MAINTENANCE_CHECK)
 }

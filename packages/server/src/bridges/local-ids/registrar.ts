@@ -6,8 +6,10 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { RegistryError } from '@rollcall/protocol'
-import { foreignFact, type InstanceKey, type Registering } from '../../instances/index.ts'
+import { checkNewName, type InstanceKey, type Registering } from '../../instances/index.ts'
+import type { PersistentRequest } from '../checks/persistent-instances.ts'
 import type { Report } from '../checks/reports.ts'
+import { isNeedless, nodeKeyOf } from '../consul-nodes/node-record.ts'
 import {
   checksIn,
   definitionOf,
@@ -15,14 +17,23 @@ import {
   type ServiceFacts,
   type WantedCheck,
 } from './definition.ts'
-import { isOfAgent, mayBeReplica, replacedBy, sharersOf, storedIdOf, UNIQUE_IDS } from './ids.ts'
+import {
+  isOfAgent,
+  isService,
+  mayBeReplica,
+  replacedBy,
+  sharersOf,
+  storedIdOf,
+  UNIQUE_IDS,
+} from './ids.ts'
 import type { Asked } from './ids.ts'
 import type { LocalIds, Writer } from './local-ids.ts'
 import { beginMaintenance, endMaintenance, maintenanceOf } from './maintenance.ts'
 import { isCheckOfNode, MAINTENANCE_KEY, NODE_MAINTENANCE_KEY } from './maintenance.ts'
 import type { MaintenanceKey } from './maintenance.ts'
 import type { Indexed } from './registration-index.ts'
-import { addressIn, agentIn, PROXY, type Agent, type Registration } from './registration.ts'
+import { addressIn, agentIn, foreignOf, isNode, NODE_ID } from './registration.ts'
+import type { Agent, Registration } from './registration.ts'
 import { Resolver, type Target } from './resolver.ts'
 
 export interface Wanted {
@@ -37,12 +48,21 @@ export interface Wanted {
   readonly from: string | undefined
 }
 
-export interface CheckChange extends Pick<Wanted, 'from'> {
+export interface Change extends Pick<Wanted, 'from'> {
   readonly added?: readonly WantedCheck[]
+  /** The id of a check. */
   readonly removed?: string
+  readonly tags?: ServiceFacts['tags']
+  /** Returns the new registration for the current one. */
+  readonly edit?: (registration: Registration) => Registration
+  /** Only rejects if the change would. */
+  readonly isDryRun?: boolean
 }
 
-type Stored = Omit<Wanted, 'service' | 'replacesChecks'> & Pick<Registering, 'protocol'>
+type Stored = Omit<Wanted, 'service' | 'replacesChecks'> &
+  Pick<Registering, 'protocol'> &
+  Pick<PersistentRequest, 'keepsOrigin'> &
+  Pick<Change, 'isDryRun'>
 
 /** By then, the registrations of the same moment on other nodes have arrived. */
 const REVIEW_AFTER_MS = 1_000
@@ -62,6 +82,7 @@ export class Registrar {
     const { service, registration } = wanted
     const { env } = this.#writer.instances.place
     this.#writer.demand('persistent.register', { env, service, id: registration.id })
+    checkNewName(wanted)
     await this.#shared.inTurn(registration.id, () => this.#register(wanted))
   }
 
@@ -74,16 +95,36 @@ export class Registrar {
     })
   }
 
-  /** Returns false if the service is unknown. */
-  async changeChecks(target: Target, { added = [], removed, from }: CheckChange): Promise<boolean> {
-    const found = this.resolver.toWrite('persistent.register', target)
-    return await this.#eachInTurn(found, async ({ key, registration }) => {
-      const body = this.#writer.persistent.bodyOf(key)
-      if (!body) throw new RegistryError('not_ready', 'This node lacks the definition; retry.')
-      const before = checksIn(body, registration).filter(({ kept }) => kept.id !== removed)
-      const checks = merged(before, added)
-      await this.#store(key, { facts: body, registration, checks, from })
-      await this.#markSharers({ ...registration, checks: keptOf(checks) })
+  /** Returns false if the target is unknown. */
+  change(target: Target, change: Change): Promise<boolean> {
+    return this.changeAll(this.resolver.toWrite('persistent.register', target), change)
+  }
+
+  /** Returns false if all have ended before their turn. */
+  changeAll(all: readonly Indexed[], change: Change): Promise<boolean> {
+    return this.#eachInTurn(all, (current) => this.#change(current, change))
+  }
+
+  /** Changes the registration of a node itself. Without one, it changes `initial` and stores that. */
+  async changeNode(initial: Omit<Registration, 'id'>, change: Change): Promise<void> {
+    const fresh = { id: NODE_ID, ...initial }
+    const key = nodeKeyOf(this.#writer.instances.place, fresh.node)
+    this.#writer.demand('persistent.register', { env: key.env, service: key.service, id: key.id })
+    await this.#shared.inTurn(turnOf(fresh), async () => {
+      const known = this.#shared.index.nodeNamed(fresh.node)
+      if (known) {
+        await this.#change(known, change)
+        return
+      }
+      if (!this.#shared.canStoreNodes) {
+        const message =
+          'Nodes without a service, and their checks, need release 0.4.0 on all nodes; finish the upgrade.'
+        throw new RegistryError('invalid_argument', message)
+      }
+      const { added: checks = [], edit, ...others } = change
+      const registration = edit?.(fresh) ?? fresh
+      await this.#store(key, { protocol: 'consul', facts: {}, registration, checks, ...others })
+      await this.#writer.instances.shipped(key)
     })
   }
 
@@ -104,24 +145,47 @@ export class Registrar {
   }
 
   /**
-   * The same for all services of an agent. Clients apply it to the whole node, so it needs the right
-   * for all that has registered from there. Returns false if the agent has no services.
+   * The same for a node and all services of its agent. Clients apply it to the whole node, so it needs
+   * the right for all services that have registered from there.
    */
-  async maintainNode({ name }: Agent, reason: string | undefined): Promise<boolean> {
-    this.#writer.demandSome('instances.set', name)
-    const all = name === PROXY ? [] : [...this.#shared.index.find('node', name)].filter(isOfAgent)
-    const isMarked = ({ instance }: Indexed): boolean =>
-      NODE_MAINTENANCE_KEY in instance.record.content.metadata
-    for (const { key, registration } of reason === undefined ? [] : all) {
-      if (registration.via === undefined) this.#writer.demand('instances.set', key)
+  async maintainNode(ofAgent: Omit<Registration, 'id'>, reason: string | undefined): Promise<void> {
+    const { index } = this.#shared
+    const { node } = ofAgent
+    this.#writer.demandSome('instances.set', node)
+    const writable = (): Indexed[] =>
+      [...index.find('node', node)].filter(isOfAgent).filter(this.resolver.writable.among)
+    if (reason === undefined) {
+      const isMarked = ({ instance }: Indexed): boolean =>
+        NODE_MAINTENANCE_KEY in instance.record.content.metadata
+      await this.#maintain(writable().filter(isMarked), NODE_MAINTENANCE_KEY, reason)
+      await Promise.all(
+        writable()
+          .filter(isNeedless)
+          .map((one) => this.#cancel(one)),
+      )
+      return
     }
-    const own = all.filter(this.resolver.writable.among)
-    await this.#maintain(
-      reason === undefined ? own.filter(isMarked) : own,
-      NODE_MAINTENANCE_KEY,
-      reason,
-    )
-    return own.length > 0
+    for (const one of index.find('node', node)) {
+      if (isService(one) && one.registration.via === undefined)
+        this.#writer.demand('instances.set', one.key)
+    }
+    if (writable().length === 0) await this.changeNode(ofAgent, { from: undefined })
+    await this.#maintain(writable(), NODE_MAINTENANCE_KEY, reason)
+  }
+
+  async #change({ key, registration: old }: Indexed, change: Change): Promise<void> {
+    const { added = [], removed, tags, edit, from, isDryRun = false } = change
+    const body = this.#writer.persistent.bodyOf(key)
+    if (!body) throw new RegistryError('not_ready', 'This node lacks the definition; retry.')
+    const before = checksIn(body, old).filter(({ kept }) => kept.id !== removed)
+    const [registration, checks] = [edit?.(old) ?? old, merged(before, added)]
+    const facts = tags ? { ...body, tags } : body
+    const keepsOrigin = added.every(({ called }) => !called)
+    await this.#store(key, { facts, registration, checks, from, keepsOrigin, isDryRun })
+    if (isDryRun) return
+    await this.#markSharers({ ...registration, checks: keptOf(checks) })
+    const changed = this.#shared.index.at(key)
+    if (changed && isNeedless(changed)) await this.#cancel(changed)
   }
 
   async #register(wanted: Wanted): Promise<void> {
@@ -159,16 +223,21 @@ export class Registrar {
 
   async #store(
     key: InstanceKey,
-    { facts, registration, checks, from, protocol }: Stored,
+    { facts, registration, checks, from, protocol, keepsOrigin, isDryRun }: Stored,
   ): Promise<void> {
     const { persistent } = this.#writer
     const ofNode = checks.find(({ kept }) => isCheckOfNode(kept.id))?.kept.id
-    if (ofNode !== undefined && !this.#writer.may('write')) {
+    if (ofNode !== undefined && !isNode(registration) && !this.#writer.may('write')) {
       const message = `Clients apply a check "${ofNode}" to all services of its node, which needs the right to write all services; choose another id.`
       throw new RegistryError('invalid_argument', message)
     }
     const body = definitionOf(facts, registration, checks)
-    await persistent.register({ ref: key, body, from, protocol })
+    const request = { ref: key, body, from, protocol, keepsOrigin }
+    if (isDryRun === true) {
+      await persistent.validate(request)
+      return
+    }
+    await persistent.register(request)
     for (const { kept, result } of checks) {
       if (result) persistent.report(key, { key: kept.id, ...result })
     }
@@ -180,7 +249,7 @@ export class Registrar {
     change: (current: Indexed) => Promise<void>,
   ): Promise<boolean> {
     const changes = all.map(({ key, registration }) =>
-      this.#shared.inTurn(registration.id, async () => {
+      this.#shared.inTurn(turnOf(registration), async () => {
         const current = this.#shared.index.at(key)
         if (current) await change(current)
         return current !== undefined
@@ -221,7 +290,7 @@ export class Registrar {
     [old]: readonly Indexed[],
   ): ReturnType<typeof maintenanceOf> {
     if (old) return maintenanceOf(old.instance)
-    const neighbour = this.resolver.firstOn(node)
+    const neighbour = this.resolver.firstOn(node) ?? this.#shared.index.nodeNamed(node)
     const kinds = neighbour ? maintenanceOf(neighbour.instance) : []
     return kinds.filter(([kind]) => kind === NODE_MAINTENANCE_KEY)
   }
@@ -253,9 +322,14 @@ export class Registrar {
   }
 
   #replace({ key, foreign: before, registration }: Indexed, fields: object): Promise<void> {
-    const after = foreignFact('consul', { ...registration, ...fields })
+    const after = foreignOf({ ...registration, ...fields })
     return this.#writer.persistent.replaceForeign(key, { before, after })
   }
+}
+
+/** The changes of one service id, or of one node, run in turn. */
+function turnOf(registration: Registration): string {
+  return isNode(registration) ? `\0${registration.node.toLowerCase()}` : registration.id
 }
 
 function keptOf(checks: readonly WantedCheck[]): NonNullable<Registration['checks']> {

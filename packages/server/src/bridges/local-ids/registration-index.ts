@@ -11,7 +11,7 @@ import type {
   ServiceKey,
   ShownInstance,
 } from '../../instances/index.ts'
-import { hostIn, PROXY, registrationIn, type Registration } from './registration.ts'
+import { hostIn, isNode, PROXY, registrationIn, type Registration } from './registration.ts'
 
 export interface Indexed {
   readonly key: InstanceKey
@@ -21,8 +21,11 @@ export interface Indexed {
   readonly foreign: string
 }
 
-/** A registration through a proxy is also found under the node `PROXY`. */
-export type By = 'id' | 'check' | 'node' | 'host'
+/**
+ * The name of a node counts in any case. `node` finds the node itself and its services, and `bare` only
+ * the node. A registration through a proxy is also found under the node `PROXY`.
+ */
+export type By = 'id' | 'check' | 'node' | 'host' | 'bare'
 
 interface Followed {
   token: string
@@ -45,6 +48,7 @@ export class RegistrationIndex {
     check: new Map(),
     host: new Map(),
     node: new Map(),
+    bare: new Map(),
   }
   readonly #services = new Map<string, Followed>()
   readonly #changed = new Set<string>()
@@ -57,7 +61,21 @@ export class RegistrationIndex {
   /** Consume the results before you await. */
   find(by: By, text: string): ReadonlySet<Indexed> {
     this.#catchUp()
-    return this.#sets[by].get(text) ?? NONE
+    return this.#sets[by].get(by === 'node' || by === 'bare' ? text.toLowerCase() : text) ?? NONE
+  }
+
+  /** The registration of the node itself. Nodes of two zones may each have accepted one. */
+  nodeNamed(name: string): Indexed | undefined {
+    let first: Indexed | undefined
+    for (const one of this.find('bare', name))
+      if (!first || one.key.zone < first.key.zone) first = one
+    return first
+  }
+
+  /** The registrations of all nodes. Consume them before you await. */
+  *nodes(): Iterable<Indexed> {
+    this.#catchUp()
+    for (const set of this.#sets.bare.values()) yield* set
   }
 
   at({ service, zone, id }: InstanceKey): Indexed | undefined {
@@ -143,9 +161,13 @@ export function inBoth(left: ReadonlySet<Indexed>, right: ReadonlySet<Indexed>):
 }
 
 function* textsOf(registration: Registration): Iterable<readonly [By, string]> {
-  yield ['id', registration.id]
-  yield ['host', hostIn(registration)]
-  yield ['node', registration.node]
+  const node = registration.node.toLowerCase()
+  if (isNode(registration)) yield ['bare', node]
+  else {
+    yield ['id', registration.id]
+    yield ['host', hostIn(registration)]
+  }
+  yield ['node', node]
   if (registration.via === 'proxy') yield ['node', PROXY]
   for (const { id } of registration.checks ?? []) yield ['check', id]
 }

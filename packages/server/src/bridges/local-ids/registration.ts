@@ -8,7 +8,7 @@
 import { isLoopback } from '@rollcall/protocol'
 import { Type, type Static } from 'typebox'
 import { Compile, type Validator } from 'typebox/compile'
-import { foreignFields } from '../../instances/index.ts'
+import { foreignFact, foreignFields } from '../../instances/index.ts'
 
 /** The machine of a caller. It stands for the agent to which the ids of the caller are local. */
 export interface Agent {
@@ -20,6 +20,9 @@ export interface Agent {
 
 /** All callers behind proxies that are not trusted are one agent with this name. */
 export const PROXY = ''
+
+/** No service has this id. */
+export const NODE_ID = ''
 
 const Text = Type.Optional(Type.String())
 const Texts = Type.Optional(Type.Record(Type.String(), Type.String()))
@@ -35,6 +38,7 @@ const KeptCheck = Type.Object({
 export type KeptCheck = Static<typeof KeptCheck>
 
 const Registration = Type.Object({
+  /** `NODE_ID` in the registration of the node itself. */
   id: Type.String(),
   /** The name of its node: the agent of the caller, or the `Node` of `catalog/register`. */
   node: Type.String(),
@@ -45,6 +49,8 @@ const Registration = Type.Object({
   nodeId: Text,
   nodeMeta: Texts,
   nodeTagged: Texts,
+  /** Only for a node: the id in `infra.machine` whose presence decides its check `serfHealth`. */
+  machine: Text,
   address: Text,
   port: Type.Optional(Type.Integer()),
   tagged: Type.Optional(
@@ -66,9 +72,21 @@ let validator: Validator | undefined
 /** Returns undefined for an instance of another protocol, and for a fact that is not valid. */
 export function registrationIn(foreign: string): Registration | undefined {
   const fields = foreignFields('consul', foreign)
-  return fields && (validator ??= Compile(Registration)).Check(fields)
-    ? (fields as Registration)
+  const whole = fields && !('id' in fields) ? { id: NODE_ID, ...fields } : fields
+  return whole && (validator ??= Compile(Registration)).Check(whole)
+    ? (whole as Registration)
     : undefined
+}
+
+/** The fact of a node has no id, so that releases before 0.4.0 do not take it for a service. */
+export function foreignOf(registration: Registration): string {
+  if (!isNode(registration)) return foreignFact('consul', registration)
+  const { id: _id, node, ...others } = registration
+  return foreignFact('consul', { node, ...others })
+}
+
+export function isNode({ id }: Pick<Registration, 'id'>): boolean {
+  return id === NODE_ID
 }
 
 /** Returns undefined for a registration of `catalog/register`, which belongs to no agent. */

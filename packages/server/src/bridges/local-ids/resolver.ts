@@ -7,7 +7,7 @@
 
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import { registrantOf } from '../../instances/index.ts'
-import { isOfAgent, meantByOther, ownedBy, UNIQUE_IDS } from './ids.ts'
+import { isOfAgent, isService, meantByOther, ownedBy, UNIQUE_IDS } from './ids.ts'
 import type { Asked, Finder, Meant } from './ids.ts'
 import type { Step, Writer } from './local-ids.ts'
 import { inBoth, type Indexed, type RegistrationIndex } from './registration-index.ts'
@@ -48,12 +48,18 @@ export class Resolver {
     return [...all.filter((one) => !among(one)), ...all.filter(among)]
   }
 
-  /** A registration on a node that the caller may write: that with the id, or without an id any. */
+  /** A service on a node that the caller may write: that with the id, or without an id any. */
   firstOn(node: string, id?: string): Indexed | undefined {
     const all =
       id === undefined ? this.#index.find('node', node) : this.#onNode({ node, by: 'id', id })
-    for (const one of all) if (this.writable.among(one)) return one
+    for (const one of all) if (isService(one) && this.writable.among(one)) return one
     return undefined
+  }
+
+  /** The registration with this check on a node. Those that the caller may write come first. */
+  withCheck(node: string, id: string): Indexed | undefined {
+    const all = this.#onNode({ node, by: 'check', id })
+    return all.find(this.writable.among) ?? all.find(this.#readable.among)
   }
 
   /** For a write. Throws if the id is ambiguous, or means only what the caller may not write. */

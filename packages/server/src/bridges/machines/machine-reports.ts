@@ -188,7 +188,8 @@ export function reportedIps({ ip, addresses = '' }: Metadata): readonly string[]
   return text === '' ? [] : text.split(SEPARATOR)
 }
 
-function isReport({ record }: ShownInstance): boolean {
+/** Whether the instance of a machine comes from lodastack's agent. */
+export function isReport({ record }: ShownInstance): boolean {
   return record.content.tags.includes(REPORT_TAG)
 }
 

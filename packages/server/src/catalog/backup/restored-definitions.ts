@@ -55,20 +55,21 @@ export async function restoredDefinitions(
     principalsOf.get(localId)?.some((one) => one === principal || !one || !principal) === true
   const keptKeys = new Set<string>()
   const kept: KeyValue[] = []
+  const consulServices = { kept: 0, restored: 0, skipped: 0 }
   await inSlices(clock, present, ({ entry, owner, registration }) => {
     if (registration === undefined) return
     const { localId, principal } = registration
     principalsOf.set(localId, [...(principalsOf.get(localId) ?? []), principal])
+    if (registration.isService && entry.key === owner) consulServices.kept += 1
     keptKeys.add(owner)
     kept.push(entry)
   })
-  const isWanted = withConsulServices || kept.length === 0
-  const consulServices = { kept: keptKeys.size, restored: 0, skipped: 0 }
+  const isWanted = withConsulServices || consulServices.kept === 0
   const brought: Restored[] = []
   const broughtKeys = new Set<string>()
   await inSlices(clock, backup, ({ entry, owner, registration }) => {
     if (keptKeys.has(owner) || (registration !== undefined && isRunning(registration))) return
-    if (registration !== undefined && entry.key === owner) {
+    if (registration?.isService === true && entry.key === owner) {
       consulServices[isWanted ? 'restored' : 'skipped'] += 1
     }
     if (registration !== undefined && !isWanted) return

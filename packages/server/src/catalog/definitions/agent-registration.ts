@@ -11,7 +11,8 @@ import type { Definition } from './definition-record.ts'
 
 const PREFIX = 'consul '
 const Fields = Type.Object({
-  id: Type.String(),
+  /** The registration of a node has none. */
+  id: Type.Optional(Type.String()),
   node: Type.String(),
   via: Type.Optional(Type.String()),
 })
@@ -21,6 +22,8 @@ export interface AgentRegistration {
   readonly localId: string
   /** Two principals on one machine may use the same id. Empty if unknown. */
   readonly principal: string
+  /** False for the node of the agent, which has the checks that belong to no service. */
+  readonly isService: boolean
 }
 
 /** Returns undefined for other definitions. */
@@ -31,7 +34,11 @@ export function agentRegistrationOf(definition: Definition): AgentRegistration |
     const fields: unknown = JSON.parse(foreign.slice(PREFIX.length))
     if (!Check(Fields, fields) || fields.via === 'catalog') return undefined
     const [, principal = ''] = registrant.split(' ')
-    return { localId: JSON.stringify([fields.node, fields.id]), principal }
+    return {
+      localId: JSON.stringify([fields.node, fields.id]),
+      principal,
+      isService: fields.id !== undefined,
+    }
   } catch {
     return undefined
   }

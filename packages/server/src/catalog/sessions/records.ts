@@ -37,6 +37,8 @@ export const SessionRecord = Type.Object({
   /** See `note.ts`. */
   note: Type.String(),
   owner: Type.Optional(Type.String()),
+  /** What it ends with, besides its ttl. The catalog only indexes these texts. */
+  ties: Type.Optional(Type.Array(Type.String())),
 })
 export type SessionRecord = Static<typeof SessionRecord>
 

@@ -17,6 +17,8 @@ export class SessionTable implements Reducer {
   readonly family = FAMILY.session
   /** Sessions that may have ended and left something behind. The sweeper takes them out. */
   readonly suspects = new Set<string>()
+  /** The ids of the sessions with each tie. A session stays here until its keys are released. */
+  readonly byTie = new Map<string, Set<string>>()
   readonly #records = new Map<string, Session>()
   readonly #order = new OrderedMap<Place, Session>(undefined, comparePlaces)
   /** The engine lease of each living session; 0: it has no ttl. */
@@ -96,11 +98,18 @@ export class SessionTable implements Reducer {
     this.#deleteRecord(session.id)
     this.#records.set(session.id, session)
     this.#order.set(session, session)
+    for (const tie of session.ties ?? []) {
+      this.byTie.set(tie, (this.byTie.get(tie) ?? new Set<string>()).add(session.id))
+    }
   }
 
   #deleteRecord(id: string): void {
     const session = this.#records.get(id)
     if (session) this.#order.delete(session)
+    for (const tie of session?.ties ?? []) {
+      const ids = this.byTie.get(tie)
+      if (ids?.delete(id) === true && ids.size === 0) this.byTie.delete(tie)
+    }
     this.#records.delete(id)
   }
 }

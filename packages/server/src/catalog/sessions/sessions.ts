@@ -14,7 +14,7 @@ import type { Session } from './session-table.ts'
 import type { Sweeper } from './sweeper.ts'
 
 export interface NewSession extends Omit<SessionRecord, 'owner'> {
-  /** Without it, the session lives until it is destroyed. */
+  /** Without it, the session lives until it is destroyed, by a caller or for one of its ties. */
   readonly ttlMs: number | undefined
 }
 
@@ -64,12 +64,12 @@ export class Sessions {
   /** The principal becomes its owner. */
   async create(request: NewSession, { principal }: Signed = {}): Promise<{ readonly id: string }> {
     this.#check(request)
-    const { ttlMs, atEnd, lockDelayMs, note } = request
+    const { ttlMs, atEnd, lockDelayMs, note, ties } = request
     const { engine, random } = this.#core.options
     const id = drawUuid(random)
     const lease = ttlMs === undefined ? undefined : await engine.leases.grant({ ttlMs })
     const then = [
-      putRecord(sessionKey(id), { atEnd, lockDelayMs, note, owner: principal }),
+      putRecord(sessionKey(id), { atEnd, lockDelayMs, note, ties, owner: principal }),
       { ...putRecord(aliveKey(id), {}), ...(lease && { lease: lease.id }) },
     ]
     const { revision } = await this.#core.commit({ compares: [], then }).catch((error: unknown) => {
@@ -89,6 +89,17 @@ export class Sessions {
     const all = this.#core.tables.sessions.all()
     const shown = all.filter(({ id }) => this.get(id, how) !== undefined)
     return shown.sort((left, right) => compareKeys(left.id, right.id))
+  }
+
+  /** The ids of the sessions with each tie. Some of them may have ended. */
+  byTie(): ReadonlyMap<string, ReadonlySet<string>> {
+    return this.#core.tables.sessions.byTie
+  }
+
+  /** Unsorted. */
+  withoutTtl(): Session[] {
+    const { sessions } = this.#core.tables
+    return sessions.all().filter(({ id }) => sessions.leaseOf(id) === 0)
   }
 
   /** Returns a revision since which no session has started or ended. See `MarkedKeys.agree`. */

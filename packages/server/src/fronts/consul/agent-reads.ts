@@ -8,13 +8,13 @@
 import { originalName } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
-import { NODE_CHECKS, type Indexed } from '../../operations/index.ts'
+import { isMadeByAgent, isNode, NODE_CHECKS, type Indexed } from '../../operations/index.ts'
 import { digestOf } from '../../security/index.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import type { WithId } from './agent-routes.ts'
 import { agentOf } from './agent.ts'
 import { textAnswer, unsupported } from './answers.ts'
-import { entryOf, MAINTENANCE_CHECK } from './entry.ts'
+import { entryOf } from './entry.ts'
 import type { ConsulCheck, ConsulEntry } from './entry.ts'
 import { compileFilter } from './filter.ts'
 import { HIDDEN } from './options.ts'
@@ -48,7 +48,7 @@ export function addAgentReads(api: FastifyInstance): void {
 
 function listServices(read: Read): PlainAnswer {
   const filter = compileFilter(read.query.text('filter'), SERVICE_SHAPE)
-  const services = ownOf(read).map((one) => presented(one).Service)
+  const services = servicesOf(read).map((one) => presented(one).Service)
   const pairs = services.filter((one) => filter.matches(one)).map((one) => [one.ID, one])
   return json(Object.fromEntries(pairs))
 }
@@ -85,7 +85,7 @@ function healthById(read: Read): PlainAnswer {
 
 function healthByName(read: Read): PlainAnswer {
   const name = read.request.params['*']
-  const named = ownOf(read).filter(({ key }) => originalName(key.service) === name)
+  const named = servicesOf(read).filter(({ key }) => originalName(key.service) === name)
   const entries = named.map(presented)
   return healthAnswer(read, entries, entries.map(healthOf))
 }
@@ -108,7 +108,7 @@ function healthOf(entry: ConsulEntry): object {
 
 function worstOf(checks: readonly ConsulCheck[]): Aggregated {
   const found = checks.map(({ CheckID: id, Status: status }): Aggregated =>
-    id === NODE_CHECKS.maintenance || id.startsWith(MAINTENANCE_CHECK) ? 'maintenance' : status,
+    isMadeByAgent(id) ? 'maintenance' : status,
   )
   return (Object.keys(STATUSES) as Aggregated[]).find((one) => found.includes(one)) ?? 'passing'
 }
@@ -123,13 +123,18 @@ function ownOf({ request }: Read): Indexed[] {
   return request.operations.localIds.resolver.ofAgent(agentOf(request))
 }
 
+function servicesOf(read: Read): Indexed[] {
+  return ownOf(read).filter(({ registration }) => !isNode(registration))
+}
+
 function presented({ instance }: Indexed): ConsulEntry {
   return entryOf(instance, { datacenter: DATACENTER })
 }
 
 /** An agent does not list `serfHealth`, which its servers keep. */
 function checksOf({ Checks }: ConsulEntry): ConsulCheck[] {
-  return Checks.slice(1).map((check) => ({ ...check, CreateIndex: 0, ModifyIndex: 0 }))
+  const own = Checks.filter(({ CheckID }) => CheckID !== NODE_CHECKS.alive)
+  return own.map((check) => ({ ...check, CreateIndex: 0, ModifyIndex: 0 }))
 }
 
 function json(value: unknown): PlainAnswer {

@@ -62,7 +62,7 @@ describe('a registration', () => {
   })
 
   test('passes the options of an HTTP check to the node, and shows them to no reader', async () => {
-    const HTTP = `https://${A}:80/h?key=secret`
+    const HTTP = `https://me:secret@${A}:80/h?key=secret`
     const Check = {
       HTTP,
       Interval: '5s',
@@ -159,8 +159,6 @@ describe('checks', () => {
     expect(await t.checks()).toEqual(['own passing'])
     await a.put('agent/service/register?replace-existing-checks=true', ORDERS)
     expect(await t.checks()).toEqual([])
-    const ofNode = await a.put('agent/check/register', { Name: 'disk', ...TTL })
-    expect(ofNode.text).toContain('checks of a node')
   })
 })
 
@@ -181,7 +179,6 @@ describe('maintenance', () => {
   })
 
   test('of the node covers its services, apart from their own', async () => {
-    expect((await a.put('agent/maintenance?enable=true')).status).toBe(400)
     await a.register(ORDERS)
     await a.put('agent/maintenance?enable=true')
     await a.register({ ...ORDERS, ID: 'later' })
@@ -220,14 +217,17 @@ describe('catalog/register', () => {
   })
 
   test.each([
-    [NODE, 'nodes without a service'],
-    [{ ...NODE, Service, Check: { Name: 'ping' } }, 'checks of a node'],
+    [{ Node: 'ext' }, 'Address'],
+    [{ ...NODE, Service: { Service: 'infra.consul-node' } }, 'reserved'],
     [{ ...NODE, Service, Datacenter: 'far' }, 'other data centres'],
     [{ Node: 'ext', Service }, 'Address'],
     [{ ...NODE, Check }, 'no service with its ServiceID'],
   ])('refuses %j', async (body, words) => {
     const text = expect.stringContaining(words) as string
-    expect(await a.put('catalog/register', body)).toEqual({ status: 400, text })
+    expect(await a.put('catalog/register', body)).toEqual({
+      status: words === 'reserved' ? 403 : 400,
+      text,
+    })
   })
 })
 

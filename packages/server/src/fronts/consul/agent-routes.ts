@@ -7,12 +7,12 @@
 import { invalidArgument, type CheckStatus } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
-import { NODE_CHECKS, PROXY, TRUST_PROXY, UNIQUE_IDS } from '../../operations/index.ts'
-import type { Agent, Registration } from '../../operations/index.ts'
+import { isMadeByAgent, NODE_CHECKS, nodeOfAgent, PROXY } from '../../operations/index.ts'
+import { takenOver, TRUST_PROXY, UNIQUE_IDS } from '../../operations/index.ts'
+import type { Agent, NodeFields, Registration } from '../../operations/index.ts'
 import { agentOf, senderOf } from './agent.ts'
 import { DONE, textAnswer, unsupported } from './answers.ts'
 import { checkIn, invalidCheck, statusIn, textIn } from './check-body.ts'
-import { MAINTENANCE_CHECK } from './entry.ts'
 import { Fields, jsonIn } from './fields.ts'
 import { HIDDEN } from './options.ts'
 import { Query } from './query.ts'
@@ -83,12 +83,9 @@ async function maintainService(request: Request): Promise<PlainAnswer> {
 }
 
 async function maintainNode(request: Request): Promise<PlainAnswer> {
-  const [reason, agent] = [reasonIn(request), agentOf(request)]
-  const hasServices = await request.operations.localIds.maintainNode(agent, reason)
-  if (hasServices || (reason === undefined && agent.name !== PROXY)) return DONE
-  const wayOut =
-    'send it from the machine of the services, directly or through one of --trusted-proxies, or name a service'
-  throw unsupported('maintenance of a node without services', wayOut)
+  const reason = reasonIn(request)
+  await request.operations.localIds.maintainNode(ownNode(request), reason)
+  return DONE
 }
 
 async function registerCheck(request: Request): Promise<PlainAnswer> {
@@ -98,20 +95,26 @@ async function registerCheck(request: Request): Promise<PlainAnswer> {
   if (name === undefined) throw invalidArgument('Missing check name; set Name.')
   const check = checkIn(fields, textIn(fields, 'ID') ?? name)
   if (!check) throw invalidCheck('set HTTP, TCP, GRPC or TTL')
-  if (serviceId === undefined) throw unsupported('checks of a node', 'set ServiceID')
-  const asked = { agent: agentOf(request), by: 'id', id: serviceId } as const
+  const { localIds } = request.operations
   const change = { added: [check], from: senderOf(request) }
-  if (await request.operations.localIds.changeChecks(asked, change)) return DONE
+  if (serviceId === undefined) {
+    if (isMadeByAgent(check.kept.id)) throw invalidCheck('its ID is reserved; choose another')
+    const node = ownNode(request)
+    await localIds.changeNode(node, { ...change, edit: (old) => takenOver(old, node) })
+    return DONE
+  }
+  const asked = { agent: agentOf(request), by: 'id', id: serviceId } as const
+  if (await localIds.change(asked, change)) return DONE
   return textAnswer(404, `ServiceID ${JSON.stringify(serviceId)} does not exist`)
 }
 
 async function deregisterCheck(request: Request): Promise<PlainAnswer> {
   const id = idIn(request)
-  if (id === NODE_CHECKS.maintenance || id.startsWith(MAINTENANCE_CHECK)) {
+  if (isMadeByAgent(id) && id !== NODE_CHECKS.alive) {
     throw unsupported('the removal of a check of maintenance', 'end it with ?enable=false')
   }
   const asked = { agent: agentOf(request), by: 'check', id } as const
-  await request.operations.localIds.changeChecks(asked, { removed: id, from: senderOf(request) })
+  await request.operations.localIds.change(asked, { removed: id, from: senderOf(request) })
   return DONE
 }
 
@@ -138,12 +141,19 @@ function report(
   return textAnswer(500, `${why}CheckID ${JSON.stringify(key)} does not have associated TTL`)
 }
 
+function ownNode(request: Request): NodeFields {
+  const agent = agentOf(request)
+  if (agent.name !== PROXY) return nodeOfAgent(agent)
+  throw invalidArgument(
+    `Behind a proxy, the node of the caller is unknown; name a service, or ${TRUST_PROXY}.`,
+  )
+}
+
 function nodeOf(
-  { name, address }: Agent,
+  agent: Agent,
   ofService: string | undefined,
-): Pick<Registration, 'node' | 'nodeAddress' | 'via'> {
-  if (address !== undefined)
-    return { node: name, ...(address !== name && { nodeAddress: address }) }
+): NodeFields & Pick<Registration, 'via'> {
+  if (agent.address !== undefined) return nodeOfAgent(agent)
   if (ofService !== undefined) return { node: ofService, via: 'proxy' }
   throw invalidArgument(
     `Behind a proxy, the address of the caller is unknown; set Address, or ${TRUST_PROXY}.`,

@@ -7,12 +7,11 @@
 import { invalidArgument, LIMITS } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
-import type { Registration, WantedCheck } from '../../operations/index.ts'
+import { NODE_ID, type CatalogEntry, type WantedCheck } from '../../operations/index.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { BODY_MAX_BYTES } from './agent-routes.ts'
 import { senderOf } from './agent.ts'
-import { unsupported } from './answers.ts'
-import { catalogCheckIn, invalidCheck, textIn } from './check-body.ts'
+import { catalogCheckIn, textIn } from './check-body.ts'
 import { Fields, jsonIn } from './fields.ts'
 import { HIDDEN } from './options.ts'
 import { checkDatacenter, Query } from './query.ts'
@@ -52,68 +51,46 @@ export function addCatalogWrites(api: FastifyInstance): void {
   }
 }
 
-async function register(write: Write): Promise<void> {
-  const { request, fields, node } = write
-  const [{ localIds }, from] = [request.operations, senderOf(request)]
+async function register({ request, fields, node }: Write): Promise<void> {
   const given = fields.object('Service')
-  const { serviceId, checks } = checksIn(fields)
-  if (given && !given.isEmpty) {
-    const { kept, ...service } = serviceIn(given, 'Service')
-    if ((serviceId ?? kept.id) !== kept.id)
-      throw invalidCheck('ServiceID must be the ID of Service')
-    const registration = { ...kept, ...nodeIn(write, kept.id) }
-    await localIds.register({ registration, checks, replacesChecks: false, from, ...service })
-    return
-  }
-  if (serviceId === undefined) throw unsupported('nodes without a service', 'add Service')
-  if (await localIds.changeChecks({ node, by: 'id', id: serviceId }, { added: checks, from }))
-    return
-  throw invalidCheck('the node has no service with its ServiceID; add Service')
+  const [nodeAddress, nodeId] = [textIn(fields, 'Address'), textIn(fields, 'ID')]
+  const [nodeMeta, nodeTagged] = [fields.textMap('NodeMeta'), fields.textMap('TaggedAddresses')]
+  await request.operations.namedNodes.register({
+    node: {
+      node,
+      ...(nodeAddress !== undefined && { nodeAddress }),
+      ...(nodeId !== undefined && { nodeId }),
+      ...(nodeMeta && { nodeMeta }),
+      ...(nodeTagged && { nodeTagged }),
+    },
+    keepsNode: fields.flag('SkipNodeUpdate') === true,
+    ...(given?.isEmpty === false && { service: serviceIn(given, 'Service') }),
+    checks: checksIn(fields),
+    from: senderOf(request),
+  })
 }
 
 async function deregister({ request, fields, node }: Write): Promise<void> {
-  const { localIds } = request.operations
+  const { localIds, namedNodes } = request.operations
   const [id, removed] = [textIn(fields, 'ServiceID'), textIn(fields, 'CheckID')]
-  if (id !== undefined) await localIds.deregister({ node, by: 'id', id })
-  else if (removed === undefined) await localIds.deregister({ node })
+  if (id !== undefined) await namedNodes.deregisterService(node, id)
+  else if (removed === undefined) await namedNodes.deregisterNode(node)
   else
-    await localIds.changeChecks(
-      { node, by: 'check', id: removed },
-      { removed, from: senderOf(request) },
-    )
+    await localIds.change({ node, by: 'check', id: removed }, { removed, from: senderOf(request) })
 }
 
-function checksIn(fields: Fields): { serviceId: string | undefined; checks: WantedCheck[] } {
+function checksIn(fields: Fields): CatalogEntry['checks'] {
   const single = fields.object('Check')
   const given = [
     ...(single?.isEmpty === false ? [single] : []),
     ...(fields.objects('Checks') ?? []),
   ]
-  const ids = new Set(given.map((check) => textIn(check, 'ServiceID')))
-  if (ids.has(undefined)) throw unsupported('checks of a node', 'set ServiceID in each check')
-  if (ids.size > 1) throw unsupported('checks of several services at once', 'send one request each')
-  return { serviceId: [...ids][0], checks: given.map(catalogCheckIn) }
-}
-
-/** A service of an agent stays with that agent. */
-function nodeIn({ request, fields, node }: Write, id: string): Omit<Registration, 'id'> {
-  const { resolver } = request.operations.localIds
-  const old = resolver.firstOn(node, id)
-  const isOfAgent = old !== undefined && old.registration.via !== 'catalog'
-  const skipped = fields.flag('SkipNodeUpdate') === true ? resolver.firstOn(node) : undefined
-  const known = (isOfAgent ? old : skipped)?.registration
-  const nodeAddress = known ? (known.nodeAddress ?? node) : textIn(fields, 'Address')
-  if (nodeAddress === undefined) throw invalidArgument('Must provide the Address of the node.')
-  const via = isOfAgent ? old.registration.via : 'catalog'
-  const nodeId = known ? known.nodeId : textIn(fields, 'ID')
-  const nodeMeta = known ? known.nodeMeta : fields.textMap('NodeMeta')
-  const nodeTagged = known ? known.nodeTagged : fields.textMap('TaggedAddresses')
-  return {
-    node,
-    nodeAddress,
-    ...(via && { via }),
-    ...(nodeId !== undefined && { nodeId }),
-    ...(nodeMeta && { nodeMeta }),
-    ...(nodeTagged && { nodeTagged }),
+  const checks = new Map<string, WantedCheck[]>()
+  for (const check of given) {
+    const id = textIn(check, 'ServiceID') ?? NODE_ID
+    const own = checks.get(id) ?? []
+    own.push(catalogCheckIn(check))
+    checks.set(id, own)
   }
+  return checks
 }

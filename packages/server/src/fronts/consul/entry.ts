@@ -13,13 +13,17 @@ import {
 } from '@rollcall/protocol'
 import {
   checksOf,
+  isNode,
+  MAINTENANCE_CHECK,
   MAINTENANCE_KEY,
   maintenanceOf,
   NODE_CHECKS,
+  NODE_ID,
   NODE_MAINTENANCE_KEY,
   registrationIn,
   statusOverride,
   type MaintenanceKey,
+  type NodeFields,
   type Place,
   type Registration,
   type ShownInstance,
@@ -65,8 +69,9 @@ export interface ConsulCheck {
 
 export interface ConsulEntry {
   readonly Node: ConsulNode
+  /** Has no `ID` in the entry of a node itself. */
   readonly Service: ConsulService
-  /** The check of the node comes first. A node of `catalog/register` has none. */
+  /** The checks of the node come first. */
   readonly Checks: readonly ConsulCheck[]
 }
 
@@ -78,23 +83,33 @@ export interface EntryOptions {
 
 type CheckState = Pick<ConsulCheck, 'CheckID' | 'Name' | 'Status'> & Partial<ConsulCheck>
 
-export const MAINTENANCE_CHECK = '_service_maintenance:'
 const OF_NODE = { ServiceID: '', ServiceName: '', ServiceTags: [] }
 const NO_REASON = 'The instance is drained, and no reason was given.'
-const SERF_HEALTH: CheckState = {
+const SERF_HEALTH = {
   CheckID: NODE_CHECKS.alive,
   Name: 'Serf Health Status',
   Status: 'passing',
   Output: 'Agent alive and reachable',
   ...OF_NODE,
+} as const
+const NO_SERVICE: ConsulService = {
+  ID: NODE_ID,
+  Service: '',
+  Tags: [],
+  Address: '',
+  Meta: {},
+  Port: 0,
+  Weights: { Passing: 1, Warning: 1 },
+  EnableTagOverride: false,
 }
 
 export function entryOf(instance: ShownInstance, options: EntryOptions): ConsulEntry {
   const registration = registrationIn(instance.record.content.foreign) ?? asIf(instance, options)
   const service = serviceOf(instance, registration)
+  const own = statesOf(instance, registration, service.Service)
   const states = [
-    ...(registration.via === 'catalog' ? [] : [SERF_HEALTH]),
-    ...statesOf(instance, registration, service.Service),
+    ...nodeStatesOf(instance, registration),
+    ...(isNode(registration) ? own.map((state) => ({ ...state, ...OF_NODE })) : own),
   ]
   const checks = states.map((state) => ({
     Node: registration.node,
@@ -108,6 +123,12 @@ export function entryOf(instance: ShownInstance, options: EntryOptions): ConsulE
     ...state,
   }))
   return { Node: nodeOf(registration, options.datacenter), Service: service, Checks: checks }
+}
+
+/** The entry of a node that has no registration, but that `agent/self` names. */
+export function entryOfAgent(node: NodeFields, datacenter: string): ConsulEntry {
+  const Checks = [{ Node: node.node, Notes: '', Type: '', Definition: {}, ...SERF_HEALTH }]
+  return { Node: nodeOf({ id: NODE_ID, ...node }, datacenter), Service: NO_SERVICE, Checks }
 }
 
 /** The registration that an instance of another protocol would have. */
@@ -170,13 +191,30 @@ function taggedAs<T>(address: string, value: T): Record<string, T> {
   return version === 0 ? {} : { [`lan_ipv${version}`]: value, [`wan_ipv${version}`]: value }
 }
 
+/** `serfHealth`, and the copies of the other checks of the node that the record of a service has. */
+function nodeStatesOf({ record }: ShownInstance, registration: Registration): CheckState[] {
+  const all = statusOverride(record) === 'up' ? [] : (record.content.persistence?.checks ?? [])
+  const isFollowed = registration.machine !== undefined
+  const states = all.flatMap(({ key, status, output, ofNode }): CheckState[] => {
+    const Status = status === 'starting' ? 'critical' : status
+    if (key === NODE_CHECKS.alive && (isFollowed || (ofNode && ofNode.name === undefined))) {
+      return Status === 'passing' ? [] : [{ ...SERF_HEALTH, Status, Output: output }]
+    }
+    if (!ofNode) return []
+    const { name: Name = '', notes: Notes = '', type: Type = '' } = ofNode
+    return [{ CheckID: key, Name, Status, Notes, Output: output, Type, ...OF_NODE }]
+  })
+  const hasSerf = states.some(({ CheckID }) => CheckID === NODE_CHECKS.alive)
+  return hasSerf || registration.via === 'catalog' ? states : [SERF_HEALTH, ...states]
+}
+
 function statesOf(instance: ShownInstance, registration: Registration, name: string): CheckState[] {
   const { record } = instance
   const { id, checks = [] } = registration
   const override = statusOverride(record)
   const shown = checksOf(record.content.persistence)
   const states = checks.map((check): CheckState => {
-    const own = shown.find((one) => one.id === check.id)
+    const own = shown.find((one) => one.id === check.id && one.ofNode === undefined)
     return {
       CheckID: check.id,
       Name: check.name ?? `Service '${name}' check`,
@@ -188,7 +226,7 @@ function statesOf(instance: ShownInstance, registration: Registration, name: str
   const isDrained =
     override === undefined ? record.content.status === 'out_of_service' : override !== 'up'
   const kinds = maintenanceOf(instance)
-  if (isDrained && kinds.length === 0) kinds.push([MAINTENANCE_KEY, ''])
+  if (isDrained && kinds.length === 0 && !isNode(registration)) kinds.push([MAINTENANCE_KEY, ''])
   // Clients apply the check of a node to all its services, and any caller can name a node.
   const isOnOwnNode = registration.via === undefined && record.content.foreign.startsWith('consul ')
   return [

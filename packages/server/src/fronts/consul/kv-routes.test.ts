@@ -1,3 +1,4 @@
+import { hostname } from 'node:os'
 import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { accessText, as, setUpApp, type Answer, type AppHarness } from '../../testing/index.ts'
@@ -72,8 +73,8 @@ test('bad input is refused by name and changes nothing', async () => {
     ['txn', [{ KV: { ...set.KV, Value: '!' } }], 'base64'],
     ['session/create', { TTL: '9s' }, 'Invalid Session TTL'],
     ['session/create', { Behavior: 'keep' }, 'Invalid Behavior'],
-    ['session/create', { Checks: ['service:web'] }, 'checks of a session'],
-    ['session/create', { ServiceChecks: [{ ID: 'web' }] }, 'checks of a session'],
+    ['session/create', { Checks: ['service:web'] }, "Missing check 'service:web'"],
+    ['session/create', { ServiceChecks: [{ ID: 'web' }] }, "Missing check 'web'"],
     ['session/create', { Name: 'n'.repeat(5_000) }, 'session description'],
   ]
   const { revision } = t.catalog.catalog.status()
@@ -188,7 +189,9 @@ test('a waiter wakes when the session of the holder expires, and acquires after 
   const [waiter, sessions] = [await blocked(t, 'kv/l?'), await blocked(t, 'session/list?')]
   await t.catalog.clock.advance(19_000)
   const renewed = await t.ask(`PUT /v1/session/renew/${a}`)
-  expect(entriesOf(renewed)).toMatchObject([{ ID: a, TTL: '10s', LockDelay: 5e9, Node: 'n1' }])
+  expect(entriesOf(renewed)).toMatchObject([
+    { ID: a, TTL: '10s', LockDelay: 5e9, Node: hostname() },
+  ])
   await t.catalog.clock.advance(19_999)
   expect(t.waiters.count).toBe(2)
   await t.catalog.clock.advance(1_000)

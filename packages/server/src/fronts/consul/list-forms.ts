@@ -5,9 +5,10 @@
  */
 
 import { CHECK_STATUSES, invalidArgument } from '@rollcall/protocol'
+import type { NodeFields } from '../../operations/index.ts'
 import type { ConsulCheck } from './entry.ts'
 import { compileFilter, type Filter, type Shape } from './filter.ts'
-import type { Listed, Row } from './listed.ts'
+import { Listed, type Row } from './listed.ts'
 import { CATALOG_SHAPE, CHECK_SHAPE, HEALTH_SHAPE, NODE_SHAPE, SERVICE_SHAPE } from './shapes.ts'
 
 /** All that a list depends on, except the instances and the caller. */
@@ -21,12 +22,16 @@ export interface Selection {
   readonly nodeMeta: readonly string[]
   readonly filter: string
   readonly near: string
+  /** The node of a list of one node, if it exists without a registration: a server, or the caller's. */
+  readonly agent?: NodeFields | undefined
 }
 
 interface Kind {
   /** What the rest of the path names. */
   readonly names?: 'service' | 'node' | 'state'
   readonly shape: Shape
+  /** Whether it also has nodes without a service. */
+  readonly hasNodes?: true
   /** Returns the rows for the instances of one service. */
   rowsOf(instances: readonly Listed[], filter: Filter, name: string): Row[]
   /** Default: an array. */
@@ -50,11 +55,13 @@ const KINDS = {
   },
   '/health/node': {
     names: 'node',
+    hasNodes: true,
     shape: CHECK_SHAPE,
     rowsOf: (all, filter) => checksOf(all, (check) => filter.matches(check)),
   },
   '/health/state': {
     names: 'state',
+    hasNodes: true,
     shape: CHECK_SHAPE,
     rowsOf: (all, filter, state) =>
       checksOf(
@@ -73,12 +80,14 @@ const KINDS = {
     join: (items) => `{${items.join(',')}}`,
   },
   '/catalog/nodes': {
+    hasNodes: true,
     shape: NODE_SHAPE,
     rowsOf: (all, filter) =>
       all.filter(({ entry }) => filter.matches(entry.Node)).map((one) => one.node),
   },
   '/catalog/node': {
     names: 'node',
+    hasNodes: true,
     shape: SERVICE_SHAPE,
     rowsOf: (all, filter) => ofNode(all, filter, (id) => `${JSON.stringify(id)}:`),
     join: ([node, ...services]) =>
@@ -86,12 +95,15 @@ const KINDS = {
   },
   '/catalog/node-services': {
     names: 'node',
+    hasNodes: true,
     shape: SERVICE_SHAPE,
-    rowsOf: (all, filter) => ofNode(all, filter, () => ''),
-    join: ([node, ...services]) =>
-      node
-        ? `{"Node":${node},"Services":[${services.join(',')}]}`
-        : '{"Node":null,"Services":null}',
+    // Only a node without any service has `null`, so a second row says that it has one.
+    rowsOf: (all, filter) => [
+      ...ofNode(all, filter, () => ''),
+      ...(all.some(({ isNode }) => !isNode) ? [{ key: '\0', json: '[' }] : []),
+    ],
+    join: ([node = 'null', start, ...services]) =>
+      `{"Node":${node},"Services":${start ? `[${services.join(',')}]` : 'null'}}`,
   },
 } as const satisfies Record<string, Kind>
 
@@ -130,13 +142,19 @@ export class ListForm {
     const node = this.#kind.names === 'node' ? name.toLowerCase() : undefined
     const wanted = tags.map((tag) => tag.toLowerCase())
     const selected = instances.filter(
-      ({ entry: { Node, Service, Checks } }) =>
+      ({ isNode, entry: { Node, Service, Checks } }) =>
+        (!isNode || this.#kind.hasNodes === true) &&
         (node === undefined || Node.Node.toLowerCase() === node) &&
         (!isPassing || Checks.every(({ Status }) => Status === 'passing')) &&
         wanted.every((tag) => Service.Tags.some((own) => own.toLowerCase() === tag)) &&
         nodeMeta.every((pair) => hasPair(Node.Meta ?? {}, pair)),
     )
     return this.#kind.rowsOf(selected, this.#filter, name)
+  }
+
+  rowsOfAgent(): Row[] {
+    const { agent } = this.#selection
+    return agent ? this.rowsOf([Listed.ofAgent(agent, this.#zone)]) : []
   }
 
   /** Takes ordered rows. */
@@ -190,7 +208,7 @@ function ofNode(all: readonly Listed[], filter: Filter, before: (id: string) => 
     const json = (): string => before(Service.ID) + JSON.stringify(of.service)
     return [
       { ...of.node, key: '' },
-      ...(filter.matches(Service) ? [{ key, json: json(), of }] : []),
+      ...(!of.isNode && filter.matches(Service) ? [{ key, json: json(), of }] : []),
     ]
   })
 }

@@ -17,6 +17,7 @@ import { LIST_KINDS, type ListPath } from './list-forms.ts'
 import { Lists, toList, type Wanted } from './lists.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
+import { agentNamed } from './servers.ts'
 
 /** A caller without rights takes none of the places of watchers, so its wait is short. */
 export const BLIND_WAIT_MS = 2_000
@@ -78,6 +79,7 @@ function askedIn(request: PlainRequest<Named>, path: ListPath): Asked {
     nodeMeta: names === 'node' ? [] : query.all('node-meta'),
     filter: query.text('filter'),
     near: query.text('near'),
+    agent: names === 'node' ? agentNamed(request, name) : undefined,
   }
   const service = names === 'service' ? nameIn('The name of the service', name) : undefined
   const { operations } = request

@@ -92,7 +92,8 @@ export class List {
 
   #encode(wallMs: number): void {
     const parts = [...this.#parts.values()]
-    const all = parts.flatMap(({ rows }) => rows).sort(byKey)
+    const found = parts.flatMap(({ rows }) => rows)
+    const all = [...found, ...this.#form.rowsOfAgent()].sort(byKey)
     const rows = all.filter(({ key }, at) => key !== all[at - 1]?.key)
     const body = Buffer.from(this.#form.encode(rows))
     const content = this.#form.isHashedAsSent
@@ -113,7 +114,7 @@ export class List {
 /** Among rows with one key, all nodes choose the same. */
 function byKey(a: Row, b: Row): number {
   if (a.key !== b.key) return a.key < b.key ? -1 : 1
-  const age = (a.of?.registeredAtMs ?? 0) - (b.of?.registeredAtMs ?? 0)
+  const age = (a.of?.rank ?? 0) - (b.of?.rank ?? 0)
   if (age !== 0) return age
   return a.json === b.json ? 0 : Number(a.json > b.json) * 2 - 1
 }

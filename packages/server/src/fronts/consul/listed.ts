@@ -6,8 +6,14 @@
  */
 
 import { hash } from 'node:crypto'
-import { placesOf, wallMsOf, type ShownInstance } from '../../operations/index.ts'
-import { entryOf, type ConsulCheck, type ConsulEntry } from './entry.ts'
+import {
+  NODE_ID,
+  placesOf,
+  wallMsOf,
+  type NodeFields,
+  type ShownInstance,
+} from '../../operations/index.ts'
+import { entryOf, entryOfAgent, type ConsulCheck, type ConsulEntry } from './entry.ts'
 import { DATACENTER } from './query.ts'
 
 /** An item of a list. */
@@ -21,17 +27,23 @@ export interface Row {
   readonly of?: Listed
 }
 
-/** A node exists only through its instances, so it has no time of its own. */
+/** Most nodes exist only through their instances, and have no time of their own. */
 const NODE_INDEXES = { CreateIndex: 1, ModifyIndex: 1 }
 /** Nothing is part of a mesh. */
 const NO_PROXY = { MeshGateway: {}, Expose: {} }
+
+interface Placement extends Pick<Listed, 'revision' | 'zone' | 'rank'> {
+  /** Distinguishes instances with the same node and id. */
+  readonly key: string
+  readonly indexes: typeof NODE_INDEXES
+}
 
 export class Listed {
   readonly revision: number
   readonly zone: string
   readonly entry: ConsulEntry
-  /** The oldest registration describes a node that several name, so that a later one cannot change it. */
-  readonly registeredAtMs: number
+  /** Among the registrations that describe one node, the lowest decides: the node's own, or the oldest. */
+  readonly rank: number
   readonly #key: string
   readonly #indexes: typeof NODE_INDEXES
   #health: Row | undefined
@@ -40,20 +52,44 @@ export class Listed {
   #checks: readonly (Row & { readonly check: ConsulCheck })[] | undefined
   #fingerprint: number | undefined
 
-  constructor(instance: ShownInstance, addresses: readonly string[]) {
-    const { revision, zone, id, service, record } = instance
+  private constructor(entry: ConsulEntry, { revision, zone, rank, key, indexes }: Placement) {
+    this.entry = entry
     this.revision = revision
     this.zone = zone
+    this.rank = rank
+    this.#key = key
+    this.#indexes = indexes
+  }
+
+  static of(instance: ShownInstance, addresses: readonly string[]): Listed {
+    const { revision, zone, id, service, record } = instance
     const [place] = placesOf(record.content, addresses)
-    this.entry = entryOf(instance, { datacenter: DATACENTER, place })
-    this.#key = `\0${service.name}\0${zone}\0${id}`
+    const entry = entryOf(instance, { datacenter: DATACENTER, place })
     const { registeredAtMs, contentVersion } = record.content
     const overriddenAtMs = record.override ? wallMsOf(record.override.over) : 0
-    this.registeredAtMs = registeredAtMs
-    this.#indexes = {
+    const indexes = {
       CreateIndex: registeredAtMs,
       ModifyIndex: Math.max(registeredAtMs, wallMsOf(contentVersion), overriddenAtMs),
     }
+    const rank = entry.Service.ID === NODE_ID ? 0 : registeredAtMs
+    const key = `\0${service.name}\0${zone}\0${id}`
+    return new Listed(entry, { revision, zone, rank, key, indexes })
+  }
+
+  /** A node that has no registration. Any registration on it decides in its place. */
+  static ofAgent(node: NodeFields, zone: string): Listed {
+    const placement = {
+      revision: 0,
+      zone,
+      rank: Number.MAX_SAFE_INTEGER,
+      key: '',
+      indexes: NODE_INDEXES,
+    }
+    return new Listed(entryOfAgent(node, DATACENTER), placement)
+  }
+
+  get isNode(): boolean {
+    return this.entry.Service.ID === NODE_ID
   }
 
   get health(): Row {

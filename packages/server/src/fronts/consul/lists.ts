@@ -4,7 +4,7 @@
  * @module
  */
 
-import { isLoopbackAddress, RESERVED_PREFIX } from '@rollcall/protocol'
+import { CONSUL_NODE_SERVICE, isLoopbackAddress, RESERVED_PREFIX } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
 import {
@@ -118,7 +118,9 @@ export class Lists {
     const { env } = instances.place
     return {
       revisionOf: (service) =>
-        service.startsWith(RESERVED_PREFIX) ? undefined : instances.revisionOf({ env, service }),
+        service.startsWith(RESERVED_PREFIX) && service !== CONSUL_NODE_SERVICE
+          ? undefined
+          : instances.revisionOf({ env, service }),
       read: (service) => {
         const all = [...instances.snapshot({ env, service }).instances]
         const isWhole = asked === undefined || inCapitals(asked) === inCapitals(service)
@@ -136,7 +138,7 @@ export class Lists {
       if (isLocal) local.push(instance)
       const own = isLocal && offered ? offered(instance) : addresses
       if (own === addresses) listed.push(this.#shared(instance))
-      else if (own.length > 0) listed.push(new Listed(instance, own))
+      else if (own.length > 0) listed.push(Listed.of(instance, own))
     }
     return { listed, local }
   }
@@ -144,7 +146,7 @@ export class Lists {
   #shared(instance: ShownInstance): Listed {
     const known = this.#listed.get(instance)
     if (known?.revision === instance.revision) return known
-    const listed = new Listed(instance, instance.record.content.addresses)
+    const listed = Listed.of(instance, instance.record.content.addresses)
     this.#listed.set(instance, listed)
     return listed
   }

@@ -9,6 +9,7 @@ import type { FastifyInstance } from 'fastify'
 import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
 import {
+  NODE_CHECKS,
   noteFields,
   type NewSession,
   type Operations,
@@ -16,12 +17,15 @@ import {
 } from '../../operations/index.ts'
 import { jsonAnswer } from '../shared/json-type.ts'
 import { mustShareCatalog } from '../shared/separate-catalogs.ts'
+import { agentOf } from './agent.ts'
 import { indexedAnswer, textAnswer, unsupported } from './answers.ts'
 import { declareRead, type Named } from './catalog-reads.ts'
+import { textIn } from './check-body.ts'
 import { Fields, jsonIn } from './fields.ts'
 import { YES } from './kv-shapes.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
+import { ownNodeName } from './servers.ts'
 
 const TTL_MIN_MS = 10_000
 const TTL_MAX_MS = 86_400_000
@@ -31,16 +35,13 @@ const DELAY_DEFAULT_MS = 15_000
 const DELAY_MAX_MS = 60_000
 /** A smaller number is a lock delay in seconds, not in nanoseconds. */
 const DELAY_SECONDS_END = 1_000
-const AGENT_CHECK = 'serfHealth'
 
 type Sessions = Operations['catalog']['sessions']
 
 export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): void {
   const shared = { schema: HIDDEN, preHandler: mustShareCatalog }
   api.put('/session/create', shared, async (request, reply) => {
-    const { catalog, instances } = checked(request)
-    const fields = new Fields(jsonIn(request.body))
-    const { id } = await catalog.sessions.create(newSessionOf(fields, instances.place.node))
+    const { id } = await checked(request).catalog.sessions.create(newSessionOf(request))
     return sendPlain(reply, jsonAnswer({ ID: id }))
   })
   api.put<Named>('/session/destroy/*', { schema: HIDDEN }, async (request, reply) => {
@@ -103,7 +104,8 @@ function present({ id, note, createRevision }: Session): Readonly<Record<string,
   return { ID: id, ...noteFields(note), CreateIndex: createRevision, ModifyIndex: createRevision }
 }
 
-function newSessionOf(fields: Fields, node: string): NewSession {
+function newSessionOf(request: PlainRequest): NewSession {
+  const fields = new Fields(jsonIn(request.body))
   const atEnd = fields.text('Behavior') || 'release'
   if (atEnd !== 'release' && atEnd !== 'delete') {
     throw invalidArgument('Invalid Behavior setting; use "release" or "delete".')
@@ -114,19 +116,21 @@ function newSessionOf(fields: Fields, node: string): NewSession {
     throw invalidArgument(`Invalid Session TTL '${TTL}', must be between [10s=24h0m0s]`)
   }
   const delayMs = delayMsOf(fields)
+  const [node, { ids: checks, ...ofChecks }] = [textIn(fields, 'Node'), checksOf(fields)]
   const shown = {
     Name: fields.text('Name') ?? '',
-    Node: fields.text('Node') || node,
+    Node: node ?? ownNodeName(request),
     LockDelay: delayMs * 1e6,
     Behavior: atEnd,
     TTL,
-    ...checksOf(fields),
+    ...ofChecks,
   }
   return {
     atEnd,
     ttlMs: ttlMs === 0 ? undefined : ttlMs * TTL_FACTOR,
     lockDelayMs: Math.min(delayMs, DELAY_MAX_MS),
     note: JSON.stringify(shown),
+    ties: request.operations.tiesFor({ agent: agentOf(request), node, checks }),
   }
 }
 
@@ -136,12 +140,16 @@ function delayMsOf(fields: Fields): number {
   return isSeconds ? given * 1_000 : (fields.durationMs('LockDelay') ?? DELAY_DEFAULT_MS)
 }
 
-function checksOf(fields: Fields): object {
-  const [old, NodeChecks] = [fields.texts('Checks'), fields.texts('NodeChecks')]
-  const hasOthers = [...(old ?? []), ...(NodeChecks ?? [])].some((id) => id !== AGENT_CHECK)
-  if (hasOthers || fields.objects('ServiceChecks')?.length) {
-    const wayOut = 'give the session a TTL, and renew it while the service is healthy'
-    throw unsupported(`checks of a session other than ${AGENT_CHECK}`, wayOut)
+/** Returns the fields to show, and the `ids` of all checks. Clients before Consul 1.7 send `Checks`. */
+function checksOf(fields: Fields): { readonly ids: string[]; readonly [field: string]: unknown } {
+  const old = fields.texts('Checks')
+  const NodeChecks = fields.texts('NodeChecks') ?? (old?.length === 0 ? [] : [NODE_CHECKS.alive])
+  const ofServices = (fields.objects('ServiceChecks') ?? []).map((one) => one.text('ID') ?? '')
+  const hasOld = old?.some((id) => id !== NODE_CHECKS.alive) === true
+  return {
+    ids: [...(old ?? []), ...NodeChecks, ...ofServices],
+    ...(hasOld && { Checks: old }),
+    NodeChecks,
+    ServiceChecks: ofServices.length > 0 ? ofServices.map((ID) => ({ ID, Namespace: '' })) : null,
   }
-  return { NodeChecks: NodeChecks ?? old ?? [AGENT_CHECK], ServiceChecks: null }
 }

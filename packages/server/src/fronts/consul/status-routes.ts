@@ -4,30 +4,23 @@
  * @module
  */
 
-import { DISCOVERY_SERVICE, originalName } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
-import { hostAndPortOf, toReadSome, type Operations } from '../../operations/index.ts'
+import { toReadSome, type Operations } from '../../operations/index.ts'
 import { jsonAnswer } from '../shared/json-type.ts'
-import { agentOf } from './agent.ts'
 import { unsupported } from './answers.ts'
 import { toList } from './lists.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { DATACENTER, Query } from './query.ts'
+import { ownNodeName, serversOf, type Server } from './servers.ts'
 
-/** The release of Consul whose API this is. Clients choose features by it. */
-const CONSUL_VERSION = '1.7.3'
+/** The release of Consul whose API this is. Clients choose features by it; Nomad needs this one. */
+const CONSUL_VERSION = '1.8.0'
 /** Clients take an empty text for a cluster without a leader. */
 const UNNAMED_LEADER = 'leader.invalid:8300'
 const ALIVE = 1
 const PROTOCOLS = { ProtocolMin: 1, ProtocolMax: 5, ProtocolCur: 2 }
 const DELEGATES = { DelegateMin: 2, DelegateMax: 5, DelegateCur: 4 }
-
-interface Server {
-  readonly name: string
-  readonly host: string
-  readonly port: number
-}
 
 export function addStatusRoutes(api: FastifyInstance, { version }: ConsulOptions): void {
   const add = (url: string, read: (request: PlainRequest, query: Query) => unknown): void => {
@@ -45,24 +38,14 @@ export function addStatusRoutes(api: FastifyInstance, { version }: ConsulOptions
   })
   add('/agent/members', ({ operations }, query) => {
     if (query.text('filter') !== '') throw unsupported('a filter of members', 'omit it')
-    return serversOf(operations).map(memberOf)
+    const suffix = query.flag('wan') ? `.${DATACENTER}` : ''
+    return serversOf(operations).map((one) => memberOf({ ...one, name: one.name + suffix }))
   })
   add('/agent/self', (request) => selfOf(request, version))
 }
 
 function maySeeNodes({ caller: { rights } }: Operations): boolean {
   return rights.isAll || rights.allows(toReadSome('services'))
-}
-
-/** In the order of their names, so that all nodes name the same leader. */
-function serversOf({ instances }: Operations): Server[] {
-  const { own } = instances.snapshot({ env: instances.place.env, service: DISCOVERY_SERVICE })
-  return [...own]
-    .flatMap(({ id, record }) => {
-      const at = hostAndPortOf(record.content.addresses)
-      return at ? { name: originalName(id), host: at.host, port: at.port } : []
-    })
-    .sort((a, b) => (a.name < b.name ? -1 : 1))
 }
 
 function addressOf({ host, port }: Server): string {
@@ -84,12 +67,14 @@ function memberOf({ name, host, port }: Server): object {
 function selfOf(request: PlainRequest, version: string): object {
   const { operations } = request
   const { node } = operations.instances.place
-  const own = serversOf(operations).find(({ name }) => name === node)
+  const servers = serversOf(operations)
+  const own = servers.find(({ name }) => name === node)
+  const leader = servers[0] ? addressOf(servers[0]) : UNNAMED_LEADER
   return {
     Config: {
       Datacenter: DATACENTER,
       PrimaryDatacenter: DATACENTER,
-      NodeName: agentOf(request).name || node,
+      NodeName: ownNodeName(request),
       NodeID: '',
       Revision: `rollcall-${version}`,
       Server: true,
@@ -97,7 +82,7 @@ function selfOf(request: PlainRequest, version: string): object {
     },
     DebugConfig: {},
     Member: memberOf(own ?? { name: node, host: '', port: 0 }),
-    Stats: {},
+    Stats: { consul: { server: 'true', leader: String(own === servers[0]), leader_addr: leader } },
     Meta: {},
   }
 }

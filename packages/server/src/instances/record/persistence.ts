@@ -30,6 +30,16 @@ export interface CheckState {
   readonly ttlMs?: number
   /** The ttl has passed since the report that `status` and `output` are from. */
   readonly isLapsed?: boolean
+  /** Only in the copy of a check of the instance's node of Consul. */
+  readonly ofNode?: NodeCheck
+}
+
+export interface NodeCheck {
+  readonly node: string
+  readonly kind: InstanceCheck['kind']
+  readonly name?: string
+  readonly notes?: string
+  readonly type?: string
 }
 
 export interface Persistence {
@@ -42,19 +52,20 @@ export interface Persistence {
   readonly checks?: readonly CheckState[]
 }
 
-/** The checks that have states, as all protocols show them: first the called ones, then the reported ones. */
+/** The checks that have states, as all protocols show them: the called ones, the reported ones, those of the node. */
 export function checksOf(persistence: Persistence | null): InstanceCheck[] {
   return (persistence?.checks ?? []).map((state) => {
-    const { key, output, sinceMs, ttlMs, principal, isLapsed } = state
+    const { key, output, sinceMs, ttlMs, principal, isLapsed, ofNode } = state
     const last = output === '' ? '' : ` (last output before timeout follows): ${output}`
     return {
       id: key,
-      kind: state.reports === undefined ? 'called' : 'reported',
+      kind: ofNode?.kind ?? (state.reports === undefined ? 'called' : 'reported'),
       status: checkStatusOf(state),
       // Users of Consul know these words.
       note: isLapsed === true ? `TTL expired${last}` : output,
       ...(sinceMs !== undefined && { since: sinceMs }),
       ...(ttlMs !== undefined && { ttlMs }),
+      ...(ofNode && { ofNode: ofNode.node }),
       ...(principal !== undefined && isLapsed !== true && { reportedBy: principal }),
     }
   })

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Catalog } from '../../catalog/index.ts'
+import type { Catalog, Session } from '../../catalog/index.ts'
 import { isSoundVersion, SOUND_VERSION } from '../../engines/etcd/sound-version.ts'
 import { mebibytes } from './mebibytes.ts'
 
@@ -13,6 +13,7 @@ export type CatalogStatus = ReturnType<Catalog['status']>
 /** etcd uses this quota by default, and reports its quota only from 3.6 on. */
 const DEFAULT_QUOTA_BYTES = 2 * 1_024 ** 3
 const QUOTA_SHARE = 0.8
+const SESSIONS_NAMED = 5
 
 export interface CatalogFacts {
   readonly status: Pick<CatalogStatus, 'engine' | 'state' | 'reason'>
@@ -60,4 +61,16 @@ export function quotaRisks({
   return [
     `The database of etcd uses ${mebibytes(sizeBytes)} of its ${limit} of ${mebibytes(limitBytes)}; compact and defragment it, or raise --quota-backend-bytes.`,
   ]
+}
+
+/** Takes the sessions that nothing ends, and names the oldest. */
+export function sessionRisks(endless: readonly Session[]): string[] {
+  const oldest = endless.toSorted((left, right) => left.createRevision - right.createRevision)
+  const risks = oldest.slice(0, SESSIONS_NAMED).map(({ id, name, node }) => {
+    const which = `${name === '' ? '' : `${JSON.stringify(name)} `}of the node ${JSON.stringify(node)}`
+    return `The session ${which} has no TTL, no check and no agent on its machine, so its locks outlive a crash of its client; give it one of these, and end it with "rollcall session end ${id}" if the client is gone.`
+  })
+  const more = endless.length - risks.length
+  if (more === 0) return risks
+  return [...risks, `Nothing ends ${more} more sessions; "rollcall session list" shows all.`]
 }

@@ -166,6 +166,7 @@ export const persistent = {
         : [],
     signs: 1,
   }),
+  validate: services.renews(({ ref }) => service(ref)),
   bodyOf: services.renews(service),
   replaceForeign: services.renews(service),
 } satisfies Rules<PersistentInstances>
