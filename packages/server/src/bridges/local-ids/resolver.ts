@@ -56,6 +56,14 @@ export class Resolver {
     return undefined
   }
 
+  /** The registration that describes a node to the caller: that of the node itself, or else the oldest. */
+  describing(node: string): Indexed | undefined {
+    const rankOf = (one: Indexed): number =>
+      isService(one) ? one.instance.record.content.registeredAtMs : 0
+    const all = this.#onNode({ node }).filter(this.#readable.among)
+    return all.sort((left, right) => rankOf(left) - rankOf(right))[0]
+  }
+
   /** The registration with this check on a node. Those that the caller may write come first. */
   withCheck(node: string, id: string): Indexed | undefined {
     const all = this.#onNode({ node, by: 'check', id })

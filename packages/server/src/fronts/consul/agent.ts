@@ -7,7 +7,14 @@
 
 import { hostname } from 'node:os'
 import type { PlainRequest } from '../../http/frequent-calls.ts'
-import { directAddress, PROXY, type Agent } from '../../operations/index.ts'
+import {
+  directAddress,
+  nodeOfAgent,
+  PROXY,
+  type Agent,
+  type NodeFields,
+} from '../../operations/index.ts'
+import { serverNamed } from '../shared/servers.ts'
 
 type Asking = Pick<PlainRequest, 'operations' | 'socket' | 'headers'>
 
@@ -28,4 +35,17 @@ export function agentOf(request: Asking): Agent {
 /** The address that the checks of a registration may call. */
 export function senderOf({ socket, headers }: Asking): string | undefined {
   return directAddress(socket.remoteAddress, headers)
+}
+
+/** The name that the caller knows as its own. Behind a proxy, it is that of the server. */
+export function ownNodeName(request: Asking): string {
+  return agentOf(request).name || request.operations.instances.place.node
+}
+
+/** Returns the node of the caller or of a server, if it has this name. `agent/self` names both. */
+export function agentNamed(request: Asking, name: string): NodeFields | undefined {
+  const agent = agentOf(request)
+  if (agent.name.toLowerCase() === name.toLowerCase()) return nodeOfAgent(agent)
+  const server = serverNamed(request.operations, name)
+  return server && nodeOfAgent({ name: server.name, address: server.host })
 }

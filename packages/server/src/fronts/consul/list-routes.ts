@@ -10,6 +10,7 @@ import { declareFrequent, sendPlain, type PlainRequest } from '../../http/freque
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { nameIn } from '../shared/foreign-names.ts'
 import { acceptsGzip } from '../shared/gzip.ts'
+import { agentNamed } from './agent.ts'
 import { indexedAnswer } from './answers.ts'
 import { answerBlocking, type Reading } from './blocking.ts'
 import { place, type ListState } from './content-index.ts'
@@ -17,7 +18,6 @@ import { LIST_KINDS, type ListPath } from './list-forms.ts'
 import { Lists, toList, type Wanted } from './lists.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
-import { agentNamed } from './servers.ts'
 
 /** A caller without rights takes none of the places of watchers, so its wait is short. */
 export const BLIND_WAIT_MS = 2_000

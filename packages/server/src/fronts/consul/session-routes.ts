@@ -17,7 +17,7 @@ import {
 } from '../../operations/index.ts'
 import { jsonAnswer } from '../shared/json-type.ts'
 import { mustShareCatalog } from '../shared/separate-catalogs.ts'
-import { agentOf } from './agent.ts'
+import { agentOf, ownNodeName } from './agent.ts'
 import { indexedAnswer, textAnswer, unsupported } from './answers.ts'
 import { declareRead, type Named } from './catalog-reads.ts'
 import { textIn } from './check-body.ts'
@@ -25,7 +25,6 @@ import { Fields, jsonIn } from './fields.ts'
 import { YES } from './kv-shapes.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
-import { ownNodeName } from './servers.ts'
 
 const TTL_MIN_MS = 10_000
 const TTL_MAX_MS = 86_400_000

@@ -8,9 +8,10 @@
 import type { Clock, Random } from '@rollcall/runtime'
 import { oncePerRights, type Operations } from '../../operations/index.ts'
 import { DATACENTER } from '../shared/datacenter.ts'
+import { consulNode } from './consul-node-names.ts'
 import { HostNames, type AddressType } from './host-names.ts'
 import { MachineNames } from './machine-names.ts'
-import { fold, parseName, spells, type Name } from './names.ts'
+import { fold, joinLabels, parseName, spells, type Name } from './names.ts'
 import {
   addressRecords,
   encodeRecord,
@@ -183,10 +184,15 @@ export class Authority {
   #inCatalog(kind: 'node' | 'namespace', head: readonly string[], operations: Operations): Found {
     const point = operations.catalog.readNow()
     if (!point) return 'unsure'
-    const machines = this.#machines
     const found =
-      kind === 'node' ? machines.machine(head, operations) : machines.namespace(head, operations)
+      kind === 'node' ? this.#node(head, operations) : this.#machines.namespace(head, operations)
     return found ?? (point.staleMs === undefined ? 'missing' : 'unsure')
+  }
+
+  #node(head: readonly string[], operations: Operations): RecordSet | undefined {
+    const machine = this.#machines.machine(head, operations)
+    if (machine && machine !== NO_RECORDS) return machine
+    return consulNode(joinLabels(head), operations, this.#options) ?? machine
   }
 }
 

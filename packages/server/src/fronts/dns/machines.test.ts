@@ -1,3 +1,4 @@
+import { hostname } from 'node:os'
 import { expect, test } from 'vitest'
 import { reverseOf, setUpDns, type DnsHarness } from './testing/set-up.ts'
 
@@ -45,6 +46,22 @@ test('answers machines, and the machines of a namespace', async () => {
   expect(dns.look('web-1.node.rollcall', 'AAAA')).toBe('2001:db8::1')
   expect(dns.look('loda', 'NS')).toBe('ns.rollcall')
   expect(dns.look('rollcall', 'SOA')).toBe('SOA')
+})
+
+test("answers the nodes of Consul's API, unless a machine has the name", async () => {
+  await using dns = await withMachines()
+  dns.app.cluster.hidesOthers = true
+  for (const Node of ['Ext', 'web-1']) {
+    await dns.app.ask('PUT /v1/catalog/register', { body: { Node, Address: '10.8.0.1' } })
+  }
+  const names = ['ext', 'web-1', '10.1.0.5', '0.5', hostname()]
+  expect(names.map((name) => dns.look(`${name}.node.dc1.rollcall`))).toEqual([
+    '10.8.0.1',
+    '10.0.0.1, 10.1.0.1',
+    '10.1.0.5',
+    'NODATA',
+    '10.9.9.9',
+  ])
 })
 
 test('follows changes of the tree, and offers loopback only on loopback', async () => {
