@@ -184,9 +184,15 @@ const CONSUL_AGENT = [
   services.writes('PUT /v1/agent/service/maintenance/{service}?enable=true'),
   services.writes('PUT /v1/agent/maintenance?enable=true'),
   services.writes('PUT /v1/agent/service/deregister/{service}'),
-  ...['register', 'deregister'].map((call) =>
-    services.writes(`PUT /v1/catalog/${call}`, { body: ON_NODE }),
-  ),
+  services.writes('PUT /v1/catalog/register', { body: ON_NODE }),
+  services.writes('PUT /v1/catalog/register', {
+    body: {
+      ...ON_NODE,
+      Service: { ID: 'b', Service: 'web' },
+      Check: { Name: 'c', ServiceID: 'web' },
+    },
+  }),
+  services.writes('PUT /v1/catalog/deregister', { body: ON_NODE }),
 ]
 
 const ANY = 'GET,POST,PUT,PATCH,DELETE'
