@@ -46,7 +46,7 @@ export const ONLY_LONG: readonly string[] = [
   ...filesIn(
     'tests/src',
     `access agent-rules catalog-cli catalog-limits catalog-raftd catalog-watch cluster-admission
-     dashboard-access doctor foreign groups locks log lodastack lodastack-nodes persistent
+     consul-nodes dashboard-access doctor foreign groups locks log lodastack lodastack-nodes persistent
      register-program resource-journey sdk-examples sentinel sentinel-fetchers timeline warm-start
      zones`,
   ),

@@ -97,10 +97,10 @@ const KINDS = {
     names: 'node',
     hasNodes: true,
     shape: SERVICE_SHAPE,
-    // Only a node without any service has `null`, so a second row says that it has one.
+    // A node without any service has `null`, unless there is a filter. A second row starts the list.
     rowsOf: (all, filter) => [
       ...ofNode(all, filter, () => ''),
-      ...(all.some(({ isNode }) => !isNode) ? [{ key: '\0', json: '[' }] : []),
+      ...(all.some(({ isNode }) => !isNode || !filter.isEmpty) ? [{ key: '\0', json: '[' }] : []),
     ],
     join: ([node = 'null', start, ...services]) =>
       `{"Node":${node},"Services":${start ? `[${services.join(',')}]` : 'null'}}`,
