@@ -56,12 +56,18 @@ export function limitContract(kind: EngineKind): void {
     expect(entries[0]?.value.byteLength).toBe(value.byteLength)
   })
 
-  test('pages through the longest keys, and deletes them by prefix and with their lease', async () => {
+  test('restores the longest keys, pages through them, and deletes them by prefix and with their lease', async () => {
     const { engine } = await live(kind)
     const { id } = await engine.leases.grant({ ttlMs: 60_000 })
     const keys = repeat(20, (at) => `${10 + at}`.padStart(COMMIT_LIMITS.keyBytes, 'x'))
     const [first = '', second = ''] = keys
     await doAll(engine, ...keys.map((key) => put(key, 'v', id)))
+    const { entries: saved } = await engine.range({ prefix: '', limit: 100 })
+    async function* pages() {
+      yield saved
+    }
+    const leases = [{ id, ttlMs: 60_000 }]
+    await engine.restore({ revision: 1, leases, pages }, new AbortController().signal)
     const { entries } = await engine.range({ prefix: 'x', after: first, limit: 100 })
     expect(entries.map(({ key }) => key)).toEqual(keys.slice(1))
     const { results } = await doAll(engine, removeBelow(second))
