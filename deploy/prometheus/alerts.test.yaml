@@ -270,7 +270,7 @@ tests:
           - exp_labels: { severity: warning, job: rollcall }
             exp_annotations:
               summary: rollcall keeps instances that no longer renew.
-              description: Too many have missed their deadline at once, so clients may get dead addresses. "rollcall protection" lists the services.
+              description: Too many have missed their deadline at once, so clients may get dead addresses. "rollcall services" shows which are protected.
 
   - name: RollcallProtectionActive is quiet
     interval: 1m
@@ -293,7 +293,7 @@ tests:
           - exp_labels: { severity: warning, job: rollcall, group: fetchers }
             exp_annotations:
               summary: Work of the group fetchers fails.
-              description: '"rollcall group get" shows the errors.'
+              description: '"rollcall group get GROUP" shows the errors.'
 
   - name: RollcallShardsFail is quiet
     interval: 1m

@@ -88,7 +88,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.job }} keeps instances that no longer renew.'
-          description: Too many have missed their deadline at once, so clients may get dead addresses. "rollcall protection" lists the services.
+          description: Too many have missed their deadline at once, so clients may get dead addresses. "rollcall services" shows which are protected.
 
       - alert: RollcallShardsFail
         expr: max by (job, group) (rollcall_group_failing_shards) > 0
@@ -96,7 +96,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Work of the group {{ $labels.group }} fails.
-          description: '"rollcall group get" shows the errors.'
+          description: '"rollcall group get GROUP" shows the errors.'
 
       - alert: RollcallCertificateExpiresSoon
         expr: rollcall_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400 >= 2 * 86400

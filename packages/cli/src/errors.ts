@@ -6,6 +6,7 @@
 
 import { CommanderError } from 'commander'
 import { withShownNames, type RegistryError } from '@rollcall/protocol'
+import { inCommandTerms } from './command-terms.ts'
 import { jsonLine } from './output.ts'
 
 export const EXIT = { done: 0, failed: 1, wrongUsage: 2, notFound: 3 } as const
@@ -42,7 +43,7 @@ function problemOf(error: unknown): ShownProblem {
     return { code: 'invalid_argument', detail: usageSentence(error) }
   }
   if (isRegistryError(error)) {
-    return { code: error.code, detail: error.message, details: error.details }
+    return { code: error.code, detail: inCommandTerms(error.message), details: error.details }
   }
   return { code: 'internal', detail: bugText(error) }
 }

@@ -10,6 +10,7 @@ import { connect as connectTls } from 'node:tls'
 import type { RollcallClient } from '@rollcall/client'
 import { hasCode, type Diagnosis, type Risk } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
+import { inCommandTerms } from './command-terms.ts'
 import { formatDuration } from './durations.ts'
 import { isRegistryError } from './errors.ts'
 
@@ -49,7 +50,7 @@ export async function examineNode(client: RollcallClient, url: string): Promise<
   } catch (error) {
     if (!isRegistryError(error)) throw error
     if (error.code === 'invalid_argument') throw error
-    const message = silenceText(error, url)
+    const message = inCommandTerms(silenceText(error, url))
     const risk = { node: null, check: ANSWER, message }
     return {
       checks: [ANSWER, ...certificate.checks],

@@ -5,6 +5,7 @@
  */
 
 import type { LogFields, Logger } from '@rollcall/runtime'
+import { inCommandTerms } from './command-terms.ts'
 import type { Io } from './context.ts'
 import { jsonLine } from './output.ts'
 
@@ -13,7 +14,10 @@ const nothing = () => {}
 /** Prints warnings and errors, each as one line on stderr. */
 export function lineLog(io: Pick<Io, 'err'>, { json }: { json: boolean }): Logger {
   const print = (level: string) => (fields: LogFields, message: string) => {
-    io.err(json ? jsonLine({ level, message, ...fields }) : sentence(fields, message))
+    const { reason } = fields
+    const shown =
+      typeof reason === 'string' ? { ...fields, reason: inCommandTerms(reason) } : fields
+    io.err(json ? jsonLine({ level, message, ...shown }) : sentence(shown, message))
   }
   return { error: print('error'), warn: print('warn'), info: nothing, debug: nothing }
 }

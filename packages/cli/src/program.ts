@@ -6,6 +6,7 @@
 
 import type { RegistryError } from '@rollcall/protocol'
 import { wantsJson } from './client-options.ts'
+import { inCommandTerms } from './command-terms.ts'
 import { buildProgram } from './command-tree.ts'
 import { mayNameServer } from './commands/server.ts'
 import type { Context } from './context.ts'
@@ -13,7 +14,7 @@ import { EXIT, errorText, exitCodeOf } from './errors.ts'
 import { explained, withOptionName } from './options/explained-error.ts'
 import { locate, withGlobalsMoved } from './options/global-options.ts'
 import { jsonLine } from './output.ts'
-import { serverArguments } from './raftd.ts'
+import { inRaftdTerms, serverArguments } from './raftd.ts'
 
 const DEFAULT_COMMAND = 'start'
 
@@ -21,8 +22,9 @@ const DEFAULT_COMMAND = 'start'
 export async function runProgram(words: readonly string[], context: Context): Promise<number> {
   const dashesAt = words.includes('--') ? words.indexOf('--') : words.length
   const json = words.slice(0, dashesAt).includes('--json') || wantsJson(context.env)
+  let print = context.io.err
   const warn = (message: string): void => {
-    context.io.err(json ? jsonLine({ level: 'warn', message }) : message)
+    print(json ? jsonLine({ level: 'warn', message }) : message)
   }
   let exitCode: number = EXIT.done
   const exitWith = (code: number): void => {
@@ -32,7 +34,10 @@ export async function runProgram(words: readonly string[], context: Context): Pr
     const [first = DEFAULT_COMMAND, ...rest] = words
     const argv = first === 'raftd' ? serverArguments(rest, warn) : [first, ...rest]
     const server = mayNameServer(argv) ? await context.loadServer() : undefined
-    const messageOf = (error: RegistryError): string => withOptionName(error, line.command).message
+    if (first === 'raftd' && server)
+      print = (text) => context.io.err(inRaftdTerms(text, server.serverOptions))
+    const messageOf = (error: RegistryError): string =>
+      inCommandTerms(withOptionName(error, line.command).message)
     const ofCommands = { ...context, exitWith, warn, messageOf, program: words.slice(dashesAt + 1) }
     const program = buildProgram(ofCommands, server)
     const line = locate(program, argv)
@@ -42,7 +47,7 @@ export async function runProgram(words: readonly string[], context: Context): Pr
     return exitCode
   } catch (error) {
     const text = errorText(error, { json })
-    if (text !== undefined) context.io.err(text)
+    if (text !== undefined) print(text)
     return exitCodeOf(error)
   }
 }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { serverArguments as translate } from './raftd.ts'
+import { inRaftdTerms, serverArguments as translate } from './raftd.ts'
 
 const words = (line: string) => line.split(' ')
 const serverArguments = (args: readonly string[]) => translate(args, () => {})
@@ -52,4 +52,11 @@ test('warns about -bind, and about a flag with two values', () => {
     expect.stringMatching(/^-bind has no effect/),
     expect.stringMatching(/^-id is given more than once/),
   ])
+})
+
+test('a switch of a node becomes a variable with a value, and other options stay', () => {
+  const options = [{ flag: '--insecure', env: 'ROLLCALL_INSECURE', description: '' }]
+  expect(inRaftdTerms('Use --insecure, --data or --server.', options)).toBe(
+    'Use ROLLCALL_INSECURE=1, DATA_DIR or --server.',
+  )
 })

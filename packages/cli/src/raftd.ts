@@ -9,9 +9,10 @@
 import { closeSync, openSync, readdirSync, readSync } from 'node:fs'
 import { join } from 'node:path'
 import { invalidArgument } from '@rollcall/protocol'
+import type { ServerOption } from './server-module.ts'
 
 const USAGE =
-  'Usage: raftd -id ID -haddr HOST:PORT -raddr HOST:PORT [-join HOST:PORT] DATA_DIR. -haddr is the address for clients, -raddr that for other nodes, and -join the -haddr of a running node.'
+  'Usage: raftd -id ID -haddr HOST:PORT -raddr HOST:PORT [-join HOST:PORT] DATA_DIR. -haddr is the address for clients, -raddr that for other nodes, and -join the -haddr of a running node. Set other options of a node as variables, such as ROLLCALL_TOKEN.'
 
 /** Each flag has a value, and is written as in Go: `-id x`, `--id x`, `-id=x` or `--id=x`. */
 const FLAG = /^--?(?<name>[a-z]+)(?:=(?<value>.*))?$/s
@@ -53,6 +54,18 @@ export function serverArguments(
     },
   )
   return ['server', ...options, '--data', folder]
+}
+
+/** Replaces each option of a node in a message by the flag of raftd, or else by its variable. */
+export function inRaftdTerms(message: string, options: readonly ServerOption[]): string {
+  return message.replaceAll(/(?<![\w-])--[a-z][a-z-]*/g, (flag) => {
+    if (flag === '--data') return 'DATA_DIR'
+    const own = Object.keys(OPTIONS).find((name) => OPTIONS[name] === flag)
+    if (own !== undefined) return `-${own}`
+    const option = options.find((one) => one.flag === flag)
+    if (option === undefined) return flag
+    return option.argument === undefined ? `${option.env}=1` : option.env
+  })
 }
 
 /** Go listens on all interfaces at `:7200`. */

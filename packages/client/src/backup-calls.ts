@@ -65,7 +65,7 @@ function lostAnswer(error: unknown, ns: string | undefined): RegistryError | und
   if (!(error instanceof RegistryError) || error.code !== 'outcome_unknown') return undefined
   const advice =
     ns === undefined
-      ? `Check GET ${PATH}: a higher generation means that the restore is complete.`
+      ? 'Check GET /registry/v1/restore: a higher generation means that the restore is complete.'
       : 'Repeat the restore.'
   const message = `${error.message} ${advice}`
   return new RegistryError(error.code, message, { cause: error, details: error.details })

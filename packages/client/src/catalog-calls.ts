@@ -90,7 +90,7 @@ export class CatalogCalls {
     if (this.#hasWarned || answer.header(HEADERS.catalog) !== 'local') return
     this.#hasWarned = true
     const node = answer.header(HEADERS.node) ?? 'the server'
-    const reason = `Only ${node} has this write. Start all nodes with --etcd to share one catalog.`
+    const reason = `Only ${node} has this write. Start the nodes with --raft and --join to share one catalog.`
     this.#log.warn({ reason }, 'the nodes of this cluster do not share a catalog')
   }
 

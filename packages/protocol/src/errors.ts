@@ -112,3 +112,13 @@ export function limitExceeded(what: string, limit: number, actual: number): Regi
   const message = `The limit for ${what} is ${limit}, and this request needs ${actual}. Send less, or raise the limit if it is configurable.`
   return new RegistryError('limit_exceeded', message, { details: { what, limit, actual } })
 }
+
+/** Like `limitExceeded`, where a smaller request does not help. `setting` raises the limit. */
+export function settingExceeded(
+  setting: string,
+  details: { readonly what: string; readonly limit: number; readonly actual: number },
+): RegistryError {
+  const { what, limit, actual } = details
+  const message = `The limit for ${what} is ${limit}, and this request needs ${actual}. Raise ${setting} in the configuration of the nodes.`
+  return new RegistryError('limit_exceeded', message, { details })
+}

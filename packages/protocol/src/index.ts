@@ -67,6 +67,7 @@ export {
   hasCode,
   invalidArgument,
   limitExceeded,
+  settingExceeded,
   type ErrorCode,
   type ErrorDetail,
   type ErrorDetails,

@@ -12,6 +12,7 @@ import {
   withRegistryOptions,
   type RegistryFlags,
 } from '../client-options.ts'
+import { inCommandTerms } from '../command-terms.ts'
 import type { CommandContext } from '../context.ts'
 import { lineLog } from '../line-log.ts'
 import { tableLines } from '../output.ts'
@@ -52,7 +53,7 @@ export function addAgent(program: Command, context: CommandContext): void {
       config: flags.config ?? setIn(env, 'ROLLCALL_AGENT_CONFIG'),
       withProgramNames: flags.programNames ?? isOn(env, 'ROLLCALL_PROGRAM_NAMES'),
       signal: lifetime.signal,
-      print: io.out,
+      print: (line) => io.out(inCommandTerms(line)),
       table: (headings, rows) => tableLines(headings, rows, io),
       log: lineLog(io, { json: false }),
     })

@@ -15,7 +15,7 @@ import { plainText } from '../output.ts'
 const HELP = `
 The shell then completes commands, options and files. It also completes the names of services,
 instances, keys, namespaces and groups if the registry answers within a second. The program
-rollcall must be in the PATH.`
+"rollcall" must be in the PATH.`
 
 export function addCompletion(program: Command, context: CommandContext): void {
   program

@@ -46,7 +46,7 @@ const MISTAKES = ['group_not_found', 'invalid_argument', 'forbidden', 'unauthent
 
 const HELP = `
 In the arguments of COMMAND, {desired} stands for the number, also within a word. The group needs
---shards-per-member and --max-members: see "rollcall group set".
+the settings of "rollcall group set --shards-per-member N --max-members N".
 
 Start it on several machines: one of them runs COMMAND, at first, whenever the number changes, and
 when another one starts or returns. ROLLCALL_LEADER_TOKEN holds the fencing token. If COMMAND fails

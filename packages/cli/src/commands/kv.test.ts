@@ -26,7 +26,7 @@ test('puts a value from an argument unchanged', async () => {
 test('reports that other nodes of the cluster do not have a written key', async () => {
   await using r = await openRegistry({ nodes: 3 })
   const message =
-    'The nodes of this cluster do not share a catalog: Only n1 has this write. Start all nodes with --etcd to share one catalog.'
+    'The nodes of this cluster do not share a catalog: Only n1 has this write. Start the nodes with --raft and --join to share one catalog.'
   for (const argv of [
     ['kv', 'put', 'a', 'x'],
     ['kv', 'put', 'a', 'x', '--if-revision', '0'],

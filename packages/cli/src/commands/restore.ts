@@ -18,6 +18,7 @@ import {
 import { systemClock } from '@rollcall/runtime'
 import { unlessInterrupted } from '../unless-interrupted.ts'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
+import { AFTER_RESTORE } from '../command-terms.ts'
 import type { CommandContext } from '../context.ts'
 import { formatDuration } from '../durations.ts'
 import { orUnreadable } from '../input-file.ts'
@@ -131,8 +132,7 @@ function interrupted({ ns, dryRun }: Flags): RegistryError {
   if (ns !== undefined) {
     return new RegistryError('outcome_unknown', 'The restore was interrupted. Repeat it.')
   }
-  const message =
-    'The restore was interrupted. If the registry has received the whole file, it continues. GET /registry/v1/restore shows the state; a higher generation means that the restore is complete.'
+  const message = `The restore was interrupted. If the registry has received the whole file, it continues. ${AFTER_RESTORE}`
   return new RegistryError('outcome_unknown', message)
 }
 

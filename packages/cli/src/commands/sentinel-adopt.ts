@@ -7,6 +7,7 @@
 import type { Command } from 'commander'
 import { SENTINEL_RULE_KINDS, invalidArgument, type SentinelRuleKind } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
+import { inCommandTerms } from '../command-terms.ts'
 import type { CommandContext } from '../context.ts'
 import { EXIT } from '../errors.ts'
 import { countText } from '../import-text.ts'
@@ -37,7 +38,7 @@ export function addSentinelAdopt(sentinel: Command, context: CommandContext): vo
     )
     const lines = [
       ...(adopted.length === 0 ? [`Adopted no rules of ${answer.machine}.`] : adopted),
-      ...answer.skipped.map(({ kind, reason }) => `Skipped ${kind}: ${reason}`),
+      ...answer.skipped.map(({ kind, reason }) => `Skipped ${kind}: ${inCommandTerms(reason)}`),
     ]
     for (const line of connection.json ? [jsonLine(answer)] : lines) context.io.out(line)
     // A script must not go on to replace rules that it believes are stored.

@@ -24,7 +24,7 @@ import { jsonLine, tableLines } from '../output.ts'
 
 const HEADINGS = ['AREA', 'PREFIX', 'ENV', 'MAY', 'POLICY']
 const UNKNOWN_CERTIFICATE =
-  'The node does not identify this client by its certificate. That must be valid, from an authority in --tls-client-ca, and have a name that is in the access file.'
+  "The node does not identify this client by its certificate. That must be valid, from an authority in the node's --tls-client-ca, and have a name that is in the access file."
 
 export function addWhoami(program: Command, context: CommandContext): void {
   const command = program

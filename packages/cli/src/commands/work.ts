@@ -41,7 +41,7 @@ ROLLCALL_SHARD and ROLLCALL_SHARD_PAYLOAD, and the fencing token as ROLLCALL_SHA
 Each line that COMMAND writes to file descriptor 3 (echo 42 >&3) is saved as the checkpoint of the
 shard. The next run, on any member, finds the last one in ROLLCALL_SHARD_CHECKPOINT.
 
-A command that ends is started again after a pause, and \`rollcall group get\` shows its failures.
+A command that ends is started again after a pause, and \`rollcall group get GROUP\` shows its failures.
 When its shard goes to another member, it is stopped; the other member begins only then.
 ${HELD_HELP}
 

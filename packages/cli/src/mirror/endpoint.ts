@@ -9,6 +9,7 @@ import { gunzip } from 'node:zlib'
 import { shortReason, type HttpRequest, type Sender } from '@rollcall/client/http'
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import { LinkedSignal, reasonOf, type Clock } from '@rollcall/runtime'
+import { inCommandTerms } from '../command-terms.ts'
 import { isRegistryError } from '../errors.ts'
 
 const ANSWER_MAX_BYTES = 256 * 1_024 * 1_024
@@ -151,7 +152,7 @@ export class Endpoint {
   }
 
   #failureOf({ url, status, text }: Answer): string {
-    let reason = text.trimStart().startsWith('<') ? '' : text
+    let reason = text.trimStart().startsWith('<') ? '' : inCommandTerms(text)
     for (const secret of this.#options.secrets) reason = reason.replaceAll(secret, '***')
     reason = reason.replace(/\s+/g, ' ').trim().slice(0, REASON_MAX_LENGTH).replace(/\.$/, '')
     const advice = status === 401 || status === 403 ? ' Check the credentials.' : ''

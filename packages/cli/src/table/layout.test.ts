@@ -42,7 +42,7 @@ test('shortens texts in their middle, keeps numbers whole, and says how to see t
   expect(layOut(rows, 56)).toEqual([
     'KEY               REVISION          JOINED',
     'config/p…s/limit  1798233778000001  2026-01-31T14:03:00Z',
-    'To see everything, add "| cat" or --json.',
+    'To see everything, add "| cat".',
   ])
   expect(layOut(rows, 55).slice(1, 3)).toEqual([
     'config/production/orders/limit  1798233778000001',

@@ -24,7 +24,7 @@ const PADDED_MAX_WIDTH = 256
 const SHORTENED_MIN_WIDTH = 16
 const WRAPPED_MIN_WIDTH = 24
 const NUMBER_OR_TIME = /^[\d :TZ-]{0,20}$/
-const SEE_ALL = 'To see everything, add "| cat" or --json.'
+const SEE_ALL = 'To see everything, add "| cat".'
 
 /** The first row has the headings. Without `maxWidth`, each row is one line with all of its text. */
 export function layOut(rows: readonly (readonly string[])[], maxWidth?: number): string[] {

@@ -12,14 +12,22 @@ export type Environment = Readonly<Record<string, string | undefined>>
 /** Variables that are not options of a node: the name of the file, and the options of client commands. */
 const NOT_OPTIONS: ReadonlySet<string> = new Set([
   CONFIG_FILE_OPTION.envName,
-  ...['SERVER', 'JSON', 'TIMEOUT', 'PUBLISH_ARGUMENTS', 'CA', 'CLIENT_CERT', 'CLIENT_KEY'].map(
-    (name) => ENV_PREFIX + name,
-  ),
+  ...[
+    'SERVER',
+    'JSON',
+    'TIMEOUT',
+    'AGENT_CONFIG',
+    'PROGRAM_NAMES',
+    'PUBLISH_ARGUMENTS',
+    'CA',
+    'CLIENT_CERT',
+    'CLIENT_KEY',
+  ].map((name) => ENV_PREFIX + name),
 ])
 
-/** Variables that `rollcall lock` and others give to the programs that they run. */
+/** Variables that `rollcall lock`, the agent and others give to the programs that they run. */
 const OF_SUPERVISOR =
-  /^ROLLCALL_(LOCK_TOKEN|LEADER_TOKEN|LEASE|SHARD(_PAYLOAD|_TOKEN|_CHECKPOINT)?)$/
+  /^ROLLCALL_(LOCK_TOKEN|LEADER_TOKEN|LEASE|SHARD(_PAYLOAD|_TOKEN|_CHECKPOINT)?|CHECK_(ADDRESS|PORT|PID))$/
 
 // Kubernetes sets these variables in every pod, for every service. A service named `rollcall` must not prevent the start.
 const SERVICE_LINK =

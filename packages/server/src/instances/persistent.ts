@@ -4,7 +4,7 @@
  * @module
  */
 
-import { limitExceeded } from '@rollcall/protocol/errors'
+import { settingExceeded } from '@rollcall/protocol/errors'
 import { claim } from './deadline.ts'
 import type { Entry, ShownInstance } from './entry.ts'
 import type { PlaneCore } from './plane-core.ts'
@@ -87,7 +87,11 @@ export class PersistentRecords {
     const { liveCount, options } = this.#core
     const { instancesMax } = options.limits
     if (liveCount < instancesMax || isLive(this.recordOf(key))) return
-    throw limitExceeded('instances', instancesMax, liveCount + 1)
+    throw settingExceeded('limits.instancesMax', {
+      what: 'instances',
+      limit: instancesMax,
+      actual: liveCount + 1,
+    })
   }
 
   /** Shows the instance with these facts. The home of a visible one stays. Throws `limit_exceeded`. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { limitExceeded } from '@rollcall/protocol/errors'
+import { settingExceeded } from '@rollcall/protocol/errors'
 import type { Entry } from './entry.ts'
 import { isLive } from './record/record.ts'
 
@@ -17,5 +17,9 @@ interface Counted {
 export function checkRoom({ liveCount, options }: Counted, found: Entry | undefined): void {
   const { instancesMax } = options.limits
   if (liveCount < instancesMax || (found && isLive(found.record))) return
-  throw limitExceeded('instances', instancesMax, liveCount + 1)
+  throw settingExceeded('limits.instancesMax', {
+    what: 'instances',
+    limit: instancesMax,
+    actual: liveCount + 1,
+  })
 }

@@ -220,7 +220,7 @@ export const LABELLED_GAUGES = {
     name: 'rollcall_group_failing_shards',
     unit: 'shards',
     label: 'group',
-    help: 'Shards of the worker group on which the work fails and is retried. `rollcall group get` shows the errors.',
+    help: 'Shards of the worker group on which the work fails and is retried. `rollcall group get GROUP` shows the errors.',
   },
   certificateExpiry: {
     name: 'rollcall_tls_certificate_expiry_timestamp_seconds',

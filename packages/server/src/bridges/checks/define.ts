@@ -165,6 +165,6 @@ function asJson<Value>(value: Value): Value {
 
 function notCalled(target: string, why: string): RegistryError {
   const check = shownTarget(target)
-  const message = `The nodes do not run the check "${check}": ${why}. Send the registration from the address that is checked, give an address that --call-networks allows, or let an agent check it.`
+  const message = `The nodes do not run the check "${check}": ${why}. Send the registration from the address that is checked, give an address that the nodes allow with --call-networks, or let an agent check it.`
   return new RegistryError('forbidden', message, { details: { check } })
 }

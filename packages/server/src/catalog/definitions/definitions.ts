@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { limitExceeded } from '@rollcall/protocol/errors'
+import { settingExceeded } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
 import { definitionKey, editsKey, FAMILY, type DefinedPlace } from '../key-schema.ts'
@@ -109,7 +109,12 @@ export class Definitions {
 
   async #create(place: DefinedPlace, definition: Definition, max: number): Promise<Defined | Lost> {
     const count = this.size + this.#creating + 1
-    if (count > max) throw limitExceeded('persistent instances', max, count)
+    if (count > max)
+      throw settingExceeded('limits.persistentMax', {
+        what: 'persistent instances',
+        limit: max,
+        actual: count,
+      })
     this.#creating += 1
     try {
       return await this.#write(place, definition, undefined)

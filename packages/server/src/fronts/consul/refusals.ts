@@ -33,7 +33,7 @@ const FEATURES: readonly (readonly [RegExp, string, string])[] = [
   [
     /^(?:operator|agent\/(?:join|leave|force-leave|reload))\b/,
     "the management of Consul's servers",
-    'use "rollcall cluster"',
+    'use "rollcall members"',
   ],
 ]
 

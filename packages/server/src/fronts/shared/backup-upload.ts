@@ -6,7 +6,7 @@
 
 import { Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
-import { invalidArgument, limitExceeded } from '@rollcall/protocol'
+import { invalidArgument, settingExceeded } from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
 import { refusal } from '../../http/problem.ts'
 
@@ -98,7 +98,11 @@ async function* unpacked(
 }
 
 function tooLarge(limit: number, actual: number) {
-  return limitExceeded('request body bytes', limit, actual)
+  return settingExceeded('limits.restoreBodyMaxBytes', {
+    what: 'request body bytes',
+    limit,
+    actual,
+  })
 }
 
 /** Translates the error of a connection that ended early. */

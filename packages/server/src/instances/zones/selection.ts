@@ -29,5 +29,5 @@ export function whereToAsk(zones: readonly ZoneView[]): string {
   const places = zones.map(
     ({ zone, nodes }) => `zone "${zone}" (${nodes.map(({ http }) => http).join(', ')})`,
   )
-  return `the service is in ${places.join(' and ')}: ask there, or add it to --zone-services`
+  return `the service is in ${places.join(' and ')}: ask there, or add it to --zone-services of the nodes here`
 }

@@ -22,7 +22,7 @@ export function accessRisks(config: Access): string[] {
 function exposureRisks({ http, token, access, clusterSecret }: Access): string[] {
   if (isLoopback(http.host) || (token ?? access) !== undefined) return []
   const risks = [
-    `The node listens on ${http.host} without a token, so every client that reaches it can change the registry; set --token.`,
+    `The node listens on ${http.host} without a token, so every client that reaches it can change the registry; start it with --token or --access.`,
   ]
   if (clusterSecret === undefined) {
     risks.push(

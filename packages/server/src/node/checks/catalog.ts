@@ -27,7 +27,7 @@ export function catalogRisks({ status, hasOthers }: CatalogFacts): string[] {
   if (state !== 'ok') risks.push(`The catalog is ${state}: ${reason}`)
   if (hasOthers && engine !== 'etcd') {
     risks.push(
-      'Each node has its own keys and leases, so a lock on one node does not exist on the others; start all nodes with --etcd to share one catalog.',
+      'Each node has its own keys and leases, so a lock on one node does not exist on the others; start the nodes with --raft and --join to share one catalog.',
     )
   }
   return risks

@@ -34,10 +34,10 @@ function problemOf(facts: RecoveryFacts): string | undefined {
   }
   if (!own || !isUp(own)) {
     const reason = own?.reason === undefined ? '' : ` ${own.reason}`
-    return `The node "${id}" has no running member with a copy of the catalog; send the request to a node that has one.${reason}`
+    return `The node "${id}" has no running member with a copy of the catalog; recover on a node that has one.${reason}`
   }
   if (!voters.includes(id)) {
-    return `The member of "${id}" has not finished joining, so it may lack any part of the catalog; send the request to a node whose member has a vote.`
+    return `The member of "${id}" has not finished joining, so it may lack any part of the catalog; recover on a node whose member has a vote.`
   }
   const up = reports.filter(({ member }) => member && isUp(member))
   const running = voters.filter((name) => name === id || up.some(({ node }) => node === name))
