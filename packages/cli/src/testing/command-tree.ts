@@ -58,6 +58,10 @@ export function parseOnly(
   return { path, warnings }
 }
 
-function programWith(server: ServerModule | undefined, warn: CommandContext['warn']): Command {
+/** The tree of commands, which cannot run. */
+export function programWith(
+  server: ServerModule | undefined,
+  warn: CommandContext['warn'],
+): Command {
   return buildProgram({ version: '0', io: {}, env: {}, warn } as CommandContext, server)
 }
