@@ -12,6 +12,10 @@ tlsKey: /etc/rollcall/tls.key
 # To identify clients by their certificates too:
 # tlsClientCa: /etc/rollcall/ca.crt
 
+# After SIGTERM, /readyz fails, and the node serves on until load balancers have noticed. The stop
+# then takes up to 10 s more, and the unit, Compose and Kubernetes wait for 30 s.
+stopDelay: 10s
+
 # The backups of one week.
 backupDir: /var/backups/rollcall
 backupEvery: 6h

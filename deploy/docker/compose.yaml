@@ -11,7 +11,8 @@ x-node: &node
   environment:
     ROLLCALL_JOIN: node1:7070,node2:7070,node3:7070
   restart: unless-stopped
-  stop_grace_period: 20s
+  # More than stopDelay and 10 s.
+  stop_grace_period: 30s
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]
@@ -24,7 +25,7 @@ x-node: &node
       - CMD
       - node
       - --eval
-      - "https.get('https://127.0.0.1:7070/readyz', { rejectUnauthorized: false }, (r) => process.exit(r.statusCode === 200 ? 0 : 1))"
+      - "https.get('https://127.0.0.1:7070/readyz?rollout=1', { rejectUnauthorized: false }, (r) => process.exit(r.statusCode === 200 ? 0 : 1))"
     interval: 10s
     timeout: 5s
     start_period: 2m

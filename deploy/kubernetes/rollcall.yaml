@@ -47,8 +47,6 @@ spec:
   replicas: 3
   # A new catalog needs all nodes, and an existing one needs most of them.
   podManagementPolicy: Parallel
-  # During an update, a member catches up before the next one stops.
-  minReadySeconds: 15
   selector:
     matchLabels: { app.kubernetes.io/name: rollcall }
   template:
@@ -57,6 +55,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
+      # More than stopDelay and 10 s.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -93,9 +92,10 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 150
-          # Without ?catalog=1: service discovery needs no majority, and must stay reachable.
+          # Stops a rollout at the first pod whose member has not rejoined. Unlike ?catalog=1, it
+          # passes without a majority, which service discovery does not need.
           readinessProbe:
-            httpGet: { path: /readyz, port: https, scheme: HTTPS }
+            httpGet: { path: '/readyz?rollout=1', port: https, scheme: HTTPS }
             periodSeconds: 5
             timeoutSeconds: 5
           livenessProbe:

@@ -31,6 +31,19 @@ test.each(Object.entries(DEPLOYMENTS))(
   },
 )
 
+test('each deployment waits for the delay of a stop, and for the stop itself', () => {
+  const seconds = (file: string, setting: string) =>
+    Number(new RegExp(`${setting}(?:=|: )(\\d+)`).exec(deployed(file))?.[1])
+  const delay = seconds('rollcall.yaml', 'stopDelay')
+  expect(delay).toBeGreaterThan(0)
+  const limits = [
+    seconds('systemd/rollcall.service', 'TimeoutStopSec'),
+    seconds('docker/compose.yaml', 'stop_grace_period'),
+    seconds('kubernetes/rollcall.yaml', 'terminationGracePeriodSeconds'),
+  ]
+  for (const limit of limits) expect(limit).toBeGreaterThan(delay + 10)
+})
+
 test('a node has each metric that an alert or the dashboard queries', async () => {
   await using server = await startServer()
   const page = await (await fetch(`${server.url}/metrics`)).text()

@@ -38,6 +38,17 @@ test('the second SIGINT ends the process at once, a SIGINT after SIGTERM does no
   expect(exits).toEqual([130])
 })
 
+test('only a second signal hurries, not the end of the reader', () => {
+  const { process, reader, lifetime } = setUp()
+
+  reader.abort()
+  process.emit('SIGTERM')
+  expect(lifetime.hurry.aborted).toBe(false)
+
+  process.emit('SIGTERM')
+  expect(lifetime.hurry.aborted).toBe(true)
+})
+
 test('removes its signal handlers when it is disposed', () => {
   const { process, lifetime } = setUp()
 

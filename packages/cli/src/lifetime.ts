@@ -10,6 +10,8 @@ import type { Readable } from 'node:stream'
 /** Disposing removes the signal handlers. */
 export interface Lifetime extends Disposable {
   readonly signal: AbortSignal
+  /** Aborts at the second signal. */
+  readonly hurry: AbortSignal
   /** Exits even while background work is pending. */
   readonly exit: (code: number) => void
 }
@@ -33,22 +35,30 @@ const EXIT_CODE_OF_SIGINT = 130
 export function openLifetime(options: LifetimeOptions): Lifetime {
   const { process, parentPipe, outputGone, exitAtOnce } = options
   const ending = new AbortController()
+  const hurrying = new AbortController()
+  let signals = 0
   let interrupts = 0
   const end = () => {
     ending.abort()
   }
+  const onSignal = () => {
+    signals += 1
+    end()
+    if (signals > 1) hurrying.abort()
+  }
   const onInterrupt = () => {
     interrupts += 1
     if (interrupts > 1) exitAtOnce(EXIT_CODE_OF_SIGINT)
-    else end()
+    else onSignal()
   }
-  const listenerOf = (name: string) => (name === 'SIGINT' ? onInterrupt : end)
+  const listenerOf = (name: string) => (name === 'SIGINT' ? onInterrupt : onSignal)
   for (const name of SIGNALS) process.on(name, listenerOf(name))
   const releasePipe = parentPipe && endWith(parentPipe, end)
   outputGone.addEventListener('abort', end)
   if (outputGone.aborted) end()
   return {
     signal: ending.signal,
+    hurry: hurrying.signal,
     exit: exitAtOnce,
     [Symbol.dispose]() {
       for (const name of SIGNALS) process.off(name, listenerOf(name))

@@ -33,6 +33,8 @@ export interface RunOptions extends ServerSources {
   /** Receives the token of the node, if it has one, before it listens. */
   readonly onToken?: (token: string) => void
   readonly signal: AbortSignal
+  /** Aborting ends the delay of the stop. */
+  readonly hurry: AbortSignal
 }
 
 export interface FilePrincipal {

@@ -16,6 +16,7 @@ import {
   loadConfig,
   printConfig as configAsYaml,
   readConfigFile,
+  stopDelayMs,
   type Environment,
   type Flags,
   type LoadedConfig,
@@ -41,6 +42,8 @@ export interface RunServerOptions extends CommandSources {
   readonly onToken?: (token: string) => void
   /** Aborting stops the node. */
   readonly signal: AbortSignal
+  /** Aborting ends the delay of the stop. */
+  readonly hurry?: AbortSignal | undefined
 }
 
 /** The parts of a node have shorter limits, so only a slow disk or a bug reaches this one. */
@@ -52,7 +55,7 @@ const STOP_WITHIN_MS = 10_000
  * so the caller has to end the process.
  */
 export async function runServer(options: RunServerOptions): Promise<number> {
-  const { signal } = options
+  const { signal, hurry } = options
   const { config } = load(options)
   if (config.token !== undefined) options.onToken?.(config.token)
   const log = createLog({ level: config.logLevel })
@@ -65,14 +68,21 @@ export async function runServer(options: RunServerOptions): Promise<number> {
   const run = async (): Promise<void> => {
     let node: RegistryNode
     do {
-      node = new RegistryNode({ config, clock: systemClock, random: systemRandom, log, onReady })
+      node = new RegistryNode({
+        config,
+        clock: systemClock,
+        random: systemRandom,
+        log,
+        onReady,
+        hurry,
+      })
       await node.run(signal)
     } while (node.hasChangedCluster && !signal.aborted)
   }
-  const limit = { signal, withinMs: STOP_WITHIN_MS, clock: systemClock }
+  const limit = { signal, withinMs: stopDelayMs(config) + STOP_WITHIN_MS, clock: systemClock }
   try {
     if (await endsInTime(run(), limit)) return 0
-    log.error({ withinMs: STOP_WITHIN_MS }, 'the node did not stop in time')
+    log.error({ withinMs: limit.withinMs }, 'the node did not stop in time')
   } catch (error) {
     if (isExpected(error)) throw error
     log.error({ err: error }, 'the process failed; this is a bug')

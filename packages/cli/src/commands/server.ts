@@ -45,6 +45,7 @@ export function addServer(
       warn: context.warn,
       stdout: io.out,
       signal: lifetime.signal,
+      hurry: lifetime.hurry,
     })
     // A pending timer or disk access would otherwise keep the process alive after the node stops.
     lifetime.exit(code)

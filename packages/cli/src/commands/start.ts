@@ -34,7 +34,8 @@ export function addStart(
   withServerOptions(command, server?.serverOptions ?? []).action(async (flags: ServerFlags) => {
     invariant(server !== undefined, 'the server is loaded for this command')
     using lifetime = context.openLifetime()
-    lifetime.exit(await runBoth({ server, flags, context, signal: lifetime.signal }))
+    const { signal, hurry } = lifetime
+    lifetime.exit(await runBoth({ server, flags, context, signal, hurry }))
   })
 }
 
@@ -43,10 +44,11 @@ interface Both {
   readonly flags: ServerFlags
   readonly context: CommandContext
   readonly signal: AbortSignal
+  readonly hurry: AbortSignal
 }
 
 /** The agent ends first, because it cancels its registrations at the node. */
-async function runBoth({ server, flags, context, signal }: Both): Promise<number> {
+async function runBoth({ server, flags, context, signal, hurry }: Both): Promise<number> {
   const stopping = new AbortController()
   const sinceMs = systemClock.monotonicMs()
   let announce = (_url: string) => {}
@@ -68,6 +70,7 @@ async function runBoth({ server, flags, context, signal }: Both): Promise<number
       if (url !== undefined) announce(url)
     },
     signal: stopping.signal,
+    hurry,
   })
   using ended = new LinkedSignal(signal)
   const end = () => {

@@ -80,6 +80,7 @@ export function begin(argv: readonly string[], options: RunOptions = {}): Run {
       lifetimes.opened += 1
       return {
         signal: ending.signal,
+        hurry: new AbortController().signal,
         exit,
         [Symbol.dispose]() {
           lifetimes.disposed += 1

@@ -61,6 +61,7 @@ function valueOf(field: ConfigField): fc.Arbitrary<string | number | boolean> {
   if (key === 'etcdUser') return fc.stringMatching(/^[!-9;-~]{1,9}:[!-~]{1,9}$/)
   if (key === 'data' || /^(etcd|tls)(Ca|ClientCa|Cert|Key|Bin)$/.test(key)) return path
   if (key === 'backupEvery') return fc.stringMatching(/^[1-9][0-9]{0,5}[smhd]$/)
+  if (key === 'stopDelay') return fc.stringMatching(/^(0|[0-9]{1,3}m?s)$/)
   if (key === 'rootName') return fc.stringMatching(/^[a-z0-9-]{1,64}$/)
   if (secret) return fc.stringMatching(/^[!-~]{5,40}$/)
   if (kind === 'boolean') return fc.boolean()

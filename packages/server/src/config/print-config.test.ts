@@ -13,7 +13,7 @@ test('prints every value with its origin', () => {
     ROLLCALL_PEERS: 'a:1,[::1]:2',
   }
   const text = printConfig(load({ http: '[::1]:0' }, env))
-  expect(text.split('\n').slice(0, 43)).toEqual([
+  expect(text.split('\n').slice(0, 44)).toEqual([
     'id: "web-1" # default',
     'http: "[::1]:0" # flag',
     'data: "./.rollcall" # default',
@@ -47,6 +47,7 @@ test('prints every value with its origin', () => {
     'origins: [] # default',
     'insecure: false # default',
     'logLevel: "info" # default',
+    'stopDelay: "0s" # default',
     '# auditLog: not set (default)',
     '# backupDir: not set (default)',
     'backupEvery: "6h" # default',

@@ -20,6 +20,7 @@ import { MEMBER_FIELDS } from './member-schema.ts'
 import { LISTEN_ADDRESS_FORM, PEER_ADDRESS_FORM, type ListenAddress } from './listen-address.ts'
 import { ORIGIN_FORM } from './origin.ts'
 import { SentinelSchema } from './sentinel-schema.ts'
+import { STOP_FIELDS } from './stop-schema.ts'
 import { TLS_FIELDS } from './tls-schema.ts'
 import { ZONE_FIELDS } from './zone-schema.ts'
 
@@ -202,6 +203,7 @@ export const ConfigSchema = Type.Object(
           '`debug` slows down busy nodes; `error` hides problems that the node worked around.',
       }),
     }),
+    ...STOP_FIELDS,
     ...AUDIT_FIELDS,
     ...BACKUP_FIELDS,
     ...DNS_FIELDS,

@@ -47,6 +47,7 @@ const SILENCE_MAX_MS = 10_000
 const MEMBERS: CatalogMembers = {
   mark: undefined,
   own: undefined,
+  absence: undefined,
   isSecretRequired: false,
   add: () => Promise.resolve({ memberId: '4', clusterToken: 't', initialCluster: [] }),
   promote: () => Promise.resolve(),

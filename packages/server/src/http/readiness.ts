@@ -10,6 +10,7 @@ import { RegistryError, type NotReady } from '@rollcall/protocol'
 export class Readiness {
   readonly #reasons = new Map<string, string>()
   readonly #waiting = new Set<() => void>()
+  #isLeaving = false
 
   /** Marks a part as not ready. */
   block(part: string, reason: string): void {
@@ -20,6 +21,11 @@ export class Readiness {
   allow(part: string): void {
     this.#reasons.delete(part)
     if (this.isReady) for (const then of this.#waiting) then()
+  }
+
+  /** Fails the probes of load balancers from now on. The node still serves all requests. */
+  announceStop(): void {
+    this.#isLeaving = true
   }
 
   /** Calls back whenever all parts are ready, until the returned function is called. */
@@ -38,12 +44,27 @@ export class Readiness {
     return [...this.#reasons].map(([part, reason]) => ({ part, reason }))
   }
 
+  /** Why a load balancer should choose another node. */
+  probeReasons(): NotReady['reasons'] {
+    return this.#isLeaving && this.isReady
+      ? [{ part: 'node', reason: 'shutting down' }]
+      : this.reasons()
+  }
+
   /** Throws `not_ready` unless all parts are ready. */
   check(): void {
-    if (this.isReady) return
-    const reasons = this.reasons()
-    const why = reasons.map(({ part, reason }) => `${part}: ${reason}`).join('; ')
-    const message = `This node is not ready (${why}); use another node, or wait until GET /readyz returns 200.`
-    throw new RegistryError('not_ready', message, { details: { reasons } })
+    if (!this.isReady) throw notReady(this.reasons())
   }
+
+  /** Throws `not_ready` if a load balancer should choose another node. */
+  checkProbe(): void {
+    const reasons = this.probeReasons()
+    if (reasons.length > 0) throw notReady(reasons)
+  }
+}
+
+function notReady(reasons: NotReady['reasons']): RegistryError {
+  const why = reasons.map(({ part, reason }) => `${part}: ${reason}`).join('; ')
+  const message = `This node is not ready (${why}); use another node, or wait until GET /readyz returns 200.`
+  return new RegistryError('not_ready', message, { details: { reasons } })
 }

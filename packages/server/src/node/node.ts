@@ -20,27 +20,21 @@
  * 4. Register the node itself, copy other zones, and become ready. Leases expire and machines
  *    become absent only from now on, since clients could not renew them before.
  *
- * Stop, within ten seconds:
- * 1. Fail readiness, so that load balancers choose other nodes. End long polls and watch streams.
- * 2. Tell the peers, and close the port after the open requests.
- * 3. Write the warm-start file, since nothing changes the table any more.
- * 4. Stop the catalog plane, close its engine, and release the data folder.
+ * Stop, within `stopDelay` and ten seconds:
+ * 1. Fail the probes, so that load balancers choose other nodes. Serve on for `stopDelay`.
+ * 2. Refuse requests, and end long polls and watch streams.
+ * 3. Tell the peers, and close the port after the open requests.
+ * 4. Complete the warm-start files, since nothing changes the table any more.
+ * 5. Stop the catalog plane, close its engine, and release the data folder.
  *
  * @module
  */
 
 import { channel } from 'node:diagnostics_channel'
 import { join } from 'node:path'
-import {
-  start,
-  untilAborted,
-  type Actor,
-  type Clock,
-  type Logger,
-  type Random,
-} from '@rollcall/runtime'
+import { start, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import type { Config } from '../config/index.ts'
+import { type Config } from '../config/index.ts'
 import { accessMetadata, admissionOf, openAccessFile, type AccessFile } from './access.ts'
 import { gaugeBridges } from './bridge-gauges.ts'
 import { createBridges, type Bridges, type BridgesOptions } from './bridges.ts'
@@ -65,6 +59,7 @@ import { openTlsFiles } from './tls-files.ts'
 import { gaugeInstances } from './gauges.ts'
 import { fitToFiles, openFilesMax } from './open-files.ts'
 import { openSafekeeping } from './safekeeping.ts'
+import { delayedStop } from './stop-delay.ts'
 import { assertSafeToListen } from '../security/index.ts'
 import { createMetrics, instanceMetrics, type Metrics } from '../telemetry/index.ts'
 import { createOperations, healthOf, type Planes } from '../operations/index.ts'
@@ -77,6 +72,8 @@ export interface NodeOptions {
   readonly log: Logger
   /** Called once, with the address of the node, when it is ready. */
   readonly onReady?: (url: string) => void
+  /** Aborting ends the delay of a stop. */
+  readonly hurry?: AbortSignal | undefined
 }
 
 /** Open requests are aborted after this time. */
@@ -195,7 +192,9 @@ export class RegistryNode implements Actor {
     catalog.serve()
     records.beginBackups()
     await using following = start(bridges.all)
-    await Promise.race([untilAborted(signal), failed, following.ended])
+    const readiness = this.#readiness
+    await using stopping = start(delayedStop({ ...this.#options, signal, readiness, members }))
+    await Promise.race([stopping.ended, failed, following.ended])
   }
 
   /** Copies the instances of the peers, and merges those on disk. Returns false when the node has to stop. */

@@ -7,11 +7,20 @@
 
 import type { CatalogAdmission, OwnMemberView } from '@rollcall/protocol'
 
+/** The member of a node is not a voter with all committed writes. */
+export interface Absence {
+  readonly reason: string
+  /** Whether the other members have no majority either. */
+  readonly isMajorityLost: boolean
+}
+
 export interface CatalogMembers {
   /** The cluster that stores the catalog. Undefined before this node has joined one. */
   readonly mark: { readonly token: string; readonly foundedAtMs: number } | undefined
   /** The member of this node; undefined without `--raft`. */
   readonly own: OwnMemberView | undefined
+  /** Undefined while the member of this node takes part in the catalog, and without `--raft`. */
+  readonly absence: Absence | undefined
   /** Whether only a node with the cluster secret may add members. */
   readonly isSecretRequired: boolean
   /**

@@ -55,6 +55,7 @@ export const TABLE = {
   catalogMembers: {
     mark: FACT,
     own: FACT,
+    absence: FACT,
     isSecretRequired: FACT,
     add: operator.writes(({ id }) => id),
     promote: operator.writes(itself),

@@ -10,11 +10,20 @@ import { Type, type Static } from 'typebox'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 
+const SWITCH = ['1', 'true', '0', 'false']
+
 /** Other parameters are ignored, since some load balancers add their own. */
 const ReadyQuery = Type.Object({
   catalog: Type.Optional(
-    Type.Enum(['1', 'true', '0', 'false'], {
-      description: 'With `1`, the node is only ready while its catalog accepts writes.',
+    Type.Enum(SWITCH, {
+      description:
+        'With `1`, the node is only ready while its catalog accepts writes, and its own member takes part in it.',
+    }),
+  ),
+  rollout: Type.Optional(
+    Type.Enum(SWITCH, {
+      description:
+        'With `1`, the node is only ready while its own member takes part in the catalog, or the catalog has no majority.',
     }),
   ),
 })
@@ -52,11 +61,14 @@ export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, opt
       },
     },
     ({ operations, query }, reply) => {
-      const reasons = readiness.reasons()
-      const needsCatalog = query.catalog === '1' || query.catalog === 'true'
-      if (needsCatalog && !reasons.some(({ part }) => part === 'catalog')) {
+      const reasons = readiness.probeReasons()
+      if (isOn(query.catalog) && !reasons.some(({ part }) => part === 'catalog')) {
         const { state, reason = 'loading the catalog' } = operations.catalog.status()
         if (state !== 'ok') reasons.push({ part: 'catalog', reason })
+      }
+      const absence = operations.catalogMembers?.absence
+      if (absence && (isOn(query.catalog) || (isOn(query.rollout) && !absence.isMajorityLost))) {
+        reasons.push({ part: 'member', reason: absence.reason })
       }
       if (reasons.length === 0) return { status: 'ok' }
       void reply.code(503).header('retry-after', 1)
@@ -66,7 +78,7 @@ export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, opt
 
   // The default check of HAProxy and of other load balancers.
   app.options('/', { schema: { hide: true } }, (_request, reply) => {
-    readiness.check()
+    readiness.checkProbe()
     return reply.header('allow', 'GET, HEAD, OPTIONS').send()
   })
 
@@ -85,4 +97,8 @@ export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, opt
       return operations.metrics.text()
     },
   )
+}
+
+function isOn(value: string | undefined): boolean {
+  return value === '1' || value === 'true'
 }

@@ -44,6 +44,9 @@ export function catalogMembersOf(catalog: MemberCatalog, clock: Clock): CatalogM
     get own() {
       return catalog.local?.view
     },
+    get absence() {
+      return catalog.absence
+    },
     add: async (node): Promise<CatalogAdmission> => {
       const { memberId, initialCluster } = await membership.add(node)
       const addresses = initialCluster.flatMap(({ name, url }) => {

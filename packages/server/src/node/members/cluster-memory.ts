@@ -63,13 +63,16 @@ export class ClusterMemory implements Actor {
   }
 
   async run(signal: AbortSignal): Promise<void> {
+    await Promise.race([this.#watch(signal), untilAborted(signal)])
+  }
+
+  async #watch(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#options
     const warnings = withoutRepeats(log, clock)
     const warn = (error: unknown): void => {
       warnings.warn({ reason: problemOf(error) }, 'cannot save the state of the cluster')
     }
-    const stopped = untilAborted(signal)
-    do await Promise.race([this.refresh().catch(warn), stopped])
+    do await this.refresh().catch(warn)
     while (await clock.sleep(this.#hasMajority ? READ_EVERY_MS : RETRY_AFTER_MS, signal))
   }
 

@@ -37,6 +37,11 @@ test.each([{ join: LIST }, { join: [], peers: LIST }])(
   },
 )
 
+test('advises no recovery of a catalog that has a leader', () => {
+  const holder = report('b', { mark: MARK, member: member('running'), hasLeader: true })
+  expect(judge('a', [holder])).toEqual(waits('has not connected yet'))
+})
+
 test('a node without --raft, or one that cannot found, has no vote', () => {
   expect(judge('c', [report('a'), empty('b', { founding: 'never' })])).toEqual(FOUND)
 })

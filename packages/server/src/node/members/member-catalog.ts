@@ -27,6 +27,7 @@ import {
   nameOf,
   readHistory,
   OwnMember,
+  unlessFailed,
   type EtcdEngineOptions,
   type EtcdMember,
   type OwnMemberOptions,
@@ -35,6 +36,7 @@ import {
 import type { TunnelPlace } from '../../http/members/dial-tunnel.ts'
 import { TunnelAcceptor } from '../../http/members/tunnel-acceptor.ts'
 import { Tunnel } from '../../http/members/tunnel.ts'
+import type { Absence } from '../../operations/catalog-members.ts'
 import type { ClusterView } from '../../operations/cluster-view.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 import { ClusterMemory } from './cluster-memory.ts'
@@ -42,10 +44,12 @@ import { LocalMember } from './local-member.ts'
 import { MemberContent } from './member-content.ts'
 import { memberSettings, type MemberSettingsOptions } from './member-settings.ts'
 import { Neighbours } from './neighbours.ts'
+import { NOT_JOINED, obstacleOf } from './obstacle.ts'
 import type { ClusterRecord, RecordFile } from './records.ts'
 import { assertMayRecover } from './recovery.ts'
 import { RivalWatch } from './rival-watch.ts'
 import { SocketFolder } from './socket-folder.ts'
+import { Attendance } from './attendance.ts'
 
 export interface MemberCatalogOptions {
   readonly config: MemberSettingsOptions['config'] &
@@ -69,9 +73,6 @@ export interface InstanceCluster {
 
 /** How long a start waits for the catalog. Service discovery does not need it. */
 const BEGINS_WITHIN_MS = { withMember: 15_000, without: 5_000 }
-const FOUNDING = 'The nodes are founding their catalog; try again in a few seconds.'
-const NO_MAJORITY =
-  'This node reaches no majority of the members of the catalog. Start the others; if they are lost for good, run "rollcall members recover" against a remaining one.'
 
 export class MemberCatalog implements Actor, AsyncDisposable {
   readonly membership: Membership
@@ -89,6 +90,8 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   readonly #memory: ClusterMemory
   readonly #content: MemberContent
   readonly #rivals: RivalWatch
+  #attendance: Attendance | undefined
+  #isLeaving = false
   readonly #followed = deferred<InstanceCluster>()
   readonly #entered = deferred<void>()
 
@@ -195,6 +198,16 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     return this.local && { ...this.local.process.status(), problem: this.local.keeper.problem }
   }
 
+  get absence(): Absence | undefined {
+    const { local } = this
+    if (!local) return undefined
+    const { ruling } = this.#rivals
+    if (ruling) return { reason: ruling.reason ?? NOT_JOINED, isMajorityLost: false }
+    const state = this.#attendance?.state
+    if (state === 'joined' && local.keeper.state === 'running') return undefined
+    return { reason: local.problem ?? NOT_JOINED, isMajorityLost: state === 'no_majority' }
+  }
+
   /** The certificate of this node; undefined if the cluster has no secret. */
   get tls(): NodeCertificate | undefined {
     return this.#options.certificate
@@ -242,6 +255,11 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     this.#followed.resolve(cluster)
   }
 
+  /** Call it when the node begins to stop. The other nodes may stop with it, which is no loss. */
+  leave(): void {
+    this.#isLeaving = true
+  }
+
   /** Runs the member of this node. Also resolves when the node has changed to another cluster. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options
@@ -263,6 +281,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
         this.#memory,
         this.#rivals,
         this.#sockets,
+        { run: (stop) => this.#watchAttendance(stop) },
         ...(local ? [{ run: (stop: AbortSignal) => local.run(sinceMs, stop) }] : []),
       ).run(signal)
     } finally {
@@ -290,14 +309,36 @@ export class MemberCatalog implements Actor, AsyncDisposable {
       : members
   }
 
+  async #watchAttendance(signal: AbortSignal): Promise<void> {
+    const { config, clock } = this.#options
+    const tunnel = [this.#tunnel.url]
+    // A node without a member only has the tunnel.
+    using own = new AnyMember(this.local ? [this.local.process.url] : tunnel, clock)
+    using others = new AnyMember(this.local ? tunnel : [], clock)
+    const reads = async ({ ask }: AnyMember): Promise<boolean> =>
+      (await unlessFailed(readHistory(ask, config.etcdPrefix))) !== undefined
+    this.#attendance = new Attendance({
+      readsOwn: () => reads(own),
+      readsOthers: () => reads(others),
+      isLeaderReported: () => this.neighbours.isLeaderReported,
+      clock,
+    })
+    await this.#attendance.run(signal)
+  }
+
   /** Why this node does not reach the catalog; undefined if it has just reached it. */
   get #obstacle(): string | undefined {
     if (this.#memory.hasMajority) return undefined
-    if (this.local) return this.local.problem ?? (this.mark ? NO_MAJORITY : FOUNDING)
-    const { problem } = this.#tunnel
-    const details = problem === undefined ? '' : ` (${problem})`
-    const remedy = this.mark ? NO_MAJORITY : 'Start the nodes with --raft, or correct --join.'
-    return `No other node connects this one to the catalog${details}. ${remedy}`
+    const { local, neighbours } = this
+    const running = local?.keeper.hasData === true ? [this.#options.config.id] : []
+    return obstacleOf({
+      own: local ? { problem: local.problem } : undefined,
+      tunnelProblem: this.#tunnel.problem,
+      hasCluster: this.mark !== undefined,
+      voters: this.voters,
+      running: [...running, ...neighbours.withMembers],
+      isLasting: this.#attendance?.state === 'no_majority' && !this.#isLeaving,
+    })
   }
 
   /** The node of a member that has moved answers before the others know the new address. */

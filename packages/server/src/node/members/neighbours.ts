@@ -73,6 +73,23 @@ export class Neighbours {
     return [...this.#reports.values()]
   }
 
+  /** Whether a running node of the same cluster has a leader, according to its last report. */
+  get isLeaderReported(): boolean {
+    const token = this.#options.cluster.value?.token
+    return this.alive.some(({ id }) => {
+      const report = this.#reports.get(id)
+      return report?.hasLeader === true && (token === undefined || report.mark?.token === token)
+    })
+  }
+
+  /** The ids of the running nodes, except those that report that their member cannot run. */
+  get withMembers(): readonly string[] {
+    return this.alive.flatMap(({ id }) => {
+      const { state = 'running' } = this.#reports.get(id)?.member ?? {}
+      return state === 'running' || state === 'starting' ? id : []
+    })
+  }
+
   /** Whether a node has started or stopped since the last round, or its report may have changed. */
   get isOutdated(): boolean {
     const { alive, atMs = 0 } = this.#settled ?? {}

@@ -1,0 +1,55 @@
+import { start } from '@rollcall/runtime'
+import { FakeClock } from '@rollcall/runtime/testing'
+import { expect, onTestFinished, test } from 'vitest'
+import { Attendance } from './attendance.ts'
+
+function setUp(given: Partial<Record<'own' | 'others' | 'leader', boolean>>) {
+  const world = { own: false, others: false, leader: false, ...given }
+  const clock = new FakeClock()
+  const attendance = new Attendance({
+    readsOwn: async () => world.own,
+    readsOthers: async () => world.others,
+    isLeaderReported: () => world.leader,
+    clock,
+  })
+  const running = start(attendance)
+  onTestFinished(async () => running[Symbol.asyncDispose]())
+  /** Returns the states within this time. */
+  const during = async (ms: number, change: typeof given = {}) => {
+    Object.assign(world, change)
+    const states = new Set<string>()
+    for (let at = 0; at < ms; at += 250) {
+      await clock.advance(250)
+      states.add(attendance.state)
+    }
+    return [...states]
+  }
+  return { during }
+}
+
+test('a member stays absent while the others work, also during their elections', async () => {
+  const { during } = setUp({})
+  expect(await during(5_000)).toEqual(['absent'])
+  expect(await during(60_000, { others: true })).toEqual(['absent'])
+  expect(await during(5_000, { others: false })).toEqual(['absent'])
+  expect(await during(1_000, { own: true })).toContain('joined')
+})
+
+test('a leader that others report counts, although the tunnel does not work', async () => {
+  expect(await setUp({ leader: true }).during(60_000)).toEqual(['absent'])
+})
+
+test('a node that starts without a majority says so after ten seconds', async () => {
+  const { during } = setUp({})
+  expect(await during(9_000)).toEqual(['absent'])
+  await during(2_000)
+  expect(await during(60_000)).toEqual(['no_majority'])
+  await during(1_000, { others: true })
+  expect(await during(1_000)).toEqual(['absent'])
+})
+
+test('a member that loses the majority is never absent, so its node stays in traffic', async () => {
+  const { during } = setUp({ own: true, others: true, leader: true })
+  expect(await during(500)).toEqual(['joined'])
+  expect(await during(60_000, { own: false, others: false })).toEqual(['joined', 'no_majority'])
+})

@@ -1,0 +1,69 @@
+/**
+ * Finds out whether the member of this node is part of a working catalog, and if not, whether the
+ * other members work without it. See `DESIGN.md`.
+ *
+ * @module
+ */
+
+import { untilAborted, type Actor, type Clock } from '@rollcall/runtime'
+
+const READ_EVERY_MS = 1_000
+const RETRY_AFTER_MS = 250
+/** Longer than an election, and than the first connection to another node on a busy machine. */
+const LOST_AFTER_MS = 10_000
+
+/**
+ * - `joined`: the member has a vote and all committed writes.
+ * - `absent`: it has not, and the other members may have a majority.
+ * - `no_majority`: no member that this node reaches has a majority.
+ */
+export type AttendanceState = 'joined' | 'absent' | 'no_majority'
+
+export interface AttendanceOptions {
+  /** Whether the member of this node answers a linearizable read, which a learner never does. */
+  readonly readsOwn: () => Promise<boolean>
+  /** Whether the member of another node answers such a read. */
+  readonly readsOthers: () => Promise<boolean>
+  /** Whether another node reports a leader. */
+  readonly isLeaderReported: () => boolean
+  readonly clock: Clock
+}
+
+export class Attendance implements Actor {
+  readonly #options: AttendanceOptions
+  #state: AttendanceState = 'absent'
+
+  constructor(options: AttendanceOptions) {
+    this.#options = options
+  }
+
+  get state(): AttendanceState {
+    return this.#state
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    // A read without a majority lasts for seconds, and the node must not wait for it.
+    await Promise.race([this.#watch(signal), untilAborted(signal)])
+  }
+
+  async #watch(signal: AbortSignal): Promise<void> {
+    const { isLeaderReported, clock } = this.#options
+    let majorityAtMs = clock.monotonicMs()
+    do {
+      const answered = await this.#read()
+      if (answered !== undefined || isLeaderReported()) majorityAtMs = clock.monotonicMs()
+      // A node that has just started must not take its own slowness for the loss of the majority.
+      const isLost = this.#state !== 'absent' || clock.monotonicMs() - majorityAtMs >= LOST_AFTER_MS
+      this.#state = answered ?? (isLost ? 'no_majority' : 'absent')
+    } while (await clock.sleep(this.#state === 'joined' ? READ_EVERY_MS : RETRY_AFTER_MS, signal))
+  }
+
+  /** Returns undefined if no member answers. */
+  async #read(): Promise<AttendanceState | undefined> {
+    const { readsOwn, readsOthers } = this.#options
+    if (await readsOwn()) return 'joined'
+    if (!(await readsOthers())) return undefined
+    // An election may have ended between the two reads.
+    return (await readsOwn()) ? 'joined' : 'absent'
+  }
+}
