@@ -180,10 +180,9 @@ export class RegistryNode implements Actor {
     await using ticking = start(instances)
     await using channels = start(cluster)
     members?.follow(cluster)
-    const parts = [planning, keeping, ticking, channels, catalog, recording].map(
-      ({ ended }) => ended,
-    )
-    const failed = Promise.race([...parts, filesFailed, ...(joiningEnded ? [joiningEnded] : [])])
+    const parts = [planning, keeping, ticking, channels, catalog, recording]
+    const ends = parts.map(({ ended }) => ended)
+    const failed = Promise.race([...ends, filesFailed, ...(joiningEnded ? [joiningEnded] : [])])
     const caughtUp = this.#catchUp({ cluster, warmStart, catalog }, signal)
     if (!(await Promise.race([caughtUp, failed]))) return
     // Declared last, so that it ends first: the table must not change while it is written.
@@ -192,8 +191,7 @@ export class RegistryNode implements Actor {
     catalog.serve()
     records.beginBackups()
     await using following = start(bridges.all)
-    const readiness = this.#readiness
-    await using stopping = start(delayedStop({ ...this.#options, signal, readiness, members }))
+    await using stopping = start(this.#delayedStop(signal))
     await Promise.race([stopping.ended, failed, following.ended])
   }
 
@@ -249,6 +247,11 @@ export class RegistryNode implements Actor {
     const tookMs = Math.round(clock.monotonicMs() - this.#startedMs)
     log.info({ url, node: config.id, version, tookMs }, 'ready')
     onReady?.(url)
+  }
+
+  #delayedStop(signal: AbortSignal): Actor {
+    const parts = { readiness: this.#readiness, members: this.#members }
+    return delayedStop({ ...this.#options, ...parts, signal })
   }
 
   async #leave(app: FastifyInstance, cluster: NodeCluster): Promise<void> {
