@@ -9,7 +9,7 @@ data: /var/lib/rollcall
 access: /etc/rollcall/access.yaml
 tlsCert: /etc/rollcall/tls.crt
 tlsKey: /etc/rollcall/tls.key
-# To identify clients by their certificates too:
+# Identifies clients by their certificates too.
 # tlsClientCa: /etc/rollcall/ca.crt
 
 # After SIGTERM, /readyz fails, and the node serves on until load balancers have noticed. The stop

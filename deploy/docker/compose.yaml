@@ -1,5 +1,5 @@
 # Three nodes on one machine. The folder "config" and the file "rollcall.env" are those of
-# docs/production.md.
+# "rollcall init".
 name: rollcall
 
 x-node: &node

@@ -10,6 +10,7 @@ import { addAgent } from './commands/agent.ts'
 import { addAudit } from './commands/audit.ts'
 import { addBackup } from './commands/backup.ts'
 import { addCancel } from './commands/cancel.ts'
+import { addCert } from './commands/cert.ts'
 import { addCompletion } from './commands/completion.ts'
 import { addDoctor } from './commands/doctor.ts'
 import { addDrain } from './commands/drain.ts'
@@ -17,6 +18,7 @@ import { addExplain } from './commands/explain.ts'
 import { addGroup } from './commands/group.ts'
 import { addHelp } from './commands/help.ts'
 import { addHolders, addSession } from './commands/holders.ts'
+import { addInit } from './commands/init.ts'
 import { addInstances } from './commands/instances.ts'
 import { addKv } from './commands/kv.ts'
 import { addLeader } from './commands/leader.ts'
@@ -53,7 +55,7 @@ type AddCommand = (
 ) => void
 
 const TOPICS: Readonly<Record<string, readonly AddCommand[]>> = {
-  'Run a registry': [addStart, addServer, addAgent],
+  'Run a registry': [addStart, addInit, addServer, addAgent],
   Services: [
     addRegister,
     addServices,
@@ -70,7 +72,7 @@ const TOPICS: Readonly<Record<string, readonly AddCommand[]>> = {
   'Namespaces and resources': [addNs, addResource, addSearch, addLodastack],
   'Alibaba Sentinel': [addSentinel],
   'Operate a cluster': [addMembers, addDoctor, addBackup, addRestore],
-  Access: [addWhoami, addAccess, addAudit],
+  Access: [addWhoami, addAccess, addCert, addAudit],
   Help: [addCompletion, addHelp],
 }
 

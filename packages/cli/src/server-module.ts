@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { KeyObject, X509Certificate } from 'node:crypto'
 import type { Need, Rights, Risk } from '@rollcall/protocol'
 
 /** Options by their names in camel case (`logLevel`), with unparsed values; switches are true. */
@@ -50,7 +51,33 @@ export interface AccessFile {
   readonly unusedPolicies: readonly string[]
 }
 
+/** As PEM. */
+export interface CertificateAndKey {
+  readonly cert: string
+  readonly key: string
+}
+
+export interface Authority {
+  readonly certificate: X509Certificate
+  readonly key: KeyObject
+}
+
+export interface Lifespan {
+  readonly nowMs: number
+  readonly forMs: number
+}
+
 export interface ServerModule {
+  createAuthority(lifespan: Lifespan): Promise<CertificateAndKey>
+  issueWith(
+    authority: Authority,
+    wanted: Lifespan & {
+      readonly use: 'serverAuth' | 'clientAuth'
+      readonly names: readonly string[]
+    },
+  ): Promise<CertificateAndKey>
+  /** The host names and IP addresses of a certificate. */
+  hostsOf(certificate: X509Certificate): string[]
   /** Rejects with `invalid_argument`, which has the `problems` of a readable file in its details. */
   readAccessFile(path: string): Promise<AccessFile>
   hashToken(token: string): string

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Stats } from 'node:fs'
 import { open, rename, rm, type FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
 
@@ -19,9 +20,19 @@ export class WholeFile implements AsyncDisposable {
     this.#file = file
   }
 
-  /** Only this user may read the file. Overwrites the partial file of an earlier attempt. */
-  static async open(path: string): Promise<WholeFile> {
-    return new WholeFile(path, await open(partialOf(path), 'w', 0o600))
+  /**
+   * Overwrites the partial file of an earlier attempt. Only this user may read the file, unless it gets
+   * the owner and mode of `like`.
+   */
+  static async open(path: string, like?: Stats): Promise<WholeFile> {
+    const file = await open(partialOf(path), 'w', 0o600)
+    // Without the old group, the old mode could open the file to other users.
+    if (like)
+      await file.chown(like.uid, like.gid).then(
+        () => file.chmod(like.mode),
+        () => {},
+      )
+    return new WholeFile(path, file)
   }
 
   async write(bytes: Uint8Array): Promise<void> {

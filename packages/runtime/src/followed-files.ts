@@ -23,6 +23,11 @@ export interface FollowedFilesOptions<T> {
   readonly decode: (bytes: Uint8Array, name: string) => string
   /** Gets one text for each path. Throws a `RegistryError` if they are unusable. */
   readonly parse: (texts: readonly string[]) => T
+  /**
+   * Decides whether a new version replaces the current one, and returns the value to use. Throws a
+   * `RegistryError` to refuse it. Each look asks again, since the answer may depend on the time.
+   */
+  readonly admit?: (next: T, current: T) => T
   readonly lookEveryMs?: number
   readonly clock: Pick<Clock, 'sleep'>
   readonly log: Logger
@@ -38,6 +43,8 @@ export class FollowedFiles<T> implements Actor {
   /** The fingerprints of the version that was read last, and of the last look. */
   #read: string
   #seen: string
+  /** The version on disk, while `admit` refuses it. */
+  #refused: { readonly version: T } | undefined
 
   /** Rejects with `invalid_argument` if the files are unusable. */
   static async open<T>(options: FollowedFilesOptions<T>): Promise<FollowedFiles<T>> {
@@ -63,22 +70,29 @@ export class FollowedFiles<T> implements Actor {
 
   /** Reads a change once two looks in a row have seen it, so that its writer can finish. */
   async look(): Promise<void> {
-    const { what, paths, log } = this.#options
     const before = this.#seen
-    this.#seen = await fingerprintOf(paths)
-    if (this.#seen !== before || this.#seen === this.#read) return
+    this.#seen = await fingerprintOf(this.#options.paths)
+    if (this.#seen !== before) return
+    if (this.#seen !== this.#read) await this.#load()
+    else if (this.#refused) await this.#load(this.#refused)
+  }
+
+  /** Uses the version on disk. `known` has it, if it was refused before. */
+  async #load(known?: { readonly version: T }): Promise<void> {
+    const { what, log, admit = (next) => next } = this.#options
     this.#read = this.#seen
+    this.#refused = undefined
     try {
-      this.current = await readFiles(this.#options)
+      this.#refused = known ?? { version: await readFiles(this.#options) }
+      this.current = admit(this.#refused.version, this.current)
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
-      this.problem = error.message
-      log.warn(
-        { what, reason: error.message },
-        'cannot use a changed file; keeping the last good one',
-      )
+      const { message: reason } = error
+      this.problem = reason
+      if (!known) log.warn({ what, reason }, 'cannot use a changed file; keeping the last good one')
       return
     }
+    this.#refused = undefined
     this.problem = undefined
     log.info({ what }, 'loaded a changed file')
     for (const listener of this.#listeners) listener(this.current)

@@ -84,10 +84,9 @@ export function dashboardQueries(): readonly string[] {
 
 function systemdNodes(): readonly DeployedNode[] {
   const setting = (name: string) => unitSetting('rollcall.service', name)
-  const list =
-    /ROLLCALL_JOIN=([^\s"']+)/.exec(manualCommands('2. Create the configuration'))?.[1] ?? ''
-  return list.split(',').map((address) => {
-    const [hostname = ''] = address.split(':')
+  const names = /--nodes (\S+)/.exec(manualCommands('2. Create the configuration'))?.[1] ?? ''
+  const list = names.replaceAll(/,|$/g, ':7070$&')
+  return names.split(',').map((hostname) => {
     return {
       hostname,
       dnsName: hostname,

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { randomBytes } from 'node:crypto'
 import type { Command } from 'commander'
 import { invalidArgument, isName } from '@rollcall/protocol'
 import { hintsOf } from '../access-hints.ts'
@@ -12,6 +11,7 @@ import { wantsJson } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { EXIT, isRegistryError } from '../errors.ts'
 import { jsonLine } from '../output.ts'
+import { newClusterSecret, newToken } from '../set-up/secrets.ts'
 import { addAccessExplain } from './access-explain.ts'
 
 interface Flags {
@@ -19,9 +19,6 @@ interface Flags {
   readonly policy?: string
 }
 
-/** Lets scanners for secrets find a token, and keeps it from looking like its hash. */
-const TOKEN_START = 'rollcall_'
-const TOKEN_BYTES = 32
 const WITHOUT_TOKENS = ['root', 'node', 'anonymous']
 
 const TOKEN_HELP = `
@@ -36,6 +33,7 @@ export function addAccess(program: Command, context: CommandContext): void {
     .command('access')
     .description('make tokens, and check and explain an access file, without a node')
   addToken(access, context)
+  addSecret(access, context)
   addCheck(access, context)
   addAccessExplain(access, context)
 }
@@ -55,13 +53,24 @@ function addToken(access: Command, context: CommandContext): void {
       }
       const policies = (flags.policy ?? principal).split(',').map((name) => name.trim())
       const [name, ...listed] = [principal, ...policies].map(yamlName)
-      const token = TOKEN_START + randomBytes(TOKEN_BYTES).toString('base64url')
+      const token = newToken()
       const hash = (await context.loadServer()).hashToken(token)
       const entry = `${name}: { tokens: ['${hash}'], policies: [${listed.join(', ')}] }`
       if (flags.json ?? wantsJson(env)) return io.out(jsonLine({ principal, token, hash, entry }))
       io.out(token)
       io.err('Add this line below "principals:" in the access file, or the hash to its entry:')
       io.err(`  ${entry}`)
+    })
+}
+
+function addSecret(access: Command, { io, env }: CommandContext): void {
+  access
+    .command('secret')
+    .description('make a random secret for the nodes of a cluster')
+    .option('--json', 'print JSON (env: ROLLCALL_JSON)')
+    .action((flags: Flags) => {
+      const secret = newClusterSecret()
+      io.out((flags.json ?? wantsJson(env)) ? jsonLine({ secret }) : secret)
     })
 }
 

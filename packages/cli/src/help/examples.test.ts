@@ -9,7 +9,7 @@ import { openRegistry } from '../testing/registry.ts'
 
 /** These run until they are interrupted, or need workers, a cluster, a disk or another registry. */
 const NOT_RUN =
-  /^(start|server|config print|agent|mirror|register|lock|leader|work|lease run|.*watch|group (drain|scale)|members .*|access .*|audit|doctor|restore|completion|help)$/
+  /^(start|init|cert .*|server|config print|agent|mirror|register|lock|leader|work|lease run|.*watch|group (drain|scale)|members .*|access .*|audit|doctor|restore|completion|help)$/
 
 const BEFORE = [
   'kv retention set config/',

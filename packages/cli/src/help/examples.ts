@@ -14,6 +14,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   ],
 
   start: ['rollcall start', 'rollcall start --http 127.0.0.1:8001 --data ./try'],
+  init: [
+    'rollcall init --nodes node1,node2,node3 cluster',
+    'rollcall init --nodes 127.0.0.1:8001,127.0.0.1:8002,127.0.0.1:8003 trial',
+    'rollcall init --nodes node1,node2,node3 --authority company.crt cluster',
+  ],
   server: [
     'rollcall server --config rollcall.yaml',
     'rollcall server --id n2 --http 127.0.0.1:8002 --raft 127.0.0.1:8102 --join 127.0.0.1:8001',
@@ -176,6 +181,14 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'rollcall access token payments',
     'rollcall access token web-1 --policy agent > web-1.token',
   ],
+  'cert renew': [
+    'rollcall cert renew cluster',
+    'rollcall cert renew cluster --add registry.example.org',
+  ],
+  'cert issue': ['rollcall cert issue payments.example.org cluster'],
+  'cert authority add': ['rollcall cert authority add cluster'],
+  'cert authority retire': ['rollcall cert authority retire cluster'],
+  'access secret': ['rollcall access secret'],
   'access check': ['rollcall access check access.yaml'],
   'access explain': [
     'rollcall access explain access.yaml payments write services pay-api --env prod',

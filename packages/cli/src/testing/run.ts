@@ -44,6 +44,9 @@ const notForThis = (): never => {
 export const NO_ACCESS = {
   readAccessFile: notForThis,
   hashToken: notForThis,
+  createAuthority: notForThis,
+  issueWith: notForThis,
+  hostsOf: notForThis,
   describeNeed: notForThis,
 }
 

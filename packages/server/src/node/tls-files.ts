@@ -4,14 +4,26 @@
  * @module
  */
 
-import { decodePem } from '@rollcall/protocol'
+import { decodePem, invalidArgument } from '@rollcall/protocol'
 import { FollowedFiles, readFiles, type FollowedFilesOptions } from '@rollcall/runtime/files'
+import type { Clock, Logger } from '@rollcall/runtime'
 import type { Config } from '../config/index.ts'
-import { parseTlsFiles, type TlsFiles } from '../security/index.ts'
+import { faultOf, hostsOf, lackedBy, parseTlsFiles, type TlsFiles } from '../security/index.ts'
 
-export type TlsPaths = Pick<Config, 'tlsCert' | 'tlsKey' | 'tlsClientCa'>
+export type TlsPaths = Partial<Pick<Config, 'tlsCert' | 'tlsKey' | 'tlsClientCa'>>
 
-type Following = Pick<FollowedFilesOptions<TlsFiles>, 'clock' | 'log'>
+export interface ServedTls extends TlsFiles {
+  /** The names that earlier certificates had, and this one lacks. Clients that use them fail. */
+  readonly lost?: { readonly names: readonly string[]; readonly untilMs: number }
+}
+
+interface Following {
+  readonly clock: Pick<Clock, 'sleep' | 'wallMs'>
+  readonly log: Logger
+}
+
+/** A name may have been dropped on purpose, so it counts as a risk only for this time. */
+const LOST_FOR_MS = 86_400_000
 
 /** Reads the files once. Undefined without `--tls-cert`. Rejects with `invalid_argument`. */
 export async function readTlsFiles(paths: TlsPaths): Promise<TlsFiles | undefined> {
@@ -22,10 +34,36 @@ export async function readTlsFiles(paths: TlsPaths): Promise<TlsFiles | undefine
 /** Undefined without `--tls-cert`. Rejects with `invalid_argument`. */
 export async function openTlsFiles(
   paths: TlsPaths,
-  { clock, log }: Following,
-): Promise<FollowedFiles<TlsFiles> | undefined> {
+  following: Following,
+): Promise<FollowedFiles<ServedTls> | undefined> {
   const source = sourceOf(paths)
-  return source && (await FollowedFiles.open({ ...source, clock, log }))
+  const admit = (next: TlsFiles, current: ServedTls): ServedTls =>
+    admitted({ next, current }, paths, following)
+  const { clock, log } = following
+  return source && (await FollowedFiles.open<ServedTls>({ ...source, admit, clock, log }))
+}
+
+/** Returns why no client could connect with these files now, as a sentence. */
+export function faultText(paths: TlsPaths, files: TlsFiles, nowMs: number): string | undefined {
+  const fault = faultOf(files, nowMs)
+  const path = fault?.option === '--tls-cert' ? paths.tlsCert : paths.tlsClientCa
+  return fault && `Cannot use ${fault.option} ${path}: ${fault.problem}.`
+}
+
+/** Files with a fault replace only files that have one too. */
+function admitted(
+  { next, current }: { readonly next: TlsFiles; readonly current: ServedTls },
+  paths: TlsPaths,
+  { clock, log }: Following,
+): ServedTls {
+  const nowMs = clock.wallMs()
+  const fault = faultText(paths, next, nowMs)
+  if (fault !== undefined && !faultOf(current, nowMs)) throw invalidArgument(fault)
+  const earlier = current.lost && current.lost.untilMs > nowMs ? current.lost.names : []
+  const names = lackedBy(next.certificate, [...earlier, ...hostsOf(current.certificate)])
+  if (names.length === 0) return next
+  log.warn({ names }, 'the new certificate lacks names that the old one had')
+  return { ...next, lost: { names, untilMs: nowMs + LOST_FOR_MS } }
 }
 
 function sourceOf({

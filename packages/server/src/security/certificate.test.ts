@@ -36,7 +36,7 @@ test('another secret has another authority', async () => {
 test('refuses a short secret, and says how to create one', async () => {
   await expect(issueCertificate('fifteen letters', ['10.0.0.1'])).rejects.toMatchObject({
     code: 'invalid_argument',
-    message: expect.stringContaining('openssl rand -hex 32') as string,
+    message: expect.stringContaining('rollcall access secret') as string,
   })
 })
 

@@ -11,11 +11,10 @@
  * @module
  */
 
-import { createECDH, randomBytes, scrypt, webcrypto } from 'node:crypto'
-import { isIP } from 'node:net'
+import { createECDH, scrypt, webcrypto } from 'node:crypto'
 import { promisify } from 'node:util'
 import { invalidArgument } from '@rollcall/protocol'
-import type * as X509 from '@peculiar/x509'
+import { certify, ECDSA, generateKeys, keyText } from './x509.ts'
 
 /** The certificate of a node, as PEM. */
 export interface NodeCertificate {
@@ -41,7 +40,6 @@ const NAME = 'CN=Rollcall cluster'
 /** The order of the curve P-256. */
 const ORDER = 0xffffffff_00000000_ffffffff_ffffffff_bce6faad_a7179e84_f3b9cac2_fc632551n
 
-const ECDSA = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const
 /** Clocks of machines differ, and the secret, not the time, ends a certificate. */
 const VALIDITY = { notBefore: new Date('2020-01-01'), notAfter: new Date('2120-01-01') }
 
@@ -56,22 +54,18 @@ export async function issueCertificate(
   oldSecret = '',
 ): Promise<NodeCertificate> {
   assertLongSecret(secret)
-  const x509 = await loadLibrary()
   const authority = await deriveKeys(secret)
-  const keys = await webcrypto.subtle.generateKey(ECDSA, true, ['sign', 'verify'])
+  const keys = await generateKeys()
   const trusted = [await certifyAuthority(authority.publicKey, authority)]
-  const chain = [await certifyNode(keys.publicKey, authority, hosts)]
+  const holder = { subject: 'CN=Rollcall node', publicKey: keys.publicKey, ...VALIDITY }
+  const uses = ['serverAuth', 'clientAuth'] as const
+  const chain = [await certify({ ...holder, uses, hosts }, { subject: NAME, keys: authority })]
   if (isLongSecret(oldSecret)) {
     const old = await deriveKeys(oldSecret)
     trusted.push(await certifyAuthority(old.publicKey, old))
     chain.push(await certifyAuthority(authority.publicKey, old))
   }
-  const key = await webcrypto.subtle.exportKey('pkcs8', keys.privateKey)
-  return {
-    ca: trusted.join('\n'),
-    cert: chain.join('\n'),
-    key: x509.PemConverter.encode(key, 'PRIVATE KEY'),
-  }
+  return { ca: trusted.join('\n'), cert: chain.join('\n'), key: keyText(keys.privateKey) }
 }
 
 export function isLongSecret(secret: string = ''): boolean {
@@ -81,75 +75,18 @@ export function isLongSecret(secret: string = ''): boolean {
 /** Throws `invalid_argument` if the secret could be guessed from the certificates of its cluster. */
 export function assertLongSecret(secret: string): void {
   if (isLongSecret(secret)) return
-  const message = `The cluster secret has fewer than ${SECRET_MIN_LENGTH} characters, which is too short for the certificates of the nodes. Create one with "openssl rand -hex 32", and set it on every node with --cluster-secret.`
+  const message = `The cluster secret has fewer than ${SECRET_MIN_LENGTH} characters, which is too short for the certificates of the nodes. Create one with "rollcall access secret", and set it on every node with --cluster-secret.`
   throw invalidArgument(message)
 }
 
-async function certifyAuthority(
+function certifyAuthority(
   publicKey: webcrypto.CryptoKey,
-  issuer: webcrypto.CryptoKeyPair,
+  keys: webcrypto.CryptoKeyPair,
 ): Promise<string> {
-  const x509 = await loadLibrary()
-  return await sign({ subject: NAME, publicKey }, issuer, [
-    // Go counts the certificate of the new authority against this length; OpenSSL does not.
-    new x509.BasicConstraintsExtension(true, 1, true),
-    new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign, true),
-    await x509.SubjectKeyIdentifierExtension.create(publicKey, false, webcrypto),
-  ])
-}
-
-async function certifyNode(
-  publicKey: webcrypto.CryptoKey,
-  issuer: webcrypto.CryptoKeyPair,
-  hosts: readonly string[],
-): Promise<string> {
-  const x509 = await loadLibrary()
-  const { serverAuth, clientAuth } = x509.ExtendedKeyUsage
-  return await sign({ subject: 'CN=Rollcall node', publicKey }, issuer, [
-    new x509.BasicConstraintsExtension(false, undefined, true),
-    new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
-    new x509.ExtendedKeyUsageExtension([serverAuth, clientAuth]),
-    new x509.SubjectAlternativeNameExtension(hosts.map(alternativeName)),
-  ])
-}
-
-/** Returns a certificate as PEM. */
-async function sign(
-  holder: { readonly subject: string; readonly publicKey: webcrypto.CryptoKey },
-  issuer: webcrypto.CryptoKeyPair,
-  extensions: readonly X509.Extension[],
-): Promise<string> {
-  const x509 = await loadLibrary()
-  // All authorities have the same name, so only this identifies the issuer.
-  const issuerId = await x509.AuthorityKeyIdentifierExtension.create(
-    issuer.publicKey,
-    false,
-    webcrypto,
+  return certify(
+    { subject: NAME, publicKey, ...VALIDITY, uses: 'authority' },
+    { subject: NAME, keys },
   )
-  const certificate = await x509.X509CertificateGenerator.create(
-    {
-      // The first byte must not be zero or negative.
-      serialNumber: `01${randomBytes(15).toString('hex')}`,
-      ...holder,
-      issuer: NAME,
-      ...VALIDITY,
-      signingKey: issuer.privateKey,
-      signingAlgorithm: ECDSA,
-      extensions: [...extensions, issuerId],
-    },
-    webcrypto,
-  )
-  return certificate.toString('pem')
-}
-
-async function loadLibrary(): Promise<typeof X509> {
-  // The library needs this polyfill.
-  await import('reflect-metadata')
-  return await import('@peculiar/x509')
-}
-
-function alternativeName(host: string): X509.JsonGeneralName {
-  return { type: isIP(host) === 0 ? 'dns' : 'ip', value: host }
 }
 
 /** Derives the keys of the authority. */

@@ -59,3 +59,5 @@ export {
   type CallOrigin,
   type CallSettings,
 } from './call-rule.ts'
+export { createAuthority, issueWith } from './own-authority.ts'
+export { faultOf, hostsOf, lackedBy } from './tls-renewal.ts'

@@ -24,6 +24,8 @@ export interface PemFiles {
 export interface TlsFiles {
   readonly context: SecureContextOptions
   readonly certificate: X509Certificate
+  /** When the last certificate of the chain becomes valid. */
+  readonly beginsMs: number
   /** When the first certificate of the chain expires. */
   readonly expiresMs: number
   /** Empty without a client CA. */
@@ -62,6 +64,7 @@ export function parseTlsFiles({ cert, key, clientCa }: PemFiles): TlsFiles {
   return {
     context,
     certificate,
+    beginsMs: Math.max(...chain.map(({ validFrom }) => Date.parse(validFrom))),
     expiresMs: Math.min(...chain.map(expiryOf)),
     authorities,
     authoritiesExpireMs: clientCa && Math.max(...authorities.map(expiryOf)),

@@ -11,7 +11,6 @@ import { ROOT, until, type Child } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import {
   dashboardQueries,
-  DEPLOY,
   DEPLOYMENTS,
   manualCommands,
   unitSetting,
@@ -53,16 +52,17 @@ class Site {
     this.parts = parts
   }
 
-  static async open(name: keyof typeof DEPLOYMENTS, path: string): Promise<Site> {
+  static async open(name: keyof typeof DEPLOYMENTS, cwd: string): Promise<Site> {
     const nodes = DEPLOYMENTS[name]()
-    await mkdir(path)
+    const path = join(cwd, 'cluster')
+    await mkdir(cwd)
     const steps = [
       `rollcall() { '${process.execPath}' '${join(ROOT, COMMAND)}' "$@"; }`,
       manualCommands('2. Create the configuration'),
       name === 'kubernetes' ? manualCommands('The certificate in Kubernetes') : '',
       `chown -R ${image.user} .`,
     ]
-    await run(['sh', '-ec', steps.join('\n')], { cwd: path, env: { DEPLOY } })
+    await run(['sh', '-ec', steps.join('\n')], { cwd })
     const network = await Network.open(image, join(path, 'hosts'))
     return new Site({ path, nodes, network, workstation: await network.add('workstation') })
   }
@@ -174,8 +174,8 @@ test('the units start a cluster and an agent, and Prometheus answers each query 
   const [first = expect.fail('No node runs.')] = await site.startAll()
   const agent = (await network.add('web1')).launch({
     command: unitSetting('rollcall-agent.service', 'ExecStart'),
-    env: await site.variables('agent.env'),
-    mounts: { '/etc/rollcall': join(path, 'config') },
+    env: await site.variables('agent/agent.env'),
+    mounts: { '/etc/rollcall': join(path, 'agent') },
   })
   const machines = () => site.rollcall(['instances', 'infra.machine'])
   await until(
@@ -186,13 +186,7 @@ test('the units start a cluster and an agent, and Prometheus answers each query 
   await stop(agent, 'SIGTERM')
 
   const files = join(path, 'prometheus')
-  await mkdir(files)
   await run(['mkdir', '-p', join(image.root, 'etc/prometheus/rollcall')])
-  const copy = `cp $DEPLOY/prometheus/* config/ca.crt prometheus; cp prometheus.token prometheus/token`
-  await run(['sh', '-ec', `${copy}; chown -R ${image.user} prometheus`], {
-    cwd: path,
-    env: { DEPLOY },
-  })
   const programs = join(await debianPackage('prometheus'), 'usr/bin')
   const mounts = { '/etc/prometheus/rollcall': files, '/opt': programs }
   const options = [

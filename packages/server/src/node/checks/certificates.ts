@@ -9,8 +9,7 @@ import { readFile } from 'node:fs/promises'
 import { decodePem } from '@rollcall/protocol'
 import { hasCode } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
-import type { TlsFiles } from '../../security/index.ts'
-import { readTlsFiles, type TlsPaths } from '../tls-files.ts'
+import { faultText, readTlsFiles, type ServedTls, type TlsPaths } from '../tls-files.ts'
 
 const DAY_MS = 86_400_000
 const WARN_BEFORE_MS = 30 * DAY_MS
@@ -24,7 +23,7 @@ export interface CertificateFile {
 
 export interface TlsState {
   /** Undefined if no version was usable. */
-  readonly current: TlsFiles | undefined
+  readonly current: ServedTls | undefined
   readonly problem: string | undefined
 }
 
@@ -48,9 +47,26 @@ export function tlsRisks(
     { option: '--tls-cert', path: tlsCert, expiresMs: current?.expiresMs },
     { option: '--tls-client-ca', path: tlsClientCa, expiresMs: current?.authoritiesExpireMs },
   ].filter(({ expiresMs }) => expiresMs !== undefined)
-  const kept = current ? ' The node uses the last good files, and could not start again.' : ''
+  const kept = current ? ' The node uses the last good files, and would fail after a restart.' : ''
   const unusable = problem === undefined ? [] : [problem + kept]
-  return [...unusable, ...certificateRisks(expiring, nowMs, 'replace it')]
+  const ofTime = certificateRisks(expiring, nowMs, 'replace it')
+  // The node has started with these files. An expiry has its own sentence.
+  const fault =
+    current && ofTime.length === 0 ? faultText({ tlsCert, tlsClientCa }, current, nowMs) : undefined
+  return [
+    ...unusable,
+    ...ofTime,
+    ...(fault === undefined ? [] : [fault]),
+    ...lostNameRisks(current, nowMs),
+  ]
+}
+
+function lostNameRisks(current: ServedTls | undefined, nowMs: number): string[] {
+  const { names = [], untilMs = 0 } = current?.lost ?? {}
+  if (untilMs <= nowMs) return []
+  return [
+    `The new certificate lacks names that the old one had (${names.join(', ')}), so clients that use them cannot connect; issue it with these names, unless they are retired.`,
+  ]
 }
 
 /** Reads the certificates for etcd. */

@@ -1,0 +1,126 @@
+/**
+ * The text files that `rollcall init` writes, by their paths in its folder. Pure.
+ *
+ * @module
+ */
+
+import { isIP } from 'node:net'
+import { join } from 'node:path'
+import { addressOf, raftAddressOf, type NodeList } from './node-list.ts'
+
+export interface ClusterPlan extends NodeList {
+  /** An absolute path. */
+  readonly folder: string
+  readonly clusterSecret: string
+  readonly tokens: Readonly<Record<'admin' | 'agents' | 'prometheus', Token>>
+  /** Whether the authority issues certificates only for this cluster, so that they can identify clients. */
+  readonly hasOwnAuthority: boolean
+  /** Returns a file of `deploy/`. */
+  readonly shipped: (path: string) => string
+}
+
+interface Token {
+  readonly token: string
+  readonly hash: string
+}
+
+export type Files = Readonly<Record<string, string>>
+
+export function clusterFiles(plan: ClusterPlan): Files {
+  const { folder, tokens, nodes, isTrial, shipped } = plan
+  const servers = nodes.map((node) => `https://${addressOf(node)}`).join(',')
+  const ofAgent = isTrial ? join(folder, 'agent') : '/etc/rollcall'
+  const variables = (ca: string, token: string): string[] => [
+    `ROLLCALL_SERVER=${word(servers)}\n`,
+    `ROLLCALL_CA=${word(ca)}\n`,
+    `ROLLCALL_TOKEN_FILE=${word(token)}\n`,
+  ]
+  const ofAdmin = variables(join(folder, 'config/ca.crt'), join(folder, 'admin.token'))
+  return {
+    'admin.env': ofAdmin.map((line) => `export ${line}`).join(''),
+    'admin.token': `${tokens.admin.token}\n`,
+    'config/access.yaml': accessFile(tokens),
+    ...(isTrial ? trialNodes(plan) : machineNodes(plan)),
+    'agent/agent.env': variables(`${ofAgent}/ca.crt`, `${ofAgent}/agent.token`).join(''),
+    'agent/agent.token': `${tokens.agents.token}\n`,
+    'prometheus/token': `${tokens.prometheus.token}\n`,
+    'prometheus/alerts.yaml': shipped('prometheus/alerts.yaml'),
+    'prometheus/scrape.yaml': shipped('prometheus/scrape.yaml')
+      .replace(/targets: \[.*\]/, `targets: ${JSON.stringify(nodes.map(addressOf))}`)
+      .replaceAll(/\/etc\/prometheus\/rollcall\/(\S+)/g, (path, name: string) =>
+        isTrial ? JSON.stringify(join(folder, 'prometheus', name)) : path,
+      ),
+  }
+}
+
+function machineNodes(plan: ClusterPlan): Files {
+  const { nodes, clusterSecret } = plan
+  const host = nodes.some((node) => isIP(node.host) === 6) ? '::' : '0.0.0.0'
+  const everywhere = { ...nodes[0], host }
+  const settings = { http: addressOf(everywhere), raft: raftAddressOf(everywhere) }
+  return {
+    'config/rollcall.yaml': configuration(plan, settings),
+    'rollcall.env': `ROLLCALL_JOIN=${nodes.map(addressOf).join(',')}\nROLLCALL_CLUSTER_SECRET=${clusterSecret}\n`,
+  }
+}
+
+/** Each node has a whole configuration, and its data in the folder. */
+function trialNodes(plan: ClusterPlan): Files {
+  const { folder, nodes, clusterSecret } = plan
+  const files = nodes.map((node, at): [string, string] => {
+    const id = `node${at + 1}`
+    const text = configuration(plan, {
+      http: addressOf(node),
+      raft: raftAddressOf(node),
+      data: join(folder, id, 'data'),
+      backupDir: join(folder, id, 'backups'),
+    })
+      .replace(/^(?:#.*\n)+/, '')
+      .replaceAll(/\/etc\/rollcall\/(\S+)/g, (_path, name: string) =>
+        JSON.stringify(join(folder, 'config', name)),
+      )
+    const list = JSON.stringify(nodes.map(addressOf))
+    return [`${id}.yaml`, `id: ${id}\njoin: ${list}\nclusterSecret: '${clusterSecret}'\n${text}`]
+  })
+  return Object.fromEntries(files)
+}
+
+/** The shipped configuration, with other values for some of its settings. */
+function configuration(plan: ClusterPlan, settings: Readonly<Record<string, string>>): string {
+  const text = plan.shipped('rollcall.yaml').replaceAll(/^(\w+): .*$/gm, (line, name: string) => {
+    const value = settings[name]
+    return value === undefined
+      ? line
+      : `${name}: ${/^[\w/.:-]+$/.test(value) ? value : JSON.stringify(value)}`
+  })
+  return plan.hasOwnAuthority ? text.replace(/^# (?=tlsClientCa:)/m, '') : text
+}
+
+function accessFile({ admin, agents, prometheus }: ClusterPlan['tokens']): string {
+  return `# Who may do what. Give all nodes the same file; they need no restart.
+# "rollcall access token NAME" makes a token and its entry, and "rollcall access check" checks the file.
+principals:
+  admin: { tokens: ['${admin.hash}'], policies: [operator] }
+  agents: { tokens: ['${agents.hash}'], policies: [agent] }
+  prometheus: { tokens: ['${prometheus.hash}'], policies: [scrape] }
+  # A team, known by a token or by a certificate of "rollcall cert issue payments.example.org":
+  # payments: { tokens: [], certificate: payments.example.org, policies: [payments] }
+  # DNS queries and old clients carry no token, and are known by their network:
+  # office: { networks: [10.0.0.0/8], policies: [look-up] }
+policies:
+  scrape:
+    - { area: metrics, may: read }
+  # payments:
+  #   - { area: services, prefix: pay-, may: write }
+  #   - { area: services, prefix: '', may: read }
+  #   - { area: keys, prefix: config/payments/, may: write }
+  #   - { area: coordination, prefix: pay-, may: write }
+  # look-up:
+  #   - { area: services, prefix: '', may: read }
+`
+}
+
+/** Quotes a text for a shell, and for an environment file of systemd. */
+export function word(text: string): string {
+  return /^[\w/.:,@=+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
+}

@@ -1,0 +1,19 @@
+/**
+ * Random tokens and secrets.
+ *
+ * @module
+ */
+
+import { randomBytes } from 'node:crypto'
+
+/** Lets scanners for secrets find a token, and keeps it from looking like its hash. */
+const TOKEN_START = 'rollcall_'
+const SECRET_BYTES = 32
+
+export function newToken(): string {
+  return TOKEN_START + randomBytes(SECRET_BYTES).toString('base64url')
+}
+
+export function newClusterSecret(): string {
+  return randomBytes(SECRET_BYTES).toString('hex')
+}

@@ -1,0 +1,152 @@
+/**
+ * The folder of `rollcall init`, in which `rollcall cert` works later.
+ *
+ * @module
+ */
+
+import { createPrivateKey, X509Certificate } from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
+import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { dirname, join, resolve } from 'node:path'
+import { decodePem, invalidArgument } from '@rollcall/protocol'
+import { isSystemError } from '@rollcall/runtime'
+import type { Authority } from '../server-module.ts'
+import { WholeFile } from '../whole-file.ts'
+import type { Files } from './cluster-files.ts'
+
+export const AUTHORITY_KEY = 'ca.key'
+/** The certificates of the trusted authorities, with a copy in each folder that goes to other machines. */
+export const TRUSTED = ['config/ca.crt', 'agent/ca.crt', 'prometheus/ca.crt'] as const
+export const NODE_CERT = 'config/tls.crt'
+export const NODE_KEY = 'config/tls.key'
+
+export class SetUpFolder {
+  /** Absolute. */
+  readonly path: string
+  readonly #typed: string
+
+  constructor(typed: string) {
+    this.#typed = typed
+    this.path = resolve(typed)
+  }
+
+  /** The path of a file as the user would type it. */
+  shown(name: string): string {
+    return join(this.#typed, name)
+  }
+
+  /** Creates all files or none. Only this user can read them. Refuses if one exists. */
+  async create(files: Files): Promise<void> {
+    const taken = Object.keys(files).find((name) => existsSync(join(this.path, name)))
+    if (taken !== undefined) {
+      throw invalidArgument(
+        `${this.shown(taken)} exists, and is not overwritten; choose an empty folder.`,
+      )
+    }
+    const created: string[] = []
+    try {
+      for (const [name, text] of Object.entries(files)) {
+        const path = join(this.path, name)
+        const folder = await mkdir(dirname(path), { recursive: true, mode: 0o700 })
+        if (folder !== undefined) created.push(folder)
+        await writeFile(path, text, { flag: 'wx', mode: 0o600 })
+        created.push(path)
+      }
+    } catch (error) {
+      for (const path of created) await rm(path, { recursive: true, force: true })
+      throw this.#refusal('write to', '', error)
+    }
+  }
+
+  /** Replaces each file at once, and keeps its owner and mode, with which a node may read it in place. */
+  async replace(files: Files): Promise<void> {
+    for (const [name, text] of Object.entries(files)) {
+      const path = join(this.path, name)
+      try {
+        await mkdir(dirname(path), { recursive: true, mode: 0o700 })
+        await using file = await WholeFile.open(path, await stat(path).catch(() => undefined))
+        await file.write(Buffer.from(text))
+        await file.finish()
+      } catch (error) {
+        throw this.#refusal('write', name, error)
+      }
+    }
+  }
+
+  /** Replaces the copies of the trusted authorities that the folder still has. */
+  trust(certificates: readonly (X509Certificate | string)[]): Promise<void> {
+    const kept = TRUSTED.filter((name) => existsSync(join(this.path, name)))
+    return this.replace(Object.fromEntries(kept.map((name) => [name, certificates.join('')])))
+  }
+
+  async certificates(name: string): Promise<[X509Certificate, ...X509Certificate[]]> {
+    return certificatesIn(await this.#read(name), this.shown(name))
+  }
+
+  /** The authority that signs. Throws if its key is missing, or belongs to no trusted certificate. */
+  async authority(): Promise<Authority> {
+    const trusted = await this.certificates(TRUSTED[0])
+    const keyName = this.shown(AUTHORITY_KEY)
+    if (!existsSync(join(this.path, AUTHORITY_KEY))) {
+      throw invalidArgument(
+        `${keyName} is missing; put it back, or ask the authority of your company for the certificate.`,
+      )
+    }
+    const key = parsed(createPrivateKey, await this.#read(AUTHORITY_KEY))
+    const certificate = key && trusted.find((one) => one.checkPrivateKey(key))
+    if (key && certificate?.subject.startsWith('CN=Rollcall authority') === true) {
+      if (key.asymmetricKeyDetails?.namedCurve === 'prime256v1') return { certificate, key }
+    }
+    throw invalidArgument(
+      `${keyName} is not the key of an authority of "rollcall init" in ${this.shown(TRUSTED[0])}; use the files of one folder, or ask the authority of your company for the certificate.`,
+    )
+  }
+
+  async #read(name: string): Promise<string> {
+    try {
+      return decodePem(await readFile(join(this.path, name)), this.shown(name))
+    } catch (error) {
+      throw this.#refusal('read', name, error)
+    }
+  }
+
+  #refusal(verb: string, name: string, error: unknown): unknown {
+    if (!isSystemError(error)) return error
+    const advice =
+      verb === 'read' ? 'name the folder that "rollcall init" has written' : 'check its permissions'
+    return invalidArgument(`Cannot ${verb} ${this.shown(name)} (${error.code}); ${advice}.`)
+  }
+}
+
+/** Throws `invalid_argument` unless the text has certificates, and all can be read. */
+export function certificatesIn(
+  text: string,
+  name: string,
+): [X509Certificate, ...X509Certificate[]] {
+  const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []
+  const [first, ...others] = blocks.flatMap(
+    (block) => parsed((pem) => new X509Certificate(pem), block) ?? [],
+  )
+  if (first && others.length + 1 === blocks.length) return [first, ...others]
+  throw invalidArgument(
+    `${name} contains no usable certificate as PEM; check that it is the right file.`,
+  )
+}
+
+/** Returns a file of `deploy/`, which is above this file in the package and in a checkout. */
+export function shipped(path: string): string {
+  let folder = new URL('.', import.meta.url)
+  const file = (): URL => new URL(`deploy/${path}`, folder)
+  while (!existsSync(file()) && new URL('..', folder).href !== folder.href)
+    folder = new URL('..', folder)
+  return readFileSync(file(), 'utf8')
+}
+
+function parsed<T>(parse: (text: string) => T, text: string): T | undefined {
+  try {
+    return parse(text)
+  } catch {
+    // OpenSSL's reason would not help more than the name of the file.
+    return undefined
+  }
+}

@@ -1,0 +1,77 @@
+/**
+ * The authority that `rollcall init` creates, for the certificates that clients see and present.
+ *
+ * @module
+ */
+
+import {
+  createPublicKey,
+  randomBytes,
+  webcrypto,
+  type KeyObject,
+  type X509Certificate,
+} from 'node:crypto'
+import { certify, ECDSA, generateKeys, keyText, type Holder } from './x509.ts'
+
+/** As PEM. */
+export interface CertificateAndKey {
+  readonly cert: string
+  readonly key: string
+}
+
+export interface Authority {
+  readonly certificate: X509Certificate
+  readonly key: KeyObject
+}
+
+export interface Lifespan {
+  readonly nowMs: number
+  readonly forMs: number
+}
+
+export interface WantedCertificate extends Lifespan {
+  readonly use: 'serverAuth' | 'clientAuth'
+  /** Host names, IP addresses and URIs. */
+  readonly names: readonly string[]
+}
+
+/** A certificate is valid at once on a machine whose clock is behind. */
+const BACKDATED_MS = 86_400_000
+
+export async function createAuthority({ nowMs, forMs }: Lifespan): Promise<CertificateAndKey> {
+  // Some clients try only the first authority of a name, and trust two during a rotation.
+  const subject = `CN=Rollcall authority ${randomBytes(4).toString('hex')}`
+  const keys = await generateKeys()
+  const holder = { subject, publicKey: keys.publicKey, ...datesOf(nowMs, nowMs + forMs) }
+  const cert = await certify({ ...holder, uses: 'authority' }, { subject, keys })
+  return { cert: `${cert}\n`, key: keyText(keys.privateKey) }
+}
+
+/** The certificate has a new key, and expires with the authority at the latest. */
+export async function issueWith(
+  authority: Authority,
+  { use, names, nowMs, forMs }: WantedCertificate,
+): Promise<CertificateAndKey> {
+  const { publicKey, privateKey } = await generateKeys()
+  const endMs = Math.min(nowMs + forMs, Date.parse(authority.certificate.validTo))
+  // The access file matches a common name too, so it must not be the name of another client.
+  const subject = `CN=Rollcall ${use === 'serverAuth' ? 'node' : 'client'}`
+  const holder = { subject, publicKey, ...datesOf(nowMs, endMs) }
+  const issuer = { subject: authority.certificate.subject, keys: await pairOf(authority.key) }
+  const cert = await certify({ ...holder, uses: [use], hosts: names }, issuer)
+  return { cert: `${cert}\n`, key: keyText(privateKey) }
+}
+
+function datesOf(nowMs: number, endMs: number): Pick<Holder, 'notBefore' | 'notAfter'> {
+  return { notBefore: new Date(nowMs - BACKDATED_MS), notAfter: new Date(endMs) }
+}
+
+async function pairOf(key: KeyObject): Promise<webcrypto.CryptoKeyPair> {
+  const { subtle } = webcrypto
+  const open = createPublicKey(key).export({ type: 'spki', format: 'der' })
+  const secret = key.export({ type: 'pkcs8', format: 'der' })
+  return {
+    publicKey: await subtle.importKey('spki', open, ECDSA, true, ['verify']),
+    privateKey: await subtle.importKey('pkcs8', secret, ECDSA, false, ['sign']),
+  }
+}

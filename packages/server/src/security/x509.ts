@@ -1,0 +1,85 @@
+/**
+ * Signs certificates, which Node.js can only read.
+ *
+ * @module
+ */
+
+import { KeyObject, randomBytes, webcrypto } from 'node:crypto'
+import { isIP } from 'node:net'
+import type * as X509 from '@peculiar/x509'
+
+export const ECDSA = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const
+
+export interface Holder {
+  readonly subject: string
+  readonly publicKey: webcrypto.CryptoKey
+  readonly notBefore: Date
+  readonly notAfter: Date
+  readonly uses: 'authority' | readonly ('serverAuth' | 'clientAuth')[]
+  /** IP addresses, host names and URIs. */
+  readonly hosts?: readonly string[]
+}
+
+export interface Issuer {
+  readonly subject: string
+  readonly keys: webcrypto.CryptoKeyPair
+}
+
+export function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
+  return webcrypto.subtle.generateKey(ECDSA, true, ['sign', 'verify'])
+}
+
+/** Returns a private key as PEM. */
+export function keyText(key: webcrypto.CryptoKey): string {
+  return KeyObject.from(key).export({ type: 'pkcs8', format: 'pem' }).toString()
+}
+
+/** Returns a certificate as PEM. */
+export async function certify(holder: Holder, issuer: Issuer): Promise<string> {
+  const { subject, publicKey, notBefore, notAfter } = holder
+  // The library needs this polyfill.
+  await import('reflect-metadata')
+  const x509 = await import('@peculiar/x509')
+  const certificate = await x509.X509CertificateGenerator.create(
+    {
+      // The first byte must not be zero or negative.
+      serialNumber: `01${randomBytes(15).toString('hex')}`,
+      subject,
+      publicKey,
+      notBefore,
+      notAfter,
+      issuer: issuer.subject,
+      signingKey: issuer.keys.privateKey,
+      signingAlgorithm: ECDSA,
+      extensions: [
+        ...usesOf(x509, holder),
+        await x509.SubjectKeyIdentifierExtension.create(publicKey, false, webcrypto),
+        // The authorities of all cluster secrets have the same name, so only this identifies the issuer.
+        await x509.AuthorityKeyIdentifierExtension.create(issuer.keys.publicKey, false, webcrypto),
+      ],
+    },
+    webcrypto,
+  )
+  return certificate.toString('pem')
+}
+
+function usesOf(x509: typeof X509, { uses, hosts = [] }: Holder): X509.Extension[] {
+  if (uses === 'authority') {
+    return [
+      // Go counts the authority of a new cluster secret against this length; OpenSSL does not.
+      new x509.BasicConstraintsExtension(true, 1, true),
+      new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign, true),
+    ]
+  }
+  return [
+    new x509.BasicConstraintsExtension(false, undefined, true),
+    new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+    new x509.ExtendedKeyUsageExtension(uses.map((use) => x509.ExtendedKeyUsage[use])),
+    ...(hosts.length > 0 ? [new x509.SubjectAlternativeNameExtension(hosts.map(nameOf))] : []),
+  ]
+}
+
+function nameOf(host: string): X509.JsonGeneralName {
+  if (host.includes('://')) return { type: 'url', value: host }
+  return { type: isIP(host) === 0 ? 'dns' : 'ip', value: host }
+}
