@@ -5,7 +5,7 @@ import { lineLog } from './line-log.ts'
 import { openRegistry } from './testing/registry.ts'
 import { run } from './testing/run.ts'
 
-const GIVE_TOKEN = 'give a token with --token or ROLLCALL_TOKEN'
+const SET_TOKEN = 'set --token or ROLLCALL_TOKEN'
 
 test('a refusal names what the user of a command can type', async () => {
   await using registry = await openRegistry()
@@ -20,8 +20,8 @@ test('a refusal names what the user of a command can type', async () => {
 })
 
 test.each([
-  ['services', GIVE_TOKEN],
-  ['doctor', GIVE_TOKEN],
+  ['services', SET_TOKEN],
+  ['doctor', SET_TOKEN],
   ['services --token wrong', 'The token is not valid for this node;'],
 ])('"%s" names no header', async (line, advice) => {
   await using registry = await openRegistry({ access: accessText({ team: [] }) })
@@ -33,7 +33,7 @@ test('the reason of a warning is rewritten too', () => {
   const lines: string[] = []
   const log = lineLog({ err: (line) => lines.push(line) }, { json: false })
   log.warn({ reason: 'No token; send the header "Authorization: Bearer <token>".' }, 'refused')
-  expect(lines).toEqual([`Refused: No token; ${GIVE_TOKEN}.`])
+  expect(lines).toEqual([`Refused: No token; ${SET_TOKEN}.`])
 })
 
 test('raftd names its own flags, and variables for the other options of a node', async () => {

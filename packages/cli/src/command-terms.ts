@@ -6,7 +6,7 @@
  * @module
  */
 
-const GIVE_TOKEN = 'give a token with --token or ROLLCALL_TOKEN'
+const SET_TOKEN = 'set --token or ROLLCALL_TOKEN'
 const LIST_MEMBERS = '"rollcall members" lists'
 
 /** No command shows the state of a restore. */
@@ -15,9 +15,9 @@ export const AFTER_RESTORE =
 
 /** `scripts/advice/advice.test.ts` fails if no message has one of these phrases any more. */
 export const COMMAND_TERMS: readonly (readonly [phrase: string, forCommand: string])[] = [
-  ['send the header "Authorization: Bearer <token>"', GIVE_TOKEN],
-  ['send a valid token in the header "X-Consul-Token"', GIVE_TOKEN],
-  ['send the token as the password in http://user:TOKEN@HOST:PORT/eureka/', GIVE_TOKEN],
+  ['send the header "Authorization: Bearer <token>"', SET_TOKEN],
+  ['send a valid token in the header "X-Consul-Token"', SET_TOKEN],
+  ['send the token as the password in http://user:TOKEN@HOST:PORT/eureka/', SET_TOKEN],
   ['The token in the header "Authorization" is', 'The token is'],
   ['set ROLLCALL_CA or the option "ca"', 'set --ca or ROLLCALL_CA'],
   ['call /explain to see', 'run "rollcall explain" to see'],
