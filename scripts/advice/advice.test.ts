@@ -6,9 +6,9 @@
 
 import { expect, test } from 'vitest'
 import { COMMAND_TERMS, inCommandTerms } from '../../packages/cli/src/command-terms.ts'
-import { commandFaults, commandsAt, hasOption, looseOptions, ownersIn } from './commands.ts'
-import { deployLines, manualLines, sourceLines, type Line } from './lines.ts'
-import { pageFaults, settingFaults } from './names.ts'
+import { commandFaults, commandsAt, hasOption, looseOptions, ownersIn } from './testing/commands.ts'
+import { deployLines, manualLines, sourceLines, type Line } from './testing/lines.ts'
+import { pageFaults, settingFaults } from './testing/names.ts'
 
 const [sources, deploy, manual] = [sourceLines(), deployLines(), manualLines()]
 const all = [...sources, ...deploy, ...manual]

@@ -5,10 +5,10 @@
  */
 
 import { posix } from 'node:path'
-import { commandPath, commandsBelow } from '../../packages/cli/src/command-path.ts'
-import { locate } from '../../packages/cli/src/options/global-options.ts'
-import { programWith } from '../../packages/cli/src/testing/command-tree.ts'
-import * as server from '../../packages/server/src/index.ts'
+import { commandPath, commandsBelow } from '../../../packages/cli/src/command-path.ts'
+import { locate } from '../../../packages/cli/src/options/global-options.ts'
+import { programWith } from '../../../packages/cli/src/testing/command-tree.ts'
+import * as server from '../../../packages/server/src/index.ts'
 import type { Line } from './lines.ts'
 
 const PROGRAM = programWith(server, () => {})

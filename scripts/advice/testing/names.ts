@@ -7,8 +7,8 @@
 import { existsSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { ROOT } from '@rollcall/runtime/testing'
-import { envLayer } from '../../packages/server/src/config/env-layer.ts'
-import { FIELDS } from '../../packages/server/src/config/index.ts'
+import { envLayer } from '../../../packages/server/src/config/env-layer.ts'
+import { FIELDS } from '../../../packages/server/src/config/index.ts'
 import { linesOf, type Line } from './lines.ts'
 
 const VARIABLE = /\bROLLCALL_[A-Z\d_]*[A-Z\d]\b/g
