@@ -41,7 +41,7 @@ export const ONLY_LONG: readonly string[] = [
     `catalog-faults catalog-restore cluster-home-loss cluster-operate cluster-partition
      cluster-restart etcd-nodes etcd-restore faults lost-catalog members-apart members-founding
      members-joining members-moving members-recover members-rollout one-owner robustness
-     secret-rotation`,
+     lost-backups secret-rotation`,
   ),
   // Real processes for what unit tests and the simulator show in one process.
   ...filesIn(

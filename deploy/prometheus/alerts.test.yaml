@@ -605,3 +605,65 @@ tests:
     alert_rule_test:
       - eval_time: 30m
         alertname: RollcallCatalogAlarm
+
+  - name: RollcallAuditIncomplete fires after a restart that has lost lines
+    interval: 1m
+    input_series:
+      - series: rollcall_audit_dropped_total{job="rollcall", instance="n1"}
+        values: '0x22 stale _ _ 46x30'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallAuditIncomplete
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: Lines are missing in the audit log of n1.
+              description: Check the space, the speed and the permissions of its disk.
+
+  - name: RollcallRisk fires
+    interval: 1m
+    input_series:
+      - series: rollcall_risks{job="rollcall", instance="n1", check="access"}
+        values: '1x60'
+      - series: rollcall_risks{job="rollcall", instance="n1", check="disk"}
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallRisk
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1, check: access }
+            exp_annotations:
+              summary: The check "access" finds a risk on n1.
+              description: Run "rollcall doctor" against this node. It prints each risk with its remedy.
+
+  - name: RollcallRisk is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_risks{job="rollcall", instance="n1", check="versions"}
+        values: '0x20 1x10 0x30'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallRisk
+
+  - name: RollcallDataLost fires
+    interval: 1m
+    input_series:
+      - series: rollcall_backup_lost_records{job="rollcall", instance="n1", file="/backups/a.ndjson"}
+        values: '1204x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallDataLost
+        exp_alerts:
+          - exp_labels: { severity: critical, job: rollcall, instance: n1, file: /backups/a.ndjson }
+            exp_annotations:
+              summary: rollcall has lost its catalog. The last backup with data is /backups/a.ndjson.
+              description: Restore this file of n1 with "rollcall restore", not the newest one. If the loss is intended, move it and the older backups out of the folder.
+
+  - name: RollcallDataLost is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_backup_lost_records{job="rollcall", instance="n1", file="/backups/a.ndjson"}
+        values: '1204x27 stale'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallDataLost

@@ -19,6 +19,15 @@ groups:
           summary: Prometheus does not reach {{ $labels.instance }}.
           description: Start the node, or correct the target.
 
+      # To accept risks, list their checks as for "rollcall doctor --ignore": check!~"tls|catalog".
+      - alert: RollcallRisk
+        expr: rollcall_risks{check!~""} > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The check "{{ $labels.check }}" finds a risk on {{ $labels.instance }}.
+          description: Run "rollcall doctor" against this node. It prints each risk with its remedy.
+
       - alert: RollcallNodeLost
         expr: max by (job) (rollcall_members - rollcall_members_alive) > 0
         for: 5m
@@ -122,6 +131,14 @@ groups:
           summary: '{{ $labels.instance }} cannot use its {{ $labels.file }} file.'
           description: The node uses the last good version, so revoked tokens may still work, and it could not start again. Its log names the problem.
 
+      - alert: RollcallDataLost
+        expr: rollcall_backup_lost_records > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.job }} has lost its catalog. The last backup with data is {{ $labels.file }}.'
+          description: Restore this file of {{ $labels.instance }} with "rollcall restore", not the newest one. If the loss is intended, move it and the older backups out of the folder.
+
       - alert: RollcallBackupOld
         expr: time() - rollcall_backup_last_success_timestamp_seconds > 2 * (rollcall_backup_interval_seconds > 0)
         for: 15m
@@ -155,6 +172,7 @@ groups:
           description: Its log has the address. Check the cluster secret, the id and the release of that node.
 
       - alert: RollcallAuditIncomplete
+        # A restart sets the counter to the number of lines that it has lost.
         expr: increase(rollcall_audit_dropped_total[15m]) > 0
         labels: { severity: warning }
         annotations:

@@ -44,7 +44,11 @@ test('nodes follow their access files, and doctor reports a difference and a bro
     'the other node knows it',
     async () => (await risksAt(b)) || undefined,
   )
-  expect(differing).toMatch(/different access files \(\w+ on [ab]; \w+ on [ab]\)/)
+  const sumOf = (text: string) => createHash('sha256').update(text).digest('hex').slice(0, 12)
+  expect(differing).toContain(`${sumOf(OPERATORS)} on a`)
+  expect(differing).toContain(`${sumOf(`# The same.\n${BOTH}`)} on b`)
+  const metrics = await fetch(`${b.url}/metrics`, { headers: { authorization: 'Bearer ops' } })
+  expect(await metrics.text()).toContain('rollcall_risks{check="access"} 1')
 
   await writeFile(fileB, OPERATORS.replace('policies', 'polices'))
   await until('the node has read it', () => b.stderr.find((line) => line.includes('last good one')))

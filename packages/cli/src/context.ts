@@ -37,6 +37,8 @@ export interface Context {
   readonly openLifetime: () => Lifetime
   /** Reads all of standard input. Throws `limit_exceeded` if that is more than `maxBytes`. */
   readonly readInput: (maxBytes: number) => Promise<Uint8Array>
+  /** Asks a question, and returns whether the answer is yes. Absent unless a person is at a terminal. */
+  readonly confirm?: ((question: string, signal: AbortSignal) => Promise<boolean>) | undefined
   /** For commands that run other programs. */
   readonly own: OwnProcess
   /** Loads the server, which most commands do not need. */
@@ -47,7 +49,7 @@ export interface Context {
 export interface CommandContext extends Context {
   /** The words after `--`: a program to run, with its arguments. */
   readonly program: readonly string[]
-  /** Prints a sentence on stderr about an option that has no effect; as JSON with `--json`. */
+  /** Prints a sentence on stderr about an option without effect, or a doubtful result; as JSON with `--json`. */
   readonly warn: (sentence: string) => void
   /** Returns the message of an error, with the option instead of the field that it has set. */
   readonly messageOf: (error: RegistryError) => string

@@ -7,7 +7,9 @@
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import process from 'node:process'
+import { isatty } from 'node:tty'
 import { systemClock } from '@rollcall/runtime'
+import { confirm } from './confirm.ts'
 import { EXIT } from './errors.ts'
 import { openLifetime } from './lifetime.ts'
 import { endWithNpx } from './npx.ts'
@@ -44,6 +46,9 @@ process.exitCode = await runProgram(argv, {
   version: ownVersion(),
   loadServer,
   readInput: (maxBytes) => readAll(process.stdin, maxBytes),
+  confirm: [0, 1, 2].every(isatty)
+    ? (question, signal) => confirm(process, question, signal)
+    : undefined,
   own: { signals: process, hasTerminal, writeInBackground, entry: process.argv[1] ?? '' },
   openLifetime: () =>
     openLifetime({

@@ -7,14 +7,45 @@
 import {
   API_BASE,
   BACKUP_TYPE,
+  hasCode,
   RegistryError,
   type RestoreAnswer,
   type RestoreStatus,
 } from '@rollcall/protocol'
-import type { Call, HttpTransport } from './http-transport.ts'
+import type { Call, HttpTransport, OpenStream } from './http-transport.ts'
 import { withQuery } from './paths.ts'
 
 const PATH = `${API_BASE}/restore`
+
+export interface BackupOptions {
+  /**
+   * If no server has a majority, accepts a backup that may lack the last writes, and reports that in
+   * `isStale`. Nodes before 0.4.0 have no such backup.
+   */
+  readonly mayBeStale?: boolean
+  readonly signal?: AbortSignal
+}
+
+/** Asks for a stale backup only after all servers have failed, since another one may have a majority. */
+export async function openBackup(
+  transport: HttpTransport,
+  { mayBeStale = false, signal }: BackupOptions,
+  headers: Readonly<Record<string, string>> = {},
+): Promise<OpenStream> {
+  const open = (stale?: '1'): Promise<OpenStream> => {
+    const path = withQuery(`${API_BASE}/backup`, { stale })
+    return transport.open({ method: 'GET', path, headers, streams: BACKUP_TYPE, signal })
+  }
+  try {
+    return await open()
+  } catch (error) {
+    if (!mayBeStale || !hasCode(error, 'unavailable')) throw error
+    return await open('1').catch((second: unknown) => {
+      // An older node does not know the parameter.
+      throw hasCode(second, 'invalid_argument') ? error : second
+    })
+  }
+}
 
 export interface RestoreOptions {
   /**

@@ -1,7 +1,7 @@
 import { createServer, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { FakeClock, StandIn, until } from '@rollcall/runtime/testing'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { RollcallClient, type ClientOptions } from './index.ts'
 import { deadPort, json, problem } from './testing/stand-in.ts'
 
@@ -184,4 +184,31 @@ test('throws the error response to a backup', async () => {
   })
   await using client = clientOf(far.url)
   await expect(client.backups.read()).rejects.toMatchObject({ code: 'unavailable' })
+})
+
+test.each([
+  ['another server has a majority', ['stale', 'current'], false],
+  ['no server has one', ['stale'], true],
+  ['the only server is older', ['older'], 'unavailable'],
+])('takes a stale backup only as the last resort: %s', async (_, kinds, expected) => {
+  const open = (kind: string) =>
+    StandIn.open(({ query }, response) => {
+      if (kind === 'current') response.writeHead(200, TYPE).end()
+      else if (!query['stale']) problem(response, 503, { code: 'unavailable' })
+      else if (kind === 'older') problem(response, 400, { code: 'invalid_argument' })
+      else response.writeHead(200, { ...TYPE, 'x-rollcall-stale': '7' }).end()
+    })
+  const servers = await Promise.all(kinds.map(open))
+  onTestFinished(async () => {
+    for (const server of servers) await server[Symbol.asyncDispose]()
+  })
+  await using client = new RollcallClient({
+    servers: servers.map(({ url }) => url),
+    timeoutMs: 500,
+  })
+  const result = await client.backups.read({ mayBeStale: true }).then(
+    ({ isStale }) => isStale,
+    ({ code }: { code: string }) => code,
+  )
+  expect(result).toBe(expected)
 })

@@ -6,16 +6,15 @@
 
 import { Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
-import {
-  API_BASE,
-  BACKUP_TYPE,
-  HEADERS,
-  RegistryError,
-  type RestoreAnswer,
-  type RestoreStatus,
-} from '@rollcall/protocol'
+import { HEADERS, RegistryError, type RestoreAnswer, type RestoreStatus } from '@rollcall/protocol'
 import { isError, type Clock } from '@rollcall/runtime'
-import { restoreStatus, sendRestore, type RestoreOptions } from './backup-calls.ts'
+import {
+  openBackup,
+  restoreStatus,
+  sendRestore,
+  type BackupOptions,
+  type RestoreOptions,
+} from './backup-calls.ts'
 import type { HttpTransport, OpenStream } from './http-transport.ts'
 import { BackupCheck, type WholeBackup } from './whole-backup.ts'
 
@@ -26,6 +25,8 @@ const IDLE_MAX_MS = 60_000
 export interface BackupDownload {
   /** The revision of the backup. */
   readonly revision: number
+  /** Whether it may lack the last writes; see `mayBeStale`. */
+  readonly isStale: boolean
   /**
    * The bytes, to be read once. Throws `invalid_backup` at the end if the backup is incomplete or
    * damaged, and `unavailable` if the server stops sending. Discard what was read in both cases.
@@ -58,14 +59,8 @@ export class Backups {
   }
 
   /** Starts the download of a backup, which is verified while it is read. */
-  async read({ signal }: { readonly signal?: AbortSignal } = {}): Promise<BackupDownload> {
-    const stream = await this.#options.transport.open({
-      method: 'GET',
-      path: `${API_BASE}/backup`,
-      headers: { 'accept-encoding': 'gzip' },
-      streams: BACKUP_TYPE,
-      signal,
-    })
+  async read(options: BackupOptions = {}): Promise<BackupDownload> {
+    const stream = await openBackup(this.#options.transport, options, { 'accept-encoding': 'gzip' })
     const check = new BackupCheck()
     let whole: WholeBackup | undefined
     const { clock } = this.#options
@@ -81,7 +76,8 @@ export class Backups {
       }
     }
     const revision = Number(stream.header(HEADERS.revision) ?? 0)
-    return { revision, chunks: chunks(), whole: () => whole }
+    const isStale = stream.header(HEADERS.stale) !== undefined
+    return { revision, isStale, chunks: chunks(), whole: () => whole }
   }
 
   /**

@@ -62,6 +62,12 @@ export const RestoreAnswer = Type.Object({
     description: 'Number of writes that arrived during the restore and were discarded.',
   }),
   tookMs: Type.Integer(),
+  isEmptyOverData: Type.Optional(
+    Type.Boolean({ description: 'True if the backup has no data, and the restore deletes some.' }),
+  ),
+  isStale: Type.Optional(
+    Type.Boolean({ description: 'True if the backup was taken without a majority.' }),
+  ),
   deleted: Type.Optional(Deleted),
   consulServices: Type.Optional(ConsulServices),
   subtree: Type.Optional(SubtreeReport),

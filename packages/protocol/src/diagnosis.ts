@@ -10,6 +10,7 @@ export const CHECKS = [
   'files',
   'disk',
   'access',
+  'tls',
   'certificates',
   'address',
   'peers',

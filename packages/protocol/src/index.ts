@@ -16,7 +16,7 @@ export {
   SubtreeChange,
   type RestoreState,
 } from './backup.ts'
-export { restoreEffects } from './restore-text.ts'
+export { restoreEffects, restoreWarnings, STALE_BACKUP } from './restore-text.ts'
 export {
   CATALOG_ENGINES,
   CATALOG_STATES,

@@ -40,6 +40,22 @@ export function restoreEffects({ deleted, consulServices }: Effects): string[] {
   ]
 }
 
+export const STALE_BACKUP: string =
+  'The backup is possibly stale: it was taken while the catalog had no majority, and may lack the last writes.'
+
+const EMPTY_BACKUP =
+  'The backup is empty, and replaces data. Nodes that have lost their disks write such backups; an older one may have the data.'
+
+/** Returns the reasons to doubt that the backup is the right one. */
+export function restoreWarnings(
+  answer: Readonly<Partial<Record<'isEmptyOverData' | 'isStale', boolean>>>,
+): string[] {
+  return [
+    ...(answer.isEmptyOverData ? [EMPTY_BACKUP] : []),
+    ...(answer.isStale ? [STALE_BACKUP] : []),
+  ]
+}
+
 function deletedText(deleted: Readonly<Record<DeletedKind, number>>): string {
   const parts = Object.entries(DELETED_NOUNS).flatMap(([kind, noun]) => {
     const count = deleted[kind as DeletedKind]

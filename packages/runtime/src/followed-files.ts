@@ -21,8 +21,8 @@ export interface FollowedFilesOptions<T> {
   readonly paths: readonly string[]
   /** Turns a file into text. `name` starts a sentence. Throws a `RegistryError`. */
   readonly decode: (bytes: Uint8Array, name: string) => string
-  /** Gets one text for each path. Throws a `RegistryError` if they are unusable. */
-  readonly parse: (texts: readonly string[]) => T
+  /** Gets the text and the bytes of each path. Throws a `RegistryError` if they are unusable. */
+  readonly parse: (texts: readonly string[], files: readonly Uint8Array[]) => T
   /**
    * Decides whether a new version replaces the current one, and returns the value to use. Throws a
    * `RegistryError` to refuse it. Each look asks again, since the answer may depend on the time.
@@ -107,8 +107,15 @@ export async function readFiles<T>({
   parse,
 }: Pick<FollowedFilesOptions<T>, 'what' | 'paths' | 'decode' | 'parse'>): Promise<T> {
   const name = what.charAt(0).toUpperCase() + what.slice(1)
-  const read = async (path: string) => decode(await readBytes(what, path), `${name} ${path}`)
-  return parse(await Promise.all(paths.map(read)))
+  const read = async (path: string) => {
+    const bytes = await readBytes(what, path)
+    return { bytes, text: decode(bytes, `${name} ${path}`) }
+  }
+  const files = await Promise.all(paths.map(read))
+  return parse(
+    files.map(({ text }) => text),
+    files.map(({ bytes }) => bytes),
+  )
 }
 
 async function readBytes(what: string, path: string): Promise<Uint8Array> {

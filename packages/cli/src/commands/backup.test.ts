@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { openRegistry, type Registry } from '../testing/registry.ts'
-import { begin, run } from '../testing/run.ts'
+import { begin, run, type RunOptions } from '../testing/run.ts'
 import { standIn } from '../testing/stand-in.ts'
 
 async function setUp() {
@@ -30,8 +30,12 @@ async function setUp() {
 }
 
 /** Runs a restore and advances the registry's clock meanwhile, so that its view is refreshed. */
-async function restore({ t, run: runOn }: Registry, ...args: string[]) {
-  const running = runOn(['restore', ...args])
+function restore(registry: Registry, ...args: string[]) {
+  return restoreWith(registry, args, {})
+}
+
+async function restoreWith({ t, run: runOn }: Registry, args: string[], options: RunOptions) {
+  const running = runOn(['restore', ...args], options)
   let isOver = false
   const over = () => {
     isOver = true
@@ -167,4 +171,36 @@ test('previews and restores one subtree', async () => {
   ])
   expect((await restore(s.registry, s.file, '--ns', 'db')).text).toContain('Restored db: 2 added')
   expect((await restore(s.registry, s.file, '--ns', '')).code).toBe(2)
+})
+
+test('asks a person before an empty backup replaces data, and warns a script', async () => {
+  await using s = await setUp()
+  const { kv, machines } = s.registry.t.catalog.catalog
+  const full = join(s.folder, 'full.ndjson')
+  await s.registry.run(['backup', full])
+  for (const key of 'ab') await kv.delete(key)
+  await machines.register('web-1', {})
+  await s.registry.run(['backup', s.file])
+  const silent = { confirm: () => expect.unreachable() }
+  expect(await restoreWith(s.registry, [s.file], silent)).toMatchObject({ code: 0, err: [] })
+  expect(await restoreWith(s.registry, [full], silent)).toMatchObject({ code: 0, err: [] })
+
+  const declined = await restoreWith(s.registry, [s.file], {
+    confirm: () => Promise.resolve(false),
+  })
+  expect([declined.code, kv.peek('a') !== undefined]).toEqual([1, true])
+  expect(declined.err.join()).toMatch(/is empty.*would delete 2 keys.*Nothing was changed/)
+  await s.registry.run(['ns', 'create', 'db'])
+  const warned = { code: 0, err: [expect.stringContaining('The backup is empty')] }
+  expect(await restore(s.registry, s.file, '--ns', '/', '--dry-run')).toMatchObject(warned)
+  for (const [args, options] of [
+    [[], { confirm: () => Promise.resolve(true) }],
+    [['--yes'], silent],
+    [[], {}],
+  ] as const) {
+    await s.put('a', '1')
+    const { code, err } = await restoreWith(s.registry, [s.file, ...args], options)
+    expect({ code, err: err.slice(0, 1) }).toMatchObject(warned)
+    expect(kv.peek('a')).toBeUndefined()
+  }
 })

@@ -5,7 +5,8 @@
  */
 
 import type { Command } from 'commander'
-import { RegistryError, invalidArgument } from '@rollcall/protocol'
+import type { BackupDownload } from '@rollcall/client'
+import { RegistryError, invalidArgument, STALE_BACKUP } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { unlessInterrupted } from '../unless-interrupted.ts'
 import { connect, withClientOptions, type ClientFlags, type Connection } from '../client-options.ts'
@@ -40,7 +41,7 @@ async function toOutput(flags: ClientFlags, context: CommandContext): Promise<vo
   using lifetime = context.openLifetime()
   const { signal } = lifetime
   await unlessInterrupted(signal, interrupted('the output is not a complete backup'), async () => {
-    const download = await connection.client.backups.read({ signal })
+    const download = await begin(connection, { context, signal })
     for await (const chunk of download.chunks) await context.io.bytes(chunk)
   })
 }
@@ -59,10 +60,15 @@ interface Saving {
   readonly signal: AbortSignal
 }
 
+async function begin({ client }: Connection, { context, signal }: Saving): Promise<BackupDownload> {
+  const download = await client.backups.read({ signal, mayBeStale: true })
+  if (download.isStale) context.warn(STALE_BACKUP)
+  return download
+}
+
 async function save(path: string, connection: Connection, saving: Saving): Promise<void> {
-  const { context, signal } = saving
-  const { out, err } = context.io
-  const download = await connection.client.backups.read({ signal })
+  const { out, err } = saving.context.io
+  const download = await begin(connection, saving)
   await using file = await WholeFile.open(path)
   let bytes = 0
   let printedMs = systemClock.monotonicMs()
@@ -76,7 +82,8 @@ async function save(path: string, connection: Connection, saving: Saving): Promi
   }
   await file.finish()
   const { revision, count = 0 } = { ...download.whole(), revision: download.revision }
-  if (connection.json) out(jsonLine({ file: path, revision, count, bytes }))
+  const marks = download.isStale ? { isStale: true } : {}
+  if (connection.json) out(jsonLine({ file: path, revision, count, bytes, ...marks }))
   else out(`Saved ${count} keys as of revision ${revision} to ${path}, ${byteText(bytes)}.`)
 }
 

@@ -12,6 +12,7 @@ import {
   invalidArgument,
   RegistryError,
   restoreEffects,
+  restoreWarnings,
   type RestoreStatus,
   type SubtreeChange,
 } from '@rollcall/protocol'
@@ -30,6 +31,7 @@ interface Flags extends ClientFlags {
   readonly ns?: string
   readonly dryRun?: true
   readonly consulServices?: true
+  readonly yes?: true
 }
 
 /** How often the command polls the progress. */
@@ -56,6 +58,7 @@ export function addRestore(program: Command, context: CommandContext): void {
       '--consul-services',
       "also add the backup's services of Consul's agent API to the present ones",
     )
+    .option('--yes', 'in a terminal, do not ask before an empty backup replaces data')
   withClientOptions(command).action(async (path: string, flags: Flags) => {
     if (flags.ns === '')
       throw invalidArgument('--ns is empty; give a path, or / for the whole tree.')
@@ -69,12 +72,16 @@ export function addRestore(program: Command, context: CommandContext): void {
       json || ns !== undefined ? undefined : printProgress(client, context, over.signal)
     try {
       const file = { open: () => createReadStream(path), bytes, gzip }
-      const { dryRun, consulServices } = flags
       const { signal } = lifetime
-      const options = { ...present({ ns, dryRun, consulServices }), signal }
-      const answer = await unlessInterrupted(signal, interrupted(flags), () =>
-        client.backups.restore(file, options),
-      )
+      const options = { ...present({ ns, consulServices: flags.consulServices }), signal }
+      const send = (dryRun: boolean): Promise<Answer> =>
+        unlessInterrupted(signal, interrupted(dryRun, ns), () =>
+          client.backups.restore(file, { ...options, dryRun }),
+        )
+      const isAsking = context.confirm !== undefined && !json && !flags.dryRun && !flags.yes
+      if (isAsking) await warnAndAsk(await send(true), context, signal)
+      const answer = await send(flags.dryRun ?? false)
+      if (!isAsking) for (const warning of restoreWarnings(answer)) context.warn(warning)
       if (json) context.io.out(jsonLine(answer))
       else if (answer.subtree) printSubtree(answer.subtree, flags, context)
       else printWhole(answer, flags, context)
@@ -86,6 +93,22 @@ export function addRestore(program: Command, context: CommandContext): void {
 }
 
 type Answer = Awaited<ReturnType<RollcallClient['backups']['restore']>>
+
+/** Throws unless the restore may begin. */
+async function warnAndAsk(
+  preview: Answer,
+  { warn, confirm, io }: CommandContext,
+  signal: AbortSignal,
+): Promise<void> {
+  for (const warning of restoreWarnings(preview)) warn(warning)
+  if (!preview.isEmptyOverData) return
+  for (const line of restoreEffects(preview)) io.err(line)
+  if (await confirm?.('Restore it anyway?', signal)) return
+  throw new RegistryError(
+    'precondition_failed',
+    'The restore was not confirmed. Nothing was changed.',
+  )
+}
 
 function printWhole(answer: Answer, { dryRun }: Flags, { io }: CommandContext): void {
   io.out(dryRun ? checkedText(answer.count) : doneText(answer))
@@ -125,7 +148,7 @@ function doneText({ count, revision, replacedWrites, tookMs }: Answer): string {
   return `Restored ${count} keys at revision ${revision} in ${formatDuration(tookMs)}.${lost}`
 }
 
-function interrupted({ ns, dryRun }: Flags): RegistryError {
+function interrupted(dryRun: boolean, ns: string | undefined): RegistryError {
   if (dryRun) {
     return new RegistryError('unavailable', 'The check was interrupted. Nothing was changed.')
   }

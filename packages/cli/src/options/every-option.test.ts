@@ -36,6 +36,8 @@ const LATER: readonly RegExp[] = [
   /^kv rollback --(to|if-revision)$/,
   // `sentinel.test.ts` and `sentinel-input.test.ts`.
   /^sentinel (get|rules \w+) --(wait|encoding)$/,
+  // It needs a terminal: `backup.test.ts`.
+  /^restore --yes$/,
   /^doctor --(ignore|data|config)$/,
   // `mirror.test.ts` and `planner.test.ts`.
   /^mirror --(interval|keep)$/,

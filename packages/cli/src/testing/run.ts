@@ -34,6 +34,7 @@ export interface RunOptions {
   readonly input?: Uint8Array | string
   readonly isTerminal?: boolean
   readonly columns?: number
+  readonly confirm?: Context['confirm']
 }
 
 const notForThis = (): never => {
@@ -91,6 +92,7 @@ export function begin(argv: readonly string[], options: RunOptions = {}): Run {
       }
     },
     readInput: (maxBytes) => readAll(Readable.from([Buffer.from(options.input ?? '')]), maxBytes),
+    confirm: options.confirm,
     own: { signals, hasTerminal: () => false, writeInBackground: () => {}, entry: '/dev/null' },
     loadServer: () =>
       options.server ? Promise.resolve(options.server) : Promise.reject(new Error('not for this')),

@@ -18,7 +18,7 @@ async function download(text: string) {
 }
 
 test('downloads a whole backup, also on a page without hashes', async () => {
-  expect(await download(WHOLE)).toEqual({ text: WHOLE, count: 1, revision: 7 })
+  expect(await download(WHOLE)).toEqual({ text: WHOLE, count: 1, isStale: false, revision: 7 })
   onTestFinished(() => void vi.unstubAllGlobals())
   vi.stubGlobal('crypto', { getRandomValues: crypto.getRandomValues.bind(crypto) })
   expect(await download(WHOLE)).toMatchObject({ text: WHOLE })

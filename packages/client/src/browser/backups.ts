@@ -4,12 +4,14 @@
  * @module
  */
 
-import { API_BASE, BACKUP_TYPE, type RestoreAnswer, type RestoreStatus } from '@rollcall/protocol'
+import { BACKUP_TYPE, HEADERS, type RestoreAnswer, type RestoreStatus } from '@rollcall/protocol'
 import {
   damagedBackup,
   endOf,
+  openBackup,
   restoreStatus,
   sendRestore,
+  type BackupOptions,
   type RestoreOptions,
 } from '../backup-calls.ts'
 import type { HttpTransport } from '../http-transport.ts'
@@ -17,6 +19,14 @@ import type { HttpTransport } from '../http-transport.ts'
 /** More than the last line of a backup. */
 const END_BYTES = 1_024
 const GZIP_FIRST_BYTE = 0x1f
+
+export interface DownloadedBackup {
+  readonly file: Blob
+  readonly revision: number
+  readonly count: number
+  /** Whether it may lack the last writes; see `mayBeStale`. */
+  readonly isStale: boolean
+}
 
 export class Backups {
   readonly #transport: HttpTransport
@@ -28,12 +38,9 @@ export class Backups {
   /** Downloads a backup with `count` keys. Throws `invalid_backup` if it is incomplete or damaged. */
   async download(
     onBytes?: (received: number) => void,
-  ): Promise<{ readonly file: Blob; readonly revision: number; readonly count: number }> {
-    const stream = await this.#transport.open({
-      method: 'GET',
-      path: `${API_BASE}/backup`,
-      streams: BACKUP_TYPE,
-    })
+    options: BackupOptions = {},
+  ): Promise<DownloadedBackup> {
+    const stream = await openBackup(this.#transport, options)
     const chunks: Uint8Array[] = []
     let received = 0
     try {
@@ -52,7 +59,7 @@ export class Backups {
     if ('subtle' in crypto && (await sha256Of(file.slice(0, -lastLine.length))) !== sha256) {
       throw damagedBackup()
     }
-    return { file, revision, count }
+    return { file, revision, count, isStale: stream.header(HEADERS.stale) !== undefined }
   }
 
   /** Replaces the whole catalog with a backup, which may be compressed with gzip. */

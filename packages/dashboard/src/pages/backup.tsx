@@ -4,7 +4,7 @@
  * @module
  */
 
-import { restoreEffects } from '@rollcall/protocol'
+import { restoreEffects, restoreWarnings, STALE_BACKUP } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { useMay, writing } from '../live/identity.ts'
 import { status } from '../live/roll.ts'
@@ -94,9 +94,11 @@ export function BackupPage(): ReactNode {
 }
 
 async function download(onBytes: (bytes: number) => void): Promise<void> {
-  const { file, revision, count: records } = await api().backups.download(onBytes)
-  saveFile(file, `rollcall-${revision}.ndjson`)
-  outcome.set(`Downloaded ${count(records, 'record')} (${size(file.size)}).`)
+  const saved = await api().backups.download(onBytes, { mayBeStale: true })
+  const { file, revision, count: records, isStale } = saved
+  saveFile(file, `rollcall-${revision}${isStale ? '-stale' : ''}.ndjson`)
+  const done = `Downloaded ${count(records, 'record')} (${size(file.size)}).`
+  outcome.set(isStale ? `${done} ${STALE_BACKUP}` : done)
 }
 
 async function askToRestore(file: File, consulServices: boolean): Promise<void> {
@@ -104,6 +106,7 @@ async function askToRestore(file: File, consulServices: boolean): Promise<void> 
   ask({
     label: 'Restore',
     effect: `This replaces the whole catalog, with ${count(status.value?.keys ?? 0, 'key')} and all namespaces, by ${count(checked.count, 'record')} from ${quoted(file.name)}. ${restoreEffects(checked).join(' ')} All leaders, locks and workers begin again. Only another backup can undo it.`,
+    warning: restoreWarnings(checked).join(' '),
     progress: <Progress />,
     async run() {
       const { count: records, replacedWrites } = await api().backups.restore(file, {

@@ -267,6 +267,11 @@ export interface Engine extends Actor {
   /** Returns the newest revision. Linearizable. */
   revision(): Promise<number>
   snapshot(): Promise<Snapshot>
+  /**
+   * Needs no majority, and may lack the last commits. Resolves to undefined if no member answers.
+   * Absent if the node stores the content itself.
+   */
+  staleSnapshot?(): Promise<Snapshot | undefined>
   /** Rejects with `engine_full` if the new content does not fit beside the existing content. */
   checkSpace(size: ContentSize): Promise<void>
   /**

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
 import type { AuditEvent } from '../security/index.ts'
 import { accessText, ChangingAccess } from '../testing/access.ts'
@@ -18,5 +19,5 @@ test('the audit log has the access file of the start, and each principal that ch
     ['access.change', 'old', 'remove'],
     ['access.change', 'hr', 'add'],
   ])
-  expect(lines[1]?.id).toBe(file.current.digest.slice(0, 12))
+  expect(lines[1]?.id).toBe(createHash('sha256').update(next).digest('hex').slice(0, 12))
 })

@@ -21,8 +21,14 @@ import {
 
 export type AccessFile = FollowedFiles<AccessList>
 
-/** The key in the metadata of a node's own instance by which nodes compare their files. */
-export const ACCESS_DIGEST = 'access'
+/** What a node says about its file in the metadata of its own instance. */
+export interface PublishedAccess {
+  /** Of the rights. Nodes of all releases compare it. */
+  readonly digest: string
+  /** Of the bytes, for operators. Nodes before 0.4.0 omit it. */
+  readonly sha256: string | undefined
+}
+
 const DIGEST_CHARACTERS = 12
 
 type Following = Pick<FollowedFilesOptions<AccessList>, 'clock' | 'log'>
@@ -67,7 +73,7 @@ export function auditAccessFile(
 ): void {
   let last = file.current
   const line = (operation: string): AuditEvent => {
-    const id = last.digest.slice(0, DIGEST_CHARACTERS)
+    const id = last.sha256.slice(0, DIGEST_CHARACTERS)
     return { principal: CALLERS.node.principal, by: 'file', operation, id, result: 'ok' }
   }
   audit.record(line('access.load'))
@@ -79,7 +85,20 @@ export function auditAccessFile(
 }
 
 export function accessMetadata(file: AccessFile | undefined): Readonly<Record<string, string>> {
-  return file ? { [ACCESS_DIGEST]: file.current.digest.slice(0, DIGEST_CHARACTERS) } : {}
+  if (!file) return {}
+  const { digest, sha256 } = file.current
+  return {
+    access: digest.slice(0, DIGEST_CHARACTERS),
+    access_sha256: sha256.slice(0, DIGEST_CHARACTERS),
+  }
+}
+
+/** Reads what `accessMetadata` has returned on some node. */
+export function publishedAccess(
+  metadata: Readonly<Record<string, string>>,
+): PublishedAccess | undefined {
+  const { access: digest, access_sha256: sha256 } = metadata
+  return digest === undefined ? undefined : { digest, sha256 }
 }
 
 function sourceOf(path: string): Omit<FollowedFilesOptions<AccessList>, keyof Following> {
@@ -87,6 +106,6 @@ function sourceOf(path: string): Omit<FollowedFilesOptions<AccessList>, keyof Fo
     what: 'the access file',
     paths: [path],
     decode: decodeYaml,
-    parse: ([text = '']) => parseAccessFile(path, text),
+    parse: ([text = ''], [bytes]) => parseAccessFile(path, text, bytes),
   }
 }

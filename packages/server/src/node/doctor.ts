@@ -1,6 +1,6 @@
 /**
  * Runs the checks in `checks/`. Those of the configuration and the machine run at the start of a
- * node, and also without a node; all of them run when an operator requests them.
+ * node, and also without a node; all of them run when an operator requests them, and for a scrape.
  *
  * @module
  */
@@ -14,12 +14,13 @@ import type { Config } from '../config/index.ts'
 import { needsRepair } from '../engines/etcd/member/version-check.ts'
 import type { ClusterView } from '../operations/cluster-view.ts'
 import type { InstancePlane, ShownInstance } from '../instances/index.ts'
-import { ACCESS_DIGEST, type AccessFile } from './access.ts'
+import { publishedAccess, type AccessFile } from './access.ts'
 import {
   accessFileRisks,
   accessRisks,
   addressRisks,
   differentAccessRisks,
+  plainTextRisks,
 } from './checks/access.ts'
 import { catalogRisks, etcdRisks, quotaRisks, sessionRisks } from './checks/catalog.ts'
 import {
@@ -30,12 +31,13 @@ import {
   type TlsState,
 } from './checks/certificates.ts'
 import { diskRisks, readDisk } from './checks/disk.ts'
-import { checkedOf, type Findings } from './checks/findings.ts'
+import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
 import { memberRisks, releaseRisks } from './checks/members.ts'
 import { clockRisks, peerRisks, versionRisks, zoneRisks } from './checks/peers.ts'
 import type { MemberCatalog } from './members/index.ts'
 import { MEMBER_FOLDER } from './members/member-folder.ts'
 import { fileRisks, openFilesMax } from './open-files.ts'
+import { gaugeRisks, type RiskGaugeOptions } from './risk-gauges.ts'
 
 export interface DoctorOptions {
   readonly config: Config
@@ -54,7 +56,7 @@ export interface ClusterParts {
   readonly catalog: Pick<Catalog, 'status'>
   readonly consulNodes: Pick<ConsulNodes, 'endlessSessions'>
   /** The audit log and the scheduled backups. */
-  readonly records: { findings(): Promise<Findings> }
+  readonly records: { readonly probes: readonly Probe[] }
   /** Set if the catalog is in a cluster of members. */
   readonly members: Pick<MemberCatalog, 'own' | 'tls'> | undefined
 }
@@ -65,14 +67,24 @@ export async function logRisks(options: DoctorOptions, log: Logger): Promise<voi
   for (const { check, message: reason } of risks) log.warn({ check, reason }, 'found a risk')
 }
 
-/** Checks the node and its cluster. */
-export async function diagnose(options: DoctorOptions, parts: ClusterParts): Promise<Diagnosis> {
-  const own = { ...(await findOwn(options)), ...(await parts.records.findings()) }
-  const ofRelease = await findInRelease(options.folder, parts)
-  const digests = ofNodes(parts.instances, ({ metadata }) => metadata[ACCESS_DIGEST])
-  const access = [...(own.access ?? []), ...differentAccessRisks(digests)]
-  const checked = checkedOf({ ...own, access, ...findInCluster(options.config, parts, ofRelease) })
-  return { node: options.config.id, nowMs: Math.round(options.clock.wallMs()), ...checked }
+/** Returns the function that checks the node and its cluster, and exports its findings as a metric. */
+export function openDoctor(
+  options: DoctorOptions,
+  parts: ClusterParts & RiskGaugeOptions,
+): () => Promise<Diagnosis> {
+  const { config, folder, clock } = options
+  const probes: readonly Probe[] = [
+    () => findOwn(options),
+    () => Promise.resolve(findInCluster(config, parts)),
+    () => findInRelease(folder, parts),
+    () => findInSessions(parts),
+    ...parts.records.probes,
+  ]
+  gaugeRisks(probes, parts)
+  return async () => {
+    const checked = checkedOf(...(await Promise.all(probes.map((probe) => probe()))))
+    return { node: config.id, nowMs: Math.round(clock.wallMs()), ...checked }
+  }
 }
 
 /** Checks the configuration and the machine. */
@@ -84,6 +96,7 @@ export async function findOwn(options: DoctorOptions): Promise<Findings> {
     files: fileRisks(config.limits, openFilesMax()),
     disk: diskRisks(disk),
     access: [...accessRisks(config), ...(await accessFileRisks(config.access, options.access))],
+    tls: plainTextRisks(config),
     address: addressRisks(config),
     ...((certificates.length > 0 || tls) && {
       certificates: [
@@ -94,31 +107,33 @@ export async function findOwn(options: DoctorOptions): Promise<Findings> {
   }
 }
 
-async function findInRelease(folder: string, { members }: ClusterParts): Promise<string[]> {
-  if (!members?.own) return []
+async function findInRelease(folder: string, { members }: ClusterParts): Promise<Findings> {
+  if (!members?.own) return {}
   const { version } = members.own
   const place = { folder: join(folder, MEMBER_FOLDER), tls: members.tls }
-  return releaseRisks({ version, needsRepair: await needsRepair(place) })
+  return { etcd: releaseRisks({ version, needsRepair: await needsRepair(place) }) }
+}
+
+async function findInSessions({ consulNodes }: ClusterParts): Promise<Findings> {
+  const endless = await consulNodes.endlessSessions()
+  return endless.length > 0 ? { sessions: sessionRisks(endless) } : {}
 }
 
 function findInCluster(
   { peers }: Config,
-  { instances, cluster, catalog, members: ofCatalog, consulNodes }: ClusterParts,
-  ofRelease: readonly string[],
+  { instances, cluster, catalog, members: ofCatalog }: ClusterParts,
 ): Findings {
   const members = cluster.members()
   const { hasOthers } = cluster
   const zones = cluster.zones()
   const status = catalog.status()
-  const endless = consulNodes.endlessSessions()
   const hasPeers = hasOthers || members.some(({ isStopped }) => isStopped)
   return {
+    access: differentAccessRisks(ofNodes(instances, ({ metadata }) => publishedAccess(metadata))),
     catalog: catalogRisks({ status, hasOthers }),
-    ...(endless.length > 0 && { sessions: sessionRisks(endless) }),
     ...(status.engine === 'etcd' && {
       etcd: [
         ...etcdRisks(status),
-        ...ofRelease,
         ...(ofCatalog
           ? memberRisks({ members: status.cluster?.members ?? [], own: ofCatalog.own })
           : quotaRisks(status)),

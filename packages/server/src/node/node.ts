@@ -41,7 +41,7 @@ import { createBridges, type Bridges, type BridgesOptions } from './bridges.ts'
 import { DataFolder } from './data-folder.ts'
 import { gaugeDisk } from './disk-gauges.ts'
 import { openDns } from './dns.ts'
-import { diagnose, logRisks } from './doctor.ts'
+import { logRisks, openDoctor } from './doctor.ts'
 import { createApp, type AppOptions } from '../fronts/app.ts'
 import { TrafficPlanFile } from './traffic-plan-file.ts'
 import { listen, unlisten } from '../http/listener.ts'
@@ -141,7 +141,8 @@ export class RegistryNode implements Actor {
     const planFile = this.#createPlanFile(folder.path)
     const planes = { instances, catalog: catalog.catalog }
     const bridges = this.#createBridges({ ...planes, metrics }, cluster)
-    const records = await openSafekeeping({ ...checking, ...planes, clock, log, metrics })
+    const shared = { ...planes, members, clock, log, metrics }
+    const records = await openSafekeeping({ ...checking, ...shared })
     await using recording = start(records)
     const app = await this.#createApp({
       ...planes,
@@ -159,8 +160,7 @@ export class RegistryNode implements Actor {
       coordinator: bridges.coordinator,
       catalogMembers: members && catalogMembersOf(members, this.#options.clock),
       peers: [...cluster.acceptors, ...(members ? [members.acceptor] : [])],
-      diagnose: () =>
-        diagnose(checking, { ...planes, ...bridges, cluster: cluster.view, members, records }),
+      diagnose: openDoctor(checking, { ...shared, ...bridges, cluster: cluster.view, records }),
     })
     await using _port = atEnd(() => {
       // Browsers may wait for a node that stops before it was ready.

@@ -15,7 +15,7 @@ import { auditAccessFile, type AccessFile } from './access.ts'
 import { auditRisks, eventOf, openAuditLog, type AuditParts } from './audit/index.ts'
 import { BackupFolder } from './backups/backup-folder.ts'
 import { ScheduledBackups } from './backups/scheduled-backups.ts'
-import type { Findings } from './checks/findings.ts'
+import type { Probe } from './checks/findings.ts'
 
 export interface SafekeepingParts extends AuditParts {
   readonly config: Config
@@ -30,7 +30,7 @@ export interface Safekeeping extends Actor {
   readonly audit: Audit
   /** Call it when the node is ready. */
   beginBackups(): void
-  findings(): Promise<Findings>
+  readonly probes: readonly Probe[]
 }
 
 /** Rejects with `invalid_argument` if the audit log cannot be written. */
@@ -46,10 +46,11 @@ export async function openSafekeeping(parts: SafekeepingParts): Promise<Safekeep
     ...together({ run: untilAborted }, ...[log, backups].flatMap((part) => part ?? [])),
     audit,
     beginBackups: () => backups?.begin(),
-    findings: async () => ({
-      ...(log && { audit: auditRisks(log) }),
-      ...(backups && { backups: await backups.risks() }),
-    }),
+    // Apart, since the folder of the backups may be on a network disk that hangs.
+    probes: [
+      () => Promise.resolve(log ? { audit: auditRisks(log) } : {}),
+      async () => (backups ? { backups: await backups.risks() } : {}),
+    ],
   }
 }
 

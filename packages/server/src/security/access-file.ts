@@ -4,6 +4,7 @@
  * @module
  */
 
+import { createHash } from 'node:crypto'
 import { AREAS, isName, LEVELS, storedName, type AccessRule, type Area } from '@rollcall/protocol'
 import { YamlReader, type Item } from '@rollcall/protocol/yaml'
 import { AccessList, ANONYMOUS, type Principal } from './access-list.ts'
@@ -31,13 +32,16 @@ const CREDENTIALS = {
 } satisfies Record<string, { readonly parse: Parse; readonly form: string }>
 
 /** Throws `invalid_argument` with the problems and their lines. No message contains a token. */
-export function parseAccessFile(path: string, text: string): AccessList {
+export function parseAccessFile(path: string, text: string, bytes?: Uint8Array): AccessList {
   const yaml = new YamlReader(path, text)
   // The parser misreads the text after a syntax error, which would add false problems.
   const reader = new AccessReader(yaml)
   const principals = yaml.problems.length === 0 ? reader.read() : []
   yaml.demandNoProblems('The access file')
-  return new AccessList(principals, [...reader.unusedPolicies])
+  const sha256 = createHash('sha256')
+    .update(bytes ?? text)
+    .digest('hex')
+  return new AccessList(principals, [...reader.unusedPolicies], sha256)
 }
 
 class AccessReader {

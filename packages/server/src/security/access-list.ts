@@ -35,6 +35,8 @@ export class AccessList {
   readonly principals: ReadonlyMap<string, Principal>
   /** Equal for files that differ only in comments, layout and the order of principals. */
   readonly digest: string
+  /** Of the bytes of the file, as `sha256sum` prints it. */
+  readonly sha256: string
   readonly networks: Networks<Principal>
   /** The policies of the file that no principal has. */
   readonly unusedPolicies: readonly string[]
@@ -43,7 +45,12 @@ export class AccessList {
   /** Saves the hash. It has only valid tokens, and ends with this version of the file. */
   readonly #byToken = new Map<string, Principal>()
 
-  constructor(principals: readonly Principal[], unusedPolicies: readonly string[] = []) {
+  constructor(
+    principals: readonly Principal[],
+    unusedPolicies: readonly string[] = [],
+    sha256: string = '',
+  ) {
+    this.sha256 = sha256
     this.unusedPolicies = unusedPolicies
     const by = (field: 'tokens' | 'certificates' | 'networks') =>
       new Map(principals.flatMap((one) => one[field].map((text) => [text, one] as const)))

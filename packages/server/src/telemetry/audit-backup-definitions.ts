@@ -6,7 +6,12 @@
 
 import type { MetricDefinition } from './definition.ts'
 
-export const BACKUP_GAUGES = {
+export const AUDIT_AND_BACKUP_GAUGES = {
+  auditUnwritten: {
+    name: 'rollcall_audit_unwritten_lines',
+    unit: 'lines',
+    help: 'Lines that wait in memory because the audit log cannot be written.',
+  },
   backupLastSuccess: {
     name: 'rollcall_backup_last_success_timestamp_seconds',
     unit: 'seconds',
@@ -28,7 +33,7 @@ export const AUDIT_AND_BACKUP_COUNTERS = {
   auditDropped: {
     name: 'rollcall_audit_dropped_total',
     unit: 'lines',
-    help: 'Lines that are missing in the audit log, because it could not be written, or not fast enough.',
+    help: 'Lines that are missing in the audit log, because it could not be written, or not fast enough. Starts at the number that the last stop or crash of the node has lost.',
   },
   backupFailures: {
     name: 'rollcall_backup_failures_total',

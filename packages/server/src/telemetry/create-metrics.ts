@@ -57,12 +57,20 @@ export function createMetrics({ ofProcess = true }: MetricsOptions = {}) {
     handles.eventLoopDelay.collect(() => loopDelay.takeP99Seconds())
     prometheus.collectDefaultMetrics({ register: registry })
   }
+  let prepare: (() => Promise<void>) | undefined
   return {
     ...handles,
+    /** Awaits `next` at each scrape, before any gauge is read. */
+    beforeScrape(next: () => Promise<void>): void {
+      prepare = next
+    },
     /** The `Content-Type` of `text`. */
     contentType: registry.contentType as string,
     /** Renders every metric in the text format of Prometheus. Rejects when a `collect` throws. */
-    text: (): Promise<string> => registry.metrics(),
+    async text(): Promise<string> {
+      await prepare?.()
+      return await registry.metrics()
+    },
     /** Stops measuring the event loop and forgets every metric. */
     close(): void {
       loopDelay?.close()

@@ -13,7 +13,7 @@ export interface MetricDefinition {
 
 /** A gauge whose label names a peer, a worker group, a zone or a kind of file. */
 export interface LabelledDefinition extends MetricDefinition {
-  readonly label: 'peer' | 'group' | 'zone' | 'file'
+  readonly label: 'check' | 'peer' | 'group' | 'zone' | 'file'
 }
 
 /** A counter with one child for each value of one label. */

@@ -8,10 +8,11 @@
  * @module
  */
 
-import { AUDIT_AND_BACKUP_COUNTERS, BACKUP_GAUGES } from './audit-backup-definitions.ts'
+import { AUDIT_AND_BACKUP_COUNTERS, AUDIT_AND_BACKUP_GAUGES } from './audit-backup-definitions.ts'
 import { CHECK_COUNTERS, CHECK_GAUGES, SENTINEL_COUNTERS } from './check-definitions.ts'
 import { CATALOG_COUNTERS, CATALOG_GAUGES, CATALOG_SPLIT_COUNTERS } from './catalog-definitions.ts'
 import type { LabelledDefinition, MetricDefinition, SplitDefinition } from './definition.ts'
+import { RISK_GAUGES } from './risk-definitions.ts'
 import { DNS_COUNTERS, DNS_SPLIT_COUNTERS } from './dns-definitions.ts'
 
 /** How a registration ended. `renewed`: its content was unchanged. */
@@ -156,7 +157,7 @@ export const GAUGES = {
     help: 'Delay of timers in the event loop: 99th percentile since the last scrape.',
   },
   ...CATALOG_GAUGES,
-  ...BACKUP_GAUGES,
+  ...AUDIT_AND_BACKUP_GAUGES,
   ...CHECK_GAUGES,
 } as const satisfies Record<string, MetricDefinition>
 
@@ -234,6 +235,7 @@ export const LABELLED_GAUGES = {
     label: 'file',
     help: '1 while the file of `access` or a file of `tls` is unusable, so that the node uses the last good version and could not start again. Absent without the option.',
   },
+  ...RISK_GAUGES,
 } as const satisfies Record<string, LabelledDefinition>
 
 export const COUNTERS = {

@@ -19,6 +19,7 @@ import { BreakableEngine } from './breakable-engine.ts'
 
 export interface CatalogSetUp {
   readonly seed?: number
+  readonly startRevision?: number
   readonly node?: string
   /** The name of the root namespace in foreign protocols. */
   readonly rootName?: string | undefined
@@ -45,7 +46,10 @@ export interface CatalogHarness extends AsyncDisposable {
 export async function setUpCatalog(setUp: CatalogSetUp = {}): Promise<CatalogHarness> {
   const { seed = 1, node = 'n1', rootName, metrics, clock = new FakeClock() } = setUp
   const random = seededRandom(seed)
-  const engine = new BreakableEngine(createMemoryEngine({ clock, random, log: silentLog }))
+  const { startRevision = 0 } = setUp
+  const engine = new BreakableEngine(
+    createMemoryEngine({ clock, random, log: silentLog, startRevision }),
+  )
   const engineRuns = start(engine)
   // Exists only during a restore.
   const spools = join(tmpdir(), `rollcall-spool-${randomUUID()}`)

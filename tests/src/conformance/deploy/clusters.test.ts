@@ -209,7 +209,7 @@ test('the units start a cluster and an agent, and Prometheus answers each query 
 
   await stop(first, 'SIGKILL')
   await writeFile(join(path, 'config/access.yaml'), 'principals: [')
-  const alerts = ['RollcallNodeDown', 'RollcallNodeLost', 'RollcallFileUnusable']
+  const alerts = ['RollcallNodeDown', 'RollcallNodeLost', 'RollcallFileUnusable', 'RollcallRisk']
   for (const alert of alerts) await untilResult(`ALERTS{alertname="${alert}"}`)
   // The disk is that of this machine.
   await untilResult(`absent(ALERTS{alertname!~"${alerts.join('|')}|RollcallDisk.*"})`)

@@ -59,8 +59,8 @@ export class ConsulNodes implements Actor {
   }
 
   /** See `SessionEnds.endless`. */
-  endlessSessions(): Session[] {
-    return this.#options.catalog.readNow() ? this.#sessions.endless() : []
+  async endlessSessions(): Promise<Session[]> {
+    return this.#options.catalog.readNow() ? await this.#sessions.endless() : []
   }
 
   async run(signal: AbortSignal): Promise<void> {

@@ -52,14 +52,14 @@ export class SessionEnds {
   }
 
   /** The sessions that live until a client or an operator ends them. */
-  endless(): Session[] {
+  endless(): Promise<Session[]> {
     const { catalog, index } = this.#options
     const canEnd = (text: string): boolean => {
       const tie = parseTie(text)
       if (tie?.kind !== 'alive') return tie?.kind === 'check'
       return index.nodeNamed(tie.node)?.registration.machine !== undefined
     }
-    return catalog.sessions.withoutTtl().filter(({ ties = [] }) => !ties.some(canEnd))
+    return catalog.sessions.withoutTtl(({ ties = [] }) => !ties.some(canEnd))
   }
 
   #isBroken(tie: Tie): boolean {

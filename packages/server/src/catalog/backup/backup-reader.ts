@@ -18,6 +18,7 @@ import {
 import { compareKeys } from '../key-order.ts'
 import { faultOf, type EntryFault } from './check-entry.ts'
 import { TreeCheck } from './check-tree.ts'
+import { isData } from './data-records.ts'
 import { invalidBackup } from './faults.ts'
 import {
   endLine,
@@ -36,6 +37,8 @@ export interface BackupSummary {
   readonly header: BackupHeader
   readonly leases: readonly Lease[]
   readonly size: ContentSize
+  /** The number of entries that are data; see `data-records.ts`. */
+  readonly records: number
 }
 
 /** The number of keys that are attached to a lease, and the line of the first. */
@@ -66,6 +69,7 @@ export class BackupReader {
   readonly #size = { entries: 0, bytes: 0, large: 0 }
   #header: BackupHeader | undefined
   #lastKey: string | undefined
+  #records = 0
   #isOver = false
 
   /** The size of the entries so far. */
@@ -82,7 +86,7 @@ export class BackupReader {
       const message = 'the backup is truncated: its last line is missing.'
       throw invalidBackup(Math.max(1, line), 'truncated', message)
     }
-    return { header: this.#header, leases: this.#leases, size: this.size }
+    return { header: this.#header, leases: this.#leases, size: this.size, records: this.#records }
   }
 
   /** Returns the entries of the lines that end in this chunk. Throws `invalid_backup`. */
@@ -133,6 +137,7 @@ export class BackupReader {
     this.#tree.take(entry, line)
     this.#lastKey = key
     if (lease !== 0) this.#use(lease, line)
+    if (isData(entry)) this.#records += 1
     this.#size.entries += 1
     this.#size.bytes += bytes
     if (bytes > LARGE_ENTRY_BYTES) this.#size.large += 1

@@ -1,11 +1,13 @@
-import { RegistryError } from '@rollcall/protocol/errors'
+import { hasCode, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
-import type { Replaced } from '../engine.ts'
+import type { Replaced, Snapshot } from '../engine.ts'
 import { BACKUPS_AT_ONCE, RESTORE_WAIT_MS } from '../limits.ts'
 import { restoreInProgress, unavailable } from '../refusals.ts'
+import { countData } from './data-records.ts'
 import type { Deletions } from './deletions.ts'
 import type { ConsulServices } from './restored-definitions.ts'
 import { runRestore, type Step, type RestoreState } from './restore-run.ts'
+import type { RestoreWarnings } from './restore-warnings.ts'
 import { Spool } from './spool.ts'
 import { writeBackup } from './write-backup.ts'
 
@@ -13,8 +15,15 @@ import { writeBackup } from './write-backup.ts'
 export interface BackupFile extends AsyncDisposable {
   readonly revision: number
   readonly createdMs: number
+  /** Set if the file may lack the last writes: for how long this node has missed the majority. */
+  readonly staleMs: number | undefined
   /** Small pieces, encoded on demand. Throws `unavailable` if the engine fails meanwhile. */
   readonly chunks: AsyncIterable<Uint8Array>
+}
+
+export interface BackupOptions {
+  /** Without a majority, returns the content of a member that still runs. */
+  readonly mayBeStale?: boolean | undefined
 }
 
 export interface RestoreOptions {
@@ -26,7 +35,7 @@ export interface RestoreOptions {
   readonly bytes?: number | undefined
 }
 
-export interface RestoreAnswer extends Written {
+export interface RestoreAnswer extends Written, RestoreWarnings {
   readonly generation: number
   /** Keys in the file, without leases. */
   readonly count: number
@@ -63,8 +72,8 @@ export class Backups {
   }
 
   /** Rejects with `unavailable`, also if too many backups are being read. */
-  async open(): Promise<BackupFile> {
-    const { engine, clock } = this.#core.options
+  async open({ mayBeStale = false }: BackupOptions = {}): Promise<BackupFile> {
+    const { clock } = this.#core.options
     if (this.#open >= BACKUPS_AT_ONCE) {
       throw unavailable(
         `${BACKUPS_AT_ONCE} backups are already being read; wait until one has finished.`,
@@ -72,13 +81,14 @@ export class Backups {
     }
     this.#open += 1
     try {
-      const snapshot = await engine.snapshot()
+      const { snapshot, staleMs } = await this.#snapshot(mayBeStale)
       const createdMs = clock.wallMs()
-      const chunks = writeBackup(snapshot, { clock, createdMs })
+      const chunks = writeBackup(snapshot, { clock, createdMs, isStale: staleMs !== undefined })
       let isOpen = true
       return {
         revision: snapshot.revision,
         createdMs,
+        staleMs,
         chunks,
         [Symbol.asyncDispose]: async () => {
           if (!isOpen) return
@@ -91,6 +101,12 @@ export class Backups {
       this.#open -= 1
       throw error
     }
+  }
+
+  /** Reads the whole catalog, and counts its data; see `data-records.ts`. Rejects with `unavailable`. */
+  countData(): Promise<number> {
+    const { engine, clock } = this.#core.options
+    return countData(engine, clock)
   }
 
   /**
@@ -147,6 +163,19 @@ export class Backups {
   async stop(): Promise<void> {
     this.#stopping.abort()
     await this.#running
+  }
+
+  async #snapshot(mayBeStale: boolean): Promise<{ snapshot: Snapshot; staleMs?: number }> {
+    const { options, freshness } = this.#core
+    try {
+      return { snapshot: await options.engine.snapshot() }
+    } catch (error) {
+      const isAllowed = mayBeStale && this.#core.refusal === undefined
+      if (!isAllowed || !hasCode(error, 'unavailable')) throw error
+      const snapshot = await options.engine.staleSnapshot?.()
+      if (!snapshot) throw error
+      return { snapshot, staleMs: freshness.staleMs() ?? 0 }
+    }
   }
 
   async #restore(

@@ -22,6 +22,12 @@ export const FORMAT = 'rollcall-backup'
 /** The version that is written, and the newest that can be read. */
 export const VERSION = 1
 
+/**
+ * The generation in the header of a backup that may lack the last writes; no content has it. Earlier
+ * releases would reject a header with a further field, and this backup may be the only one left.
+ */
+export const STALE_GENERATION = 0
+
 /** A value of 1 MiB in base64, a key with every character escaped, and some room. */
 export const LINE_MAX_BYTES = 2 * 1_024 * 1_024
 

@@ -12,6 +12,7 @@ import { holdDefinitions, type RestoreHold } from '../definitions/restore-hold.t
 import type { Engine, Replaced } from '../engine.ts'
 import { Slices } from '../engine/slices.ts'
 import { BackupReader, type BackupSummary } from './backup-reader.ts'
+import { countData } from './data-records.ts'
 import { countDeletions, type Deletions } from './deletions.ts'
 import type { Restored } from '../engine/restore-check.ts'
 import {
@@ -19,6 +20,7 @@ import {
   restoredDefinitions,
   type ConsulServices,
 } from './restored-definitions.ts'
+import { warningsOf, type RestoreWarnings } from './restore-warnings.ts'
 import { Spool } from './spool.ts'
 
 /**
@@ -52,7 +54,7 @@ export interface RestoreRunOptions {
   readonly onStep: (step: Step) => void
 }
 
-export interface RestoreRunAnswer {
+export interface RestoreRunAnswer extends RestoreWarnings {
   readonly count: number
   /** Undefined for a dry run. */
   readonly replaced: Replaced | undefined
@@ -65,14 +67,15 @@ export async function runRestore(
   upload: AsyncIterable<Uint8Array>,
   options: RestoreRunOptions,
 ): Promise<RestoreRunAnswer> {
-  const { engine, folder, isDryRun, onStep } = options
+  const { engine, clock, folder, isDryRun, onStep } = options
   await using spool = await Spool.open(folder)
   const summary = await receive(upload, spool, options)
-  const count = summary.size.entries
   await engine.checkSpace(summary.size)
-  if (isDryRun) return { count, replaced: undefined, ...(await preview(spool, options)) }
+  const warnings = await warningsOf(summary, async () => (await countData(engine, clock)) > 0)
+  const file = { count: summary.size.entries, ...warnings }
+  if (isDryRun) return { ...file, replaced: undefined, ...(await preview(spool, options)) }
   onStep({ state: 'writing', progress: 0 })
-  return { count, ...(await replace(spool, summary, options)) }
+  return { ...file, ...(await replace(spool, summary, options)) }
 }
 
 async function preview(

@@ -11,7 +11,15 @@ import { withOwnRevision } from '../history/history-record.ts'
 import { LEASE_PREFIX, parseLeaseKey } from '../key-schema.ts'
 import { readMeta } from '../leases/lease-meta.ts'
 import { Slices } from '../engine/slices.ts'
-import { endLine, entryLine, headerLine, isKept, leaseLine, type BackupLease } from './format.ts'
+import {
+  endLine,
+  entryLine,
+  headerLine,
+  isKept,
+  leaseLine,
+  STALE_GENERATION,
+  type BackupLease,
+} from './format.ts'
 
 /** Leases in one chunk. */
 const LEASES_PER_PIECE = 1_000
@@ -20,14 +28,17 @@ export interface WriteBackupOptions {
   readonly clock: Clock
   /** Epoch milliseconds. */
   readonly createdMs: number
+  /** Marks the file: the snapshot may lack the last writes. */
+  readonly isStale?: boolean
 }
 
 /** Returns the file in chunks of one page each, so that only one is in memory. */
 export async function* writeBackup(
   snapshot: Snapshot,
-  { clock, createdMs }: WriteBackupOptions,
+  { clock, createdMs, isStale = false }: WriteBackupOptions,
 ): AsyncGenerator<Buffer, void, undefined> {
-  const { generation, revision } = snapshot
+  const { revision } = snapshot
+  const generation = isStale ? STALE_GENERATION : snapshot.generation
   const hash = createHash('sha256')
   const slices = new Slices(clock)
   const hashed = (text: string) => {

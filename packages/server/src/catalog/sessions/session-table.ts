@@ -21,7 +21,6 @@ export class SessionTable implements Reducer {
   readonly byTie = new Map<string, Set<string>>()
   readonly #records = new Map<string, Session>()
   readonly #order = new OrderedMap<Place, Session>(undefined, comparePlaces)
-  /** The engine lease of each living session; 0: it has no ttl. */
   readonly #leases = new Map<string, number>()
   #hasChanged = false
   #changedAt = 0
@@ -32,6 +31,11 @@ export class SessionTable implements Reducer {
 
   get livingCount(): number {
     return this.#leases.size
+  }
+
+  /** The engine lease of each living session; 0: it has no ttl. */
+  get leases(): ReadonlyMap<string, number> {
+    return this.#leases
   }
 
   /** The last revision that started or ended a session in this view; 0 without one. */

@@ -1,6 +1,7 @@
 import { hasCode, invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Signed } from '../history/history.ts'
+import { inSlices } from '../engine/slices.ts'
 import { compareKeys } from '../key-order.ts'
 import type { AmongLeases, Holding } from '../leases/find-lease.ts'
 import { checkTtl } from '../leases/ttl.ts'
@@ -96,10 +97,15 @@ export class Sessions {
     return this.#core.tables.sessions.byTie
   }
 
-  /** Unsorted. */
-  withoutTtl(): Session[] {
+  /** Unsorted. Runs in slices, so a session may have ended meanwhile. */
+  async withoutTtl(isWanted: (session: Session) => boolean): Promise<Session[]> {
     const { sessions } = this.#core.tables
-    return sessions.all().filter(({ id }) => sessions.leaseOf(id) === 0)
+    const found: Session[] = []
+    await inSlices(this.#core.options.clock, sessions.leases, ([id, lease]) => {
+      const session = lease === 0 ? sessions.recordOf(id) : undefined
+      if (session && isWanted(session)) found.push(session)
+    })
+    return found
   }
 
   /** Returns a revision since which no session has started or ended. See `MarkedKeys.agree`. */

@@ -6,7 +6,7 @@
 
 import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
 import type { Clock } from '@rollcall/runtime'
-import { BackupReader } from '../backup/backup-reader.ts'
+import { BackupReader, type BackupSummary } from '../backup/backup-reader.ts'
 import type { BackupEntry } from '../backup/parse-line.ts'
 import { Slices } from '../engine/slices.ts'
 import {
@@ -43,8 +43,8 @@ export interface SavedSubtree {
   readonly types: ReadonlyMap<string, TypeRecord>
   /** The stored keys of the resources outside the subtree. */
   readonly outside: ReadonlySet<string>
-  /** All keys of the backup. */
-  readonly count: number
+  /** Of the whole backup. */
+  readonly file: BackupSummary
 }
 
 export function familyOf({ kind }: Pick<NamespaceRecord, 'kind'>): ListFamily {
@@ -66,7 +66,7 @@ export async function readSubtree(
       if (slices.isOver()) await slices.pause()
     }
   }
-  return collector.finish(reader.finish().size.entries)
+  return collector.finish(reader.finish())
 }
 
 /** Relies on the order of a backup: namespaces come before their content. */
@@ -94,11 +94,11 @@ class Collector {
     } else if (family === FAMILY.resource || family === FAMILY.template) this.#takeRow(key, value)
   }
 
-  finish(count: number): SavedSubtree {
+  finish(file: BackupSummary): SavedSubtree {
     const nodes = [...(this.#nodes ?? this.#resolve()).values()]
     const [top] = nodes
     if (top) {
-      return { above: this.#above, top, nodes, types: this.#types, outside: this.#outside, count }
+      return { above: this.#above, top, nodes, types: this.#types, outside: this.#outside, file }
     }
     const message = `The backup has no namespace "${this.#path}"; give the path that it had when the backup was taken.`
     throw new RegistryError('namespace_not_found', message, { details: { path: this.#path } })

@@ -1,6 +1,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { RestoreAnswer } from '../backup/backups.ts'
 import { untilStopped } from '../backup/restore-run.ts'
+import { warningsOf } from '../backup/restore-warnings.ts'
 import type { Claiming } from '../machines/host-claims.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import { withAllowedRules } from './allowed-rules.ts'
@@ -91,7 +92,8 @@ export class Subtrees {
       revision: core.view.revision,
       isBehind: false,
       generation: engine.status().generation,
-      count: saved.count,
+      count: saved.file.size.entries,
+      ...(await warningsOf(saved.file, () => report.counts.removed > 0)),
       replacedWrites: 0,
       tookMs: Math.round(clock.monotonicMs() - startedMs),
       subtree: { counts: report.counts, changes: report.changes },

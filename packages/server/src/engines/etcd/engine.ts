@@ -48,6 +48,7 @@ import { Reader } from './reader.ts'
 import { restoreInto } from './restore.ts'
 import { RestoreLock, restoring } from './restore-lock.ts'
 import { Session } from './session.ts'
+import { staleSnapshot } from './stale-snapshot.ts'
 import { Sweeper } from './sweeper.ts'
 import { Watcher } from './watch.ts'
 
@@ -230,6 +231,10 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   async snapshot(): Promise<Snapshot> {
     this.#committer.checkOpen()
     return await this.#reader.snapshot()
+  }
+
+  async staleSnapshot(): Promise<Snapshot | undefined> {
+    return await staleSnapshot(this.#client, this.#session)
   }
 
   /** Before 3.6, etcd reports only that its quota is exceeded. */

@@ -8,7 +8,7 @@
 import type { ClientDuplexStream } from '@grpc/grpc-js'
 import { invariant, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import { Endpoint, type CallOptions, type EtcdTls } from './endpoint.ts'
-import { EtcdFailure } from './etcd-failure.ts'
+import { asRefusal, EtcdFailure } from './etcd-failure.ts'
 import { METHODS, type Method } from './methods.ts'
 import { pause } from './pause.ts'
 
@@ -125,6 +125,22 @@ export class EtcdClient {
         await pause(this.#options.clock, RETRY_AFTER_MS)
       }
     }
+  }
+
+  /** Returns a reader for each member, which never changes to another one. See `read`. */
+  members(): Pick<EtcdClient, 'read'>[] {
+    return this.#endpoints.map((endpoint) => ({
+      read: async (method, request, timeoutMs = CALL_MS) => {
+        try {
+          return await endpoint.call(method, request, {
+            timeoutMs,
+            token: await this.#authenticated(),
+          })
+        } catch (error) {
+          throw asRefusal(error)
+        }
+      },
+    }))
   }
 
   /** Opens a stream to the current member. */

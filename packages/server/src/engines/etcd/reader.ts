@@ -43,7 +43,7 @@ interface Newest extends Pick<Found, 'place' | 'revision'> {
 }
 
 export interface ReaderOptions {
-  readonly client: EtcdClient
+  readonly client: Pick<EtcdClient, 'read'>
   readonly session: Session
 }
 
@@ -142,6 +142,11 @@ export class Reader {
       ...keyspace.leases(generation.number),
       count_only: true,
     }))
+    return await this.snapshotAt(place, revision)
+  }
+
+  /** `revision`: of etcd, at which the generation of `place` was active. */
+  async snapshotAt(place: Place, revision: number): Promise<Snapshot> {
     const { keyspace, generation } = place
     const leases: Lease[] = []
     for await (const chunk of this.chunks(keyspace.leases(generation.number), { revision })) {

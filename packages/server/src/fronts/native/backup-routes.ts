@@ -20,6 +20,16 @@ import { tellWritten } from './catalog-reads.ts'
 
 const closed = { additionalProperties: false } as const
 const NoQuery = Type.Object({}, closed)
+const BackupQuery = Type.Object(
+  {
+    stale: Type.Optional(
+      Type.Enum(['0', '1'], {
+        description: '1: without a majority, return a backup that may lack the last writes.',
+      }),
+    ),
+  },
+  closed,
+)
 const RestoreQuery = Type.Object(
   {
     ns: Type.Optional(Type.String({ description: 'Restore only this namespace and those below.' })),
@@ -51,7 +61,7 @@ const SCHEMAS = {
     operationId: 'getBackup',
     summary: 'Back up the whole catalog as one file',
     tags,
-    querystring: NoQuery,
+    querystring: BackupQuery,
     response: { ...response, 200: File },
   },
   restore: {
@@ -79,10 +89,11 @@ export interface BackupRoutesOptions {
 export const backupRoutes: FastifyPluginAsync<BackupRoutesOptions> = async (app, options) => {
   takeStreams(app)
 
-  app.get(
+  app.get<{ Querystring: Static<typeof BackupQuery> }>(
     '/backup',
     { schema: SCHEMAS.backup, config: { answers: [BACKUP_TYPE, 'application/json'] } },
-    (request, reply) => sendBackup(options, request, reply),
+    (request, reply) =>
+      sendBackup({ ...options, mayBeStale: request.query.stale === '1' }, request, reply),
   )
 
   app.post<{ Querystring: Static<typeof RestoreQuery>; Body: Readable | undefined }>(

@@ -37,13 +37,14 @@ export function takeStreams(app: FastifyInstance): void {
 
 /** Sends a backup of the whole catalog. Rejects with `unavailable`. */
 export async function sendBackup(
-  { log }: BackupExchangeOptions,
+  { log, mayBeStale = false }: BackupExchangeOptions & { readonly mayBeStale?: boolean },
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<FastifyReply> {
-  const file = await request.operations.catalog.backups.open()
+  const file = await request.operations.catalog.backups.open({ mayBeStale })
   void reply.type(BACKUP_TYPE).header(HEADERS.revision, file.revision)
   void reply.header('vary', VARY)
+  if (file.staleMs !== undefined) void reply.header(HEADERS.stale, file.staleMs)
   if (request.method === 'HEAD') {
     // The framework would read the whole backup and drop it.
     await file[Symbol.asyncDispose]()
@@ -97,6 +98,7 @@ export async function restoreFrom(
     const { revision, generation, count: keys, replacedWrites, consulServices } = answer
     const content = { revision, generation, keys, replacedWrites, consulServices }
     log.info({ ...fields, ...content }, isDryRun ? 'checked a backup' : 'restored a backup')
+    if (answer.isEmptyOverData && !isDryRun) log.warn(fields, 'replaced data with an empty backup')
     return answer
   } catch (error) {
     const code = error instanceof RegistryError ? error.code : 'internal'

@@ -30,6 +30,8 @@ export class AuditFiles implements AuditSink {
   readonly #oldChanges: string
   /** A reader must not open the files while they are renamed. */
   #turn: Promise<unknown> = Promise.resolve()
+  /** Whether the last run may have left a part of a line. */
+  #mayBeTorn = true
 
   /** Rejects with `invalid_argument` if the file cannot be used, except when the disk is full. */
   static async open(path: string, maxBytes: number): Promise<AuditFiles> {
@@ -66,7 +68,9 @@ export class AuditFiles implements AuditSink {
   async write(bytes: Buffer): Promise<number> {
     if ((await sizeOf(this.name)) + bytes.length > this.#fileMaxBytes)
       await this.#inTurn(() => this.#rotate())
-    await using file = await open(this.name, 'a', 0o600)
+    await using file = await open(this.name, 'a+', 0o600)
+    if (this.#mayBeTorn) await endLine(file)
+    this.#mayBeTorn = false
     const { bytesWritten } = await file.write(bytes)
     await file.datasync()
     return bytesWritten

@@ -8,6 +8,8 @@ import type { AuditEvent } from '../../security/index.ts'
 import { recordingLog } from '../../testing/recording-log.ts'
 import { AuditFiles } from './audit-files.ts'
 import { AuditLog, type AuditLogOptions } from './audit-log.ts'
+import { BacklogFile } from './backlog-file.ts'
+import { auditRisks } from './index.ts'
 
 const MAX_BYTES = 65_536
 
@@ -20,10 +22,18 @@ async function setUp(options: Partial<AuditLogOptions> = {}, content = '') {
   const dropped = { count: 0, inc: (n = 1) => (dropped.count += n) }
   const sink = await AuditFiles.open(path, MAX_BYTES + 8 * content.length)
   const clock = new FakeClock()
-  const audit = new AuditLog({ node: 'n1', sink, clock, log, dropped, ...options })
+  const data = await mkdtemp(join(tmpdir(), 'rollcall-data-'))
+  onTestFinished(() => rm(data, { recursive: true, force: true }))
+  const boot = async (others: Partial<AuditLogOptions> = {}) => {
+    const backlog = new BacklogFile(data)
+    const one = new AuditLog({ node: 'n1', sink, backlog, clock, log, dropped, ...others })
+    await one.resume()
+    return one
+  }
+  const audit = await boot(options)
   const names = async (query = {}) =>
     (await audit.recent({ limit: 10_000, ...query })).map(({ name }) => name)
-  return { folder, path, audit, logged, dropped, names, clock }
+  return { folder, path, audit, logged, dropped, names, clock, data, boot }
 }
 
 function event(name: string, result = 'ok', principal = 'pay'): AuditEvent {
@@ -150,4 +160,61 @@ test('rejects a path that is not a file', async () => {
     await expect(AuditFiles.open(bad, MAX_BYTES)).rejects.toMatchObject({
       code: 'invalid_argument',
     })
+})
+
+/** Takes the first bytes, and then fails as a full disk does. */
+function fullAfter(bytes: number) {
+  const full = Object.assign(new Error('ENOSPC'), { code: 'ENOSPC', syscall: 'write', errno: -28 })
+  const results = [bytes]
+  const write = () =>
+    results.length > 0 ? Promise.resolve(results.pop() ?? 0) : Promise.reject(full)
+  return { name: 'full', pieceLength: 1_000, write, recent: () => expect.unreachable() }
+}
+
+test('the next start writes the lines that a stop could not, also one that was begun', async () => {
+  const { audit, boot, data, dropped } = await setUp({ sink: fullAfter(160) })
+  for (const name of 'abcd') audit.write(event(name))
+  await start(audit)[Symbol.asyncDispose]()
+  expect(audit.unwritten).toBe(3)
+  const next = await boot()
+  next.write(event('e'))
+  expect((await next.recent({ limit: 9 })).map(({ name }) => name).join('')).toBe('bcde')
+  expect([dropped.count, auditRisks(next), await readdir(data)]).toEqual([0, [], []])
+})
+
+test('the next start counts the lines that a crash has lost, and reports them for an hour', async () => {
+  const { audit, boot, dropped, clock } = await setUp({ sink: fullAfter(160) })
+  for (const name of 'abcd') audit.write(event(name))
+  await audit.flush()
+  expect(auditRisks(audit)).toEqual([expect.stringContaining('(ENOSPC). 3 lines wait')])
+  const next = await boot()
+  expect(await next.recent({ limit: 9 })).toMatchObject([{ operation: 'audit.lost', repeated: 3 }])
+  expect([dropped.count, auditRisks(next)]).toEqual([3, [expect.stringContaining('lacks 3 lines')]])
+  expect(auditRisks(await boot())).toEqual([])
+  clock.stall(3_600_000)
+  expect(auditRisks(next)).toEqual([])
+})
+
+test('a stop puts lines that no file takes into the log of the node', async () => {
+  const { audit, data, logged, dropped } = await setUp({ sink: fullAfter(1) })
+  await rm(data, { recursive: true })
+  for (const name of 'ab') audit.write(event(name))
+  await start(audit)[Symbol.asyncDispose]()
+  expect(logged.filter((line) => line.includes('catalog.kv.put'))).toHaveLength(2)
+  expect(dropped.count).toBe(2)
+})
+
+test.each([
+  ['accepts nothing', () => Promise.resolve(0), 'its reader does not keep up'],
+  ['does not return', () => new Promise<number>(() => {}), 'a write does not return'],
+])('reports a sink that %s', async (_, write, reason) => {
+  const { audit, clock } = await setUp({ sink: { ...fullAfter(0), write } })
+  audit.write(event('a'))
+  void audit.flush()
+  await clock.advance(1)
+  expect(auditRisks(audit)).toEqual([])
+  clock.stall(5_000)
+  void audit.flush()
+  await expect.poll(() => auditRisks(audit)).toEqual([expect.stringContaining(reason)])
+  expect(audit.unwritten).toBe(1)
 })

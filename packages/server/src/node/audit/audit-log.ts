@@ -7,8 +7,9 @@
 
 import type { AuditLine, AuditQuery } from '@rollcall/protocol'
 import { isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
-import { isChange, type AuditEvent, type AuditWriter } from '../../security/index.ts'
+import { CALLERS, isChange, type AuditEvent, type AuditWriter } from '../../security/index.ts'
 import type { Counter } from '../../telemetry/index.ts'
+import type { BacklogFile } from './backlog-file.ts'
 import { fieldsOf, startOf } from './line.ts'
 import { Repeats } from './repeats.ts'
 
@@ -25,6 +26,7 @@ export interface AuditSink {
 export interface AuditLogOptions {
   readonly node: string
   readonly sink: AuditSink
+  readonly backlog: BacklogFile
   readonly clock: Clock
   readonly log: Logger
   readonly dropped: Counter
@@ -39,6 +41,12 @@ const WAITING_MAX_LENGTH = 32 * 1_024 * 1_024
 /** How long a stop waits for a sink that accepts nothing, such as a full pipe. */
 const STOP_ATTEMPTS = 20
 const STOP_PAUSE_MS = 25
+/** A pipe that accepts nothing for so long has lost its reader. */
+const BLOCKED_MAX_MS = 5_000
+/** How long `lostLately` remembers dropped lines. */
+const LOSS_SHOWN_MS = 3_600_000
+/** The log of the node takes so many lines that no file could take. */
+const LOGGED_MAX = 1_000
 const NEWLINE = 0x0a
 
 export class AuditLog implements Actor, AuditWriter {
@@ -48,8 +56,14 @@ export class AuditLog implements Actor, AuditWriter {
   readonly #repeats = new Repeats()
   readonly #waiting: string[] = []
   #waitingLength = 0
-  /** Bytes that the sink has not accepted yet. They come before the waiting lines. */
-  #rest: Buffer = Buffer.alloc(0)
+  /** Lines that the sink is taking, and how many of their bytes it has. They precede the waiting ones. */
+  #piece: Buffer = Buffer.alloc(0)
+  #taken = 0
+  /** Since when the sink fails, or accepts nothing. */
+  #blockedSinceMs: number | undefined
+  /** Since when the sink has not returned from a write. */
+  #busySinceMs = Number.POSITIVE_INFINITY
+  #loss = { lines: 0, lastMs: Number.NEGATIVE_INFINITY }
   /** Lines that did not fit into the buffer, and are not in the log of the node yet. */
   #dropped = 0
   #writing: Promise<void> = Promise.resolve()
@@ -57,6 +71,34 @@ export class AuditLog implements Actor, AuditWriter {
 
   constructor(options: AuditLogOptions) {
     this.#options = options
+  }
+
+  /** Whether a write does not return, as on a network disk or a pipe without a reader. */
+  get isHanging(): boolean {
+    return this.#options.clock.monotonicMs() - this.#busySinceMs >= BLOCKED_MAX_MS
+  }
+
+  /** The number of lines that wait for a sink that fails or accepts nothing. */
+  get unwritten(): number {
+    return this.#blockedSinceMs === undefined && !this.isHanging
+      ? 0
+      : this.#waiting.length + this.#restOfPiece().length
+  }
+
+  /** The number of lines that were dropped, until none has been for an hour. */
+  get lostLately(): number {
+    const { lines, lastMs } = this.#loss
+    return this.#options.clock.monotonicMs() - lastMs < LOSS_SHOWN_MS ? lines : 0
+  }
+
+  /** Takes over the lines that the last run could not write. Call it before `write`. */
+  async resume(): Promise<void> {
+    const { lines, lost } = await this.#options.backlog.read()
+    for (const line of lines) this.#push(line)
+    if (lost === 0) return
+    this.#drop(lost)
+    const { principal } = CALLERS.node
+    this.#add({ principal, by: 'file', operation: 'audit.lost', result: 'ok', repeated: lost })
   }
 
   write(event: AuditEvent): void {
@@ -91,18 +133,39 @@ export class AuditLog implements Actor, AuditWriter {
       await new Promise<void>((resolve) => clock.after(STOP_PAUSE_MS, resolve))
       await this.flush()
     }
-    this.#drop(this.#waiting.length + this.#rest.filter((byte) => byte === NEWLINE).length)
+    await this.#keepUnwritten()
     this.#logDropped()
   }
 
   /** Resolves when the lines so far are written, or when the sink accepts no more. */
   flush(): Promise<void> {
-    this.#writing = this.#writing.then(() => this.#writeAll())
+    this.#writing = this.#writing.then(async () => {
+      await this.#writeAll()
+      await this.#options.backlog.note(this.unwritten)
+    })
     return this.#writing
   }
 
   get #isBehind(): boolean {
-    return this.#rest.length + this.#waiting.length > 0
+    return this.#taken < this.#piece.length || this.#waiting.length > 0
+  }
+
+  /** Includes the whole of a line of which the sink has a part. */
+  #restOfPiece(): string[] {
+    const start = this.#piece.subarray(0, this.#taken).lastIndexOf(NEWLINE) + 1
+    return this.#piece.toString('utf8', start).match(/[^\n]*\n/g) ?? []
+  }
+
+  async #keepUnwritten(): Promise<void> {
+    const { backlog, log, sink } = this.#options
+    const lines = [...this.#restOfPiece(), ...this.#waiting]
+    if (await backlog.save(lines)) return
+    for (const line of lines.slice(0, LOGGED_MAX))
+      log.error(
+        { file: sink.name, line: line.trimEnd() },
+        'could not write a line of the audit log',
+      )
+    this.#drop(lines.length)
   }
 
   #add(event: AuditEvent): void {
@@ -113,12 +176,16 @@ export class AuditLog implements Actor, AuditWriter {
     }
     const wallMs = clock.wallMs()
     if (wallMs !== this.#start.wallMs) this.#start = { wallMs, text: startOf(wallMs, node) }
-    const line = this.#start.text + fieldsOf(event)
+    this.#push(this.#start.text + fieldsOf(event))
+  }
+
+  #push(line: string): void {
     this.#waiting.push(line)
     this.#waitingLength += line.length
   }
 
   #drop(lines: number): void {
+    this.#loss = { lines: this.lostLately + lines, lastMs: this.#options.clock.monotonicMs() }
     this.#dropped += lines
     this.#options.dropped.inc(lines)
   }
@@ -136,28 +203,42 @@ export class AuditLog implements Actor, AuditWriter {
   }
 
   async #writeAll(): Promise<void> {
-    const { sink, log } = this.#options
-    const file = sink.name
+    const { sink, log, clock } = this.#options
     try {
       // Lines that arrive meanwhile wait for the next round, so that each sync covers many.
-      for (let lines = this.#waiting.length; lines > 0 || this.#rest.length > 0;) {
-        if (this.#rest.length === 0) lines -= this.#takePiece()
-        const written = await sink.write(this.#rest)
-        if (written === 0) return
-        this.#rest = this.#rest.subarray(written)
+      for (let lines = this.#waiting.length; lines > 0 || this.#taken < this.#piece.length;) {
+        if (this.#taken === this.#piece.length) lines -= this.#takePiece()
+        this.#busySinceMs = clock.monotonicMs()
+        const written = await sink.write(this.#piece.subarray(this.#taken)).finally(() => {
+          this.#busySinceMs = Number.POSITIVE_INFINITY
+        })
+        if (written === 0) {
+          this.#blockedSinceMs ??= clock.monotonicMs()
+          if (clock.monotonicMs() - this.#blockedSinceMs >= BLOCKED_MAX_MS)
+            this.#fail('its reader does not keep up')
+          return
+        }
+        this.#taken += written
       }
     } catch (error) {
       if (!isSystemError(error)) throw error
-      if (this.problem === undefined)
-        log.error({ file, reason: error.message }, 'cannot write the audit log')
-      this.problem = error.message
+      this.#blockedSinceMs ??= clock.monotonicMs()
+      this.#fail(error.message)
       return
     }
-    if (this.problem !== undefined) log.info({ file }, 'writing the audit log again')
+    if (this.problem !== undefined) log.info({ file: sink.name }, 'writing the audit log again')
     this.problem = undefined
+    this.#blockedSinceMs = undefined
   }
 
-  /** Moves lines from the buffer to `#rest`, and returns their number. */
+  #fail(reason: string): void {
+    const { sink, log } = this.#options
+    if (this.problem === undefined)
+      log.error({ file: sink.name, reason }, 'cannot write the audit log')
+    this.problem = reason
+  }
+
+  /** Moves lines from the buffer to `#piece`, and returns their number. */
   #takePiece(): number {
     let count = 0
     let length = 0
@@ -166,7 +247,8 @@ export class AuditLog implements Actor, AuditWriter {
       count += 1
       length += line.length
     }
-    this.#rest = Buffer.from(this.#waiting.splice(0, count).join(''))
+    this.#piece = Buffer.from(this.#waiting.splice(0, count).join(''))
+    this.#taken = 0
     this.#waitingLength -= length
     return count
   }

@@ -12,6 +12,7 @@ import type { AuditEvent } from '../../security/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { AuditFiles } from './audit-files.ts'
 import { AuditLog } from './audit-log.ts'
+import { BacklogFile } from './backlog-file.ts'
 import { stdoutSink } from './stdout-sink.ts'
 
 export type { AuditLog } from './audit-log.ts'
@@ -22,7 +23,7 @@ export interface AuditParts {
   readonly folder: string
   readonly clock: Clock
   readonly log: Logger
-  readonly metrics: Pick<Metrics, 'auditDropped'>
+  readonly metrics: Pick<Metrics, 'auditDropped' | 'auditUnwritten'>
 }
 
 /** Undefined if the log is off. Rejects with `invalid_argument`. */
@@ -33,7 +34,12 @@ export async function openAuditLog(parts: AuditParts): Promise<AuditLog | undefi
   const sink = ['stdout', '/dev/stdout', '-'].includes(target)
     ? stdoutSink
     : await AuditFiles.open(resolve(target), config.limits.auditMaxBytes)
-  return new AuditLog({ node: config.id, sink, clock, log, dropped: metrics.auditDropped })
+  const backlog = new BacklogFile(folder)
+  const dropped = metrics.auditDropped
+  const audit = new AuditLog({ node: config.id, sink, backlog, clock, log, dropped })
+  await audit.resume()
+  metrics.auditUnwritten.collect(() => audit.unwritten)
+  return audit
 }
 
 /** The node that received the request has authorized it, and has logged the address of the client. */
@@ -52,9 +58,10 @@ export function eventOf({ from, key, record, principal = 'unknown' }: ZoneWrite)
   }
 }
 
-export function auditRisks({ problem }: Pick<AuditLog, 'problem'>): string[] {
-  if (problem === undefined) return []
-  return [
-    `The node cannot write its audit log (${problem}), and drops lines once its buffer is full. Free space on the disk, or correct the permissions.`,
-  ]
+export function auditRisks(audit: AuditLog): string[] {
+  const { unwritten, lostLately } = audit
+  const problem = audit.isHanging ? 'a write does not return' : audit.problem
+  const failing = `The node cannot write its audit log (${problem}). ${unwritten} lines wait, and it drops lines once its buffer is full. Free space on the disk, correct the permissions, or restart the reader of its output.`
+  const lost = `The audit log lacks ${lostLately} lines that the node could not write; see its log for the reason. This risk ends an hour after the last loss.`
+  return [...(problem === undefined ? [] : [failing]), ...(lostLately > 0 ? [lost] : [])]
 }

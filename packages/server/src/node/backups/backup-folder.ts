@@ -6,13 +6,17 @@
  */
 
 import { createReadStream } from 'node:fs'
-import { mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { hasCode } from '@rollcall/protocol'
 import { isSystemError } from '@rollcall/runtime'
-import { checkBackup } from '../../catalog/index.ts'
+import { checkBackup, type BackupContent } from '../../catalog/index.ts'
 
 export interface SavedBackup {
   readonly path: string
+  /** The node that wrote it, as the name of the file spells it. */
+  readonly node: string
+  readonly isOwn: boolean
   /** Epoch milliseconds, in whole seconds. */
   readonly createdMs: number
 }
@@ -22,45 +26,58 @@ export interface BackupSource {
   readonly chunks: AsyncIterable<Uint8Array>
 }
 
-const TIME = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z\.ndjson$/
-/** The last line has about 130 bytes. */
-const END_MAX_BYTES = 256
-const END = /\n\{"end":true,"count":(\d+),.*\}\n$/
+const NAME = /^rollcall-([^@]+)@(.+)-(\d{8}T\d{6}Z)\.ndjson$/
+const TIME = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/
+
+interface Checked {
+  /** Changes with the file, which may still be being copied. */
+  readonly version: string
+  readonly content: Promise<BackupContent | undefined>
+}
 
 export class BackupFolder {
   readonly path: string
+  readonly #node: string
+  readonly #zone: string
   readonly #prefix: string
   readonly #partial: string
+  readonly #checked = new Map<string, Checked>()
 
   constructor(path: string, { id, zone }: { readonly id: string; readonly zone: string }) {
     this.path = path
-    // Names contain none of `@+=`, so no two nodes have the same prefix.
-    this.#prefix = `rollcall-${id}@${zone}-`.replaceAll('/', '+').replaceAll(':', '=')
+    this.#node = spelled(id)
+    this.#zone = spelled(zone)
+    this.#prefix = `rollcall-${this.#node}@${this.#zone}-`
     this.#partial = join(path, `.${this.#prefix}partial`)
   }
 
   /** Returns the complete backups of this node, the newest first. */
   async list(): Promise<SavedBackup[]> {
+    return (await this.listZone()).filter(({ isOwn }) => isOwn)
+  }
+
+  /** Returns those of all nodes of the zone. */
+  async listZone(): Promise<SavedBackup[]> {
     const names = await readdir(this.path).catch((error: unknown) => {
       if (isSystemError(error) && error.code === 'ENOENT') return []
       throw error
     })
-    const own = names.filter((name) => name.startsWith(this.#prefix))
-    return own
-      .sort()
-      .reverse()
-      .flatMap((name) => {
-        const time = name.slice(this.#prefix.length)
-        const createdMs = TIME.test(time) && Date.parse(time.replace(TIME, '$1-$2-$3T$4:$5:$6Z'))
-        return createdMs ? [{ path: join(this.path, name), createdMs }] : []
-      })
+    const files = names.flatMap((name): SavedBackup[] => {
+      const [, node = '', zone, time = ''] = NAME.exec(name) ?? []
+      const createdMs = zone === this.#zone && Date.parse(time.replace(TIME, '$1-$2-$3T$4:$5:$6Z'))
+      const isOwn = node === this.#node
+      return createdMs ? [{ path: join(this.path, name), node, isOwn, createdMs }] : []
+    })
+    const paths = new Set(files.map(({ path }) => path))
+    for (const path of this.#checked.keys()) if (!paths.has(path)) this.#checked.delete(path)
+    return files.sort((left, right) => right.createdMs - left.createdMs)
   }
 
   /** Rejects with `invalid_backup`, with errors of the system or the source, or when `signal` aborts. */
   async save(
     { createdMs, chunks }: BackupSource,
     signal: AbortSignal,
-  ): Promise<SavedBackup & { readonly keys: number }> {
+  ): Promise<BackupContent & { readonly path: string }> {
     const time = new Date(createdMs).toISOString().replaceAll(/[-:]|\.\d+/g, '')
     const path = join(this.path, `${this.#prefix}${time}.ndjson`)
     await mkdir(this.path, { recursive: true, mode: 0o700 })
@@ -68,21 +85,28 @@ export class BackupFolder {
     await rm(this.#partial, { force: true })
     try {
       await this.#write(chunks, signal)
-      const keys = await checkBackup(createReadStream(this.#partial, { signal }))
+      const content = await checkBackup(createReadStream(this.#partial, { signal }))
       await rename(this.#partial, path)
       await this.#syncNames()
-      return { path, createdMs: createdMs - (createdMs % 1_000), keys }
+      this.#checked.set(path, { version: await versionOf(path), content: Promise.resolve(content) })
+      return { ...content, path }
     } finally {
       await rm(this.#partial, { force: true })
     }
   }
 
-  /** Returns the number of keys that the last line states; 0 if that line is missing. */
-  async keysOf({ path }: SavedBackup): Promise<number> {
-    await using file = await open(path, 'r')
-    const position = Math.max(0, (await file.stat()).size - END_MAX_BYTES)
-    const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(END_MAX_BYTES), position })
-    return Number(END.exec(buffer.toString('utf8', 0, bytesRead))?.[1] ?? 0)
+  /** Reads each file once. Returns undefined if a restore would reject it. Rejects with errors of the system. */
+  async contentOf({ path }: SavedBackup, signal: AbortSignal): Promise<BackupContent | undefined> {
+    const version = await versionOf(path)
+    const known = this.#checked.get(path)
+    if (known?.version === version) return await known.content
+    const content = checkBackup(createReadStream(path, { signal })).catch((error: unknown) => {
+      if (hasCode(error, 'invalid_backup')) return undefined
+      this.#checked.delete(path)
+      throw error
+    })
+    this.#checked.set(path, { version, content })
+    return await content
   }
 
   async delete({ path }: SavedBackup): Promise<void> {
@@ -106,4 +130,14 @@ export class BackupFolder {
       if (!isSystemError(error) || !codes.includes(error.code ?? '')) throw error
     }
   }
+}
+
+/** Names contain none of `@+=`, so no two of them have the same spelling. */
+function spelled(name: string): string {
+  return name.replaceAll('/', '+').replaceAll(':', '=')
+}
+
+async function versionOf(path: string): Promise<string> {
+  const { size, mtimeMs } = await stat(path)
+  return `${size} ${mtimeMs}`
 }

@@ -7,18 +7,22 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import { isSystemError, untilAborted, type Actor, type Clock, type Logger } from '@rollcall/runtime'
-import type { Catalog } from '../../catalog/index.ts'
+import type { BackupContent, Catalog } from '../../catalog/index.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { BackupFolder, SavedBackup } from './backup-folder.ts'
+import { LostData, type LostBackup } from './lost-data.ts'
 
 export interface ScheduledBackupsOptions {
   readonly folder: BackupFolder
   readonly everyMs: number
   readonly keep: number
-  readonly catalog: Pick<Catalog, 'status'> & { readonly backups: Pick<Catalog['backups'], 'open'> }
+  readonly catalog: Pick<Catalog, 'status' | 'backups'>
   readonly clock: Clock
   readonly log: Logger
-  readonly metrics: Pick<Metrics, 'backupLastSuccess' | 'backupInterval' | 'backupFailures'>
+  readonly metrics: Pick<
+    Metrics,
+    'backupLastSuccess' | 'backupInterval' | 'backupFailures' | 'backupLostRecords'
+  >
 }
 
 export const RETRY_FIRST_MS = 60_000
@@ -29,6 +33,12 @@ const CATALOG_WAIT_S = 60
 export class ScheduledBackups implements Actor {
   readonly #options: ScheduledBackupsOptions
   readonly #ready = new AbortController()
+  readonly #stopped = new AbortController()
+  readonly #lostData: LostData
+  /** The last backup with data that the catalog has lost, as of the last look. */
+  #lost: LostBackup | undefined
+  /** Why that look could not read the folder. */
+  #unreadable: string | undefined
   /** Why the last attempt failed; undefined if it succeeded. */
   #problem: string | undefined
   /** Backups beyond `keep` that stay, because the catalog has shrunk since. */
@@ -37,6 +47,10 @@ export class ScheduledBackups implements Actor {
   constructor(options: ScheduledBackupsOptions) {
     this.#options = options
     options.metrics.backupInterval.set(options.everyMs / 1_000)
+    options.metrics.backupLostRecords.collect(() =>
+      this.#lost ? [[this.#lost.path, this.#lost.records]] : [],
+    )
+    this.#lostData = new LostData({ ...options, signal: this.#stopped.signal })
   }
 
   /** Allows backups. Before this call, `run` only looks for the last one. */
@@ -46,6 +60,7 @@ export class ScheduledBackups implements Actor {
 
   async run(signal: AbortSignal): Promise<void> {
     const { clock, everyMs } = this.#options
+    void untilAborted(signal).then(() => this.#stopped.abort())
     const lastMs = await this.#lastSuccessMs()
     await Promise.race([untilAborted(this.#ready.signal), untilAborted(signal)])
     let waitMs = lastMs === undefined ? 0 : lastMs + everyMs - clock.wallMs()
@@ -68,15 +83,46 @@ export class ScheduledBackups implements Actor {
         `The last backup to ${folder.path} failed (${this.#problem}). The node retries; check the space and the permissions of the folder, and the catalog.`,
       )
     }
+    await this.#lookForLoss()
+    if (this.#unreadable !== undefined && this.#problem === undefined) {
+      risks.push(
+        `The node cannot read its earlier backups (${this.#unreadable}), so it would not notice lost data; give ${folder.path} and its files to the user of the node.`,
+      )
+    }
+    if (this.#lost) {
+      const { path, records } = this.#lost
+      risks.push(
+        `The catalog has lost its data, and later backups lack it too. The last backup with that data is ${path} (records: ${records}); restore it with "rollcall restore", or move it and the older backups out of the folder if the loss is intended.`,
+      )
+      return risks
+    }
     // The operator may have removed them since.
     const saved = this.#held.length > 0 ? await this.#listed() : []
     const held = this.#held.filter(({ path }) => saved.some((one) => one.path === path))
     if (held[0]) {
       risks.push(
-        `The catalog has fewer than half of the keys of the backup ${held[0].path}, so the node keeps it beyond --backup-keep (${held.length} such files). Restore it if data was lost; otherwise delete or move these files.`,
+        `The catalog has less than half of the content of the backup ${held[0].path}, so the node keeps it beyond --backup-keep (${held.length} such files). Restore it if data was lost; otherwise delete or move these files.`,
       )
     }
     return risks
+  }
+
+  /** Keeps the last result while the catalog or the folder cannot be read. */
+  async #lookForLoss(): Promise<void> {
+    const { folder, catalog, log } = this.#options
+    if (catalog.status().state !== 'ok') return
+    try {
+      const lost = await this.#lostData.find(await folder.listZone())
+      if (lost && lost.path !== this.#lost?.path)
+        log.error({ file: lost.path, records: lost.records }, 'the catalog has lost its data')
+      this.#lost = lost
+      this.#unreadable = undefined
+    } catch (error) {
+      if (error instanceof RegistryError || this.#stopped.signal.aborted) return
+      if (!isSystemError(error)) throw error
+      // A file may have been deleted since the folder was listed.
+      this.#unreadable = error.code === 'ENOENT' ? undefined : error.message
+    }
   }
 
   /** Ignores files from the future: a clock that was wrong must not delay the next backup. */
@@ -105,11 +151,12 @@ export class ScheduledBackups implements Actor {
   async #attempt(signal: AbortSignal): Promise<boolean> {
     const { folder, log, metrics } = this.#options
     try {
-      const { path, keys, createdMs } = await this.#save(signal)
-      metrics.backupLastSuccess.set(createdMs / 1_000)
-      await this.#prune(path, keys)
+      const saved = await this.#save(signal)
+      metrics.backupLastSuccess.set(Math.floor(saved.createdMs / 1_000))
+      await this.#lookForLoss()
+      await this.#prune(saved, signal)
       this.#problem = undefined
-      log.info({ file: path, keys }, 'wrote a backup')
+      log.info({ file: saved.path, keys: saved.keys }, 'wrote a backup')
       return true
     } catch (error) {
       if (signal.aborted) return false
@@ -123,27 +170,34 @@ export class ScheduledBackups implements Actor {
 
   async #save(signal: AbortSignal): ReturnType<BackupFolder['save']> {
     const { catalog, folder } = this.#options
+    const { generation } = catalog.backups.status()
     await using source = await catalog.backups.open()
-    return await folder.save(source, signal)
+    const saved = await folder.save(source, signal)
+    this.#lostData.note(saved, generation)
+    return saved
   }
 
   /**
-   * A node that has lost its disk starts with an empty catalog. Its backups must not replace the
-   * good ones, so a file stays while it has more than twice the keys of the newest.
+   * Backups after a loss must not replace the good ones. So the last one with the lost data stays, and
+   * each file that has more than twice the content of the newest.
    */
-  async #prune(newest: string, keys: number): Promise<void> {
+  async #prune(newest: BackupContent & { path: string }, signal: AbortSignal): Promise<void> {
     const { folder, keep, log } = this.#options
-    const others = (await folder.list()).filter(({ path }) => path !== newest)
+    const { keys, records } = newest
+    const others = (await folder.list()).filter(({ path }) => path !== newest.path)
+    const lost = await this.#lostData.find(others)
     const held: SavedBackup[] = []
     for (const [at, saved] of others.entries()) {
       const isDue = at >= keep - 1
       if (at > 0 && !isDue) continue
-      const keysBefore = await folder.keysOf(saved)
-      const hasShrunk = keysBefore > 2 * keys
-      if (hasShrunk && at === 0)
-        log.warn({ file: saved.path, keysBefore, keys }, 'the catalog has shrunk since a backup')
+      const before = (await folder.contentOf(saved, signal)) ?? { keys: 0, records: 0 }
+      const hasShrunk = before.keys > 2 * keys || before.records > 2 * records
+      if (hasShrunk && at === 0) {
+        const facts = { file: saved.path, keysBefore: before.keys, keys }
+        log.warn(facts, 'the catalog has shrunk since a backup')
+      }
       if (isDue && hasShrunk) held.push(saved)
-      else if (isDue) await folder.delete(saved)
+      else if (isDue && saved.path !== lost?.path) await folder.delete(saved)
     }
     this.#held = held
   }

@@ -6,7 +6,7 @@
 
 import { isLoopback, RegistryError } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
-import { readAccessFile, type AccessFile } from '../access.ts'
+import { readAccessFile, type AccessFile, type PublishedAccess } from '../access.ts'
 
 const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 
@@ -52,16 +52,44 @@ async function problemOf(path: string | undefined): Promise<string | undefined> 
   }
 }
 
-/** Takes the digest of the access file of each node; undefined for a node without one. */
-export function differentAccessRisks(digests: ReadonlyMap<string, string | undefined>): string[] {
-  const nodesOf = new Map<string | undefined, string[]>()
-  for (const [node, digest] of digests) nodesOf.set(digest, [...(nodesOf.get(digest) ?? []), node])
-  if (nodesOf.size < 2) return []
-  const groups = [...nodesOf].map(
-    ([digest, nodes]) => `${digest ?? 'none'} on ${nodes.sort().join(', ')}`,
-  )
+/** Takes the access file of each node; undefined for a node without one. Comments and layout may differ. */
+export function differentAccessRisks(
+  files: ReadonlyMap<string, PublishedAccess | undefined>,
+): string[] {
+  const all = [...files.values()]
+  if (new Set(all.map((file) => file?.digest)).size < 2) return []
+  const nodesOf = new Map<string, string[]>()
+  for (const [node, file] of files) {
+    const name = file ? nameOf(file, all) : 'none'
+    nodesOf.set(name, [...(nodesOf.get(name) ?? []), node])
+  }
+  const groups = [...nodesOf].map(([name, nodes]) => `${name} on ${nodes.sort().join(', ')}`)
   return [
-    `The nodes have different access files (${groups.sort().join('; ')}), so the rights of a client depend on the node; give all nodes the same file.`,
+    `The nodes have different access files (${groups.sort().join('; ')}), so the rights of a client depend on the node; compare the files with sha256sum, and give all nodes the same one.`,
+  ]
+}
+
+function nameOf(
+  { digest, sha256 }: PublishedAccess,
+  all: readonly (PublishedAccess | undefined)[],
+): string {
+  if (sha256 !== undefined) return sha256
+  const twin = all.find((other) => other?.digest === digest && other.sha256 !== undefined)
+  return twin ? `the rights of ${twin.sha256}` : `other rights (${digest}, not a sha256sum)`
+}
+
+export function plainTextRisks({
+  http,
+  tlsCert,
+  tlsAllowPlain,
+}: Pick<Config, 'http' | 'tlsCert' | 'tlsAllowPlain'>): string[] {
+  if (isLoopback(http.host) || (tlsCert !== undefined && !tlsAllowPlain)) return []
+  const [fault, remedy] =
+    tlsCert === undefined
+      ? ['without TLS', 'set --tls-cert and --tls-key']
+      : ['also without TLS', 'when all clients use https, restart it without --tls-allow-plain']
+  return [
+    `The node listens on ${http.host} ${fault}, so tokens and values cross the network in clear text; ${remedy}.`,
   ]
 }
 

@@ -65,12 +65,23 @@ export function quotaRisks({
 
 /** Takes the sessions that nothing ends, and names the oldest. */
 export function sessionRisks(endless: readonly Session[]): string[] {
-  const oldest = endless.toSorted((left, right) => left.createRevision - right.createRevision)
-  const risks = oldest.slice(0, SESSIONS_NAMED).map(({ id, name, node }) => {
+  const risks = oldestOf(endless).map(({ id, name, node }) => {
     const which = `${name === '' ? '' : `${JSON.stringify(name)} `}of the node ${JSON.stringify(node)}`
     return `The session ${which} has no TTL, no check and no agent on its machine, so its locks outlive a crash of its client; give it one of these, and end it with "rollcall session end ${id}" if the client is gone.`
   })
   const more = endless.length - risks.length
   if (more === 0) return risks
   return [...risks, `Nothing ends ${more} more sessions; "rollcall session list" shows all.`]
+}
+
+/** Sorting 100,000 sessions would pause the node. */
+function oldestOf(sessions: readonly Session[]): Session[] {
+  let oldest: Session[] = []
+  for (const session of sessions) {
+    if (session.createRevision >= (oldest[SESSIONS_NAMED - 1]?.createRevision ?? Infinity)) continue
+    oldest = [...oldest, session]
+      .sort((left, right) => left.createRevision - right.createRevision)
+      .slice(0, SESSIONS_NAMED)
+  }
+  return oldest
 }

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
+import type { Session } from '../../catalog/index.ts'
 import type { DatabaseStatus } from '../../engines/etcd/member/maintenance.ts'
 import type { MemberStatus } from '../../instances/index.ts'
-import { accessRisks, addressRisks } from './access.ts'
-import { catalogRisks, etcdRisks, quotaRisks } from './catalog.ts'
+import { accessRisks, addressRisks, differentAccessRisks, plainTextRisks } from './access.ts'
+import { catalogRisks, etcdRisks, quotaRisks, sessionRisks } from './catalog.ts'
 import { certificateRisks } from './certificates.ts'
 import { diskRisks, readDisk } from './disk.ts'
 import { memberRisks, releaseRisks } from './members.ts'
@@ -52,6 +53,13 @@ const ownMember = (database: Partial<DatabaseStatus>) => ({
   database: { sizeBytes: GIB, usedBytes: GIB, quotaBytes: 8 * GIB, alarms: [], ...database },
 })
 
+const accessOf = (...files: string[][]) =>
+  differentAccessRisks(
+    new Map(
+      files.map(([digest, sha256], at) => [`n${at + 1}`, digest ? { digest, sha256 } : undefined]),
+    ),
+  )
+
 test.each([
   [diskRisks(DISK)],
   // A small disk that is nearly empty, and a large one.
@@ -59,6 +67,10 @@ test.each([
   [diskRisks({ ...DISK, freeBytes: 2 * GIB })],
   [accessRisks(LOCAL)],
   [accessRisks({ ...OPEN, token: 't' })],
+  [plainTextRisks({ ...LOCAL, tlsAllowPlain: false })],
+  [plainTextRisks({ ...OPEN, tlsCert: 'a.crt', tlsAllowPlain: false })],
+  // Another comment in the file, and a node of 0.3.0.
+  [accessOf(['x', 'aa'], ['x', 'bb'], ['x'])],
   [addressRisks(LOCAL)],
   [addressRisks({ ...OPEN, advertise: 'n1:7070' })],
   [certificateRisks([{ ...CERTIFICATE, expiresMs: AT_MS + 31 * DAY_MS }], AT_MS)],
@@ -92,6 +104,16 @@ test.each([
   [diskRisks({ folder: '/data', problem: 'ENOENT' }), ['cannot be read (ENOENT)']],
   [accessRisks(OPEN), ['without a token', 'without a cluster secret']],
   [accessRisks({ ...OPEN, clusterSecret: 's' }), ['without a token']],
+  [plainTextRisks({ ...OPEN, tlsAllowPlain: false }), ['set --tls-cert']],
+  [
+    plainTextRisks({ ...OPEN, tlsCert: 'a.crt', tlsAllowPlain: true }),
+    ['without --tls-allow-plain'],
+  ],
+  [accessOf(['x', 'aa'], ['y', 'bb'], ['x', 'aa'], []), ['(aa on n1, n3; bb on n2; none on n4)']],
+  [
+    accessOf(['x', 'aa'], ['x'], ['y']),
+    ['other rights (y, not a sha256sum) on n3; the rights of aa on n2'],
+  ],
   [addressRisks(OPEN), ['set its address with --advertise']],
   [
     certificateRisks([{ ...CERTIFICATE, expiresMs: AT_MS + 3 * DAY_MS }], AT_MS),
@@ -163,4 +185,17 @@ test('reminds of an old cluster secret, also on loopback and with a token', () =
   expect(accessRisks({ ...LOCAL, ...secrets })).toEqual([
     expect.stringContaining('without --old-cluster-secret'),
   ])
+})
+
+test('names the five oldest sessions that nothing ends', () => {
+  const sessions = [7, 3, 8, 1, 5, 9, 2, 4].map(
+    (createRevision) =>
+      ({ id: `s${createRevision}`, name: '', node: 'a', createRevision }) as Session,
+  )
+  expect(
+    sessionRisks(sessions)
+      .join()
+      .match(/s\d|\d more/g)
+      ?.join(),
+  ).toBe('s1,s2,s3,s4,s5,3 more')
 })

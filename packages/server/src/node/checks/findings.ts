@@ -15,10 +15,14 @@ export interface Checked {
   readonly risks: Risk[]
 }
 
-export function checkedOf(findings: Findings): Checked {
-  const checks = CHECKS.filter((check) => findings[check] !== undefined)
+/** Runs some of the checks. */
+export type Probe = () => Promise<Findings>
+
+/** Several probes may contribute to one check. */
+export function checkedOf(...found: readonly Findings[]): Checked {
+  const checks = CHECKS.filter((check) => found.some((findings) => findings[check] !== undefined))
   const risks = checks.flatMap((check) =>
-    (findings[check] ?? []).map((message) => ({ check, message })),
+    found.flatMap((findings) => findings[check] ?? []).map((message) => ({ check, message })),
   )
   return { checks, risks }
 }

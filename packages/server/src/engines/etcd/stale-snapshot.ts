@@ -1,0 +1,57 @@
+/**
+ * Reads the content without a majority, from the database of one member.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol/errors'
+import type { Snapshot } from '../../catalog/engine.ts'
+import type { EtcdClient } from './etcd-client.ts'
+import { decodeGeneration, toLogical, type Place } from './generation.ts'
+import { METHODS } from './methods.ts'
+import { Reader } from './reader.ts'
+import type { Session } from './session.ts'
+
+type Member = Pick<EtcdClient, 'read'>
+
+interface Copy {
+  readonly member: Member
+  readonly place: Place
+  /** Of etcd. */
+  readonly revision: number
+}
+
+/** Reads the member with the newest content. Returns undefined if none answers. */
+export async function staleSnapshot(
+  client: Pick<EtcdClient, 'members'>,
+  session: Session,
+): Promise<Snapshot | undefined> {
+  const copies = await Promise.all(client.members().map((one) => copyOf(alone(one), session)))
+  const logical = ({ place, revision }: Copy): number => toLogical(place.generation, revision)
+  const [newest] = copies.flat().sort((left, right) => logical(right) - logical(left))
+  if (!newest) return undefined
+  const { member, place, revision } = newest
+  return await new Reader({ client: member, session }).snapshotAt(place, revision)
+}
+
+/** A member answers a serializable range without asking the leader. */
+function alone(member: Member): Member {
+  return {
+    read: (method, request, timeoutMs) =>
+      member.read(method, { ...request, serializable: true }, timeoutMs),
+  }
+}
+
+async function copyOf(member: Member, { keyspace }: Session): Promise<Copy[]> {
+  try {
+    const { header, kvs } = await member.read(METHODS.range, { key: keyspace.generation })
+    return kvs.map((stored) => ({
+      member,
+      place: { keyspace, generation: decodeGeneration(stored) },
+      revision: Number(header?.revision),
+    }))
+  } catch (error) {
+    if (!(error instanceof RegistryError)) throw error
+    return []
+  }
+}

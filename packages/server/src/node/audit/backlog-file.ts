@@ -1,0 +1,78 @@
+/**
+ * Carries the lines that the audit log could not take over a restart, in a file of the data folder.
+ * The name of the file states their number, since a full disk still allows a rename. A stop adds the
+ * lines themselves. So the next start knows how many a crash or a full disk has lost.
+ *
+ * @module
+ */
+
+import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { isSystemError } from '@rollcall/runtime'
+
+const PREFIX = 'audit-backlog-'
+const NAME = new RegExp(`^${PREFIX}([1-9]\\d{0,8})$`)
+
+export interface Backlog {
+  /** Each ends with its line end. */
+  readonly lines: readonly string[]
+  readonly lost: number
+}
+
+export class BacklogFile {
+  readonly #folder: string
+  /** The number in the name; 0 while there is no file. */
+  #count = 0
+
+  constructor(folder: string) {
+    this.#folder = folder
+  }
+
+  /** Returns what the last run has left. The file stays until `note(0)`. */
+  async read(): Promise<Backlog> {
+    const names = (await unlessRefused(readdir(this.#folder))) ?? []
+    this.#count = Math.max(0, ...names.map((name) => Number(NAME.exec(name)?.[1] ?? 0)))
+    if (this.#count === 0) return { lines: [], lost: 0 }
+    const text = (await unlessRefused(readFile(this.#pathOf(this.#count), 'utf8'))) ?? ''
+    const lines = text
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => `${line}\n`)
+    return { lines, lost: Math.max(0, this.#count - lines.length) }
+  }
+
+  /** Records how many lines wait. If the disk refuses that too, the next call tries again. */
+  async note(count: number): Promise<void> {
+    if (count !== this.#count) await unlessRefused(this.#change(count))
+  }
+
+  /** Returns false if the disk has not taken all lines. */
+  async save(lines: readonly string[]): Promise<boolean> {
+    await this.note(lines.length)
+    if (lines.length === 0) return true
+    const options = { mode: 0o600, flush: true }
+    const writing = writeFile(this.#pathOf(this.#count || lines.length), lines.join(''), options)
+    return (await unlessRefused(writing.then(() => true))) ?? false
+  }
+
+  async #change(count: number): Promise<void> {
+    const [from, to] = [this.#pathOf(this.#count), this.#pathOf(count)]
+    if (count === 0) await rm(from, { force: true })
+    else if (this.#count > 0) await rename(from, to)
+    else await writeFile(to, '', { mode: 0o600 })
+    this.#count = count
+  }
+
+  #pathOf(count: number): string {
+    return join(this.#folder, PREFIX + count)
+  }
+}
+
+async function unlessRefused<T>(acting: Promise<T>): Promise<T | undefined> {
+  try {
+    return await acting
+  } catch (error) {
+    if (isSystemError(error)) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,70 @@
+/**
+ * Turns the findings of `doctor` into a metric. A scrape runs the same probes as `doctor`, so a new
+ * check needs no code here. Probes that are slow or hang neither delay a scrape nor load the node.
+ *
+ * @module
+ */
+
+import { CHECKS } from '@rollcall/protocol'
+import type { Clock, Logger } from '@rollcall/runtime'
+import type { Metrics } from '../telemetry/index.ts'
+import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
+
+/** After this time, a scrape shows the previous findings of a probe. */
+export const SCRAPE_WAIT_MS = 500
+/** A probe rests so many times as long as it ran, so that it takes at most 2 % of the time. */
+const REST_FACTOR = 50
+export const REST_MAX_MS = 60_000
+
+export interface RiskGaugeOptions {
+  readonly metrics: Pick<Metrics, 'risks' | 'beforeScrape'>
+  readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
+  readonly log: Logger
+}
+
+export function gaugeRisks(probes: readonly Probe[], options: RiskGaugeOptions): void {
+  const { metrics, clock } = options
+  const paced = probes.map((probe) => new PacedProbe(probe, options))
+  metrics.beforeScrape(
+    () =>
+      new Promise((resolve) => {
+        const cancel = clock.after(SCRAPE_WAIT_MS, resolve)
+        void Promise.all(paced.map((probe) => probe.refresh())).then(() => {
+          cancel()
+          resolve()
+        })
+      }),
+  )
+  metrics.risks.collect(() => {
+    const { risks } = checkedOf(...paced.map(({ findings }) => findings))
+    return CHECKS.map((name) => [name, risks.filter(({ check }) => check === name).length])
+  })
+}
+
+class PacedProbe {
+  findings: Findings = {}
+  readonly #probe: Probe
+  readonly #options: RiskGaugeOptions
+  /** Infinite while the probe runs. */
+  #nextMs = Number.NEGATIVE_INFINITY
+
+  constructor(probe: Probe, options: RiskGaugeOptions) {
+    this.#probe = probe
+    this.#options = options
+  }
+
+  async refresh(): Promise<void> {
+    const { clock, log } = this.#options
+    const startMs = clock.monotonicMs()
+    if (startMs < this.#nextMs) return
+    this.#nextMs = Number.POSITIVE_INFINITY
+    try {
+      this.findings = await this.#probe()
+    } catch (error) {
+      // The scrape may have ended, and the other metrics matter most when a node has a fault.
+      log.error({ err: error }, 'failed to check for risks')
+    }
+    const endMs = clock.monotonicMs()
+    this.#nextMs = endMs + Math.min(REST_FACTOR * (endMs - startMs), REST_MAX_MS)
+  }
+}
