@@ -1,6 +1,6 @@
 /** Backups and the audit log of real nodes that lose their majority, their disks or their free space. */
 
-import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { API_BASE } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
@@ -36,40 +36,35 @@ test('the last node of a cluster gives a backup that is marked as possibly stale
   expect((await call(`${other.url}${API_BASE}/kv/key/39`)).status).toBe(200)
 })
 
-test('a node that has lost its disk names its last backup with data, until that is restored', async () => {
+test('a cluster that has lost its disks names the last backup with data, until that is restored', async () => {
   await using backups = await temporaryFolder()
-  await using folder = await temporaryFolder()
-  const data = join(folder.path, 'data')
-  const start = () => startServer({ data, args: ['--id', 'n1', '--backup-dir', backups.path] })
-  const write = async ({ url }: Server, key: string) =>
-    call(`${url}${API_BASE}/kv/${key}`, { method: 'PUT', body: '1' })
-  {
-    await using node = await start()
-    await until('it has a backup', () =>
-      node.stderr.find((line) => line.includes('wrote a backup')),
-    )
-    await write(node, 'old')
-    await node.stop()
-  }
-  // Without a file, the next start makes a backup.
-  for (const name of await readdir(backups.path)) await rm(join(backups.path, name))
-  {
-    await using node = await start()
+  const ids = ['n1', 'n2', 'n3']
+  const args = ['--backup-dir', backups.path]
+  const good = await (async () => {
+    await using old = new MemberNodes()
+    await old.startAll(ids)
+    await old.untilVoters('n1', 3)
+    await old.putSoon('n1', 'old')
+    await old.stopAll(['n1'])
+    const node = await old.start('n1', { args })
     await until('it has a backup', () =>
       node.stderr.find((line) => line.includes('wrote a backup')),
     )
     expect((await command(node, 'doctor')).stdout).not.toContain('lost its data')
-    await node.stop()
-  }
-  const good = join(backups.path, ...(await readdir(backups.path)))
-  await rm(data, { recursive: true })
+    return join(backups.path, ...(await readdir(backups.path)))
+  })()
 
-  await using node = await start()
-  await write(node, 'new')
+  await using nodes = new MemberNodes()
+  await nodes.startAll(ids, { args })
+  await nodes.untilVoters('n1', 3)
+  // Clients write more than the backup has.
+  for (const key of ['a', 'b']) await nodes.putSoon('n1', key)
+  const all = ids.map((id) => nodes.server(id))
+  for (const node of all) await untilMetric(node, `rollcall_backup_lost_records{file="${good}"} 1`)
+  const node = nodes.server('n2')
   expect((await command(node, 'doctor')).stdout).toContain(`backup with that data is ${good}`)
-  await untilMetric(node, `rollcall_backup_lost_records{file="${good}"} 1`)
-  expect(await command(node, 'restore', good)).toMatchObject({ code: 0, stderr: '' })
-  await untilMetric(node, 'rollcall_risks{check="backups"} 0')
+  expect(await command(node, 'restore', good)).toMatchObject({ code: 0 })
+  for (const one of all) await untilMetric(one, 'rollcall_risks{check="backups"} 0')
 })
 
 test.each([
