@@ -78,7 +78,7 @@ export interface NodeOptions {
 
 /** Open requests are aborted after this time. */
 const CLOSE_WITHIN_MS = 3_000
-/** Limit of the last write of the table. With the limit above, a stop takes at most ten seconds. */
+/** Limit of the last write of the table, if the journal has failed. */
 const WRITE_WITHIN_MS = 5_500
 
 export class RegistryNode implements Actor {

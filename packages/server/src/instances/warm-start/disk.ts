@@ -8,7 +8,7 @@ import { appendFile, open, readdir, rename, rm } from 'node:fs/promises'
 
 /** Its functions reject like those of `node:fs/promises`. */
 export interface Disk {
-  open(path: string, flags: 'r' | 'w'): Promise<DiskFile>
+  open(path: string, flags: 'r' | 'r+' | 'w'): Promise<DiskFile>
   /** Creates the file if it is missing. */
   append(path: string, data: Uint8Array): Promise<void>
   rename(from: string, to: string): Promise<void>

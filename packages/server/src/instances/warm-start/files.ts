@@ -22,12 +22,14 @@ export interface WarmStartFiles {
   readonly unfinished: string
   /** Contains the facts that a reader of the first release would reject in `file`. */
   readonly laterFacts: string
+  readonly unfinishedFacts: string
 }
 
 export function warmStartFiles(folder: string, disk: Disk = systemDisk): WarmStartFiles {
   const file = join(folder, FILE)
   const laterFacts = join(folder, LATER_FACTS_FILE)
-  return { disk, folder, file, unfinished: `${file}.tmp`, laterFacts }
+  const unfinishedFacts = `${laterFacts}.tmp`
+  return { disk, folder, file, unfinished: `${file}.tmp`, laterFacts, unfinishedFacts }
 }
 
 /** The journal of the changes since a snapshot, which is identified by the clock in its header. */
@@ -54,7 +56,12 @@ export async function removeOthers(files: WarmStartFiles, clock: number): Promis
 export async function syncFolder({ disk, folder }: WarmStartFiles): Promise<void> {
   // Windows cannot flush a folder.
   if (process.platform === 'win32') return
-  const handle = await disk.open(folder, 'r')
+  await syncPath(disk, folder, 'r')
+}
+
+/** Makes what was written to a path survive a power failure. Windows needs `r+` for a file. */
+export async function syncPath(disk: Disk, path: string, flags: 'r' | 'r+'): Promise<void> {
+  const handle = await disk.open(path, flags)
   try {
     await handle.sync()
   } finally {

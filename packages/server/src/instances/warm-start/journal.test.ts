@@ -268,13 +268,28 @@ test('a disk that does not respond ends the journal, and not the node', async ()
 })
 
 test('a stop without time for a snapshot keeps all changes', async () => {
-  const { node, newNode } = await setUpStarted({ clock: systemClock, stopWithinMs: 1 })
+  const { node, newNode } = await setUpStarted({ clock: systemClock, optionalWithinMs: 1 })
   for (let at = 0; at < 10_000; at += 1) node.register(`i-${at}`)
   await node.warmStart.run(AbortSignal.abort())
-  expect(node.outcomes).toEqual([{ outcome: 'failed', bytes: 0 }])
+  expect(node.outcomes).toEqual([])
+  expect(node.lines.at(-1)).toMatch(/^info: left the last changes/)
   const after = newNode({ clock: systemClock })
   await after.load()
   expect(after.ids()).toHaveLength(10_003)
+})
+
+test('a stop takes its time for the snapshot if the journal has ended', async () => {
+  const journalLimits = { longBytes: 1e9, maxBytes: 10, waitingMax: 1e9 }
+  const { node, newNode } = await setUpStarted({
+    optionalWithinMs: 0,
+    journalLimits,
+    clock: systemClock,
+  })
+  for (let at = 0; at < 5_000; at += 1) node.register(`i-${at}`)
+  await node.warmStart.run(AbortSignal.abort())
+  const after = newNode({ clock: systemClock })
+  await after.load()
+  expect(after.ids()).toHaveLength(5_003)
 })
 
 test.for(['append', 'stop'] as const)(

@@ -16,7 +16,7 @@ import { isSystemError, type Actor, type Clock, type Logger } from '@rollcall/ru
 import type { Entry } from '../entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { encodeChange, encodeJournalHeader, encodeMemory, type Header } from './codec.ts'
-import { journalFile, removeOthers, type WarmStartFiles } from './files.ts'
+import { journalFile, removeOthers, syncFolder, syncPath, type WarmStartFiles } from './files.ts'
 import { storedOf } from './table-lines.ts'
 
 export interface JournalOptions {
@@ -120,6 +120,25 @@ export class Journal implements Actor {
       if (!signal.aborted) await this.#untilDue(signal)
       await this.#write()
     } while (!signal.aborted)
+  }
+
+  /** Whether the journal has every change since the snapshot on disk. */
+  get isComplete(): boolean {
+    return this.#current?.ended === false && !this.#isBehind
+  }
+
+  /** Makes the journal survive a power failure. Returns false on an error of the disk. */
+  async sync(): Promise<boolean> {
+    const { files } = this.#options
+    if (!this.#current || this.#current.bytes === 0) return true
+    try {
+      await syncPath(files.disk, journalFile(files, this.#current.snapshot.clock), 'r+')
+      await syncFolder(files)
+      return true
+    } catch (error) {
+      if (!isSystemError(error)) throw error
+      return false
+    }
   }
 
   get #isBehind(): boolean {

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { registrantOf } from '../record/registrant.ts'
 import { setUp } from './testing/set-up.ts'
@@ -71,6 +71,17 @@ test('ignores facts for another version of the content', async () => {
   writeFileSync(path('instances-later-facts.ndjson'), older)
   const next = await restart()
   expect(next.entry()?.record.content).toMatchObject({ version: '2', unknownFacts: [] })
+})
+
+test('the journal keeps the facts until the second file has them', async () => {
+  const { path, restart } = await setUpNewer()
+  const node = await restart()
+  node.register('c', 'web', { status: 'down', statusReason: 'no database' })
+  // A folder cannot be replaced, so the write ends between the two files.
+  rmSync(path('instances-later-facts.ndjson'))
+  mkdirSync(path('instances-later-facts.ndjson'))
+  await node.stop()
+  expect((await restart()).entry({ id: 'c' })?.record.content?.statusReason).toBe('no database')
 })
 
 test('removes the second file when no instance needs it', async () => {

@@ -46,6 +46,7 @@ export async function readWarmStart(
 ): Promise<StoredState | undefined> {
   const { files, log } = options
   await files.disk.remove(files.unfinished)
+  await files.disk.remove(files.unfinishedFacts)
   const table = await readSnapshot(files, options, signal)
   const snapshot = table?.header ?? NO_SNAPSHOT
   const unlisted = table ? await readUnlisted(files, { snapshot, log }, signal) : []

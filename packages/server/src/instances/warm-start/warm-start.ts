@@ -41,6 +41,8 @@ export interface WarmStartOptions {
   readonly onWrite: (outcome: 'written' | 'failed', bytes: number) => void
   /** Time limit of the last write when the node stops. After it, the old file is kept. */
   readonly stopWithinMs?: number
+  /** The same if the journal has all changes. */
+  readonly optionalWithinMs?: number
   readonly journalLimits?: JournalLimits
   readonly timelineLimits?: SegmentLimits
 }
@@ -53,6 +55,8 @@ const FIRST_SOONER = 0.5
 const REST_FACTOR = 9
 const NO_REST = 0
 const STOP_WITHIN_MS = 8_000
+/** With a complete journal, only release 0.1.0 needs the last write, so it gets less time. */
+const OPTIONAL_WITHIN_MS = 1_500
 /** Instances that are loaded in one step, which takes a few milliseconds. */
 const LOADED_AT_ONCE = 1_000
 const NOTHING_LOADED: LoadTally = { loaded: 0, refused: 0, leftOut: 0 }
@@ -181,17 +185,26 @@ export class WarmStart implements Actor {
   }
 
   async #writeLast(): Promise<void> {
-    const { clock, stopWithinMs = STOP_WITHIN_MS } = this.#options
+    const {
+      clock,
+      log,
+      stopWithinMs = STOP_WITHIN_MS,
+      optionalWithinMs = OPTIONAL_WITHIN_MS,
+    } = this.#options
+    const isOptional = this.journal.isComplete
+    const withinMs = isOptional ? optionalWithinMs : stopWithinMs
     const late = new AbortController()
-    const cancel = clock.after(stopWithinMs, () => {
+    const cancel = clock.after(withinMs, () => {
       late.abort()
     })
     try {
-      const ended = await this.#write(NO_REST, late.signal)
-      if (!ended) this.#fail(`it took longer than ${stopWithinMs} ms`)
+      if (await this.#write(NO_REST, late.signal)) return
     } finally {
       cancel()
     }
+    if (isOptional && (await this.journal.sync()))
+      log.info({}, 'left the last changes of instances in the journal')
+    else this.#fail(`it took longer than ${withinMs} ms`)
   }
 
   /**

@@ -47,12 +47,17 @@ export async function writeTable(job: WriteJob, signal: AbortSignal): Promise<Wr
     hasMore ||= stored.record.content !== null && needsSecondFile(stored.record.content)
     return encodeInstance(stored)
   }
-  const written = await writeFile({ ...job, file, kind: 'listed', encode }, signal)
-  if (!written) return undefined
-  const laterJob = { ...job, file: laterFacts, encode: encodeLaterFacts, onReplaced: () => {} }
-  if (hasMore) await writeFile({ ...laterJob, kind: 'listed' }, signal)
-  else await disk.remove(laterFacts)
+  // The journal of the old snapshot has these facts only until the new one replaces it.
+  const prepare = async () => !hasMore || (await writeLaterFacts(job, signal)) !== undefined
+  const written = await writeFile({ ...job, file, kind: 'listed', encode, prepare }, signal)
+  if (written && !hasMore) await disk.remove(laterFacts)
   return written
+}
+
+function writeLaterFacts(job: WriteJob, signal: AbortSignal): Promise<Written | undefined> {
+  const { laterFacts: file, unfinishedFacts: unfinished } = job.files
+  const own = { files: { ...job.files, unfinished }, file, onReplaced: () => {} }
+  return writeFile({ ...job, ...own, kind: 'listed', encode: encodeLaterFacts }, signal)
 }
 
 function writeUnlisted(job: WriteJob, signal: AbortSignal): Promise<Written | undefined> {
@@ -63,6 +68,8 @@ function writeUnlisted(job: WriteJob, signal: AbortSignal): Promise<Written | un
 
 interface FileJob extends WriteJob, Pick<TableLinesOptions, 'kind' | 'encode'> {
   readonly file: string
+  /** Runs before the new file replaces the old one, and prevents that by returning false. */
+  readonly prepare?: () => Promise<boolean>
 }
 
 async function writeFile(job: FileJob, signal: AbortSignal): Promise<Written | undefined> {
@@ -70,7 +77,7 @@ async function writeFile(job: FileJob, signal: AbortSignal): Promise<Written | u
   let placed = false
   try {
     const written = await writeUnfinished(job, signal)
-    if (!written) return undefined
+    if (!written || (await job.prepare?.()) === false) return undefined
     await disk.rename(unfinished, job.file)
     placed = true
     job.onReplaced?.()

@@ -26,7 +26,7 @@ export class SimDisk implements Disk {
     this.#random = random
   }
 
-  async open(path: string, flags: 'r' | 'w'): Promise<DiskFile> {
+  async open(path: string, flags: 'r' | 'r+' | 'w'): Promise<DiskFile> {
     await this.#pass()
     if (flags === 'w') this.#files.set(path, Buffer.alloc(0))
     const bytes = path === FOLDER ? Buffer.alloc(0) : this.#read(path)

@@ -24,7 +24,8 @@ const QUOTA_BYTES = 8 * 1_024 ** 3
 const ANSWERS_WITHIN_MS = 60_000
 /** How long the start of a member with data waits for the majority that the member needs. */
 const MAJORITY_WITHIN_MS = 5_000
-const STOPS_WITHIN_MS = 5_000
+/** A leader whose followers stop with it would try to hand over for much longer. */
+const STOPS_WITHIN_MS = 3_000
 
 export interface OwnMemberOptions extends Pick<EtcdSettings, 'name' | 'folder' | 'advertise'> {
   /** `HOST:PORT` of the raft port. */

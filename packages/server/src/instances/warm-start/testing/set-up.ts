@@ -26,6 +26,7 @@ export interface NodeSetUp {
   readonly node?: string
   readonly limits?: Partial<PlaneLimits>
   readonly stopWithinMs?: number
+  readonly optionalWithinMs?: number
   readonly clock?: Clock
   /** By default, the first write waits as long as every other write. */
   readonly random?: Random
@@ -88,6 +89,7 @@ function newNode(folder: string, fake: FakeClock, options: NodeSetUp) {
     log,
     onWrite,
     stopWithinMs,
+    optionalWithinMs: options.optionalWithinMs ?? HOUR_MS,
     ...(journalLimits && { journalLimits }),
   })
   return {
