@@ -5,10 +5,11 @@
  */
 
 import { Type } from 'typebox'
-import { notes } from './field-notes.ts'
+import { limit, notes } from './field-notes.ts'
 import { PEER_ADDRESS_FORM } from './listen-address.ts'
 
 const JOIN_MAX = 64
+const GIB = 1_024 ** 3
 
 export const MEMBER_FIELDS = {
   raft: Type.Optional(
@@ -49,5 +50,19 @@ export const MEMBER_FIELDS = {
         changing: 'Upgrade one node at a time, and by one minor version.',
       }),
     }),
+  ),
+  etcdQuotaBytes: limit(
+    8 * GIB,
+    {
+      description:
+        'Maximum size of the database of the etcd that a node with `raft` runs, the same on all nodes. When one member exceeds it, the catalog rejects writes, except deletes.',
+      placeholder: 'BYTES',
+      unit: 'bytes',
+      raising:
+        'etcd needs more disk and memory, and its start and its defragmentation take longer.',
+      lowering:
+        'Less content fits, and a burst of writes can fill the rest before the node has compacted it.',
+    },
+    { minimum: GIB / 4, maximum: 64 * GIB },
   ),
 }

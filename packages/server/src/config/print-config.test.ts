@@ -13,7 +13,7 @@ test('prints every value with its origin', () => {
     ROLLCALL_PEERS: 'a:1,[::1]:2',
   }
   const text = printConfig(load({ http: '[::1]:0' }, env))
-  expect(text.split('\n').slice(0, 44)).toEqual([
+  expect(text.split('\n').slice(0, 45)).toEqual([
     'id: "web-1" # default',
     'http: "[::1]:0" # flag',
     'data: "./.rollcall" # default',
@@ -27,6 +27,7 @@ test('prints every value with its origin', () => {
     '# raft: not set (default)',
     'join: [] # default',
     '# etcdBin: not set (default)',
+    'etcdQuotaBytes: 8589934592 # default',
     'etcd: [] # default',
     'etcdPrefix: "/rollcall" # default',
     '# etcdUser: not set (default)',

@@ -19,6 +19,9 @@ const forHttps: Rule = ({ etcd }) => {
   return etcd.length === 0 ? WITHOUT_ETCD : 'no address of --etcd starts with https:'
 }
 
+const forMember: Rule = ({ raft }) =>
+  raft === undefined ? 'only a node with --raft runs etcd' : undefined
+
 const forBackups: Rule = ({ backupDir }) =>
   backupDir === undefined ? 'it needs --backup-dir' : undefined
 
@@ -26,7 +29,8 @@ const forDns: Rule = ({ dns }) => (dns === undefined ? 'it needs --dns' : undefi
 
 const RULES: Readonly<Partial<Record<keyof Config, Rule>>> = {
   engine: (config) => (usesEtcd(config) ? 'the catalog is stored in etcd' : undefined),
-  etcdBin: ({ raft }) => (raft === undefined ? 'only a node with --raft runs etcd' : undefined),
+  etcdBin: forMember,
+  etcdQuotaBytes: forMember,
   etcdPrefix: (config) => (usesEtcd(config) ? undefined : 'it needs --etcd, --raft or --join'),
   etcdUser: ({ etcd }) => (etcd.length === 0 ? WITHOUT_ETCD : undefined),
   etcdCa: forHttps,

@@ -243,7 +243,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     if (this.#health.isFull) throw engineFull()
     const { freeBytes } = this.#health.seen ?? {}
     if (freeBytes !== undefined && neededBytes > freeBytes)
-      throw noSpace({ neededBytes, freeBytes })
+      throw noSpace({ neededBytes, freeBytes }, this.#options.own ? 'own' : 'external')
     await Promise.resolve()
   }
 

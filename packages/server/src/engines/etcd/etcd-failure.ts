@@ -135,16 +135,20 @@ function denied(details: string): RegistryError {
 
 export function engineFull(): RegistryError {
   const message =
-    'The database of etcd has reached its quota; delete keys, then compact and defragment it and disarm its alarm.'
+    'The catalog has reached its quota, and accepts only deletes; delete keys that are no longer needed, or ask an operator to run "rollcall doctor".'
   return new RegistryError('engine_full', message)
 }
 
 /** For a restore whose content does not fit beside the current one. */
-export function noSpace(space: {
-  readonly neededBytes: number
-  readonly freeBytes: number
-}): RegistryError {
-  const message = `The new content needs more than ${space.neededBytes} bytes beside the current content, but the quota of etcd leaves ${space.freeBytes}; raise --quota-backend-bytes, or compact etcd.`
+export function noSpace(
+  space: { readonly neededBytes: number; readonly freeBytes: number },
+  etcd: 'own' | 'external',
+): RegistryError {
+  const remedy =
+    etcd === 'own'
+      ? 'restart the nodes with a greater --etcd-quota-bytes'
+      : 'compact etcd, or raise its --quota-backend-bytes'
+  const message = `The new content needs more than ${space.neededBytes} bytes beside the current content, but the quota of etcd leaves ${space.freeBytes}; ${remedy}.`
   return new RegistryError('engine_full', message, { details: { ...space } })
 }
 

@@ -59,7 +59,7 @@ export function quotaRisks({
   if (sizeBytes <= limitBytes * QUOTA_SHARE) return []
   const limit = quotaBytes === undefined ? 'default quota' : 'quota'
   return [
-    `The database of etcd uses ${mebibytes(sizeBytes)} of its ${limit} of ${mebibytes(limitBytes)}; compact and defragment it, or raise --quota-backend-bytes.`,
+    `The database of etcd uses ${mebibytes(sizeBytes)} of its ${limit} of ${mebibytes(limitBytes)}; compact and defragment it, or raise --quota-backend-bytes. If writes already fail, also disarm its alarm.`,
   ]
 }
 

@@ -72,11 +72,11 @@ function databaseRisks(database: OwnMemberStatus['database']): string[] {
   }
   if (alarms.includes('no_space')) {
     risks.push(
-      'The database of the catalog is full, so writes fail; delete keys, and the nodes free the space themselves.',
+      'The database of the catalog is full, so writes fail; delete keys, and the nodes free the space themselves, or restart the nodes with a greater --etcd-quota-bytes.',
     )
   } else if (sizeBytes > quotaBytes * QUOTA_SHARE) {
     risks.push(
-      `The database of the catalog uses ${mebibytes(sizeBytes)} of at most ${mebibytes(quotaBytes)}; delete keys that are no longer needed.`,
+      `The database of the catalog uses ${mebibytes(sizeBytes)} of at most ${mebibytes(quotaBytes)}; delete keys that are no longer needed, or restart the nodes with a greater --etcd-quota-bytes.`,
     )
   }
   return risks

@@ -23,7 +23,7 @@ import { downloadFolders } from './downloaded-etcd.ts'
 import { MEMBER_FOLDER } from './member-folder.ts'
 
 export interface MemberSettingsOptions {
-  readonly config: Pick<Config, 'id' | 'raft' | 'advertise' | 'etcdBin'>
+  readonly config: Pick<Config, 'id' | 'raft' | 'advertise' | 'etcdBin' | 'etcdQuotaBytes'>
   /** The data folder of the node. */
   readonly folder: string
   readonly certificate: NodeCertificate | undefined
@@ -72,6 +72,7 @@ export async function memberSettings(
     listen: raft,
     advertise: advertisedRaft(config),
     program,
+    quotaBytes: config.etcdQuotaBytes,
     ...(tls && { tls }),
     clock,
     log,

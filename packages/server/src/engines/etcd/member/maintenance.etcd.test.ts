@@ -51,6 +51,25 @@ test.each(RELEASES)('%s: a full database accepts writes again', async (release) 
   expect(member.status().database?.sizeBytes).toBeLessThan(quotaBytes / 2)
 })
 
+test.each(RELEASES)('%s: overwrites alone never fill the database', async (release) => {
+  const quotaBytes = 64 * MIB
+  const { lines, maintain, overwrite, alarms } = await setUp({ release, quotaBytes })
+  // Ties the rate of the writes to that of the measurements, whatever the speed of the machine.
+  let rounds = 0
+  const sleep = (ms: number, signal: AbortSignal) => {
+    if (ms < 1_000) rounds += 1
+    return systemClock.sleep(ms < 1_000 ? 50 : ms, signal)
+  }
+  maintain({ clock: { ...systemClock, sleep } })
+  for (let written = 0; written < 200; written += 2) {
+    const before = rounds
+    await overwrite(2)
+    await until('it has measured', () => rounds > before || undefined)
+  }
+  expect(await alarms()).toEqual([])
+  expect(lines.at(-1)).toMatch(/^info: compacted the history/)
+})
+
 test('a database whose content exceeds the quota keeps its alarm until keys are deleted', async () => {
   const { url, maintain, alarms } = await setUp({ quotaBytes: 16 * MIB })
   const put = (nr: number) => {

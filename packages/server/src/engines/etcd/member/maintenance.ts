@@ -15,18 +15,22 @@ import {
   type MemberStatus,
 } from '../messages.ts'
 import { METHODS, type Method } from '../methods.ts'
+import { HistoryBudget } from './history-budget.ts'
 import { isTurnOf } from './turns.ts'
 
 const LOOK_EVERY_MS = 10_000
+const MEASURE_EVERY_MS = 500
+/** For this time after an early compaction, further writes are expected to use the free pages. */
+const REUSED_WITHIN_MS = 600_000
 const CALL_MS = 5_000
 /** For compaction and defragmentation, which need about 5 s for each gigabyte of content. */
 const LONG_CALL_MS = 300_000
 const MIB = 1_024 * 1_024
 /** A smaller database is not worth the interruption. */
 const WORTH_BYTES = 100 * MIB
-/** The part of the file that must be unused. In a full database, a smaller part is enough. */
+/** The part of the file that must be unused. Close to the quota, a smaller part is enough. */
 const UNUSED = { normal: 0.5, full: 0.05 }
-/** The part of the quota that a database may use to accept writes again. */
+/** The part of the quota above which a file is defragmented soon, and an alarm remains. */
 const WRITABLE_SHARE = 0.9
 
 export interface MaintenanceOptions {
@@ -59,10 +63,13 @@ interface Seen {
 export class Maintenance implements Actor {
   readonly #options: MaintenanceOptions
   readonly #endpoint: Endpoint
+  readonly #budget: HistoryBudget
   #seen: Seen | undefined
+  #shortenedAtMs = Number.NEGATIVE_INFINITY
 
   constructor(options: MaintenanceOptions) {
     this.#options = options
+    this.#budget = new HistoryBudget(options.quotaBytes)
     this.#endpoint = new Endpoint({ url: options.url, tls: {}, clock: options.clock })
   }
 
@@ -79,33 +86,53 @@ export class Maintenance implements Actor {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { clock } = this.#options
-    const stopped = untilAborted(signal)
+    const loops = Promise.all([
+      this.#repeat(() => this.#maintain(), LOOK_EVERY_MS, signal),
+      this.#repeat(() => this.#shortenHistory(), MEASURE_EVERY_MS, signal),
+    ])
     try {
       // The node does not wait for a compaction when it stops.
-      do await Promise.race([this.#tryToMaintain(), stopped])
-      while (await clock.sleep(LOOK_EVERY_MS, signal))
+      await Promise.race([loops, untilAborted(signal)])
     } finally {
       this.#endpoint.close()
     }
   }
 
-  async #tryToMaintain(): Promise<void> {
-    if (!this.#options.isRunning()) return
-    try {
-      await this.#maintain()
-    } catch (error) {
-      if (!(error instanceof EtcdFailure)) throw error
-      // The member restarts, is a learner or has no majority. The next look tries again.
-      this.#options.log.debug({ reason: error.message }, 'the member of etcd was not maintained')
-    }
+  async #repeat(act: () => Promise<void>, everyMs: number, signal: AbortSignal): Promise<void> {
+    const { isRunning, clock, log } = this.#options
+    do {
+      try {
+        if (isRunning()) await act()
+      } catch (error) {
+        if (!(error instanceof EtcdFailure)) throw error
+        // The member restarts, is a learner or has no majority. The next round tries again.
+        log.debug({ reason: error.message }, 'the member of etcd was not maintained')
+      }
+    } while (await clock.sleep(everyMs, signal))
+  }
+
+  /** etcd reuses the pages that a compaction frees, so the file stops growing without an interruption. */
+  async #shortenHistory(): Promise<void> {
+    const { quotaBytes, clock, log } = this.#options
+    const { header, dbSizeInUse } = await this.#call(METHODS.status, {})
+    const usedBytes = Number(dbSizeInUse)
+    const revision = this.#budget.note({ revision: Number(header?.revision), usedBytes })
+    if (revision === undefined) return
+    const isOurs = await this.#compact(revision)
+    this.#budget.reset()
+    this.#shortenedAtMs = clock.monotonicMs()
+    if (isOurs)
+      log.info(
+        { usedBytes, quotaBytes },
+        'compacted the history of etcd early, to stay below the quota',
+      )
   }
 
   async #maintain(): Promise<void> {
     let seen = await this.#look()
     const isFull = seen.alarms.some(({ alarm }) => alarm === ALARM_TYPE.noSpace)
     if (isFull) {
-      await this.#compact(seen)
+      await this.#compact(Number(seen.member.header?.revision))
       seen = await this.#look()
     }
     if (this.#isWorth(seen, isFull) && (await this.#defragment(seen))) seen = await this.#look()
@@ -120,21 +147,27 @@ export class Maintenance implements Actor {
     return this.#seen
   }
 
-  /** Deletes all old revisions. Watches that are behind have to read the content again. */
-  async #compact({ member }: Seen): Promise<void> {
-    const request = { revision: Number(member.header?.revision), physical: true }
+  /**
+   * Deletes the revisions before this one on all members; returns false if they were gone already.
+   * Watches that are further behind have to read the content again.
+   */
+  async #compact(revision: number): Promise<boolean> {
     try {
-      await this.#call(METHODS.compact, request, LONG_CALL_MS)
+      await this.#call(METHODS.compact, { revision, physical: true }, LONG_CALL_MS)
+      return true
     } catch (error) {
       if (!(error instanceof EtcdFailure) || error.kind !== 'compacted') throw error
+      return false
     }
   }
 
   #isWorth({ member }: Seen, isFull: boolean): boolean {
-    const { worthBytes = WORTH_BYTES } = this.#options
+    const { worthBytes = WORTH_BYTES, quotaBytes, clock } = this.#options
     const size = Number(member.dbSize)
     const unused = 1 - Number(member.dbSizeInUse) / size
-    return isFull ? unused > UNUSED.full : size > worthBytes && unused > UNUSED.normal
+    if (isFull || size > WRITABLE_SHARE * quotaBytes) return unused > UNUSED.full
+    const isReused = clock.monotonicMs() - this.#shortenedAtMs < REUSED_WITHIN_MS
+    return !isReused && size > worthBytes && unused > UNUSED.normal
   }
 
   /** Returns false if another member has its turn. */
