@@ -5,6 +5,7 @@
  * @module
  */
 
+import { CONSUL_NODE_SERVICE } from '@rollcall/protocol'
 import type {
   InstanceKey,
   InstancePlane,
@@ -35,7 +36,7 @@ interface Followed {
 
 type Instances = Pick<
   InstancePlane,
-  'place' | 'serviceKeys' | 'subscribeAll' | 'snapshot' | 'resume'
+  'place' | 'serviceKeys' | 'subscribeAll' | 'snapshot' | 'resume' | 'revisionOf'
 >
 
 const NONE: ReadonlySet<Indexed> = new Set()
@@ -66,6 +67,7 @@ export class RegistrationIndex {
 
   /** The registration of the node itself. Nodes of two zones may each have accepted one. */
   nodeNamed(name: string): Indexed | undefined {
+    if (!this.#hasNodes) return undefined
     let first: Indexed | undefined
     for (const one of this.find('bare', name))
       if (!first || one.key.zone < first.key.zone) first = one
@@ -74,6 +76,7 @@ export class RegistrationIndex {
 
   /** The registrations of all nodes. Consume them before you await. */
   *nodes(): Iterable<Indexed> {
+    if (!this.#hasNodes) return
     this.#catchUp()
     for (const set of this.#sets.bare.values()) yield* set
   }
@@ -81,6 +84,12 @@ export class RegistrationIndex {
   at({ service, zone, id }: InstanceKey): Indexed | undefined {
     this.#catchUp()
     return this.#services.get(service)?.indexed.get(`${zone} ${id}`)
+  }
+
+  /** Looks for nodes run in the background, and must not build an index that no request needs. */
+  get #hasNodes(): boolean {
+    const { env } = this.#instances.place
+    return this.#instances.revisionOf({ env, service: CONSUL_NODE_SERVICE }) !== undefined
   }
 
   #begin(): void {
