@@ -59,7 +59,7 @@ class Site {
     const steps = [
       `rollcall() { '${process.execPath}' '${join(ROOT, COMMAND)}' "$@"; }`,
       manualCommands('2. Create the configuration'),
-      name === 'kubernetes' ? manualCommands('The certificate in Kubernetes') : '',
+      name === 'kubernetes' ? manualCommands('Kubernetes').replaceAll(/^.*kubectl.*$/gm, '') : '',
       `chown -R ${image.user} .`,
     ]
     await run(['sh', '-ec', steps.join('\n')], { cwd })
