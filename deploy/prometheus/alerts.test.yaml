@@ -375,6 +375,31 @@ tests:
       - eval_time: 30m
         alertname: RollcallFileUnusable
 
+  - name: RollcallChecksImpaired fires
+    interval: 1m
+    input_series:
+      - series: rollcall_checker_faults_total{job="rollcall", instance="n1", cause="resolver"}
+        values: '0+6x60'
+      - series: rollcall_checks_total{job="rollcall", instance="n1", outcome="skipped"}
+        values: '0+6x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallChecksImpaired
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, instance: n1 }
+            exp_annotations:
+              summary: n1 cannot run all of its health checks.
+              description: Its resolver fails, or it lacks sockets, so the status of persistent instances may be outdated. Its log names the cause.
+
+  - name: RollcallChecksImpaired is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_checker_faults_total{job="rollcall", instance="n1", cause="resolver"}
+        values: '0x25 6x10'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallChecksImpaired
+
   - name: RollcallBackupOld fires
     interval: 1m
     input_series:

@@ -139,6 +139,14 @@ groups:
           summary: '{{ $labels.job }} has lost its catalog. The last backup with data is {{ $labels.file }}.'
           description: Restore this file of {{ $labels.instance }} with "rollcall restore", not the newest one. If the loss is intended, move it and the older backups out of the folder.
 
+      - alert: RollcallChecksImpaired
+        expr: sum without (cause) (rate(rollcall_checker_faults_total[5m])) > 0 or sum without (outcome) (rate(rollcall_checks_total{outcome="skipped"}[5m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot run all of its health checks.'
+          description: Its resolver fails, or it lacks sockets, so the status of persistent instances may be outdated. Its log names the cause.
+
       - alert: RollcallBackupOld
         expr: time() - rollcall_backup_last_success_timestamp_seconds > 2 * (rollcall_backup_interval_seconds > 0)
         for: 15m

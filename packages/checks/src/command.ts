@@ -22,7 +22,7 @@ export async function runCommand(
       const child = spawn(program, words, {
         env: { ...process.env, ...variables },
         stdio: 'ignore',
-        // Its own process group, so that a timeout also ends the programs that a script has started.
+        // Its own process group, so that the programs that a script has started end with it.
         detached: process.platform !== 'win32',
         windowsHide: true,
       })
@@ -32,6 +32,7 @@ export async function runCommand(
         else killGroup(child.pid)
       })
       child.on('error', reject).on('exit', (code, signal) => {
+        if (child.pid !== undefined && process.platform !== 'win32') killGroup(child.pid)
         const end = code === null ? `was ended by ${signal}` : `exits with ${code}`
         resolve(code === 0 ? undefined : problem(`${what} ${end}`))
       })
@@ -45,6 +46,6 @@ function killGroup(pid: number): void {
   try {
     process.kill(-pid, 'SIGKILL')
   } catch {
-    // It has just ended, or runs as another user.
+    // The group is empty, or runs as another user.
   }
 }

@@ -8,6 +8,7 @@ import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls'
 import type { Attempt } from './attempt.ts'
 import type { NetworkSubject } from './plan.ts'
+import { isShortage } from './problem.ts'
 
 /** The most bytes that are read only to close a connection in order. */
 const DISCARDED_MAX_BYTES = 65_536
@@ -26,7 +27,8 @@ export async function connectToOne(
     try {
       return await connectTo(address, port, attempt)
     } catch (error) {
-      firstError ??= error
+      // The target may listen on just the address that could not be tried.
+      if (firstError === undefined || isShortage(error)) firstError = error
     }
   }
   throw firstError

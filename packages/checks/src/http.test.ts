@@ -10,11 +10,21 @@ test.for<[string, string | undefined]>([
   ['HTTP/1.1 103 Early Hints\r\nlink: a\r\n\r\nHTTP/1.1 200 OK\r\n\r\n', undefined],
   ['HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 503 No\r\n\r\n', 'answers 503'],
   ['HTTP/1.1 2000 OK\r\n\r\n', 'does not answer (not HTTP)'],
-  [`HTTP/1.1 200 OK\r\na: ${'b'.repeat(20_000)}\r\n\r\n`, 'does not answer (not HTTP)'],
+  [`HTTP/1.1 200 OK\r\na: ${'b'.repeat(20_000)}\r\n\r\n`, undefined],
+  [`HTTP/1.1 503 No\r\n${'set-cookie: a\r\n'.repeat(20_000)}\r\n`, 'answers 503'],
+  [
+    `HTTP/1.1 302 Found\r\na: ${'b'.repeat(200_000)}\r\nLocation: /b\r\n\r\n`,
+    'answers 302, and redirects are not followed',
+  ],
+  [
+    `HTTP/1.1 200 OK\r\na: ${'b'.repeat(1_200_000)}`,
+    'does not answer (more than 1 MiB of headers)',
+  ],
+  ['SSH-2.0', 'does not answer (not HTTP)'],
   ['HTTP/1.1 200 OK\r\n', 'does not answer (ECONNRESET)'],
 ])('reads the head of answer %#', async ([answer, says]) => {
   await using server = createServer((socket) => {
-    socket.once('data', () => socket.end(answer))
+    socket.on('error', () => {}).once('data', () => socket.end(answer))
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const target = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`

@@ -13,7 +13,7 @@ export {
   type Health,
   type Standing,
 } from './health.ts'
-export { Prober, type ProbeOptions, type ProbeRules } from './prober.ts'
+export { Prober, type FaultCause, type ProbeOptions, type ProbeRules } from './prober.ts'
 export { authorityOf } from './connection.ts'
 export { problemOfError, type Problem } from './problem.ts'
 export { CheckRunner, type CheckOptions } from './runner.ts'

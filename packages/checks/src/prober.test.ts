@@ -15,14 +15,15 @@ import { Prober, type ProbeOptions } from './prober.ts'
 
 function setUp(lookup?: Lookup) {
   const clock = new FakeClock()
-  const prober = new Prober(clock, lookup)
+  const faults: string[] = []
+  const prober = new Prober(clock, { lookup, onFault: (cause) => faults.push(cause) })
   const probe = (check: string | Parameters<typeof planCheck>[0], options?: ProbeOptions) =>
     prober.probe(
       planCheck(typeof check === 'string' ? { target: check } : check, undefined),
       options,
     )
   const reason = async (...args: Parameters<typeof probe>) => (await probe(...args))?.reason
-  return { clock, probe, reason }
+  return { clock, faults, probe, reason }
 }
 
 async function listen(server: Server) {
@@ -200,6 +201,41 @@ describe('names', () => {
     expect(await later).toEqual([undefined, undefined])
     expect(lookups).toBe(2)
   })
+
+  const failure = (code: string) => Object.assign(new Error('getaddrinfo'), { code })
+
+  test('while the resolver fails, the last address is checked, and an unknown one has no result', async () => {
+    const server = createServer()
+    const { port } = await listen(server)
+    let code: string | undefined
+    const { faults, probe } = setUp(() =>
+      code ? Promise.reject(failure(code)) : Promise.resolve(['127.0.0.1']),
+    )
+    const target = `tcp://db.test:${port}`
+    await probe(target)
+    code = 'EAI_AGAIN'
+    expect(await probe(target)).toBeUndefined()
+    expect(await probe(`tcp://new.test:${port}`)).toMatchObject({ isOwnFault: true })
+    server.close()
+    expect(await probe(target)).toEqual({ reason: expect.any(String), isClosed: true })
+    code = 'ENOTFOUND'
+    const reason = `${target} does not answer (ENOTFOUND)`
+    expect(await probe(target)).toEqual({ reason, isClosed: false })
+    expect(faults).toEqual(['resolver', 'resolver', 'resolver'])
+  })
+
+  test('a first lookup that hangs has no result, and its late answer counts', async () => {
+    const rejects: ((error: Error) => void)[] = []
+    const { clock, probe } = setUp(() => new Promise((_, reject) => rejects.push(reject)))
+    const first = probe('tcp://db.test:1')
+    await clock.advance(3_001)
+    expect(await first).toMatchObject({ isOwnFault: true })
+    rejects[0]?.(failure('ENOTFOUND'))
+    await clock.advance(0)
+    const second = probe('tcp://db.test:1')
+    await clock.advance(1_000)
+    expect(await second).toEqual({ reason: expect.stringContaining('ENOTFOUND'), isClosed: false })
+  })
 })
 
 test('gRPC asks the health service', async () => {
@@ -252,18 +288,21 @@ describe('commands', () => {
     )
   })
 
-  test('a timeout also ends the programs that a script has started', async () => {
+  test.for([
+    ['wait', 'the command sh fails (timeout after 3 s)'],
+    ['exit 0', undefined],
+  ])('the programs that a script has started end with it: %s', async ([last, says]) => {
     const folder = await mkdtemp(join(tmpdir(), 'rollcall-check-'))
     onTestFinished(() => rm(folder, { recursive: true }))
     const file = join(folder, 'pid')
     const { clock, reason } = setUp()
-    const ended = reason({ command: ['/bin/sh', '-c', 'sleep 600 & echo $! >$0; wait', file] })
+    const ended = reason({ command: ['/bin/sh', '-c', `sleep 60 & echo $! >$0; ${last}`, file] })
     const pid = await until(
       'the pid',
       async () => Number(await readFile(file, 'utf8')) || undefined,
     )
-    await clock.advance(3_001)
-    expect(await ended).toBe('the command sh fails (timeout after 3 s)')
+    if (says) await clock.advance(3_001)
+    expect(await ended).toBe(says)
     const words = () => readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')
     await until('its end', async () => (await words()) === '' || undefined)
   })

@@ -6,15 +6,15 @@
 
 import { isIP, type Socket } from 'node:net'
 import { endpointOf } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { silentLog, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import { Attempt } from './attempt.ts'
 import { runCommand } from './command.ts'
 import { authorityOf, connectToOne, discard, secure } from './connection.ts'
 import { askHealth } from './grpc.ts'
-import { HostNames, systemLookup, type Lookup } from './host-names.ts'
+import { HostNames, systemLookup, type Lookup, type Resolved } from './host-names.ts'
 import { send } from './http.ts'
 import type { HttpOptions, NetworkSubject, PlannedCheck } from './plan.ts'
-import { problem, problemOfError, type Problem } from './problem.ts'
+import { causeOf, problem, problemOfError, type Problem } from './problem.ts'
 
 const REDIRECTS_MAX = 20
 const REDIRECT_STATUSES = new Set([301, 302, 303, 307, 308])
@@ -30,6 +30,16 @@ export interface ProbeOptions extends ProbeRules {
   readonly signal?: AbortSignal | undefined
 }
 
+/** What a checker lacks: an answer of its resolver, or a resource such as a socket. */
+export type FaultCause = 'resolver' | 'resources'
+
+export interface ProberOptions {
+  readonly lookup?: Lookup | undefined
+  /** Receives the faults of the checker, which no status shows. */
+  readonly log?: Logger
+  readonly onFault?: (cause: FaultCause) => void
+}
+
 interface Run extends ProbeRules {
   readonly attempt: Attempt
   readonly timeoutMs: number
@@ -41,12 +51,17 @@ interface Run extends ProbeRules {
 export class Prober {
   readonly #clock: Clock
   readonly #names: HostNames
+  readonly #log: Logger
+  readonly #onFault: ProberOptions['onFault']
   /** One listener for each signal: Node.js searches all listeners when one is added. */
   readonly #attempts = new WeakMap<AbortSignal, Set<Attempt>>()
 
-  constructor(clock: Clock, lookup: Lookup = systemLookup) {
+  constructor(clock: Clock, options: ProberOptions = {}) {
+    const { lookup = systemLookup, log = silentLog, onFault } = options
     this.#clock = clock
     this.#names = new HostNames(clock, lookup)
+    this.#log = withoutRepeats(log, clock)
+    this.#onFault = onFault
   }
 
   /** Resolves to undefined if the check passes. Never rejects, and takes at most its timeout. */
@@ -56,17 +71,37 @@ export class Prober {
   ): Promise<Problem | undefined> {
     const attempt = this.#begin(timeoutMs, signal)
     if (subject.kind === 'command') {
-      return await runCommand(subject, attempt).finally(() => attempt.finish())
+      return this.#noted(await runCommand(subject, attempt).finally(() => attempt.finish()))
     }
     const shown = shownUrl(subject)
     try {
       const run = { attempt, timeoutMs, shown, redirects: 0, refusal, followsRedirects }
       return await this.#call(subject, run)
     } catch (error) {
-      return problemOfError(`${shown} does not answer`, error)
+      return this.#noted(problemOfError(`${shown} does not answer`, error))
     } finally {
       attempt.finish()
     }
+  }
+
+  #noted(found: Problem | undefined): Problem | undefined {
+    if (found?.isOwnFault !== true) return found
+    this.#onFault?.('resources')
+    this.#log.warn({ reason: found.reason }, 'cannot run a check on this machine; the status stays')
+    return found
+  }
+
+  async #resolve(host: string, { attempt, timeoutMs }: Run): Promise<Resolved> {
+    const resolved = await attempt
+      .wait<Resolved>((resolve) => void this.#names.resolve(host, timeoutMs / 3).then(resolve))
+      .catch((error: unknown) => ({ addresses: undefined, failure: causeOf(error) }))
+    const { addresses, failure } = resolved
+    if (failure === undefined || failure === STOPPED) return resolved
+    const outcome = addresses ? 'its last answer holds' : 'the status stays'
+    const reason = `The resolver fails for ${host} (${failure}); ${outcome}.`
+    this.#onFault?.('resolver')
+    this.#log.warn({ reason }, 'cannot resolve the target of a check')
+    return resolved
   }
 
   #begin(timeoutMs: number, signal: AbortSignal | undefined): Attempt {
@@ -97,12 +132,10 @@ export class Prober {
   async #call(subject: NetworkSubject, run: Run): Promise<Problem | undefined> {
     const { attempt, shown, refusal } = run
     const { host, port } = subject
-    const addresses =
-      isIP(host) === 0
-        ? await attempt.wait<readonly string[]>((resolve, reject) => {
-            this.#names.addressesOf(host, run.timeoutMs / 3).then(resolve, reject)
-          })
-        : [host]
+    const { addresses, failure }: Resolved =
+      isIP(host) === 0 ? await this.#resolve(host, run) : { addresses: [host] }
+    if (!addresses) return { ...problem(`${shown} is not resolved (${failure})`), isOwnFault: true }
+    if (addresses.length === 0) return problem(`${shown} does not answer (ENOTFOUND)`)
     const refusals = addresses.map((address) => refusal?.(address, port))
     const allowed = addresses.filter((_, index) => refusals[index] === undefined)
     if (allowed.length === 0) return problem(`${shown} is not called: ${refusals[0]}`)

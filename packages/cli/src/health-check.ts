@@ -45,6 +45,9 @@ export class HealthCheck {
     }
     const found = await port.find()
     if (found === undefined) {
+      // The search also finds nothing if this process cannot open a socket.
+      const problem = await this.#firstProblem([TCP], this.address, signal)
+      if (problem?.isOwnFault === true) return problem
       return { reason: `nothing answers on port ${port.number}`, isClosed: true }
     }
     this.#address = found
@@ -60,6 +63,7 @@ export class HealthCheck {
     const options = { signal, followsRedirects: true }
     const { prober } = this.#options
     const runs = checks.map((check) => prober.probe(planCheck(check, address), options))
-    return (await Promise.all(runs)).find((problem) => problem !== undefined)
+    const problems = (await Promise.all(runs)).filter((problem) => problem !== undefined)
+    return problems.find(({ isOwnFault }) => isOwnFault !== true) ?? problems[0]
   }
 }

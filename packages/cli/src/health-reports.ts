@@ -62,7 +62,8 @@ export class HealthReports {
       this.#printed.clear()
       return { status: 'up' }
     }
-    const { reason } = problem
+    const { reason, isOwnFault } = problem
+    if (isSure && isOwnFault === true) return undefined
     if (!isSure && (this.#hasBeenUp || !hasPredecessor)) return undefined
     const isNews = isSure && !this.#printed.has(reason) && this.#printed.size < REASONS_MAX
     // Reasons that alternate must not cause a write, and an event for each watcher, at every check.

@@ -129,13 +129,13 @@ export async function prepareProgram(
 /** Returns undefined without checks. */
 function checkedProgram(
   { service, body, checks }: Wanted,
-  { clock, io }: Surroundings,
+  { clock, io, log }: Surroundings,
   { listing, port }: Opened,
 ): ListedProgram | undefined {
   const [timing] = checks
   if (!timing) return undefined
   // Like the search for the port, a check waits for a real socket.
-  const prober = new Prober(systemClock)
+  const prober = new Prober(systemClock, { log })
   const check = new HealthCheck({ checks, port, given: body.addresses[0], prober })
   const named = withOwnMetadata(body, CHECKS_METADATA_KEY, checksText(checks))
   return { service, body: named, listing, check, timing, clock, warn: io.err }

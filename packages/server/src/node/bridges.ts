@@ -42,7 +42,7 @@ export interface BridgesOptions {
   readonly isHearing: () => boolean
   readonly cluster: ClusterView
   readonly questions: QuestionTransport
-  readonly metrics: Pick<Metrics, 'checks'> & SentinelOptions['metrics']
+  readonly metrics: Pick<Metrics, 'checks' | 'checkerFaults'> & SentinelOptions['metrics']
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
@@ -111,7 +111,7 @@ function createChecks(
   options: BridgesOptions,
   rule: () => CallRule,
 ): Pick<Bridges, 'callers' | 'persistent'> {
-  const { config, metrics, clock } = options
+  const { config, metrics, clock, log } = options
   const parts = { ...options, machine: hostname() }
   const { persistentMax, checkSocketsMax } = config.limits
   const callers = new CallingNodes(parts)
@@ -119,7 +119,7 @@ function createChecks(
     ...options,
     nodes: callers,
     rule,
-    prober: new Prober(clock),
+    prober: new Prober(clock, { log, onFault: (cause) => metrics.checkerFaults[cause].inc() }),
     addressesOf: (name) =>
       new Promise((resolve, reject) => {
         const cancel = clock.after(LOOKUP_MS, () => resolve([]), 'background')

@@ -38,9 +38,16 @@ export const CHECK_COUNTERS = {
   checks: {
     name: 'rollcall_checks_total',
     unit: 'checks',
-    help: 'Checks that this node has run. A skipped one has no result, because the node lacked a socket, or was cut off and got no answer.',
+    help: 'Checks that this node has run. A skipped one has no result, because the node lacked a socket or the address of a name, or was cut off and got no answer.',
     label: 'outcome',
     values: ['passed', 'failed', 'skipped'],
+  },
+  checkerFaults: {
+    name: 'rollcall_checker_faults_total',
+    unit: 'checks',
+    help: 'Checks for which the resolver of this node failed, or its machine lacked a resource such as a file or a port. Such a fault changes no status.',
+    label: 'cause',
+    values: ['resolver', 'resources'],
   },
   sentinelCalls: {
     name: 'rollcall_sentinel_calls_total',

@@ -49,6 +49,7 @@ export function createMetrics({ ofProcess = true }: MetricsOptions = {}) {
     catalogRefusals: split(registry, SPLIT_COUNTERS.catalogRefusals),
     catalogViews: split(registry, SPLIT_COUNTERS.catalogViews),
     checks: split(registry, SPLIT_COUNTERS.checks),
+    checkerFaults: split(registry, SPLIT_COUNTERS.checkerFaults),
     sentinelCalls: split(registry, SPLIT_COUNTERS.sentinelCalls),
     http: httpObserver(registry),
   }

@@ -8,7 +8,7 @@
 import type { Prober } from '@rollcall/checks'
 import { isLoopback } from '@rollcall/protocol'
 
-const SILENCE = /\((?:timeout after .*|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|EAI_AGAIN)\)$/
+const SILENCE = /\((?:timeout after .*|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH)\)$/
 
 export class Blindness {
   readonly #isCutOff: () => boolean

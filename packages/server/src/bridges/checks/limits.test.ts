@@ -26,7 +26,7 @@ test('checks that hang again leave sockets to the others, up to the limit', asyn
 
 test('a node that is cut off doubts a timeout until another machine answers', async () => {
   const clock = new FakeClock()
-  const probing = new Prober(clock, () => new Promise(() => {})).probe(checkOf(1))
+  const probing = new Prober(clock).probe(planCheck({ command: ['sleep', '60'] }, undefined))
   await clock.advance(4_000)
   const reason = (await probing)?.reason ?? ''
   const blindness = new Blindness(() => true)
