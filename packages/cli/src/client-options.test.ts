@@ -32,6 +32,18 @@ test('flags take precedence over the environment, and empty variables count as u
   })
 })
 
+test('an option for the token overrides both variables, and a token that hides its file is named', async () => {
+  const env = { ROLLCALL_TOKEN: 't', ROLLCALL_TOKEN_FILE: '/no/file' }
+  expect(registrySettings({ tokenFile: 'f' }, env)).toMatchObject({
+    token: undefined,
+    tokenFile: 'f',
+  })
+  await using registry = await standIn(() => ({ status: 200, body: { services: [], next: null } }))
+  const { err } = await run(['services', '--server', registry.url], { env })
+  expect(err[0]).toContain('ROLLCALL_TOKEN_FILE has no effect, since ROLLCALL_TOKEN is set.')
+  expect(registry.seen[0]?.headers.authorization).toBe('Bearer t')
+})
+
 test('sends the settings of the environment to the registry', async () => {
   await using registry = await standIn(() => ({ status: 200, body: { services: [], next: null } }))
   const env = {

@@ -20,6 +20,7 @@ const GROUP = 'Registry options:'
 export interface RegistryFlags {
   readonly server?: string
   readonly token?: string
+  readonly tokenFile?: string
   readonly ca?: string
   readonly clientCert?: string
   readonly clientKey?: string
@@ -36,6 +37,8 @@ export interface ClientFlags extends RegistryFlags {
 export interface RegistrySettings extends TlsOptions {
   readonly servers: readonly string[]
   readonly token: string | undefined
+  /** Undefined if there is a `token`. */
+  readonly tokenFile: string | undefined
   readonly env: string | undefined
   readonly zone: string | undefined
 }
@@ -55,6 +58,10 @@ export function withRegistryOptions(command: Command): Command {
       `registry nodes, tried in turn (env: ROLLCALL_SERVER, default: ${DEFAULT_SERVER})`,
     )
     .option('--token <SECRET>', 'authenticates the client (env: ROLLCALL_TOKEN)')
+    .option(
+      '--token-file <FILE>',
+      'has the token; a change needs no restart (env: ROLLCALL_TOKEN_FILE)',
+    )
     .option('--ca <FILE>', 'authorities of https servers, as PEM (env: ROLLCALL_CA)')
     .option('--client-cert <FILE>', 'identifies the client, as PEM (env: ROLLCALL_CLIENT_CERT)')
     .option('--client-key <FILE>', 'the key of --client-cert (env: ROLLCALL_CLIENT_KEY)')
@@ -80,11 +87,22 @@ export function registrySettings(flags: RegistryFlags, env: Environment): Regist
       .split(',')
       .map((url) => url.trim())
       .filter((url) => url !== ''),
-    token: flags.token ?? setIn(env, 'ROLLCALL_TOKEN'),
+    ...tokenSettings(flags, env),
     ...tlsSettings(flags, env),
     env: optionalName(flags.env ?? setIn(env, 'ROLLCALL_ENV')),
     zone: optionalName(flags.zone ?? setIn(env, 'ROLLCALL_ZONE')),
   }
+}
+
+/** Of two options, or of two variables, the token takes precedence over the file. */
+export function tokenSettings(
+  flags: RegistryFlags,
+  env: Environment,
+): Pick<RegistrySettings, 'token' | 'tokenFile'> {
+  const isGiven = (flags.token ?? flags.tokenFile) !== undefined
+  const token = isGiven ? flags.token : setIn(env, 'ROLLCALL_TOKEN')
+  const tokenFile = flags.tokenFile ?? setIn(env, 'ROLLCALL_TOKEN_FILE')
+  return { token, tokenFile: token === undefined ? tokenFile : undefined }
 }
 
 export function tlsSettings(flags: RegistryFlags, env: Environment): TlsOptions {

@@ -38,6 +38,8 @@ export interface CommonOptions {
 export interface Platform {
   readonly servers: readonly string[]
   readonly clock: Clock
+  /** Returns the source of the token, for a client without a fixed one. */
+  readonly openToken?: ((log: Logger) => () => string) | undefined
   readonly createSender: (parts: { timeoutMs: number; clock: Clock; log: Logger }) => Sender
 }
 
@@ -47,9 +49,10 @@ export interface Platform {
  */
 export function partsOf(options: CommonOptions, platform: Platform): WatchOptions {
   const { servers, createSender } = platform
-  const { token, timeoutMs = DEFAULT_TIMEOUT_MS } = options
+  const { timeoutMs = DEFAULT_TIMEOUT_MS } = options
   const { clock = platform.clock, random = systemRandom } = options
   const log = withoutRepeats(options.log ?? silentLog, clock)
+  const token = options.token ?? platform.openToken?.(log)
   const sender = createSender({ timeoutMs, clock, log })
   const transport = new HttpTransport({ sender, servers, token, timeoutMs, clock, random, log })
   return { transport, clock, random, log }

@@ -17,6 +17,7 @@ import { withQuery } from './paths.ts'
 import type { WatchOptions } from './reconnecting.ts'
 import { Sentinel } from './sentinel.ts'
 import { TLS_OPTIONS, type TlsOptions } from './tls-options.ts'
+import { followTokenFile } from './token-file.ts'
 import { UndiciSender } from './undici-sender.ts'
 import { withLock, type OwnLock, type WithLockOptions } from './with-lock.ts'
 import { work, type WorkOptions } from './work/work.ts'
@@ -31,6 +32,8 @@ export interface ClientOptions extends CommonOptions, TlsOptions {
    * The client uses one server until it fails, then the next. Default: port 7070 of this machine.
    */
   readonly servers?: readonly string[]
+  /** The path of a file with the token, which each request reads again. `token` takes precedence. */
+  readonly tokenFile?: string | undefined
 }
 
 /**
@@ -46,10 +49,12 @@ export class RollcallClient extends CommonClient {
 
   /** Does not connect yet. Throws `invalid_argument` for a malformed server, token or certificate. */
   constructor(options: ClientOptions = {}) {
-    const { servers = [DEFAULT_SERVER] } = options
+    const { servers = [DEFAULT_SERVER], tokenFile } = options
+    const openToken =
+      tokenFile === undefined ? undefined : (log: Logger) => followTokenFile(tokenFile, log)
     const createSender: Platform['createSender'] = (given) =>
       new UndiciSender({ ...given, tls: options })
-    const parts = partsOf(options, { servers, clock: systemClock, createSender })
+    const parts = partsOf(options, { servers, clock: systemClock, createSender, openToken })
     warnAboutPlain(servers, options, parts.log)
     // Each pending request adds a listener, and there may be many.
     setMaxListeners(0, parts.transport.closing)

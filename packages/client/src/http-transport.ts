@@ -23,7 +23,8 @@ export interface HttpTransportOptions {
   /** Closed with the transport. */
   readonly sender: Sender
   readonly servers: readonly string[]
-  readonly token: string | undefined
+  /** A function is asked for each request. */
+  readonly token: string | (() => string) | undefined
   readonly timeoutMs: number
   readonly clock: Clock
   readonly random: Random
@@ -70,7 +71,7 @@ export class HttpTransport {
 
   constructor(options: HttpTransportOptions) {
     const { token } = options
-    if (token !== undefined && !/^[\x21-\x7e]+$/.test(token)) {
+    if (typeof token === 'string' && !/^[\x21-\x7e]+$/.test(token)) {
       throw invalidArgument('A token must be printable ASCII without spaces.', { field: 'token' })
     }
     this.#options = options
@@ -224,7 +225,8 @@ export class HttpTransport {
   }
 
   async #send(server: Server, call: Call, limits: LinkedSignal): Promise<HttpResponse> {
-    const { token, sender } = this.#options
+    const { token: given, sender } = this.#options
+    const token = typeof given === 'function' ? given() : given
     const { signal } = limits
     if (signal.aborted) throw reasonOf(signal)
     const body = bodyOf(call)

@@ -40,6 +40,7 @@ import {
   resultsIn,
   supersededBy,
 } from './registrar-calls.ts'
+import type { RegistrarOptions } from './registrar-options.ts'
 import { Settling } from './settling.ts'
 import {
   RegistrationTable,
@@ -68,21 +69,6 @@ const SHUTDOWN_MAX_MS = 3_000
 /** The longest sleep, within the range of timers. */
 const IDLE_MS = 3_600_000
 
-export interface RegistrarOptions {
-  readonly client: RollcallClient
-  readonly clock?: Clock
-  readonly random?: Random
-  readonly log?: Logger
-  /** Epoch milliseconds that distinguish this process from its predecessor. Default: now. */
-  readonly session?: number
-  /** Called after each confirmed register, including repeated ones. */
-  onRegistered?(registration: Registration, instance: Instance): void
-  /**
-   * Called after the registrar drops a registration: `superseded` by a newer process, or rejected.
-   */
-  onLost?(registration: Registration, error: RegistryError): void
-}
-
 /**
  * Keeps any number of registrations alive while `run` is active. Retries without a limit while no
  * server answers. Drops a registration that a server rejects permanently, and calls `onLost`.
@@ -106,6 +92,7 @@ export class Registrar implements Actor {
   /** Since when no server answers. */
   #unavailableSinceMs: number | undefined
   #advice: string | undefined
+  #hasSuccessor = false
 
   constructor(options: RegistrarOptions) {
     const { client, clock = systemClock, random = systemRandom, log = silentLog } = options
@@ -145,6 +132,11 @@ export class Registrar implements Actor {
     this.#bell.ring()
   }
 
+  /** Makes `run` end with a last renewal in place of the cancels, for a process that follows. */
+  leaveToSuccessor(): void {
+    this.#hasSuccessor = true
+  }
+
   /** Resolves when all changes so far are confirmed or dropped. Rejects if `run` ends before. */
   settled(): Promise<void> {
     return this.#settling.of(this.#table.pending)
@@ -160,7 +152,7 @@ export class Registrar implements Actor {
     else signal.addEventListener('abort', onAbort, { once: true })
     try {
       // Pending requests end first, so that a pending register is cancelled too.
-      await shutdown.race(this.#work(signal).then(() => this.#cancelAll(shutdown.signal)))
+      await shutdown.race(this.#work(signal).then(() => this.#end(shutdown.signal)))
     } catch (error) {
       if (!shutdown.signal.aborted) throw error
     } finally {
@@ -382,7 +374,8 @@ export class Registrar implements Actor {
     if (wanted) this.#options.onLost?.(entry.registration, error)
   }
 
-  async #cancelAll(signal: AbortSignal): Promise<void> {
+  async #end(signal: AbortSignal): Promise<void> {
+    if (this.#hasSuccessor) return await this.#renewAll(signal)
     await eachOf(this.#table.removeAll(), CANCELS_AT_ONCE, async (entry) => {
       return !signal.aborted && (await this.#cancel(entry))
     })
@@ -390,6 +383,7 @@ export class Registrar implements Actor {
 
   #reportLeft(): void {
     const count = this.#table.pending.size
-    if (count > 0) this.#log.warn({ count }, 'could not cancel registrations, which will expire')
+    if (count > 0 && !this.#hasSuccessor)
+      this.#log.warn({ count }, 'could not cancel registrations, which will expire')
   }
 }

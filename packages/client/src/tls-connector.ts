@@ -51,26 +51,42 @@ const NOUNS: Readonly<Record<Field, string>> = {
 const FILE_MAX_BYTES = 4 * 1_024 * 1_024
 const CERTIFICATE = /-----BEGIN (TRUSTED )?CERTIFICATE-----[^-]+-----END [A-Z ]+-----/g
 
+export interface Connector {
+  readonly connect: buildConnector.connector
+  /** Reads the files again. The number grows when the certificate of the client has changed. */
+  readonly certificateVersion: () => number
+}
+
 /** Throws `invalid_argument` if the options are unusable now. Later it keeps the last good ones. */
-export function createConnector(options: ConnectorOptions): buildConnector.connector {
+export function createConnector(options: ConnectorOptions): Connector {
   const { tls, serverCheck, timeoutMs, clock, log } = options
   const settings = { timeout: timeoutMs, ...(serverCheck && identityOf(serverCheck)) }
-  if (TLS_OPTIONS.every((field) => tls[field] === undefined)) return buildConnector(settings)
+  if (TLS_OPTIONS.every((field) => tls[field] === undefined)) {
+    return { connect: buildConnector(settings), certificateVersion: () => 0 }
+  }
   let loaded = load(readAll(tls), settings)
-  return (target, callback) => {
+  let version = 0
+  const refresh = (): number => {
     try {
+      const before = loaded.texts
       const texts = readAll(tls)
-      if (!isDeepStrictEqual(texts, loaded.texts)) loaded = load(texts, settings)
+      if (!isDeepStrictEqual(texts, before)) loaded = load(texts, settings)
+      if (texts.clientCert !== before.clientCert) version += 1
     } catch (error) {
       if (!isRegistryError(error)) throw error
       log.warn({ reason: error.message }, 'cannot use a changed file; keeping the last good one')
     }
+    return version
+  }
+  const connect: buildConnector.connector = (target, callback) => {
+    refresh()
     if (loaded.expiresMs < clock.wallMs()) {
       const reason = `It was valid until ${new Date(loaded.expiresMs).toISOString()}; renew it.`
       log.warn({ reason }, 'the client certificate has expired')
     }
     loaded.connect(target, callback)
   }
+  return { connect, certificateVersion: refresh }
 }
 
 function identityOf({ name, isSkipped }: ServerCheck): Identity {

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import type { TLSSocket } from 'node:tls'
 import { silentLog, type Logger } from '@rollcall/runtime'
-import { createAuthority, StandIn } from '@rollcall/runtime/testing'
+import { createAuthority, FakeClock, StandIn } from '@rollcall/runtime/testing'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { connect, RollcallClient, type ClientOptions } from './index.ts'
 import { problem } from './testing/stand-in.ts'
@@ -31,12 +31,13 @@ function file(name: string, content: string | Uint8Array): string {
 }
 
 /** Answers with the name in a valid certificate and closes the connection, or else refuses and keeps it. */
-async function serve(options: ServerOptions = {}): Promise<string> {
+async function serve(options: ServerOptions = {}, connection = 'close'): Promise<string> {
   const settings = { ...own, ca, requestCert: true, rejectUnauthorized: false, ...options }
   const server = createServer(settings, ({ socket }, response) => {
     const { subject } = (socket as TLSSocket).getPeerCertificate() as { subject?: { CN: string } }
     if (!(socket as TLSSocket).authorized) problem(response, 401, { code: 'unauthenticated' })
-    else response.setHeader('connection', 'close').end(JSON.stringify({ principal: subject?.CN }))
+    else
+      response.setHeader('connection', connection).end(JSON.stringify({ principal: subject?.CN }))
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   onTestFinished(() => server.close().closeAllConnections())
@@ -81,6 +82,31 @@ test('the next connection has a renewed certificate, but not half of one', async
   expect(warnings).toEqual([expect.stringMatching(/last good one: The client key is unusable/)])
   file('a.key', renewed.key)
   expect(await name()).toBe('renewed')
+})
+
+test('a connection that stays open does not hide a renewed certificate', async () => {
+  const clock = new FakeClock()
+  const clientCert = file('kept.pem', pay.cert + pay.key)
+  const { name } = open({ servers: [await serve({}, 'keep-alive')], ca, clientCert, clock })
+  expect(await name()).toBe('pay')
+  file('kept.pem', renewed.cert + renewed.key)
+  await clock.advance(1_000)
+  expect(await name()).toBe('renewed')
+})
+
+test('each request has the token of the file, or the last good one', async () => {
+  await using server = await StandIn.open((_, response) => void response.end('{}'))
+  const tokenFile = file('token', 'one\n')
+  const { client, warnings } = open({ servers: [server.url], tokenFile })
+  for (const content of ['one\n', '\uFEFFtwo\r\n', '', '', 'three']) {
+    file('token', content)
+    await client.whoami()
+  }
+  const sent = server.seen.map(({ headers }) => headers.authorization?.slice('Bearer '.length))
+  expect(sent).toEqual(['one', 'two', 'two', 'two', 'three'])
+  expect(warnings).toEqual([expect.stringContaining('must contain only the token')])
+  expect(() => open({ tokenFile: 's3cret' })).toThrow('The token file cannot be read (ENOENT)')
+  expect(() => open({ tokenFile: folder })).toThrow('is not a small regular file')
 })
 
 test('a connection whose certificate is refused does not hide a renewed one', async () => {

@@ -8,30 +8,58 @@ import { Readable } from 'node:stream'
 import { reasonOf } from '@rollcall/runtime'
 import { Agent, type Dispatcher } from 'undici'
 import type { HttpRequest, HttpResponse, Sender } from './sender.ts'
-import { createConnector, type ConnectorOptions } from './tls-connector.ts'
+import { createConnector, type Connector, type ConnectorOptions } from './tls-connector.ts'
 
 /** The timeout for the connection alone; the response may take longer. */
 const CONNECT_WITHIN_MS = 3_000
+/** A client with a certificate looks this often for a new one, while it sends requests. */
+const LOOK_EVERY_MS = 1_000
 
 /** `reset` closes the connection after the response. */
 type Request = HttpRequest & { readonly reset?: true }
 
 /** Has its own connection pool, which `close` destroys. */
 export class UndiciSender implements Sender {
-  readonly #agent: Agent
+  readonly #connector: Connector
+  readonly #clock: ConnectorOptions['clock']
   readonly #hasCertificate: boolean
+  /** Pools with an earlier certificate, until their open requests have ended. */
+  readonly #retired = new Set<Agent>()
+  #agent: Agent
+  #certificateVersion = 0
+  #lookedMs: number
   /**
-   * True after a refusal. A connection keeps its certificate, so one that stays open would hide a
-   * renewed certificate forever.
+   * True after a refusal. A node judges a certificate once for each connection, so one that stays
+   * open would hide a correction forever.
    */
   #closesNext = false
 
   constructor(options: ConnectorOptions) {
     this.#hasCertificate = options.tls.clientCert !== undefined
     const timeoutMs = Math.min(CONNECT_WITHIN_MS, options.timeoutMs)
-    const connect = createConnector({ ...options, timeoutMs })
+    this.#connector = createConnector({ ...options, timeoutMs })
+    this.#clock = options.clock
+    this.#lookedMs = options.clock.wallMs()
+    this.#agent = this.#createAgent()
+  }
+
+  #createAgent(): Agent {
     // `HttpTransport` applies the timeouts; those of the agent would interrupt long polls.
-    this.#agent = new Agent({ connect, headersTimeout: 0, bodyTimeout: 0 })
+    return new Agent({ connect: this.#connector.connect, headersTimeout: 0, bodyTimeout: 0 })
+  }
+
+  /** A connection keeps its certificate, so a new one needs new connections before the old one is revoked. */
+  #followCertificate(): void {
+    const nowMs = this.#clock.wallMs()
+    if (this.#agent.destroyed || Math.abs(nowMs - this.#lookedMs) < LOOK_EVERY_MS) return
+    this.#lookedMs = nowMs
+    const version = this.#connector.certificateVersion()
+    if (version === this.#certificateVersion) return
+    this.#certificateVersion = version
+    const old = this.#agent
+    this.#agent = this.#createAgent()
+    this.#retired.add(old)
+    old.close(() => this.#retired.delete(old))
   }
 
   send(request: HttpRequest): Promise<HttpResponse> {
@@ -39,6 +67,7 @@ export class UndiciSender implements Sender {
   }
 
   async #sendWithCertificate(request: HttpRequest): Promise<HttpResponse> {
+    this.#followCertificate()
     const response = await this.#send(this.#closesNext ? { ...request, reset: true } : request)
     this.#closesNext = response.status === 401 || response.status === 403
     return response
@@ -78,7 +107,7 @@ export class UndiciSender implements Sender {
   }
 
   async close(): Promise<void> {
-    await this.#agent.destroy()
+    await Promise.all([this.#agent, ...this.#retired].map((agent) => agent.destroy()))
   }
 }
 

@@ -32,8 +32,8 @@ export function addWhoami(program: Command, context: CommandContext): void {
     .description('print the principal of this client, what has identified it, and its rules')
   withClientOptions(command).action(async (flags: ClientFlags) => {
     await using connection = await connect(flags, context)
-    const { token, clientCert } = registrySettings(flags, context.env)
-    const byCertificate = clientCert !== undefined && token === undefined
+    const { token, tokenFile, clientCert } = registrySettings(flags, context.env)
+    const byCertificate = clientCert !== undefined && (token ?? tokenFile) === undefined
     const identity = await connection.client.whoami().catch((error: unknown) => {
       if (byCertificate && hasCode(error, 'unauthenticated')) context.warn(UNKNOWN_CERTIFICATE)
       throw explained(error)

@@ -48,8 +48,8 @@ export async function registryNames(
   query: NameQuery,
   context: Context,
 ): Promise<readonly string[]> {
-  const { server, token, ca, clientCert, clientKey, env, zone } = query.values
-  const flags = present({ server, token, ca, clientCert, clientKey, env, zone })
+  const { server, token, tokenFile, ca, clientCert, clientKey, env, zone } = query.values
+  const flags = present({ server, token, tokenFile, ca, clientCert, clientKey, env, zone })
   try {
     await using connection = await connect(flags, context)
     const cancel = systemClock.after(WITHIN_MS, () => void connection.client.close())

@@ -6,8 +6,9 @@
  */
 
 import type { TlsOptions } from '@rollcall/client'
-import type { ServerCheck } from '@rollcall/client/http'
+import { followTokenFile, type ServerCheck } from '@rollcall/client/http'
 import { invalidArgument } from '@rollcall/protocol'
+import type { Logger } from '@rollcall/runtime'
 import { setIn, type RegistrySettings } from '../client-options.ts'
 import type { Environment } from '../context.ts'
 import { readInputFile } from '../input-file.ts'
@@ -30,20 +31,28 @@ export interface OtherFlags {
   readonly otherKey?: string
 }
 
-export function rollcallAddress(system: System, settings: RegistrySettings): Address {
-  const { token = '' } = settings
+export function rollcallAddress(system: System, settings: RegistrySettings, log: Logger): Address {
+  const { token = '', tokenFile } = settings
   if (settings.servers.length === 0) throw invalidArgument('--server names no node.')
-  const headers = {
-    // With this, mirrors on all machines are one agent of Consul, and share their copies.
-    via: '1.1 rollcall-mirror',
-    ...(token !== '' && { authorization: `Bearer ${checkedToken(token)}` }),
+  const secrets = token === '' ? [] : [checkedToken(token)]
+  const readToken = tokenFile === undefined ? undefined : followTokenFile(tokenFile, log)
+  const headersNow = () => {
+    if (readToken) secrets[0] = readToken()
+    const [current] = secrets
+    // With `via`, mirrors on all machines are one agent of Consul, and share their copies.
+    return { via: '1.1 rollcall-mirror', ...(current && { authorization: `Bearer ${current}` }) }
   }
   const servers = settings.servers.map((text) => {
     const base = baseOf(urlOf(text, '--server'))
-    return { url: system === 'eureka' ? `${base}/eureka` : base, headers }
+    return {
+      url: system === 'eureka' ? `${base}/eureka` : base,
+      get headers() {
+        return headersNow()
+      },
+    }
   })
   const tlsAdvice = 'Check the scheme, --ca, --client-cert and --client-key.'
-  return { servers, secrets: token === '' ? [] : [token], tls: settings, tlsAdvice }
+  return { servers, secrets, tls: settings, tlsAdvice }
 }
 
 /** `urls` is separated by commas, as in the settings of Eureka's clients. */

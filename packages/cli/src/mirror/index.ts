@@ -53,14 +53,14 @@ export async function runMirror(command: MirrorCommand, { io, env }: Context): P
   const json = flags.json ?? wantsJson(env)
   const timeoutMs = timeoutOf(flags, env) ?? TIMEOUT_MS
   const renewMs = Math.min(ttlMs / 3, system === 'eureka' ? EUREKA_RENEW_MS : Infinity)
-  const own = rollcallAddress(system, registrySettings(flags, env))
+  const log = lineLog(io, { json })
+  const own = rollcallAddress(system, registrySettings(flags, env), log)
   const other = await otherAddress(command, flags, env)
   if (other.servers.some(({ url }) => own.servers.some((server) => server.url === url))) {
     throw invalidArgument('The URL is that of Rollcall. Give the URL of the other registry.')
   }
   const senders: Sender[] = []
   const sideAt = (address: Address) => {
-    const log = lineLog(io, { json })
     const { tls, serverCheck } = address
     const sender = new UndiciSender({ tls, serverCheck, timeoutMs, clock, log })
     senders.push(sender)

@@ -21,7 +21,7 @@ const LATER: readonly RegExp[] = [
   // `examples.test.ts` checks the output of each command.
   / --json$/,
   // All commands pass these to the same client: `client-options.test.ts`.
-  / --(server|timeout|ca|client-cert|client-key)$/,
+  / --(server|timeout|token-file|ca|client-cert|client-key)$/,
   /^(lock|leader|work|register|lease run) --grace$/,
   /^agent --(publish-arguments|config|program-names|dry-run)$/,
   // `export.test.ts` checks what they write.

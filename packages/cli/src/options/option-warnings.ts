@@ -8,6 +8,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import type { Command, Option } from 'commander'
+import { setIn, type RegistryFlags } from '../client-options.ts'
 import { commandsBelow } from '../command-path.ts'
 import type { Environment } from '../context.ts'
 import { unitWarning } from '../durations.ts'
@@ -38,6 +39,7 @@ export function warnAboutOptions(
     const warnings = [
       ...given.map((one, at) => warningOf(command, one, given.slice(at + 1))),
       ...variableWarnings(command, env),
+      tokenWarning(command, env),
     ]
     for (const warning of new Set(warnings)) if (warning !== undefined) warn(warning)
   })
@@ -93,4 +95,16 @@ function variableWarnings(command: Command, env: Environment): (string | undefin
     ...unclear.map((name) => `${name}=${env[name] ?? ''} has no effect; set it to 1 or true.`),
     unitWarning(timeout ?? '', 'ROLLCALL_TIMEOUT='),
   ]
+}
+
+/** A token that hides its file would stay in use after a rotation. */
+function tokenWarning(command: Command, env: Environment): string | undefined {
+  if (!command.options.some(({ long }) => long === '--token-file')) return undefined
+  const { token, tokenFile } = command.opts<RegistryFlags>()
+  if (token !== undefined) return tokenFile && '--token-file has no effect, since --token is given.'
+  return tokenFile === undefined &&
+    setIn(env, 'ROLLCALL_TOKEN') &&
+    setIn(env, 'ROLLCALL_TOKEN_FILE')
+    ? 'ROLLCALL_TOKEN_FILE has no effect, since ROLLCALL_TOKEN is set.'
+    : undefined
 }

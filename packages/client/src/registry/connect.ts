@@ -19,6 +19,8 @@ import { signOffAtSignals } from './sign-off.ts'
 export interface ConnectOptions extends CommonConnectOptions, TlsOptions {
   /** One or several URLs; the others are used when one fails. Default: port 7070 of this machine. */
   readonly server?: string | readonly string[]
+  /** The path of a file with the token. A new token in it needs no restart. */
+  readonly tokenFile?: string
 }
 
 /**
@@ -26,16 +28,17 @@ export interface ConnectOptions extends CommonConnectOptions, TlsOptions {
  * registrations are cancelled, and it hands over its locks, leads and shards.
  */
 export function connect(options: ConnectOptions = {}): Registry {
-  checkConnectOptions(options, TLS_OPTIONS)
+  checkConnectOptions(options, ['tokenFile', ...TLS_OPTIONS])
   const { timeoutMs = DEFAULT_TIMEOUT_MS, log = consoleLog } = options
   const server = options.server ?? setting('SERVER')
-  const token = options.token ?? setting('TOKEN')
+  const token = options.token ?? (options.tokenFile === undefined ? setting('TOKEN') : undefined)
   const env = options.env ?? setting('ENV')
   const zone = options.zone ?? setting('ZONE')
   const servers = [server ?? []].flat().flatMap((urls) => urls.split(',').map((url) => url.trim()))
   const client = new RollcallClient({
     timeoutMs,
     log,
+    tokenFile: options.tokenFile ?? setting('TOKEN_FILE'),
     ca: options.ca ?? setting('CA'),
     clientCert: options.clientCert ?? setting('CLIENT_CERT'),
     clientKey: options.clientKey ?? setting('CLIENT_KEY'),

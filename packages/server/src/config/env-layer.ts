@@ -19,6 +19,7 @@ const NOT_OPTIONS: ReadonlySet<string> = new Set([
     'AGENT_CONFIG',
     'PROGRAM_NAMES',
     'PUBLISH_ARGUMENTS',
+    'TOKEN_FILE',
     'CA',
     'CLIENT_CERT',
     'CLIENT_KEY',
