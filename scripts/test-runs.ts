@@ -48,7 +48,7 @@ export const ONLY_LONG: readonly string[] = [
     'tests/src',
     `access agent-rules catalog-cli catalog-limits catalog-raftd catalog-watch cluster-admission
      consul-nodes dashboard-access doctor foreign groups locks log lodastack lodastack-nodes persistent
-     register-program resource-journey sdk-examples sentinel sentinel-fetchers timeline warm-start
+     register-program reload resource-journey sdk-examples sentinel sentinel-fetchers timeline warm-start
      zones`,
   ),
 ]

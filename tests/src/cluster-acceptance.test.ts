@@ -92,10 +92,7 @@ test.concurrent('three nodes start one by one, and a write on any of them reache
 test.concurrent('the others remove a stopped node at once, after any signal, and a killed one soon', async () => {
   await using site = await setUp({ ttlMs: TTL_MS })
   const [first, second] = await Promise.all([site.start('n1'), site.start('n2')])
-  for (const signal of byRun<NodeJS.Signals[]>(
-    ['SIGTERM'],
-    ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'],
-  )) {
+  for (const signal of byRun<NodeJS.Signals[]>(['SIGTERM'], ['SIGINT', 'SIGTERM', 'SIGQUIT'])) {
     const third = await site.start('n3')
     await untilNodes([first, second, third])
     expect([signal, await third.stop(signal)]).toMatchObject([signal, { code: 0, signal: null }])

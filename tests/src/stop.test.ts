@@ -26,7 +26,7 @@ const HALF_A_REGISTRATION =
   `PUT ${API_BASE}/services/shop/instances/b HTTP/1.1\r\nhost: x\r\n` +
   'content-type: application/json\r\ncontent-length: 1000\r\n\r\n{"addresses":'
 
-test.each(byRun<NodeJS.Signals[]>(['SIGHUP'], ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT']))(
+test.each(byRun<NodeJS.Signals[]>(['SIGQUIT'], ['SIGINT', 'SIGTERM', 'SIGQUIT']))(
   'at %s a node disconnects its clients, saves its instances and exits with 0',
   async (signal) => {
     await using server = await startServer()

@@ -12,7 +12,14 @@ import {
   type Resource,
 } from '@rollcall/protocol'
 import { parseRuleResource, type AgentRule } from '@rollcall/protocol/agent-rules'
-import type { Actor, Clock, Logger, Random } from '@rollcall/runtime'
+import {
+  Pauses,
+  type Actor,
+  type Clock,
+  type Logger,
+  type Random,
+  type Reloads,
+} from '@rollcall/runtime'
 import { oneLine } from './plain-text.ts'
 
 const ASK_EVERY_MS = 10_000
@@ -24,11 +31,7 @@ const FIRST_WAIT_MS = 30_000
 const ASK_FIRST_EVERY_MS = 1_000
 
 const OUTAGES: ReadonlySet<ErrorCode> = new Set(['unavailable', 'not_ready', 'shutting_down'])
-const REFUSALS: ReadonlySet<ErrorCode> = new Set([
-  'route_not_found',
-  'unauthenticated',
-  'forbidden',
-])
+const REFUSALS: ReadonlySet<ErrorCode> = new Set(['route_not_found', 'forbidden'])
 
 /** Holds back the listeners that a rule of the registry might name or ignore. */
 const WAIT: AgentRule = { place: 'waiting', isRemote: true, match: {}, ignore: true }
@@ -41,6 +44,7 @@ export interface NamespaceRulesOptions {
   readonly hostname: () => string
   /** True if the caller neither waits for the rules nor wants failures in the log. */
   readonly isDry?: boolean | undefined
+  readonly reloads?: Reloads | undefined
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
@@ -69,10 +73,18 @@ export class NamespaceRules implements Actor {
     return this.#rules ?? [WAIT]
   }
 
+  /** Whether the registry has rules that this agent has not received yet, or may have. */
+  get isIncomplete(): boolean {
+    return (
+      this.#token === undefined && this.problem !== undefined && !REFUSALS.has(this.problem.code)
+    )
+  }
+
   /** Repeats `ask`, which the caller has called once. */
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, random } = this.#options
-    while (await clock.sleep(this.#pauseMs() * (1 + JITTER_RATIO * (2 * random() - 1)), signal)) {
+    const { clock, random, reloads } = this.#options
+    const pauses = new Pauses(clock, reloads)
+    while (await pauses.sleep(this.#pauseMs() * (1 + JITTER_RATIO * (2 * random() - 1)), signal)) {
       await this.ask(signal)
     }
   }

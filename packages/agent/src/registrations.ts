@@ -52,6 +52,8 @@ const ANY_IPV6 = '::'
 export interface Naming {
   /** The first that matches takes a listener. */
   readonly rules: readonly AgentRule[]
+  /** True while the rules of the registry have not arrived. */
+  readonly isIncomplete?: boolean
   /** True to name a listener after its process, not after its application. */
   readonly withProgramNames?: boolean | undefined
 }

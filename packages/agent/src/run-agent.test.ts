@@ -11,12 +11,13 @@ async function listen() {
   return { server, port: (server.address() as AddressInfo).port }
 }
 
-function startAgent(registry: RegistryStandIn) {
+function startAgent(registry: RegistryStandIn, restart = new AbortController()) {
   const stopping = new AbortController()
   const lines: string[] = []
   const ended = runAgent({
     servers: [registry.url],
     hostname: 'box',
+    restart: restart.signal,
     signal: stopping.signal,
     print: (line) => lines.push(line),
     table: (_, rows) => rows.map((cells) => cells.join(' ')),
@@ -77,6 +78,17 @@ test('registers nothing before the registry is ready, and can be stopped while i
   await until('the machine is registered', () => registry.instances.get('infra.machine box'))
   await another.stop()
   expect(registry.instances.size).toBe(0)
+})
+
+test('cancels nothing before a restart', async () => {
+  await using registry = await RegistryStandIn.open()
+  const restart = new AbortController()
+  const agent = startAgent(registry, restart)
+  await until('the table is printed', () => agent.lines.find((line) => line === 'Look at:'))
+  restart.abort()
+  await agent.stop()
+  expect(registry.instances.has('infra.machine box')).toBe(true)
+  expect(isRegistered(registry, registry.port)()).toBeDefined()
 })
 
 test('cancels everything and reports it when a newer agent registers this machine', async () => {

@@ -1,6 +1,6 @@
 /**
  * Runs the agent: waits for a registry, registers this machine and its services, prints changes, and
- * cancels everything when it is stopped.
+ * cancels everything when it is stopped, unless another agent follows.
  *
  * @module
  */
@@ -14,13 +14,16 @@ import {
   systemClock,
   systemRandom,
   together,
+  untilAborted,
   type Clock,
   type Logger,
   type Random,
+  type Reloads,
 } from '@rollcall/runtime'
 import { Announcer } from './announcer.ts'
 import { dryRunLines } from './dry-run.ts'
 import { NamespaceRules } from './namespace-rules.ts'
+import { Predecessor } from './predecessor.ts'
 import { machineId, type Naming, type Survey } from './registrations.ts'
 import type { FormatTable } from './report.ts'
 import { openRuleFile, type RuleFile } from './rule-file.ts'
@@ -31,11 +34,17 @@ export interface AgentOptions extends TlsOptions {
   /** Registry nodes, such as `http://127.0.0.1:7070`; at least one. */
   readonly servers: readonly string[]
   readonly token?: string | undefined
+  /** The path of a file with the token, which the agent follows. */
+  readonly tokenFile?: string | undefined
   /** By default, the env and zone of the registry node. */
   readonly env?: string | undefined
   readonly zone?: string | undefined
   /** Stops the agent. */
   readonly signal: AbortSignal
+  /** If this aborts before `signal`, the instances stay for the next agent. */
+  readonly restart?: AbortSignal
+  /** Each makes the agent read its rules again. */
+  readonly reloads?: Reloads
   /** Prints one line for the user. */
   readonly print: (line: string) => void
   readonly table: FormatTable
@@ -64,6 +73,12 @@ interface Sources {
   readonly remote: NamespaceRules
 }
 
+interface Connection {
+  readonly client: RollcallClient
+  readonly session: number
+  readonly predecessor: Predecessor | undefined
+}
+
 /** The first table waits this long for listeners with checks. */
 const FIRST_CHECKS_MS = 500
 const DRY_RUN_TIMEOUT_MS = 3_000
@@ -79,19 +94,42 @@ const SILENT_WAIT_MS = 3_000
  */
 export async function runAgent(options: AgentOptions): Promise<void> {
   const context = contextOf(options)
-  const { servers, signal, log, clock, random } = context
+  const { signal, hostname = systemHostname(), log, clock } = context
   const file = await openRuleFile(options.config, context)
   await using client = clientOf(context)
+  const session = clock.wallMs()
+  // A server that never answers must not delay the stop.
+  const breakOff = () => void client.close()
+  signal.addEventListener('abort', breakOff, { once: true })
   if (!(await untilReady(client, context))) return
-  const { survey, naming, remote } = await sourcesOf(context, client, file)
-  const announcer = new Announcer({
-    print: options.print,
-    table: options.table,
-    log,
-    lookAt: servers[0] ?? '',
-  })
+  const [sources, predecessor] = await Promise.all([
+    sourcesOf(context, client, file),
+    Predecessor.find({ client, hostname, session, log }),
+  ])
+  signal.removeEventListener('abort', breakOff)
+  if (signal.aborted) return
+  const { registrar, self } = registering(context, { ...sources, client, session, predecessor })
+  context.restart?.addEventListener('abort', () => registrar.leaveToSuccessor())
+  file?.onChange(() => self.lookNow())
+  const inherit = async (stopping: AbortSignal): Promise<void> => {
+    const stopped = untilAborted(stopping)
+    const inherited = predecessor && (await Promise.race([predecessor.registrations(), stopped]))
+    if (inherited) self.inherit(inherited)
+    await stopped
+  }
+  const actors = [registrar, self, sources.remote, { run: inherit }, ...(file ? [file] : [])]
+  await together(...actors).run(signal)
+}
+
+/** Connects the surveys with the registrar and the output. */
+function registering(
+  { servers, signal, print, table, log, clock, random }: Context,
+  { client, session, predecessor, survey, naming }: Sources & Connection,
+): { readonly registrar: Registrar; readonly self: SelfRegistration } {
+  const announcer = new Announcer({ print, table, log, lookAt: servers[0] ?? '' })
   const registrar: Registrar = new Registrar({
     client,
+    session,
     log,
     clock,
     random,
@@ -107,10 +145,11 @@ export async function runAgent(options: AgentOptions): Promise<void> {
     registrar,
     survey,
     naming,
-    prober: new Prober(clock),
+    prober: new Prober(clock, { log }),
     clock,
     random,
     log,
+    cancelInherited: (registration) => void predecessor?.cancel(registration),
     onChanges: (changes) => {
       announcer.changes(changes, { settled })
     },
@@ -119,7 +158,7 @@ export async function runAgent(options: AgentOptions): Promise<void> {
     if (self.isChecking) await clock.sleep(FIRST_CHECKS_MS, signal)
     await registrar.settled()
   }
-  await together(registrar, self, remote, ...(file ? [file] : [])).run(signal)
+  return { registrar, self }
 }
 
 /** Prints which rule takes which listener. Rejects with `invalid_argument` for a wrong file. */
@@ -149,6 +188,7 @@ function clientOf(context: Context, timeoutMs?: number): RollcallClient {
     ca,
     clientCert,
     clientKey,
+    tokenFile: context.tokenFile,
     ...(token !== undefined && { token }),
     ...(env !== undefined && { env }),
     ...(zone !== undefined && { zone }),
@@ -179,6 +219,7 @@ async function sourcesOf(
     resources,
     hostname: () => machineId(hostname ?? systemHostname()),
     isDry,
+    reloads: context.reloads,
     clock,
     random,
     log,
@@ -186,7 +227,11 @@ async function sourcesOf(
   await remote.ask(signal)
   return {
     survey: machineSurveyor({ breathe, hostname, withArguments }),
-    naming: () => ({ rules: [...(file?.current ?? []), ...remote.current], withProgramNames }),
+    naming: () => ({
+      rules: [...(file?.current ?? []), ...remote.current],
+      isIncomplete: remote.isIncomplete,
+      withProgramNames,
+    }),
     remote,
   }
 }
@@ -197,22 +242,13 @@ async function untilReady(client: RollcallClient, context: Context): Promise<boo
   const backoff = new Backoff({ firstMs: READY_RETRY_FIRST_MS, maxMs: READY_RETRY_MAX_MS, random })
   const sinceMs = clock.monotonicMs()
   let isReported = false
-  // A server that never answers must not delay the stop.
-  const breakOff = () => {
-    void client.close()
-  }
-  signal.addEventListener('abort', breakOff, { once: true })
-  try {
-    while (!signal.aborted) {
-      if (await client.ready()) return true
-      if (!isReported && clock.monotonicMs() - sinceMs >= SILENT_WAIT_MS) {
-        print(`Waiting for a registry to be ready at ${servers.join(', ')}.`)
-        isReported = true
-      }
-      await clock.sleep(backoff.nextMs(), signal)
+  while (!signal.aborted) {
+    if (await client.ready()) return true
+    if (!isReported && clock.monotonicMs() - sinceMs >= SILENT_WAIT_MS) {
+      print(`Waiting for a registry to be ready at ${servers.join(', ')}.`)
+      isReported = true
     }
-    return false
-  } finally {
-    signal.removeEventListener('abort', breakOff)
+    await clock.sleep(backoff.nextMs(), signal)
   }
+  return false
 }

@@ -9,8 +9,18 @@ import type { Prober } from '@rollcall/checks'
 import { isDeepStrictEqual } from 'node:util'
 import type { Registrar, Registration } from '@rollcall/client'
 import { MACHINE_SERVICE, hasCode, type RegistryError } from '@rollcall/protocol'
-import type { Actor, Clock, Logger, Random } from '@rollcall/runtime'
+import {
+  isSystemError,
+  Pauses,
+  Reloads,
+  withoutRepeats,
+  type Actor,
+  type Clock,
+  type Logger,
+  type Random,
+} from '@rollcall/runtime'
 import { CheckedOffers } from './checked-offers.ts'
+import { withInherited } from './predecessor.ts'
 import { offersOf, type Naming, type Survey } from './registrations.ts'
 
 /** A survey costs a few milliseconds. */
@@ -44,6 +54,8 @@ export interface SelfRegistrationOptions {
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
+  /** Cancels an instance of the earlier agent that this one has not registered. */
+  readonly cancelInherited?: (registration: Registration) => void
   /** Called after each survey with changes, when the registrar has received them. */
   readonly onChanges?: (changes: Changes) => void
 }
@@ -60,6 +72,10 @@ export class SelfRegistration implements Actor {
   /** When to repeat each registration that the principal may not make. */
   readonly #refused = new Map<string, number>()
   readonly #offers: CheckedOffers
+  readonly #hurry = new Reloads()
+  readonly #failureLog: Logger
+  /** The registrations of the earlier agent, while their listeners are wanted. */
+  #inherited = new Map<string, Registration>()
   #survey: Survey | undefined
   #naming: Naming | undefined
   #cancelGathering: (() => void) | undefined
@@ -68,7 +84,8 @@ export class SelfRegistration implements Actor {
 
   constructor(options: SelfRegistrationOptions) {
     this.#options = options
-    const { prober, clock, random } = options
+    const { prober, clock, random, log } = options
+    this.#failureLog = withoutRepeats(log, clock)
     const onChange = (): void => {
       this.#cancelGathering ??= clock.after(GATHER_MS, () => {
         this.#update()
@@ -85,13 +102,26 @@ export class SelfRegistration implements Actor {
   /** Runs surveys until `signal` aborts. The registrar cancels the registrations afterwards. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, random } = this.#options
+    const pauses = new Pauses(clock, this.#hurry)
     try {
       do {
-        if (!this.#isReplaced) this.#take(await this.#options.survey(), signal)
-      } while (await clock.sleep(LOOK_EVERY_MS * (1 + JITTER_RATIO * (2 * random() - 1)), signal))
+        if (!this.#isReplaced) await this.#look(signal)
+      } while (await pauses.sleep(LOOK_EVERY_MS * (1 + JITTER_RATIO * (2 * random() - 1)), signal))
     } finally {
       this.#stopChecks()
     }
+  }
+
+  /** Starts the next survey now, for example because the rules have changed. */
+  lookNow(): void {
+    this.#hurry.request()
+  }
+
+  /** Takes over the instances of an earlier agent, and cancels those whose listeners are gone. */
+  inherit(registrations: readonly Registration[]): void {
+    this.#inherited = new Map(registrations.map((one) => [keyOf(one), one]))
+    this.#naming = undefined
+    this.lookNow()
   }
 
   /**
@@ -136,6 +166,19 @@ export class SelfRegistration implements Actor {
     this.#offers.close()
   }
 
+  async #look(signal: AbortSignal): Promise<void> {
+    try {
+      this.#take(await this.#options.survey(), signal)
+    } catch (error) {
+      // The machine may have no file or memory left, which says nothing about its services.
+      if (!isSystemError(error)) throw error
+      this.#failureLog.warn(
+        { reason: error.message },
+        'cannot look for listeners; keeping the last ones',
+      )
+    }
+  }
+
   #take(survey: Survey, signal: AbortSignal): void {
     // The agent may have been stopped or replaced during the survey.
     if (signal.aborted || this.#isReplaced) return
@@ -147,8 +190,19 @@ export class SelfRegistration implements Actor {
     }
     this.#survey = survey
     this.#naming = naming
-    this.#offers.set(offersOf(survey, naming), survey.machine.addresses)
+    const inherited = [...this.#inherited.values()]
+    const offers = withInherited(offersOf(survey, naming), inherited, { survey, naming })
+    this.#offers.set(offers, survey.machine.addresses)
+    this.#dropInherited(new Set(offers.map(({ registration }) => keyOf(registration))))
     this.#update()
+  }
+
+  #dropInherited(offered: ReadonlySet<string>): void {
+    for (const [key, registration] of this.#inherited) {
+      if (offered.has(key)) continue
+      this.#inherited.delete(key)
+      if (!this.#known.has(key)) this.#options.cancelInherited?.(registration)
+    }
   }
 
   #update(): void {
@@ -184,17 +238,17 @@ export class SelfRegistration implements Actor {
 
   /**
    * An instance stays as it is until its checks have a verdict. Registering it as `starting` would
-   * take it out of the traffic after a change of its rule, or after a crash of the agent.
+   * take it out of the traffic after a change of its rule, or after a restart of the agent.
    */
   #wanted(): Map<string, Known> {
     const wanted = new Map<string, Known>()
     for (const { registration, isDecided } of this.#offers.judged()) {
       const key = keyOf(registration)
       if (this.#superseded.has(key)) continue
-      const known = isDecided
-        ? { registration, text: JSON.stringify(registration) }
-        : this.#known.get(key)
-      if (known) wanted.set(key, known)
+      const kept = isDecided
+        ? registration
+        : (this.#known.get(key)?.registration ?? this.#inherited.get(key))
+      if (kept) wanted.set(key, { registration: kept, text: JSON.stringify(kept) })
     }
     return wanted
   }

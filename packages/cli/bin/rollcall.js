@@ -2,12 +2,17 @@
 // Checked in, so that npm can link it before anything is built.
 import { existsSync } from 'node:fs'
 import * as module from 'node:module'
+import { isatty } from 'node:tty'
 import { setClientOptions, setNodeOptions } from './v8-options.js'
 
 const built = new URL('../../../dist/main.js', import.meta.url)
 if (existsSync(built)) {
-  if (mayRunNode(process.argv.slice(2))) setNodeOptions()
+  const command = commandIn(process.argv.slice(2))
+  const mayRunNode = ['start', 'server', 'raftd'].includes(command)
+  if (mayRunNode) setNodeOptions()
   else setClientOptions()
+  // A service manager may ask for a reload while the code loads. The files are read after that anyway.
+  if ((mayRunNode || command === 'agent') && !isatty(2)) process.on('SIGHUP', () => {})
   // Node.js 22 and later keep the compiled code, so that the next command starts faster.
   const { enableCompileCache } = /** @type {{ enableCompileCache?: () => void }} */ (module)
   enableCompileCache?.()
@@ -18,12 +23,11 @@ if (existsSync(built)) {
 }
 
 /**
- * Looks at the first word that cannot be an option or its value; the default command is `start`.
+ * Returns the first word that cannot be an option or its value; the default command is `start`.
  *
  * @param {readonly string[]} args
  */
-function mayRunNode(args) {
+function commandIn(args) {
   const isValue = (/** @type {number} */ index) => /^-[^=]*$/.test(args[index - 1] ?? '')
-  const command = args.find((word, index) => !word.startsWith('-') && !isValue(index))
-  return ['start', 'server', 'raftd'].includes(command ?? 'start')
+  return args.find((word, index) => !word.startsWith('-') && !isValue(index)) ?? 'start'
 }

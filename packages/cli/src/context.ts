@@ -5,7 +5,7 @@
  */
 
 import type { RegistryError } from '@rollcall/protocol'
-import type { Lifetime } from './lifetime.ts'
+import type { Daemon, Lifetime } from './lifetime.ts'
 import type { ServerModule } from './server-module.ts'
 import type { OwnProcess } from './supervisor/own-process.ts'
 
@@ -34,7 +34,7 @@ export interface Context {
   /** The version of this package. */
   readonly version: string
   /** Tells a long-running command when to end. The caller disposes it. */
-  readonly openLifetime: () => Lifetime
+  readonly openLifetime: (daemon?: Daemon) => Lifetime
   /** Reads all of standard input. Throws `limit_exceeded` if that is more than `maxBytes`. */
   readonly readInput: (maxBytes: number) => Promise<Uint8Array>
   /** Asks a question, and returns whether the answer is yes. Absent unless a person is at a terminal. */

@@ -1,20 +1,26 @@
 import { EventEmitter } from 'node:events'
 import { PassThrough } from 'node:stream'
 import { expect, test } from 'vitest'
-import { until } from '@rollcall/runtime/testing'
-import { openLifetime } from './lifetime.ts'
+import { Reloads } from '@rollcall/runtime'
+import { FakeClock, until } from '@rollcall/runtime/testing'
+import { openLifetime, type Daemon } from './lifetime.ts'
 
-function setUp({ parentPipe }: { parentPipe?: PassThrough } = {}) {
+function setUp({ parentPipe, ...daemon }: Daemon & { parentPipe?: PassThrough } = {}) {
+  const clock = new FakeClock()
+  const terminal = { isGone: false }
   const process = new EventEmitter()
   const reader = new AbortController()
   const exits: number[] = []
   const lifetime = openLifetime({
+    ...daemon,
+    isTerminalGone: () => terminal.isGone,
+    clock,
     process,
     parentPipe,
     outputGone: reader.signal,
     exitAtOnce: (code) => exits.push(code),
   })
-  return { process, reader, exits, lifetime }
+  return { clock, terminal, process, reader, exits, lifetime }
 }
 
 test.each(['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'])('ends at %s', (name) => {
@@ -25,6 +31,30 @@ test.each(['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'])('ends at %s', (name) => {
 
   expect(lifetime.signal.aborted).toBe(true)
   expect(exits).toEqual([])
+})
+
+test('a daemon reloads at SIGHUP, and ends if its terminal closes before or soon after', async () => {
+  const reloads = new Reloads()
+  const reload = reloads.next
+  const [open, closed, closing] = [setUp({ reloads }), setUp({ reloads }), setUp({ reloads })]
+  closed.terminal.isGone = true
+  closed.process.emit('SIGHUP')
+  expect([closed.lifetime.signal.aborted, reload.aborted]).toEqual([true, false])
+
+  for (const { process } of [open, closing]) process.emit('SIGHUP')
+  closing.terminal.isGone = true
+  for (const { clock } of [open, closing]) await clock.advance(10_000)
+  expect(reload.aborted).toBe(true)
+  expect([open.lifetime.signal.aborted, closing.lifetime.signal.aborted]).toEqual([false, true])
+})
+
+test('SIGUSR2 announces a restart, unless a stop has begun', () => {
+  const restarts: string[] = []
+  const first = setUp({ onRestart: () => restarts.push('first') })
+  const second = setUp({ onRestart: () => restarts.push('second') })
+  second.process.emit('SIGTERM')
+  for (const { process } of [first, second]) process.emit('SIGUSR2')
+  expect([restarts, first.lifetime.signal.aborted]).toEqual([['first'], true])
 })
 
 test('the second SIGINT ends the process at once, a SIGINT after SIGTERM does not', () => {

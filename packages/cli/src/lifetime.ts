@@ -1,11 +1,13 @@
 /**
  * Ends a long-running command at a signal, or when its parent or the reader of its output is gone.
+ * A daemon takes SIGHUP as a request to reload, unless its terminal has closed.
  *
  * @module
  */
 
 import type { EventEmitter } from 'node:events'
 import type { Readable } from 'node:stream'
+import type { Clock, Reloads } from '@rollcall/runtime'
 
 /** Disposing removes the signal handlers. */
 export interface Lifetime extends Disposable {
@@ -16,7 +18,18 @@ export interface Lifetime extends Disposable {
   readonly exit: (code: number) => void
 }
 
-export interface LifetimeOptions {
+/** What a daemon does at signals that end other commands. */
+export interface Daemon {
+  /** Receives SIGHUP. */
+  readonly reloads?: Reloads
+  /** Called at SIGUSR2, which then ends the lifetime: a new process is about to take over. */
+  readonly onRestart?: () => void
+}
+
+export interface LifetimeOptions extends Daemon {
+  /** Whether a standard stream was a terminal at the start, and that terminal has closed. */
+  readonly isTerminalGone: () => boolean
+  readonly clock: Pick<Clock, 'after'>
   /** Emits the signals. */
   readonly process: EventEmitter
   /** A pipe that closes with the parent process; undefined without `ROLLCALL_PARENT_PIPE`. */
@@ -27,13 +40,14 @@ export interface LifetimeOptions {
   readonly exitAtOnce: (code: number) => void
 }
 
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const
+/** A shell that exits sends SIGHUP to its jobs before the terminal closes. */
+const TERMINAL_LOOKS_MS = [250, 1_000, 5_000]
 
 const EXIT_CODE_OF_SIGINT = 130
 
 /** The first SIGINT ends the command, the second exits at once. */
 export function openLifetime(options: LifetimeOptions): Lifetime {
-  const { process, parentPipe, outputGone, exitAtOnce } = options
+  const { process, parentPipe, outputGone, exitAtOnce, onRestart } = options
   const ending = new AbortController()
   const hurrying = new AbortController()
   let signals = 0
@@ -51,8 +65,19 @@ export function openLifetime(options: LifetimeOptions): Lifetime {
     if (interrupts > 1) exitAtOnce(EXIT_CODE_OF_SIGINT)
     else onSignal()
   }
-  const listenerOf = (name: string) => (name === 'SIGINT' ? onInterrupt : onSignal)
-  for (const name of SIGNALS) process.on(name, listenerOf(name))
+  const listeners = new Map([
+    ['SIGINT', onInterrupt],
+    ['SIGTERM', onSignal],
+    ['SIGQUIT', onSignal],
+    ['SIGHUP', () => hangUp(options, onSignal)],
+  ])
+  if (onRestart) {
+    listeners.set('SIGUSR2', () => {
+      if (!ending.signal.aborted) onRestart()
+      end()
+    })
+  }
+  for (const [name, listener] of listeners) process.on(name, listener)
   const releasePipe = parentPipe && endWith(parentPipe, end)
   outputGone.addEventListener('abort', end)
   if (outputGone.aborted) end()
@@ -61,11 +86,20 @@ export function openLifetime(options: LifetimeOptions): Lifetime {
     hurry: hurrying.signal,
     exit: exitAtOnce,
     [Symbol.dispose]() {
-      for (const name of SIGNALS) process.off(name, listenerOf(name))
+      for (const [name, listener] of listeners) process.off(name, listener)
       outputGone.removeEventListener('abort', end)
       releasePipe?.()
     },
   }
+}
+
+function hangUp({ reloads, isTerminalGone, clock }: LifetimeOptions, end: () => void): void {
+  if (!reloads || isTerminalGone()) return end()
+  reloads.request()
+  const look = () => {
+    if (isTerminalGone()) end()
+  }
+  for (const waitMs of TERMINAL_LOOKS_MS) clock.after(waitMs, look, 'background')
 }
 
 /** Only the parent holds the pipe open, so the pipe closes even if the parent crashes. */

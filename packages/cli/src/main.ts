@@ -39,6 +39,8 @@ const { outputGone, writeInBackground, ...io } = standardIo({
   },
 })
 
+const terminals = [0, 1, 2].filter((fd) => isatty(fd))
+
 process.exitCode = await runProgram(argv, {
   io,
   env: process.env,
@@ -50,8 +52,12 @@ process.exitCode = await runProgram(argv, {
     ? (question, signal) => confirm(process, question, signal)
     : undefined,
   own: { signals: process, hasTerminal, writeInBackground, entry: process.argv[1] ?? '' },
-  openLifetime: () =>
+  openLifetime: (daemon) =>
     openLifetime({
+      ...daemon,
+      // Windows sends SIGHUP only when the console closes.
+      isTerminalGone: () => process.platform === 'win32' || terminals.some((fd) => !isatty(fd)),
+      clock: systemClock,
       process,
       outputGone,
       parentPipe: process.env['ROLLCALL_PARENT_PIPE'] === '1' ? process.stdin : undefined,

@@ -7,6 +7,7 @@
 
 import type { KeyObject, X509Certificate } from 'node:crypto'
 import type { Need, Rights, Risk } from '@rollcall/protocol'
+import type { Reloads } from '@rollcall/runtime'
 
 /** Options by their names in camel case (`logLevel`), with unparsed values; switches are true. */
 export type ServerFlags = Record<string, string | boolean | undefined>
@@ -33,6 +34,7 @@ export interface RunOptions extends ServerSources {
   readonly stdout: (line: string) => void
   /** Receives the token of the node, if it has one, before it listens. */
   readonly onToken?: (token: string) => void
+  readonly reloads: Reloads
   readonly signal: AbortSignal
   /** Aborting ends the delay of the stop. */
   readonly hurry: AbortSignal

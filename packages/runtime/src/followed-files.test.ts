@@ -4,9 +4,11 @@ import { join } from 'node:path'
 import { invalidArgument } from '@rollcall/protocol/errors'
 import { decodeYaml } from '@rollcall/protocol/yaml'
 import { expect, onTestFinished, test } from 'vitest'
+import { start } from './actors.ts'
 import { FollowedFiles } from './followed-files.ts'
 import { silentLog } from './logger.ts'
-import { FakeClock } from './testing/fake-clock.ts'
+import { Reloads } from './reloads.ts'
+import { FakeClock, until } from './testing/index.ts'
 
 test('follows a replaced link, waits for its writer, and keeps the last good version', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'rollcall-followed-'))
@@ -52,4 +54,33 @@ test('follows a replaced link, waits for its writer, and keeps the last good ver
   await lookTwice()
   await lookTwice()
   expect([seen, file.problem]).toEqual([['one', 'two', 'four'], undefined])
+})
+
+test('a reload reads a change without a second look, and tries an unusable version again', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'rollcall-followed-'))
+  onTestFinished(() => rm(folder, { recursive: true }))
+  const path = join(folder, 'file')
+  await writeFile(path, 'one')
+  const reloads = new Reloads()
+  const usable = new Set(['one'])
+  const file = await FollowedFiles.open({
+    what: 'the list',
+    paths: [path],
+    decode: decodeYaml,
+    parse: ([text = '']) => {
+      if (!usable.has(text)) throw invalidArgument('It is not valid yet.')
+      return text
+    },
+    reloads,
+    clock: new FakeClock(),
+    log: silentLog,
+  })
+  await using _ = start(file)
+  await writeFile(path, 'three')
+  reloads.request()
+  await until('the problem', () => file.problem)
+  usable.add('three')
+  reloads.request()
+  await until('the new version', () => file.current === 'three' || undefined)
+  expect(file.problem).toBeUndefined()
 })

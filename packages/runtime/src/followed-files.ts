@@ -10,6 +10,7 @@ import { invalidArgument, RegistryError } from '@rollcall/protocol/errors'
 import type { Actor } from './actors.ts'
 import type { Clock } from './clock.ts'
 import type { Logger } from './logger.ts'
+import { Pauses, type Reloads } from './reloads.ts'
 import { isSystemError } from './system-error.ts'
 
 const LOOK_EVERY_MS = 200
@@ -29,6 +30,8 @@ export interface FollowedFilesOptions<T> {
    */
   readonly admit?: (next: T, current: T) => T
   readonly lookEveryMs?: number
+  /** At a reload, a change is read at once, and so is a version that was unusable. */
+  readonly reloads?: Reloads | undefined
   readonly clock: Pick<Clock, 'sleep'>
   readonly log: Logger
 }
@@ -64,8 +67,11 @@ export class FollowedFiles<T> implements Actor {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, lookEveryMs = LOOK_EVERY_MS } = this.#options
-    while (await clock.sleep(lookEveryMs, signal)) await this.look()
+    const { clock, reloads, lookEveryMs = LOOK_EVERY_MS } = this.#options
+    const pauses = new Pauses(clock, reloads)
+    while (await pauses.sleep(lookEveryMs, signal)) {
+      await (pauses.isReload ? this.#reload() : this.look())
+    }
   }
 
   /** Reads a change once two looks in a row have seen it, so that its writer can finish. */
@@ -75,6 +81,11 @@ export class FollowedFiles<T> implements Actor {
     if (this.#seen !== before) return
     if (this.#seen !== this.#read) await this.#load()
     else if (this.#refused) await this.#load(this.#refused)
+  }
+
+  async #reload(): Promise<void> {
+    this.#seen = await fingerprintOf(this.#options.paths)
+    if (this.#seen !== this.#read || this.problem !== undefined) await this.#load()
   }
 
   /** Uses the version on disk. `known` has it, if it was refused before. */

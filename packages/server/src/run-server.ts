@@ -5,10 +5,11 @@
  * @module
  */
 
+import { statSync } from 'node:fs'
 import { hostname, networkInterfaces } from 'node:os'
 import { resolve } from 'node:path'
 import { RegistryError } from '@rollcall/protocol'
-import { isSystemError, systemClock, systemRandom } from '@rollcall/runtime'
+import { isSystemError, start, systemClock, systemRandom, type Reloads } from '@rollcall/runtime'
 import {
   CONFIG_FILE_OPTION,
   configEntries,
@@ -22,6 +23,7 @@ import {
   type LoadedConfig,
 } from './config/index.ts'
 import { checkedOf, type Checked } from './node/checks/findings.ts'
+import { ConfigReload } from './node/config-reload.ts'
 import { findOwn } from './node/doctor.ts'
 import { RegistryNode } from './node/node.ts'
 import { endsInTime } from './node/stop-deadline.ts'
@@ -40,6 +42,8 @@ export interface RunServerOptions extends CommandSources {
   readonly stdout: (line: string) => void
   /** Receives the token that clients of the node need, from whichever source it comes. */
   readonly onToken?: (token: string) => void
+  /** Each makes the node read its files again. */
+  readonly reloads?: Reloads
   /** Aborting stops the node. */
   readonly signal: AbortSignal
   /** Aborting ends the delay of the stop. */
@@ -55,8 +59,10 @@ const STOP_WITHIN_MS = 10_000
  * so the caller has to end the process.
  */
 export async function runServer(options: RunServerOptions): Promise<number> {
-  const { signal, hurry } = options
-  const { config } = load(options)
+  const { signal, hurry, flags, env, reloads } = options
+  const readFile = rereadingFiles()
+  const running = load(options, readFile)
+  const { config } = running
   if (config.token !== undefined) options.onToken?.(config.token)
   const log = createLog({ level: config.logLevel })
   using _ = logLibraryOutput(log)
@@ -65,17 +71,14 @@ export async function runServer(options: RunServerOptions): Promise<number> {
     if (!isAnnounced) options.stdout(`listening on ${url}`)
     isAnnounced = true
   }
+  const loadAgain = () => load({ flags, env }, readFile)
+  const configReload = new ConfigReload({ running, load: loadAgain, reloads, log })
+  const parts = { clock: systemClock, random: systemRandom, log, onReady, reloads, configReload }
   const run = async (): Promise<void> => {
+    await using _reloading = start(configReload)
     let node: RegistryNode
     do {
-      node = new RegistryNode({
-        config,
-        clock: systemClock,
-        random: systemRandom,
-        log,
-        onReady,
-        hurry,
-      })
+      node = new RegistryNode({ config, hurry, ...parts })
       await node.run(signal)
     } while (node.hasChangedCluster && !signal.aborted)
   }
@@ -139,11 +142,20 @@ export const serverOptions: readonly ServerOption[] = [
   }),
 ]
 
-function load({ flags, env, warn }: CommandSources): LoadedConfig {
+/** Returns a reader that keeps the text of a pipe, such as `/dev/stdin`, which cannot be read twice. */
+function rereadingFiles(): typeof readConfigFile {
+  let ofPipe: string | undefined
+  return (path) => {
+    if (ofPipe === undefined && !statSync(path).isFile()) ofPipe = readConfigFile(path)
+    return ofPipe ?? readConfigFile(path)
+  }
+}
+
+function load({ flags, env, warn }: CommandSources, readFile = readConfigFile): LoadedConfig {
   const loaded = loadConfig({
     flags,
     env,
-    readFile: readConfigFile,
+    readFile,
     hostname: hostname(),
     machineAddresses,
   })

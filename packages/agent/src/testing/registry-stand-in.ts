@@ -68,6 +68,7 @@ export class RegistryStandIn implements AsyncDisposable {
         .exec(pathname)
         ?.map((part) => decodeURIComponent(part)) ?? []
     const key = `${service} ${id}`
+    if (request.method === 'GET') return [404, { code: 'instance_not_found' }]
     if (request.method === 'DELETE') return [this.instances.delete(key) ? 204 : 404]
     if (service === MACHINE_SERVICE && this.hasNewerAgent) return [409, superseded()]
     const created = !this.instances.has(key)

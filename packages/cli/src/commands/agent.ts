@@ -5,6 +5,7 @@
  */
 
 import type { Command } from 'commander'
+import { Reloads } from '@rollcall/runtime'
 import {
   isOn,
   registrySettings,
@@ -27,7 +28,9 @@ interface AgentFlags extends RegistryFlags {
 export function addAgent(program: Command, context: CommandContext): void {
   const command = program
     .command('agent')
-    .description('register this machine and the services that listen on it, until interrupted')
+    .description(
+      'register this machine and the services that listen on it, until interrupted; SIGHUP reloads its rules, and SIGUSR2 ends it for a restart without a gap',
+    )
     .option(
       '--config <FILE>',
       'rules that name, check or ignore listeners, as YAML or JSON; changes apply without a restart (env: ROLLCALL_AGENT_CONFIG)',
@@ -43,7 +46,9 @@ export function addAgent(program: Command, context: CommandContext): void {
     )
   withRegistryOptions(command).action(async (flags: AgentFlags) => {
     const { io, env, hostname } = context
-    using lifetime = context.openLifetime()
+    const reloads = new Reloads()
+    const restart = new AbortController()
+    using lifetime = context.openLifetime({ reloads, onRestart: () => restart.abort() })
     const { dryRunAgent, runAgent } = await import('@rollcall/agent')
     const run = flags.dryRun ? dryRunAgent : runAgent
     await run({
@@ -52,6 +57,8 @@ export function addAgent(program: Command, context: CommandContext): void {
       withArguments: flags.publishArguments ?? isOn(env, 'ROLLCALL_PUBLISH_ARGUMENTS'),
       config: flags.config ?? setIn(env, 'ROLLCALL_AGENT_CONFIG'),
       withProgramNames: flags.programNames ?? isOn(env, 'ROLLCALL_PROGRAM_NAMES'),
+      reloads,
+      restart: restart.signal,
       signal: lifetime.signal,
       print: (line) => io.out(inCommandTerms(line)),
       table: (headings, rows) => tableLines(headings, rows, io),

@@ -6,7 +6,7 @@
  */
 
 import { Option, type Command } from 'commander'
-import { invariant } from '@rollcall/runtime'
+import { invariant, Reloads } from '@rollcall/runtime'
 import { wantsJson } from '../client-options.ts'
 import { COMPLETE } from '../completion/scripts.ts'
 import { shellWords } from '../completion/shell-words.ts'
@@ -35,15 +35,19 @@ export function addServer(
 ): void {
   const options = server?.serverOptions ?? []
   const { io } = context
-  const run = program.command('server').description('run a registry node, until interrupted')
+  const run = program
+    .command('server')
+    .description('run a registry node, until interrupted; SIGHUP reloads its files')
   withServerOptions(run, options).action(async (flags: ServerFlags) => {
     invariant(server !== undefined, LOADED)
-    using lifetime = context.openLifetime()
+    const reloads = new Reloads()
+    using lifetime = context.openLifetime({ reloads })
     const code = await server.runServer({
       flags,
       env: environmentOf(context),
       warn: context.warn,
       stdout: io.out,
+      reloads,
       signal: lifetime.signal,
       hurry: lifetime.hurry,
     })

@@ -5,8 +5,8 @@
  */
 
 import type { Command } from 'commander'
-import { invariant, LinkedSignal, systemClock, untilAborted } from '@rollcall/runtime'
-import { isOn, tlsSettings } from '../client-options.ts'
+import { invariant, LinkedSignal, Reloads, systemClock, untilAborted } from '@rollcall/runtime'
+import { isOn, setIn, tlsSettings } from '../client-options.ts'
 import type { CommandContext, Environment } from '../context.ts'
 import { lineLog } from '../line-log.ts'
 import { tableLines } from '../output.ts'
@@ -33,9 +33,10 @@ export function addStart(
     )
   withServerOptions(command, server?.serverOptions ?? []).action(async (flags: ServerFlags) => {
     invariant(server !== undefined, 'the server is loaded for this command')
-    using lifetime = context.openLifetime()
+    const reloads = new Reloads()
+    using lifetime = context.openLifetime({ reloads })
     const { signal, hurry } = lifetime
-    lifetime.exit(await runBoth({ server, flags, context, signal, hurry }))
+    lifetime.exit(await runBoth({ server, flags, context, reloads, signal, hurry }))
   })
 }
 
@@ -43,12 +44,13 @@ interface Both {
   readonly server: ServerModule
   readonly flags: ServerFlags
   readonly context: CommandContext
+  readonly reloads: Reloads
   readonly signal: AbortSignal
   readonly hurry: AbortSignal
 }
 
 /** The agent ends first, because it cancels its registrations at the node. */
-async function runBoth({ server, flags, context, signal, hurry }: Both): Promise<number> {
+async function runBoth({ server, flags, context, reloads, signal, hurry }: Both): Promise<number> {
   const stopping = new AbortController()
   const sinceMs = systemClock.monotonicMs()
   let announce = (_url: string) => {}
@@ -69,6 +71,7 @@ async function runBoth({ server, flags, context, signal, hurry }: Both): Promise
       context.io.out(line)
       if (url !== undefined) announce(url)
     },
+    reloads,
     signal: stopping.signal,
     hurry,
   })
@@ -80,20 +83,21 @@ async function runBoth({ server, flags, context, signal, hurry }: Both): Promise
   try {
     const url = await Promise.race([listening, untilAborted(ended.signal)])
     if (url !== undefined)
-      await runAgentAt(reachable(url), { token, context, sinceMs, signal: ended.signal })
+      await runAgentAt(reachable(url), { token, context, sinceMs, reloads, signal: ended.signal })
   } finally {
     stopping.abort()
   }
   return await node
 }
 
-interface Beside extends Pick<Both, 'context' | 'signal'> {
+interface Beside extends Pick<Both, 'context' | 'reloads' | 'signal'> {
   readonly token: string | undefined
   readonly sinceMs: number
 }
 
 /** The agent names no env and no zone, so it gets those of the node. */
-async function runAgentAt(url: string, { token, context, sinceMs, signal }: Beside): Promise<void> {
+async function runAgentAt(url: string, beside: Beside): Promise<void> {
+  const { token, context, sinceMs, reloads, signal } = beside
   const { io, env, hostname } = context
   const [{ runAgent }, { RollcallClient }] = await Promise.all([
     import('@rollcall/agent'),
@@ -110,6 +114,8 @@ async function runAgentAt(url: string, { token, context, sinceMs, signal }: Besi
   await runAgent({
     ...access,
     token,
+    tokenFile: setIn(env, 'ROLLCALL_TOKEN_FILE'),
+    reloads,
     hostname,
     withArguments: isOn(env, 'ROLLCALL_PUBLISH_ARGUMENTS'),
     withProgramNames: isOn(env, 'ROLLCALL_PROGRAM_NAMES'),

@@ -6,6 +6,7 @@
 
 export type { Environment } from './env-layer.ts'
 export { backupEveryMs } from './backup-schema.ts'
+export { changedOptions } from './changed-options.ts'
 export { CONFIG_FILE_OPTION, FIELDS } from './fields.ts'
 export { readConfigFile } from './file-layer.ts'
 export { formatListenAddress, parseListenAddress } from './listen-address.ts'

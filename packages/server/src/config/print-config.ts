@@ -60,7 +60,7 @@ function lineOf(name: string, { value, origin }: ConfigEntry, secret: boolean): 
   return secret ? `# ${name}: ${text} (${origin})` : `${name}: ${text} # ${origin}`
 }
 
-function valueOf(config: Config, { key, path }: ConfigField): ConfigValue | undefined {
+export function valueOf(config: Config, { key, path }: ConfigField): ConfigValue | undefined {
   if (key === 'http') return formatListenAddress(config.http)
   let found: unknown = config
   for (const name of path) found = (found as Readonly<Record<string, unknown>>)[name]

@@ -31,7 +31,7 @@ export interface PublishedAccess {
 
 const DIGEST_CHARACTERS = 12
 
-type Following = Pick<FollowedFilesOptions<AccessList>, 'clock' | 'log'>
+type Following = Pick<FollowedFilesOptions<AccessList>, 'clock' | 'log' | 'reloads'>
 
 /** Reads an access file once. Rejects with `invalid_argument`. */
 export function readAccessFile(path: string): Promise<AccessList> {
@@ -41,9 +41,11 @@ export function readAccessFile(path: string): Promise<AccessList> {
 /** Undefined without `--access`. Rejects with `invalid_argument`. */
 export async function openAccessFile(
   { access }: Config,
-  { clock, log }: Following,
+  { clock, log, reloads }: Following,
 ): Promise<AccessFile | undefined> {
-  return access === undefined ? undefined : FollowedFiles.open({ ...sourceOf(access), clock, log })
+  return access === undefined
+    ? undefined
+    : FollowedFiles.open({ ...sourceOf(access), clock, log, reloads })
 }
 
 export function admissionOf(

@@ -32,7 +32,14 @@
 
 import { channel } from 'node:diagnostics_channel'
 import { join } from 'node:path'
-import { start, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import {
+  start,
+  type Actor,
+  type Clock,
+  type Logger,
+  type Random,
+  type Reloads,
+} from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { type Config } from '../config/index.ts'
 import { accessMetadata, admissionOf, openAccessFile, type AccessFile } from './access.ts'
@@ -70,6 +77,8 @@ export interface NodeOptions {
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
+  readonly reloads?: Reloads | undefined
+  readonly configReload?: NodeFiles['config']
   /** Called once, with the address of the node, when it is ready. */
   readonly onReady?: (url: string) => void
   /** Aborting ends the delay of a stop. */
@@ -324,8 +333,7 @@ export class RegistryNode implements Actor {
   }
 
   #createPlanFile(folder: string): TrafficPlanFile {
-    const { clock, log } = this.#options
-    return new TrafficPlanFile({ path: join(folder, 'scheduler.json'), clock, log })
+    return new TrafficPlanFile({ ...this.#options, path: join(folder, 'scheduler.json') })
   }
 
   /** DNS has the same operations, and closes with the server. */
@@ -335,7 +343,11 @@ export class RegistryNode implements Actor {
   ) {
     const { instances, metrics, trafficPlans, peers = [] } = parts
     const { config, clock, log } = this.#options
-    gaugeFiles(metrics, { access: this.#access, tls: this.#tls })
+    gaugeFiles(metrics, {
+      access: this.#access,
+      tls: this.#tls,
+      config: this.#options.configReload,
+    })
     const operationsOf = createOperations({ ...parts, health: () => healthOf(parts.cluster) })
     const app = await createApp({
       node: config.id,

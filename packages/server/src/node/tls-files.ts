@@ -6,7 +6,7 @@
 
 import { decodePem, invalidArgument } from '@rollcall/protocol'
 import { FollowedFiles, readFiles, type FollowedFilesOptions } from '@rollcall/runtime/files'
-import type { Clock, Logger } from '@rollcall/runtime'
+import type { Clock, Logger, Reloads } from '@rollcall/runtime'
 import type { Config } from '../config/index.ts'
 import { faultOf, hostsOf, lackedBy, parseTlsFiles, type TlsFiles } from '../security/index.ts'
 
@@ -20,6 +20,7 @@ export interface ServedTls extends TlsFiles {
 interface Following {
   readonly clock: Pick<Clock, 'sleep' | 'wallMs'>
   readonly log: Logger
+  readonly reloads?: Reloads | undefined
 }
 
 /** A name may have been dropped on purpose, so it counts as a risk only for this time. */
@@ -39,8 +40,8 @@ export async function openTlsFiles(
   const source = sourceOf(paths)
   const admit = (next: TlsFiles, current: ServedTls): ServedTls =>
     admitted({ next, current }, paths, following)
-  const { clock, log } = following
-  return source && (await FollowedFiles.open<ServedTls>({ ...source, admit, clock, log }))
+  const { clock, log, reloads } = following
+  return source && (await FollowedFiles.open<ServedTls>({ ...source, admit, clock, log, reloads }))
 }
 
 /** Returns why no client could connect with these files now, as a sentence. */

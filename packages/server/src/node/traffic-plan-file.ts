@@ -7,7 +7,14 @@
 
 import { readFile, stat } from 'node:fs/promises'
 import { decodeText } from '@rollcall/protocol'
-import { isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import {
+  isSystemError,
+  Pauses,
+  type Reloads,
+  type Actor,
+  type Clock,
+  type Logger,
+} from '@rollcall/runtime'
 import { parsePlans, TrafficPlans, type TrafficPlan } from '../fronts/bilibili/index.ts'
 
 const LOOK_EVERY_MS = 2_000
@@ -22,6 +29,7 @@ export interface TrafficPlanFileOptions {
   readonly path: string
   readonly clock: Pick<Clock, 'sleep'>
   readonly log: Logger
+  readonly reloads?: Reloads | undefined
 }
 
 export class TrafficPlanFile implements Actor {
@@ -38,8 +46,9 @@ export class TrafficPlanFile implements Actor {
 
   /** Follows the file until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
+    const pauses = new Pauses(this.#options.clock, this.#options.reloads)
     do await this.look()
-    while (await this.#options.clock.sleep(LOOK_EVERY_MS, signal))
+    while (await pauses.sleep(LOOK_EVERY_MS, signal))
   }
 
   /**

@@ -17,6 +17,6 @@ export type {
 } from './handles.ts'
 export { instanceMetrics, type InstanceReports } from './instance-metrics.ts'
 export { logLibraryOutput } from './library-output.ts'
-export { createLog, type LogLevel, type LogOptions } from './log.ts'
+export { createLog, type NodeLog, type LogLevel, type LogOptions } from './log.ts'
 export { replicationMetrics, type ReplicationReports } from './replication-metrics.ts'
 export type { RegisterOutcome, RenewOutcome, ResyncCause, WriteOutcome } from './metrics.ts'

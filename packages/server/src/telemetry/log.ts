@@ -25,7 +25,11 @@ const STDERR = 2
 const SECRET_FIELDS = ['token', 'authorization', 'Authorization']
 const REDACTED = SECRET_FIELDS.flatMap((name) => [name, `*.${name}`, `*.*.${name}`])
 
-export function createLog({ level, fields = {}, sink = stderrSink() }: LogOptions): Logger {
+export interface NodeLog extends Logger {
+  readonly setLevel: (level: LogLevel) => void
+}
+
+export function createLog({ level, fields = {}, sink = stderrSink() }: LogOptions): NodeLog {
   const log = pino(
     {
       level,
@@ -42,6 +46,9 @@ export function createLog({ level, fields = {}, sink = stderrSink() }: LogOption
     },
   )
   return {
+    setLevel: (next) => {
+      log.level = next
+    },
     error: (facts, message) => {
       log.error(facts, message)
     },

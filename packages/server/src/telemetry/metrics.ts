@@ -12,6 +12,7 @@ import { AUDIT_AND_BACKUP_COUNTERS, AUDIT_AND_BACKUP_GAUGES } from './audit-back
 import { CHECK_COUNTERS, CHECK_GAUGES, SENTINEL_COUNTERS } from './check-definitions.ts'
 import { CATALOG_COUNTERS, CATALOG_GAUGES, CATALOG_SPLIT_COUNTERS } from './catalog-definitions.ts'
 import type { LabelledDefinition, MetricDefinition, SplitDefinition } from './definition.ts'
+import { FILE_GAUGES, FILE_LABELLED_GAUGES } from './file-definitions.ts'
 import { RISK_GAUGES } from './risk-definitions.ts'
 import { DNS_COUNTERS, DNS_SPLIT_COUNTERS } from './dns-definitions.ts'
 
@@ -76,6 +77,7 @@ export const SYNC_ENDS = ['equal', 'repaired', 'failed', 'unready'] as const
 export type SyncEnd = (typeof SYNC_ENDS)[number]
 
 export const GAUGES = {
+  ...FILE_GAUGES,
   instances: {
     name: 'rollcall_instances',
     unit: 'instances',
@@ -223,18 +225,7 @@ export const LABELLED_GAUGES = {
     label: 'group',
     help: 'Shards of the worker group on which the work fails and is retried. `rollcall group get GROUP` shows the errors.',
   },
-  certificateExpiry: {
-    name: 'rollcall_tls_certificate_expiry_timestamp_seconds',
-    unit: 'seconds',
-    label: 'file',
-    help: 'When the certificates in use expire, in Unix time: the first one of `tls-cert`, and the last one of `tls-client-ca`. Absent without the option.',
-  },
-  fileProblems: {
-    name: 'rollcall_file_problems',
-    unit: '0 or 1',
-    label: 'file',
-    help: '1 while the file of `access` or a file of `tls` is unusable, so that the node uses the last good version and could not start again. Absent without the option.',
-  },
+  ...FILE_LABELLED_GAUGES,
   ...RISK_GAUGES,
 } as const satisfies Record<string, LabelledDefinition>
 
