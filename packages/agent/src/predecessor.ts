@@ -46,7 +46,9 @@ export class Predecessor {
       one.persistent !== true &&
       one.tags.includes('agent') &&
       one.metadata['bind'] !== undefined
-    return found?.instances.filter(isItsOwn).map(registrationOf) ?? []
+    // A proxy may answer with a page of its own.
+    const instances = Array.isArray(found?.instances) ? found.instances : []
+    return instances.filter(isItsOwn).map(registrationOf)
   }
 
   /** Has no effect if this agent, or a later one, has registered the instance. */

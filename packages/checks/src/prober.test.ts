@@ -12,6 +12,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import type { Lookup } from './host-names.ts'
 import { planCheck } from './plan.ts'
 import { Prober, type ProbeOptions } from './prober.ts'
+import { problemOfError } from './problem.ts'
 
 function setUp(lookup?: Lookup) {
   const clock = new FakeClock()
@@ -306,4 +307,15 @@ describe('commands', () => {
     const words = () => readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')
     await until('its end', async () => (await words()) === '' || undefined)
   })
+})
+
+test.for([
+  ['EMFILE', true],
+  ['EADDRNOTAVAIL', true],
+  ['ECONNRESET', undefined],
+  ['EHOSTUNREACH', undefined],
+] as const)('%s is a fault of the checker: %s', ([code, isOwnFault]) => {
+  expect(problemOfError('it fails', Object.assign(new Error(code), { code })).isOwnFault).toBe(
+    isOwnFault,
+  )
 })

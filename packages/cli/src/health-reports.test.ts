@@ -49,3 +49,9 @@ test('limits the lines and the writes for reasons that keep changing', () => {
   const different = reportsOf(Array.from({ length: 99 }, (_, at) => answers(at)))
   expect(different.filter((text) => text.endsWith('!'))).toHaveLength(10)
 })
+
+test('a fault of the checker changes neither the status nor its reason', () => {
+  const own = { reason: 'EMFILE', isClosed: false, isOwnFault: true }
+  const results = [undefined, ...times(3, own), ...times(2, answers(500)), ...times(3, own)]
+  expect(reportsOf(results)).toEqual(['0 up', '10000 down 500!'])
+})

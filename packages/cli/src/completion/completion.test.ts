@@ -26,7 +26,7 @@ test.each([
   ['--se', 'words --server'],
   [
     'kv put --',
-    'words --if-revision --lease --server --token --ca --client-cert --client-key --json --timeout --help',
+    'words --if-revision --lease --server --token --token-file --ca --client-cert --client-key --json --timeout --help',
   ],
   ['instances a --status s', 'words starting'],
   ['instances a --status=s', 'words --status=starting'],
