@@ -79,7 +79,9 @@ inLongRun(test)('clients that do not respond do not keep a node from stopping', 
 test('exits at once after a second SIGINT', async () => {
   await using server = await startServer()
   using slowBody = await RawSocket.open(server.url)
-  slowBody.send(HALF_A_REGISTRATION)
+  // A request that the node has not read yet would not delay its stop.
+  slowBody.send(HALF_A_REGISTRATION.replace('host: x', 'host: x\r\nexpect: 100-continue'))
+  await slowBody.receives(/100 Continue/)
   server.child.signal('SIGINT')
   const isStopping = async () => (await readiness(server)) !== '200' || undefined
   await until('the node is stopping', isStopping)
