@@ -31,6 +31,7 @@ export const ONLY_LONG: readonly string[] = [
   'packages/cli/src/options/every-option.test.ts',
   'packages/server/src/fronts/empty-bodies.test.ts',
   // Faults and operations in real time.
+  'tests/src/routine/',
   ...filesIn(
     'packages/server/src/engines/etcd',
     `lost-answers.etcd members.etcd tunnel.etcd member/maintenance.etcd member/own-member.etcd
