@@ -25,7 +25,7 @@ test('an error in JSON lists the names, and one without a similar name is unchan
     code: 'service_not_found',
     details: { elsewhere: [], similar: [{ env: 'default', service: 'orders' }] },
   })
-  expect((await r.run(['instances', 'billing'])).err.join('')).toMatch(/with "wait"\.$/)
+  expect((await r.run(['instances', 'billing'])).err.join('')).toMatch(/lists the services\.$/)
 })
 
 test('a watch suggests it once, and goes on', async () => {

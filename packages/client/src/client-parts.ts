@@ -12,7 +12,7 @@ import {
   type Logger,
   type Random,
 } from '@rollcall/runtime'
-import { HttpTransport } from './http-transport.ts'
+import { HttpTransport, type HttpTransportOptions } from './http-transport.ts'
 import type { WatchOptions } from './reconnecting.ts'
 import type { Sender } from './sender.ts'
 
@@ -38,8 +38,6 @@ export interface CommonOptions {
 export interface Platform {
   readonly servers: readonly string[]
   readonly clock: Clock
-  /** Returns the source of the token, for a client without a fixed one. */
-  readonly openToken?: ((log: Logger) => () => string) | undefined
   readonly createSender: (parts: { timeoutMs: number; clock: Clock; log: Logger }) => Sender
 }
 
@@ -47,12 +45,14 @@ export interface Platform {
  * Creates what all calls of a client share. Throws `invalid_argument` for a malformed server or
  * token.
  */
-export function partsOf(options: CommonOptions, platform: Platform): WatchOptions {
+export function partsOf(
+  options: Omit<CommonOptions, 'token'> & Partial<Pick<HttpTransportOptions, 'token'>>,
+  platform: Platform,
+): WatchOptions {
   const { servers, createSender } = platform
-  const { timeoutMs = DEFAULT_TIMEOUT_MS } = options
+  const { token, timeoutMs = DEFAULT_TIMEOUT_MS } = options
   const { clock = platform.clock, random = systemRandom } = options
   const log = withoutRepeats(options.log ?? silentLog, clock)
-  const token = options.token ?? platform.openToken?.(log)
   const sender = createSender({ timeoutMs, clock, log })
   const transport = new HttpTransport({ sender, servers, token, timeoutMs, clock, random, log })
   return { transport, clock, random, log }

@@ -6,7 +6,7 @@
 
 import { setMaxListeners } from 'node:events'
 import { API_BASE, type AuditAnswer, type AuditLine, type AuditQuery } from '@rollcall/protocol'
-import { systemClock, type Logger } from '@rollcall/runtime'
+import { silentLog, systemClock, type Logger } from '@rollcall/runtime'
 import { Backups } from './backups.ts'
 import { CatalogCalls } from './catalog-calls.ts'
 import { partsOf, type CommonOptions, type Platform } from './client-parts.ts'
@@ -49,12 +49,12 @@ export class RollcallClient extends CommonClient {
 
   /** Does not connect yet. Throws `invalid_argument` for a malformed server, token or certificate. */
   constructor(options: ClientOptions = {}) {
-    const { servers = [DEFAULT_SERVER], tokenFile } = options
-    const openToken =
-      tokenFile === undefined ? undefined : (log: Logger) => followTokenFile(tokenFile, log)
+    const { servers = [DEFAULT_SERVER], tokenFile, log = silentLog } = options
+    const token =
+      options.token ?? (tokenFile === undefined ? undefined : followTokenFile(tokenFile, log))
     const createSender: Platform['createSender'] = (given) =>
       new UndiciSender({ ...given, tls: options })
-    const parts = partsOf(options, { servers, clock: systemClock, createSender, openToken })
+    const parts = partsOf({ ...options, token }, { servers, clock: systemClock, createSender })
     warnAboutPlain(servers, options, parts.log)
     // Each pending request adds a listener, and there may be many.
     setMaxListeners(0, parts.transport.closing)

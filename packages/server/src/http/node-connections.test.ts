@@ -108,7 +108,7 @@ test('a node whose secret is too short for certificates refuses TLS', async () =
   await using t = await setUp({ certificate: () => issueCertificate('short', HOSTS) })
   const asked = requestNode({ address: t.address, certificate: other }, GET)
   await expect(asked).rejects.toThrow('different values of --cluster-secret')
-  expect(t.lines[0]).toMatch(/refused a peer connection.*openssl rand -hex 32/)
+  expect(t.lines[0]).toMatch(/refused a peer connection.*rollcall access secret/)
 })
 
 test('a release without TLS has to be upgraded first', async () => {

@@ -68,7 +68,7 @@ export function createMetrics({ ofProcess = true }: MetricsOptions = {}) {
     /** The `Content-Type` of `text`. */
     contentType: registry.contentType as string,
     /** Renders every metric in the text format of Prometheus. Rejects when a `collect` throws. */
-    async text(): Promise<string> {
+    text: async (): Promise<string> => {
       await prepare?.()
       return await registry.metrics()
     },
