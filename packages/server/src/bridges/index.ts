@@ -63,3 +63,4 @@ export {
   type KeptCheck,
   type Registration,
 } from './local-ids/registration.ts'
+export { hasEarlierRelease } from './releases.ts'

@@ -3,6 +3,7 @@ import { withoutRepeats, type Clock, type Logger, type Random } from '@rollcall/
 import type { CatalogMetrics } from './catalog-metrics.ts'
 import type { Commit, CommitResult, Engine } from './engine.ts'
 import { READ_WAIT_MS, WRITE_WAIT_MS } from './limits.ts'
+import { checkLongKeys } from './long-keys.ts'
 import { checkRevision, shuttingDown, unavailable } from './refusals.ts'
 import type { FoldName } from './machines/host-index.ts'
 import { Placement } from './machines/placement.ts'
@@ -73,6 +74,8 @@ export class CatalogCore {
   readonly #newestOfEngine: SharedQuestion<number>
   /** Why clients must not read the view, although it exists. */
   refusal: string | undefined
+  /** See `Catalog.watchReleases`. */
+  hasEarlierRelease: () => boolean = () => false
   #newest = 0
   #isShared: boolean | undefined
 
@@ -103,6 +106,7 @@ export class CatalogCore {
     const startedMs = clock.monotonicMs()
     this.#checkBuilt()
     try {
+      checkLongKeys(commit, this.tables, this.hasEarlierRelease)
       const result = await engine.commit(commit)
       this.learn(result.revision)
       metrics.committed(clock.monotonicMs() - startedMs)

@@ -205,6 +205,11 @@ export class Catalog implements Actor {
     return this.#core.isShared
   }
 
+  /** While the function returns true, a shared catalog takes no key that a release before 0.4.0 refuses. */
+  watchReleases(hasEarlierRelease: () => boolean): void {
+    this.#core.hasEarlierRelease = () => this.isShared && hasEarlierRelease()
+  }
+
   status(): CatalogStatus {
     const { view, freshness, newestRevision, options } = this.#core
     const { name, sizeBytes, quotaBytes, cluster } = options.engine.status()

@@ -1,6 +1,7 @@
 import { LIMITS } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import { hasEarlierRelease } from '../bridges/index.ts'
 import { setUpApp } from '../testing/index.ts'
 
 /** Each of its bytes takes three characters in a URL. */
@@ -88,4 +89,20 @@ test('refuses each size with the status of Consul and the words that its clients
     expect(text).toMatch(limit)
   }
   expect(t.catalog.catalog.status().revision).toBe(revision)
+})
+
+test('no new key is longer than a node of an earlier release takes', async () => {
+  await using t = await setUpApp()
+  const { catalog } = t.catalog
+  vi.spyOn(catalog, 'isShared', 'get').mockReturnValue(true)
+  catalog.watchReleases(() => hasEarlierRelease(t.plane))
+  let flags = 0
+  const put = async (bytes: number) =>
+    (await t.ask(`PUT /v1/kv/${'k'.repeat(bytes)}?flags=${(flags += 1)}`)).status
+  const run = (version: string) => t.plane.registerSelf({ addresses: ['http://n1:1'], version })
+  expect(await put(600)).toBe(200)
+  run('0.3.0')
+  expect([await put(512), await put(513), await put(600)]).toEqual([200, 413, 200])
+  run('0.4.0')
+  expect(await put(513)).toBe(200)
 })

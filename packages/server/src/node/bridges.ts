@@ -11,6 +11,7 @@ import {
   CallingNodes,
   ConsulNodes,
   GroupCoordinator,
+  hasEarlierRelease,
   LocalIds,
   Locations,
   MachinePresence,
@@ -88,6 +89,7 @@ export function createBridges(options: BridgesOptions): Bridges {
   const sentinel = calls.directory
   const coordinator = new GroupCoordinator({ ...parts, node: config.id, sentinel })
   const resolver = createResolver(config.dnsResolver)
+  parts.catalog.watchReleases(() => hasEarlierRelease(parts.instances))
   const localIds = new LocalIds(parts)
   const consulNodes = new ConsulNodes({ ...parts, persistent, localIds, nodes: callers })
   const all = together(machines, calls.all, coordinator, persistent, consulNodes, resolver)

@@ -41,7 +41,7 @@ import {
   type Reloads,
 } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import { type Config } from '../config/index.ts'
+import type { Config } from '../config/index.ts'
 import { accessMetadata, admissionOf, openAccessFile, type AccessFile } from './access.ts'
 import { gaugeBridges } from './bridge-gauges.ts'
 import { createBridges, type Bridges, type BridgesOptions } from './bridges.ts'

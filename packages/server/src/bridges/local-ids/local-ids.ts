@@ -8,10 +8,10 @@
  * @module
  */
 
-import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { InstanceKey, InstancePlane, ServiceKey } from '../../instances/index.ts'
 import type { PersistentInstances } from '../checks/persistent-instances.ts'
+import { hasEarlierRelease } from '../releases.ts'
 import { RegistrationIndex } from './registration-index.ts'
 
 /** The operations that a refusal can name. */
@@ -59,9 +59,7 @@ export class LocalIds {
 
   /** Earlier releases refuse to renew an instance of `infra.consul-node`. */
   get canStoreNodes(): boolean {
-    const { env } = this.#instances.place
-    const { own } = this.#instances.snapshot({ env, service: DISCOVERY_SERVICE })
-    return ![...own].some(({ record }) => /^0\.[1-3]\./.test(record.content.version))
+    return !hasEarlierRelease(this.#instances)
   }
 
   /** Runs the changes of one id in the order of their arrival. */
