@@ -49,12 +49,15 @@ export function Rules({
   hasGateway,
 }: TabProps & { readonly hasGateway: boolean }): ReactNode {
   const [isAsked, setAsked] = useState(false)
+  const mayWrite = useMay()(writing('sentinel', app))
   const isGateway = hasGateway || isAsked || stored.some(({ kind }) => isGatewayKind(kind))
   return (
     <>
       <div className="actions">
         <Adopt app={app} />
-        {!isGateway && <button onClick={() => setAsked(true)}>Show the rules of gateways</button>}
+        {mayWrite && !isGateway && (
+          <button onClick={() => setAsked(true)}>Show the rules of gateways</button>
+        )}
       </div>
       {[...(isGateway ? GATEWAY_KINDS : []), ...COMMON_KINDS].map((kind) => (
         <Kind
