@@ -34,23 +34,24 @@ export const ONLY_LONG: readonly string[] = [
   'tests/src/routine/',
   ...filesIn(
     'packages/server/src/engines/etcd',
-    `lost-answers.etcd members.etcd tunnel.etcd member/maintenance.etcd member/own-member.etcd
-     member/member-in-cluster.etcd member/recover-catalog.etcd member/version-check.etcd`,
+    `late-copies.etcd lost-answers.etcd members.etcd tunnel.etcd member/maintenance.etcd
+     member/member-in-cluster.etcd member/own-member.etcd member/recover-catalog.etcd
+     member/version-check.etcd`,
   ),
   ...filesIn(
     'tests/src',
-    `catalog-faults catalog-restore cluster-home-loss cluster-operate cluster-partition
-     cluster-restart etcd-nodes etcd-restore faults lost-catalog members-apart members-founding
-     members-joining members-moving members-recover members-rollout one-owner robustness
-     lost-backups secret-rotation`,
+    `catalog-crash catalog-faults catalog-restore cluster-home-loss cluster-operate
+     cluster-partition cluster-restart etcd-nodes etcd-restore faults lost-backups lost-catalog
+     members-apart members-founding members-joining members-moving members-recover members-rollout
+     one-owner robustness secret-rotation`,
   ),
   // Real processes for what unit tests and the simulator show in one process.
   ...filesIn(
     'tests/src',
     `access agent-rules catalog-cli catalog-limits catalog-raftd catalog-watch cluster-admission
-     consul-nodes dashboard-access doctor foreign groups locks log lodastack lodastack-nodes persistent
-     register-program reload resource-journey sdk-examples sentinel sentinel-fetchers timeline warm-start
-     zones`,
+     consul-nodes dashboard-access dashboard-consul doctor foreign groups locks lodastack
+     lodastack-nodes log persistent raftd-command register-program reload resource-journey
+     sdk-examples sentinel sentinel-fetchers timeline warm-start zones`,
   ),
 ]
 
