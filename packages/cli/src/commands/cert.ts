@@ -139,7 +139,8 @@ async function issue(job: Job): Promise<Done> {
 
 async function addAuthority({ folder, context }: Job): Promise<Done> {
   const trusted = await folder.certificates(TRUSTED[0])
-  const signing = await folder.authority().catch(() => undefined)
+  // A key that is not ours may be the only copy, so it is refused and not overwritten.
+  const signing = folder.has(AUTHORITY_KEY) ? await folder.authority() : undefined
   const [served] = await folder.certificates(NODE_CERT)
   if (signing && trusted.length > 1 && !served.verify(signing.certificate.publicKey)) {
     throw invalidArgument(

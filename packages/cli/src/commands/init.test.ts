@@ -150,3 +150,12 @@ test('renews with the same names, and replaces the authority without a moment of
     ['authority retire', true, true, false],
   ])
 })
+
+test('a new authority replaces a lost key, but never the key of another authority', async () => {
+  await rollcall('init --nodes a,b,c')
+  const { key } = await server.createAuthority({ nowMs: 1e12, forMs: 1e12 })
+  writeFileSync(join(dir, 'ca.key'), key)
+  expect([(await rollcall('cert authority add')).code === 0, read('ca.key')]).toEqual([false, key])
+  rmSync(join(dir, 'ca.key'))
+  expect((await rollcall('cert authority add')).code).toBe(0)
+})

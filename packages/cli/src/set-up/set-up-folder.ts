@@ -35,9 +35,13 @@ export class SetUpFolder {
     return join(this.#typed, name)
   }
 
+  has(name: string): boolean {
+    return existsSync(join(this.path, name))
+  }
+
   /** Creates all files or none. Only this user can read them. Refuses if one exists. */
   async create(files: Files): Promise<void> {
-    const taken = Object.keys(files).find((name) => existsSync(join(this.path, name)))
+    const taken = Object.keys(files).find((name) => this.has(name))
     if (taken !== undefined) {
       throw invalidArgument(
         `${this.shown(taken)} exists, and is not overwritten; choose an empty folder.`,
@@ -75,7 +79,7 @@ export class SetUpFolder {
 
   /** Replaces the copies of the trusted authorities that the folder still has. */
   trust(certificates: readonly (X509Certificate | string)[]): Promise<void> {
-    const kept = TRUSTED.filter((name) => existsSync(join(this.path, name)))
+    const kept = TRUSTED.filter((name) => this.has(name))
     return this.replace(Object.fromEntries(kept.map((name) => [name, certificates.join('')])))
   }
 
@@ -87,7 +91,7 @@ export class SetUpFolder {
   async authority(): Promise<Authority> {
     const trusted = await this.certificates(TRUSTED[0])
     const keyName = this.shown(AUTHORITY_KEY)
-    if (!existsSync(join(this.path, AUTHORITY_KEY))) {
+    if (!this.has(AUTHORITY_KEY)) {
       throw invalidArgument(
         `${keyName} is missing; put it back, or ask the authority of your company for the certificate.`,
       )
