@@ -50,7 +50,12 @@ export {
 } from './local-ids/maintenance.ts'
 export { CatalogWriter, type CatalogEntry } from './consul-nodes/catalog-writer.ts'
 export { ConsulNodes } from './consul-nodes/consul-nodes.ts'
-export { nodeOfAgent, takenOver, type NodeFields } from './consul-nodes/node-record.ts'
+export {
+  nodeFieldsOf,
+  nodeOfAgent,
+  takenOver,
+  type NodeFields,
+} from './consul-nodes/node-record.ts'
 export { tiesFor, type WantedTies } from './consul-nodes/ties.ts'
 export { Registrar } from './local-ids/registrar.ts'
 export type { Indexed } from './local-ids/registration-index.ts'

@@ -145,6 +145,7 @@ export {
   MAINTENANCE_KEY,
   maintenanceOf,
   NODE_ID,
+  nodeFieldsOf,
   nodeOfAgent,
   takenOver,
   NODE_CHECKS,

@@ -57,7 +57,8 @@ export class CatalogWriter {
       ...(writesNode ? [this.#nodeWrite(entry, node, known)] : []),
       ...this.#checkWrites(entry),
     ]
-    // The service comes first and has no dry run, so a refusal of any part changes nothing.
+    // A refusal of any part must change nothing. The service is written first, so only the others
+    // need a dry run.
     if (entry.service || writes.length > 1)
       for (const write of writes) await write({ isDryRun: true })
     await this.#registerService(entry, node)

@@ -77,7 +77,7 @@ export class ConsulNodes implements Actor {
       await together(
         this.#every(MACHINES_EVERY_MS, listen),
         this.#every(MACHINES_EVERY_MS, () => this.#liveness.look()),
-        this.#every(SESSIONS_EVERY_MS, () => this.#endingSessions()),
+        this.#every(SESSIONS_EVERY_MS, () => this.#sessions.look()),
       ).run(signal)
     } finally {
       unsubscribe()
@@ -92,16 +92,6 @@ export class ConsulNodes implements Actor {
       const all = node === undefined ? [] : localIds.index.find('node', node)
       for (const one of all) if (isService(one)) persistent.review(one.key)
     }
-  }
-
-  async #endingSessions(): Promise<Write[]> {
-    const due = await this.#sessions.look()
-    return Array.from(
-      due,
-      ([id, tie]) =>
-        () =>
-          this.#sessions.end(id, tie),
-    )
   }
 
   /** A registry without definitions and sessions pays nothing, and builds no index. */

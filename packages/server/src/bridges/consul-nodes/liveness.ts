@@ -37,7 +37,7 @@ export interface LivenessOptions {
   readonly registrar: Registrar
   /** Whether this node would receive the heartbeats of agents. */
   readonly isHearing: () => boolean
-  /** Whether this node stores the node with this name. */
+  /** Whether this server is the one that binds the node of Consul with this name to its machine. */
   readonly binds: (name: string) => boolean
   readonly clock: Clock
   readonly log: Logger

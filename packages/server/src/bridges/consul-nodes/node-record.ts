@@ -33,7 +33,12 @@ export function nodeOfAgent({ name, address = name }: Agent): NodeFields {
   return { node: name, ...(address !== name && { nodeAddress: address }) }
 }
 
-export function nodeFieldsOf(registration: NodeFields): NodeFields {
+/** Omits all other fields, and those that are undefined. */
+export function nodeFieldsOf(
+  registration: Pick<NodeFields, 'node'> & {
+    [Name in keyof NodeFields]?: NodeFields[Name] | undefined
+  },
+): NodeFields {
   const { node, nodeAddress, nodeId, nodeMeta, nodeTagged } = registration
   return {
     node,
@@ -58,7 +63,7 @@ export function takenOver(
   return withNode(registration, by)
 }
 
-/** Whether it is the node of an agent, and says nothing that its name does not. */
+/** Whether it is the stored node of an agent without checks, machine and maintenance, which can be removed. */
 export function isNeedless({ registration, instance }: Indexed): boolean {
   const { via, checks, machine } = registration
   const isPlain = via === undefined && !checks && machine === undefined

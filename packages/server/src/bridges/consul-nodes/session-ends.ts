@@ -9,6 +9,7 @@ import { Slices, type Catalog, type Session } from '../../catalog/index.ts'
 import { isLive, type InstanceKey, type InstancePlane } from '../../instances/index.ts'
 import { NODE_CHECKS } from '../local-ids/maintenance.ts'
 import type { RegistrationIndex } from '../local-ids/registration-index.ts'
+import type { Write } from './liveness.ts'
 import { parseTie, stateIn, type Tie } from './ties.ts'
 
 export interface SessionEndsOptions {
@@ -29,10 +30,10 @@ export class SessionEnds {
   }
 
   /**
-   * Returns the sessions to end, with their broken tie. A session ends at the second look, since the
-   * catalog may bring it sooner than the instance plane brings the pass that has allowed it.
+   * Returns the writes that end the sessions with a broken tie. The tie must be broken at two looks in a
+   * row: a new session can reach this node before the report that made its check pass.
    */
-  async look(): Promise<Map<string, string>> {
+  async look(): Promise<Write[]> {
     const { catalog, clock } = this.#options
     const slices = new Slices(clock)
     const broken = new Map<string, string>()
@@ -43,10 +44,10 @@ export class SessionEnds {
     }
     const before = this.#suspects
     this.#suspects = new Set(broken.keys())
-    return new Map([...broken].filter(([id]) => before.has(id)))
+    return [...broken].flatMap(([id, tie]) => (before.has(id) ? [() => this.#end(id, tie)] : []))
   }
 
-  async end(id: string, tie: string): Promise<void> {
+  async #end(id: string, tie: string): Promise<void> {
     const { catalog, log } = this.#options
     if (await catalog.sessions.destroy(id)) log.info({ id, tie }, 'ended a session with its check')
   }

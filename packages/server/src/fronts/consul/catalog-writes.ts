@@ -7,7 +7,12 @@
 import { invalidArgument, LIMITS } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
-import { NODE_ID, type CatalogEntry, type WantedCheck } from '../../operations/index.ts'
+import {
+  NODE_ID,
+  nodeFieldsOf,
+  type CatalogEntry,
+  type WantedCheck,
+} from '../../operations/index.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { BODY_MAX_BYTES } from './agent-routes.ts'
 import { senderOf } from './agent.ts'
@@ -53,16 +58,14 @@ export function addCatalogWrites(api: FastifyInstance): void {
 
 async function register({ request, fields, node }: Write): Promise<void> {
   const given = fields.object('Service')
-  const [nodeAddress, nodeId] = [textIn(fields, 'Address'), textIn(fields, 'ID')]
-  const [nodeMeta, nodeTagged] = [fields.textMap('NodeMeta'), fields.textMap('TaggedAddresses')]
   await request.operations.namedNodes.register({
-    node: {
+    node: nodeFieldsOf({
       node,
-      ...(nodeAddress !== undefined && { nodeAddress }),
-      ...(nodeId !== undefined && { nodeId }),
-      ...(nodeMeta && { nodeMeta }),
-      ...(nodeTagged && { nodeTagged }),
-    },
+      nodeAddress: textIn(fields, 'Address'),
+      nodeId: textIn(fields, 'ID'),
+      nodeMeta: fields.textMap('NodeMeta'),
+      nodeTagged: fields.textMap('TaggedAddresses'),
+    }),
     keepsNode: fields.flag('SkipNodeUpdate') === true,
     ...(given?.isEmpty === false && { service: serviceIn(given, 'Service') }),
     checks: checksIn(fields),
