@@ -6,14 +6,13 @@
 
 import { X509Certificate } from 'node:crypto'
 import type { Command } from 'commander'
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, shellWord } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { wantsJson } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { checkDuration, parseDuration } from '../durations.ts'
 import { jsonLine } from '../output.ts'
 import type { CertificateAndKey } from '../server-module.ts'
-import { word } from '../set-up/cluster-files.ts'
 import { parseNames } from '../set-up/node-list.ts'
 import {
   AUTHORITY_KEY,
@@ -112,7 +111,7 @@ async function renew(job: Job): Promise<Done> {
   await folder.replace({ [NODE_KEY]: key, [NODE_CERT]: cert })
   const lines = [
     `The certificate for ${names.join(', ')} is valid until ${expires}.`,
-    `Install ${word(folder.shown(NODE_CERT))} and ${word(folder.shown(NODE_KEY))} on each node. They need no restart.`,
+    `Install ${shellWord(folder.shown(NODE_CERT))} and ${shellWord(folder.shown(NODE_KEY))} on each node. They need no restart.`,
   ]
   return { lines, names, expires }
 }
@@ -130,8 +129,8 @@ async function issue(job: Job): Promise<Done> {
   const [certFile, keyFile] = [folder.shown(`${start}.crt`), folder.shown(`${start}.key`)]
   const lines = [
     `The certificate for ${name} is valid until ${expires}. The client needs:`,
-    `  ROLLCALL_CLIENT_CERT=${word(certFile)}`,
-    `  ROLLCALL_CLIENT_KEY=${word(keyFile)}`,
+    `  ROLLCALL_CLIENT_CERT=${shellWord(certFile)}`,
+    `  ROLLCALL_CLIENT_KEY=${shellWord(keyFile)}`,
     `Give its principal in the access file: certificate: ${name}`,
   ]
   return { lines, name, cert: certFile, key: keyFile, expires }
@@ -155,9 +154,9 @@ async function addAuthority({ folder, context }: Job): Promise<Done> {
   // Trusted first, so that an interruption leaves a key that can sign.
   await folder.trust([cert, ...trusted])
   await folder.replace({ [AUTHORITY_KEY]: key })
-  const dir = word(folder.shown(''))
+  const dir = shellWord(folder.shown(''))
   const lines = [
-    `${word(folder.shown(TRUSTED[0]))} now has the new and the old authority. Next:`,
+    `${shellWord(folder.shown(TRUSTED[0]))} now has the new and the old authority. Next:`,
     '1. Install it on each node, and give it to the agents, to Prometheus and to all other clients.',
     `2. Only then run "rollcall cert renew ${dir}", and "rollcall cert issue" for each client with a certificate. Install these files.`,
     `3. Run "rollcall cert authority retire ${dir}", and install ca.crt everywhere again.`,
@@ -174,7 +173,7 @@ async function retireAuthorities({ folder }: Job): Promise<Done> {
     )
   }
   await folder.trust([certificate])
-  const line = `${word(folder.shown(TRUSTED[0]))} has only the newest authority. Install it on each node, and give it to all clients.`
+  const line = `${shellWord(folder.shown(TRUSTED[0]))} has only the newest authority. Install it on each node, and give it to all clients.`
   return { lines: [line], authorities: 1 }
 }
 

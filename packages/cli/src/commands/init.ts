@@ -7,13 +7,13 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import type { Command } from 'commander'
-import { decodePem, invalidArgument } from '@rollcall/protocol'
+import { decodePem, invalidArgument, shellWord } from '@rollcall/protocol'
 import { isSystemError, systemClock } from '@rollcall/runtime'
 import { wantsJson } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { jsonLine } from '../output.ts'
 import type { ServerModule } from '../server-module.ts'
-import { clusterFiles, word, type Files } from '../set-up/cluster-files.ts'
+import { clusterFiles, type Files } from '../set-up/cluster-files.ts'
 import { parseNames, parseNodes, type NodeList } from '../set-up/node-list.ts'
 import { newClusterSecret, newToken } from '../set-up/secrets.ts'
 import { AUTHORITY_KEY, certificatesIn, NODE_CERT, NODE_KEY } from '../set-up/set-up-folder.ts'
@@ -121,9 +121,9 @@ function nextSteps(
   folder: SetUpFolder,
   { nodes: { nodes, isTrial }, names, authority }: Wanted,
 ): string[] {
-  const file = (name: string): string => word(folder.shown(name))
+  const file = (name: string): string => shellWord(folder.shown(name))
   // A shell looks for a file without a slash in the PATH.
-  const sourced = (name: string): string => word(folder.shown(name).replace(/^[^/]*$/, './$&'))
+  const sourced = (name: string): string => shellWord(folder.shown(name).replace(/^[^/]*$/, './$&'))
   const certify = `Ask your authority for a certificate for ${names.join(', ')}, and save it as ${file(NODE_CERT)} and ${file(NODE_KEY)}.`
   const start = isTrial
     ? [

@@ -6,6 +6,7 @@
 
 import { isIP } from 'node:net'
 import { join } from 'node:path'
+import { shellWord } from '@rollcall/protocol'
 import { addressOf, raftAddressOf, type NodeList } from './node-list.ts'
 
 export interface ClusterPlan extends NodeList {
@@ -31,9 +32,9 @@ export function clusterFiles(plan: ClusterPlan): Files {
   const servers = nodes.map((node) => `https://${addressOf(node)}`).join(',')
   const ofAgent = isTrial ? join(folder, 'agent') : '/etc/rollcall'
   const variables = (ca: string, token: string): string[] => [
-    `ROLLCALL_SERVER=${word(servers)}\n`,
-    `ROLLCALL_CA=${word(ca)}\n`,
-    `ROLLCALL_TOKEN_FILE=${word(token)}\n`,
+    `ROLLCALL_SERVER=${shellWord(servers)}\n`,
+    `ROLLCALL_CA=${shellWord(ca)}\n`,
+    `ROLLCALL_TOKEN_FILE=${shellWord(token)}\n`,
   ]
   const ofAdmin = variables(join(folder, 'config/ca.crt'), join(folder, 'admin.token'))
   return {
@@ -118,9 +119,4 @@ policies:
   # look-up:
   #   - { area: services, prefix: '', may: read }
 `
-}
-
-/** Quotes a text for a shell, and for an environment file of systemd. */
-export function word(text: string): string {
-  return /^[\w/.:,@=+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
 }
