@@ -12,9 +12,9 @@ import {
   type Logger,
   type Random,
 } from '@rollcall/runtime'
-import { HttpTransport, type HttpTransportOptions } from './http-transport.ts'
-import type { WatchOptions } from './reconnecting.ts'
-import type { Sender } from './sender.ts'
+import { HttpTransport, type HttpTransportOptions } from './http/http-transport.ts'
+import type { WatchOptions } from './http/reconnecting.ts'
+import type { Sender } from './http/sender.ts'
 
 export const DEFAULT_TIMEOUT_MS = 10_000
 

@@ -31,17 +31,17 @@ import {
   type SearchHit,
   type ServiceView,
 } from '@rollcall/protocol'
-import { CatalogCalls, type WriteOptions } from './catalog-calls.ts'
+import { CatalogCalls, type WriteOptions } from './catalog/catalog-calls.ts'
 import type { CommonOptions } from './client-parts.ts'
-import { Elections } from './elections.ts'
-import { Groups } from './groups.ts'
-import { Holders } from './holders.ts'
-import type { Call, HttpTransport } from './http-transport.ts'
-import { Kv } from './kv.ts'
-import { Leases } from './leases.ts'
-import { Locks } from './locks.ts'
-import { Namespaces } from './namespaces.ts'
-import { everyPage, type PageQuery } from './pages.ts'
+import { Elections } from './coordination/elections.ts'
+import { Groups } from './work/groups.ts'
+import { Holders } from './coordination/holders.ts'
+import type { Call, HttpTransport } from './http/http-transport.ts'
+import { Kv } from './kv/kv.ts'
+import { Leases } from './coordination/leases.ts'
+import { Locks } from './coordination/locks.ts'
+import { Namespaces } from './resources/namespaces.ts'
+import { everyPage, type PageQuery } from './http/pages.ts'
 import {
   defined,
   filterQuery,
@@ -53,15 +53,15 @@ import {
   type InstanceAt,
   type Query,
   type Where,
-} from './paths.ts'
-import { OVERVIEW, type OverviewEvent } from './overview.ts'
-import { follow, type WatchOptions } from './reconnecting.ts'
-import { ResourceTypes } from './resource-types.ts'
-import { Resources } from './resources.ts'
-import { everyHit, search, type SearchQuery } from './search.ts'
-import { sendTxn, type Txn, type TxnAnswer } from './txn.ts'
-import { ServiceViews } from './service-views.ts'
-import { watch, type WatchEvent, type WatchQuery } from './watch.ts'
+} from './http/paths.ts'
+import { OVERVIEW, type OverviewEvent } from './services/overview.ts'
+import { follow, type WatchOptions } from './http/reconnecting.ts'
+import { ResourceTypes } from './resources/resource-types.ts'
+import { Resources } from './resources/resources.ts'
+import { everyHit, search, type SearchQuery } from './resources/search.ts'
+import { sendTxn, type Txn, type TxnAnswer } from './kv/txn.ts'
+import { ServiceViews } from './services/service-views.ts'
+import { watch, type WatchEvent, type WatchQuery } from './services/watch.ts'
 
 export interface ServiceQuery extends Filters {
   readonly env?: string

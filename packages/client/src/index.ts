@@ -50,9 +50,9 @@ export type {
   SessionView,
 } from '@rollcall/protocol'
 export type { Logger } from '@rollcall/runtime'
-export type { Deleted } from './absence.ts'
-export type { BackupDownload, Backups, RestoreFile } from './backups.ts'
-export type { ReadOptions, WriteOptions } from './catalog-calls.ts'
+export type { Deleted } from './catalog/absence.ts'
+export type { BackupDownload, Backups, RestoreFile } from './backups/backups.ts'
+export type { ReadOptions, WriteOptions } from './catalog/catalog-calls.ts'
 export { RollcallClient, type ClientOptions, type ServiceQuery } from './client.ts'
 export type {
   Campaign,
@@ -62,7 +62,7 @@ export type {
   ElectionListQuery,
   Elections,
   Leader,
-} from './elections.ts'
+} from './coordination/elections.ts'
 export type {
   Kv,
   KvDeleteOptions,
@@ -72,10 +72,10 @@ export type {
   KvPutOptions,
   KvVersionValue,
   ListedKey,
-} from './kv.ts'
-export type { KvRetention } from './kv-retention.ts'
-export type { KvRollbackOptions, KvRolledBack } from './kv-rollback.ts'
-export type { KvPutEvent, KvWatchEvent, KvWatchQuery } from './kv-watch.ts'
+} from './kv/kv.ts'
+export type { KvRetention } from './kv/kv-retention.ts'
+export type { KvRollbackOptions, KvRolledBack } from './kv/kv-rollback.ts'
+export type { KvPutEvent, KvWatchEvent, KvWatchQuery } from './kv/kv-watch.ts'
 export type {
   AssignmentQuery,
   Checkpoint,
@@ -83,19 +83,23 @@ export type {
   Groups,
   MemberAt,
   ShardListQuery,
-} from './groups.ts'
-export type { LeadOptions, OwnLead } from './lead.ts'
-export { LeaseKeeper, type LeaseKeeperOptions } from './lease-keeper.ts'
-export type { HeldKeyQuery, HolderQuery, Holders } from './holders.ts'
-export type { KeepAliveOptions, LeaseListQuery, Leases } from './leases.ts'
-export type { LockListQuery, LockRequest, Locks } from './locks.ts'
-export type { NamespaceReadOptions, Namespaces } from './namespaces.ts'
-export type { NamespaceChange, NamespaceWatchEvent, NamespaceWatchQuery } from './ns-watch.ts'
-export type { Filters, InstanceAt, Where } from './paths.ts'
-export type { RegistrarOptions } from './registrar-options.ts'
-export { Registrar } from './registrar.ts'
-export type { Registration } from './registration-table.ts'
-export type { ResourceTypes } from './resource-types.ts'
+} from './work/groups.ts'
+export type { LeadOptions, OwnLead } from './coordination/lead.ts'
+export { LeaseKeeper, type LeaseKeeperOptions } from './coordination/lease-keeper.ts'
+export type { HeldKeyQuery, HolderQuery, Holders } from './coordination/holders.ts'
+export type { KeepAliveOptions, LeaseListQuery, Leases } from './coordination/leases.ts'
+export type { LockListQuery, LockRequest, Locks } from './coordination/locks.ts'
+export type { NamespaceReadOptions, Namespaces } from './resources/namespaces.ts'
+export type {
+  NamespaceChange,
+  NamespaceWatchEvent,
+  NamespaceWatchQuery,
+} from './resources/ns-watch.ts'
+export type { Filters, InstanceAt, Where } from './http/paths.ts'
+export type { RegistrarOptions } from './registrar/registrar-options.ts'
+export { Registrar } from './registrar/registrar.ts'
+export type { Registration } from './registrar/registration-table.ts'
+export type { ResourceTypes } from './resources/resource-types.ts'
 export type {
   IfRevision,
   PropertiesPatch,
@@ -103,20 +107,20 @@ export type {
   ResourceListQuery,
   ResourcePlace,
   Resources,
-} from './resources.ts'
+} from './resources/resources.ts'
 export { connect, type ConnectOptions } from './registry/connect.ts'
 export { ownAddress } from './registry/own-address.ts'
 export type { Registered, RegisterOptions, UpdateOptions } from './registry/registrations.ts'
 export type { Registry } from './registry/registry.ts'
 export type { ChangeListener, Picked, Service } from './registry/service.ts'
-export type { SearchQuery } from './search.ts'
+export type { SearchQuery } from './resources/search.ts'
 export type { Sentinel, SentinelQuery, SentinelRulesAt, SentinelWriteOptions } from './sentinel.ts'
-export type { TlsOptions } from './tls-options.ts'
-export type { Txn, TxnAnswer, TxnCompare, TxnOperation, TxnResult } from './txn.ts'
-export type { Value } from './values.ts'
-export type { WatchEvent, WatchQuery } from './watch.ts'
-export type { WholeBackup } from './whole-backup.ts'
-export type { OwnLock, WithLockOptions } from './with-lock.ts'
+export type { TlsOptions } from './http/tls-options.ts'
+export type { Txn, TxnAnswer, TxnCompare, TxnOperation, TxnResult } from './kv/txn.ts'
+export type { Value } from './catalog/values.ts'
+export type { WatchEvent, WatchQuery } from './services/watch.ts'
+export type { WholeBackup } from './backups/whole-backup.ts'
+export type { OwnLock, WithLockOptions } from './coordination/with-lock.ts'
 export type { OwnShard, WorkMember, WorkOptions, WorkShard } from './work/work.ts'
-export type { BackupOptions, RestoreOptions } from './backup-calls.ts'
-export type { OverviewEvent } from './overview.ts'
+export type { BackupOptions, RestoreOptions } from './backups/backup-calls.ts'
+export type { OverviewEvent } from './services/overview.ts'

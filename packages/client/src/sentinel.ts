@@ -18,9 +18,9 @@ import {
   type SentinelRules,
   type SentinelRulesHistory,
 } from '@rollcall/protocol'
-import type { CatalogCalls, ReadOptions, WriteOptions } from './catalog-calls.ts'
-import { everyPage, type PageQuery } from './pages.ts'
-import { withQuery, type Query } from './paths.ts'
+import type { CatalogCalls, ReadOptions, WriteOptions } from './catalog/catalog-calls.ts'
+import { everyPage, type PageQuery } from './http/pages.ts'
+import { withQuery, type Query } from './http/paths.ts'
 
 const PATH = `${API_BASE}/sentinel/apps`
 

@@ -13,8 +13,8 @@ import {
   sendRestore,
   type BackupOptions,
   type RestoreOptions,
-} from '../backup-calls.ts'
-import type { HttpTransport } from '../http-transport.ts'
+} from '../backups/backup-calls.ts'
+import type { HttpTransport } from '../http/http-transport.ts'
 
 /** More than the last line of a backup. */
 const END_BYTES = 1_024

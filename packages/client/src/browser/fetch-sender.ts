@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { HttpRequest, HttpResponse, Sender } from '../sender.ts'
+import type { HttpRequest, HttpResponse, Sender } from '../http/sender.ts'
 
 export const fetchSender: Sender = {
   send({ origin, path, ...init }: HttpRequest): Promise<HttpResponse> {

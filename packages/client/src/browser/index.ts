@@ -42,8 +42,8 @@ export type {
   SessionView,
 } from '@rollcall/protocol'
 export type { Logger } from '@rollcall/runtime'
-export type { Deleted } from '../absence.ts'
-export type { ReadOptions, WriteOptions } from '../catalog-calls.ts'
+export type { Deleted } from '../catalog/absence.ts'
+export type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 export type { ServiceQuery } from '../common-client.ts'
 export type {
   Campaign,
@@ -53,7 +53,7 @@ export type {
   ElectionListQuery,
   Elections,
   Leader,
-} from '../elections.ts'
+} from '../coordination/elections.ts'
 export type {
   AssignmentQuery,
   Checkpoint,
@@ -61,7 +61,7 @@ export type {
   Groups,
   MemberAt,
   ShardListQuery,
-} from '../groups.ts'
+} from '../work/groups.ts'
 export type {
   Kv,
   KvDeleteOptions,
@@ -71,18 +71,22 @@ export type {
   KvPutOptions,
   KvVersionValue,
   ListedKey,
-} from '../kv.ts'
-export type { KvRetention } from '../kv-retention.ts'
-export type { KvRollbackOptions, KvRolledBack } from '../kv-rollback.ts'
-export type { KvPutEvent, KvWatchEvent, KvWatchQuery } from '../kv-watch.ts'
-export type { HeldKeyQuery, HolderQuery, Holders } from '../holders.ts'
-export type { KeepAliveOptions, LeaseListQuery, Leases } from '../leases.ts'
-export type { LockListQuery, LockRequest, Locks } from '../locks.ts'
-export type { NamespaceReadOptions, Namespaces } from '../namespaces.ts'
-export type { NamespaceChange, NamespaceWatchEvent, NamespaceWatchQuery } from '../ns-watch.ts'
-export type { Filters, InstanceAt, Where } from '../paths.ts'
+} from '../kv/kv.ts'
+export type { KvRetention } from '../kv/kv-retention.ts'
+export type { KvRollbackOptions, KvRolledBack } from '../kv/kv-rollback.ts'
+export type { KvPutEvent, KvWatchEvent, KvWatchQuery } from '../kv/kv-watch.ts'
+export type { HeldKeyQuery, HolderQuery, Holders } from '../coordination/holders.ts'
+export type { KeepAliveOptions, LeaseListQuery, Leases } from '../coordination/leases.ts'
+export type { LockListQuery, LockRequest, Locks } from '../coordination/locks.ts'
+export type { NamespaceReadOptions, Namespaces } from '../resources/namespaces.ts'
+export type {
+  NamespaceChange,
+  NamespaceWatchEvent,
+  NamespaceWatchQuery,
+} from '../resources/ns-watch.ts'
+export type { Filters, InstanceAt, Where } from '../http/paths.ts'
 export type { ChangeListener, Picked, Service } from '../registry/service.ts'
-export type { ResourceTypes } from '../resource-types.ts'
+export type { ResourceTypes } from '../resources/resource-types.ts'
 export type {
   IfRevision,
   PropertiesPatch,
@@ -90,11 +94,11 @@ export type {
   ResourceListQuery,
   ResourcePlace,
   Resources,
-} from '../resources.ts'
-export type { SearchQuery } from '../search.ts'
-export type { Txn, TxnAnswer, TxnCompare, TxnOperation, TxnResult } from '../txn.ts'
-export type { Value } from '../values.ts'
-export type { WatchEvent, WatchQuery } from '../watch.ts'
+} from '../resources/resources.ts'
+export type { SearchQuery } from '../resources/search.ts'
+export type { Txn, TxnAnswer, TxnCompare, TxnOperation, TxnResult } from '../kv/txn.ts'
+export type { Value } from '../catalog/values.ts'
+export type { WatchEvent, WatchQuery } from '../services/watch.ts'
 export { RollcallClient, type ClientOptions } from './client.ts'
 export { connect, type ConnectOptions, type Registry } from './registry.ts'
-export type { OverviewEvent } from '../overview.ts'
+export type { OverviewEvent } from '../services/overview.ts'

@@ -6,7 +6,7 @@
 
 import { systemRandom } from '@rollcall/runtime'
 import { DEFAULT_TIMEOUT_MS } from '../client-parts.ts'
-import type { Filters } from '../paths.ts'
+import type { Filters } from '../http/paths.ts'
 import { checkConnectOptions, type CommonConnectOptions } from '../registry/connect-options.ts'
 import { consoleLog } from '../registry/console-log.ts'
 import { plainAttempt } from '../registry/http-attempt.ts'

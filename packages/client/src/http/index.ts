@@ -4,9 +4,9 @@
  * @module
  */
 
-export { eachOf } from '../each-of.ts'
-export type { HttpRequest, Sender } from '../sender.ts'
-export type { ServerCheck } from '../tls-connector.ts'
-export { followTokenFile } from '../token-file.ts'
-export { shortReason } from '../unanswered.ts'
-export { UndiciSender } from '../undici-sender.ts'
+export { eachOf } from './each-of.ts'
+export type { HttpRequest, Sender } from './sender.ts'
+export type { ServerCheck } from './tls-connector.ts'
+export { followTokenFile } from './token-file.ts'
+export { shortReason } from './unanswered.ts'
+export { UndiciSender } from './undici-sender.ts'

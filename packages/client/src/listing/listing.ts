@@ -10,13 +10,13 @@
 
 import type { Instance, RegistryError } from '@rollcall/protocol'
 import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
-import { unlessAbsent } from '../absence.ts'
+import { unlessAbsent } from '../catalog/absence.ts'
 import type { RollcallClient } from '../client.ts'
-import type { InstanceAt, Where } from '../paths.ts'
-import { isRegistryError, worthAnotherTime } from '../problems.ts'
-import { supersededBy } from '../registrar-calls.ts'
-import type { Registrar } from '../registrar.ts'
-import { keyOf, type Registration } from '../registration-table.ts'
+import type { InstanceAt, Where } from '../http/paths.ts'
+import { isRegistryError, worthAnotherTime } from '../http/problems.ts'
+import { supersededBy } from '../registrar/registrar-calls.ts'
+import type { Registrar } from '../registrar/registrar.ts'
+import { keyOf, type Registration } from '../registrar/registration-table.ts'
 import { withMachine } from './own-metadata.ts'
 
 /** Finds a process that started at the same time, long before a renewal would. */

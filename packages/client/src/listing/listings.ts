@@ -6,9 +6,9 @@
 
 import type { Actor, Clock, Logger, Random } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
-import type { InstanceAt } from '../paths.ts'
-import { Registrar } from '../registrar.ts'
-import { keyOf, SESSION_SPREAD_MS } from '../registration-table.ts'
+import type { InstanceAt } from '../http/paths.ts'
+import { Registrar } from '../registrar/registrar.ts'
+import { keyOf, SESSION_SPREAD_MS } from '../registrar/registration-table.ts'
 import { Listing, type ListingOptions } from './listing.ts'
 
 export interface ListingsOptions {

@@ -5,7 +5,7 @@
  */
 
 import { isLoopbackAddress, LIMITS, MACHINE_METADATA_KEY } from '@rollcall/protocol'
-import type { Registration } from '../registration-table.ts'
+import type { Registration } from '../registrar/registration-table.ts'
 
 type Body = Registration['body']
 

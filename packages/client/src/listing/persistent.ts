@@ -7,7 +7,7 @@
 import { invalidArgument, type Instance, type RegisterBody } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
-import type { InstanceAt } from '../paths.ts'
+import type { InstanceAt } from '../http/paths.ts'
 import { machineToName, type Host } from './host.ts'
 import { idOfAddress } from './ids.ts'
 import { withMachine } from './own-metadata.ts'

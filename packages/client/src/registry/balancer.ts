@@ -7,7 +7,7 @@
 
 import type { Instance } from '@rollcall/protocol'
 import type { Random } from '@rollcall/runtime'
-import { placeOf } from '../missing-instances.ts'
+import { placeOf } from '../services/missing-instances.ts'
 
 const SPILL_BELOW = 0.5
 const SKIP_FIRST_MS = 1_000

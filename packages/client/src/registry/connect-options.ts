@@ -6,7 +6,7 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
-import type { Where } from '../paths.ts'
+import type { Where } from '../http/paths.ts'
 import { checkOptions } from './check-options.ts'
 
 export interface CommonConnectOptions extends Where {

@@ -12,15 +12,15 @@ import {
   type RegisterBody,
 } from '@rollcall/protocol'
 import { start, type Running } from '@rollcall/runtime'
-import { unlessAbsent } from '../absence.ts'
+import { unlessAbsent } from '../catalog/absence.ts'
 import { machineToName, type Host } from '../listing/host.ts'
 import { idsWithPort } from '../listing/ids.ts'
 import type { Listing, ListingOptions } from '../listing/listing.ts'
 import { Listings, type ListingsOptions } from '../listing/listings.ts'
 import { OwnPort } from '../listing/own-port.ts'
 import { registerPersistent } from '../listing/persistent.ts'
-import type { Where } from '../paths.ts'
-import type { Registration } from '../registration-table.ts'
+import type { Where } from '../http/paths.ts'
+import type { Registration } from '../registrar/registration-table.ts'
 import { checkName, checkOptions } from './check-options.ts'
 
 const ADDRESS = new RegExp(ADDRESS_PATTERN)

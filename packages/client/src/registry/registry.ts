@@ -7,9 +7,9 @@
 import { RegistryError } from '@rollcall/protocol'
 import { LinkedSignal } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
-import type { Filters, Where } from '../paths.ts'
-import type { LeadOptions, OwnLead } from '../lead.ts'
-import type { OwnLock, WithLockOptions } from '../with-lock.ts'
+import type { Filters, Where } from '../http/paths.ts'
+import type { LeadOptions, OwnLead } from '../coordination/lead.ts'
+import type { OwnLock, WithLockOptions } from '../coordination/with-lock.ts'
 import type { WorkOptions } from '../work/work.ts'
 import {
   Registrations,

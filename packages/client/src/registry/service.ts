@@ -7,7 +7,7 @@
 
 import { reachableAddresses, RegistryError, statedMachine, type Instance } from '@rollcall/protocol'
 import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
-import { placeOf } from '../missing-instances.ts'
+import { placeOf } from '../services/missing-instances.ts'
 import type { Balancer } from './balancer.ts'
 import {
   attemptInNode,

@@ -5,7 +5,7 @@
  */
 
 import type { Random } from '@rollcall/runtime'
-import type { Filters } from '../paths.ts'
+import type { Filters } from '../http/paths.ts'
 import { Balancer } from './balancer.ts'
 import { checkName, checkOptions } from './check-options.ts'
 import { Service, type ServiceOptions } from './service.ts'

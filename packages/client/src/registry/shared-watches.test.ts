@@ -1,7 +1,7 @@
 import { RegistryError, type SnapshotEvent } from '@rollcall/protocol'
 import { instanceOf, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import type { WatchEvent, WatchQuery } from '../watch.ts'
+import type { WatchEvent, WatchQuery } from '../services/watch.ts'
 import { SharedWatches, type ServiceEvent } from './shared-watches.ts'
 
 /** A connection to the registry. */

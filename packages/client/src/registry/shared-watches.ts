@@ -10,9 +10,9 @@
 
 import { WATCH_SERVICES_MAX, type Instance } from '@rollcall/protocol'
 import type { CommonClient } from '../common-client.ts'
-import type { Filters } from '../paths.ts'
-import { refusesService } from '../problems.ts'
-import type { WatchEvent } from '../watch.ts'
+import type { Filters } from '../http/paths.ts'
+import { refusesService } from '../http/problems.ts'
+import type { WatchEvent } from '../services/watch.ts'
 
 /** More connections than this are joined. */
 const CONNECTIONS_MAX = 4

@@ -7,7 +7,7 @@
 
 import type { JoinedMember } from '@rollcall/protocol'
 import { LinkedSignal, untilAborted } from '@rollcall/runtime'
-import { bytesOf, type Value } from '../values.ts'
+import { bytesOf, type Value } from '../catalog/values.ts'
 import { isTemporary, retryBackoff, type WorkParts } from './retries.ts'
 import type { AssignedShard } from './shard-runs.ts'
 

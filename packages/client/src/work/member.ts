@@ -7,9 +7,9 @@
 
 import { hasCode, type JoinedMember, type MemberBody } from '@rollcall/protocol'
 import { LinkedSignal, reasonOf, start, untilAborted } from '@rollcall/runtime'
-import type { MemberAt } from '../groups.ts'
-import { LeaseKeeper } from '../lease-keeper.ts'
-import { isRegistryError } from '../problems.ts'
+import type { MemberAt } from './groups.ts'
+import { LeaseKeeper } from '../coordination/lease-keeper.ts'
+import { isRegistryError } from '../http/problems.ts'
 import { Checkpoints } from './checkpoints.ts'
 import { Reporter } from './reporter.ts'
 import { isTemporary, retryBackoff, type WorkParts } from './retries.ts'

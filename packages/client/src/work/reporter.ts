@@ -15,7 +15,7 @@ import {
   type ReportBody,
 } from '@rollcall/protocol'
 import { LinkedSignal } from '@rollcall/runtime'
-import { isRegistryError } from '../problems.ts'
+import { isRegistryError } from '../http/problems.ts'
 import { retryBackoff, type WorkParts } from './retries.ts'
 import type { ShardRuns } from './shard-runs.ts'
 

@@ -7,7 +7,7 @@
 import type { ErrorCode, RegistryError } from '@rollcall/protocol'
 import { Backoff, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import type { CommonClient } from '../common-client.ts'
-import { isRegistryError, worthAnotherTime } from '../problems.ts'
+import { isRegistryError, worthAnotherTime } from '../http/problems.ts'
 
 export interface WorkParts {
   readonly client: Pick<CommonClient, 'leases' | 'groups'>

@@ -8,8 +8,8 @@ import {
 import { seededRandom, silentLog, untilAborted as aborted, type LogFields } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import type { Groups } from '../groups.ts'
-import type { Leases } from '../leases.ts'
+import type { Groups } from './groups.ts'
+import type { Leases } from '../coordination/leases.ts'
 import { work, type OwnShard, type WorkOptions, type WorkShard } from './work.ts'
 
 const TTL_MS = 20_000

@@ -10,7 +10,7 @@
 
 import { hasCode, type GroupSettings, type MemberBody } from '@rollcall/protocol'
 import { withoutRepeats } from '@rollcall/runtime'
-import { ownName } from '../own-name.ts'
+import { ownName } from '../coordination/own-name.ts'
 import { ensureGroup } from './ensure-group.ts'
 import { Member } from './member.ts'
 import { isTemporary, retryBackoff, type WorkParts } from './retries.ts'

@@ -6,7 +6,7 @@
  */
 
 import type { JoinedMember, MemberBody, ReportBody } from '@rollcall/protocol'
-import type { AssignmentQuery, Checkpoint, MemberAt } from '../../../client/src/groups.ts'
+import type { AssignmentQuery, Checkpoint, MemberAt } from '../../../client/src/work/groups.ts'
 import type { WorkParts } from '../../../client/src/work/work.ts'
 import type { Catalog } from '../../src/catalog/index.ts'
 import { leaseNotFound } from '../../src/catalog/refusals.ts'

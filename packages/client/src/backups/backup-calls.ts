@@ -1,0 +1,133 @@
+/**
+ * The parts of backups and restores that are the same in Node.js and in browsers.
+ *
+ * @module
+ */
+
+import {
+  API_BASE,
+  BACKUP_TYPE,
+  hasCode,
+  RegistryError,
+  type RestoreAnswer,
+  type RestoreStatus,
+} from '@rollcall/protocol'
+import type { Call, HttpTransport, OpenStream } from '../http/http-transport.ts'
+import { withQuery } from '../http/paths.ts'
+
+const PATH = `${API_BASE}/restore`
+
+export interface BackupOptions {
+  /**
+   * If no server has a majority, accepts a backup that may lack the last writes, and reports that in
+   * `isStale`. Nodes before 0.4.0 have no such backup.
+   */
+  readonly mayBeStale?: boolean
+  readonly signal?: AbortSignal
+}
+
+/** Asks for a stale backup only after all servers have failed, since another one may have a majority. */
+export async function openBackup(
+  transport: HttpTransport,
+  { mayBeStale = false, signal }: BackupOptions,
+  headers: Readonly<Record<string, string>> = {},
+): Promise<OpenStream> {
+  const open = (stale?: '1'): Promise<OpenStream> => {
+    const path = withQuery(`${API_BASE}/backup`, { stale })
+    return transport.open({ method: 'GET', path, headers, streams: BACKUP_TYPE, signal })
+  }
+  try {
+    return await open()
+  } catch (error) {
+    if (!mayBeStale || !hasCode(error, 'unavailable')) throw error
+    return await open('1').catch((second: unknown) => {
+      // An older node does not know the parameter.
+      throw hasCode(second, 'invalid_argument') ? error : second
+    })
+  }
+}
+
+export interface RestoreOptions {
+  /**
+   * Restores only this namespace and those below, and reports the changes in `subtree`. Nodes before
+   * 0.3.0 reject it.
+   */
+  readonly ns?: string
+  /** Only checks the file, and reports in `deleted` what the restore would delete. */
+  readonly dryRun?: boolean
+  /**
+   * Adds the backup's registrations of Consul's agent API even if the registry has some. The present
+   * ones stay in any case. Nodes before 0.4.0 reject it.
+   */
+  readonly consulServices?: boolean
+  /** Aborts the call. A restore continues once the server has received the whole file. */
+  readonly signal?: AbortSignal
+}
+
+export async function sendRestore(
+  transport: HttpTransport,
+  file: Pick<Call, 'upload' | 'bytes' | 'headers'>,
+  { ns, dryRun, consulServices, signal }: RestoreOptions,
+): Promise<RestoreAnswer> {
+  const upload = transport.upload({
+    ...file,
+    method: 'POST',
+    path: withQuery(PATH, {
+      ns,
+      dryRun: dryRun === true ? '1' : undefined,
+      consulServices: consulServices === true ? '1' : undefined,
+    }),
+    headers: { 'content-type': BACKUP_TYPE, ...file.headers },
+    timeoutMs: Number.POSITIVE_INFINITY,
+    signal,
+  })
+  const answer = await upload.catch((error: unknown) => {
+    throw lostAnswer(error, ns) ?? error
+  })
+  return answer.body as RestoreAnswer
+}
+
+export async function restoreStatus(transport: HttpTransport): Promise<RestoreStatus> {
+  return (await transport.call({ method: 'GET', path: PATH })).body as RestoreStatus
+}
+
+/** Unlike a write, a whole restore cannot be repeated, so the error says how to check its outcome. */
+function lostAnswer(error: unknown, ns: string | undefined): RegistryError | undefined {
+  if (!(error instanceof RegistryError) || error.code !== 'outcome_unknown') return undefined
+  const advice =
+    ns === undefined
+      ? 'Check GET /registry/v1/restore: a higher generation means that the restore is complete.'
+      : 'Repeat the restore.'
+  const message = `${error.message} ${advice}`
+  return new RegistryError(error.code, message, { cause: error, details: error.details })
+}
+
+interface End {
+  readonly end: true
+  readonly count: number
+  readonly sha256: string
+  readonly revision: number
+}
+
+/** Reads the last line of a backup. Throws `invalid_backup` for any other line. */
+export function endOf(line: string): End {
+  const end = parseEnd(line)
+  if (end) return end
+  const message = 'The backup is incomplete, its last line is missing. Take it again.'
+  throw new RegistryError('invalid_backup', message, { details: { reason: 'truncated' } })
+}
+
+export function damagedBackup(): RegistryError {
+  const message = 'The backup was damaged during the download, its checksum differs. Take it again.'
+  return new RegistryError('invalid_backup', message, { details: { reason: 'checksum' } })
+}
+
+function parseEnd(line: string): End | undefined {
+  if (!line.endsWith('\n')) return undefined
+  try {
+    const end = JSON.parse(line) as Partial<End> | null
+    return end?.end === true ? (end as End) : undefined
+  } catch {
+    return undefined
+  }
+}

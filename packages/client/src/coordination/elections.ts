@@ -1,0 +1,206 @@
+/**
+ * The calls for elections. `lead` combines them.
+ *
+ * @module
+ */
+
+import {
+  API_BASE,
+  type CampaignAnswer,
+  type ElectionList,
+  type ElectionSummary,
+  type ElectionView,
+  type Leader as SentLeader,
+} from '@rollcall/protocol'
+import type { CatalogCalls, ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import { everyPage, type PageQuery } from '../http/pages.ts'
+import { withQuery } from '../http/paths.ts'
+import { follow, type EventMessage, type Feed, type WatchOptions } from '../http/reconnecting.ts'
+import { base64Of, fromBase64, type Value } from '../catalog/values.ts'
+
+const PATH = `${API_BASE}/elections`
+
+export interface CampaignRequest {
+  /** Unique among the candidates, 1 to 512 bytes. */
+  readonly candidate: string
+  /** The candidate leaves the election with this lease. */
+  readonly lease: number
+  /** Published while the candidate leads, such as its address. Default: empty. */
+  readonly value?: Value
+  /** How long to wait for the lead, up to 5 min. Default: not at all. */
+  readonly waitMs?: number
+  /** Aborts the call, which then throws the signal's reason. */
+  readonly signal?: AbortSignal
+}
+
+export interface Leader {
+  readonly candidate: string
+  /** The fencing token, which is greater than those of all earlier leaders. */
+  readonly token: number
+  readonly value: Uint8Array
+  readonly lease: number
+  /** When it joined the election. */
+  readonly since: number
+}
+
+export interface Campaign {
+  /** False if the candidate waits in the queue. */
+  readonly leading: boolean
+  readonly token: number
+  /** How many candidates are ahead. */
+  readonly position: number
+  readonly leader: Leader | null
+}
+
+export interface Election {
+  readonly name: string
+  /** Null if there is no candidate. */
+  readonly leader: Leader | null
+  /** All candidates in their order, the leader first. */
+  readonly queue: readonly { readonly candidate: string; readonly token: number }[]
+}
+
+export interface ElectionListQuery extends ReadOptions {
+  /** Only elections whose name starts with this. */
+  readonly prefix?: string
+  /** Up to 1,000, default 100. */
+  readonly limit?: number
+  readonly cursor?: string
+}
+
+/** A candidate with its token. */
+export interface CandidateToken {
+  readonly candidate: string
+  readonly token: number
+}
+
+/** Elections, each with one leader at a time. */
+export class Elections {
+  readonly #calls: CatalogCalls
+  readonly #watchOptions: WatchOptions
+
+  constructor(calls: CatalogCalls, watchOptions: WatchOptions) {
+    this.#calls = calls
+    this.#watchOptions = watchOptions
+  }
+
+  /**
+   * Joins an election, and waits for the lead. A repeated call with the same candidate and lease
+   * keeps the place and the token. Throws `lease_lost`.
+   */
+  async campaign(name: string, request: CampaignRequest): Promise<Campaign> {
+    const { candidate, lease, value, waitMs = 0, signal } = request
+    const path = withQuery(`${pathOf(name)}/campaign`, {
+      wait: waitMs > 0 ? `${Math.ceil(waitMs)}ms` : undefined,
+    })
+    const body = { candidate, lease, ...(value !== undefined && { valueBase64: base64Of(value) }) }
+    const answer = await this.#calls.repeatable({ method: 'POST', path, body, waitMs, signal })
+    const { leading, token, position, leader } = answer.body as CampaignAnswer
+    return { leading, token, position, leader: leaderOf(leader) }
+  }
+
+  /** Changes the value of the leader. Throws `not_holder` if the candidate does not lead. */
+  async proclaim(
+    name: string,
+    { candidate, token, value }: CandidateToken & { readonly value: Value },
+    options: WriteOptions = {},
+  ): Promise<void> {
+    const body = { candidate, token, valueBase64: base64Of(value) }
+    await this.#calls.write({ method: 'POST', path: `${pathOf(name)}/proclaim`, body }, options)
+  }
+
+  /** Gives up the lead, or leaves the queue. Throws `not_holder`. */
+  async resign(
+    name: string,
+    { candidate, token }: CandidateToken,
+    options: WriteOptions = {},
+  ): Promise<void> {
+    const body = { candidate, token }
+    await this.#calls.write({ method: 'POST', path: `${pathOf(name)}/resign`, body }, options)
+  }
+
+  /** Reads an election. */
+  async get(name: string, options: ReadOptions = {}): Promise<Election> {
+    const answer = await this.#calls.read(pathOf(name), options)
+    return electionOf(answer.body as ElectionView)
+  }
+
+  /**
+   * Yields the election at once, and again whenever it has another leader or the leader another
+   * value, until `signal` aborts or the client is closed. Resumes after a lost connection. Changes
+   * further back in the queue are not reported.
+   */
+  watch(
+    name: string,
+    { signal }: { readonly signal: AbortSignal },
+  ): AsyncGenerator<Election, void, undefined> {
+    return follow(this.#watchOptions, new LeaderFeed(name), signal)
+  }
+
+  /** Reads one page of the elections that have a leader, by name. */
+  async list(query: ElectionListQuery = {}): Promise<ElectionList> {
+    const { prefix, limit, cursor } = query
+    const answer = await this.#calls.read(PATH, query, { query: { prefix, limit, cursor } })
+    return answer.body as ElectionList
+  }
+
+  /** Iterates over all elections that have a leader, and fetches pages on demand. */
+  async *every(
+    query: Omit<ElectionListQuery, 'limit' | 'cursor'> = {},
+  ): AsyncGenerator<ElectionSummary, void, undefined> {
+    const read = (page: PageQuery) => this.list({ ...query, ...page })
+    for await (const page of everyPage(read)) yield* page.elections
+  }
+}
+
+const KINDS: ReadonlySet<string> = new Set(['leader'])
+
+/** Omits older states, which a node may send after a reconnect if it is behind. */
+class LeaderFeed implements Feed<Election> {
+  readonly kinds = KINDS
+  readonly #name: string
+  #newest = { token: 0, revision: 0 }
+  lastEventId: string | undefined
+
+  constructor(name: string) {
+    this.#name = name
+  }
+
+  path(): string {
+    return pathOf(this.#name)
+  }
+
+  connected(): void {}
+
+  restart(): void {
+    this.lastEventId = undefined
+  }
+
+  take({ id, data }: EventMessage): Election | undefined {
+    const election = data as ElectionView
+    const { leader, revision } = election
+    if (leader) {
+      // The tokens of leaders only grow.
+      const { token } = leader
+      const { token: newest } = this.#newest
+      if (token < newest || (token === newest && revision < this.#newest.revision)) return undefined
+      this.#newest = { token, revision }
+    }
+    this.lastEventId = id
+    return electionOf(election)
+  }
+}
+
+function electionOf({ name, leader, queue }: ElectionView): Election {
+  return { name, leader: leaderOf(leader), queue }
+}
+
+function leaderOf(leader: SentLeader | null): Leader | null {
+  if (!leader) return null
+  const { valueBase64, ...rest } = leader
+  return { ...rest, value: fromBase64(valueBase64) }
+}
+
+function pathOf(name: string): string {
+  return `${PATH}/${encodeURIComponent(name)}`
+}

@@ -1,0 +1,83 @@
+/**
+ * The calls that show who holds what, and those for sessions.
+ *
+ * @module
+ */
+
+import {
+  API_BASE,
+  type Holder,
+  type HolderKind,
+  type HolderList,
+  type HeldKey,
+  type HeldKeyList,
+  type SessionView,
+} from '@rollcall/protocol'
+import type { CatalogCalls, ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import { everyPage, type PageQuery } from '../http/pages.ts'
+
+export interface HolderQuery extends ReadOptions {
+  /** Only holders whose name starts with this. */
+  readonly name?: string
+  /** Default: both kinds. */
+  readonly kind?: HolderKind
+}
+
+export interface HeldKeyQuery extends ReadOptions {
+  /** Default: every key. */
+  readonly prefix?: string
+  /** Only the keys of the session with this id. */
+  readonly session?: string
+}
+
+/** Leases, and the sessions of Consul's clients. Nodes before 0.4.0 answer `route_not_found`. */
+export class Holders {
+  readonly #calls: CatalogCalls
+
+  constructor(calls: CatalogCalls) {
+    this.#calls = calls
+  }
+
+  /** Reads one page of holders, by name. */
+  async list(query: HolderQuery & Partial<PageQuery> = {}): Promise<HolderList> {
+    const { name, kind, limit, cursor } = query
+    const call = { query: { name, kind, limit, cursor } }
+    return (await this.#calls.read(`${API_BASE}/holders`, query, call)).body as HolderList
+  }
+
+  /** Iterates over all holders and fetches pages on demand. */
+  async *every(query: HolderQuery = {}): AsyncGenerator<Holder, void, undefined> {
+    const read = (page: PageQuery) => this.list({ ...query, ...page })
+    for await (const page of everyPage(read)) yield* page.holders
+  }
+
+  /** Reads one page of the keys that sessions hold, in byte order. */
+  async keys(query: HeldKeyQuery & Partial<PageQuery> = {}): Promise<HeldKeyList> {
+    const { prefix, session, limit, cursor } = query
+    const call = { query: { prefix, session, limit, cursor } }
+    return (await this.#calls.read(`${API_BASE}/held-keys`, query, call)).body as HeldKeyList
+  }
+
+  /** Iterates over all keys that sessions hold and fetches pages on demand. */
+  async *everyKey(query: HeldKeyQuery = {}): AsyncGenerator<HeldKey, void, undefined> {
+    const read = (page: PageQuery) => this.keys({ ...query, ...page })
+    for await (const page of everyPage(read)) yield* page.keys
+  }
+
+  /** Reads a session. Throws `session_not_found`. */
+  async session(id: string, options: ReadOptions = {}): Promise<SessionView> {
+    return (await this.#calls.read(pathOf(id), options)).body as SessionView
+  }
+
+  /**
+   * Ends a session, which loses its keys. Throws `session_not_found`, also if this call ended the
+   * session, but the response was lost and the call was repeated.
+   */
+  async endSession(id: string, options: Pick<WriteOptions, 'signal'> = {}): Promise<void> {
+    await this.#calls.repeatable({ method: 'DELETE', path: pathOf(id), ...options })
+  }
+}
+
+function pathOf(id: string): string {
+  return `${API_BASE}/sessions/${encodeURIComponent(id)}`
+}

@@ -1,0 +1,191 @@
+/**
+ * Runs work while this process is the first in a queue: the owner of a lock, or a leader.
+ *
+ * The place in the queue ends with a lease. `LeaseKeeper` reports the loss of the lease before the
+ * registry can let the next one begin, even if this process is cut off from the registry. A restore
+ * of the catalog empties the queue but may keep the lease, so the token is checked regularly, too.
+ *
+ * @module
+ */
+
+import { RegistryError, hasCode } from '@rollcall/protocol'
+import {
+  Backoff,
+  LinkedSignal,
+  reasonOf,
+  start,
+  type Clock,
+  type Logger,
+  type Random,
+} from '@rollcall/runtime'
+import type { CommonClient } from '../common-client.ts'
+import { LeaseKeeper } from './lease-keeper.ts'
+import { ownName } from './own-name.ts'
+import { isRegistryError, worthAnotherTime } from '../http/problems.ts'
+
+const DEFAULT_TTL_MS = 15_000
+/** How long one request waits in the queue. */
+const POLL_MS = 30_000
+const RETRY_FIRST_MS = 100
+const RETRY_MAX_MS = 2_000
+
+export interface WhileFirstOptions {
+  readonly ttlMs?: number | undefined
+  /** How long to wait in the queue. Default: without a limit. */
+  readonly waitMs?: number | undefined
+  readonly signal?: AbortSignal | undefined
+}
+
+export interface WhileFirstParts {
+  readonly client: Pick<CommonClient, 'leases'>
+  readonly clock: Clock
+  readonly random: Random
+  readonly log: Logger
+}
+
+/** One request that enters the queue, or waits in it. */
+export interface Turn {
+  /** Identifies this process in the queue. */
+  readonly me: string
+  readonly lease: number
+  readonly waitMs: number
+  /** Whether to stay in the queue if the time is over. */
+  readonly keepsPlace: boolean
+  readonly signal: AbortSignal
+}
+
+/** The queue of a lock or an election. */
+export interface Queue {
+  readonly kind: 'lock' | 'election'
+  readonly name: string
+  /** Returns the token if this process is the first, and undefined if it has to wait again. */
+  readonly enter: (turn: Turn) => Promise<number | undefined>
+  /** Whether the process with this token is still the first. */
+  readonly isFirst: (token: number, signal: AbortSignal) => Promise<boolean>
+}
+
+/** The place while the work runs. */
+export interface FirstPlace {
+  readonly me: string
+  readonly signal: AbortSignal
+  readonly lost: AbortSignal
+  readonly token: number
+  readonly isHeld: boolean
+  readonly marginMs: number
+}
+
+export type Outcome<T> =
+  | { readonly kind: 'done'; readonly result: T }
+  /** The work threw `reason`. */
+  | { readonly kind: 'failed'; readonly reason: unknown }
+  /** The place was lost during the work, whatever the work returned. */
+  | { readonly kind: 'lost'; readonly reason: Error }
+
+/** Waits, runs the work and leaves the queue. Throws if this process does not become the first. */
+export async function whileFirst<T>(
+  parts: WhileFirstParts,
+  { queue, ...options }: WhileFirstOptions & { readonly queue: Queue },
+  work: (place: FirstPlace) => Promise<T> | T,
+): Promise<Outcome<T>> {
+  const { ttlMs = DEFAULT_TTL_MS, waitMs = Infinity, signal: stop } = options
+  if (stop?.aborted) throw reasonOf(stop)
+  const request = { ttlMs, name: `${queue.kind} ${queue.name}` }
+  const keeper = await LeaseKeeper.grant(request, { ...parts, signal: stop })
+  // Disposing revokes the lease, which frees the place.
+  await using _ = start(keeper)
+  using lost = new LinkedSignal(keeper.lost)
+  using held = new LinkedSignal(lost.signal, stop)
+  // The checks continue while the work stops.
+  using done = new LinkedSignal(lost.signal)
+  const { signal } = held
+  const me = ownName(parts.random)
+  const token = await untilFirst(parts, queue, { me, lease: keeper.id, waitMs, signal })
+  keeper.check()
+  if (signal.aborted) throw reasonOf(signal)
+  const checks = checkToken(parts, { queue, token, everyMs: keeper.ttlMs / 3, lost, done })
+  const place = {
+    me,
+    signal,
+    lost: lost.signal,
+    token,
+    marginMs: keeper.marginMs,
+    get isHeld() {
+      return keeper.isUsable && !signal.aborted
+    },
+  }
+  const outcome = await outcomeOf(() => work(place))
+  const isLost = signal.aborted && signal.reason !== stop?.reason
+  done.abort()
+  await checks
+  return isLost ? { kind: 'lost', reason: reasonOf(signal) } : outcome
+}
+
+/** Whether a wait has ended because of its lease, so that it may begin again with a new one. */
+export function isEndOfLease(error: unknown): boolean {
+  return hasCode(error, 'lease_lost') || hasCode(error, 'lease_not_found')
+}
+
+async function outcomeOf<T>(work: () => Promise<T> | T): Promise<Outcome<T>> {
+  try {
+    return { kind: 'done', result: await work() }
+  } catch (reason) {
+    return { kind: 'failed', reason }
+  }
+}
+
+/** Waits in the queue, with one request after another, and returns the token. */
+async function untilFirst(
+  { clock, random }: WhileFirstParts,
+  queue: Queue,
+  { waitMs, ...turn }: Omit<Turn, 'keepsPlace'>,
+): Promise<number> {
+  const { signal } = turn
+  const untilMs = clock.monotonicMs() + waitMs
+  const backoff = new Backoff({ firstMs: RETRY_FIRST_MS, maxMs: RETRY_MAX_MS, random })
+  for (;;) {
+    const leftMs = Math.max(0, untilMs - clock.monotonicMs())
+    try {
+      const token = await queue.enter({
+        ...turn,
+        waitMs: Math.min(leftMs, POLL_MS),
+        keepsPlace: leftMs > POLL_MS,
+      })
+      if (token !== undefined) return token
+      backoff.reset()
+    } catch (error) {
+      if (signal.aborted) throw reasonOf(signal)
+      // A restore has emptied the queue.
+      const isRemoved = hasCode(error, 'not_holder')
+      if (leftMs === 0 || !(isRemoved || worthAnotherTime(error))) throw error
+      await clock.sleep(backoff.nextMs(), signal)
+    }
+  }
+}
+
+interface Checked {
+  readonly queue: Queue
+  readonly token: number
+  readonly everyMs: number
+  /** Aborted when another process is the first. */
+  readonly lost: LinkedSignal
+  readonly done: LinkedSignal
+}
+
+async function checkToken(
+  { clock }: WhileFirstParts,
+  { queue, token, everyMs, lost, done: { signal } }: Checked,
+): Promise<void> {
+  while (await clock.sleep(everyMs, signal)) {
+    try {
+      if (await queue.isFirst(token, signal)) continue
+      const { kind, name } = queue
+      const message = `This process has lost the ${kind} "${name}": it left the queue, or a backup was restored. Stop what depends on it.`
+      lost.abort(new RegistryError('not_holder', message, { details: { name, token } }))
+      return
+    } catch (error) {
+      if (signal.aborted) return
+      // The keeper of the lease reports a registry that does not answer.
+      if (!isRegistryError(error)) throw error
+    }
+  }
+}

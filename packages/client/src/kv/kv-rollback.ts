@@ -1,0 +1,72 @@
+/**
+ * Brings back an earlier version of a key, as a new write.
+ *
+ * @module
+ */
+
+import { RegistryError, type KvHistory, type KvPutAnswer } from '@rollcall/protocol'
+import type { Deleted } from '../catalog/absence.ts'
+import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+
+type Compared = WriteOptions & { readonly ifRevision: number }
+
+/** The calls that a rollback makes. */
+export interface VersionedKeys {
+  history(key: string, options: ReadOptions): Promise<KvHistory>
+  version(
+    key: string,
+    revision: number,
+    options: ReadOptions,
+  ): Promise<{ readonly deleted: boolean; readonly value?: Uint8Array }>
+  put(key: string, value: Uint8Array, options: Compared): Promise<KvPutAnswer>
+  delete(key: string, options: Compared): Promise<Deleted>
+}
+
+export interface KvRollbackOptions {
+  /** The revision of a version. Default: the last value before the present state. */
+  readonly to?: number
+  /** Requires this modRevision, or with 0 that the key does not exist. Default: the one just read. */
+  readonly ifRevision?: number
+  /** Aborts the call, which then throws the signal's reason. The write may have been applied. */
+  readonly signal?: AbortSignal
+}
+
+export interface KvRolledBack {
+  readonly key: string
+  /** The revision of the version that was brought back. */
+  readonly to: number
+  /** Whether that version is a delete. */
+  readonly deleted: boolean
+  /** The revision of the new write. */
+  readonly revision: number
+}
+
+export async function rollBack(
+  kv: VersionedKeys,
+  key: string,
+  { to: wanted, ifRevision: expected, ...abort }: KvRollbackOptions,
+): Promise<KvRolledBack> {
+  const fresh = { ...abort, consistency: 'linearizable' } as const
+  const history = await kv.history(key, fresh)
+  if (history.keeps === 0) throw missing(key, 'has no history, since no rule of retention keeps it')
+  const to = wanted ?? lastValueOf(history)
+  const write = { ...abort, ifRevision: expected ?? history.modRevision }
+  const { deleted, value } = await kv.version(key, to, fresh)
+  if (deleted) {
+    const { revision } = await kv.delete(key, write)
+    if (revision === undefined) throw missing(key, 'is deleted already')
+    return { key, to, deleted, revision }
+  }
+  if (!value) throw missing(key, `had a value at revision ${to} that was not kept; choose another`)
+  return { key, to, deleted, revision: (await kv.put(key, value, write)).modRevision }
+}
+
+function lastValueOf({ key, modRevision, versions }: KvHistory): number {
+  const last = versions.slice(modRevision === 0 ? 0 : 1).find(({ deleted }) => !deleted)
+  if (!last) throw missing(key, 'has no earlier value in its history')
+  return last.revision
+}
+
+function missing(key: string, reason: string): RegistryError {
+  return new RegistryError('key_not_found', `The key "${key}" ${reason}.`, { details: { key } })
+}

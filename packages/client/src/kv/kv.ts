@@ -1,0 +1,229 @@
+/**
+ * The calls for keys and values.
+ *
+ * @module
+ */
+
+import {
+  API_BASE,
+  HEADERS,
+  RegistryError,
+  type KeySession,
+  type KvDeleted,
+  type KvEntry as SentEntry,
+  type KvHistory,
+  type KvList,
+  type KvPutAnswer,
+  type KvVersion,
+} from '@rollcall/protocol'
+import { deletion, unlessAbsent, type Deleted } from '../catalog/absence.ts'
+import {
+  numberIn,
+  revisionOf,
+  type CatalogCalls,
+  type ReadOptions,
+  type WriteOptions,
+} from '../catalog/catalog-calls.ts'
+import type { Answer } from '../http/answers.ts'
+import { KvRetention } from './kv-retention.ts'
+import { rollBack, type KvRollbackOptions, type KvRolledBack } from './kv-rollback.ts'
+import { watchKv, type KvWatchEvent, type KvWatchQuery } from './kv-watch.ts'
+import { everyPage, type PageQuery } from '../http/pages.ts'
+import { withQuery } from '../http/paths.ts'
+import type { WatchOptions } from '../http/reconnecting.ts'
+import { bytesOf, fromBase64, type Value } from '../catalog/values.ts'
+
+const PATH = `${API_BASE}/kv`
+const HISTORY_PATH = `${API_BASE}/kv-history`
+
+export interface KvEntry {
+  readonly key: string
+  readonly value: Uint8Array
+  /** Revision of its last put. */
+  readonly modRevision: number
+  /** Revision of the put that created it. */
+  readonly createRevision: number
+  /** The lease with which the key ends. */
+  readonly lease?: number
+  /** The session that holds the key. Only a list has more than its id. */
+  readonly session?: KeySession
+}
+
+/** An entry of a list; without a value if the query has `keysOnly`. */
+export type ListedKey = Omit<KvEntry, 'value'> & {
+  readonly value?: Uint8Array
+  /** The flags of Consul's clients, in decimal, unless they are 0. */
+  readonly flags?: string
+}
+
+/** Has no value if it is a delete, or if the value was not kept. */
+export type KvVersionValue = Omit<KvVersion, 'valueBase64'> & { readonly value?: Uint8Array }
+
+export interface KvPage {
+  readonly entries: readonly ListedKey[]
+  /** Only with `separator`. */
+  readonly folders?: readonly string[]
+  /** The cursor of the next page; null after the last. */
+  readonly next: string | null
+  readonly revision: number
+}
+
+export interface KvListQuery extends ReadOptions {
+  /** Default: every key. */
+  readonly prefix?: string
+  /** Up to 1,000, default 100. */
+  readonly limit?: number
+  readonly cursor?: string
+  readonly keysOnly?: boolean
+  /** Keys that contain it after the prefix are returned as `folders`. */
+  readonly separator?: string
+  /** Words that a key must all contain, in any letter case. A page may be empty before the last. */
+  readonly contains?: string
+}
+
+export interface KvPutOptions extends WriteOptions {
+  /** Requires this modRevision, or with 0 that the key does not exist; else `revision_conflict`. */
+  readonly ifRevision?: number
+  /** Deletes the key when this lease ends. Absent: detaches the key from its lease. */
+  readonly lease?: number
+}
+
+export interface KvDeleteOptions extends WriteOptions {
+  /** Requires this modRevision, else `revision_conflict`. */
+  readonly ifRevision?: number
+}
+
+/** Keys of 1 to 1,900 bytes of UTF-8, values of up to 1 MiB. */
+export class Kv {
+  /** The prefixes whose keys have a history. */
+  readonly retention: KvRetention
+  readonly #calls: CatalogCalls
+  readonly #watchOptions: WatchOptions
+
+  constructor(calls: CatalogCalls, watchOptions: WatchOptions) {
+    this.retention = new KvRetention(calls)
+    this.#calls = calls
+    this.#watchOptions = watchOptions
+  }
+
+  /** Reads a key; undefined if it does not exist. */
+  async get(key: string, options: ReadOptions = {}): Promise<KvEntry | undefined> {
+    const read = this.#calls.read(pathOf(key), options, { expects: 'bytes' })
+    const answer = await unlessAbsent('key_not_found', read)
+    return answer && entryOf(key, answer)
+  }
+
+  /** Throws `revision_conflict`, or `lease_not_found` if the lease has ended. */
+  async put(key: string, value: Value, options: KvPutOptions = {}): Promise<KvPutAnswer> {
+    const { ifRevision, lease } = options
+    const path = withQuery(pathOf(key), { ifRevision, lease })
+    const call = { method: 'PUT', path, bytes: bytesOf(value) } as const
+    const answer = await this.#calls.write(call, options)
+    return answer.body as KvPutAnswer
+  }
+
+  /** Deletes a key. `deleted` is false if it did not exist. Throws `revision_conflict`. */
+  async delete(key: string, options: KvDeleteOptions = {}): Promise<Deleted> {
+    const path = withQuery(pathOf(key), { ifRevision: options.ifRevision })
+    const write = this.#calls.write({ method: 'DELETE', path }, options)
+    return await deletion('key_not_found', write)
+  }
+
+  /**
+   * Deletes all keys with a prefix, which must not be empty. Throws `limit_exceeded` above 10,000.
+   */
+  async deletePrefix(
+    prefix: string,
+    options: WriteOptions = {},
+  ): Promise<{ readonly deleted: number; readonly revision: number }> {
+    const path = withQuery(PATH, { prefix })
+    const answer = await this.#calls.write({ method: 'DELETE', path }, options)
+    return { ...(answer.body as KvDeleted), revision: revisionOf(answer) }
+  }
+
+  /** Reads one page of keys, in byte order. */
+  async list(query: KvListQuery = {}): Promise<KvPage> {
+    const { prefix, limit, cursor, keysOnly, separator, contains } = query
+    const answer = await this.#calls.read(PATH, query, {
+      query: {
+        prefix,
+        limit,
+        cursor,
+        separator,
+        contains,
+        keysOnly: keysOnly === true ? '1' : undefined,
+      },
+    })
+    const { entries, folders, next, revision } = answer.body as KvList
+    return { entries: entries.map(listed), ...(folders && { folders }), next, revision }
+  }
+
+  /** Iterates over all keys with a prefix and fetches pages on demand. */
+  async *every(
+    query: Omit<KvListQuery, 'limit' | 'cursor' | 'separator'> = {},
+  ): AsyncGenerator<ListedKey, void, undefined> {
+    const read = (page: PageQuery) => this.list({ ...query, ...page })
+    for await (const page of everyPage(read)) yield* page.entries
+  }
+
+  /** Lists the last versions of a key, the newest first, without their values. */
+  async history(key: string, options: ReadOptions = {}): Promise<KvHistory> {
+    return (await this.#calls.read(pathOf(key, HISTORY_PATH), options)).body as KvHistory
+  }
+
+  /** Reads one version of a key. Throws `key_not_found` if the history does not have it. */
+  async version(key: string, revision: number, options: ReadOptions = {}): Promise<KvVersionValue> {
+    const answer = await this.#calls.read(pathOf(key, HISTORY_PATH), options, {
+      query: { revision },
+    })
+    const [{ valueBase64, ...version }] = (answer.body as { versions: [KvVersion] }).versions
+    return valueBase64 === undefined ? version : { ...version, value: fromBase64(valueBase64) }
+  }
+
+  /**
+   * Writes an earlier version again, without a lease. Throws `key_not_found` if there is none, and
+   * `revision_conflict` if the key changes meanwhile.
+   */
+  rollback(key: string, options: KvRollbackOptions = {}): Promise<KvRolledBack> {
+    return rollBack(this, key, options)
+  }
+
+  /**
+   * Watches the keys with a prefix until `signal` aborts or the client is closed. Yields the
+   * existing keys, then the changes of each revision, once and in order. Resumes after a lost
+   * connection. Throws errors that a retry cannot fix, such as an invalid token.
+   */
+  watch(query: KvWatchQuery): AsyncIterable<KvWatchEvent> {
+    return watchKv(this.#watchOptions, query)
+  }
+}
+
+/** Decodes the value of an entry. */
+export function listed({ valueBase64, ...entry }: SentEntry): ListedKey {
+  if (valueBase64 === undefined) return entry
+  return { ...entry, value: fromBase64(valueBase64) }
+}
+
+function pathOf(key: string, base: string = PATH): string {
+  return `${base}/${encodeURIComponent(key)}`
+}
+
+function entryOf(key: string, answer: Answer): KvEntry {
+  const lease = answer.header(HEADERS.lease)
+  const id = answer.header(HEADERS.session)
+  return {
+    key,
+    value: answer.bytes,
+    modRevision: taggedRevision(answer),
+    createRevision: numberIn(answer, HEADERS.createRevision),
+    ...(lease === undefined ? {} : { lease: Number(lease) }),
+    ...(id === undefined ? {} : { session: { id } }),
+  }
+}
+
+/** The ETag is the revision in quotes. A proxy that compresses turns it into a weak ETag. */
+function taggedRevision(answer: Answer): number {
+  const [, revision] = /^(?:W\/)?"(\d+)/.exec(answer.header('etag') ?? '') ?? []
+  if (revision !== undefined) return Number(revision)
+  throw new RegistryError('internal', 'The response of the registry has no revision for the key.')
+}

@@ -1,0 +1,84 @@
+/**
+ * The calls of the registrar, and their outcomes.
+ *
+ * @module
+ */
+
+import {
+  RegistryError,
+  hasCode,
+  type HeartbeatsAnswer,
+  type Instance,
+  type RegisterBody,
+  type RegistrationResult,
+} from '@rollcall/protocol'
+import type { LogFields } from '@rollcall/runtime'
+import type { RollcallClient } from '../client.ts'
+import type { InstanceAt } from '../http/paths.ts'
+import { isRegistryError, refusesService } from '../http/problems.ts'
+import type { Entry, Renewable } from './registration-table.ts'
+
+type Outcome<T> = { readonly value: T } | { readonly error: RegistryError }
+
+/** Nodes of earlier releases reject `statusReason`. They must still receive the status. */
+export async function registerAtAnyRelease(
+  client: RollcallClient,
+  at: InstanceAt,
+  body: RegisterBody,
+): Promise<{ readonly instance: Instance }> {
+  const { statusReason, ...known } = body
+  try {
+    return await client.register(at, body)
+  } catch (error) {
+    if (statusReason === undefined || !hasCode(error, 'invalid_argument')) throw error
+    return await client.register(at, known)
+  }
+}
+
+/** Renews a batch. Reports each entry that the principal may not write, and renews the others. */
+export async function renewAllowed(
+  client: RollcallClient,
+  batch: readonly Renewable[],
+  onRefused: (entry: Entry, error: RegistryError) => void,
+): Promise<Outcome<HeartbeatsAnswer>> {
+  for (let left = batch; left.length > 0;) {
+    const outcome = await outcomeOf(client.renewMany(left.map(({ item }) => item)))
+    if ('value' in outcome) return outcome
+    const refused = new Set(left.filter(({ item }) => refusesService(outcome.error, item)))
+    if (refused.size === 0) return outcome
+    for (const { entry } of refused) onRefused(entry, outcome.error)
+    left = left.filter((one) => !refused.has(one))
+  }
+  return { value: { renewed: 0, missing: [], superseded: [] } }
+}
+
+/** A proxy may answer with a page of its own. */
+export function resultsIn(answer: unknown): readonly RegistrationResult[] {
+  const results = (answer as { results?: unknown } | null | undefined)?.results
+  return Array.isArray(results) ? (results as RegistrationResult[]) : []
+}
+
+/** Returns expected failures as a value and throws all others. */
+export async function outcomeOf<T>(call: Promise<T>): Promise<Outcome<T>> {
+  try {
+    return { value: await call }
+  } catch (error) {
+    if (!isRegistryError(error)) throw error
+    return { error }
+  }
+}
+
+/** The node has rejected the very session that it holds, which it does only after a cancel. */
+export function cancelledByOther({ registration: { service, id }, session }: Entry): RegistryError {
+  const message = `An operator has cancelled instance "${id}" of "${service}". Restart its process to register it again.`
+  return new RegistryError('superseded', message, { details: { session, cancelled: true } })
+}
+
+export function factsOf({ code, message }: RegistryError): LogFields {
+  return { code, reason: message }
+}
+
+export function supersededBy({ service, id }: InstanceAt): RegistryError {
+  const message = `A newer process has registered instance "${id}" of "${service}".`
+  return new RegistryError('superseded', message, { details: { service, id } })
+}

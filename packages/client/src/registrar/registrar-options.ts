@@ -1,0 +1,25 @@
+/**
+ * The options of a registrar.
+ *
+ * @module
+ */
+
+import type { Instance, RegistryError } from '@rollcall/protocol'
+import type { Clock, Logger, Random } from '@rollcall/runtime'
+import type { RollcallClient } from '../client.ts'
+import type { Registration } from './registration-table.ts'
+
+export interface RegistrarOptions {
+  readonly client: RollcallClient
+  readonly clock?: Clock
+  readonly random?: Random
+  readonly log?: Logger
+  /** Epoch milliseconds that distinguish this process from its predecessor. Default: now. */
+  readonly session?: number
+  /** Called after each confirmed register, including repeated ones. */
+  onRegistered?(registration: Registration, instance: Instance): void
+  /**
+   * Called after the registrar drops a registration: `superseded` by a newer process, or rejected.
+   */
+  onLost?(registration: Registration, error: RegistryError): void
+}

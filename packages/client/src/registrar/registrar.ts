@@ -1,0 +1,389 @@
+/**
+ * Registers and renews instances in batches, and cancels them at the end.
+ *
+ * A single loop sends all requests, renewals first, so that an entry never has two pending
+ * requests. `registration-table.ts` decides what a response means.
+ *
+ * @module
+ */
+
+import type {
+  HeartbeatsAnswer,
+  Instance,
+  RegistrationItem,
+  RegistryError,
+} from '@rollcall/protocol'
+import {
+  Backoff,
+  LinkedSignal,
+  silentLog,
+  systemClock,
+  systemRandom,
+  withoutRepeats,
+  type Actor,
+  type Clock,
+  type Logger,
+  type Random,
+} from '@rollcall/runtime'
+import { OF_REGISTRATIONS, OF_RENEWALS, batchesOf } from './batches.ts'
+import { Bell } from './bell.ts'
+import type { RollcallClient } from '../client.ts'
+import { eachOf } from '../http/each-of.ts'
+import type { InstanceAt } from '../http/paths.ts'
+import { errorOf, worthAnotherServer, worthAnotherTime } from '../http/problems.ts'
+import {
+  cancelledByOther,
+  factsOf,
+  outcomeOf,
+  registerAtAnyRelease,
+  renewAllowed,
+  resultsIn,
+  supersededBy,
+} from './registrar-calls.ts'
+import type { RegistrarOptions } from './registrar-options.ts'
+import { Settling } from './settling.ts'
+import {
+  RegistrationTable,
+  refKey,
+  type Entry,
+  type Registration,
+  type Renewable,
+} from './registration-table.ts'
+import { adviceIn } from '../http/unanswered.ts'
+
+/**
+ * Concurrent requests. More for cancels, since a node may delay each by 200 ms to wait for a peer.
+ */
+const REGISTERS_AT_ONCE = 16
+const CANCELS_AT_ONCE = 64
+
+/** Renewals are up to a fifth early, at random, to spread the load of clients started together. */
+const RENEW_JITTER = 0.2
+
+/** How long registrations are sent one by one after a server or a proxy has rejected a batch. */
+const SINGLY_MS = 60_000
+
+const RETRY_FIRST_MS = 500
+const RETRY_MAX_MS = 5_000
+const SHUTDOWN_MAX_MS = 3_000
+/** The longest sleep, within the range of timers. */
+const IDLE_MS = 3_600_000
+
+/**
+ * Keeps any number of registrations alive while `run` is active. Retries without a limit while no
+ * server answers. Drops a registration that a server rejects permanently, and calls `onLost`.
+ */
+export class Registrar implements Actor {
+  readonly #client: RollcallClient
+  readonly #clock: Clock
+  readonly #random: Random
+  readonly #log: Logger
+  /** For failures of single requests, of which there may be many. */
+  readonly #failureLog: Logger
+  readonly #options: RegistrarOptions
+  readonly #table: RegistrationTable
+  readonly #settling = new Settling<Entry>()
+  readonly #bell = new Bell()
+  readonly #backoff: Backoff
+  #renewAtMs = Infinity
+  /** No requests are sent before this time, because no server answered. */
+  #pausedUntilMs = 0
+  #singlyUntilMs = 0
+  /** Since when no server answers. */
+  #unavailableSinceMs: number | undefined
+  #advice: string | undefined
+  #hasSuccessor = false
+
+  constructor(options: RegistrarOptions) {
+    const { client, clock = systemClock, random = systemRandom, log = silentLog } = options
+    this.#client = client
+    this.#clock = clock
+    this.#random = random
+    this.#log = log
+    this.#failureLog = withoutRepeats(log, clock)
+    this.#options = options
+    this.#table = new RegistrationTable(options.session ?? clock.wallMs())
+    this.#backoff = new Backoff({ firstMs: RETRY_FIRST_MS, maxMs: RETRY_MAX_MS, random })
+  }
+
+  /** Registers an instance or updates its content, without waiting for the next renewal. */
+  put(registration: Registration): void {
+    if (this.#table.put(registration)) this.#bell.ring()
+  }
+
+  /** Cancels an instance. */
+  remove(at: InstanceAt): void {
+    if (this.#table.remove(at)) this.#bell.ring()
+  }
+
+  /** Stops renewing an instance, without a cancel. */
+  forget(at: InstanceAt): void {
+    const entry = this.#table.get(at)
+    if (!entry) return
+    this.#table.drop(entry)
+    this.#bell.ring()
+  }
+
+  /** Registers an instance again. Calls `onLost` if its session has ended. */
+  repeat(at: InstanceAt): void {
+    const entry = this.#table.get(at)
+    if (!entry) return
+    this.#table.missing(entry)
+    this.#bell.ring()
+  }
+
+  /** Makes `run` end with a last renewal in place of the cancels, for a process that follows. */
+  leaveToSuccessor(): void {
+    this.#hasSuccessor = true
+  }
+
+  /** Resolves when all changes so far are confirmed or dropped. Rejects if `run` ends before. */
+  settled(): Promise<void> {
+    return this.#settling.of(this.#table.pending)
+  }
+
+  /** Runs until `signal` aborts, then cancels all registrations within 3 s. Call it once. */
+  async run(signal: AbortSignal): Promise<void> {
+    const shutdown = new LinkedSignal()
+    const onAbort = () => {
+      shutdown.limit(this.#clock, SHUTDOWN_MAX_MS, new Error('The shutdown took too long.'))
+    }
+    if (signal.aborted) onAbort()
+    else signal.addEventListener('abort', onAbort, { once: true })
+    try {
+      // Pending requests end first, so that a pending register is cancelled too.
+      await shutdown.race(this.#work(signal).then(() => this.#end(shutdown.signal)))
+    } catch (error) {
+      if (!shutdown.signal.aborted) throw error
+    } finally {
+      signal.removeEventListener('abort', onAbort)
+      shutdown.release()
+      this.#reportLeft()
+      this.#settling.stop()
+    }
+  }
+
+  async #work(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      if (this.#clock.monotonicMs() >= this.#pausedUntilMs) await this.#pass(signal)
+      this.#settling.check((entry) => this.#table.isPending(entry))
+      const idleMs = this.#idleMs()
+      if (idleMs > 0) await this.#bell.wait(this.#clock, idleMs, signal)
+    }
+  }
+
+  async #pass(signal: AbortSignal): Promise<void> {
+    const nowMs = this.#clock.monotonicMs()
+    if (nowMs >= this.#renewAtMs) await this.#renewAll(signal)
+    // Renewals take precedence: entries that remain when one is due wait for the next pass.
+    const mayContinue = () => {
+      const thenMs = this.#clock.monotonicMs()
+      return !signal.aborted && thenMs >= this.#pausedUntilMs && thenMs < this.#renewAtMs
+    }
+    await eachOf(this.#table.due('cancel', nowMs), CANCELS_AT_ONCE, async (entry) => {
+      return mayContinue() && (await this.#cancel(entry))
+    })
+    const due = this.#table.due('register', nowMs)
+    for (const batch of batchesOf(due, OF_REGISTRATIONS, ({ registration }) => registration)) {
+      if (!mayContinue()) return
+      const entries = batch.filter((entry) => this.#isToRegister(entry))
+      const mayBatch = entries.length > 1 && this.#clock.monotonicMs() >= this.#singlyUntilMs
+      const left = mayBatch ? await this.#registerBatch(entries, mayContinue) : entries
+      await eachOf(left, REGISTERS_AT_ONCE, async (entry) => {
+        return mayContinue() && (await this.#register(entry))
+      })
+    }
+  }
+
+  #idleMs(): number {
+    const nowMs = this.#clock.monotonicMs()
+    if (nowMs < this.#pausedUntilMs) return this.#pausedUntilMs - nowMs
+    const nextMs = Math.min(this.#renewAtMs, this.#table.nextDueMs() ?? Infinity)
+    return Math.min(Math.max(nextMs - nowMs, 0), IDLE_MS)
+  }
+
+  async #renewAll(signal: AbortSignal): Promise<void> {
+    const startedMs = this.#clock.monotonicMs()
+    for (const batch of batchesOf(this.#table.renewable(), OF_RENEWALS, ({ item }) => item)) {
+      if (signal.aborted) return
+      const outcome = await renewAllowed(this.#client, batch, (entry, error) => {
+        this.#lose(entry, error)
+      })
+      if ('error' in outcome) {
+        this.#retry(outcome.error)
+        return
+      }
+      this.#renewed(batch, outcome.value)
+    }
+    this.#answered()
+    this.#renewAtMs = Infinity
+    this.#renewWithin(this.#table.smallestTtlMs(), startedMs)
+  }
+
+  #renewed(batch: readonly Renewable[], { missing, superseded }: HeartbeatsAnswer): void {
+    if (missing.length + superseded.length === 0) return
+    const entries = new Map(batch.map(({ entry, item }) => [refKey(item), entry]))
+    for (const ref of missing) {
+      const entry = entries.get(refKey(ref))
+      if (entry) this.#table.missing(entry)
+    }
+    for (const ref of superseded) {
+      const entry = entries.get(refKey(ref))
+      if (entry) this.#lose(entry, supersededBy(ref))
+    }
+  }
+
+  /** Schedules the next renewal after a third of the ttl, unless an earlier one is scheduled. */
+  #renewWithin(ttlMs: number | undefined, sinceMs: number): void {
+    if (ttlMs === undefined) return
+    const jitter = 1 - RENEW_JITTER * this.#random()
+    this.#renewAtMs = Math.min(this.#renewAtMs, sinceMs + (ttlMs / 3) * jitter)
+  }
+
+  #isToRegister(entry: Entry): boolean {
+    return entry.task === 'register' && this.#table.isPending(entry)
+  }
+
+  /** Registers entries in one request. Returns those that have to be sent one by one. */
+  async #registerBatch(
+    entries: readonly Entry[],
+    mayContinue: () => boolean,
+  ): Promise<readonly Entry[]> {
+    const startedMs = this.#clock.monotonicMs()
+    const batch = entries.map((entry) => ({ entry, sent: entry.registration }))
+    const items = entries.map((entry): RegistrationItem => {
+      this.#table.registering(entry)
+      return { ...entry.registration.body, ...this.#table.at(entry), session: entry.session }
+    })
+    const outcome = await outcomeOf(this.#client.registerMany(items))
+    const results = 'value' in outcome ? resultsIn(outcome.value) : []
+    if (results.length !== entries.length) {
+      // An older node, a proxy with a lower limit, or one invalid item. A proxy may also just close
+      // the connection, so only a single request shows whether a server is available.
+      const [first, ...rest] = entries
+      if (!first || !mayContinue() || !(await this.#register(first))) return []
+      this.#singlyUntilMs = this.#clock.monotonicMs() + SINGLY_MS
+      return rest
+    }
+    this.#answered()
+    return batch.flatMap(({ entry, sent }, at) => {
+      const { instance, status = 0, problem } = results[at] ?? {}
+      if (instance) this.#registered(entry, sent, { instance, startedMs })
+      else {
+        const error = errorOf({ status, body: problem, server: 'The registry' })
+        if (this.#registerFailed(entry, sent, error) === 'again') return [entry]
+      }
+      return []
+    })
+  }
+
+  /** Registers one entry. Returns whether to continue with others. */
+  async #register(entry: Entry): Promise<boolean> {
+    if (!this.#isToRegister(entry)) return true
+    const sent = entry.registration
+    const startedMs = this.#clock.monotonicMs()
+    const body = { ...sent.body, session: entry.session }
+    this.#table.registering(entry)
+    const outcome = await outcomeOf(registerAtAnyRelease(this.#client, this.#table.at(entry), body))
+    if ('error' in outcome) {
+      const next = this.#registerFailed(entry, sent, outcome.error)
+      return next === 'again' ? this.#register(entry) : next
+    }
+    this.#answered()
+    this.#registered(entry, sent, { instance: outcome.value.instance, startedMs })
+    return true
+  }
+
+  #registered(
+    entry: Entry,
+    sent: Registration,
+    { instance, startedMs }: { readonly instance: Instance; readonly startedMs: number },
+  ): void {
+    this.#table.registered(entry, sent, instance)
+    this.#renewWithin(instance.ttlMs, startedMs)
+    this.#options.onRegistered?.(sent, instance)
+  }
+
+  /** Returns whether to continue with other entries, or `again` to repeat this one at once. */
+  #registerFailed(entry: Entry, sent: Registration, error: RegistryError): boolean | 'again' {
+    if (worthAnotherTime(error)) return this.#retry(error, entry)
+    if (error.code === 'superseded') {
+      if (this.#table.raiseSession(entry, error, this.#random())) return 'again'
+      if (entry.confirmed && error.details['session'] === entry.session) {
+        this.#lose(entry, cancelledByOther(entry))
+        return true
+      }
+    } else if (entry.registration !== sent) {
+      // The rejected content has been replaced meanwhile, and the server may accept the new one.
+      return true
+    }
+    this.#lose(entry, error)
+    return true
+  }
+
+  /** Cancels one entry. Returns whether to continue with others. */
+  async #cancel(entry: Entry): Promise<boolean> {
+    if (entry.task !== 'cancel') return true
+    this.#table.cancelling(entry)
+    const { session } = entry
+    const outcome = await outcomeOf(this.#client.cancel(this.#table.at(entry), { session }))
+    if ('error' in outcome) {
+      const { error } = outcome
+      if (worthAnotherTime(error)) return this.#retry(error, entry)
+      const gone = error.code === 'instance_not_found' || error.code === 'superseded'
+      if (!gone) this.#failureLog.warn(factsOf(error), 'the registry rejected a cancel')
+    }
+    this.#answered()
+    this.#table.cancelled(entry)
+    return true
+  }
+
+  #answered(): void {
+    this.#backoff.reset()
+    if (this.#unavailableSinceMs === undefined) return
+    const afterMs = Math.round(this.#clock.monotonicMs() - this.#unavailableSinceMs)
+    this.#unavailableSinceMs = undefined
+    this.#advice = undefined
+    this.#log.info({ afterMs }, 'a registry server is available again')
+  }
+
+  /** Schedules a retry: of all requests if no server answered, else only of the failed one. */
+  #retry(error: RegistryError, entry?: Entry): boolean {
+    const nowMs = this.#clock.monotonicMs()
+    if (worthAnotherServer(error)) {
+      // Concurrent failures count as one.
+      if (nowMs < this.#pausedUntilMs) return false
+      this.#pausedUntilMs = nowMs + this.#backoff.nextMs()
+      // A server may return with a certificate that waiting will not fix.
+      const advice = adviceIn(error) ?? this.#advice
+      const isNews = this.#unavailableSinceMs === undefined || advice !== this.#advice
+      if (isNews) this.#log.warn(factsOf(error), 'no registry server is available, retrying')
+      this.#advice = advice
+      this.#unavailableSinceMs ??= nowMs
+      return false
+    }
+    if (entry) this.#table.postpone(entry, nowMs + RETRY_MAX_MS)
+    else this.#renewAtMs = nowMs + RETRY_MAX_MS
+    this.#failureLog.warn(factsOf(error), 'a request to the registry failed, retrying')
+    return true
+  }
+
+  #lose(entry: Entry, error: RegistryError): void {
+    const wanted = entry.task !== 'cancel'
+    this.#table.drop(entry)
+    if (wanted) this.#options.onLost?.(entry.registration, error)
+  }
+
+  async #end(signal: AbortSignal): Promise<void> {
+    if (this.#hasSuccessor) return await this.#renewAll(signal)
+    await eachOf(this.#table.removeAll(), CANCELS_AT_ONCE, async (entry) => {
+      return !signal.aborted && (await this.#cancel(entry))
+    })
+  }
+
+  #reportLeft(): void {
+    const count = this.#table.pending.size
+    if (count > 0 && !this.#hasSuccessor)
+      this.#log.warn({ count }, 'could not cancel registrations, which will expire')
+  }
+}

@@ -1,0 +1,241 @@
+/**
+ * The desired registrations of a process and what a server has confirmed. No I/O and no clock: the
+ * registrar reports events and asks which requests to send.
+ *
+ * An entry is *pending* (to be registered or cancelled) or *confirmed*. Sessions follow three
+ * rules: all entries of a process start with the same session; if the first register is rejected as
+ * superseded, it is retried once with a greater session; after its own cancel, an entry gets a
+ * greater session.
+ *
+ * @module
+ */
+
+import { isDeepStrictEqual } from 'node:util'
+import type {
+  HeartbeatItem,
+  Instance,
+  InstanceRef,
+  RegisterBody,
+  RegistryError,
+} from '@rollcall/protocol'
+import type { InstanceAt } from '../http/paths.ts'
+
+/**
+ * Sessions that processes derive from the same time or the same rival differ by up to this, at random.
+ * A node takes two processes with equal sessions for one.
+ */
+export const SESSION_SPREAD_MS = 250
+
+/** A desired registration. The registrar adds the session. */
+export interface Registration extends InstanceAt {
+  readonly body: Omit<RegisterBody, 'session'>
+}
+
+/** A registration and its state. Only the table modifies it. */
+export interface Entry {
+  readonly key: string
+  registration: Registration
+  session: number
+  task: 'register' | 'cancel' | 'none'
+  /** The last response; undefined until the first after a registration or cancel. */
+  confirmed: Instance | undefined
+  /** A register was sent, so a server may have the instance even without a response. */
+  attempted: boolean
+  cancelSent: boolean
+  sessionRaised: boolean
+  /** The earliest time of the next attempt, monotonic. */
+  notBeforeMs: number
+}
+
+export class RegistrationTable {
+  readonly #entries = new Map<string, Entry>()
+  readonly #pending = new Set<Entry>()
+  #session: number
+
+  constructor(session: number) {
+    this.#session = session
+  }
+
+  get pending(): ReadonlySet<Entry> {
+    return this.#pending
+  }
+
+  get(at: InstanceAt): Entry | undefined {
+    return this.#entries.get(keyOf(at))
+  }
+
+  isPending(entry: Entry): boolean {
+    return this.#pending.has(entry)
+  }
+
+  /** Plans a register. Returns false if nothing has changed. */
+  put(registration: Registration): boolean {
+    const key = keyOf(registration)
+    const known = this.#entries.get(key)
+    if (!known) {
+      this.#add(key, registration)
+      return true
+    }
+    const same = isDeepStrictEqual(known.registration, registration)
+    if (same && known.task !== 'cancel') return false
+    known.registration = registration
+    if (known.cancelSent) this.#revive(known)
+    known.notBeforeMs = 0
+    this.#plan(known, 'register')
+    return true
+  }
+
+  /** Plans a cancel. Returns false if nothing has changed. */
+  remove(at: InstanceAt): boolean {
+    const entry = this.#entries.get(keyOf(at))
+    if (!entry || entry.task === 'cancel') return false
+    if (!entry.attempted) {
+      this.drop(entry)
+      return true
+    }
+    entry.notBeforeMs = 0
+    this.#plan(entry, 'cancel')
+    return true
+  }
+
+  /** Plans the cancel of every instance that a server may have, and drops the others. */
+  removeAll(): readonly Entry[] {
+    for (const { registration } of this.#entries.values()) this.remove(registration)
+    return [...this.#pending]
+  }
+
+  /** Returns the entries that are due for this task. */
+  due(task: 'register' | 'cancel', nowMs: number): readonly Entry[] {
+    return [...this.#pending].filter((entry) => entry.task === task && entry.notBeforeMs <= nowMs)
+  }
+
+  /** Returns the time of the next attempt; undefined if nothing is pending. */
+  nextDueMs(): number | undefined {
+    let next: number | undefined
+    for (const { notBeforeMs } of this.#pending) next = Math.min(next ?? notBeforeMs, notBeforeMs)
+    return next
+  }
+
+  /**
+   * Uses the env and zone of the first response, because the defaults of another node may differ.
+   */
+  at({ registration, confirmed }: Entry): InstanceAt {
+    const { service, id, env, zone } = confirmed ?? registration
+    return {
+      service,
+      id,
+      ...(env === undefined ? {} : { env }),
+      ...(zone === undefined ? {} : { zone }),
+    }
+  }
+
+  /** Call this before a register is sent. */
+  registering(entry: Entry): void {
+    entry.attempted = true
+  }
+
+  /** Call this when `sent` is confirmed. Content that was put later stays pending. */
+  registered(entry: Entry, sent: Registration, instance: Instance): void {
+    entry.confirmed = instance
+    if (entry.task === 'register' && entry.registration === sent) this.#plan(entry, 'none')
+  }
+
+  /** Takes a greater session if the first register was superseded, once. Returns whether it did. `spread` is from 0 to 1. */
+  raiseSession(entry: Entry, { details }: RegistryError, spread = 0): boolean {
+    const { session } = details
+    if (entry.confirmed || entry.sessionRaised || typeof session !== 'number') return false
+    entry.sessionRaised = true
+    entry.session = session + 1 + Math.floor(spread * SESSION_SPREAD_MS)
+    return true
+  }
+
+  /** Call this before a cancel is sent. A later register then needs a greater session. */
+  cancelling(entry: Entry): void {
+    entry.cancelSent = true
+    this.#session = Math.max(this.#session, entry.session + 1)
+  }
+
+  /** Call this after a cancel. Keeps an entry that was put again meanwhile. */
+  cancelled(entry: Entry): void {
+    if (entry.task === 'cancel') this.drop(entry)
+  }
+
+  /** Call this if a renewal did not find the instance. Registers it again in the same session. */
+  missing(entry: Entry): void {
+    if (entry.task === 'none') this.#plan(entry, 'register')
+  }
+
+  /** Delays the next attempt until `untilMs`, monotonic. */
+  postpone(entry: Entry, untilMs: number): void {
+    entry.notBeforeMs = untilMs
+  }
+
+  drop(entry: Entry): void {
+    if (this.#entries.get(entry.key) === entry) this.#entries.delete(entry.key)
+    this.#pending.delete(entry)
+  }
+
+  renewable(): readonly Renewable[] {
+    return [...this.#entries.values()].flatMap((entry) =>
+      entry.confirmed && entry.task !== 'cancel' && !entry.cancelSent
+        ? [{ entry, item: itemOf(entry, entry.confirmed) }]
+        : [],
+    )
+  }
+
+  /** Returns the smallest ttl; undefined if nothing is registered. */
+  smallestTtlMs(): number | undefined {
+    let smallest: number | undefined
+    for (const { confirmed } of this.#entries.values()) {
+      if (confirmed) smallest = Math.min(smallest ?? confirmed.ttlMs, confirmed.ttlMs)
+    }
+    return smallest
+  }
+
+  #add(key: string, registration: Registration): void {
+    const entry: Entry = {
+      key,
+      registration,
+      session: this.#session,
+      task: 'register',
+      confirmed: undefined,
+      attempted: false,
+      cancelSent: false,
+      sessionRaised: false,
+      notBeforeMs: 0,
+    }
+    this.#entries.set(key, entry)
+    this.#pending.add(entry)
+  }
+
+  #revive(entry: Entry): void {
+    entry.session = Math.max(this.#session, entry.session + 1)
+    entry.confirmed = undefined
+    entry.cancelSent = false
+    entry.sessionRaised = false
+  }
+
+  #plan(entry: Entry, task: Entry['task']): void {
+    entry.task = task
+    if (task === 'none') this.#pending.delete(entry)
+    else this.#pending.add(entry)
+  }
+}
+
+/** An item of a renewal request, with its entry. */
+export interface Renewable {
+  readonly entry: Entry
+  readonly item: HeartbeatItem & InstanceRef
+}
+
+export function refKey({ service, env, zone, id }: InstanceRef): string {
+  return JSON.stringify([service, env, zone, id])
+}
+
+export function keyOf({ service, id, env, zone }: InstanceAt): string {
+  return JSON.stringify([service, id, env ?? null, zone ?? null])
+}
+
+function itemOf({ session }: Entry, { service, id, env, zone, contentVersion }: Instance) {
+  return { service, id, env, zone, session, content: contentVersion }
+}

@@ -1,0 +1,54 @@
+/**
+ * The calls for searching resources.
+ *
+ * @module
+ */
+
+import {
+  API_BASE,
+  formatCondition,
+  type SearchAnswer,
+  type SearchCondition,
+  type SearchHit,
+  type SearchMode,
+} from '@rollcall/protocol'
+import type { CatalogCalls, ReadOptions } from '../catalog/catalog-calls.ts'
+import { everyPage, type PageQuery } from '../http/pages.ts'
+
+/** Needs `value`, `where`, or both. */
+export interface SearchQuery extends ReadOptions {
+  readonly value?: string
+  /** The property to search; `_id` is the id. Default: all properties and the id. */
+  readonly key?: string
+  /** Default: `exact`. Regular expressions use the RE2 syntax. */
+  readonly mode?: SearchMode
+  /** Conditions that must all hold, besides `value`. Nodes before 0.3.0 reject them. */
+  readonly where?: readonly SearchCondition[]
+  /** Default: every type. */
+  readonly type?: string
+  /** The namespace to search, with its descendants. Default: the root. */
+  readonly ns?: string
+  /** Up to 1,000, default 100. */
+  readonly limit?: number
+  readonly cursor?: string
+}
+
+/** Reads one page of results. */
+export async function search(calls: CatalogCalls, query: SearchQuery): Promise<SearchAnswer> {
+  const { value, key, mode, type, ns, limit, cursor } = query
+  const sought = key === undefined ? { q: value } : { key, value }
+  const where = query.where?.map(formatCondition)
+  const answer = await calls.read(`${API_BASE}/search`, query, {
+    query: { ...sought, mode, where, type, ns, limit, cursor },
+  })
+  return answer.body as SearchAnswer
+}
+
+/** Iterates over all results and fetches pages on demand. */
+export async function* everyHit(
+  calls: CatalogCalls,
+  query: Omit<SearchQuery, 'limit' | 'cursor'>,
+): AsyncGenerator<SearchHit, void, undefined> {
+  const read = (page: PageQuery) => search(calls, { ...query, ...page })
+  for await (const page of everyPage(read)) yield* page.hits
+}

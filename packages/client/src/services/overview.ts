@@ -1,0 +1,26 @@
+/**
+ * The overview of a node: all services in brief, and what changes in its catalog.
+ *
+ * @module
+ */
+
+import { API_BASE, type CatalogEvent, type NodeStatus, type RollEvent } from '@rollcall/protocol'
+import type { Feed } from '../http/reconnecting.ts'
+
+export type OverviewEvent =
+  | { readonly kind: 'status'; readonly data: NodeStatus }
+  | { readonly kind: 'services'; readonly data: RollEvent }
+  | { readonly kind: 'catalog'; readonly data: CatalogEvent }
+  /** The next connection begins with all services again, and anything may have changed. */
+  | { readonly kind: 'disconnected' }
+
+/** Has no state, since the stream never resumes. */
+export const OVERVIEW: Feed<OverviewEvent> = {
+  kinds: new Set(['status', 'services', 'catalog']),
+  lastEventId: undefined,
+  disconnected: { kind: 'disconnected' },
+  path: () => `${API_BASE}/overview`,
+  connected() {},
+  restart() {},
+  take: ({ event, data }) => ({ kind: event, data }) as OverviewEvent,
+}
