@@ -6,8 +6,8 @@ const server = (folder) => `^packages/server/src/${folder}/`
 const pkg = (name) => `^packages/${name}/(src|dist)/`
 const protocolErrors = '^packages/protocol/(src|dist)/errors\\.'
 const planeIndex = (plane) => `^packages/server/src/${plane}/index\\.ts$`
-// The port, what every engine needs of it, and the order of keys.
-const enginePort = '^packages/server/src/catalog/(engine\\.ts|key-order\\.ts|engine/)'
+// The port, and what every engine needs of it.
+const enginePort = '^packages/server/src/catalog/(engine\\.ts|engine/)'
 const browserClient = '^packages/client/(src|dist)/browser/index\\.'
 const telemetry = server('telemetry')
 const bridges = server('bridges')

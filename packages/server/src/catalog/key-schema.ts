@@ -10,7 +10,7 @@
  * r/<nsId>/!v/<type>          put whenever a resource leaves the list
  * t/<nsId>/…                  the same for templates
  * y/<type>                    the description of a type
- * y/<type>/!hold              set while a node holds the type; see `holds.ts`
+ * y/<type>/!hold              set while a node holds the type; see `concurrency/holds.ts`
  * h/<hostname>                put whenever a machine appears in the tree; also with the folded name
  * h/%match                    put whenever a leaf gets a `match` rule
  * k/<key>                     a user's key

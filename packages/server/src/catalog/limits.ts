@@ -152,7 +152,7 @@ export const HOLD_MS = 5_000
 /** How often a write is retried after a conflict before it is rejected. */
 export const LOST_RACES_MAX = 5
 
-/** Patterns of users; see `patterns.ts`. */
+/** Patterns of users; see `patterns/patterns.ts`. */
 export const PATTERN_LIMITS = {
   characters: 512,
   /** In a compiled pattern. */

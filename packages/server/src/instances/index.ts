@@ -5,11 +5,11 @@
  * @module
  */
 
-export type { ServiceChanges } from './change-feed.ts'
-export type { Changed } from './change-set.ts'
-export type { ShownInstance } from './entry.ts'
-export type { Explanation, ExplainQuery, Place } from './explain.ts'
-export { cancelledRevision } from './persistent.ts'
+export type { ServiceChanges } from './changes/change-feed.ts'
+export type { Changed } from './changes/change-set.ts'
+export type { ShownInstance } from './table/entry.ts'
+export type { Explanation, ExplainQuery, Place } from './reads/explain.ts'
+export { cancelledRevision } from './writes/persistent.ts'
 export { hasAlias, inCapitals } from './names/service-names.ts'
 export { foreignFact, foreignFields } from './record/foreign.ts'
 export { aliasesOf } from './record/aliases.ts'
@@ -22,10 +22,10 @@ export {
 } from './record/registrant.ts'
 export type { Facts, FactsRequest } from './record/facts.ts'
 export type { InstanceMetrics } from './instance-metrics.ts'
-export type { LoadTally } from './load.ts'
+export type { LoadTally } from './loading/load.ts'
 export { InstancePlane, type BatchRenewal, type Registered } from './plane.ts'
 export type { PlaneLimits, PlaneOptions } from './plane-core.ts'
-export type { Spreading, ZoneWrite } from './spreading.ts'
+export type { Spreading, ZoneWrite } from './writes/spreading.ts'
 export type { ProtectionState } from './protection/protection.ts'
 export {
   effectiveStatus,
@@ -37,8 +37,8 @@ export {
   type LiveRecord,
   type Patch,
 } from './record/record.ts'
-export type { RegisterRequest } from './register.ts'
-export type { Evidence } from './renew.ts'
+export type { RegisterRequest } from './writes/register.ts'
+export type { Evidence } from './writes/renew.ts'
 export {
   ClusterStatusView,
   type ClusterStatus,
@@ -57,8 +57,8 @@ export {
 export { noReplicationMetrics, type ReplicationMetrics } from './replication/replication-metrics.ts'
 export type { ReplicationState } from './replication/replication-state.ts'
 export { Replicator } from './replication/replicator.ts'
-export type { Resumption } from './resume.ts'
-export type { ListQuery, PlaneStats, ServiceSnapshot, ServiceSummary } from './views.ts'
+export type { Resumption } from './changes/resume.ts'
+export type { ListQuery, PlaneStats, ServiceSnapshot, ServiceSummary } from './reads/views.ts'
 export { wallMsOf } from './record/stamp.ts'
 export { WarmStart, type WarmStartOptions } from './warm-start/warm-start.ts'
 export {
@@ -69,5 +69,5 @@ export {
 } from './record/instance-key.ts'
 export { whereToAsk } from './zones/selection.ts'
 export { ZoneFile } from './zones/zone-file.ts'
-export { inEnvOrder } from './table.ts'
-export { checkNewName } from './register.ts'
+export { inEnvOrder } from './table/table.ts'
+export { checkNewName } from './writes/register.ts'

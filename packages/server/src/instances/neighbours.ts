@@ -5,7 +5,7 @@
  */
 
 import type { ZoneView } from '@rollcall/protocol'
-import type { Entry, Guest, Standing } from './entry.ts'
+import type { Entry, Guest, Standing } from './table/entry.ts'
 import type { ServiceKey } from './record/instance-key.ts'
 import type { Patch } from './record/record.ts'
 import type { Origin } from './record/stamp.ts'

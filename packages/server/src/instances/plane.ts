@@ -8,32 +8,45 @@
 import type { Actor } from '@rollcall/runtime'
 import type { InstanceKey, InstanceRef, ServiceKey } from './record/instance-key.ts'
 import { DISCOVERY_SERVICE, type ProtectionAction, type ZoneView } from '@rollcall/protocol'
-import { cancel } from './cancel.ts'
-import { gapOf, type Gap } from './completeness.ts'
-import type { ChangeListener } from './change-feed.ts'
+import { cancel } from './writes/cancel.ts'
+import { gapOf, type Gap } from './reads/completeness.ts'
+import type { ChangeListener } from './changes/change-feed.ts'
 import { SHIP_WAIT_MS, SLICE_MS, TICK_MS } from './constants.ts'
-import type { Entry, ShownInstance } from './entry.ts'
-import { explain, type Explanation, type ExplainQuery } from './explain.ts'
+import type { Entry, ShownInstance } from './table/entry.ts'
+import { explain, type Explanation, type ExplainQuery } from './reads/explain.ts'
 import type { FactsRequest } from './record/facts.ts'
-import { find, findGuests, findShown, instanceNotFound, resolve } from './find.ts'
+import { find, findGuests, findShown, instanceNotFound, resolve } from './table/find.ts'
 import { superseded } from './record/lifetime.ts'
-import { lastRenewedWallMs, leave, onStall, sweep } from './lapse.ts'
+import { lastRenewedWallMs, leave, onStall, sweep } from './liveness/lapse.ts'
 import { ServiceNames } from './names/service-names.ts'
 import { NOBODY, type Neighbours } from './neighbours.ts'
-import { cancelledRevision, PersistentRecords } from './persistent.ts'
-import { load, type LoadTally } from './load.ts'
+import { cancelledRevision, PersistentRecords } from './writes/persistent.ts'
+import { load, type LoadTally } from './loading/load.ts'
 import type { StoredInstance, Patch } from './record/record.ts'
 import { PlaneCore, type PlaneOptions } from './plane-core.ts'
-import type { Spreading } from './spreading.ts'
+import type { Spreading } from './writes/spreading.ts'
 import { forbidsProtection, policyOf, type ProtectionState } from './protection/protection.ts'
-import { checkLimits, checkName, register, registerSelf, type RegisterRequest } from './register.ts'
-import { renew, renewLive, renewMany, type Evidence } from './renew.ts'
-import { resume, tokenOf, type Resumption } from './resume.ts'
-import { rollOf, type Roll } from './roll.ts'
-import { protect, set } from './set.ts'
+import {
+  checkLimits,
+  checkName,
+  register,
+  registerSelf,
+  type RegisterRequest,
+} from './writes/register.ts'
+import { renew, renewLive, renewMany, type Evidence } from './writes/renew.ts'
+import { resume, tokenOf, type Resumption } from './changes/resume.ts'
+import { rollOf, type Roll } from './reads/roll.ts'
+import { protect, set } from './writes/set.ts'
 import { lookBack, type TimelineQuery } from './timeline/look-back.ts'
 import { Timeline } from './timeline/timeline.ts'
-import { elsewhere, list, snapshot, statsOf, type ListQuery, type PlaneStats } from './views.ts'
+import {
+  elsewhere,
+  list,
+  snapshot,
+  statsOf,
+  type ListQuery,
+  type PlaneStats,
+} from './reads/views.ts'
 
 export interface Registered {
   /** True if the instance was registered with the same content. */

@@ -7,7 +7,7 @@
 import { seededRandom, silentLog, type Logger } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { TICK_MS } from '../instances/constants.ts'
-import type { Entry, ShownInstance } from '../instances/entry.ts'
+import type { Entry, ShownInstance } from '../instances/table/entry.ts'
 import type { FactsRequest } from '../instances/record/facts.ts'
 import {
   InstancePlane,

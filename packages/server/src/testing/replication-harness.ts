@@ -6,7 +6,7 @@
  */
 
 import { seededRandom, silentLog } from '@rollcall/runtime'
-import { Entry, type Standing, ServiceTable } from '../instances/entry.ts'
+import { Entry, type Standing, ServiceTable } from '../instances/table/entry.ts'
 import { InstancePlane, type InstanceKey } from '../instances/index.ts'
 import { noMetrics } from '../instances/instance-metrics.ts'
 import { NOBODY, type Neighbours, type Reach } from '../instances/neighbours.ts'

@@ -15,7 +15,7 @@ import {
   type ContentSize,
   type Lease,
 } from '../engine.ts'
-import { compareKeys } from '../key-order.ts'
+import { compareKeys } from '../engine/key-order.ts'
 import { faultOf, type EntryFault } from './check-entry.ts'
 import { TreeCheck } from './check-tree.ts'
 import { isData } from './data-records.ts'

@@ -10,7 +10,7 @@ import { agentRegistrationOf, type AgentRegistration } from '../definitions/agen
 import { decode, type Definition } from '../definitions/definition-record.ts'
 import type { Engine, KeyValue } from '../engine.ts'
 import { inSlices } from '../engine/slices.ts'
-import { compareKeys } from '../key-order.ts'
+import { compareKeys } from '../engine/key-order.ts'
 import { definitionKey, FAMILY, parseDefinitionKey } from '../key-schema.ts'
 import type { Restored } from '../engine/restore-check.ts'
 

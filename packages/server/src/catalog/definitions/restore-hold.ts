@@ -14,7 +14,7 @@ import type { CatalogCore } from '../catalog-core.ts'
 import type { Commit, Compare, Engine } from '../engine.ts'
 import { holdKey } from '../key-schema.ts'
 import { HOLD_MS, READ_WAIT_MS } from '../limits.ts'
-import { commitOrLose, Lost } from '../lost-races.ts'
+import { commitOrLose, Lost } from '../concurrency/lost-races.ts'
 import { shuttingDown, unavailable } from '../refusals.ts'
 
 /** No type begins with `!`. */

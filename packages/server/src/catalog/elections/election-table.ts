@@ -1,7 +1,7 @@
 import type { KeyValue } from '../engine.ts'
-import { compareKeys } from '../key-order.ts'
+import { compareKeys } from '../engine/key-order.ts'
 import { FAMILY, parseCandidacyKey } from '../key-schema.ts'
-import { OrderedMap } from '../ordered-map.ts'
+import { OrderedMap } from '../collections/ordered-map.ts'
 import type { Reducer } from '../view/reducer.ts'
 
 /** A candidate in the queue of an election. */

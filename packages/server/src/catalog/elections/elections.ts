@@ -10,7 +10,7 @@
 import { hasCode, invalidArgument, limitExceeded, RegistryError } from '@rollcall/protocol/errors'
 import type { Written, CatalogCore } from '../catalog-core.ts'
 import type { CommitResult, KeyValue, Operation, OperationResult } from '../engine.ts'
-import type { IdempotentWrites, WriteOptions } from '../idempotency.ts'
+import type { IdempotentWrites, WriteOptions } from '../idempotency/idempotency.ts'
 import { candidacyKey, electionPrefix } from '../key-schema.ts'
 import type { AmongLeases } from '../leases/find-lease.ts'
 import { checkHolderTtl, useLeases } from '../leases/lease-use.ts'

@@ -6,7 +6,7 @@
 
 import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import type { Lease, Restorable } from '../engine.ts'
-import { compareKeys } from '../key-order.ts'
+import { compareKeys } from './key-order.ts'
 import { checkKey } from './check-key.ts'
 import { checkLeaseId, grantedTtlMs } from './lease-terms.ts'
 import { COMMIT_LIMITS, LEASE_KEYS_LIMIT } from './limits.ts'

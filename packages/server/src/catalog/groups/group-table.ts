@@ -1,5 +1,5 @@
 import type { KeyValue } from '../engine.ts'
-import { compareKeys } from '../key-order.ts'
+import { compareKeys } from '../engine/key-order.ts'
 import {
   FAMILY,
   GROUP_GENERATION,
@@ -8,7 +8,7 @@ import {
   parseGroupKey,
   type GroupKey,
 } from '../key-schema.ts'
-import { OrderedMap } from '../ordered-map.ts'
+import { OrderedMap } from '../collections/ordered-map.ts'
 import type { Reducer } from '../view/reducer.ts'
 import {
   decodeAssignment,

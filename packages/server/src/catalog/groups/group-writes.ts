@@ -7,8 +7,8 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
-import type { Idempotency, IdempotentWrites } from '../idempotency.ts'
-import { untilWon, type Lost } from '../lost-races.ts'
+import type { Idempotency, IdempotentWrites } from '../idempotency/idempotency.ts'
+import { untilWon, type Lost } from '../concurrency/lost-races.ts'
 import type { ShardSource } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
 

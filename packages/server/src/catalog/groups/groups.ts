@@ -8,7 +8,7 @@
 import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
-import type { IdempotentWrites, WriteOptions } from '../idempotency.ts'
+import type { IdempotentWrites, WriteOptions } from '../idempotency/idempotency.ts'
 import {
   drainPrefix,
   groupGenerationKey,
@@ -17,7 +17,7 @@ import {
   groupSpecKey,
 } from '../key-schema.ts'
 import { GROUP_LIMITS } from '../limits.ts'
-import { commitOrLose, Lost } from '../lost-races.ts'
+import { commitOrLose, Lost } from '../concurrency/lost-races.ts'
 import { revisionConflict } from '../refusals.ts'
 import { saveCheckpoint, type CheckpointRequest } from './checkpoints.ts'
 import type { Drains } from './drains.ts'

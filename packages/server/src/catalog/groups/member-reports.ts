@@ -6,7 +6,7 @@
 
 import type { CatalogCore } from '../catalog-core.ts'
 import { groupPartKey } from '../key-schema.ts'
-import { commitOrLose, Lost, untilWon } from '../lost-races.ts'
+import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
 import { checkShardIds } from './group-checks.ts'
 import type { GroupMembers, Membership } from './group-members.ts'
 import { encodeRecord, type Ack, type Failure, type Report } from './group-records.ts'

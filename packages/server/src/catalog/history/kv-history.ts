@@ -1,6 +1,6 @@
 import { invalidArgument } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
-import { compareKeys } from '../key-order.ts'
+import { compareKeys } from '../engine/key-order.ts'
 import { KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
 import { HISTORY_LIMITS, KV_LIMITS } from '../limits.ts'
 import { checkKey, checkText } from '../refusals.ts'

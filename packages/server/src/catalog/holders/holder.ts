@@ -5,7 +5,7 @@
  */
 
 import type { CatalogCore } from '../catalog-core.ts'
-import { compareKeys } from '../key-order.ts'
+import { compareKeys } from '../engine/key-order.ts'
 import { QUEUE_PREFIXES } from '../key-schema.ts'
 import { holdingsOf, type AmongLeases, type Holding } from '../leases/find-lease.ts'
 import type { LeaseMeta } from '../leases/lease-meta.ts'

@@ -1,6 +1,6 @@
 import type { CatalogCore } from '../catalog-core.ts'
 import { Slices } from '../engine/slices.ts'
-import { compareKeys } from '../key-order.ts'
+import { compareKeys } from '../engine/key-order.ts'
 import { isAmong } from '../leases/find-lease.ts'
 import type { LeaseMeta } from '../leases/lease-meta.ts'
 import { sessionNotFound } from '../refusals.ts'

@@ -11,7 +11,7 @@ import {
 import { putMeta, putUsed, summarize, type LeaseSummary, type LeaseMeta } from './lease-meta.ts'
 import { grantedTtlMs } from '../engine/lease-terms.ts'
 import type { KeyValue, Operation } from '../engine.ts'
-import { compareKeys } from '../key-order.ts'
+import { compareKeys } from '../engine/key-order.ts'
 import { leaseInnerKey, leaseMetaKey } from '../key-schema.ts'
 import { LEASE_LIMITS } from '../limits.ts'
 import { checkKey, checkText, checkValue, leaseNotFound } from '../refusals.ts'

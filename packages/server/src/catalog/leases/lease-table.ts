@@ -1,7 +1,7 @@
 import type { KeyValue } from '../engine.ts'
-import { compareKeys } from '../key-order.ts'
+import { compareKeys } from '../engine/key-order.ts'
 import { FAMILY, parseLeaseKey } from '../key-schema.ts'
-import { OrderedMap } from '../ordered-map.ts'
+import { OrderedMap } from '../collections/ordered-map.ts'
 import type { Reducer } from '../view/reducer.ts'
 import { readMeta, type LeaseMeta } from './lease-meta.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../testing/catalog-harness.ts'
-import type { KvChanges } from '../kv-feed.ts'
+import type { KvChanges } from '../kv/kv-feed.ts'
 
 const bytes = (text: string) => new Uint8Array(Buffer.from(text))
 

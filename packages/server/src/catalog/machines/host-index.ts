@@ -1,7 +1,7 @@
 import { keyOfPrimary } from '../key-schema.ts'
 import type { ResourceIndex, ResourceRow } from '../resources/resource-index.ts'
 import { HOSTNAME, MACHINE } from '../resource-types/known-types.ts'
-import { ShardedMap } from '../sharded-map.ts'
+import { ShardedMap } from '../collections/sharded-map.ts'
 
 /** Returns a text that is equal for all spellings that DNS takes for one name. */
 export type FoldName = (name: string) => string

@@ -1,7 +1,7 @@
 import { isIP, SocketAddress } from 'node:net'
 import { MACHINE } from '../resource-types/known-types.ts'
 import type { ResourceIndex, ResourceRow } from '../resources/resource-index.ts'
-import { ShardedMap } from '../sharded-map.ts'
+import { ShardedMap } from '../collections/sharded-map.ts'
 
 /** Limits the memory for a row with a long list. */
 const IPS_MAX = 16

@@ -1,5 +1,5 @@
 import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
-import type { WriteOptions, IdempotentWrites } from '../idempotency.ts'
+import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
 import type { Written, CatalogCore } from '../catalog-core.ts'
 import { Slices } from '../engine/slices.ts'
 import { FAMILY } from '../key-schema.ts'

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { RegistryError } from '@rollcall/protocol/errors'
 import { byRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { compilePattern } from '../patterns.ts'
+import { compilePattern } from '../patterns/patterns.ts'
 import { startOf } from './pattern-start.ts'
 
 const PIECES = String.raw`a b \. . | ( ) (a|b) [ ] \ ? * + {0} (?i) \Q \E \Q\E ^ $`.split(' ')

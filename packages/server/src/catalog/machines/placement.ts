@@ -1,7 +1,7 @@
 import { invariant } from '@rollcall/runtime'
 import { POOL_ID } from '../namespaces/namespace-record.ts'
 import type { NamespaceNode, NamespaceTable } from '../namespaces/namespace-table.ts'
-import { PatternCache } from '../patterns.ts'
+import { PatternCache } from '../patterns/patterns.ts'
 
 /**
  * Finds the namespaces of a new machine: every leaf whose pattern matches the hostname, or else the

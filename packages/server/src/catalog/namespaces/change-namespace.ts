@@ -1,7 +1,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { Compare, Operation } from '../engine.ts'
 import { siblingKey } from '../key-schema.ts'
-import { commitOrLose, Lost, untilWon } from '../lost-races.ts'
+import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
 import { checkRevision, revisionConflict } from '../refusals.ts'
 import {
   checkFree,

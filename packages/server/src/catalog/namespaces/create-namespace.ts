@@ -1,4 +1,4 @@
-import { commitOrLose, Lost, untilWon } from '../lost-races.ts'
+import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
 import {
   checkFree,
   claimMatch,

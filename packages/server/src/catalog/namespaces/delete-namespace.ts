@@ -8,7 +8,7 @@ import {
   siblingKey,
   siblingPrefix,
 } from '../key-schema.ts'
-import { commitOrLose, Lost, untilWon } from '../lost-races.ts'
+import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
 import { MACHINE } from '../resource-types/known-types.ts'
 import { checkNotBuiltIn, isAsSeen, type NamespaceWrite } from './namespace-write.ts'
 

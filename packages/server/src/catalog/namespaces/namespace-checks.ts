@@ -6,7 +6,7 @@
 
 import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
 import { NAMESPACE_LIMITS } from '../limits.ts'
-import { compilePattern } from '../patterns.ts'
+import { compilePattern } from '../patterns/patterns.ts'
 import { checkText } from '../refusals.ts'
 import type { NamespaceKind } from './namespace-record.ts'
 

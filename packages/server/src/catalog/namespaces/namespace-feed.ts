@@ -1,6 +1,6 @@
-import { ChangeRing, type RevisionChanges } from '../change-ring.ts'
-import type { RestartReason } from '../kv-feed.ts'
-import { PrefixListeners } from '../prefix-listeners.ts'
+import { ChangeRing, type RevisionChanges } from '../collections/change-ring.ts'
+import type { RestartReason } from '../kv/kv-feed.ts'
+import { PrefixListeners } from '../kv/prefix-listeners.ts'
 import type { NamespaceTable } from './namespace-table.ts'
 import {
   bytesOfKept,

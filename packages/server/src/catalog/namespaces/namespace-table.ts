@@ -1,6 +1,6 @@
 import type { KeyValue } from '../engine.ts'
 import { FAMILY, parseNamespaceKey } from '../key-schema.ts'
-import { OrderedMap } from '../ordered-map.ts'
+import { OrderedMap } from '../collections/ordered-map.ts'
 import type { Reducer } from '../view/reducer.ts'
 import { BUILT_IN, decodeNamespace, ROOT_ID, type NamespaceRecord } from './namespace-record.ts'
 

@@ -1,6 +1,6 @@
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
-import type { Holds } from '../holds.ts'
+import type { Holds } from '../concurrency/holds.ts'
 import { FAMILY, heldPrefix, type ListFamily } from '../key-schema.ts'
 import { claimsOf, type Claiming } from '../machines/host-claims.ts'
 import { markHosts } from '../machines/host-marks.ts'

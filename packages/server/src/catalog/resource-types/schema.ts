@@ -7,7 +7,7 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import { Ajv2020, type Options, type ValidateFunction } from 'ajv/dist/2020.js'
-import { PatternCache } from '../patterns.ts'
+import { PatternCache } from '../patterns/patterns.ts'
 import type { Properties } from '../resources/resource-record.ts'
 import { checkSchemaShape, refused } from './schema-weight.ts'
 import { faultOfSchema, misfitOf, type Misfit } from './schema-words.ts'

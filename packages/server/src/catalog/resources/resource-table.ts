@@ -1,8 +1,8 @@
 import type { Change, KeyValue } from '../engine.ts'
 import { parseListKey, type ListFamily } from '../key-schema.ts'
-import { OrderedMap } from '../ordered-map.ts'
+import { OrderedMap } from '../collections/ordered-map.ts'
 import { decodeResource, type Properties, type ResourceRecord } from './resource-record.ts'
-import { ShardedMap } from '../sharded-map.ts'
+import { ShardedMap } from '../collections/sharded-map.ts'
 import type { Reducer } from '../view/reducer.ts'
 import type { ResourceIndex, ResourceRow } from './resource-index.ts'
 

@@ -1,5 +1,5 @@
 import { invalidArgument } from '@rollcall/protocol/errors'
-import type { WriteOptions, IdempotentWrites } from '../idempotency.ts'
+import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
 import type { CatalogCore } from '../catalog-core.ts'
 import { FAMILY, keyOfPrimary, type ListFamily } from '../key-schema.ts'
 import type { Claiming } from '../machines/host-claims.ts'

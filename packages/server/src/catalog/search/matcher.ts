@@ -1,5 +1,5 @@
 import type { ResourceRow } from '../resources/resource-index.ts'
-import { compilePattern } from '../patterns.ts'
+import { compilePattern } from '../patterns/patterns.ts'
 import { ID_KEY } from './inverted-index.ts'
 
 export type SearchMode = 'exact' | 'prefix' | 'contains' | 'regex'

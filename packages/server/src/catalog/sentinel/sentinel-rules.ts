@@ -3,12 +3,12 @@ import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
 import type { History, Signed } from '../history/history.ts'
-import type { IdempotentWrites, WriteOptions } from '../idempotency.ts'
+import type { IdempotentWrites, WriteOptions } from '../idempotency/idempotency.ts'
 import { SENTINEL_RULES_PREFIX, sentinelRulesKey } from '../key-schema.ts'
 import { SENTINEL_RULE_LIMITS } from '../limits.ts'
-import { Lost, untilWon } from '../lost-races.ts'
+import { Lost, untilWon } from '../concurrency/lost-races.ts'
 import { unpackValue } from '../view/packed-value.ts'
-import { WriteQueue } from '../write-queue.ts'
+import { WriteQueue } from '../concurrency/write-queue.ts'
 import {
   decodeRules,
   type RuleKind,

@@ -6,7 +6,7 @@
  */
 
 import type { Commit, Compare, Operation } from '../engine.ts'
-import { compareKeys } from '../key-order.ts'
+import { compareKeys } from '../engine/key-order.ts'
 import { kvKey } from '../key-schema.ts'
 import type { ViewTables } from '../view/tables.ts'
 import { listMarked } from './marked-list.ts'

@@ -4,9 +4,9 @@ import type { History, Signed } from '../history/history.ts'
 import { kvKey, userKey } from '../key-schema.ts'
 import type { AmongLeases } from '../leases/find-lease.ts'
 import { KV_LIMITS, MARKED_LIMITS } from '../limits.ts'
-import { Lost, untilWon } from '../lost-races.ts'
+import { Lost, untilWon } from '../concurrency/lost-races.ts'
 import { checkFlags, checkKey, checkText, checkValue } from '../refusals.ts'
-import { WriteQueue } from '../write-queue.ts'
+import { WriteQueue } from '../concurrency/write-queue.ts'
 import type { Horizon } from './horizon.ts'
 import {
   hasContent,

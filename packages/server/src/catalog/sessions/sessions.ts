@@ -2,7 +2,7 @@ import { hasCode, invalidArgument, limitExceeded } from '@rollcall/protocol/erro
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Signed } from '../history/history.ts'
 import { inSlices } from '../engine/slices.ts'
-import { compareKeys } from '../key-order.ts'
+import { compareKeys } from '../engine/key-order.ts'
 import type { AmongLeases, Holding } from '../leases/find-lease.ts'
 import { checkTtl } from '../leases/ttl.ts'
 import { SESSION_LIMITS } from '../limits.ts'

@@ -2,7 +2,7 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../testing/catalog-harness.ts'
 import { recordingLog } from '../../testing/recording-log.ts'
-import type { KvChanges } from '../kv-feed.ts'
+import type { KvChanges } from '../kv/kv-feed.ts'
 import type { Commit } from '../engine.ts'
 
 /** A write as another node would make it. */

@@ -18,7 +18,7 @@ import {
 import type { CatalogMetrics } from '../catalog-metrics.ts'
 import type { Batch, Engine } from '../engine.ts'
 import { Slices } from '../engine/slices.ts'
-import type { RestartReason } from '../kv-feed.ts'
+import type { RestartReason } from '../kv/kv-feed.ts'
 import type { FoldName } from '../machines/host-index.ts'
 import type { Freshness } from './freshness.ts'
 import { ViewTables } from './tables.ts'

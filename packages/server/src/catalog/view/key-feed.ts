@@ -1,5 +1,5 @@
 import type { Batch } from '../engine.ts'
-import { PrefixListeners } from '../prefix-listeners.ts'
+import { PrefixListeners } from '../kv/prefix-listeners.ts'
 
 /** Calls listeners after each change below a prefix of stored keys. They read it from the view. */
 export class KeyFeed {

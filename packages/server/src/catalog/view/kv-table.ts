@@ -1,8 +1,8 @@
 import type { KeyValue } from '../engine.ts'
-import { compareKeys } from '../key-order.ts'
+import { compareKeys } from '../engine/key-order.ts'
 import { FAMILY, userKey } from '../key-schema.ts'
-import { OrderedMap } from '../ordered-map.ts'
-import { ShardedMap } from '../sharded-map.ts'
+import { OrderedMap } from '../collections/ordered-map.ts'
+import { ShardedMap } from '../collections/sharded-map.ts'
 import { packValue, unpackValue, type PackedValue } from './packed-value.ts'
 import type { Reducer } from './reducer.ts'
 

@@ -1,9 +1,9 @@
 import type { Batch } from '../engine.ts'
-import { KvFeed, type RestartReason } from '../kv-feed.ts'
+import { KvFeed, type RestartReason } from '../kv/kv-feed.ts'
 import { nodesBefore } from '../namespaces/nodes-before.ts'
 import { NamespaceFeed } from '../namespaces/namespace-feed.ts'
 import { unavailable } from '../refusals.ts'
-import type { RevisionWaiters } from '../revision-waiters.ts'
+import type { RevisionWaiters } from './revision-waiters.ts'
 import { KeyFeed } from './key-feed.ts'
 import type { ViewTables } from './tables.ts'
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Change } from '../../catalog/engine.ts'
-import { compareKeys } from '../../catalog/key-order.ts'
+import { compareKeys } from '../../catalog/engine/key-order.ts'
 import {
   bytesSoFar,
   decodeBatch,

@@ -5,7 +5,7 @@
  */
 
 import sortedBtree from 'sorted-btree'
-import { compareKeys } from '../../catalog/key-order.ts'
+import { compareKeys } from '../../catalog/engine/key-order.ts'
 import type { Content, KeyHead, Write } from '../../catalog/engine/decide.ts'
 import type { KeyValue } from '../../catalog/engine.ts'
 

@@ -6,7 +6,7 @@
  */
 
 import { foldedEnds, foldName } from '@rollcall/protocol'
-import type { Entry, ServiceTable } from '../entry.ts'
+import type { Entry, ServiceTable } from '../table/entry.ts'
 import { aliasesOf } from '../record/aliases.ts'
 
 /** Counts, since each instance with an alias adds its service. */

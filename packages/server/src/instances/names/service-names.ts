@@ -5,7 +5,7 @@
  */
 
 import { foldName, originalName, RESERVED_PREFIX } from '@rollcall/protocol'
-import type { ServiceTable, ShownInstance } from '../entry.ts'
+import type { ServiceTable, ShownInstance } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { aliasesOf } from '../record/aliases.ts'
 import type { InstanceRef, ServiceKey } from '../record/instance-key.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { RELEASE_MS } from '../constants.ts'
-import { Entry, ServiceTable } from '../entry.ts'
+import { Entry, ServiceTable } from '../table/entry.ts'
 import { ALL, LossSet } from './loss-set.ts'
 
 const TTL_MS = 90_000

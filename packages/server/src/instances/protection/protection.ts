@@ -15,7 +15,7 @@ import {
   STEP_ENTRIES,
   UNKNOWN,
 } from '../constants.ts'
-import type { Entry, ServiceTable } from '../entry.ts'
+import type { Entry, ServiceTable } from '../table/entry.ts'
 import { ALL, LossSet } from './loss-set.ts'
 import { POLICY_ID, type Override, type ProtectionPolicy } from '../record/record.ts'
 import { compareStamps } from '../record/stamp.ts'

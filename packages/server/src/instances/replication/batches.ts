@@ -8,7 +8,7 @@
  * @module
  */
 
-import type { Entry } from '../entry.ts'
+import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { BATCH_EVERY_MS } from './constants.ts'

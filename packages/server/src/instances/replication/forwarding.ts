@@ -5,8 +5,8 @@
  * @module
  */
 
-import { keyOf } from '../digest.ts'
-import type { Entry } from '../entry.ts'
+import { keyOf } from '../table/digest.ts'
+import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Entry } from '../entry.ts'
+import type { Entry } from '../table/entry.ts'
 import { FORWARD_SHARE, RESEND_MS } from './constants.ts'
 
 /** A renewal that its home has not acknowledged. */

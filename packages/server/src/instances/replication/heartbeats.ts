@@ -4,7 +4,7 @@
  * @module
  */
 
-import { isStale } from '../deadline.ts'
+import { isStale } from '../liveness/deadline.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
 import type { Batches } from './batches.ts'

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { outlive } from '../lapse.ts'
+import { outlive } from '../liveness/lapse.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { Batches } from './batches.ts'
 import type { Forwarding } from './forwarding.ts'

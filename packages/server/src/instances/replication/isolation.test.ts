@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { HORIZON_MS, NODE_CEILING_MS } from '../constants.ts'
-import type { Entry } from '../entry.ts'
+import type { Entry } from '../table/entry.ts'
 import { setUpPlane } from '../../testing/index.ts'
 import { keyOfId, liveRecord, neighboursOf } from '../../testing/replication-harness.ts'
 import { recordingLog } from '../../testing/recording-log.ts'

@@ -7,9 +7,9 @@
  * @module
  */
 
-import { reviewAged } from '../aged.ts'
+import { reviewAged } from '../loading/aged.ts'
 import { HORIZON_MS, QUIET_MS, VISITS_PER_TICK } from '../constants.ts'
-import type { Entry } from '../entry.ts'
+import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { showsInstances } from './boot.ts'
 import { BEAT_MS } from './constants.ts'

@@ -9,7 +9,7 @@
  */
 
 import { LOST_MS, UNKNOWN } from '../constants.ts'
-import type { Standing } from '../entry.ts'
+import type { Standing } from '../table/entry.ts'
 import type { Origin } from '../record/stamp.ts'
 import type { Beat } from './messages.ts'
 

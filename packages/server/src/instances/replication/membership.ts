@@ -6,8 +6,8 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import { tombOf } from '../cancel.ts'
-import type { Entry } from '../entry.ts'
+import { tombOf } from '../writes/cancel.ts'
+import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
 

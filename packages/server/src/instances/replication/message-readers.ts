@@ -4,7 +4,7 @@
  * @module
  */
 
-import { BUCKETS } from '../digest.ts'
+import { BUCKETS } from '../table/digest.ts'
 import { ZONE_READERS } from '../zones/codec.ts'
 import { HOPS_MAX } from './constants.ts'
 import type { Beat, DirectMessage, PeerMemory, PeerMessage } from './messages.ts'

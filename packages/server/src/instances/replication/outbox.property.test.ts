@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { liveRecord, looseEntry, WALL_MS } from '../../testing/replication-harness.ts'
-import type { Entry } from '../entry.ts'
+import type { Entry } from '../table/entry.ts'
 import { EMPTY_RECORD, type InstanceRecord } from '../record/record.ts'
 import { merge } from '../record/merge.ts'
 import { BATCHES_IN_FLIGHT_MAX, RESEND_MS } from './constants.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { endedRecord, liveRecord, looseEntry, WALL_MS } from '../../testing/replication-harness.ts'
-import type { Entry } from '../entry.ts'
+import type { Entry } from '../table/entry.ts'
 import type { InstanceRecord } from '../record/record.ts'
 import { BATCH_BYTES, BATCH_RECORDS_MAX, OUTBOX_MAX, RESEND_MS } from './constants.ts'
 import { Outbox } from './outbox.ts'

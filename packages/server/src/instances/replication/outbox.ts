@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Entry } from '../entry.ts'
+import type { Entry } from '../table/entry.ts'
 import { EMPTY_RECORD, isLive, type InstanceRecord } from '../record/record.ts'
 import {
   BATCH_BYTES,

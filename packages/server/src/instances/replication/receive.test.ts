@@ -9,7 +9,7 @@ import {
   WALL_MS,
 } from '../../testing/replication-harness.ts'
 import { HORIZON_MS, MEMBER_HORIZON_MS, REFUSE_MS } from '../constants.ts'
-import type { Entry } from '../entry.ts'
+import type { Entry } from '../table/entry.ts'
 import { ALL } from '../protection/loss-set.ts'
 import { EMPTY_RECORD, POLICY_ID, type InstanceRecord } from '../record/record.ts'
 import type { ShippedRecord } from './messages.ts'

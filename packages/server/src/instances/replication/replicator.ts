@@ -12,7 +12,7 @@
  * @module
  */
 
-import type { Entry, Standing } from '../entry.ts'
+import type { Entry, Standing } from '../table/entry.ts'
 import type { Neighbours } from '../neighbours.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'

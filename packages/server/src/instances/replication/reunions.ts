@@ -7,7 +7,7 @@
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
-import type { Entry } from '../entry.ts'
+import type { Entry } from '../table/entry.ts'
 import { isLive, type InstanceRecord } from '../record/record.ts'
 import type { Members } from './members.ts'
 import type { Routes } from './routes.ts'

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { keyOf } from '../digest.ts'
-import type { Entry } from '../entry.ts'
+import { keyOf } from '../table/digest.ts'
+import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import { isLive, type InstanceRecord } from '../record/record.ts'
 import type { ShippedRecord } from './messages.ts'

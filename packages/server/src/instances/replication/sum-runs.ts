@@ -5,7 +5,7 @@
  * @module
  */
 
-import { BUCKETS } from '../digest.ts'
+import { BUCKETS } from '../table/digest.ts'
 import type { PartReader } from '../record/part-reader.ts'
 
 const LANES_MAX = 2 * BUCKETS

@@ -8,8 +8,8 @@ import {
   neighboursOf,
   WALL_MS,
 } from '../../testing/replication-harness.ts'
-import { keyOf } from '../digest.ts'
-import type { Entry } from '../entry.ts'
+import { keyOf } from '../table/digest.ts'
+import type { Entry } from '../table/entry.ts'
 import type { InstanceRecord } from '../record/record.ts'
 import { SYNC_RETRY_MS } from './constants.ts'
 import { isZoneMessage } from '../zones/messages.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/index.ts'
 import { keyOfId, liveRecord, neighboursOf, WALL_MS } from '../../testing/replication-harness.ts'
-import { BUCKETS } from '../digest.ts'
+import { BUCKETS } from '../table/digest.ts'
 import { RESTING_MS, SYNC_DEAD_MS, SYNC_RETRY_MS } from './constants.ts'
 import type { DigestAnswerMessage, DirectMessage } from './messages.ts'
 import { receive } from './receive.ts'

@@ -7,8 +7,8 @@
  */
 
 import type { InstanceKey } from '../record/instance-key.ts'
-import { bucketOf, BUCKETS, keyOf, recordHash } from '../digest.ts'
-import type { Entry } from '../entry.ts'
+import { bucketOf, BUCKETS, keyOf, recordHash } from '../table/digest.ts'
+import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import { merge } from '../record/merge.ts'
 import type { PlaneCore } from '../plane-core.ts'

@@ -6,7 +6,7 @@
 
 import { invalidArgument } from '@rollcall/protocol/errors'
 import type { ServiceTimeline, TimelineEvent } from '@rollcall/protocol'
-import { explain, type ExplainQuery } from '../explain.ts'
+import { explain, type ExplainQuery } from '../reads/explain.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { sentencesOf, timeText } from './sentences.ts'

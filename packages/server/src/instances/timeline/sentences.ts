@@ -4,7 +4,7 @@
  * @module
  */
 
-import { principalIn } from '../history.ts'
+import { principalIn } from '../reads/history.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import type { Shortage } from './shortage.ts'
 import type { StatusChange } from './status-change.ts'

@@ -10,7 +10,7 @@
 
 import { DISCOVERY_SERVICE, type InstanceStatus } from '@rollcall/protocol'
 import { isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
-import { shownStatus, type Entry } from '../entry.ts'
+import { shownStatus, type Entry } from '../table/entry.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { Segments, type SegmentLimits } from './segments.ts'

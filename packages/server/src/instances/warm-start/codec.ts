@@ -7,7 +7,7 @@
 
 import { isName } from '@rollcall/protocol'
 import { withPrincipals, type InstanceRecord, type StoredInstance } from '../record/record.ts'
-import { NO_MEMORY, type KeptMemory } from '../memory.ts'
+import { NO_MEMORY, type KeptMemory } from '../loading/memory.ts'
 import type { InstanceKey } from '../record/instance-key.ts'
 import { OriginPool, type OriginWriter } from '../record/origins.ts'
 import { parseJson, PartReader } from '../record/part-reader.ts'

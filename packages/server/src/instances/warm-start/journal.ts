@@ -13,7 +13,7 @@
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import { isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
-import type { Entry } from '../entry.ts'
+import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { encodeChange, encodeJournalHeader, encodeMemory, type Header } from './codec.ts'
 import { journalFile, removeOthers, syncFolder, syncPath, type WarmStartFiles } from './files.ts'

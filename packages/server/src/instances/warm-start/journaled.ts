@@ -9,7 +9,7 @@
 
 import { isSystemError } from '@rollcall/runtime'
 import type { InstanceKey } from '../record/instance-key.ts'
-import type { KeptMemory } from '../memory.ts'
+import type { KeptMemory } from '../loading/memory.ts'
 import { merge } from '../record/merge.ts'
 import { parseJson } from '../record/part-reader.ts'
 import { isLive, type StoredInstance } from '../record/record.ts'

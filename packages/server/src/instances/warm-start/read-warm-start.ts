@@ -7,7 +7,7 @@
 import { isSystemError, type Clock, type Logger } from '@rollcall/runtime'
 import type { StoredInstance } from '../record/record.ts'
 import { HORIZON_MS, QUIET_MS } from '../constants.ts'
-import type { KeptMemory } from '../memory.ts'
+import type { KeptMemory } from '../loading/memory.ts'
 import { InstanceDecoder, NO_SNAPSHOT, type Header } from './codec.ts'
 import { removeOthers, setAside, unlistedFile, type WarmStartFiles } from './files.ts'
 import { Journaled, readJournal } from './journaled.ts'

@@ -9,7 +9,7 @@
 
 import { createHash, type Hash } from 'node:crypto'
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import type { Entry } from '../entry.ts'
+import type { Entry } from '../table/entry.ts'
 import { RecordCheck } from '../record/record-check.ts'
 import { isLive, POLICY_ID, type StoredInstance } from '../record/record.ts'
 import { encodeEnd, encodeHeader, LINE_MAX_BYTES, type Header } from './codec.ts'

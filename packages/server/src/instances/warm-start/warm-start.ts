@@ -15,7 +15,7 @@ import {
   type Logger,
   type Random,
 } from '@rollcall/runtime'
-import type { LoadTally } from '../load.ts'
+import type { LoadTally } from '../loading/load.ts'
 import type { StoredInstance } from '../record/record.ts'
 import type { InstancePlane } from '../plane.ts'
 import { wallMsOf } from '../record/stamp.ts'

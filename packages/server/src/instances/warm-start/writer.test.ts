@@ -1,7 +1,7 @@
 import { existsSync, symlinkSync, writeFileSync } from 'node:fs'
 import type { Clock } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
-import type { Entry } from '../entry.ts'
+import type { Entry } from '../table/entry.ts'
 import { LIMITS } from '@rollcall/protocol'
 import { warmStartFiles } from './files.ts'
 import { readTable } from './reader.ts'

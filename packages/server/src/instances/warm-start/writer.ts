@@ -10,7 +10,7 @@
  */
 
 import type { Clock } from '@rollcall/runtime'
-import type { Entry } from '../entry.ts'
+import type { Entry } from '../table/entry.ts'
 import type { StoredInstance } from '../record/record.ts'
 import { encodeChange, encodeInstance, type Header } from './codec.ts'
 import type { DiskFile } from './disk.ts'

@@ -6,16 +6,16 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { tombOf } from '../cancel.ts'
-import { keyOf } from '../digest.ts'
+import { tombOf } from '../writes/cancel.ts'
+import { keyOf } from '../table/digest.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { checkSession, seniority } from '../record/lifetime.ts'
 import { merge } from '../record/merge.ts'
 import { EMPTY_RECORD, isLive, signed, type InstanceRecord, type Patch } from '../record/record.ts'
 import { receive } from '../replication/receive.ts'
-import { patchedParts } from '../set.ts'
+import { patchedParts } from '../writes/set.ts'
 import type { Contacts } from './contacts.ts'
-import type { Guest } from '../entry.ts'
+import type { Guest } from '../table/entry.ts'
 import type { Send, WriteMessage } from './messages.ts'
 
 const ATTEMPTS = 6

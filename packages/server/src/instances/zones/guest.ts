@@ -5,8 +5,8 @@
  * @module
  */
 
-import { shownStatus, type Guest, type HomeZone, type Place } from '../entry.ts'
-import { overrideNote, withPrincipal } from '../history.ts'
+import { shownStatus, type Guest, type HomeZone, type Place } from '../table/entry.ts'
+import { overrideNote, withPrincipal } from '../reads/history.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import { sameToClients } from '../record/likeness.ts'
 import { statusOverride, type InstanceRecord } from '../record/record.ts'

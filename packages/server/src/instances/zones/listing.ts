@@ -4,9 +4,9 @@
  * @module
  */
 
-import { gapOf, type Gap } from '../completeness.ts'
-import { keyOf } from '../digest.ts'
-import { type Entry, Guest } from '../entry.ts'
+import { gapOf, type Gap } from '../reads/completeness.ts'
+import { keyOf } from '../table/digest.ts'
+import { type Entry, Guest } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { EMPTY_RECORD } from '../record/record.ts'

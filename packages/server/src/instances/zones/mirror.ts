@@ -5,12 +5,12 @@
  */
 
 import { HORIZON_MS, VISITS_PER_TICK } from '../constants.ts'
-import { keyOf } from '../digest.ts'
+import { keyOf } from '../table/digest.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { serviceKeyText, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
 import type { ReplicationMetrics } from '../replication/replication-metrics.ts'
 import { showGuests } from './guest.ts'
-import { Guest, type HomeZone } from '../entry.ts'
+import { Guest, type HomeZone } from '../table/entry.ts'
 import type { Listing } from './listing.ts'
 import type { Copy, KeyedCopy, PageMessage, ServiceName } from './messages.ts'
 import type { Item } from './stream.ts'

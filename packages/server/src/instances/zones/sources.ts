@@ -7,7 +7,7 @@
  */
 
 import type { Clock } from '@rollcall/runtime'
-import { hashRecord } from '../digest.ts'
+import { hashRecord } from '../table/digest.ts'
 import { EMPTY_RECORD } from '../record/record.ts'
 import { RETRY_SOURCE_MS, SOURCE_SILENT_MS, UNREACHABLE_MS } from './constants.ts'
 import type { Contacts } from './contacts.ts'

@@ -5,7 +5,7 @@
  */
 
 import { VISITS_PER_TICK } from '../constants.ts'
-import { Entry } from '../entry.ts'
+import { Entry } from '../table/entry.ts'
 import { serviceKeyText, type ServiceKey } from '../record/instance-key.ts'
 import { BATCH_BYTES } from '../replication/constants.ts'
 import { COPIES_MAX } from './constants.ts'

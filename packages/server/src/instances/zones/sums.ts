@@ -5,7 +5,7 @@
  * @module
  */
 
-import { hashRecord } from '../digest.ts'
+import { hashRecord } from '../table/digest.ts'
 import type { InstanceKey } from '../record/instance-key.ts'
 import { EMPTY_RECORD } from '../record/record.ts'
 import type { Copy } from './messages.ts'

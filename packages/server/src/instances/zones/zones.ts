@@ -8,7 +8,7 @@
 import { RegistryError, type ZoneView } from '@rollcall/protocol'
 import { withoutRepeats, type Logger } from '@rollcall/runtime'
 import { TICK_MS } from '../constants.ts'
-import type { Entry } from '../entry.ts'
+import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
 import { BEAT_MS, BOOT_MAX_MS, BOOT_OTHERS_MS } from '../replication/constants.ts'

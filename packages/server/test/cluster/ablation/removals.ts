@@ -5,9 +5,9 @@
  */
 
 import { FOLLOW_MS, HORIZON_MS } from '../../../src/instances/constants.ts'
-import * as deadlines from '../../../src/instances/deadline.ts'
-import * as lapses from '../../../src/instances/lapse.ts'
-import { stampsOf } from '../../../src/instances/load.ts'
+import * as deadlines from '../../../src/instances/liveness/deadline.ts'
+import * as lapses from '../../../src/instances/liveness/lapse.ts'
+import { stampsOf } from '../../../src/instances/loading/load.ts'
 import { PlaneCore } from '../../../src/instances/plane-core.ts'
 import { InstancePlane } from '../../../src/instances/plane.ts'
 import * as merging from '../../../src/instances/record/merge.ts'

@@ -5,10 +5,10 @@
  */
 
 import { UNKNOWN } from '../../../src/instances/constants.ts'
-import { find } from '../../../src/instances/find.ts'
-import * as aging from '../../../src/instances/aged.ts'
-import * as memories from '../../../src/instances/memory.ts'
-import { hide } from '../../../src/instances/orphans.ts'
+import { find } from '../../../src/instances/table/find.ts'
+import * as aging from '../../../src/instances/loading/aged.ts'
+import * as memories from '../../../src/instances/loading/memory.ts'
+import { hide } from '../../../src/instances/liveness/orphans.ts'
 import { InstancePlane } from '../../../src/instances/plane.ts'
 import { HybridClock } from '../../../src/instances/record/hybrid-clock.ts'
 import { isLive } from '../../../src/instances/record/record.ts'

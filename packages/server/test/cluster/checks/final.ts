@@ -4,7 +4,7 @@
  * @module
  */
 
-import { keyOf } from '../../../src/instances/digest.ts'
+import { keyOf } from '../../../src/instances/table/digest.ts'
 import {
   effectiveStatus,
   isLive,

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { keyOf } from '../../../src/instances/digest.ts'
+import { keyOf } from '../../../src/instances/table/digest.ts'
 import { CALM } from '../../../src/testing/simulation/links.ts'
 import { anyGone, isShown, servesNothing, settled, unless } from './seen.ts'
 import { THREE, type Scenario } from './scenario.ts'

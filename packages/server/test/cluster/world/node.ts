@@ -9,14 +9,14 @@
 import { hasCode } from '@rollcall/protocol/errors'
 import { seededRandom, silentLog, sleepOn, untilAborted, type Clock } from '@rollcall/runtime'
 import { HORIZON_MS, TICK_MS } from '../../../src/instances/constants.ts'
-import type { Entry } from '../../../src/instances/entry.ts'
+import type { Entry } from '../../../src/instances/table/entry.ts'
 import { InstancePlane, WarmStart } from '../../../src/instances/index.ts'
 import { noMetrics, type InstanceMetrics } from '../../../src/instances/instance-metrics.ts'
 import {
   noReplicationMetrics,
   type ReplicationMetrics,
 } from '../../../src/instances/replication/replication-metrics.ts'
-import { find } from '../../../src/instances/find.ts'
+import { find } from '../../../src/instances/table/find.ts'
 import {
   FIRST_PEER_VERSION,
   PEER_VERSION,

@@ -6,7 +6,7 @@
  */
 
 import { COALESCE_MS } from '../../../src/instances/constants.ts'
-import type { Entry } from '../../../src/instances/entry.ts'
+import type { Entry } from '../../../src/instances/table/entry.ts'
 import {
   effectiveStatus,
   type InstancePlane,

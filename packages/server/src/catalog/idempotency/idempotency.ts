@@ -1,0 +1,234 @@
+/**
+ * Idempotent requests. The record of a request is written in the same commit as its changes, so
+ * neither exists without the other. The answer is added to the record in a later commit, without
+ * delaying the response. Until then, repeated requests are answered from memory.
+ *
+ * The records are stored under the id of this node, and no other node writes there. If a write
+ * changes nothing when its compares fail, one commit both looks for the record and writes. For all
+ * others, a first commit looks for the record and a second one writes. A compare would not help
+ * there: if it failed, the cause could also be the condition of the caller, and a transaction
+ * writes in both branches. The look-up is a commit, because the commits of a node are ordered even
+ * if the answer to an earlier one was lost.
+ *
+ * @module
+ */
+
+import { invalidArgument, limitExceeded, RegistryError } from '@rollcall/protocol/errors'
+import type { Written, CatalogCore } from '../catalog-core.ts'
+import type { Commit, CommitResult, KeyValue, Operation, OperationResult } from '../engine.ts'
+import { KeptAnswers, type AnsweredRecord } from './kept-answers.ts'
+import { requestKey } from '../key-schema.ts'
+import { IDEMPOTENCY_LIMITS } from '../limits.ts'
+import { checkText } from '../refusals.ts'
+import { RequestLeases } from './request-leases.ts'
+
+/** Makes a repeated write return the first answer, for ten minutes. */
+export interface Idempotency {
+  /** 1 to 64 characters. */
+  readonly key: string
+  /** Equal for equal requests: a digest of method, path and body. */
+  readonly request: string
+  /** Each principal has its own keys. Undefined: those of a node without principals. */
+  readonly principal?: string | undefined
+}
+
+export interface WriteOptions {
+  readonly idempotency?: Idempotency | undefined
+}
+
+interface Record {
+  readonly request: string
+  /** Absent until the answer is stored. */
+  readonly answer?: unknown
+}
+
+/** `kept` resolves when the record contains the answer, or cannot. */
+interface Answered<Answer> {
+  readonly answer: Answer
+  readonly kept?: Promise<void> | undefined
+}
+
+interface Running {
+  readonly request: string
+  readonly answer: Promise<Written>
+}
+
+/** Commits a write together with `marks`, and returns its answer. */
+export type Perform<Answer> = (marks: readonly Operation[]) => Promise<Answer>
+
+/**
+ * Returns the answer of a write that was done at a revision, if a crash prevented that its answer was
+ * stored. Without it, a repetition rejects with `outcome_unknown` and the revision.
+ */
+export type Recover<Answer> = (revision: number) => Promise<Answer>
+
+export interface Answering<Answer> {
+  /** Converts the result to the answer, or throws. Results of added operations come last. */
+  readonly toAnswer: (result: CommitResult) => Promise<Answer>
+  readonly recover?: Recover<Answer>
+  /** Replaces `CatalogCore.commit`. */
+  readonly send?: (commit: Commit) => Promise<CommitResult>
+}
+
+export class IdempotentWrites {
+  readonly #core: CatalogCore
+  readonly #leases: RequestLeases
+  readonly #answers: KeptAnswers
+  readonly #running = new Map<string, Running>()
+
+  constructor(core: CatalogCore) {
+    this.#core = core
+    this.#leases = new RequestLeases(core.options)
+    this.#answers = new KeptAnswers(core)
+  }
+
+  /**
+   * Performs a write, or returns the answer of the first attempt. Only successful writes are
+   * recorded: a rejected write changed nothing and is tried again.
+   */
+  async once<Answer extends Written>(
+    idempotency: Idempotency | undefined,
+    perform: Perform<Answer>,
+    recover?: Recover<Answer>,
+  ): Promise<Answer> {
+    if (!idempotency) return perform([])
+    return this.#joined(idempotency, async () => {
+      const get: Operation = { kind: 'get', key: this.#keyOf(idempotency) }
+      const { results } = await this.#core.commit({ compares: [], then: [get] })
+      const found = entryOf(results[0])
+      if (found) return this.#repeated(idempotency, found, recover)
+      return this.#marked(idempotency, async (mark) => {
+        return this.#keep(mark, idempotency, await perform([mark]))
+      })
+    })
+  }
+
+  /** As `once`, for a single commit that writes nothing if its compares fail. */
+  async commitOnce<Answer extends Written>(
+    idempotency: Idempotency | undefined,
+    commit: Commit,
+    { toAnswer, recover, send = (whole) => this.#core.commit(whole) }: Answering<Answer>,
+  ): Promise<Answer> {
+    if (!idempotency) return toAnswer(await send(commit))
+    return this.#joined(idempotency, () =>
+      this.#marked(idempotency, async (mark) => {
+        const { key } = mark
+        const result = await send({
+          compares: [...commit.compares, { kind: 'exists', key, exists: false }],
+          then: [...commit.then, mark],
+          otherwise: [...(commit.otherwise ?? []), { kind: 'get', key }],
+        })
+        const found = result.succeeded ? undefined : entryOf(result.results.at(-1))
+        if (found) return this.#repeated(idempotency, found, recover)
+        return this.#keep(mark, idempotency, await toAnswer(result))
+      }),
+    )
+  }
+
+  /** Resolves when no answer is being stored. */
+  settled(): Promise<void> {
+    return this.#answers.settled()
+  }
+
+  /** Joins the same request if it is still running, or if its answer is still being stored. */
+  async #joined<Answer extends Written>(
+    idempotency: Idempotency,
+    act: () => Promise<Answered<Answer>>,
+  ): Promise<Answer> {
+    const { key, request } = idempotency
+    checkIdempotencyKey(key)
+    const stored = this.#keyOf(idempotency)
+    const running = this.#running.get(stored)
+    if (running) {
+      if (running.request !== request) throw idempotencyConflict(key)
+      return running.answer as Promise<Answer>
+    }
+    const done = act()
+    const answer = done.then((answered) => answered.answer)
+    this.#running.set(stored, { request, answer })
+    const forget = () => this.#running.delete(stored)
+    void done.then(async ({ kept }) => {
+      await kept
+      forget()
+    }, forget)
+    return answer
+  }
+
+  /** Provides the record that has to be written in the same commit. */
+  #marked<T>(idempotency: Idempotency, act: (mark: AnsweredRecord) => Promise<T>): Promise<T> {
+    const { request } = idempotency
+    const key = this.#keyOf(idempotency)
+    return this.#leases.use((lease) => act({ kind: 'put', key, value: encode({ request }), lease }))
+  }
+
+  #keyOf({ key, principal }: Idempotency): string {
+    const { node, hasPrincipals } = this.#core.options
+    return requestKey(node, key, hasPrincipals ? principal : undefined)
+  }
+
+  async #repeated<Answer extends Written>(
+    { key, request }: Idempotency,
+    { value, createRevision }: KeyValue,
+    recover?: Recover<Answer>,
+  ): Promise<Answered<Answer>> {
+    const record = decode(value)
+    if (record.request !== request) throw idempotencyConflict(key)
+    if (record.answer === undefined) {
+      if (recover) return { answer: await recover(createRevision) }
+      const message = `The request was done at revision ${createRevision}; its answer was not stored. Read the data instead.`
+      const details = { revision: createRevision }
+      throw new RegistryError('outcome_unknown', message, { details })
+    }
+    const answer = record.answer as Answer
+    return { answer: { ...answer, isBehind: await this.#core.isBehind(answer.revision) } }
+  }
+
+  /** Stores the answer in the background, unless it is too long. */
+  #keep<Answer>(mark: AnsweredRecord, { request }: Idempotency, answer: Answer): Answered<Answer> {
+    const value = encode({ request, answer })
+    const isKept = value.length <= IDEMPOTENCY_LIMITS.answerBytes
+    return { answer, kept: isKept ? this.#answers.keep({ ...mark, value }) : undefined }
+  }
+}
+
+function entryOf(result: OperationResult | undefined): KeyValue | undefined {
+  return result?.kind === 'got' ? result.entry : undefined
+}
+
+function checkIdempotencyKey(key: string): void {
+  const { keyCharacters } = IDEMPOTENCY_LIMITS
+  if (key === '') throw invalidArgument('An Idempotency-Key must have at least one character.')
+  if (key.length > keyCharacters) {
+    throw limitExceeded('idempotency key characters', keyCharacters, key.length)
+  }
+  checkText('idempotency key', key, keyCharacters * 4)
+}
+
+function idempotencyConflict(key: string): RegistryError {
+  const message = `The Idempotency-Key "${key}" was used for another request; use a new key.`
+  return new RegistryError('idempotency_conflict', message, { details: { key } })
+}
+
+/** JSON has no bytes. No answer has a field with this name. */
+const BYTES = '$base64'
+
+function encode(record: Record): Uint8Array {
+  // A replacer is slow, and most answers have only plain fields.
+  const isFlat = Object.values(record.answer ?? {}).every((field) => typeof field !== 'object')
+  return Buffer.from(JSON.stringify(record, isFlat ? undefined : bytesByName))
+}
+
+/** `Buffer.toJSON` runs before the replacer, so read the original value. */
+function bytesByName(this: unknown, name: string, value: unknown): unknown {
+  const item = (this as { readonly [name: string]: unknown })[name]
+  return item instanceof Uint8Array ? { [BYTES]: Buffer.from(item).toString('base64') } : value
+}
+
+function decode(value: Uint8Array): Record {
+  const text = Buffer.from(value.buffer, value.byteOffset, value.length).toString()
+  return JSON.parse(text, (_, item: unknown) =>
+    typeof item === 'object' && item !== null && BYTES in item
+      ? new Uint8Array(Buffer.from(String(item[BYTES]), 'base64'))
+      : item,
+  ) as Record
+}

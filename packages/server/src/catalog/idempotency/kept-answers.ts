@@ -1,0 +1,100 @@
+/**
+ * Adds answers to the records of idempotent requests. Answers of the same turn share a commit,
+ * since a commit for each would cost as much as the request itself.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol/errors'
+import type { CatalogCore } from '../catalog-core.ts'
+import type { Compare, Operation } from '../engine.ts'
+
+/** Limits of one commit: half of what an engine accepts. */
+const TOGETHER = { answers: 48, bytes: 512 * 1_024 }
+
+/** The record of a request, with its answer. */
+export type AnsweredRecord = Extract<Operation, { readonly kind: 'put' }>
+
+interface Waiting {
+  readonly record: AnsweredRecord
+  readonly done: () => void
+}
+
+export class KeptAnswers {
+  readonly #core: CatalogCore
+  #waiting: Waiting[] = []
+  readonly #underWay = new Set<Promise<void>>()
+
+  constructor(core: CatalogCore) {
+    this.#core = core
+  }
+
+  /**
+   * Overwrites the record of a request. Also resolves if that fails: the request was done, but a
+   * repetition will not get its answer.
+   */
+  keep(record: AnsweredRecord): Promise<void> {
+    return new Promise((done) => {
+      this.#waiting.push({ record, done })
+      if (this.#waiting.length === 1) queueMicrotask(() => this.#flush())
+    })
+  }
+
+  /** Resolves when all records are written. */
+  async settled(): Promise<void> {
+    while (this.#waiting.length + this.#underWay.size > 0) {
+      await Promise.resolve()
+      await Promise.all(this.#underWay)
+    }
+  }
+
+  #flush(): void {
+    const waiting = this.#waiting
+    this.#waiting = []
+    for (const together of cut(waiting)) {
+      const keeping = this.#keepAll(together).finally(() => this.#underWay.delete(keeping))
+      this.#underWay.add(keeping)
+    }
+  }
+
+  async #keepAll(together: readonly Waiting[]): Promise<void> {
+    const areKept = await this.#commit(together.map(({ record }) => record))
+    for (const { record, done } of together) {
+      // A missing record, for example after a restore, must not affect the others.
+      if (!areKept && together.length > 1) await this.#commit([record])
+      done()
+    }
+  }
+
+  async #commit(records: readonly AnsweredRecord[]): Promise<boolean> {
+    const compares = records.map(({ key }): Compare => ({ kind: 'exists', key, exists: true }))
+    try {
+      const { succeeded } = await this.#core.commit({ compares, then: records })
+      return succeeded
+    } catch (error) {
+      if (!(error instanceof RegistryError)) throw error
+      this.#core.failureLog.warn(
+        { code: error.code, reason: error.message },
+        'failed to store the answer of an idempotent request',
+      )
+      return false
+    }
+  }
+}
+
+function cut(waiting: readonly Waiting[]): Waiting[][] {
+  const parts: Waiting[][] = []
+  let part: Waiting[] = []
+  let bytes = 0
+  for (const one of waiting) {
+    const isFull = part.length === TOGETHER.answers || bytes > TOGETHER.bytes
+    if (isFull || part.length === 0) {
+      part = []
+      parts.push(part)
+      bytes = 0
+    }
+    part.push(one)
+    bytes += one.record.value.length
+  }
+  return parts
+}

@@ -1,0 +1,81 @@
+import { hasCode } from '@rollcall/protocol/errors'
+import type { Clock } from '@rollcall/runtime'
+import { LEASE_KEYS_LIMIT, type Engine } from '../engine.ts'
+
+/** How long a request is remembered, and for how long a lease accepts new records. */
+const REMEMBERED = { keptMs: 600_000, sharedMs: 60_000 }
+/** Half of the keys that an engine accepts on a lease. */
+const REQUESTS_PER_LEASE = LEASE_KEYS_LIMIT / 2
+
+interface Bucket {
+  readonly sinceMs: number
+  requests: number
+  readonly lease: Promise<number>
+}
+
+export interface RequestLeasesOptions {
+  readonly engine: Pick<Engine, 'leases'>
+  readonly clock: Pick<Clock, 'monotonicMs'>
+  /** The shortest lifetime of a key that is attached to a shared lease. */
+  readonly keptMs?: number
+  /** How long a lease is shared. Its ttl is the sum of both. */
+  readonly sharedMs?: number
+}
+
+/**
+ * Leases for the records of idempotent requests. Records share a lease, for a minute or for some
+ * thousand records.
+ */
+export class RequestLeases {
+  readonly #engine: Pick<Engine, 'leases'>
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #keptMs: number
+  readonly #sharedMs: number
+  #bucket: Bucket | undefined
+
+  constructor(options: RequestLeasesOptions) {
+    const { engine, clock, keptMs, sharedMs } = { ...REMEMBERED, ...options }
+    this.#engine = engine
+    this.#clock = clock
+    this.#keptMs = keptMs
+    this.#sharedMs = sharedMs
+  }
+
+  /**
+   * Runs `act` with the current lease. If that has ended, for example after a restore, runs it
+   * again with a new one.
+   */
+  async use<T>(act: (lease: number) => Promise<T>): Promise<T> {
+    const bucket = this.#current()
+    const lease = await bucket.lease
+    try {
+      return await act(lease)
+    } catch (error) {
+      if (!hasCode(error, 'lease_not_found') || error.details['lease'] !== lease) throw error
+      if (this.#bucket === bucket) this.#bucket = undefined
+      return act(await this.#current().lease)
+    }
+  }
+
+  #current(): Bucket {
+    const nowMs = this.#clock.monotonicMs()
+    if (this.#bucket && this.#hasCapacity(this.#bucket, nowMs)) {
+      this.#bucket.requests += 1
+      return this.#bucket
+    }
+    const bucket = { sinceMs: nowMs, requests: 1, lease: this.#grant() }
+    this.#bucket = bucket
+    bucket.lease.catch(() => {
+      if (this.#bucket === bucket) this.#bucket = undefined
+    })
+    return bucket
+  }
+
+  async #grant(): Promise<number> {
+    const { id } = await this.#engine.leases.grant({ ttlMs: this.#keptMs + this.#sharedMs })
+    return id
+  }
+  #hasCapacity({ sinceMs, requests }: Bucket, nowMs: number): boolean {
+    return nowMs - sinceMs < this.#sharedMs && requests < REQUESTS_PER_LEASE
+  }
+}

@@ -1,0 +1,40 @@
+/**
+ * A part of all keys that is defined by prefixes. A list skips the other keys range by range, so a
+ * short page does not cost a pass over a million of them.
+ *
+ * @module
+ */
+
+import { compareKeys } from '../engine/key-order.ts'
+
+const LAST_CODE_POINT = 0x10_ff_ff
+const BEFORE_SURROGATES = 0xd7_ff
+const AFTER_SURROGATES = 0xe0_00
+
+export class KeySelection {
+  readonly has: (key: string) => boolean
+  /** Sorted. `has` is the same for all keys from one border up to the next. */
+  readonly #borders: readonly string[]
+
+  /** `has` must depend only on which of the prefixes a key starts with. */
+  constructor(prefixes: readonly string[], has: (key: string) => boolean) {
+    this.has = has
+    const borders = new Set(prefixes.flatMap((prefix) => [prefix, endOf(prefix) ?? prefix]))
+    this.#borders = [...borders].sort(compareKeys)
+  }
+
+  /** Returns where the selection continues after a key that it omits; undefined if it does not. */
+  after(omitted: string): string | undefined {
+    return this.#borders.find((border) => compareKeys(border, omitted) > 0 && this.has(border))
+  }
+}
+
+/** Returns the first text after all that start with a prefix; undefined if there is none. */
+export function endOf(prefix: string): string | undefined {
+  const points = Array.from(prefix, (character) => character.codePointAt(0) ?? 0)
+  const at = points.findLastIndex((point) => point < LAST_CODE_POINT)
+  const last = points[at]
+  if (last === undefined) return undefined
+  const next = last === BEFORE_SURROGATES ? AFTER_SURROGATES : last + 1
+  return String.fromCodePoint(...points.slice(0, at), next)
+}

@@ -1,0 +1,128 @@
+/**
+ * The recent changes of users' keys, and their subscribers.
+ *
+ * @module
+ */
+
+import { ChangeRing, type RevisionChanges } from '../collections/change-ring.ts'
+import { DeletedKeys } from './deleted-keys.ts'
+import type { Batch, KeyValue } from '../engine.ts'
+import { KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
+import { PrefixListeners } from './prefix-listeners.ts'
+import { presentHeld, type HeldKey, type KvTable } from '../view/kv-table.ts'
+
+/** The changes of one revision below a prefix. */
+export interface KvChanges {
+  readonly revision: number
+  readonly puts: readonly KeyValue[]
+  readonly deletes: readonly string[]
+}
+
+export type KvListener = (changes: KvChanges) => void
+
+/** An entry of the view, or the name of a deleted key. */
+type KeptChange = HeldKey | string
+
+export type RestartReason = 'restored' | 'compacted'
+
+export class KvFeed {
+  readonly #ring = new ChangeRing<KeptChange>(bytesOf)
+  readonly #listeners = new PrefixListeners<KvChanges>()
+  readonly #restarts = new Set<{ readonly listener: (reason: RestartReason) => void }>()
+  #revision = 0
+  #deleted: DeletedKeys | undefined
+
+  /** Kept from the first use on, starting with the recent changes. */
+  get deleted(): DeletedKeys {
+    if (this.#deleted) return this.#deleted
+    const { floor } = this.#ring
+    this.#deleted = new DeletedKeys(floor)
+    for (const changes of this.#ring.since(floor) ?? []) this.#deleted.append(changes)
+    return this.#deleted
+  }
+
+  /** Adds the changes of a revision. The table must contain them already. */
+  append({ revision, changes }: Batch, kv: KvTable): void {
+    this.#revision = revision
+    const kept: KeptChange[] = []
+    for (const change of changes) {
+      const isPut = change.kind === 'put'
+      const key = isPut ? change.entry.key : change.key
+      if (key.startsWith(KV_PREFIX)) kept.push((isPut ? kv.get(key) : undefined) ?? key)
+    }
+    if (kept.length === 0) return
+    this.#ring.append({ revision, changes: kept })
+    this.#deleted?.append({ revision, changes: kept })
+    if (!this.#listeners.isEmpty) this.#notify({ revision, changes: kept })
+  }
+
+  /**
+   * Starts again at a revision after the view was built. Without a reason, it is the first view.
+   */
+  restart(revision: number, reason?: RestartReason): void {
+    this.#revision = revision
+    this.#ring.restart(revision)
+    this.#deleted = undefined
+    if (reason === undefined) return
+    for (const { listener } of Array.from(this.#restarts)) listener(reason)
+  }
+
+  subscribe(prefix: string, listener: KvListener): () => void {
+    return this.#listeners.add(kvKey(prefix), listener)
+  }
+
+  onRestart(listener: (reason: RestartReason) => void): () => void {
+    const own = { listener }
+    this.#restarts.add(own)
+    return () => {
+      this.#restarts.delete(own)
+    }
+  }
+
+  since(prefix: string, revision: number): readonly KvChanges[] | undefined {
+    if (revision > this.#revision) return undefined
+    const stored = kvKey(prefix)
+    return this.#ring.since(revision)?.flatMap((changes) => {
+      const below = changesBelow(stored, changes)
+      return below ? [below] : []
+    })
+  }
+
+  /** All listeners of a prefix get the same object, so they can share its encoding. */
+  #notify(changes: RevisionChanges<KeptChange>): void {
+    const prefixes = new Set<string>()
+    for (const change of changes.changes) {
+      for (const prefix of this.#listeners.prefixesOf(keyOf(change))) prefixes.add(prefix)
+    }
+    for (const prefix of prefixes) {
+      const below = changesBelow(prefix, changes)
+      if (below) this.#listeners.notify(prefix, below)
+    }
+  }
+}
+
+/** Converts an entry of the engine to what users see. */
+export function presentEntry(entry: KeyValue): KeyValue {
+  const { key, value, createRevision, modRevision, lease } = entry
+  return { key: userKey(key), value, createRevision, modRevision, lease }
+}
+
+function changesBelow(stored: string, changes: RevisionChanges<KeptChange>): KvChanges | undefined {
+  const puts: KeyValue[] = []
+  const deletes: string[] = []
+  for (const change of changes.changes) {
+    if (!keyOf(change).startsWith(stored)) continue
+    if (typeof change === 'string') deletes.push(userKey(change))
+    else puts.push(presentHeld(change))
+  }
+  if (puts.length === 0 && deletes.length === 0) return undefined
+  return { revision: changes.revision, puts, deletes }
+}
+
+function keyOf(change: KeptChange): string {
+  return typeof change === 'string' ? change : change.key
+}
+
+function bytesOf(change: KeptChange): number {
+  return typeof change === 'string' ? change.length : change.key.length + change.value.length
+}

@@ -1,0 +1,280 @@
+import { RegistryError } from '@rollcall/protocol/errors'
+import { presentHeld, type HeldKey } from '../view/kv-table.ts'
+import type { KvChanges, KvListener, RestartReason } from './kv-feed.ts'
+import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
+import type { Written, CatalogCore } from '../catalog-core.ts'
+import type {
+  Commit,
+  CommitResult,
+  Compare,
+  KeyValue,
+  Operation,
+  OperationResult,
+} from '../engine.ts'
+import type { History, Signed } from '../history/history.ts'
+import { kvKey } from '../key-schema.ts'
+import { listKeys, type KvPage, type KvQuery } from './kv-list.ts'
+import type { AmongLeases } from '../leases/find-lease.ts'
+import { useLeases } from '../leases/lease-use.ts'
+import { Lost, untilWon } from '../concurrency/lost-races.ts'
+import {
+  checkDeletePrefix,
+  checkKey,
+  checkRevision,
+  checkValue,
+  keyNotFound,
+  revisionConflict,
+} from '../refusals.ts'
+import { keySessions } from '../sessions/sessions.ts'
+
+/** The state of a key that a write requires. Use one of the two. */
+export interface KvCondition {
+  /** The modRevision of the key; 0: the key does not exist. Otherwise the write rejects with `revision_conflict`. */
+  readonly ifRevision?: number | undefined
+  /** Throws if the write must not replace this modRevision; 0: the key does not exist. */
+  readonly check?: ((modRevision: number) => void) | undefined
+}
+
+export interface KvPut extends KvCondition, WriteOptions, AmongLeases, Signed {
+  readonly lease?: number | undefined
+}
+
+export interface KvPutAnswer extends Written {
+  readonly key: string
+  readonly modRevision: number
+  readonly createRevision: number
+  readonly created: boolean
+}
+
+/**
+ * The users' keys: 1 to 1,900 bytes of UTF-8, with values of up to 1 MiB. Reads are synchronous and
+ * come from the view. Each write is one commit.
+ */
+export class Kv {
+  readonly #core: CatalogCore
+  readonly #idempotent: IdempotentWrites
+  readonly #history: History
+
+  constructor(core: CatalogCore, idempotent: IdempotentWrites, history: History) {
+    this.#history = history
+    this.#core = core
+    this.#idempotent = idempotent
+  }
+
+  get(key: string): KeyValue | undefined {
+    const held = this.#core.tables.kv.get(kvKey(key))
+    return held && presentHeld(held)
+  }
+
+  /**
+   * As `get`, without a copy of the value, and with the id of the session that holds the key. The key
+   * in the result has its family in front.
+   */
+  peek(key: string): (HeldKey & { readonly session?: string }) | undefined {
+    const { kv, marks } = this.#core.tables
+    const held = kv.get(kvKey(key))
+    const session = marks.holderOf(key, held)
+    return held && session !== undefined ? { ...held, session } : held
+  }
+
+  list(query: KvQuery): KvPage {
+    const { kv, marks } = this.#core.tables
+    const page = listKeys(kv, query)
+    const sessionOf = keySessions(this.#core.tables, { among: query.sessions })
+    const entries = page.entries.map((entry) => {
+      const flags = marks.flagsOf(entry.key, entry)
+      const holder = marks.holderOf(entry.key, entry)
+      const flagged = flags === undefined ? entry : { ...entry, flags }
+      return holder === undefined ? flagged : { ...flagged, session: sessionOf(holder) }
+    })
+    return { ...page, entries }
+  }
+
+  /**
+   * Rejects with `revision_conflict`, `lease_not_found`, `limit_exceeded`, `invalid_argument`,
+   * `idempotency_conflict` or `outcome_unknown`.
+   */
+  async put(key: string, value: Uint8Array, options: KvPut = {}): Promise<KvPutAnswer> {
+    checkKey(key)
+    checkValue(value)
+    const { ifRevision, check, lease, idempotency } = options
+    if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
+    const stored = kvKey(key)
+    const recover = (revision: number) => this.#putAnswer(key, revision)
+    const toAnswer = ({ revision, succeeded, results }: CommitResult) => {
+      if (!succeeded) throw conflict(key, ifRevision, entryOf(results[0]))
+      return this.#putAnswer(key, revision)
+    }
+    const send = (commit: Commit) => this.#history.commit(commit, options)
+    if (lease === undefined && !check) {
+      const commit = putCommit(stored, value, options)
+      return this.#idempotent.commitOnce(idempotency, commit, { toAnswer, recover, send })
+    }
+    const perform = async (marks: readonly Operation[]) => {
+      const write = async (condition: KvCondition) => {
+        const used = lease === undefined ? [] : await useLeases(this.#core, [lease], options)
+        const commit = putCommit(stored, value, { ...condition, lease })
+        return send({ ...commit, then: [...commit.then, ...used, ...marks] })
+      }
+      return toAnswer(await (check ? this.#checked(key, check, write) : write({ ifRevision })))
+    }
+    return this.#idempotent.once(idempotency, perform, recover)
+  }
+
+  /** Rejects with `key_not_found` or `revision_conflict`. */
+  async delete(key: string, options: KvCondition & WriteOptions & Signed = {}): Promise<Written> {
+    checkKey(key)
+    const { ifRevision, check, idempotency } = options
+    if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
+    const stored = kvKey(key)
+    const recover = async (revision: number) => {
+      return { revision, isBehind: await this.#core.isBehind(revision) }
+    }
+    const toAnswer = ({ revision, succeeded, results }: CommitResult) => {
+      if (succeeded) return recover(revision)
+      const entry = entryOf(results[0])
+      throw entry ? conflict(key, ifRevision, entry) : keyNotFound(key)
+    }
+    const send = (commit: Commit) => this.#history.commit(commit, options)
+    if (!check) {
+      const commit = deleteCommit(stored, ifRevision)
+      return this.#idempotent.commitOnce(idempotency, commit, { toAnswer, recover, send })
+    }
+    // Without a key, the condition is not evaluated (RFC 9110, section 13.2.1).
+    const checkFound = (revision: number) => {
+      if (revision === 0) throw keyNotFound(key)
+      check(revision)
+    }
+    const perform = async (marks: readonly Operation[]) => {
+      const result = await this.#checked(key, checkFound, (condition) => {
+        const commit = deleteCommit(stored, condition.ifRevision)
+        return send({ ...commit, then: [...commit.then, ...marks] })
+      })
+      return toAnswer(result)
+    }
+    return this.#idempotent.once(idempotency, perform, recover)
+  }
+
+  /** Rejects with `limit_exceeded` if the prefix has more than 10,000 keys. */
+  async deletePrefix(
+    prefix: string,
+    options: WriteOptions & Signed = {},
+  ): Promise<Written & { readonly deleted: number }> {
+    checkDeletePrefix(prefix)
+    const commit: Commit = {
+      compares: [],
+      then: [{ kind: 'delete_prefix', prefix: kvKey(prefix) }],
+    }
+    const toAnswer = async ({ revision, results: [result] }: CommitResult) => {
+      const deleted = result?.kind === 'deleted' ? result.count : 0
+      return { revision, isBehind: await this.#core.isBehind(revision), deleted }
+    }
+    const send = (whole: Commit) => this.#history.commit(whole, options)
+    return this.#idempotent.commitOnce(options.idempotency, commit, { toAnswer, send })
+  }
+
+  /** Calls `listener` with every later revision that changes a key with the prefix. */
+  subscribe(prefix: string, listener: KvListener): () => void {
+    return this.#core.view.feed.subscribe(prefix, listener)
+  }
+
+  /**
+   * Returns the changes below a prefix after `revision`, one item for each revision. Returns
+   * undefined if they are no longer known, or if `revision` is newer than this catalog.
+   */
+  changesSince(prefix: string, revision: number): readonly KvChanges[] | undefined {
+    return this.#core.view.feed.since(prefix, revision)
+  }
+
+  /** Calls `listener` when changes are lost, so that subscribers have to read everything again. */
+  onRestart(listener: (reason: RestartReason) => void): () => void {
+    return this.#core.view.feed.onRestart(listener)
+  }
+
+  /**
+   * Writes a key only if it still has the revision that was checked. After a concurrent write,
+   * checks again.
+   */
+  #checked(
+    key: string,
+    check: (modRevision: number) => void,
+    write: (condition: KvCondition) => Promise<CommitResult>,
+  ): Promise<CommitResult> {
+    const revisionNow = () => this.peek(key)?.modRevision ?? 0
+    return untilWon<CommitResult>(this.#core, key, async () => {
+      try {
+        check(revisionNow())
+      } catch {
+        // The view may be behind.
+        await this.#core.readable({ consistency: 'linearizable' })
+        check(revisionNow())
+      }
+      const result = await write({ ifRevision: revisionNow() })
+      return result.succeeded ? result : new Lost(result.revision)
+    })
+  }
+
+  async #putAnswer(key: string, revision: number): Promise<KvPutAnswer> {
+    const isBehind = await this.#core.isBehind(revision)
+    const seen = isBehind ? undefined : this.#createRevisionSeen(key, revision)
+    const createRevision = seen ?? (await this.#createRevisionStored(key, revision))
+    const created = createRevision === revision
+    return { key, modRevision: revision, createRevision, created, revision, isBehind }
+  }
+
+  /**
+   * Returns the revision that created the key which a put wrote at `revision`; undefined if the
+   * view does not know it.
+   */
+  #createRevisionSeen(key: string, revision: number): number | undefined {
+    const held = this.peek(key)
+    if (held && held.createRevision <= revision) return held.createRevision
+    // The key was deleted after the put.
+    const [changes] = this.changesSince(key, revision - 1) ?? []
+    return changes?.puts.find((put) => put.key === key)?.createRevision
+  }
+
+  /** Asks the engine, for a view that is behind or was rebuilt. */
+  async #createRevisionStored(key: string, revision: number): Promise<number> {
+    try {
+      const get: Operation = { kind: 'get', key: kvKey(key) }
+      const { results } = await this.#core.commit({ compares: [], then: [get] })
+      const entry = entryOf(results[0])
+      if (entry && entry.createRevision <= revision) return entry.createRevision
+    } catch (error) {
+      if (!(error instanceof RegistryError)) throw error
+    }
+    const message = `The key was written at revision ${revision}, but the node cannot tell whether the write created it; read the key.`
+    throw new RegistryError('outcome_unknown', message, { details: { key, revision } })
+  }
+}
+
+function putCommit(stored: string, value: Uint8Array, { ifRevision, lease }: KvPut): Commit {
+  const put: Operation = { kind: 'put', key: stored, value }
+  return {
+    compares: compareOf(stored, ifRevision),
+    then: [lease === undefined ? put : { ...put, lease }],
+    ...(ifRevision === undefined ? {} : { otherwise: [{ kind: 'get', key: stored }] }),
+  }
+}
+
+function deleteCommit(stored: string, ifRevision: number | undefined): Commit {
+  return {
+    compares: [{ kind: 'exists', key: stored, exists: true }, ...compareOf(stored, ifRevision)],
+    then: [{ kind: 'delete', key: stored }],
+    otherwise: [{ kind: 'get', key: stored }],
+  }
+}
+
+function compareOf(stored: string, ifRevision: number | undefined): Compare[] {
+  if (ifRevision === undefined) return []
+  return [{ kind: 'revision', key: stored, of: 'mod', is: '=', revision: ifRevision }]
+}
+
+function entryOf(result: OperationResult | undefined): KeyValue | undefined {
+  return result?.kind === 'got' ? result.entry : undefined
+}
+
+function conflict(key: string, ifRevision = 0, entry?: KeyValue): RegistryError {
+  return revisionConflict({ key, expected: ifRevision, actual: entry?.modRevision ?? 0 })
+}

@@ -1,0 +1,199 @@
+/**
+ * Numbers the visible changes of this node, keeps the latest of them, and passes them to the
+ * listeners of each service.
+ *
+ * Renewals, claims and refreshes are not changes. A listener receives the first change after a
+ * quiet time at once, and all changes of the next 20 ms together.
+ *
+ * @module
+ */
+
+import type { Clock } from '@rollcall/runtime'
+import { serviceKeyText, type ServiceKey } from '../record/instance-key.ts'
+import type { RemovalReason } from '@rollcall/protocol'
+import { ChangeSet, type Changed } from './change-set.ts'
+import { COALESCE_MS } from '../constants.ts'
+import type { Entry, ServiceTable } from '../table/entry.ts'
+
+/** After more changes, reading all services is about as fast as finding the changed ones. */
+const SERVICES_SINCE_MAX = 4_096
+
+interface Change {
+  readonly entry: Entry
+  /** Why the instance disappeared, if it did. */
+  readonly reason: RemovalReason | undefined
+  /** The previous revision of the service. It links the changes of one service. */
+  readonly previous: number
+}
+
+export interface ServiceChanges {
+  /** The revision of the last of these changes. */
+  readonly revision: number
+  readonly changed: Changed
+}
+
+export type ChangeListener = (changes: ServiceChanges) => void
+
+interface Topic {
+  readonly listeners: Set<ChangeListener>
+  /** Undefined while there are no changes to deliver. */
+  pending: ChangeSet | undefined
+  /** The revisions of the first and the last pending change. */
+  first: number
+  revision: number
+  /** Stops the timer of an open window. */
+  cancel: (() => void) | undefined
+}
+
+export interface ChangeFeedOptions {
+  readonly clock: Pick<Clock, 'after' | 'wallMs'>
+  /** The number of changes that are kept for watchers that resume. */
+  readonly ringSize: number
+}
+
+export class ChangeFeed {
+  readonly #clock: Pick<Clock, 'after' | 'wallMs'>
+  readonly #ring: (Change | undefined)[] = []
+  readonly #ringSize: number
+  readonly #topics = new Map<string, Topic>()
+  readonly #ofAll = new Set<(key: ServiceKey) => void>()
+  #revision = 0
+
+  constructor({ clock, ringSize }: ChangeFeedOptions) {
+    this.#clock = clock
+    this.#ringSize = ringSize
+  }
+
+  /** The revision of the last change of any service. */
+  get revision(): number {
+    return this.#revision
+  }
+
+  /** Records that an entry looks different to clients, or disappeared for a reason. */
+  append(entry: Entry, reason?: RemovalReason): void {
+    const { service } = entry
+    this.#revision += 1
+    this.#ring[this.#revision % this.#ringSize] = { entry, reason, previous: service.revision }
+    entry.revision = this.#revision
+    service.changed(this.#revision, this.#clock.wallMs())
+    const key = { env: service.env, service: service.name }
+    for (const listener of this.#ofAll) listener(key)
+    const topic = this.#topics.get(serviceKeyText(key))
+    if (!topic) return
+    if (!topic.pending) topic.first = this.#revision
+    topic.pending ??= new ChangeSet()
+    topic.pending.add(entry, reason)
+    topic.revision = this.#revision
+    if (!topic.cancel) this.#flushAfter(topic, 0)
+  }
+
+  /**
+   * Calls `listener` with every later change of a service, even if the service is not known yet.
+   * Delivers earlier changes to the other listeners first, so that a snapshot read right after
+   * subscribing and the later changes contain each change exactly once.
+   */
+  subscribe(key: ServiceKey, listener: ChangeListener): () => void {
+    const text = serviceKeyText(key)
+    let topic = this.#topics.get(text)
+    if (!topic) {
+      topic = {
+        listeners: new Set(),
+        pending: undefined,
+        first: 0,
+        revision: 0,
+        cancel: undefined,
+      }
+      this.#topics.set(text, topic)
+    }
+    this.#deliver(topic)
+    topic.listeners.add(listener)
+    return () => {
+      topic.listeners.delete(listener)
+      if (topic.listeners.size > 0 || this.#topics.get(text) !== topic) return
+      topic.cancel?.()
+      this.#topics.delete(text)
+    }
+  }
+
+  /** Calls `listener` during each change of any service. It must not read the plane yet. */
+  subscribeAll(listener: (key: ServiceKey) => void): () => void {
+    this.#ofAll.add(listener)
+    return () => this.#ofAll.delete(listener)
+  }
+
+  /** Delivers the pending changes of a service now. */
+  flush(key: ServiceKey): void {
+    const topic = this.#topics.get(serviceKeyText(key))
+    if (topic) this.#deliver(topic)
+  }
+
+  /** The revision up to which the listeners of all these services have received every change. */
+  deliveredRevision(keys: readonly ServiceKey[]): number {
+    let delivered = this.#revision
+    for (const key of keys) {
+      const topic = this.#topics.get(serviceKeyText(key))
+      if (topic?.pending) delivered = Math.min(delivered, topic.first - 1)
+    }
+    return delivered
+  }
+
+  /**
+   * Returns the entries of a service that changed after a revision, each once; undefined when the
+   * ring no longer contains these changes.
+   */
+  since(key: ServiceKey, service: ServiceTable | undefined, revision: number): Changed | undefined {
+    if (!service || revision < service.bornRevision) return this.#scan(key, revision)
+    const changes = new ChangeSet()
+    for (let at = service.revision; at > revision;) {
+      const change = this.#at(at)
+      if (!change) return undefined
+      changes.addEarlier(change.entry, change.reason)
+      at = change.previous
+    }
+    return changes.changed
+  }
+
+  /** Returns the services that changed after a revision; undefined if there were many changes since. */
+  servicesSince(revision: number): ServiceKey[] | undefined {
+    if (this.#revision - revision > Math.min(this.#ringSize, SERVICES_SINCE_MAX)) return undefined
+    const services = new Set<ServiceTable | undefined>()
+    for (let at = this.#revision; at > revision; at -= 1) services.add(this.#at(at)?.entry.service)
+    return [...services].flatMap((one) => (one ? { env: one.env, service: one.name } : []))
+  }
+
+  /** Searches the whole ring, since a service that was dropped in between has lost its links. */
+  #scan({ env, service }: ServiceKey, revision: number): Changed | undefined {
+    if (revision < this.#revision - this.#ringSize) return undefined
+    const changes = new ChangeSet()
+    for (let at = this.#revision; at > revision; at -= 1) {
+      const change = this.#at(at)
+      if (change?.entry.service.env !== env || change.entry.service.name !== service) continue
+      changes.addEarlier(change.entry, change.reason)
+    }
+    return changes.changed
+  }
+
+  #at(revision: number): Change | undefined {
+    if (revision <= this.#revision - this.#ringSize) return undefined
+    return this.#ring[revision % this.#ringSize]
+  }
+
+  #flushAfter(topic: Topic, ms: number): void {
+    topic.cancel = this.#clock.after(ms, () => {
+      topic.cancel = undefined
+      if (!topic.pending) return
+      this.#deliver(topic)
+      this.#flushAfter(topic, COALESCE_MS)
+    })
+  }
+
+  #deliver(topic: Topic): void {
+    if (!topic.pending) return
+    const changes = { revision: topic.revision, changed: topic.pending.changed }
+    topic.pending = undefined
+    // Over a copy: a listener that is added during the delivery must not receive these changes.
+    for (const listener of Array.from(topic.listeners)) {
+      if (topic.listeners.has(listener)) listener(changes)
+    }
+  }
+}

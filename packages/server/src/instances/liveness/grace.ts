@@ -1,0 +1,39 @@
+/**
+ * Keeps instances whose renewals may arrive at nodes that this node cannot reach.
+ *
+ * A node that is cut off keeps everything that it shows. In the other part of a split cluster, a
+ * client behind a load balancer sends some renewals to the lost nodes, so it gets more time.
+ *
+ * @module
+ */
+
+import { GRACE_TTLS, QUIET_MS } from '../constants.ts'
+import type { Entry } from '../table/entry.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import { forbidsProtection, policyOf } from '../protection/protection.ts'
+
+/** Returns true, and schedules the next step, for an entry that must stay visible although its time ended at `dueAtMs`. */
+export function isExcused(
+  core: PlaneCore,
+  entry: Entry,
+  { dueAtMs, nowMs }: { readonly dueAtMs: number; readonly nowMs: number },
+): boolean {
+  const { isHolding, missesMember } = core.neighbours.isolation
+  if (isHolding && !forbidsProtection(policyOf(entry.service))) {
+    core.isolate(entry)
+    fade(core, entry, nowMs)
+    return true
+  }
+  const ttlMs = entry.record.content?.ttlMs ?? 0
+  const untilMs = dueAtMs + (GRACE_TTLS - 1) * ttlMs
+  if (!missesMember || entry.roaming === 0 || nowMs >= untilMs) return false
+  core.wheel.schedule(entry, untilMs)
+  return true
+}
+
+/** Removes an old record from the digest, as the other nodes do. The end of the isolation schedules its next step. */
+function fade(core: PlaneCore, entry: Entry, nowMs: number): void {
+  if (!entry.inDigest) return
+  if (core.isFading(entry)) core.fade(entry)
+  else core.wheel.schedule(entry, nowMs + core.ageLeftMs(entry) - QUIET_MS)
+}

@@ -1,0 +1,32 @@
+/**
+ * Detects clients that send their renewals to several nodes, as behind a load balancer. While a
+ * member is lost, renewals that it receives are missing here, so `grace.ts` gives these clients
+ * more time.
+ *
+ * @module
+ */
+
+import { ROAMING_RENEWALS, UNKNOWN } from '../constants.ts'
+import type { Entry } from '../table/entry.ts'
+
+/** Call this for each renewal that a client sends to this node, before `evidenceAtMs` changes. */
+export function noteDirect(entry: Entry, nowMs: number): void {
+  const { evidenceAtMs, record, wasForwarded } = entry
+  const ttlMs = record.content?.ttlMs ?? 0
+  // Clients renew after a third of the ttl, so another node received a renewal in between.
+  const wasElsewhere = evidenceAtMs !== UNKNOWN && nowMs - evidenceAtMs > ttlMs / 2
+  note(entry, wasForwarded || wasElsewhere)
+  entry.wasForwarded = false
+}
+
+/** Call this for each renewal that another node forwards to this home. */
+export function noteForwarded(entry: Entry): void {
+  note(entry, !entry.wasForwarded)
+  entry.wasForwarded = true
+}
+
+/** A client that has failed over once counts as roaming for some time only. */
+function note(entry: Entry, hasSwitched: boolean): void {
+  if (hasSwitched) entry.roaming = ROAMING_RENEWALS
+  else if (entry.roaming > 0) entry.roaming -= 1
+}

@@ -1,0 +1,67 @@
+/**
+ * What a node knows about the limits of its own records and of those of its peers. A start needs it
+ * to merge the disk with the peers: a record that a peer lacks is either news to it, or has ended so
+ * long ago that the peer has dropped the tombstone.
+ *
+ * @module
+ */
+
+import type { Entry } from '../table/entry.ts'
+import type { HybridClock } from '../record/hybrid-clock.ts'
+import type { InstanceRecord } from '../record/record.ts'
+import { wallMsOf, type Stamp } from '../record/stamp.ts'
+
+/** The part of the memory that survives a restart. */
+export interface KeptMemory {
+  /** Epoch milliseconds of the latest record that this node or a peer has dropped; 0 without one. */
+  readonly forgottenMs: number
+  /** The number of other nodes in the zone. */
+  readonly peerCount: number
+}
+
+export const NO_MEMORY: KeptMemory = { forgottenMs: 0, peerCount: 0 }
+
+export class Memory implements KeptMemory {
+  forgottenMs = 0
+  peerCount = 0
+  /** The greatest `forgottenMs` of the peers that this process has synchronized with. */
+  peersForgottenMs = 0
+  /** The longest time for which one of these peers had accepted renewals. */
+  peersServedMs = 0
+  /** True until the records on disk are in the table. */
+  isLoading = false
+  /** True while a peer that this process has not met may have later records. */
+  isUnsure = false
+  /** Entries from disk that are too old for the digest. They stay on this node until it has met its peers. */
+  readonly aged = new Set<Entry>()
+
+  /** Called when `peerCount` has changed. */
+  onChange: () => void = () => {}
+
+  /** Call it when syncs no longer contain a record. */
+  forget(record: InstanceRecord): void {
+    this.forgottenMs = Math.max(this.forgottenMs, writtenMs(record))
+  }
+
+  /** True when a peer may have known a record and its end, and dropped both. */
+  mayBeForgotten(record: InstanceRecord): boolean {
+    return writtenMs(record) <= this.peersForgottenMs
+  }
+}
+
+/**
+ * False when a peer that this process has not met may have a later write than `stamp`. A request
+ * then needs a new stamp even if it changes nothing here, or it would lose to that write.
+ */
+export function isLatest(
+  { memory, stamps }: { readonly memory: Memory; readonly stamps: HybridClock },
+  stamp: Stamp | undefined,
+): boolean {
+  return !memory.isUnsure || stamp?.by === stamps.origin
+}
+
+/** Epoch milliseconds of the last version of a life. For a record without one, of its override. */
+function writtenMs({ life, override }: InstanceRecord): number {
+  if (life) return Math.max(wallMsOf(life.lifeVersion), life.tombAtMs)
+  return override ? wallMsOf(override.over) : 0
+}

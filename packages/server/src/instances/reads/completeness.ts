@@ -1,0 +1,59 @@
+/**
+ * Decides whether this node may lack instances that are alive. Its lists are then marked, so that
+ * clients keep what they know.
+ *
+ * @module
+ */
+
+import { COMPLETE_AFTER_MS } from '../constants.ts'
+import type { Neighbours } from '../neighbours.ts'
+
+/** Why instances may be missing. `starting`: they may not have arrived yet. `isolated`: this node is cut off. */
+export type Gap =
+  | { readonly reason: 'starting'; readonly forMs: number }
+  | { readonly reason: 'isolated' }
+
+export class Completeness {
+  #sinceMs: number
+  #isComplete = false
+  /** The node has started without instances, and so have its peers, if it has any. */
+  hasBegunEmpty = false
+
+  constructor(nowMs: number) {
+    this.#sinceMs = nowMs
+  }
+
+  /** Call this after a start, and after a stall in which this node missed changes. */
+  startOver(nowMs: number): void {
+    this.#sinceMs = nowMs
+    this.#isComplete = false
+    this.hasBegunEmpty = false
+  }
+
+  /** Call this when the node has the instances of its peers, or its own if it has no peers. */
+  complete(): void {
+    this.#isComplete = true
+  }
+
+  /** Time since the start; undefined when the instances are complete. */
+  startingForMs(nowMs: number): number | undefined {
+    const forMs = nowMs - this.#sinceMs
+    // By then, every client has renewed its instances or registered them again.
+    if (forMs >= COMPLETE_AFTER_MS) this.#isComplete = true
+    return this.#isComplete ? undefined : forMs
+  }
+}
+
+/** The parts of the plane that decide. */
+interface Parts {
+  readonly completeness: Completeness
+  readonly neighbours: Pick<Neighbours, 'isolation'>
+  readonly time: { readonly lastMs: number }
+}
+
+/** Returns undefined when the instances of this node are complete. */
+export function gapOf({ completeness, neighbours, time }: Parts): Gap | undefined {
+  const forMs = completeness.startingForMs(time.lastMs)
+  if (forMs !== undefined) return { reason: 'starting', forMs }
+  return neighbours.isolation.isCutOff ? { reason: 'isolated' } : undefined
+}

@@ -1,0 +1,313 @@
+/**
+ * Explains why clients see an instance, or why they do not.
+ *
+ * @module
+ */
+
+import type { ServiceKey } from '../record/instance-key.ts'
+import type { SimilarName, Verdict, ZoneView } from '@rollcall/protocol'
+import { gapOf, type Gap } from './completeness.ts'
+import type { Entry, ShownInstance } from '../table/entry.ts'
+import { byPrincipal, reasonText, type History } from './history.ts'
+import { lastRenewedWallMs } from '../liveness/lapse.ts'
+import { whyHidden } from '../liveness/orphans.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import {
+  effectiveStatus,
+  isLive,
+  POLICY_ID,
+  statusOverride,
+  type InstanceRecord,
+  type LiveRecord,
+} from '../record/record.ts'
+import { checksOf, type Checker } from '../record/persistence.ts'
+import { registrantOf } from '../record/registrant.ts'
+import { similarNames } from './similar.ts'
+import { inEnvOrder } from '../table/table.ts'
+import { whyAbsent } from '../zones/guest.ts'
+import { whereToAsk } from '../zones/selection.ts'
+
+export interface ExplainQuery extends ServiceKey {
+  readonly zone?: string | undefined
+  /** Omit it to ask for the service, which is judged by its best instance. */
+  readonly id?: string | undefined
+  /** Limits the other services that the explanation names. */
+  readonly among?: ((key: ServiceKey) => boolean) | undefined
+}
+
+export interface Place {
+  readonly env: string
+  readonly zone: string
+  readonly id: string
+}
+
+export interface Explanation {
+  readonly verdict: Verdict
+  /** The verdict in words. */
+  readonly sentence: string
+  readonly instance: ShownInstance | undefined
+  /** Other places with a visible instance of that name. */
+  readonly elsewhere: readonly Place[]
+  /** What the caller may have meant by an unknown name. */
+  readonly similar: readonly SimilarName[]
+  readonly history: History
+}
+
+const ELSEWHERE_MAX = 20
+
+export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
+  const elsewhere = placesElsewhere(core, query)
+  const entry = bestEntry(core, query)
+  const more =
+    entry?.isShown() === true
+      ? originText(query, entry) +
+        persistenceText(entry.record) +
+        warningsText(entry) +
+        othersText(core, query, entry)
+      : ''
+  const similar = entry || elsewhere.length > 0 ? [] : similarNames(core, query)
+  const aliased = [...core.table.names.byAlias.of(query.service)]
+  const isAlias = aliased.some(
+    ({ env, name }) => env === similar[0]?.env && name === similar[0].service,
+  )
+  const zones = core.zones?.views(query) ?? []
+  const { verdict, because } = entry
+    ? judge(core, entry)
+    : judgeAbsence(query, { elsewhere, similar, zones, gap: gapOf(core), isAlias })
+  return {
+    verdict,
+    sentence: `${subject(query)} ${because}${more}`,
+    instance: entry?.isShown() === true ? entry : undefined,
+    elsewhere,
+    similar,
+    history: entry?.history ?? [],
+  }
+}
+
+interface Judgement {
+  readonly verdict: Verdict
+  readonly because: string
+}
+
+function judge(core: PlaneCore, entry: Entry): Judgement {
+  const { record } = entry
+  if (entry.isShown()) return judgeShown(core, entry)
+  const when = new Date(record.life?.tombAtMs ?? 0).toISOString()
+  if (record.life?.cancelled === true) {
+    const because = `was cancelled at ${when} (${cancelDetail(entry)}). Its client must register it again.`
+    return { verdict: 'cancelled', because }
+  }
+  if (record.life?.evicted === true) {
+    const because = `was evicted at ${when}, because its client sent no renewal within ${ttlText(record)} (${lastDetail(entry)}). Its client must register it again.`
+    return { verdict: 'evicted', because }
+  }
+  if (entry.homeZone) {
+    return {
+      verdict: 'hidden',
+      because: `is hidden: ${whyAbsent(entry.homeZone)}. "rollcall members" shows the state of the zones.`,
+    }
+  }
+  if (entry.hidden) {
+    const because = `is hidden: ${whyHidden(entry)}. A renewal at any node shows it again.`
+    return { verdict: 'hidden', because }
+  }
+  return { verdict: 'never_registered', because: 'was never registered on this node.' }
+}
+
+function judgeShown(core: PlaneCore, entry: ShownInstance & Entry): Judgement {
+  const { homeZone } = entry
+  if (homeZone?.state === 'unreachable') {
+    const since = new Date(homeZone.unreachableSinceMs).toISOString()
+    const because = `is visible, but may have ended: zone "${homeZone.zone}" has been unreachable since ${since}. Prefer other instances.`
+    return { verdict: 'protected', because }
+  }
+  if (entry.service.isolated?.has(entry) === true) {
+    const because =
+      'is visible although this node received no renewal in time: it reaches fewer than half of the members, and the client may use another node. Prefer other instances, or ask another node.'
+    return { verdict: 'protected', because }
+  }
+  if (entry.heldSinceMs > 0) {
+    const reason = homeZone
+      ? `in zone "${homeZone.zone}"`
+      : core.protection.stateOf(entry.service, core.time.nowMs())?.reason
+    const since = new Date(entry.heldSinceMs).toISOString()
+    const because = `is visible although its client did not renew it in time: protection (${reason ?? 'ending'}) holds it since ${since}, because many instances lapsed at once. Prefer other instances, or end the protection of the service.`
+    return { verdict: 'protected', because }
+  }
+  const status = effectiveStatus(entry.record)
+  const renewedMs = lastRenewedWallMs(core, entry)
+  if (status === 'up') {
+    const seen =
+      renewedMs === undefined ? '' : `, last renewal ${new Date(renewedMs).toISOString()}`
+    const where = homeZone ? ` in zone "${homeZone.zone}"` : ''
+    return { verdict: 'visible', because: `is registered and up${where}${seen}.` }
+  }
+  const because = `is registered, but its status is "${status}": ${whoSetStatus(entry.record)}. Clients do not send requests to it.`
+  return { verdict: 'held_by_status', because }
+}
+
+function whoSetStatus(record: LiveRecord): string {
+  if (statusOverride(record) !== undefined) {
+    const principal = record.override?.principal
+    const who = principal === undefined ? 'an operator' : `principal "${principal}"`
+    return `${who} has overridden the status of its client`
+  }
+  const { statusReason, persistence } = record.content
+  if (persistence && (persistence.checker !== 'none' || persistence.checks)) return statusReason
+  return statusReason === '' ? 'its client set it' : `its client ${reasonText(statusReason)}`
+}
+
+/** The instances of one service may have different origins. */
+function originText({ id }: ExplainQuery, { record }: ShownInstance): string {
+  const { protocol, principal, address } = registrantOf(record.content)
+  if (id === undefined || protocol === undefined) return ''
+  const by = principal === undefined ? '' : ` by principal "${principal}"`
+  const from = address === undefined ? '' : ` from ${address}`
+  return ` It was registered${by}${from} with the protocol "${protocol}".`
+}
+
+function warningsText({ id, record }: ShownInstance): string {
+  const warnings = checksOf(record.content.persistence).filter(({ status }) => status === 'warning')
+  const noted = (note: string): string => (note === '' ? '' : ` (${note})`)
+  return warnings
+    .map((check) => ` The check "${check.id}" of "${id}" warns${noted(check.note)}.`)
+    .join('')
+}
+
+function persistenceText({ life, content: { persistence, status } }: LiveRecord): string {
+  if (!persistence) return ''
+  const home = `node "${life.home.node}"`
+  const texts: Record<Checker, string> = {
+    none: persistence.checks?.some(({ ofNode }) => !ofNode)
+      ? `and reports its health itself, which ${home} watches`
+      : `has no checks${persistence.checks ? ' of its own' : ''}, and stays until it is cancelled`,
+    home: `and ${home} checks it`,
+    asked: `and its checks fail on ${home}, which waits for a second node to confirm that`,
+    second: `and its checks fail on ${home}, ${status === 'up' ? 'but pass' : 'and also'} on node "${persistence.second}"`,
+    nobody: 'but its checks call loopback, and no node runs on its machine, so its status is old',
+  }
+  return ` It is persistent, ${texts[persistence.checker]}.`
+}
+
+/** A service is judged by its best instance, which must not hide those that fail. */
+function othersText(core: PlaneCore, query: ExplainQuery, best: Entry): string {
+  const others = entriesOf(core, query).flatMap((entry) =>
+    entry !== best && entry.isShown() && effectiveStatus(entry.record) !== 'up' ? [entry] : [],
+  )
+  const worst = others.find(({ record }) => effectiveStatus(record) === 'down') ?? others[0]
+  if (!worst) return ''
+  const { id, record } = worst
+  const which =
+    others.length === 1
+      ? `Its instance "${id}"`
+      : `${others.length} other instances are not up. "${id}"`
+  return ` ${which} is "${effectiveStatus(record)}": ${whoSetStatus(record)}.`
+}
+
+interface Surroundings {
+  readonly elsewhere: readonly Place[]
+  readonly similar: readonly SimilarName[]
+  /** The zones that have the service, if this node does not copy it. */
+  readonly zones: readonly ZoneView[]
+  readonly gap: Gap | undefined
+  /** Whether the name is an alias of the first similar service. */
+  readonly isAlias: boolean
+}
+
+function judgeAbsence(
+  { env, zone }: ExplainQuery,
+  { elsewhere, similar, zones, gap, isAlias }: Surroundings,
+): Judgement {
+  if (zones.length > 0)
+    return { verdict: 'other_zone', because: `is not known on this node; ${whereToAsk(zones)}.` }
+  const places = elsewhere.map((at) => `env "${at.env}", zone "${at.zone}"`)
+  const where = [...new Set(places)].slice(0, 3).join('; ')
+  if (elsewhere.some((place) => place.env === env)) {
+    const because = `is not registered in zone "${zone ?? ''}", but in ${where}. Query that zone, or register the instance in zone "${zone ?? ''}".`
+    return { verdict: 'other_zone', because }
+  }
+  if (elsewhere.length > 0) {
+    const because = `is not registered in env "${env}", but in ${where}. Query that env, or correct the env of the client.`
+    return { verdict: 'other_env', because }
+  }
+  const [closest] = similar
+  if (closest) {
+    const advice = isAlias
+      ? 'This name is its alias, which only clients of Eureka, Consul and DNS can use.'
+      : 'Check the name and the env.'
+    const because = `is not known in env "${env}" on this node, but there is ${nameText(closest)}. ${advice}`
+    return { verdict: 'never_registered', because }
+  }
+  if (gap) {
+    const because = `is not known in env "${env}" on this node, which ${whyUnknown(gap)}. Ask another node, or ask again later.`
+    return { verdict: 'never_registered', because }
+  }
+  const because = `was not registered in env "${env}" on this node within the last two hours. Check the server address, the env and the service name of the client.`
+  return { verdict: 'never_registered', because }
+}
+
+function nameText({ env, service, zone, id }: SimilarName): string {
+  if (id === undefined) return `a service "${service}" in env "${env}"`
+  return `an instance "${id}" in env "${env}", zone "${zone ?? ''}"`
+}
+
+function whyUnknown(gap: Gap): string {
+  if (gap.reason === 'isolated') {
+    return 'reaches fewer than half of the members and may not have received it'
+  }
+  return `started ${Math.round(gap.forMs / 1_000)} s ago and may not have received it yet`
+}
+
+/** Returns the entry for the query; of several, the entry that is closest to being usable. */
+function bestEntry(core: PlaneCore, query: ExplainQuery): Entry | undefined {
+  return entriesOf(core, query).reduce<Entry | undefined>(
+    (best, entry) => (rank(entry) > rank(best) ? entry : best),
+    undefined,
+  )
+}
+
+function entriesOf(core: PlaneCore, query: ExplainQuery): Entry[] {
+  const all = core.table.service(query)?.withGuests(query.id) ?? []
+  return [...all].filter(({ id, zone }) => id !== POLICY_ID && (query.zone ?? zone) === zone)
+}
+
+function rank(entry: Entry | undefined): number {
+  if (!entry) return 0
+  if (entry.isShown())
+    return effectiveStatus(entry.record) === 'up' && entry.heldSinceMs === 0 ? 5 : 4
+  if (entry.hidden && isLive(entry.record)) return 3
+  return entry.record.life ? 2 : 1
+}
+
+function placesElsewhere(core: PlaneCore, query: ExplainQuery): Place[] {
+  const places: Place[] = []
+  for (const service of inEnvOrder([...core.table.named(query.service)])) {
+    if (query.among?.({ env: service.env, service: service.name }) === false) continue
+    for (const entry of service.withGuests(query.id)) {
+      const asked = service.env === query.env && (query.zone ?? entry.zone) === entry.zone
+      if (asked || !entry.isShown()) continue
+      places.push({ env: service.env, zone: entry.zone, id: entry.id })
+      if (places.length === ELSEWHERE_MAX) return places
+    }
+  }
+  return places
+}
+
+function subject({ service, id }: ExplainQuery): string {
+  return id === undefined ? `Service "${service}"` : `Instance "${id}" of "${service}"`
+}
+
+function ttlText({ content }: InstanceRecord): string {
+  return content ? `the ttl of ${content.ttlMs} ms` : 'its ttl'
+}
+
+/** The history begins anew after a restart, but the record keeps its principal. */
+function cancelDetail(entry: Entry): string {
+  const principal = entry.record.life?.principal
+  const isLast = entry.history.at(-1)?.event === 'cancelled'
+  return principal === undefined || isLast ? lastDetail(entry) : byPrincipal(principal)
+}
+
+function lastDetail({ history }: Entry): string {
+  return history.at(-1)?.detail ?? 'no details are known'
+}

@@ -1,0 +1,64 @@
+/**
+ * The latest events of one instance, for `explain`.
+ *
+ * @module
+ */
+
+import type { HistoryEventName } from '@rollcall/protocol'
+import { HISTORY_MAX } from '../constants.ts'
+import type { InstanceRecord, Life, Override } from '../record/record.ts'
+
+export interface HistoryEvent {
+  /** Epoch milliseconds. */
+  readonly atMs: number
+  readonly event: HistoryEventName
+  readonly detail?: string
+}
+
+/** Immutable, since most instances share the empty history. */
+export type History = readonly HistoryEvent[]
+
+export const NO_HISTORY: History = []
+
+/** Quotes the reason for a status, which is the text of a client and may contain control characters. */
+export function reasonText(statusReason: string): string {
+  return `reports ${JSON.stringify(statusReason)}`
+}
+
+export function byPrincipal(principal: string): string {
+  return `by principal "${principal}"`
+}
+
+/** Adds the principal of a cancel or of an override to a detail. */
+export function withPrincipal(detail: string, { principal }: Life | Override): string {
+  return principal === undefined ? detail : `${detail} ${byPrincipal(principal)}`.trimStart()
+}
+
+/** Returns `principal "NAME"` if a detail has it. It comes before any text of a client. */
+export function principalIn(detail: string): string | undefined {
+  return /^[^;]*?(principal "[^"]+")/.exec(detail)?.[1]
+}
+
+export function overrideNote(override: Override): Omit<HistoryEvent, 'atMs'> {
+  const detail = withPrincipal(override.value ?? '', override)
+  const event = override.value === null ? 'override_lifted' : 'override_set'
+  return detail === '' ? { event } : { event, detail }
+}
+
+/** Adds the reason of a new registration, so that it is still known when the instance has recovered. */
+export function withReason<Note extends { readonly detail?: string }>(
+  note: Note,
+  { content: before }: InstanceRecord,
+  { content }: InstanceRecord,
+): Note {
+  if (!content || content.statusReason === '') return note
+  if (content.clientVersion.at === before?.clientVersion.at) return note
+  const reported = `${content.persistence ? 'a check' : 'the client'} ${reasonText(content.statusReason)}`
+  return { ...note, detail: note.detail === undefined ? reported : `${note.detail}; ${reported}` }
+}
+
+/** Adds an event. Drops the oldest event when the history is full. */
+export function remember(history: History, event: HistoryEvent): History {
+  if (history.length === 0) return [event]
+  return [...history.slice(1 - HISTORY_MAX), event]
+}

@@ -1,0 +1,114 @@
+/**
+ * The roll call of a service: its instances by zone and state, and those that have just disappeared.
+ *
+ * @module
+ */
+
+import type { GoneInstance, RollGroup, RollState, ServiceRoll } from '@rollcall/protocol'
+import type { Entry, ShownInstance, ServiceTable } from '../table/entry.ts'
+import { effectiveStatus, statusReason } from '../record/record.ts'
+
+const GONE_FOR_MS = 15 * 60_000
+const IDS_MAX = 100
+const VERSIONS_MAX = 3
+const HOSTNAMES_MAX = 1_000
+const REASONS_MAX = 3
+const FAILING: ReadonlySet<RollState> = new Set(['down', 'held', 'unreachable'])
+
+export interface Roll extends Pick<ServiceRoll, 'versions' | 'groups' | 'gone'> {
+  /** The wall time at which it changes without an event. */
+  readonly expiresAtMs: number
+}
+
+interface Tally {
+  readonly zone: string
+  readonly state: RollState
+  count: number
+  readonly ids: string[]
+  readonly failing: ShownInstance[]
+}
+
+export function rollOf(service: ServiceTable | undefined, wallMs: number): Roll {
+  const groups = new Map<string, Tally>()
+  const add = ({ zone, id }: Pick<Entry, 'zone' | 'id'>, state: RollState): Tally => {
+    const key = `${zone} ${state}`
+    const group = groups.get(key) ?? { zone, state, count: 0, ids: [], failing: [] }
+    if (group.count === 0) groups.set(key, group)
+    group.count += 1
+    if (group.count <= IDS_MAX) group.ids.push(id)
+    return group
+  }
+  const [shown, absent]: [ShownInstance[], Entry[]] = [[], []]
+  for (const entry of service?.withGuests() ?? []) {
+    if (entry.isShown()) shown.push(entry)
+    else absent.push(entry)
+  }
+  const versions = versionsOf(shown)
+  for (const instance of shown) {
+    const group = add(instance, stateOf(instance, versions[0]))
+    if (FAILING.has(group.state)) group.failing.push(instance)
+  }
+  const gone = goneSince(absent, wallMs - GONE_FOR_MS)
+  for (const instance of gone) add(instance, 'gone')
+  return {
+    versions: versions.filter((version) => version !== '').slice(0, VERSIONS_MAX),
+    groups: Array.from(groups.values(), groupOf),
+    gone: gone.slice(0, IDS_MAX),
+    expiresAtMs: (gone.at(-1)?.at ?? Infinity) + GONE_FOR_MS,
+  }
+}
+
+function groupOf({ failing, ...group }: Tally): RollGroup {
+  if (failing.length === 0) return group
+  const distinct = (textOf: (instance: ShownInstance) => string): string[] =>
+    [...new Set(failing.map(textOf))].filter((text) => text !== '')
+  return {
+    ...group,
+    hostnames: distinct(({ record }) => record.content.hostname).slice(0, HOSTNAMES_MAX),
+    reasons: distinct(({ record }) => statusReason(record)).slice(0, REASONS_MAX),
+  }
+}
+
+/** Versions may be any text, so the one whose first instance appeared last counts as the newest. */
+function versionsOf(shown: readonly ShownInstance[]): string[] {
+  const firstAt = new Map<string, number>()
+  for (const { record } of shown) {
+    const { version, clientVersion } = record.content
+    if (clientVersion.at < (firstAt.get(version) ?? Infinity))
+      firstAt.set(version, clientVersion.at)
+  }
+  return [...firstAt].sort(([, left], [, right]) => right - left).map(([version]) => version)
+}
+
+function stateOf(
+  { record, heldSinceMs, homeZone }: ShownInstance,
+  newest: string | undefined,
+): RollState {
+  if (homeZone?.state === 'unreachable') return 'unreachable'
+  if (heldSinceMs > 0) return 'held'
+  const status = effectiveStatus(record)
+  return status === 'up' && record.content.version !== newest ? 'older' : status
+}
+
+/** Newest first. An instance that has moved to another site is not gone. */
+function goneSince(absent: readonly Entry[], sinceMs: number): GoneInstance[] {
+  const gone = new Map<string, GoneInstance>()
+  for (const {
+    service,
+    zone,
+    id,
+    record: { life },
+    history,
+  } of absent) {
+    const at = life?.tombAtMs || (history.at(-1)?.atMs ?? 0)
+    if (!life || at <= sinceMs) continue
+    if (
+      service.guests &&
+      [...service.shown(service.withGuests(id))].some((other) => other.zone === zone)
+    )
+      continue
+    const reason = life.cancelled ? 'cancelled' : life.evicted ? 'evicted' : 'hidden'
+    gone.set(`${zone} ${id}`, { zone, id, at, reason })
+  }
+  return [...gone.values()].sort((left, right) => right.at - left.at)
+}

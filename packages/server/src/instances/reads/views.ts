@@ -1,0 +1,158 @@
+/**
+ * The read operations: services and their visible instances.
+ *
+ * @module
+ */
+
+import type { ServiceKey } from '../record/instance-key.ts'
+import type { ShownInstance, ServiceTable } from '../table/entry.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import type { ProtectionState } from '../protection/protection.ts'
+import { formatToken } from '../changes/resume-token.ts'
+import { inEnvOrder } from '../table/table.ts'
+
+/** One service. `instances` reads the live table: consume it before you await. */
+export interface ServiceSnapshot extends ServiceKey {
+  /** True when the node has a record of it, including tombstones. */
+  readonly known: boolean
+  /** The revision of its last visible change on this node, or 0. */
+  readonly revision: number
+  /** Wall time of that change, and the number of earlier changes in the same millisecond. Together they only grow. */
+  readonly changedAtMs: number
+  readonly changedSeq: number
+  /** The resume token for this snapshot. */
+  readonly token: string
+  readonly protected: ProtectionState | null
+  readonly instances: Iterable<ShownInstance>
+  /** Only those that the nodes of this zone hold. Use them for the catalog, which belongs to one zone. */
+  readonly own: Iterable<ShownInstance>
+}
+
+/** One line of a list of services. */
+export interface ServiceSummary extends ServiceKey {
+  readonly instanceCount: number
+  readonly upCount: number
+  readonly zones: ReadonlyMap<string, number>
+  readonly revision: number
+  readonly protected: ProtectionState | null
+}
+
+/** Returns the current state of a service. An unknown service is empty, with a token to wait for it. */
+export function snapshot(core: PlaneCore, key: ServiceKey): ServiceSnapshot {
+  // First, because this call may detect a stall, which changes the state.
+  const nowMs = core.time.nowMs()
+  const service = core.table.service(key)
+  const { env } = key
+  const revision = service?.revision ?? 0
+  return {
+    env,
+    service: key.service,
+    known: service !== undefined,
+    revision,
+    changedAtMs: service?.changedAtMs ?? 0,
+    changedSeq: service?.changedSeq ?? 0,
+    // An unknown service has no changes up to now. A known service has none before its table was
+    // created.
+    token: formatToken(
+      core.feedOrigin,
+      service ? Math.max(revision, service.bornRevision) : core.feed.revision,
+    ),
+    protected: service ? core.protection.stateOf(service, nowMs) : null,
+    instances: service?.shown() ?? [],
+    own: service?.shown(service.entries()) ?? [],
+  }
+}
+
+export interface ListQuery {
+  /** Omit it for all envs. */
+  readonly env?: string | undefined
+  readonly prefix?: string | undefined
+  /** True: omits services that only other zones have. */
+  readonly isOwn?: boolean
+  /** Starts after this service. */
+  readonly after?: ServiceKey | undefined
+  /** Omits the services for which it returns false. */
+  readonly among?: ((key: ServiceKey) => boolean) | undefined
+}
+
+/** Lists services with a visible instance, by env and name. Reads the live table: consume it before you await. */
+export function* list(core: PlaneCore, query: ListQuery): Iterable<ServiceSummary> {
+  const { env, prefix = '', after } = query
+  const nowMs = core.time.nowMs()
+  for (const service of core.table.inOrder(startOf(query))) {
+    if (env !== undefined && service.env !== env) break
+    if (env !== undefined && isPast(service, prefix)) break
+    const isAfter = after === undefined || isLater(service, after)
+    const count = query.isOwn ? service.ownCount : service.shownCount
+    if (!isAfter || !service.name.startsWith(prefix) || count === 0) continue
+    if (query.among?.({ env: service.env, service: service.name }) === false) continue
+    yield summarize(core, service, nowMs)
+  }
+}
+
+/** Returns a key shortly before the first match of the query. */
+function startOf({ env, prefix = '', after }: ListQuery): string {
+  const cursor = after ? `${after.env} ${after.service}` : ''
+  // Without its last character, the prefix sorts before every name that starts with it.
+  const first = env === undefined ? '' : `${env} ${prefix.slice(0, -1)}`
+  return cursor > first ? cursor : first
+}
+
+/** True when this name and all later names of the env are after the matches of the prefix. */
+function isPast({ name }: ServiceTable, prefix: string): boolean {
+  return name > prefix && !name.startsWith(prefix)
+}
+
+function isLater(service: ServiceTable, after: ServiceKey): boolean {
+  return `${service.env} ${service.name}` > `${after.env} ${after.service}`
+}
+
+function summarize(core: PlaneCore, service: ServiceTable, nowMs: number): ServiceSummary {
+  return {
+    env: service.env,
+    service: service.name,
+    instanceCount: service.shownCount,
+    upCount: service.upCount,
+    zones: service.shownByZone(),
+    revision: service.revision,
+    protected: core.protection.stateOf(service, nowMs),
+  }
+}
+
+/** Finds the service in other envs, which helps clients with a wrong env. */
+export function elsewhere(core: PlaneCore, { env, service }: ServiceKey) {
+  const found: { env: string; zones: string[] }[] = []
+  for (const other of core.table.named(service)) {
+    if (other.env === env || other.shownCount === 0) continue
+    found.push({ env: other.env, zones: [...other.shownByZone().keys()].sort() })
+  }
+  return inEnvOrder(found)
+}
+
+export interface PlaneStats {
+  /** Services with a visible instance. */
+  readonly services: number
+  /** Live records and tombstones. */
+  readonly records: number
+  /** Visible and hidden instances. */
+  readonly live: number
+  readonly shown: number
+  readonly tombstones: number
+  readonly held: number
+  readonly protectedServices: number
+  readonly revision: number
+}
+
+export function statsOf(core: PlaneCore): PlaneStats {
+  const { shownServices, liveCount, shownCount, tombstones, protection, feed } = core
+  return {
+    services: shownServices,
+    records: liveCount + tombstones.size,
+    live: liveCount,
+    shown: shownCount,
+    tombstones: tombstones.size,
+    held: protection.heldCount,
+    protectedServices: protection.holdingCount,
+    revision: feed.revision,
+  }
+}

@@ -1,0 +1,271 @@
+/**
+ * An instance on this node: the record that all nodes share, and the local state of this node.
+ * An entry, its service and the group of its home refer to each other, so they share this file.
+ *
+ * @module
+ */
+
+import type { InstanceStatus } from '@rollcall/protocol'
+import { UNKNOWN } from '../constants.ts'
+import type { LossSet } from '../protection/loss-set.ts'
+import type { ServiceKey } from '../record/instance-key.ts'
+import type { Origin } from '../record/stamp.ts'
+import type { Copy } from '../zones/messages.ts'
+import { NO_HISTORY, type History } from '../reads/history.ts'
+import {
+  effectiveStatus,
+  EMPTY_RECORD,
+  isLive,
+  type InstanceRecord,
+  type LiveRecord,
+} from '../record/record.ts'
+import { NOT_DUE, type Timed } from '../liveness/timing-wheel.ts'
+
+/** The part of a visible entry that readers of the plane use. */
+export interface ShownInstance {
+  readonly service: Readonly<Pick<ServiceTable, 'env' | 'name' | 'changedAtMs' | 'changedSeq'>>
+  readonly zone: string
+  readonly id: string
+  readonly record: LiveRecord
+  /** The revision of its last visible change on this node. */
+  readonly revision: number
+  /** Epoch milliseconds at which protection began to hold it, or 0. */
+  readonly heldSinceMs: number
+  /** Only for an instance that the nodes of another zone hold. */
+  readonly homeZone?: HomeZone
+}
+
+export class Entry implements Timed<Entry> {
+  readonly service: ServiceTable
+  readonly zone: string
+  readonly id: string
+  record: InstanceRecord = EMPTY_RECORD
+  /** Plane time of its deadline, hide time or horizon, depending on its state. */
+  dueAtMs = NOT_DUE
+  wheelNext: Entry | null = null
+  wheelPrevious: Entry | null = null
+  /** Plane time of the last renewal on this node. */
+  evidenceAtMs = UNKNOWN
+  /** Plane time at which this node first saw its current life. Protection uses it to recognize new instances. */
+  bornAtMs = UNKNOWN
+  /** Links of the group of its home. Only `homes.ts` writes them. */
+  home: HomeGroup | null = null
+  homeNext: Entry | null = null
+  homePrevious: Entry | null = null
+  /** Links of its bucket in the digest. Only `digest.ts` writes them. */
+  bucketNext: Entry | null = null
+  inDigest = false
+  /** Plane time at which this node hides it. Known while its home is lost. */
+  hideAtMs = UNKNOWN
+  /** Set when `hideAtMs` has passed; cleared by a renewal or by a trusted home. */
+  hidden = false
+  /** Greater than 0 when the client sends its renewals to several nodes. Only `liveness/roaming.ts` writes it. */
+  roaming = 0
+  /** True when another node received the last renewal. Only `liveness/roaming.ts` writes it. */
+  wasForwarded = false
+  /** The sets of protection that count it. Only `protection.ts` writes it. */
+  countedIn = 0
+  heldSinceMs = 0
+  revision = 0
+  history: History = NO_HISTORY
+  /** Only a `Guest` has it. */
+  declare readonly homeZone?: HomeZone
+
+  constructor(service: ServiceTable, zone: string, id: string) {
+    this.service = service
+    this.zone = zone
+    this.id = id
+  }
+
+  /** True when clients see the instance. */
+  isShown(): this is ShownInstance & Entry {
+    return !this.hidden && isLive(this.record)
+  }
+}
+
+/**
+ * The state of a home, as this node sees it. `own`: the current incarnation of this node.
+ * `trusted`: alive and synchronized. `doubted`: alive again, or not heard from yet. `lost`: without
+ * heartbeats, or an earlier incarnation of a node.
+ */
+export type Standing = 'own' | 'trusted' | 'doubted' | 'lost'
+
+export interface HomeGroup {
+  readonly origin: Origin
+  standing: Standing
+  head: Entry | null
+  size: number
+  /** The next entry of the walk after a change of standing. */
+  walker: Entry | null
+}
+
+/** The zone that holds a guest, as this node sees it. Immutable. */
+export interface HomeZone {
+  readonly zone: string
+  /** `expired`: unreachable for longer than the operator's limit. */
+  readonly state: 'reachable' | 'unreachable' | 'expired' | 'removed'
+  /** Epoch milliseconds of its last news; 0 while it is reachable. */
+  readonly unreachableSinceMs: number
+}
+
+export class Guest extends Entry {
+  declare homeZone: HomeZone
+  /** The latest state from its zone. `record` is the state that readers here have seen. */
+  copy: Copy = { record: EMPTY_RECORD, isListed: false, heldSinceMs: 0 }
+  /** The last stream that contained it. */
+  stream = 0
+  readonly mirror: { readonly homeZone: HomeZone; shownCount: number }
+
+  constructor({ service, zone, id }: Place, mirror: Guest['mirror']) {
+    super(service, zone, id)
+    this.mirror = mirror
+    this.homeZone = mirror.homeZone
+  }
+}
+
+export type Place = Pick<Entry, 'service' | 'zone' | 'id'>
+
+/** The entries of a zone share one string for its name, which saves memory with a million instances. */
+interface Zone {
+  readonly zone: string
+  readonly entries: Map<string, Entry>
+}
+
+/** The number of nanoseconds in a millisecond, since some clients expect nanoseconds. */
+const SEQ_END = 1_000_000
+
+/** The entries of one service, by zone and id, with the counts for lists. */
+export class ServiceTable {
+  readonly env: string
+  readonly name: string
+  /** The revision of the last visible change on this node. */
+  revision = 0
+  /** Wall time of that change, or 0. Never goes back. */
+  changedAtMs = 0
+  /** The number of earlier changes in the same millisecond. Below a million. */
+  changedSeq = 0
+  records = 0
+  shownCount = 0
+  upCount = 0
+  /** Visible instances that the nodes of this zone hold. */
+  ownCount = 0
+  /** The instances of other zones, by id. Only readers use them. Undefined while there are none. */
+  guests: Map<string, readonly Guest[]> | undefined
+  /** The state of protection. Created at the first registration. */
+  losses: LossSet<Entry> | undefined
+  /** Entries that are visible only because this node is cut off, the oldest first. Created when that happens. */
+  isolated: Set<Entry> | undefined
+  readonly #zones = new Map<string, Zone>()
+  readonly #shownByZone = new Map<string, number>()
+
+  /** The revision of the node when this table was created. It has no earlier changes. */
+  readonly bornRevision: number
+
+  constructor({ env, service }: ServiceKey, bornRevision: number) {
+    this.env = env
+    this.name = service
+    this.bornRevision = bornRevision
+  }
+
+  get(zone: string, id: string): Entry | undefined {
+    return this.#zones.get(zone)?.entries.get(id)
+  }
+
+  /** Returns the entry, or creates an empty one. */
+  take(zone: string, id: string): Entry {
+    let place = this.#zones.get(zone)
+    if (!place) {
+      place = { zone, entries: new Map() }
+      this.#zones.set(zone, place)
+    }
+    let entry = place.entries.get(id)
+    if (!entry) {
+      entry = new Entry(this, place.zone, id)
+      place.entries.set(id, entry)
+      this.records += 1
+    }
+    return entry
+  }
+
+  /** Removes an entry, which must not be visible any more. */
+  drop(entry: Entry): void {
+    const entries = this.#zones.get(entry.zone)?.entries
+    if (entries?.delete(entry.id) !== true) return
+    this.records -= 1
+    if (entries.size === 0) this.#zones.delete(entry.zone)
+  }
+
+  /** A fast path for services with a single zone, which are nearly all. */
+  onlyZone(id: string): Entry | undefined {
+    if (this.#zones.size !== 1) return undefined
+    for (const { entries } of this.#zones.values()) return entries.get(id)
+    return undefined
+  }
+
+  /** The entries of an id, at most one per zone. */
+  withId(id: string): Entry[] {
+    const found: Entry[] = []
+    for (const { entries } of this.#zones.values()) {
+      const entry = entries.get(id)
+      if (entry) found.push(entry)
+    }
+    return found
+  }
+
+  *entries(): Iterable<Entry> {
+    for (const { entries } of this.#zones.values()) yield* entries.values()
+  }
+
+  addGuest(guest: Guest): void {
+    this.guests ??= new Map()
+    this.guests.set(guest.id, [...(this.guests.get(guest.id) ?? []), guest])
+  }
+
+  dropGuest(guest: Guest): void {
+    const left = this.guests?.get(guest.id)?.filter((other) => other !== guest) ?? []
+    if (left.length > 0) this.guests?.set(guest.id, left)
+    else this.guests?.delete(guest.id)
+    if (this.guests?.size === 0) this.guests = undefined
+  }
+
+  /** The entries of this zone and then the guests: all, or those with an id. */
+  *withGuests(id?: string): Iterable<Entry> {
+    yield* id === undefined ? this.entries() : this.withId(id)
+    if (id !== undefined) yield* this.guests?.get(id) ?? []
+    else for (const guests of this.guests?.values() ?? []) yield* guests
+  }
+
+  *shown(entries = this.withGuests()): Iterable<ShownInstance> {
+    for (const entry of entries) if (entry.isShown()) yield entry
+  }
+
+  /** The number of visible instances in each zone. */
+  shownByZone(): ReadonlyMap<string, number> {
+    return this.#shownByZone
+  }
+
+  /** Records the revision and the time of a visible change. */
+  changed(revision: number, wallMs: number): void {
+    this.revision = revision
+    const isFull = this.changedSeq + 1 === SEQ_END
+    const atMs = Math.max(wallMs, this.changedAtMs + Number(isFull))
+    this.changedSeq = atMs > this.changedAtMs ? 0 : this.changedSeq + 1
+    this.changedAtMs = atMs
+  }
+
+  /** Adds (1) or subtracts (-1) a visible entry. Subtract it before its record changes, and add it after. */
+  count(entry: Entry, by: 1 | -1): void {
+    if (!entry.isShown()) return
+    this.shownCount += by
+    if (!entry.homeZone) this.ownCount += by
+    if (effectiveStatus(entry.record) === 'up') this.upCount += by
+    const inZone = (this.#shownByZone.get(entry.zone) ?? 0) + by
+    if (inZone === 0) this.#shownByZone.delete(entry.zone)
+    else this.#shownByZone.set(entry.zone, inZone)
+  }
+}
+
+/** The status that clients see; undefined for an instance that they do not see. */
+export function shownStatus(entry: Entry): InstanceStatus | undefined {
+  return entry.isShown() ? effectiveStatus(entry.record) : undefined
+}

@@ -1,0 +1,64 @@
+/**
+ * Finds the entries for the references of callers.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol/errors'
+import type { InstanceKey, InstanceRef } from '../record/instance-key.ts'
+import type { Entry, Guest } from './entry.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import { isLive } from '../record/record.ts'
+
+/**
+ * Adds the zone to a reference without one: the zone in which the instance is live, or else the
+ * zone of this node. Throws `ambiguous_zone` when the instance is live in several zones.
+ */
+export function resolve(core: PlaneCore, ref: InstanceRef): InstanceKey {
+  return keyOf(core, ref, ref.zone === undefined ? find(core, ref) : undefined)
+}
+
+/** Completes a reference for which `find` has returned `found`. */
+export function keyOf(core: PlaneCore, ref: InstanceRef, found: Entry | undefined): InstanceKey {
+  const { env, service, id, zone = found?.zone ?? core.options.zone } = ref
+  return { env, service, id, zone }
+}
+
+/** Finds the entry of a reference, live or not. */
+export function find(core: PlaneCore, ref: InstanceRef): Entry | undefined {
+  const { id, zone } = ref
+  const service = core.table.service(ref)
+  if (zone !== undefined || !service) return service?.get(zone ?? core.options.zone, id)
+  const only = service.onlyZone(id)
+  if (only && isLive(only.record)) return only
+  const live = service.withId(id).filter(({ record }) => isLive(record))
+  if (live.length > 1) throw ambiguousZone(ref, live.map((entry) => entry.zone).sort())
+  return live[0] ?? service.get(core.options.zone, id)
+}
+
+/** Finds the instance that a reader sees: of this site, or else of another one. Throws `ambiguous_zone`. */
+export function findShown(core: PlaneCore, ref: InstanceRef): Entry | undefined {
+  const own = find(core, ref)
+  if (own?.isShown()) return own
+  const shown = findGuests(core, ref).filter(({ hidden }) => !hidden)
+  if (shown.length > 1) throw ambiguousZone(ref, shown.map(({ zone }) => zone).sort())
+  return shown[0]
+}
+
+/** Finds the instances that other sites list under a reference. */
+export function findGuests(core: PlaneCore, ref: InstanceRef): Guest[] {
+  const guests = core.table.service(ref)?.guests?.get(ref.id) ?? []
+  return guests.filter(({ zone, copy }) => copy.isListed && (ref.zone ?? zone) === zone)
+}
+
+export function instanceNotFound({ service, env, zone, id }: InstanceRef): RegistryError {
+  const where = zone === undefined ? `env "${env}"` : `env "${env}", zone "${zone}"`
+  const message = `Service "${service}" has no instance "${id}" in ${where}; register it, or call /explain to see why it is missing.`
+  const details = zone === undefined ? { service, env, id } : { service, env, zone, id }
+  return new RegistryError('instance_not_found', message, { details })
+}
+
+function ambiguousZone({ service, env, id }: InstanceRef, zones: string[]): RegistryError {
+  const message = `Instance "${id}" of "${service}" is registered in several zones of env "${env}"; choose a zone with "zone".`
+  return new RegistryError('ambiguous_zone', message, { details: { service, env, id, zones } })
+}

@@ -1,0 +1,118 @@
+/**
+ * All services with a record on this node.
+ *
+ * @module
+ */
+
+import { serviceKeyText, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
+import { type Entry, ServiceTable } from './entry.ts'
+import { NameIndex } from '../names/name-index.ts'
+
+interface Placed {
+  readonly text: string
+  readonly service: ServiceTable
+}
+
+export class Table {
+  readonly names = new NameIndex()
+  /** By env, then by name. Two look-ups are cheaper than building a joined key. */
+  readonly #envs = new Map<string, Map<string, ServiceTable>>()
+  /** A cache for lists. Cleared when a service is added or removed. */
+  #sorted: readonly Placed[] | undefined
+
+  service(key: ServiceKey): ServiceTable | undefined {
+    return this.#envs.get(key.env)?.get(key.service)
+  }
+
+  find(key: InstanceKey): Entry | undefined {
+    return this.service(key)?.get(key.zone, key.id)
+  }
+
+  /** Returns the entry of a key, or creates an empty one. `revision` is the current revision of the node. */
+  take(key: InstanceKey, revision: number): Entry {
+    return this.takeService(key, revision).take(key.zone, key.id)
+  }
+
+  takeService(key: ServiceKey, revision: number): ServiceTable {
+    let service = this.service(key)
+    if (!service) {
+      service = new ServiceTable(key, revision)
+      this.#env(key.env).set(key.service, service)
+      this.names.count(service, 1)
+      this.#sorted = undefined
+    }
+    return service
+  }
+
+  /** Removes an entry, and its service with the last entry. */
+  drop(entry: Entry): void {
+    entry.service.drop(entry)
+    this.dropIfEmpty(entry.service)
+  }
+
+  dropIfEmpty(service: ServiceTable): void {
+    if (service.records > 0 || service.guests) return
+    this.#env(service.env).delete(service.name)
+    if (this.#env(service.env).size === 0) this.#envs.delete(service.env)
+    this.names.count(service, -1)
+    this.#sorted = undefined
+  }
+
+  /** The services with a name in all envs. */
+  named(name: string): Iterable<ServiceTable> {
+    return [...this.names.byName.of(name)].filter((service) => service.name === name)
+  }
+
+  *services(): Iterable<ServiceTable> {
+    for (const services of this.#envs.values()) yield* services.values()
+  }
+
+  *serviceKeys(): Iterable<ServiceKey> {
+    for (const { env, name } of this.services()) yield { env, service: name }
+  }
+
+  *entries(): Iterable<Entry> {
+    for (const service of this.services()) yield* service.entries()
+  }
+
+  #env(env: string): Map<string, ServiceTable> {
+    const services = this.#envs.get(env) ?? new Map<string, ServiceTable>()
+    this.#envs.set(env, services)
+    return services
+  }
+
+  /** Services sorted by env and name, from the first key after `after`. */
+  *inOrder(after = ''): Iterable<ServiceTable> {
+    this.#sorted ??= [...this.services()]
+      .map((service) => ({ text: textOf(service), service }))
+      .sort((left, right) => (left.text < right.text ? -1 : 1))
+    const sorted = this.#sorted
+    for (let at = firstAfter(sorted, after); at < sorted.length; at += 1) {
+      const service = sorted[at]?.service
+      if (service && this.service({ env: service.env, service: service.name }) === service) {
+        yield service
+      }
+    }
+  }
+}
+
+function textOf({ env, name }: ServiceTable): string {
+  return serviceKeyText({ env, service: name })
+}
+
+/** The index of the first text greater than `bound`, by binary search. */
+function firstAfter(sorted: readonly Placed[], bound: string): number {
+  let low = 0
+  let high = sorted.length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if ((sorted[middle]?.text ?? '') <= bound) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
+/** Sorts in place, and keeps the order within an env. */
+export function inEnvOrder<T extends { readonly env: string }>(items: T[]): T[] {
+  return items.sort((left, right) => Number(left.env > right.env) - Number(left.env < right.env))
+}

@@ -1,0 +1,105 @@
+/**
+ * Cancels an instance. Afterwards, no message of the same lifetime can bring it back.
+ *
+ * @module
+ */
+
+import { invalidArgument } from '@rollcall/protocol/errors'
+import type { InstanceRef } from '../record/instance-key.ts'
+import type { Entry } from '../table/entry.ts'
+import { UNKNOWN } from '../constants.ts'
+import { instanceNotFound, resolve } from '../table/find.ts'
+import { byPrincipal } from '../reads/history.ts'
+import { checkNewSession, checkSession, seniority } from '../record/lifetime.ts'
+import { isLatest } from '../loading/memory.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import type { Spreading } from './spreading.ts'
+import { isLive, signed, type Life } from '../record/record.ts'
+import { checkName } from './register.ts'
+import { lifetimeOf, type Stamp } from '../record/stamp.ts'
+
+/**
+ * Has no effect, and does not throw, for a session that is older than the registered one. For a
+ * session that is not known yet it leaves a tombstone, which rejects a late registration of that
+ * session. Throws `instance_not_found`, `ambiguous_zone`, `forbidden`.
+ */
+export function cancel(
+  core: PlaneCore,
+  ref: InstanceRef,
+  { session, local, principal }: { readonly session: number | undefined } & Spreading,
+): void {
+  checkName(ref)
+  const nowMs = core.time.nowMs()
+  checkSession(session)
+  const key = resolve(core, ref)
+  const entry = core.table.find(key)
+  const life = entry?.record.life ?? null
+  const standing = seniority(session, life)
+  if (standing === 'older') return
+  if (session !== undefined && entry?.record.content?.persistence && isLive(entry.record)) {
+    const message = `Instance "${key.id}" of "${key.service}" is persistent, and belongs to no session. Cancel it without one.`
+    throw invalidArgument(message, { field: 'session' })
+  }
+  if (session !== undefined && standing === 'newer') {
+    checkNewSession(session, core.options.clock.wallMs())
+    const lifetime = lifetimeOf(session)
+    end(core, entry ?? core.table.take(key, core.feed.revision), {
+      life,
+      lifetime,
+      nowMs,
+      local,
+      principal,
+      detail: detailOf(session, principal),
+    })
+    if (!life) throw instanceNotFound(key)
+    return
+  }
+  if (!entry || !life || life.cancelled) throw instanceNotFound(key)
+  const detail = detailOf(session, principal)
+  // A later lifetime may be on the disk of another node. Without a session, the cancel means that one too.
+  const isOpen = session === undefined && !isLatest(core, life.lifetime)
+  const lifetime = isOpen ? core.stamps.next(life.lifetime) : life.lifetime
+  end(core, entry, { life, lifetime, nowMs, local, principal, detail })
+}
+
+const BY_CLIENT = 'by its client'
+/** The SDK sends a session; operators and clients of foreign protocols do not. */
+const BY_OTHERS = 'by an operator, or by a client without a session'
+
+function detailOf(session: number | undefined, principal: string | undefined): string {
+  if (principal === undefined) return session === undefined ? BY_OTHERS : BY_CLIENT
+  return session === undefined ? byPrincipal(principal) : `${BY_CLIENT}, principal "${principal}"`
+}
+
+interface Ending extends Spreading {
+  readonly life: Life | null
+  readonly lifetime: Stamp
+  readonly nowMs: number
+  readonly detail: string
+}
+
+function end(
+  core: PlaneCore,
+  entry: Entry,
+  { life, lifetime, nowMs, local, principal, detail }: Ending,
+): void {
+  const tomb = signed(tombOf(core, life, lifetime), principal)
+  core.write(entry, { life: tomb, local }, { event: 'cancelled', detail, reason: 'cancelled' })
+  core.neighbours.forget(entry)
+  entry.hidden = false
+  entry.hideAtMs = UNKNOWN
+  core.bury(entry, nowMs)
+  core.options.metrics.cancelled()
+}
+
+/** Returns the life that cancels a lifetime. */
+export function tombOf(core: PlaneCore, life: Life | null, lifetime: Stamp): Life {
+  return {
+    lifetime,
+    cancelled: true,
+    lifeVersion: core.stamps.next(life?.lifeVersion),
+    evicted: false,
+    home: life?.home ?? core.stamps.origin,
+    tombAtMs: core.options.clock.wallMs(),
+  }
+}

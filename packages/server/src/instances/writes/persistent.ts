@@ -1,0 +1,131 @@
+/**
+ * What the plane offers to the keeper of persistent instances, which takes the place of their client.
+ *
+ * @module
+ */
+
+import { settingExceeded } from '@rollcall/protocol/errors'
+import { claim } from '../liveness/deadline.ts'
+import type { Entry, ShownInstance } from '../table/entry.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../record/facts.ts'
+import type { InstanceKey } from '../record/instance-key.ts'
+import { contentOf, EMPTY_RECORD, isLive, type InstanceRecord } from '../record/record.ts'
+import { CLIENT } from '../record/stamp.ts'
+import { admit, checkName, checkNewName } from './register.ts'
+import { extend } from './renew.ts'
+
+export interface PersistentWrite {
+  readonly facts: Facts
+  /** Begins a new lifetime, on which no earlier cancel has an effect. */
+  readonly isNew: boolean
+  /** Whether the content stays marked as patched by an operator. */
+  readonly isPatched: boolean
+}
+
+/** Returns the revision of the definition that a cancel has ended. A session ends only its own life. */
+export function cancelledRevision({ life, content }: InstanceRecord): number | undefined {
+  const isCancelled = life?.cancelled === true && life.lifetime.by.node !== CLIENT.node
+  return isCancelled ? content?.persistence?.revision : undefined
+}
+
+export class PersistentRecords {
+  /** Removes a definition for a cancel. Returns undefined if there is none. The keeper sets it. */
+  undefine: (key: InstanceKey, ifRevision?: number) => Promise<void> | undefined = () => undefined
+  readonly #core: PlaneCore
+  /** Not a field of the entry, which would cost memory for every instance. */
+  readonly #reportedAtMs = new WeakMap<Entry, number>()
+
+  constructor(core: PlaneCore) {
+    this.#core = core
+    core.onReport = (entry, atMs) => {
+      const checks = entry.record.content?.persistence?.checks
+      if (!checks) return
+      this.#reportedAtMs.set(entry, Math.max(atMs, this.#reportedAtMs.get(entry) ?? atMs))
+      if (checks.some(({ isLapsed }) => isLapsed === true)) core.onPersistent(entry)
+    }
+  }
+
+  /** The time of the plane, which excludes stalls. */
+  nowMs(): number {
+    return this.#core.time.nowMs()
+  }
+
+  wallMs(): number {
+    return this.#core.options.clock.wallMs()
+  }
+
+  /** When a client last renewed an instance with checks, and whether all its renewals come here. */
+  renewalsOf(key: InstanceKey): { readonly renewedAtMs: number; readonly isHome: boolean } {
+    const core = this.#core
+    const entry = core.table.find(key)
+    const renewedAtMs = (entry && this.#reportedAtMs.get(entry)) ?? -Infinity
+    return { renewedAtMs, isHome: entry !== undefined && core.isHome(entry) }
+  }
+
+  /** Calls `listener` during each change of a record that is or was persistent. It must not write yet. */
+  follow(listener: (key: InstanceKey) => void): void {
+    this.#core.onPersistent = ({ service, zone, id }) => {
+      listener({ env: service.env, service: service.name, zone, id })
+    }
+  }
+
+  /** Completes the facts of a definition. Throws `limit_exceeded`, `invalid_argument`, `forbidden`. */
+  complete(key: InstanceKey, facts: FactsRequest): Facts {
+    // The nodes of Consul come through its API alone.
+    if (facts.foreign === undefined) checkNewName(key)
+    else checkName(key)
+    return completeFacts(facts, this.#core.options.limits.defaultTtlMs)
+  }
+
+  recordOf(key: InstanceKey): InstanceRecord {
+    return this.#core.table.find(key)?.record ?? EMPTY_RECORD
+  }
+
+  /** Throws `limit_exceeded` if the plane has no room for the instance. */
+  checkRoom(key: InstanceKey): void {
+    const { liveCount, options } = this.#core
+    const { instancesMax } = options.limits
+    if (liveCount < instancesMax || isLive(this.recordOf(key))) return
+    throw settingExceeded('limits.instancesMax', {
+      what: 'instances',
+      limit: instancesMax,
+      actual: liveCount + 1,
+    })
+  }
+
+  /** Shows the instance with these facts. The home of a visible one stays. Throws `limit_exceeded`. */
+  write(key: InstanceKey, { facts, isNew, isPatched }: PersistentWrite): ShownInstance {
+    const core = this.#core
+    const nowMs = core.time.nowMs()
+    const entry = core.takeForLife(key, core.table.find(key))
+    const { record } = entry
+    if (!isLive(record) || isNew) {
+      const lifetime = isLive(record) ? core.stamps.next(record.life.lifetime) : undefined
+      admit(core, { entry, facts, lifetime, newer: isLive(record), nowMs })
+    } else if (!isSameFacts(record.content, facts)) {
+      const { content } = record
+      const contentVersion = core.stamps.next(content.contentVersion)
+      const clientVersion = isPatched ? content.clientVersion : contentVersion
+      const becomesUp = facts.status === 'up' && content.status !== 'up'
+      const upSinceMs = becomesUp ? core.options.clock.wallMs() : content.upSinceMs
+      const version = { ...content, contentVersion, clientVersion, upSinceMs }
+      core.write(entry, { content: contentOf(facts, version) }, { event: 'content_set' })
+    }
+    if (entry.hidden) this.renew(key)
+    return entry as ShownInstance
+  }
+
+  /** Renews a live instance, and makes this node its home. */
+  renew(key: InstanceKey): void {
+    const core = this.#core
+    const entry = core.table.find(key)
+    if (!entry || !isLive(entry.record)) return
+    const nowMs = core.time.nowMs()
+    if (core.isHome(entry)) extend(core, entry, nowMs)
+    else {
+      core.renewed(entry, nowMs)
+      claim(core, entry)
+    }
+  }
+}

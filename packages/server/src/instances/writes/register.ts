@@ -1,0 +1,250 @@
+/**
+ * Registers an instance, or updates its registration.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol/errors'
+import type { InstanceRef } from '../record/instance-key.ts'
+import {
+  checkPorts,
+  CONSUL_NODE_SERVICE,
+  DISCOVERY_SERVICE,
+  MACHINE_SERVICE,
+  RESERVED_PREFIX,
+} from '@rollcall/protocol'
+import { watchDeadline } from '../liveness/deadline.ts'
+import type { Entry } from '../table/entry.ts'
+import { UNKNOWN } from '../constants.ts'
+import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../record/facts.ts'
+import { find, keyOf } from '../table/find.ts'
+import { checkNewSession, checkSession, seniority, superseded } from '../record/lifetime.ts'
+import { isLatest } from '../loading/memory.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import type { Spreading } from './spreading.ts'
+import {
+  contentOf,
+  isLive,
+  isPatched,
+  NO_FACTS,
+  type Content,
+  type Life,
+  type LiveRecord,
+} from '../record/record.ts'
+import { registrantText, type Registering } from '../record/registrant.ts'
+import { renewEntry } from './renew.ts'
+import { checkRoom } from '../table/room.ts'
+import { CLIENT, compareStamps, lifetimeOf, type Stamp } from '../record/stamp.ts'
+
+export interface RegisterRequest extends Spreading, Registering {
+  readonly ref: InstanceRef
+  readonly facts: FactsRequest
+  /** Epoch milliseconds at which the client process started. */
+  readonly session?: number | undefined
+}
+
+/** `created`: a new life; `changed`: new content; `renewed`: no change, so watchers receive nothing. */
+export type RegisterOutcome = 'created' | 'changed' | 'renewed'
+
+/**
+ * Throws `invalid_argument`, `limit_exceeded`, `ambiguous_zone`, `forbidden` for a reserved name,
+ * `already_exists` for a persistent instance, and `superseded` when a newer process owns the instance.
+ */
+export function register(core: PlaneCore, request: RegisterRequest) {
+  const { ref, session, local } = request
+  const { clock, limits, metrics } = core.options
+  checkNewName(ref)
+  const nowMs = core.time.nowMs()
+  checkSession(session)
+  const given = completeFacts(request.facts, limits.defaultTtlMs)
+  const facts = { ...given, registrant: registrantText(request) }
+  const found = find(core, ref)
+  checkPorts(facts.addresses, found && isLive(found.record) ? found.record.content.addresses : [])
+  const known = found?.record.life ?? null
+  const standing = seniority(session, known)
+  if (found?.record.content?.persistence && isLive(found.record)) throw isPersistent(ref)
+  if (known && (standing === 'older' || (standing === 'same' && known.cancelled))) {
+    metrics.registered('superseded')
+    throw superseded(ref, known.lifetime)
+  }
+  if (session !== undefined && standing === 'newer') checkNewSession(session, clock.wallMs())
+  const entry = core.takeForLife(keyOf(core, ref, found), found)
+  const lifetime = session !== undefined ? lifetimeOf(session) : undefined
+  const outcome = admit(core, {
+    entry,
+    facts,
+    lifetime,
+    newer: standing === 'newer',
+    nowMs,
+    local,
+  })
+  metrics.registered(outcome)
+  return { outcome, entry }
+}
+
+/** Throws `limit_exceeded` if `register` would, and changes nothing. */
+export function checkLimits(core: PlaneCore, { ref, facts }: RegisterRequest): void {
+  completeFacts(facts, core.options.limits.defaultTtlMs)
+  checkRoom(core, find(core, ref))
+}
+
+/** Registers the node itself under a reserved name. The registration never lapses. */
+export function registerSelf(core: PlaneCore, facts: FactsRequest): void {
+  const { env, zone, node } = core.options
+  const key = { env, zone, service: DISCOVERY_SERVICE, id: node }
+  const complete = completeFacts(facts, core.options.limits.defaultTtlMs)
+  const entry = core.takeForLife(key, core.table.find(key))
+  const nowMs = core.time.nowMs()
+  // A new lifetime, since the goodbye of an earlier process may still be on its way.
+  const newer = isLive(entry.record) && !core.isHome(entry)
+  const lifetime = newer ? core.stamps.next(entry.record.life?.lifetime) : undefined
+  admit(core, { entry, facts: complete, lifetime, newer, nowMs })
+  entry.hideAtMs = UNKNOWN
+  core.wheel.cancel(entry)
+  if (entry.hidden) core.reveal(entry, nowMs)
+  core.isServing = true
+}
+
+interface Admission extends Spreading {
+  readonly entry: Entry
+  readonly facts: Facts
+  readonly lifetime: Stamp | undefined
+  /** The session of the client is newer than the registered one. */
+  readonly newer: boolean
+  readonly nowMs: number
+}
+
+export function admit(core: PlaneCore, admission: Admission): RegisterOutcome {
+  const { entry, facts, newer, nowMs } = admission
+  const { record } = entry
+  if (!isLive(record)) {
+    beginLife(core, admission)
+    return 'created'
+  }
+  // Patched content that equals the request is still new: it becomes the client's own content.
+  const isSame = !isPatched(record.content) && isSameFacts(record.content, facts)
+  if (!newer && isSame && isLatest(core, record.content.contentVersion)) {
+    renewEntry(core, entry, nowMs)
+    return 'renewed'
+  }
+  replaceContent(core, admission, record)
+  return 'changed'
+}
+
+function beginLife(core: PlaneCore, { entry, facts, lifetime, nowMs, local }: Admission): void {
+  const { life, content } = entry.record
+  const wallMs = core.options.clock.wallMs()
+  const stamp = core.stamps.next(life?.lifeVersion, content?.contentVersion)
+  const begun = lifetime ?? lifetimeAfter(core, stamp, life)
+  const upSinceMs = facts.status === 'up' ? wallMs : 0
+  core.wheel.cancel(entry)
+  entry.hidden = false
+  entry.hideAtMs = UNKNOWN
+  entry.bornAtMs = nowMs
+  core.write(
+    entry,
+    {
+      life: newLife(core, begun, stamp),
+      content: contentOf(facts, {
+        lifetime: begun,
+        contentVersion: stamp,
+        clientVersion: stamp,
+        unknownFacts: NO_FACTS,
+        registeredAtMs: wallMs,
+        upSinceMs,
+      }),
+      local,
+    },
+    { event: 'registered' },
+  )
+  keepAlive(core, entry, nowMs)
+}
+
+/**
+ * Returns the lifetime of a life without a session. The session of an earlier life may be hours
+ * ahead. Then only the lifetime follows it, so that versions keep the order of the writes.
+ */
+function lifetimeAfter(core: PlaneCore, stamp: Stamp, earlier: Life | null): Stamp {
+  const isLater = earlier === null || compareStamps(stamp, earlier.lifetime) > 0
+  return isLater ? stamp : core.stamps.next(earlier.lifetime)
+}
+
+function replaceContent(core: PlaneCore, admission: Admission, record: LiveRecord): void {
+  const { entry, facts, newer, nowMs, local } = admission
+  const { life, content } = record
+  const stamp = core.stamps.next(life.lifeVersion, content.contentVersion)
+  const given = newer ? admission.lifetime : undefined
+  // The cancel of this lifetime may be on the disk of another node. It must not end a later registration.
+  const isDoubtful = life.lifetime.by.node !== CLIENT.node && !isLatest(core, life.lifetime)
+  const isNewLife = isDoubtful && admission.lifetime === undefined
+  const lifetime = given ?? (isNewLife ? lifetimeAfter(core, stamp, life) : life.lifetime)
+  const wasHidden = entry.hidden
+  const wallMs = core.options.clock.wallMs()
+  core.write(
+    entry,
+    {
+      life: newLife(core, lifetime, stamp),
+      content: contentOf(facts, {
+        lifetime,
+        contentVersion: stamp,
+        clientVersion: stamp,
+        unknownFacts: NO_FACTS,
+        ...carriedOver(admission, content, wallMs),
+      }),
+      local,
+    },
+    { event: newer ? 'replaced' : 'content_set' },
+  )
+  entry.service.losses?.fit(facts.ttlMs, nowMs)
+  entry.hideAtMs = UNKNOWN
+  if (wasHidden) core.reveal(entry, nowMs)
+  keepAlive(core, entry, nowMs)
+}
+
+/** The times that a new registration of the same life keeps. */
+function carriedOver(
+  { facts, newer }: Admission,
+  before: Content,
+  wallMs: number,
+): Pick<Content, 'registeredAtMs' | 'upSinceMs'> {
+  if (newer) return { registeredAtMs: wallMs, upSinceMs: facts.status === 'up' ? wallMs : 0 }
+  const becomesUp = facts.status === 'up' && before.status !== 'up'
+  return {
+    registeredAtMs: before.registeredAtMs,
+    upSinceMs: becomesUp ? wallMs : before.upSinceMs,
+  }
+}
+
+function newLife(core: PlaneCore, lifetime: Stamp, lifeVersion: Stamp): Life {
+  return {
+    lifetime,
+    cancelled: false,
+    lifeVersion,
+    evicted: false,
+    home: core.stamps.origin,
+    tombAtMs: 0,
+  }
+}
+
+function keepAlive(core: PlaneCore, entry: Entry, nowMs: number): void {
+  core.neighbours.forget(entry)
+  core.renewed(entry, nowMs)
+  watchDeadline(core, entry)
+}
+
+function isPersistent({ service, env, id }: InstanceRef): RegistryError {
+  const message = `Instance "${id}" of "${service}" is persistent. Register it as persistent, cancel it first, or choose another id.`
+  return new RegistryError('already_exists', message, { details: { service, env, id } })
+}
+
+/** Rejects a change of a service that only the registry changes. */
+export function checkName(ref: Pick<InstanceRef, 'service'>): void {
+  if (ref.service !== CONSUL_NODE_SERVICE) checkNewName(ref)
+}
+
+/** Rejects names under `infra.`, except for machines, which agents register. */
+export function checkNewName({ service }: Pick<InstanceRef, 'service'>): void {
+  if (!service.startsWith(RESERVED_PREFIX) || service === MACHINE_SERVICE) return
+  const message = `Names under "${RESERVED_PREFIX}" are reserved for the registry; choose another name than "${service}".`
+  throw new RegistryError('forbidden', message, { details: { service } })
+}

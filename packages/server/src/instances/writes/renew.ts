@@ -1,0 +1,129 @@
+/**
+ * Renews instances. This is the hot path: one look-up, and one move in the wheel.
+ *
+ * @module
+ */
+
+import type { InstanceRef } from '../record/instance-key.ts'
+import { REFRESH_MS } from '../constants.ts'
+import { claim, isStale, refresh, watchDeadline } from '../liveness/deadline.ts'
+import type { Entry } from '../table/entry.ts'
+import { find } from '../table/find.ts'
+import { checkSession, seniority } from '../record/lifetime.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import { isLive, type Content } from '../record/record.ts'
+import { noteDirect } from '../liveness/roaming.ts'
+
+/** What a client may send with a renewal. */
+export interface Evidence {
+  readonly session?: number | undefined
+  /** The content version of its last registration. */
+  readonly content?: number | undefined
+}
+
+export type Renewal =
+  | { readonly outcome: 'renewed'; readonly entry: Entry }
+  | { readonly outcome: 'missing' }
+  | { readonly outcome: 'superseded'; readonly entry: Entry }
+
+const MISSING: Renewal = { outcome: 'missing' }
+
+/** Extends the deadline, or returns why it did not. Throws `ambiguous_zone`. */
+export function renew(core: PlaneCore, ref: InstanceRef, evidence: Evidence): Renewal {
+  const nowMs = core.time.nowMs()
+  checkSession(evidence.session)
+  const renewal = renewFound(core, find(core, ref), { evidence, nowMs })
+  core.options.metrics.renewed(renewal.outcome, 1)
+  return renewal
+}
+
+/** Renews a live instance and returns its entry. Does nothing for any other, and does not count it. */
+export function renewLive(core: PlaneCore, ref: InstanceRef): Entry | undefined {
+  const nowMs = core.time.nowMs()
+  const entry = find(core, ref)
+  if (!entry || !isLive(entry.record)) return undefined
+  renewEntry(core, entry, nowMs)
+  core.options.metrics.renewed('renewed', 1)
+  return entry
+}
+
+/**
+ * Renews many instances, and returns the results in the order of the request. Throws for an invalid
+ * item before any deadline moves.
+ */
+export function renewMany(
+  core: PlaneCore,
+  items: readonly (InstanceRef & Evidence)[],
+): readonly Renewal[] {
+  const nowMs = core.time.nowMs()
+  for (const { session } of items) checkSession(session)
+  const entries = items.map((item) => find(core, item))
+  const counts = { renewed: 0, missing: 0, superseded: 0 }
+  const renewals = items.map((evidence, at) => {
+    const renewal = renewFound(core, entries[at], { evidence, nowMs })
+    counts[renewal.outcome] += 1
+    return renewal
+  })
+  for (const outcome of OUTCOMES) core.options.metrics.renewed(outcome, counts[outcome])
+  return renewals
+}
+
+const OUTCOMES = ['renewed', 'missing', 'superseded'] as const
+
+function renewFound(
+  core: PlaneCore,
+  entry: Entry | undefined,
+  { evidence, nowMs }: { readonly evidence: Evidence; readonly nowMs: number },
+): Renewal {
+  const renewal = entry ? judge(entry, evidence) : MISSING
+  if (renewal.outcome === 'renewed') renewEntry(core, renewal.entry, nowMs)
+  return renewal
+}
+
+function judge(entry: Entry, { session, content }: Evidence): Renewal {
+  const { record } = entry
+  const standing = seniority(session, record.life)
+  if (standing === 'older') return { outcome: 'superseded', entry }
+  if (standing === 'newer' || !isLive(record)) return MISSING
+  if (content !== undefined && !isLatestContent(record.content, content, standing === 'same')) {
+    return MISSING
+  }
+  return { outcome: 'renewed', entry }
+}
+
+/**
+ * True when this node has the latest content that the client registered, with or without a patch of
+ * an operator. Otherwise the client has to register again: this node may lack a later registration
+ * at another node, or an earlier registration or a patch may have won because of different clocks.
+ * A client without a session may name an older version, since another process may have registered
+ * in between.
+ */
+function isLatestContent(
+  { contentVersion, clientVersion }: Content,
+  named: number,
+  isSameProcess: boolean,
+): boolean {
+  if (named === clientVersion.at || named === contentVersion.at) return true
+  return named < clientVersion.at && !isSameProcess
+}
+
+/** Renews a live entry. If this node is not its home, forwards the renewal or claims the entry. */
+export function renewEntry(core: PlaneCore, entry: Entry, nowMs: number): void {
+  if (entry.record.content?.persistence) core.onReport(entry, nowMs)
+  extend(core, entry, nowMs)
+}
+
+/** Like `renewEntry`, but it is no sign of life of a client. */
+export function extend(core: PlaneCore, entry: Entry, nowMs: number): void {
+  const { record } = entry
+  if (!isLive(record) || !core.isJudged(entry)) return
+  noteDirect(entry, nowMs)
+  core.renewed(entry, nowMs)
+  if (entry.home?.standing === 'own') {
+    core.wheel.schedule(entry, nowMs + record.content.ttlMs)
+    if (isStale(core, record)) refresh(core, entry)
+    else if (record.content.ttlMs > REFRESH_MS) watchDeadline(core, entry)
+  } else if (!core.neighbours.forward(entry, nowMs)) {
+    claim(core, entry)
+  }
+}

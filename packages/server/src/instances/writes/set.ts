@@ -1,0 +1,119 @@
+/**
+ * Changes of operators: patches of instances, and the protection of services.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol/errors'
+import type { InstanceRef, ServiceKey } from '../record/instance-key.ts'
+import type { ProtectionAction } from '@rollcall/protocol'
+import type { Entry } from '../table/entry.ts'
+import { byPrincipal, overrideNote } from '../reads/history.ts'
+import { isLatest } from '../loading/memory.ts'
+import { checkMetadata, isSameFacts } from '../record/facts.ts'
+import { find, instanceNotFound } from '../table/find.ts'
+import type { ChangeNote, PlaneCore } from '../plane-core.ts'
+import type { Spreading } from './spreading.ts'
+import {
+  EMPTY_RECORD,
+  POLICY_ID,
+  contentOf,
+  signed,
+  type Content,
+  type InstanceRecord,
+  type LiveRecord,
+  type Override,
+  type Patch,
+} from '../record/record.ts'
+import { checkName } from './register.ts'
+
+/** Applies the whole patch or nothing. Throws `instance_not_found`, `limit_exceeded`, `forbidden`. */
+export function set(core: PlaneCore, ref: InstanceRef, patch: Patch & Spreading): Entry {
+  checkName(ref)
+  const entry = find(core, ref)
+  // To clients, a hidden instance does not exist.
+  if (entry?.isShown() !== true) throw instanceNotFound(ref)
+  const { content, override } = patchedParts(core, entry.record, patch)
+  if (!content && !override) return entry
+  const { local, principal } = patch
+  const detail = principal === undefined ? 'by an operator' : byPrincipal(principal)
+  const patched: ChangeNote = { event: 'content_set', detail }
+  if (content && override) core.remember(entry, patched)
+  const note = override ? overrideNote(override) : patched
+  core.write(entry, { content, override, local }, note)
+  return entry
+}
+
+/** Returns the parts that a patch changes; the others are null. Throws `limit_exceeded`. */
+export function patchedParts(
+  core: PlaneCore,
+  record: LiveRecord,
+  patch: Patch & Spreading,
+): Omit<InstanceRecord, 'life'> {
+  const override = patchedOverride(core, record, patch.statusOverride)
+  return {
+    content: patchedContent(core, record, patch) ?? null,
+    override: override ? signed(override, patch.principal) : null,
+  }
+}
+
+/** Ends the current protection of a service, forbids it, or allows it again. */
+export function protect(core: PlaneCore, key: ServiceKey, action: ProtectionAction): void {
+  checkName(key)
+  const service = core.table.service(key)
+  if (!service) {
+    const message = `Service "${key.service}" is not known in env "${key.env}"; check the name and the env.`
+    throw new RegistryError('service_not_found', message, { details: { ...key } })
+  }
+  const policy = { ...key, zone: core.options.zone, id: POLICY_ID }
+  const known = service.get(policy.zone, POLICY_ID)?.record ?? EMPTY_RECORD
+  const override = patchedOverride(core, known, VALUES[action])
+  if (!override) return
+  core.write(core.table.take(policy, core.feed.revision), { override }, overrideNote(override))
+}
+
+const VALUES = {
+  end: 'protection_ended',
+  forbid: 'protection_forbidden',
+  allow: null,
+} as const
+
+/** Returns undefined when the override is already set. `protection_ended` applies to the current time, so it is always new. */
+function patchedOverride(
+  core: PlaneCore,
+  { override }: InstanceRecord,
+  value: Override['value'] | undefined,
+): Override | undefined {
+  if (value === undefined) return undefined
+  const isSame = (override?.value ?? null) === value && value !== 'protection_ended'
+  return isSame && isLatest(core, override?.over)
+    ? undefined
+    : { over: core.stamps.next(override?.over), value }
+}
+
+/** Returns undefined when the patch does not change the content. Throws `limit_exceeded`. */
+function patchedContent(
+  core: PlaneCore,
+  { content }: LiveRecord,
+  patch: Patch,
+): Content | undefined {
+  const metadata = patchedMetadata(content, patch)
+  checkMetadata(metadata)
+  const weight = patch.weight === undefined ? content.weight : (patch.weight ?? 1)
+  const facts = { ...content, metadata, weight }
+  const isOmitted = patch.weight === undefined && patch.metadata === undefined
+  const isSame = isSameFacts(facts, content) && isLatest(core, content.contentVersion)
+  if (isOmitted || isSame) return undefined
+  return contentOf(facts, { ...content, contentVersion: core.stamps.next(content.contentVersion) })
+}
+
+function patchedMetadata({ metadata: before }: Content, { metadata }: Patch): Content['metadata'] {
+  if (metadata === undefined) return before
+  if (metadata === null) return {}
+  const merged: Record<string, string> = { ...before }
+  for (const [key, value] of Object.entries(metadata)) {
+    if (value === null) delete merged[key]
+    else merged[key] = value
+  }
+  return merged
+}

@@ -1,0 +1,24 @@
+/**
+ * What a write carries besides its content.
+ *
+ * @module
+ */
+
+import type { InstanceKey } from '../record/instance-key.ts'
+import type { InstanceRecord } from '../record/record.ts'
+
+export interface Spreading {
+  /** True: do not replicate the write, since the caller sends it to the other nodes. */
+  readonly local?: boolean | undefined
+  /** The principal that requests a cancel or a patch. */
+  readonly principal?: string | undefined
+}
+
+/** A patch or a cancel that a node of another zone has forwarded. */
+export interface ZoneWrite {
+  /** The zone and the id of that node, with a space between them. */
+  readonly from: string
+  readonly key: InstanceKey
+  readonly record: InstanceRecord
+  readonly principal?: string | undefined
+}
