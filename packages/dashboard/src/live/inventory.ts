@@ -1,6 +1,6 @@
 /**
  * The calls that need `@rollcall/inventory`. Its parsers are large, so other pages load this module
- * through `pages/with-inventory.ts`.
+ * through `pages/transfer/with-inventory.ts`.
  *
  * @module
  */

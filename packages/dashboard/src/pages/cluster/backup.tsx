@@ -1,0 +1,128 @@
+/**
+ * Downloads and restores backups of the catalog.
+ *
+ * @module
+ */
+
+import { restoreEffects, restoreWarnings, STALE_BACKUP } from '@rollcall/protocol'
+import { useState, type ReactNode } from 'react'
+import { useMay, writing } from '../../live/identity.ts'
+import { status } from '../../live/roll.ts'
+import { api } from '../../live/session.ts'
+import { useEvery, useRead } from '../../live/use-read.ts'
+import { ask, outcome } from '../../parts/action.tsx'
+import { Card, Page } from '../../parts/page.tsx'
+import { saveFile } from '../../parts/save-file.ts'
+import { Command, count, quoted, size } from '../../parts/text.tsx'
+
+const STEPS = {
+  idle: 'Sending the file',
+  verifying: 'Checking the file',
+  writing: 'Writing the new content',
+  flipping: 'Activating the new content',
+  cleaning: 'Deleting the old content',
+}
+
+export function BackupPage(): ReactNode {
+  const [doing, setDoing] = useState('')
+  const [error, setError] = useState<Error>()
+  const [consulServices, setConsulServices] = useState(false)
+  const mayRestore = useMay()(writing('operator', ''))
+  const begin = (what: string, work: () => Promise<void>): void => {
+    if (doing) return
+    setDoing(what)
+    setError(undefined)
+    void work()
+      .catch(setError)
+      .finally(() => setDoing(''))
+  }
+  const choose = (input: HTMLInputElement): void => {
+    const file = input.files?.[0]
+    // The same file may be chosen again.
+    input.value = ''
+    if (file) begin(STEPS.verifying, () => askToRestore(file, consulServices))
+  }
+  return (
+    <Page
+      title="Backup"
+      lead="A backup contains the catalog at one revision. Of the instances it contains only the persistent ones, since clients register the others again."
+      error={error}
+      aside={
+        <Card title="On the command line">
+          <p>The browser keeps the whole file in memory. The commands do not.</p>
+          <Command verb="backup" args={['backup.ndjson']} />
+          <Command verb="restore" args={['backup.ndjson']} />
+        </Card>
+      }
+    >
+      <h2>Save</h2>
+      <p>The registry keeps working during the download.</p>
+      <button
+        aria-disabled={doing !== ''}
+        onClick={() =>
+          begin('Downloading', () => download((bytes) => setDoing(`Downloaded ${size(bytes)}`)))
+        }
+      >
+        Download a backup
+      </button>
+      {mayRestore && (
+        <>
+          <h2>Restore</h2>
+          <p>The node checks the file first. Nothing changes before you confirm.</p>
+          <label className="box">
+            <input
+              type="checkbox"
+              checked={consulServices}
+              onChange={({ target }) => setConsulServices(target.checked)}
+            />
+            <span>Also add the backup's services of Consul's agent API to the present ones</span>
+          </label>
+          <label>
+            Backup file
+            <input type="file" onChange={({ target }) => choose(target)} />
+          </label>
+        </>
+      )}
+      {doing && (
+        <label className="progress">
+          {doing}
+          <progress />
+        </label>
+      )}
+    </Page>
+  )
+}
+
+async function download(onBytes: (bytes: number) => void): Promise<void> {
+  const saved = await api().backups.download(onBytes, { mayBeStale: true })
+  const { file, revision, count: records, isStale } = saved
+  saveFile(file, `rollcall-${revision}${isStale ? '-stale' : ''}.ndjson`)
+  const done = `Downloaded ${count(records, 'record')} (${size(file.size)}).`
+  outcome.set(isStale ? `${done} ${STALE_BACKUP}` : done)
+}
+
+async function askToRestore(file: File, consulServices: boolean): Promise<void> {
+  const checked = await api().backups.restore(file, { dryRun: true, consulServices })
+  ask({
+    label: 'Restore',
+    effect: `This replaces the whole catalog, with ${count(status.value?.keys ?? 0, 'key')} and all namespaces, by ${count(checked.count, 'record')} from ${quoted(file.name)}. ${restoreEffects(checked).join(' ')} All leaders, locks and workers begin again. Only another backup can undo it.`,
+    warning: restoreWarnings(checked).join(' '),
+    progress: <Progress />,
+    async run() {
+      const { count: records, replacedWrites } = await api().backups.restore(file, {
+        consulServices,
+      })
+      return `Restored ${count(records, 'record')}, and discarded ${count(replacedWrites, 'write')} that arrived meanwhile.`
+    },
+  })
+}
+
+function Progress(): ReactNode {
+  const { value } = useRead(() => api().backups.status(), [useEvery(1_000)])
+  return (
+    <label className="progress">
+      {STEPS[value?.state ?? 'idle']}
+      <progress value={value?.progress ?? undefined} />
+    </label>
+  )
+}

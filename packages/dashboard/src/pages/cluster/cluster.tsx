@@ -1,0 +1,210 @@
+/**
+ * The nodes, the other zones, the engine of the catalog, and risks.
+ *
+ * @module
+ */
+
+import type { CatalogView, Member, ZoneView } from '@rollcall/protocol'
+import type { ReactNode } from 'react'
+import { writing } from '../../live/identity.ts'
+import { status } from '../../live/roll.ts'
+import { api } from '../../live/session.ts'
+import { useEvery, useRead } from '../../live/use-read.ts'
+import { Action } from '../../parts/action.tsx'
+import { Card, Facts, Page } from '../../parts/page.tsx'
+import { State } from '../../parts/squares.tsx'
+import { Table, type Column } from '../../parts/table.tsx'
+import { count, number, size, span, words } from '../../parts/text.tsx'
+
+/** Lags change without events. */
+const LAGS_MS = 10_000
+const LOOKS = { alive: 'up', lost: 'gone', stopped: 'down', removed: 'out_of_service' } as const
+
+const NODES: readonly Column<Member>[] = [
+  {
+    title: 'Node',
+    cell: ({ id, http }) => (
+      <>
+        <b>{id}</b>
+        <small>{http}</small>
+      </>
+    ),
+  },
+  {
+    title: 'State',
+    cell: ({ stopped, planes }) => {
+      const state = stopped ? 'stopped' : planes.instances.state
+      return <State state={LOOKS[state]}>{state}</State>
+    },
+  },
+  { title: 'Replication', look: 'wide', cell: replicationOf },
+  {
+    title: 'Catalog',
+    look: 'wide',
+    cell: ({ planes: { catalog } }) => (catalog?.state === 'failed' ? 'failed' : catalog?.role),
+  },
+  {
+    title: 'Action',
+    width: '6.5rem',
+    look: 'end',
+    cell: (member) =>
+      (member.stopped ?? member.planes.instances.state === 'lost') && <RemoveMember {...member} />,
+  },
+]
+
+const ZONES: readonly Column<ZoneView>[] = [
+  {
+    title: 'Other zone',
+    cell: ({ zone, nodes }) => (
+      <>
+        <b>{zone}</b>
+        <small>{count(nodes.length, 'node')}</small>
+      </>
+    ),
+  },
+  {
+    title: 'State',
+    cell: ({ state, reachable }) => (
+      <State state={reachable ? 'up' : 'unreachable'}>{words(state)}</State>
+    ),
+  },
+  {
+    title: 'Replication',
+    look: 'wide',
+    cell: ({ lagMs, via }) => (
+      <>
+        {lagMs !== null && `under ${span(lagMs + 1_000)} behind`}
+        <small>{via && `from ${via}`}</small>
+      </>
+    ),
+  },
+  { title: 'Instances', look: 'wide', cell: ({ instances }) => number(instances) },
+  {
+    title: 'Action',
+    width: '6.5rem',
+    look: 'end',
+    cell: (zone) => !zone.reachable && <RemoveZone {...zone} />,
+  },
+]
+
+export function ClusterPage(): ReactNode {
+  const health = status.useOnly((node) =>
+    [node?.members, node?.alive, node?.catalog, node?.unreachableZones].join(),
+  )
+  const { value, error } = useRead(
+    () => Promise.all([api().cluster(), api().members()]),
+    [health, useEvery(LAGS_MS)],
+  )
+  const { value: diagnosis } = useRead(() => api().diagnose(), [health, useEvery(6 * LAGS_MS)])
+  const [cluster, list] = value ?? []
+  return (
+    <Page
+      title="Cluster"
+      lead={
+        cluster && (
+          <>
+            <b>{cluster.instances.alive}</b> of {count(cluster.instances.members, 'node')} alive in
+            zone {cluster.zone}, as {cluster.node} sees it. It runs version {cluster.version}.
+          </>
+        )
+      }
+      aside={
+        <>
+          {cluster?.catalog && <Engine {...cluster.catalog} />}
+          {diagnosis && (
+            <Card title="Risks">
+              {diagnosis.risks.length === 0 && (
+                <p className="soft">{count(diagnosis.checks.length, 'check')} found none.</p>
+              )}
+              {diagnosis.risks.map(({ message }) => (
+                <p key={message}>{message}</p>
+              ))}
+            </Card>
+          )}
+        </>
+      }
+    >
+      <Table
+        label="Nodes"
+        rows={{ value: list?.members, error }}
+        columns={NODES}
+        keyOf={({ id }) => id}
+        empty="The node is starting."
+      />
+      <Table
+        label="Zones"
+        rows={{ value: list && (list.zones ?? []) }}
+        columns={ZONES}
+        keyOf={({ zone }) => zone}
+        empty="No other zone is linked."
+      />
+    </Page>
+  )
+}
+
+function replicationOf({ self, planes }: Member): string {
+  const { state, lastHeardMs, outbox, lag, digestEqual } = planes.instances
+  if (self) return 'serves this page'
+  if (state !== 'alive') return lastHeardMs === null ? '' : `silent for ${span(lastHeardMs)}`
+  if (outbox > 0) return `${count(outbox, 'change')} waiting for ${number(lag)} ms`
+  return digestEqual ? 'has the same instances' : 'comparing instances'
+}
+
+function Engine({
+  engine,
+  etcdVersion = '',
+  state,
+  leader,
+  voters,
+  faultTolerance,
+  revision,
+  dbBytes,
+  quotaBytes,
+}: CatalogView): ReactNode {
+  return (
+    <Card title="Catalog">
+      <Facts
+        of={{
+          Engine: `${engine} ${etcdVersion}`,
+          State: <State state={state === 'ok' ? 'up' : 'down'}>{state}</State>,
+          Leader: leader,
+          'May fail': `${faultTolerance} of ${count(voters, 'member')}`,
+          Size: size(dbBytes) + (quotaBytes === null ? '' : ` of ${size(quotaBytes)}`),
+          Revision: revision,
+        }}
+      />
+    </Card>
+  )
+}
+
+function RemoveMember({ id, stopped, planes }: Member): ReactNode {
+  const catalog =
+    (stopped ?? planes.catalog)
+      ? ' Its member of the catalog is removed too, and cannot return with its data.'
+      : ''
+  return (
+    <Action
+      needs={writing('operator', '')}
+      label="Remove"
+      effect={`${id} no longer counts as a member, on any node.${catalog} Remove it only if it will not return.`}
+      run={async () => {
+        await api().removeMember(id)
+        return `Removed ${id}.`
+      }}
+    />
+  )
+}
+
+function RemoveZone({ zone, instances }: ZoneView): ReactNode {
+  return (
+    <Action
+      needs={writing('operator', '')}
+      label="Remove"
+      effect={`This removes zone ${zone} and ${count(instances, 'instance')} from all nodes of this zone. It returns if its nodes connect again.`}
+      run={async () => {
+        await api().removeZone(zone)
+        return `Removed zone ${zone}.`
+      }}
+    />
+  )
+}

@@ -1,0 +1,280 @@
+/**
+ * All worker groups, and one group with its shards on the move.
+ *
+ * @module
+ */
+
+import {
+  originalName,
+  type GroupMember,
+  type GroupSummary,
+  type GroupView,
+  type ShardFailure,
+  type ShardView,
+} from '@rollcall/protocol'
+import type { ReactNode } from 'react'
+import { writing } from '../../live/identity.ts'
+import { useVersion } from '../../live/roll.ts'
+import { api } from '../../live/session.ts'
+import { useEvery, useList, useRead } from '../../live/use-read.ts'
+import { byRank } from '../../model/order.ts'
+import { Action } from '../../parts/action.tsx'
+import { Card, Facts, Page } from '../../parts/page.tsx'
+import { to, type Params } from '../../parts/route.ts'
+import { Table, type Column } from '../../parts/table.tsx'
+import { Ago, count, number, quoted } from '../../parts/text.tsx'
+
+/** A shard that no member can take appears without a change of the catalog. */
+const IDLE_MS = 15_000
+
+const REASONS: Readonly<Record<NonNullable<ShardView['reason']>, string>> = {
+  no_member: 'the group has no active worker',
+  affinity: 'no worker has its label',
+  capacity: 'all workers are full',
+  awaiting_release: 'its last owner has not stopped yet',
+  pending: 'it is about to be assigned',
+  limit: 'all groups together have too many shards',
+}
+
+const GROUPS: readonly Column<GroupSummary>[] = [
+  { title: 'Group', width: '40%', cell: ({ name }) => <a href={to('group', { name })}>{name}</a> },
+  { title: 'Workers', look: 'end', cell: ({ members }) => number(members) },
+  { title: 'Shards', look: 'end', cell: ({ shards }) => number(shards) },
+  { title: 'No owner', look: 'end', cell: ({ unassigned }) => number(unassigned) },
+  { title: 'Failing', look: 'end', cell: ({ failing = 0 }) => number(failing) },
+]
+const FAILURES: readonly Column<ShardFailure>[] = [
+  {
+    title: 'Failing shard',
+    width: '22%',
+    cell: ({ shard, member }) => (
+      <>
+        <code>{originalName(shard)}</code>
+        <small>{member}</small>
+      </>
+    ),
+  },
+  { title: 'Last error', cell: ({ error }) => <bdi>{error}</bdi> },
+  { title: 'Since', width: '7rem', look: 'end wide', cell: ({ since }) => <Ago at={since} /> },
+]
+const IDLE: readonly Column<ShardView>[] = [
+  { title: 'Shard without an owner', cell: ({ id }) => <code>{originalName(id)}</code> },
+  { title: 'Reason', cell: ({ reason }) => reason && REASONS[reason] },
+]
+
+function rankOf({ failing = 0, unassigned }: GroupSummary): number {
+  if (failing > 0) return 0
+  return unassigned > 0 ? 1 : 2
+}
+
+export function GroupsPage(): ReactNode {
+  const groups = useList(() => api().groups.every(), [useVersion('groups'), useEvery(IDLE_MS)])
+  return (
+    <Page title="Worker groups" lead="A group divides its shards among its workers.">
+      <Table
+        label="Worker groups"
+        rows={{ ...groups, value: groups.value && byRank(groups.value, rankOf) }}
+        columns={GROUPS}
+        keyOf={({ name }) => name}
+        empty={
+          <>
+            There is no group. Start one with <code>rollcall work NAME --count 6 -- COMMAND</code>.
+          </>
+        }
+      />
+    </Page>
+  )
+}
+
+export function GroupPage({ name = '' }: Params): ReactNode {
+  const versions = [useVersion('groups'), useEvery(IDLE_MS)]
+  const { value: group, error } = useRead(() => api().groups.get(name), versions)
+  const { value: shards = [], more } = useList(() => api().groups.everyShard(name), versions)
+  const columns: readonly Column<GroupMember>[] = [
+    {
+      title: 'Worker',
+      width: '28%',
+      cell: ({ id, lease, state, leaving, weight, labels }) => (
+        <>
+          <a href={to('lease', { id: String(lease) })}>{id}</a>
+          <small>
+            {[leaving ? 'leaving' : state, `weight ${weight}`, ...Object.values(labels)].join(', ')}
+          </small>
+        </>
+      ),
+    },
+    { title: 'Shards', cell: ({ id }) => <Shards member={id} shards={shards} /> },
+    { title: 'Holds', width: '4rem', look: 'end wide', cell: (member) => number(member.shards) },
+    {
+      title: 'Action',
+      width: '6.5rem',
+      look: 'end',
+      cell: (member) => <Drain group={name} member={member} />,
+    },
+  ]
+  const idle = shards.filter(({ owner }) => owner === null)
+  return (
+    <Page
+      title={name}
+      above={<a href={to('groups')}>Worker groups</a>}
+      lead={group && <Lead group={group} />}
+      aside={group && <Generations group={group} />}
+    >
+      <p className="legend">
+        <code className="shard">held</code>
+        <code className="shard coming">→ coming</code>
+        <code className="shard leaving">letting go →</code>
+        <code className="shard failing">failing</code>
+      </p>
+      <Table
+        label="Workers"
+        rows={{ value: group?.members, error }}
+        columns={columns}
+        keyOf={({ id }) => id}
+        empty="No worker has joined."
+      />
+      {group && <Failures group={group} />}
+      {idle.length > 0 && (
+        <Table
+          label="Shards without an owner"
+          rows={{ value: idle }}
+          columns={IDLE}
+          keyOf={({ id }) => id}
+          empty=""
+        />
+      )}
+      {more && <button onClick={more}>Show more than {count(shards.length, 'shard')}</button>}
+    </Page>
+  )
+}
+
+function Lead({ group }: { readonly group: GroupView }): ReactNode {
+  const { shards, members, unassigned, failing = 0 } = group
+  return (
+    <>
+      <b>{count(shards, 'shard')}</b>
+      {sourceOf(group)} on {count(members.length, 'worker')}.{' '}
+      {unassigned > 0 ? `${number(unassigned)} without an owner.` : 'Each has an owner.'}
+      {failing > 0 && <b> The work fails on {count(failing, 'shard')}.</b>}
+    </>
+  )
+}
+
+function Failures({
+  group: { failing = 0, failures = [] },
+}: {
+  readonly group: GroupView
+}): ReactNode {
+  if (failures.length === 0) return undefined
+  return (
+    <>
+      <Table
+        label="Failing shards"
+        rows={{ value: failures }}
+        columns={FAILURES}
+        keyOf={({ member, shard }) => `${member} ${shard}`}
+        empty=""
+      />
+      {failing > failures.length && <p>And {count(failing - failures.length, 'other shard')}.</p>}
+    </>
+  )
+}
+
+function sourceOf({ settings: { source } }: GroupView): string {
+  if ('service' in source) return `, one for each instance of ${originalName(source.service)},`
+  if ('machines' in source) return `, one for each machine in ${source.machines || 'the root'},`
+  return 'sentinel' in source
+    ? `, one for each Sentinel machine of ${originalName(source.sentinel)},`
+    : ''
+}
+
+function Shards({
+  member,
+  shards,
+}: {
+  readonly member: string
+  readonly shards: readonly ShardView[]
+}): ReactNode {
+  return shards.flatMap(({ id, owner, token, error, from, to: next }) => {
+    if (owner === member)
+      return (
+        <code
+          key={id}
+          className={error === undefined ? 'shard' : 'shard failing'}
+          title={error ?? `token ${token}`}
+        >
+          {originalName(id)}
+        </code>
+      )
+    if (from === member)
+      return (
+        <code key={id} className="shard leaving">
+          <bdi>{originalName(id)}</bdi> →
+        </code>
+      )
+    return next === member ? (
+      <code key={id} className="shard coming">
+        → <bdi>{originalName(id)}</bdi>
+      </code>
+    ) : (
+      []
+    )
+  })
+}
+
+function Drain({
+  group,
+  member: { id, state, shards },
+}: {
+  readonly group: string
+  readonly member: GroupMember
+}): ReactNode {
+  const set = async (next: GroupMember['state']): Promise<string> => {
+    await api().groups.edit({ group, member: id }, { state: next })
+    return `${quoted(id)} is now ${next}.`
+  }
+  return state === 'active' ? (
+    <Action
+      needs={writing('coordination', group)}
+      label="Drain"
+      effect={`${quoted(id)} hands over ${count(shards, 'shard')}, as far as other workers can take them.`}
+      run={() => set('draining')}
+    />
+  ) : (
+    <Action
+      needs={writing('coordination', group)}
+      label="Activate"
+      effect={`${quoted(id)} gets its share of the shards again.`}
+      run={() => set('active')}
+    />
+  )
+}
+
+function Generations({
+  group: { generation, coordinator, desiredMembers, settings, recent, drained = [] },
+}: {
+  readonly group: GroupView
+}): ReactNode {
+  return (
+    <Card title={`Generation ${generation}`}>
+      <Facts
+        of={{
+          'Assigned by': coordinator,
+          'Workers wanted': desiredMembers,
+          Affinity: settings.affinity,
+          'Drained and absent': drained.length > 0 ? drained.join(', ') : undefined,
+        }}
+      />
+      <ol className="events">
+        {recent.map(({ at, granted, revoked, ...change }) => (
+          <li key={change.generation}>
+            <Ago at={at} />
+            <div>
+              {granted} granted, {revoked} revoked
+            </div>
+          </li>
+        ))}
+      </ol>
+    </Card>
+  )
+}

@@ -1,0 +1,147 @@
+/**
+ * All leases and sessions, and one lease with its keys.
+ *
+ * @module
+ */
+
+import type { Holder } from '@rollcall/protocol'
+import { Fragment, type ReactNode } from 'react'
+import { useTotal, useVersion } from '../../live/roll.ts'
+import { api } from '../../live/session.ts'
+import { useEvery, useFiltered, useRead } from '../../live/use-read.ts'
+import { Action } from '../../parts/action.tsx'
+import { Filter, Page } from '../../parts/page.tsx'
+import { to, type Params } from '../../parts/route.ts'
+import { Table, type Column } from '../../parts/table.tsx'
+import { count, span } from '../../parts/text.tsx'
+import { REMAINING_MS, ttlText, useEnding } from './sessions.tsx'
+
+const PAGE_OF = { key: 'key', lock: 'leaders', election: 'leaders', group: 'group' } as const
+const HOLDS_SHOWN = 2
+
+const COLUMNS: readonly Column<Holder>[] = [
+  {
+    title: 'Holder',
+    cell: ({ kind, id, name }) => <a href={to(kind, { id })}>{name || id}</a>,
+  },
+  {
+    title: 'Kind',
+    look: 'wide',
+    cell: ({ kind, protocol, node }) => (
+      <>
+        {protocol} {kind}
+        {node && <bdi> on {node}</bdi>}
+      </>
+    ),
+  },
+  { title: 'Owner', width: '8rem', look: 'wide', cell: ({ owner }) => owner },
+  { title: 'Holds', cell: (holder) => <Holds {...holder} /> },
+  { title: 'Ttl', width: '5rem', look: 'end', cell: ttlText },
+]
+const KEYS: readonly Column<string>[] = [
+  { title: 'Key', cell: (name) => <a href={to('key', { name })}>{name}</a> },
+]
+
+export function LeaseLink({ id }: { readonly id: number }): ReactNode {
+  return <a href={to('lease', { id: String(id) })}>{id}</a>
+}
+
+function Holds({ holds, holdsMore }: Holder): ReactNode {
+  const others = holds.length - HOLDS_SHOWN
+  return (
+    <>
+      {holds.slice(0, HOLDS_SHOWN).map(({ kind, name }, at) => (
+        <Fragment key={at}>
+          {at > 0 && ', '}
+          {kind !== 'key' && `${kind} `}
+          <a href={to(PAGE_OF[kind], { name })}>
+            <bdi>{name}</bdi>
+          </a>
+        </Fragment>
+      ))}
+      {others > 0 && (holdsMore ? ' and more' : ` and ${others} more`)}
+    </>
+  )
+}
+
+export function LeasesPage({ q: name = '' }: Params): ReactNode {
+  const holders = useFiltered<Holder>(
+    {
+      typed: name,
+      all: () => api().holders.every(),
+      indexed: [() => api().holders.every({ name }), 'the start of a name'],
+      textsOf: (one) => [
+        one.name,
+        one.id,
+        one.kind,
+        one.protocol,
+        one.node,
+        one.owner,
+        ...one.holds.map((held) => held.name),
+        ttlText(one),
+      ],
+      keyOf: ({ id }) => id,
+    },
+    [useVersion('leases'), useVersion('keys'), useVersion('elections'), useVersion('groups')],
+  )
+  const [leases, sessions = 0] = [useTotal('leases'), useTotal('sessions')]
+  const scope =
+    leases === undefined
+      ? 'The leases and sessions that you may read'
+      : `The catalog has ${count(leases, 'lease')} and ${count(sessions, 'session')}`
+  return (
+    <Page
+      title="Leases and sessions"
+      lead={`${scope}. Keys, locks and shards end with their lease. Clients of Consul lock keys with sessions.`}
+      actions={<Filter label="Filter leases and sessions" />}
+    >
+      <Table
+        label="Leases and sessions"
+        rows={holders}
+        columns={COLUMNS}
+        keyOf={({ id }) => id}
+        empty="No lease or session matches."
+      />
+    </Page>
+  )
+}
+
+export function LeasePage({ id = '' }: Params): ReactNode {
+  const { value: lease, error } = useRead(
+    () => api().leases.get(Number(id)),
+    [useVersion('leases'), useVersion('keys'), useEvery(REMAINING_MS)],
+  )
+  const revoking = useEnding()
+  return (
+    <Page
+      title={lease?.name || `Lease ${id}`}
+      above={<a href={to('leases')}>Leases and sessions</a>}
+      lead={
+        lease &&
+        `Lease ${id} ends in ${span(lease.remainingMs)} unless it is renewed. Its ttl is ${span(lease.ttlMs)}.`
+      }
+      actions={
+        lease && (
+          <Action
+            needs={revoking}
+            label="Revoke"
+            effect={`This ends the lease and deletes ${count(lease.keys.length, 'key')}. Its locks, leads and shards go to other processes, possibly before its holder has stopped.`}
+            run={async () => {
+              await api().leases.revoke(lease.id)
+              location.assign(to('leases'))
+              return `Revoked lease ${id}.`
+            }}
+          />
+        )
+      }
+    >
+      <Table
+        label="Keys"
+        rows={{ value: lease?.keys, error }}
+        columns={KEYS}
+        keyOf={(key) => key}
+        empty="It has no keys."
+      />
+    </Page>
+  )
+}

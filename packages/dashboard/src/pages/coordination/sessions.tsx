@@ -1,0 +1,131 @@
+/**
+ * One session with its keys, and what other pages say about a held key.
+ *
+ * @module
+ */
+
+import type { KvEntry } from '@rollcall/client/browser'
+import type { Holder, KeySession, HeldKey, Need } from '@rollcall/protocol'
+import type { ReactNode } from 'react'
+import { useMay, writing } from '../../live/identity.ts'
+import { useVersion } from '../../live/roll.ts'
+import { api } from '../../live/session.ts'
+import { useEvery, useList, useRead } from '../../live/use-read.ts'
+import { Action } from '../../parts/action.tsx'
+import { Card, Facts, Page } from '../../parts/page.tsx'
+import { to, type Params } from '../../parts/route.ts'
+import { Table, type Column } from '../../parts/table.tsx'
+import { Command, count, quoted, span } from '../../parts/text.tsx'
+
+/** Renewals are no changes, so the remaining time is read at this interval. */
+export const REMAINING_MS = 5_000
+
+export const HELD_KEY: Column<Pick<HeldKey, 'key'>> = {
+  title: 'Key',
+  cell: ({ key }) => <a href={to('key', { name: key })}>{key}</a>,
+}
+const COLUMNS = [HELD_KEY]
+
+/** The node omits the name of a session that the principal may not read, so there is no page. */
+export function SessionLink({ id, name }: KeySession): ReactNode {
+  return (
+    <a href={name === undefined ? undefined : to('session', { id })}>
+      <bdi>{name || id}</bdi>
+    </a>
+  )
+}
+
+/** Returns the holder of a key: its id at once, and its other fields after a read. */
+export function useHolder(entry: KvEntry | null | undefined): KeySession | undefined {
+  const { key = '', session } = entry ?? {}
+  const { value } = useRead(
+    async () => session && (await api().holders.keys({ prefix: key, limit: 1 })).keys[0]?.session,
+    [session?.id],
+  )
+  return value?.id === session?.id ? value : session
+}
+
+export function heldSentence({ id, name, node }: KeySession): string {
+  return `The session ${quoted(name || id)}${node ? ` on ${quoted(node)}` : ''} holds this key as a lock.`
+}
+
+export function ttlText({ ttlMs }: Pick<Holder, 'ttlMs'>): string {
+  return ttlMs === undefined ? 'none' : span(ttlMs)
+}
+
+/** The right to end a lease or session. Only an operator sees those of other principals. */
+export function useEnding(): Need {
+  const own = (['keys', 'coordination'] as const).map((area) =>
+    writing(area, '', { below: 'some' }),
+  )
+  return own.find(useMay()) ?? writing('operator', '')
+}
+
+export function SessionPage({ id = '' }: Params): ReactNode {
+  const { value: session, error } = useRead(
+    () => api().holders.session(id),
+    [useVersion('leases'), useEvery(REMAINING_MS)],
+  )
+  const keys = useList(() => api().holders.everyKey({ session: id }), [useVersion('keys')])
+  const ending = useEnding()
+  const held = keys.value && !keys.more ? count(keys.value.length, 'key') : 'its keys'
+  return (
+    <Page
+      title={session?.name || `Session ${id}`}
+      above={<a href={to('leases')}>Leases and sessions</a>}
+      lead={
+        session &&
+        (session.remainingMs === undefined
+          ? 'This session has no ttl. It keeps its keys until it is ended, also if its client has stopped.'
+          : `This session ends in ${span(session.remainingMs)} unless it is renewed. It lasts twice its ttl.`)
+      }
+      error={error}
+      actions={
+        session && (
+          <Action
+            needs={ending}
+            label="End session"
+            effect={`This ends the session, and ${session.atEnd}s ${held}. After ${span(session.lockDelayMs)}, other clients can lock them, possibly before its own client has stopped.`}
+            run={async () => {
+              await api().holders.endSession(id)
+              location.assign(to('leases'))
+              return `Ended session ${quoted(session.name || id)}.`
+            }}
+          />
+        )
+      }
+      aside={
+        session && (
+          <>
+            <Card title="Session">
+              <Facts
+                of={{
+                  Id: id,
+                  Protocol: session.protocol,
+                  Node: session.node,
+                  Owner: session.owner,
+                  Ttl: ttlText(session),
+                  'At its end': `${session.atEnd}s its keys`,
+                  'Lock delay': span(session.lockDelayMs),
+                }}
+              />
+            </Card>
+            <Card title="On the command line">
+              <Command verb="session get" args={[id]} />
+            </Card>
+          </>
+        )
+      }
+    >
+      {session && (
+        <Table
+          label="Keys"
+          rows={keys}
+          columns={COLUMNS}
+          keyOf={({ key }) => key}
+          empty="It holds no keys."
+        />
+      )}
+    </Page>
+  )
+}

@@ -1,0 +1,175 @@
+/**
+ * The dialog that writes a key. It shows the difference first, and writes only over the value shown.
+ *
+ * @module
+ */
+
+import { hasCode, type KvEntry } from '@rollcall/client/browser'
+import { useState, type ReactNode } from 'react'
+import { api } from '../../live/session.ts'
+import { useRead } from '../../live/use-read.ts'
+import { textOf, withLineEndsOf } from '../../model/key-text.ts'
+import { outcome } from '../../parts/action.tsx'
+import { closeDialog, openDialog } from '../../parts/dialog.tsx'
+import { focus } from '../../parts/focus.ts'
+import { Failure } from '../../parts/page.tsx'
+import { quoted, size } from '../../parts/text.tsx'
+import type { DifferenceProps } from './key-difference.tsx'
+import { heldSentence, useHolder } from '../coordination/sessions.tsx'
+
+export interface Draft {
+  readonly key: string
+  readonly value: Uint8Array
+  /** What the write replaces; undefined if the key does not exist. */
+  readonly base: KvEntry | undefined
+}
+
+const NOTHING = new Uint8Array()
+const REFUSED = 'so nothing was saved. The difference now starts from its present value.'
+
+/** Without `base`, the dialog also asks for the name, which starts as `key`. */
+export function editKey(key: string, base?: KvEntry): void {
+  outcome.set('')
+  openDialog(
+    base ? 'Edit' : 'Add key',
+    <Editor first={{ key, base, value: base?.value ?? NOTHING }} />,
+  )
+}
+
+/** A rollback writes without a lease, since no version has one. */
+export function rollBack(draft: Draft): void {
+  outcome.set('')
+  openDialog('Roll back', <Review draft={draft} label="Roll back" />)
+}
+
+/** Compares two values, as text if both are text. */
+export function ValueDifference({
+  before = NOTHING,
+  after = NOTHING,
+  ...props
+}: Pick<DifferenceProps, 'savedTo'> & {
+  readonly before: Uint8Array | undefined
+  readonly after: Uint8Array | undefined
+}): ReactNode {
+  const { value: loaded, error } = useRead(() => import('./key-difference.tsx'), [])
+  const [from, to] = [textOf(before), textOf(after)]
+  if (from === undefined || to === undefined) {
+    return (
+      <p className="soft">
+        A value is not text. Its size goes from {size(before.length)} to {size(after.length)}.
+      </p>
+    )
+  }
+  return loaded ? (
+    <loaded.Difference before={from} after={to} {...props} />
+  ) : (
+    <Failure error={error} />
+  )
+}
+
+function Editor({ first }: { readonly first: Draft }): ReactNode {
+  const [draft, setDraft] = useState(first)
+  const [isReviewed, setReviewed] = useState(false)
+  if (isReviewed)
+    return <Review draft={draft} label="Save" keepsLease onBack={() => setReviewed(false)} />
+  const review = (form: HTMLFormElement): void => {
+    const key = form.querySelector('input')?.value ?? first.key
+    const edited = form.querySelector('textarea')?.value ?? ''
+    const text = withLineEndsOf(textOf(first.value) ?? '', edited)
+    setDraft({ ...draft, key, value: new TextEncoder().encode(text) })
+    setReviewed(true)
+  }
+  return (
+    <form
+      className="key-form"
+      onSubmit={(event) => {
+        event.preventDefault()
+        review(event.currentTarget)
+      }}
+    >
+      <p>The next step shows the difference, before anything is saved.</p>
+      {!first.base && (
+        <label>
+          Key
+          <input spellCheck={false} autoCapitalize="none" required defaultValue={draft.key} />
+        </label>
+      )}
+      <label>
+        Value
+        <textarea rows={14} spellCheck={false} defaultValue={textOf(draft.value)} />
+      </label>
+      <div className="actions">
+        <button type="button" onClick={closeDialog}>
+          Cancel
+        </button>
+        <button className="primary">Review</button>
+      </div>
+    </form>
+  )
+}
+
+interface ReviewProps {
+  readonly draft: Draft
+  readonly label: string
+  readonly keepsLease?: true
+  readonly onBack?: () => void
+}
+
+function Review({ draft, label, keepsLease, onBack }: ReviewProps): ReactNode {
+  const { key, value } = draft
+  const [base, setBase] = useState(draft.base)
+  const [isRunning, setRunning] = useState(false)
+  const [error, setError] = useState<Error>()
+  const holder = useHolder(base)
+  const save = async (button: HTMLElement): Promise<void> => {
+    const lease = keepsLease && base?.lease
+    try {
+      const how = { ifRevision: base?.modRevision ?? 0, ...(lease && { lease }) }
+      const { modRevision } = await api().kv.put(key, value, how)
+      outcome.set(`Saved ${quoted(key)} at revision ${modRevision}.`)
+      if (button.isConnected) closeDialog()
+    } catch (thrown) {
+      if (!button.isConnected) outcome.set(`${label} failed: ${(thrown as Error).message}`)
+      if (!hasCode(thrown, 'revision_conflict')) throw thrown
+      setBase(await api().kv.get(key, { consistency: 'linearizable' }))
+      const reason = base ? 'Another client has changed this key' : 'This key exists already'
+      throw new Error(`${reason}, ${REFUSED}`, { cause: thrown })
+    }
+  }
+  return (
+    <div className="key-form">
+      <p tabIndex={-1} ref={focus}>
+        {base
+          ? `This replaces the value of ${quoted(key)}, if it still has the revision ${base.modRevision}.`
+          : `This creates ${quoted(key)}, if it does not exist.`}
+      </p>
+      <Failure
+        error={
+          holder && {
+            message: `${heldSentence(holder)} It keeps the lock, but its client may rely on the value.`,
+          }
+        }
+      />
+      <ValueDifference before={base?.value} after={value} savedTo={key} />
+      <Failure error={error} />
+      <div className="actions">
+        <button onClick={closeDialog}>Cancel</button>
+        {onBack && <button onClick={onBack}>Back</button>}
+        <button
+          className="primary"
+          aria-disabled={isRunning}
+          onClick={({ currentTarget, detail: clicks }) => {
+            // The second click of a double click was meant for the step before.
+            if (isRunning || clicks > 1) return
+            setRunning(true)
+            void save(currentTarget)
+              .catch(setError)
+              .finally(() => setRunning(false))
+          }}
+        >
+          {label}
+        </button>
+      </div>
+    </div>
+  )
+}

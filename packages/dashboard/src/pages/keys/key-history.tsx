@@ -1,0 +1,97 @@
+/**
+ * The last versions of a key, each with what it changed.
+ *
+ * @module
+ */
+
+import type { KvEntry } from '@rollcall/client/browser'
+import type { KvVersion } from '@rollcall/protocol'
+import { useState, type ReactNode } from 'react'
+import { useMay, writing } from '../../live/identity.ts'
+import { useVersion } from '../../live/roll.ts'
+import { api } from '../../live/session.ts'
+import { useRead } from '../../live/use-read.ts'
+import { foldersAbove } from '../../model/key-text.ts'
+import { Failure } from '../../parts/page.tsx'
+import { Ago, Command, count, size } from '../../parts/text.tsx'
+import { rollBack, ValueDifference } from './key-editor.tsx'
+
+interface HistoryProps {
+  readonly name: string
+  /** Undefined if the key does not exist. */
+  readonly entry: KvEntry | undefined
+}
+
+export function History({ name, entry }: HistoryProps): ReactNode {
+  const { value: history, error } = useRead(() => api().kv.history(name), [useVersion('keys')])
+  if (!history) return <Failure error={error} />
+  const { keeps, modRevision, versions } = history
+  return (
+    <>
+      <h2>History</h2>
+      {keeps === 0 ? (
+        <p className="soft">
+          Earlier versions of this key are not kept. An operator can turn that on:
+          <Command verb="kv retention set" args={[foldersAbove(name).at(-1)?.path ?? name]} />
+        </p>
+      ) : (
+        <p className="soft">The catalog keeps up to {count(keeps, 'earlier version')}.</p>
+      )}
+      {versions.map((version, at) => (
+        <Version
+          key={version.revision}
+          {...{ name, entry, version }}
+          earlier={versions[at + 1]}
+          isCurrent={at === 0 && modRevision > 0}
+        />
+      ))}
+    </>
+  )
+}
+
+interface VersionProps extends HistoryProps {
+  readonly version: KvVersion
+  readonly earlier: KvVersion | undefined
+  readonly isCurrent: boolean
+}
+
+function Version(props: VersionProps): ReactNode {
+  const { revision, at, principal, deleted, bytes } = props.version
+  const [isOpen, setOpen] = useState(false)
+  return (
+    <details className="version" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+      <summary>
+        <b>{at === undefined ? 'Time unknown' : <Ago at={at} />}</b>
+        {principal && <bdi> by {principal}</bdi>}
+        {props.isCurrent && ', current'}{' '}
+        <span className="soft">
+          {deleted ? 'deleted' : size(bytes)}, revision {revision}
+        </span>
+      </summary>
+      {isOpen && <Change {...props} />}
+    </details>
+  )
+}
+
+function Change({ name, entry, version, earlier, isCurrent }: VersionProps): ReactNode {
+  const mayWrite = useMay()(writing('keys', name))
+  const valueOf = async (one: KvVersion | undefined): Promise<Uint8Array | undefined> =>
+    one?.hasValue ? (await api().kv.version(name, one.revision)).value : undefined
+  const { value: values, error } = useRead(
+    () => Promise.all([valueOf(earlier), valueOf(version)]),
+    [earlier?.revision],
+  )
+  if (!values) return <Failure error={error} />
+  const [before, after] = values
+  if (!after && !version.deleted) return <p className="soft">This value was not kept.</p>
+  return (
+    <>
+      <ValueDifference before={before} after={after} />
+      {after && !isCurrent && mayWrite && (
+        <button onClick={() => rollBack({ key: name, value: after, base: entry })}>
+          Roll back to this version
+        </button>
+      )}
+    </>
+  )
+}

@@ -1,0 +1,186 @@
+/**
+ * One machine: its services with their checks, and its places in the catalog.
+ *
+ * @module
+ */
+
+import {
+  originalName,
+  MACHINE_SERVICE,
+  type FoundInstances,
+  type Instance,
+  type Resource,
+} from '@rollcall/protocol'
+import { useRef, type ReactNode } from 'react'
+import { keyOf } from '../../live/hub.ts'
+import { readingSome, useMay } from '../../live/identity.ts'
+import { roll, useVersion } from '../../live/roll.ts'
+import { api } from '../../live/session.ts'
+import { useEvery, useList, useRead, type Read } from '../../live/use-read.ts'
+import { isDrained, isService, keyOfInstance } from '../../model/drain.ts'
+import { matcher } from '../../model/filter.ts'
+import { checksOf, FAILING, rankOfInstance, stateOf, textsOfInstance } from '../../model/health.ts'
+import { machinesOf, type Machine } from '../../model/machines.ts'
+import { byRank } from '../../model/order.ts'
+import { Marks, Status } from '../../parts/instance.tsx'
+import { Card, Facts, Filter, Page } from '../../parts/page.tsx'
+import { to, toInstance, type Params } from '../../parts/route.ts'
+import { Table, type Column } from '../../parts/table.tsx'
+import { count, number } from '../../parts/text.tsx'
+import { DrainActions } from './drain.tsx'
+import { MachineState } from './machines.tsx'
+import { toResource } from '../resources/resources.tsx'
+
+/** The stream does not say on which machine a service starts, so the page looks at this interval. */
+const NEW_SERVICES_MS = 3_000
+const NO_CHECK = 'no check'
+
+const COLUMNS: readonly Column<Instance>[] = [
+  {
+    title: 'Service',
+    cell: (instance) => (
+      <>
+        <a href={toInstance(instance)}>{originalName(instance.service)}</a>
+        <small>
+          <bdi>{originalName(instance.id)}</bdi> in {originalName(instance.env)}
+        </small>
+        <Marks instance={instance} />
+      </>
+    ),
+  },
+  {
+    title: 'Status and checks',
+    width: 'clamp(12rem, 22vw, 28rem)',
+    cell: (instance) => (
+      <>
+        <Status instance={instance} />
+        <small>{checksText(instance)}</small>
+      </>
+    ),
+  },
+  { title: 'Address', look: 'wide', cell: ({ addresses }) => <code>{addresses[0]}</code> },
+]
+
+export function MachinePage({ name = '', q = '' }: Params): ReactNode {
+  const may = useMay()
+  const [seesServices, seesCatalog] = [may(readingSome('services')), may(readingSome('namespaces'))]
+  const { value: found, error } = useInstancesOn(name)
+  const catalog = useList<Resource>(
+    () => (seesCatalog ? api().everyHit({ type: 'machine', key: 'hostname', value: name }) : []),
+    [useVersion('namespaces')],
+  )
+  const instances = found?.instances
+    .filter(isService)
+    .sort((left, right) =>
+      left.service < right.service ? -1 : Number(left.service > right.service),
+    )
+  const matches = matcher<Instance>(q, (one) => [
+    one.service,
+    one.env,
+    checksText(one),
+    ...textsOfInstance(one),
+  ])
+  return (
+    <Page
+      title={name}
+      above={seesCatalog && <a href={to('machines')}>Machines</a>}
+      lead={instances && <Lead instances={instances} isAll={!found?.more} />}
+      error={catalog.error}
+      actions={
+        instances &&
+        instances.length > 0 && (
+          <>
+            <Filter label="Filter services" />
+            <DrainActions hostname={name} instances={instances} />
+          </>
+        )
+      }
+      aside={
+        seesCatalog &&
+        catalog.value && (
+          <About
+            machine={machinesOf(catalog.value)[0]}
+            agent={found?.instances.find(({ service }) => service === MACHINE_SERVICE)}
+          />
+        )
+      }
+    >
+      {seesServices ? (
+        <Table
+          label="Services"
+          rows={{ value: instances && byRank(instances.filter(matches), rankOfInstance), error }}
+          columns={COLUMNS}
+          keyOf={keyOfInstance}
+          empty={q ? 'No service matches.' : 'No instance is registered with this hostname.'}
+        />
+      ) : (
+        <p className="empty">Your principal may not read services.</p>
+      )}
+    </Page>
+  )
+}
+
+/** Reads again at once when one of the services on the machine changes. */
+function useInstancesOn(hostname: string): Read<FoundInstances> {
+  const keys = useRef<readonly string[]>([])
+  const revisions = roll.useOnly((all) => keys.current.map((key) => all?.get(key)?.revision).join())
+  return useRead(async () => {
+    const found = await api().instancesOn(hostname)
+    keys.current = [...new Set(found.instances.map(keyOf))]
+    return found
+  }, [revisions, useEvery(NEW_SERVICES_MS)])
+}
+
+function checksText(instance: Instance): string {
+  const checks = checksOf(instance)
+  if (checks.length > 0) return `checked by ${checks.join(', ')}`
+  return instance.checkStates?.length ? '' : NO_CHECK
+}
+
+function Lead({
+  instances,
+  isAll,
+}: {
+  readonly instances: readonly Instance[]
+  readonly isAll: boolean
+}): ReactNode {
+  if (instances.length === 0) return undefined
+  const states = instances.map(stateOf)
+  const failing = states.filter((state) => FAILING.includes(state)).length
+  const drained = instances.filter(isDrained).length
+  return (
+    <>
+      <b>{number(states.filter((state) => state === 'up').length)}</b> up of{' '}
+      {!isAll && 'the first '}
+      {count(instances.length, 'instance')}. {failing > 0 && <b>{number(failing)} failing. </b>}
+      {drained > 0 && `${number(drained)} out of service.`}
+    </>
+  )
+}
+
+function About({
+  machine,
+  agent,
+}: {
+  readonly machine: Machine | undefined
+  readonly agent: Instance | undefined
+}): ReactNode {
+  return (
+    <Card title="The machine">
+      <Facts
+        of={{
+          Status: machine?.status && <MachineState machine={machine} />,
+          Address: machine?.addresses.join(' ') || undefined,
+          System: agent?.metadata['os'],
+          Agent: agent ? <a href={toInstance(agent)}>registered</a> : 'none',
+          Namespaces:
+            machine?.resources.map((resource) => (
+              <div key={resource.ns}>
+                <a href={toResource(resource)}>{resource.ns}</a>
+              </div>
+            )) ?? 'none',
+        }}
+      />
+    </Card>
+  )
+}

@@ -1,0 +1,309 @@
+/**
+ * The forms that add and edit a resource.
+ *
+ * @module
+ */
+
+import type { FieldFault, NamespaceTree, Resource } from '@rollcall/protocol'
+import { useState, type ReactNode } from 'react'
+import { readTree, readTypes, undescribed } from '../../live/catalog.ts'
+import { useMay, writing } from '../../live/identity.ts'
+import { api } from '../../live/session.ts'
+import {
+  checkFields,
+  draftOf,
+  fieldsOf,
+  patchOf,
+  propertiesOf,
+  type Described,
+  type Draft,
+  type Pair,
+  type PropertyField,
+} from '../../model/resource-form.ts'
+import { leavesOf, MACHINE } from '../../model/tree.ts'
+import { Form, LoadedAction } from '../../parts/action.tsx'
+import { focus } from '../../parts/focus.ts'
+import { quoted, some } from '../../parts/text.tsx'
+import { TypeChoice } from '../../parts/type-choice.tsx'
+
+interface Adding {
+  readonly ns: string
+  readonly type?: string | undefined
+  readonly template?: boolean
+  readonly label?: string
+}
+
+export function nameOf({ id, properties: { hostname, name } }: Resource): string {
+  return hostname || name || id
+}
+
+/** Adds to a leaf at or below `ns`, or a template to `ns` itself. */
+export function AddResource(adding: Adding): ReactNode {
+  const { ns, template, label = template ? 'Add template' : 'Add resource' } = adding
+  return (
+    <LoadedAction
+      needs={writing('namespaces', ns, template ? {} : { below: 'some' })}
+      label={label}
+      load={async () => {
+        const [tree, types] = await Promise.all([readTree(ns), readTypes()])
+        if (!tree) throw new Error('This namespace does not exist.')
+        return <AddForm {...adding} {...{ label, tree, types }} />
+      }}
+    />
+  )
+}
+
+function AddForm({
+  tree,
+  types,
+  label,
+  template = false,
+  type: first = template ? 'alarm' : MACHINE,
+}: Adding & {
+  readonly tree: NamespaceTree
+  readonly types: readonly Described[]
+  readonly label: string
+}): ReactNode {
+  const isFixed = template || tree.kind === 'leaf'
+  const [type, setType] = useState(first)
+  const [ns, setNs] = useState(isFixed ? tree.path : '')
+  const [draft, setDraft] = useState<Draft>({ values: new Map(), pairs: [['', '']] })
+  const described = types.find((one) => one.type === type) ?? undescribed(type)
+  const fields = fieldsOf(described, Object.fromEntries(draft.values))
+  return (
+    <Form
+      label={label}
+      effect={
+        template
+          ? 'Namespaces that are created here from now on get a copy.'
+          : `This adds one resource to ${isFixed ? ns : 'a leaf'}.`
+      }
+      run={async () => {
+        const properties = propertiesOf(draft, fields)
+        checkFields(described, properties)
+        if (ns === '' && !isFixed) {
+          const { placeMachine } = await import('../transfer/with-inventory.ts')
+          return `Added ${quoted(properties['hostname'] ?? '')} to ${some(await placeMachine(properties))}.`
+        }
+        const added = await api().resources.add({ type, ns, template }, { properties })
+        return `Added ${quoted(nameOf(added))} to ${added.ns || 'the root'}.`
+      }}
+    >
+      <div className="pairs">
+        <TypeChoice types={types} value={type} onChange={setType} />
+        {!isFixed && <Leaf tree={tree} isOptional={type === MACHINE} value={ns} onChange={setNs} />}
+      </div>
+      <Properties fields={fields} draft={draft} onChange={setDraft} />
+    </Form>
+  )
+}
+
+function Leaf({
+  tree,
+  isOptional,
+  value,
+  onChange,
+}: {
+  readonly tree: NamespaceTree
+  readonly isOptional: boolean
+  readonly value: string
+  readonly onChange: (path: string) => void
+}): ReactNode {
+  const may = useMay()
+  const paths = leavesOf(tree).map(({ path }) => path)
+  return (
+    <label>
+      Namespace
+      <input
+        required={!isOptional}
+        list="leaves"
+        spellCheck={false}
+        autoCapitalize="none"
+        placeholder={isOptional ? 'by the match rules' : undefined}
+        value={value}
+        onChange={({ target }) => onChange(target.value)}
+      />
+      <datalist id="leaves">
+        {paths
+          .filter((path) => may(writing('namespaces', path)))
+          .map((path) => (
+            <option key={path} value={path} />
+          ))}
+      </datalist>
+    </label>
+  )
+}
+
+export function EditResource({ resource }: { readonly resource: Resource }): ReactNode {
+  const { type, ns } = resource
+  return (
+    <LoadedAction
+      needs={writing('namespaces', ns)}
+      label="Edit"
+      load={async () => (
+        <EditForm
+          resource={resource}
+          described={(await api().types.get(type)) ?? undescribed(type)}
+        />
+      )}
+    />
+  )
+}
+
+function EditForm({
+  resource,
+  described,
+}: {
+  readonly resource: Resource
+  readonly described: Described
+}): ReactNode {
+  const { properties: before, revision: ifRevision } = resource
+  const [draft, setDraft] = useState(() => draftOf(before, fieldsOf(described)))
+  const fields = fieldsOf(described, Object.fromEntries(draft.values))
+  const name = quoted(nameOf(resource))
+  return (
+    <Form
+      label="Edit"
+      effect={`This changes ${name}, if it still has the revision ${ifRevision}.`}
+      run={async () => {
+        const after = propertiesOf(draft, fields, before)
+        checkFields(described, after, before)
+        const patch = patchOf(before, after)
+        if (Object.keys(patch).length === 0) return `Nothing has changed in ${name}.`
+        await api().resources.merge(resource, patch, { ifRevision })
+        return `Saved ${name}.`
+      }}
+    >
+      <Properties fields={fields} faults={resource.incomplete} draft={draft} onChange={setDraft} />
+    </Form>
+  )
+}
+
+function Properties({
+  fields,
+  faults = [],
+  draft,
+  onChange,
+}: {
+  readonly fields: readonly PropertyField[]
+  /** Those of the stored resource. */
+  readonly faults?: readonly FieldFault[] | undefined
+  readonly draft: Draft
+  readonly onChange: (draft: Draft) => void
+}): ReactNode {
+  const { values, pairs } = draft
+  return (
+    <>
+      <div className="pairs">
+        {fields.map((field) => (
+          <Value
+            key={field.name}
+            field={field}
+            mayStayEmpty={faults.some(({ property }) => property === field.name)}
+            value={values.get(field.name) ?? ''}
+            onChange={(value) =>
+              onChange({ pairs, values: new Map(values).set(field.name, value) })
+            }
+          />
+        ))}
+      </div>
+      <fieldset>
+        <legend>{fields.length > 0 ? 'Further properties' : 'Properties'}</legend>
+        <Pairs pairs={pairs} onChange={(next) => onChange({ values, pairs: next })} />
+      </fieldset>
+    </>
+  )
+}
+
+function Value({
+  field: { name, isRequired, hint, example, choices },
+  mayStayEmpty,
+  value,
+  onChange,
+}: {
+  readonly field: PropertyField
+  /** An incomplete resource can be repaired in steps. */
+  readonly mayStayEmpty: boolean
+  readonly value: string
+  readonly onChange: (value: string) => void
+}): ReactNode {
+  // A field for one line would drop the line ends.
+  const [Text] = useState<'textarea' | 'input'>(/[\r\n]/.test(value) ? 'textarea' : 'input')
+  const common = {
+    value,
+    required: isRequired && !mayStayEmpty,
+    onChange: ({ target }: { readonly target: { readonly value: string } }) =>
+      onChange(target.value),
+  }
+  return (
+    <label>
+      <span>
+        <bdi>{name}</bdi> {!isRequired && <span className="soft">(optional)</span>}
+        {isRequired && mayStayEmpty && value === '' && <span className="reason">(missing)</span>}
+      </span>
+      {choices ? (
+        <select {...common}>
+          {[...new Set(['', ...choices, value])].map((choice) => (
+            <option key={choice} value={choice}>
+              {choice}
+            </option>
+          ))}
+        </select>
+      ) : (
+        <Text {...common} spellCheck={false} autoCapitalize="none" placeholder={example} />
+      )}
+      {hint && <small>{hint}</small>}
+    </label>
+  )
+}
+
+function Pairs({
+  pairs,
+  onChange,
+}: {
+  readonly pairs: readonly Pair[]
+  readonly onChange: (pairs: readonly Pair[]) => void
+}): ReactNode {
+  const [added, setAdded] = useState<number>()
+  const text = { spellCheck: false, autoCapitalize: 'none' }
+  return (
+    <>
+      {pairs.map(([name, value], at) => (
+        <div key={at} className="pair">
+          <input
+            {...text}
+            aria-label={`Name ${at + 1}`}
+            placeholder="name"
+            ref={at === added ? focus : undefined}
+            value={name}
+            onChange={({ target }) => onChange(pairs.with(at, [target.value, value]))}
+          />
+          <textarea
+            {...text}
+            aria-label={`Value ${at + 1}`}
+            placeholder="value"
+            rows={Math.min(value.split('\n').length, 6)}
+            value={value}
+            onChange={({ target }) => onChange(pairs.with(at, [name, target.value]))}
+          />
+          <button
+            type="button"
+            aria-label={`Remove ${name || at + 1}`}
+            onClick={() => onChange(pairs.toSpliced(at, 1))}
+          >
+            Remove
+          </button>
+        </div>
+      ))}
+      <button
+        type="button"
+        onClick={() => {
+          setAdded(pairs.length)
+          onChange([...pairs, ['', '']])
+        }}
+      >
+        Add a property
+      </button>
+    </>
+  )
+}

@@ -1,0 +1,154 @@
+/**
+ * Resources and templates: their table, and the page of one.
+ *
+ * @module
+ */
+
+import { faultsText, type Resource } from '@rollcall/protocol'
+import type { ReactNode } from 'react'
+import { writing } from '../../live/identity.ts'
+import { useVersion } from '../../live/roll.ts'
+import { api } from '../../live/session.ts'
+import { useRead, type ListRead } from '../../live/use-read.ts'
+import type { Texts } from '../../model/filter.ts'
+import { Action } from '../../parts/action.tsx'
+import { Card, Facts, Page } from '../../parts/page.tsx'
+import { to, type Params } from '../../parts/route.ts'
+import { Table, type Column } from '../../parts/table.tsx'
+import { quoted } from '../../parts/text.tsx'
+import { EditResource, nameOf } from './resource-form.tsx'
+
+type Placed = Resource & { readonly template?: boolean }
+
+export function toResource({ type, ns, id, template }: Placed): string {
+  return to('resource', { type, ns, id, template: template ? '1' : '' })
+}
+
+export function textsOfResource({ type, ns, properties, incomplete }: Resource): Texts {
+  const pairs = Object.entries(properties).map((pair) => pair.join('='))
+  return [`${incomplete ? 'incomplete ' : ''}${type} in ${ns}`, ...pairs]
+}
+
+export function Resources({
+  rows,
+  template = false,
+}: {
+  readonly rows: ListRead<Resource>
+  readonly template?: boolean
+}): ReactNode {
+  const columns: readonly Column<Resource>[] = [
+    {
+      title: 'Name',
+      width: '35%',
+      cell: (row) => (
+        <>
+          <a href={toResource({ ...row, template })}>{nameOf(row)}</a>
+          <small>
+            {row.type} in {row.ns || 'the root'}
+          </small>
+        </>
+      ),
+    },
+    {
+      title: 'Properties',
+      cell: ({ properties, incomplete }) => (
+        <>
+          <code className="clipped">
+            {Object.entries(properties)
+              .map((pair) => pair.join('='))
+              .join('  ')}
+          </code>
+          {incomplete && <small className="reason">Incomplete: {faultsText(incomplete)}</small>}
+        </>
+      ),
+    },
+  ]
+  return (
+    <Table
+      label="Resources"
+      rows={rows}
+      columns={columns}
+      keyOf={toResource}
+      empty="No resource matches."
+    />
+  )
+}
+
+export function ResourcePage({ type = '', ns = '', id = '', ...params }: Params): ReactNode {
+  const template = params.template !== undefined
+  const { value, error } = useRead(
+    () => api().resources.rows({ type, ns, id, template }),
+    [useVersion('namespaces')],
+  )
+  const resource = value?.[0]
+  return (
+    <Page
+      title={resource ? nameOf(resource) : id}
+      above={
+        <a href={to('namespaces', template ? { ns, template: '1' } : { ns, type })}>
+          {ns || 'Namespaces'}
+        </a>
+      }
+      lead={
+        value &&
+        (resource
+          ? `A ${template ? 'template' : 'resource'} of the type ${type}.`
+          : 'This resource does not exist here.')
+      }
+      error={error}
+      actions={resource && <Actions {...resource} template={template} />}
+      aside={
+        resource && (
+          <Card title="In the catalog">
+            <Facts of={{ Id: id, Revision: resource.revision }} />
+            {type === 'machine' && !template && (
+              <p>
+                <a href={to('machine', { name: nameOf(resource) })}>Services on this machine</a>
+              </p>
+            )}
+          </Card>
+        )
+      }
+    >
+      {resource?.incomplete && (
+        <p className="reason">
+          Incomplete, and not sent to lodastack’s services: {faultsText(resource.incomplete)}.
+        </p>
+      )}
+      {resource && <Facts of={resource.properties} />}
+    </Page>
+  )
+}
+
+function Actions(resource: Placed): ReactNode {
+  const { type, ns, id, template } = resource
+  const name = quoted(nameOf(resource))
+  return (
+    <>
+      <EditResource resource={resource} />
+      {!template && (
+        <Action
+          needs={writing('namespaces', ns)}
+          label="Move"
+          effect={`This moves ${name} from ${ns} to another leaf. It keeps its id.`}
+          fields={[{ label: 'Namespace', value: ns }]}
+          run={async (target) => {
+            await api().resources.move(type, { from: ns, to: target, ids: [id] })
+            location.assign(toResource({ ...resource, ns: target }))
+            return `Moved ${name} to ${target}.`
+          }}
+        />
+      )}
+      <Action
+        needs={writing('namespaces', ns)}
+        label="Delete"
+        effect={`This deletes ${name} from ${ns || 'the root'}. Other namespaces keep theirs.`}
+        run={async () => {
+          await api().resources.delete(resource)
+          location.assign(to('namespaces', { ns }))
+          return `Deleted ${name}.`
+        }}
+      />
+    </>
+  )
+}

@@ -1,0 +1,137 @@
+/**
+ * All applications of Sentinel, and the frame of one.
+ *
+ * @module
+ */
+
+import { originalName, type SentinelApp } from '@rollcall/protocol'
+import type { ReactNode } from 'react'
+import { everyApp, readApp, readRules, type ListedApp } from '../../live/sentinel.ts'
+import { useEvery, useList, useRead } from '../../live/use-read.ts'
+import { KIND_NAMES } from '../../model/rule-sentence.ts'
+import { outcome } from '../../parts/action.tsx'
+import { Filter, Page } from '../../parts/page.tsx'
+import { to, type Params } from '../../parts/route.ts'
+import { State } from '../../parts/squares.tsx'
+import { Table, type Column } from '../../parts/table.tsx'
+import { count, number, some } from '../../parts/text.tsx'
+import { Calls, Resources } from './calls.tsx'
+import { Machines } from './machines.tsx'
+import { Rules } from './rules.tsx'
+
+const LIST_MS = 5_000
+const APP_MS = 2_000
+/** A new revision is read at once; this only repeats a read that failed. */
+const RULES_MS = 30_000
+
+const COLUMNS: readonly Column<ListedApp>[] = [
+  {
+    title: 'Application',
+    cell: ({ app, matches }) => (
+      <>
+        <a href={to('application', { name: app })}>{originalName(app)}</a>
+        {matches && <small>{some(matches.map(({ id, hostname }) => `${hostname} ${id}`))}</small>}
+      </>
+    ),
+  },
+  {
+    title: 'Machines',
+    cell: ({ healthy, machines }) =>
+      machines === 0 ? (
+        'none'
+      ) : (
+        <State state={healthy === machines ? 'up' : healthy === 0 ? 'down' : 'held'}>
+          {number(healthy)} of {number(machines)} healthy
+        </State>
+      ),
+  },
+  {
+    title: 'Stored rules',
+    look: 'wide',
+    cell: ({ kinds }) => kinds.map((kind) => `${KIND_NAMES[kind]}s`).join(', '),
+  },
+]
+
+/** The text of each tab, and the label of its filter. */
+const TABS = {
+  calls: ['Calls', 'Filter resources'],
+  resources: ['Resources', 'Filter resources'],
+  rules: ['Rules', 'Filter rules'],
+  machines: ['Machines', 'Filter machines'],
+} as const
+
+export function ApplicationsPage({ q = '' }: Params): ReactNode {
+  const apps = useList(() => everyApp(q.trim()), [q, useEvery(LIST_MS)])
+  return (
+    <Page
+      title="Sentinel"
+      lead="The applications whose Sentinel clients report here, with their calls and rules."
+      actions={<Filter label="Filter applications" />}
+    >
+      <Table
+        label="Applications"
+        rows={apps}
+        columns={COLUMNS}
+        keyOf={({ app }) => app}
+        empty={
+          q ? (
+            'No application or machine matches.'
+          ) : (
+            <>
+              No application has reported yet. The <a href="manual/docs/sentinel.html">manual</a>{' '}
+              shows how to connect one.
+            </>
+          )
+        }
+      />
+    </Page>
+  )
+}
+
+export function ApplicationPage({ name: app = '', q = '', ...params }: Params): ReactNode {
+  const tab = Object.hasOwn(TABS, params.tab ?? '') ? (params.tab as keyof typeof TABS) : 'calls'
+  const { value, error } = useRead(() => readApp(app), [useEvery(APP_MS), outcome.use()])
+  const kinds = value?.rules ?? []
+  const stored = useRead(
+    async () => value && (await Promise.all(kinds.map(({ kind }) => readRules({ app, kind })))),
+    [JSON.stringify(value?.rules), useEvery(RULES_MS)],
+  )
+  const part = { app, q, stored: stored.value ?? [] }
+  return (
+    <Page
+      title={originalName(app)}
+      above={<a href={to('sentinel')}>Sentinel</a>}
+      lead={value && leadOf(value)}
+      error={error ?? stored.error}
+      actions={<Filter label={TABS[tab][1]} />}
+    >
+      <div className="tabs">
+        {Object.entries(TABS).map(([name, [text]]) => (
+          <a
+            key={name}
+            href={to('application', { name: app, tab: name })}
+            aria-current={name === tab}
+          >
+            {text}
+          </a>
+        ))}
+      </div>
+      {tab === 'calls' && <Calls {...part} resource={params.resource ?? ''} />}
+      {tab === 'resources' && <Resources {...part} />}
+      {stored.value && tab === 'rules' && (
+        <Rules {...part} hasGateway={value?.machines.some(({ gateway }) => gateway) ?? false} />
+      )}
+      {value && tab === 'machines' && <Machines app={value} q={q} />}
+    </Page>
+  )
+}
+
+function leadOf({ machines, rules }: SentinelApp): string {
+  if (machines.length === 0) return 'No machine reports under this name.'
+  const healthy = machines.filter((machine) => machine.healthy)
+  const behind = healthy.filter(({ delivery }) => delivery !== 'current').length
+  const health = `${number(healthy.length)} of ${count(machines.length, 'machine')} healthy.`
+  if (rules.length === 0) return `${health} No rules are stored, so machines keep their own.`
+  if (behind > 0) return `${health} ${number(behind)} of them may lack the stored rules.`
+  return healthy.length === 0 ? health : `${health} Each has the stored rules.`
+}

@@ -1,0 +1,172 @@
+/**
+ * The form of one rule. It writes only over the rules that it has read, and keeps the input if they
+ * have changed.
+ *
+ * @module
+ */
+
+import { hasCode } from '@rollcall/client/browser'
+import { isGatewayKind, type SentinelRule, type SentinelRules } from '@rollcall/protocol'
+import { useState, type ReactNode } from 'react'
+import { writing } from '../../live/identity.ts'
+import { adoptRules, putRules, readLatest, type RulesAt } from '../../live/sentinel.ts'
+import {
+  itemsOf,
+  labelAt,
+  laterIndex,
+  limitIndex,
+  pathsOf,
+  ruleForm,
+  withRule,
+  type FormField,
+  type Typed,
+} from '../../model/rule-form.ts'
+import { KIND_NAMES, ruleSentence } from '../../model/rule-sentence.ts'
+import { Form, LoadedAction, outcome } from '../../parts/action.tsx'
+import { openDialog } from '../../parts/dialog.tsx'
+import { Failure } from '../../parts/page.tsx'
+import { count } from '../../parts/text.tsx'
+import { RulesDifference } from './history.tsx'
+import { Items, Paths, RuleInputs } from './inputs.tsx'
+
+/** What a save replaces. */
+interface Target {
+  readonly base: SentinelRules
+  /** The place of the rule in `base`; -1 for a new one. */
+  readonly index: number
+  readonly rule: SentinelRule
+  /** How the rules have changed since the form was opened. */
+  readonly change?: { readonly title: string; readonly before: readonly SentinelRule[] }
+}
+
+export function AddRule({
+  label,
+  resource,
+  ...at
+}: RulesAt & { readonly label: string; readonly resource?: string }): ReactNode {
+  return (
+    <LoadedAction
+      needs={writing('sentinel', at.app)}
+      label={label}
+      load={async () => {
+        const base = await readLatest(at)
+        const index = resource ? limitIndex(base.rules, resource) : -1
+        const rule = base.rules[index] ?? (resource ? { resource } : {})
+        return <Editor first={{ base, index, rule }} />
+      }}
+    />
+  )
+}
+
+export function editRule(base: SentinelRules, index: number): void {
+  outcome.set('')
+  const first = { base, index, rule: base.rules[index] ?? {} }
+  openDialog(`Edit ${KIND_NAMES[base.kind]}`, <Editor first={first} />)
+}
+
+function Editor({ first }: { readonly first: Target }): ReactNode {
+  const [target, setTarget] = useState(first)
+  const [typed, setTyped] = useState<Typed>({})
+  const [lists, setLists] = useState<SentinelRule>({})
+  const { base, index, change } = target
+  const { kind } = base
+  const name = KIND_NAMES[kind]
+  const { fields, rule: edited } = ruleForm({ kind, rule: target.rule, typed })
+  const rule: SentinelRule = { ...edited, ...lists }
+  const isLocal = kind !== 'authority' && kind !== 'api' && rule['clusterMode'] !== true
+  const onType = (key: string, text: string): void => setTyped((all) => ({ ...all, [key]: text }))
+  const moveTo = (later: SentinelRules, title: string): number => {
+    const isLimit =
+      index < 0 && 'resource' in first.rule && rule['resource'] === first.rule['resource']
+    const at = isLimit
+      ? limitIndex(later.rules, rule['resource'])
+      : laterIndex(base.rules, index, later.rules)
+    const moved = { base: later, index: at, rule: later.rules[at] ?? target.rule }
+    setTarget({ ...moved, change: { title, before: base.rules } })
+    return at
+  }
+  const save = async (): Promise<string> => {
+    try {
+      await putRules(base, withRule(base.rules, index, rule))
+      return `Saved the ${name}: ${ruleSentence(kind, rule)}.`
+    } catch (thrown) {
+      if (!hasCode(thrown, 'revision_conflict')) throw withLabel(thrown as Error, fields)
+      const isGone = moveTo(await readLatest(base), 'Changed meanwhile:') < 0 && index >= 0
+      const next = isGone
+        ? 'This rule is gone, so Save now adds it'
+        : 'Save now applies your input to them'
+      throw new Error(
+        `Another client has changed the ${name}s as shown above, so nothing was saved. ${next}.`,
+        { cause: thrown },
+      )
+    }
+  }
+  return (
+    <Form
+      label="Save"
+      effect={`This ${index < 0 ? 'adds' : 'changes'} one ${name} on all machines.${isLocal ? ' Each machine counts its own calls.' : ''}`}
+      run={save}
+    >
+      <RuleInputs fields={fields.filter(({ isRare }) => !isRare)} onType={onType} />
+      {kind === 'param' && (
+        <Items
+          items={itemsOf(rule)}
+          onChange={(paramFlowItemList) => setLists({ paramFlowItemList })}
+        />
+      )}
+      {kind === 'api' && (
+        <Paths paths={pathsOf(rule)} onChange={(predicateItems) => setLists({ predicateItems })} />
+      )}
+      {kind !== 'system' && !isGatewayKind(kind) && (
+        <details open={first.rule['clusterMode'] === true || undefined}>
+          <summary>More fields</summary>
+          <RuleInputs fields={fields.filter(({ isRare }) => isRare)} onType={onType} />
+        </details>
+      )}
+      {change && <p>{change.title}</p>}
+      {change && change.before.length + base.rules.length > 0 && (
+        <RulesDifference kind={kind} before={change.before} after={base.rules} />
+      )}
+      {base.revision === 0 && <FirstSave base={base} onAdopted={moveTo} />}
+    </Form>
+  )
+}
+
+function withLabel(error: Error, fields: readonly FormField[]): Error {
+  const { field, reason } = hasCode(error, 'invalid_argument') ? error.details : {}
+  const label = typeof field === 'string' && labelAt(field, fields)
+  return label && typeof reason === 'string' ? new Error(`${label} ${reason}.`) : error
+}
+
+function FirstSave({
+  base: { app, kind },
+  onAdopted,
+}: {
+  readonly base: SentinelRules
+  readonly onAdopted: (stored: SentinelRules, title: string) => void
+}): ReactNode {
+  const [result, setResult] = useState<Pick<Error, 'message'>>()
+  const name = KIND_NAMES[kind]
+  const adopt = async (): Promise<void> => {
+    const { skipped, machine } = await adoptRules(app, { kinds: [kind] })
+    const stored = await readLatest({ app, kind })
+    const title = `Adopted ${count(stored.rules.length, name)} from ${machine}.`
+    if (skipped[0])
+      setResult({ message: `Nothing was adopted from ${machine}: ${skipped[0].reason}.` })
+    if (stored.revision > 0) onAdopted(stored, skipped[0] ? 'Changed meanwhile:' : title)
+  }
+  return (
+    <>
+      <p className="notice">
+        <span>
+          No {name}s are stored yet. Saving replaces all those that the machines have from their
+          code or another source.
+        </span>
+        <button type="button" onClick={() => void adopt().catch(setResult)}>
+          Adopt theirs first
+        </button>
+      </p>
+      <Failure error={result} />
+    </>
+  )
+}

@@ -1,0 +1,174 @@
+/**
+ * The rules of an application, kind by kind.
+ *
+ * @module
+ */
+
+import {
+  isGatewayKind,
+  SENTINEL_RULE_KINDS,
+  type SentinelRule,
+  type SentinelRuleKind,
+  type SentinelRules,
+} from '@rollcall/protocol'
+import { useState, type ReactNode } from 'react'
+import { useMay, writing } from '../../live/identity.ts'
+import { adoptRules, deleteRules, putRules } from '../../live/sentinel.ts'
+import { matcher } from '../../model/filter.ts'
+import { resourceOf } from '../../model/rule-form.ts'
+import { KIND_NAMES, ruleSentence } from '../../model/rule-sentence.ts'
+import { Action } from '../../parts/action.tsx'
+import { openDialog } from '../../parts/dialog.tsx'
+import { to } from '../../parts/route.ts'
+import { Table, type Column } from '../../parts/table.tsx'
+import { count, quoted } from '../../parts/text.tsx'
+import type { TabProps } from './calls.tsx'
+import { AddRule, editRule } from './editor.tsx'
+import { History } from './history.tsx'
+
+type Row = readonly [index: number, rule: SentinelRule]
+
+const TITLES: Readonly<Record<SentinelRuleKind, string>> = {
+  flow: 'Flow rules',
+  degrade: 'Circuit breakers',
+  system: 'System rules',
+  authority: 'Authority rules',
+  param: 'Parameter rules',
+  gateway: 'Gateway rules',
+  api: 'API groups',
+}
+const KEEP = 'keep them'
+const GATEWAY_KINDS = SENTINEL_RULE_KINDS.filter(isGatewayKind)
+const COMMON_KINDS = SENTINEL_RULE_KINDS.filter((kind) => !isGatewayKind(kind))
+
+/** An application may have no machines yet, and a gateway need not report its type. */
+export function Rules({
+  app,
+  q,
+  stored,
+  hasGateway,
+}: TabProps & { readonly hasGateway: boolean }): ReactNode {
+  const [isAsked, setAsked] = useState(false)
+  const mayWrite = useMay()(writing('sentinel', app))
+  const isGateway = hasGateway || isAsked || stored.some(({ kind }) => isGatewayKind(kind))
+  return (
+    <>
+      <div className="actions">
+        <Adopt app={app} />
+        {mayWrite && !isGateway && (
+          <button onClick={() => setAsked(true)}>Show the rules of gateways</button>
+        )}
+      </div>
+      {[...(isGateway ? GATEWAY_KINDS : []), ...COMMON_KINDS].map((kind) => (
+        <Kind
+          key={kind}
+          q={q}
+          base={stored.find((one) => one.kind === kind) ?? { app, kind, revision: 0, rules: [] }}
+        />
+      ))}
+    </>
+  )
+}
+
+function Kind({ base, q }: { readonly base: SentinelRules; readonly q: string }): ReactNode {
+  const { app, kind, revision, rules } = base
+  const [name, title] = [KIND_NAMES[kind], TITLES[kind]]
+  const mayWrite = useMay()(writing('sentinel', app))
+  const matches = matcher<Row>(q, ([, rule]) => [resourceOf(rule), ruleSentence(kind, rule)])
+  const none =
+    revision === 0 ? 'None are stored, so machines keep their own.' : 'Machines have none.'
+  return (
+    <section aria-label={title}>
+      <div className="titled">
+        <h2>{title}</h2>
+        <button
+          onClick={() => openDialog(`History of the ${name}s`, <History {...{ app, kind }} />)}
+        >
+          History
+        </button>
+        {revision > 0 && (
+          <Action
+            needs={writing('sentinel', app)}
+            label="Stop managing"
+            effect={`This deletes ${count(rules.length, `stored ${name}`)}. Running machines keep what they have, and a restarted one has only its own.`}
+            run={async () => {
+              await deleteRules(base)
+              return `Rollcall no longer sends ${name}s.`
+            }}
+          />
+        )}
+        <AddRule {...{ app, kind }} label={`Add ${name}`} />
+      </div>
+      <Table
+        label={title}
+        rows={{ value: [...rules.entries()].filter(matches) }}
+        columns={columnsOf(base).slice(kind === 'system' ? 1 : 0, mayWrite ? undefined : -1)}
+        keyOf={([index]) => index}
+        empty={rules.length > 0 ? 'No rule matches.' : none}
+        isOrderFixed
+      />
+    </section>
+  )
+}
+
+function columnsOf(base: SentinelRules): Column<Row>[] {
+  const { app, kind, rules } = base
+  return [
+    {
+      title: 'Resource',
+      width: '30%',
+      cell: ([, rule]) => (
+        <a href={to('application', { name: app, resource: resourceOf(rule) })}>
+          {resourceOf(rule)}
+        </a>
+      ),
+    },
+    { title: 'Effect', cell: ([, rule]) => ruleSentence(kind, rule) },
+    {
+      title: 'Change',
+      width: 'min(10rem, 25vw)',
+      look: 'end',
+      cell: ([index, rule]) => (
+        <div className="actions">
+          <button onClick={() => editRule(base, index)}>Edit</button>
+          <Action
+            needs={writing('sentinel', app)}
+            label="Delete"
+            effect={`This removes ${kind === 'api' ? 'the API group' : `a ${KIND_NAMES[kind]} of`} ${resourceOf(rule) ? quoted(resourceOf(rule)) : 'the application'} from all machines: ${ruleSentence(kind, rule)}.`}
+            run={async () => {
+              await putRules(base, rules.toSpliced(index, 1))
+              return `Deleted the ${KIND_NAMES[kind]}.`
+            }}
+          />
+        </div>
+      ),
+    },
+  ]
+}
+
+function Adopt({ app }: { readonly app: string }): ReactNode {
+  return (
+    <Action
+      needs={writing('sentinel', app)}
+      label="Adopt the rules of a machine"
+      effect="This stores the rules that one running machine has, and sends them to all the others."
+      fields={[
+        { label: 'Machine (IP:PORT)', example: 'any healthy one' },
+        { label: 'Kinds that are already stored', kind: [KEEP, 'replace them'] },
+      ]}
+      run={async (typed = '', stored) => {
+        const machine = typed.trim()
+        const body = { ...(machine && { machine }), replace: stored !== KEEP }
+        const { adopted, skipped, machine: from } = await adoptRules(app, body)
+        const amounts = adopted.map(({ kind, rules }) => count(rules.length, KIND_NAMES[kind]))
+        return [
+          `Adopted ${amounts.join(', ') || 'no rules'} from ${from}.`,
+          ...Array.from(new Set(skipped.map(({ reason }) => reason)), (reason) => {
+            const kinds = skipped.filter((one) => one.reason === reason)
+            return `Skipped ${kinds.map(({ kind }) => `${KIND_NAMES[kind]}s`).join(', ')}: ${reason}.`
+          }),
+        ].join(' ')
+      }}
+    />
+  )
+}

@@ -1,0 +1,243 @@
+/**
+ * One instance: why it is listed or missing, its history, and what an operator can do with it.
+ *
+ * @module
+ */
+
+import {
+  originalName,
+  type Explanation,
+  type Instance,
+  type InstanceCheck,
+} from '@rollcall/protocol'
+import type { ReactNode } from 'react'
+import { writing } from '../../live/identity.ts'
+import { useRollOf } from '../../live/roll.ts'
+import { api } from '../../live/session.ts'
+import { useEvery, useRead } from '../../live/use-read.ts'
+import {
+  checksOf,
+  isOnLoopback,
+  ON_LOOPBACK,
+  shownStateOf,
+  stateOf,
+  total,
+} from '../../model/health.ts'
+import { withOriginalNames } from '../../model/names.ts'
+import { Action } from '../../parts/action.tsx'
+import { CheckState } from '../../parts/instance.tsx'
+import { Card, Facts, Page } from '../../parts/page.tsx'
+import { to, type Params } from '../../parts/route.ts'
+import { State } from '../../parts/squares.tsx'
+import { Table, type Column } from '../../parts/table.tsx'
+import { Ago, Command, count, span, words } from '../../parts/text.tsx'
+
+/** Heartbeats are no changes, so the time of the last one is read at this interval. */
+const RENEWALS_MS = 10_000
+
+const HOW_CHECKED = { called: 'run by the nodes', reported: 'holds until the next report' }
+
+const CHECK_COLUMNS: readonly Column<InstanceCheck>[] = [
+  {
+    title: 'Check',
+    cell: ({ id, kind, ttlMs, reportedBy, ofNode }) => (
+      <>
+        <bdi>{id}</bdi>
+        <small>
+          {ttlMs === undefined ? HOW_CHECKED[kind] : `needs a report every ${span(ttlMs)}`}
+          {ofNode && `, for all services of ${ofNode}`}
+          {reportedBy && `, reported by ${reportedBy}`}
+        </small>
+      </>
+    ),
+  },
+  {
+    title: 'State',
+    width: '7rem',
+    cell: ({ status, since }) => (
+      <>
+        <CheckState status={status} />
+        <small>{since !== undefined && <Ago at={since} />}</small>
+      </>
+    ),
+  },
+  { title: 'Note', cell: ({ note }) => <bdi>{note}</bdi> },
+]
+
+export function InstancePage({ env = '', service = '', zone, id = '' }: Params): ReactNode {
+  const roll = useRollOf({ env, service })
+  const { value, error } = useRead(
+    () => api().explain({ env, service, id, ...(zone && { zone }) }),
+    [roll?.revision, useEvery(RENEWALS_MS)],
+  )
+  const instance = value?.instance
+  return (
+    <Page
+      title={originalName(id)}
+      above={
+        <>
+          <a href={to('services', { env })}>Services</a> /{' '}
+          <a href={to('service', { env, service })}>{originalName(service)}</a>
+        </>
+      }
+      lead={value && withOriginalNames(value.sentence)}
+      error={error}
+      actions={
+        instance &&
+        service !== 'infra.discovery' && (
+          <Actions instance={instance} upCount={total(roll?.groups ?? [], 'up', 'older')} />
+        )
+      }
+      aside={
+        <Card title="On the command line">
+          <Command verb="explain" args={[service, id]} env={env} />
+        </Card>
+      }
+    >
+      {instance && <Details instance={instance} />}
+      {value && value.history.length > 0 && (
+        <>
+          <h2>History at node {value.node}</h2>
+          <History events={value.history} />
+        </>
+      )}
+    </Page>
+  )
+}
+
+export function History({ events }: { readonly events: Explanation['history'] }): ReactNode {
+  return (
+    <ol className="events">
+      {events
+        .map(({ at, event, detail }, index) => (
+          <li key={index}>
+            <Ago at={at} />
+            <div>
+              {words(event)}
+              <small>{detail}</small>
+            </div>
+          </li>
+        ))
+        .reverse()}
+    </ol>
+  )
+}
+
+function Details({ instance }: { readonly instance: Instance }): ReactNode {
+  const { addresses, hostname, version, zone, weight, tags, ttlMs, home, homeZone, metadata } =
+    instance
+  const { checkStates = [], aliases, registeredBy: by } = instance
+  const checks = checksOf(instance)
+  const stored = [instance.service, instance.id].filter((name) => originalName(name) !== name)
+  const tracker = homeZone ? `zone ${homeZone}` : `node ${home}`
+  return (
+    <>
+      <Facts
+        of={{
+          Status: <State state={shownStateOf(instance)} />,
+          Reason: instance.statusReason,
+          Checks: checks.length > 0 ? <code>{checks.join(', ')}</code> : undefined,
+          Addresses: (
+            <>
+              <code>{addresses.join(' ')}</code>
+              {isOnLoopback(instance) && <small>{ON_LOOPBACK}</small>}
+            </>
+          ),
+          Machine: hostname ? (
+            <a href={to('machine', { name: hostname })}>{hostname}</a>
+          ) : undefined,
+          Version: version || undefined,
+          'Stored as': stored.length > 0 ? <code>{stored.join(' ')}</code> : undefined,
+          Zone: zone,
+          Weight: weight,
+          Tags: tags.join(', ') || undefined,
+          Aliases: aliases?.map(originalName).join(', '),
+          Protocol: instance.protocol,
+          Registered: (
+            <>
+              <Ago at={instance.registeredAt} />
+              {by?.principal && ` by ${by.principal}`}
+              {by?.address && ` from ${by.address}`}
+            </>
+          ),
+          Heartbeats: instance.persistent
+            ? `none: it is persistent, and kept by ${tracker} until it is cancelled`
+            : `due within ${span(ttlMs)}, tracked by ${tracker}`,
+        }}
+      />
+      {checkStates.length > 0 && (
+        <>
+          <h2>Checks</h2>
+          <Table
+            label="Checks"
+            rows={{ value: checkStates }}
+            columns={CHECK_COLUMNS}
+            keyOf={({ id }) => id}
+            empty=""
+          />
+        </>
+      )}
+      {Object.keys(metadata).length > 0 && (
+        <>
+          <h2>Metadata</h2>
+          <Facts of={metadata} />
+        </>
+      )}
+    </>
+  )
+}
+
+function Actions({
+  instance,
+  upCount,
+}: {
+  readonly instance: Instance
+  readonly upCount: number
+}): ReactNode {
+  const { statusOverride, weight, persistent } = instance
+  const [id, service] = [originalName(instance.id), originalName(instance.service)]
+  const needs = writing('services', instance.service, { env: instance.env })
+  const isCounted = stateOf(instance) === 'up'
+  const left = `${service} then has ${count(upCount - Number(isCounted), 'instance')} up.`
+  const override = async (value: 'out_of_service' | null): Promise<string> => {
+    const patched = await api().patch(instance, { statusOverride: value })
+    return `${id} is now ${words(patched.status)}.`
+  }
+  return (
+    <>
+      {statusOverride ? (
+        <Action
+          needs={needs}
+          label="Put back in service"
+          effect={`${id} gets the status that its client reports. If that is up, it receives requests again.`}
+          run={() => override(null)}
+        />
+      ) : (
+        <Action
+          needs={needs}
+          label="Take out of service"
+          effect={`Clients stop sending requests to ${id} until you put it back. ${left}`}
+          run={() => override('out_of_service')}
+        />
+      )}
+      <Action
+        needs={needs}
+        label="Change weight"
+        effect={`Clients divide their requests by weight. ${id} keeps the new one until its client registers again.`}
+        fields={[{ label: 'Weight', kind: 'number', value: weight }]}
+        run={async (text) =>
+          `${id} now has the weight ${(await api().patch(instance, { weight: Number(text) })).weight}.`
+        }
+      />
+      <Action
+        needs={needs}
+        label={persistent ? 'Cancel registration' : 'Delete'}
+        effect={`This cancels ${id}. ${left} ${persistent ? 'Its checks end, and it does not return by itself.' : 'If its client still runs, it may register again.'}`}
+        run={async () => {
+          await api().cancel(instance)
+          return `Cancelled ${id}.`
+        }}
+      />
+    </>
+  )
+}

@@ -1,0 +1,215 @@
+/**
+ * The page that imports a file: the file, its columns, and what the import may do.
+ *
+ * @module
+ */
+
+import { knownProperties, planImport, readRows, type Format, type Rows } from '@rollcall/inventory'
+import type { NamespaceTree } from '@rollcall/protocol'
+import { useMemo, useState, type ReactNode } from 'react'
+import { readTypes } from '../../live/catalog.ts'
+import { useMay, writing } from '../../live/identity.ts'
+import { api } from '../../live/session.ts'
+import { useRead, type Read } from '../../live/use-read.ts'
+import { inWordsOfPage, omitting, optionsOf, type Choices } from '../../model/import.ts'
+import type { Described } from '../../model/resource-form.ts'
+import { MACHINE } from '../../model/tree.ts'
+import { Failure, Page } from '../../parts/page.tsx'
+import { to, type Params } from '../../parts/route.ts'
+import { count, quoted, size } from '../../parts/text.tsx'
+import { TypeChoice } from '../../parts/type-choice.tsx'
+import { Columns, Options, Reading } from './import-fields.tsx'
+import { Preview } from './import-preview.tsx'
+
+interface Chosen {
+  readonly name: string
+  readonly bytes: Uint8Array
+  /** Counts the chosen files. */
+  readonly serial: number
+}
+
+type ReadFile = (columns?: Readonly<Record<string, string>>) => Rows
+
+/** The browser keeps the file, its rows and the plan in memory. */
+const FILE_MAX_BYTES = 64 * 2 ** 20
+
+export function ImportPage({ ns = '', type = MACHINE }: Params): ReactNode {
+  const mayImport = useMay()(writing('namespaces', ns, { below: 'some' }))
+  const { value, error } = useKept(() =>
+    Promise.all([api().namespaces.get(ns, { depth: 0 }), readTypes()]),
+  )
+  const [tree, types = []] = value ?? []
+  const lead = [
+    !mayImport && 'Your principal may not write here.',
+    value && !tree && 'This namespace does not exist.',
+    `Reads resources for ${ns || 'the whole tree'} from CSV, TSV, JSON, JSON Lines or YAML. Nothing changes before you have seen the preview.`,
+  ].find(Boolean)
+  return (
+    <Page
+      title="Import"
+      above={<a href={to('namespaces', { ns })}>{ns || 'Namespaces'}</a>}
+      lead={lead}
+      error={error}
+      actions={<a href="manual/docs/import.html">How files are read</a>}
+    >
+      {mayImport && tree && <Source tree={tree} types={types} first={type} />}
+    </Page>
+  )
+}
+
+/** Keeps the last value after a failed read, so that the form keeps its state. */
+function useKept<Value>(load: () => Promise<Value>): Read<Value> {
+  const { value, error } = useRead(load, [])
+  const [kept, setKept] = useState<Value>()
+  if (value !== undefined && value !== kept) setKept(value)
+  return { value: kept, error }
+}
+
+function Source({
+  tree,
+  types,
+  first,
+}: {
+  readonly tree: NamespaceTree
+  readonly types: readonly Described[]
+  readonly first: string
+}): ReactNode {
+  const [type, setType] = useState(first)
+  const [{ value: file, error }, choose] = useFile()
+  const [how, setHow] = useState({ encoding: '', format: '', delimiter: '', omitted: '' })
+  const described = types.find((one) => one.type === type)
+  const known = useKnown(described?.type)
+  const read: ReadFile | undefined = useMemo(
+    () =>
+      file &&
+      known &&
+      ((columns = {}) =>
+        readRows(file.bytes, {
+          name: `The file "${file.name}"`,
+          fileName: file.name,
+          known,
+          columns: { ...omitting(how.omitted), ...columns },
+          ...(how.encoding && { encoding: how.encoding }),
+          ...(how.format && { format: how.format as Format }),
+          ...(how.delimiter && { delimiter: how.delimiter }),
+        })),
+    [file, how, known],
+  )
+  const { value: rows, error: refusal } = useMemo(() => attempt(read), [read])
+  return (
+    <div className="import">
+      <div className="pairs">
+        <label>
+          File
+          <input
+            type="file"
+            // The same file may be chosen again after a correction.
+            onClick={({ currentTarget }) => (currentTarget.value = '')}
+            onChange={({ target }) => choose(target.files?.[0])}
+          />
+        </label>
+        <TypeChoice types={types} value={type} onChange={setType} />
+        {file && <Reading how={how} rows={rows} onChange={setHow} />}
+      </div>
+      <Failure error={error ?? refusal} />
+      {file && read && rows && known && type && (
+        <Steps
+          key={JSON.stringify([type, rows.columns])}
+          {...{ tree, type, read, rows, known }}
+          primaryKey={described?.primaryKey ?? undefined}
+          fileName={file.name}
+          source={JSON.stringify([file.serial, how])}
+        />
+      )}
+    </div>
+  )
+}
+
+function useFile(): readonly [Read<Chosen>, (file: File | undefined) => void] {
+  const [chosen, setChosen] = useState<Read<Chosen>>({})
+  const load = async (file: File): Promise<Chosen> => {
+    if (file.size > FILE_MAX_BYTES)
+      throw new Error(
+        `The file has ${size(file.size)}, and this page reads up to ${size(FILE_MAX_BYTES)}. Use rollcall resource import.`,
+      )
+    const bytes = new Uint8Array(await file.arrayBuffer())
+    return { name: file.name, bytes, serial: (chosen.value?.serial ?? 0) + 1 }
+  }
+  const choose = (file: File | undefined): void => {
+    if (!file) setChosen({})
+    else
+      load(file).then(
+        (value) => setChosen({ value }),
+        (error: Error) => setChosen({ error }),
+      )
+  }
+  return [chosen, choose]
+}
+
+/** The names of the properties that a type has. They stay the same object while they are equal. */
+function useKnown(type: string | undefined): readonly string[] | undefined {
+  const [text, setText] = useState<string>()
+  useRead(
+    async () => setText(JSON.stringify(type ? await knownProperties(api(), type) : [])),
+    [type],
+  )
+  return useMemo(() => (text === undefined ? undefined : (JSON.parse(text) as string[])), [text])
+}
+
+function attempt(read: ReadFile | undefined): Read<Rows> {
+  try {
+    return { value: read?.() }
+  } catch (thrown) {
+    return { error: new Error(inWordsOfPage((thrown as Error).message)) }
+  }
+}
+
+interface StepsProps {
+  readonly tree: NamespaceTree
+  readonly type: string
+  readonly primaryKey: string | undefined
+  readonly known: readonly string[]
+  readonly read: ReadFile
+  /** Before the mapping of columns. */
+  readonly rows: Rows
+  readonly fileName: string
+  /** Changes with the file, and with the way in which it is read. */
+  readonly source: string
+}
+
+function Steps(props: StepsProps): ReactNode {
+  const { tree, type, primaryKey, known, read, rows, fileName, source } = props
+  const mayPlace = type === MACHINE && tree.kind === 'inner'
+  const [mapping, setMapping] = useState<ReadonlyMap<string, string>>(new Map())
+  const [choices, setChoices] = useState<Choices>({
+    update: false,
+    place: mayPlace && rows.rows.every(({ ns }) => ns === undefined),
+    prune: false,
+    key: '',
+  })
+  const properties = rows.columns.flatMap((column) => (mapping.get(column) ?? column).trim() || [])
+  const columns = Object.fromEntries(Array.from(mapping, ([from, name]) => [from, name.trim()]))
+  const options = optionsOf(tree.path, {
+    ...choices,
+    key: properties.includes(choices.key) ? choices.key : '',
+  })
+  return (
+    <>
+      <h2>Columns</h2>
+      <p className="soft">
+        {quoted(fileName)} has {count(rows.rows.length, 'row')}. Each column becomes a property.
+        Clear a name to omit its column.
+      </p>
+      <Columns {...{ rows, known, primaryKey, mapping }} onChange={setMapping} />
+      <h2>Options</h2>
+      <Options {...{ choices, properties, mayPlace }} ns={tree.path} onChange={setChoices} />
+      <Preview
+        key={JSON.stringify([source, columns, options])}
+        doneHref={to('namespaces', { ns: options.ns ?? '', type })}
+        makePlan={async (work) =>
+          await planImport(api(), { type, rows: read(columns), ...options, ...work })
+        }
+      />
+    </>
+  )
+}

@@ -1,0 +1,67 @@
+/**
+ * The buttons that lead to an import, and export resources.
+ *
+ * @module
+ */
+
+import type { Format } from '@rollcall/inventory'
+import type { ReactNode } from 'react'
+import { useMay, writing } from '../../live/identity.ts'
+import { ask } from '../../parts/action.tsx'
+import { to } from '../../parts/route.ts'
+import { saveFile } from '../../parts/save-file.ts'
+import { count, size } from '../../parts/text.tsx'
+
+const FORMATS: ReadonlyMap<string, readonly [Format | 'ansible', ending: string]> = new Map([
+  ['CSV', ['csv', 'csv']],
+  ['TSV', ['tsv', 'tsv']],
+  ['JSON', ['json', 'json']],
+  ['JSON Lines', ['jsonl', 'jsonl']],
+  ['YAML', ['yaml', 'yaml']],
+  ['Ansible inventory', ['ansible', 'ansible.yaml']],
+] as const)
+
+/** `types` can be exported. The first is the default, also of an import. */
+export function Transfer({
+  ns,
+  types,
+}: {
+  readonly ns: string
+  readonly types: readonly string[]
+}): ReactNode {
+  const mayImport = useMay()(writing('namespaces', ns, { below: 'some' }))
+  return (
+    <>
+      {mayImport && (
+        <button onClick={() => location.assign(to('import', { ns, type: types[0] ?? '' }))}>
+          Import
+        </button>
+      )}
+      {types.length > 0 && <button onClick={() => askToExport(ns, types)}>Export</button>}
+    </>
+  )
+}
+
+function askToExport(ns: string, types: readonly string[]): void {
+  ask({
+    label: 'Export',
+    effect: `This downloads the resources of one type in ${ns || 'the whole tree'} that you may read.`,
+    fields: [
+      { label: 'Type', kind: types },
+      { label: 'Format', kind: [...FORMATS.keys()] },
+    ],
+    progress: (
+      <label className="progress">
+        Reading the resources
+        <progress />
+      </label>
+    ),
+    async run(type, chosen) {
+      const [format, ending] = FORMATS.get(chosen) ?? ['csv', 'csv']
+      const { exportResources } = await import('./with-inventory.ts')
+      const { file, count: sum } = await exportResources({ type, ns }, format)
+      saveFile(file, `${[type, ...ns.split('/')].filter(Boolean).join('-')}.${ending}`)
+      return `Exported ${count(sum, 'resource')} (${size(file.size)}).`
+    },
+  })
+}
