@@ -1,5 +1,5 @@
 import type { Problem, Prober } from '@rollcall/checks'
-import type { OwnPort } from '@rollcall/client/listing'
+import type { OwnPort } from '@rollcall/client/self-registration'
 import { expect, test } from 'vitest'
 import { HealthCheck } from './health-check.ts'
 

@@ -5,7 +5,7 @@
  */
 
 import { planCheck, type Problem, type Prober } from '@rollcall/checks'
-import type { OwnPort } from '@rollcall/client/listing'
+import type { OwnPort } from '@rollcall/client/self-registration'
 import { hasOwnHost } from '@rollcall/protocol'
 import type { AnyCheck } from './check-options.ts'
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { RollcallClient } from '@rollcall/client'
-import { thisHost } from '@rollcall/client/listing'
+import { thisHost } from '@rollcall/client/self-registration'
 import { FakeClock, freePort, until } from '@rollcall/runtime/testing'
 import { setUpApp } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'

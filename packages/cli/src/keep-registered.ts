@@ -9,16 +9,16 @@ import process from 'node:process'
 import { Prober } from '@rollcall/checks'
 import type { Registration } from '@rollcall/client'
 import {
-  Listings,
-  machineToName,
-  OwnPort,
-  checkName,
+  IdClaims,
+  checkNames,
+  endpointOf,
   idsWithPort,
   withOwnMetadata,
   type Host,
-  type Listing,
-  type ListingOptions,
-} from '@rollcall/client/listing'
+  type IdClaim,
+  type IdClaimOptions,
+  type OwnPort,
+} from '@rollcall/client/self-registration'
 import {
   CHECKS_METADATA_KEY,
   checksText,
@@ -75,10 +75,10 @@ export async function keepRegistered(
       ending.abort()
     },
   })
-  const { listings, listing, port } = opened
+  const { claims, claim, port } = opened
   const offer = (...ofPort: readonly string[]) => {
     const { body } = wanted
-    listing.offer({ ...body, addresses: [...body.addresses, ...ofPort] }, { isReady: true })
+    claim.offer({ ...body, addresses: [...body.addresses, ...ofPort] }, { isReady: true })
   }
   const follow = async (stopping: AbortSignal) => {
     if (port) {
@@ -91,7 +91,7 @@ export async function keepRegistered(
   }
   const checked = checkedProgram(wanted, around, opened)
   const run = checked ? (stopping: AbortSignal) => followProgram(checked, stopping) : follow
-  await together(listings, { run }).run(ending.signal)
+  await together(claims, { run }).run(ending.signal)
   if (rejection) throw rejection
 }
 
@@ -114,23 +114,23 @@ export async function prepareProgram(
       )
     },
   })
-  const { listings, listing, port } = opened
+  const { claims, claim, port } = opened
   const address = await port?.find()
   const occupied = port && address !== undefined ? { port, address } : undefined
   const checked = checkedProgram(wanted, around, opened)
   const follow = (signal: AbortSignal) => {
     if (checked) return followProgram({ ...checked, occupied }, signal)
-    listing.offer(body, { isReady: true })
+    claim.offer(body, { isReady: true })
     return untilAborted(signal)
   }
-  return (signal) => together(listings, { run: follow }).run(signal)
+  return (signal) => together(claims, { run: follow }).run(signal)
 }
 
 /** Returns undefined without checks. */
 function checkedProgram(
   { service, body, checks }: Wanted,
   { clock, io, log }: Surroundings,
-  { listing, port }: Opened,
+  { claim, port }: Opened,
 ): ListedProgram | undefined {
   const [timing] = checks
   if (!timing) return undefined
@@ -138,34 +138,32 @@ function checkedProgram(
   const prober = new Prober(systemClock, { log })
   const check = new HealthCheck({ checks, port, given: body.addresses[0], prober })
   const named = withOwnMetadata(body, CHECKS_METADATA_KEY, checksText(checks))
-  return { service, body: named, listing, check, timing, clock, warn: io.err }
+  return { service, body: named, claim, check, timing, clock, warn: io.err }
 }
 
 interface Opened {
-  readonly listings: Listings
-  readonly listing: Listing
+  readonly claims: IdClaims
+  readonly claim: IdClaim
   readonly port: OwnPort | undefined
 }
 
 function open(
   { service, id, body, port: number }: Wanted,
   around: Surroundings,
-  { onLost, spareId }: { readonly onLost: ListingOptions['onLost']; readonly spareId?: string },
+  { onLost, spareId }: { readonly onLost: IdClaimOptions['onLost']; readonly spareId?: string },
 ): Opened {
-  const { io, host, log, json } = around
-  checkName('service name', service)
-  if (id !== undefined) checkName('id', id)
-  const port = number === undefined ? undefined : new OwnPort(number, host, log)
-  const addresses = [...body.addresses, ...(port?.urls ?? [])]
+  const { io, host, json } = around
+  checkNames(service, id)
+  const { port, addresses, machine } = endpointOf(body.addresses, number, around)
   const [first] = addresses
   const spareIds = spareId === undefined ? [] : [spareId]
   const others = first === undefined ? spareIds : idsWithPort(host.hostname, first)
-  const listings = new Listings(around)
-  const listing = listings.add({
+  const claims = new IdClaims(around)
+  const claim = claims.add({
     service,
     ids: id === undefined ? [host.hostname, ...others] : [id],
     addresses,
-    machine: machineToName(host, port !== undefined),
+    machine,
     onLost,
     onRegistered: (instance, { status, statusReason }) => {
       // Scripts take the first line for the sign that the program is ready.
@@ -173,7 +171,7 @@ function open(
       io.out(json ? jsonLine(instance) : withShownNames(sentence(instance)))
     },
   })
-  return { listings, listing, port }
+  return { claims, claim, port }
 }
 
 function outlookOf({ code, details }: RegistryError): string {

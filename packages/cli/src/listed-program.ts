@@ -6,7 +6,7 @@
 
 import type { Timing } from '@rollcall/checks'
 import type { Registration } from '@rollcall/client'
-import type { Listing, OwnPort } from '@rollcall/client/listing'
+import type { IdClaim, OwnPort } from '@rollcall/client/self-registration'
 import { LIMITS } from '@rollcall/protocol'
 import { LinkedSignal, untilAborted, type Clock } from '@rollcall/runtime'
 import { HealthReports, type Report } from './health-reports.ts'
@@ -20,7 +20,7 @@ export interface ListedProgram {
   readonly service: string
   /** Without the address of the port, which the check finds. */
   readonly body: Registration['body']
-  readonly listing: Pick<Listing, 'offer' | 'hasPredecessor'>
+  readonly claim: Pick<IdClaim, 'offer' | 'hasPredecessor'>
   readonly check: HealthCheck
   readonly timing: Partial<Timing>
   /** Set if the port answered before the program was started, with the address at which it did. */
@@ -36,12 +36,12 @@ export async function followProgram(program: ListedProgram, signal: AbortSignal)
 }
 
 async function follow(program: ListedProgram, signal: AbortSignal): Promise<void> {
-  const { listing, check, clock } = program
+  const { claim, check, clock } = program
   await untilPortIsOurs(program, signal)
   if (signal.aborted) return
   const reports = new HealthReports(clock.monotonicMs(), program.timing)
   let hasPredecessor = false
-  void listing.hasPredecessor().then((has) => (hasPredecessor = has === true))
+  void claim.hasPredecessor().then((has) => (hasPredecessor = has === true))
   do {
     const problem = await check.run(signal)
     if (signal.aborted) return
@@ -50,17 +50,17 @@ async function follow(program: ListedProgram, signal: AbortSignal): Promise<void
   } while (await clock.sleep(reports.pauseMs(clock.monotonicMs()), signal))
 }
 
-function publish({ service, body, listing, check, warn }: ListedProgram, report: Report): void {
+function publish({ service, body, claim, check, warn }: ListedProgram, report: Report): void {
   const { address } = check
   const addresses = address === undefined ? body.addresses : [...body.addresses, address]
   if (report.status === 'up') {
-    listing.offer({ ...body, addresses }, { isReady: true })
+    claim.offer({ ...body, addresses }, { isReady: true })
     return
   }
   const { status, reason, isNews } = report
   if (isNews) warn(`${service} is ${status === 'down' ? 'down' : 'not up yet'}: ${reason}.`)
   const statusReason = reason.slice(0, LIMITS.statusReasonMaxLength)
-  listing.offer({ ...body, addresses, status, statusReason }, { isReady: false })
+  claim.offer({ ...body, addresses, status, statusReason }, { isReady: false })
 }
 
 /**
@@ -68,7 +68,7 @@ function publish({ service, body, listing, check, warn }: ListedProgram, report:
  * programs may also share a port, so the wait ends when the predecessor signs off, or after a while.
  */
 async function untilPortIsOurs(program: ListedProgram, signal: AbortSignal): Promise<void> {
-  const { service, occupied, listing, clock, warn } = program
+  const { service, occupied, claim, clock, warn } = program
   if (!occupied) return
   const { port, address } = occupied
   warn(
@@ -77,7 +77,7 @@ async function untilPortIsOurs(program: ListedProgram, signal: AbortSignal): Pro
   const untilMs = clock.monotonicMs() + PORT_WAIT_MS
   let hadPredecessor = false
   do {
-    const [found, hasPredecessor] = await Promise.all([port.find(), listing.hasPredecessor()])
+    const [found, hasPredecessor] = await Promise.all([port.find(), claim.hasPredecessor()])
     if (found !== address || (hadPredecessor && hasPredecessor === false)) return
     hadPredecessor ||= hasPredecessor === true
   } while ((await clock.sleep(PORT_EVERY_MS, signal)) && clock.monotonicMs() < untilMs)

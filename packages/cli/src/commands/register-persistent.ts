@@ -4,7 +4,7 @@
  * @module
  */
 
-import { registerPersistent, type Host } from '@rollcall/client/listing'
+import { registerPersistent, type Host } from '@rollcall/client/self-registration'
 import { checksText, shellWord, shownName, type Check } from '@rollcall/protocol'
 import type { Connection } from '../client-options.ts'
 import type { Io } from '../context.ts'

@@ -124,7 +124,7 @@ async function register(
   const wanted = { ...at, body, port, checks }
   await using connection = await connect(flags, context)
   // Loaded late, like the rest of the SDK.
-  const { thisHost } = await import('@rollcall/client/listing')
+  const { thisHost } = await import('@rollcall/client/self-registration')
   const [server] = registrySettings(flags, context.env).servers
   const host = { ...(await thisHost(server)), hostname }
   const around = { ...connection, io, messageOf, host, clock: systemClock, random: systemRandom }

@@ -77,8 +77,8 @@ export function defined({
   env,
   zone,
 }: {
-  env: string | undefined
-  zone: string | undefined
+  readonly env?: string | undefined
+  readonly zone?: string | undefined
 }): Where {
   return { ...(env === undefined ? {} : { env }), ...(zone === undefined ? {} : { zone }) }
 }

@@ -16,7 +16,7 @@ import type { LogFields } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
 import type { InstanceAt } from '../http/paths.ts'
 import { isRegistryError, refusesService } from '../http/problems.ts'
-import type { Entry, Renewable } from './registration-table.ts'
+import type { Entry, Renewable } from './registrar-state.ts'
 
 type Outcome<T> = { readonly value: T } | { readonly error: RegistryError }
 

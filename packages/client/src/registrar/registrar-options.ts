@@ -7,7 +7,7 @@
 import type { Instance, RegistryError } from '@rollcall/protocol'
 import type { Clock, Logger, Random } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
-import type { Registration } from './registration-table.ts'
+import type { Registration } from './registrar-state.ts'
 
 export interface RegistrarOptions {
   readonly client: RollcallClient

@@ -1,8 +1,8 @@
 /**
- * Registers and renews instances in batches, and cancels them at the end.
+ * Registers and renews instances with fixed ids in batches, and cancels them at the end.
  *
  * A single loop sends all requests, renewals first, so that an entry never has two pending
- * requests. `registration-table.ts` decides what a response means.
+ * requests. `registrar-state.ts` decides what a response means.
  *
  * @module
  */
@@ -43,12 +43,12 @@ import {
 import type { RegistrarOptions } from './registrar-options.ts'
 import { Settling } from './settling.ts'
 import {
-  RegistrationTable,
-  refKey,
+  RegistrarState,
+  keyOf,
   type Entry,
   type Registration,
   type Renewable,
-} from './registration-table.ts'
+} from './registrar-state.ts'
 import { adviceIn } from '../http/unanswered.ts'
 
 /**
@@ -81,7 +81,7 @@ export class Registrar implements Actor {
   /** For failures of single requests, of which there may be many. */
   readonly #failureLog: Logger
   readonly #options: RegistrarOptions
-  readonly #table: RegistrationTable
+  readonly #state: RegistrarState
   readonly #settling = new Settling<Entry>()
   readonly #bell = new Bell()
   readonly #backoff: Backoff
@@ -102,33 +102,33 @@ export class Registrar implements Actor {
     this.#log = log
     this.#failureLog = withoutRepeats(log, clock)
     this.#options = options
-    this.#table = new RegistrationTable(options.session ?? clock.wallMs())
+    this.#state = new RegistrarState(options.session ?? clock.wallMs())
     this.#backoff = new Backoff({ firstMs: RETRY_FIRST_MS, maxMs: RETRY_MAX_MS, random })
   }
 
   /** Registers an instance or updates its content, without waiting for the next renewal. */
   put(registration: Registration): void {
-    if (this.#table.put(registration)) this.#bell.ring()
+    if (this.#state.put(registration)) this.#bell.ring()
   }
 
   /** Cancels an instance. */
   remove(at: InstanceAt): void {
-    if (this.#table.remove(at)) this.#bell.ring()
+    if (this.#state.remove(at)) this.#bell.ring()
   }
 
   /** Stops renewing an instance, without a cancel. */
   forget(at: InstanceAt): void {
-    const entry = this.#table.get(at)
+    const entry = this.#state.get(at)
     if (!entry) return
-    this.#table.drop(entry)
+    this.#state.drop(entry)
     this.#bell.ring()
   }
 
   /** Registers an instance again. Calls `onLost` if its session has ended. */
   repeat(at: InstanceAt): void {
-    const entry = this.#table.get(at)
+    const entry = this.#state.get(at)
     if (!entry) return
-    this.#table.missing(entry)
+    this.#state.missing(entry)
     this.#bell.ring()
   }
 
@@ -139,7 +139,7 @@ export class Registrar implements Actor {
 
   /** Resolves when all changes so far are confirmed or dropped. Rejects if `run` ends before. */
   settled(): Promise<void> {
-    return this.#settling.of(this.#table.pending)
+    return this.#settling.of(this.#state.pending)
   }
 
   /** Runs until `signal` aborts, then cancels all registrations within 3 s. Call it once. */
@@ -166,7 +166,7 @@ export class Registrar implements Actor {
   async #work(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       if (this.#clock.monotonicMs() >= this.#pausedUntilMs) await this.#pass(signal)
-      this.#settling.check((entry) => this.#table.isPending(entry))
+      this.#settling.check((entry) => this.#state.isPending(entry))
       const idleMs = this.#idleMs()
       if (idleMs > 0) await this.#bell.wait(this.#clock, idleMs, signal)
     }
@@ -180,10 +180,10 @@ export class Registrar implements Actor {
       const thenMs = this.#clock.monotonicMs()
       return !signal.aborted && thenMs >= this.#pausedUntilMs && thenMs < this.#renewAtMs
     }
-    await eachOf(this.#table.due('cancel', nowMs), CANCELS_AT_ONCE, async (entry) => {
+    await eachOf(this.#state.due('cancel', nowMs), CANCELS_AT_ONCE, async (entry) => {
       return mayContinue() && (await this.#cancel(entry))
     })
-    const due = this.#table.due('register', nowMs)
+    const due = this.#state.due('register', nowMs)
     for (const batch of batchesOf(due, OF_REGISTRATIONS, ({ registration }) => registration)) {
       if (!mayContinue()) return
       const entries = batch.filter((entry) => this.#isToRegister(entry))
@@ -198,13 +198,13 @@ export class Registrar implements Actor {
   #idleMs(): number {
     const nowMs = this.#clock.monotonicMs()
     if (nowMs < this.#pausedUntilMs) return this.#pausedUntilMs - nowMs
-    const nextMs = Math.min(this.#renewAtMs, this.#table.nextDueMs() ?? Infinity)
+    const nextMs = Math.min(this.#renewAtMs, this.#state.nextDueMs() ?? Infinity)
     return Math.min(Math.max(nextMs - nowMs, 0), IDLE_MS)
   }
 
   async #renewAll(signal: AbortSignal): Promise<void> {
     const startedMs = this.#clock.monotonicMs()
-    for (const batch of batchesOf(this.#table.renewable(), OF_RENEWALS, ({ item }) => item)) {
+    for (const batch of batchesOf(this.#state.renewable(), OF_RENEWALS, ({ item }) => item)) {
       if (signal.aborted) return
       const outcome = await renewAllowed(this.#client, batch, (entry, error) => {
         this.#lose(entry, error)
@@ -217,18 +217,18 @@ export class Registrar implements Actor {
     }
     this.#answered()
     this.#renewAtMs = Infinity
-    this.#renewWithin(this.#table.smallestTtlMs(), startedMs)
+    this.#renewWithin(this.#state.smallestTtlMs(), startedMs)
   }
 
   #renewed(batch: readonly Renewable[], { missing, superseded }: HeartbeatsAnswer): void {
     if (missing.length + superseded.length === 0) return
-    const entries = new Map(batch.map(({ entry, item }) => [refKey(item), entry]))
+    const entries = new Map(batch.map(({ entry, item }) => [keyOf(item), entry]))
     for (const ref of missing) {
-      const entry = entries.get(refKey(ref))
-      if (entry) this.#table.missing(entry)
+      const entry = entries.get(keyOf(ref))
+      if (entry) this.#state.missing(entry)
     }
     for (const ref of superseded) {
-      const entry = entries.get(refKey(ref))
+      const entry = entries.get(keyOf(ref))
       if (entry) this.#lose(entry, supersededBy(ref))
     }
   }
@@ -241,7 +241,7 @@ export class Registrar implements Actor {
   }
 
   #isToRegister(entry: Entry): boolean {
-    return entry.task === 'register' && this.#table.isPending(entry)
+    return entry.task === 'register' && this.#state.isPending(entry)
   }
 
   /** Registers entries in one request. Returns those that have to be sent one by one. */
@@ -252,8 +252,8 @@ export class Registrar implements Actor {
     const startedMs = this.#clock.monotonicMs()
     const batch = entries.map((entry) => ({ entry, sent: entry.registration }))
     const items = entries.map((entry): RegistrationItem => {
-      this.#table.registering(entry)
-      return { ...entry.registration.body, ...this.#table.at(entry), session: entry.session }
+      this.#state.registering(entry)
+      return { ...entry.registration.body, ...this.#state.at(entry), session: entry.session }
     })
     const outcome = await outcomeOf(this.#client.registerMany(items))
     const results = 'value' in outcome ? resultsIn(outcome.value) : []
@@ -283,8 +283,8 @@ export class Registrar implements Actor {
     const sent = entry.registration
     const startedMs = this.#clock.monotonicMs()
     const body = { ...sent.body, session: entry.session }
-    this.#table.registering(entry)
-    const outcome = await outcomeOf(registerAtAnyRelease(this.#client, this.#table.at(entry), body))
+    this.#state.registering(entry)
+    const outcome = await outcomeOf(registerAtAnyRelease(this.#client, this.#state.at(entry), body))
     if ('error' in outcome) {
       const next = this.#registerFailed(entry, sent, outcome.error)
       return next === 'again' ? this.#register(entry) : next
@@ -299,7 +299,7 @@ export class Registrar implements Actor {
     sent: Registration,
     { instance, startedMs }: { readonly instance: Instance; readonly startedMs: number },
   ): void {
-    this.#table.registered(entry, sent, instance)
+    this.#state.registered(entry, sent, instance)
     this.#renewWithin(instance.ttlMs, startedMs)
     this.#options.onRegistered?.(sent, instance)
   }
@@ -308,7 +308,7 @@ export class Registrar implements Actor {
   #registerFailed(entry: Entry, sent: Registration, error: RegistryError): boolean | 'again' {
     if (worthAnotherTime(error)) return this.#retry(error, entry)
     if (error.code === 'superseded') {
-      if (this.#table.raiseSession(entry, error, this.#random())) return 'again'
+      if (this.#state.raiseSession(entry, error, this.#random())) return 'again'
       if (entry.confirmed && error.details['session'] === entry.session) {
         this.#lose(entry, cancelledByOther(entry))
         return true
@@ -324,9 +324,9 @@ export class Registrar implements Actor {
   /** Cancels one entry. Returns whether to continue with others. */
   async #cancel(entry: Entry): Promise<boolean> {
     if (entry.task !== 'cancel') return true
-    this.#table.cancelling(entry)
+    this.#state.cancelling(entry)
     const { session } = entry
-    const outcome = await outcomeOf(this.#client.cancel(this.#table.at(entry), { session }))
+    const outcome = await outcomeOf(this.#client.cancel(this.#state.at(entry), { session }))
     if ('error' in outcome) {
       const { error } = outcome
       if (worthAnotherTime(error)) return this.#retry(error, entry)
@@ -334,7 +334,7 @@ export class Registrar implements Actor {
       if (!gone) this.#failureLog.warn(factsOf(error), 'the registry rejected a cancel')
     }
     this.#answered()
-    this.#table.cancelled(entry)
+    this.#state.cancelled(entry)
     return true
   }
 
@@ -362,7 +362,7 @@ export class Registrar implements Actor {
       this.#unavailableSinceMs ??= nowMs
       return false
     }
-    if (entry) this.#table.postpone(entry, nowMs + RETRY_MAX_MS)
+    if (entry) this.#state.postpone(entry, nowMs + RETRY_MAX_MS)
     else this.#renewAtMs = nowMs + RETRY_MAX_MS
     this.#failureLog.warn(factsOf(error), 'a request to the registry failed, retrying')
     return true
@@ -370,19 +370,19 @@ export class Registrar implements Actor {
 
   #lose(entry: Entry, error: RegistryError): void {
     const wanted = entry.task !== 'cancel'
-    this.#table.drop(entry)
+    this.#state.drop(entry)
     if (wanted) this.#options.onLost?.(entry.registration, error)
   }
 
   async #end(signal: AbortSignal): Promise<void> {
     if (this.#hasSuccessor) return await this.#renewAll(signal)
-    await eachOf(this.#table.removeAll(), CANCELS_AT_ONCE, async (entry) => {
+    await eachOf(this.#state.removeAll(), CANCELS_AT_ONCE, async (entry) => {
       return !signal.aborted && (await this.#cancel(entry))
     })
   }
 
   #reportLeft(): void {
-    const count = this.#table.pending.size
+    const count = this.#state.pending.size
     if (count > 0 && !this.#hasSuccessor)
       this.#log.warn({ count }, 'could not cancel registrations, which will expire')
   }

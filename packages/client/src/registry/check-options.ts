@@ -17,6 +17,11 @@ export function checkOptions(call: string, options: object, known: readonly stri
   }
 }
 
+export function checkNames(service: string, id: string | undefined): void {
+  checkName('service name', service)
+  if (id !== undefined) checkName('id', id)
+}
+
 /** `what` says what the name belongs to. */
 export function checkName(what: string, name: unknown): void {
   if (typeof name === 'string' && isName(name)) return

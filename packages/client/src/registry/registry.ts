@@ -7,16 +7,16 @@
 import { RegistryError } from '@rollcall/protocol'
 import { LinkedSignal } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
-import type { Filters, Where } from '../http/paths.ts'
+import { defined, type Filters, type Where } from '../http/paths.ts'
 import type { LeadOptions, OwnLead } from '../coordination/lead.ts'
 import type { OwnLock, WithLockOptions } from '../coordination/with-lock.ts'
 import type { WorkOptions } from '../work/work.ts'
 import {
-  Registrations,
+  RegisteredInstances,
   type Registered,
   type RegisterOptions,
-  type RegistrationsOptions,
-} from './registrations.ts'
+  type RegisteredInstancesOptions,
+} from './registered-instances.ts'
 import type { Service } from './service.ts'
 import { Services } from './services.ts'
 import type { SignOff } from './sign-off.ts'
@@ -24,7 +24,7 @@ import type { SignOff } from './sign-off.ts'
 /** The sign-off may wait for the caller of `withLock`, if that leads or holds another lock. */
 const SIGN_OFF_WAIT_MS = 2_000
 
-export interface RegistryParts extends Where, RegistrationsOptions {
+export interface RegistryParts extends Where, RegisteredInstancesOptions {
   readonly spillBelow?: number | undefined
   /** Of this machine. */
   readonly hostname?: string
@@ -36,14 +36,14 @@ export interface RegistryParts extends Where, RegistrationsOptions {
 export class Registry implements AsyncDisposable {
   readonly client: RollcallClient
   readonly #parts: RegistryParts
-  readonly #registrations: Registrations
+  readonly #registered: RegisteredInstances
   readonly #services: Services
   #signOff: SignOff | undefined
 
   constructor(parts: RegistryParts) {
     this.client = parts.client
     this.#parts = parts
-    this.#registrations = new Registrations(parts)
+    this.#registered = new RegisteredInstances(parts)
     this.#services = new Services(parts)
   }
 
@@ -53,9 +53,7 @@ export class Registry implements AsyncDisposable {
    */
   async register(service: string, options: RegisterOptions): Promise<Registered> {
     this.#begin()
-    const { env, zone } = this.#parts
-    const where = { ...(env !== undefined && { env }), ...(zone !== undefined && { zone }) }
-    return await this.#registrations.add(service, { ...where, ...options })
+    return await this.#registered.add(service, { ...defined(this.#parts), ...options })
   }
 
   /** Follows a service. Services with the same filters share their connections. */
@@ -129,6 +127,6 @@ export class Registry implements AsyncDisposable {
   async #leave(): Promise<void> {
     this.#signOff?.[Symbol.dispose]()
     this.#services.close()
-    await Promise.all([this.#registrations[Symbol.asyncDispose](), this.client.handOver()])
+    await Promise.all([this.#registered[Symbol.asyncDispose](), this.client.handOver()])
   }
 }

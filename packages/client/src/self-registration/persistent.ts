@@ -7,11 +7,11 @@
 import { invalidArgument, type Instance, type RegisterBody } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
-import type { InstanceAt } from '../http/paths.ts'
-import { machineToName, type Host } from './host.ts'
+import { defined, type InstanceAt } from '../http/paths.ts'
+import type { Host } from './host.ts'
 import { idOfAddress } from './ids.ts'
 import { withMachine } from './own-metadata.ts'
-import { OwnPort } from './own-port.ts'
+import { endpointOf } from './own-port.ts'
 
 export interface PersistentWanted {
   readonly service: string
@@ -35,7 +35,7 @@ export async function registerPersistent(
   { service, id: given, port, body: content, env, zone }: PersistentWanted,
   { client, host, log }: PersistentParts,
 ): Promise<{ at: InstanceAt; instance: Instance }> {
-  const own = port === undefined ? undefined : new OwnPort(port, host, log)
+  const { port: own, machine } = endpointOf(content.addresses, port, { host, log })
   // The first address is the one that is checked.
   const addresses = own
     ? [(await own.find()) ?? own.onCard, ...content.addresses]
@@ -44,8 +44,7 @@ export async function registerPersistent(
   if (id === undefined) {
     throw invalidArgument(`A persistent instance of "${service}" needs an address or an id.`)
   }
-  const at = { service, id, ...(env !== undefined && { env }), ...(zone !== undefined && { zone }) }
+  const at = { service, id, ...defined({ env, zone }) }
   const body = { ...(own && { hostname: host.hostname }), ...content, addresses, persistent: true }
-  const named = withMachine(body, machineToName(host, own !== undefined))
-  return { at, instance: (await client.register(at, named)).instance }
+  return { at, instance: (await client.register(at, withMachine(body, machine))).instance }
 }

@@ -1,5 +1,6 @@
 /**
- * The instances that this process has registered.
+ * Implements `registry.register()`: checks its options, waits for the first answer, and returns a
+ * handle. `IdClaim` keeps the id of each instance.
  *
  * @module
  */
@@ -13,19 +14,17 @@ import {
 } from '@rollcall/protocol'
 import { start, type Running } from '@rollcall/runtime'
 import { unlessAbsent } from '../catalog/absence.ts'
-import { machineToName, type Host } from '../listing/host.ts'
-import { idsWithPort } from '../listing/ids.ts'
-import type { Listing, ListingOptions } from '../listing/listing.ts'
-import { Listings, type ListingsOptions } from '../listing/listings.ts'
-import { OwnPort } from '../listing/own-port.ts'
-import { registerPersistent } from '../listing/persistent.ts'
-import type { Where } from '../http/paths.ts'
-import type { Registration } from '../registrar/registration-table.ts'
-import { checkName, checkOptions } from './check-options.ts'
+import type { Host } from '../self-registration/host.ts'
+import { idsWithPort } from '../self-registration/ids.ts'
+import type { IdClaim, IdClaimOptions } from '../self-registration/id-claim.ts'
+import { IdClaims, type IdClaimsOptions } from '../self-registration/id-claims.ts'
+import { endpointOf } from '../self-registration/own-port.ts'
+import { registerPersistent } from '../self-registration/persistent.ts'
+import { defined, type Where } from '../http/paths.ts'
+import type { Body } from '../registrar/registrar-state.ts'
+import { checkNames, checkOptions } from './check-options.ts'
 
 const ADDRESS = new RegExp(ADDRESS_PATTERN)
-
-type Body = Registration['body']
 
 /** The content of an instance that may change while it is registered. */
 export type UpdateOptions = Omit<RegisterBody, 'addresses' | 'session' | keyof PersistentOptions>
@@ -64,7 +63,7 @@ const OPTIONS = [
   ...UPDATE_OPTIONS,
 ] as const satisfies readonly (keyof RegisterOptions)[]
 
-export interface RegistrationsOptions extends ListingsOptions {
+export interface RegisteredInstancesOptions extends IdClaimsOptions {
   /** How long a call waits for a server. */
   readonly timeoutMs: number
   readonly host: () => Promise<Host>
@@ -84,16 +83,16 @@ export interface Registered extends AsyncDisposable {
   cancel(): Promise<void>
 }
 
-export class Registrations implements AsyncDisposable {
-  readonly #options: RegistrationsOptions
-  readonly #listings: Listings
+export class RegisteredInstances implements AsyncDisposable {
+  readonly #options: RegisteredInstancesOptions
+  readonly #claims: IdClaims
   /** The refusals of content whose callers wait. */
   readonly #refusals = new Map<Body, RegistryError | undefined>()
   #running: Running | undefined
 
-  constructor(options: RegistrationsOptions) {
+  constructor(options: RegisteredInstancesOptions) {
     this.#options = options
-    this.#listings = new Listings(options)
+    this.#claims = new IdClaims(options)
   }
 
   /**
@@ -105,37 +104,33 @@ export class Registrations implements AsyncDisposable {
     checkRegistration(service, options)
     if (options.persistent === true) return await this.#addPersistent(service, options)
     // Before the first await, so that a close during the next lines also ends this instance.
-    this.#running ??= start(this.#listings)
+    this.#running ??= start(this.#claims)
     const { port, address, id, env, zone, ...rest } = options
     const { clock, log } = this.#options
     const host = await this.#options.host()
-    const own =
-      address === undefined && port !== undefined ? new OwnPort(port, host, log) : undefined
+    const given = [address ?? []].flat()
+    const endpoint = endpointOf(given, address === undefined ? port : undefined, { host, log })
+    const own = endpoint.port
     const found = await own?.find()
-    const addresses = own ? [found ?? own.onCard] : [address ?? []].flat()
-    const listing = this.#open({
-      service,
-      ...(env !== undefined && { env }),
-      ...(zone !== undefined && { zone }),
-      ids: id === undefined ? defaultIds(host.hostname, own?.onCard ?? addresses[0], port) : [id],
-      addresses: own?.urls ?? addresses,
-      machine: machineToName(host, own !== undefined),
-    })
+    const addresses = own ? [found ?? own.onCard] : given
+    const ids =
+      id === undefined ? defaultIds(host.hostname, endpoint.addresses[0], port) : ([id] as const)
+    const claim = this.#open({ service, ...defined({ env, zone }), ids, ...endpoint })
     const content: Content = { wanted: { hostname: host.hostname, ...rest, addresses } }
-    const refusal = await this.#put(service, listing, content.wanted)
-    // The listing resolves a conflict with a process that has started at the same time.
+    const refusal = await this.#put(service, claim, content.wanted)
+    // The claim resolves a conflict with a process that has started at the same time.
     if (refusal && refusal.code !== 'superseded') {
-      listing.cancel()
+      claim.cancel()
       throw refusal
     }
     if (own && found === undefined) {
-      void own.findLater(clock, listing.signal).then((url) => {
+      void own.findLater(clock, claim.signal).then((url) => {
         if (url === undefined) return
         content.wanted = { ...content.wanted, addresses: [url] }
-        listing.offer(content.wanted, { isReady: true })
+        claim.offer(content.wanted, { isReady: true })
       })
     }
-    return this.#handleOf(service, listing, content)
+    return this.#handleOf(service, claim, content)
   }
 
   /** Cancels all instances, within 3 s. */
@@ -165,30 +160,30 @@ export class Registrations implements AsyncDisposable {
     return { service, id: at.id, update, cancel, [Symbol.asyncDispose]: cancel }
   }
 
-  #handleOf(service: string, listing: Listing, content: Content): Registered {
+  #handleOf(service: string, claim: IdClaim, content: Content): Registered {
     let accepted = content.wanted
     const cancel = async () => {
-      listing.cancel()
+      claim.cancel()
       await this.#settled()
     }
     return {
       service,
       get id() {
-        return listing.id
+        return claim.id
       },
       update: async (options) => {
         checkOptions('update()', options, UPDATE_OPTIONS)
-        if (listing.signal.aborted) throw cancelled(service, listing.id)
+        if (claim.signal.aborted) throw cancelled(service, claim.id)
         const changed = changedBy(options, content.wanted)
         content.wanted = changed
-        const refusal = await this.#put(service, listing, changed)
+        const refusal = await this.#put(service, claim, changed)
         if (!refusal) {
           accepted = changed
           return
         }
         content.wanted = { ...accepted, addresses: content.wanted.addresses }
-        if (refusal.code === 'superseded') listing.offer(content.wanted, { isReady: true })
-        else listing.put(content.wanted)
+        if (refusal.code === 'superseded') claim.offer(content.wanted, { isReady: true })
+        else claim.put(content.wanted)
         throw refusal
       },
       cancel,
@@ -197,16 +192,16 @@ export class Registrations implements AsyncDisposable {
   }
 
   /** Continues an instance of this process, unless that has other addresses and an id is left. */
-  #open(wanted: Omit<ListingOptions, 'onLost'>): Listing {
+  #open(wanted: Omit<IdClaimOptions, 'onLost'>): IdClaim {
     const { service, ids, addresses } = wanted
     const [id, next] = ids
-    const earlier = this.#listings.at({ ...wanted, id })
+    const earlier = this.#claims.at({ ...wanted, id })
     if (next !== undefined && earlier?.isAt(addresses) === false) {
       return this.#open({ ...wanted, ids: [next] })
     }
     earlier?.abandon()
     let thrown: RegistryError | undefined
-    const listing: Listing = this.#listings.add({
+    const claim: IdClaim = this.#claims.add({
       ...wanted,
       onRefused: (sent, error) => {
         if (!this.#refusals.has(sent)) return
@@ -215,21 +210,21 @@ export class Registrations implements AsyncDisposable {
       },
       onLost: (error) => {
         if (error === thrown) return
-        const facts = { service, id: listing.id, reason: error.message }
+        const facts = { service, id: claim.id, reason: error.message }
         this.#options.log.error(facts, 'an instance is no longer registered')
       },
     })
-    return listing
+    return claim
   }
 
   /** Returns the error if the registry refuses the content. */
-  async #put(service: string, listing: Listing, body: Body): Promise<RegistryError | undefined> {
-    if (listing.signal.aborted) return new RegistryError('unavailable', 'This client was closed.')
+  async #put(service: string, claim: IdClaim, body: Body): Promise<RegistryError | undefined> {
+    if (claim.signal.aborted) return new RegistryError('unavailable', 'This client was closed.')
     this.#refusals.set(body, undefined)
     try {
-      listing.put(body)
+      claim.put(body)
       if (!(await this.#settled())) {
-        const facts = { service, id: listing.id }
+        const facts = { service, id: claim.id }
         this.#options.log.warn(facts, 'no registry answers; the instance is registered later')
       }
       return this.#refusals.get(body)
@@ -242,7 +237,7 @@ export class Registrations implements AsyncDisposable {
   async #settled(): Promise<boolean> {
     const { clock, timeoutMs } = this.#options
     const stop = new AbortController()
-    const settled = this.#listings.settled().then(() => true)
+    const settled = this.#claims.settled().then(() => true)
     const late = clock.sleep(timeoutMs, stop.signal).then(() => false)
     try {
       return await Promise.race([settled, late])
@@ -268,7 +263,7 @@ function cancelled(service: string, id: string): RegistryError {
   return new RegistryError('instance_not_found', message, { details: { service, id } })
 }
 
-function defaultIds(hostname: string, address?: string, port?: number): ListingOptions['ids'] {
+function defaultIds(hostname: string, address?: string, port?: number): IdClaimOptions['ids'] {
   if (address !== undefined) return idsWithPort(hostname, address, port)
   return [port === undefined ? hostname : `${hostname}:${port}`]
 }
@@ -276,8 +271,7 @@ function defaultIds(hostname: string, address?: string, port?: number): ListingO
 function checkRegistration(service: string, options: RegisterOptions): void {
   checkOptions('register()', options, OPTIONS)
   const { port, address, id } = options
-  checkName('service name', service)
-  if (id !== undefined) checkName('id', id)
+  checkNames(service, id)
   if (port !== undefined && !(Number.isInteger(port) && port > 0 && port < 65_536)) {
     throw invalidArgument(`"port" must be a number from 1 to 65535, not ${JSON.stringify(port)}.`)
   }

@@ -1,7 +1,7 @@
 import { instanceOf } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { RegistryError } from '@rollcall/protocol'
-import { RegistrationTable, type Entry, type Registration } from './registration-table.ts'
+import { RegistrarState, type Entry, type Registration } from './registrar-state.ts'
 import { OF_RENEWALS, batchesOf } from './batches.ts'
 
 const SESSION = 1_700_000_000_000
@@ -11,7 +11,7 @@ function registrationOf(id: string, version = '1'): Registration {
 }
 
 function setUp(...ids: readonly string[]) {
-  const table = new RegistrationTable(SESSION)
+  const table = new RegistrarState(SESSION)
   for (const id of ids) table.put(registrationOf(id))
   return { table, first: () => theOnly(table.due('register', 0)) }
 }
@@ -22,7 +22,7 @@ function theOnly(entries: readonly Entry[]): Entry {
   return entry
 }
 
-function confirm(table: RegistrationTable, entry: Entry): void {
+function confirm(table: RegistrarState, entry: Entry): void {
   table.registering(entry)
   table.registered(entry, entry.registration, instanceOf({ id: entry.registration.id }))
 }

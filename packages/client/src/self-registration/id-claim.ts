@@ -1,5 +1,6 @@
 /**
- * Keeps one running program listed, although other processes may want the same id.
+ * Chooses the id of one running program and keeps it, although other processes may want the same id.
+ * The registrar sends the requests.
  *
  * Every node accepts every write, so an id cannot be reserved: the last process takes it. The process
  * that has lost the id repairs this. If the other one has other addresses, it is another instance, and
@@ -12,11 +13,11 @@ import type { Instance, RegistryError } from '@rollcall/protocol'
 import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
 import { unlessAbsent } from '../catalog/absence.ts'
 import type { RollcallClient } from '../client.ts'
-import type { InstanceAt, Where } from '../http/paths.ts'
-import { isRegistryError, worthAnotherTime } from '../http/problems.ts'
-import { supersededBy } from '../registrar/registrar-calls.ts'
+import { defined, type InstanceAt, type Where } from '../http/paths.ts'
+import { worthAnotherTime } from '../http/problems.ts'
+import { factsOf, outcomeOf, supersededBy } from '../registrar/registrar-calls.ts'
 import type { Registrar } from '../registrar/registrar.ts'
-import { keyOf, type Registration } from '../registrar/registration-table.ts'
+import { keyOf, type Body, type Registration } from '../registrar/registrar-state.ts'
 import { withMachine } from './own-metadata.ts'
 
 /** Finds a process that started at the same time, long before a renewal would. */
@@ -24,12 +25,10 @@ const CONFIRM_AFTER_MS = [300, 1_200, 4_800]
 const LOOK_EVERY_MS = 1_000
 const RETRY_REFUSED_MS = 30_000
 
-type Body = Registration['body']
-
 /** `taken`: the registrar has the instance. `cancelled`: by an operator. */
 type State = 'choosing' | 'taken' | 'displaced' | 'refused' | 'cancelled'
 
-export interface ListingOptions extends Where {
+export interface IdClaimOptions extends Where {
   readonly service: string
   /** The possible ids, the best first. */
   readonly ids: readonly [string, ...string[]]
@@ -49,12 +48,12 @@ interface Parts {
   readonly registrar: Registrar
   readonly clock: Clock
   readonly log: Logger
-  readonly places: Map<string, Listing>
+  readonly places: Map<string, IdClaim>
   readonly stopping: AbortSignal
 }
 
-export class Listing {
-  readonly #options: ListingOptions
+export class IdClaim {
+  readonly #options: IdClaimOptions
   readonly #parts: Parts
   readonly #ending: LinkedSignal
   /** The content of the caller for each content that was sent. */
@@ -69,7 +68,7 @@ export class Listing {
   #confirmed: Instance | undefined
   #isReported = false
 
-  constructor(options: ListingOptions, parts: Parts) {
+  constructor(options: IdClaimOptions, parts: Parts) {
     this.#options = options
     this.#parts = parts
     this.#ending = new LinkedSignal(parts.stopping)
@@ -80,7 +79,7 @@ export class Listing {
     return this.#id
   }
 
-  /** Aborts when the listing ends. */
+  /** Aborts when the claim ends. */
   get signal(): AbortSignal {
     return this.#ending.signal
   }
@@ -121,14 +120,14 @@ export class Listing {
     this.abandon()
   }
 
-  /** Ends without a cancel, because another listing of this process continues the instance. */
+  /** Ends without a cancel, because another claim of this process continues the instance. */
   abandon(): void {
     this.#leavePlace()
     this.#ending.abort()
     this.#ending.release()
   }
 
-  /** Called by `Listings`. */
+  /** Called by `IdClaims`. */
   registered({ body }: Registration, instance: Instance): void {
     const isFirst = this.#confirmed === undefined
     this.#confirmed = instance
@@ -137,7 +136,7 @@ export class Listing {
     this.#options.onRegistered?.(instance, this.#offered.get(body) ?? body)
   }
 
-  /** Called by `Listings`. */
+  /** Called by `IdClaims`. */
   lost({ body }: Registration, error: RegistryError): void {
     if (error.code !== 'superseded') this.#enter('refused', (s) => this.#retry(s))
     else if (error.details['cancelled'] === true) this.#enter('cancelled')
@@ -157,8 +156,8 @@ export class Listing {
       const holders = ids.length === 1 && this.#isReady ? [] : await this.#holders(ids)
       if (signal.aborted) return
       if ('error' in holders && worthAnotherTime(holders.error)) {
-        const { code, message: reason } = holders.error
-        if (!hasWarned) log.warn({ code, reason }, 'no registry server is available, retrying')
+        if (!hasWarned)
+          log.warn(factsOf(holders.error), 'no registry server is available, retrying')
         hasWarned = true
         continue
       }
@@ -264,21 +263,15 @@ export class Listing {
     ids: readonly string[],
   ): Promise<readonly (Instance | undefined)[] | { readonly error: RegistryError }> {
     const { env, zone } = this.#confirmed ?? {}
-    const read = (id: string) => {
+    const read = async (id: string) => {
       const at = { ...this.#at(), ...(env && zone && { env, zone }), id }
-      return unlessAbsent('instance_not_found', this.#parts.client.instance(at))
+      return await unlessAbsent('instance_not_found', this.#parts.client.instance(at))
     }
-    try {
-      return await Promise.all(ids.map(read))
-    } catch (error) {
-      if (!isRegistryError(error)) throw error
-      return { error }
-    }
+    const outcome = await outcomeOf(Promise.all(ids.map(read)))
+    return 'error' in outcome ? outcome : outcome.value
   }
 
   #at(): InstanceAt {
-    const { service, env, zone } = this.#options
-    const where = { ...(env !== undefined && { env }), ...(zone !== undefined && { zone }) }
-    return { service, id: this.#id, ...where }
+    return { service: this.#options.service, id: this.#id, ...defined(this.#options) }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The desired registrations of a process and what a server has confirmed. No I/O and no clock: the
- * registrar reports events and asks which requests to send.
+ * The state of a registrar: the desired registrations, and what a server has confirmed. No I/O and no
+ * clock: the registrar reports events and asks which requests to send.
  *
  * An entry is *pending* (to be registered or cancelled) or *confirmed*. Sessions follow three
  * rules: all entries of a process start with the same session; if the first register is rejected as
@@ -18,7 +18,7 @@ import type {
   RegisterBody,
   RegistryError,
 } from '@rollcall/protocol'
-import type { InstanceAt } from '../http/paths.ts'
+import { defined, type InstanceAt } from '../http/paths.ts'
 
 /**
  * Sessions that processes derive from the same time or the same rival differ by up to this, at random.
@@ -31,7 +31,10 @@ export interface Registration extends InstanceAt {
   readonly body: Omit<RegisterBody, 'session'>
 }
 
-/** A registration and its state. Only the table modifies it. */
+/** The content of an instance. */
+export type Body = Registration['body']
+
+/** A registration and its state. Only `RegistrarState` modifies it. */
 export interface Entry {
   readonly key: string
   registration: Registration
@@ -47,7 +50,7 @@ export interface Entry {
   notBeforeMs: number
 }
 
-export class RegistrationTable {
+export class RegistrarState {
   readonly #entries = new Map<string, Entry>()
   readonly #pending = new Set<Entry>()
   #session: number
@@ -120,13 +123,8 @@ export class RegistrationTable {
    * Uses the env and zone of the first response, because the defaults of another node may differ.
    */
   at({ registration, confirmed }: Entry): InstanceAt {
-    const { service, id, env, zone } = confirmed ?? registration
-    return {
-      service,
-      id,
-      ...(env === undefined ? {} : { env }),
-      ...(zone === undefined ? {} : { zone }),
-    }
+    const at = confirmed ?? registration
+    return { service: at.service, id: at.id, ...defined(at) }
   }
 
   /** Call this before a register is sent. */
@@ -226,10 +224,6 @@ export class RegistrationTable {
 export interface Renewable {
   readonly entry: Entry
   readonly item: HeartbeatItem & InstanceRef
-}
-
-export function refKey({ service, env, zone, id }: InstanceRef): string {
-  return JSON.stringify([service, env, zone, id])
 }
 
 export function keyOf({ service, id, env, zone }: InstanceAt): string {

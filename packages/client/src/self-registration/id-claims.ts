@@ -1,5 +1,5 @@
 /**
- * The listings of one process, which share a registrar.
+ * The claims of one process, which share a registrar.
  *
  * @module
  */
@@ -8,24 +8,24 @@ import type { Actor, Clock, Logger, Random } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
 import type { InstanceAt } from '../http/paths.ts'
 import { Registrar } from '../registrar/registrar.ts'
-import { keyOf, SESSION_SPREAD_MS } from '../registrar/registration-table.ts'
-import { Listing, type ListingOptions } from './listing.ts'
+import { keyOf, SESSION_SPREAD_MS } from '../registrar/registrar-state.ts'
+import { IdClaim, type IdClaimOptions } from './id-claim.ts'
 
-export interface ListingsOptions {
+export interface IdClaimsOptions {
   readonly client: RollcallClient
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
 }
 
-export class Listings implements Actor {
-  readonly #options: ListingsOptions
+export class IdClaims implements Actor {
+  readonly #options: IdClaimsOptions
   readonly #registrar: Registrar
   /** By the instance that each one has, or waits for. */
-  readonly #places = new Map<string, Listing>()
+  readonly #places = new Map<string, IdClaim>()
   readonly #stopping = new AbortController()
 
-  constructor(options: ListingsOptions) {
+  constructor(options: IdClaimsOptions) {
     const { client, clock, random, log } = options
     this.#options = options
     this.#registrar = new Registrar({
@@ -43,15 +43,15 @@ export class Listings implements Actor {
     })
   }
 
-  /** Sends nothing until the listing has content. */
-  add(options: ListingOptions): Listing {
+  /** Sends nothing until the claim has content. */
+  add(options: IdClaimOptions): IdClaim {
     const { client, clock, log } = this.#options
     const parts = { client, clock, log, registrar: this.#registrar, places: this.#places }
-    return new Listing(options, { ...parts, stopping: this.#stopping.signal })
+    return new IdClaim(options, { ...parts, stopping: this.#stopping.signal })
   }
 
-  /** Returns the listing of this process that has an instance. */
-  at(place: InstanceAt): Listing | undefined {
+  /** Returns the claim of this process that has an instance. */
+  at(place: InstanceAt): IdClaim | undefined {
     return this.#places.get(keyOf(place))
   }
 

@@ -8,7 +8,7 @@ import { connect } from 'node:net'
 import { hostname } from 'node:os'
 import { isLoopbackAddress } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
-import { ownAddress } from '../registry/own-address.ts'
+import { ownAddress } from './own-address.ts'
 
 /** Resolves to whether the address of the URL accepts a connection in time. Never rejects. */
 export type Probe = (url: string, timeoutMs: number) => Promise<boolean>
@@ -30,14 +30,6 @@ export async function thisHost(server: string | undefined): Promise<Host> {
     hasRemoteRegistry: server !== undefined && !isLoopbackAddress(server),
     probe,
   }
-}
-
-/**
- * Returns the machine that an instance names beside a loopback address. An address that a user gives
- * to a registry on loopback needs none.
- */
-export function machineToName(host: Host, isOwnPort: boolean): string | undefined {
-  return isOwnPort || host.hasRemoteRegistry ? host.hostname : undefined
 }
 
 /** Closes its connection in order, since a reset ends a server that does not handle socket errors. */

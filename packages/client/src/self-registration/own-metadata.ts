@@ -5,9 +5,7 @@
  */
 
 import { isLoopbackAddress, LIMITS, MACHINE_METADATA_KEY } from '@rollcall/protocol'
-import type { Registration } from '../registrar/registration-table.ts'
-
-type Body = Registration['body']
+import type { Body } from '../registrar/registrar-state.ts'
 
 /** Adds nothing to metadata that an earlier release would then refuse. */
 export function withOwnMetadata(body: Body, key: string, value: string): Body {

@@ -12,6 +12,26 @@ const ANSWER_WITHIN_MS = 1_000
 const RETRY_FIRST_MS = 50
 const RETRY_MAX_MS = 2_000
 
+/** How others reach a program that this process registers. */
+export interface Endpoint {
+  readonly port: OwnPort | undefined
+  /** All that may be published: the given addresses, and then those of the port. */
+  readonly addresses: readonly string[]
+  /** The hostname that is published beside a loopback address. */
+  readonly machine: string | undefined
+}
+
+export function endpointOf(
+  given: readonly string[],
+  number: number | undefined,
+  { host, log }: { readonly host: Host; readonly log: Logger },
+): Endpoint {
+  const port = number === undefined ? undefined : new OwnPort(number, host, log)
+  // An address that a user gives to a registry on loopback needs no hostname.
+  const machine = port || host.hasRemoteRegistry ? host.hostname : undefined
+  return { port, addresses: [...given, ...(port?.urls ?? [])], machine }
+}
+
 export class OwnPort {
   readonly number: number
   /** The URL with the address of the network card. */

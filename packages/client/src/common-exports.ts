@@ -1,0 +1,93 @@
+/**
+ * What the SDK exports both in Node.js and in browsers.
+ *
+ * @module
+ */
+
+export { RegistryError, hasCode } from '@rollcall/protocol'
+export type {
+  ErrorCode,
+  Explanation,
+  HeldKey,
+  Holder,
+  Identity,
+  Instance,
+  InstanceCheck,
+  InstanceStatus,
+  KeySession,
+  Namespace,
+  NamespacePatch,
+  NamespaceTree,
+  NewNamespace,
+  NewResource,
+  RegisterBody,
+  RegistrationItem,
+  RegistrationResult,
+  RegistrationsAnswer,
+  Resource,
+  ResourceType,
+  SearchCondition,
+  SearchHit,
+  ServiceSummary,
+  ServiceView,
+  SessionView,
+} from '@rollcall/protocol'
+export type { Logger } from '@rollcall/runtime'
+export type { Deleted } from './catalog/absence.ts'
+export type { ReadOptions, WriteOptions } from './catalog/catalog-calls.ts'
+export type { Value } from './catalog/values.ts'
+export type { ServiceQuery } from './common-client.ts'
+export type {
+  Campaign,
+  CampaignRequest,
+  CandidateToken,
+  Election,
+  ElectionListQuery,
+  Elections,
+  Leader,
+} from './coordination/elections.ts'
+export type { HeldKeyQuery, HolderQuery, Holders } from './coordination/holders.ts'
+export type { KeepAliveOptions, LeaseListQuery, Leases } from './coordination/leases.ts'
+export type { LockListQuery, LockRequest, Locks } from './coordination/locks.ts'
+export type { Filters, InstanceAt, Where } from './http/paths.ts'
+export type { KvRetention } from './kv/kv-retention.ts'
+export type { KvRollbackOptions, KvRolledBack } from './kv/kv-rollback.ts'
+export type { KvPutEvent, KvWatchEvent, KvWatchQuery } from './kv/kv-watch.ts'
+export type {
+  Kv,
+  KvDeleteOptions,
+  KvEntry,
+  KvListQuery,
+  KvPage,
+  KvPutOptions,
+  KvVersionValue,
+  ListedKey,
+} from './kv/kv.ts'
+export type { Txn, TxnAnswer, TxnCompare, TxnOperation, TxnResult } from './kv/txn.ts'
+export type { ChangeListener, Picked, Service } from './registry/service.ts'
+export type { NamespaceReadOptions, Namespaces } from './resources/namespaces.ts'
+export type {
+  NamespaceChange,
+  NamespaceWatchEvent,
+  NamespaceWatchQuery,
+} from './resources/ns-watch.ts'
+export type { ResourceTypes } from './resources/resource-types.ts'
+export type {
+  IfRevision,
+  PropertiesPatch,
+  ResourceAt,
+  ResourceListQuery,
+  ResourcePlace,
+  Resources,
+} from './resources/resources.ts'
+export type { SearchQuery } from './resources/search.ts'
+export type { OverviewEvent } from './services/overview.ts'
+export type { WatchEvent, WatchQuery } from './services/watch.ts'
+export type {
+  AssignmentQuery,
+  Checkpoint,
+  GroupListQuery,
+  Groups,
+  MemberAt,
+  ShardListQuery,
+} from './work/groups.ts'
