@@ -16,13 +16,13 @@
 import { LIMITS } from './limits.ts'
 import { isName } from './names.ts'
 
-const MARK = ':_:'
+const ESCAPE = ':_:'
 const RADIX = 36
 const DIGITS = 3
 /** The first unit whose code would start with `w`. */
 const WIDE_FROM = 0xa200
 
-/** Also a digit after the mark, which would read as a code, and the dot of the reserved `infra.`. */
+/** Also a digit after `ESCAPE`, which would read as a code, and the dot of the reserved `infra.`. */
 const REJECTED = /(?:[^A-Za-z0-9._:/-]|^\/|(?<=\.|^infra)\.|(?<=:_:)[0-9a-z])+/g
 const RUN = /:_:([0-9a-z]+):?/g
 const CODE = /(z?)([0-9a-z]{3})/g
@@ -39,13 +39,13 @@ export function escapeName(original: string): string {
   if (isName(original) && originalName(original) === original) return original
   return original.replace(REJECTED, (run: string, at: number) => {
     const end = at + run.length < original.length ? ':' : ''
-    return `${MARK}${run.split('').map(codeOf).join('')}${end}`
+    return `${ESCAPE}${run.split('').map(codeOf).join('')}${end}`
   })
 }
 
 /** The reverse of `escapeName`. Returns every text that `escapeName` does not produce as it is. */
 export function originalName(stored: string): string {
-  if (!stored.includes(MARK) || stored.length > LIMITS.nameMaxLength) return stored
+  if (!stored.includes(ESCAPE) || stored.length > LIMITS.nameMaxLength) return stored
   const original = stored.replace(RUN, (_run, codes: string) => codes.replace(CODE, unitOf))
   return original !== stored && escapeName(original) === stored ? original : stored
 }
@@ -63,7 +63,7 @@ export function shownName(stored: string): string {
 
 /** Applies `shownName` to the names in a sentence, also in `ENV/ZONE`. */
 export function withShownNames(text: string): string {
-  if (!text.includes(MARK)) return text
+  if (!text.includes(ESCAPE)) return text
   return text.replace(WORD, (word) =>
     originalName(word) === word ? word.split('/').map(shownName).join('/') : shownName(word),
   )
@@ -74,7 +74,7 @@ export function withShownNames(text: string): string {
  * Consul ignore case. DNS also reads `.`, `_`, `:` and `/` as `-`, since many resolvers accept only that.
  */
 export function foldName(stored: string): string {
-  const name = stored.includes(MARK) ? escapeName(originalName(stored).toUpperCase()) : stored
+  const name = stored.includes(ESCAPE) ? escapeName(originalName(stored).toUpperCase()) : stored
   return name.toLowerCase().replace(/[._:/]/g, '-')
 }
 

@@ -82,8 +82,8 @@ async function save(path: string, connection: Connection, saving: Saving): Promi
   }
   await file.finish()
   const { revision, count = 0 } = { ...download.whole(), revision: download.revision }
-  const marks = download.isStale ? { isStale: true } : {}
-  if (connection.json) out(jsonLine({ file: path, revision, count, bytes, ...marks }))
+  const stale = download.isStale ? { isStale: true } : {}
+  if (connection.json) out(jsonLine({ file: path, revision, count, bytes, ...stale }))
   else out(`Saved ${count} keys as of revision ${revision} to ${path}, ${byteText(bytes)}.`)
 }
 

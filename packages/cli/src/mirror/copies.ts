@@ -1,6 +1,6 @@
 /**
  * Which instances are copied, and what their copies look like. A copy has an id of its own, so no
- * write of the mirror can reach a real registration. Its mark prevents loops:
+ * write of the mirror can reach a real registration. Its fingerprint prevents loops:
  *
  *      rollcall-mirror: from-eureka 3f9c01d2e4b7     in Rollcall
  *      rollcall-mirror: to-eureka 90ab44c1f0e2       in the other registry
@@ -13,7 +13,7 @@
 import { createHash } from 'node:crypto'
 import { RESERVED_PREFIX } from '@rollcall/protocol'
 import { renamedKeys, type KeyRule } from './metadata-keys.ts'
-import { MARK_KEY, objectOf, type Entry, type Identity, type Reading } from './side.ts'
+import { FINGERPRINT_KEY, objectOf, type Entry, type Identity, type Reading } from './side.ts'
 
 const ID_START_MAX_LENGTH = 64
 const HASH_LENGTH = 12
@@ -58,7 +58,7 @@ export function listedOf({ writable }: Reading, route: Route): ReadonlyMap<strin
   return byId(writable.filter((one) => isOwn(one) && route.wants(one.service)).map(withState))
 }
 
-/** The mark covers only the original. An older mirror may have given the keys other names. */
+/** The fingerprint covers only the original. An older mirror may have given the keys other names. */
 export function hasKeysOf(listed: Copy, wanted: Copy): boolean {
   return Object.keys(wanted.metadata).every((key) => Object.hasOwn(listed.metadata, key))
 }
@@ -90,13 +90,13 @@ function isOriginal(entry: Entry, route: Route): boolean {
 
 function copyOf(original: Entry, route: Route): Copy {
   const { service, metadata, fields } = original
-  const mark = `${labelOf(route)} ${hashOf([service, metadata, fields])}`
+  const fingerprint = `${labelOf(route)} ${hashOf([service, metadata, fields])}`
   const id = copyIdOf(original, route)
-  const marked = { ...metadata, [MARK_KEY]: mark }
-  const copy = withState({ ...original, id, place: '', metadata: marked })
-  const renamed = renamedKeys(Object.keys(marked), route.keyRule)
+  const allMetadata = { ...metadata, [FINGERPRINT_KEY]: fingerprint }
+  const copy = withState({ ...original, id, place: '', metadata: allMetadata })
+  const renamed = renamedKeys(Object.keys(allMetadata), route.keyRule)
   if (renamed.size === 0) return copy
-  const pairs = Object.entries(marked).map(
+  const pairs = Object.entries(allMetadata).map(
     ([key, text]) => [renamed.get(key) ?? key, text] as const,
   )
   return { ...copy, metadata: Object.fromEntries(pairs), renamed }
@@ -113,11 +113,11 @@ function labelOf({ name, isToRollcall }: Route): string {
 }
 
 function labelIn({ metadata }: Entry): string | undefined {
-  return metadata[MARK_KEY]?.split(' ')[0]
+  return metadata[FINGERPRINT_KEY]?.split(' ')[0]
 }
 
 function withState(entry: Entry): Copy {
-  return { ...entry, state: `${entry.metadata[MARK_KEY] ?? ''} ${entry.status}` }
+  return { ...entry, state: `${entry.metadata[FINGERPRINT_KEY] ?? ''} ${entry.status}` }
 }
 
 function byId(copies: readonly Copy[]): Map<string, Copy> {

@@ -66,7 +66,7 @@ describe('copies', () => {
     expect(copiesOf(inConsul, { ...INWARD, name: 'third' })).toEqual([])
   })
 
-  test('of another name, or of other services, and real instances with a mark are not ours', () => {
+  test('of another name, or of other services, and real instances with a fingerprint are not ours', () => {
     const [own = a] = copiesOf([a])
     const foreign = copiesOf([b], { ...INWARD, name: 'west' })
     const listed = reading([own, ...foreign, { ...own, id: 'real' }, b])

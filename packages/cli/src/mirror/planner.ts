@@ -51,7 +51,7 @@ interface Tracked {
 /** A round may end early. Then copies that are wrong or would lapse have had their turn. */
 const URGENCY: readonly Step['action'][] = ['remove', 'update', 'renew', 'add']
 
-/** The state of a copy that must be written again, whatever its mark says. */
+/** The state of a copy that must be written again, whatever its fingerprint says. */
 const OUTDATED = ''
 
 export class Planner {

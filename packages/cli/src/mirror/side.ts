@@ -8,7 +8,7 @@
 import type { KeyRule } from './metadata-keys.ts'
 
 /** The key in the metadata of a copy. Consul accepts no dot in it. */
-export const MARK_KEY = 'rollcall-mirror'
+export const FINGERPRINT_KEY = 'rollcall-mirror'
 
 export interface Identity {
   readonly service: string

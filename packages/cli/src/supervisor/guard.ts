@@ -26,7 +26,7 @@ for run in $runs; do kill -KILL "\${run#*=}"; done`
 const ROUNDS_MAX = 20
 
 export class Guard implements Disposable {
-  /** By mark: the pid of the command, or minus its session; undefined while it starts. */
+  /** By tag: the pid of the command, or minus its session; undefined while it starts. */
   readonly #targets = new Map<string, number | undefined>()
   readonly #pipe: Socket | undefined
 
@@ -49,13 +49,13 @@ export class Guard implements Disposable {
     this.#pipe = (shell.stdin as Socket | null)?.on('error', () => {})
   }
 
-  set(mark: string, target?: number): void {
-    this.#targets.set(mark, target)
+  set(tag: string, target?: number): void {
+    this.#targets.set(tag, target)
     this.#tell()
   }
 
-  delete(mark: string): void {
-    this.#targets.delete(mark)
+  delete(tag: string): void {
+    this.#targets.delete(tag)
     this.#tell()
   }
 
@@ -64,7 +64,7 @@ export class Guard implements Disposable {
   }
 
   #tell(): void {
-    const runs = Array.from(this.#targets, ([mark, target]) => `${mark}=${target ?? 'none'}`)
+    const runs = Array.from(this.#targets, ([tag, target]) => `${tag}=${target ?? 'none'}`)
     this.#pipe?.write(`${runs.join(' ')}\n`)
   }
 }
@@ -72,9 +72,9 @@ export class Guard implements Disposable {
 /** Kills the trees of the commands in the last line of a guard. */
 export async function endOrphans(runs: readonly string[]): Promise<void> {
   const trees = runs.map((run) => {
-    const [mark = '', text] = run.split('=')
+    const [tag = '', text] = run.split('=')
     const target = Number(text)
-    return { mark, ...(target > 0 && { root: target }), ...(target < 0 && { session: -target }) }
+    return { tag, ...(target > 0 && { root: target }), ...(target < 0 && { session: -target }) }
   })
   const table = new ProcessTable()
   const suspended = new Set<number>()

@@ -10,8 +10,8 @@ import process from 'node:process'
 import { promisify } from 'node:util'
 import { systemClock } from '@rollcall/runtime'
 
-/** The marks of the commands from which a process descends, separated by spaces. */
-export const MARKS_VARIABLE = '_ROLLCALL_RUNS'
+/** The tags of the commands from which a process descends, separated by spaces. */
+export const TAGS_VARIABLE = '_ROLLCALL_RUNS'
 
 const PAUSE_MIN_MS = 20
 /** Listing takes at most a fifth of the time. */
@@ -33,7 +33,7 @@ export interface ProcessRow {
   readonly session: number
   /** Bit N-1 is set if the process ignores signal N. */
   readonly ignored: number
-  readonly marks: readonly string[]
+  readonly tags: readonly string[]
 }
 
 /** All callers of `next` share the listings, since a worker may stop a thousand commands at once. */
@@ -41,7 +41,7 @@ export class ProcessTable {
   #next: Promise<readonly ProcessRow[]> | undefined
   #dueMs = 0
   /** By the key of the process. */
-  #marks = new Map<string, readonly string[]>()
+  #tags = new Map<string, readonly string[]>()
 
   /** Returns a listing that begins after this call. It is empty on Windows. */
   next(): Promise<readonly ProcessRow[]> {
@@ -65,7 +65,7 @@ export class ProcessTable {
   #fromProc(): readonly ProcessRow[] {
     const rows: ProcessRow[] = []
     const seen = new Set<string>()
-    const marks = new Map<string, readonly string[]>()
+    const tags = new Map<string, readonly string[]>()
     for (let round = 0; round < ROUNDS_MAX; round += 1) {
       const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name) && !seen.has(name))
       if (pids.length === 0) break
@@ -73,12 +73,12 @@ export class ProcessTable {
         seen.add(pid)
         const row = rowOfStat(readOrEmpty(`/proc/${pid}/stat`))
         if (!row) continue
-        const found = this.#marks.get(row.key) ?? marksOf(pid)
-        if (found) marks.set(row.key, found)
-        rows.push({ ...row, marks: found ?? [] })
+        const found = this.#tags.get(row.key) ?? tagsOf(pid)
+        if (found) tags.set(row.key, found)
+        rows.push({ ...row, tags: found ?? [] })
       }
     }
-    this.#marks = marks
+    this.#tags = tags
     return rows
   }
 }
@@ -93,7 +93,7 @@ function hasProc(): boolean {
 }
 
 /** Returns undefined for a process that has ended, even if its parent has not noticed yet. */
-export function rowOfStat(text: string): Omit<ProcessRow, 'marks'> | undefined {
+export function rowOfStat(text: string): Omit<ProcessRow, 'tags'> | undefined {
   const [, pid, name = '', rest = ''] = /^(\d+) \((.*)\) (.*)/s.exec(text) ?? []
   const fields = rest.split(' ')
   const field = (which: keyof typeof STAT) => Number(fields[STAT[which]])
@@ -110,11 +110,11 @@ export function rowOfStat(text: string): Omit<ProcessRow, 'marks'> | undefined {
 }
 
 /** Returns undefined without an environment, as while a process loads another program. */
-function marksOf(pid: string): readonly string[] | undefined {
+function tagsOf(pid: string): readonly string[] | undefined {
   const text = readOrEmpty(`/proc/${pid}/environ`)
   if (text === '') return undefined
-  const found = text.split('\0').find((variable) => variable.startsWith(`${MARKS_VARIABLE}=`))
-  return found?.slice(MARKS_VARIABLE.length + 1).split(' ') ?? []
+  const found = text.split('\0').find((variable) => variable.startsWith(`${TAGS_VARIABLE}=`))
+  return found?.slice(TAGS_VARIABLE.length + 1).split(' ') ?? []
 }
 
 /** The process may have ended, or belong to another user. */
@@ -143,7 +143,7 @@ export function rowsOfPs(text: string): readonly ProcessRow[] {
     group: Number(group),
     session: Number(group),
     ignored: 0,
-    marks: [],
+    tags: [],
   }))
 }
 

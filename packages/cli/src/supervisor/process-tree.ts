@@ -9,7 +9,7 @@ import { constants } from 'node:os'
 import process from 'node:process'
 import type { Readable } from 'node:stream'
 import type { Environment } from '../context.ts'
-import { MARKS_VARIABLE, sendSignal, type ProcessRow, type ProcessTable } from './process-table.ts'
+import { TAGS_VARIABLE, sendSignal, type ProcessRow, type ProcessTable } from './process-table.ts'
 import { membersOf, withDescendants } from './tree-members.ts'
 
 /** The exit codes of a shell for a command that it cannot start. */
@@ -21,7 +21,7 @@ const REPORT_FD = 3
 
 export interface TreeOptions {
   readonly env: Environment
-  readonly mark: string
+  readonly tag: string
   /** Whether the command gets a session of its own, and so has no terminal. */
   readonly isDetached: boolean
   /** Whether the command gets a pipe as file descriptor 3. */
@@ -71,12 +71,12 @@ export class ProcessTree {
 
   /** Starts a command with the standard streams of this process. */
   constructor([command = '', ...args]: readonly string[], options: TreeOptions) {
-    const { env, mark, isDetached, hasReports } = options
+    const { env, tag, isDetached, hasReports } = options
     this.#options = options
-    const marks = [env[MARKS_VARIABLE] ?? [], mark].flat().join(' ')
+    const tags = [env[TAGS_VARIABLE] ?? [], tag].flat().join(' ')
     try {
       this.#child = spawn(command, args, {
-        env: { ...env, [MARKS_VARIABLE]: marks },
+        env: { ...env, [TAGS_VARIABLE]: tags },
         stdio: ['inherit', 'inherit', 'inherit', ...(hasReports ? (['pipe'] as const) : [])],
         detached: isDetached,
       })
@@ -120,12 +120,12 @@ export class ProcessTree {
 
   /** Lists the processes that run now. */
   async members(): Promise<readonly ProcessRow[]> {
-    const { table, mark, isDetached } = this.#options
+    const { table, tag, isDetached } = this.#options
     const rows = await table.next()
     this.#ownGroup = rows.find(({ pid }) => pid === process.pid)?.group
     const known = new Set(this.#members.map(({ key }) => key))
     const session = isDetached ? this.pid : undefined
-    this.#members = membersOf(rows, { mark, root: this.#root, session, known })
+    this.#members = membersOf(rows, { tag, root: this.#root, session, known })
     return this.#members
   }
 

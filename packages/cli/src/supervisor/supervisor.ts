@@ -107,8 +107,8 @@ export class Supervisor implements Disposable {
     if (this.#told || held?.signal?.aborted)
       return { code: exitCodeOfSignal(this.#told ?? 'SIGTERM') }
     const { log, graceMs = DEFAULT_GRACE_MS } = this.#options
-    const mark = randomBytes(6).toString('hex')
-    const tree = this.#start(words, mark, options)
+    const tag = randomBytes(6).toString('hex')
+    const tree = this.#start(words, tag, options)
     using run = new CommandRun(tree, { held, graceMs, log })
     this.#runs.add(run)
     const exit = await tree.exited
@@ -122,7 +122,7 @@ export class Supervisor implements Disposable {
     } else if (exit.signal) void run.stop()
     await run.finish()
     this.#runs.delete(run)
-    this.#guard.delete(mark)
+    this.#guard.delete(tag)
     return exit
   }
 
@@ -139,23 +139,23 @@ export class Supervisor implements Disposable {
     return this.#starting
   }
 
-  #start(words: readonly string[], mark: string, options: CommandOptions): ProcessTree {
+  #start(words: readonly string[], tag: string, options: CommandOptions): ProcessTree {
     const { env, readReports, onStart } = options
     const inherited = Object.entries(this.#context.env).filter(
       ([name]) => !NOT_INHERITED.test(name),
     )
     const isDetached = this.#isDetached
-    this.#guard.set(mark)
+    this.#guard.set(tag)
     const tree = new ProcessTree(words, {
       env: { ...Object.fromEntries(inherited), ...env },
-      mark,
+      tag,
       isDetached,
       hasReports: readReports !== undefined,
       table: this.#table,
     })
     const { pid, reports } = tree
     if (pid === undefined) return tree
-    this.#guard.set(mark, isDetached ? -pid : pid)
+    this.#guard.set(tag, isDetached ? -pid : pid)
     onStart?.()
     if (reports) readReports?.(reports)
     return tree

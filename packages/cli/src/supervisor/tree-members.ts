@@ -2,7 +2,7 @@
  * Finds the processes that belong to a command.
  *
  * No single sign finds all. A process loses its parent when that ends, leaves the session with
- * `setsid`, and drops its mark with `env -i`.
+ * `setsid`, and drops its tag with `env -i`.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import type { ProcessRow } from './process-table.ts'
 
 export interface TreeSigns {
   /** In the environment of the command. */
-  readonly mark: string
+  readonly tag: string
   /** The pid of the command, until it has ended. */
   readonly root?: number | undefined
   /** Set if the command has a session of its own. */
@@ -22,11 +22,11 @@ export interface TreeSigns {
 
 /** Returns the processes with any of the signs, and their descendants. */
 export function membersOf(rows: readonly ProcessRow[], signs: TreeSigns): readonly ProcessRow[] {
-  const { mark, root, session, known } = signs
+  const { tag, root, session, known } = signs
   const hasSign = (row: ProcessRow) =>
     row.pid === root ||
     row.session === session ||
-    row.marks.includes(mark) ||
+    row.tags.includes(tag) ||
     known?.has(row.key) === true
   return withDescendants(rows, rows.filter(hasSign))
 }

@@ -8,7 +8,7 @@ import { hasCode } from '@rollcall/client/browser'
 import type { NamespaceTree } from '@rollcall/protocol'
 import type { Described } from '../model/resource-form.ts'
 import { everyBelow, sortedTypes } from '../model/tree.ts'
-import { api } from './session.ts'
+import { api } from './connection.ts'
 
 /** The deepest tree that the catalog allows. */
 const DEPTH = 32

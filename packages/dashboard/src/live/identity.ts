@@ -6,7 +6,7 @@
  */
 
 import { Policy, Rights, type Area, type Identity, type Need } from '@rollcall/protocol'
-import { api } from './session.ts'
+import { api } from './connection.ts'
 import { Store } from './store.ts'
 
 /** Undefined until the node has answered. */

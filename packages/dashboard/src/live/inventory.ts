@@ -8,7 +8,7 @@
 import { applyImport, planImport, writeResources, type Format } from '@rollcall/inventory'
 import type { Resource } from '@rollcall/protocol'
 import { MACHINE } from '../model/tree.ts'
-import { api } from './session.ts'
+import { api } from './connection.ts'
 
 export async function exportResources(
   place: { readonly type: string; readonly ns: string },

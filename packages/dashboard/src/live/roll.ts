@@ -7,7 +7,7 @@
 import type { CatalogPart, KeyChange, NodeStatus, ServiceRoll } from '@rollcall/protocol'
 import { keyOf, merge, serve, type HubEvent } from './hub.ts'
 import { readIdentity, useMay } from './identity.ts'
-import { ACCESS } from './session.ts'
+import { ACCESS } from './connection.ts'
 import { Store } from './store.ts'
 
 const KEY_CHANGES_MAX = 1_000

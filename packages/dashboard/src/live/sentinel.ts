@@ -18,7 +18,7 @@ import {
   type SentinelRules,
   type SentinelRulesHistory,
 } from '@rollcall/protocol'
-import { ACCESS, SERVER } from './session.ts'
+import { ACCESS, SERVER } from './connection.ts'
 
 export type ListedApp = SentinelAppList['apps'][number]
 export type RulesAt = Pick<SentinelRules, 'app' | 'kind'>

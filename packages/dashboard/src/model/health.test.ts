@@ -2,7 +2,7 @@ import type { GoneInstance } from '@rollcall/protocol'
 import { expect, test } from 'vitest'
 import { matcher } from './filter.ts'
 import {
-  marksOf,
+  badgesOf,
   ON_LOOPBACK,
   rankOfInstance,
   rankOfService,
@@ -86,7 +86,7 @@ test.each(['down', '5.1', 'answers 500', ' orders  west '])(
 
 test('an instance is marked as local only if all its addresses are loopback', () => {
   const lists = [['tcp://[::1]:1'], ['tcp://127.0.0.1:1', 'tcp://10.0.0.1:1'], []]
-  expect(lists.map((addresses) => marksOf(instance('a', { addresses })))).toEqual([
+  expect(lists.map((addresses) => badgesOf(instance('a', { addresses })))).toEqual([
     [ON_LOOPBACK],
     [],
     [],

@@ -105,7 +105,7 @@ export function isOnLoopback({ addresses }: Instance): boolean {
 }
 
 /** What sets an instance apart from those that a native client renews and that all machines reach. */
-export function marksOf(instance: Instance): string[] {
+export function badgesOf(instance: Instance): string[] {
   const { protocol = 'native' } = instance
   return [
     ...(protocol === 'native' ? [] : [`through ${protocol}`]),
@@ -123,6 +123,6 @@ export function textsOfInstance(instance: Instance): Texts {
     addresses,
     tags,
     checksOf(instance),
-    marksOf(instance),
+    badgesOf(instance),
   ].flat()
 }

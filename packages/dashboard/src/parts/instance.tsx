@@ -6,7 +6,7 @@
 
 import type { Instance, InstanceCheck } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
-import { marksOf, shownStateOf } from '../model/health.ts'
+import { badgesOf, shownStateOf } from '../model/health.ts'
 import { State } from './squares.tsx'
 
 interface Props {
@@ -42,6 +42,6 @@ export function Status({ instance }: Props): ReactNode {
   )
 }
 
-export function Marks({ instance }: Props): ReactNode {
-  return marksOf(instance).map((mark) => <small key={mark}>{mark}</small>)
+export function Badges({ instance }: Props): ReactNode {
+  return badgesOf(instance).map((badge) => <small key={badge}>{badge}</small>)
 }

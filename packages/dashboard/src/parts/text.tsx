@@ -5,7 +5,7 @@
  */
 
 import { Fragment, type ReactNode } from 'react'
-import { SERVER } from '../live/session.ts'
+import { SERVER } from '../live/connection.ts'
 import { now } from '../live/use-read.ts'
 
 /** Avoids `Intl`, whose first use delays the first screen. */

@@ -1,6 +1,6 @@
 import { useState, type ReactNode } from 'react'
 import { identity } from '../live/identity.ts'
-import { ACCESS, setToken } from '../live/session.ts'
+import { ACCESS, setToken } from '../live/connection.ts'
 import { Store } from '../live/store.ts'
 import { focus } from '../parts/focus.ts'
 import { Failure } from '../parts/page.tsx'

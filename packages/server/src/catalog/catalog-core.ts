@@ -122,12 +122,12 @@ export class CatalogCore {
     if (revision > this.#newest) this.#newest = revision
   }
 
-  /** Waits until the view has a revision. Returns true if it still lacks it after `waitMs`. */
-  async isBehind(revision: number, waitMs = WRITE_WAIT_MS): Promise<boolean> {
-    if (this.view.revision >= revision) return false
+  /** Waits until the view has a revision. Returns false if it still lacks it after `waitMs`. */
+  async waitForView(revision: number, waitMs = WRITE_WAIT_MS): Promise<boolean> {
+    if (this.view.revision >= revision) return true
     const end = await this.waiters.wait(revision, waitMs)
     if (end !== 'reached') this.options.metrics.behind()
-    return end !== 'reached'
+    return end === 'reached'
   }
 
   /** See `Catalog.isShared`. */

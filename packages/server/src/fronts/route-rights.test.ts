@@ -45,7 +45,7 @@ const SILENCE_MAX_MS = 10_000
 
 /** A member list that accepts every change, for the routes that need one. */
 const MEMBERS: CatalogMembers = {
-  mark: undefined,
+  identity: undefined,
   own: undefined,
   absence: undefined,
   isSecretRequired: false,

@@ -16,7 +16,7 @@ export interface Absence {
 
 export interface CatalogMembers {
   /** The cluster that stores the catalog. Undefined before this node has joined one. */
-  readonly mark: { readonly token: string; readonly foundedAtMs: number } | undefined
+  readonly identity: { readonly token: string; readonly foundedAtMs: number } | undefined
   /** The member of this node; undefined without `--raft`. */
   readonly own: OwnMemberView | undefined
   /** Undefined while the member of this node takes part in the catalog, and without `--raft`. */

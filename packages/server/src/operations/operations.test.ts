@@ -59,6 +59,6 @@ test('only facts about the node are open to everybody', () => {
     typeof rule === 'string' ? path.at(-1) : [],
   )
   expect([...new Set(open)].join(' ')).toBe(
-    'place revision gap gapToPeers token deliveredToken readNow readable isShared onRestart rootName offered node planOf countsOf health hasOthers mark own absence isSecretRequired',
+    'place revision gap gapToPeers token deliveredToken readNow readable isShared onRestart rootName offered node planOf countsOf health hasOthers identity own absence isSecretRequired',
   )
 })

@@ -53,7 +53,7 @@ export const TABLE = {
     zones: operator.reads(all),
   },
   catalogMembers: {
-    mark: FACT,
+    identity: FACT,
     own: FACT,
     absence: FACT,
     isSecretRequired: FACT,

@@ -8,7 +8,7 @@ import { restoreEffects, restoreWarnings, STALE_BACKUP } from '@rollcall/protoco
 import { useState, type ReactNode } from 'react'
 import { useMay, writing } from '../../live/identity.ts'
 import { status } from '../../live/roll.ts'
-import { api } from '../../live/session.ts'
+import { api } from '../../live/connection.ts'
 import { useEvery, useRead } from '../../live/use-read.ts'
 import { ask, outcome } from '../../parts/action.tsx'
 import { Card, Page } from '../../parts/page.tsx'

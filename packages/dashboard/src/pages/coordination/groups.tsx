@@ -15,7 +15,7 @@ import {
 import type { ReactNode } from 'react'
 import { writing } from '../../live/identity.ts'
 import { useVersion } from '../../live/roll.ts'
-import { api } from '../../live/session.ts'
+import { api } from '../../live/connection.ts'
 import { useEvery, useList, useRead } from '../../live/use-read.ts'
 import { byRank } from '../../model/order.ts'
 import { Action } from '../../parts/action.tsx'

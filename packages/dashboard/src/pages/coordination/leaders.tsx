@@ -7,7 +7,7 @@
 import type { HeldKey, LockSummary } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { useVersion } from '../../live/roll.ts'
-import { api } from '../../live/session.ts'
+import { api } from '../../live/connection.ts'
 import { useList } from '../../live/use-read.ts'
 import { Page } from '../../parts/page.tsx'
 import { to } from '../../parts/route.ts'

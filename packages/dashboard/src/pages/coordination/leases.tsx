@@ -7,7 +7,7 @@
 import type { Holder } from '@rollcall/protocol'
 import { Fragment, type ReactNode } from 'react'
 import { useTotal, useVersion } from '../../live/roll.ts'
-import { api } from '../../live/session.ts'
+import { api } from '../../live/connection.ts'
 import { useEvery, useFiltered, useRead } from '../../live/use-read.ts'
 import { Action } from '../../parts/action.tsx'
 import { Filter, Page } from '../../parts/page.tsx'

@@ -6,7 +6,7 @@
 
 import { hasCode, type KvEntry } from '@rollcall/client/browser'
 import { useState, type ReactNode } from 'react'
-import { api } from '../../live/session.ts'
+import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
 import { textOf, withLineEndsOf } from '../../model/key-text.ts'
 import { outcome } from '../../parts/action.tsx'

@@ -8,7 +8,7 @@ import { originalName, type Instance } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { useMay, writing } from '../../live/identity.ts'
 import { roll } from '../../live/roll.ts'
-import { api } from '../../live/session.ts'
+import { api } from '../../live/connection.ts'
 import { Store } from '../../live/store.ts'
 import {
   applyAll,

@@ -15,14 +15,14 @@ import { useRef, type ReactNode } from 'react'
 import { keyOf } from '../../live/hub.ts'
 import { readingSome, useMay } from '../../live/identity.ts'
 import { roll, useVersion } from '../../live/roll.ts'
-import { api } from '../../live/session.ts'
+import { api } from '../../live/connection.ts'
 import { useEvery, useList, useRead, type Read } from '../../live/use-read.ts'
 import { isDrained, isService, keyOfInstance } from '../../model/drain.ts'
 import { matcher } from '../../model/filter.ts'
 import { checksOf, FAILING, rankOfInstance, stateOf, textsOfInstance } from '../../model/health.ts'
 import { machinesOf, type Machine } from '../../model/machines.ts'
 import { byRank } from '../../model/order.ts'
-import { Marks, Status } from '../../parts/instance.tsx'
+import { Badges, Status } from '../../parts/instance.tsx'
 import { Card, Facts, Filter, Page } from '../../parts/page.tsx'
 import { to, toInstance, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
@@ -44,7 +44,7 @@ const COLUMNS: readonly Column<Instance>[] = [
         <small>
           <bdi>{originalName(instance.id)}</bdi> in {originalName(instance.env)}
         </small>
-        <Marks instance={instance} />
+        <Badges instance={instance} />
       </>
     ),
   },

@@ -7,7 +7,7 @@
 import type { Resource, RollState } from '@rollcall/protocol'
 import { useMemo, type ReactNode } from 'react'
 import { roll, useVersion } from '../../live/roll.ts'
-import { api } from '../../live/session.ts'
+import { api } from '../../live/connection.ts'
 import { SCAN_MAX, useList } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
 import {

@@ -8,7 +8,7 @@ import type { FieldFault, NamespaceTree, Resource } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { readTree, readTypes, undescribed } from '../../live/catalog.ts'
 import { useMay, writing } from '../../live/identity.ts'
-import { api } from '../../live/session.ts'
+import { api } from '../../live/connection.ts'
 import {
   checkFields,
   draftOf,

@@ -13,7 +13,7 @@ import {
 import type { ReactNode } from 'react'
 import { writing } from '../../live/identity.ts'
 import { useRollOf } from '../../live/roll.ts'
-import { api } from '../../live/session.ts'
+import { api } from '../../live/connection.ts'
 import { useEvery, useRead } from '../../live/use-read.ts'
 import {
   checksOf,

@@ -7,7 +7,7 @@
 import { originalName, type GoneInstance, type ServiceRoll } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { writing } from '../../live/identity.ts'
-import { api } from '../../live/session.ts'
+import { api } from '../../live/connection.ts'
 import { now } from '../../live/use-read.ts'
 import { Action } from '../../parts/action.tsx'
 import { Card } from '../../parts/page.tsx'

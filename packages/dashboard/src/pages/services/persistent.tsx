@@ -9,7 +9,7 @@ import { hasCode } from '@rollcall/client/browser'
 import type { ReactNode } from 'react'
 import { writing } from '../../live/identity.ts'
 import { status } from '../../live/roll.ts'
-import { api } from '../../live/session.ts'
+import { api } from '../../live/connection.ts'
 import { Action } from '../../parts/action.tsx'
 import { to } from '../../parts/route.ts'
 

@@ -7,13 +7,13 @@
 import { originalName, RESERVED_PREFIX, type Instance } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { useRollOf } from '../../live/roll.ts'
-import { api, SERVER } from '../../live/session.ts'
+import { api, SERVER } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
 import { listed, rankOfInstance, textsOfInstance, total } from '../../model/health.ts'
 import { withOriginalNames } from '../../model/names.ts'
 import { byRank } from '../../model/order.ts'
-import { Marks, Status } from '../../parts/instance.tsx'
+import { Badges, Status } from '../../parts/instance.tsx'
 import { Card, Filter, Page } from '../../parts/page.tsx'
 import { to, toInstance, type Params } from '../../parts/route.ts'
 import { Squares } from '../../parts/squares.tsx'
@@ -32,7 +32,7 @@ const COLUMNS: readonly Column<Instance>[] = [
         <small>
           <bdi>{instance.addresses[0]}</bdi>
         </small>
-        <Marks instance={instance} />
+        <Badges instance={instance} />
       </>
     ),
   },

@@ -11,7 +11,7 @@ import {
   type ImportProgress,
 } from '@rollcall/inventory'
 import { useEffect, useMemo, useRef, useState, type ReactNode } from 'react'
-import { api } from '../../live/session.ts'
+import { api } from '../../live/connection.ts'
 import { inWordsOfPage, KINDS, linesOf, type Kind, type Line } from '../../model/import.ts'
 import { outcome } from '../../parts/action.tsx'
 import { Failure } from '../../parts/page.tsx'

@@ -1,6 +1,7 @@
 /**
- * The states of checks with keys, which the record carries so that each node can show them, and
- * what they mean for the status. Pure.
+ * The states of single checks, and the status of the instance that follows from them. The record
+ * has a state for each check with a key, so that any node can show it. A check is either *called*
+ * by the nodes, or *reported* by the instance. Pure.
  *
  * @module
  */
@@ -30,7 +31,7 @@ export function statusOf(states: readonly CheckState[]): Pick<Facts, 'status' | 
 export function reportedIn(record: InstanceRecord, { reported = [] }: Definition): CheckState[] {
   const before = statesIn(record).filter(isReported)
   return reported.map(({ key, ttlMs, firstStatus }) => {
-    const first = { key, status: firstOf(firstStatus), output: '', reports: 0 }
+    const first = { key, status: initialStatus(firstStatus), output: '', reports: 0 }
     const { ttlMs: _ttlMs, ...state }: CheckState = before.find((old) => old.key === key) ?? first
     return ttlMs === undefined ? state : { ...state, ttlMs }
   })
@@ -42,7 +43,11 @@ export function calledIn(record: InstanceRecord, { checks }: Definition): Health
   const before = statesIn(record).filter((state) => !isReported(state) && !state.ofNode)
   const parts = checks.map(({ key = '', firstStatus }) =>
     healthOf(
-      before.find((old) => old.key === key) ?? { key, status: firstOf(firstStatus), output: '' },
+      before.find((old) => old.key === key) ?? {
+        key,
+        status: initialStatus(firstStatus),
+        output: '',
+      },
     ),
   )
   return { ...worstOf(parts), parts }
@@ -63,7 +68,7 @@ export function calledStates({ checks = [] }: Definition, all: Health): CheckSta
 }
 
 /** Gives each state the time of its last change, which is now if its status differs from that in the record. */
-export function dated(
+export function withChangeTimes(
   states: readonly CheckState[],
   record: InstanceRecord,
   wallMs: number,
@@ -82,7 +87,7 @@ function statesIn({ life, content }: InstanceRecord): readonly CheckState[] {
   return (life?.cancelled === false ? content?.persistence?.checks : undefined) ?? []
 }
 
-function firstOf(status: CheckStatus | undefined): CheckState['status'] {
+function initialStatus(status: CheckStatus | undefined): CheckState['status'] {
   return status === undefined || status === 'critical' ? 'starting' : status
 }
 

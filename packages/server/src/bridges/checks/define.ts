@@ -27,14 +27,17 @@ export interface PersistentBody extends Omit<RegisterBody, 'checks'> {
   readonly foreign?: string
 }
 
-/** A node of 0.2.0 counts neither `foreign` nor the states when it fills a message with 1,000 records. */
+/**
+ * The limit for `foreign` and the states of checks together. A node of 0.2.0 ignores their size
+ * when it puts 1,000 records into one message, and that message must still fit.
+ */
 const UNCOUNTED_MAX_LENGTH = 7_168
 /** The longest state of a check, without its key. */
 const STATE_LENGTH = LIMITS.checkOutputMaxLength + 100
 
 let validator: Validator | undefined
 
-export interface Surroundings {
+export interface DefineContext {
   readonly rule: CallRule
   readonly origin: NonNullable<Definition['origin']>
   /** Resolves to no addresses if the name is unknown now. */
@@ -47,14 +50,11 @@ export function isDefinition({ persistent, checks, removeAfterDownMs }: Register
 }
 
 /** Rejects with `invalid_argument`, `limit_exceeded`, or `forbidden` for an address. */
-export async function define(
-  body: PersistentBody,
-  surroundings: Surroundings,
-): Promise<Definition> {
+export async function define(body: PersistentBody, context: DefineContext): Promise<Definition> {
   checkFields(body)
   const { checks, ...facts } = asStored(body)
   if (!checks) return facts
-  const { rule, origin, addressesOf } = surroundings
+  const { rule, origin, addressesOf } = context
   const endpoints = checks.map(({ target }) => ({
     target,
     ...endpointOf(target, facts.addresses[0]),
@@ -66,7 +66,8 @@ export async function define(
         refusalOf(rule, { checks, origin }, { address, port }),
       )
       const allowed = addresses.filter((_, at) => refusals[at] === undefined)
-      if (allowed.length === 0 && refusals[0] !== undefined) throw notCalled(target, refusals[0])
+      if (allowed.length === 0 && refusals[0] !== undefined)
+        throw forbiddenCheck(target, refusals[0])
       return allowed.some(isLoopbackIp)
     }),
   )
@@ -83,12 +84,12 @@ export function refusalOf(
   { address, port }: { readonly address: string; readonly port: number },
 ): string | undefined {
   const why = rule.refusal(origin, address, port)
-  if (why !== undefined || checks.every(onlyLooks) || isLoopbackIp(address)) return why
+  if (why !== undefined || checks.every(isReadOnly) || isLoopbackIp(address)) return why
   if (origin.address !== undefined && rule.originOf(address).address === origin.address) return why
   return `a check has a body or another method than GET, HEAD and OPTIONS, and the registration did not come from ${address}, which --call-networks cannot allow`
 }
 
-function onlyLooks({ http: { method = 'GET', body = '' } = {} }: CalledCheck): boolean {
+function isReadOnly({ http: { method = 'GET', body = '' } = {} }: CalledCheck): boolean {
   return body === '' && ['GET', 'HEAD', 'OPTIONS'].includes(method)
 }
 
@@ -121,16 +122,16 @@ function checkFields(body: PersistentBody): void {
   }
 }
 
-/** Refuses what a restore would refuse, since no schema has checked the body of a front. */
+/** Validates the definition as a restore will, since no schema has checked the body of a front. */
 function asStored(body: PersistentBody): Definition {
   const { session: _session, persistent: _persistent, checks = [], reported = [], ...facts } = body
   const definition = asJson({
     ...facts,
-    removeAfterDownMs: within(facts.removeAfterDownMs, LIMITS.checkIntervalMinMs),
-    checks: checks.length > 0 ? checks.map(bounded) : undefined,
+    removeAfterDownMs: clamp(facts.removeAfterDownMs, LIMITS.checkIntervalMinMs),
+    checks: checks.length > 0 ? checks.map(clampCheck) : undefined,
     reported:
       reported.length > 0
-        ? reported.map((check) => ({ ...check, ttlMs: within(check.ttlMs, LIMITS.ttlMinMs) }))
+        ? reported.map((check) => ({ ...check, ttlMs: clamp(check.ttlMs, LIMITS.ttlMinMs) }))
         : undefined,
   })
   validator ??= Compile(Definition)
@@ -140,17 +141,17 @@ function asStored(body: PersistentBody): Definition {
   throw invalidArgument(`Correct "${field}" of the registration: it ${error?.message}.`, { field })
 }
 
-function bounded(check: CalledCheck): object {
+function clampCheck(check: CalledCheck): object {
   return {
     ...check,
-    intervalMs: within(check.intervalMs, LIMITS.checkIntervalMinMs, LIMITS.checkIntervalMaxMs),
-    timeoutMs: within(check.timeoutMs, LIMITS.checkTimeoutMinMs, LIMITS.checkTimeoutMaxMs),
-    failures: within(check.failures, 1, LIMITS.checkThresholdMax),
-    successes: within(check.successes, 1, LIMITS.checkThresholdMax),
+    intervalMs: clamp(check.intervalMs, LIMITS.checkIntervalMinMs, LIMITS.checkIntervalMaxMs),
+    timeoutMs: clamp(check.timeoutMs, LIMITS.checkTimeoutMinMs, LIMITS.checkTimeoutMaxMs),
+    failures: clamp(check.failures, 1, LIMITS.checkThresholdMax),
+    successes: clamp(check.successes, 1, LIMITS.checkThresholdMax),
   }
 }
 
-function within(
+function clamp(
   value: number | undefined,
   min: number,
   max = Number.MAX_SAFE_INTEGER,
@@ -158,12 +159,14 @@ function within(
   return value === undefined ? undefined : Math.min(max, Math.max(min, Math.ceil(value)))
 }
 
-/** Equal to what the view will have, so that a repeated registration is recognized. */
+/**
+ * Drops undefined fields as storing does, so that a repeated registration equals the stored one.
+ */
 function asJson<Value>(value: Value): Value {
   return JSON.parse(JSON.stringify(value)) as Value
 }
 
-function notCalled(target: string, why: string): RegistryError {
+function forbiddenCheck(target: string, why: string): RegistryError {
   const check = shownTarget(target)
   const message = `The nodes do not run the check "${check}": ${why}. Send the registration from the address that is checked, give an address that the nodes allow with --call-networks, or let an agent check it.`
   return new RegistryError('forbidden', message, { details: { check } })

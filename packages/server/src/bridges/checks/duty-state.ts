@@ -21,13 +21,15 @@ export interface DutyFacts {
   readonly cancelledRevision: number
   /** Whether this node knows no other node that runs checks. */
   readonly isAlone: boolean
-  /** Whether the node that last changed the definition has had the time to write the record too. */
+  /** Whether the definition has been unchanged long enough for its writer's record to arrive. */
   readonly isSettled: boolean
 }
 
 export interface Defined {
   readonly stored: StoredDefinition
-  /** The nodes in the order in which they take the work. */
+  /**
+   * The nodes by rank for this instance: the first runs the checks, the second confirms failures.
+   */
   readonly ranks: readonly string[]
   /** False if the checks call loopback, and no live node is on that machine. */
   readonly canCheck: boolean
@@ -42,7 +44,9 @@ export type DutyState =
   | { readonly kind: 'viewless'; readonly renews: boolean; readonly ttlMs: number }
   /** This node is the home of a record whose definition is not in the view. */
   | { readonly kind: 'orphaned'; readonly isCertain: boolean }
-  /** The instance was cancelled where the catalog could not be written, and is still defined. */
+  /**
+   * A node has cancelled the record while the catalog was unavailable, so the definition remains.
+   */
   | { readonly kind: 'cancelled'; readonly isFirst: boolean; readonly revision: number }
   /** One plane is ahead of the other, so a write could undo a newer one. */
   | { readonly kind: 'settling'; readonly isFirst: boolean; readonly renews: boolean }
@@ -80,7 +84,8 @@ function withoutDefinition(facts: DutyFacts): DutyState {
   const { node, record, viewRevision, isAlone, isSettled } = facts
   if (!isLive(record) || !record.content.persistence) return { kind: 'gone' }
   const { ttlMs, persistence } = record.content
-  // After a start without the catalog, the last status is the best that is known.
+  // The node has loaded the record from disk, and cannot read the catalog. If no other node can
+  // renew the record, this one keeps it alive with its last status.
   if (viewRevision === undefined) return { kind: 'viewless', renews: isAlone, ttlMs }
   // Only the home cancels the record. If the home is lost, no node renews the record, and it lapses.
   if (record.life.home.node !== node) return { kind: 'idle' }
@@ -100,8 +105,8 @@ function withDefinition(facts: DutyFacts, { stored, ranks, canCheck }: Defined):
 
   const recordRevision = record.content?.persistence?.revision ?? 0
   const isViewBehind = recordRevision > Math.max(revision, viewRevision)
-  const isRecordOnItsWay = recordRevision < revision && !isSettled
-  if (isViewBehind || isRecordOnItsWay) {
+  const isRecordPending = recordRevision < revision && !isSettled
+  if (isViewBehind || isRecordPending) {
     return { kind: 'settling', isFirst, renews: isFirst && recordRevision > 0 }
   }
   if (isFirst) return { kind: 'first', stored, published, canCheck, hasSecond: ranks.length > 1 }

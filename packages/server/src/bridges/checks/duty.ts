@@ -23,7 +23,7 @@ import {
 import { FirstNode, type FirstNodeParts } from './first-node.ts'
 import { OwnChecks, type OwnChecksParts } from './own-checks.ts'
 import { publish } from './publish.ts'
-import { confirming, verdictOfSecond } from './verdict.ts'
+import { asConfirmedDown, verdictOfSecond } from './verdict.ts'
 
 export interface DutyParts extends OwnChecksParts, FirstNodeParts {
   readonly catalog: Pick<Catalog, 'readNow'>
@@ -58,7 +58,7 @@ export class Duty {
   /** Exists from the state `first` until the checks stop. */
   #firstNode: FirstNode | undefined
   #settlesAtMs = 0
-  /** Remembered, since the catalog may be unavailable for longer than the tombstone lasts. */
+  /** Kept here, since the tombstone may expire before the definition can be deleted. */
   #cancelledRevision = 0
   #isWriting = false
 
@@ -69,7 +69,7 @@ export class Duty {
   }
 
   /** Call it when the definition has changed. */
-  settle(): void {
+  startSettling(): void {
     this.#settlesAtMs = this.#parts.clock.monotonicMs() + SETTLE_MS
   }
 
@@ -105,7 +105,10 @@ export class Duty {
     }
   }
 
-  /** Only the registering machine can call its loopback. Without it, any node renews the record. */
+  /**
+   * Only nodes on the registering machine can check its loopback. If none is live, all nodes are
+   * ranked, so that one still renews the record.
+   */
   #ranked(stored: StoredDefinition): Defined {
     const { callsLoopback, origin } = stored.definition
     const { live } = this.#parts.nodes
@@ -123,46 +126,46 @@ export class Duty {
         break
       case 'viewless':
         if (state.renews) instances.persistent.renew(this.key)
-        this.#due(nowMs + state.ttlMs / RENEWALS_PER_TTL)
+        this.#reviewBy(nowMs + state.ttlMs / RENEWALS_PER_TTL)
         break
       case 'orphaned':
         if (state.isCertain) instances.cancel(this.key)
-        else this.#due(nowMs)
+        else this.#reviewBy(nowMs)
         break
       case 'cancelled':
         if (state.isFirst) this.#write(() => definitions.remove(this.key, state.revision))
         break
       case 'settling':
         if (state.renews) instances.persistent.renew(this.key)
-        this.#due(nowMs)
+        this.#reviewBy(nowMs)
         break
       case 'first':
-        this.#keep(state, record, nowMs)
+        this.#actAsFirst(state, record, nowMs)
         break
       case 'second':
-        this.#confirm(state)
+        this.#actAsSecond(state)
         break
     }
   }
 
-  #keep(state: First, record: InstanceRecord, nowMs: number): void {
+  #actAsFirst(state: First, record: InstanceRecord, nowMs: number): void {
     const { instances, definitions } = this.#parts
     const { stored } = state
     this.#firstNode ??= new FirstNode(this.checks, this.#parts)
-    const { verdict, isRemovalDue, dueAtMs } = this.#firstNode.judge(state, record, nowMs)
-    this.#due(dueAtMs)
+    const { verdict, isRemovalDue, dueAtMs } = this.#firstNode.evaluate(state, record, nowMs)
+    this.#reviewBy(dueAtMs)
     if (isRemovalDue) this.#write(() => this.#removeForFailure(stored))
     const { instance, unsaved } = publish(this.#parts, stored, verdict)
     instances.persistent.renew(this.key)
-    this.#due(nowMs + instance.record.content.ttlMs / RENEWALS_PER_TTL)
+    this.#reviewBy(nowMs + instance.record.content.ttlMs / RENEWALS_PER_TTL)
     if (unsaved) this.#write(() => definitions.edit(stored, unsaved))
   }
 
   /** The checks have already failed often enough on the first node, so one failure here confirms them. */
-  #confirm({ stored, published }: Second): void {
+  #actAsSecond({ stored, published }: Second): void {
     const isConfirmed = published.checker === 'second' && published.health.status === 'down'
     let own = this.checks.run(stored, isConfirmed ? published.health : UNCHECKED)
-    const confirmed = confirming(own)
+    const confirmed = asConfirmedDown(own)
     if (confirmed) {
       // Restart them as down, so that a recovery needs as many passes as after any other failure.
       this.#stop()
@@ -186,7 +189,7 @@ export class Duty {
 
   /** Starts a write to the catalog, unless one is on its way. A later review repeats it if needed. */
   #write(write: () => Promise<void>): void {
-    this.#due(this.#parts.clock.monotonicMs() + RETRY_MS)
+    this.#reviewBy(this.#parts.clock.monotonicMs() + RETRY_MS)
     if (this.#isWriting) return
     this.#isWriting = true
     void write()
@@ -204,10 +207,10 @@ export class Duty {
     const { code, message: reason } = error
     const { env, service } = this.key
     failureLog.warn({ env, service, code, reason }, 'failed to update a persistent instance')
-    this.#due(clock.monotonicMs() + RETRY_MS)
+    this.#reviewBy(clock.monotonicMs() + RETRY_MS)
   }
 
-  #due(atMs: number): void {
+  #reviewBy(atMs: number): void {
     this.dueAtMs = Math.min(this.dueAtMs, atMs)
   }
 }

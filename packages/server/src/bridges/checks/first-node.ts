@@ -9,22 +9,22 @@ import { CHECK_DEFAULTS } from '@rollcall/protocol'
 import type { StoredDefinition } from '../../catalog/index.ts'
 import type { CheckState, InstancePlane, InstanceRecord } from '../../instances/index.ts'
 import type { CallingNodes } from '../calls/calling-nodes.ts'
-import type { Blindness } from './blindness.ts'
+import type { NetworkFault } from './network-fault.ts'
 import { reportedIn, statusOf } from './check-states.ts'
 import type { First } from './duty-state.ts'
 import type { OwnChecks } from './own-checks.ts'
-import { Silence } from './reports.ts'
+import { ReportTimers } from './reports.ts'
 import { verdictOfFirst, type Verdict } from './verdict.ts'
 
 export interface FirstNodeParts {
   readonly instances: InstancePlane
   readonly nodes: CallingNodes
-  readonly blindness: Blindness
-  /** The time of the plane at which a node last came, went or was quiet. */
+  readonly networkFault: NetworkFault
+  /** When a node last joined, left or stopped answering, in the time of the instance plane. */
   readonly disturbedAtMs: () => number
 }
 
-export interface Judgement {
+export interface Evaluation {
   readonly verdict: Verdict
   /** Whether the instance has been down for its `removeAfterDownMs`. */
   readonly isRemovalDue: boolean
@@ -32,7 +32,7 @@ export interface Judgement {
   readonly dueAtMs: number
 }
 
-/** The time for a second node, besides the timeout of the checks. */
+/** How long the first node waits for the result of the second, plus the timeout of the checks. */
 const ANSWER_MS = 15_000
 
 export class FirstNode {
@@ -40,48 +40,51 @@ export class FirstNode {
   readonly #parts: FirstNodeParts
   #askedAtMs: number | undefined
   /** A new definition restarts these timers, since its registration is a sign of life. */
-  #since: { readonly revision: number; silence?: Silence; downAtMs?: number } = { revision: 0 }
+  #since: { readonly revision: number; reportTimers?: ReportTimers; downAtMs?: number } = {
+    revision: 0,
+  }
 
   constructor(checks: OwnChecks, parts: FirstNodeParts) {
     this.#checks = checks
     this.#parts = parts
   }
 
-  judge(state: First, record: InstanceRecord, nowMs: number): Judgement {
+  evaluate(state: First, record: InstanceRecord, nowMs: number): Evaluation {
     const { stored } = state
     if (this.#since.revision !== stored.revision) this.#since = { revision: stored.revision }
-    const { called, silentAtMs } = this.#called(state, nowMs)
+    const { called, giveUpAtMs } = this.#called(state, nowMs)
     const { states: reported, leftMs } = this.#reported(stored, record)
     const verdict = { ...called, reported }
     const removalAtMs = this.#removalAtMs(stored, verdict, nowMs)
-    const coming = [silentAtMs, removalAtMs].filter((atMs) => atMs > nowMs)
+    const coming = [giveUpAtMs, removalAtMs].filter((atMs) => atMs > nowMs)
     const dueAtMs = Math.min(nowMs + leftMs, ...coming)
     return { verdict, isRemovalDue: removalAtMs <= nowMs, dueAtMs }
   }
 
-  /** `silentAtMs`: when this node stops waiting for the second, and decides alone. */
+  /** Runs the called checks. At `giveUpAtMs`, this node stops waiting for the second node. */
   #called(
     { stored, published, canCheck, hasSecond }: First,
     nowMs: number,
-  ): { readonly called: Verdict; readonly silentAtMs: number } {
+  ): { readonly called: Verdict; readonly giveUpAtMs: number } {
     const { checks, callsLoopback } = stored.definition
     if (!checks || !canCheck) {
       this.#stopChecks()
       const checker = checks ? 'nobody' : 'none'
-      return { called: { health: published.health, checker }, silentAtMs: Infinity }
+      return { called: { health: published.health, checker }, giveUpAtMs: Infinity }
     }
-    // Checks time out before a node notices that it is cut off. Such failures are not yet published,
-    // and say nothing about the target, so the checks start again.
+    // When this node loses its network, checks time out before it notices that it is cut off. If
+    // such a failure is not published yet, discard it by restarting the checks.
     const found = this.#checks.health
-    const isNews = found?.status === 'down' && published.health.status !== 'down'
-    if (isNews && !callsLoopback && this.#parts.blindness.explains(found.reason)) this.#stopChecks()
+    const isUnpublished = found?.status === 'down' && published.health.status !== 'down'
+    if (isUnpublished && !callsLoopback && this.#parts.networkFault.explains(found.reason))
+      this.#stopChecks()
 
     const own = this.#checks.run(stored, published.health)
     this.#askedAtMs = published.checker === 'asked' ? (this.#askedAtMs ?? nowMs) : undefined
     const timeoutsMs = checks.map(({ timeoutMs = CHECK_DEFAULTS.timeoutMs }) => timeoutMs)
-    const silentAtMs = (this.#askedAtMs ?? Infinity) + ANSWER_MS + Math.max(...timeoutsMs)
-    const second = nowMs >= silentAtMs ? 'silent' : 'present'
-    return { called: verdictOfFirst(published, own, hasSecond ? second : 'none'), silentAtMs }
+    const giveUpAtMs = (this.#askedAtMs ?? Infinity) + ANSWER_MS + Math.max(...timeoutsMs)
+    const second = nowMs >= giveUpAtMs ? 'silent' : 'present'
+    return { called: verdictOfFirst(published, own, hasSecond ? second : 'none'), giveUpAtMs }
   }
 
   /** `leftMs`: the time until the next reported check may lapse. */
@@ -92,12 +95,12 @@ export class FirstNode {
     if (!definition.reported) return { states: [], leftMs: Infinity }
     const { instances, nodes, disturbedAtMs } = this.#parts
     const { renewedAtMs, isHome } = instances.persistent.renewalsOf(this.#checks.key)
-    this.#since.silence ??= new Silence()
-    return this.#since.silence.judge(reportedIn(record, definition), {
+    this.#since.reportTimers ??= new ReportTimers()
+    return this.#since.reportTimers.evaluate(reportedIn(record, definition), {
       nowMs: instances.persistent.nowMs(),
       renewedAtMs,
       disturbedAtMs: disturbedAtMs(),
-      wasDeaf: !isHome || nodes.isCutOff,
+      wasUnreachable: !isHome || nodes.isCutOff,
       hasPeers: nodes.live.length > 1,
     })
   }

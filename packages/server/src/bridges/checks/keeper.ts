@@ -8,19 +8,24 @@
 import { CheckRunner, type Prober } from '@rollcall/checks'
 import { withoutRepeats, type Actor, type Random } from '@rollcall/runtime'
 import type { InstanceKey } from '../../instances/index.ts'
-import { Blindness } from './blindness.ts'
+import { NetworkFault } from './network-fault.ts'
 import { Duty, textOf, type DutyParts } from './duty.ts'
 import type { OwnChecks } from './own-checks.ts'
-import { withinSockets, type SocketOptions } from './sockets.ts'
+import { limitSockets, type SocketOptions } from './sockets.ts'
 
 export interface KeeperOptions
-  extends Omit<DutyParts, 'runner' | 'blindness' | 'failureLog' | 'disturbedAtMs'>, SocketOptions {
+  extends
+    Omit<DutyParts, 'runner' | 'networkFault' | 'failureLog' | 'disturbedAtMs'>,
+    SocketOptions {
   readonly prober: Pick<Prober, 'probe'>
   readonly random: Random
 }
 
 const TICK_MS = 1_000
-/** Collects changes. It also slows two nodes that both believe to be the first, and disagree. */
+/**
+ * Delays reviews to batch changes. If two nodes both rank themselves first, it also limits how fast
+ * they overwrite each other.
+ */
 const GATHER_MS = 20
 const REVIEWS_PER_TURN = 200
 
@@ -36,23 +41,23 @@ export class Keeper implements Actor {
   constructor(options: KeeperOptions) {
     const { instances, clock, random } = options
     const failureLog = withoutRepeats(options.log, clock)
-    const blindness = new Blindness(() => options.nodes.isCutOff)
-    const prober = withinSockets(blindness.observing(options.prober), {
+    const networkFault = new NetworkFault(() => options.nodes.isCutOff)
+    const prober = limitSockets(networkFault.wrap(options.prober), {
       ...options,
       log: failureLog,
     })
     const onChange = ({ key }: OwnChecks): void => {
-      this.#mark(key)
+      this.#enqueue(key)
     }
     const runner = new CheckRunner<OwnChecks>({ prober, clock, random, onChange })
     const disturbedAtMs = (): number => this.#disturbedAtMs
-    this.#parts = { ...options, runner, blindness, failureLog, disturbedAtMs }
+    this.#parts = { ...options, runner, networkFault, failureLog, disturbedAtMs }
     instances.persistent.follow((key) => {
-      this.#mark(key)
+      this.#enqueue(key)
     })
   }
 
-  /** The instances that this node renews, and those of them whose checks it may not run. */
+  /** Counts the instances that this node renews, and those whose checks the call rule refuses. */
   counts(): { readonly kept: number; readonly refused: number } {
     const kept = [...this.#duties.values()].filter(({ isFirst }) => isFirst)
     return { kept: kept.length, refused: kept.filter(({ checks }) => checks.isRefused).length }
@@ -60,15 +65,15 @@ export class Keeper implements Actor {
 
   /** Reviews an instance soon, for a change that its own record and definition do not show. */
   review(key: InstanceKey): void {
-    this.#mark(key)
+    this.#enqueue(key)
   }
 
   async run(signal: AbortSignal): Promise<void> {
     const { instances, definitions, nodes, runner, clock } = this.#parts
     nodes.look()
     const unfollow = definitions.follow((key) => {
-      if (key) this.#mark(key).settle()
-      else this.#markAll()
+      if (key) this.#enqueue(key).startSettling()
+      else this.#enqueueAll()
     })
     this.#isRunning = true
     try {
@@ -76,9 +81,9 @@ export class Keeper implements Actor {
       while (await clock.sleep(TICK_MS, signal)) {
         const hasChanged = nodes.look()
         if (hasChanged || nodes.hasQuietMember) this.#disturbedAtMs = instances.persistent.nowMs()
-        if (hasChanged) this.#markAll()
+        if (hasChanged) this.#enqueueAll()
         const nowMs = clock.monotonicMs()
-        for (const duty of this.#duties.values()) if (duty.dueAtMs <= nowMs) this.#mark(duty.key)
+        for (const duty of this.#duties.values()) if (duty.dueAtMs <= nowMs) this.#enqueue(duty.key)
       }
     } finally {
       this.#isRunning = false
@@ -88,13 +93,13 @@ export class Keeper implements Actor {
     }
   }
 
-  #markAll(): void {
-    for (const { place } of this.#parts.definitions.all()) this.#mark(place)
+  #enqueueAll(): void {
+    for (const { place } of this.#parts.definitions.all()) this.#enqueue(place)
     for (const duty of this.#duties.values()) this.#pending.add(duty)
     this.#turnAfter(0)
   }
 
-  #mark(key: InstanceKey): Duty {
+  #enqueue(key: InstanceKey): Duty {
     const text = textOf(key)
     const duty = this.#duties.get(text) ?? new Duty(key, this.#parts)
     this.#duties.set(text, duty)

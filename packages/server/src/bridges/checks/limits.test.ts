@@ -3,8 +3,8 @@ import { silentLog } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { setUpPlane } from '../../testing/index.ts'
-import { Blindness } from './blindness.ts'
-import { withinSockets } from './sockets.ts'
+import { NetworkFault } from './network-fault.ts'
+import { limitSockets } from './sockets.ts'
 
 const checkOf = (port: number) => planCheck({ target: 'tcp' }, `tcp://db.test:${port}`)
 
@@ -12,7 +12,7 @@ test('checks that hang again leave sockets to the others, up to the limit', asyn
   const outcomes: string[] = []
   let answer = Promise.resolve<Problem | undefined>({ reason: 'timeout', isClosed: false })
   const options = { socketsMax: 4, onCheck: (one: string) => outcomes.push(one), log: silentLog }
-  const limited = withinSockets({ probe: () => answer }, options)
+  const limited = limitSockets({ probe: () => answer }, options)
   const hanging = [1, 2, 3, 4].map(checkOf)
   for (const check of hanging) await limited.probe(check)
   answer = new Promise(() => {})
@@ -29,10 +29,13 @@ test('a node that is cut off doubts a timeout until another machine answers', as
   const probing = new Prober(clock).probe(planCheck({ command: ['sleep', '60'] }, undefined))
   await clock.advance(4_000)
   const reason = (await probing)?.reason ?? ''
-  const blindness = new Blindness(() => true)
-  expect([blindness.explains(reason), blindness.explains('db answers 500')]).toEqual([true, false])
-  await blindness.observing({ probe: () => Promise.resolve(undefined) }).probe(checkOf(2))
-  expect(blindness.explains(reason)).toBe(false)
+  const networkFault = new NetworkFault(() => true)
+  expect([networkFault.explains(reason), networkFault.explains('db answers 500')]).toEqual([
+    true,
+    false,
+  ])
+  await networkFault.wrap({ probe: () => Promise.resolve(undefined) }).probe(checkOf(2))
+  expect(networkFault.explains(reason)).toBe(false)
 })
 
 test('persistent instances do not hide a mass lapse of others from protection', () => {

@@ -47,7 +47,10 @@ export function verdictIn(
   return { ...checking, health }
 }
 
-/** Returns the edits in a record where it has newer ones than the catalog, and else those of the catalog. */
+/**
+ * Returns the edits of operators. They reach the record first and the catalog later, so those in
+ * the record win.
+ */
 export function editsIn(record: InstanceRecord, defined: Facts, stored: StoredEdits): Edits {
   const { statusOverride: storedStatus, ...storedFacts } = stored.edits
   const { life, content, override } = record
@@ -65,7 +68,8 @@ interface StoredEdits {
   readonly revision: number
 }
 
-export function listed(
+/** Builds the facts of the record from the definition, the edits of operators and the verdict. */
+export function recordFacts(
   defined: Facts,
   { edits, revision }: StoredEdits,
   verdict: Verdict & { readonly checks: readonly CheckState[] },

@@ -38,7 +38,10 @@ export interface PersistentRequest extends Registering {
   readonly body: PersistentBody
   /** See `directAddress`. */
   readonly from: string | undefined
-  /** For a change that adds no call: the checks may call what they could before, whoever sends it. */
+  /**
+   * Keeps the origin of the earlier registration, which decides what the checks may call. Only for
+   * a change that adds no called check.
+   */
   readonly keepsOrigin?: boolean | undefined
 }
 
@@ -55,8 +58,8 @@ export class PersistentInstances implements Actor {
     this.#keeper = new Keeper(this.#options)
     persistent.undefine = (key, ifRevision) => {
       const record = persistent.recordOf(key)
-      const isMarked = isLive(record) && record.content.persistence !== null
-      return isMarked || definitions.get(key) ? definitions.remove(key, ifRevision) : undefined
+      const isPersistent = isLive(record) && record.content.persistence !== null
+      return isPersistent || definitions.get(key) ? definitions.remove(key, ifRevision) : undefined
     }
   }
 
@@ -162,10 +165,12 @@ export class PersistentInstances implements Actor {
     if (nodes.areSeparate) throw catalogNotShared()
     const before = persistent.recordOf(key)
     checkPorts(addresses, before.life?.cancelled === false ? before.content?.addresses : [])
-    // A cancel that the catalog still lacks must not end this registration.
+    // The record was cancelled, but its definition may remain. Delete that now, or the keeper would
+    // apply the cancel to this registration.
     const cancelled = before.life?.cancelled === true ? before.content?.persistence : undefined
     if (cancelled) await persistent.undefine(key, cancelled.revision)
-    // A program that has just restarted must not be removed for the time in which it was down.
+    // Write even an unchanged definition: the new revision restarts the timer of
+    // `removeAfterDownMs`, so a program that has just restarted is not removed.
     const isDown = before.content?.status === 'down' && !!before.content.persistence?.checks
     const isForced = isDown && definition.removeAfterDownMs !== undefined
     const options = { countMax: definitionsMax, isForced }

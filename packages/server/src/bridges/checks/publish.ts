@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Definitions, Edits, StoredDefinition } from '../../catalog/index.ts'
 import type { InstancePlane, ShownInstance } from '../../instances/index.ts'
 import { checksOfNode } from '../consul-nodes/node-checks.ts'
-import { calledStates, dated, reportedIn } from './check-states.ts'
-import { editsIn, factsOf, listed } from './listing.ts'
+import { calledStates, withChangeTimes, reportedIn } from './check-states.ts'
+import { editsIn, factsOf, recordFacts } from './listing.ts'
 import type { Verdict } from './verdict.ts'
 
 export interface Published {
@@ -28,9 +28,9 @@ export function publish(
   const reported = verdict.reported ?? reportedIn(record, definition)
   const ofNode = checksOfNode(instances, stored)
   const states = [...calledStates(definition, verdict.health), ...reported, ...ofNode]
-  const checks = dated(states, record, instances.persistent.wallMs())
+  const checks = withChangeTimes(states, record, instances.persistent.wallMs())
   const instance = instances.persistent.write(place, {
-    facts: listed(defined, { edits, revision }, { ...verdict, checks }),
+    facts: recordFacts(defined, { edits, revision }, { ...verdict, checks }),
     isNew: (record.content?.persistence?.revision ?? 0) < createRevision,
     isPatched: !isSaved,
   })

@@ -1,7 +1,7 @@
 /**
- * Checks that the instance reports itself. A report that changes a state is written to the record by
- * the node that receives it. Any other is a renewal, which travels to the home. Only the home
- * notices silence.
+ * Checks that the instance reports itself. The node that receives a report writes it to the record
+ * if it changes a state. A repeated report is only a renewal, which is forwarded to the home. So
+ * only the home can notice that reports have stopped.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import {
   type InstancePlane,
   type InstanceRef,
 } from '../../instances/index.ts'
-import { dated, isReported, statusOf } from './check-states.ts'
+import { withChangeTimes, isReported, statusOf } from './check-states.ts'
 
 export interface Report {
   readonly key: string
@@ -28,10 +28,10 @@ export interface Report {
 /** `changed`: the check has another status now. `noted`: it has only another note. */
 export type ReportOutcome = 'same' | 'noted' | 'changed' | 'unknown' | 'called'
 
-/** The time in which the report at another node arrives. */
+/** Added to the ttl in a cluster, for a report that another node is still forwarding. */
 const TRAVEL_MS = 1_000
-/** However often nodes come and go, a check lapses after so many ttls. */
-const PATIENCE_TTLS = 3
+/** Each change of the nodes restarts the ttl, but a check lapses after this many ttls at most. */
+const LAPSE_MAX_TTLS = 3
 
 export function report(
   instances: InstancePlane,
@@ -48,14 +48,15 @@ export function report(
   if (!isReported(before)) return 'called'
   const output = note.slice(0, LIMITS.checkOutputMaxLength)
   const isSame = before.status === status && before.output === output && before.isLapsed !== true
-  const isRenewal = isRenewed(before, persistence.checks)
+  const isRenewal = countsRenewals(before, persistence.checks)
   if (!isSame || (!isRenewal && before.ttlMs !== undefined)) {
-    const { principal: _earlier, ...kept } = lapsed(before, false)
-    const isOther = principal !== undefined && principal !== registrantOf(content).principal
+    const { principal: _earlier, ...kept } = withLapsed(before, false)
+    const isOtherPrincipal =
+      principal !== undefined && principal !== registrantOf(content).principal
     const reports = (before.reports ?? 0) + 1
-    const after = { ...kept, status, output, reports, ...(isOther && { principal }) }
+    const after = { ...kept, status, output, reports, ...(isOtherPrincipal && { principal }) }
     const states = persistence.checks.map((state) => (state === before ? after : state))
-    const checks = dated(states, record, instances.persistent.wallMs())
+    const checks = withChangeTimes(states, record, instances.persistent.wallMs())
     const facts = { ...content, ...statusOf(checks), persistence: { ...persistence, checks } }
     instances.persistent.write(place, { facts, isNew: false, isPatched: isPatched(content) })
   }
@@ -65,55 +66,58 @@ export function report(
 }
 
 /** All times are those of the plane, which exclude stalls. */
-export interface Hearing {
+export interface ReportTimes {
   readonly nowMs: number
   /** The last renewal by a client that has reached this node. */
   readonly renewedAtMs: number
-  /** When a node last came, went or was quiet, so that reports may have failed. */
+  /** When a node last joined, left or stopped answering. Reports may have failed then. */
   readonly disturbedAtMs: number
   /** Whether reports may not have reached this node until now. */
-  readonly wasDeaf: boolean
+  readonly wasUnreachable: boolean
   readonly hasPeers: boolean
 }
 
-/** Finds the checks of one instance whose ttl has passed. A new one gives each a full ttl. */
-export class Silence {
-  readonly #heard = new Map<string, { readonly reports: number; readonly atMs: number }>()
+/** Finds the checks of one instance whose ttl has passed. Each ttl starts at the first call. */
+export class ReportTimers {
+  readonly #lastReports = new Map<string, { readonly reports: number; readonly atMs: number }>()
 
   /** `leftMs`: the time until the next check may lapse. */
-  judge(
+  evaluate(
     states: readonly CheckState[],
-    { nowMs, renewedAtMs, disturbedAtMs, wasDeaf, hasPeers }: Hearing,
+    { nowMs, renewedAtMs, disturbedAtMs, wasUnreachable, hasPeers }: ReportTimes,
   ): { readonly states: readonly CheckState[]; readonly leftMs: number } {
-    if (wasDeaf) this.#heard.clear()
+    if (wasUnreachable) this.#lastReports.clear()
     let leftMs = Infinity
-    const judged = states.map((state) => {
+    const evaluated = states.map((state) => {
       const { key, ttlMs, reports = 0, isLapsed } = state
-      if (ttlMs === undefined) return lapsed(state, false)
-      const known = this.#heard.get(key)
-      const heard = known?.reports === reports ? known : { reports, atMs: nowMs }
-      this.#heard.set(key, heard)
-      const repeatedAtMs = isRenewed(state, states) ? renewedAtMs : -Infinity
-      // A node that has not seen the lapse yet takes a report for a repetition.
+      if (ttlMs === undefined) return withLapsed(state, false)
+      const known = this.#lastReports.get(key)
+      const last = known?.reports === reports ? known : { reports, atMs: nowMs }
+      this.#lastReports.set(key, last)
+      const repeatedAtMs = countsRenewals(state, states) ? renewedAtMs : -Infinity
+      // A node that still shows the check as passing forwards a "passing" report as a mere renewal.
+      // So a recent renewal ends the lapse; without one, the check stays lapsed.
       if (isLapsed === true && nowMs - repeatedAtMs >= ttlMs) return state
-      const lastMs = Math.max(heard.atMs, repeatedAtMs)
+      const lastMs = Math.max(last.atMs, repeatedAtMs)
       const endMs = Math.min(
         Math.max(lastMs, disturbedAtMs) + ttlMs,
-        lastMs + PATIENCE_TTLS * ttlMs,
+        lastMs + LAPSE_MAX_TTLS * ttlMs,
       )
       const ownLeftMs = endMs + (hasPeers ? TRAVEL_MS : 0) - nowMs
       if (ownLeftMs > 0) leftMs = Math.min(leftMs, ownLeftMs)
-      return lapsed(state, ownLeftMs <= 0)
+      return withLapsed(state, ownLeftMs <= 0)
     })
-    return { states: judged, leftMs }
+    return { states: evaluated, leftMs }
   }
 }
 
-/** A renewal names no check, so it stands only for the first one with a ttl. */
-function isRenewed(state: CheckState, all: readonly CheckState[]): boolean {
+/**
+ * A renewal does not name a check, so it counts as a report only for the first check with a ttl.
+ */
+function countsRenewals(state: CheckState, all: readonly CheckState[]): boolean {
   return state === all.find(({ ttlMs }) => ttlMs !== undefined)
 }
 
-function lapsed({ isLapsed: _was, ...state }: CheckState, isLapsed: boolean): CheckState {
+function withLapsed({ isLapsed: _was, ...state }: CheckState, isLapsed: boolean): CheckState {
   return isLapsed ? { ...state, isLapsed } : state
 }

@@ -15,10 +15,10 @@ export interface SocketOptions {
   readonly log: Logger
 }
 
-/** Checks that have failed last time may hang again. The other sockets stay free for the rest. */
+/** Checks that failed last time may hang again, so they get only this share of the sockets. */
 const FAILING_SHARE = 0.75
 
-export function withinSockets(
+export function limitSockets(
   prober: Pick<Prober, 'probe'>,
   { socketsMax, onCheck, log }: SocketOptions,
 ): Pick<Prober, 'probe'> {

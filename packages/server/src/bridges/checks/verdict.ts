@@ -15,7 +15,7 @@ export interface Verdict {
   readonly health: Health
   readonly checker: Checker
   readonly second?: string
-  /** The checks that the instance reports, as the first node has judged them. Default: as they are. */
+  /** The states of the reported checks, from the first node. Default: those in the record. */
   readonly reported?: readonly CheckState[]
 }
 
@@ -36,8 +36,8 @@ export function verdictOfFirst(published: Verdict, own: Health, second: SecondAn
 }
 
 /** Returns `own` as down if a check has failed, but not yet as often as its threshold asks. */
-export function confirming(own: Health): Health | undefined {
-  const parts = own.parts?.map((part) => confirming(part) ?? part)
+export function asConfirmedDown(own: Health): Health | undefined {
+  const parts = own.parts?.map((part) => asConfirmedDown(part) ?? part)
   if (own.status !== 'starting') return undefined
   const hasFailed =
     parts?.some(({ status }) => status === 'down') ?? own.reason !== UNCHECKED.reason

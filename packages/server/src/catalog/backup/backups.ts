@@ -198,7 +198,7 @@ export class Backups {
       },
     })
     if (!replaced) return { ...this.#unchanged(), ...counts, replacedWrites: 0, tookMs: tookMs() }
-    const isBehind = await this.#shown(replaced)
+    const isBehind = !(await this.#waitForView(replaced))
     const { revision, generation, lostRevisions: replacedWrites } = replaced
     return { revision, generation, isBehind, ...counts, replacedWrites, tookMs: tookMs() }
   }
@@ -209,10 +209,10 @@ export class Backups {
     return { revision: view.revision, generation, isBehind: false }
   }
 
-  async #shown({ revision }: Replaced): Promise<boolean> {
+  async #waitForView({ revision }: Replaced): Promise<boolean> {
     this.#core.learn(revision)
     this.#step = { state: 'cleaning', progress: undefined }
-    return this.#core.isBehind(revision, RESTORE_WAIT_MS)
+    return this.#core.waitForView(revision, RESTORE_WAIT_MS)
   }
 }
 

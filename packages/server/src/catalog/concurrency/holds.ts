@@ -70,7 +70,7 @@ export class Holds {
       const then: Operation[] = [{ kind: 'put', key, value: HELD, lease }]
       const revision = await commitOrLose(this.#core, { compares, then })
       if (revision instanceof Lost) return revision
-      if (await this.#core.isBehind(revision)) {
+      if (!(await this.#core.waitForView(revision))) {
         throw unavailable('This node does not receive changes at present; ask another node.')
       }
       return {
@@ -86,7 +86,7 @@ export class Holds {
   async release({ compare, release }: Hold): Promise<void> {
     try {
       const { revision } = await this.#core.commit({ compares: [compare], then: [release] })
-      await this.#core.isBehind(revision)
+      await this.#core.waitForView(revision)
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
       this.#core.failureLog.warn(

@@ -42,7 +42,7 @@ export async function untilWon<Answer>(
     const answer = await attempt()
     if (!(answer instanceof Lost)) return answer
     if (losses === lossesMax) throw lostTooOften(what, expected, answer.revision)
-    await core.isBehind(answer.revision)
+    await core.waitForView(answer.revision)
     const longestMs = PAUSE_MS * 2 ** Math.min(losses, LOST_RACES_MAX - 1)
     if (losses > 1) await clock.sleep(random() * longestMs, core.stopping.signal)
   }

@@ -171,7 +171,7 @@ export class Definitions {
 
   async #commit(compares: readonly Compare[], then: readonly Operation[]): Promise<number | Lost> {
     const revision = await commitUnlessHeld(this.#core, { compares, then })
-    if (!(revision instanceof Lost)) await this.#core.isBehind(revision)
+    if (!(revision instanceof Lost)) await this.#core.waitForView(revision)
     return revision
   }
 }

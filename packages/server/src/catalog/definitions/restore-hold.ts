@@ -65,7 +65,7 @@ export async function commitUnlessHeld(core: CatalogCore, commit: Commit): Promi
     throw error
   })
   if (!(result instanceof Lost)) return result
-  await core.isBehind(result.revision)
+  await core.waitForView(result.revision)
   while (core.tables.types.hold(NAME).isHeld) {
     const end = await waiters.wait(view.revision + 1, READ_WAIT_MS)
     if (end === 'stopped') throw shuttingDown()

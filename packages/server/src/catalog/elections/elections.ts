@@ -74,7 +74,7 @@ export class Elections {
     const serial = electionPrefix(name)
     const stored = encodeCandidacy({ sinceMs: this.#core.options.clock.wallMs(), value })
     try {
-      const marks = await useLeases(this.#core, [lease], request)
+      const used = await useLeases(this.#core, [lease], request)
       checkHolderTtl(this.#core, lease)
       this.#checkLimits(name, candidate)
       const commit = {
@@ -83,7 +83,7 @@ export class Elections {
             ? ({ kind: 'empty', prefix: serial } as const)
             : ({ kind: 'exists', key, exists: false } as const),
         ],
-        then: [{ kind: 'put', key, value: stored, lease } as const, ...marks],
+        then: [{ kind: 'put', key, value: stored, lease } as const, ...used],
         otherwise: [{ kind: 'get', key } as const],
         serial,
       }
@@ -93,7 +93,7 @@ export class Elections {
           token: revision,
           created: true,
           revision,
-          isBehind: await this.#core.isBehind(revision),
+          isBehind: !(await this.#core.waitForView(revision)),
         }),
       })
     } catch (error) {
@@ -157,7 +157,7 @@ export class Elections {
     const answer = async (revision: number, done: boolean) => ({
       done,
       revision,
-      isBehind: await this.#core.isBehind(revision),
+      isBehind: !(await this.#core.waitForView(revision)),
     })
     const commit = {
       compares: [
@@ -182,7 +182,7 @@ export class Elections {
     const { name, candidate, lease, unlessLed } = request
     const existing = succeeded ? undefined : entryOf(results[0])
     if (existing && existing.lease !== lease) throw alreadyCandidate(candidate)
-    const isBehind = await this.#core.isBehind(revision)
+    const isBehind = !(await this.#core.waitForView(revision))
     if (unlessLed && !succeeded && !existing) throw unlessLed(this.leader(name))
     const token = existing?.createRevision ?? revision
     return { token, created: succeeded, revision, isBehind }

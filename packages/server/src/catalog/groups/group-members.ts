@@ -79,7 +79,7 @@ export class GroupMembers {
     try {
       const used = await useLeases(this.#core, [lease], request)
       checkHolderTtl(this.#core, lease)
-      const attempt = async (marks: readonly Operation[]) => {
+      const attempt = async (receipt: readonly Operation[]) => {
         const { members, spec } = groupOf(this.#core, group)
         if (spec) request.checkSource?.(spec.source)
         const known = members.get(member)
@@ -91,7 +91,7 @@ export class GroupMembers {
         const revision = await this.#put({ ...request, state }, known, [
           ...used,
           ...drains,
-          ...marks,
+          ...receipt,
         ])
         if (revision instanceof Lost) return revision
         return { revision, inc: known?.inc ?? revision, created: !known }
@@ -111,10 +111,10 @@ export class GroupMembers {
     changes: Partial<WorkerRecord>,
     { idempotency }: WriteOptions = {},
   ): Promise<Written> {
-    const attempt = async (marks: readonly Operation[]) => {
+    const attempt = async (receipt: readonly Operation[]) => {
       const known = groupOf(this.#core, group).members.get(member)
       const { state, ...others } = changes
-      const then = [...(state ? this.#remember({ group, member }, state) : []), ...marks]
+      const then = [...(state ? this.#remember({ group, member }, state) : []), ...receipt]
       if (!known) {
         const isDrained = this.#core.tables.drains.of(group).has(member)
         if (!isDrained || Object.keys(others).length > 0) throw memberNotFound({ group, member })
@@ -152,7 +152,7 @@ export class GroupMembers {
       const compares = [unchanged(groupPartKey(group, 'assignment', member), own.revision)]
       result = await this.#core.commit({ compares, then: confirm })
     }
-    return { revision: result.revision, isBehind: await this.#core.isBehind(result.revision) }
+    return { revision: result.revision, isBehind: !(await this.#core.waitForView(result.revision)) }
   }
 
   /**

@@ -25,8 +25,8 @@ export interface SourceCheck {
 export interface GroupWrite<Answer> {
   readonly group: string
   readonly idempotency?: Idempotency | undefined
-  /** Reads the view and commits. `marks` belong into the commit. */
-  readonly attempt: (marks: readonly Operation[]) => Promise<Answer | Lost>
+  /** Reads the view and commits. `receipt` must be part of the commit. */
+  readonly attempt: (receipt: readonly Operation[]) => Promise<Answer | Lost>
 }
 
 /** Writes depending on the view, and repeats it if the view was old. */
@@ -34,9 +34,9 @@ export function writeGroup<Answer extends { readonly revision: number }>(
   { core, idempotent }: GroupWriteParts,
   { group, idempotency, attempt }: GroupWrite<Answer>,
 ): Promise<Answer & Written> {
-  return idempotent.once(idempotency, async (marks) => {
-    const answer = await untilWon(core, group, () => attempt(marks))
-    return { ...answer, isBehind: await core.isBehind(answer.revision) }
+  return idempotent.once(idempotency, async (receipt) => {
+    const answer = await untilWon(core, group, () => attempt(receipt))
+    return { ...answer, isBehind: !(await core.waitForView(answer.revision)) }
   })
 }
 

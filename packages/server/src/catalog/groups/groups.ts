@@ -96,7 +96,7 @@ export class Groups {
     checkName('group name', name)
     const value = encodeSpec(spec)
     const claims: Disposable[] = []
-    const attempt = async (marks: readonly Operation[]) => {
+    const attempt = async (receipt: readonly Operation[]) => {
       const { groups } = this.#core.tables
       const { spec: before, specRevision: actual = 0 } = groups.get(name) ?? {}
       if (before) checkSource?.(before.source)
@@ -115,7 +115,7 @@ export class Groups {
         then: [
           put(key, value),
           ...(created ? [put(groupGenerationKey(name), encodeRecord(first))] : []),
-          ...marks,
+          ...receipt,
         ],
       })
       return revision instanceof Lost ? revision : { revision, created }
@@ -130,7 +130,7 @@ export class Groups {
     name: string,
     { force = false, idempotency }: WriteOptions & { readonly force?: boolean | undefined } = {},
   ): Promise<Written> {
-    const attempt = async (marks: readonly Operation[]) => {
+    const attempt = async (receipt: readonly Operation[]) => {
       const { members, checkpoints, specRevision } = this.get(name)
       if (members.size > 0 && !force) {
         const message = `The worker group "${name}" has ${members.size} members; stop them first, or delete it with force.`
@@ -142,7 +142,7 @@ export class Groups {
         then: [
           { kind: 'delete_prefix', prefix: groupPrefix(name) },
           { kind: 'delete_prefix', prefix: drainPrefix(name) },
-          ...marks,
+          ...receipt,
         ],
       })
       return revision instanceof Lost ? revision : { revision }
@@ -159,7 +159,7 @@ export class Groups {
   async publish(name: string, publication: Publication): Promise<boolean> {
     const commit = publicationOf(name, this.get(name), publication)
     const { revision, succeeded } = await this.#core.commit(commit)
-    await this.#core.isBehind(revision)
+    await this.#core.waitForView(revision)
     return succeeded
   }
 

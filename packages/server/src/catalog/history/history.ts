@@ -64,7 +64,7 @@ export class History {
         ? { kind: 'delete', key }
         : { kind: 'put', key, value: encodeRecord({ versions }) }
     const { revision } = await this.#core.commit({ compares: [], then: [write] })
-    const isBehind = await this.#core.isBehind(revision)
+    const isBehind = !(await this.#core.waitForView(revision))
     const subjects = [...this.#core.tables.history.subjects()]
     await this.#trimmer.trim(
       subjects.filter((subject) => subject.startsWith(prefix)),

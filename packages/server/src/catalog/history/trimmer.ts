@@ -42,10 +42,10 @@ export class Trimmer {
     this.#subjects = new Set()
     this.#next = undefined
     try {
-      await this.#core.isBehind(this.#revision)
+      await this.#core.waitForView(this.#revision)
       const surplus = await surplusOf(this.#core.tables.history, subjects, this.#core.options.clock)
       for (const commit of inCommits(surplus.map((key): Operation => ({ kind: 'delete', key })))) {
-        await this.#core.isBehind((await this.#core.commit(commit)).revision)
+        await this.#core.waitForView((await this.#core.commit(commit)).revision)
       }
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error

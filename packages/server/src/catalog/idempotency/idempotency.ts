@@ -53,8 +53,10 @@ interface Running {
   readonly answer: Promise<Written>
 }
 
-/** Commits a write together with `marks`, and returns its answer. */
-export type Perform<Answer> = (marks: readonly Operation[]) => Promise<Answer>
+/**
+ * Commits a write with its `receipt`, the put that records the request. It is empty without a key.
+ */
+export type Perform<Answer> = (receipt: readonly Operation[]) => Promise<Answer>
 
 /**
  * Returns the answer of a write that was done at a revision, if a crash prevented that its answer was
@@ -97,8 +99,8 @@ export class IdempotentWrites {
       const { results } = await this.#core.commit({ compares: [], then: [get] })
       const found = entryOf(results[0])
       if (found) return this.#repeated(idempotency, found, recover)
-      return this.#marked(idempotency, async (mark) => {
-        return this.#keep(mark, idempotency, await perform([mark]))
+      return this.#withReceipt(idempotency, async (put) => {
+        return this.#keep(put, idempotency, await perform([put]))
       })
     })
   }
@@ -111,16 +113,16 @@ export class IdempotentWrites {
   ): Promise<Answer> {
     if (!idempotency) return toAnswer(await send(commit))
     return this.#joined(idempotency, () =>
-      this.#marked(idempotency, async (mark) => {
-        const { key } = mark
+      this.#withReceipt(idempotency, async (put) => {
+        const { key } = put
         const result = await send({
           compares: [...commit.compares, { kind: 'exists', key, exists: false }],
-          then: [...commit.then, mark],
+          then: [...commit.then, put],
           otherwise: [...(commit.otherwise ?? []), { kind: 'get', key }],
         })
         const found = result.succeeded ? undefined : entryOf(result.results.at(-1))
         if (found) return this.#repeated(idempotency, found, recover)
-        return this.#keep(mark, idempotency, await toAnswer(result))
+        return this.#keep(put, idempotency, await toAnswer(result))
       }),
     )
   }
@@ -154,8 +156,8 @@ export class IdempotentWrites {
     return answer
   }
 
-  /** Provides the record that has to be written in the same commit. */
-  #marked<T>(idempotency: Idempotency, act: (mark: AnsweredRecord) => Promise<T>): Promise<T> {
+  /** Passes `act` the put that records the request. It must be part of the commit of the write. */
+  #withReceipt<T>(idempotency: Idempotency, act: (put: AnsweredRecord) => Promise<T>): Promise<T> {
     const { request } = idempotency
     const key = this.#keyOf(idempotency)
     return this.#leases.use((lease) => act({ kind: 'put', key, value: encode({ request }), lease }))
@@ -180,14 +182,14 @@ export class IdempotentWrites {
       throw new RegistryError('outcome_unknown', message, { details })
     }
     const answer = record.answer as Answer
-    return { answer: { ...answer, isBehind: await this.#core.isBehind(answer.revision) } }
+    return { answer: { ...answer, isBehind: !(await this.#core.waitForView(answer.revision)) } }
   }
 
   /** Stores the answer in the background, unless it is too long. */
-  #keep<Answer>(mark: AnsweredRecord, { request }: Idempotency, answer: Answer): Answered<Answer> {
+  #keep<Answer>(put: AnsweredRecord, { request }: Idempotency, answer: Answer): Answered<Answer> {
     const value = encode({ request, answer })
     const isKept = value.length <= IDEMPOTENCY_LIMITS.answerBytes
-    return { answer, kept: isKept ? this.#answers.keep({ ...mark, value }) : undefined }
+    return { answer, kept: isKept ? this.#answers.keep({ ...put, value }) : undefined }
   }
 }
 

@@ -110,11 +110,11 @@ export class Kv {
       const commit = putCommit(stored, value, options)
       return this.#idempotent.commitOnce(idempotency, commit, { toAnswer, recover, send })
     }
-    const perform = async (marks: readonly Operation[]) => {
+    const perform = async (receipt: readonly Operation[]) => {
       const write = async (condition: KvCondition) => {
         const used = lease === undefined ? [] : await useLeases(this.#core, [lease], options)
         const commit = putCommit(stored, value, { ...condition, lease })
-        return send({ ...commit, then: [...commit.then, ...used, ...marks] })
+        return send({ ...commit, then: [...commit.then, ...used, ...receipt] })
       }
       return toAnswer(await (check ? this.#checked(key, check, write) : write({ ifRevision })))
     }
@@ -128,7 +128,7 @@ export class Kv {
     if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
     const stored = kvKey(key)
     const recover = async (revision: number) => {
-      return { revision, isBehind: await this.#core.isBehind(revision) }
+      return { revision, isBehind: !(await this.#core.waitForView(revision)) }
     }
     const toAnswer = ({ revision, succeeded, results }: CommitResult) => {
       if (succeeded) return recover(revision)
@@ -145,10 +145,10 @@ export class Kv {
       if (revision === 0) throw keyNotFound(key)
       check(revision)
     }
-    const perform = async (marks: readonly Operation[]) => {
+    const perform = async (receipt: readonly Operation[]) => {
       const result = await this.#checked(key, checkFound, (condition) => {
         const commit = deleteCommit(stored, condition.ifRevision)
-        return send({ ...commit, then: [...commit.then, ...marks] })
+        return send({ ...commit, then: [...commit.then, ...receipt] })
       })
       return toAnswer(result)
     }
@@ -167,7 +167,7 @@ export class Kv {
     }
     const toAnswer = async ({ revision, results: [result] }: CommitResult) => {
       const deleted = result?.kind === 'deleted' ? result.count : 0
-      return { revision, isBehind: await this.#core.isBehind(revision), deleted }
+      return { revision, isBehind: !(await this.#core.waitForView(revision)), deleted }
     }
     const send = (whole: Commit) => this.#history.commit(whole, options)
     return this.#idempotent.commitOnce(options.idempotency, commit, { toAnswer, send })
@@ -215,7 +215,7 @@ export class Kv {
   }
 
   async #putAnswer(key: string, revision: number): Promise<KvPutAnswer> {
-    const isBehind = await this.#core.isBehind(revision)
+    const isBehind = !(await this.#core.waitForView(revision))
     const seen = isBehind ? undefined : this.#createRevisionSeen(key, revision)
     const createRevision = seen ?? (await this.#createRevisionStored(key, revision))
     const created = createRevision === revision

@@ -84,15 +84,15 @@ export class TxnRunner {
     const compares = txn.compares.map(toCompare)
     const then = toBranch(txn.then)
     const otherwise = toBranch(txn.otherwise)
-    return this.#idempotent.once(options.idempotency, async (marks) => {
+    return this.#idempotent.once(options.idempotency, async (receipt) => {
       const commit = {
         compares,
-        then: [...then, ...thenFlags, ...(await this.#usedBy(txn.then, options)), ...marks],
+        then: [...then, ...thenFlags, ...(await this.#usedBy(txn.then, options)), ...receipt],
         otherwise: [
           ...otherwise,
           ...otherFlags,
           ...(await this.#usedBy(txn.otherwise, options)),
-          ...marks,
+          ...receipt,
         ],
       }
       const result = await this.#history.commit(commit, options)
@@ -100,7 +100,7 @@ export class TxnRunner {
       // The results of added operations come last.
       const asked = succeeded ? then : otherwise
       const results = asked.map((_, at) => presentResult(result.results[at], revision))
-      return { succeeded, results, revision, isBehind: await this.#core.isBehind(revision) }
+      return { succeeded, results, revision, isBehind: !(await this.#core.waitForView(revision)) }
     })
   }
 

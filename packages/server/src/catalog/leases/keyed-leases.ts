@@ -55,7 +55,7 @@ export class KeyedLeases {
     }
     const then = [putMeta(meta), ...putOwner(this.#core.options, id, request)]
     const { revision } = await this.#core.commit({ compares: [], then })
-    return { ...summarize(meta), revision, isBehind: await this.#core.isBehind(revision) }
+    return { ...summarize(meta), revision, isBehind: !(await this.#core.waitForView(revision)) }
   }
 
   /**
@@ -94,7 +94,7 @@ export class KeyedLeases {
   async revoke(id: number, how: AmongLeases = {}): Promise<void> {
     await this.#meta(id, how)
     const { revision } = await endKeyedLease(this.#core, id)
-    await this.#core.isBehind(revision)
+    await this.#core.waitForView(revision)
   }
 
   /** Rejects with `lease_not_found`. */
@@ -174,6 +174,6 @@ export class KeyedLeases {
     const exists = { kind: 'exists', key: leaseMetaKey(id), exists: true } as const
     const { revision, succeeded } = await this.#core.commit({ compares: [exists], then })
     if (!succeeded) throw leaseNotFound(id)
-    await this.#core.isBehind(revision)
+    await this.#core.waitForView(revision)
   }
 }

@@ -21,16 +21,16 @@ export async function useLeases(
   leases: Iterable<number>,
   how: AmongLeases,
 ): Promise<readonly Operation[]> {
-  const marks: Operation[] = []
+  const puts: Operation[] = []
   for (const id of new Set(leases)) {
     const meta = knownLease(core, id, how) ?? (await leaseFromElsewhere(core, id, how))
     if (meta.kind === 'raftd') {
       const message = `Lease ${id} was granted through raftd's protocol, and accepts keys only through that protocol.`
       throw invalidArgument(message, { field: 'lease', lease: id })
     }
-    if (meta.state === 'CREATE') marks.push(putUsed(meta))
+    if (meta.state === 'CREATE') puts.push(putUsed(meta))
   }
-  return marks
+  return puts
 }
 
 /**

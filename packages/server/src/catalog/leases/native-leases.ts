@@ -52,7 +52,7 @@ export class NativeLeases {
     const { ttlMs, name = '', idempotency } = request
     checkTtl(ttlMs)
     checkText('lease name', name, LEASE_LIMITS.nameBytes)
-    return this.#idempotent.once(idempotency, async (marks) => {
+    return this.#idempotent.once(idempotency, async (receipt) => {
       const { engine, clock } = this.#core.options
       const written = async () => {
         const granted = await engine.leases.grant({ ttlMs })
@@ -60,12 +60,12 @@ export class NativeLeases {
         const meta: LeaseMeta = { ...granted, name, kind: 'native', state: 'CREATE', createdMs }
         const { revision } = await this.#core.commit({
           compares: [],
-          then: [putMeta(meta), ...putOwner(this.#core.options, meta.id, request), ...marks],
+          then: [putMeta(meta), ...putOwner(this.#core.options, meta.id, request), ...receipt],
         })
         return { meta, revision }
       }
       const { meta, revision } = await written().catch(endedTooSoon)
-      return { ...summarize(meta), revision, isBehind: await this.#core.isBehind(revision) }
+      return { ...summarize(meta), revision, isBehind: !(await this.#core.waitForView(revision)) }
     })
   }
 
@@ -138,7 +138,7 @@ export class NativeLeases {
     const { revision } =
       meta.kind === 'raftd' ? await endKeyedLease(this.#core, id) : await leases.revoke(id)
     this.#core.learn(revision)
-    return { revision, isBehind: await this.#core.isBehind(revision) }
+    return { revision, isBehind: !(await this.#core.waitForView(revision)) }
   }
 
   /** Leaves out the ids that the view does not know as leases of users. */

@@ -16,7 +16,7 @@ import { forbidden } from '../refusals.ts'
 import { MACHINE } from '../resource-types/known-types.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
 import { hostnameOf } from './host-index.ts'
-import { areRulesAsSeen } from './host-marks.ts'
+import { areRulesAsSeen } from './host-guards.ts'
 import { startOf } from './pattern-start.ts'
 
 /** The rights of a caller that may write only a part of the tree. */

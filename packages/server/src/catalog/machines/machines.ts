@@ -71,8 +71,8 @@ export class Machines extends MachineReads {
       return { places: placesOf(known), created: false, revision, isBehind: false }
     }
     // Answers are stored as JSON for repeated requests, and JSON has no maps.
-    const { resources, ...written } = await this.#options.idempotent.once(idempotency, (marks) =>
-      this.#place(hostname, properties, marks),
+    const { resources, ...written } = await this.#options.idempotent.once(idempotency, (receipt) =>
+      this.#place(hostname, properties, receipt),
     )
     return { ...written, places: placesOf(resources) }
   }
@@ -166,14 +166,14 @@ export class Machines extends MachineReads {
     })
   }
 
-  async #place(hostname: string, properties: Properties, marks: RowWrite['marks']) {
+  async #place(hostname: string, properties: Properties, receipt: RowWrite['receipt']) {
     const { core, writer } = this.#options
     let created = false
     const written = await writer.write({
       type: MACHINE,
       family: FAMILY.resource,
       objects: [hostname],
-      marks,
+      receipt,
       decide: (draft) => {
         const rows = this.#rows(hostname)
         created = rows.length === 0
@@ -194,7 +194,7 @@ export class Machines extends MachineReads {
   ): Promise<ResourceWritten> {
     const { idempotent, writer } = this.#options
     const write = { type: MACHINE, family: FAMILY.resource, objects, decide }
-    return idempotent.once(idempotency, (marks) => writer.write({ ...write, marks }))
+    return idempotent.once(idempotency, (receipt) => writer.write({ ...write, receipt }))
   }
 
   #rows(hostname: string): readonly ResourceRow[] {

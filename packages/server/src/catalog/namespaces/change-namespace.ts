@@ -60,9 +60,9 @@ export async function changeNamespace(
         putName(node.id, record),
       )
     }
-    const revision = await commitOrLose(core, { compares, then: [...then, ...write.marks] })
+    const revision = await commitOrLose(core, { compares, then: [...then, ...write.receipt] })
     if (revision instanceof Lost) return revision
-    const isBehind = await core.isBehind(revision)
+    const isBehind = !(await core.waitForView(revision))
     const changed = { ...record, id: node.id, revision }
     return {
       namespace: presentNode(changed, placeOf(write, changed), reads.rootName),

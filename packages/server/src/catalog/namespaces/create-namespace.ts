@@ -55,11 +55,11 @@ export async function createNamespace(
         putName(id, record),
         ...copies.operations,
         ...claim.operations,
-        ...write.marks,
+        ...write.receipt,
       ],
     })
     if (revision instanceof Lost) return revision
     const namespace = presentNode({ ...record, id, revision }, path, reads.rootName)
-    return { namespace, revision, isBehind: await core.isBehind(revision) }
+    return { namespace, revision, isBehind: !(await core.waitForView(revision)) }
   })
 }

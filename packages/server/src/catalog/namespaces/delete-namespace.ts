@@ -33,11 +33,11 @@ export async function deleteNamespace(write: NamespaceWrite, path: string): Prom
         { kind: 'delete', key: siblingKey(node.parent, node.name) },
         { kind: 'delete_prefix', prefix: heldPrefix(FAMILY.resource, node.id) },
         { kind: 'delete_prefix', prefix: heldPrefix(FAMILY.template, node.id) },
-        ...write.marks,
+        ...write.receipt,
       ],
     })
     if (revision instanceof Lost) return revision
-    return { revision, isBehind: await core.isBehind(revision) }
+    return { revision, isBehind: !(await core.waitForView(revision)) }
   })
 }
 

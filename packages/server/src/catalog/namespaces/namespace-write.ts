@@ -8,7 +8,7 @@ import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
 import { namespaceKey, siblingKey } from '../key-schema.ts'
 import { claimsOf, type Claiming } from '../machines/host-claims.ts'
-import { MARK_RULES, type HostMarks } from '../machines/host-marks.ts'
+import { PUT_RULES_GUARD, type HostGuards } from '../machines/host-guards.ts'
 import { alreadyExists, forbidden, placeName } from '../refusals.ts'
 import { BUILT_IN, encodeNamespace, type NamespaceRecord } from './namespace-record.ts'
 import type { NamespaceNode } from './namespace-table.ts'
@@ -22,8 +22,8 @@ export interface NamespaceWritten extends Written {
 export interface NamespaceWrite extends Claiming {
   readonly core: CatalogCore
   readonly reads: NamespaceReads
-  /** Added to the commit. */
-  readonly marks: readonly Operation[]
+  /** Records an idempotent request. It must be part of the commit. */
+  readonly receipt: readonly Operation[]
 }
 
 /** The namespace is unchanged. A namespace without a record has the revision 0. */
@@ -57,12 +57,12 @@ export async function claimMatch(
   write: Pick<NamespaceWrite, 'core' | 'hosts'>,
   { kind, match }: Pick<NamespaceRecord, 'kind' | 'match'>,
   before?: string,
-): Promise<HostMarks> {
+): Promise<HostGuards> {
   if (kind !== 'leaf' || match === undefined || match === before) {
     return { compares: [], operations: [] }
   }
   const compare = await claimsOf(write.core, write)?.checkMatch(match)
-  return { compares: compare ? [compare] : [], operations: [MARK_RULES] }
+  return { compares: compare ? [compare] : [], operations: [PUT_RULES_GUARD] }
 }
 
 /** Throws `forbidden` for a built-in namespace. */

@@ -84,9 +84,9 @@ export class Namespaces {
     namespace: NewNamespace,
     { idempotency, hosts }: WriteOptions & Claiming = {},
   ): Promise<NamespaceWritten> {
-    return this.#idempotent.once(idempotency, (marks) =>
+    return this.#idempotent.once(idempotency, (receipt) =>
       createNamespace(
-        { core: this.#core, reads: this.#reads, templates: this.#templates, marks, hosts },
+        { core: this.#core, reads: this.#reads, templates: this.#templates, receipt, hosts },
         parent,
         namespace,
       ),
@@ -102,15 +102,15 @@ export class Namespaces {
     patch: NamespacePatch,
     { idempotency, hosts }: WriteOptions & Claiming = {},
   ): Promise<NamespaceWritten> {
-    return this.#idempotent.once(idempotency, (marks) =>
-      changeNamespace({ core: this.#core, reads: this.#reads, marks, hosts }, path, patch),
+    return this.#idempotent.once(idempotency, (receipt) =>
+      changeNamespace({ core: this.#core, reads: this.#reads, receipt, hosts }, path, patch),
     )
   }
 
   /** Rejects with `not_empty` (there are namespaces or machines below) or `forbidden` (the root). */
   delete(path: string, { idempotency }: WriteOptions = {}): Promise<Written> {
-    return this.#idempotent.once(idempotency, (marks) =>
-      deleteNamespace({ core: this.#core, reads: this.#reads, marks }, path),
+    return this.#idempotent.once(idempotency, (receipt) =>
+      deleteNamespace({ core: this.#core, reads: this.#reads, receipt }, path),
     )
   }
 

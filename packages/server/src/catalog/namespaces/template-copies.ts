@@ -3,7 +3,7 @@ import type { Compare, Operation } from '../engine.ts'
 import type { Holds } from '../concurrency/holds.ts'
 import { FAMILY, heldPrefix, type ListFamily } from '../key-schema.ts'
 import { claimsOf, type Claiming } from '../machines/host-claims.ts'
-import { markHosts } from '../machines/host-marks.ts'
+import { guardHosts } from '../machines/host-guards.ts'
 import { OWN_TYPES } from '../resource-types/known-types.ts'
 import type { Properties } from '../resources/resource-record.ts'
 import type { SchemaChecks } from '../resource-types/schema-checks.ts'
@@ -67,7 +67,7 @@ export class TemplateCopies {
         draft.add(child.id, { id: drawUuid(core.options.random), properties })
       }
       const changes = Array.from(draft.changes())
-      const hosts = markHosts(core, family === FAMILY.resource ? changes : [], {
+      const hosts = guardHosts(core, family === FAMILY.resource ? changes : [], {
         isClaimChecked: content.hosts !== undefined,
       })
       compares.push(holds.isAsSeen(type), ...hosts.compares)

@@ -56,7 +56,7 @@ export class DescribeType {
   }
 
   /** Sets or deletes the description. Releases the type in any case. */
-  async run(record: TypeRecord | undefined, marks: readonly Operation[]): Promise<number | Lost> {
+  async run(record: TypeRecord | undefined, receipt: readonly Operation[]): Promise<number | Lost> {
     const { core, holds, hold } = this.#options
     const { type, compare, release } = hold
     try {
@@ -73,7 +73,7 @@ export class DescribeType {
         : { kind: 'delete', key }
       const revision = await commitOrLose(core, {
         compares: [compare, ...plans.flatMap(({ places }) => places)],
-        then: [...plans.flatMap(({ operations }) => operations), describe, release, ...marks],
+        then: [...plans.flatMap(({ operations }) => operations), describe, release, ...receipt],
       })
       if (revision instanceof Lost) await holds.release(hold)
       return revision

@@ -71,7 +71,7 @@ export class ResourceTypes {
     { idempotency }: WriteOptions,
   ): Promise<Written & { readonly isNew: boolean }> {
     const { core, idempotent, queue, holds } = this.#options
-    return idempotent.once(idempotency, (marks) =>
+    return idempotent.once(idempotency, (receipt) =>
       queue.run({ exclusive: [type] }, () =>
         untilWon(core, type, async () => {
           const isNew = !core.tables.types.isDescribed(type)
@@ -79,9 +79,9 @@ export class ResourceTypes {
           const hold = await holds.take(type)
           if (hold instanceof Lost) return hold
           const describe = new DescribeType({ ...this.#options, hold })
-          const revision = await describe.run(record, marks)
+          const revision = await describe.run(record, receipt)
           if (revision instanceof Lost) return revision
-          return { revision, isBehind: await core.isBehind(revision), isNew }
+          return { revision, isBehind: !(await core.waitForView(revision)), isNew }
         }),
       ),
     )

@@ -187,7 +187,7 @@ export class Resources {
     const problems: OperationProblem[] = []
     const report = (problem: OperationProblem): void => void problems.push(problem)
     const decide = checkResources(this.#at(), operations, { admit, report })
-    const write = { type, family: FAMILY.resource, objects: [], marks: [], decide, hosts }
+    const write = { type, family: FAMILY.resource, objects: [], receipt: [], decide, hosts }
     await this.#options.writer.rehearse(write)
     return problems
   }
@@ -211,8 +211,8 @@ export class Resources {
     const { idempotent, writer } = this.#options
     const { type, template, options, ids = [] } = write
     const family = familyOf(template)
-    return idempotent.once(options?.idempotency, (marks) =>
-      writer.write({ type, family, objects: ids, marks, decide, hosts: options?.hosts }),
+    return idempotent.once(options?.idempotency, (receipt) =>
+      writer.write({ type, family, objects: ids, receipt, decide, hosts: options?.hosts }),
     )
   }
 

@@ -19,8 +19,8 @@ export interface RowWrite extends Claiming {
    * one after another.
    */
   readonly objects: readonly string[]
-  /** Added to the commit. */
-  readonly marks: readonly Operation[]
+  /** Records an idempotent request. It must be part of the commit. */
+  readonly receipt: readonly Operation[]
   /**
    * Changes the draft step by step, and yields the rows for the answer. Reads the view, and runs
    * again with a newer one after a conflict. Throws if the write is rejected.

@@ -6,7 +6,7 @@ import { Slices } from '../engine/slices.ts'
 import type { Hold, Holds } from '../concurrency/holds.ts'
 import { FAMILY } from '../key-schema.ts'
 import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
-import { markHosts } from '../machines/host-marks.ts'
+import { guardHosts } from '../machines/host-guards.ts'
 import type { NamespaceReads } from '../namespaces/namespace-reads.ts'
 import { presentRow, type Resource } from './present-row.ts'
 import type { SchemaChecks } from '../resource-types/schema-checks.ts'
@@ -83,12 +83,12 @@ export class RowWriter {
     if (attempt.needsHold) return TOO_WIDE
     const { places, seen, operations } = attempt.plan
     const changes = write.family === FAMILY.resource ? attempt.draft.changes() : []
-    const hosts = markHosts(core, changes, { isClaimChecked: write.hosts !== undefined })
+    const hosts = guardHosts(core, changes, { isClaimChecked: write.hosts !== undefined })
     const compares = [holds.isAsSeen(write.type), ...places, ...seen, ...hosts.compares]
     if (compares.length > COMMIT_LIMITS.compares) return TOO_WIDE
     const revision = await commitOrLose(core, {
       compares,
-      then: [...operations, ...hosts.operations, ...write.marks],
+      then: [...operations, ...hosts.operations, ...write.receipt],
     })
     return revision instanceof Lost ? revision : this.#answer(attempt, revision)
   }
@@ -105,7 +105,7 @@ export class RowWriter {
       const { places, operations } = attempt.plan
       checkPlaces(places)
       const compares = [hold.compare, ...places]
-      const then = [...operations, hold.release, ...write.marks]
+      const then = [...operations, hold.release, ...write.receipt]
       const revision = await commitOrLose(core, { compares, then })
       if (!(revision instanceof Lost)) return this.#answer(attempt, revision)
       await holds.release(hold)
@@ -133,7 +133,7 @@ export class RowWriter {
     const { core } = this.#options
     // Start the slice here: the view applies the commit in the same turn in which this continues.
     const slices = new Slices(core.options.clock)
-    const isBehind = await core.isBehind(revision)
+    const isBehind = !(await core.waitForView(revision))
     const resources: Resource[] = []
     for (const { row, path } of answered) {
       resources.push(presentRow(row, path, draft.revisionOf(row) ?? revision))

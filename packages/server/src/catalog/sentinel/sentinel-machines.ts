@@ -40,6 +40,6 @@ export class SentinelMachines {
       : { kind: 'delete', key }
     const compares = ifRevision === undefined ? [] : [isUnchanged(ifRevision)]
     const { revision } = await this.#core.commit({ compares, then: [write] })
-    await this.#core.isBehind(revision)
+    await this.#core.waitForView(revision)
   }
 }

@@ -149,7 +149,7 @@ export class SentinelRuleSets {
   ): Promise<RulesWritten> {
     const core = this.#core
     const key = sentinelRulesKey(place.app, place.kind)
-    const attempt = async (marks: readonly Operation[]): Promise<RulesWritten | Lost> => {
+    const attempt = async (receipt: readonly Operation[]): Promise<RulesWritten | Lost> => {
       // An old view could show equal rules that another node has replaced.
       await core.readable({ consistency: 'linearizable' })
       const current = this.get(place.app, place.kind)
@@ -166,15 +166,15 @@ export class SentinelRuleSets {
       const write: Operation = rules
         ? { kind: 'put', key, value: this.#encode(place, rules) }
         : { kind: 'delete', key }
-      const commit = { compares: [compare], then: [write, ...marks] }
+      const commit = { compares: [compare], then: [write, ...receipt] }
       const { revision, succeeded } = await this.#history.commitKept(commit, { principal })
       if (!succeeded) return new Lost(revision)
-      const isBehind = await core.isBehind(revision)
+      const isBehind = !(await core.waitForView(revision))
       return { revision, isBehind, stored: rules && { revision, rules }, hasChanged: true }
     }
-    return this.#idempotent.once(idempotency, (marks) =>
+    return this.#idempotent.once(idempotency, (receipt) =>
       this.#queue.run({ exclusive: [key] }, () =>
-        untilWon(core, nameOf(place), () => attempt(marks)),
+        untilWon(core, nameOf(place), () => attempt(receipt)),
       ),
     )
   }

@@ -7,13 +7,13 @@ import { HORIZON_KEY, putRecord } from './records.ts'
 const RETRY_MS = 10_000
 
 /**
- * The revision at which everything that is not known to be unchanged counts as changed. A node does
- * not know the deletes before its view was built. It then moves the horizon of all nodes, so that
- * they all report the same last change of a prefix.
+ * The least index that a blocking query of Consul can get. A node does not know which keys were
+ * deleted before it built its view, so it must assume that any prefix changed at that revision. It
+ * then puts the horizon key, whose revision all nodes use, so that they return the same index.
  */
 export class Horizon {
   readonly #core: CatalogCore
-  #moving: Promise<void> | undefined
+  #advancing: Promise<void> | undefined
   #retryAtMs = Number.NEGATIVE_INFINITY
 
   constructor(core: CatalogCore) {
@@ -26,32 +26,35 @@ export class Horizon {
     return Math.max(1, tables.marks.horizon, view.feed.deleted.floor)
   }
 
-  /** Returns undefined if there is nothing to wait for. Never rejects, nor waits above a second. */
-  agree(): Promise<void> | undefined {
+  /**
+   * Advances the stored horizon if it is older than the deletes that this node knows, and waits for
+   * that for at most a second. Returns undefined if there is nothing to wait for. Never rejects.
+   */
+  waitUntilShared(): Promise<void> | undefined {
     const { view, tables, options, freshness } = this.#core
     if (tables.marks.horizon >= view.feed.deleted.floor) return undefined
-    if (this.#moving) return this.#moving
+    if (this.#advancing) return this.#advancing
     if (!this.#core.isShared || freshness.staleMs() !== undefined) return undefined
     if (options.clock.monotonicMs() < this.#retryAtMs) return undefined
-    this.#moving = this.#moveInTime().finally(() => {
-      this.#moving = undefined
+    this.#advancing = this.#advanceInTime().finally(() => {
+      this.#advancing = undefined
     })
-    return this.#moving
+    return this.#advancing
   }
 
-  async #moveInTime(): Promise<void> {
+  async #advanceInTime(): Promise<void> {
     const { clock } = this.#core.options
     using waiting = new LinkedSignal(this.#core.stopping.signal)
     this.#retryAtMs = clock.monotonicMs() + RETRY_MS
-    await Promise.race([this.#move(), clock.sleep(WRITE_WAIT_MS, waiting.signal)])
+    await Promise.race([this.#advance(), clock.sleep(WRITE_WAIT_MS, waiting.signal)])
     waiting.abort()
   }
 
-  async #move(): Promise<void> {
+  async #advance(): Promise<void> {
     try {
       const then = [putRecord(HORIZON_KEY, {})]
       const { revision } = await this.#core.commit({ compares: [], then })
-      if (!(await this.#core.isBehind(revision))) this.#retryAtMs = Number.NEGATIVE_INFINITY
+      if (await this.#core.waitForView(revision)) this.#retryAtMs = Number.NEGATIVE_INFINITY
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
     }

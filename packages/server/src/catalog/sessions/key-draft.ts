@@ -50,7 +50,7 @@ export interface DraftSource {
 
 /** Stands for the revision of the commit, which is not known yet. */
 export const PENDING = -1
-/** With more keys to acquire, one compare covers all delays. */
+/** An acquire compares the lock delay of its key. Above this many keys, one compare covers all. */
 const DELAY_COMPARES = 16
 
 const WRITES = new Set<KeyStep['kind']>(['put', 'acquire', 'release', 'delete', 'deletePrefix'])
@@ -101,14 +101,16 @@ export class KeyDraft {
   #run(step: KeyStep, found: MarkedKey | undefined): Outcome {
     switch (step.kind) {
       case 'put':
-        return isOther(step.ifRevision, found) ? 'changed' : this.#put(step, found, found?.holder)
+        return isOtherRevision(step.ifRevision, found)
+          ? 'changed'
+          : this.#put(step, found, found?.holder)
       case 'acquire':
         return this.#acquire(step as Step<'acquire'>, found)
       case 'release':
         if (found?.holder !== step.session || !this.#isUsable(step.session)) return 'holder'
         return this.#put(step, found, undefined)
       case 'delete':
-        if (found && isOther(step.ifRevision, found)) return 'changed'
+        if (found && isOtherRevision(step.ifRevision, found)) return 'changed'
         this.#changed.set(step.key, undefined)
         return []
       case 'deletePrefix':
@@ -130,7 +132,7 @@ export class KeyDraft {
     if (step.kind === 'checkRevision' && step.revision !== found.modRevision) return 'changed'
     if (step.kind !== 'checkHolder') return [found]
     const { session } = step
-    const holds = found.holder === session && (session === undefined || this.#lives(session))
+    const holds = found.holder === session && (session === undefined || this.#isAlive(session))
     return holds ? [found] : 'holder'
   }
 
@@ -138,7 +140,8 @@ export class KeyDraft {
     const { tables, nowMs } = this.#source
     if (nowMs < (tables.marks.delays.get(step.key)?.untilMs ?? nowMs)) return 'delayed'
     if (!this.#isUsable(step.session)) return 'session'
-    // A holder that has ended keeps the key until the sweeper has started the delay.
+    // This also rejects if the holder has ended: the sweeper must first release the key, and start
+    // its lock delay.
     if (found?.holder !== undefined && found.holder !== step.session) return 'holder'
     this.#acquired.add(step.key)
     return this.#put(step, found, step.session)
@@ -149,7 +152,7 @@ export class KeyDraft {
     if (found && found.holder === holder && hasContent(found, step)) return [found]
     const isAcquired = holder !== undefined && holder !== found?.holder
     const lockCount = (found?.lockCount ?? 0) + Number(isAcquired)
-    // A commit cannot delete a key and create it again.
+    // If an earlier step has deleted the key, the commit only puts it, so its creation stays.
     const createRevision = this.#source.tables.kv.get(kvKey(key))?.createRevision ?? PENDING
     const revisions = { createRevision, modRevision: PENDING, lease: 0 }
     const written = { key, value, flags, lockCount, holder, ...revisions }
@@ -173,7 +176,8 @@ export class KeyDraft {
     )
   }
 
-  #lives(session: string): boolean {
+  /** Also adds a compare, so that the commit fails if the session ends first. */
+  #isAlive(session: string): boolean {
     if (!this.#source.tables.sessions.living(session)) return false
     const key = aliveKey(session)
     this.#compares.set(key, { kind: 'exists', key, exists: true })
@@ -181,7 +185,7 @@ export class KeyDraft {
   }
 
   #isUsable(session: string): boolean {
-    return this.#lives(session) && this.#source.mayUse(session)
+    return this.#isAlive(session) && this.#source.mayUse(session)
   }
 
   #writesOf(key: string, after: MarkedKey | undefined): Operation[] {
@@ -203,6 +207,6 @@ export function hasContent(found: MarkedKey, { value, flags }: Content): boolean
   return found.lease === 0 && found.flags === flags && Buffer.compare(found.value, value) === 0
 }
 
-function isOther(ifRevision: number | undefined, found: MarkedKey | undefined): boolean {
+function isOtherRevision(ifRevision: number | undefined, found: MarkedKey | undefined): boolean {
   return ifRevision !== undefined && ifRevision !== (found?.modRevision ?? 0)
 }

@@ -24,7 +24,10 @@ export interface Revised {
 type Created = Pick<KeyValue, 'createRevision'>
 
 export interface Delay extends Revised {
-  /** On the monotonic clock. Each node counts from when it saw the record, so never too short. */
+  /**
+   * The end of a lock delay, on the monotonic clock. A node counts from when it sees the record, so
+   * the delay may be longer, but never shorter.
+   */
   readonly untilMs: number
 }
 
@@ -34,11 +37,12 @@ export interface Delay extends Revised {
  */
 export class MarkTable implements Reducer {
   readonly family = FAMILY.mark
-  /** Keys that may have ended and left marks behind. The sweeper takes them out. */
-  readonly suspects = new Set<string>()
+  /** Keys that may have been deleted while their marks remain. The sweeper empties this set. */
+  readonly toSweep = new Set<string>()
   readonly delays = new Map<string, Delay>()
-  /** The sweeper resets it. */
+  /** Tells the sweeper to set its timer for the end of a lock delay. The sweeper resets it. */
   hasNewDelay = false
+  /** The revision of the horizon key; see `Horizon`. */
   horizon = 0
   readonly #flags = new Map<string, Mark<'f'> & Revised>()
   readonly #holds = new Map<string, Mark<'h'> & Revised>()
@@ -63,18 +67,18 @@ export class MarkTable implements Reducer {
   present(held: HeldKey): MarkedKey {
     const { key, value, createRevision, modRevision, lease } = presentHeld(held)
     const flags = this.flagsOf(key, held) ?? '0'
-    const { count: lockCount = 0, holder } = valid(this.#holds.get(key), held) ?? {}
+    const { count: lockCount = 0, holder } = ifCurrent(this.#holds.get(key), held) ?? {}
     return { key, value, createRevision, modRevision, lease, flags, lockCount, holder }
   }
 
-  /** Returns undefined for 0. */
+  /** Returns undefined if the flags are 0. */
   flagsOf(key: string, held: Created): string | undefined {
-    return valid(this.#flags.get(key), held)?.flags
+    return ifCurrent(this.#flags.get(key), held)?.flags
   }
 
   /** Returns the id of a session. */
   holderOf(key: string, held: Created | undefined): string | undefined {
-    return valid(this.#holds.get(key), held)?.holder
+    return ifCurrent(this.#holds.get(key), held)?.holder
   }
 
   /** Returns the keys that sessions hold, sorted, from a key on. Each comes with its holder. */
@@ -87,16 +91,16 @@ export class MarkTable implements Reducer {
   /** Returns the keys that a session holds. */
   *heldBy(session: string): Generator<string, void, undefined> {
     for (const key of this.#ofHolder.get(session) ?? []) {
-      if (valid(this.#holds.get(key), this.#kv.get(kvKey(key)))) yield key
+      if (ifCurrent(this.#holds.get(key), this.#kv.get(kvKey(key)))) yield key
     }
   }
 
-  /** Returns the stored marks of a key that no longer count. */
-  orphansOf(key: string): (Revised & { readonly stored: string })[] {
+  /** Returns the marks that remain from a deleted key, or from an earlier key with this name. */
+  staleMarksOf(key: string): (Revised & { readonly stored: string })[] {
     const held = this.#kv.get(kvKey(key))
     return (['f', 'h'] as const).flatMap((kind) => {
       const mark = (kind === 'f' ? this.#flags : this.#holds).get(key)
-      if (!mark || valid(mark, held)) return []
+      if (!mark || ifCurrent(mark, held)) return []
       return [{ stored: markKey(kind, key), modRevision: mark.modRevision }]
     })
   }
@@ -105,7 +109,7 @@ export class MarkTable implements Reducer {
   noteDelete(stored: string): void {
     if (this.#flags.size + this.#holds.size === 0 || !stored.startsWith(KV_PREFIX)) return
     const key = userKey(stored)
-    if (this.#flags.has(key) || this.#holds.has(key)) this.suspects.add(key)
+    if (this.#flags.has(key) || this.#holds.has(key)) this.toSweep.add(key)
   }
 
   put({ key: stored, value, modRevision }: KeyValue): void {
@@ -124,7 +128,7 @@ export class MarkTable implements Reducer {
     if (flags) this.#flags.set(key, { ...flags, modRevision })
     const hold = kind === 'h' && decode(MARKS.h, value)
     if (hold) this.#putHold(key, { ...hold, modRevision })
-    if (!valid({ modRevision }, this.#kv.get(kvKey(key)))) this.suspects.add(key)
+    if (!ifCurrent({ modRevision }, this.#kv.get(kvKey(key)))) this.toSweep.add(key)
   }
 
   delete(stored: string): void {
@@ -147,10 +151,13 @@ export class MarkTable implements Reducer {
     if (holder === undefined) return
     this.#locked.set(key, holder)
     this.#ofHolder.set(holder, (this.#ofHolder.get(holder) ?? new Set<string>()).add(key))
-    if (!this.#sessions.living(holder)) this.#sessions.suspects.add(holder)
+    if (!this.#sessions.living(holder)) this.#sessions.toSweep.add(holder)
   }
 }
 
-function valid<T extends Revised>(mark: T | undefined, held: Created | undefined): T | undefined {
+function ifCurrent<T extends Revised>(
+  mark: T | undefined,
+  held: Created | undefined,
+): T | undefined {
   return mark && held && mark.modRevision >= held.createRevision ? mark : undefined
 }

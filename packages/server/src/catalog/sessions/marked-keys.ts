@@ -28,7 +28,7 @@ export interface Readable {
 
 export interface StepsAnswer {
   readonly hasWritten: boolean
-  /** With any, nothing was written. */
+  /** If there is a failure, nothing was written. */
   readonly failures: readonly StepFailure[]
   /** The keys of each step, if none has failed. */
   readonly results: readonly (readonly MarkedKey[])[]
@@ -36,7 +36,7 @@ export interface StepsAnswer {
 
 type StepOptions = Signed & AmongLeases & Readable
 
-/** The users' keys with their marks: flags, and the session that holds them. */
+/** Reads and writes users' keys with their marks: the flags, and the session that holds the key. */
 export class MarkedKeys {
   readonly #core: CatalogCore
   readonly #history: History
@@ -63,9 +63,9 @@ export class MarkedKeys {
     return listNames(this.#core.tables.kv, { prefix, separator }, mayRead)
   }
 
-  /** Wait for this before `changedAt`, so that all nodes return the same for the same content. */
+  /** Waits until all nodes use the same horizon. Call it before `changedAt` and `changedBelow`. */
   agree(): Promise<void> | undefined {
-    return this.#horizon.agree()
+    return this.#horizon.waitUntilShared()
   }
 
   /** Returns a revision since which a key has not changed. It rises with each put and delete. */
@@ -77,9 +77,10 @@ export class MarkedKeys {
   }
 
   /**
-   * The same for all keys with a prefix. Without any, it is the revision of the catalog, as in
-   * Consul. Spring relies on that: it waits for its prefixes in turn, and never renews the index of
-   * an empty one, so that each would delay a change of its configuration by a whole wait.
+   * As `changedAt`, for all keys with a prefix. If there are none, it returns the revision of the
+   * catalog, as Consul does. Spring relies on that: it polls its prefixes in turn, and never
+   * updates the index of one without keys. With a constant index, each such poll would block for
+   * its whole wait, and delay the changes of the other prefixes.
    */
   changedBelow(prefix: string, { mayRead }: Readable = {}): number {
     const { tables, view } = this.#core
@@ -94,25 +95,25 @@ export class MarkedKeys {
     return last
   }
 
-  /** Sets value and flags, unless the key has them. It keeps its holder. Cannot lose a race. */
+  /** Sets value and flags, unless they are unchanged. The holder stays. Needs no compare. */
   async put(
     key: string,
     content: Pick<MarkedKey, 'value' | 'flags'>,
     signed: Signed = {},
   ): Promise<void> {
     checkStep({ kind: 'put', key, ...content })
-    const isThere = (): boolean => {
+    const isUnchanged = (): boolean => {
       const found = this.get(key)
       return found !== undefined && hasContent(found, content)
     }
-    if (isThere()) {
+    if (isUnchanged()) {
       await this.#core.readable({ consistency: 'linearizable' })
-      if (isThere()) return
+      if (isUnchanged()) return
     }
     const put = { kind: 'put', key: kvKey(key), value: content.value } as const
     const then = [put, writeFlags(key, content.flags)]
     const { revision } = await this.#history.commit({ compares: [], then }, signed)
-    await this.#core.isBehind(revision)
+    await this.#core.waitForView(revision)
   }
 
   /**
@@ -124,7 +125,7 @@ export class MarkedKeys {
     if (steps.length > limit) throw limitExceeded('steps in one write', limit, steps.length)
     for (const step of steps) checkStep(step)
     const written = steps.filter(isWriteStep).map(({ key }) => key)
-    if (written.length === 0) return this.#unwritten(this.#draft(steps, options))
+    if (written.length === 0) return this.#answerWithoutCommit(this.#draft(steps, options))
     const subject = { what: written[0] ?? '', lossesMax: MARKED_LIMITS.losses }
     return this.#queue.run({ exclusive: written }, () =>
       untilWon(this.#core, subject, () => this.#attempt(steps, options)),
@@ -135,16 +136,17 @@ export class MarkedKeys {
     let draft = this.#draft(steps, options)
     let commit = draft.commit()
     if (!commit) {
-      // Without a commit, no compare would show that the view is behind.
+      // The steps fail or change nothing, but the view may be stale. No commit will check that, so
+      // catch up and evaluate them again.
       await this.#core.readable({ consistency: 'linearizable' })
       draft = this.#draft(steps, options)
       commit = draft.commit()
-      if (!commit) return this.#unwritten(draft)
+      if (!commit) return this.#answerWithoutCommit(draft)
     }
     const readAt = this.#core.view.revision
     const { succeeded, revision } = await this.#history.commit(commit, options)
     if (!succeeded) return new Lost(revision)
-    await this.#core.isBehind(revision)
+    await this.#core.waitForView(revision)
     const results = draft.results.map((entries, at) => {
       const step = steps[at]
       const gone = step?.kind === 'list' ? this.#deleted(step.key, readAt, revision) : undefined
@@ -156,13 +158,15 @@ export class MarkedKeys {
   }
 
   /** The steps may have created a key and deleted it again, which needs no commit. */
-  #unwritten({ failures, results }: KeyDraft): StepsAnswer {
+  #answerWithoutCommit({ failures, results }: KeyDraft): StepsAnswer {
     const { revision } = this.#core.view
     const shown = results.map((entries) => entries.map((entry) => committedAt(revision, entry)))
     return { hasWritten: false, failures, results: failures.length > 0 ? [] : shown }
   }
 
-  /** Returns the deletes between two revisions, which the compare of a prefix does not detect. */
+  /**
+   * Returns the keys deleted between reading and committing. A compare of a prefix misses deletes.
+   */
   #deleted(prefix: string, after: number, before: number): Set<string> {
     const changes = this.#core.view.feed.since(prefix, after) ?? []
     return new Set(changes.flatMap(({ revision, deletes }) => (revision < before ? deletes : [])))

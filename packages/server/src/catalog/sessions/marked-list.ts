@@ -11,9 +11,9 @@ import type { HeldKey, KvTable } from '../view/kv-table.ts'
 import type { ViewTables } from '../view/tables.ts'
 import type { MarkedKey } from './mark-table.ts'
 
-type Has = (key: string) => boolean
+type KeyFilter = (key: string) => boolean
 
-export function* heldBelow(kv: KvTable, prefix: string, has?: Has): Generator<HeldKey, void> {
+export function* heldBelow(kv: KvTable, prefix: string, has?: KeyFilter): Generator<HeldKey, void> {
   const stored = kvKey(prefix)
   for (const held of kv.from(stored)) {
     if (!held.key.startsWith(stored)) return
@@ -25,7 +25,7 @@ export function* heldBelow(kv: KvTable, prefix: string, has?: Has): Generator<He
 export function listMarked(
   { kv, marks }: Pick<ViewTables, 'kv' | 'marks'>,
   prefix: string,
-  has?: Has,
+  has?: KeyFilter,
 ): MarkedKey[] {
   const found: HeldKey[] = []
   let bytes = 0
@@ -40,7 +40,7 @@ export function listMarked(
 export function listNames(
   kv: KvTable,
   { prefix, separator }: { readonly prefix: string; readonly separator: string },
-  has?: Has,
+  has?: KeyFilter,
 ): string[] {
   const names: string[] = []
   let bytes = 0

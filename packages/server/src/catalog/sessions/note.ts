@@ -15,7 +15,7 @@ export interface Described {
 const MS_OF: Readonly<Record<string, number>> = { h: 36e5, m: 6e4, s: 1e3, ms: 1, ns: 1e-6 }
 const PART = /([\d.]+)([^\d.]+)/g
 
-/** A restored backup may contain any note. */
+/** Returns no fields for invalid JSON, since a restored backup may contain any note. */
 export function noteFields(note: string): Readonly<Record<string, unknown>> {
   try {
     return { ...(JSON.parse(note) as object) }
@@ -35,7 +35,7 @@ export function describedBy(note: string): Described {
   return { name: textOf(Name), node: textOf(Node), statedTtlMs }
 }
 
-/** JSON can contain half of a surrogate pair, which a cursor in UTF-8 cannot. */
+/** Replaces lone surrogates. JSON allows them, but names go into cursors, which are UTF-8. */
 function textOf(field: unknown): string {
   return typeof field === 'string' ? Buffer.from(field).toString() : ''
 }

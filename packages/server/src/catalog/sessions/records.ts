@@ -21,6 +21,7 @@ import { SESSION_LIMITS } from '../limits.ts'
 
 const DelayMs = Type.Number({ minimum: 0, maximum: SESSION_LIMITS.lockDelayMs })
 
+/** The schemas of marks, by their letter in the key: flags, hold, and wait (the lock delay). */
 export const MARKS = {
   f: Type.Object({ flags: Type.String({ pattern: '^[1-9][0-9]{0,19}$' }) }),
   h: Type.Object({ count: Type.Integer({ minimum: 1 }), holder: Type.Optional(Type.String()) }),
@@ -32,12 +33,12 @@ export type Mark<Kind extends MarkKind> = Static<(typeof MARKS)[Kind]>
 export const SessionRecord = Type.Object({
   /** What happens to its keys when it ends. */
   atEnd: Type.Enum(['release', 'delete']),
-  /** How long nobody can acquire these keys afterwards. */
+  /** How long these keys cannot be acquired afterwards. */
   lockDelayMs: DelayMs,
   /** See `note.ts`. */
   note: Type.String(),
   owner: Type.Optional(Type.String()),
-  /** What it ends with, besides its ttl. The catalog only indexes these texts. */
+  /** The checks and nodes whose failure ends the session. The catalog only indexes these texts. */
   ties: Type.Optional(Type.Array(Type.String())),
 })
 export type SessionRecord = Static<typeof SessionRecord>

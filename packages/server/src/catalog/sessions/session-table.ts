@@ -15,8 +15,10 @@ type Place = Pick<Session, 'name' | 'id'>
 
 export class SessionTable implements Reducer {
   readonly family = FAMILY.session
-  /** Sessions that may have ended and left something behind. The sweeper takes them out. */
-  readonly suspects = new Set<string>()
+  /**
+   * Sessions that may have ended while their record or locks remain. The sweeper empties this set.
+   */
+  readonly toSweep = new Set<string>()
   /** The ids of the sessions with each tie. A session stays here until its keys are released. */
   readonly byTie = new Map<string, Set<string>>()
   readonly #records = new Map<string, Session>()
@@ -77,8 +79,8 @@ export class SessionTable implements Reducer {
       const record = decode(SessionRecord, value)
       if (record) this.#putRecord({ ...record, ...describedBy(record.note), id, createRevision })
     }
-    if (this.living(id)) this.suspects.delete(id)
-    else this.suspects.add(id)
+    if (this.living(id)) this.toSweep.delete(id)
+    else this.toSweep.add(id)
   }
 
   delete(stored: string): void {
@@ -89,10 +91,10 @@ export class SessionTable implements Reducer {
     }
     this.#leases.delete(id)
     this.#hasChanged = true
-    this.suspects.add(id)
+    this.toSweep.add(id)
   }
 
-  /** Call it with the revision of each step of the view; with 0 for a new view. */
+  /** Updates `changedAt`. Call it after the view has applied a revision; with 0 for a new view. */
   stamp(revision: number): void {
     if (this.#hasChanged) this.#changedAt = revision
     this.#hasChanged = false

@@ -19,7 +19,7 @@ export interface NewSession extends Omit<SessionRecord, 'owner'> {
   readonly ttlMs: number | undefined
 }
 
-/** Returns a living session of the view. A filter of leases also applies to sessions. */
+/** Returns a live session if the caller may see it. `among` filters it as it would a lease. */
 export function knownSession(
   { sessions, marks }: ViewTables,
   id: string,
@@ -77,7 +77,7 @@ export class Sessions {
       if (!hasCode(error, 'lease_not_found')) throw error
       throw unavailable('The session ended before it was stored; try again.')
     })
-    await this.#core.isBehind(revision)
+    await this.#core.waitForView(revision)
     return { id }
   }
 
@@ -120,8 +120,9 @@ export class Sessions {
 
   /** Starts the ttl again, and writes nothing. Returns undefined if the session has ended. */
   async renew(id: string, how: AmongLeases = {}): Promise<Session | undefined> {
-    // Without a lease, only a current view shows that the session lives.
-    if (this.#core.tables.sessions.leaseOf(id) === 0) await this.#catchUp()
+    // A session without a ttl has no lease that the engine could confirm, and the view may lack its
+    // creation or its end.
+    if (this.#core.tables.sessions.leaseOf(id) === 0) await this.#waitForCurrentView()
     const session = this.get(id, how)
     const lease = this.#core.tables.sessions.leaseOf(id)
     if (!session || lease === 0) return session
@@ -131,11 +132,11 @@ export class Sessions {
 
   /** Ends a session, and waits until its keys are released. Returns false if it had ended. */
   async destroy(id: string, how: AmongLeases = {}): Promise<boolean> {
-    await this.#catchUp()
+    await this.#waitForCurrentView()
     if (!this.get(id, how)) return false
     const revision = await this.#end(id)
     this.#core.learn(revision)
-    await this.#core.isBehind(revision)
+    await this.#core.waitForView(revision)
     await this.#sweeper.sweep()
     return true
   }
@@ -151,7 +152,7 @@ export class Sessions {
     return (await this.#core.commit({ compares: [], then })).revision
   }
 
-  async #catchUp(): Promise<void> {
+  async #waitForCurrentView(): Promise<void> {
     await this.#core.readable({ consistency: 'linearizable' })
   }
 

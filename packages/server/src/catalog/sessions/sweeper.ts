@@ -13,8 +13,8 @@ import type { Session } from './session-table.ts'
 const RETRY_MS = 500
 
 /**
- * Releases the keys of ended sessions, and deletes the records that no longer count. Every node
- * does it, from its view and with compares, so it does not matter which of them stop.
+ * Releases the keys of ended sessions, and deletes stale marks and expired lock delays. Every node
+ * sweeps, and compares reject duplicate commits, so no leader is needed.
  */
 export class Sweeper {
   readonly #core: CatalogCore
@@ -27,7 +27,7 @@ export class Sweeper {
     this.#core = core
     this.#history = history
     core.view.onStep = () => {
-      if (!this.#hasFailed && hasNews(core.tables)) void this.sweep()
+      if (!this.#hasFailed && hasWork(core.tables)) void this.sweep()
     }
   }
 
@@ -46,7 +46,7 @@ export class Sweeper {
   async #run(): Promise<void> {
     const { clock } = this.#core.options
     const { signal } = this.#core.stopping
-    // The step of the view ends first.
+    // The view calls `sweep` while it applies a revision. Let it finish first.
     await Promise.resolve()
     this.#cancelTimer?.()
     this.#hasFailed = false
@@ -64,12 +64,14 @@ export class Sweeper {
     this.#cancelTimer = clock.after(waitMs, () => void this.sweep())
   }
 
-  /** Returns whether the view has moved on, by this commit or by the one that it has lost to. */
+  /**
+   * Returns whether the view has advanced, by this commit or by a competing one of another node.
+   */
   async #send(commit: Commit): Promise<boolean> {
     const before = this.#core.view.revision
     try {
       const { revision } = await this.#history.commit(commit, {})
-      return !(await this.#core.isBehind(revision)) && this.#core.view.revision > before
+      return (await this.#core.waitForView(revision)) && this.#core.view.revision > before
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
       return false
@@ -77,17 +79,17 @@ export class Sweeper {
   }
 }
 
-function hasNews({ marks, sessions }: ViewTables): boolean {
-  return marks.hasNewDelay || marks.suspects.size > 0 || sessions.suspects.size > 0
+function hasWork({ marks, sessions }: ViewTables): boolean {
+  return marks.hasNewDelay || marks.toSweep.size > 0 || sessions.toSweep.size > 0
 }
 
-/** Takes the suspects that need nothing out of the tables. */
+/** Builds the next commit of cleanups, and drops the entries of `toSweep` that need none. */
 function nextCommit(tables: ViewTables, nowMs: number): Commit | undefined {
   const { marks } = tables
   marks.hasNewDelay = false
   const commit = { compares: [] as Commit['compares'][number][], then: [] as Operation[] }
   let bytes = 0
-  for (const { stored, modRevision, writes } of chores(tables, nowMs)) {
+  for (const { stored, modRevision, writes } of cleanups(tables, nowMs)) {
     // The compare has no more bytes than a write of the same key.
     for (const write of writes) bytes += operationBytes(write)
     if (commit.then.length > 0 && bytes > KV_LIMITS.valueBytes / 2) break
@@ -97,17 +99,17 @@ function nextCommit(tables: ViewTables, nowMs: number): Commit | undefined {
   return commit.then.length > 0 ? commit : undefined
 }
 
-/** Writes that are right while a stored key has this revision. */
-interface Chore {
+/** Writes that are committed only if the key `stored` still has this revision. */
+interface Cleanup {
   readonly stored: string
   readonly modRevision: number
   readonly writes: readonly Operation[]
 }
 
-/** No two chores write the same key. */
-function* chores({ marks, sessions }: ViewTables, nowMs: number): Generator<Chore, void> {
+/** No two cleanups write the same key, so any of them fit into one commit. */
+function* cleanups({ marks, sessions }: ViewTables, nowMs: number): Generator<Cleanup, void> {
   const released = new Set<string>()
-  for (const id of sessions.suspects) {
+  for (const id of sessions.toSweep) {
     const session = sessions.recordOf(id)
     const before = released.size
     for (const key of sessions.living(id) ? [] : marks.heldBy(id)) {
@@ -117,23 +119,23 @@ function* chores({ marks, sessions }: ViewTables, nowMs: number): Generator<Chor
     }
     if (released.size > before) continue
     if (session && !sessions.living(id)) yield removal(sessionKey(id), session.createRevision)
-    else sessions.suspects.delete(id)
+    else sessions.toSweep.delete(id)
   }
-  for (const key of marks.suspects) {
-    const orphans = marks.orphansOf(key)
-    if (orphans.length === 0) marks.suspects.delete(key)
-    for (const { stored, modRevision } of orphans) yield removal(stored, modRevision)
+  for (const key of marks.toSweep) {
+    const stale = marks.staleMarksOf(key)
+    if (stale.length === 0) marks.toSweep.delete(key)
+    for (const { stored, modRevision } of stale) yield removal(stored, modRevision)
   }
   for (const [key, { untilMs, modRevision }] of marks.delays) {
     if (untilMs <= nowMs && !released.has(key)) yield removal(markKey('w', key), modRevision)
   }
 }
 
-function removal(stored: string, modRevision: number): Chore {
+function removal(stored: string, modRevision: number): Cleanup {
   return { stored, modRevision, writes: [{ kind: 'delete', key: stored }] }
 }
 
-function release(entry: MarkedKey, session: Session | undefined): Chore {
+function release(entry: MarkedKey, session: Session | undefined): Cleanup {
   const { key, value, lease, lockCount, modRevision } = entry
   const { atEnd = 'release', lockDelayMs: delayMs = 0 } = session ?? {}
   const stored = kvKey(key)

@@ -114,7 +114,7 @@ export class SubtreeWriter {
         type,
         family,
         objects: [],
-        marks: [],
+        receipt: [],
         hosts: this.#parts.hosts,
         *decide(draft) {
           for (const row of batch) {

@@ -14,7 +14,7 @@ import { GROUP, isWithinWidth, WIDTH_LIMIT, type BatchPart } from './cut-batch.t
 import type { Place } from './generation.ts'
 import { RESULT, TARGET, type ResponseOp, type TxnRequest, type TxnResponse } from './messages.ts'
 import { grouped, unnest } from './nest.ts'
-import type { Session } from './session.ts'
+import type { LocalState } from './local-state.ts'
 import { invariant } from '@rollcall/runtime'
 
 export interface BatchRequest {
@@ -29,30 +29,30 @@ export interface BatchRequest {
 }
 
 export function batchRequest(
-  session: Session,
+  local: LocalState,
   parts: readonly BatchPart[],
   { putsLane } = { putsLane: true },
 ): BatchRequest {
-  const id = session.nextBatchId()
+  const id = local.nextBatchId()
   const children = parts.flatMap(({ requests }) => requests)
   const width = Math.max(0, ...parts.map((part) => part.width))
   invariant(isWithinWidth(children.length, width), 'a batch is within the limits of etcd')
   const isFlat = 1 + children.length + width <= WIDTH_LIMIT
   const commits = isFlat ? children : grouped(children, GROUP)
-  const lane = { request_put: { key: session.laneKey, value: Buffer.from(id) } }
+  const lane = { request_put: { key: local.laneKey, value: Buffer.from(id) } }
   const isAt = { result: RESULT.equal, target: TARGET.mod } as const
   const request: TxnRequest = {
     compare: [
-      { key: session.keyspace.generation, mod_revision: session.generation.modRevision, ...isAt },
-      { key: session.laneKey, mod_revision: session.laneRevision, ...isAt },
+      { key: local.keyspace.generation, mod_revision: local.generation.modRevision, ...isAt },
+      { key: local.laneKey, mod_revision: local.laneRevision, ...isAt },
     ],
     success: putsLane ? [lane, ...commits] : commits,
-    failure: session.stateReads(),
+    failure: local.stateReads(),
   }
   return {
     id,
     putsLane,
-    place: session.place,
+    place: local.place,
     request,
     answers: ({ responses }) => {
       const flat = unnest(putsLane ? responses.slice(1) : responses, isFlat ? 0 : 1)

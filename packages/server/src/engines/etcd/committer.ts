@@ -27,7 +27,7 @@ import { footprintOf, type Footprint } from './footprint.ts'
 import { generationChanged } from './generation.ts'
 import type { ResponseOp, TxnResponse } from './messages.ts'
 import { METHODS } from './methods.ts'
-import { decodeState, type Session, type State } from './session.ts'
+import { decodeState, type LocalState, type State } from './local-state.ts'
 import { done, settleAnswered, settleUnanswered, type Job } from './settling.ts'
 
 /** Limits of the queue. */
@@ -42,7 +42,7 @@ const NOTHING: Footprint = {
 
 export interface CommitterOptions {
   readonly client: EtcdClient
-  readonly session: Session
+  readonly local: LocalState
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
@@ -71,10 +71,10 @@ export class Committer {
 
   /** Sends a commit that has passed `checkCommit`, which returned `bytes`. */
   async commit(commit: Commit, bytes: number): Promise<CommitResult> {
-    const { session } = this.#options
+    const { local } = this.#options
     this.checkOpen()
-    await session.ensure()
-    const { requests, width, decode } = commitRequest(session.place, commit)
+    await local.ensure()
+    const { requests, width, decode } = commitRequest(local.place, commit)
     const footprint = footprintOf(commit)
     return await this.#submit({
       requests,
@@ -89,7 +89,7 @@ export class Committer {
 
   async own(own: OwnRequest): Promise<CommitResult> {
     this.checkOpen()
-    await this.#options.session.ensure()
+    await this.#options.local.ensure()
     const decode = (_: readonly ResponseOp[], revision: number) => done(revision)
     const fixed = { footprint: NOTHING, decode, commit: undefined }
     return await this.#submit({ ...own, ...fixed })
@@ -109,7 +109,7 @@ export class Committer {
   #submit(job: Omit<Job, 'resolve' | 'reject' | 'generation'>): Promise<CommitResult> {
     this.checkOpen()
     if (this.#queue.length >= QUEUE.jobs || this.#bytes + job.bytes > QUEUE.bytes) throw tooBusy()
-    const { generation } = this.#options.session
+    const { generation } = this.#options.local
     return new Promise((resolve, reject) => {
       // Keep the spread last. If it comes first, V8 gives each job its own hidden class, and every
       // access to a job is slow.
@@ -128,11 +128,11 @@ export class Committer {
   }
 
   async #run(): Promise<void> {
-    const { session, clock } = this.#options
+    const { local, clock } = this.#options
     while (this.#queue.length > 0) {
       await this.#gathering.gather()
       try {
-        await session.ensure()
+        await local.ensure()
       } catch (error) {
         this.#rejectQueue(error)
         return
@@ -141,20 +141,20 @@ export class Committer {
       this.#queue = left
       for (const { bytes } of taken) this.#bytes -= bytes
       const startedMs = clock.monotonicMs()
-      await session.useLane(() => this.#sendCurrent(taken))
+      await local.useLane(() => this.#sendCurrent(taken))
       this.#gathering.ended(taken.length, clock.monotonicMs() - startedMs)
     }
   }
 
   async #sendCurrent(jobs: readonly Job[]): Promise<void> {
-    const { session } = this.#options
+    const { local } = this.#options
     try {
       // The previous batch, or the other half of this one, may have left the lane in doubt.
-      await session.ensure()
-      const { generation } = session
+      await local.ensure()
+      const { generation } = local
       const current = jobs.filter((job) => job.generation === generation)
       for (const job of jobs) if (job.generation !== generation) job.reject(generationChanged())
-      if (session.isLaneOld) await this.#sendDeletes(current)
+      if (local.isLaneOld) await this.#sendDeletes(current)
       else if (current.length > 0) await this.#send(current)
     } catch (error) {
       for (const job of jobs) job.reject(asRefusal(error))
@@ -162,8 +162,8 @@ export class Committer {
   }
 
   async #send(jobs: readonly Job[]): Promise<void> {
-    const { client, session, clock, random, reports } = this.#options
-    const batch = batchRequest(session, jobs)
+    const { client, local, clock, random, reports } = this.#options
+    const batch = batchRequest(local, jobs)
     const backoff = new Backoff({ ...RESEND, random })
     const giveUpMs = clock.monotonicMs() + CERTAIN_WITHIN_MS
     let mayBeDone = false
@@ -183,51 +183,49 @@ export class Committer {
         mayBeDone ||= isLost
         const hasTime = clock.monotonicMs() < giveUpMs
         if (hasTime && (await clock.sleep(backoff.nextMs(), this.#closing.signal))) continue
-        session.doubtLane()
+        local.doubtLane()
         throw mayBeDone ? outcomeUnknown() : error
       }
     }
   }
 
   async #answered(jobs: readonly Job[], sent: Sent, response: TxnResponse): Promise<void> {
-    const { session } = this.#options
+    const { local } = this.#options
     const { batch } = sent
     if (response.succeeded) {
       const etcdRevision = Number(response.header?.revision)
-      if (batch.putsLane) session.laneIsAt(etcdRevision)
+      if (batch.putsLane) local.laneIsAt(etcdRevision)
       const { place } = batch
       settleAnswered(jobs, batch.answers(response), { place, etcdRevision })
       return
     }
     const { generation, lane } = decodeState(response)
     if (lane && lane.value.toString() === batch.id) {
-      session.laneIsAt(Number(lane.mod_revision))
+      local.laneIsAt(Number(lane.mod_revision))
       await this.#replay(jobs, batch)
       return
     }
-    if (Number(lane?.mod_revision ?? 0) !== session.laneRevision) {
+    if (Number(lane?.mod_revision ?? 0) !== local.laneRevision) {
       throw this.#laneMoved({ generation, lane }, sent)
     }
-    session.found(generation, batch.place.generation)
+    local.found(generation, batch.place.generation)
     throw generationChanged()
   }
 
   async #replay(jobs: readonly Job[], { place }: BatchRequest): Promise<void> {
-    const { client, session, log } = this.#options
+    const { client, local, log } = this.#options
     log.info({ commits: jobs.length }, 'etcd executed a batch whose answer was lost')
-    await settleUnanswered(client, jobs, { place, etcdRevision: session.laneRevision })
+    await settleUnanswered(client, jobs, { place, etcdRevision: local.laneRevision })
   }
 
   /** Returns the error for a lane that another write has changed. */
   #laneMoved({ generation, lane }: State, { mayBeDone }: Sent): RegistryError {
-    const { session } = this.#options
-    session.doubtLane()
-    if (session.isOurs(lane)) {
+    const { local } = this.#options
+    local.doubtLane()
+    if (local.isOurs(lane)) {
       return unavailable('A delayed earlier write overtook this commit; try again.', 'late_commit')
     }
-    const error = session.isTaken({ generation, lane })
-      ? session.laneIsTaken()
-      : generationChanged()
+    const error = local.isTaken({ generation, lane }) ? local.laneIsTaken() : generationChanged()
     // The batch may have been executed before the lane changed.
     return mayBeDone ? outcomeUnknown() : error
   }
@@ -253,13 +251,13 @@ export class Committer {
    */
   async #wasDone({ batch, mayBeDone }: Sent, { kind }: EtcdFailure): Promise<boolean> {
     if (!mayBeDone && kind !== 'full') return false
-    const { session } = this.#options
+    const { local } = this.#options
     try {
-      if (await session.hasDone(batch.id)) return true
-      return mayBeDone && (await session.closeBatch(batch.id)) !== undefined
+      if (await local.hasDone(batch.id)) return true
+      return mayBeDone && (await local.closeBatch(batch.id)) !== undefined
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
-      session.doubtLane()
+      local.doubtLane()
       throw outcomeUnknown()
     }
   }
@@ -269,8 +267,8 @@ export class Committer {
     const deletes = jobs.filter(({ commit }) => commit && !putsAnything(commit))
     for (const job of jobs) if (!deletes.includes(job)) job.reject(engineFull())
     if (deletes.length === 0) return
-    const { client, session } = this.#options
-    const batch = batchRequest(session, deletes, { putsLane: false })
+    const { client, local } = this.#options
+    const batch = batchRequest(local, deletes, { putsLane: false })
     try {
       const response = await client.call(METHODS.txn, batch.request)
       await this.#answered(deletes, { batch, mayBeDone: false }, response)
@@ -281,8 +279,8 @@ export class Committer {
   }
 
   async #missingLease(job: Job | undefined): Promise<unknown> {
-    const { client, session } = this.#options
-    const { keyspace, generation } = session.place
+    const { client, local } = this.#options
+    const { keyspace, generation } = local.place
     const leases = leasesOf([...(job?.commit?.then ?? []), ...(job?.commit?.otherwise ?? [])])
     for (const id of leases) {
       const key = keyspace.lease(generation.number, id)

@@ -47,7 +47,7 @@ import type { EtcdMember } from './messages.ts'
 import { Reader } from './reader.ts'
 import { restoreInto } from './restore.ts'
 import { RestoreLock, restoring } from './restore-lock.ts'
-import { Session } from './session.ts'
+import { LocalState } from './local-state.ts'
 import { staleSnapshot } from './stale-snapshot.ts'
 import { Sweeper } from './sweeper.ts'
 import { Watcher } from './watch.ts'
@@ -113,7 +113,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   readonly leases: EtcdLeases
   readonly #options: EtcdEngineOptions
   readonly #client: EtcdClient
-  readonly #session: Session
+  readonly #local: LocalState
   readonly #committer: Committer
   readonly #keyLimit: LeaseKeyLimit
   readonly #reader: Reader
@@ -135,32 +135,32 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     const client = new EtcdClient({ ...access, clock, log })
     const { startRevision = 0, own } = options
     const parts = { client, keyspace, clock, log }
-    const session = new Session({ ...parts, node, incarnation, startRevision })
+    const local = new LocalState({ ...parts, node, incarnation, startRevision })
     const closing = this.#closing.signal
     this.#client = client
-    this.#session = session
+    this.#local = local
     this.#keyLimit = new LeaseKeyLimit(client)
     this.#committer = new Committer({
       client,
-      session,
+      local,
       clock,
       random,
       log: withoutRepeats(log, clock),
       reports,
     })
-    this.#reader = new Reader({ client, session })
+    this.#reader = new Reader({ client, local })
     this.#delivered = new Delivered(clock)
-    this.#watcher = new Watcher({ client, session, delivered: this.#delivered, clock, closing })
-    this.#health = new Health({ client, session, ...own, clock, log })
+    this.#watcher = new Watcher({ client, local, delivered: this.#delivered, clock, closing })
+    this.#health = new Health({ client, local, ...own, clock, log })
     const members = () => this.#health.seen?.members ?? own?.remembered() ?? []
     this.#probes = own
       ? new RaftProbes({ ...own, clock, members })
       : new MemberProbes({ ...access, clock, members })
     this.#lock = { client, keyspace, node, incarnation, clock, random }
-    this.#sweeper = new Sweeper({ client, session, lock: this.#lock, log })
+    this.#sweeper = new Sweeper({ client, local, lock: this.#lock, log })
     this.leases = new EtcdLeases({
       client,
-      session,
+      local,
       committer: this.#committer,
       keyLimit: this.#keyLimit,
       clock,
@@ -173,12 +173,12 @@ export class EtcdEngine implements Engine, AsyncDisposable {
 
   /** Resolves when etcd has answered. Rejects with `unavailable`. */
   async reach(): Promise<void> {
-    await this.#session.ensure()
+    await this.#local.ensure()
   }
 
   /** The same without a write. */
   async check(): Promise<void> {
-    await this.#session.checkAccess()
+    await this.#local.checkAccess()
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -203,8 +203,8 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     this.#checkReached()
     await this.#checkPrefixes(commit)
     if (!this.#keyLimit.isFree(commit)) {
-      await this.#session.ensure()
-      await this.#keyLimit.take(this.#session.place, commit)
+      await this.#local.ensure()
+      await this.#keyLimit.take(this.#local.place, commit)
     }
     return await this.#committer.commit(commit, bytes)
   }
@@ -234,7 +234,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   }
 
   async staleSnapshot(): Promise<Snapshot | undefined> {
-    return await staleSnapshot(this.#client, this.#session)
+    return await staleSnapshot(this.#client, this.#local)
   }
 
   /** Before 3.6, etcd reports only that its quota is exceeded. */
@@ -252,7 +252,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     if (this.#isRestoring) throw restoring()
     this.#isRestoring = true
     try {
-      await this.#session.ensure()
+      await this.#local.ensure()
       return await this.#restore(source, signal)
     } finally {
       // The sweeper removes the remains of a failed restore later.
@@ -269,7 +269,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     const { broken, seen } = this.#health
     const { sizeBytes = 0, quotaBytes } = seen ?? {}
     const { version = '', term = 0, leader } = seen ?? {}
-    const generation = this.#session.isOpen ? this.#session.generation.number : 0
+    const generation = this.#local.isOpen ? this.#local.generation.number : 0
     const { isPending: isCleaning } = this.#sweeper
     const cluster = { version, members: this.#probes.view(), term, leader }
     const isUnreadable = this.#options.own?.isDisplaced() === true
@@ -327,11 +327,11 @@ export class EtcdEngine implements Engine, AsyncDisposable {
     const { clock, log } = this.#options
     await using lock = await RestoreLock.take(this.#lock, 'restore')
     const number = await this.#sweeper.nextNumber()
-    const { place } = this.#session
+    const { place } = this.#local
     using either = new LinkedSignal(signal, this.#closing.signal)
     const { generation, begunAt } = await restoreInto({
       client: this.#client,
-      session: this.#session,
+      local: this.#local,
       reader: this.#reader,
       lock,
       number,
@@ -340,7 +340,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
       signal: either.signal,
       renew: (lease) => this.leases.renew(lease),
     })
-    this.#session.adopt(generation)
+    this.#local.adopt(generation)
     const revision = toLogical(generation, generation.modRevision)
     log.info({ revision }, 'restored the catalog')
     const lostRevisions = await this.#reader.putsSince(place, begunAt)
@@ -348,7 +348,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   }
 
   async #sweep(stop: AbortSignal): Promise<void> {
-    if (this.#isRestoring || !this.#session.isOpen) return
+    if (this.#isRestoring || !this.#local.isOpen) return
     await allowRefusal(() => this.#sweeper.sweep(stop))
   }
 
@@ -357,7 +357,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
    * keeps it.
    */
   async #untilTaken(stop: AbortSignal): Promise<void> {
-    await Promise.race([this.#session.taken, untilAborted(stop)])
+    await Promise.race([this.#local.taken, untilAborted(stop)])
   }
 
   /**

@@ -12,7 +12,7 @@ import { asRefusal, engineFull, EtcdFailure } from './etcd-failure.ts'
 import type { EtcdMember, MemberStatus } from './messages.ts'
 import { nameOf } from './member-name.ts'
 import { METHODS } from './methods.ts'
-import type { Session } from './session.ts'
+import type { LocalState } from './local-state.ts'
 import { isSoundVersion } from './sound-version.ts'
 
 const LOOK_EVERY_MS = 1_000
@@ -23,7 +23,7 @@ const FAILS = 2
 
 export interface HealthOptions {
   readonly client: EtcdClient
-  readonly session: Session
+  readonly local: LocalState
   /** Returns why the catalog must not change, although etcd is writable. */
   readonly refusal?: () => string | undefined
   /** Returns why etcd cannot be reached, if the reason is known. */
@@ -79,15 +79,15 @@ export class Health {
   }
 
   async #look(): Promise<void> {
-    const { client, session, refusal: refuse, obstacle } = this.#options
+    const { client, local, refusal: refuse, obstacle } = this.#options
     try {
-      const known = session.isOpen ? session.generation : undefined
+      const known = local.isOpen ? local.generation : undefined
       // This read needs a majority. The status of a member does not.
-      const key = session.keyspace.generation
+      const key = local.keyspace.generation
       const { header, kvs } = await client.call(METHODS.range, { key }, LOOK_MS)
       // A watch misses the generation of a recovery if it waits for a later revision.
-      if (known) session.found(kvs[0], known)
-      await session.ensure()
+      if (known) local.found(kvs[0], known)
+      await local.ensure()
       const status = await this.#see(Number(header?.raft_term))
       this.#fails = 0
       this.#set(isFull(status?.errors) ? NO_SPACE : refuse?.())
@@ -97,7 +97,7 @@ export class Health {
       this.#fails += 1
       const isPassing = error instanceof EtcdFailure && error.isPassing
       if (isPassing && this.#fails < FAILS) return
-      session.refreshLane()
+      local.refreshLane()
       if (this.#seen) this.#seen = { ...this.#seen, leader: undefined }
       this.#set(refuse?.() ?? (isPassing ? obstacle?.() : undefined) ?? refusal.message)
     }

@@ -15,9 +15,9 @@ export type { EtcdMember } from './messages.ts'
 export {
   readCluster,
   readHistory,
-  type ClusterMark,
+  type ClusterIdentity,
   type MemberHistory,
-} from './member/cluster-mark.ts'
+} from './member/cluster-identity.ts'
 export { hasStableName, Membership, stableName, type Candidate } from './member/membership.ts'
 export { EtcdFailure, unlessFailed } from './etcd-failure.ts'
 export { findEtcd } from './member/find-etcd.ts'

@@ -25,7 +25,7 @@ import type { LeaseKeyLimit } from './lease-key-limit.ts'
 import { RESULT, TARGET } from './messages.ts'
 import { METHODS } from './methods.ts'
 import { pause } from './pause.ts'
-import type { Session } from './session.ts'
+import type { LocalState } from './local-state.ts'
 
 /** Several streams, because a stuck renewal delays all later ones on its stream. */
 const STREAMS = 4
@@ -36,7 +36,7 @@ const RECORD_BYTES = 200
 
 export interface EtcdLeasesOptions {
   readonly client: EtcdClient
-  readonly session: Session
+  readonly local: LocalState
   readonly committer: Committer
   readonly keyLimit: LeaseKeyLimit
   readonly clock: Clock
@@ -143,10 +143,10 @@ export class EtcdLeases implements Leases {
   }
 
   async #place(): Promise<Place> {
-    const { committer, session } = this.#options
+    const { committer, local } = this.#options
     committer.checkOpen()
-    if (!session.isOpen) await session.ensure()
-    return session.place
+    if (!local.isOpen) await local.ensure()
+    return local.place
   }
 
   /** Returns undefined if the id is in use. */

@@ -18,7 +18,7 @@ import {
   type RangeResponse,
 } from './messages.ts'
 import { METHODS } from './methods.ts'
-import type { Session } from './session.ts'
+import type { LocalState } from './local-state.ts'
 
 /** Size of the first chunk, before the size of the entries is known. */
 const FIRST_CHUNK = 32
@@ -44,7 +44,7 @@ interface Newest extends Pick<Found, 'place' | 'revision'> {
 
 export interface ReaderOptions {
   readonly client: Pick<EtcdClient, 'read'>
-  readonly session: Session
+  readonly local: LocalState
 }
 
 export class Reader {
@@ -56,10 +56,10 @@ export class Reader {
 
   /** A linearizable read of the generation that is active at that time. */
   async now(spanIn: (place: Place) => RangeRequest): Promise<Found> {
-    const { client, session } = this.#options
+    const { client, local } = this.#options
     for (;;) {
-      if (!session.isOpen) await session.ensure()
-      const { place } = session
+      if (!local.isOpen) await local.ensure()
+      const { place } = local
       const { header, succeeded, responses } = await client.read(
         METHODS.txn,
         {
@@ -71,16 +71,16 @@ export class Reader {
       )
       const response = responses[0]?.response_range
       if (succeeded && response) return { response, place, revision: Number(header?.revision) }
-      session.found(response?.kvs[0], place.generation)
+      local.found(response?.kvs[0], place.generation)
     }
   }
 
   /** Returns the newest revision of etcd, with a request that costs less than that of `now`. */
   async newest(): Promise<Newest> {
-    const { client, session } = this.#options
+    const { client, local } = this.#options
     for (;;) {
-      if (!session.isOpen) await session.ensure()
-      const { place } = session
+      if (!local.isOpen) await local.ensure()
+      const { place } = local
       const { keyspace, generation } = place
       const request = { ...keyspace.state, keys_only: true }
       const { header, kvs } = await client.read(METHODS.range, request, NOW_MS)

@@ -59,9 +59,9 @@ function typeOf({ name, comment, fieldsArray }: Type, isRequest: boolean): strin
   const lines = fieldsArray
     .filter((field) => !choices.includes(field))
     .map((field) => {
-      const mark = field.partOf || isOptional(field) ? '?' : ''
+      const optional = field.partOf || isOptional(field) ? '?' : ''
       const note = isOptional(field) ? '' : noteOf(field.comment, '  ')
-      return `${note}  readonly ${field.name}${mark}: ${valueOf(field, isRequest)}\n`
+      return `${note}  readonly ${field.name}${optional}: ${valueOf(field, isRequest)}\n`
     })
   const union = choices.map((field) => `  | { readonly ${field.name}: ${valueOf(field, true)} }\n`)
   const shapes = [

@@ -20,7 +20,7 @@ import { METHODS } from './methods.ts'
 import { nest } from './nest.ts'
 import { isActive, type Reader } from './reader.ts'
 import { endLease, type RestoreLock } from './restore-lock.ts'
-import type { Session } from './session.ts'
+import type { LocalState } from './local-state.ts'
 
 /** Limits of one transaction. */
 const SLICE = { puts: 2_000, bytes: 512 * 1_024 }
@@ -33,7 +33,7 @@ const GRANTS_AT_ONCE = 50
 
 export interface RestoreOptions {
   readonly client: EtcdClient
-  readonly session: Session
+  readonly local: LocalState
   readonly reader: Reader
   readonly lock: RestoreLock
   /** The number of the new generation, which etcd does not contain yet. */
@@ -54,10 +54,10 @@ export interface Restored {
 
 /** Rejects as `Engine.restore`. */
 export async function restoreInto(options: RestoreOptions): Promise<Restored> {
-  const { session, source, clock, number, renew } = options
+  const { local, source, clock, number, renew } = options
   const check = new RestoreCheck(source)
   // Checks the revisions of the source before it writes anything.
-  check.revisionAfter(session.generation.base)
+  check.revisionAfter(local.generation.base)
   const leases = check.leases.map(({ id }) => etcdLease(number, id))
   const renewAll = async () => {
     await Promise.allSettled(leases.map(renew))
@@ -107,7 +107,7 @@ class Restore {
   }
 
   async #grantLeases(): Promise<void> {
-    const { number, session } = this.#options
+    const { number, local } = this.#options
     const { leases } = this.#check
     for (let from = 0; from < leases.length; from += GRANTS_AT_ONCE) {
       this.#checkGoing()
@@ -118,7 +118,7 @@ class Restore {
       })
       await Promise.all(grants)
       for (const { id, ttlMs } of some) {
-        const key = session.keyspace.lease(number, id)
+        const key = local.keyspace.lease(number, id)
         await this.#put({ key, value: Buffer.from(String(ttlMs)), lease: etcdLease(number, id) })
       }
     }
@@ -143,8 +143,8 @@ class Restore {
   }
 
   async #add({ key, value, lease }: RestoredEntry): Promise<void> {
-    const { number, session } = this.#options
-    const stored = session.keyspace.entry(number, key)
+    const { number, local } = this.#options
+    const stored = local.keyspace.entry(number, key)
     this.#digest.add(stored, value)
     await this.#put({ key: stored, value, lease: lease === 0 ? '0' : etcdLease(number, lease) })
   }
@@ -171,10 +171,10 @@ class Restore {
 
   /** Compares the content below a prefix with the part of the source that was just written. */
   async #readBack(prefix: string): Promise<void> {
-    const { number, session, reader } = this.#options
+    const { number, local, reader } = this.#options
     const there = new ContentDigest()
     const revision = await this.#revision()
-    for await (const chunk of reader.chunks(session.keyspace.below(number, prefix), { revision })) {
+    for await (const chunk of reader.chunks(local.keyspace.below(number, prefix), { revision })) {
       this.#checkGoing()
       for (const { key, value } of chunk) there.add(key, value)
     }
@@ -186,10 +186,10 @@ class Restore {
   }
 
   async #switch(before: number): Promise<Generation> {
-    const { client, number, session, lock } = this.#options
-    const { place } = session
+    const { client, number, local, lock } = this.#options
+    const { place } = local
     const base = this.#check.revisionAfter(toLogical(place.generation, before)) - before
-    const key = session.keyspace.generation
+    const key = local.keyspace.generation
     const request = {
       compare: [isActive(place), lock.isMine],
       success: [{ request_put: { key, value: encodeGeneration({ number, base }) } }],

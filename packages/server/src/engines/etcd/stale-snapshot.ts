@@ -10,7 +10,7 @@ import type { EtcdClient } from './etcd-client.ts'
 import { decodeGeneration, toLogical, type Place } from './generation.ts'
 import { METHODS } from './methods.ts'
 import { Reader } from './reader.ts'
-import type { Session } from './session.ts'
+import type { LocalState } from './local-state.ts'
 
 type Member = Pick<EtcdClient, 'read'>
 
@@ -24,14 +24,14 @@ interface Copy {
 /** Reads the member with the newest content. Returns undefined if none answers. */
 export async function staleSnapshot(
   client: Pick<EtcdClient, 'members'>,
-  session: Session,
+  local: LocalState,
 ): Promise<Snapshot | undefined> {
-  const copies = await Promise.all(client.members().map((one) => copyOf(alone(one), session)))
+  const copies = await Promise.all(client.members().map((one) => copyOf(alone(one), local)))
   const logical = ({ place, revision }: Copy): number => toLogical(place.generation, revision)
   const [newest] = copies.flat().sort((left, right) => logical(right) - logical(left))
   if (!newest) return undefined
   const { member, place, revision } = newest
-  return await new Reader({ client: member, session }).snapshotAt(place, revision)
+  return await new Reader({ client: member, local }).snapshotAt(place, revision)
 }
 
 /** A member answers a serializable range without asking the leader. */
@@ -42,7 +42,7 @@ function alone(member: Member): Member {
   }
 }
 
-async function copyOf(member: Member, { keyspace }: Session): Promise<Copy[]> {
+async function copyOf(member: Member, { keyspace }: LocalState): Promise<Copy[]> {
   try {
     const { header, kvs } = await member.read(METHODS.range, { key: keyspace.generation })
     return kvs.map((stored) => ({

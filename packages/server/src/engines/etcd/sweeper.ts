@@ -14,13 +14,13 @@ import { etcdLease } from './keyspace.ts'
 import type { KeySpan } from './messages.ts'
 import { METHODS } from './methods.ts'
 import { endLease, RestoreLock, restoring, type RestoreLockOptions } from './restore-lock.ts'
-import { contentGone, type Session } from './session.ts'
+import { contentGone, type LocalState } from './local-state.ts'
 
 const SLICE = 1_000
 
 export interface SweeperOptions {
   readonly client: EtcdClient
-  readonly session: Session
+  readonly local: LocalState
   readonly lock: RestoreLockOptions
   readonly log: Logger
 }
@@ -54,20 +54,20 @@ export class Sweeper {
 
   /** Greater than the active generation and all that have keys in etcd. */
   async nextNumber(): Promise<number> {
-    const { session } = this.#options
+    const { local } = this.#options
     const others = await this.#others()
-    return 1 + Math.max(session.generation.number, ...others)
+    return 1 + Math.max(local.generation.number, ...others)
   }
 
   /** Rejects with a `RegistryError` if etcd fails. */
   async #clear(lock: RestoreLock, signal: AbortSignal): Promise<void> {
-    const { session, log } = this.#options
+    const { local, log } = this.#options
     const others = await this.#others()
     this.#isPending = others.length > 0
     for (const number of others) {
       if (signal.aborted) return
-      await this.#revokeLeases(session.keyspace, number)
-      await this.#deleteContent(lock, session.keyspace.below(number, ''))
+      await this.#revokeLeases(local.keyspace, number)
+      await this.#deleteContent(lock, local.keyspace.below(number, ''))
       log.info({ generation: number }, 'removed inactive content')
     }
     this.#isPending = false
@@ -104,9 +104,9 @@ export class Sweeper {
 
   /** Finds the inactive generations that have keys, with one read for each generation. */
   async #others(): Promise<readonly number[]> {
-    const { session } = this.#options
+    const { local } = this.#options
     await this.#learn()
-    const { keyspace, generation } = session.place
+    const { keyspace, generation } = local.place
     const numbers = new Set<number>()
     for (const kind of ['content', 'leases'] as const) {
       let span = keyspace.everyGeneration(kind)
@@ -132,10 +132,10 @@ export class Sweeper {
 
   /** Reads the active generation, which another node may have changed. */
   async #learn(): Promise<void> {
-    const { client, session } = this.#options
-    const { kvs } = await client.read(METHODS.range, { key: session.keyspace.generation })
+    const { client, local } = this.#options
+    const { kvs } = await client.read(METHODS.range, { key: local.keyspace.generation })
     const [stored] = kvs
     if (!stored) throw contentGone()
-    session.adopt(decodeGeneration(stored))
+    local.adopt(decodeGeneration(stored))
   }
 }

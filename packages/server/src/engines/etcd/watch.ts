@@ -24,7 +24,7 @@ import {
 } from './generation.ts'
 import { EVENT, type WatchResponse } from './messages.ts'
 import { METHODS } from './methods.ts'
-import type { Session } from './session.ts'
+import type { LocalState } from './local-state.ts'
 
 /** Failures in a row before the watch ends with an error. */
 const TRIES = 3
@@ -32,7 +32,7 @@ const RETRY_AFTER_MS = 100
 
 export interface WatcherOptions {
   readonly client: EtcdClient
-  readonly session: Session
+  readonly local: LocalState
   readonly delivered: Delivered
   readonly clock: Clock
   /** Aborts when the engine closes. */
@@ -48,15 +48,15 @@ export class Watcher {
 
   /** See `Engine.watch`. Follows the generation that is active at the call. */
   watch(fromRevision: number, signal: AbortSignal): AsyncIterable<readonly Batch[]> {
-    const { session } = this.#options
-    return this.#follow(session.isOpen ? session.place : undefined, { fromRevision, signal })
+    const { local } = this.#options
+    return this.#follow(local.isOpen ? local.place : undefined, { fromRevision, signal })
   }
 
   async *#follow(
     begun: Place | undefined,
     { fromRevision, signal }: { readonly fromRevision: number; readonly signal: AbortSignal },
   ): AsyncGenerator<readonly Batch[]> {
-    const { session, delivered, clock, closing } = this.#options
+    const { local, delivered, clock, closing } = this.#options
     const place = begun ?? (await this.#open())
     const { generation } = place
     if (generation.base > 0 && fromRevision <= toLogical(generation, generation.modRevision)) {
@@ -68,7 +68,7 @@ export class Watcher {
     let failures = 0
     while (!signal.aborted) {
       if (closing.aborted) throw shuttingDown()
-      if (session.generation !== generation) throw generationChanged()
+      if (local.generation !== generation) throw generationChanged()
       try {
         for await (const response of this.#stream(next, signal)) {
           failures = 0
@@ -77,7 +77,7 @@ export class Watcher {
           if (!last) continue
           next = last.revision - generation.base + 1
           yield batches
-          if (session.generation !== generation) throw generationChanged()
+          if (local.generation !== generation) throw generationChanged()
         }
       } catch (error) {
         if (!(error instanceof EtcdFailure)) throw error
@@ -91,25 +91,25 @@ export class Watcher {
   }
 
   async #open(): Promise<Place> {
-    await this.#options.session.ensure()
-    return this.#options.session.place
+    await this.#options.local.ensure()
+    return this.#options.local.place
   }
 
   /** One watch of etcd. Throws an `EtcdFailure`. Ends when the member or the generation changes. */
   async *#stream(revision: number, signal: AbortSignal): AsyncGenerator<WatchResponse> {
-    const { client, session, closing } = this.#options
+    const { client, local, closing } = this.#options
     const { stream, url } = await client.stream(METHODS.watch)
     const end = () => {
       stream.cancel()
     }
     // Errors can also arrive after the stream was cancelled.
     stream.on('error', () => {})
-    const subscriptions = [client.onMoved(end), session.onGeneration(end)]
+    const subscriptions = [client.onMoved(end), local.onGeneration(end)]
     const signals = [signal, closing]
     for (const one of signals) one.addEventListener('abort', end, { once: true })
     if (signals.some(({ aborted }) => aborted)) end()
     try {
-      stream.write({ create_request: { ...session.keyspace.whole, start_revision: revision } })
+      stream.write({ create_request: { ...local.keyspace.whole, start_revision: revision } })
       for await (const response of stream as AsyncIterable<WatchResponse>) {
         if (response.canceled) throw canceled(response)
         yield response
@@ -133,7 +133,7 @@ export class Watcher {
    * snapshot also sends older revisions.
    */
   #batchesOf(place: Place, { events }: WatchResponse, from: number): readonly Batch[] {
-    const { session, delivered } = this.#options
+    const { local, delivered } = this.#options
     const { keyspace, generation } = place
     let previous = from - 1
     const batches: { revision: number; changes: Change[] }[] = []
@@ -151,7 +151,7 @@ export class Watcher {
         batches.push(batch)
       }
       if (type === EVENT.put && keyspace.generation.equals(kv.key)) {
-        session.adopt(decodeGeneration(kv))
+        local.adopt(decodeGeneration(kv))
         break
       }
       const key = keyspace.keyOf(generation.number, kv.key)

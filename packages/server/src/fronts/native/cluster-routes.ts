@@ -183,7 +183,7 @@ function presentCatalog(
   const { engine, state, revision, viewRevision, ...status } = catalog.status()
   const { sizeBytes, quotaBytes = null } = status
   const cluster = status.cluster && failingStopped(status.cluster, nodes)
-  const mark = catalogMembers?.mark
+  const identity = catalogMembers?.identity
   const voters = cluster ? cluster.members.filter(({ hasVote }) => hasVote).length : 1
   return {
     engine,
@@ -196,7 +196,7 @@ function presentCatalog(
     faultTolerance: cluster ? toleranceOf(cluster) : 0,
     dbBytes: sizeBytes,
     quotaBytes,
-    ...(mark && { clusterToken: mark.token, foundedAt: mark.foundedAtMs }),
+    ...(identity && { clusterToken: identity.token, foundedAt: identity.foundedAtMs }),
     ...(catalogMembers?.own && { member: catalogMembers.own }),
     ...(cluster && presentEtcd(cluster)),
   }

@@ -38,8 +38,8 @@ export function catalogMembersOf(catalog: MemberCatalog, clock: Clock): CatalogM
   }
   return {
     isSecretRequired: catalog.isSecretRequired,
-    get mark() {
-      return catalog.mark
+    get identity() {
+      return catalog.identity
     },
     get own() {
       return catalog.local?.view
@@ -53,7 +53,7 @@ export function catalogMembersOf(catalog: MemberCatalog, clock: Clock): CatalogM
         const raft = /^https?:\/\/(.+)/.exec(url)?.[1]
         return raft === undefined ? [] : [{ name, raft }]
       })
-      return { memberId, clusterToken: catalog.mark?.token ?? '', initialCluster: addresses }
+      return { memberId, clusterToken: catalog.identity?.token ?? '', initialCluster: addresses }
     },
     promote: (id) => membership.promote(id),
     remove: (id) => withRetries(() => membership.remove(id)),

@@ -18,7 +18,7 @@ import {
   AnyMember,
   readCluster,
   unlessFailed,
-  type ClusterMark,
+  type ClusterIdentity,
   type EtcdMember,
 } from '../../engines/etcd/index.ts'
 import type { Neighbours } from './neighbours.ts'
@@ -93,16 +93,16 @@ export class ClusterMemory implements Actor {
 
   /** Makes the cluster of another node that of this one. */
   async adopt(
-    other: Report & { readonly mark: ClusterMark },
+    other: Report & { readonly identity: ClusterIdentity },
     hasStrayMember: boolean,
   ): Promise<void> {
     await this.#options.cluster.update((before) => {
       const nodes = [...new Set([other.address, ...(before?.nodes ?? [])])]
-      return { ...other.mark, nodes, hasStrayMember }
+      return { ...other.identity, nodes, hasStrayMember }
     })
   }
 
-  /** Marks a new cluster. Returns false without a majority. */
+  /** Gives a new cluster its identity. Returns false without a majority. */
   async #read(from: AnyMember): Promise<boolean> {
     const { cluster, prefix, clock } = this.#options
     const token = cluster.value?.token
@@ -112,8 +112,8 @@ export class ClusterMemory implements Actor {
     await cluster.update((before) => {
       // The node has changed to another cluster meanwhile.
       if (before && before.token !== token) return before
-      // The other nodes read the mark in etcd, so it is valid even if the file has another.
-      return { ...before, ...state.mark, ...this.#placesOf(state.members, before) }
+      // The other nodes read the identity in etcd, so it is valid even if the file has another.
+      return { ...before, ...state.identity, ...this.#placesOf(state.members, before) }
     })
     return true
   }

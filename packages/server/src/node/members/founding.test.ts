@@ -5,7 +5,7 @@ import type { Report } from './reports.ts'
 import { member, report } from './testing/reports.ts'
 
 const LIST = ['a:1', 'b:1', 'c:1']
-const MARK = { token: 't', foundedAtMs: 1 }
+const IDENTITY = { token: 't', foundedAtMs: 1 }
 
 const empty = (node: string, more: Parameters<typeof member>[1] = {}) =>
   report(node, { member: member('empty', { founding: 'possible', hasOwnCatalog: false, ...more }) })
@@ -38,7 +38,7 @@ test.each([{ join: LIST }, { join: [], peers: LIST }])(
 )
 
 test('advises no recovery of a catalog that has a leader', () => {
-  const holder = report('b', { mark: MARK, member: member('running'), hasLeader: true })
+  const holder = report('b', { identity: IDENTITY, member: member('running'), hasLeader: true })
   expect(judge('a', [holder])).toEqual(waits('has not connected yet'))
 })
 
@@ -64,17 +64,17 @@ test('a node with its own catalog goes first, and does not wait for its peers', 
 
 test.each([
   ['a member with data', report('c', { member: member('failed') })],
-  ['a node of release 0.2.0', report('c', { mark: MARK })],
+  ['a node of release 0.2.0', report('c', { identity: IDENTITY })],
 ])('%s prevents a new catalog', (_, holder) => {
   expect(judge('a', [empty('b'), holder])).toEqual(waits('"c" has a catalog'))
 })
 
 test('a member that any node remembers has to report that it is empty', () => {
-  const fourth = report('d', { mark: MARK, members: ['a', 'b'] })
+  const fourth = report('d', { identity: IDENTITY, members: ['a', 'b'] })
   expect(judge('a', [fourth], { join: [] })).toEqual(waits('may still exist on b.'))
   expect(judge('a', [fourth, empty('b')], { join: [] })).toEqual(FOUND)
   const members = ['a', 'b'].map((name) => ({ ID: name, name, peerURLs: [], isLearner: false }))
-  const record = { ...MARK, nodes: ['b:1'] }
+  const record = { ...IDENTITY, nodes: ['b:1'] }
   expect(judge('a', [], { join: [], record: { ...record, members } })).toEqual(waits('on b.'))
   expect(judge('a', [], { join: [], record })).toEqual(waits('on b:1.'))
 })

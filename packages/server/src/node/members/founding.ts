@@ -49,7 +49,7 @@ export function judgeFounding(facts: FoundingFacts): Verdict {
 function obstacle(facts: FoundingFacts): string | undefined {
   const { join, peers, hasOwnCatalog, record, file, round } = facts
   const holder = round.reports.find(mayHaveData)
-  const led = round.reports.find(({ hasLeader, mark }) => hasLeader && mark)
+  const led = round.reports.find(({ hasLeader, identity }) => hasLeader && identity)
   if (led) return `The node "${led.node}" has a catalog, to which this node has not connected yet.`
   if (holder) {
     return `The node "${holder.node}" has a catalog, which this node joins when most of its members run. Start them; if they are lost for good, run "rollcall members recover" against a remaining one.`

@@ -225,7 +225,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   }
 
   /** The cluster of this node; undefined until this node has joined it. */
-  get mark(): ClusterRecord | undefined {
+  get identity(): ClusterRecord | undefined {
     return this.#options.cluster.value
   }
 
@@ -237,7 +237,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
   /** Makes the member of this node the only one of its cluster. Rejects as `assertMayRecover`. */
   async recover(): Promise<void> {
     const [hasMajority, round] = await Promise.all([this.#memory.refresh(), this.neighbours.ask()])
-    const reports = round.reports.filter(({ mark }) => mark?.token === this.mark?.token)
+    const reports = round.reports.filter(({ identity }) => identity?.token === this.identity?.token)
     const { id, tlsCert } = this.#options.config
     const scheme = tlsCert === undefined ? 'http' : 'https'
     const own = this.local?.view
@@ -334,7 +334,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     return obstacleOf({
       own: local ? { problem: local.problem } : undefined,
       tunnelProblem: this.#tunnel.problem,
-      hasCluster: this.mark !== undefined,
+      hasCluster: this.identity !== undefined,
       voters: this.voters,
       running: [...running, ...neighbours.withMembers],
       isLasting: this.#attendance?.state === 'no_majority' && !this.#isLeaving,

@@ -170,7 +170,7 @@ export class MemberKeeper {
     })
   }
 
-  /** A new cluster has its content and its mark before any node can write to it. */
+  /** A new cluster has its content and its identity before any node can write to it. */
   readonly #prepare = async (url: string): Promise<void> => {
     await this.#options.content.moveOwn(url)
     await this.#options.memory.refreshAt(url)

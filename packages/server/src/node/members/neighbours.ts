@@ -78,7 +78,7 @@ export class Neighbours {
     const token = this.#options.cluster.value?.token
     return this.alive.some(({ id }) => {
       const report = this.#reports.get(id)
-      return report?.hasLeader === true && (token === undefined || report.mark?.token === token)
+      return report?.hasLeader === true && (token === undefined || report.identity?.token === token)
     })
   }
 
@@ -109,8 +109,9 @@ export class Neighbours {
     this.#forgetRemoved()
     for (const report of round.reports) this.#reports.set(report.node, report)
     const isOpen =
-      round.reports.some(({ mark, member }) => member !== undefined && mark === undefined) ||
-      alive.some(({ id }) => !round.reports.some(({ node }) => node === id))
+      round.reports.some(
+        ({ identity, member }) => member !== undefined && identity === undefined,
+      ) || alive.some(({ id }) => !round.reports.some(({ node }) => node === id))
     this.#settled = isOpen ? undefined : { alive: before, atMs: clock.monotonicMs() }
     return { ...round, own: round.own.filter((address) => !this.#foreign.has(address)) }
   }
@@ -119,8 +120,8 @@ export class Neighbours {
   #forgetRemoved(): void {
     const { config, cluster } = this.#options
     const present = this.others.filter(({ state }) => state !== 'removed')
-    for (const { node, mark, members } of this.reports) {
-      const isClaim = mark?.token !== cluster.value?.token && members.includes(config.id)
+    for (const { node, identity, members } of this.reports) {
+      const isClaim = identity?.token !== cluster.value?.token && members.includes(config.id)
       if (!isClaim && !present.some(({ id }) => id === node)) this.#reports.delete(node)
     }
   }

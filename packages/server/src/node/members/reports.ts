@@ -6,7 +6,7 @@
  */
 
 import { API_BASE, hasCode, type Cluster, type OwnMemberView } from '@rollcall/protocol'
-import type { ClusterMark } from '../../engines/etcd/index.ts'
+import type { ClusterIdentity } from '../../engines/etcd/index.ts'
 import { requestNode } from '../../http/members/request-node.ts'
 import type { NodeCertificate } from '../../security/index.ts'
 
@@ -17,7 +17,7 @@ export interface Report {
   /** The HTTP address at which it has answered. */
   readonly address: string
   /** Its cluster; undefined if it is in none. */
-  readonly mark: ClusterMark | undefined
+  readonly identity: ClusterIdentity | undefined
   /** The nodes with a member in that cluster. Empty if it does not know them. */
   readonly members: readonly string[]
   readonly hasLeader: boolean
@@ -57,9 +57,9 @@ export async function askNodes(addresses: readonly string[], asker: Asker): Prom
 }
 
 /** Whether a node stores a catalog in a member. A node of release 0.2.0 does not say so, but may. */
-export function mayHaveData({ node, mark, members, member }: Report): boolean {
+export function mayHaveData({ node, identity, members, member }: Report): boolean {
   if (member) return member.state !== 'empty'
-  return mark !== undefined && (members.length === 0 || members.includes(node))
+  return identity !== undefined && (members.length === 0 || members.includes(node))
 }
 
 /** Returns the reason if there is no answer. */
@@ -78,7 +78,15 @@ async function clusterAt(address: string, { certificate }: Asker): Promise<Clust
 
 function reportOf(address: string, { node, catalog }: Cluster): Report {
   const { clusterToken: token, foundedAt: foundedAtMs, etcdMembers = [], member } = catalog ?? {}
-  const mark = token === undefined || foundedAtMs === undefined ? undefined : { token, foundedAtMs }
-  const members = mark ? etcdMembers.map(({ name }) => name).filter((name) => name !== '') : []
-  return { node, address, mark, members, hasLeader: typeof catalog?.leader === 'string', member }
+  const identity =
+    token === undefined || foundedAtMs === undefined ? undefined : { token, foundedAtMs }
+  const members = identity ? etcdMembers.map(({ name }) => name).filter((name) => name !== '') : []
+  return {
+    node,
+    address,
+    identity,
+    members,
+    hasLeader: typeof catalog?.leader === 'string',
+    member,
+  }
 }

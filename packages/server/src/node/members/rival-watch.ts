@@ -67,22 +67,22 @@ export class RivalWatch implements Actor {
 
   #judge(): Ruling | undefined {
     const { config, cluster, memory, neighbours, local } = this.#options
-    const mark = cluster.value
-    if (!mark || mark.hasStrayMember === true) return undefined
+    const identity = cluster.value
+    if (!identity || identity.hasStrayMember === true) return undefined
     const hasData = local?.keeper.hasData === true
     const data = hasData ? { recoveredAtMs: local.view.recoveredAt ?? 0 } : undefined
     const members = memory.members.map(({ name }) => name).filter((name) => name !== '')
-    return judgeRivals({ id: config.id, mark, members, data }, neighbours.reports)
+    return judgeRivals({ id: config.id, identity, members, data }, neighbours.reports)
   }
 
   /** The other cluster reports the problem itself, when it refuses writes. */
   #warn(): void {
     const { cluster, neighbours, log } = this.#options
-    const mark = cluster.value
+    const identity = cluster.value
     for (const other of neighbours.reports) {
-      if (!mark || !isRival(other, { mark }) || !mayHaveData(other)) continue
-      if (this.#warned.has(other.mark.token)) continue
-      this.#warned.add(other.mark.token)
+      if (!identity || !isRival(other, { identity }) || !mayHaveData(other)) continue
+      if (this.#warned.has(other.identity.token)) continue
+      this.#warned.add(other.identity.token)
       const { node, address } = other
       const reason = `The node "${node}" has founded a cluster of its own, which accepts no writes while it is connected to this one. If it does not join this cluster by itself, its log says what to do.`
       log.warn({ node, address, reason }, 'a peer is in another cluster')

@@ -21,42 +21,42 @@ test.each([
 ])(
   'of two separate clusters, the younger one refuses writes (%s, %i)',
   (token, foundedAtMs, kind) => {
-    const other = running('m1', { mark: { token, foundedAtMs }, members: ['m1'] })
-    expect(kindOf({ id: 'n1', mark: OLD, members: ['n1'], data }, other)).toBe(kind)
+    const other = running('m1', { identity: { token, foundedAtMs }, members: ['m1'] })
+    expect(kindOf({ id: 'n1', identity: OLD, members: ['n1'], data }, other)).toBe(kind)
   },
 )
 
 test.each([YOUNG, { token: 'c', foundedAtMs: 1 }])(
   'an emptied first node yields to its old cluster, whatever its clock says (%j)',
-  (mark) => {
-    const own = { id: 'n1', mark, members: ['n1'], data }
-    const old = running('n2', { mark: OLD, members: ALL })
+  (identity) => {
+    const own = { id: 'n1', identity, members: ['n1'], data }
+    const old = running('n2', { identity: OLD, members: ALL })
     expect(kindOf(own, old)).toBe('follow')
     expect(kindOf(own, { ...old, hasLeader: false })).toBe('displaced')
-    const emptied = running('n1', { mark, members: ['n1'] })
-    expect(kindOf({ id: 'n2', mark: OLD, members: ALL, data }, emptied)).toBeUndefined()
+    const emptied = running('n1', { identity, members: ['n1'] })
+    expect(kindOf({ id: 'n2', identity: OLD, members: ALL, data }, emptied)).toBeUndefined()
   },
 )
 
 test('a node never leaves other members behind', () => {
-  const own = { id: 'n1', mark: YOUNG, members: ['n1', 'm1'], data }
-  expect(judgeRivals(own, [running('n2', { mark: OLD, members: ALL })])).toMatchObject({
+  const own = { id: 'n1', identity: YOUNG, members: ['n1', 'm1'], data }
+  expect(judgeRivals(own, [running('n2', { identity: OLD, members: ALL })])).toMatchObject({
     kind: 'displaced',
     reason: expect.stringContaining('--join n2:1'),
   })
 })
 
 test('a node without a member follows when all members of its cluster have left it', () => {
-  const own = { id: 'n4', mark: OLD, members: ['n1', 'n2'], data: undefined }
-  const first = running('n1', { mark: YOUNG, members: ['n1'] })
+  const own = { id: 'n4', identity: OLD, members: ['n1', 'n2'], data: undefined }
+  const first = running('n1', { identity: YOUNG, members: ['n1'] })
   expect(kindOf(own, first)).toBeUndefined()
   expect(kindOf(own, first, report('n2', { member: member('empty') }))).toBe('follow')
 })
 
 test('only a later recovery without the member supersedes it', () => {
-  const own = { id: 'n2', mark: OLD, members: ALL, data: { recoveredAtMs: 5 } }
+  const own = { id: 'n2', identity: OLD, members: ALL, data: { recoveredAtMs: 5 } }
   const recovered = (recoveredAt: number, members: string[]) =>
-    running('n1', { mark: OLD, members, member: member('running', { recoveredAt }) })
+    running('n1', { identity: OLD, members, member: member('running', { recoveredAt }) })
   expect(kindOf(own, recovered(6, ['n1']))).toBe('superseded')
   expect(kindOf(own, recovered(6, ['n1', 'n2']))).toBeUndefined()
   // An operator has removed it since the last recovery.

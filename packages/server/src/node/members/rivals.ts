@@ -7,12 +7,12 @@
  * @module
  */
 
-import type { ClusterMark } from '../../engines/etcd/index.ts'
+import type { ClusterIdentity } from '../../engines/etcd/index.ts'
 import { mayHaveData, type Report } from './reports.ts'
 
 export interface Standing {
   readonly id: string
-  readonly mark: ClusterMark
+  readonly identity: ClusterIdentity
   /** The nodes with a member in its cluster. Empty if it does not know them. */
   readonly members: readonly string[]
   /** Undefined if it has no member with data. */
@@ -24,7 +24,7 @@ export type Ruling = { readonly reason?: string } &
   (
     | { readonly kind: 'superseded'; readonly by: Report }
     /** The node leaves its cluster for that of the other node. No node stays behind with a member. */
-    | { readonly kind: 'follow'; readonly by: Report & { readonly mark: ClusterMark } }
+    | { readonly kind: 'follow'; readonly by: Report & { readonly identity: ClusterIdentity } }
     /** The node refuses writes, and if it is displaced also reads, until an operator has decided. */
     | { readonly kind: 'separate' | 'displaced'; readonly by: Report; readonly reason: string }
   )
@@ -43,10 +43,10 @@ export function judgeRivals(own: Standing, reports: readonly Report[]): Ruling |
     : { kind: 'separate', by, reason: separate(by) }
 }
 
-type Rival = Report & { readonly mark: ClusterMark }
+type Rival = Report & { readonly identity: ClusterIdentity }
 
-export function isRival(other: Report, own: Pick<Standing, 'mark'>): other is Rival {
-  return other.mark !== undefined && other.mark.token !== own.mark.token
+export function isRival(other: Report, own: Pick<Standing, 'identity'>): other is Rival {
+  return other.identity !== undefined && other.identity.token !== own.identity.token
 }
 
 /** Whether the other cluster has a member for this node, or for another member of its cluster. */
@@ -61,15 +61,17 @@ function yieldsTo(own: Standing, other: Rival): boolean {
   if (!mayHaveData(other)) return false
   if (own.members.includes(other.node) && !other.members.includes(own.id)) return false
   if (isClaimed(own, other)) return true
-  const { token, foundedAtMs } = own.mark
-  const { mark } = other
-  return mark.foundedAtMs === foundedAtMs ? mark.token < token : mark.foundedAtMs < foundedAtMs
+  const { token, foundedAtMs } = own.identity
+  const { identity } = other
+  return identity.foundedAtMs === foundedAtMs
+    ? identity.token < token
+    : identity.foundedAtMs < foundedAtMs
 }
 
-function supersedes(other: Report, { id, mark, data }: Standing): boolean {
+function supersedes(other: Report, { id, identity, data }: Standing): boolean {
   const isLater = data !== undefined && (other.member?.recoveredAt ?? 0) > data.recoveredAtMs
   const isWithout = other.members.length > 0 && !other.members.includes(id)
-  return isLater && isWithout && other.mark?.token === mark.token
+  return isLater && isWithout && other.identity?.token === identity.token
 }
 
 function mayFollow(

@@ -11,7 +11,7 @@ import type { EtcdMember } from '../messages.ts'
 import { METHODS } from '../methods.ts'
 import { AnyMember } from './any-member.ts'
 import { METRICS_NAME, PEER_NAME } from './client-socket.ts'
-import { readHistory, type MemberHistory } from './cluster-mark.ts'
+import { readHistory, type MemberHistory } from './cluster-identity.ts'
 import { membersAt, revisionAt } from './raft-api.ts'
 
 const NO_LEADER = '0'

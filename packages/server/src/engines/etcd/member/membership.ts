@@ -92,7 +92,7 @@ export class Membership {
    */
   async add({ id, raft }: Candidate): Promise<Admission> {
     const url = this.urlOf(raft)
-    await this.#send(METHODS.txn, { compare: [], success: [await this.#mark(url)] })
+    await this.#send(METHODS.txn, { compare: [], success: [await this.#announceJoin(url)] })
     const isEarlier = (member: EtcdMember) =>
       member.name === id || (isStarted(member) && member.peerURLs.includes(url))
     const listed = await this.list()
@@ -176,19 +176,19 @@ export class Membership {
   }
 
   /** A leased key shows that the node at this address is about to start its member. */
-  async #mark(url: string): Promise<RequestOp> {
+  async #announceJoin(url: string): Promise<RequestOp> {
     const { ID: lease } = await this.#send(METHODS.grant, { ID: 0, TTL: JOIN_WITHIN_S })
-    return { request_put: { key: this.#markOf(url), value: Buffer.from(''), lease } }
+    return { request_put: { key: this.#joinKeyOf(url), value: Buffer.from(''), lease } }
   }
 
-  #markOf(url: string): Buffer {
+  #joinKeyOf(url: string): Buffer {
     return Buffer.from(`${this.#options.prefix}/!join/${url}`)
   }
 
   async #isAbandoned(member: EtcdMember): Promise<boolean> {
     if (!member.isLearner || (isStarted(member) && (await this.#options.isRunning(member))))
       return false
-    const key = this.#markOf(member.peerURLs[0] ?? '')
+    const key = this.#joinKeyOf(member.peerURLs[0] ?? '')
     return (await this.#send(METHODS.range, { key })).kvs.length === 0
   }
 

@@ -9,7 +9,7 @@ import type { Report } from '../reports.ts'
 
 /** By default a node without `--raft` and without a cluster. Its address is `<node>:1`. */
 export function report(node: string, more: Partial<Report> = {}): Report {
-  const none = { mark: undefined, members: [], hasLeader: false, member: undefined }
+  const none = { identity: undefined, members: [], hasLeader: false, member: undefined }
   return { node, address: `${node}:1`, ...none, ...more }
 }
 

@@ -23,12 +23,12 @@ import type { Keyspace } from './keyspace.ts'
 import { RESULT, TARGET, type EtcdKeyValue, type TxnResponse } from './messages.ts'
 import { METHODS } from './methods.ts'
 
-/** Attempts to open the session while other nodes change the same keys. */
+/** Attempts to take the lane while other nodes change the same keys. */
 const TRIES = 10
 /** How long a failure is returned to all callers before the next attempt. */
 const FAILED_FOR_MS = 1_000
 
-export interface SessionOptions {
+export interface LocalStateOptions {
   readonly client: EtcdClient
   readonly keyspace: Keyspace
   readonly node: string
@@ -40,12 +40,12 @@ export interface SessionOptions {
   readonly startRevision: number
 }
 
-export class Session {
+export class LocalState {
   readonly keyspace: Keyspace
   readonly laneKey: Buffer
   /** Rejects when another process takes the lane. */
   readonly taken: Promise<never>
-  readonly #options: SessionOptions
+  readonly #options: LocalStateOptions
   readonly #listeners = new Set<() => void>()
   #generation: Generation | undefined
   /** The revision of etcd that last put the lane. Undefined if it is not certain. */
@@ -59,7 +59,7 @@ export class Session {
   #failed: { readonly error: unknown; readonly atMs: number } | undefined
   #rejectTaken: (error: Error) => void = () => {}
 
-  constructor(options: SessionOptions) {
+  constructor(options: LocalStateOptions) {
     this.#options = options
     this.keyspace = options.keyspace
     this.laneKey = options.keyspace.lane(options.node)

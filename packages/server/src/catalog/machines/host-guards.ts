@@ -1,7 +1,7 @@
 /**
- * The keys `h/<hostname>`. A commit that adds a machine to the tree puts its key, and every commit
- * that adds or removes one compares it. The rows of a machine may be in different namespaces, so
- * only this key keeps two nodes from registering it twice.
+ * The guard keys `h/<hostname>`. A commit that adds a machine to the tree puts its key, and every
+ * commit that adds or removes one compares it. The rows of a machine may be in different
+ * namespaces, so only this key keeps two nodes from registering it twice.
  *
  * A commit also puts the key of the folded hostname, and one key for all `match` rules if it sets one.
  * A write whose rights depend on other spellings and on the rules compares these.
@@ -20,27 +20,27 @@ import type { ResourceRow } from '../resources/resource-index.ts'
 import type { RowChange } from '../resources/row-draft.ts'
 import { hostnameOf } from './host-index.ts'
 
-const MARK = new Uint8Array()
+const EMPTY = new Uint8Array()
 
-export interface HostMarks {
+export interface HostGuards {
   readonly compares: readonly Compare[]
   readonly operations: readonly Operation[]
 }
 
 /** For a commit that sets a `match` rule. */
-export const MARK_RULES: Operation = { kind: 'put', key: MATCH_RULES_KEY, value: MARK }
+export const PUT_RULES_GUARD: Operation = { kind: 'put', key: MATCH_RULES_KEY, value: EMPTY }
 
 /** No `match` rule was set since the view was at that revision. */
 export function areRulesAsSeen(viewRevision: number): Compare {
-  return isUnmarked(MATCH_RULES_KEY, viewRevision)
+  return isUnchanged(MATCH_RULES_KEY, viewRevision)
 }
 
 /** Returns the compares and operations that a change of machines needs. */
-export function markHosts(
+export function guardHosts(
   { tables: { hosts }, view: { revision } }: CatalogCore,
   changes: Iterable<RowChange>,
   { isClaimChecked }: { readonly isClaimChecked: boolean },
-): HostMarks {
+): HostGuards {
   const appears = new Set<string>()
   const gone = new Set<ResourceRow>()
   for (const { at, before, after } of changes) {
@@ -51,29 +51,29 @@ export function markHosts(
   const withFolded = (names: Iterable<string>): Set<string> =>
     new Set(Array.from(names).flatMap((name) => [name, hosts.fold(name)]))
   const goes = Array.from(gone, hostnameOf)
-  const marked = withFolded(appears)
+  const added = withFolded(appears)
   const rowsOf = (name: string): readonly ResourceRow[] =>
     name === hosts.fold(name) ? hosts.spelled(name) : hosts.rows(name)
   const ends = [...withFolded(goes)].filter(
-    (name) => !marked.has(name) && rowsOf(name).every((row) => gone.has(row)),
+    (name) => !added.has(name) && rowsOf(name).every((row) => gone.has(row)),
   )
-  const compared = new Set([...(isClaimChecked ? marked : appears), ...goes])
+  const compared = new Set([...(isClaimChecked ? added : appears), ...goes])
   return {
     compares: [
-      ...Array.from(compared, (name) => isUnmarked(hostKey(name), revision)),
+      ...Array.from(compared, (name) => isUnchanged(hostKey(name), revision)),
       ...(isClaimChecked && appears.size > 0 ? [areRulesAsSeen(revision)] : []),
     ],
     operations: [
-      ...Array.from(marked, (name): Operation => ({
+      ...Array.from(added, (name): Operation => ({
         kind: 'put',
         key: hostKey(name),
-        value: MARK,
+        value: EMPTY,
       })),
       ...ends.map((name): Operation => ({ kind: 'delete', key: hostKey(name) })),
     ],
   }
 }
 
-function isUnmarked(key: string, viewRevision: number): Compare {
+function isUnchanged(key: string, viewRevision: number): Compare {
   return { kind: 'revision', key, of: 'mod', is: '<', revision: viewRevision + 1 }
 }

@@ -12,7 +12,7 @@ import { RESULT, TARGET, type EtcdMember } from '../messages.ts'
 import { METHODS } from '../methods.ts'
 import type { Ask } from './membership.ts'
 
-export interface ClusterMark {
+export interface ClusterIdentity {
   /** Random. */
   readonly token: string
   /** Epoch milliseconds. */
@@ -21,7 +21,7 @@ export interface ClusterMark {
 
 /** What members only report with a majority, so that their nodes have to remember it. */
 export interface ClusterState {
-  readonly mark: ClusterMark
+  readonly identity: ClusterIdentity
   readonly members: readonly EtcdMember[]
 }
 
@@ -33,14 +33,14 @@ export interface MemberHistory {
   readonly recoveredAtMs: number
 }
 
-/** A new cluster gets the mark `fresh`. Needs a majority, and rejects with an `EtcdFailure`. */
+/** A new cluster gets the identity `fresh`. Needs a majority, and rejects with an `EtcdFailure`. */
 export async function readCluster(
   ask: Ask,
   prefix: string,
-  fresh: ClusterMark,
+  fresh: ClusterIdentity,
 ): Promise<ClusterState> {
-  const mark = await markCluster(ask, prefix, fresh)
-  return { mark, members: (await ask(METHODS.memberList, {})).members }
+  const identity = await readOrCreateIdentity(ask, prefix, fresh)
+  return { identity, members: (await ask(METHODS.memberList, {})).members }
 }
 
 /** Needs a majority, and rejects with an `EtcdFailure`. */
@@ -55,10 +55,14 @@ export async function readHistory(ask: Ask, prefix: string): Promise<MemberHisto
   }
 }
 
-async function markCluster(ask: Ask, prefix: string, fresh: ClusterMark): Promise<ClusterMark> {
+async function readOrCreateIdentity(
+  ask: Ask,
+  prefix: string,
+  fresh: ClusterIdentity,
+): Promise<ClusterIdentity> {
   const key = Buffer.from(`${prefix}/!cluster`)
   const [known] = (await ask(METHODS.range, { key })).kvs
-  if (known) return JSON.parse(known.value.toString()) as ClusterMark
+  if (known) return JSON.parse(known.value.toString()) as ClusterIdentity
   const value = Buffer.from(JSON.stringify(fresh))
   const { succeeded, responses } = await ask(METHODS.txn, {
     compare: [{ key, result: RESULT.equal, target: TARGET.create, create_revision: 0 }],
@@ -68,5 +72,5 @@ async function markCluster(ask: Ask, prefix: string, fresh: ClusterMark): Promis
   if (succeeded) return fresh
   const stored = responses[0]?.response_range?.kvs[0]?.value
   invariant(stored !== undefined, 'a key that exists has a value')
-  return JSON.parse(stored.toString()) as ClusterMark
+  return JSON.parse(stored.toString()) as ClusterIdentity
 }
