@@ -10,6 +10,7 @@ const planeIndex = (plane) => `^packages/server/src/${plane}/index\\.ts$`
 const enginePort = '^packages/server/src/catalog/(engine\\.ts|engine/)'
 const browserClient = '^packages/client/(src|dist)/browser/index\\.'
 const telemetry = server('telemetry')
+const telemetryIndex = `${telemetry}index\\.ts$`
 const bridges = server('bridges')
 const security = server('security')
 
@@ -25,9 +26,10 @@ const rows = [
   mayImport('protocol', pkg('protocol'), []),
   mayImport('runtime', pkg('runtime'), [protocolErrors]),
   mayImport('checks', pkg('checks'), [pkg('protocol'), pkg('runtime')]),
-  mayImport('instances', server('instances'), [pkg('runtime'), pkg('protocol')]),
+  mayImport('instances', server('instances'), [telemetryIndex, pkg('runtime'), pkg('protocol')]),
   mayImport('catalog', `${server('catalog')}(?!definitions/)`, [
     server('catalog'),
+    telemetryIndex,
     pkg('runtime'),
     protocolErrors,
   ]),
@@ -37,7 +39,12 @@ const rows = [
     pkg('runtime'),
     pkg('protocol'),
   ]),
-  mayImport('engines', server('engines'), [enginePort, pkg('runtime'), protocolErrors]),
+  mayImport('engines', server('engines'), [
+    enginePort,
+    telemetryIndex,
+    pkg('runtime'),
+    protocolErrors,
+  ]),
   mayImport('bridges', bridges, [
     planeIndex('instances'),
     planeIndex('catalog'),
@@ -48,7 +55,7 @@ const rows = [
   ]),
   mayImport('security', security, [pkg('protocol')]),
   mayImport('config', server('config'), [pkg('protocol')]),
-  mayImport('telemetry', telemetry, [pkg('runtime')]),
+  mayImport('telemetry', telemetry, [pkg('runtime'), pkg('protocol')]),
   mayImport('operations', server('operations'), [
     planeIndex('instances'),
     planeIndex('catalog'),
@@ -133,6 +140,16 @@ module.exports = {
         pathNot: ['^packages/server/src/(instances|catalog|engines|testing)/', '\\.test\\.ts$'],
       },
       to: { path: '^packages/server/src/(instances|catalog)/', pathNot: 'index\\.ts$' },
+    },
+    {
+      name: 'planes-take-their-metrics',
+      severity: 'error',
+      comment: 'A plane or an engine gets its metrics as an option, and imports only their types.',
+      from: {
+        path: server('(instances|catalog|engines)'),
+        pathNot: ['\\.test\\.ts$', '/testing/'],
+      },
+      to: { path: telemetry, dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'testing-only-in-tests',
