@@ -10,7 +10,7 @@ import { writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { renderCommandReference } from '../packages/cli/src/help/command-reference.ts'
 import { renderConfigReference } from '../packages/server/src/config/config-reference.ts'
-import { renderMetricsReference } from '../packages/server/src/telemetry/metrics-reference.ts'
+import { renderMetricsReference } from '../packages/server/src/telemetry/metrics/reference.ts'
 import { renderEtcdMessages } from '../packages/server/src/engines/etcd/render-messages.ts'
 
 const FOLDER = new URL('../', import.meta.url)

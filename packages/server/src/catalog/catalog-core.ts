@@ -1,6 +1,6 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { withoutRepeats, type Clock, type Logger, type Random } from '@rollcall/runtime'
-import type { CatalogMetrics } from './catalog-metrics.ts'
+import type { Counter, Metrics } from '../telemetry/index.ts'
 import type { Commit, CommitResult, Engine } from './engine.ts'
 import { READ_WAIT_MS, WRITE_WAIT_MS } from './limits.ts'
 import { checkLongKeys } from './kv/long-keys.ts'
@@ -42,7 +42,9 @@ export interface CatalogOptions {
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
-  readonly metrics: CatalogMetrics
+  readonly metrics: Metrics
+  /** Called whenever the view is loaded, or the engine fails to deliver it or its changes. */
+  readonly onLooked?: () => void
   /** The name of the root namespace in foreign protocols. */
   readonly rootName?: string | undefined
   /** Whether the node tells principals apart. Otherwise it stores no name of one. */
@@ -109,10 +111,10 @@ export class CatalogCore {
       checkLongKeys(commit, this.tables, this.hasEarlierRelease)
       const result = await engine.commit(commit)
       this.learn(result.revision)
-      metrics.committed(clock.monotonicMs() - startedMs)
+      metrics.commitSeconds.observe((clock.monotonicMs() - startedMs) / 1_000)
       return result
     } catch (error) {
-      if (error instanceof RegistryError) metrics.refused(error.code)
+      if (error instanceof RegistryError) refusalCounter(metrics, error.code).inc()
       throw error
     }
   }
@@ -126,7 +128,7 @@ export class CatalogCore {
   async waitForView(revision: number, waitMs = WRITE_WAIT_MS): Promise<boolean> {
     if (this.view.revision >= revision) return true
     const end = await this.waiters.wait(revision, waitMs)
-    if (end !== 'reached') this.options.metrics.behind()
+    if (end !== 'reached') this.options.metrics.catalogBehind.inc()
     return end === 'reached'
   }
 
@@ -177,4 +179,9 @@ export class CatalogCore {
       { details: { revision, viewRevision: this.view.revision } },
     )
   }
+}
+
+function refusalCounter({ catalogRefusals }: Metrics, code: string): Counter {
+  const byCode: Partial<Record<string, Counter>> = catalogRefusals
+  return byCode[code] ?? catalogRefusals.other
 }

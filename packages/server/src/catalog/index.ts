@@ -5,7 +5,6 @@
  */
 
 export type { ReadPoint, ReadQuery, Written } from './catalog-core.ts'
-export type { CatalogMetrics } from './catalog-metrics.ts'
 export { Catalog } from './catalog.ts'
 export type {
   Engine,

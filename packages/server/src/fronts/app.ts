@@ -22,7 +22,7 @@ import {
   type Authorize,
   type NodeCertificate,
 } from '../security/index.ts'
-import type { Metrics } from '../telemetry/index.ts'
+import type { NodeMetrics } from '../telemetry/index.ts'
 import { createAdmission, type AdmissionOptions, type Admit } from '../http/admission.ts'
 import type { ClientTls } from '../http/client-connections.ts'
 import { auditRefusal } from '../http/audit-refusal.ts'
@@ -120,7 +120,7 @@ export interface AppOptions {
   readonly waiters: Waiters
   /** Sent to the clients of `bilibili/`. */
   readonly trafficPlans?: TrafficPlans | undefined
-  readonly metrics: Metrics
+  readonly metrics: NodeMetrics
   readonly limits: HttpLimits
   readonly clock: Clock
   readonly log: Logger

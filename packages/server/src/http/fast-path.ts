@@ -29,7 +29,7 @@ export interface FastPathOptions {
   /** Compresses an answer if the framework would. */
   readonly compress: (answer: PlainAnswer, headers: IncomingHttpHeaders) => PlainAnswer
   readonly limits: { readonly bodyMaxBytes: number }
-  readonly metrics: Pick<Metrics, 'http'>
+  readonly metrics: Metrics
   readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>
 }
 

@@ -8,6 +8,7 @@ import { seededRandom, silentLog, start } from '@rollcall/runtime'
 import { collectGarbage, FakeClock } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { issueCertificate, tlsBetweenNodes } from '../security/index.ts'
+import { createHandles } from '../telemetry/metrics/handles.ts'
 import { recordingLog, soon } from '../testing/index.ts'
 import { dialTunnel } from './members/dial-tunnel.ts'
 import { RaftRelays } from './members/raft-relays.ts'
@@ -107,7 +108,7 @@ const CALLERS: Readonly<Record<string, Caller>> = {
       clock,
       random: seededRandom(1),
       log: silentLog,
-      metrics: { refused: ignore },
+      metrics: createHandles(),
     })
     const running = start(dial)
     onTestFinished(async () => {

@@ -70,7 +70,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
     clock,
     random: seededRandom(1),
     log: silentLog,
-    metrics: { refused() {} },
+    metrics,
   })
   const app = await createApp({
     node,

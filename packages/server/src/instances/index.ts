@@ -21,7 +21,6 @@ export {
   type Registering,
 } from './record/registrant.ts'
 export type { Facts, FactsRequest } from './record/facts.ts'
-export type { InstanceMetrics } from './instance-metrics.ts'
 export type { LoadTally } from './loading/load.ts'
 export { InstancePlane, type BatchRenewal, type Registered } from './plane.ts'
 export type { PlaneLimits, PlaneOptions } from './plane-core.ts'
@@ -54,7 +53,6 @@ export {
   type PeerListener,
   type PeerTransport,
 } from './replication/peer-transport.ts'
-export { noReplicationMetrics, type ReplicationMetrics } from './replication/replication-metrics.ts'
 export type { ReplicationState } from './replication/replication-state.ts'
 export { Replicator } from './replication/replicator.ts'
 export type { Resumption } from './changes/resume.ts'

@@ -15,6 +15,7 @@ import {
   type InstanceStatus,
   type RemovalReason,
 } from '@rollcall/protocol'
+import type { Metrics } from '../telemetry/index.ts'
 import { ChangeFeed } from './changes/change-feed.ts'
 import { Completeness } from './reads/completeness.ts'
 import { HORIZON_MS, MEMBER_HORIZON_MS, QUIET_MS, UNKNOWN } from './constants.ts'
@@ -24,7 +25,6 @@ import { hasSameFacts, sameToClients } from './record/likeness.ts'
 import { remember, withReason } from './reads/history.ts'
 import { Homes } from './table/homes.ts'
 import { HybridClock } from './record/hybrid-clock.ts'
-import type { InstanceMetrics } from './instance-metrics.ts'
 import { LapseLog } from './liveness/lapse-log.ts'
 import { Memory } from './loading/memory.ts'
 import { checkRoom } from './table/room.ts'
@@ -56,7 +56,7 @@ export interface PlaneOptions {
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
-  readonly metrics: InstanceMetrics
+  readonly metrics: Metrics
   readonly limits: PlaneLimits
 }
 
@@ -380,7 +380,7 @@ export class PlaneCore {
       entry.heldSinceMs === before.heldMs && sameToClients(before.record, entry.record)
     if (shown === before.shown && (!shown || looksSame)) return
     this.feed.append(entry, shown ? undefined : note?.reason)
-    this.options.metrics.changed()
+    this.options.metrics.changes.inc()
     this.zones?.changed(entry)
   }
 }

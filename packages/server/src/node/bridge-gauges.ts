@@ -8,22 +8,8 @@ import { failingOf, type Catalog } from '../catalog/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import type { Bridges } from './bridges.ts'
 
-type UsedMetrics = Pick<
-  Metrics,
-  | 'machinesHeldBack'
-  | 'groupMembers'
-  | 'groupDesiredMembers'
-  | 'groupUnassigned'
-  | 'groupFailing'
-  | 'persistentInstances'
-  | 'persistentKept'
-  | 'persistentRefused'
-  | 'sentinelKept'
-  | 'sentinelBehind'
->
-
 export function gaugeBridges(
-  metrics: UsedMetrics,
+  metrics: Metrics,
   { presence, coordinator, persistent, calls }: Bridges,
   { groups }: Pick<Catalog, 'groups'>,
 ): void {

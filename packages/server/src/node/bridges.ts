@@ -31,7 +31,7 @@ import type { Metrics } from '../telemetry/index.ts'
 import { followCallRule } from './calls.ts'
 import { openFilesMax } from './open-files.ts'
 import { createResolver } from './resolver.ts'
-import { createSentinel, type SentinelOptions, type SentinelParts } from './sentinel.ts'
+import { createSentinel, type SentinelParts } from './sentinel.ts'
 
 export interface BridgesOptions {
   readonly config: Config
@@ -43,7 +43,7 @@ export interface BridgesOptions {
   readonly isHearing: () => boolean
   readonly cluster: ClusterView
   readonly questions: QuestionTransport
-  readonly metrics: Pick<Metrics, 'checks' | 'checkerFaults'> & SentinelOptions['metrics']
+  readonly metrics: Metrics
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger

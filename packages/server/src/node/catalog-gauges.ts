@@ -7,18 +7,7 @@
 import type { Catalog } from '../catalog/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 
-type UsedMetrics = Pick<
-  Metrics,
-  | 'catalogRevision'
-  | 'catalogViewLag'
-  | 'catalogStale'
-  | 'catalogBroken'
-  | 'catalogKeys'
-  | 'catalogLeases'
-  | 'catalogBytes'
->
-
-export function gaugeCatalog(metrics: UsedMetrics, catalog: Pick<Catalog, 'status'>): void {
+export function gaugeCatalog(metrics: Metrics, catalog: Pick<Catalog, 'status'>): void {
   metrics.catalogRevision.collect(() => catalog.status().revision)
   metrics.catalogViewLag.collect(() => {
     const { revision, viewRevision } = catalog.status()

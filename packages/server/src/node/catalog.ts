@@ -25,13 +25,13 @@ import {
   type Random,
   type Running,
 } from '@rollcall/runtime'
-import { Catalog, firstRevision, type CatalogMetrics, type Engine } from '../catalog/index.ts'
+import { Catalog, firstRevision, type Engine } from '../catalog/index.ts'
 import { gaugeCatalog } from './catalog-gauges.ts'
 import type { Config } from '../config/index.ts'
 import type { EtcdAccess } from '../engines/etcd/index.ts'
 import type { MemberCatalog } from './members/index.ts'
 import type { Readiness } from '../http/readiness.ts'
-import { catalogMetrics, type Metrics } from '../telemetry/index.ts'
+import type { Metrics } from '../telemetry/index.ts'
 
 export interface NodeCatalogOptions {
   readonly config: Pick<
@@ -98,7 +98,8 @@ export class NodeCatalog implements AsyncDisposable {
       clock,
       random,
       log,
-      metrics: tellingWhenLooked(catalogMetrics(metrics), looked),
+      metrics,
+      onLooked: looked,
       spoolFolder: join(options.folder, SPOOL),
     })
     gaugeCatalog(metrics, this.catalog)
@@ -165,7 +166,7 @@ export class NodeCatalog implements AsyncDisposable {
 async function openEngine(options: NodeCatalogOptions) {
   const { config, folder, clock, random, log, metrics, members } = options
   const startRevision = firstRevision(clock.wallMs())
-  const parts = { clock, random, log, startRevision, reports: catalogMetrics(metrics) }
+  const parts = { clock, random, log, startRevision, metrics }
   if (members || config.etcd.length > 0) {
     const { id: node, etcdPrefix: prefix } = config
     const { EtcdEngine, openEtcdEngine } = await import('../engines/etcd/index.ts')
@@ -213,20 +214,5 @@ function readPem(option: string, path: string): Buffer {
     throw invalidArgument(
       `The file of ${option}, "${path}", cannot be read (${code}); check the path and its permissions.`,
     )
-  }
-}
-
-/** After the start, the plane first reports either a view or an interruption. */
-function tellingWhenLooked(metrics: CatalogMetrics, looked: () => void): CatalogMetrics {
-  return {
-    ...metrics,
-    viewBuilt: (why, tookMs) => {
-      metrics.viewBuilt(why, tookMs)
-      looked()
-    },
-    watchBroke: (code) => {
-      metrics.watchBroke(code)
-      looked()
-    },
   }
 }

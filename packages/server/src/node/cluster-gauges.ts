@@ -8,20 +8,7 @@ import type { ClusterView } from '../operations/cluster-view.ts'
 import type { MemberStatus } from '../instances/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 
-type UsedMetrics = Pick<
-  Metrics,
-  | 'members'
-  | 'membersAlive'
-  | 'minority'
-  | 'peerOutbox'
-  | 'peerLag'
-  | 'peerSilence'
-  | 'zoneReachable'
-  | 'zoneLag'
-  | 'zoneInstances'
->
-
-export function gaugeCluster(metrics: UsedMetrics, cluster: ClusterView): void {
+export function gaugeCluster(metrics: Metrics, cluster: ClusterView): void {
   metrics.members.collect(() => cluster.status().members)
   metrics.membersAlive.collect(() => cluster.status().alive)
   metrics.minority.collect(() => Number(cluster.status().minority))

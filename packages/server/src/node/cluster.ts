@@ -34,7 +34,7 @@ import {
   type PeerListener,
 } from '../instances/index.ts'
 import { isLongSecret, mayAdmitPeers, usesTls, type NodeCertificate } from '../security/index.ts'
-import { replicationMetrics, type Metrics } from '../telemetry/index.ts'
+import type { Metrics } from '../telemetry/index.ts'
 import { withStoppedVoters } from './stopped-voters.ts'
 
 export interface NodeClusterOptions {
@@ -90,7 +90,7 @@ export class NodeCluster {
       seeds: options.seeds,
       zones: config,
       address: () => this.#address,
-      metrics: replicationMetrics(metrics),
+      metrics,
       log,
       onBooted: (end) => {
         this.#booted(end)
@@ -224,7 +224,7 @@ export class NodeCluster {
       clock,
       random,
       log,
-      metrics: replicationMetrics(metrics),
+      metrics,
     }
   }
 }

@@ -8,7 +8,7 @@ import { statfsSync } from 'node:fs'
 import { isSystemError } from '@rollcall/runtime'
 import type { Metrics } from '../telemetry/index.ts'
 
-export function gaugeDisk(metrics: Pick<Metrics, 'diskFree' | 'diskSize'>, folder: string): void {
+export function gaugeDisk(metrics: Metrics, folder: string): void {
   metrics.diskFree.collect(() => bytesOf(folder, 'bavail'))
   metrics.diskSize.collect(() => bytesOf(folder, 'blocks'))
 }

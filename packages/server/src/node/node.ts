@@ -68,7 +68,7 @@ import { fitToFiles, openFilesMax } from './open-files.ts'
 import { openSafekeeping } from './safekeeping.ts'
 import { delayedStop } from './stop-delay.ts'
 import { assertSafeToListen } from '../security/index.ts'
-import { createMetrics, instanceMetrics, type Metrics } from '../telemetry/index.ts'
+import { createMetrics, type Metrics } from '../telemetry/index.ts'
 import { createOperations, healthOf, type Planes } from '../operations/index.ts'
 import { serverVersion } from '../version.ts'
 
@@ -314,7 +314,7 @@ export class RegistryNode implements Actor {
       clock,
       random,
       log,
-      metrics: instanceMetrics(metrics),
+      metrics,
       limits: config.limits,
     })
     gaugeInstances(metrics, instances)

@@ -7,7 +7,7 @@
 
 import { CHECKS } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
-import type { Metrics } from '../telemetry/index.ts'
+import type { NodeMetrics } from '../telemetry/index.ts'
 import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
 
 /** After this time, a scrape shows the previous findings of a probe. */
@@ -17,7 +17,7 @@ const REST_FACTOR = 50
 export const REST_MAX_MS = 60_000
 
 export interface RiskGaugeOptions {
-  readonly metrics: Pick<Metrics, 'risks' | 'beforeScrape'>
+  readonly metrics: Pick<NodeMetrics, 'risks' | 'beforeScrape'>
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
   readonly log: Logger
 }

@@ -10,7 +10,7 @@ import type { Catalog } from '../catalog/index.ts'
 import { backupEveryMs, type Config } from '../config/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
 import { Audit } from '../security/index.ts'
-import type { Metrics } from '../telemetry/index.ts'
+import type { NodeMetrics } from '../telemetry/index.ts'
 import { auditAccessFile, type AccessFile } from './access.ts'
 import { auditRisks, eventOf, openAuditLog, type AuditParts } from './audit/index.ts'
 import { BackupFolder } from './backups/backup-folder.ts'
@@ -19,7 +19,7 @@ import type { Probe } from './checks/findings.ts'
 
 export interface SafekeepingParts extends AuditParts {
   readonly config: Config
-  readonly metrics: Metrics
+  readonly metrics: NodeMetrics
   readonly catalog: Catalog
   readonly instances: InstancePlane
   readonly access: AccessFile | undefined

@@ -27,7 +27,7 @@ import { openFilesMax } from './open-files.ts'
 export interface SentinelOptions extends Omit<SentinelDirectoryOptions, 'origins' | 'settings'> {
   readonly config: Config
   readonly catalog: Catalog
-  readonly metrics: Pick<Metrics, 'sentinelCalls' | 'sentinelRestored'>
+  readonly metrics: Metrics
   readonly nodes: CallingNodes
   readonly shares: NodeShares
   readonly rule: () => CallRule

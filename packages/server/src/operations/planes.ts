@@ -18,7 +18,7 @@ import type {
 import type { Catalog } from '../catalog/index.ts'
 import type { InstancePlane } from '../instances/index.ts'
 import type { Audit } from '../security/index.ts'
-import type { Metrics } from '../telemetry/index.ts'
+import type { NodeMetrics } from '../telemetry/index.ts'
 import type { CatalogMembers } from './catalog-members.ts'
 import type { ClusterHealth, ClusterView } from './cluster-view.ts'
 
@@ -43,5 +43,5 @@ export interface Planes {
   /** Checks the node and its cluster for risks. */
   readonly diagnose: () => Promise<Diagnosis>
   readonly audit: Audit
-  readonly metrics: Pick<Metrics, 'text'>
+  readonly metrics: Pick<NodeMetrics, 'text'>
 }

@@ -28,7 +28,7 @@ import { Readiness } from '../http/readiness.ts'
 import { Waiters } from '../http/waiters.ts'
 import type { PlaneLimits } from '../instances/index.ts'
 import { Audit, createAuthorize, createBrowserRule, type AuditWriter } from '../security/index.ts'
-import { createMetrics, instanceMetrics, type Metrics } from '../telemetry/index.ts'
+import { createMetrics, type NodeMetrics } from '../telemetry/index.ts'
 import { ChangingAccess } from './access.ts'
 import { setUpCatalog, type CatalogHarness } from './catalog-harness.ts'
 import { setUpPlane, type PlaneHarness } from './plane-harness.ts'
@@ -93,7 +93,7 @@ export interface AppHarness extends PlaneHarness, AsyncDisposable {
   readonly accessFile: ChangingAccess | undefined
   readonly readiness: Readiness
   readonly waiters: Waiters
-  readonly metrics: Metrics
+  readonly metrics: NodeMetrics
   readonly cluster: ThreeMembers
   /** The running catalog with the memory engine. Both have their own clock. */
   readonly catalog: CatalogHarness
@@ -141,7 +141,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
   const hasToken = token !== undefined && !accessFile
   const metrics = createMetrics({ ofProcess: false })
   const harness = setUpPlane({
-    metrics: instanceMetrics(metrics),
+    metrics,
     ...(limits && { limits: planeLimitsOf(limits) }),
   })
   const { plane, clock } = harness

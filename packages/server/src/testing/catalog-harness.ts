@@ -12,9 +12,10 @@ import { foldName, readSentinelRules } from '@rollcall/protocol'
 import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import { seededRandom, silentLog, start, type Logger } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
-import { noCatalogMetrics, type CatalogMetrics } from '../catalog/catalog-metrics.ts'
 import { Catalog } from '../catalog/index.ts'
 import { createMemoryEngine } from '../engines/memory/index.ts'
+import type { Metrics } from '../telemetry/index.ts'
+import { createHandles } from '../telemetry/metrics/handles.ts'
 import { BreakableEngine } from './breakable-engine.ts'
 
 export interface CatalogSetUp {
@@ -26,7 +27,7 @@ export interface CatalogSetUp {
   readonly hasPrincipals?: boolean
   /** A clock that the test shares with other parts. */
   readonly clock?: FakeClock
-  readonly metrics?: Partial<CatalogMetrics>
+  readonly metrics?: Partial<Metrics>
   readonly log?: Logger
 }
 
@@ -65,7 +66,7 @@ export async function setUpCatalog(setUp: CatalogSetUp = {}): Promise<CatalogHar
       clock,
       random,
       log: setUp.log ?? silentLog,
-      metrics: { ...noCatalogMetrics, ...metrics },
+      metrics: { ...createHandles(), ...metrics },
       spoolFolder: join(spools, of),
     })
     const runs = start(catalog)

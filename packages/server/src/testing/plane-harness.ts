@@ -17,15 +17,16 @@ import {
   type InstanceRef,
   type ServiceKey,
 } from '../instances/index.ts'
-import { noMetrics, type InstanceMetrics } from '../instances/instance-metrics.ts'
 import { isLive, type InstanceRecord } from '../instances/record/record.ts'
+import type { Metrics } from '../telemetry/index.ts'
+import { createHandles } from '../telemetry/metrics/handles.ts'
 
 export interface PlaneSetUp {
   readonly limits?: Partial<PlaneLimits>
   readonly seed?: number
   readonly node?: string
   readonly wallStartMs?: number
-  readonly metrics?: Partial<InstanceMetrics>
+  readonly metrics?: Partial<Metrics>
   readonly log?: Logger
 }
 
@@ -77,7 +78,7 @@ export function setUpPlane(setUp: PlaneSetUp = {}): PlaneHarness {
     clock,
     random: seededRandom(seed),
     log,
-    metrics: { ...noMetrics, ...metrics },
+    metrics: { ...createHandles(), ...metrics },
     limits: { ...LIMITS, ...limits },
   })
   plane.core.completeness.complete()

@@ -8,16 +8,15 @@
 import { seededRandom, silentLog } from '@rollcall/runtime'
 import { Entry, type Standing, ServiceTable } from '../instances/table/entry.ts'
 import { InstancePlane, type InstanceKey } from '../instances/index.ts'
-import { noMetrics } from '../instances/instance-metrics.ts'
 import { NOBODY, type Neighbours, type Reach } from '../instances/neighbours.ts'
 import { contentOf, type InstanceRecord, type Life } from '../instances/record/record.ts'
 import type { BootEnd } from '../instances/replication/boot.ts'
 import type { PeerMessage } from '../instances/replication/messages.ts'
 import type { PeerTransport } from '../instances/replication/peer-transport.ts'
-import { noReplicationMetrics } from '../instances/replication/replication-metrics.ts'
 import { Replicator } from '../instances/replication/replicator.ts'
 import { stampAt, type Origin, type Stamp } from '../instances/record/stamp.ts'
 import type { ZoneSettings } from '../instances/zones/zones.ts'
+import { createHandles } from '../telemetry/metrics/handles.ts'
 import { recordingLog } from './recording-log.ts'
 import { EventQueue } from './simulation/event-queue.ts'
 import { CALM, Links } from './simulation/links.ts'
@@ -249,7 +248,7 @@ function startNode({
     clock,
     random: seededRandom(1),
     log: silentLog,
-    metrics: noMetrics,
+    metrics: createHandles(),
     limits: {
       instancesMax: 10_000,
       tombstonesMax: 10_000,
@@ -265,7 +264,7 @@ function startNode({
     seeds: seeds.map(addressOf),
     zones: { zoneServices: [], zoneHideAfterMs: Infinity, ...machine, peers: seeds.map(addressOf) },
     address: () => address,
-    metrics: noReplicationMetrics,
+    metrics: createHandles(),
     log,
     onBooted(end) {
       if (boots.push(end) > 1) return

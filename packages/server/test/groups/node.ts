@@ -7,10 +7,10 @@
 
 import { silentLog, together } from '@rollcall/runtime'
 import { GroupCoordinator } from '../../src/bridges/groups/coordinator.ts'
-import { noCatalogMetrics } from '../../src/catalog/catalog-metrics.ts'
 import type { Engine } from '../../src/catalog/engine.ts'
 import { Catalog } from '../../src/catalog/index.ts'
 import { createMemoryEngine } from '../../src/engines/memory/index.ts'
+import { createHandles } from '../../src/telemetry/metrics/handles.ts'
 import { setUpPlane } from '../../src/testing/plane-harness.ts'
 import { createDirectory } from '../../src/testing/sentinel-harness.ts'
 import type { SimProcess } from '../../src/testing/simulation/sim-process.ts'
@@ -43,7 +43,7 @@ export function startNode(node: string, network: Network, store: Store): GroupNo
   const process = network.spawn()
   const parts = { node, clock: process.clock, random: network.random, log: silentLog }
   const engine = remote(store, network, process)
-  const catalog = new Catalog({ ...parts, engine, metrics: noCatalogMetrics, spoolFolder: '' })
+  const catalog = new Catalog({ ...parts, engine, metrics: createHandles(), spoolFolder: '' })
   const { plane: instances } = setUpPlane()
   const sentinel = createDirectory({ ...parts, instances, catalog })
   const coordinator = new GroupCoordinator({ ...parts, catalog, instances, sentinel })

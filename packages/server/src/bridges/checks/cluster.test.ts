@@ -1,7 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { seededRandom, silentLog, start } from '@rollcall/runtime'
 import { describe, expect, test } from 'vitest'
-import { noCatalogMetrics } from '../../catalog/catalog-metrics.ts'
 import { Catalog } from '../../catalog/index.ts'
 import { createMemoryEngine } from '../../engines/memory/index.ts'
 import { ClusterStatusView } from '../../instances/index.ts'
@@ -10,6 +9,7 @@ import { createPersistent, scriptedTargets } from '../../testing/persistent-harn
 import { keyOfId, testNodes, WALL_MS } from '../../testing/replication-harness.ts'
 import { SimProcess } from '../../testing/simulation/sim-process.ts'
 import { checksOf } from '../../instances/index.ts'
+import { createHandles } from '../../telemetry/metrics/handles.ts'
 import { CallingNodes, type PersistentBody } from '../index.ts'
 
 const NAMES = ['n1', 'n2', 'n3']
@@ -47,7 +47,7 @@ function world() {
     const { clock } = process
     const engine = new BreakableEngine(shared)
     if (hasNoCatalog) engine.cutOff()
-    const given = { clock, random, log: silentLog, metrics: noCatalogMetrics, spoolFolder: '' }
+    const given = { clock, random, log: silentLog, metrics: createHandles(), spoolFolder: '' }
     const catalog = new Catalog({ ...given, node: name, engine })
     start(catalog)
     const view = new ClusterStatusView(replicator)

@@ -5,8 +5,8 @@ import { seededRandom, silentLog, start, systemClock } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
 import { createMemoryEngine } from '../../engines/memory/index.ts'
 import { openLmdbEngine } from '../../engines/lmdb/index.ts'
+import { createHandles } from '../../telemetry/metrics/handles.ts'
 import { soon } from '../../testing/soon.ts'
-import { noCatalogMetrics } from '../catalog-metrics.ts'
 import type { Engine } from '../engine.ts'
 import { Catalog } from '../catalog.ts'
 
@@ -32,7 +32,7 @@ async function planeOn(engine: Engine, node: string) {
     ...parts,
     node,
     engine,
-    metrics: noCatalogMetrics,
+    metrics: createHandles(),
     spoolFolder: tmpdir(),
   })
   const runs = start(catalog)

@@ -15,7 +15,7 @@ import {
   type Logger,
   type Random,
 } from '@rollcall/runtime'
-import type { CatalogMetrics } from '../catalog-metrics.ts'
+import type { Metrics } from '../../telemetry/index.ts'
 import type { Batch, Engine } from '../engine.ts'
 import { Slices } from '../engine/slices.ts'
 import type { RestartReason } from '../kv/kv-feed.ts'
@@ -36,7 +36,8 @@ export interface FollowerOptions {
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
-  readonly metrics: CatalogMetrics
+  readonly metrics: Metrics
+  readonly onLooked?: () => void
   readonly foldName?: FoldName
 }
 
@@ -82,7 +83,8 @@ export class ViewFollower implements Actor {
     if (hasCode(error, 'compacted') && view.isBuilt) this.#rebuild = 'compacted'
     if (hasCode(error, 'generation_changed') && view.isBuilt) this.#rebuild = 'restored'
     freshness.report('watch', error.message)
-    metrics.watchBroke(error.code)
+    metrics.catalogWatchBreaks.inc()
+    this.#options.onLooked?.()
     if (this.#brokenSinceMs !== undefined) return
     this.#brokenSinceMs = clock.monotonicMs()
     const facts = { code: error.code, reason: error.message }
@@ -108,7 +110,8 @@ export class ViewFollower implements Actor {
     this.#rebuild = undefined
     view.replace(tables, snapshot.revision, why === 'start' ? undefined : why)
     const tookMs = Math.round(clock.monotonicMs() - startedMs)
-    metrics.viewBuilt(why, tookMs)
+    metrics.catalogViews[why].inc()
+    this.#options.onLooked?.()
     log.info({ why, entries, revision: snapshot.revision, tookMs }, 'loaded the catalog')
   }
 

@@ -7,10 +7,10 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import { Backoff, type Clock, type Logger, type Random } from '@rollcall/runtime'
-import type { EngineReports } from '../../catalog/engine/engine-reports.ts'
 import { Gathering } from '../../catalog/engine/gathering.ts'
 import { leaseNotFound } from '../../catalog/engine/lease-terms.ts'
 import type { Commit, CommitResult } from '../../catalog/engine.ts'
+import type { Metrics } from '../../telemetry/index.ts'
 import { batchRequest, type BatchRequest } from './batch-request.ts'
 import { commitRequest, leasesOf } from './commit-request.ts'
 import { cutBatch, type BatchPart } from './cut-batch.ts'
@@ -46,7 +46,7 @@ export interface CommitterOptions {
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
-  readonly reports: EngineReports
+  readonly metrics: Metrics | undefined
 }
 
 /** A write of the engine itself. It shares the batches of the commits. */
@@ -162,7 +162,7 @@ export class Committer {
   }
 
   async #send(jobs: readonly Job[]): Promise<void> {
-    const { client, local, clock, random, reports } = this.#options
+    const { client, local, clock, random, metrics } = this.#options
     const batch = batchRequest(local, jobs)
     const backoff = new Backoff({ ...RESEND, random })
     const giveUpMs = clock.monotonicMs() + CERTAIN_WITHIN_MS
@@ -170,7 +170,7 @@ export class Committer {
     for (;;) {
       try {
         const response = await client.call(METHODS.txn, batch.request)
-        reports.grouped(jobs.length)
+        metrics?.commitGroup.observe(jobs.length)
         await this.#answered(jobs, { batch, mayBeDone }, response)
         return
       } catch (error) {

@@ -16,7 +16,6 @@ import {
   type Random,
 } from '@rollcall/runtime'
 import { checkCommit } from '../../catalog/engine/check-commit.ts'
-import { noEngineReports, type EngineReports } from '../../catalog/engine/engine-reports.ts'
 import { COMMIT_LIMITS } from '../../catalog/engine/limits.ts'
 import type {
   Batch,
@@ -31,6 +30,7 @@ import type {
   Restorable,
   Snapshot,
 } from '../../catalog/engine.ts'
+import type { Metrics } from '../../telemetry/index.ts'
 import { Committer } from './committer.ts'
 import { Delivered } from './delivered.ts'
 import { EtcdClient, type EtcdAccess } from './etcd-client.ts'
@@ -79,7 +79,7 @@ export interface EtcdEngineOptions {
   readonly log: Logger
   /** The revision of a new, empty catalog; 0 by default. See `firstRevision`. */
   readonly startRevision?: number
-  readonly reports?: EngineReports
+  readonly metrics?: Metrics
 }
 
 /** Reasons of `unavailable` that can end without a change of the configuration. */
@@ -128,7 +128,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
   #closed: Promise<void> | undefined
 
   constructor(options: EtcdEngineOptions) {
-    const { access, prefix, node, clock, random, log, reports = noEngineReports } = options
+    const { access, prefix, node, clock, random, log, metrics } = options
     this.#options = options
     const incarnation = drawIncarnation(random)
     const keyspace = new Keyspace(prefix)
@@ -146,7 +146,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
       clock,
       random,
       log: withoutRepeats(log, clock),
-      reports,
+      metrics,
     })
     this.#reader = new Reader({ client, local })
     this.#delivered = new Delivered(clock)

@@ -9,10 +9,10 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { Clock } from '@rollcall/runtime'
 import type { ChangeFeed } from '../../catalog/engine/change-feed.ts'
-import type { EngineReports } from '../../catalog/engine/engine-reports.ts'
 import { Gathering } from '../../catalog/engine/gathering.ts'
 import type { LeaseBook } from '../../catalog/engine/lease-book.ts'
 import { inSlices, turn } from '../../catalog/engine/slices.ts'
+import type { Metrics } from '../../telemetry/index.ts'
 import { StoredContent } from './content.ts'
 import { Group } from './group.ts'
 import type { Health } from './health.ts'
@@ -40,7 +40,7 @@ export interface CommitterOptions {
   readonly feed: ChangeFeed
   readonly health: Health
   readonly reserve: SpaceReserve
-  readonly reports: Pick<EngineReports, 'grouped'>
+  readonly metrics: Metrics | undefined
   /** Measures how long the disk takes. */
   readonly io: Clock
   readonly state: StoredState
@@ -242,7 +242,7 @@ export class Committer {
   }
 
   async #runGroup(): Promise<void> {
-    const { store, book, reports, io } = this.#options
+    const { store, book, metrics, io } = this.#options
     const startedMs = io.monotonicMs()
     const group = new Group({ store, content: this.#content, book }, this.#state)
     let ended = () => {}
@@ -257,7 +257,7 @@ export class Committer {
       if (group.failure) throw group.failure.error
       if (!group.isEmpty) {
         await this.#keepGroup(group, decided)
-        reports.grouped(jobs)
+        metrics?.commitGroup.observe(jobs)
       }
       this.#group = undefined
       for (const { settle } of decided) settle()

@@ -10,7 +10,6 @@ import { ChangeFeed } from '../../catalog/engine/change-feed.ts'
 import { checkCommit } from '../../catalog/engine/check-commit.ts'
 import { decide } from '../../catalog/engine/decide.ts'
 import { LeaseBook } from '../../catalog/engine/lease-book.ts'
-import { noEngineReports, type EngineReports } from '../../catalog/engine/engine-reports.ts'
 import { expireLeases } from '../../catalog/engine/lease-expiry.ts'
 import { checkRange, takePage } from '../../catalog/engine/page.ts'
 import { inSlices } from '../../catalog/engine/slices.ts'
@@ -27,6 +26,7 @@ import type {
   Restorable,
   Snapshot,
 } from '../../catalog/engine.ts'
+import type { Metrics } from '../../telemetry/index.ts'
 import { ChangeLog } from './change-log.ts'
 import { Committer } from './committer.ts'
 import type { Group } from './group.ts'
@@ -59,7 +59,7 @@ export interface LmdbEngineOptions {
   readonly log: Logger
   /** The revision of a new, empty catalog; 0 by default. See `firstRevision`. */
   readonly startRevision?: number
-  readonly reports?: EngineReports
+  readonly metrics?: Metrics
   /**
    * Number of revisions that watchers read from memory; 20,000 by default. Older ones come from the
    * disk.
@@ -106,7 +106,7 @@ export class LmdbEngine implements Engine, AsyncDisposable {
     options: LmdbEngineOptions & { readonly io: Clock },
     { folder, store, reserve, state }: Opened,
   ) {
-    const { clock, io, random, log, reports = noEngineReports } = options
+    const { clock, io, random, log, metrics } = options
     this.#options = options
     this.#folder = folder
     this.#store = store
@@ -122,10 +122,10 @@ export class LmdbEngine implements Engine, AsyncDisposable {
       readLog: (from, before) => this.#changeLog.read(from, before),
     })
     const feed = this.#feed
-    this.#committer = new Committer({ store, book, feed, health, reserve, reports, io, state })
+    this.#committer = new Committer({ store, book, feed, health, reserve, metrics, io, state })
     this.#changeLog = new ChangeLog({ store, committer: this.#committer, clock, io })
     this.#sweeper = new Sweeper(store, this.#committer)
-    this.leases = new LmdbLeases({ book, committer: this.#committer, random, reports })
+    this.leases = new LmdbLeases({ book, committer: this.#committer, random, metrics })
     health.onChange(() => {
       this.#onHealth()
     })

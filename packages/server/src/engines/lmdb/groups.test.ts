@@ -5,6 +5,7 @@ import { seededRandom, silentLog, systemClock } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { turn } from '../../catalog/engine/slices.ts'
+import { createHandles } from '../../telemetry/metrics/handles.ts'
 import { put } from '../../testing/engine-contract/home.ts'
 import { openLmdbEngine } from './index.ts'
 
@@ -25,7 +26,7 @@ async function setUp() {
     io: systemClock,
     random: seededRandom(1),
     log: silentLog,
-    reports: { grouped: (commits) => groups.push(commits), expired: () => {} },
+    metrics: { ...createHandles(), commitGroup: { observe: (commits) => groups.push(commits) } },
   })
   return { engine, groups }
 }

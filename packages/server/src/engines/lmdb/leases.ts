@@ -8,7 +8,6 @@
 import type { Random } from '@rollcall/runtime'
 import { hasCode } from '@rollcall/protocol/errors'
 import { endOfLease } from '../../catalog/engine/decide.ts'
-import type { EngineReports } from '../../catalog/engine/engine-reports.ts'
 import type { Due, LeaseBook } from '../../catalog/engine/lease-book.ts'
 import {
   checkLeaseId,
@@ -18,6 +17,7 @@ import {
   leaseNotFound,
 } from '../../catalog/engine/lease-terms.ts'
 import type { Lease, Leases, LeaseState } from '../../catalog/engine.ts'
+import type { Metrics } from '../../telemetry/index.ts'
 import type { Committer } from './committer.ts'
 import type { Group } from './group.ts'
 
@@ -29,7 +29,7 @@ export interface LmdbLeasesOptions {
   readonly book: LeaseBook
   readonly committer: Committer
   readonly random: Random
-  readonly reports: Pick<EngineReports, 'expired'>
+  readonly metrics: Metrics | undefined
 }
 
 export class LmdbLeases implements Leases {
@@ -77,7 +77,7 @@ export class LmdbLeases implements Leases {
 
   /** Ends the leases that are still due. Resolves to false if the file is not writable. */
   async endDue(due: readonly Due[]): Promise<boolean> {
-    const { reports } = this.#options
+    const { metrics } = this.#options
     const ends = await Promise.allSettled(due.map((one) => this.#endOne(one)))
     let canEnd = true
     let ended = 0
@@ -92,7 +92,7 @@ export class LmdbLeases implements Leases {
       if (!isRefusal(outcome.reason)) throw outcome.reason
       canEnd = false
     }
-    if (ended > 0) reports.expired(ended)
+    if (ended > 0) metrics?.leasesExpired.inc(ended)
     return canEnd
   }
 

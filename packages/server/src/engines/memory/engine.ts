@@ -11,7 +11,6 @@ import { ChangeFeed } from '../../catalog/engine/change-feed.ts'
 import { checkCommit } from '../../catalog/engine/check-commit.ts'
 import { decide, endOfLease, type Write } from '../../catalog/engine/decide.ts'
 import { LeaseBook } from '../../catalog/engine/lease-book.ts'
-import type { EngineReports } from '../../catalog/engine/engine-reports.ts'
 import { expireLeases } from '../../catalog/engine/lease-expiry.ts'
 import { checkRange, takePage } from '../../catalog/engine/page.ts'
 import { inSlices } from '../../catalog/engine/slices.ts'
@@ -27,6 +26,7 @@ import type {
   Restorable,
   Snapshot,
 } from '../../catalog/engine.ts'
+import type { Metrics } from '../../telemetry/index.ts'
 import { MemoryContent } from './content.ts'
 import { MemoryLeases } from './leases.ts'
 import { readRestorable } from './restore.ts'
@@ -48,7 +48,7 @@ export interface MemoryEngineOptions {
   readonly log: Logger
   /** The revision of a new, empty catalog; 0 by default. See `firstRevision`. */
   readonly startRevision?: number
-  readonly reports?: Pick<EngineReports, 'expired'>
+  readonly metrics?: Metrics
 }
 
 export function createMemoryEngine(options: MemoryEngineOptions): Engine {
@@ -94,7 +94,7 @@ class MemoryEngine implements Engine {
         book: this.#book,
         end: async (due) => {
           for (const { id } of due) end(id)
-          if (due.length > 0) this.#options.reports?.expired(due.length)
+          if (due.length > 0) this.#options.metrics?.leasesExpired.inc(due.length)
           return await Promise.resolve(true)
         },
       },

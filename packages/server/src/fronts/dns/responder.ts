@@ -40,7 +40,7 @@ export interface ResponderOptions extends Omit<AuthorityOptions, 'rootName'> {
   readonly authorize: Authorize
   readonly operationsOf: (caller: Caller) => Operations
   readonly readiness: Pick<Readiness, 'isReady'>
-  readonly metrics: Pick<Metrics, 'dnsQueries' | 'dnsTruncated'>
+  readonly metrics: Metrics
   readonly log: Logger
 }
 

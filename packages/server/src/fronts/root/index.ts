@@ -7,7 +7,7 @@
 import { Health, NotReady, Problem } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { Type, type Static } from 'typebox'
-import type { Metrics } from '../../telemetry/index.ts'
+import type { NodeMetrics } from '../../telemetry/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 
 const SWITCH = ['1', 'true', '0', 'false']
@@ -30,7 +30,7 @@ const ReadyQuery = Type.Object({
 
 export interface RootRoutesOptions {
   readonly readiness: Readiness
-  readonly metrics: Pick<Metrics, 'contentType'>
+  readonly metrics: Pick<NodeMetrics, 'contentType'>
 }
 
 export const rootRoutes: FastifyPluginAsync<RootRoutesOptions> = async (app, options) => {

@@ -9,6 +9,7 @@ import type { Duplex } from 'node:stream'
 import { withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import { WebSocketServer, type WebSocket } from 'ws'
 import type { PeerIdentity, PeerListener } from '../../instances/index.ts'
+import type { Metrics } from '../../telemetry/index.ts'
 import type { PeerAcceptor } from '../upgrades.ts'
 import { PROBLEM_TYPE, problemOf, refusal } from '../problem.ts'
 import { requesterOf, type Requester } from '../requester.ts'
@@ -24,7 +25,7 @@ export interface ChannelAcceptorOptions extends SecretRule {
   readonly open: (channel: Channel, peer: PeerIdentity, by: Requester) => (text: string) => void
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
   readonly log: Logger
-  readonly metrics: { refused(reason: PeerRefusal): void }
+  readonly metrics: Metrics
 }
 
 /** A close may have 123 bytes of text, and a character up to three bytes. */
@@ -128,7 +129,7 @@ export class ChannelAcceptor implements PeerAcceptor {
   }
 
   #report(refused: PeerRefusal, reason: string, requester: Requester): void {
-    this.#options.metrics.refused(refused)
+    this.#options.metrics.peerRefusals[refused].inc()
     this.#log.warn({ reason, ...requester }, 'refused a peer connection')
   }
 }

@@ -14,6 +14,7 @@ import {
   type PeerMessage,
 } from '../../instances/index.ts'
 import { tlsToNode, type NodeCertificate } from '../../security/index.ts'
+import type { Metrics } from '../../telemetry/index.ts'
 import { Channel, type ChannelEnd } from './channel.ts'
 import { encodeMessage } from './codec.ts'
 import {
@@ -46,7 +47,7 @@ export interface DialOptions extends DialRule {
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
-  readonly metrics: { refused(reason: PeerRefusal): void; crossed?(bytes: number): void }
+  readonly metrics: Metrics
 }
 
 /** `host:port`; a host in brackets may contain colons. */
@@ -90,7 +91,10 @@ export class Dial implements Actor {
       return false
     }
     channel.send(text)
-    if (name !== peer.node) this.#options.metrics.crossed?.(bytes)
+    if (name !== peer.node) {
+      this.#options.metrics.zoneMessagesSent.inc()
+      this.#options.metrics.zoneBytesSent.inc(bytes)
+    }
     return true
   }
 
@@ -146,7 +150,7 @@ export class Dial implements Actor {
           resolve('fall_back')
           return
         }
-        if (isRefused && !end.byOther) metrics.refused(end.reason)
+        if (isRefused && !end.byOther) metrics.peerRefusals[end.reason].inc()
         if (!signal.aborted) {
           if (node !== undefined) listener.disconnected(this.#address, node)
           if (isRefused) this.#report(end, handshake)

@@ -5,7 +5,6 @@
  */
 
 export { NodeQuestions } from './node-questions.ts'
-export { PEER_REFUSALS, type PeerRefusal } from './refusals.ts'
 export {
   createPeerTransport,
   type PeerTransportOptions,

@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { NodeShares } from '../../bridges/index.ts'
 import { issueCertificate } from '../../security/index.ts'
+import { createHandles } from '../../telemetry/metrics/handles.ts'
 import { setUpApp } from '../../testing/index.ts'
 import { QUESTION_PATH } from './constants.ts'
 import { NodeQuestions, type NodeQuestionsOptions } from './node-questions.ts'
@@ -26,7 +27,7 @@ async function startPair(ruleOfA: Rule, ruleOfB: Rule = ruleOfA) {
       listener: { identity: () => ({ node, zone: 'z1', inc: 1, address: '', version: 5 }) },
       secret: undefined,
       isSecretRequired: false,
-      metrics: { refused: () => {} },
+      metrics: createHandles(),
       log: silentLog,
       clock,
       ...rule,

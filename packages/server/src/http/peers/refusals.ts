@@ -7,20 +7,7 @@
 
 import { TLS_REASONS, type TlsFailure } from '../../security/index.ts'
 
-export const PEER_REFUSALS = [
-  'other_version',
-  'secret_missing',
-  'wrong_secret',
-  'garbage',
-  'too_big',
-  'silent',
-  'browser',
-  'id_taken',
-  'no_tls',
-] as const
-export type PeerRefusal = (typeof PEER_REFUSALS)[number]
-
-const CODES: Readonly<Record<PeerRefusal, number>> = {
+const CODES = {
   other_version: 4_001,
   secret_missing: 4_002,
   wrong_secret: 4_003,
@@ -34,6 +21,8 @@ const CODES: Readonly<Record<PeerRefusal, number>> = {
   // Never sent: the handshake of TLS fails before the WebSocket exists.
   no_tls: 4_008,
 }
+
+export type PeerRefusal = keyof typeof CODES
 
 /** The reasons of failed handshakes of TLS. */
 export const REFUSAL_BY_TLS: Readonly<Record<TlsFailure, PeerRefusal>> = {
@@ -71,7 +60,7 @@ export const CANNOT_ROTATE =
 export function refusalOf(code: number): PeerRefusal | undefined {
   // Codes that the WebSocket library sends for a malformed frame or invalid text.
   if (code === 1_002 || code === 1_003 || code === 1_007) return 'garbage'
-  return PEER_REFUSALS.find((reason) => CODES[reason] === code)
+  return (Object.keys(CODES) as PeerRefusal[]).find((reason) => CODES[reason] === code)
 }
 
 export function closeCode(reason: PeerRefusal): number {

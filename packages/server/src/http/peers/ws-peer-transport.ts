@@ -13,6 +13,7 @@ import {
   type PeerMessage,
   type PeerTransport,
 } from '../../instances/index.ts'
+import type { Metrics } from '../../telemetry/index.ts'
 import { Dial, type DialRule } from './dial.ts'
 import type { PeerAcceptor } from '../upgrades.ts'
 import type { Requester } from '../requester.ts'
@@ -20,19 +21,13 @@ import { ChannelAcceptor } from './channel-acceptor.ts'
 import type { Channel } from './channel.ts'
 import { MessageDecoder } from './codec.ts'
 import { PEER_PATH } from './constants.ts'
-import type { PeerRefusal } from './refusals.ts'
 
 export interface PeerTransportOptions extends DialRule {
   readonly listener: PeerListener
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
-  readonly metrics: {
-    /** This node refused another, as dialler or as accepter. */
-    refused(reason: PeerRefusal): void
-    /** This node sent a message to another zone. */
-    crossed?(bytes: number): void
-  }
+  readonly metrics: Metrics
 }
 
 /** Runs until stopped. Then it closes every channel, and `connect` has no effect. */

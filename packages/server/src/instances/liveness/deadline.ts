@@ -48,7 +48,7 @@ export function claim(core: PlaneCore, entry: Entry): void {
   const { life } = record
   const lifeVersion = core.stamps.next(life.lifeVersion)
   core.write(entry, { life: vouched(life, lifeVersion, core.stamps.origin) }, { event: 'claimed' })
-  core.options.metrics.claimed()
+  core.options.metrics.claims.inc()
   if (entry.hidden) core.reveal(entry, core.time.lastMs)
   watchDeadline(core, entry)
 }

@@ -8,11 +8,11 @@ function setUp(count = 3) {
   const metrics = { stalls: [] as number[], fenced: 0, hidden: 0, evicted: 0, claimed: 0 }
   const harness = setUpPlane({
     metrics: {
-      stalled: (delayMs) => void metrics.stalls.push(delayMs),
-      fenced: () => void (metrics.fenced += 1),
-      hidden: () => void (metrics.hidden += 1),
-      evicted: () => void (metrics.evicted += 1),
-      claimed: () => void (metrics.claimed += 1),
+      stallSeconds: { inc: (seconds = 0) => void metrics.stalls.push(Math.round(seconds * 1_000)) },
+      selfFences: { inc: () => void (metrics.fenced += 1) },
+      hidden: { inc: () => void (metrics.hidden += 1) },
+      evictions: { inc: () => void (metrics.evicted += 1) },
+      claims: { inc: () => void (metrics.claimed += 1) },
     },
   })
   const all = harness.registerMany(count)

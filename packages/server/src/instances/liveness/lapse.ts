@@ -93,7 +93,7 @@ function evict(core: PlaneCore, entry: Entry, life: Life): void {
   const mark = { life: { ...life, evicted: true, tombAtMs: clock.wallMs() } }
   core.write(entry, mark, { event: 'evicted', detail, reason: 'evicted' })
   core.bury(entry, core.time.lastMs)
-  metrics.evicted()
+  metrics.evictions.inc()
   core.lapseLog.evicted(entry)
 }
 
@@ -113,13 +113,13 @@ export function lastRenewedWallMs(core: PlaneCore, entry: Entry): number | undef
  * not know the state of its instances, so it stops being their home.
  */
 export function onStall(core: PlaneCore, delayMs: number): void {
-  core.options.metrics.stalled(delayMs)
+  core.options.metrics.stallSeconds.inc(delayMs / 1_000)
   if (core.isServing) core.lapseLog.stalled(delayMs)
   if (delayMs > LOST_MS) fence(core)
 }
 
 function fence(core: PlaneCore): void {
-  core.options.metrics.fenced()
+  core.options.metrics.selfFences.inc()
   core.stamps.reincarnate()
   beginAgain(core)
 }

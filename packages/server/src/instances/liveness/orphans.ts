@@ -66,7 +66,7 @@ export function hide(core: PlaneCore, entry: Entry): void {
   if (entry.hidden) return
   core.setHidden(entry, true, { event: 'hidden', detail: whyHidden(entry), reason: 'hidden' })
   watch(core, entry, core.time.lastMs)
-  core.options.metrics.hidden()
+  core.options.metrics.hidden.inc()
   // The loss of the node itself is logged as such.
   if (core.isJudged(entry)) core.lapseLog.hidden(entry)
 }

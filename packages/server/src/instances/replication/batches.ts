@@ -8,6 +8,7 @@
  * @module
  */
 
+import type { Metrics } from '../../telemetry/index.ts'
 import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import type { PlaneCore } from '../plane-core.ts'
@@ -16,14 +17,13 @@ import type { AckMessage, BatchMessage, Beat } from './messages.ts'
 import type { Taken } from './outbox.ts'
 import type { PeerLink } from './peer-link.ts'
 import type { Reunions } from './reunions.ts'
-import type { ReplicationMetrics } from './replication-metrics.ts'
 import type { Routes } from './routes.ts'
 
 export interface BatchesOptions {
   readonly core: PlaneCore
   readonly routes: Routes
   readonly reunions: Reunions
-  readonly metrics: ReplicationMetrics
+  readonly metrics: Metrics
   /** Starts with the beat of this node. */
   readonly beats: () => readonly Beat[]
 }
@@ -98,7 +98,7 @@ export class Batches {
     if (!sent) return
     if (sent.direct) link.ackedAtMs = nowMs
     if (link.outbox.size === 0) link.waitingSinceMs = UNKNOWN
-    this.#options.metrics.recordsSent(sent.entries.length)
+    this.#options.metrics.peerRecordsSent.inc(sent.entries.length)
     this.#options.reunions.sent(link.node, sent.entries)
     sent.entries.forEach((entry, at) => {
       if (entry.record === sent.records[at]) this.#tellShipped(entry)
@@ -117,7 +117,7 @@ export class Batches {
     if (link.waitingSinceMs === UNKNOWN) link.waitingSinceMs = this.#options.core.time.lastMs
     if (!link.outbox.takeOverflow()) return
     link.needsSync = true
-    this.#options.metrics.overflowed()
+    this.#options.metrics.peerOutboxOverflows.inc()
   }
 
   #flushSoon(nowMs: number): void {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { createHandles } from '../../telemetry/metrics/handles.ts'
 import { setUpPlane } from '../../testing/index.ts'
 import {
   keyOfId,
@@ -11,7 +12,6 @@ import { endMember, memberEntry } from './membership.ts'
 import { PEER_VERSION } from './peer-version.ts'
 import { PeerLink } from './peer-link.ts'
 import { receive } from './receive.ts'
-import { noReplicationMetrics } from './replication-metrics.ts'
 import { Routes } from './routes.ts'
 
 /** Node `n1` at `10.0.0.1:80`, the address in its own record, with a dialled seed. */
@@ -20,7 +20,7 @@ function setUp({ seeds = ['seed:1'], own = '10.0.0.1:80' } = {}) {
   const { core } = plane
   neighboursOf(plane)
   const transport = notedTransport()
-  const routes = new Routes({ node: 'n1', transport, metrics: noReplicationMetrics })
+  const routes = new Routes({ node: 'n1', transport, metrics: createHandles() })
   const dialling = new Dialling({ core, routes, transport, address: () => own, seeds })
   for (const seed of seeds) transport.connect(seed)
   const dropped: string[] = []
@@ -177,7 +177,7 @@ function moveFrom(earlier: string, seeds: readonly string[]) {
   const { plane } = setUpPlane()
   neighboursOf(plane)
   const transport = notedTransport()
-  const routes = new Routes({ node: 'n1', transport, metrics: noReplicationMetrics })
+  const routes = new Routes({ node: 'n1', transport, metrics: createHandles() })
   const address = () => '10.0.0.9:80'
   const dialling = new Dialling({ core: plane.core, routes, transport, seeds, address })
   for (const seed of seeds) transport.connect(seed)

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { createHandles } from '../../telemetry/metrics/handles.ts'
 import { setUpPlane } from '../../testing/index.ts'
 import {
   endedRecord,
@@ -14,7 +15,6 @@ import { Members } from './members.ts'
 import type { ForwardMessage } from './messages.ts'
 import { PeerLink } from './peer-link.ts'
 import { receive } from './receive.ts'
-import { noReplicationMetrics } from './replication-metrics.ts'
 import { Routes } from './routes.ts'
 
 const TTL_MS = 90_000
@@ -28,12 +28,15 @@ function setUp() {
   const neighbours = neighboursOf(harness.plane)
   const transport = notedTransport()
   const members = new Members(0)
-  const routes = new Routes({ node: 'n1', transport, metrics: noReplicationMetrics })
-  const metrics = { ...noReplicationMetrics, counts: { forwarded: 0 } }
+  const routes = new Routes({ node: 'n1', transport, metrics: createHandles() })
+  const metrics = { ...createHandles(), counts: { forwarded: 0 } }
   const forwarding = new Forwarding({
     core,
     routes,
-    metrics: { ...metrics, forwarded: (count) => void (metrics.counts.forwarded += count) },
+    metrics: {
+      ...metrics,
+      peerRenewalsForwarded: { inc: (count = 1) => void (metrics.counts.forwarded += count) },
+    },
   })
   neighbours.forget = (entry) => {
     forwarding.forget(entry)

@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { Metrics } from '../../telemetry/index.ts'
 import { keyOf } from '../table/digest.ts'
 import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
@@ -14,13 +15,12 @@ import { FORWARD_RENEWALS_MAX, HOPS_MAX } from './constants.ts'
 import { Forwards, isOverdue, type Forward } from './forwards.ts'
 import type { ForwardMessage } from './messages.ts'
 import { claimRenewed, receiveRenewal } from './receive.ts'
-import type { ReplicationMetrics } from './replication-metrics.ts'
 import type { Routes } from './routes.ts'
 
 export interface ForwardingOptions {
   readonly core: PlaneCore
   readonly routes: Routes
-  readonly metrics: ReplicationMetrics
+  readonly metrics: Metrics
 }
 
 type Load = { readonly entry: Entry; readonly renewedAtMs: number }[]
@@ -68,7 +68,7 @@ export class Forwarding {
   /** Handles forwarded renewals: applies them, or forwards them again. */
   received({ hops, renewals }: ForwardMessage, nowMs: number): void {
     const { core, metrics } = this.#options
-    metrics.delivered(renewals.length)
+    metrics.peerRenewalsDelivered.inc(renewals.length)
     for (const { key, ageMs } of renewals) {
       const entry = core.table.find(key)
       const renewedAtMs = nowMs - ageMs
@@ -130,7 +130,7 @@ export class Forwarding {
       }
       if (routes.send(home.join(' '), message, nowMs) === 'none') continue
       this.#forwards.sent(this.#seq, items, nowMs)
-      metrics.forwarded(items.length)
+      metrics.peerRenewalsForwarded.inc(items.length)
     }
   }
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Metrics } from '../../telemetry/index.ts'
 import { outlive } from '../liveness/lapse.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { Batches } from './batches.ts'
@@ -13,7 +14,6 @@ import type { BatchMessage, Beat, DirectMessage, MemberMessage, ShippedRecord } 
 import type { PeerLink } from './peer-link.ts'
 import { receive, type Reception } from './receive.ts'
 import type { Reunions } from './reunions.ts'
-import type { ReplicationMetrics } from './replication-metrics.ts'
 import type { Syncs } from './syncs.ts'
 import type { Routes } from './routes.ts'
 
@@ -24,7 +24,7 @@ export interface InboxOptions {
   readonly batches: Batches
   readonly forwarding: Forwarding
   readonly reunions: Reunions
-  readonly metrics: ReplicationMetrics
+  readonly metrics: Metrics
   /** Starts with the beat of this node. */
   readonly beats: () => readonly Beat[]
   readonly isBooting: () => boolean
@@ -42,7 +42,7 @@ export class Inbox {
     const { core, routes, metrics } = this.#options
     // First, since this call detects a stall, which must be handled before the message.
     const nowMs = core.time.nowMs()
-    metrics.received(message.kind, 1)
+    metrics.peerMessagesReceived[message.kind].inc()
     if (message.kind !== 'relay') this.#handle(node, message, { nowMs, syncs })
     else if (message.to === core.options.node) {
       this.#handle(message.from, message.message, { nowMs, syncs })
@@ -65,9 +65,9 @@ export class Inbox {
     })
     const entry = isReturning ? core.table.find(shipped.key) : undefined
     if (entry && entry.record !== before) reunions.received(from, entry, before)
-    if (reception === 'merged') metrics.recordsMerged(1)
+    if (reception === 'merged') metrics.peerRecordsMerged.inc()
     else if (reception !== 'known' && reception !== 'incomplete') {
-      metrics.recordsRefused(reception, 1)
+      metrics.peerRecordsRefused[reception].inc()
     }
     return reception
   }

@@ -17,7 +17,12 @@ import { isLive, POLICY_ID, vouched, type InstanceRecord } from '../record/recor
 import { noteForwarded } from '../liveness/roaming.ts'
 import { stampAt, wallMsOf } from '../record/stamp.ts'
 import type { ShippedRecord } from './messages.ts'
-import type { RecordRefusalCause } from './replication-metrics.ts'
+
+/**
+ * Why a record of a peer was rejected. `future`: its stamp is too far ahead of the clock. `old`: no
+ * node has refreshed it within the horizon. `limit`: the table is full. `malformed`: it is invalid.
+ */
+type RecordRefusalCause = 'future' | 'old' | 'limit' | 'malformed'
 
 /** The result for a record. `incomplete`: this node needs the parts that the sender omitted. */
 export type Reception = 'merged' | 'known' | 'incomplete' | RecordRefusalCause

@@ -5,11 +5,11 @@
  */
 
 import type { Logger } from '@rollcall/runtime'
+import type { Metrics } from '../../telemetry/index.ts'
 import type { InstancePlane } from '../plane.ts'
 import type { ZoneSettings } from '../zones/zones.ts'
 import type { BootEnd } from './boot.ts'
 import type { PeerListener, PeerTransport } from './peer-transport.ts'
-import type { ReplicationMetrics } from './replication-metrics.ts'
 import type { ReplicationState } from './replication-state.ts'
 
 export interface ReplicatorOptions {
@@ -21,7 +21,7 @@ export interface ReplicatorOptions {
   readonly zones: ZoneSettings
   /** `host:port` at which peers reach this node. Known after the node listens. */
   readonly address: () => string
-  readonly metrics: ReplicationMetrics
+  readonly metrics: Metrics
   readonly log: Logger
   /** Called after a boot: at the start, or after a long stall. */
   readonly onBooted: (end: BootEnd) => void

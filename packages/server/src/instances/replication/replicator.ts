@@ -314,7 +314,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
 
   #synced({ node, outcome, startedAtMs, whole, direct, memory }: EndedSync): void {
     const link = this.routes.links.get(node)
-    this.#options.metrics.synced(outcome)
+    this.#options.metrics.peerSyncs[outcome].inc()
     if (outcome === 'failed' || outcome === 'unready') {
       if (outcome === 'failed') this.#boot?.failed(node)
       else this.#boot?.unready(node, this.core.time.lastMs)

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
+import { countingLabels } from '../../testing/counted-labels.ts'
 import { notedTransport } from '../../testing/replication-harness.ts'
-import type { DirectMessage } from './messages.ts'
+import type { DirectMessage, PeerMessage } from './messages.ts'
 import { PeerLink } from './peer-link.ts'
-import { noReplicationMetrics } from './replication-metrics.ts'
 import { Routes } from './routes.ts'
 
 const MESSAGE: DirectMessage = { kind: 'forward-ack', seq: 7 }
@@ -18,8 +18,8 @@ interface LinkState {
 /** Node `n1` with these links, created a minute ago. */
 function setUp(links: Readonly<Record<string, LinkState>>) {
   const transport = notedTransport()
-  const counted: string[] = []
-  const metrics = { ...noReplicationMetrics, sent: (kind: string) => void counted.push(kind) }
+  const counted: PeerMessage['kind'][] = []
+  const metrics = countingLabels('peerMessagesSent', counted)
   const routes = new Routes({ node: 'n1', transport, metrics })
   for (const [node, { open = true, ackAgeMs, direct = [] }] of Object.entries(links)) {
     const link = new PeerLink(node, 0)

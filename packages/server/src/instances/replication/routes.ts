@@ -4,10 +4,10 @@
  * @module
  */
 
+import type { Metrics } from '../../telemetry/index.ts'
 import type { DirectMessage } from './messages.ts'
 import { PeerLink } from './peer-link.ts'
 import type { PeerIdentity, PeerTransport } from './peer-transport.ts'
-import type { ReplicationMetrics } from './replication-metrics.ts'
 
 /** How a message was sent; `none`: it was dropped. */
 export type Route = 'direct' | 'relayed' | 'none'
@@ -15,7 +15,7 @@ export type Route = 'direct' | 'relayed' | 'none'
 export interface RoutesOptions {
   readonly node: string
   readonly transport: Pick<PeerTransport, 'send'>
-  readonly metrics: ReplicationMetrics
+  readonly metrics: Metrics
 }
 
 export class Routes {
@@ -52,21 +52,22 @@ export class Routes {
     const relay = this.#relayTo(to, nowMs)
     if (relay === undefined) return this.sendDirect(to, message)
     const { node, transport, metrics } = this.#options
-    metrics.sent('relay', 1)
+    metrics.peerMessagesSent.relay.inc()
     return transport.send(relay, { kind: 'relay', from: node, to, message }) ? 'relayed' : 'none'
   }
 
   sendDirect(to: string, message: DirectMessage): Route {
     const { transport, metrics } = this.#options
     if (!transport.send(to, message)) return 'none'
-    metrics.sent(message.kind, 1)
+    metrics.peerMessagesSent[message.kind].inc()
     return 'direct'
   }
 
   /** Relays a message for a node that cannot reach the receiver. */
   passOn(from: string, to: string, message: DirectMessage): void {
     const { transport, metrics } = this.#options
-    if (transport.send(to, { kind: 'relay', from, to, message })) metrics.sent('relay', 1)
+    if (transport.send(to, { kind: 'relay', from, to, message }))
+      metrics.peerMessagesSent.relay.inc()
   }
 
   /** True when a node can be reached, directly or through a relay. */

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
+import { createHandles } from '../../telemetry/metrics/handles.ts'
 import { setUpPlane } from '../../testing/index.ts'
 import { notedTransport } from '../../testing/replication-harness.ts'
 import { LOOK_EVERY_MS } from './constants.ts'
 import { Members } from './members.ts'
 import { PeerLink } from './peer-link.ts'
-import { noReplicationMetrics } from './replication-metrics.ts'
 import { beginSyncs } from './sync-plan.ts'
 import { Syncs } from './syncs.ts'
 import { Routes } from './routes.ts'
@@ -17,7 +17,7 @@ function setUp() {
   const routes = new Routes({
     node: 'n1',
     transport: notedTransport(),
-    metrics: noReplicationMetrics,
+    metrics: createHandles(),
   })
   const begun: string[] = []
   const syncs = new Syncs({

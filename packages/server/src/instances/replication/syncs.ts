@@ -33,7 +33,9 @@ import type {
 import { roughBytes } from './shipped-codec.ts'
 import { shippedOf } from './shipped-record.ts'
 import type { Reception } from './receive.ts'
-import type { SyncOutcome } from './replication-metrics.ts'
+
+/** `failed`: the peer was lost, or did not answer in time. `unready`: the peer is booting. */
+type SyncOutcome = 'equal' | 'repaired' | 'failed' | 'unready'
 
 export interface SyncPort {
   readonly core: PlaneCore

@@ -89,7 +89,7 @@ function end(
   entry.hidden = false
   entry.hideAtMs = UNKNOWN
   core.bury(entry, nowMs)
-  core.options.metrics.cancelled()
+  core.options.metrics.cancels.inc()
 }
 
 /** Returns the life that cancels a lifetime. */

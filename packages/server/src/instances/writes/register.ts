@@ -64,7 +64,7 @@ export function register(core: PlaneCore, request: RegisterRequest) {
   const standing = seniority(session, known)
   if (found?.record.content?.persistence && isLive(found.record)) throw isPersistent(ref)
   if (known && (standing === 'older' || (standing === 'same' && known.cancelled))) {
-    metrics.registered('superseded')
+    metrics.registrations.superseded.inc()
     throw superseded(ref, known.lifetime)
   }
   if (session !== undefined && standing === 'newer') checkNewSession(session, clock.wallMs())
@@ -78,7 +78,7 @@ export function register(core: PlaneCore, request: RegisterRequest) {
     nowMs,
     local,
   })
-  metrics.registered(outcome)
+  metrics.registrations[outcome].inc()
   return { outcome, entry }
 }
 

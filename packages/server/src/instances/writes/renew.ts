@@ -33,7 +33,7 @@ export function renew(core: PlaneCore, ref: InstanceRef, evidence: Evidence): Re
   const nowMs = core.time.nowMs()
   checkSession(evidence.session)
   const renewal = renewFound(core, find(core, ref), { evidence, nowMs })
-  core.options.metrics.renewed(renewal.outcome, 1)
+  core.options.metrics.renewals[renewal.outcome].inc()
   return renewal
 }
 
@@ -43,7 +43,7 @@ export function renewLive(core: PlaneCore, ref: InstanceRef): Entry | undefined 
   const entry = find(core, ref)
   if (!entry || !isLive(entry.record)) return undefined
   renewEntry(core, entry, nowMs)
-  core.options.metrics.renewed('renewed', 1)
+  core.options.metrics.renewals.renewed.inc()
   return entry
 }
 
@@ -64,7 +64,7 @@ export function renewMany(
     counts[renewal.outcome] += 1
     return renewal
   })
-  for (const outcome of OUTCOMES) core.options.metrics.renewed(outcome, counts[outcome])
+  for (const outcome of OUTCOMES) core.options.metrics.renewals[outcome].inc(counts[outcome])
   return renewals
 }
 

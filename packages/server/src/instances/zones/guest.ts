@@ -56,7 +56,7 @@ function present(core: PlaneCore, guest: Guest, as: 'shown' | 'replaced' | 'gone
   if (shownStatus(guest) !== statusBefore) core.onStatus(guest, statusBefore, note)
   if (as === 'replaced') return
   core.feed.append(guest, note.reason)
-  core.options.metrics.changed()
+  core.options.metrics.changes.inc()
 }
 
 function changeNote(

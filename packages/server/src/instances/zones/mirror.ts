@@ -4,11 +4,11 @@
  * @module
  */
 
+import type { Metrics } from '../../telemetry/index.ts'
 import { HORIZON_MS, VISITS_PER_TICK } from '../constants.ts'
 import { keyOf } from '../table/digest.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { serviceKeyText, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
-import type { ReplicationMetrics } from '../replication/replication-metrics.ts'
 import { showGuests } from './guest.ts'
 import { Guest, type HomeZone } from '../table/entry.ts'
 import type { Listing } from './listing.ts'
@@ -19,7 +19,7 @@ import { bucketOf, count, noSums } from './sums.ts'
 export interface MirrorOptions {
   readonly zone: string
   readonly core: PlaneCore
-  readonly metrics: Pick<ReplicationMetrics, 'recordsRefused'>
+  readonly metrics: Metrics
   readonly onChange: (item: Item) => void
 }
 
@@ -118,7 +118,7 @@ export class Mirror implements Listing {
   #add(key: InstanceKey): Guest | undefined {
     const { core, metrics } = this.#options
     if (this.#guests.size - this.#unlisted.size >= core.options.limits.instancesMax) {
-      metrics.recordsRefused('limit', 1)
+      metrics.peerRecordsRefused.limit.inc()
       return undefined
     }
     const service = core.table.takeService(key, core.feed.revision)

@@ -7,6 +7,7 @@
 
 import { RegistryError, type ZoneView } from '@rollcall/protocol'
 import { withoutRepeats, type Logger } from '@rollcall/runtime'
+import type { Metrics } from '../../telemetry/index.ts'
 import { TICK_MS } from '../constants.ts'
 import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
@@ -14,7 +15,6 @@ import type { ServiceKey } from '../record/instance-key.ts'
 import { BEAT_MS, BOOT_MAX_MS, BOOT_OTHERS_MS } from '../replication/constants.ts'
 import { peerName, type PeerIdentity, type PeerTransport } from '../replication/peer-transport.ts'
 import { ZONES_PEER_VERSION } from '../replication/peer-version.ts'
-import type { ReplicationMetrics } from '../replication/replication-metrics.ts'
 import { RETRY_SOURCE_MS, SOURCE_SILENT_MS, ZONES_MAX } from './constants.ts'
 import { Contacts, type Contact } from './contacts.ts'
 import { GuestWrites, receiveWrite } from './guest-writes.ts'
@@ -37,7 +37,7 @@ export interface ZonesOptions {
   readonly core: PlaneCore
   readonly settings: ZoneSettings
   readonly transport: PeerTransport
-  readonly metrics: ReplicationMetrics
+  readonly metrics: Metrics
   /** Whether this node answers clients. */
   readonly isReady: () => boolean
 }
@@ -63,7 +63,7 @@ export class Zones {
     const { zone, clock } = core.options
     const send: Send = (to, message) => {
       const isSent = transport.send(to, message)
-      if (isSent) metrics.sent(message.kind, 1)
+      if (isSent) metrics.peerMessagesSent[message.kind].inc()
       return isSent
     }
     this.#options = options
@@ -145,7 +145,7 @@ export class Zones {
     const { core, metrics } = this.#options
     const from = peerName(peer, core.options.zone)
     const atMs = core.time.nowMs()
-    metrics.received(message.kind, 1)
+    metrics.peerMessagesReceived[message.kind].inc()
     const isForeign = peer.zone !== core.options.zone
     if (isForeign) {
       if (!this.#link(peer.zone)) return

@@ -23,7 +23,7 @@ export interface AuditParts {
   readonly folder: string
   readonly clock: Clock
   readonly log: Logger
-  readonly metrics: Pick<Metrics, 'auditDropped' | 'auditUnwritten'>
+  readonly metrics: Metrics
 }
 
 /** Undefined if the log is off. Rejects with `invalid_argument`. */

@@ -19,10 +19,7 @@ export interface ScheduledBackupsOptions {
   readonly catalog: Pick<Catalog, 'status' | 'backups'>
   readonly clock: Clock
   readonly log: Logger
-  readonly metrics: Pick<
-    Metrics,
-    'backupLastSuccess' | 'backupInterval' | 'backupFailures' | 'backupLostRecords'
-  >
+  readonly metrics: Metrics
 }
 
 export const RETRY_FIRST_MS = 60_000

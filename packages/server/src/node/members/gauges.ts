@@ -7,17 +7,7 @@
 import type { Metrics } from '../../telemetry/index.ts'
 import type { MemberCatalog } from './member-catalog.ts'
 
-type UsedMetrics = Pick<
-  Metrics,
-  | 'memberConfigured'
-  | 'memberRunning'
-  | 'memberRestarts'
-  | 'memberBytes'
-  | 'memberQuota'
-  | 'memberAlarms'
->
-
-export function gaugeMember(metrics: UsedMetrics, catalog: Pick<MemberCatalog, 'own'>): void {
+export function gaugeMember(metrics: Metrics, catalog: Pick<MemberCatalog, 'own'>): void {
   metrics.memberConfigured.collect(() => Number(catalog.own !== undefined))
   metrics.memberRunning.collect(() => Number(catalog.own?.state === 'running'))
   metrics.memberRestarts.collect(() => catalog.own?.restarts ?? 0)

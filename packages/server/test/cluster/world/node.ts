@@ -11,17 +11,13 @@ import { seededRandom, silentLog, sleepOn, untilAborted, type Clock } from '@rol
 import { HORIZON_MS, TICK_MS } from '../../../src/instances/constants.ts'
 import type { Entry } from '../../../src/instances/table/entry.ts'
 import { InstancePlane, WarmStart } from '../../../src/instances/index.ts'
-import { noMetrics, type InstanceMetrics } from '../../../src/instances/instance-metrics.ts'
-import {
-  noReplicationMetrics,
-  type ReplicationMetrics,
-} from '../../../src/instances/replication/replication-metrics.ts'
 import { find } from '../../../src/instances/table/find.ts'
 import {
   FIRST_PEER_VERSION,
   PEER_VERSION,
 } from '../../../src/instances/replication/peer-version.ts'
 import { Replicator } from '../../../src/instances/replication/replicator.ts'
+import type { Metrics } from '../../../src/telemetry/index.ts'
 import type { SimNetwork } from '../../../src/testing/simulation/sim-network.ts'
 import { SimProcess } from '../../../src/testing/simulation/sim-process.ts'
 import type { EventQueue } from '../../../src/testing/simulation/event-queue.ts'
@@ -43,18 +39,13 @@ export interface NodeOptions {
   readonly seed: number
   readonly ttlMs: number
   readonly tombstonesMax?: number
-  readonly metrics: InstanceMetrics & ReplicationMetrics
+  readonly metrics: Metrics
   /** Called after each event in its process. */
   readonly onDone: () => void
   /** Called with the visible entries whose life only its disk had. */
   readonly onLoaded: (entries: readonly Entry[]) => void
   /** Called when another node with its id runs. Its process has ended. */
   readonly onClash: () => void
-}
-
-export const noNodeMetrics: InstanceMetrics & ReplicationMetrics = {
-  ...noMetrics,
-  ...noReplicationMetrics,
 }
 
 export function addressOf(name: string): string {

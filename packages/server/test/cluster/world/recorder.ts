@@ -5,16 +5,16 @@
  * @module
  */
 
-import type { InstanceMetrics } from '../../../src/instances/instance-metrics.ts'
 import type { InstanceKey } from '../../../src/instances/record/instance-key.ts'
 import { effectiveStatus, isLive } from '../../../src/instances/record/record.ts'
 import type { PeerMessage } from '../../../src/instances/replication/messages.ts'
-import type { ReplicationMetrics } from '../../../src/instances/replication/replication-metrics.ts'
 import { isZoneMessage } from '../../../src/instances/zones/messages.ts'
+import type { Metrics } from '../../../src/telemetry/index.ts'
+import { createHandles } from '../../../src/telemetry/metrics/handles.ts'
 import type { EventQueue } from '../../../src/testing/simulation/event-queue.ts'
 import type { Links } from '../../../src/testing/simulation/links.ts'
 import { History, type Traffic } from './history.ts'
-import { noNodeMetrics, type ClusterNode, type NodeProcess } from './node.ts'
+import type { ClusterNode, NodeProcess } from './node.ts'
 import { notePaths } from './paths.ts'
 
 const SAMPLE_MS = 500
@@ -37,25 +37,15 @@ export class ClusterRecorder {
     this.#nodes = nodes
   }
 
-  /** The metrics port of the process of a node. */
-  metricsOf(name: string): InstanceMetrics & ReplicationMetrics {
+  /** The metrics of the process of a node. */
+  metricsOf(name: string): Metrics {
     return {
-      ...noNodeMetrics,
-      changed: () => {
-        this.#dirty.add(name)
-      },
-      claimed: () => {
-        this.#traffic.claims += 1
-      },
-      hidden: () => {
-        this.#traffic.hides += 1
-      },
-      evicted: () => {
-        this.#traffic.evictions += 1
-      },
-      forwarded: (count) => {
-        this.#traffic.forwarded += count
-      },
+      ...createHandles(),
+      changes: { inc: () => void this.#dirty.add(name) },
+      claims: { inc: () => void (this.#traffic.claims += 1) },
+      hidden: { inc: () => void (this.#traffic.hides += 1) },
+      evictions: { inc: () => void (this.#traffic.evictions += 1) },
+      peerRenewalsForwarded: { inc: (count = 1) => void (this.#traffic.forwarded += count) },
     }
   }
 

@@ -39,7 +39,7 @@ export interface WatchOptions {
   readonly bodies: ServiceBodies
   readonly readiness: Readiness
   readonly waiters: Waiters
-  readonly metrics: Pick<Metrics, 'watchers' | 'kvWatchers' | 'nsWatchers' | 'watcherResyncs'>
+  readonly metrics: Metrics
   readonly clock: Clock
   readonly limits: {
     readonly watcherQueueMaxChanges: number

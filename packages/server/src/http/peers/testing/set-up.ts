@@ -17,9 +17,11 @@ import {
   type PeerListener,
   type PeerMessage,
 } from '../../../instances/index.ts'
+import { countingLabels } from '../../../testing/counted-labels.ts'
 import { soon } from '../../../testing/index.ts'
 import { PEER_PATH } from '../constants.ts'
-import { createPeerTransport, type PeerRefusal, type WsPeerTransport } from '../index.ts'
+import { createPeerTransport, type WsPeerTransport } from '../index.ts'
+import type { PeerRefusal } from '../refusals.ts'
 
 export interface NodeSetUp {
   readonly node: string
@@ -109,7 +111,7 @@ export async function startNode(setUp: NodeSetUp) {
     clock,
     random: seededRandom(1),
     log,
-    metrics: { refused: (reason) => events.counted.push(reason) },
+    metrics: countingLabels('peerRefusals', events.counted),
   })
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     transport.acceptor.accept(request, socket, head)

@@ -10,10 +10,10 @@ import { join } from 'node:path'
 import { seededRandom, type Clock, type Random } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { onTestFinished } from 'vitest'
+import { createHandles } from '../../../telemetry/metrics/handles.ts'
 import type { InstanceKey } from '../../record/instance-key.ts'
 import { recordingLog } from '../../../testing/index.ts'
 import type { FactsRequest } from '../../record/facts.ts'
-import { noMetrics } from '../../instance-metrics.ts'
 import type { PlaneLimits } from '../../plane-core.ts'
 import { InstancePlane } from '../../plane.ts'
 import type { JournalLimits } from '../journal.ts'
@@ -70,7 +70,7 @@ function newNode(folder: string, fake: FakeClock, options: NodeSetUp) {
     clock,
     random: seededRandom(1),
     log,
-    metrics: noMetrics,
+    metrics: createHandles(),
     limits: {
       instancesMax: 100_000,
       tombstonesMax: 1_000,

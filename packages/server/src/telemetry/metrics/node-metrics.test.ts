@@ -1,44 +1,13 @@
-import { RESYNC_REASONS } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { register as globalRegistry } from 'prom-client'
 import { expect, test } from 'vitest'
-import {
-  RECORD_REFUSAL_CAUSES,
-  SYNC_OUTCOMES,
-} from '../instances/replication/replication-metrics.ts'
-import type { PeerMessage } from '../instances/replication/messages.ts'
-import type { ReplicationMetrics } from '../instances/replication/replication-metrics.ts'
-import { PEER_REFUSALS as CHANNEL_REFUSALS, type PeerRefusal } from '../http/peers/index.ts'
-import { CATALOG_HISTOGRAMS } from './catalog-definitions.ts'
-import { createMetrics } from './create-metrics.ts'
-import { instanceMetrics } from './instance-metrics.ts'
-import {
-  COUNTERS,
-  GAUGES,
-  HTTP_DURATIONS,
-  HTTP_REQUESTS,
-  LABELLED_GAUGES,
-  PEER_MESSAGES,
-  PEER_REFUSALS,
-  RECORD_REFUSALS,
-  RESYNC_CAUSES,
-  SPLIT_COUNTERS,
-  SYNC_ENDS,
-} from './metrics.ts'
-import { replicationMetrics } from './replication-metrics.ts'
+import { createHandles } from './handles.ts'
+import type { Definition } from './kinds.ts'
+import { createMetrics } from './node-metrics.ts'
 
-type ChannelMetrics = { refused(reason: PeerRefusal): void }
-
-const DEFINITIONS = [
-  ...Object.values(GAUGES),
-  ...Object.values(LABELLED_GAUGES),
-  ...Object.values(COUNTERS),
-  ...Object.values(SPLIT_COUNTERS),
-  ...Object.values(CATALOG_HISTOGRAMS),
-  HTTP_REQUESTS,
-  HTTP_DURATIONS,
-]
+const DEFINITIONS: Definition[] = []
+createHandles((definition) => DEFINITIONS.push(definition))
 
 /** The samples of a scrape, by name with labels. */
 async function scrape(metrics: Pick<ReturnType<typeof createMetrics>, 'text'>) {
@@ -63,11 +32,10 @@ test('shows exactly the defined metrics, with help and type', async () => {
 })
 
 test('follows the naming rules of Prometheus: counters end in total, units are base units', () => {
-  for (const { name } of [...Object.values(COUNTERS), ...Object.values(SPLIT_COUNTERS)]) {
-    expect(name).toMatch(/^rollcall_[a-z_]+_total$/)
+  for (const { name, type } of DEFINITIONS) {
+    if (type === 'counter') expect(name).toMatch(/^rollcall_[a-z_]+_total$/)
+    else expect(name).not.toMatch(/_total$|_ms$/)
   }
-  for (const { name } of [...Object.values(GAUGES), ...Object.values(LABELLED_GAUGES)])
-    expect(name).not.toMatch(/_total$|_ms$/)
 })
 
 test('starts every counter at zero, also for each label', async () => {
@@ -98,92 +66,42 @@ test('fails a scrape if a gauge fails, instead of showing an old value', async (
   await expect(metrics.text()).rejects.toThrow('a bug')
 })
 
-test('counts what the instance plane reports', async () => {
+test('adds to a counter, and to one value of a label', async () => {
   const metrics = createMetrics({ ofProcess: false })
-  const reports = instanceMetrics(metrics)
-  reports.registered('created')
-  reports.registered('created')
-  reports.renewed('missing', 40)
-  reports.cancelled()
-  reports.evicted(5)
-  reports.hidden(6)
-  reports.claimed(7)
-  reports.changed(8)
-  reports.stalled(1_500)
-  reports.fenced()
+  metrics.registrations.created.inc()
+  metrics.registrations.created.inc()
+  metrics.renewals.missing.inc(40)
+  metrics.cancels.inc()
+  metrics.stallSeconds.inc(1.5)
   expect(await scrape(metrics)).toMatchObject({
     'rollcall_registrations_total{outcome="created"}': 2,
     'rollcall_registrations_total{outcome="changed"}': 0,
     'rollcall_renewals_total{outcome="missing"}': 40,
     rollcall_cancels_total: 1,
-    rollcall_evictions_total: 5,
-    rollcall_hidden_total: 6,
-    rollcall_claims_total: 7,
-    rollcall_changes_total: 8,
     rollcall_stall_seconds_total: 1.5,
-    rollcall_self_fences_total: 1,
   })
 })
 
-test('counts what replication reports', async () => {
+test('shows each label of a gauge once', async () => {
   const metrics = createMetrics({ ofProcess: false })
-  const reports: ReplicationMetrics & ChannelMetrics = replicationMetrics(metrics)
-  for (const kind of PEER_MESSAGES) reports.sent(kind)
-  reports.sent('batch', 2)
-  reports.received('forward-ack', 4)
-  reports.refused('wrong_secret')
-  reports.recordsSent(10)
-  reports.recordsMerged(9)
-  reports.recordsRefused('future', 2)
-  reports.recordsRefused('old', 1)
-  reports.forwarded(30)
-  reports.delivered(20)
-  reports.synced('repaired')
-  reports.overflowed()
+  metrics.peerOutbox.collect(() => [1, 2].map((records) => ['n2', records]))
+  expect((await metrics.text()).match(/^rollcall_peer_outbox_records.*/gm)).toEqual([
+    'rollcall_peer_outbox_records{peer="n2"} 2',
+  ])
+})
+
+test('counts an observation in each bucket that it does not exceed', async () => {
+  const metrics = createMetrics({ ofProcess: false })
+  for (const commits of [2, 3, 5_000]) metrics.commitGroup.observe(commits)
+  const name = 'rollcall_catalog_group_commits'
   expect(await scrape(metrics)).toMatchObject({
-    'rollcall_peer_messages_sent_total{kind="batch"}': 3,
-    'rollcall_peer_messages_sent_total{kind="relay"}': 1,
-    'rollcall_peer_messages_received_total{kind="forward-ack"}': 4,
-    'rollcall_peer_messages_received_total{kind="batch"}': 0,
-    'rollcall_peer_refusals_total{reason="wrong_secret"}': 1,
-    'rollcall_peer_refusals_total{reason="silent"}': 0,
-    rollcall_peer_records_sent_total: 10,
-    rollcall_peer_records_merged_total: 9,
-    'rollcall_peer_records_refused_total{reason="future"}': 2,
-    'rollcall_peer_records_refused_total{reason="old"}': 1,
-    rollcall_peer_renewals_forwarded_total: 30,
-    rollcall_peer_renewals_delivered_total: 20,
-    'rollcall_peer_syncs_total{outcome="repaired"}': 1,
-    'rollcall_peer_syncs_total{outcome="equal"}': 0,
-    rollcall_peer_outbox_overflows_total: 1,
+    [`${name}_bucket{le="1"}`]: 0,
+    [`${name}_bucket{le="2"}`]: 1,
+    [`${name}_bucket{le="1024"}`]: 2,
+    [`${name}_bucket{le="+Inf"}`]: 3,
+    [`${name}_sum`]: 5_005,
+    [`${name}_count`]: 3,
   })
-})
-
-test('knows every kind of message between nodes', () => {
-  const kinds: Record<PeerMessage['kind'], true> = {
-    batch: true,
-    ack: true,
-    forward: true,
-    'forward-ack': true,
-    digest: true,
-    'digest-answer': true,
-    buckets: true,
-    'buckets-answer': true,
-    relay: true,
-    'zone-follow': true,
-    'zone-page': true,
-    'zone-next': true,
-    'zone-end': true,
-    'zone-notes': true,
-    'zone-write': true,
-  }
-  expect(PEER_MESSAGES).toEqual(Object.keys(kinds))
-})
-
-test('knows every reason to reject a peer or its record, and every outcome of a sync', () => {
-  expect(PEER_REFUSALS).toEqual(CHANNEL_REFUSALS)
-  expect(RECORD_REFUSALS).toEqual(RECORD_REFUSAL_CAUSES)
-  expect(SYNC_ENDS).toEqual(SYNC_OUTCOMES)
 })
 
 test('counts and times requests by method, route and status', async () => {
@@ -239,10 +157,6 @@ test('measures how late the event loop is', async () => {
   )
   expect(late).toBeLessThan(10)
   metrics.close()
-})
-
-test('knows every reason for which a watcher starts over', () => {
-  expect(RESYNC_CAUSES).toEqual(RESYNC_REASONS)
 })
 
 test('returns the content type of the text', () => {

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { createMetrics } from './create-metrics.ts'
-import { renderMetricsReference } from './metrics-reference.ts'
+import { createMetrics } from './node-metrics.ts'
+import { renderMetricsReference } from './reference.ts'
 
-const committed = new URL('../../../../docs/reference/metrics.md', import.meta.url)
+const committed = new URL('../../../../../docs/reference/metrics.md', import.meta.url)
 
 test('docs/reference/metrics.md matches the definitions (if not: run `npm run docs`)', () => {
   expect(readFileSync(committed, 'utf8')).toBe(renderMetricsReference())

@@ -1,0 +1,66 @@
+/**
+ * The metrics of requests, watches and DNS queries.
+ *
+ * @module
+ */
+
+import { RESYNC_REASONS } from '@rollcall/protocol'
+import { httpObserver } from './http-observer.ts'
+import { counter, gauge, splitCounter } from './kinds.ts'
+
+export const FRONT_METRICS = {
+  http: httpObserver,
+  watchers: gauge({
+    name: 'rollcall_watchers',
+    unit: 'watchers',
+    help: 'Open watch streams.',
+  }),
+  kvWatchers: gauge({
+    name: 'rollcall_kv_watchers',
+    unit: 'watchers',
+    help: 'Open watch streams that watch keys.',
+  }),
+  nsWatchers: gauge({
+    name: 'rollcall_ns_watchers',
+    unit: 'watchers',
+    help: 'Open watch streams that watch namespaces.',
+  }),
+  longPolls: gauge({
+    name: 'rollcall_long_polls',
+    unit: 'requests',
+    help: 'Open long polls.',
+  }),
+  watcherResyncs: splitCounter({
+    name: 'rollcall_watcher_resyncs_total',
+    unit: 'resyncs',
+    help: 'Watchers that had to start over from a snapshot.',
+    label: 'reason',
+    values: RESYNC_REASONS,
+  }),
+  accessRefusals: counter({
+    name: 'rollcall_access_refusals_total',
+    unit: 'requests',
+    help: 'Requests that were refused because of their credentials, their rights, or the site of their page.',
+  }),
+  dnsQueries: splitCounter({
+    name: 'rollcall_dns_queries_total',
+    unit: 'queries',
+    help: 'DNS queries. invalid: FORMERR, NOTIMP or BADVERS; limited: above --dns-rate; ignored: not a query.',
+    label: 'outcome',
+    values: [
+      'answered',
+      'nodata',
+      'nxdomain',
+      'servfail',
+      'refused',
+      'invalid',
+      'limited',
+      'ignored',
+    ],
+  }),
+  dnsTruncated: counter({
+    name: 'rollcall_dns_truncated_total',
+    unit: 'responses',
+    help: 'DNS responses that were too small for all their records.',
+  }),
+}

@@ -1,0 +1,54 @@
+/**
+ * The metrics of one node: their handles, and the page that prom-client renders. Each node has its
+ * own registry, so that several nodes can run in one process.
+ *
+ * @module
+ */
+
+import * as prometheus from 'prom-client'
+import { createHandles } from './handles.ts'
+import { openLoopDelay } from './loop-delay.ts'
+
+export interface MetricsOptions {
+  /**
+   * Adds the metrics of the process: memory, CPU, garbage collection, event loop. Default: true.
+   * Set it to false when many nodes share a process, since the observers never end.
+   */
+  readonly ofProcess?: boolean
+}
+
+/** The handles of every metric, and the page for Prometheus. */
+export type NodeMetrics = ReturnType<typeof createMetrics>
+
+export function createMetrics({ ofProcess = true }: MetricsOptions = {}) {
+  const registry = new prometheus.Registry()
+  const handles = createHandles(({ name, help, type }, read) => {
+    const get = () => ({ name, help, type, values: read() })
+    registry.registerMetric({ name, get } as unknown as prometheus.Metric)
+  })
+  const loopDelay = ofProcess ? openLoopDelay() : undefined
+  if (loopDelay !== undefined) {
+    handles.eventLoopDelay.collect(() => loopDelay.takeP99Seconds())
+    prometheus.collectDefaultMetrics({ register: registry })
+  }
+  let prepare: (() => Promise<void>) | undefined
+  return {
+    ...handles,
+    /** Awaits `next` at each scrape, before any gauge is read. */
+    beforeScrape(next: () => Promise<void>): void {
+      prepare = next
+    },
+    /** The `Content-Type` of `text`. */
+    contentType: registry.contentType as string,
+    /** Renders every metric in the text format of Prometheus. Rejects when a `collect` throws. */
+    text: async (): Promise<string> => {
+      await prepare?.()
+      return await registry.metrics()
+    },
+    /** Stops measuring the event loop and forgets every metric. */
+    close(): void {
+      loopDelay?.close()
+      registry.clear()
+    },
+  }
+}

@@ -1,0 +1,79 @@
+/**
+ * The metrics of the node itself: its disk, files, audit log, backups and risks.
+ *
+ * @module
+ */
+
+import { counter, gauge, labelledGauge } from './kinds.ts'
+
+export const NODE_METRICS = {
+  diskFree: gauge({
+    name: 'rollcall_disk_free_bytes',
+    unit: 'bytes',
+    help: 'Space that the node can still use on the disk of its data folder; 0 if it cannot be read.',
+  }),
+  diskSize: gauge({
+    name: 'rollcall_disk_size_bytes',
+    unit: 'bytes',
+    help: 'Size of the disk of the data folder.',
+  }),
+  eventLoopDelay: gauge({
+    name: 'rollcall_event_loop_delay_seconds',
+    unit: 'seconds',
+    help: 'Delay of timers in the event loop: 99th percentile since the last scrape.',
+  }),
+  optionsPending: gauge({
+    name: 'rollcall_options_awaiting_restart',
+    unit: 'options',
+    help: 'Options that the last reload found changed, and that only a restart applies.',
+  }),
+  certificateExpiry: labelledGauge({
+    name: 'rollcall_tls_certificate_expiry_timestamp_seconds',
+    unit: 'seconds',
+    label: 'file',
+    help: 'When the certificates in use expire, in Unix time: the first one of `tls-cert`, and the last one of `tls-client-ca`. Absent without the option.',
+  }),
+  fileProblems: labelledGauge({
+    name: 'rollcall_file_problems',
+    unit: '0 or 1',
+    label: 'file',
+    help: '1 while the file of `access` or a file of `tls` is unusable, so that the node uses the last good version and could not start again. Absent without the option. `config` is the configuration file at the last reload.',
+  }),
+  auditUnwritten: gauge({
+    name: 'rollcall_audit_unwritten_lines',
+    unit: 'lines',
+    help: 'Lines that wait in memory because the audit log cannot be written.',
+  }),
+  auditDropped: counter({
+    name: 'rollcall_audit_dropped_total',
+    unit: 'lines',
+    help: 'Lines that are missing in the audit log, because it could not be written, or not fast enough. Starts at the number that the last stop or crash of the node has lost.',
+  }),
+  backupLastSuccess: gauge({
+    name: 'rollcall_backup_last_success_timestamp_seconds',
+    unit: 'seconds',
+    help: 'Time of the newest verified backup of this node in --backup-dir, also from before its start. 0 if there is none.',
+  }),
+  backupInterval: gauge({
+    name: 'rollcall_backup_interval_seconds',
+    unit: 'seconds',
+    help: 'The value of --backup-every. 0 on a node without --backup-dir.',
+  }),
+  backupLostRecords: labelledGauge({
+    name: 'rollcall_backup_lost_records',
+    unit: 'records',
+    label: 'file',
+    help: 'Present while the catalog has lost its data: `file` is the last backup with that data, and has so many records.',
+  }),
+  backupFailures: counter({
+    name: 'rollcall_backup_failures_total',
+    unit: 'backups',
+    help: 'Scheduled backups that failed.',
+  }),
+  risks: labelledGauge({
+    name: 'rollcall_risks',
+    unit: 'risks',
+    label: 'check',
+    help: 'Risks that `rollcall doctor` reports for this node and its cluster, by the name of the check.',
+  }),
+}
