@@ -32,6 +32,7 @@ import {
   type ServiceView,
 } from '@rollcall/protocol'
 import { CatalogCalls, type WriteOptions } from './catalog/catalog-calls.ts'
+import { Calls } from './http/calls.ts'
 import type { CommonOptions } from './client-parts.ts'
 import { Elections } from './coordination/elections.ts'
 import { Groups } from './work/groups.ts'
@@ -95,6 +96,7 @@ export class CommonClient implements AsyncDisposable {
   readonly types: ResourceTypes
   readonly #transport: HttpTransport
   readonly #catalog: CatalogCalls
+  readonly #calls: Calls
   readonly #views = new ServiceViews()
   readonly #watchOptions: WatchOptions
   readonly #env: string | undefined
@@ -107,12 +109,14 @@ export class CommonClient implements AsyncDisposable {
     this.#env = options.env
     this.#zone = options.zone
     this.#catalog = new CatalogCalls({ transport, random, log })
+    this.#calls = new Calls(parts)
+
     this.kv = new Kv(this.#catalog, this.#watchOptions)
     this.leases = new Leases(this.#catalog)
     this.holders = new Holders(this.#catalog)
-    this.elections = new Elections(this.#catalog, this.#watchOptions)
+    this.elections = new Elections(this.#calls, this.#watchOptions)
     this.groups = new Groups(this.#catalog)
-    this.locks = new Locks(this.#catalog)
+    this.locks = new Locks(this.#calls)
     this.namespaces = new Namespaces(this.#catalog, this.#watchOptions)
     this.resources = new Resources(this.#catalog)
     this.types = new ResourceTypes(this.#catalog)

@@ -65,7 +65,7 @@ export type ResignBody = Static<typeof ResignBody>
 
 export const ElectionView = Type.Object({
   name: Type.String(),
-  leader: Type.Union([Leader, Type.Null()]),
+  leader: Type.Union([Leader, Type.Null()], { description: 'Null if there is no candidate.' }),
   queue: Type.Array(Type.Object({ candidate: Type.String(), token: Token }), {
     description: 'All candidates in their order, the leader first.',
   }),
@@ -78,7 +78,7 @@ export type ElectionView = Static<typeof ElectionView>
 export const ElectionSummary = Type.Object({
   name: Type.String(),
   leader: Type.Object(LEADER),
-  candidates: Type.Integer({ description: 'With the leader.' }),
+  candidates: Type.Integer({ description: 'Their number, with the leader.' }),
 })
 export type ElectionSummary = Static<typeof ElectionSummary>
 

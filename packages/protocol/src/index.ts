@@ -8,7 +8,7 @@ export { AREAS, LEVELS, type AccessRule, type Area, type Level } from './access.
 export { AgentRuleList } from './agent-rule-list.ts'
 export { Policy, Rights, type Decision, type Need } from './rights.ts'
 export { Identity } from './whoami.ts'
-export { API_BASE, BACKUP_TYPE, HEADERS } from './api.ts'
+export { API_BASE, BACKUP_TYPE, HEADERS } from './headers.ts'
 export {
   RESTORE_STATES,
   RestoreAnswer,

@@ -4,21 +4,15 @@
  * @module
  */
 
-import {
-  API_BASE,
-  type CampaignAnswer,
-  type ElectionList,
-  type ElectionSummary,
-  type ElectionView,
-  type Leader as SentLeader,
-} from '@rollcall/protocol'
-import type { CatalogCalls, ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import type { ElectionList, ElectionSummary, ElectionView } from '@rollcall/protocol'
+import type { Leader as SentLeader } from '@rollcall/protocol'
+import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import type { Calls } from '../http/calls.ts'
 import { everyPage, type PageQuery } from '../http/pages.ts'
-import { withQuery } from '../http/paths.ts'
+import { waitText } from '../http/paths.ts'
+import { pathTo } from '../http/routes.ts'
 import { follow, type EventMessage, type Feed, type WatchOptions } from '../http/reconnecting.ts'
 import { base64Of, fromBase64, type Value } from '../catalog/values.ts'
-
-const PATH = `${API_BASE}/elections`
 
 export interface CampaignRequest {
   /** Unique among the candidates, 1 to 512 bytes. */
@@ -76,10 +70,10 @@ export interface CandidateToken {
 
 /** Elections, each with one leader at a time. */
 export class Elections {
-  readonly #calls: CatalogCalls
+  readonly #calls: Calls
   readonly #watchOptions: WatchOptions
 
-  constructor(calls: CatalogCalls, watchOptions: WatchOptions) {
+  constructor(calls: Calls, watchOptions: WatchOptions) {
     this.#calls = calls
     this.#watchOptions = watchOptions
   }
@@ -90,12 +84,11 @@ export class Elections {
    */
   async campaign(name: string, request: CampaignRequest): Promise<Campaign> {
     const { candidate, lease, value, waitMs = 0, signal } = request
-    const path = withQuery(`${pathOf(name)}/campaign`, {
-      wait: waitMs > 0 ? `${Math.ceil(waitMs)}ms` : undefined,
-    })
-    const body = { candidate, lease, ...(value !== undefined && { valueBase64: base64Of(value) }) }
-    const answer = await this.#calls.repeatable({ method: 'POST', path, body, waitMs, signal })
-    const { leading, token, position, leader } = answer.body as CampaignAnswer
+    const valueBase64 = value === undefined ? undefined : base64Of(value)
+    const body = { candidate, lease, valueBase64 }
+    const sent = { params: { name }, query: { wait: waitText(waitMs) }, body, waitMs, signal }
+    const answer = await this.#calls.send('POST /elections/{name}/campaign', sent)
+    const { leading, token, position, leader } = answer.body
     return { leading, token, position, leader: leaderOf(leader) }
   }
 
@@ -106,7 +99,7 @@ export class Elections {
     options: WriteOptions = {},
   ): Promise<void> {
     const body = { candidate, token, valueBase64: base64Of(value) }
-    await this.#calls.write({ method: 'POST', path: `${pathOf(name)}/proclaim`, body }, options)
+    await this.#calls.write('POST /elections/{name}/proclaim', { params: { name }, body }, options)
   }
 
   /** Gives up the lead, or leaves the queue. Throws `not_holder`. */
@@ -116,13 +109,13 @@ export class Elections {
     options: WriteOptions = {},
   ): Promise<void> {
     const body = { candidate, token }
-    await this.#calls.write({ method: 'POST', path: `${pathOf(name)}/resign`, body }, options)
+    await this.#calls.write('POST /elections/{name}/resign', { params: { name }, body }, options)
   }
 
   /** Reads an election. */
   async get(name: string, options: ReadOptions = {}): Promise<Election> {
-    const answer = await this.#calls.read(pathOf(name), options)
-    return electionOf(answer.body as ElectionView)
+    const answer = await this.#calls.read('GET /elections/{name}', { params: { name } }, options)
+    return electionOf(answer.body)
   }
 
   /**
@@ -140,8 +133,12 @@ export class Elections {
   /** Reads one page of the elections that have a leader, by name. */
   async list(query: ElectionListQuery = {}): Promise<ElectionList> {
     const { prefix, limit, cursor } = query
-    const answer = await this.#calls.read(PATH, query, { query: { prefix, limit, cursor } })
-    return answer.body as ElectionList
+    const answer = await this.#calls.read(
+      'GET /elections',
+      { query: { prefix, limit, cursor } },
+      query,
+    )
+    return answer.body
   }
 
   /** Iterates over all elections that have a leader, and fetches pages on demand. */
@@ -167,7 +164,7 @@ class LeaderFeed implements Feed<Election> {
   }
 
   path(): string {
-    return pathOf(this.#name)
+    return pathTo('GET /elections/{name}', { params: { name: this.#name } })
   }
 
   connected(): void {}
@@ -199,8 +196,4 @@ function leaderOf(leader: SentLeader | null): Leader | null {
   if (!leader) return null
   const { valueBase64, ...rest } = leader
   return { ...rest, value: fromBase64(valueBase64) }
-}
-
-function pathOf(name: string): string {
-  return `${PATH}/${encodeURIComponent(name)}`
 }

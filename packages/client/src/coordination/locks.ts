@@ -4,20 +4,12 @@
  * @module
  */
 
-import {
-  API_BASE,
-  type CheckAnswer,
-  type HeldLock,
-  type LockList,
-  type LockSummary,
-  type LockView,
-  type QueuedLock,
-} from '@rollcall/protocol'
-import type { CatalogCalls, ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import type { CheckAnswer, HeldLock, LockList } from '@rollcall/protocol'
+import type { LockSummary, LockView, QueuedLock } from '@rollcall/protocol'
+import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import type { Calls } from '../http/calls.ts'
 import { everyPage, type PageQuery } from '../http/pages.ts'
-import { withQuery } from '../http/paths.ts'
-
-const PATH = `${API_BASE}/locks`
+import { waitText } from '../http/paths.ts'
 
 export interface LockRequest {
   /** Unique among all that use the lock, 1 to 512 bytes. */
@@ -42,9 +34,9 @@ export interface LockListQuery extends ReadOptions {
 
 /** Locks, each with one owner at a time. */
 export class Locks {
-  readonly #calls: CatalogCalls
+  readonly #calls: Calls
 
-  constructor(calls: CatalogCalls) {
+  constructor(calls: Calls) {
     this.#calls = calls
   }
 
@@ -54,13 +46,9 @@ export class Locks {
    */
   async acquire(name: string, request: LockRequest): Promise<HeldLock | QueuedLock> {
     const { owner, lease, waitMs = 0, keepsPlace = false, signal } = request
-    const path = withQuery(`${pathOf(name)}/acquire`, {
-      wait: waitMs > 0 ? `${Math.ceil(waitMs)}ms` : undefined,
-      queue: keepsPlace ? 'keep' : undefined,
-    })
-    const body = { owner, lease }
-    const answer = await this.#calls.repeatable({ method: 'POST', path, body, waitMs, signal })
-    return answer.body as HeldLock | QueuedLock
+    const query = { wait: waitText(waitMs), queue: keepsPlace ? 'keep' : undefined } as const
+    const sent = { params: { name }, query, body: { owner, lease }, waitMs, signal }
+    return (await this.#calls.send('POST /locks/{name}/acquire', sent)).body
   }
 
   /** Releases a lock, or leaves its queue. Throws `not_holder`. */
@@ -69,14 +57,13 @@ export class Locks {
     { owner, token }: { readonly owner: string; readonly token: number },
     options: WriteOptions = {},
   ): Promise<void> {
-    const path = `${pathOf(name)}/release`
-    await this.#calls.write({ method: 'POST', path, body: { owner, token } }, options)
+    const request = { params: { name }, body: { owner, token } }
+    await this.#calls.write('POST /locks/{name}/release', request, options)
   }
 
   /** Reads the holder of a lock; `owner` is null if the lock is free. */
   async get(name: string, options: ReadOptions = {}): Promise<LockView> {
-    const answer = await this.#calls.read(pathOf(name), options)
-    return answer.body as LockView
+    return (await this.#calls.read('GET /locks/{name}', { params: { name } }, options)).body
   }
 
   /** Checks whether the owner with this token holds the lock now. */
@@ -85,21 +72,14 @@ export class Locks {
     token: number,
     options: Pick<ReadOptions, 'signal'> = {},
   ): Promise<CheckAnswer> {
-    const path = `${pathOf(name)}/check`
-    const answer = await this.#calls.repeatable({
-      method: 'POST',
-      path,
-      body: { token },
-      ...options,
-    })
-    return answer.body as CheckAnswer
+    const request = { params: { name }, body: { token }, ...options }
+    return (await this.#calls.send('POST /locks/{name}/check', request)).body
   }
 
   /** Reads one page of the locks that are held, by name. */
   async list(query: LockListQuery = {}): Promise<LockList> {
     const { prefix, limit, cursor } = query
-    const answer = await this.#calls.read(PATH, query, { query: { prefix, limit, cursor } })
-    return answer.body as LockList
+    return (await this.#calls.read('GET /locks', { query: { prefix, limit, cursor } }, query)).body
   }
 
   /** Iterates over all locks that are held, and fetches pages on demand. */
@@ -109,8 +89,4 @@ export class Locks {
     const read = (page: PageQuery) => this.list({ ...query, ...page })
     for await (const page of everyPage(read)) yield* page.locks
   }
-}
-
-function pathOf(name: string): string {
-  return `${PATH}/${encodeURIComponent(name)}`
 }

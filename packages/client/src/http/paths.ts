@@ -40,6 +40,11 @@ export function withQuery(path: string, query: Query): string {
   return pairs.length === 0 ? path : `${path}?${pairs.join('&')}`
 }
 
+/** Returns the parameter `wait` for a request that may wait so long. */
+export function waitText(waitMs: number): string | undefined {
+  return waitMs > 0 ? `${Math.ceil(waitMs)}ms` : undefined
+}
+
 /** Encodes the parts of a path, but not its slashes. */
 export function pathWithSlashes(path: string): string {
   return path.split('/').map(encodeURIComponent).join('/')

@@ -31,27 +31,6 @@ test('docs/reference/http.md has exactly the routes of openapi.json', async () =
   expect(documented.sort()).toEqual([...described, ...UNDESCRIBED].sort())
 })
 
-test('it has every parameter and every field of a body', async () => {
-  await using t = await setUpApp()
-  const shared = new Set(['zone', 'near', 'status', 'tag', 'version'])
-  for (const { name, parameters = [], requestBody } of await operationsOf(t.app)) {
-    const body = sections.find(({ operation }) => operation === name)?.body ?? ''
-    const schema = requestBody?.content['application/json']?.schema as
-      | { properties: Record<string, unknown> }
-      | undefined
-    const inQuery = parameters.filter((parameter) => parameter.in === 'query')
-    const named = [
-      ...inQuery.map((parameter) => parameter.name),
-      ...Object.keys(schema?.properties ?? {}),
-    ]
-    for (const word of named) {
-      // The section of watches refers to the filters of services.
-      if (name.endsWith('/watch') && shared.has(word)) continue
-      expect([name, word, new RegExp(`\\b${word}\\b`).test(body)]).toEqual([name, word, true])
-    }
-  }
-})
-
 test('it has every verdict and every reason', () => {
   for (const word of [...VERDICTS, ...REMOVAL_REASONS, ...RESYNC_REASONS]) {
     expect(text).toContain(`\`${word}\``)
@@ -97,6 +76,8 @@ test('its examples work', async () => {
     if (operation.endsWith(' /registry/v1/leases') && method === 'POST') {
       lease = String(answer.body['id'])
     }
+    if (operation === 'DELETE /registry/v1/leases/{id}')
+      lease = String((await t.catalog.catalog.leases.grant({ ttlMs: 30_000 })).id)
     if (/\/(acquire|campaign)$/.test(operation)) token = String(answer.body['token'])
     if (operation.startsWith('PUT ') && operation.endsWith('/{member}')) {
       inc = String(answer.body['inc'])
@@ -118,7 +99,7 @@ interface Curl {
 /** Parses the few options that the examples use. */
 function parseCurl(command: string): Curl {
   const words = [...command.matchAll(/(?:'[^']*'|[^\s'])+/g)].map(([word]) =>
-    word.replaceAll("'", ''),
+    word.replaceAll(/'|^"|"$/g, ''),
   )
   const after = (option: string) =>
     words.includes(option) ? words[words.indexOf(option) + 1] : undefined

@@ -19,17 +19,21 @@ export type PlainRequest<Parts extends RouteGenericInterface = RouteGenericInter
   'method' | 'url' | 'headers' | 'params' | 'query' | 'body' | 'socket' | 'operations'
 >
 
-export interface PlainAnswer {
+/** An encoded answer. `Value` is the type of what its body encodes. */
+export interface PlainAnswer<Value = unknown> {
   readonly status: number
   /** By lower-case name, with `content-type` if there is a body, and without `content-length`. */
   readonly headers: Readonly<Record<string, string | number>>
   readonly body?: string | Buffer
   /** Whether many requests get this same object. Then its bytes are cached while it lives. */
   readonly isShared?: boolean
+  /** Exists only in the type. */
+  readonly encodes?: Value
 }
 
 export interface FrequentCall<
   Parts extends RouteGenericInterface = RouteGenericInterface,
+  Value = unknown,
 > extends Pick<RouteOptions, 'url' | 'schema' | 'config' | 'bodyLimit' | 'errorHandler'> {
   readonly method: 'GET' | 'POST' | 'PUT'
   /**
@@ -41,7 +45,7 @@ export interface FrequentCall<
    * The error handler of the front answers what this throws. Returning undefined, before any effect,
    * leaves the request to `otherwise`.
    */
-  handle(request: PlainRequest<Parts>): PlainAnswer | Promise<PlainAnswer> | undefined
+  handle(request: PlainRequest<Parts>): PlainAnswer<Value> | Promise<PlainAnswer<Value>> | undefined
   /** Selects URLs that the fast path leaves to the framework, since a hook of the front handles them. */
   needsHooks?: (url: string) => boolean
   /** Answers the requests that need their connection, such as long polls. */

@@ -52,11 +52,11 @@ export function readPointOf(request: ReadRequest): ReadPoint | Promise<ReadPoint
 }
 
 /** Returns the JSON answer to a write, with the headers that `catalog-routes.ts` adds for routes. */
-export function catalogAnswer(
+export function catalogAnswer<Value>(
   operations: Operations,
-  value: unknown,
+  value: Value,
   written?: Written,
-): PlainAnswer {
+): PlainAnswer<Value> {
   const { catalog } = operations
   const revision = (written ?? catalog.readNow())?.revision ?? catalog.status().viewRevision
   const headers: Record<string, string | number> = { 'content-type': JSON_TYPE }

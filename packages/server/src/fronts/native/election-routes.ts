@@ -1,127 +1,98 @@
 /**
- * Elections: campaign, proclaim, resign.
+ * Elections: campaign, proclaim, resign, and reads that can wait for another leader.
  *
  * @module
  */
 
-import {
-  CampaignAnswer,
-  CampaignBody,
-  Problem,
-  ProclaimAnswer,
-  ProclaimBody,
-  ResignBody,
-  WAIT_PATTERN,
-} from '@rollcall/protocol'
-import type { FastifyPluginAsync } from 'fastify'
-import { Type, type Static } from 'typebox'
+import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { bytesOf } from '../shared/base64.ts'
+import { NO_CONTENT, NOT_MODIFIED, route, SENT } from '../shared/declared-routes.ts'
+import type { RequestTo, ResultOf } from '../shared/declared-routes.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { mustShareCatalog } from '../shared/separate-catalogs.ts'
-import { tellWritten } from './catalog-reads.ts'
-import { ElectionParams, electionReads, type ElectionReadsOptions } from './election-reads.ts'
-import { presentLeader } from './present-election.ts'
-import { pollPosition } from './long-polls.ts'
+import { readable, tellRead, tellWritten } from './catalog-reads.ts'
+import { LeaderStreams, type LeaderStreamsOptions } from './leader-streams.ts'
+import { pollLeader } from './long-polls.ts'
+import { presentElection, presentLeader, presentSummary } from './present-election.ts'
+import { enterAndWait, queuePageOf, type QueueOptions } from './queue-calls.ts'
 import { parseWait } from './wait.ts'
 
-const closed = { additionalProperties: false } as const
+type ElectionOptions = QueueOptions & LeaderStreamsOptions
 
-const CampaignQuery = Type.Object(
-  {
-    wait: Type.Optional(
-      Type.String({ pattern: WAIT_PATTERN, description: 'How long to wait for the lead: `30s`.' }),
-    ),
-  },
-  closed,
-)
-const NoQuery = Type.Object({}, closed)
+const EVENTS = 'text/event-stream'
+const ANSWERS = ['application/json', EVENTS]
 
-const tags = ['elections']
-const params = ElectionParams
-
-const SCHEMAS = {
-  campaign: {
-    operationId: 'campaign',
-    summary: 'Join an election, and wait for the lead',
-    tags,
-    params,
-    querystring: CampaignQuery,
-    body: CampaignBody,
-    response: { 200: CampaignAnswer, '4xx': Problem },
-  },
-  proclaim: {
-    operationId: 'proclaim',
-    summary: 'Change the value of the leader',
-    tags,
-    params,
-    querystring: NoQuery,
-    body: ProclaimBody,
-    response: { 200: ProclaimAnswer, '4xx': Problem },
-  },
-  resign: {
-    operationId: 'resign',
-    summary: 'Leave an election',
-    tags,
-    params,
-    querystring: NoQuery,
-    body: ResignBody,
-    response: { 204: Type.Null(), '4xx': Problem },
-  },
-}
-
-const NO_VALUE = new Uint8Array()
-
-export const electionRoutes: FastifyPluginAsync<ElectionReadsOptions> = async (app, options) => {
-  const { limits } = options
+export const electionRoutes: FastifyPluginAsync<ElectionOptions> = async (app, options) => {
   app.addHook('preHandler', mustShareCatalog)
 
-  app.post<{
-    Params: ElectionParams
-    Querystring: Static<typeof CampaignQuery>
-    Body: CampaignBody
-  }>('/elections/:name/campaign', { schema: SCHEMAS.campaign }, async (request, reply) => {
-    const { leaders } = request.operations.catalog
-    const { name } = request.params
-    const { candidate, lease, valueBase64 } = request.body
-    const value = valueBase64 === undefined ? NO_VALUE : valueOf(valueBase64)
-    const waitMs = parseWait(request.query.wait, limits.waitMaxMs)
-    if (waitMs > 0) waitOnPurpose(reply.raw)
-    const idempotency = idempotencyOf(request)
-    const { token } = await leaders.enter({ name, candidate, lease, value, idempotency })
-    const place = { name, candidate, lease, token }
-    const poll = { queues: leaders, place, waitMs, keepsPlace: true }
-    const position = await pollPosition(options.waits, reply, poll)
+  route(app, 'POST /elections/{name}/campaign', async ({ operations, params, body }, reply) => {
+    const { leaders } = operations.catalog
+    const { name } = params
+    const { candidate, lease, valueBase64 } = body
+    const value = valueBase64 === undefined ? undefined : valueOf(valueBase64)
+    const entering = { queues: leaders, name, candidate, lease, value, keepsPlace: true }
+    const { token, position } = await enterAndWait(options, reply, entering)
     const leader = presentLeader(leaders.first(name))
     return { name, candidate, leading: position === 0, token, position, leader }
   })
 
-  app.post<{ Params: ElectionParams; Body: ProclaimBody }>(
-    '/elections/:name/proclaim',
-    { schema: SCHEMAS.proclaim },
-    async (request, reply): Promise<ProclaimAnswer> => {
-      const { leaders } = request.operations.catalog
-      const { valueBase64, ...place } = { ...request.params, ...request.body }
-      const value = valueOf(valueBase64)
-      const idempotency = idempotencyOf(request)
-      const written = await leaders.proclaim({ ...place, value, idempotency })
-      tellWritten(reply, written)
-      return { token: place.token, modRevision: written.revision }
-    },
-  )
+  route(app, 'POST /elections/{name}/proclaim', async (request, reply) => {
+    const { leaders } = request.operations.catalog
+    const { valueBase64, ...place } = { ...request.params, ...request.body }
+    const value = valueOf(valueBase64)
+    const written = await leaders.proclaim({ ...place, value, idempotency: idempotencyOf(request) })
+    tellWritten(reply, written)
+    return { token: place.token, modRevision: written.revision }
+  })
 
-  app.post<{ Params: ElectionParams; Body: ResignBody }>(
-    '/elections/:name/resign',
-    { schema: SCHEMAS.resign },
-    async (request, reply) => {
-      const { leaders } = request.operations.catalog
-      const place = { ...request.params, ...request.body }
-      tellWritten(reply, await leaders.leave({ ...place, idempotency: idempotencyOf(request) }))
-      return reply.code(204).send()
-    },
-  )
+  route(app, 'POST /elections/{name}/resign', async (request, reply) => {
+    const { leaders } = request.operations.catalog
+    const place = { ...request.params, ...request.body }
+    tellWritten(reply, await leaders.leave({ ...place, idempotency: idempotencyOf(request) }))
+    return NO_CONTENT
+  })
 
-  await app.register(electionReads, options)
+  route(app, 'GET /elections/{name}', {
+    config: { answers: ANSWERS },
+    handle: (request, reply) => readElection(options, request, reply),
+  })
+
+  route(app, 'GET /elections', async (request, reply) => {
+    const { leaders } = request.operations.catalog
+    await readable(request, reply)
+    const { queues, next } = queuePageOf(leaders, request.query, options.limits.pageMax)
+    return { elections: queues.map(presentSummary), next }
+  })
+}
+
+async function readElection(
+  options: ElectionOptions,
+  request: RequestTo<'GET /elections/{name}'>,
+  reply: FastifyReply,
+): Promise<ResultOf<'GET /elections/{name}'>> {
+  const { catalog } = request.operations
+  const { name } = request.params
+  const { after, wait } = request.query
+  await readable(request, reply)
+  if (request.method === 'GET' && request.accepts().type([...ANSWERS]) === EVENTS) {
+    // Before the stream opens, while the request can still be refused.
+    request.operations.demand('catalog.leaders.subscribe', [
+      { area: 'coordination', may: 'read', name },
+    ])
+    // The client may have disconnected while we awaited; `whenGone` would not fire for it.
+    if (request.raw.socket.destroyed) reply.hijack()
+    else new LeaderStreams(catalog.leaders, options).open(name, request, reply)
+    return SENT
+  }
+  if (after !== undefined || wait !== undefined) {
+    waitOnPurpose(reply.raw)
+    const waitMs = parseWait(wait, options.limits.waitMaxMs)
+    const isNew = await pollLeader(options.waits, reply, { name, after, waitMs })
+    tellRead(reply, await catalog.readable({}))
+    if (!isNew) return NOT_MODIFIED
+  }
+  return presentElection(name, catalog.leaders.queue(name))
 }
 
 function valueOf(valueBase64: string): Uint8Array {

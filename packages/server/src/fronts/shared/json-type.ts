@@ -6,6 +6,6 @@ export const JSON_TYPE = 'application/json; charset=utf-8'
 export const JSON_HEADERS: PlainAnswer['headers'] = { 'content-type': JSON_TYPE }
 
 /** Returns an answer with `value` as its JSON body. */
-export function jsonAnswer(value: unknown, status: number = 200): PlainAnswer {
+export function jsonAnswer<Value>(value: Value, status: number = 200): PlainAnswer<Value> {
   return { status, headers: JSON_HEADERS, body: JSON.stringify(value) }
 }

@@ -1,0 +1,96 @@
+/**
+ * The three ways to call a route. The compiler checks each request, and types its answer, by the
+ * declaration of the route.
+ *
+ * @module
+ */
+
+import { HEADERS, RegistryError, hasCode } from '@rollcall/protocol'
+import type { Line, LineWith } from '@rollcall/protocol/api'
+import type { Logger, Random } from '@rollcall/runtime'
+import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import { drawIdempotencyKey } from '../catalog/idempotency-key.ts'
+import type { Answer } from './answers.ts'
+import type { HttpTransport } from './http-transport.ts'
+import { callTo, type AnswerTo, type RequestTo } from './routes.ts'
+
+type KeyedLine = LineWith<{ isKeyed: true }>
+
+export interface CallsOptions {
+  readonly transport: HttpTransport
+  readonly random: Random
+  readonly log: Logger
+}
+
+/** Its methods are internal, so that the published types do not contain the table of routes. */
+export class Calls {
+  readonly #options: CallsOptions
+  #hasWarned = false
+
+  constructor(options: CallsOptions) {
+    this.#options = options
+  }
+
+  /**
+   * Sends a request that is safe to repeat.
+   *
+   * @internal
+   */
+  send<L extends Exclude<Line, KeyedLine>>(
+    line: L,
+    request: NoInfer<RequestTo<L>>,
+  ): Promise<AnswerTo<L>> {
+    return this.#options.transport.call(callTo(line, request)) as Promise<AnswerTo<L>>
+  }
+
+  /**
+   * Reads from the catalog, as fresh as `options` demand.
+   *
+   * @internal
+   */
+  read<L extends LineWith<{ query: { consistency: unknown } }>>(
+    line: L,
+    request: NoInfer<RequestTo<L>>,
+    { consistency, minRevision, signal }: ReadOptions,
+  ): Promise<Exclude<AnswerTo<L>, { status: 304 }>> {
+    const query = { ...(request as { query?: object }).query, consistency }
+    const headers = minRevision === undefined ? {} : { [HEADERS.minRevision]: String(minRevision) }
+    const call = callTo(line, { signal, headers, ...request, query })
+    return this.#options.transport.call(call) as Promise<Exclude<AnswerTo<L>, { status: 304 }>>
+  }
+
+  /**
+   * Sends a write with an idempotency key, so that it is applied at most once. Throws
+   * `outcome_unknown`, with the key in its details, if no server confirms or rejects the write.
+   *
+   * @internal
+   */
+  async write<L extends KeyedLine>(
+    line: L,
+    request: NoInfer<RequestTo<L>>,
+    options: WriteOptions,
+  ): Promise<AnswerTo<L>> {
+    const { transport, random } = this.#options
+    const { idempotencyKey = drawIdempotencyKey(random), signal } = options
+    const headers = { [HEADERS.idempotencyKey]: idempotencyKey }
+    try {
+      const answer = await transport.callOnce({ headers, signal, ...callTo(line, request) })
+      this.#warnIfLocal(answer)
+      return answer as AnswerTo<L>
+    } catch (error) {
+      if (!hasCode(error, 'outcome_unknown')) throw error
+      const { message, cause, details } = error
+      const known = { ...details, idempotencyKey }
+      throw new RegistryError('outcome_unknown', message, { cause, details: known })
+    }
+  }
+
+  /** Logs once that other nodes do not have the keys of this client. */
+  #warnIfLocal(answer: Answer): void {
+    if (this.#hasWarned || answer.header(HEADERS.catalog) !== 'local') return
+    this.#hasWarned = true
+    const node = answer.header(HEADERS.node) ?? 'the server'
+    const reason = `Only ${node} has this write. Start the nodes with --raft and --join to share one catalog.`
+    this.#options.log.warn({ reason }, 'the nodes of this cluster do not share a catalog')
+  }
+}

@@ -1,0 +1,68 @@
+/**
+ * Turns a request to a declared route into a call. Only the types of the declarations are used, so
+ * that the bundles contain no schema.
+ *
+ * @module
+ */
+
+import { API_BASE } from '@rollcall/protocol'
+import type { AnswerOf, BodyOf, Line, Media, ParamsOf, QueryOf } from '@rollcall/protocol/api'
+import type { RouteAt } from '@rollcall/protocol/api'
+import type { Answer } from './answers.ts'
+import type { Call } from './http-transport.ts'
+import { withQuery, type Query } from './paths.ts'
+
+/** A list is a path: its parts are encoded, and its slashes are not. */
+type ParamValue = string | number | readonly string[]
+
+/** An optional field may also be undefined, which omits it. */
+type Loose<T> = { readonly [K in keyof T]: undefined extends T[K] ? T[K] | undefined : T[K] }
+
+/** The part `Name` of a request: forbidden without fields, and optional if all of them are. */
+type Part<Name extends string, T> = [keyof T] extends [never]
+  ? Partial<Record<Name, never>>
+  : Partial<T> extends T
+    ? Partial<Record<Name, Loose<T>>>
+    : Record<Name, Loose<T>>
+
+/** @internal */
+export type Target<L extends Line> = Part<'params', Record<keyof ParamsOf<L>, ParamValue>> &
+  Part<'query', QueryOf<L>>
+
+/** @internal */
+export type RequestTo<L extends Line> = Target<L> &
+  Omit<Call, 'method' | 'path' | 'body'> &
+  (RouteAt<L> extends { body: infer Body }
+    ? Body extends Media
+      ? { body?: never }
+      : { body: Loose<BodyOf<L>> }
+    : { body?: never })
+
+/** @internal */
+export type AnswerTo<L extends Line> = Omit<Answer, 'status' | 'body'> & AnswerOf<L>
+
+interface Untyped {
+  readonly params?: Readonly<Record<string, ParamValue>>
+  readonly query?: Query
+}
+
+/**
+ * Returns the path of a route, with its query.
+ *
+ * @internal
+ */
+export function pathTo<L extends Line>(line: L, target: NoInfer<Target<L>>): string {
+  const { params = {}, query = {} } = target as Untyped
+  const path = line
+    .slice(line.indexOf('/'))
+    .replaceAll(/\{(\w+)\}/g, (_, name: string) =>
+      [params[name] ?? ''].flat().map(encodeURIComponent).join('/'),
+    )
+  return withQuery(API_BASE + path, query)
+}
+
+/** @internal */
+export function callTo<L extends Line>(line: L, request: NoInfer<RequestTo<L>>): Call {
+  const method = line.slice(0, line.indexOf(' ')) as Call['method']
+  return { method, path: pathTo(line, request), ...(request as object) }
+}

@@ -1,0 +1,81 @@
+import { Type } from 'typebox'
+import { CampaignAnswer, CampaignBody, ElectionList, ElectionView } from '../election.ts'
+import { ProclaimAnswer, ProclaimBody, ResignBody } from '../election.ts'
+import { Name } from '../instance.ts'
+import { Revision } from '../kv.ts'
+import { FRESHNESS, QUEUE_LIST, waitFor } from './parameters.ts'
+import type { Routes } from './route.ts'
+
+const params = { name: Name }
+const path = { name: 'scheduler' }
+const candidate = 'worker-1'
+
+export const ELECTION_ROUTES = {
+  'POST /elections/{name}/campaign': {
+    id: 'campaign',
+    summary: 'Join an election, and wait for the lead',
+    description: `If \`leading\` is false, the candidate stays in the queue: repeat the request to wait again.
+The same candidate with the same lease keeps its place, its token and its value, and gets \`already_exists\` with another lease. \`not_holder\` means that it was removed from the queue during the wait.`,
+    needs: 'write coordination',
+    params,
+    query: { wait: waitFor('the lead') },
+    body: CampaignBody,
+    answers: { 200: CampaignAnswer },
+    errors: ['lease_lost', 'already_exists', 'not_holder', 'too_many_watchers'],
+    example: {
+      path,
+      query: 'wait=30s',
+      body: { candidate, lease: '$LEASE', valueBase64: 'MTAuMC4wLjE=' },
+      gives: { TOKEN: 'token' },
+    },
+  },
+  'GET /elections/{name}': {
+    id: 'getElection',
+    summary: 'The leader of an election, at once or when it changes',
+    description: `With \`after\`, the request answers 304 if there is no other leader or value within \`wait\`. With \`wait\` alone, it waits until there is a leader.
+
+With \`Accept: text/event-stream\`, the answer is a stream of server-sent events: \`leader\` with the same fields for the current leader and each later one, \`ping\` every 15 seconds, and \`bye\` when the node stops.
+The id of an event is its \`revision\`. A client that reconnects with it in \`Last-Event-ID\` only receives another leader or value.`,
+    needs: 'read coordination',
+    params,
+    query: {
+      after: Type.Optional(
+        Type.Integer({ ...Revision, description: 'The `revision` that the client already has.' }),
+      ),
+      wait: waitFor('another leader or value'),
+      ...FRESHNESS,
+    },
+    answers: { 200: ElectionView, 304: null },
+    example: { path },
+  },
+  'GET /elections': {
+    id: 'listElections',
+    summary: 'The elections that have a leader, by name',
+    needs: 'read coordination',
+    query: QUEUE_LIST,
+    answers: { 200: ElectionList },
+    example: { query: 'prefix=sch' },
+  },
+  'POST /elections/{name}/proclaim': {
+    id: 'proclaim',
+    summary: 'Change the value of the leader',
+    needs: 'write coordination',
+    isKeyed: true,
+    params,
+    body: ProclaimBody,
+    answers: { 200: ProclaimAnswer },
+    errors: ['not_holder'],
+    example: { path, body: { candidate, token: '$TOKEN', valueBase64: 'MTAuMC4wLjI=' } },
+  },
+  'POST /elections/{name}/resign': {
+    id: 'resign',
+    summary: 'Give up the lead, or leave the queue of an election',
+    needs: 'write coordination',
+    isKeyed: true,
+    params,
+    body: ResignBody,
+    answers: { 204: null },
+    errors: ['not_holder'],
+    example: { path, body: { candidate, token: '$TOKEN' } },
+  },
+} satisfies Routes

@@ -1,0 +1,11 @@
+/**
+ * The routes of the native API, each declared once. The handlers, the calls of the SDK, OpenAPI, the
+ * HTTP reference and the tests of rights all follow this table. The SDK imports only its types, so
+ * that its bundles contain no schema.
+ *
+ * @module
+ */
+
+export type { Example, Media, Route } from './route.ts'
+export type { AnswerOf, BodyOf, Line, LineWith, ParamsOf, QueryOf, RouteAt } from './route-types.ts'
+export { ROUTES, type ListedRoute } from './table.ts'

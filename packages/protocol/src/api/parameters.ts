@@ -1,0 +1,37 @@
+/**
+ * The query parameters that many routes share.
+ *
+ * @module
+ */
+
+import { Type, type TOptional, type TString } from 'typebox'
+import { WAIT_PATTERN } from '../names.ts'
+
+/** Of all reads of the catalog. */
+export const FRESHNESS = {
+  consistency: Type.Optional(
+    Type.Enum(['view', 'linearizable'], {
+      description:
+        'linearizable: includes every write that any node has answered before. Default view: the state that this node has received.',
+    }),
+  ),
+}
+
+/** Of lists. A cursor may contain a long path or key. */
+export const PAGING = {
+  limit: Type.Optional(Type.Integer({ minimum: 1 })),
+  cursor: Type.Optional(Type.String({ minLength: 1, maxLength: 8_192 })),
+}
+
+/** Of the lists of locks and elections. */
+export const QUEUE_LIST = {
+  prefix: Type.Optional(Type.String({ description: 'Only names that start with this text.' })),
+  ...PAGING,
+  ...FRESHNESS,
+}
+
+/** Returns the parameter `wait` of a long poll. */
+export function waitFor(what: string): TOptional<TString> {
+  const description = `How long to wait for ${what}, such as \`30s\`; at most 5 minutes.`
+  return Type.Optional(Type.String({ pattern: WAIT_PATTERN, description }))
+}

@@ -1,0 +1,73 @@
+/**
+ * The table of all routes of the native API.
+ *
+ * @module
+ */
+
+import { API_BASE } from '../headers.ts'
+import { BACKUP_ROUTES } from './backup.ts'
+import { CLUSTER_ROUTES } from './cluster.ts'
+import { ELECTION_ROUTES } from './elections.ts'
+import { GROUP_ROUTES } from './groups.ts'
+import { HOLDER_ROUTES } from './holders.ts'
+import { INSTANCE_ROUTES } from './instances.ts'
+import { KV_ROUTES } from './kv.ts'
+import { LEASE_ROUTES } from './leases.ts'
+import { LOCK_ROUTES } from './locks.ts'
+import { NAMESPACE_ROUTES } from './namespaces.ts'
+import { NODE_ROUTES } from './node.ts'
+import { OVERVIEW_ROUTES } from './overview.ts'
+import { RESOURCE_ROUTES } from './resources.ts'
+import { SENTINEL_ROUTES } from './sentinel.ts'
+import { SERVICE_ROUTES } from './services.ts'
+import { WATCH_ROUTES } from './watch.ts'
+import type { Route } from './route.ts'
+
+/** The sections of the reference, in the order in which their examples run. */
+const SECTIONS = {
+  instances: INSTANCE_ROUTES,
+  services: SERVICE_ROUTES,
+  kv: KV_ROUTES,
+  leases: LEASE_ROUTES,
+  holders: HOLDER_ROUTES,
+  locks: LOCK_ROUTES,
+  elections: ELECTION_ROUTES,
+  groups: GROUP_ROUTES,
+  namespaces: NAMESPACE_ROUTES,
+  resources: RESOURCE_ROUTES,
+  sentinel: SENTINEL_ROUTES,
+  watch: WATCH_ROUTES,
+  overview: OVERVIEW_ROUTES,
+  backup: BACKUP_ROUTES,
+  cluster: CLUSTER_ROUTES,
+  node: NODE_ROUTES,
+}
+export type Sections = typeof SECTIONS
+
+/** The tag in OpenAPI of a section, where that is not its name. */
+const TAGS: Readonly<Record<string, string>> = {
+  holders: 'leases',
+  watch: 'services',
+  overview: 'services',
+}
+
+/** A route with its place in the table. */
+export interface ListedRoute extends Route {
+  readonly section: string
+  readonly tag: string
+  readonly method: string
+  /** The whole path, with its parameters in braces. */
+  readonly path: string
+}
+
+/** All routes by their line, such as `GET /locks/{name}`. */
+export const ROUTES: ReadonlyMap<string, ListedRoute> = new Map(
+  Object.entries(SECTIONS).flatMap(([section, routes]) =>
+    Object.entries<Route>(routes).map(([line, route]) => {
+      const [method = '', below = ''] = line.split(' ')
+      // Probes and Prometheus expect their routes at the root.
+      const path = section === 'node' ? below : API_BASE + below
+      return [line, { section, tag: TAGS[section] ?? section, method, path, ...route }]
+    }),
+  ),
+)

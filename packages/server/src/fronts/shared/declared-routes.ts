@@ -1,0 +1,119 @@
+/**
+ * Adds the routes that `@rollcall/protocol/api` declares. The declaration gives the schemas that
+ * validate a request and describe it in OpenAPI, and the types of the handler.
+ *
+ * @module
+ */
+
+import { Problem } from '@rollcall/protocol'
+import { ROUTES, type AnswerOf, type BodyOf, type Line } from '@rollcall/protocol/api'
+import type { ParamsOf, QueryOf, RouteAt } from '@rollcall/protocol/api'
+import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify'
+import { Type } from 'typebox'
+import { declareFrequent, type FrequentCall, type PlainRequest } from '../../http/frequent-calls.ts'
+
+/** The parts of a request, in the form that the types of the framework take. */
+interface PartsOf<L extends Line> {
+  Params: RouteAt<L> extends { rest: string } ? { '*': string } : ParamsOf<L>
+  Querystring: QueryOf<L>
+  Body: BodyOf<L>
+}
+
+export type RequestTo<L extends Line> = FastifyRequest<PartsOf<L>>
+export type PlainRequestTo<L extends Line> = PlainRequest<PartsOf<L>>
+
+/** An answer whose status is not 200. */
+export class WithStatus<Status, Body = undefined> {
+  readonly #status: Status & number
+  readonly #body: Body | undefined
+
+  constructor(status: Status & number, body?: Body) {
+    this.#status = status
+    this.#body = body
+  }
+
+  send(reply: FastifyReply): FastifyReply {
+    return reply.code<number>(this.#status).send(this.#body)
+  }
+}
+
+export const NO_CONTENT = new WithStatus<204>(204)
+export const NOT_MODIFIED = new WithStatus<304>(304)
+
+/** The handler has sent the answer itself, as a stream or from cached bytes. */
+export const SENT = Symbol('sent')
+
+type Returned<Answer> = Answer extends { status: infer Status; body: infer Body }
+  ? Status extends 200
+    ? Body
+    : WithStatus<Status, Body>
+  : never
+
+/** What the handler of a route returns: the body of the answer 200, or another declared answer. */
+export type ResultOf<L extends Line> = Returned<AnswerOf<L>> | typeof SENT
+
+type Handler<L extends Line> = (
+  request: RequestTo<L>,
+  reply: FastifyReply,
+) => ResultOf<L> | Promise<ResultOf<L>>
+
+type HandlerWithOptions<L extends Line> = Omit<RouteOptions, keyof Located | 'handler'> & {
+  readonly handle: Handler<L>
+}
+
+/** Adds a route with its handler. */
+export function route<L extends Line>(
+  app: FastifyInstance,
+  line: L,
+  handler: NoInfer<Handler<L> | HandlerWithOptions<L>>,
+): void {
+  const { handle, ...options } = typeof handler === 'function' ? { handle: handler } : handler
+  app.route({
+    ...located(app, line),
+    ...options,
+    handler: async (request, reply) => {
+      const result: unknown = await handle(request as RequestTo<L>, reply)
+      if (result instanceof WithStatus) return result.send(reply)
+      return result === SENT ? reply : reply.send(result)
+    },
+  })
+}
+
+/** Adds a route that the fast path serves too. */
+export function frequentRoute<L extends Line>(
+  app: FastifyInstance,
+  line: L,
+  call: NoInfer<Omit<FrequentCall<PartsOf<L>, AnswerOf<L>['body']>, keyof Located>>,
+): void {
+  declareFrequent(app, { ...located(app, line), ...call } as FrequentCall)
+}
+
+type Located = Required<Pick<RouteOptions, 'method' | 'url' | 'schema'>>
+
+function located(app: FastifyInstance, line: Line): Located {
+  const declared = ROUTES.get(line)
+  if (!declared) throw new Error(`The route ${line} is not declared.`)
+  const { method, path, params, rest, query = {}, headers, body, description } = declared
+  const answers = Object.entries(declared.answers).map(([status, schema]) => [
+    status,
+    schema ?? Type.Null(),
+  ])
+  const schema = {
+    operationId: declared.id,
+    summary: declared.summary,
+    tags: [declared.tag],
+    ...(description !== undefined && { description }),
+    // The router has no name for a wildcard, so its title keeps the name for OpenAPI.
+    ...(params && {
+      params: Type.Object(rest === undefined ? params : { '*': { ...params[rest], title: rest } }),
+    }),
+    querystring: Type.IsObject(query) ? query : Type.Object(query, { additionalProperties: false }),
+    ...(headers && { headers }),
+    ...(body && { body }),
+    response: { ...Object.fromEntries(answers), '4xx': Problem } as unknown,
+  }
+  const url = path
+    .slice(app.prefix.length)
+    .replaceAll(/\{(\w+)\}/g, (_, name) => (name === rest ? '*' : `:${name}`))
+  return { method, url, schema }
+}
