@@ -60,13 +60,13 @@ export function watchKv(
   options: WatchOptions,
   query: KvWatchQuery,
 ): AsyncGenerator<KvWatchEvent, void, undefined> {
-  return follow(options, new KvFeed(query), query.signal)
+  return follow(options, new KvEventFeed(query), query.signal)
 }
 
 const KINDS: ReadonlySet<string> = new Set(['kv-snapshot', 'kv', 'resync'])
 
 /** Delivers each revision once. */
-class KvFeed implements Feed<KvWatchEvent> {
+class KvEventFeed implements Feed<KvWatchEvent> {
   readonly kinds = KINDS
   readonly #prefix: string
   readonly #point: CatalogPoint

@@ -57,13 +57,13 @@ export function watchNamespace(
   options: WatchOptions,
   query: NamespaceWatchQuery,
 ): AsyncGenerator<NamespaceWatchEvent, void, undefined> {
-  return follow(options, new NamespaceFeed(query), query.signal)
+  return follow(options, new NamespaceEventFeed(query), query.signal)
 }
 
 const KINDS: ReadonlySet<string> = new Set(['ns-snapshot', 'ns', 'resync'])
 
 /** Collects the changes of a revision, to deliver them together and once. */
-class NamespaceFeed implements Feed<NamespaceWatchEvent> {
+class NamespaceEventFeed implements Feed<NamespaceWatchEvent> {
   readonly kinds = KINDS
   readonly #path: string
   readonly #point: CatalogPoint

@@ -17,7 +17,7 @@ import { EVERY_ROUTE, OPEN_ROUTES, type RouteCall } from '../testing/every-route
 import { as, memoryAudit, setUpApp, soon, type AppHarness } from '../testing/index.ts'
 import { fill, Sequence } from '../testing/sound-calls.ts'
 import { MachineNames } from './dns/machine-names.ts'
-import { ServiceNames } from './dns/service-names.ts'
+import { ServiceRecords } from './dns/service-names.ts'
 
 /** The entry of each kind of principal in the access file. */
 const KINDS = {
@@ -253,7 +253,7 @@ async function askForMachines(t: Awaited<ReturnType<typeof setUp>>): Promise<voi
   names.machine(['none'], operations)
   names.namespace(['one'], operations)
   const name = { kind: 'service', head: ['none'], env: undefined, zone: undefined } as const
-  new ServiceNames({ ttl: 1, clock: t.clock }).find(name, { operations, domain: 'rollcall' })
+  new ServiceRecords({ ttl: 1, clock: t.clock }).find(name, { operations, domain: 'rollcall' })
   operations.catalog.machines.namesAt('10.0.0.1')
   operations.locations.hostAddresses.of('db.example.org', 4)
   await operations.locations.byAddress.servicesAt('10.0.0.1')

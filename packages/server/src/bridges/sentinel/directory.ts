@@ -4,7 +4,7 @@
  * ```
  *   heartbeats ──▶ instances ──┬──▶ Listing ──▶ pages of the dashboard
  *                              ├──▶ AppChanges ──▶ subscribers
- *                              └──▶ Keeper ⇄ catalog     unhealthy machines
+ *                              └──▶ MachineKeeper ⇄ catalog     unhealthy machines
  * ```
  *
  * The instance plane shows each machine on every node, and forgets it when its heartbeats end. The
@@ -19,7 +19,7 @@ import type { InstancePlane, Registering, ShownInstance, Spreading } from '../..
 import { AppChanges } from './app-changes.ts'
 import { silentSinceMs, type HealthOptions } from './health.ts'
 import { listApps, type AppQuery, type AppSummary } from './app-list.ts'
-import { Keeper } from './keeper.ts'
+import { MachineKeeper } from './keeper.ts'
 import { Listing, type ListedMachine } from './listing.ts'
 import {
   addressOf,
@@ -81,7 +81,7 @@ export class SentinelDirectory implements Actor {
   readonly #settings: SentinelSettings
   readonly #changes: AppChanges
   readonly #listing: Listing
-  readonly #keeper: Keeper
+  readonly #keeper: MachineKeeper
   /** Monotonic time since which `isCertain` is true. */
   #certainSinceMs: number | undefined
   #onBeat: (app: string, id: string) => void = () => {}
@@ -91,7 +91,7 @@ export class SentinelDirectory implements Actor {
     this.#options = options
     this.#settings = withMinimums(options.settings)
     this.#changes = new AppChanges(options.instances)
-    this.#keeper = new Keeper(parts)
+    this.#keeper = new MachineKeeper(parts)
     this.#listing = new Listing({
       ...parts,
       health: () => this.#health,

@@ -23,7 +23,7 @@ export interface KeeperOptions {
 /** Commits that are sent together share a write to the disk. */
 const AT_ONCE = 32
 
-export class Keeper {
+export class MachineKeeper {
   readonly #options: KeeperOptions
   readonly #log: Logger
 

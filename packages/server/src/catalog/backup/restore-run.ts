@@ -110,7 +110,7 @@ async function replace(
     consulServices = chosen.consulServices
     for (const { modRevision } of chosen.kept)
       if (modRevision > begunAt) keptRevisions.add(modRevision)
-    const page = new Page()
+    const page = new EntryBuffer()
     for (const entry of chosen.entries) if (page.fill(entry)) yield page.take()
     yield page.take()
     await hold.confirm()
@@ -203,7 +203,7 @@ async function* pagesOf(
 ): AsyncGenerator<readonly Restored[], void, undefined> {
   const reader = new BackupReader()
   const slices = new Slices(clock)
-  const page = new Page()
+  const page = new EntryBuffer()
   let readBytes = 0
   for await (const chunk of spool.read()) {
     for (const entry of reader.take(chunk)) {
@@ -219,7 +219,7 @@ async function* pagesOf(
   yield page.take()
 }
 
-class Page {
+class EntryBuffer {
   readonly #entries: Restored[] = []
   #bytes = 0
 

@@ -8,7 +8,7 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { Clock } from '@rollcall/runtime'
-import type { ChangeFeed } from '../../catalog/engine/change-feed.ts'
+import type { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
 import { Gathering } from '../../catalog/engine/gathering.ts'
 import type { LeaseBook } from '../../catalog/engine/lease-book.ts'
 import { inSlices, turn } from '../../catalog/engine/slices.ts'
@@ -37,7 +37,7 @@ const WIDE_GROUP = 500
 export interface CommitterOptions {
   readonly store: Store
   readonly book: LeaseBook
-  readonly feed: ChangeFeed
+  readonly feed: RevisionFeed
   readonly health: Health
   readonly reserve: SpaceReserve
   readonly metrics: Metrics | undefined

@@ -6,7 +6,7 @@
 
 import { hasCode, RegistryError } from '@rollcall/protocol/errors'
 import { together, type Actor, type Clock, type Logger, type Random } from '@rollcall/runtime'
-import { ChangeFeed } from '../../catalog/engine/change-feed.ts'
+import { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
 import { checkCommit } from '../../catalog/engine/check-commit.ts'
 import { decide } from '../../catalog/engine/decide.ts'
 import { LeaseBook } from '../../catalog/engine/lease-book.ts'
@@ -94,7 +94,7 @@ export class LmdbEngine implements Engine, AsyncDisposable {
   readonly #book: LeaseBook
   readonly #reserve: SpaceReserve
   readonly #health: Health
-  readonly #feed: ChangeFeed
+  readonly #feed: RevisionFeed
   readonly #committer: Committer
   readonly #changeLog: ChangeLog
   readonly #sweeper: Sweeper
@@ -115,7 +115,7 @@ export class LmdbEngine implements Engine, AsyncDisposable {
     this.#health = new Health({ folder, io, log })
     const book = this.#book
     const health = this.#health
-    this.#feed = new ChangeFeed({
+    this.#feed = new RevisionFeed({
       revision: state.revision,
       keepBytes: KEEP_BYTES,
       keepRevisions: options.keepRevisions ?? KEEP_REVISIONS,

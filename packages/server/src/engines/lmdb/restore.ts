@@ -44,20 +44,20 @@ export async function restoreInto(options: RestoreOptions): Promise<Replaced> {
   const { folder, store, committer, source, generation, signal } = options
   const begunAt = committer.state.revision
   const check = new RestoreCheck(source)
-  const slices = new Slices(committer, folder)
+  const buffer = new WriteBuffer(committer, folder)
   for (const { id, ttlMs } of check.leases) {
     const key = leaseKey(generation, id)
-    await slices.add([{ table: store.leases, key, value: numberKey(ttlMs) }])
+    await buffer.add([{ table: store.leases, key, value: numberKey(ttlMs) }])
   }
   for (const part of check.parts()) {
     for await (const page of part.pages()) {
       for (const entry of page) {
         if (signal.aborted) throw cancelled()
         check.entry(entry)
-        await slices.add(writesOf(store, generation, entry))
+        await buffer.add(writesOf(store, generation, entry))
       }
     }
-    await slices.flush()
+    await buffer.flush()
   }
   if (signal.aborted) throw cancelled()
   return await committer.alone(async () => {
@@ -94,7 +94,7 @@ function writesOf(
   return [put, { table: leased, key: leasedKey(generation, lease, key), value: NOTHING }]
 }
 
-class Slices {
+class WriteBuffer {
   readonly #committer: Committer
   readonly #folder: string
   #writes: StoreWrite[] = []

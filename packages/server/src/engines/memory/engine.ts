@@ -7,7 +7,7 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import { invariant, type Clock, type Logger, type Random } from '@rollcall/runtime'
-import { ChangeFeed } from '../../catalog/engine/change-feed.ts'
+import { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
 import { checkCommit } from '../../catalog/engine/check-commit.ts'
 import { decide, endOfLease, type Write } from '../../catalog/engine/decide.ts'
 import { LeaseBook } from '../../catalog/engine/lease-book.ts'
@@ -59,7 +59,7 @@ class MemoryEngine implements Engine {
   readonly leases: MemoryLeases
   readonly #options: MemoryEngineOptions
   readonly #book: LeaseBook
-  readonly #feed: ChangeFeed
+  readonly #feed: RevisionFeed
   #content: MemoryContent
   #generation = 1
   #isRestoring = false
@@ -69,7 +69,7 @@ class MemoryEngine implements Engine {
     this.#options = options
     this.#book = new LeaseBook(options.clock)
     const { startRevision: revision = 0 } = options
-    this.#feed = new ChangeFeed({ revision, ...HISTORY })
+    this.#feed = new RevisionFeed({ revision, ...HISTORY })
     this.#content = this.#emptyContent(revision)
     this.leases = new MemoryLeases({
       book: this.#book,

@@ -23,7 +23,7 @@ import { BAD_REQUEST, CODE_OF, SERVER_ERROR } from './codes.ts'
 import { LatestTimes } from './latest-times.ts'
 import { JSON_BODY } from './parameters.ts'
 import { addPollRoutes } from './poll-routes.ts'
-import { Polls } from './polls.ts'
+import { LongPolls } from './polls.ts'
 import { addReadRoutes } from './read-routes.ts'
 import { KnownEmpties } from './known-empties.ts'
 import { TrafficPlans } from './traffic-plans.ts'
@@ -43,7 +43,7 @@ export const bilibiliRoutes: FastifyPluginAsync<BilibiliOptions> = async (app, o
   const { bodies, waits, clock, trafficPlans: plans = new TrafficPlans() } = options
   const latestTimes = new LatestTimes()
   const apps = new AppBodies({ bodies, plans, latestTimes })
-  const polls = new Polls({ apps, plans, waits, knownEmpties: new KnownEmpties() })
+  const polls = new LongPolls({ apps, plans, waits, knownEmpties: new KnownEmpties() })
   // Subscribe before any poll, so that polls see the increased time of the app.
   plans.subscribe((key) => {
     latestTimes.raise(key, clock.wallMs())

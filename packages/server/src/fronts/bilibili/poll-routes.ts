@@ -12,12 +12,12 @@ import { send, sharedAnswerOf } from './answers.ts'
 import type { AppBodies } from './app-bodies.ts'
 import { NOT_FOUND, NOT_MODIFIED, OK } from './codes.ts'
 import { APPS_MAX, LONG_URL, Parameters, parseInt64 } from './parameters.ts'
-import type { Poll, Polls } from './polls.ts'
+import type { Poll, LongPolls } from './polls.ts'
 
 const schema = { hide: true }
 
 export interface PollRoutesOptions {
-  readonly polls: Polls
+  readonly polls: LongPolls
   readonly apps: AppBodies
 }
 

@@ -46,7 +46,7 @@ export interface Found {
   readonly missing: readonly string[]
 }
 
-export class Polls {
+export class LongPolls {
   readonly #options: PollsOptions
 
   constructor(options: PollsOptions) {

@@ -26,7 +26,7 @@ import {
 } from './records.ts'
 import { rescanned } from './rescanned.ts'
 import { isReverse, ReverseNames } from './reverse-names.ts'
-import { ServiceNames } from './service-names.ts'
+import { ServiceRecords } from './service-names.ts'
 import { unlessRefused } from '../../security/index.ts'
 import type { LaterReply, Query, Reply } from './wire.ts'
 
@@ -67,7 +67,7 @@ export class Authority {
   readonly #options: AuthorityOptions
   /** The longest first. */
   readonly #domains: readonly Domain[]
-  readonly #services: ServiceNames
+  readonly #services: ServiceRecords
   readonly #machines: MachineNames
   readonly #hostNames: HostNames
   readonly #reverse: ReverseNames
@@ -80,7 +80,7 @@ export class Authority {
     this.#domains = [...new Set([...domains, rootName])]
       .map((name) => domainOf(name, options))
       .sort((a, b) => b.labels.length - a.labels.length)
-    this.#services = new ServiceNames(options)
+    this.#services = new ServiceRecords(options)
     this.#machines = new MachineNames(ttl)
     this.#reverse = new ReverseNames({ domain: domains[0] ?? '', ttl, machines: this.#machines })
     this.#hostNames = new HostNames({

@@ -25,7 +25,7 @@ export interface Srv {
   readonly domain: string
 }
 
-export class Endpoint {
+export class EncodedEndpoint {
   /** Folded. */
   readonly scheme: string
   readonly host: Host
@@ -60,15 +60,15 @@ export class Endpoint {
 }
 
 /** Returns undefined for a host that DNS cannot express. */
-export type EndpointOf = (place: Place) => Endpoint | undefined
+export type EndpointOf = (place: Place) => EncodedEndpoint | undefined
 
 export function createEndpoints(ttl: number): EndpointOf {
-  const known = new Memo<Endpoint>(ENDPOINTS_MAX)
+  const known = new Memo<EncodedEndpoint>(ENDPOINTS_MAX)
   return (place) => {
     const key = `${place.scheme} ${place.host} ${place.port}`
     const found = known.get(key)
     if (found) return found
     const host = parseHost(place.host)
-    return host && known.offer(key, new Endpoint(place, host, ttl))
+    return host && known.offer(key, new EncodedEndpoint(place, host, ttl))
   }
 }

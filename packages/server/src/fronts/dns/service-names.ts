@@ -38,7 +38,7 @@ interface Wanted extends Pick<Reading, 'selector'> {
   readonly zone: string | undefined
 }
 
-export class ServiceNames {
+export class ServiceRecords {
   readonly #endpointOf: EndpointOf
   readonly #clock: Clock
   readonly #cache = createRecordCache()

@@ -11,7 +11,7 @@ import {
   secondFamilyOf,
   type ShownInstance,
 } from '../../operations/index.ts'
-import type { Endpoint, EndpointOf } from './endpoints.ts'
+import type { EncodedEndpoint, EndpointOf } from './endpoints.ts'
 import { fold, meantBy } from './names.ts'
 import {
   NO_RECORDS,
@@ -46,7 +46,7 @@ export interface Selection {
 
 interface Member {
   readonly instance: ShownInstance
-  readonly endpoints: readonly Endpoint[]
+  readonly endpoints: readonly EncodedEndpoint[]
   /** 0 in the zone of the node, 1 in another zone at its site, 2 at another site. */
   readonly distance: number
 }
@@ -89,7 +89,7 @@ function memberOf(
 ): Member | undefined {
   const { content } = instance.record
   const isWhole = scheme === undefined || content.tags.some((one) => one.toLowerCase() === tag)
-  const fits = (one: Endpoint | undefined): one is Endpoint =>
+  const fits = (one: EncodedEndpoint | undefined): one is EncodedEndpoint =>
     one !== undefined && (isWhole || one.scheme === scheme)
   if (!isWhole && !placesOf(content).map(endpointOf).some(fits)) return undefined
   const places = placesOf(content, offered(instance))

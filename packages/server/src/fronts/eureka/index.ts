@@ -15,7 +15,7 @@ import type { Operations } from '../../operations/index.ts'
 import { CALLERS, type Caller } from '../../security/index.ts'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { sendEurekaError } from './errors.ts'
-import { addReadRoutes, Reader } from './read-routes.ts'
+import { addReadRoutes, EurekaReads } from './read-routes.ts'
 import { addWriteRoutes } from './write-routes.ts'
 
 export { isEurekaUrl, sendEurekaError } from './errors.ts'
@@ -40,9 +40,9 @@ const REFUSED: readonly (readonly [RegExp, string])[] = [
 const NO_ROUTE = 'Eureka has no such path. The service URL of a client ends with /eureka/.'
 
 export const eurekaRoutes: FastifyPluginAsync<EurekaOptions> = async (app, options) => {
-  let reader: Reader | undefined
-  const readerOf = (): Reader =>
-    (reader ??= new Reader({ all: options.operationsOf(CALLERS.node), clock: options.clock }))
+  let reader: EurekaReads | undefined
+  const readerOf = (): EurekaReads =>
+    (reader ??= new EurekaReads({ all: options.operationsOf(CALLERS.node), clock: options.clock }))
   app.addHook('onClose', async () => reader?.[Symbol.dispose]())
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, bytes, done) => {

@@ -20,7 +20,7 @@ import { NOT_FOUND } from './write-routes.ts'
 type Params = { readonly app: string; readonly id: string; readonly vip: string }
 type Request = PlainRequest<{ Params: Params }>
 type Answer = PlainAnswer | Promise<PlainAnswer>
-type Read = (reader: Reader, request: Request, view: View) => Answer
+type Read = (reader: EurekaReads, request: Request, view: View) => Answer
 
 /** What a caller sees. */
 interface View {
@@ -45,7 +45,11 @@ const READS: readonly (readonly [string, Read])[] = [
 ]
 
 /** `end` follows each path. */
-export function addReadRoutes(api: FastifyInstance, end: string, readerOf: () => Reader): void {
+export function addReadRoutes(
+  api: FastifyInstance,
+  end: string,
+  readerOf: () => EurekaReads,
+): void {
   for (const [path, read] of READS) {
     declareFrequent<{ Params: Params }>(api, {
       method: 'GET',
@@ -64,7 +68,7 @@ export function addReadRoutes(api: FastifyInstance, end: string, readerOf: () =>
 }
 
 /** Has all the state of the reads. */
-export class Reader implements Disposable {
+export class EurekaReads implements Disposable {
   readonly #options: DirectoryOptions
   readonly #directory: Directory
   readonly #answers: ListAnswers

@@ -7,7 +7,7 @@
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
 import type { Operations } from '../../operations/index.ts'
-import { Fields } from '../shared/form-fields.ts'
+import { FormFields } from '../shared/form-fields.ts'
 import { sendData, sendDone, sendPieces } from './answers.ts'
 import { Body, propertiesOf } from './bodies.ts'
 import { nsOf, pathOf } from './ns.ts'
@@ -51,7 +51,7 @@ export function addAgentReads(api: FastifyInstance): void {
   api.get('/agent', { schema }, (request, reply) => {
     const { operations } = request
     const { catalog } = operations
-    const fields = new Fields(request)
+    const fields = new FormFields(request)
     const [ip, ns] = [fields.text('ip'), fields.text('ns')]
     if (ip !== '') return sendData(reply, newestAt(operations, ip))
     if (ns === '') throw invalidArgument('ip or ns is missing.', { field: 'ip' })

@@ -7,7 +7,7 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance } from 'fastify'
-import { Fields } from '../shared/form-fields.ts'
+import { FormFields } from '../shared/form-fields.ts'
 import { sendData } from './answers.ts'
 import { Body } from './bodies.ts'
 import {
@@ -23,7 +23,7 @@ import { pathOf } from './ns.ts'
 
 const schema = { hide: true }
 
-type Edit = (all: Dashboard[], fields: Fields, body: unknown) => unknown
+type Edit = (all: Dashboard[], fields: FormFields, body: unknown) => unknown
 /** By method and path. */
 type Edits = Readonly<Record<string, Edit>>
 
@@ -70,7 +70,7 @@ const WITH_JSON: Edits = {
 export function addDashboardForms(api: FastifyInstance): void {
   api.get('/dashboard', { schema }, (request, reply) => {
     const { operations } = request
-    const ns = pathOf(new Fields(request).text('ns'), operations.catalog.namespaces)
+    const ns = pathOf(new FormFields(request).text('ns'), operations.catalog.namespaces)
     return sendData(
       reply,
       dashboardsOf(operations, ns).map(({ title, panels }) => ({ title, panels })),
@@ -94,7 +94,7 @@ function addEdits(api: FastifyInstance, edits: Edits, limits: { bodyLimit?: numb
       ...limits,
       handler: async (request, reply) => {
         const { operations, body } = request
-        const fields = new Fields(request)
+        const fields = new FormFields(request)
         const ns = pathOf(fields.text('ns'), operations.catalog.namespaces)
         await editDashboards(operations, ns, (all) => edit(all, fields, body))
         return sendData(reply, 'OK')
@@ -103,15 +103,15 @@ function addEdits(api: FastifyInstance, edits: Edits, limits: { bodyLimit?: numb
   }
 }
 
-function dashboardIn(all: readonly Dashboard[], fields: Fields): Dashboard {
+function dashboardIn(all: readonly Dashboard[], fields: FormFields): Dashboard {
   return select(all, fields, 'dindex').item
 }
 
-function panelIn(all: readonly Dashboard[], fields: Fields): Panel {
+function panelIn(all: readonly Dashboard[], fields: FormFields): Panel {
   return select(dashboardIn(all, fields).panels, fields, 'pindex').item
 }
 
-function select<T>(list: readonly T[], fields: Fields, field: string): { at: number; item: T } {
+function select<T>(list: readonly T[], fields: FormFields, field: string): { at: number; item: T } {
   const text = fields.required(field)
   const item = /^\d+$/.test(text) ? list[Number(text)] : undefined
   if (item !== undefined) return { at: Number(text), item }

@@ -14,7 +14,7 @@ import {
   type Properties,
   type Resource,
 } from '../../operations/index.ts'
-import { Fields } from '../shared/form-fields.ts'
+import { FormFields } from '../shared/form-fields.ts'
 import { sendData, sendDone } from './answers.ts'
 import { itemsOf } from './comma-list.ts'
 import { groupOf, STANDARD_GROUPS, usersIn } from './groups.ts'
@@ -47,7 +47,7 @@ export function addGroupRoutes(api: FastifyInstance): void {
   })
 
   api.post('/perm/group', { schema }, async (request, reply) => {
-    const fields = new Fields(request)
+    const fields = new FormFields(request)
     const name = fields.required('gname').toLowerCase()
     if (!NAME.test(name))
       throw invalidArgument('gname must be 1 to 64 letters.', { field: 'gname' })
@@ -66,13 +66,13 @@ export function addGroupRoutes(api: FastifyInstance): void {
 
   api.put('/perm/group/member', { schema }, async (request, reply) => {
     const { records, name, gname } = groupIn(request, 'write')
-    await records.put(name, peopleIn(new Fields(request)), { gname })
+    await records.put(name, peopleIn(new FormFields(request)), { gname })
     return sendDone(reply)
   })
 
   api.put('/perm/group/item', { schema }, async (request, reply) => {
     const { records, name, gname } = groupIn(request, 'write')
-    const items = itemsOf(new Fields(request).required('items')).join(',')
+    const items = itemsOf(new FormFields(request).required('items')).join(',')
     await records.put(name, { items }, { gname })
     return sendDone(reply)
   })
@@ -84,7 +84,7 @@ export function addGroupRoutes(api: FastifyInstance): void {
   })
 }
 
-function peopleIn(fields: Fields): Properties {
+function peopleIn(fields: FormFields): Properties {
   return { managers: usersIn(fields, 'managers'), members: usersIn(fields, 'members') }
 }
 
@@ -92,7 +92,7 @@ type May = 'read' | 'write'
 
 function namespaceIn(request: FastifyRequest, may: May): { ns: string; records: OwnRecords } {
   const { operations } = request
-  const ns = new Fields(request).text('ns')
+  const ns = new FormFields(request).text('ns')
   const path = pathOf(ns, operations.catalog.namespaces)
   return { ns, records: new OwnRecords(operations, { type, ns: path, may }) }
 }
@@ -108,7 +108,7 @@ interface Found {
 /** Finds the group that `gname` names. Throws `resource_not_found`. */
 function groupIn(request: FastifyRequest, may: May): Found {
   const { operations } = request
-  const given = new Fields(request).required('gname').toLowerCase()
+  const given = new FormFields(request).required('gname').toLowerCase()
   const need = may === 'read' ? toReadSome('namespaces') : toWriteSome('namespaces')
   operations.demand('catalog.namespaces.find', [need])
   const place = byPath(operations, given) ?? byFirstName(operations, given)

@@ -6,7 +6,7 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import { OWN_TYPES, type Operations, type Properties } from '../../operations/index.ts'
-import type { Fields } from '../shared/form-fields.ts'
+import type { FormFields } from '../shared/form-fields.ts'
 import { itemsOf } from './comma-list.ts'
 import { DEVELOPERS, groupName, OPERATORS } from './ns.ts'
 
@@ -38,7 +38,7 @@ export function usernameOf(text: string, field: string): string {
 }
 
 /** Reads a list of users, and returns it as it is stored. Throws `invalid_argument`. */
-export function usersIn(fields: Fields, field: string): string {
+export function usersIn(fields: FormFields, field: string): string {
   return itemsOf(fields.text(field).toLowerCase())
     .map((name) => usernameOf(name, field))
     .join(',')
@@ -47,7 +47,7 @@ export function usersIn(fields: Fields, field: string): string {
 /** Returns the groups of a new namespace. Without `ops`, a principal with a token manages its own. */
 export function firstGroups(
   ns: string,
-  fields: Fields,
+  fields: FormFields,
   { by, principal }: Operations['caller'],
 ): ReadonlyMap<string, readonly Properties[]> {
   const creator = by === 'token' && principal !== 'root' ? principal.toLowerCase() : ''

@@ -19,7 +19,7 @@ import type { Clock, Logger } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync } from 'fastify'
 import { answerFailures } from '../shared/answer-failures.ts'
 import { takeAsJson } from '../shared/body-parsers.ts'
-import { Fields, takeForms } from '../shared/form-fields.ts'
+import { FormFields, takeForms } from '../shared/form-fields.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { addAgentReads, addAgentWrites } from './agent-routes.ts'
 import { fail } from './answers.ts'
@@ -122,7 +122,7 @@ function readerAt(prefix: string): Reader {
 /** Delays requests until the node has a view of the catalog. Rejects a write that asks for a dry run. */
 function readView(api: FastifyInstance): void {
   api.addHook('preHandler', async (request) => {
-    if (request.method !== 'GET' && new Fields(request).has('dryRun')) {
+    if (request.method !== 'GET' && new FormFields(request).has('dryRun')) {
       throw invalidArgument('Only a restore has a dry run; omit dryRun.', { field: 'dryRun' })
     }
     await request.operations.catalog.readable({})

@@ -7,7 +7,7 @@
 import { invalidArgument, limitExceeded } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { NamespaceKind, Namespaces, NamespaceTree } from '../../operations/index.ts'
-import { Fields } from '../shared/form-fields.ts'
+import { FormFields } from '../shared/form-fields.ts'
 import { sendData, sendDone } from './answers.ts'
 import { copied } from './completed.ts'
 import { firstGroups } from './groups.ts'
@@ -33,7 +33,7 @@ const schema = { hide: true }
 export function addNamespaceWrites(api: FastifyInstance): void {
   api.post('/ns', { schema }, async (request, reply) => {
     const { namespaces } = request.operations.catalog
-    const fields = new Fields(request)
+    const fields = new FormFields(request)
     const name = fields.required('name')
     const parent = fields.required('ns')
     const kind = KINDS[fields.text('type')]
@@ -50,7 +50,7 @@ export function addNamespaceWrites(api: FastifyInstance): void {
 
   api.put('/ns', { schema }, async (request, reply) => {
     const { namespaces } = request.operations.catalog
-    const fields = new Fields(request)
+    const fields = new FormFields(request)
     const path = pathOf(fields.text('ns'), namespaces)
     const [name, comment] = [fields.text('name'), fields.text('comment')]
     const match = matchIn(fields)
@@ -66,7 +66,7 @@ export function addNamespaceWrites(api: FastifyInstance): void {
 
   api.delete('/ns', { schema }, async (request, reply) => {
     const { namespaces } = request.operations.catalog
-    const path = pathOf(new Fields(request).text('ns'), namespaces)
+    const path = pathOf(new FormFields(request).text('ns'), namespaces)
     await namespaces.delete(path).catch(saying(WORDS))
     return sendDone(reply)
   })
@@ -75,7 +75,7 @@ export function addNamespaceWrites(api: FastifyInstance): void {
 /** Answers with the subtree of a namespace, or with `format=list` with the names of its leaves. */
 export function getNamespaces(request: FastifyRequest, reply: FastifyReply): FastifyReply {
   const { namespaces } = request.operations.catalog
-  const fields = new Fields(request)
+  const fields = new FormFields(request)
   const ns = fields.text('ns')
   const path = ns === '' ? '' : pathOf(ns, namespaces)
   if (fields.text('format') === 'list') return sendData(reply, leavesBelow(namespaces, path))
@@ -106,7 +106,7 @@ function presentTree(namespaces: Namespaces, tree: NamespaceTree): object {
  * Reads the pattern of the machines that register themselves, from the field of the original's code
  * or of its documentation. Null: no machines. Undefined: the field is absent.
  */
-function matchIn(fields: Fields): string | null | undefined {
+function matchIn(fields: FormFields): string | null | undefined {
   const match = fields.text('machinereg') || fields.text('matchreg')
   if (match === '') return undefined
   return match === NO_MATCH ? null : match

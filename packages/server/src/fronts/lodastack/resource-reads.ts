@@ -17,7 +17,7 @@ import {
   type SearchMode,
   type SearchQuery,
 } from '../../operations/index.ts'
-import { Fields } from '../shared/form-fields.ts'
+import { FormFields } from '../shared/form-fields.ts'
 import { whenGone } from '../../http/when-gone.ts'
 import { sendData, sendPieces } from './answers.ts'
 import { shown } from './completed.ts'
@@ -38,7 +38,7 @@ export function listResources(
   { reader, clock }: { readonly reader: Reader; readonly clock: Clock },
 ): FastifyReply {
   const { catalog } = request.operations
-  const fields = new Fields(request)
+  const fields = new FormFields(request)
   const place = placeOf(fields.text('ns'), fields.text('type'), catalog.namespaces)
   // Read the first page before the answer starts, since errors of the request occur there.
   const first = pageOf(catalog, place)
@@ -89,7 +89,7 @@ export async function searchResources(
 ): Promise<FastifyReply> {
   const { catalog } = request.operations
   const { namespaces } = catalog
-  const fields = new Fields(request)
+  const fields = new FormFields(request)
   const ns = pathOf(fields.text('ns'), namespaces)
   const { type, template } = typeOf(fields.text('type'))
   const value = fields.text('v')

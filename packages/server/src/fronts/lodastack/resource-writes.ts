@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { COLLECT, hasCode, invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { ResourceOperation, Resources, Transfer } from '../../operations/index.ts'
-import { Fields } from '../shared/form-fields.ts'
+import { FormFields } from '../shared/form-fields.ts'
 import { sendDone } from './answers.ts'
 import { Body } from './bodies.ts'
 import { collectsNamed, collectsOf } from './collects.ts'
@@ -67,7 +67,7 @@ export function addResourceWrites(api: FastifyInstance, bodyLimit: number): void
 export function addResourceForms(api: FastifyInstance): void {
   api.delete('/resource', { schema }, async (request, reply) => {
     const { namespaces, resources } = request.operations.catalog
-    const fields = new Fields(request)
+    const fields = new FormFields(request)
     const { type, ns, template } = placeOf(fields.text('ns'), fields.text('type'), namespaces)
     const operations = idsOf(fields.text('resourceid')).map((id): ResourceOperation => ({
       delete: { ns, id },
@@ -90,7 +90,7 @@ export function addResourceForms(api: FastifyInstance): void {
 
   api.delete('/resource/collect', { schema }, async (request, reply) => {
     const { namespaces, resources } = request.operations.catalog
-    const fields = new Fields(request)
+    const fields = new FormFields(request)
     const ns = pathOf(fields.text('ns'), namespaces)
     const names = collectsOf(itemsOf(fields.text('measurements')))
     if (names.length === 0) {
@@ -124,7 +124,7 @@ function copy(resources: Resources, transfer: Transfer): Promise<unknown> {
 
 function transferIn(request: FastifyRequest): Transfer {
   const { namespaces } = request.operations.catalog
-  const fields = new Fields(request)
+  const fields = new FormFields(request)
   const from = pathOf(fields.text('from'), namespaces, 'from')
   const { type, template } = typeOf(fields.text('type'))
   if (template) throw invalidArgument('Templates cannot be moved or copied.', { field: 'type' })

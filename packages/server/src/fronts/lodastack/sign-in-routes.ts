@@ -8,7 +8,7 @@
 import { RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { Authorize } from '../../security/index.ts'
-import { Fields } from '../shared/form-fields.ts'
+import { FormFields } from '../shared/form-fields.ts'
 import { sendData } from './answers.ts'
 import { pathOf } from './ns.ts'
 
@@ -44,7 +44,7 @@ function signIn(
   request: FastifyRequest,
   { authorize }: SignInOptions,
 ): { readonly user: string; readonly token: string } {
-  const fields = new Fields(request)
+  const fields = new FormFields(request)
   const [user, token] = [fields.text('username').toLowerCase(), fields.text('password')]
   const refusal = new RegistryError(
     'unauthenticated',

@@ -13,7 +13,7 @@ import {
   type Operations,
   type Properties,
 } from '../../operations/index.ts'
-import { Fields } from '../shared/form-fields.ts'
+import { FormFields } from '../shared/form-fields.ts'
 import { sendData, sendDone } from './answers.ts'
 import { itemsOf } from './comma-list.ts'
 import { usernameOf } from './groups.ts'
@@ -34,19 +34,19 @@ interface User {
 
 export function addUserRoutes(api: FastifyInstance): void {
   api.get('/perm/user', { schema }, (request, reply) => {
-    const name = usernameOf(new Fields(request).required('username'), 'username')
+    const name = usernameOf(new FormFields(request).required('username'), 'username')
     return sendData(reply, userNamed(request.operations, name))
   })
 
   for (const url of ['/perm/user/list', '/event/user/list']) {
     api.get(url, { schema }, (request, reply) => {
-      const names = itemsOf(new Fields(request).text('usernames').toLowerCase())
+      const names = itemsOf(new FormFields(request).text('usernames').toLowerCase())
       return sendData(reply, Object.fromEntries(usersOf(request.operations, names)))
     })
   }
 
   api.put('/perm/user', { schema }, async (request, reply) => {
-    const fields = new Fields(request)
+    const fields = new FormFields(request)
     const name = usernameOf(fields.required('username'), 'username')
     const records = new OwnRecords(request.operations, { ...USERS, may: 'write' })
     await records.put(name, changeIn(fields))
@@ -55,7 +55,7 @@ export function addUserRoutes(api: FastifyInstance): void {
 
   api.delete('/perm/user', { schema }, async (request, reply) => {
     const { operations } = request
-    const name = usernameOf(new Fields(request).required('username'), 'username')
+    const name = usernameOf(new FormFields(request).required('username'), 'username')
     operations.demand('catalog.resources.merge', [
       { area: 'namespaces', may: 'write', name: '', below: 'all' },
     ])
@@ -69,7 +69,7 @@ export function addUserRoutes(api: FastifyInstance): void {
   })
 }
 
-function changeIn(fields: Fields): Properties {
+function changeIn(fields: FormFields): Properties {
   if (fields.text('accesstoken') !== '') {
     const message =
       'accesstoken cannot be set; add the hash of a token to the access file of the nodes.'

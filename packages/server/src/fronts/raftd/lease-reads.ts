@@ -8,7 +8,7 @@ import { Readable } from 'node:stream'
 import type { FastifyInstance } from 'fastify'
 import type { Catalog, KeyedLeaseEntry, LeaseSummary } from '../../operations/index.ts'
 import { consistencyOf } from './consistency.ts'
-import { Fields } from '../shared/form-fields.ts'
+import { FormFields } from '../shared/form-fields.ts'
 import { sendJson } from './lease-routes.ts'
 import { jsonOf } from './values.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
@@ -30,7 +30,7 @@ export function addLeaseReads(api: FastifyInstance): void {
     schema,
     handler: async (request, reply) => {
       const { catalog } = request.operations
-      const fields = new Fields(request)
+      const fields = new FormFields(request)
       const namePrefix = fields.required('prefix')
       const key = request.params['*']
       const present = fields.text('with_meta') === '1' ? withLease : valueOnly
@@ -46,7 +46,7 @@ export function addLeaseReads(api: FastifyInstance): void {
 
   api.get('/lease/list', { schema }, async (request, reply) => {
     const { catalog } = request.operations
-    const namePrefix = new Fields(request).text('prefix')
+    const namePrefix = new FormFields(request).text('prefix')
     await catalog.readable(consistencyOf(request.url))
     return reply.type(JSON_TYPE).send(Readable.from(listed(catalog, namePrefix)))
   })

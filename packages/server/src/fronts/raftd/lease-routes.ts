@@ -6,7 +6,7 @@
 
 import { invalidArgument } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { Fields } from '../shared/form-fields.ts'
+import { FormFields } from '../shared/form-fields.ts'
 import { jsonOf } from './values.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 
@@ -22,7 +22,7 @@ const schema = { hide: true }
 export function addLeaseRoutes(api: FastifyInstance): void {
   api.post('/lease/grant', { schema }, async (request, reply) => {
     const { keyedLeases } = request.operations.catalog
-    const fields = new Fields(request)
+    const fields = new FormFields(request)
     const ttlMs = secondsOf(fields.text('ttl').trim()) * 1_000
     const name = fields.required('name').trim()
     if (name === '') throw invalidArgument('name must not be blank.', { field: 'name' })
@@ -38,7 +38,7 @@ export function addLeaseRoutes(api: FastifyInstance): void {
   api.post<IdRoute>('/lease/keepalive/:id', { schema }, async (request, reply) => {
     const { keyedLeases } = request.operations.catalog
     const id = idOf(request)
-    const fields = new Fields(request)
+    const fields = new FormFields(request)
     if (fields.has('key') || fields.has('data')) {
       const value = Buffer.from(fields.required('data'))
       await keyedLeases.keepAlive(id, { key: fields.required('key'), value })

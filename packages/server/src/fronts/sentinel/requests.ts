@@ -10,7 +10,7 @@ import { escapeName, invalidArgument, isName, LIMITS, RESERVED_PREFIX } from '@r
 import type { FastifyRequest } from 'fastify'
 import type { Heartbeat } from '../../operations/index.ts'
 import { faultOfName } from '../shared/foreign-names.ts'
-import { Fields } from '../shared/form-fields.ts'
+import { FormFields } from '../shared/form-fields.ts'
 
 const INTEGER = /^-?\d{1,9}$/
 const PORT_MAX = 65_535
@@ -20,7 +20,7 @@ const IP_MAX_LENGTH = 128
 
 /** Throws `invalid_argument`. */
 export function heartbeatOf(request: FastifyRequest): Heartbeat {
-  const fields = new Fields(request)
+  const fields = new FormFields(request)
   const app = appIn(fields.text('app'))
   const ip = fields.text('ip')
   if (isIP(ip) === 0 || !isName(ip)) {
@@ -39,7 +39,7 @@ export function heartbeatOf(request: FastifyRequest): Heartbeat {
 
 /** Returns the address of a machine to remove; undefined if it is incomplete. */
 export function addressOf(request: FastifyRequest): { ip: string; port: number } | undefined {
-  const fields = new Fields(request)
+  const fields = new FormFields(request)
   const port = integerOf(fields, 'port')
   return port === undefined ? undefined : { ip: fields.text('ip'), port }
 }
@@ -50,7 +50,7 @@ function appIn(text: string): string {
   throw invalidArgument('invalid appName')
 }
 
-function integerOf(fields: Fields, name: string): number | undefined {
+function integerOf(fields: FormFields, name: string): number | undefined {
   const text = fields.text(name)
   return INTEGER.test(text) ? Number(text) : undefined
 }

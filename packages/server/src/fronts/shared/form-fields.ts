@@ -23,7 +23,7 @@ export function takeForms(api: FastifyInstance): void {
 }
 
 /** The fields of one request. A value in the form overrides one in the query. */
-export class Fields {
+export class FormFields {
   readonly #sources: readonly URLSearchParams[]
 
   constructor({ url, body }: FastifyRequest) {

@@ -56,7 +56,7 @@ export async function readLines<T>(
   const handle = await disk.open(path, 'r')
   try {
     const end = await findEnd(handle)
-    const body = new Body(decode)
+    const body = new BodyDecoder(decode)
     for await (const chunk of chunksOf(handle, 0, end.at)) {
       if (signal.aborted) return undefined
       body.take(chunk)
@@ -91,7 +91,7 @@ async function findEnd(handle: DiskFile): Promise<End> {
 }
 
 /** Decodes the chunks before the end line. */
-class Body<T> {
+class BodyDecoder<T> {
   readonly #hash: Hash = createHash('sha256')
   readonly #decode: (line: string) => T | undefined
   readonly #lines: T[] = []

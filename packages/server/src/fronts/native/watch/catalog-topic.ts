@@ -10,14 +10,14 @@
 
 import type { ResyncReason } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import type { CatalogFeed, RevisionChanges } from './catalog-feed.ts'
+import type { TopicSource, RevisionChanges } from './topic-source.ts'
 import { joined } from './frames.ts'
 import { Missed } from './missed.ts'
 import type { Opening, Topic, TopicFrame, TopicListener } from './topic.ts'
 import type { Turns } from './turns.ts'
 
 export interface CatalogTopicOptions {
-  readonly feed: CatalogFeed
+  readonly source: TopicSource
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
   /** Schedules the reads of snapshots. */
   readonly turns: Turns
@@ -45,8 +45,8 @@ export class CatalogTopic implements Topic {
     this.#options = options
   }
 
-  get part(): CatalogFeed['part'] {
-    return this.#options.feed.part
+  get part(): TopicSource['part'] {
+    return this.#options.source.part
   }
 
   get isWatched(): boolean {
@@ -67,13 +67,13 @@ export class CatalogTopic implements Topic {
   }
 
   snapshot(): Opening {
-    const { feed, turns } = this.#options
-    return feed.snapshot(this, turns)
+    const { source, turns } = this.#options
+    return source.snapshot(this, turns)
   }
 
   /** Returns the changes after `revision`, or the reason why only a snapshot helps. */
   missed(revision: number): Opening | ResyncReason {
-    const missed = this.#options.feed.since(revision)
+    const missed = this.#options.source.since(revision)
     return typeof missed === 'string'
       ? missed
       : new Missed(this, { ...this.#options, revision, missed })
@@ -101,7 +101,7 @@ export class CatalogTopic implements Topic {
   }
 
   #listen(): () => void {
-    return this.#options.feed.subscribe({
+    return this.#options.source.subscribe({
       change: (changes) => {
         this.#take(changes)
       },

@@ -7,7 +7,7 @@
 
 import type { Catalog, KeyValue } from '../../../operations/index.ts'
 import { presentEntry } from '../../shared/present-entry.ts'
-import type { FeedTopic } from './catalog-feed.ts'
+import type { PagedTopic } from './topic-source.ts'
 import { pageFrame } from './kv-frames.ts'
 import type { PrefixSet } from './prefix-set.ts'
 import { STEP_MAX_BYTES, STEP_MAX_ENTRIES } from './step-limits.ts'
@@ -26,7 +26,7 @@ export interface KvSnapshotOptions {
  */
 export class KvSnapshot implements Opening {
   readonly isLong = true
-  readonly topic: FeedTopic
+  readonly topic: PagedTopic
   readonly #catalog: Catalog
   readonly #prefixes: readonly string[]
   readonly #turns: Turns
@@ -34,7 +34,7 @@ export class KvSnapshot implements Opening {
   #after: string | undefined
   #isBegun = false
 
-  constructor(topic: FeedTopic, { catalog, prefixes, turns }: KvSnapshotOptions) {
+  constructor(topic: PagedTopic, { catalog, prefixes, turns }: KvSnapshotOptions) {
     this.topic = topic
     this.#catalog = catalog
     this.#prefixes = prefixes.prefixes

@@ -5,14 +5,14 @@
  * @module
  */
 
-import type { CatalogFeed, FeedTopic, RevisionChanges } from './catalog-feed.ts'
+import type { TopicSource, PagedTopic, RevisionChanges } from './topic-source.ts'
 import { joined } from './frames.ts'
 import { STEP_MAX_BYTES, STEP_MAX_ENTRIES } from './step-limits.ts'
 import type { Opening, StartOver, TopicFrame } from './topic.ts'
 import type { Turns } from './turns.ts'
 
 export interface MissedOptions {
-  readonly feed: CatalogFeed
+  readonly source: TopicSource
   readonly turns: Turns
   /** The last revision that the watcher knows. */
   readonly revision: number
@@ -23,16 +23,16 @@ export interface MissedOptions {
 export class Missed implements Opening {
   readonly isLong = true
   readonly needsChanges = false
-  readonly topic: FeedTopic
-  readonly #feed: CatalogFeed
+  readonly topic: PagedTopic
+  readonly #source: TopicSource
   readonly #turns: Turns
   #missed: readonly RevisionChanges[]
   #at = 0
   #revision: number
 
-  constructor(topic: FeedTopic, { feed, turns, revision, missed }: MissedOptions) {
+  constructor(topic: PagedTopic, { source, turns, revision, missed }: MissedOptions) {
     this.topic = topic
-    this.#feed = feed
+    this.#source = source
     this.#turns = turns
     this.#revision = revision
     this.#missed = missed
@@ -64,7 +64,7 @@ export class Missed implements Opening {
   /** Reads the changes that arrived in the meantime. */
   #readOn(): StartOver | undefined {
     this.topic.flush()
-    const more = this.#feed.since(this.#revision)
+    const more = this.#source.since(this.#revision)
     if (typeof more === 'string') return { startOver: more }
     this.#missed = more
     this.#at = 0

@@ -11,7 +11,7 @@
 import type { NsSnapshotEvent } from '@rollcall/protocol'
 import type { Catalog, Namespace, Resource } from '../../../operations/index.ts'
 import { presentNamespace, presentResource } from '../../shared/present-resources.ts'
-import type { FeedTopic } from './catalog-feed.ts'
+import type { PagedTopic } from './topic-source.ts'
 import { frame } from '../../../http/event-stream.ts'
 import { withRevision } from './frames.ts'
 import type { PathSet } from './path-set.ts'
@@ -39,7 +39,7 @@ interface Current {
 
 export class NsSnapshot implements Opening {
   readonly isLong = true
-  readonly topic: FeedTopic
+  readonly topic: PagedTopic
   readonly #catalog: Catalog
   readonly #paths: PathSet
   readonly #turns: Turns
@@ -49,7 +49,7 @@ export class NsSnapshot implements Opening {
   #current: Current | undefined
   #isBegun = false
 
-  constructor(topic: FeedTopic, { catalog, paths, turns }: NsSnapshotOptions) {
+  constructor(topic: PagedTopic, { catalog, paths, turns }: NsSnapshotOptions) {
     this.topic = topic
     this.#catalog = catalog
     this.#paths = paths
@@ -79,7 +79,7 @@ export class NsSnapshot implements Opening {
   }
 
   #read(path: string, isWhole: boolean): TopicFrame {
-    const page = new Page(path, this.#catalog.status().viewRevision)
+    const page = new SnapshotPage(path, this.#catalog.status().viewRevision)
     this.#ids ??= this.#idsBelow(path)
     while (!page.isFull && this.#fill(page, this.#ids));
     if (!page.event.more) {
@@ -100,7 +100,7 @@ export class NsSnapshot implements Opening {
   }
 
   /** Adds one namespace, or one list of resources, to a page. Returns false after the last. */
-  #fill(page: Page, ids: Iterator<string>): boolean {
+  #fill(page: SnapshotPage, ids: Iterator<string>): boolean {
     const current = this.#current
     const namespace = current && this.#find(current.id)
     const [type] = current?.types ?? []
@@ -124,7 +124,7 @@ export class NsSnapshot implements Opening {
   }
 
   #fillRows(
-    page: Page,
+    page: SnapshotPage,
     { current, namespace, type }: { current: Current; namespace: Namespace; type: string },
   ): void {
     const { path, kind } = namespace
@@ -145,7 +145,7 @@ export class NsSnapshot implements Opening {
   }
 }
 
-class Page {
+class SnapshotPage {
   readonly event: NsSnapshotEvent
   #entries = 0
   #bytes = 0

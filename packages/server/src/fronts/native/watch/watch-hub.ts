@@ -15,10 +15,10 @@ import {
 import { frame, PING_MS } from '../../../http/event-stream.ts'
 import type { InstanceFilter } from '../../shared/instance-filter.ts'
 import type { ServiceBodies } from '../../shared/service-bodies.ts'
-import type { CatalogFeed } from './catalog-feed.ts'
+import type { TopicSource } from './topic-source.ts'
 import { CatalogTopic } from './catalog-topic.ts'
-import { KvFeed } from './kv-feed.ts'
-import { NsFeed } from './ns-feed.ts'
+import { KvSource } from './kv-source.ts'
+import { NsSource } from './ns-source.ts'
 import type { PathSet } from './path-set.ts'
 import type { PrefixSet } from './prefix-set.ts'
 import { ServiceTopic } from './service-topic.ts'
@@ -71,19 +71,19 @@ export class WatchHub {
 
   /** Returns the topic of keys, shared by all watchers of the same prefixes. */
   kvTopic(catalog: Catalog, prefixes: PrefixSet): CatalogTopic {
-    return this.#topicOf(`kv ${prefixes.text}`, () => new KvFeed(catalog, prefixes))
+    return this.#topicOf(`kv ${prefixes.text}`, () => new KvSource(catalog, prefixes))
   }
 
   /** Returns the topic of namespaces, shared by all watchers of the same paths. */
   nsTopic(catalog: Catalog, paths: PathSet): CatalogTopic {
-    return this.#topicOf(`ns ${paths.text}`, () => new NsFeed(catalog, paths))
+    return this.#topicOf(`ns ${paths.text}`, () => new NsSource(catalog, paths))
   }
 
-  #topicOf(text: string, feed: () => CatalogFeed): CatalogTopic {
+  #topicOf(text: string, source: () => TopicSource): CatalogTopic {
     const known = this.#ofCatalog.get(text)
     if (known) return known
     const { clock } = this.#options
-    const topic = new CatalogTopic({ feed: feed(), clock, turns: this.#turns })
+    const topic = new CatalogTopic({ source: source(), clock, turns: this.#turns })
     this.#ofCatalog.set(text, topic)
     return topic
   }

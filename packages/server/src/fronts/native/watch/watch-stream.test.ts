@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import { setUpCatalog } from '../../../testing/catalog-harness.ts'
 import { SteppedConnection } from '../../../testing/stepped-connection.ts'
 import { CatalogTopic } from './catalog-topic.ts'
-import { KvFeed } from './kv-feed.ts'
-import { NsFeed } from './ns-feed.ts'
+import { KvSource } from './kv-source.ts'
+import { NsSource } from './ns-source.ts'
 import { PathSet } from './path-set.ts'
 import { PrefixSet } from './prefix-set.ts'
 import { Turns } from './turns.ts'
@@ -12,16 +12,16 @@ import { WatchStream } from './watch-stream.ts'
 test.each(['kv', 'ns'] as const)('a change during the last page of %s has an id', async (part) => {
   await using t = await setUpCatalog()
   const { catalog, clock } = t
-  const feed =
+  const source =
     part === 'kv'
-      ? new KvFeed(catalog, new PrefixSet(['']))
-      : new NsFeed(catalog, new PathSet(['']))
+      ? new KvSource(catalog, new PrefixSet(['']))
+      : new NsSource(catalog, new PathSet(['']))
   const write = async (name: string) => {
     if (part === 'kv') await catalog.kv.put(name, Buffer.from('x'.repeat(300)))
     else await catalog.namespaces.create('', { name, kind: 'leaf' })
   }
   await write('a')
-  const topic = new CatalogTopic({ feed, clock, turns: new Turns(clock) })
+  const topic = new CatalogTopic({ source, clock, turns: new Turns(clock) })
   const wire = new SteppedConnection()
   const stream = new WatchStream({
     raw: wire,

@@ -14,25 +14,25 @@ export interface RevisionChanges {
   encode(): TopicFrame
 }
 
-export interface FeedListener {
+export interface SourceListener {
   change(changes: RevisionChanges): void
   /** Changes are no longer continuous: a new snapshot must follow. */
   restart(reason: ResyncReason): void
 }
 
 /** What snapshots and missed changes need of their topic. */
-export interface FeedTopic extends Topic {
+export interface PagedTopic extends Topic {
   readonly page: TopicFrame | undefined
   keepPage(page: TopicFrame): void
   flush(): void
 }
 
-export interface CatalogFeed {
+export interface TopicSource {
   readonly part: Exclude<WatchPart, 'services'>
   /** Reports every later revision. Read the current state right after the call. */
-  subscribe(listener: FeedListener): () => void
+  subscribe(listener: SourceListener): () => void
   /** Returns the changes after `revision`, or the reason why only a snapshot helps. */
   since(revision: number): readonly RevisionChanges[] | ResyncReason
   /** Returns the whole part, read step by step. Each step first flushes the topic. */
-  snapshot(topic: FeedTopic, turns: Turns): Opening
+  snapshot(topic: PagedTopic, turns: Turns): Opening
 }

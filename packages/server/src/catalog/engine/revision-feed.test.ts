@@ -1,7 +1,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { expect, test } from 'vitest'
 import type { Batch } from '../engine.ts'
-import { ChangeFeed } from './change-feed.ts'
+import { RevisionFeed } from './revision-feed.ts'
 
 const batch = (revision: number): Batch => ({
   revision,
@@ -21,7 +21,7 @@ function setUp({ compacted = 0, withLog = true } = {}) {
     return await Promise.resolve(wanted.slice(0, 2))
   }
   const options = { revision: 0, keepBytes: 10_000, keepRevisions: 3 }
-  const feed = new ChangeFeed(withLog ? { ...options, readLog } : options)
+  const feed = new RevisionFeed(withLog ? { ...options, readLog } : options)
   const publish = (...some: Batch[]) => {
     log.push(...some)
     feed.publish(some)
@@ -30,7 +30,7 @@ function setUp({ compacted = 0, withLog = true } = {}) {
 }
 
 /** Reads up to a revision, one step at a time. */
-async function readTo(feed: ChangeFeed, from: number, to: number): Promise<number[]> {
+async function readTo(feed: RevisionFeed, from: number, to: number): Promise<number[]> {
   const seen: number[] = []
   const stop = new AbortController()
   for await (const some of feed.watch(from, stop.signal)) {
@@ -86,7 +86,7 @@ test('reports revisions that are in neither as compacted', async () => {
 })
 
 test('keeps at least one revision, whatever its size', async () => {
-  const feed = new ChangeFeed({ revision: 0, keepBytes: 10, keepRevisions: 3 })
+  const feed = new RevisionFeed({ revision: 0, keepBytes: 10, keepRevisions: 3 })
   feed.publish([batch(1)])
   expect(await readTo(feed, 1, 1)).toEqual([1])
 })

@@ -33,7 +33,7 @@ interface Kept {
   readonly bytes: number
 }
 
-export class ChangeFeed {
+export class RevisionFeed {
   readonly #options: FeedOptions
   #kept: Kept[] = []
   /** The index of the oldest batch. */

@@ -6,8 +6,8 @@
 
 import type { ResyncReason } from '@rollcall/protocol'
 import type { Catalog, NamespaceChanges } from '../../../operations/index.ts'
-import type { CatalogFeed, FeedTopic, FeedListener, RevisionChanges } from './catalog-feed.ts'
-import { whyUnknown } from './kv-feed.ts'
+import type { TopicSource, PagedTopic, SourceListener, RevisionChanges } from './topic-source.ts'
+import { whyUnknown } from './kv-source.ts'
 import { namespacesFrame } from './ns-frames.ts'
 import { NsSnapshot } from './ns-snapshot.ts'
 import type { PathSet } from './path-set.ts'
@@ -17,7 +17,7 @@ import type { Turns } from './turns.ts'
 /** Subscribes to the whole tree, since a move of an ancestor also moves the watched paths. */
 const ROOT = ''
 
-export class NsFeed implements CatalogFeed {
+export class NsSource implements TopicSource {
   readonly part = 'ns'
   readonly #catalog: Catalog
   readonly #paths: PathSet
@@ -27,7 +27,7 @@ export class NsFeed implements CatalogFeed {
     this.#paths = paths
   }
 
-  subscribe(listener: FeedListener): () => void {
+  subscribe(listener: SourceListener): () => void {
     const { namespaces } = this.#catalog
     const unsubscribe = namespaces.subscribe(ROOT, (changes) => {
       const ours = this.#paths.of(changes)
@@ -55,7 +55,7 @@ export class NsFeed implements CatalogFeed {
     return missed
   }
 
-  snapshot(topic: FeedTopic, turns: Turns): Opening {
+  snapshot(topic: PagedTopic, turns: Turns): Opening {
     return new NsSnapshot(topic, { catalog: this.#catalog, paths: this.#paths, turns })
   }
 }

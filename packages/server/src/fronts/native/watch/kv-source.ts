@@ -6,14 +6,14 @@
 
 import type { ResyncReason } from '@rollcall/protocol'
 import type { Catalog, KvChanges } from '../../../operations/index.ts'
-import type { CatalogFeed, FeedTopic, FeedListener, RevisionChanges } from './catalog-feed.ts'
+import type { TopicSource, PagedTopic, SourceListener, RevisionChanges } from './topic-source.ts'
 import { changesFrame } from './kv-frames.ts'
 import { KvSnapshot } from './kv-snapshot.ts'
 import type { PrefixSet } from './prefix-set.ts'
 import type { Opening } from './topic.ts'
 import type { Turns } from './turns.ts'
 
-export class KvFeed implements CatalogFeed {
+export class KvSource implements TopicSource {
   readonly part = 'kv'
   readonly #catalog: Catalog
   readonly #prefixes: PrefixSet
@@ -25,7 +25,7 @@ export class KvFeed implements CatalogFeed {
     this.#prefixes = prefixes
   }
 
-  subscribe(listener: FeedListener): () => void {
+  subscribe(listener: SourceListener): () => void {
     const { kv } = this.#catalog
     const unsubscribe = kv.subscribe(this.#prefixes.common, (changes) => {
       const ours = this.#prefixes.of(changes)
@@ -45,7 +45,7 @@ export class KvFeed implements CatalogFeed {
     return changes?.map(revisionChangesOf) ?? whyUnknown(this.#catalog, revision)
   }
 
-  snapshot(topic: FeedTopic, turns: Turns): Opening {
+  snapshot(topic: PagedTopic, turns: Turns): Opening {
     return new KvSnapshot(topic, { catalog: this.#catalog, prefixes: this.#prefixes, turns })
   }
 }
