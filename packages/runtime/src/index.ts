@@ -1,5 +1,6 @@
 /**
- * Shared by all packages: clock, event loop turns, random numbers, actors, backoff, logger, system errors.
+ * Shared by all packages: clock, event loop turns, random numbers, actors, backoff, sorted lists,
+ * logger, system errors.
  *
  * @module
  */
@@ -10,6 +11,7 @@ export { sleepOn, systemClock, type Clock } from './clock.ts'
 export { inLine } from './in-line.ts'
 export { invariant } from './invariant.ts'
 export { LinkedSignal, reasonOf } from './linked-signal.ts'
+export { compareText, countOfFirst } from './order.ts'
 export { Pauses, Reloads } from './reloads.ts'
 export { silentLog, type LogFields, type Logger } from './logger.ts'
 export { withoutRepeats } from './without-repeats.ts'

@@ -25,11 +25,6 @@ export function keyNotFound(key: string): RegistryError {
   return new RegistryError('key_not_found', message, { details: { key } })
 }
 
-export function leaseNotFound(lease: number): RegistryError {
-  const message = `Lease ${lease} does not exist or has ended; grant a new one.`
-  return new RegistryError('lease_not_found', message, { details: { lease } })
-}
-
 export function sessionNotFound(session: string): RegistryError {
   const message = `Session "${session}" does not exist or has ended; list the sessions to see the present ones.`
   return new RegistryError('session_not_found', message, { details: { session } })

@@ -12,7 +12,7 @@ import { foldName, readSentinelRules } from '@rollcall/protocol'
 import { checkAgentRule } from '@rollcall/protocol/agent-rules'
 import { seededRandom, silentLog, start, type Logger } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
-import { Catalog } from '../catalog/index.ts'
+import { Catalog, type Resource } from '../catalog/index.ts'
 import { createMemoryEngine } from '../engines/memory/index.ts'
 import type { Metrics } from '../telemetry/index.ts'
 import { createHandles } from '../telemetry/metrics/handles.ts'
@@ -90,4 +90,14 @@ export async function setUpCatalog(setUp: CatalogSetUp = {}): Promise<CatalogHar
       await rm(spools, { recursive: true, force: true })
     },
   }
+}
+
+/** Finds a resource by the primary key of its type. */
+export function resourceByKey(
+  { resources, types }: Catalog,
+  [type, ns, key]: readonly [type: string, ns: string, key: string],
+): Resource | undefined {
+  const primaryKey = types.get(type)?.primaryKey ?? ''
+  const all = resources.list({ type, ns, limit: Infinity }).resources
+  return all.find(({ properties }) => properties[primaryKey] === key)
 }

@@ -7,7 +7,7 @@
 
 import { checkPorts, RegistryError } from '@rollcall/protocol'
 import type { Actor } from '@rollcall/runtime'
-import type { Catalog, Definition } from '../../catalog/index.ts'
+import { WriteQueue, type Catalog, type Definition } from '../../catalog/index.ts'
 import {
   isLive,
   isPatched,
@@ -48,8 +48,7 @@ export interface PersistentRequest extends Registering {
 export class PersistentInstances implements Actor {
   readonly #options: PersistentOptions & KeeperOptions
   readonly #keeper: Keeper
-  /** The end of the last registration of each instance. */
-  readonly #registering = new Map<string, Promise<unknown>>()
+  readonly #queue = new WriteQueue()
 
   constructor(options: PersistentOptions) {
     const { definitions } = options.catalog
@@ -81,15 +80,7 @@ export class PersistentInstances implements Actor {
    */
   async register(request: PersistentRequest): Promise<Registered> {
     const key = this.#options.instances.resolve(request.ref)
-    const text = textOf(key)
-    const register = () => this.#register(key, request)
-    const registered = this.#registering.get(text)?.then(register, register) ?? register()
-    this.#registering.set(text, registered)
-    try {
-      return await registered
-    } finally {
-      if (this.#registering.get(text) === registered) this.#registering.delete(text)
-    }
+    return this.#queue.run({ exclusive: [textOf(key)] }, () => this.#register(key, request))
   }
 
   /** Rejects as `register` would for the content of the request, and changes nothing. */

@@ -1,8 +1,8 @@
 import { silentLog, start } from '@rollcall/runtime'
 import { collectGarbage, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
+import { encodeJson } from '../../catalog/engine/json-value.ts'
 import { failingOf, type GroupSpec, type WorkerRecord } from '../../catalog/index.ts'
-import { encodeRecord } from '../../catalog/groups/group-records.ts'
 import { publicationOf } from '../../catalog/groups/publication.ts'
 import { groupGenerationKey, groupSpecKey } from '../../catalog/key-schema.ts'
 import { backupOf, inPieces } from '../../testing/backup-files.ts'
@@ -208,8 +208,8 @@ async function store({ harness, clock }: SetUp, name: string, spec: GroupSpec): 
   await harness.engine.commit({
     compares: [],
     then: [
-      { kind: 'put', key: groupSpecKey(name), value: encodeRecord(spec) },
-      { kind: 'put', key: groupGenerationKey(name), value: encodeRecord(first) },
+      { kind: 'put', key: groupSpecKey(name), value: encodeJson(spec) },
+      { kind: 'put', key: groupGenerationKey(name), value: encodeJson(first) },
     ],
   })
   await clock.advance(0)

@@ -9,6 +9,7 @@
  */
 
 import type { Clock } from '@rollcall/runtime'
+import { WriteQueue } from '../../catalog/index.ts'
 import type { InstanceKey, InstancePlane, ServiceKey } from '../../instances/index.ts'
 import type { PersistentInstances } from '../checks/persistent-instances.ts'
 import { hasEarlierRelease } from '../releases.ts'
@@ -48,8 +49,7 @@ export class LocalIds {
   readonly index: RegistrationIndex
   readonly clock: Pick<Clock, 'wallMs' | 'after'>
   readonly #instances: InstancePlane
-  /** The end of the last change of each id. */
-  readonly #changing = new Map<string, Promise<unknown>>()
+  readonly #queue = new WriteQueue()
 
   constructor({ instances, clock }: { instances: InstancePlane; clock: LocalIds['clock'] }) {
     this.index = new RegistrationIndex(instances)
@@ -63,13 +63,7 @@ export class LocalIds {
   }
 
   /** Runs the changes of one id in the order of their arrival. */
-  async inTurn<T>(id: string, change: () => Promise<T>): Promise<T> {
-    const changed = this.#changing.get(id)?.then(change, change) ?? change()
-    this.#changing.set(id, changed)
-    try {
-      return await changed
-    } finally {
-      if (this.#changing.get(id) === changed) this.#changing.delete(id)
-    }
+  inTurn<T>(id: string, change: () => Promise<T>): Promise<T> {
+    return this.#queue.run({ exclusive: [id] }, change)
   }
 }

@@ -1,7 +1,7 @@
 import { silentLog, start } from '@rollcall/runtime'
 import { inLongRun } from '@rollcall/runtime/testing'
 import { afterEach, describe, expect, test } from 'vitest'
-import { setUpCatalog, type CatalogSetUp } from '../../testing/catalog-harness.ts'
+import { resourceByKey, setUpCatalog, type CatalogSetUp } from '../../testing/catalog-harness.ts'
 import { setUpPlane } from '../../testing/index.ts'
 import { MachinePresence, type MachinePresenceSettings } from './presence.ts'
 import { PLACED_AT, REPORT_TAG } from './unplaced.ts'
@@ -456,7 +456,7 @@ describe('with an access file', () => {
     await s.add('guest', { hostname: 'h', ...guest })
     s.follow()
     const status = (ns: string) =>
-      s.catalog.resources.byKey('machine', ns, 'h')?.properties['status']
+      resourceByKey(s.catalog, ['machine', ns, 'h'])?.properties['status']
     return { ...s, both: () => [status('pool'), status('guest')] }
   }
 

@@ -8,8 +8,9 @@
 
 import type { Clock } from '@rollcall/runtime'
 import { agentRegistrationOf } from '../definitions/agent-registration.ts'
-import { decode, type Definition } from '../definitions/definition-record.ts'
+import type { Definition } from '../definitions/definition-record.ts'
 import type { Engine } from '../engine.ts'
+import { decodeJson } from '../engine/json-value.ts'
 import type { Restored } from '../engine/restore-check.ts'
 import { Slices } from '../engine/slices.ts'
 import { FAMILY, GROUP_PART, GROUP_SPEC, parseDefinitionKey } from '../key-schema.ts'
@@ -34,7 +35,7 @@ export function isData({ key, value, lease }: Restored): boolean {
   if (lease !== 0) return false
   if (!key.startsWith(`${FAMILY.definition}/`)) return DATA.test(key)
   if (parseDefinitionKey(key)?.part !== 'definition') return false
-  return agentRegistrationOf(decode(value) as Definition) === undefined
+  return agentRegistrationOf(decodeJson(value) as Definition) === undefined
 }
 
 /** Reads the whole content of the engine. */

@@ -7,8 +7,9 @@
 
 import type { Clock } from '@rollcall/runtime'
 import { agentRegistrationOf, type AgentRegistration } from '../definitions/agent-registration.ts'
-import { decode, type Definition } from '../definitions/definition-record.ts'
+import type { Definition } from '../definitions/definition-record.ts'
 import type { Engine, KeyValue } from '../engine.ts'
+import { decodeJson } from '../engine/json-value.ts'
 import { inSlices } from '../engine/slices.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { definitionKey, FAMILY, parseDefinitionKey } from '../key-schema.ts'
@@ -103,7 +104,7 @@ async function classify<Entry extends Restored>(
     const parsed = parseDefinitionKey(entry.key)
     if (!parsed) return
     const owner = definitionKey(parsed.place)
-    const found = entry.key === owner && agentRegistrationOf(decode(entry.value) as Definition)
+    const found = entry.key === owner && agentRegistrationOf(decodeJson(entry.value) as Definition)
     if (found) registrations.set(owner, { ...found, localId: parsed.place.env + found.localId })
     classified.push({ entry, owner, registration: registrations.get(owner) })
   })

@@ -1,3 +1,4 @@
+import { countOfFirst } from '@rollcall/runtime'
 import { CHANGE_RING_LIMITS } from '../limits.ts'
 
 /** The changes of one revision. */
@@ -57,14 +58,9 @@ export class ChangeRing<Change> {
    */
   since(revision: number): readonly RevisionChanges<Change>[] | undefined {
     if (revision < this.#floor) return undefined
-    let low = this.#start
-    let high = this.#kept.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if ((this.#kept[middle] as RevisionChanges<Change>).revision <= revision) low = middle + 1
-      else high = middle
-    }
-    return this.#kept.slice(low) as RevisionChanges<Change>[]
+    const kept = this.#kept as readonly RevisionChanges<Change>[]
+    const known = countOfFirst(kept, (one) => one.revision <= revision, this.#start)
+    return kept.slice(this.#start + known)
   }
 
   #drop(): void {
@@ -78,6 +74,7 @@ export class ChangeRing<Change> {
     this.#kept = this.#kept.slice(this.#start)
     this.#start = 0
   }
+
   #bytesOf({ changes }: RevisionChanges<Change>): number {
     let bytes = 0
     for (const change of changes) bytes += CHANGE_OVERHEAD_BYTES + this.#bytesOfChange(change)

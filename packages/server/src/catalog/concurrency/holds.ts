@@ -12,6 +12,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
+import { unchanged } from '../engine/commit-parts.ts'
 import { holdKey } from '../key-schema.ts'
 import { HOLD_MS, READ_WAIT_MS } from '../limits.ts'
 import { commitOrLose, Lost } from './lost-races.ts'
@@ -48,7 +49,7 @@ export class Holds {
     const key = holdKey(type)
     // The type may have been taken after the caller waited for `free`.
     if (isHeld) return { kind: 'exists', key, exists: false }
-    return { kind: 'revision', key, of: 'mod', is: '=', revision }
+    return unchanged(key, revision)
   }
 
   /** Waits until the type is free in the view. */
@@ -76,7 +77,7 @@ export class Holds {
       return {
         type,
         lease,
-        compare: { kind: 'revision', key, of: 'mod', is: '=', revision },
+        compare: unchanged(key, revision),
         release: { kind: 'put', key, value: FREE },
       }
     })

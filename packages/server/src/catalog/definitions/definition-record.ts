@@ -7,6 +7,7 @@
 import { Check as NativeCheck, isName, PatchBody, RegisterBody } from '@rollcall/protocol'
 import { Type, type Static } from 'typebox'
 import { Check } from 'typebox/value'
+import { decodeJson } from '../engine/json-value.ts'
 import type { DefinedPlace } from '../key-schema.ts'
 
 const { session: _session, persistent: _persistent, ...REGISTERED } = RegisterBody.properties
@@ -63,14 +64,6 @@ export type Edits = PatchBody
 
 export type DefinitionPart = 'definition' | 'edits'
 
-export function encode(record: Definition | Edits): Uint8Array {
-  return Buffer.from(JSON.stringify(record))
-}
-
-export function decode(value: Uint8Array): unknown {
-  return JSON.parse(Buffer.from(value.buffer, value.byteOffset, value.length).toString())
-}
-
 export function isPlace({ env, service, zone, id }: DefinedPlace): boolean {
   return [env, service, zone, id].every(isName)
 }
@@ -78,7 +71,7 @@ export function isPlace({ env, service, zone, id }: DefinedPlace): boolean {
 /** Whether bytes have the format of such a record. Check this before reading foreign data. */
 export function isDefinitionRecord(part: DefinitionPart, value: Uint8Array): boolean {
   try {
-    return Check(part === 'definition' ? Definition : PatchBody, decode(value))
+    return Check(part === 'definition' ? Definition : PatchBody, decodeJson(value))
   } catch {
     return false
   }

@@ -1,7 +1,8 @@
 import type { KeyValue } from '../engine.ts'
+import { decodeJson } from '../engine/json-value.ts'
 import { definitionKey, FAMILY, parseDefinitionKey, type DefinedPlace } from '../key-schema.ts'
 import type { Reducer } from '../view/reducer.ts'
-import { decode, type Definition, type Edits } from './definition-record.ts'
+import type { Definition, Edits } from './definition-record.ts'
 
 export interface StoredDefinition {
   readonly place: DefinedPlace
@@ -23,9 +24,9 @@ export class DefinitionTable implements Reducer {
     const parsed = parseDefinitionKey(key)
     if (!parsed) return
     const { place, part } = parsed
-    if (part === 'edits') this.edits.set(definitionKey(place), decode(value) as Edits)
+    if (part === 'edits') this.edits.set(definitionKey(place), decodeJson(value) as Edits)
     else {
-      const definition = decode(value) as Definition
+      const definition = decodeJson(value) as Definition
       this.definitions.set(key, { place, definition, createRevision, revision })
     }
     this.onChange(place)

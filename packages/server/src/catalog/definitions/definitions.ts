@@ -2,9 +2,11 @@ import { isDeepStrictEqual } from 'node:util'
 import { settingExceeded } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
+import { unchanged } from '../engine/commit-parts.ts'
+import { encodeJson } from '../engine/json-value.ts'
 import { definitionKey, editsKey, FAMILY, type DefinedPlace } from '../key-schema.ts'
 import { Lost, untilWon } from '../concurrency/lost-races.ts'
-import { encode, lastingEdits, type Definition, type Edits } from './definition-record.ts'
+import { lastingEdits, type Definition, type Edits } from './definition-record.ts'
 import type { DefinitionTable, StoredDefinition } from './definition-table.ts'
 import { commitUnlessHeld } from './restore-hold.ts'
 
@@ -128,7 +130,7 @@ export class Definitions {
     definition: Definition,
     before: StoredDefinition | undefined,
   ): Promise<Defined | Lost> {
-    const compares = [isAt(place, before?.revision ?? 0)]
+    const compares = [unchanged(definitionKey(place), before?.revision ?? 0)]
     const revision = await this.#commit(compares, this.#puts(place, definition, before))
     if (revision instanceof Lost) return revision
     const createRevision = before?.createRevision ?? revision
@@ -144,7 +146,7 @@ export class Definitions {
     const edits = this.editsOf(place)
     const lasting = before ? lastingEdits(edits, before.definition, definition) : NO_EDITS
     return [
-      { kind: 'put', key: definitionKey(place), value: encode(definition) },
+      { kind: 'put', key: definitionKey(place), value: encodeJson(definition) },
       ...(isDeepStrictEqual(edits, lasting) ? [] : [editsWrite(place, lasting)]),
     ]
   }
@@ -157,7 +159,7 @@ export class Definitions {
     const [table, before] = [this.#table, this.get(place)]
     let revision = since
     await untilWon(this.#core, place.id, async (): Promise<number | Lost | undefined> => {
-      const result = await this.#commit([isAt(place, revision)], then())
+      const result = await this.#commit([unchanged(definitionKey(place), revision)], then())
       if (!(result instanceof Lost)) return result
       const now = this.get(place)
       const isKept =
@@ -176,12 +178,8 @@ export class Definitions {
   }
 }
 
-function isAt(place: DefinedPlace, revision: number): Compare {
-  return { kind: 'revision', key: definitionKey(place), of: 'mod', is: '=', revision }
-}
-
 function editsWrite(place: DefinedPlace, edits: Edits): Operation {
   const key = editsKey(place)
   const isEmpty = Object.keys(edits).length === 0
-  return isEmpty ? { kind: 'delete', key } : { kind: 'put', key, value: encode(edits) }
+  return isEmpty ? { kind: 'delete', key } : { kind: 'put', key, value: encodeJson(edits) }
 }

@@ -9,7 +9,8 @@
 
 import { hasCode, invalidArgument, limitExceeded, RegistryError } from '@rollcall/protocol/errors'
 import type { Written, CatalogCore } from '../catalog-core.ts'
-import type { CommitResult, KeyValue, Operation, OperationResult } from '../engine.ts'
+import type { CommitResult, Operation } from '../engine.ts'
+import { entryOf } from '../engine/commit-parts.ts'
 import type { IdempotentWrites, WriteOptions } from '../idempotency/idempotency.ts'
 import { candidacyKey, electionPrefix } from '../key-schema.ts'
 import type { AmongLeases } from '../leases/find-lease.ts'
@@ -212,10 +213,6 @@ function checkElection(name: string): void {
     throw invalidArgument('The name of an election must not be empty.', { field: 'name' })
   checkText('election name', name, ELECTION_LIMITS.nameBytes)
   checkText('escaped election name', electionPrefix(name), ELECTION_LIMITS.escapedNameBytes)
-}
-
-function entryOf(result: OperationResult | undefined): KeyValue | undefined {
-  return result?.kind === 'got' ? result.entry : undefined
 }
 
 function alreadyCandidate(candidate: string): RegistryError {

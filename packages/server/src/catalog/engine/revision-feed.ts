@@ -7,6 +7,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
+import { countOfFirst } from '@rollcall/runtime'
 import type { Batch, Change } from '../engine.ts'
 
 /** The approximate size of a change without its key and value. */
@@ -113,7 +114,8 @@ export class RevisionFeed {
   #fromMemory(from: number): Part {
     const batches: Batch[] = []
     let changes = 0
-    for (let at = this.#firstFrom(from); at < this.#kept.length; at += 1) {
+    const earlier = countOfFirst(this.#kept, ({ batch }) => batch.revision < from, this.#start)
+    for (let at = this.#start + earlier; at < this.#kept.length; at += 1) {
       const batch = this.#kept[at]?.batch
       if (!batch) break
       batches.push(batch)
@@ -121,17 +123,6 @@ export class RevisionFeed {
       if (batches.length >= HANDED_REVISIONS || changes >= HANDED_CHANGES) break
     }
     return { batches, next: (batches.at(-1)?.revision ?? this.#revision) + 1 }
-  }
-
-  #firstFrom(revision: number): number {
-    let low = this.#start
-    let high = this.#kept.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if ((this.#kept[middle]?.batch.revision ?? revision) < revision) low = middle + 1
-      else high = middle
-    }
-    return low
   }
 
   #forget(): void {

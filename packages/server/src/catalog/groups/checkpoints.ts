@@ -10,13 +10,15 @@
 import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
 import type { Written } from '../catalog-core.ts'
 import type { Compare } from '../engine.ts'
+import { unchanged } from '../engine/commit-parts.ts'
+import { encodeJson } from '../engine/json-value.ts'
 import { groupPartKey } from '../key-schema.ts'
 import { GROUP_LIMITS } from '../limits.ts'
 import { commitOrLose, Lost } from '../concurrency/lost-races.ts'
 import type { Membership } from './group-members.ts'
-import { AWAY, encodeRecord, type Checkpoint } from './group-records.ts'
+import { AWAY, type Checkpoint } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
-import { groupOf, put, unchanged, writeGroup, type GroupWriteParts } from './group-writes.ts'
+import { groupOf, put, writeGroup, type GroupWriteParts } from './group-writes.ts'
 import { ackOf, unreleased } from './release.ts'
 
 export interface CheckpointRequest extends Membership {
@@ -42,7 +44,7 @@ export async function saveCheckpoint(
   if (token > core.view.revision) await core.readable({ consistency: 'linearizable' })
   const key = groupPartKey(group, 'checkpoint', shard)
   const dataBase64 = Buffer.from(data).toString('base64')
-  const value = encodeRecord({ token, dataBase64, sequence } satisfies Checkpoint)
+  const value = encodeJson({ token, dataBase64, sequence } satisfies Checkpoint)
   const attempt = async () => {
     const entry = groupOf(core, group)
     const compares = whileHeld(entry, request)

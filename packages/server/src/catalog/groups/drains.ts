@@ -8,10 +8,11 @@
  */
 
 import type { KeyValue, Operation } from '../engine.ts'
+import { decodeJson, encodeJson } from '../engine/json-value.ts'
 import { drainKey, FAMILY, parseDrainKey } from '../key-schema.ts'
 import { GROUP_LIMITS } from '../limits.ts'
 import type { Reducer } from '../view/reducer.ts'
-import { decodeRecord, encodeRecord, type WorkerState } from './group-records.ts'
+import type { WorkerState } from './group-records.ts'
 import type { At } from './group-table.ts'
 
 interface DrainRecord {
@@ -30,7 +31,7 @@ export class DrainTable implements Reducer {
     const at = parseDrainKey(key)
     if (!at) return
     const drains = this.#groups.get(at.group) ?? new Map<string, At<DrainRecord>>()
-    drains.set(at.member, { ...(decodeRecord(value) as DrainRecord), revision })
+    drains.set(at.member, { ...(decodeJson(value) as DrainRecord), revision })
     this.#groups.set(at.group, drains)
   }
 
@@ -66,7 +67,7 @@ export function remember({ group, member, state, drains, present }: DrainChange)
     .sort(([, left], [, right]) => left.revision - right.revision)
     .slice(0, Math.max(0, excess))
   return [
-    { kind: 'put', key, value: encodeRecord({ state } satisfies DrainRecord) },
+    { kind: 'put', key, value: encodeJson({ state } satisfies DrainRecord) },
     ...forgotten.map(([name]) => ({ kind: 'delete', key: drainKey(group, name) }) as const),
   ]
 }
@@ -74,7 +75,7 @@ export function remember({ group, member, state, drains, present }: DrainChange)
 /** Whether bytes can be read as the state of a drained member. */
 export function isDrainRecord(value: Uint8Array): boolean {
   try {
-    const { state } = decodeRecord(value) as DrainRecord
+    const { state } = decodeJson(value) as DrainRecord
     return state === 'draining' || state === 'disabled'
   } catch {
     return false

@@ -5,17 +5,16 @@
  */
 
 import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { decodeJson, encodeJson } from '../engine/json-value.ts'
 import { GROUP_GENERATION, GROUP_SPEC } from '../key-schema.ts'
 import { GROUP_LIMITS, KV_LIMITS } from '../limits.ts'
 import { checkText } from '../refusals.ts'
-import {
-  decodeRecord,
-  encodeRecord,
-  type Checkpoint,
-  type GenerationRecord,
-  type GroupSpec,
-  type WorkerRecord,
-  type Shard,
+import type {
+  Checkpoint,
+  GenerationRecord,
+  GroupSpec,
+  WorkerRecord,
+  Shard,
 } from './group-records.ts'
 
 /** Returns the stored form. Throws `invalid_argument` or `limit_exceeded`. */
@@ -34,7 +33,7 @@ export function encodeSpec(spec: GroupSpec): Uint8Array {
       throw invalidArgument(message, { field: 'elastic' })
     }
   }
-  const value = encodeRecord(spec)
+  const value = encodeJson(spec)
   if (value.length <= KV_LIMITS.valueBytes) return value
   throw limitExceeded('bytes of a group', KV_LIMITS.valueBytes, value.length)
 }
@@ -61,7 +60,7 @@ export function checkShardIds(ids: readonly string[]): void {
 /** Whether bytes can be read as a part of a group. Check this before reading foreign data. */
 export function isGroupRecord(part: string, value: Uint8Array): boolean {
   try {
-    const record = decodeRecord(value) as Partial<GroupSpec & GenerationRecord & Checkpoint> | null
+    const record = decodeJson(value) as Partial<GroupSpec & GenerationRecord & Checkpoint> | null
     if (part === GROUP_SPEC) return encodeSpec(record as GroupSpec).length > 0
     if (part === GROUP_GENERATION) {
       return Number.isSafeInteger(record?.generation) && Array.isArray(record?.recent)

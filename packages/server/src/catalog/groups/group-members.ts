@@ -7,6 +7,8 @@
 import { hasCode, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Commit, CommitResult, Operation } from '../engine.ts'
+import { unchanged } from '../engine/commit-parts.ts'
+import { encodeJson } from '../engine/json-value.ts'
 import type { WriteOptions } from '../idempotency/idempotency.ts'
 import { drainKey, groupPartKey, groupSpecKey } from '../key-schema.ts'
 import type { AmongLeases } from '../leases/find-lease.ts'
@@ -18,7 +20,6 @@ import { remember } from './drains.ts'
 import { checkMember, checkMemberLimit, checkName } from './group-checks.ts'
 import {
   AWAY,
-  encodeRecord,
   LEFT,
   type Ack,
   type Assignment,
@@ -26,14 +27,7 @@ import {
   type WorkerState,
 } from './group-records.ts'
 import type { WorkerEntry } from './group-table.ts'
-import {
-  groupOf,
-  put,
-  unchanged,
-  writeGroup,
-  type GroupWriteParts,
-  type SourceCheck,
-} from './group-writes.ts'
+import { groupOf, put, writeGroup, type GroupWriteParts, type SourceCheck } from './group-writes.ts'
 import { ackOf } from './release.ts'
 
 export interface WorkerPlace {
@@ -221,14 +215,14 @@ export class GroupMembers {
         unchanged(key, known?.revision ?? 0),
         { kind: 'exists', key: groupSpecKey(group), exists: true },
       ],
-      then: [put(key, encodeRecord(record), lease), ...more],
+      then: [put(key, encodeJson(record), lease), ...more],
     })
   }
 }
 
 /** Without a lease, since it outlives the membership. The coordinator deletes it. */
 function putAck({ group, member }: WorkerPlace, ack: Ack): Operation {
-  return put(groupPartKey(group, 'ack', member), encodeRecord(ack))
+  return put(groupPartKey(group, 'ack', member), encodeJson(ack))
 }
 
 function alreadyMember({ group, member }: WorkerPlace): RegistryError {

@@ -4,6 +4,8 @@
  * @module
  */
 
+import { decodeJson, encodeJson } from '../engine/json-value.ts'
+
 /** What the shards of a group are. */
 export type ShardSource =
   /** Shards named `0` to `count - 1`. */
@@ -165,14 +167,6 @@ export function fixedCount(source: ShardSource): number | undefined {
   return 'shards' in source ? source.shards.length : undefined
 }
 
-export function encodeRecord(record: object): Uint8Array {
-  return Buffer.from(JSON.stringify(record))
-}
-
-export function decodeRecord(value: Uint8Array): unknown {
-  return JSON.parse(Buffer.from(value.buffer, value.byteOffset, value.length).toString())
-}
-
 export function encodeAssignment({ inc, generation, shards, revoking }: Assignment): Uint8Array {
   const stored: StoredAssignment = {
     inc,
@@ -184,11 +178,11 @@ export function encodeAssignment({ inc, generation, shards, revoking }: Assignme
       token === undefined ? [id, since] : [id, since, token],
     ),
   }
-  return encodeRecord(stored)
+  return encodeJson(stored)
 }
 
 export function decodeAssignment(value: Uint8Array, revision: number): Assignment {
-  const { inc, generation, shards, revoking } = decodeRecord(value) as StoredAssignment
+  const { inc, generation, shards, revoking } = decodeJson(value) as StoredAssignment
   return {
     inc,
     generation,

@@ -1,4 +1,5 @@
 import type { KeyValue } from '../engine.ts'
+import { decodeJson } from '../engine/json-value.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import {
   FAMILY,
@@ -12,7 +13,6 @@ import { OrderedMap } from '../collections/ordered-map.ts'
 import type { Reducer } from '../view/reducer.ts'
 import {
   decodeAssignment,
-  decodeRecord,
   fixedCount,
   type Ack,
   type Assignment,
@@ -49,25 +49,25 @@ export class GroupEntry {
     this.changes += 1
     switch (part) {
       case GROUP_SPEC:
-        this.spec = decodeRecord(value) as GroupSpec
+        this.spec = decodeJson(value) as GroupSpec
         this.specRevision = revision
         this.inputs += 1
         break
       case GROUP_GENERATION:
-        this.generation = { ...(decodeRecord(value) as GenerationRecord), revision }
+        this.generation = { ...(decodeJson(value) as GenerationRecord), revision }
         break
       case GROUP_PART.member:
-        this.members.set(id, { ...(decodeRecord(value) as WorkerRecord), inc, lease, revision })
+        this.members.set(id, { ...(decodeJson(value) as WorkerRecord), inc, lease, revision })
         this.inputs += 1
         break
       case GROUP_PART.assignment:
         this.assignments.set(id, { ...decodeAssignment(value, revision), revision })
         break
       case GROUP_PART.ack:
-        this.acks.set(id, { ...(decodeRecord(value) as Ack), revision })
+        this.acks.set(id, { ...(decodeJson(value) as Ack), revision })
         break
       case GROUP_PART.checkpoint:
-        this.checkpoints.set(id, { ...(decodeRecord(value) as Checkpoint), revision })
+        this.checkpoints.set(id, { ...(decodeJson(value) as Checkpoint), revision })
         break
     }
   }

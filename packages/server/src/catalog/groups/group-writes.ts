@@ -6,7 +6,7 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
-import type { Compare, Operation } from '../engine.ts'
+import type { Operation } from '../engine.ts'
 import type { Idempotency, IdempotentWrites } from '../idempotency/idempotency.ts'
 import { untilWon, type Lost } from '../concurrency/lost-races.ts'
 import type { ShardSource } from './group-records.ts'
@@ -46,11 +46,6 @@ export function groupOf(core: CatalogCore, name: string): GroupEntry {
   if (group) return group
   const message = `The worker group "${name}" does not exist; create it, for example with "rollcall group put".`
   throw new RegistryError('group_not_found', message, { details: { name } })
-}
-
-/** A key is as the view has it; 0: it does not exist. */
-export function unchanged(key: string, revision: number): Compare {
-  return { kind: 'revision', key, of: 'mod', is: '=', revision }
 }
 
 export function put(key: string, value: Uint8Array, lease?: number): Operation {

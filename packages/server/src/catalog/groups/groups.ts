@@ -8,6 +8,8 @@
 import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
+import { unchanged } from '../engine/commit-parts.ts'
+import { encodeJson } from '../engine/json-value.ts'
 import type { IdempotentWrites, WriteOptions } from '../idempotency/idempotency.ts'
 import {
   drainPrefix,
@@ -23,16 +25,9 @@ import { saveCheckpoint, type CheckpointRequest } from './checkpoints.ts'
 import type { Drains } from './drains.ts'
 import { checkName, encodeSpec } from './group-checks.ts'
 import { GroupMembers } from './group-members.ts'
-import { encodeRecord, type GenerationRecord, type GroupSpec } from './group-records.ts'
+import type { GenerationRecord, GroupSpec } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
-import {
-  groupOf,
-  put,
-  unchanged,
-  writeGroup,
-  type GroupWriteParts,
-  type SourceCheck,
-} from './group-writes.ts'
+import { groupOf, put, writeGroup, type GroupWriteParts, type SourceCheck } from './group-writes.ts'
 import { WorkerReports } from './member-reports.ts'
 import { publicationOf, type Publication } from './publication.ts'
 import { ackOf } from './release.ts'
@@ -114,7 +109,7 @@ export class Groups {
         compares: [unchanged(key, actual)],
         then: [
           put(key, value),
-          ...(created ? [put(groupGenerationKey(name), encodeRecord(first))] : []),
+          ...(created ? [put(groupGenerationKey(name), encodeJson(first))] : []),
           ...receipt,
         ],
       })

@@ -5,12 +5,14 @@
  */
 
 import type { CatalogCore } from '../catalog-core.ts'
+import { unchanged } from '../engine/commit-parts.ts'
+import { encodeJson } from '../engine/json-value.ts'
 import { groupPartKey } from '../key-schema.ts'
 import { commitOrLose, Lost, untilWon } from '../concurrency/lost-races.ts'
 import { checkShardIds } from './group-checks.ts'
 import type { GroupMembers, Membership } from './group-members.ts'
-import { encodeRecord, type Ack, type Failure, type Report } from './group-records.ts'
-import { groupOf, put, unchanged } from './group-writes.ts'
+import type { Ack, Failure, Report } from './group-records.ts'
+import { groupOf, put } from './group-writes.ts'
 import { ackOf } from './release.ts'
 
 export interface ReportRequest extends Pick<Report, 'sequence' | 'generation' | 'stopping'> {
@@ -95,7 +97,7 @@ export class WorkerReports {
           { ...create, key: groupPartKey(group, 'member', member) },
           unchanged(key, acks.get(member)?.revision ?? 0),
         ],
-        then: [put(key, encodeRecord(ack), lease)],
+        then: [put(key, encodeJson(ack), lease)],
       })
       return revision instanceof Lost ? revision : { before: report, after: ack.report }
     })

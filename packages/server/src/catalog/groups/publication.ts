@@ -5,17 +5,13 @@
  */
 
 import type { Commit, Operation } from '../engine.ts'
+import { unchanged } from '../engine/commit-parts.ts'
+import { encodeJson } from '../engine/json-value.ts'
 import { groupGenerationKey, groupPartKey } from '../key-schema.ts'
 import { GROUP_LIMITS } from '../limits.ts'
-import {
-  encodeAssignment,
-  encodeRecord,
-  NEW,
-  type Assignment,
-  type GenerationRecord,
-} from './group-records.ts'
+import { encodeAssignment, NEW, type Assignment, type GenerationRecord } from './group-records.ts'
 import type { GroupEntry } from './group-table.ts'
-import { put, unchanged } from './group-writes.ts'
+import { put } from './group-writes.ts'
 import type { Plan } from './plan.ts'
 
 export interface Publication extends Pick<Plan, 'changed' | 'forgotten'> {
@@ -68,7 +64,7 @@ export function publicationOf(
   const key = groupGenerationKey(name)
   return {
     compares: [unchanged(key, last?.revision ?? 0)],
-    then: [put(key, encodeRecord(record)), ...operations],
+    then: [put(key, encodeJson(record)), ...operations],
   }
 }
 

@@ -15,7 +15,8 @@
 
 import { invalidArgument, limitExceeded, RegistryError } from '@rollcall/protocol/errors'
 import type { Written, CatalogCore } from '../catalog-core.ts'
-import type { Commit, CommitResult, KeyValue, Operation, OperationResult } from '../engine.ts'
+import type { Commit, CommitResult, KeyValue, Operation } from '../engine.ts'
+import { entryOf } from '../engine/commit-parts.ts'
 import { KeptAnswers, type AnsweredRecord } from './kept-answers.ts'
 import { requestKey } from '../key-schema.ts'
 import { IDEMPOTENCY_LIMITS } from '../limits.ts'
@@ -191,10 +192,6 @@ export class IdempotentWrites {
     const isKept = value.length <= IDEMPOTENCY_LIMITS.answerBytes
     return { answer, kept: isKept ? this.#answers.keep({ ...put, value }) : undefined }
   }
-}
-
-function entryOf(result: OperationResult | undefined): KeyValue | undefined {
-  return result?.kind === 'got' ? result.entry : undefined
 }
 
 function checkIdempotencyKey(key: string): void {

@@ -23,12 +23,9 @@ export type KvListener = (changes: KvChanges) => void
 /** An entry of the view, or the name of a deleted key. */
 type KeptChange = HeldKey | string
 
-export type RestartReason = 'restored' | 'compacted'
-
 export class KvFeed {
   readonly #ring = new ChangeRing<KeptChange>(bytesOf)
   readonly #listeners = new PrefixListeners<KvChanges>()
-  readonly #restarts = new Set<{ readonly listener: (reason: RestartReason) => void }>()
   #revision = 0
   #deleted: DeletedKeys | undefined
 
@@ -56,27 +53,15 @@ export class KvFeed {
     if (!this.#listeners.isEmpty) this.#notify({ revision, changes: kept })
   }
 
-  /**
-   * Starts again at a revision after the view was built. Without a reason, it is the first view.
-   */
-  restart(revision: number, reason?: RestartReason): void {
+  /** Starts again at the revision of a new view. */
+  restart(revision: number): void {
     this.#revision = revision
     this.#ring.restart(revision)
     this.#deleted = undefined
-    if (reason === undefined) return
-    for (const { listener } of Array.from(this.#restarts)) listener(reason)
   }
 
   subscribe(prefix: string, listener: KvListener): () => void {
     return this.#listeners.add(kvKey(prefix), listener)
-  }
-
-  onRestart(listener: (reason: RestartReason) => void): () => void {
-    const own = { listener }
-    this.#restarts.add(own)
-    return () => {
-      this.#restarts.delete(own)
-    }
   }
 
   since(prefix: string, revision: number): readonly KvChanges[] | undefined {

@@ -1,16 +1,11 @@
 import { RegistryError } from '@rollcall/protocol/errors'
+import { entryOf, unchanged } from '../engine/commit-parts.ts'
 import { presentHeld, type HeldKey } from '../view/kv-table.ts'
-import type { KvChanges, KvListener, RestartReason } from './kv-feed.ts'
+import type { RestartReason } from '../view/view.ts'
+import type { KvChanges, KvListener } from './kv-feed.ts'
 import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
 import type { Written, CatalogCore } from '../catalog-core.ts'
-import type {
-  Commit,
-  CommitResult,
-  Compare,
-  KeyValue,
-  Operation,
-  OperationResult,
-} from '../engine.ts'
+import type { Commit, CommitResult, Compare, KeyValue, Operation } from '../engine.ts'
 import type { History, Signed } from '../history/history.ts'
 import { kvKey } from '../key-schema.ts'
 import { listKeys, type KvPage, type KvQuery } from './kv-list.ts'
@@ -188,7 +183,7 @@ export class Kv {
 
   /** Calls `listener` when changes are lost, so that subscribers have to read everything again. */
   onRestart(listener: (reason: RestartReason) => void): () => void {
-    return this.#core.view.feed.onRestart(listener)
+    return this.#core.view.onRestart(listener)
   }
 
   /**
@@ -268,11 +263,7 @@ function deleteCommit(stored: string, ifRevision: number | undefined): Commit {
 
 function compareOf(stored: string, ifRevision: number | undefined): Compare[] {
   if (ifRevision === undefined) return []
-  return [{ kind: 'revision', key: stored, of: 'mod', is: '=', revision: ifRevision }]
-}
-
-function entryOf(result: OperationResult | undefined): KeyValue | undefined {
-  return result?.kind === 'got' ? result.entry : undefined
+  return [unchanged(stored, ifRevision)]
 }
 
 function conflict(key: string, ifRevision = 0, entry?: KeyValue): RegistryError {

@@ -5,8 +5,8 @@
  */
 
 import type { CatalogCore } from '../catalog-core.ts'
+import { leaseNotFound } from '../engine/lease-terms.ts'
 import { QUEUE_PREFIXES, userKey } from '../key-schema.ts'
-import { leaseNotFound } from '../refusals.ts'
 import type { LeaseKind, LeaseMeta } from './lease-meta.ts'
 
 /** Something that ends with a native lease. `internal` is a candidacy of a node. */

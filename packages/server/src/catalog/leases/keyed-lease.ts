@@ -8,9 +8,9 @@
 
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
+import { leaseNotFound } from '../engine/lease-terms.ts'
 import { leaseMetaKey, leasePrefix } from '../key-schema.ts'
 import { compareKeys } from '../engine/key-order.ts'
-import { leaseNotFound } from '../refusals.ts'
 import type { LeaseMeta } from './lease-meta.ts'
 import { KEYED_GRACE_MS } from './ttl.ts'
 

@@ -5,6 +5,7 @@
  */
 
 import type { KeyValue, Operation } from '../engine.ts'
+import { decodeJson, encodeJson } from '../engine/json-value.ts'
 import { leaseMetaKey } from '../key-schema.ts'
 
 /** `CREATE` until the lease has had a key, then `ALIVE`. */
@@ -39,7 +40,7 @@ interface Stored {
 export function putMeta(meta: LeaseMeta): Operation {
   const { id, name, ttlMs, state, kind, createdMs } = meta
   const stored: Stored = { name, ttlMs, state, kind, created: createdMs }
-  const value = Buffer.from(JSON.stringify(stored))
+  const value = encodeJson(stored)
   return { kind: 'put', key: leaseMetaKey(id), value, lease: id }
 }
 
@@ -49,9 +50,7 @@ export function putUsed(meta: LeaseMeta): Operation {
 }
 
 export function readMeta(id: number, { value }: KeyValue): LeaseMeta {
-  const { name, ttlMs, state, kind, created } = JSON.parse(
-    Buffer.from(value.buffer, value.byteOffset, value.length).toString(),
-  ) as Stored
+  const { name, ttlMs, state, kind, created } = decodeJson(value) as Stored
   return { id, name, ttlMs, state, kind, createdMs: created }
 }
 
@@ -63,7 +62,7 @@ export function summarize({ id, name, kind, ttlMs, state }: LeaseSummary): Lease
 /** Whether bytes have the format of such a record. Check this before reading foreign data. */
 export function isMeta(value: Uint8Array): boolean {
   try {
-    const stored = JSON.parse(Buffer.from(value).toString()) as Partial<Stored> | null
+    const stored = decodeJson(value) as Partial<Stored> | null
     const { name, ttlMs, state, kind, created } = stored ?? {}
     return (
       typeof name === 'string' &&

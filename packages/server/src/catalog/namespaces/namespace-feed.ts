@@ -1,5 +1,4 @@
 import { ChangeRing, type RevisionChanges } from '../collections/change-ring.ts'
-import type { RestartReason } from '../kv/kv-feed.ts'
 import { PrefixListeners } from '../kv/prefix-listeners.ts'
 import type { NamespaceTable } from './namespace-table.ts'
 import {
@@ -29,7 +28,6 @@ type Listener = (changes: NamespaceChanges) => void
 export class NamespaceFeed {
   readonly #ring = new ChangeRing<KeptChange>(bytesOfKept)
   readonly #listeners = new PrefixListeners<NamespaceChanges>()
-  readonly #restarts = new Set<{ readonly listener: (reason: RestartReason) => void }>()
   #revision = 0
   #version = 0
 
@@ -48,27 +46,15 @@ export class NamespaceFeed {
     if (!this.#listeners.isEmpty) this.#notify({ revision, changes }, namespaces)
   }
 
-  /**
-   * Starts again at a revision after the view was built. Without a reason, it is the first view.
-   */
-  restart(revision: number, reason?: RestartReason): void {
+  /** Starts again at the revision of a new view. */
+  restart(revision: number): void {
     this.#revision = revision
     this.#version += 1
     this.#ring.restart(revision)
-    if (reason === undefined) return
-    for (const { listener } of Array.from(this.#restarts)) listener(reason)
   }
 
   subscribe(id: string, listener: Listener): () => void {
     return this.#listeners.add(id, listener)
-  }
-
-  onRestart(listener: (reason: RestartReason) => void): () => void {
-    const own = { listener }
-    this.#restarts.add(own)
-    return () => {
-      this.#restarts.delete(own)
-    }
   }
 
   /** `line`: the current ids from the root to the namespace. */

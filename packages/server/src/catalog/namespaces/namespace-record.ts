@@ -6,6 +6,8 @@ export type NamespaceKind = 'leaf' | 'inner'
  * @module
  */
 
+import { decodeJson, encodeJson } from '../engine/json-value.ts'
+
 /** The value of `i/<id>`. */
 export interface NamespaceRecord {
   /** The id of the parent; empty for the root. */
@@ -40,12 +42,11 @@ export const BUILT_IN: ReadonlyMap<string, NamespaceRecord> = new Map([
 ])
 
 export function encodeNamespace(record: NamespaceRecord): Uint8Array {
-  return Buffer.from(JSON.stringify(record))
+  return encodeJson(record)
 }
 
 export function decodeNamespace(value: Uint8Array): NamespaceRecord {
-  const text = Buffer.from(value.buffer, value.byteOffset, value.length).toString()
-  const stored = JSON.parse(text) as NamespaceRecord
+  const stored = decodeJson(value) as NamespaceRecord
   return { ...stored, match: stored.match }
 }
 

@@ -6,6 +6,7 @@
 
 import type { CatalogCore, Written } from '../catalog-core.ts'
 import type { Compare, Operation } from '../engine.ts'
+import { unchanged } from '../engine/commit-parts.ts'
 import { namespaceKey, siblingKey } from '../key-schema.ts'
 import { claimsOf, type Claiming } from '../machines/host-claims.ts'
 import { PUT_RULES_GUARD, type HostGuards } from '../machines/host-guards.ts'
@@ -28,7 +29,7 @@ export interface NamespaceWrite extends Claiming {
 
 /** The namespace is unchanged. A namespace without a record has the revision 0. */
 export function isAsSeen({ id, revision }: NamespaceNode): Compare {
-  return { kind: 'revision', key: namespaceKey(id), of: 'mod', is: '=', revision }
+  return unchanged(namespaceKey(id), revision)
 }
 
 /** The namespace still exists. Built-in ones cannot be deleted and need no compare. */

@@ -1,8 +1,8 @@
 import { invalidArgument } from '@rollcall/protocol/errors'
 import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
 import type { Written, CatalogCore } from '../catalog-core.ts'
-import type { RestartReason } from '../kv/kv-feed.ts'
 import type { Claiming } from '../machines/host-claims.ts'
+import type { RestartReason } from '../view/view.ts'
 import type { AmongPaths, NamespaceTree, NamespaceReads } from './namespace-reads.ts'
 import type { Namespace } from './present-node.ts'
 import type { NamespaceChanges } from './namespace-feed.ts'
@@ -133,6 +133,6 @@ export class Namespaces {
 
   /** Calls `listener` when changes are lost, so that subscribers have to read everything again. */
   onRestart(listener: (reason: RestartReason) => void): () => void {
-    return this.#core.view.namespaceFeed.onRestart(listener)
+    return this.#core.view.onRestart(listener)
   }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { resourceByKey, setUpCatalog } from '../../testing/catalog-harness.ts'
 import { aLittleLater } from '../../testing/tree-content.ts'
 
 const named = (name: string) => ({ properties: { name } })
@@ -32,7 +32,7 @@ test('a new leaf gets the templates of its parent as resources, and an inner nam
   const { namespace, revision } = await t.namespaces.create('apps', { name: 'web', kind: 'leaf' })
   expect(t.names('apps/web')).toEqual(['cpu', 'disk'])
   expect(t.names('apps/web', false, 'collect')).toEqual(['logs'])
-  expect(t.resources.byKey('alarm', 'apps/web', 'cpu')).toMatchObject({ revision })
+  expect(resourceByKey(t.harness.catalog, ['alarm', 'apps/web', 'cpu'])).toMatchObject({ revision })
   expect(t.namespaces.tree('apps/web', 0).resources).toEqual(
     new Map([
       ['alarm', 2],

@@ -4,6 +4,8 @@
  * @module
  */
 
+import { decodeJson, encodeJson } from '../engine/json-value.ts'
+
 export interface TypeRecord {
   /**
    * A property that is unique in each namespace. Undefined: resources are identified by id only.
@@ -14,12 +16,11 @@ export interface TypeRecord {
 }
 
 export function encodeType(record: TypeRecord): Uint8Array {
-  return Buffer.from(JSON.stringify(record))
+  return encodeJson(record)
 }
 
 export function decodeType(value: Uint8Array): TypeRecord {
-  const text = Buffer.from(value.buffer, value.byteOffset, value.length).toString()
-  const { primaryKey, schema } = JSON.parse(text) as TypeRecord
+  const { primaryKey, schema } = decodeJson(value) as TypeRecord
   return { primaryKey, schema }
 }
 

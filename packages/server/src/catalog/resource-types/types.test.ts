@@ -1,7 +1,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { resourceByKey, setUpCatalog } from '../../testing/catalog-harness.ts'
 import { aLittleLater, endings } from '../../testing/tree-content.ts'
 import { RESOURCE_LIMITS, SCHEMA_LIMITS } from '../limits.ts'
 
@@ -85,7 +85,7 @@ test('existing resources get a new primary key, unless two would have the same o
   await t.add({ slot: 'a', x: '2' }, 'db')
   const first = t.resources.list({ type: 'rack', ns: '', limit: 9 }).resources.map(({ id }) => id)
   await t.types.put('rack', { primaryKey: 'slot' })
-  expect(t.resources.byKey('rack', 'db', 'a')?.properties['x']).toBe('2')
+  expect(resourceByKey(t.harness.catalog, ['rack', 'db', 'a'])?.properties['x']).toBe('2')
   const ids = t.resources.list({ type: 'rack', ns: '', limit: 9 }).resources.map(({ id }) => id)
   expect(ids).toEqual(first)
   await expect(t.add({ slot: 'a' })).rejects.toMatchObject({ code: 'already_exists' })
@@ -109,7 +109,8 @@ inLongRun(test)('limits the number of resources whose primary key changes', asyn
   const all = Array.from({ length: rekeyedRows }, (_, at) => ({ properties: { slot: `s${at}` } }))
   await t.resources.replace({ type: 'rack', ns: 'web' }, all)
   await t.types.put('rack', { primaryKey: 'slot' })
-  expect(t.resources.byKey('rack', 'web', 's7')?.properties['slot']).toBe('s7')
+  expect(resourceByKey(t.harness.catalog, ['rack', 'web', 's7'])?.properties['slot']).toBe('s7')
+  await expect(t.add({ slot: 's7' })).rejects.toMatchObject({ code: 'already_exists' })
   await t.types.delete('rack')
   await t.types.put('rack', { primaryKey: 'slot' })
 

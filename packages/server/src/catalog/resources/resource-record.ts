@@ -1,3 +1,5 @@
+import { decodeJson, encodeJson } from '../engine/json-value.ts'
+
 export type Properties = Readonly<Record<string, string>>
 /**
  * The stored format of a resource: JSON with sorted properties, so that resources with the same
@@ -20,12 +22,11 @@ interface Identified {
 
 export function encodeResource({ id, properties }: ResourceRecord): Uint8Array {
   const stored: Stored = { _id: id, props: inOrder(properties) }
-  return Buffer.from(JSON.stringify(stored))
+  return encodeJson(stored)
 }
 
 export function decodeResource(value: Uint8Array): ResourceRecord {
-  const text = Buffer.from(value.buffer, value.byteOffset, value.length).toString()
-  const { _id: id, props: properties } = JSON.parse(text) as Stored
+  const { _id: id, props: properties } = decodeJson(value) as Stored
   return { id, properties }
 }
 

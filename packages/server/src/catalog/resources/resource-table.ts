@@ -1,3 +1,4 @@
+import { compareText } from '@rollcall/runtime'
 import type { Change, KeyValue } from '../engine.ts'
 import { parseListKey, type ListFamily } from '../key-schema.ts'
 import { OrderedMap } from '../collections/ordered-map.ts'
@@ -226,9 +227,4 @@ function ownText(text: string): string {
 function keyOf(key: string, properties: Properties): string {
   for (const name in properties) if (properties[name] === key) return properties[name]
   return ownText(key)
-}
-
-function compareText(left: string, right: string): number {
-  if (left < right) return -1
-  return left === right ? 0 : 1
 }

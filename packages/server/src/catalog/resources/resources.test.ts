@@ -1,6 +1,6 @@
 import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import { setUpCatalog } from '../../testing/catalog-harness.ts'
+import { resourceByKey, setUpCatalog } from '../../testing/catalog-harness.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
 
 const PLACE = { type: 'deploy', ns: 'web' }
@@ -43,7 +43,7 @@ test('finds an added resource by key, by id and in its list', async () => {
     revision,
   })
   expect(isBehind).toBe(false)
-  expect(t.resources.byKey('deploy', 'web', 'a')).toEqual(added)
+  expect(resourceByKey(t.harness.catalog, ['deploy', 'web', 'a'])).toEqual(added)
   expect(t.resources.byId('deploy', added?.id ?? '')).toEqual([added])
   expect(t.resources.list({ ...PLACE, limit: 10 }).resources).toEqual([added])
   expect(t.namespaces.tree('web', 0).resources).toEqual(new Map([['deploy', 1]]))
@@ -75,7 +75,7 @@ test('accepts any text as a key, and keeps all keys distinct', async () => {
   const odd = ['a/b', 'a%2Fb', '~x', '%7Ex', '!v', 'ü', ' ', '\u{1f600}']
   for (const name of odd) await t.one('web', name)
   for (const name of odd) {
-    expect(t.resources.byKey('deploy', 'web', name)?.properties).toEqual({ name })
+    expect(resourceByKey(t.harness.catalog, ['deploy', 'web', name])?.properties).toEqual({ name })
   }
   expect(t.names('web')).toHaveLength(odd.length)
 })
@@ -249,7 +249,7 @@ test('applies a batch in order as one commit, or not at all', async () => {
     { add: { ns: 'db', ...named('b') } },
   ])
   expect(resources).toHaveLength(4)
-  expect(t.resources.byKey('deploy', 'web', 'a')).toMatchObject({
+  expect(resourceByKey(t.harness.catalog, ['deploy', 'web', 'a'])).toMatchObject({
     id: 'x',
     properties: { v: '1' },
     revision,
@@ -344,7 +344,7 @@ inLongRun(test)('a batch changes up to 4,000 resources, and is rejected with mor
     idempotency,
   })
   expect(t.names('web')).toHaveLength(RESOURCE_LIMITS.rows)
-  expect(t.resources.byKey('deploy', 'web', 'a17')?.revision).toBe(revision)
+  expect(resourceByKey(t.harness.catalog, ['deploy', 'web', 'a17'])?.revision).toBe(revision)
   await expect(
     t.resources.batch('deploy', adds(RESOURCE_LIMITS.rows + 1, 'b')),
   ).rejects.toMatchObject({

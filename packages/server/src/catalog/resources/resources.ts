@@ -1,7 +1,7 @@
 import { invalidArgument } from '@rollcall/protocol/errors'
 import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
 import type { CatalogCore } from '../catalog-core.ts'
-import { FAMILY, keyOfPrimary, type ListFamily } from '../key-schema.ts'
+import { FAMILY, type ListFamily } from '../key-schema.ts'
 import type { Claiming } from '../machines/host-claims.ts'
 import type { AmongPaths, NamespaceReads } from '../namespaces/namespace-reads.ts'
 import { checkRevision } from '../refusals.ts'
@@ -103,14 +103,6 @@ export class Resources {
       .byId(type, id)
       .filter(({ nsId }) => !only || nsId === only.id)
       .map((row) => this.#present(row))
-  }
-
-  /** Finds a resource by the primary key of its type. */
-  byKey(type: string, ns: string, key: string): Resource | undefined {
-    const { core, reads } = this.#options
-    if (core.tables.types.get(type).primaryKey === undefined) return undefined
-    const row = core.tables.resources.row(type, reads.get(ns).id, keyOfPrimary(key))
-    return row && this.#present(row)
   }
 
   async add(

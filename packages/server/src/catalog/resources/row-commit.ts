@@ -6,6 +6,7 @@
 
 import { limitExceeded } from '@rollcall/protocol/errors'
 import type { Compare, Operation } from '../engine.ts'
+import { unchanged } from '../engine/commit-parts.ts'
 import { listVersionKey, rowKey, type ListFamily } from '../key-schema.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
 import { isThere } from '../namespaces/namespace-write.ts'
@@ -31,9 +32,7 @@ export class RowPlan {
   add({ at, before, after, isSame }: RowChange): void {
     const key = rowKey(this.#family, at.nsId, at)
     this.#seen.push(
-      before
-        ? { kind: 'revision', key, of: 'mod', is: '=', revision: before.revision }
-        : { kind: 'exists', key, exists: false },
+      before ? unchanged(key, before.revision) : { kind: 'exists', key, exists: false },
     )
     if (isSame) return
     const { rows } = RESOURCE_LIMITS

@@ -1,4 +1,4 @@
-import { countOfFirst } from './lower-bound.ts'
+import { countOfFirst } from '@rollcall/runtime'
 
 /** The maximum number of entries in a chunk. */
 export const CHUNK_MAX = 128

@@ -28,18 +28,3 @@ export function textsBelow(sorted: readonly string[], text: string): number {
   }
   return low
 }
-
-/**
- * Counts the items from `from` that satisfy `holds`. All of them must come before those that do
- * not.
- */
-export function countOfFirst<T>(list: readonly T[], holds: (one: T) => boolean, from = 0): number {
-  let low = from
-  let high = list.length
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if (holds(list[middle] as T)) low = middle + 1
-    else high = middle
-  }
-  return low - from
-}

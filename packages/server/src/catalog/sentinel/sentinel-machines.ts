@@ -1,5 +1,6 @@
 import type { CatalogCore } from '../catalog-core.ts'
-import type { Compare, Operation } from '../engine.ts'
+import type { Operation } from '../engine.ts'
+import { unchanged } from '../engine/commit-parts.ts'
 import { sentinelKey, type SentinelPlace } from '../key-schema.ts'
 import { encodeRecord, type SentinelRecord } from './sentinel-record.ts'
 import type { StoredMachine } from './sentinel-table.ts'
@@ -32,13 +33,10 @@ export class SentinelMachines {
     ifRevision?: number,
   ): Promise<void> {
     const key = sentinelKey(place)
-    const isUnchanged = (revision: number): Compare => {
-      return { kind: 'revision', key, of: 'mod', is: '=', revision }
-    }
     const write: Operation = record
       ? { kind: 'put', key, value: encodeRecord(record) }
       : { kind: 'delete', key }
-    const compares = ifRevision === undefined ? [] : [isUnchanged(ifRevision)]
+    const compares = ifRevision === undefined ? [] : [unchanged(key, ifRevision)]
     const { revision } = await this.#core.commit({ compares, then: [write] })
     await this.#core.waitForView(revision)
   }

@@ -5,6 +5,8 @@
  * @module
  */
 
+import { decodeJson, encodeJson } from '../engine/json-value.ts'
+
 export interface SentinelRecord {
   readonly hostname: string
   /** 0: an application; 1: a gateway. */
@@ -16,13 +18,11 @@ export interface SentinelRecord {
 }
 
 export function encodeRecord({ hostname, appType, version, seenAtMs }: SentinelRecord): Uint8Array {
-  return Buffer.from(JSON.stringify({ hostname, appType, version, seenAtMs }))
+  return encodeJson({ hostname, appType, version, seenAtMs })
 }
 
 export function decodeRecord(value: Uint8Array): SentinelRecord {
-  return JSON.parse(
-    Buffer.from(value.buffer, value.byteOffset, value.length).toString(),
-  ) as SentinelRecord
+  return decodeJson(value) as SentinelRecord
 }
 
 /** Whether bytes have the format of such a record. Check this before reading foreign data. */

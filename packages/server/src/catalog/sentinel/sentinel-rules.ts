@@ -1,7 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
 import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore, Written } from '../catalog-core.ts'
-import type { Compare, Operation } from '../engine.ts'
+import type { Operation } from '../engine.ts'
+import { unchanged } from '../engine/commit-parts.ts'
+import { encodeJson } from '../engine/json-value.ts'
 import type { History, Signed } from '../history/history.ts'
 import type { IdempotentWrites, WriteOptions } from '../idempotency/idempotency.ts'
 import { SENTINEL_RULES_PREFIX, sentinelRulesKey } from '../key-schema.ts'
@@ -162,7 +164,7 @@ export class SentinelRuleSets {
         return { revision: core.view.revision, isBehind: false, stored: current, hasChanged: false }
       }
       const seen = core.tables.sentinelRules.held.get(key)?.modRevision ?? 0
-      const compare: Compare = { kind: 'revision', key, of: 'mod', is: '=', revision: seen }
+      const compare = unchanged(key, seen)
       const write: Operation = rules
         ? { kind: 'put', key, value: this.#encode(place, rules) }
         : { kind: 'delete', key }
@@ -182,7 +184,7 @@ export class SentinelRuleSets {
   #encode({ app, kind }: RulesPlace, rules: Rules): Uint8Array {
     const table = this.#core.tables.sentinelRules
     const { bytes, totalBytes, apps } = SENTINEL_RULE_LIMITS
-    const value = Buffer.from(JSON.stringify(rules))
+    const value = encodeJson(rules)
     if (value.length > bytes) throw limitExceeded('Sentinel rule bytes', bytes, value.length)
     const added = value.length - table.bytesOf(sentinelRulesKey(app, kind))
     if (added > 0 && table.bytes + added > totalBytes) {

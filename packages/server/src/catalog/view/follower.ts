@@ -18,11 +18,10 @@ import {
 import type { Metrics } from '../../telemetry/index.ts'
 import type { Batch, Engine } from '../engine.ts'
 import { Slices } from '../engine/slices.ts'
-import type { RestartReason } from '../kv/kv-feed.ts'
 import type { FoldName } from '../machines/host-index.ts'
 import type { Freshness } from './freshness.ts'
 import { ViewTables } from './tables.ts'
-import type { View } from './view.ts'
+import { type RestartReason, type View } from './view.ts'
 
 const RETRY_FIRST_MS = 100
 const RETRY_MAX_MS = 5_000

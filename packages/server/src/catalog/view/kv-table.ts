@@ -1,3 +1,4 @@
+import { compareText } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { FAMILY, userKey } from '../key-schema.ts'
@@ -99,9 +100,4 @@ export class KvTable implements Reducer {
     keys?.delete(key)
     if (keys?.size === 0) this.#ofLease.delete(lease)
   }
-}
-
-function compareText(left: string, right: string): number {
-  if (left < right) return -1
-  return left === right ? 0 : 1
 }

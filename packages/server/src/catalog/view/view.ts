@@ -1,11 +1,13 @@
 import type { Batch } from '../engine.ts'
-import { KvFeed, type RestartReason } from '../kv/kv-feed.ts'
+import { KvFeed } from '../kv/kv-feed.ts'
 import { nodesBefore } from '../namespaces/nodes-before.ts'
 import { NamespaceFeed } from '../namespaces/namespace-feed.ts'
 import { unavailable } from '../refusals.ts'
 import type { RevisionWaiters } from './revision-waiters.ts'
 import { KeyFeed } from './key-feed.ts'
 import type { ViewTables } from './tables.ts'
+
+export type RestartReason = 'restored' | 'compacted'
 
 /**
  * The whole catalog in memory, as of one revision. It changes in synchronous steps: by the batch of
@@ -19,6 +21,7 @@ export class View {
   /** Called after each step. It must be cheap. */
   onStep: (() => void) | undefined
   readonly #waiters: RevisionWaiters
+  readonly #restarts = new Set<{ readonly listener: (reason: RestartReason) => void }>()
   #tables: ViewTables | undefined
   #revision = 0
 
@@ -55,15 +58,25 @@ export class View {
     this.onStep?.()
   }
 
-  /** Replaces the view. `reason` is passed to subscribers of the previous one. */
+  /** Replaces the view. Without a reason, it is the first one, and `onRestart` reports nothing. */
   replace(tables: ViewTables, revision: number, reason?: RestartReason): void {
     this.#tables = tables
     this.#revision = revision
     tables.sessions.stamp(0)
-    this.feed.restart(revision, reason)
-    this.namespaceFeed.restart(revision, reason)
+    this.feed.restart(revision)
+    this.namespaceFeed.restart(revision)
+    if (reason) for (const { listener } of Array.from(this.#restarts)) listener(reason)
     this.keyFeed.restart()
     this.#waiters.reach(revision)
     this.onStep?.()
+  }
+
+  /** Calls `listener` when the view was replaced, so that the changes of its feeds have a gap. */
+  onRestart(listener: (reason: RestartReason) => void): () => void {
+    const own = { listener }
+    this.#restarts.add(own)
+    return () => {
+      this.#restarts.delete(own)
+    }
   }
 }

@@ -11,7 +11,7 @@
  */
 
 import { originalName } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { compareText, type Clock } from '@rollcall/runtime'
 import {
   effectiveStatus,
   hostAndPortOf,
@@ -273,5 +273,5 @@ function appOf(rows: ReadonlyMap<string, Row>, state: number): App {
 }
 
 function byZone({ zone: left }: ShownInstance, { zone: right }: ShownInstance): number {
-  return left === right ? 0 : left < right ? -1 : 1
+  return compareText(left, right)
 }

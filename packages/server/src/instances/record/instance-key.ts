@@ -30,3 +30,8 @@ export interface ServiceKey {
 export function serviceKeyText({ env, service }: ServiceKey): string {
   return `${env} ${service}`
 }
+
+/** The same for an instance. */
+export function instanceKeyText({ env, service, zone, id }: InstanceKey): string {
+  return `${env} ${service} ${zone} ${id}`
+}

@@ -6,7 +6,7 @@
  * @module
  */
 
-import type { InstanceKey } from '../record/instance-key.ts'
+import { instanceKeyText, type InstanceKey } from '../record/instance-key.ts'
 import { bucketOf, BUCKETS, keyOf, recordHash } from '../table/digest.ts'
 import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
@@ -286,7 +286,7 @@ export class Syncs {
     const { sync, page, buckets, wanted, held, marks } = message
     const { core } = this.#port
     const nowMs = core.time.lastMs
-    const theirs = new Map(held.map(({ key, hash }) => [keyText(key), hash]))
+    const theirs = new Map(held.map(({ key, hash }) => [instanceKeyText(key), hash]))
     const records: ShippedRecord[] = []
     const differing: Entry[] = []
     let done = 0
@@ -299,7 +299,7 @@ export class Syncs {
       if (records.length >= PAGE_RECORDS_MAX || bytes >= BATCH_BYTES) break
       for (const entry of core.digest.entries(bucket, buckets)) {
         const [a, b] = recordHash(entry)
-        const hash = theirs.get(keyText(keyOf(entry)))
+        const hash = theirs.get(instanceKeyText(keyOf(entry)))
         const isEqual = hash?.[0] === a && hash[1] === b
         const { life } = entry.record
         if (!isEqual) {
@@ -318,8 +318,4 @@ export class Syncs {
       .map(({ key }) => key)
     this.#port.send(node, { kind: 'buckets-answer', sync, page, records, lacking, left })
   }
-}
-
-function keyText({ env, service, zone, id }: InstanceKey): string {
-  return `${env} ${service} ${zone} ${id}`
 }

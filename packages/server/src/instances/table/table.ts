@@ -4,6 +4,7 @@
  * @module
  */
 
+import { compareText, countOfFirst } from '@rollcall/runtime'
 import { serviceKeyText, type InstanceKey, type ServiceKey } from '../record/instance-key.ts'
 import { type Entry, ServiceTable } from './entry.ts'
 import { NameIndex } from '../names/name-index.ts'
@@ -87,7 +88,8 @@ export class Table {
       .map((service) => ({ text: textOf(service), service }))
       .sort((left, right) => (left.text < right.text ? -1 : 1))
     const sorted = this.#sorted
-    for (let at = firstAfter(sorted, after); at < sorted.length; at += 1) {
+    const first = countOfFirst(sorted, ({ text }) => text <= after)
+    for (let at = first; at < sorted.length; at += 1) {
       const service = sorted[at]?.service
       if (service && this.service({ env: service.env, service: service.name }) === service) {
         yield service
@@ -100,19 +102,7 @@ function textOf({ env, name }: ServiceTable): string {
   return serviceKeyText({ env, service: name })
 }
 
-/** The index of the first text greater than `bound`, by binary search. */
-function firstAfter(sorted: readonly Placed[], bound: string): number {
-  let low = 0
-  let high = sorted.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((sorted[middle]?.text ?? '') <= bound) low = middle + 1
-    else high = middle
-  }
-  return low
-}
-
 /** Sorts in place, and keeps the order within an env. */
 export function inEnvOrder<T extends { readonly env: string }>(items: T[]): T[] {
-  return items.sort((left, right) => Number(left.env > right.env) - Number(left.env < right.env))
+  return items.sort((left, right) => compareText(left.env, right.env))
 }

@@ -8,7 +8,7 @@
  */
 
 import { isSystemError } from '@rollcall/runtime'
-import type { InstanceKey } from '../record/instance-key.ts'
+import { instanceKeyText } from '../record/instance-key.ts'
 import type { KeptMemory } from '../loading/memory.ts'
 import { merge } from '../record/merge.ts'
 import { parseJson } from '../record/part-reader.ts'
@@ -46,14 +46,14 @@ export class Journaled {
     if (line === this.#header) this.#isOurs = true
     if (!this.#isOurs) return
     const change = this.#decoder.decodeChange(line)
-    if (change) this.#last.set(textOf(change.key), change)
+    if (change) this.#last.set(instanceKeyText(change.key), change)
     else this.#takeOther(parseJson(line))
   }
 
   /** Returns an instance of the snapshot with its later change. */
   update(stored: StoredInstance): StoredInstance {
     if (this.#last.size === 0) return stored
-    const text = textOf(stored.key)
+    const text = instanceKeyText(stored.key)
     const change = this.#last.get(text)
     if (!change) return stored
     this.#used.add(change)
@@ -103,9 +103,4 @@ export async function readJournal(
 /** Earlier releases wrote a hidden instance without its content. */
 function isWhole({ record, hidden }: StoredInstance): boolean {
   return hidden !== true || isLive(record)
-}
-
-/** Unique, since names contain no spaces. */
-function textOf({ env, service, zone, id }: InstanceKey): string {
-  return `${id} ${service} ${zone} ${env}`
 }

@@ -13,13 +13,13 @@
  */
 
 import type { SentinelMetrics, SentinelPoint } from '@rollcall/protocol'
+import { compareText } from '@rollcall/runtime'
 import type { Shares, Topic } from '../../calls/node-shares.ts'
 import type { CalledMachine } from '../callers.ts'
 import { AppMetrics, type MetricCoverage } from './app-metrics.ts'
 import { loggedName, secondOf } from './formats.ts'
 import { WINDOW_MS } from './metric-feed.ts'
 import {
-  byText,
   matcherOf,
   missingOf,
   SHARE_WITHIN_MS,
@@ -114,7 +114,9 @@ export class SentinelMetricSums {
 function busiestFirst(totals: readonly [string, number][]): string[] {
   const sums = new Map<string, number>()
   for (const [resource, calls] of totals) sums.set(resource, (sums.get(resource) ?? 0) + calls)
-  return [...sums].sort(([a, ofA], [b, ofB]) => ofB - ofA || byText(a, b)).map(([name]) => name)
+  return [...sums]
+    .sort(([a, ofA], [b, ofB]) => ofB - ofA || compareText(a, b))
+    .map(([name]) => name)
 }
 
 /**
@@ -128,7 +130,7 @@ function withoutOverlap(
   const callerOf = new Map(machines.map(({ id, node }) => [id, node]))
   const disagrees = ([node, { summed }]: [string, PointsShare]) =>
     Number(summed.some((id) => (callerOf.get(id) ?? node) !== node))
-  const shares = [...answers].sort((a, b) => disagrees(a) - disagrees(b) || byText(a[0], b[0]))
+  const shares = [...answers].sort((a, b) => disagrees(a) - disagrees(b) || compareText(a[0], b[0]))
   const taken = new Set<string>()
   const kept = new Map<string, PointsShare>()
   for (const [node, share] of shares) {

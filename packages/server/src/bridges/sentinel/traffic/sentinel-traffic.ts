@@ -5,11 +5,11 @@
  */
 
 import type { SentinelMetrics, SentinelResources } from '@rollcall/protocol'
+import { compareText } from '@rollcall/runtime'
 import type { Topic } from '../../calls/node-shares.ts'
 import { AppResources, type ResourceShare } from './app-resources.ts'
 import { SentinelMetricSums, type MetricQuery } from './sentinel-metrics.ts'
 import {
-  byText,
   matcherOf,
   missingOf,
   SHARE_WITHIN_MS,
@@ -50,7 +50,7 @@ export class SentinelTraffic {
       for (const [name, machines] of resources) counts.set(name, (counts.get(name) ?? 0) + machines)
     }
     const resources = [...counts]
-      .sort(([a], [b]) => byText(a, b))
+      .sort(([a], [b]) => compareText(a, b))
       .slice(0, limit)
       .map(([resource, machines]) => ({ resource, machines }))
     return { app, resources, total: counts.size, missing: missingOf(healthy, shares) }

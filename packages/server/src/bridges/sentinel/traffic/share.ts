@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
+import { compareText, type Clock } from '@rollcall/runtime'
 import type { SentinelMetrics } from '@rollcall/protocol'
 import type { NodeShares, Shares } from '../../calls/node-shares.ts'
 import type { CalledMachine, SentinelCallers } from '../callers.ts'
@@ -63,7 +63,7 @@ export function missingOf(
   const reasons = new Map(shares.flatMap(({ missing }) => missing.map((one) => [one.machine, one])))
   return machines
     .filter(({ id }) => !complete.has(id))
-    .sort((a, b) => byText(a.id, b.id))
+    .sort((a, b) => compareText(a.id, b.id))
     .map(
       ({ id, node }) =>
         reasons.get(id) ?? {
@@ -71,9 +71,4 @@ export function missingOf(
           reason: failures.get(node) ?? 'another node is taking it over',
         },
     )
-}
-
-/** Compares by code units, which is the same on every node. */
-export function byText(a: string, b: string): number {
-  return Number(a > b) - Number(a < b)
 }

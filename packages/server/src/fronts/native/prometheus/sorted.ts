@@ -4,6 +4,7 @@
  * @module
  */
 
+import { compareText } from '@rollcall/runtime'
 import type { Slices } from '../../../operations/index.ts'
 
 /** Sorting these takes about two milliseconds. */
@@ -35,6 +36,5 @@ interface Place {
 }
 
 function compare(left: Place, right: Place): number {
-  if (left.id !== right.id) return left.id < right.id ? -1 : 1
-  return Number(left.zone > right.zone) - Number(left.zone < right.zone)
+  return compareText(left.id, right.id) || compareText(left.zone, right.zone)
 }
