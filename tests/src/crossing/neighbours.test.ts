@@ -189,3 +189,48 @@ test('no calls of another principal change what the clients of hr get for its se
   )
   await fc.assert(property, { seed: testSeed(), numRuns: byRun(2, 50), endOnFailure: true })
 })
+
+const onNode = { ID: 'b', Name: 'pay-api', Address: '10.0.0.9', Port: 80 }
+const REGISTER = 'PUT /v1/agent/service/register'
+const STORED = 'PATCH /registry/v1/services/pay-api/instances/b:10.0.0.9'
+const [DRAIN, metadata] = [
+  { statusOverride: 'out_of_service' },
+  { 'rollcall.node-maintenance': '' },
+]
+const movedAs = (Name: string): (readonly [string, ...Call])[] => [
+  ['10.6.6.6', REGISTER, onNode],
+  ['10.6.6.6', 'PUT /v1/agent/maintenance?enable=true'],
+  [MACHINE, REGISTER, { ...onNode, Name }],
+]
+
+test('another principal cannot bring a maintenance onto the node of hr', async () => {
+  const ways: Record<string, (readonly [string, ...Call])[]> = {
+    moved: movedAs('pay-api'),
+    movedAndRenamed: movedAs('pay-web'),
+    patched: [
+      [MACHINE, REGISTER, onNode],
+      [MACHINE, STORED, { ...DRAIN, metadata }],
+    ],
+    registered: [
+      [MACHINE, REGISTER, { ...onNode, Meta: metadata }],
+      [MACHINE, STORED, DRAIN],
+    ],
+  }
+  const seen: Record<string, string> = {}
+  for (const [way, calls] of Object.entries(ways)) {
+    await using node = await startNode(RULES)
+    const hr = node.client('hr', MACHINE)
+    await hr(REGISTER, { body: { Name: 'hr-agent', Port: 80 } })
+    const statuses = []
+    for (const [from, line, body] of calls)
+      statuses.push((await node.client('pay', from)(line, { body })).status)
+    await node.pass(2_000)
+    seen[way] = `${statuses.join()} ${(await hr('GET /v1/health/state/critical')).text}`
+  }
+  expect(seen).toEqual({
+    moved: '200,200,200 []',
+    movedAndRenamed: '200,200,200 []',
+    patched: '200,403 []',
+    registered: '400,404 []',
+  })
+})

@@ -43,6 +43,7 @@ export {
   isMadeByAgent,
   MAINTENANCE_CHECK,
   MAINTENANCE_KEY,
+  claimsNode,
   maintenanceOf,
   NODE_CHECKS,
   NODE_MAINTENANCE_KEY,

@@ -24,9 +24,17 @@ export function isCheckOfNode(id: string): boolean {
 const MAINTENANCE_KEYS = [MAINTENANCE_KEY, NODE_MAINTENANCE_KEY] as const
 export type MaintenanceKey = (typeof MAINTENANCE_KEYS)[number]
 
-export function beginMaintenance(key: MaintenanceKey, reason: string): Patch {
+/** A patch of the registrar, which has checked the rights for the node. */
+type MaintenancePatch = Patch & { readonly kind: MaintenanceKey }
+
+/** Whether a caller sets the key of a node's maintenance itself, which affects all services there. */
+export function claimsNode(patch: Patch): boolean {
+  return typeof patch.metadata?.[NODE_MAINTENANCE_KEY] === 'string' && !('kind' in patch)
+}
+
+export function beginMaintenance(key: MaintenanceKey, reason: string): MaintenancePatch {
   const text = reason.slice(0, LIMITS.statusReasonMaxLength).replace(/\p{Cs}$/u, '')
-  return { statusOverride: 'out_of_service', metadata: { [key]: text } }
+  return { kind: key, statusOverride: 'out_of_service', metadata: { [key]: text } }
 }
 
 /** The drain stays while the other kind of maintenance holds. */

@@ -83,6 +83,10 @@ export class Registrar {
     const { env } = this.#writer.instances.place
     this.#writer.demand('persistent.register', { env, service, id: registration.id })
     checkNewName(wanted)
+    if (NODE_MAINTENANCE_KEY in (wanted.facts.metadata ?? {}) && !this.#writer.may('write')) {
+      const message = `The key "${NODE_MAINTENANCE_KEY}" puts a whole node into maintenance, which needs the right to write all services; omit it from Meta.`
+      throw new RegistryError('invalid_argument', message)
+    }
     await this.#shared.inTurn(registration.id, () => this.#register(wanted))
   }
 
@@ -155,9 +159,7 @@ export class Registrar {
     const writable = (): Indexed[] =>
       [...index.find('node', node)].filter(isOfAgent).filter(this.resolver.writable.among)
     if (reason === undefined) {
-      const isMarked = ({ instance }: Indexed): boolean =>
-        NODE_MAINTENANCE_KEY in instance.record.content.metadata
-      await this.#maintain(writable().filter(isMarked), NODE_MAINTENANCE_KEY, reason)
+      await this.#maintain(writable().filter(hasNodeMaintenance), NODE_MAINTENANCE_KEY, reason)
       await Promise.all(
         writable()
           .filter(isNeedless)
@@ -210,8 +212,15 @@ export class Registrar {
     const checked = { ...wanted.registration, checks: keptOf(checks) }
     const { agents } = sharersOf(writable, checked)
     const registration = { ...checked, ...(agents && { agents }) }
-    const inherited = same ? [] : this.#maintenanceFor(registration, replaced)
-    await this.#store(key, { protocol: 'consul', ...wanted, registration, checks })
+    const stored = { protocol: 'consul', ...wanted, registration, checks } as const
+    const hasMoved = same !== undefined && !isSameNode(same.registration, registration)
+    const inherited = same && !hasMoved ? [] : this.#maintenanceFor(registration, replaced)
+    if (hasMoved && hasNodeMaintenance(same)) {
+      // Before the move, so that no reader sees the maintenance of the old node on the new one.
+      await this.#store(key, { ...stored, isDryRun: true })
+      instances.set(key, endMaintenance(NODE_MAINTENANCE_KEY, same.instance))
+    }
+    await this.#store(key, stored)
     for (const [kind, reason] of inherited) instances.set(key, beginMaintenance(kind, reason))
     await Promise.all(replaced.filter((old) => old !== same).map((old) => this.#cancel(old)))
     await this.#markSharers(registration)
@@ -284,15 +293,20 @@ export class Registrar {
     await Promise.all(all.map(({ key }) => instances.shipped(key)))
   }
 
-  /** A new instance takes over the maintenance of the one that it replaces, or that of its node. */
+  /** An instance keeps the maintenance of the service that it replaces, and takes that of its node. */
   #maintenanceFor(
-    { node }: Registration,
+    registration: Registration,
     [old]: readonly Indexed[],
   ): ReturnType<typeof maintenanceOf> {
-    if (old) return maintenanceOf(old.instance)
+    const own = old ? maintenanceOf(old.instance) : []
+    if (old && isSameNode(old.registration, registration)) return own
+    const { node } = registration
     const neighbour = this.resolver.firstOn(node) ?? this.#shared.index.nodeNamed(node)
-    const kinds = neighbour ? maintenanceOf(neighbour.instance) : []
-    return kinds.filter(([kind]) => kind === NODE_MAINTENANCE_KEY)
+    const ofNode = neighbour ? maintenanceOf(neighbour.instance) : []
+    return [
+      ...own.filter(([kind]) => kind === MAINTENANCE_KEY),
+      ...ofNode.filter(([kind]) => kind === NODE_MAINTENANCE_KEY),
+    ]
   }
 
   /** Marks the first replica, so that the deregistration of the refused one cannot remove it. */
@@ -339,4 +353,12 @@ function keptOf(checks: readonly WantedCheck[]): NonNullable<Registration['check
 function isSamePlace(left: Registration, right: Registration): boolean {
   const isSameAgent = agentIn(left) === agentIn(right)
   return isSameAgent && (left.via === 'catalog' || addressIn(left) === addressIn(right))
+}
+
+function isSameNode(left: Registration, right: Registration): boolean {
+  return left.node === right.node && left.via === right.via
+}
+
+function hasNodeMaintenance({ instance }: Indexed): boolean {
+  return NODE_MAINTENANCE_KEY in instance.record.content.metadata
 }

@@ -6,6 +6,7 @@
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import {
+  claimsNode,
   SENTINEL_ENV,
   type Locations,
   type PersistentInstances,
@@ -98,8 +99,8 @@ export const instances = {
   }),
   renew: services.renews(service),
   renewMany: services.renews((items) => (items.length > 0 ? items.map(service) : some())),
-  set: services.writes(service, { audit: patched, signs: 2 }),
-  setAnywhere: services.writes(service, { audit: patched, signs: 2 }),
+  set: services.writes(patchedServices, { audit: patched, signs: 2 }),
+  setAnywhere: services.writes(patchedServices, { audit: patched, signs: 2 }),
   cancel: services.writes(service, { audit: instance, signs: 2 }),
   cancelAnywhere: services.writes(service, { audit: instance, signs: 2 }),
   protect: services.writes(service, {
@@ -199,6 +200,10 @@ function serviceOrNodes(key: ServiceKey): Touched {
 
 function readableBy({ may }: Scope): (key: ServiceKey) => boolean {
   return (key) => may(service(key))
+}
+
+function patchedServices(key: ServiceKey, patch: Patch): Touched {
+  return claimsNode(patch) ? { name: '', env: key.env, below: 'all' } : service(key)
 }
 
 function patched([ref, patch]: readonly [InstanceRef, Patch, ...unknown[]]): AuditSubject[] {
