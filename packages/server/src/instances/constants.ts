@@ -13,10 +13,15 @@ export const STALL_MS = 1_000
 /** After a longer stall the node takes a new incarnation, which is home of no instance. */
 export const LOST_MS = 5_000
 
-/** The lifetime of tombstones, and of versions that no node refreshed. */
+/**
+ * The horizon: tombstones, and live records that no node has refreshed, are dropped at this age.
+ */
 export const HORIZON_MS = 7_200_000
 
-/** The last part of a record's lifetime, when no digest includes it: nodes drop it at slightly different times. */
+/**
+ * A record leaves the digest this long before the horizon. Nodes drop it at slightly different
+ * times, and a sync would otherwise copy it back to the node that dropped it first.
+ */
 export const QUIET_MS = HORIZON_MS / 10
 
 /** After this silence a node is removed from the members. */

@@ -24,7 +24,7 @@ export type { Facts, FactsRequest } from './record/facts.ts'
 export type { LoadTally } from './loading/load.ts'
 export { InstancePlane, type BatchRenewal, type Registered } from './plane.ts'
 export type { PlaneLimits, PlaneOptions } from './plane-core.ts'
-export type { Spreading, ZoneWrite } from './writes/spreading.ts'
+export type { WriteContext, ZoneWrite } from './writes/write-context.ts'
 export type { ProtectionState } from './protection/protection.ts'
 export {
   effectiveStatus,
@@ -37,7 +37,7 @@ export {
   type Patch,
 } from './record/record.ts'
 export type { RegisterRequest } from './writes/register.ts'
-export type { Evidence } from './writes/renew.ts'
+export type { Expected } from './writes/renew.ts'
 export {
   ClusterStatusView,
   type ClusterStatus,

@@ -10,7 +10,7 @@ import type { ServiceKey } from './record/instance-key.ts'
 import type { Patch } from './record/record.ts'
 import type { Origin } from './record/stamp.ts'
 
-/** How many members this node hears. */
+/** Whether this node receives the heartbeats of the other members. */
 export interface Reach {
   /** True while this node hears fewer than half of the members. */
   readonly isCutOff: boolean
@@ -25,7 +25,7 @@ export interface Neighbours {
   standing(home: Origin): Exclude<Standing, 'own'>
   /** Plane time at which a home was lost. */
   lostAtMs(home: Origin, nowMs: number): number
-  /** True when another node may decide about the instances of `node`. Otherwise this node decides. */
+  /** True when this node has heard of `node`, and so leaves the lapse of its instances to it. */
   isKnown(node: string): boolean
   readonly isolation: Reach
   /** Called after a local write. `lifeOnly`: content and override did not change. */
@@ -45,7 +45,7 @@ export interface Neighbours {
 }
 
 /** A node without peers. */
-export const NOBODY: Neighbours = {
+export const NO_PEERS: Neighbours = {
   standing: () => 'lost',
   lostAtMs: (_home, nowMs) => nowMs,
   isKnown: () => false,

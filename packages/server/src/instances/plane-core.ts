@@ -21,7 +21,7 @@ import { Completeness } from './reads/completeness.ts'
 import { HORIZON_MS, MEMBER_HORIZON_MS, QUIET_MS, UNKNOWN } from './constants.ts'
 import { Digest } from './table/digest.ts'
 import { shownStatus, type Entry, type Standing } from './table/entry.ts'
-import { hasSameFacts, sameToClients } from './record/likeness.ts'
+import { hasSameFacts, isSameToClients } from './record/likeness.ts'
 import { remember, withReason } from './reads/history.ts'
 import { Homes } from './table/homes.ts'
 import { HybridClock } from './record/hybrid-clock.ts'
@@ -30,11 +30,11 @@ import { Memory } from './loading/memory.ts'
 import { checkRoom } from './table/room.ts'
 import { merge } from './record/merge.ts'
 import { shownForeign } from './names/name-index.ts'
-import { NOBODY, type Neighbours, type OtherZones } from './neighbours.ts'
-import type { Spreading, ZoneWrite } from './writes/spreading.ts'
+import { NO_PEERS, type Neighbours, type OtherZones } from './neighbours.ts'
+import type { WriteContext, ZoneWrite } from './writes/write-context.ts'
 import { PlaneTime } from './plane-time.ts'
 import { Protection } from './protection/protection.ts'
-import { isLive, POLICY_ID, vouched, type InstanceRecord } from './record/record.ts'
+import { isLive, POLICY_ID, withVersion, type InstanceRecord } from './record/record.ts'
 import { wallMsOf, type Origin } from './record/stamp.ts'
 import { Table } from './table/table.ts'
 import { TimingWheel } from './liveness/timing-wheel.ts'
@@ -81,7 +81,7 @@ export class PlaneCore {
   readonly memory = new Memory()
   readonly lapseLog: LapseLog
   /** Set once in a cluster, before the plane is used. */
-  neighbours: Neighbours = NOBODY
+  neighbours: Neighbours = NO_PEERS
   /** Set together with `neighbours`. */
   zones: OtherZones | undefined
   /** Called when an instance appears or disappears, ends, or gets other content or another override. */
@@ -106,15 +106,16 @@ export class PlaneCore {
   isServing = false
   /** Counts every write, so that the warm start only writes a changed table. */
   writes = 0
-  #feedOrigin: Origin
+  /** Identifies this process in resume tokens. Unlike an incarnation, it survives a stall. */
+  feedOrigin: Origin
 
-  constructor(options: PlaneOptions, { onStall, leave }: PlaneReactions) {
+  constructor(options: PlaneOptions, { onStall, evictOrHide }: PlaneReactions) {
     const { node, clock, random, limits } = options
     this.options = options
     this.time = new PlaneTime(clock, onStall)
     this.completeness = new Completeness(this.time.nowMs())
     this.stamps = new HybridClock(node, clock)
-    this.#feedOrigin = this.stamps.origin
+    this.feedOrigin = this.stamps.origin
     this.wheel = new TimingWheel(this.time.nowMs())
     this.feed = new ChangeFeed({ clock, ringSize: limits.changeRingSize })
     this.homes = new Homes((origin) => this.#standingOf(origin))
@@ -124,7 +125,7 @@ export class PlaneCore {
       defaultTtlMs: limits.defaultTtlMs,
       isShared: () => this.homes.areShared,
       isPaused: () => this.neighbours.isolation.isHolding,
-      leave,
+      evictOrHide,
       hold: (entry) => {
         entry.service.isolated?.delete(entry)
         this.hold(entry)
@@ -133,15 +134,10 @@ export class PlaneCore {
     this.lapseLog = new LapseLog({ protection: this.protection, clock, log: options.log })
   }
 
-  /** Identifies this process in resume tokens. Unlike the incarnation of a home, it does not change after a stall. */
-  get feedOrigin(): Origin {
-    return this.#feedOrigin
-  }
-
   /** Continues after the last stamp of an earlier process of this node. Must be the first call. */
   startAfter(lastStamp: number): void {
     invariant(this.writes === 0, 'startAfter must be the first call')
-    this.#feedOrigin = this.stamps.startAfter(lastStamp)
+    this.feedOrigin = this.stamps.startAfter(lastStamp)
   }
 
   /** True when this incarnation is the home of an entry. */
@@ -163,9 +159,9 @@ export class PlaneCore {
   }
 
   /** Merges a write into an entry, and replicates it unless it is `local`. */
-  write(entry: Entry, parts: Partial<InstanceRecord> & Spreading, note?: ChangeNote): void {
+  write(entry: Entry, parts: Partial<InstanceRecord> & WriteContext, note?: ChangeNote): void {
     const { life = null, content = null, override = null, local = false } = parts
-    this.admit(entry, merge(entry.record, { life, content, override }), note)
+    this.setRecord(entry, merge(entry.record, { life, content, override }), note)
     if (!local) this.neighbours.wrote(entry, content === null && override === null)
   }
 
@@ -173,7 +169,7 @@ export class PlaneCore {
    * Sets the merged record of an entry, and updates the counts, the group of its home, the digest,
    * protection and the history. Records a change if the entry looks different to clients.
    */
-  admit(entry: Entry, record: InstanceRecord, given?: ChangeNote): void {
+  setRecord(entry: Entry, record: InstanceRecord, given?: ChangeNote): void {
     const note = given && withReason(given, entry.record, record)
     this.#alter(entry, note, () => {
       entry.record = record
@@ -191,23 +187,27 @@ export class PlaneCore {
     this.writes += 1
   }
 
-  /** Shows a hidden entry again. It counts as new, and so compensates its own loss in protection. */
+  /**
+   * Shows a hidden entry again. Protection counted it as a loss, and now counts it as a newcomer.
+   */
   reveal(entry: Entry, nowMs: number): void {
-    entry.bornAtMs = nowMs
+    entry.appearedAtMs = nowMs
     this.setHidden(entry, false, { event: 'shown' })
   }
 
-  /** Makes a new incarnation the home of the node's own instance. */
+  /**
+   * Gives the record of this node itself a new version, with the current incarnation as its home.
+   */
   adopt(entry: Entry): void {
     const { life } = entry.record
     if (!life) return
     const lifeVersion = this.stamps.next(life.lifeVersion)
-    this.write(entry, { life: vouched(life, lifeVersion, this.stamps.origin) })
+    this.write(entry, { life: withVersion(life, lifeVersion, this.stamps.origin) })
   }
 
   /** Records a renewal, which also ends the hold of protection. */
   renewed(entry: Entry, nowMs: number): void {
-    entry.evidenceAtMs = nowMs
+    entry.lastRenewalMs = nowMs
     if (entry.heldSinceMs === 0 && !this.protection.isHeld(entry)) return
     this.protection.recover(entry)
     const note = { event: 'renewed_while_held' } as const
@@ -215,7 +215,7 @@ export class PlaneCore {
     this.release(entry, note)
   }
 
-  /** Marks an entry as no longer held, which is a visible change. */
+  /** Ends the hold of an entry, which is a visible change. */
   release(entry: Entry, note: ChangeNote = { event: 'released' }): void {
     if (entry.heldSinceMs === 0) return
     this.#alter(entry, note, () => {
@@ -223,7 +223,7 @@ export class PlaneCore {
     })
   }
 
-  /** Marks an entry as held by protection, which is a visible change. */
+  /** Keeps a lapsed entry visible as held, which is a visible change. */
   hold(entry: Entry, detail?: string): void {
     const note: ChangeNote = { event: 'held', ...(detail !== undefined && { detail }) }
     this.#alter(entry, note, () => {
@@ -245,10 +245,10 @@ export class PlaneCore {
    * Schedules the removal of a tombstone in `leftMs`. Drops the oldest tombstone when there are too
    * many.
    */
-  bury(entry: Entry, nowMs: number, leftMs = HORIZON_MS): void {
+  scheduleTombstone(entry: Entry, nowMs: number, leftMs = HORIZON_MS): void {
     this.tombstones.delete(entry)
     this.tombstones.add(entry)
-    // An old tombstone from disk waits until the node has met its peers.
+    // A tombstone from disk may be past the horizon, but must last until `reviewAged` sees it.
     const keptMs = this.memory.aged.has(entry) ? HORIZON_MS : leftMs
     this.wheel.schedule(entry, nowMs + Math.max(0, keptMs - QUIET_MS))
     if (this.tombstones.size <= this.options.limits.tombstonesMax) return
@@ -262,12 +262,13 @@ export class PlaneCore {
     if (isLive(entry.record)) this.liveCount -= 1
     this.neighbours.forget(entry)
     this.homes.place(entry, undefined)
-    this.fade(entry)
+    this.removeFromDigest(entry)
     this.memory.aged.delete(entry)
     this.wheel.cancel(entry)
     this.tombstones.delete(entry)
     this.table.drop(entry)
     this.writes += 1
+    // The protection policy of a service is dropped with its last instance.
     const policies = entry.service.withId(POLICY_ID)
     if (entry.service.records === policies.length) {
       for (const policy of policies) {
@@ -277,12 +278,13 @@ export class PlaneCore {
     }
   }
 
-  /** Removes an entry from the digest, so that peers no longer learn of it. */
-  fade(entry: Entry): void {
+  /** Removes an entry from the digest, so that syncs no longer send it to peers. */
+  removeFromDigest(entry: Entry): void {
     this.digest.remove(entry, this.time.lastMs)
-    if (this.isJudged(entry)) this.memory.forget(entry.record)
+    if (this.canLapse(entry)) this.memory.forget(entry.record)
   }
 
+  /** Adds an event to the history of an entry. */
   remember(entry: Entry, { event, detail }: ChangeNote): void {
     const atMs = this.options.clock.wallMs()
     const seen = detail === undefined ? { atMs, event } : { atMs, event, detail }
@@ -290,7 +292,7 @@ export class PlaneCore {
   }
 
   /** False for the nodes of the registry, which never lapse and do not count in protection. */
-  isJudged(entry: Entry): boolean {
+  canLapse(entry: Entry): boolean {
     return entry.service.name !== DISCOVERY_SERVICE
   }
 
@@ -298,36 +300,42 @@ export class PlaneCore {
     return this.isOwn(origin) ? 'own' : this.neighbours.standing(origin)
   }
 
-  /** True when this node decides about the lapse of an entry: it is the home, or no other node can decide. */
-  judges(entry: Entry): boolean {
+  /**
+   * True when this node decides whether an entry has lapsed: it is the home, was the home in an
+   * earlier incarnation, or knows nothing of the home, so that no other node will decide.
+   */
+  decidesLapse(entry: Entry): boolean {
     const { home } = entry
-    if (!home || !this.isJudged(entry)) return false
+    if (!home || !this.canLapse(entry)) return false
     const { node } = home.origin
     return home.standing === 'own' || node === this.options.node || !this.neighbours.isKnown(node)
   }
 
-  /** Updates the two sets of protection: visible entries, and entries that this node judges. */
-  account(entry: Entry): void {
-    const isCounted = entry.isShown() && this.isJudged(entry)
+  /**
+   * Updates the two sets of protection: that of the service has all visible entries, and that of
+   * the node those about which this node decides.
+   */
+  updateProtection(entry: Entry): void {
+    const isCounted = entry.isShown() && this.canLapse(entry)
     if (!isCounted && entry.countedIn === 0) return
     const ttlMs = entry.record.content?.ttlMs ?? 0
-    const isOurs = isCounted && this.judges(entry) && !entry.record.content?.persistence
+    const isOurs = isCounted && this.decidesLapse(entry) && !entry.record.content?.persistence
     this.protection.count(entry, { isCounted, isOurs, ttlMs }, this.time.lastMs)
   }
 
   /** Updates the parts that depend on a record but are not visible to clients. */
-  #follow(entry: Entry, before: InstanceRecord): void {
+  #updateIndexes(entry: Entry, before: InstanceRecord): void {
     const { record } = entry
     if (record !== before) {
       this.homes.place(entry, isLive(record) ? record.life.home : undefined)
       const nowMs = this.time.lastMs
       if (entry.inDigest) this.digest.replace(entry, before, nowMs)
-      if (this.isFading(entry)) this.digest.remove(entry, nowMs)
+      if (this.isNearHorizon(entry)) this.digest.remove(entry, nowMs)
       else this.digest.add(entry, nowMs)
     }
     if (!entry.isShown()) entry.heldSinceMs = 0
     if (entry.heldSinceMs === 0) entry.service.isolated?.delete(entry)
-    this.account(entry)
+    this.updateProtection(entry)
   }
 
   /** Time until a record expires, if no node refreshes it. */
@@ -335,12 +343,12 @@ export class PlaneCore {
     const { life } = entry.record
     if (!life) return Number.POSITIVE_INFINITY
     const sinceMs = life.tombAtMs > 0 ? life.tombAtMs : wallMsOf(life.lifeVersion)
-    const isMember = !this.isJudged(entry) && isLive(entry.record)
+    const isMember = !this.canLapse(entry) && isLive(entry.record)
     return sinceMs + (isMember ? MEMBER_HORIZON_MS : HORIZON_MS) - this.options.clock.wallMs()
   }
 
-  /** True when a record is so old that the digest excludes it. */
-  isFading(entry: Entry): boolean {
+  /** True when a record will soon expire. The digest excludes it; see `QUIET_MS`. */
+  isNearHorizon(entry: Entry): boolean {
     return this.ageLeftMs(entry) <= QUIET_MS
   }
 
@@ -356,6 +364,7 @@ export class PlaneCore {
     this.shownServices += Number(service.shownCount > 0) - Number(shownBefore > 0)
   }
 
+  /** Runs `change`, then updates all that depends on the entry, and notifies listeners. */
   #alter(entry: Entry, note: ChangeNote | undefined, change: () => void): void {
     const before = { record: entry.record, shown: entry.isShown(), heldMs: entry.heldSinceMs }
     const statusBefore = shownStatus(entry)
@@ -363,11 +372,11 @@ export class PlaneCore {
     this.recount(entry, change)
     const live = isLive(entry.record)
     const shown = entry.isShown()
-    this.#follow(entry, before.record)
+    this.#updateIndexes(entry, before.record)
     this.liveCount += Number(live) - Number(wasLive)
     this.shownCount += Number(shown) - Number(before.shown)
     if (live) this.tombstones.delete(entry)
-    else if (wasLive) entry.evidenceAtMs = UNKNOWN
+    else if (wasLive) entry.lastRenewalMs = UNKNOWN
     const hasEnded = !live && entry.record.life !== before.record.life
     if (shown !== before.shown || hasEnded || !hasSameFacts(before.record, entry.record)) {
       this.onChange(entry)
@@ -377,7 +386,7 @@ export class PlaneCore {
     const isSameHold = entry.heldSinceMs > 0 === before.heldMs > 0
     if (!isSameHold || shownStatus(entry) !== statusBefore) this.onStatus(entry, statusBefore, note)
     const looksSame =
-      entry.heldSinceMs === before.heldMs && sameToClients(before.record, entry.record)
+      entry.heldSinceMs === before.heldMs && isSameToClients(before.record, entry.record)
     if (shown === before.shown && (!shown || looksSame)) return
     this.feed.append(entry, shown ? undefined : note?.reason)
     this.options.metrics.changes.inc()
@@ -387,5 +396,5 @@ export class PlaneCore {
 
 export interface PlaneReactions {
   readonly onStall: (delayMs: number) => void
-  readonly leave: (entry: Entry) => void
+  readonly evictOrHide: (entry: Entry) => void
 }

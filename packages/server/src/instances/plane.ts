@@ -17,14 +17,14 @@ import { explain, type Explanation, type ExplainQuery } from './reads/explain.ts
 import type { FactsRequest } from './record/facts.ts'
 import { find, findGuests, findShown, instanceNotFound, resolve } from './table/find.ts'
 import { superseded } from './record/lifetime.ts'
-import { lastRenewedWallMs, leave, onStall, sweep } from './liveness/lapse.ts'
+import { evictOrHide, lastRenewedWallMs, onStall, sweep } from './liveness/lapse.ts'
 import { ServiceNames } from './names/service-names.ts'
-import { NOBODY, type Neighbours } from './neighbours.ts'
+import { NO_PEERS, type Neighbours } from './neighbours.ts'
 import { cancelledRevision, PersistentRecords } from './writes/persistent.ts'
 import { load, type LoadTally } from './loading/load.ts'
 import type { StoredInstance, Patch } from './record/record.ts'
 import { PlaneCore, type PlaneOptions } from './plane-core.ts'
-import type { Spreading } from './writes/spreading.ts'
+import type { WriteContext } from './writes/write-context.ts'
 import { forbidsProtection, policyOf, type ProtectionState } from './protection/protection.ts'
 import {
   checkLimits,
@@ -33,7 +33,7 @@ import {
   registerSelf,
   type RegisterRequest,
 } from './writes/register.ts'
-import { renew, renewLive, renewMany, type Evidence } from './writes/renew.ts'
+import { renew, renewLive, renewMany, type Expected } from './writes/renew.ts'
 import { resume, tokenOf, type Resumption } from './changes/resume.ts'
 import { rollOf, type Roll } from './reads/roll.ts'
 import { protect, set } from './writes/set.ts'
@@ -77,12 +77,8 @@ export class InstancePlane implements Actor {
   /** Starts empty. Deadlines only pass while `run` is active. */
   constructor(options: PlaneOptions) {
     const core: PlaneCore = new PlaneCore(options, {
-      onStall: (delayMs) => {
-        onStall(core, delayMs)
-      },
-      leave: (entry) => {
-        leave(core, entry)
-      },
+      onStall: (delayMs) => onStall(core, delayMs),
+      evictOrHide: (entry) => evictOrHide(core, entry),
     })
     this.#core = core
     this.persistent = new PersistentRecords(core)
@@ -175,8 +171,8 @@ export class InstancePlane implements Actor {
   }
 
   /** Returns the home node of the instance. Throws `instance_not_found`, `superseded`, `ambiguous_zone`. */
-  renew(ref: InstanceRef, evidence: Evidence = {}): { readonly home: string } {
-    const renewal = renew(this.#core, ref, evidence)
+  renew(ref: InstanceRef, expected: Expected = {}): { readonly home: string } {
+    const renewal = renew(this.#core, ref, expected)
     if (renewal.outcome === 'missing') throw instanceNotFound(ref)
     const { life } = renewal.entry.record
     if (renewal.outcome === 'superseded' && life) throw superseded(ref, life.lifetime)
@@ -184,7 +180,7 @@ export class InstancePlane implements Actor {
   }
 
   /** Renews many instances at once. Throws for an invalid request before any deadline moves. */
-  renewMany(items: readonly (InstanceRef & Evidence)[]): BatchRenewal {
+  renewMany(items: readonly (InstanceRef & Expected)[]): BatchRenewal {
     const missing: number[] = []
     const superseded: number[] = []
     const homes = new Map<number, string>()
@@ -197,7 +193,7 @@ export class InstancePlane implements Actor {
   }
 
   /** Throws `instance_not_found`, `ambiguous_zone`, `forbidden`, `invalid_argument`. */
-  cancel(ref: InstanceRef, session?: number, { local, principal }: Spreading = {}): void {
+  cancel(ref: InstanceRef, session?: number, { local, principal }: WriteContext = {}): void {
     cancel(this.#core, ref, { session, local, principal })
   }
 
@@ -211,7 +207,7 @@ export class InstancePlane implements Actor {
     const entry = find(this.#core, ref)
     const revision = entry && cancelledRevision(entry.record)
     if (revision !== undefined) await this.persistent.undefine(this.resolve(ref), revision)
-    if (!entry || neighbours === NOBODY) return
+    if (!entry || neighbours === NO_PEERS) return
     await new Promise<void>((resolve) => {
       let forget = () => {}
       const cancel = options.clock.after(SHIP_WAIT_MS, () => {
@@ -226,7 +222,7 @@ export class InstancePlane implements Actor {
   }
 
   /** Applies an operator's patch. Throws `instance_not_found`, `limit_exceeded`, `forbidden`. */
-  set(ref: InstanceRef, patch: Patch, { local, principal }: Spreading = {}): ShownInstance {
+  set(ref: InstanceRef, patch: Patch, { local, principal }: WriteContext = {}): ShownInstance {
     return shown(set(this.#core, ref, { ...patch, local, principal }), ref)
   }
 
@@ -234,11 +230,11 @@ export class InstancePlane implements Actor {
   async setAnywhere(
     ref: InstanceRef,
     patch: Patch,
-    spreading: Spreading = {},
+    context: WriteContext = {},
   ): Promise<ShownInstance> {
-    const guest = this.#guestsOf(ref, spreading).find(({ hidden }) => !hidden)
-    if (!guest) return this.set(ref, patch, spreading)
-    await this.#core.zones?.writes.set(guest, patch, spreading.principal)
+    const guest = this.#guestsOf(ref, context).find(({ hidden }) => !hidden)
+    if (!guest) return this.set(ref, patch, context)
+    await this.#core.zones?.writes.set(guest, patch, context.principal)
     return shown(guest, ref)
   }
 
@@ -246,17 +242,14 @@ export class InstancePlane implements Actor {
   async cancelAnywhere(
     ref: InstanceRef,
     session?: number,
-    spreading: Spreading = {},
+    context: WriteContext = {},
   ): Promise<void> {
-    const guests = this.#guestsOf(ref, spreading)
-    const there = () =>
-      Promise.all(
-        guests.map(async (guest) =>
-          this.#core.zones?.writes.cancel(guest, session, spreading.principal),
-        ),
-      )
+    const guests = this.#guestsOf(ref, context)
+    const writes = this.#core.zones?.writes
+    const cancelGuests = () =>
+      Promise.all(guests.map(async (guest) => writes?.cancel(guest, session, context.principal)))
     if (guests.some(({ hidden }) => !hidden)) {
-      await there()
+      await cancelGuests()
       return
     }
     // First, since the zone is unknown once the instance is cancelled.
@@ -265,13 +258,13 @@ export class InstancePlane implements Actor {
     if (removal) await removal
     // The definition may have had no record yet, or another node may have ended it meanwhile.
     if (!removal || this.persistent.recordOf(key).life?.cancelled === false) {
-      this.cancel(key, session, spreading)
+      this.cancel(key, session, context)
     }
     // A site that the client has left may be unreachable. The instance lapses there by itself.
-    if (spreading.local !== true) await Promise.allSettled([this.shipped(key), there()])
+    if (context.local !== true) await Promise.allSettled([this.shipped(key), cancelGuests()])
   }
 
-  #guestsOf(ref: InstanceRef, { local }: Spreading): ReturnType<typeof findGuests> {
+  #guestsOf(ref: InstanceRef, { local }: WriteContext): ReturnType<typeof findGuests> {
     checkName(ref)
     return ref.zone === undefined || local === true ? [] : findGuests(this.#core, ref)
   }

@@ -150,7 +150,7 @@ export class NodeCluster {
 
   /** Resolves when the node also has the instances of other zones, or cannot get them now. */
   async hasZones(signal: AbortSignal): Promise<void> {
-    await this.#replicator.zones.caughtUp(signal)
+    await this.#replicator.zones.waitUntilSynced(signal)
     this.#assertNoOlder()
   }
 

@@ -192,8 +192,8 @@ export class RegistryNode implements Actor {
     const parts = [planning, keeping, ticking, channels, catalog, recording]
     const ends = parts.map(({ ended }) => ended)
     const failed = Promise.race([...ends, filesFailed, ...(joiningEnded ? [joiningEnded] : [])])
-    const caughtUp = this.#catchUp({ cluster, warmStart, catalog }, signal)
-    if (!(await Promise.race([caughtUp, failed]))) return
+    const waitUntilSynced = this.#catchUp({ cluster, warmStart, catalog }, signal)
+    if (!(await Promise.race([waitUntilSynced, failed]))) return
     // Declared last, so that it ends first: the table must not change while it is written.
     await using _serving = atEnd(() => this.#leave(app, cluster))
     await this.#serve({ instances, cluster, callers: bridges.callers }, url, signal)

@@ -127,7 +127,7 @@ export type {
   ServiceSnapshot,
   ServiceSummary,
   ShownInstance,
-  Spreading,
+  WriteContext,
 } from '../instances/index.ts'
 export {
   hostAndPortOf,

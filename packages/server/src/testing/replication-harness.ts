@@ -8,7 +8,7 @@
 import { seededRandom, silentLog } from '@rollcall/runtime'
 import { Entry, type Standing, ServiceTable } from '../instances/table/entry.ts'
 import { InstancePlane, type InstanceKey } from '../instances/index.ts'
-import { NOBODY, type Neighbours, type Reach } from '../instances/neighbours.ts'
+import { NO_PEERS, type Neighbours, type Reach } from '../instances/neighbours.ts'
 import { contentOf, type InstanceRecord, type Life } from '../instances/record/record.ts'
 import type { BootEnd } from '../instances/replication/boot.ts'
 import type { PeerMessage } from '../instances/replication/messages.ts'
@@ -118,7 +118,7 @@ export interface ScriptedNeighbours extends Neighbours {
 /** Connects a plane to scripted neighbours. */
 export function neighboursOf({ core }: InstancePlane): ScriptedNeighbours {
   const it: ScriptedNeighbours = {
-    ...NOBODY,
+    ...NO_PEERS,
     standings: new Map(),
     known: new Set(),
     hasRoute: true,

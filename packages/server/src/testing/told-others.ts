@@ -4,14 +4,14 @@
  * @module
  */
 
-import { NOBODY } from '../instances/neighbours.ts'
+import { NO_PEERS } from '../instances/neighbours.ts'
 import type { PlaneHarness } from './plane-harness.ts'
 
 /** Returns the ids of the instances that the plane replicates from now on, one for each write. */
 export function toldOthers({ plane }: Pick<PlaneHarness, 'plane'>): string[] {
   const told: string[] = []
   plane.useNeighbours({
-    ...NOBODY,
+    ...NO_PEERS,
     wrote(entry) {
       told.push(entry.id)
     },
@@ -23,7 +23,7 @@ export function toldOthers({ plane }: Pick<PlaneHarness, 'plane'>): string[] {
 export function ackOnDemand({ plane }: Pick<PlaneHarness, 'plane'>): (() => void)[] {
   const waiting: (() => void)[] = []
   plane.useNeighbours({
-    ...NOBODY,
+    ...NO_PEERS,
     whenShipped(_entry, done) {
       waiting.push(done)
       return () => {}

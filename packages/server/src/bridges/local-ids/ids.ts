@@ -105,7 +105,7 @@ export function storedIdOf(
 
 /**
  * Returns the registrations that share an id with this one, and the `agents` that all of them must
- * have. Where there are many, earlier registrations have marked the others.
+ * have. Where there are many, earlier registrations have updated the others.
  */
 export function sharersOf(
   { index, among }: Finder,

@@ -15,7 +15,12 @@
 
 import { together, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import type { Catalog } from '../../catalog/index.ts'
-import type { InstancePlane, Registering, ShownInstance, Spreading } from '../../instances/index.ts'
+import type {
+  InstancePlane,
+  Registering,
+  ShownInstance,
+  WriteContext,
+} from '../../instances/index.ts'
 import { AppChanges } from './app-changes.ts'
 import { silentSinceMs, type HealthOptions } from './health.ts'
 import { listApps, type AppQuery, type AppSummary } from './app-list.ts'
@@ -190,7 +195,7 @@ export class SentinelDirectory implements Actor {
   async remove(
     app: string,
     address: MachineAddress,
-    { principal }: Spreading = {},
+    { principal }: WriteContext = {},
   ): Promise<boolean> {
     const { instances, catalog } = this.#options
     const id = idOf(address)

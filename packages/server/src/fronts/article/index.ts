@@ -59,7 +59,7 @@ function addWriteRoutes(api: FastifyInstance): void {
     handle({ body, operations: { instances } }) {
       const request = new ArticleRequest(body)
       const written = { ref: request.key(instances.place.zone), facts: request.facts() }
-      instances.register({ protocol: 'article', ...written, ...request.spreading() })
+      instances.register({ protocol: 'article', ...written, ...request.context() })
       return DONE
     },
   })
@@ -78,9 +78,9 @@ function addWriteRoutes(api: FastifyInstance): void {
     const { instances } = operations
     const request = new ArticleRequest(body)
     const key = request.key(instances.place.zone)
-    const spreading = request.spreading()
-    instances.cancel(key, undefined, spreading)
-    if (spreading.local !== true) await instances.shipped(key)
+    const context = request.context()
+    instances.cancel(key, undefined, context)
+    if (context.local !== true) await instances.shipped(key)
     return sendPlain(reply, DONE)
   })
 }

@@ -5,7 +5,7 @@
  */
 
 import { DISCOVERY_SERVICE, invalidArgument, LIMITS } from '@rollcall/protocol'
-import type { FactsRequest, InstanceKey, ServiceKey, Spreading } from '../../operations/index.ts'
+import type { FactsRequest, InstanceKey, ServiceKey, WriteContext } from '../../operations/index.ts'
 import { nameIn } from '../shared/foreign-names.ts'
 
 /** The name under which the original's nodes find each other. */
@@ -49,7 +49,7 @@ export class ArticleRequest {
    * With `replication`, the sender informs the other nodes itself, like the original's nodes. Throws
    * `invalid_argument`.
    */
-  spreading(): Spreading {
+  context(): WriteContext {
     const replication = this.#fields.get('replication') ?? false
     if (typeof replication === 'boolean') return { local: replication }
     throw invalidArgument('replication must be true or false.', { field: 'replication' })

@@ -174,7 +174,7 @@ function joinAs(node: string, { plane: { core } }: AppHarness): void {
   const record = other.record(place)
   if (!record) throw new Error('A node that registered itself has a record.')
   const key = { ...other.ref(place), zone: 'z1' }
-  core.admit(core.table.take(key, core.feed.revision), record)
+  core.setRecord(core.table.take(key, core.feed.revision), record)
 }
 
 describe('the registry itself', () => {

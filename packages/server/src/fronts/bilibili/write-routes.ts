@@ -16,7 +16,7 @@ import {
   type Patch,
   type ServiceKey,
   type ShownInstance,
-  type Spreading,
+  type WriteContext,
 } from '../../operations/index.ts'
 import { contentTimeOf } from '../shared/nanoseconds.ts'
 import { goneFirst } from '../shared/renewal-errors.ts'
@@ -179,7 +179,7 @@ function overridden({ record }: ShownInstance, patch: Patch): Patch {
 }
 
 /** A node of the original informs the other nodes itself. */
-function spreadingOf(parameters: Parameters): Spreading {
+function spreadingOf(parameters: Parameters): WriteContext {
   return { local: parameters.flag('replication') }
 }
 

@@ -142,7 +142,7 @@ export class ChangeFeed {
    * ring no longer contains these changes.
    */
   since(key: ServiceKey, service: ServiceTable | undefined, revision: number): Changed | undefined {
-    if (!service || revision < service.bornRevision) return this.#scan(key, revision)
+    if (!service || revision < service.createRevision) return this.#scan(key, revision)
     const changes = new ChangeSet()
     for (let at = service.revision; at > revision;) {
       const change = this.#at(at)

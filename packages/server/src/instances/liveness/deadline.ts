@@ -7,17 +7,17 @@
 import { REFRESH_MS, UNKNOWN } from '../constants.ts'
 import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { isLive, vouched, type LiveRecord } from '../record/record.ts'
+import { isLive, withVersion, type LiveRecord } from '../record/record.ts'
 import { wallMsOf } from '../record/stamp.ts'
 
 /** Plane time at which an entry lapses, if this node is its home. */
 export function deadlineOf(entry: Entry): number {
-  return entry.evidenceAtMs + (entry.record.content?.ttlMs ?? 0)
+  return entry.lastRenewalMs + (entry.record.content?.ttlMs ?? 0)
 }
 
 /** Schedules an entry for its deadline, or for its next refresh if that is earlier. */
 export function watchDeadline(core: PlaneCore, entry: Entry): void {
-  if (!core.isJudged(entry)) return
+  if (!core.canLapse(entry)) return
   // With a long ttl, the version could reach the horizon between two renewals.
   const refreshAtMs = core.time.lastMs + REFRESH_MS
   core.wheel.schedule(entry, Math.min(deadlineOf(entry), refreshAtMs))
@@ -32,7 +32,9 @@ export function isStale(core: PlaneCore, { life }: LiveRecord): boolean {
 export function refresh(core: PlaneCore, entry: Entry): void {
   const { life } = entry.record
   if (!life) return
-  core.write(entry, { life: vouched(life, core.stamps.next(life.lifeVersion), core.stamps.origin) })
+  core.write(entry, {
+    life: withVersion(life, core.stamps.next(life.lifeVersion), core.stamps.origin),
+  })
   watchDeadline(core, entry)
 }
 
@@ -47,7 +49,11 @@ export function claim(core: PlaneCore, entry: Entry): void {
   entry.hideAtMs = UNKNOWN
   const { life } = record
   const lifeVersion = core.stamps.next(life.lifeVersion)
-  core.write(entry, { life: vouched(life, lifeVersion, core.stamps.origin) }, { event: 'claimed' })
+  core.write(
+    entry,
+    { life: withVersion(life, lifeVersion, core.stamps.origin) },
+    { event: 'claimed' },
+  )
   core.options.metrics.claims.inc()
   if (entry.hidden) core.reveal(entry, core.time.lastMs)
   watchDeadline(core, entry)

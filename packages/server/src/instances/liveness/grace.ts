@@ -12,8 +12,11 @@ import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { forbidsProtection, policyOf } from '../protection/protection.ts'
 
-/** Returns true, and schedules the next step, for an entry that must stay visible although its time ended at `dueAtMs`. */
-export function isExcused(
+/**
+ * Keeps an entry visible after its time ended at `dueAtMs`, if its renewals may have gone to an
+ * unreachable node. Returns whether it did, and then has scheduled the next step.
+ */
+export function postponeLapse(
   core: PlaneCore,
   entry: Entry,
   { dueAtMs, nowMs }: { readonly dueAtMs: number; readonly nowMs: number },
@@ -21,7 +24,7 @@ export function isExcused(
   const { isHolding, missesMember } = core.neighbours.isolation
   if (isHolding && !forbidsProtection(policyOf(entry.service))) {
     core.isolate(entry)
-    fade(core, entry, nowMs)
+    ageOutOfDigest(core, entry, nowMs)
     return true
   }
   const ttlMs = entry.record.content?.ttlMs ?? 0
@@ -31,9 +34,12 @@ export function isExcused(
   return true
 }
 
-/** Removes an old record from the digest, as the other nodes do. The end of the isolation schedules its next step. */
-function fade(core: PlaneCore, entry: Entry, nowMs: number): void {
+/**
+ * Peers remove a record from their digests before the horizon, so this node must do so for a held
+ * one too. Nothing else is scheduled: all entries are visited when the isolation ends.
+ */
+function ageOutOfDigest(core: PlaneCore, entry: Entry, nowMs: number): void {
   if (!entry.inDigest) return
-  if (core.isFading(entry)) core.fade(entry)
+  if (core.isNearHorizon(entry)) core.removeFromDigest(entry)
   else core.wheel.schedule(entry, nowMs + core.ageLeftMs(entry) - QUIET_MS)
 }

@@ -10,7 +10,7 @@ import type { Clock, LogFields, Logger } from '@rollcall/runtime'
 import type { Entry, ServiceTable } from '../table/entry.ts'
 import type { Protection } from '../protection/protection.ts'
 
-const LOOK_EVERY_MS = 1_000
+const POLL_EVERY_MS = 1_000
 const QUIET_MS = 5_000
 /** A line is written after this time even if events continue. */
 const COLLECTED_MAX_MS = 30_000
@@ -49,7 +49,7 @@ export class LapseLog {
   /** The time of the first and of the last event that is not logged yet. */
   #events: { readonly firstMs: number; lastMs: number } | undefined
   #nowMs = 0
-  #lookedMs = 0
+  #polledAtMs = 0
 
   constructor(options: LapseLogOptions) {
     this.#options = options
@@ -74,14 +74,14 @@ export class LapseLog {
   /** Must be called every `TICK_MS`, after protection has decided about lapsed instances. */
   tick(nowMs: number): void {
     this.#nowMs = nowMs
-    if (nowMs - this.#lookedMs >= LOOK_EVERY_MS) this.#lookAtProtection(nowMs)
+    if (nowMs - this.#polledAtMs >= POLL_EVERY_MS) this.#pollProtection(nowMs)
     if (!this.#events) return
     const { firstMs, lastMs } = this.#events
     if (nowMs - lastMs >= QUIET_MS || nowMs - firstMs >= COLLECTED_MAX_MS) this.flush()
   }
 
-  #lookAtProtection(nowMs: number): void {
-    this.#lookedMs = nowMs
+  #pollProtection(nowMs: number): void {
+    this.#polledAtMs = nowMs
     const held = this.#options.protection.heldByService()
     for (const [service, count] of held) {
       const hold = this.#holds.get(service)

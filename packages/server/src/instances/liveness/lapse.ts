@@ -14,8 +14,8 @@ import {
 } from '../constants.ts'
 import { deadlineOf, isStale, refresh, watchDeadline } from './deadline.ts'
 import type { Entry } from '../table/entry.ts'
-import { attend, hide, orphanDue } from './orphans.ts'
-import { isExcused } from './grace.ts'
+import { applyStanding, hide, orphanDue } from './orphans.ts'
+import { postponeLapse } from './grace.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive, type Life } from '../record/record.ts'
 
@@ -26,17 +26,17 @@ import { isLive, type Life } from '../record/record.ts'
 export function* sweep(core: PlaneCore): Generator<void> {
   const { homes, wheel, time } = core
   const startMs = time.lastMs
-  yield* inSteps(core, attend, (visit) => {
-    homes.attend(STEP_ENTRIES, visit)
+  yield* inSteps(core, applyStanding, (visit) => {
+    homes.continueWalks(STEP_ENTRIES, visit)
   })
-  yield* inSteps(core, fallDue, (visit) => {
+  yield* inSteps(core, handleDue, (visit) => {
     wheel.sweep(startMs, STEP_ENTRIES, visit)
   })
   yield* core.protection.settle(time)
   core.lapseLog.tick(time.lastMs)
 }
 
-/** Repeats `step` until it visits fewer entries than it may. */
+/** Repeats `step`, which visits up to `STEP_ENTRIES` entries, until it runs out of entries. */
 function* inSteps(
   core: PlaneCore,
   handle: (core: PlaneCore, entry: Entry, nowMs: number) => void,
@@ -54,7 +54,7 @@ function* inSteps(
   }
 }
 
-function fallDue(core: PlaneCore, entry: Entry, nowMs: number): void {
+function handleDue(core: PlaneCore, entry: Entry, nowMs: number): void {
   if (!isLive(entry.record)) tombstoneDue(core, entry, nowMs)
   else if (entry.home?.standing !== 'own') orphanDue(core, entry, nowMs)
   else if (nowMs >= deadlineOf(entry)) deadlineDue(core, entry, nowMs)
@@ -63,9 +63,10 @@ function fallDue(core: PlaneCore, entry: Entry, nowMs: number): void {
 }
 
 function deadlineDue(core: PlaneCore, entry: Entry, nowMs: number): void {
-  if (isExcused(core, entry, { dueAtMs: deadlineOf(entry), nowMs })) return
-  // Nodes renew a persistent instance, so its lapse says nothing about the network of clients.
-  if (entry.record.content?.persistence) leave(core, entry)
+  if (postponeLapse(core, entry, { dueAtMs: deadlineOf(entry), nowMs })) return
+  // Protection guards against a network failure of clients. A persistent instance is renewed by a
+  // node, so it is not protected.
+  if (entry.record.content?.persistence) evictOrHide(core, entry)
   else core.protection.lapse(entry, nowMs)
 }
 
@@ -73,14 +74,14 @@ function deadlineDue(core: PlaneCore, entry: Entry, nowMs: number): void {
 function tombstoneDue(core: PlaneCore, entry: Entry, nowMs: number): void {
   if (entry.record.life === null || !entry.inDigest) core.drop(entry)
   else {
-    core.fade(entry)
+    core.removeFromDigest(entry)
     // The wheel has slots of one second, so the tombstone is already up to a second late.
     core.wheel.schedule(entry, nowMs + QUIET_MS - 1_000 - TICK_MS)
   }
 }
 
 /** Removes a lapsed entry from view. Only its home may evict it; other nodes hide it. */
-export function leave(core: PlaneCore, entry: Entry): void {
+export function evictOrHide(core: PlaneCore, entry: Entry): void {
   const { life } = entry.record
   if (!life) return
   if (entry.home?.standing === 'own') evict(core, entry, life)
@@ -90,9 +91,9 @@ export function leave(core: PlaneCore, entry: Entry): void {
 function evict(core: PlaneCore, entry: Entry, life: Life): void {
   const { clock, metrics } = core.options
   const detail = lastRenewal(core, entry)
-  const mark = { life: { ...life, evicted: true, tombAtMs: clock.wallMs() } }
-  core.write(entry, mark, { event: 'evicted', detail, reason: 'evicted' })
-  core.bury(entry, core.time.lastMs)
+  const evicted = { life: { ...life, evicted: true, tombAtMs: clock.wallMs() } }
+  core.write(entry, evicted, { event: 'evicted', detail, reason: 'evicted' })
+  core.scheduleTombstone(entry, core.time.lastMs)
   metrics.evictions.inc()
   core.lapseLog.evicted(entry)
 }
@@ -104,8 +105,8 @@ function lastRenewal(core: PlaneCore, entry: Entry): string {
 
 /** Epoch milliseconds of the last renewal on this node, if there was one. */
 export function lastRenewedWallMs(core: PlaneCore, entry: Entry): number | undefined {
-  if (entry.evidenceAtMs === UNKNOWN) return undefined
-  return core.options.clock.wallMs() - (core.time.lastMs - entry.evidenceAtMs)
+  if (entry.lastRenewalMs === UNKNOWN) return undefined
+  return core.options.clock.wallMs() - (core.time.lastMs - entry.lastRenewalMs)
 }
 
 /**
@@ -121,34 +122,35 @@ export function onStall(core: PlaneCore, delayMs: number): void {
 function fence(core: PlaneCore): void {
   core.options.metrics.selfFences.inc()
   core.stamps.reincarnate()
-  beginAgain(core)
+  startIncarnation(core)
 }
 
 /**
- * Takes an incarnation that is later than `inc`. Other nodes know `inc` from before the wall clock
- * went back, and would confuse this node with it.
+ * Takes an incarnation that is later than `inc`. If the wall clock went back, peers know `inc` from
+ * an earlier process, and would ignore the beats of this one as older.
  */
-export function outlive(core: PlaneCore, inc: number): void {
-  if (core.stamps.startAfter(inc).inc > inc) beginAgain(core)
+export function reincarnateAfter(core: PlaneCore, inc: number): void {
+  if (core.stamps.startAfter(inc).inc > inc) startIncarnation(core)
 }
 
 /** Starts a new incarnation. Its earlier instances stay visible for one more ttl, in which a renewal at any node claims them. */
-function beginAgain(core: PlaneCore): void {
+function startIncarnation(core: PlaneCore): void {
   core.neighbours.fenced()
-  for (const entry of core.protection.forgive()) {
+  for (const entry of core.protection.clearLapses()) {
     entry.hideAtMs = UNKNOWN
     core.release(entry)
   }
   core.homes.review()
   const nowMs = core.time.nowMs()
   for (const entry of core.table.entries()) {
-    entry.evidenceAtMs = UNKNOWN
+    entry.lastRenewalMs = UNKNOWN
     if (!isLive(entry.record) || entry.hidden) continue
-    if (!core.isJudged(entry)) {
+    // A member record. The one of this node moves to the new incarnation.
+    if (!core.canLapse(entry)) {
       if (entry.record.life.home.node === core.options.node) core.adopt(entry)
       continue
     }
     // Keeps existing hide times. Otherwise each stall would extend the life of a dead instance.
-    attend(core, entry, nowMs)
+    applyStanding(core, entry, nowMs)
   }
 }

@@ -11,12 +11,12 @@
 import { QUIET_MS, UNKNOWN } from '../constants.ts'
 import { watchDeadline } from './deadline.ts'
 import type { Entry } from '../table/entry.ts'
-import { isExcused } from './grace.ts'
+import { postponeLapse } from './grace.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
 
 /** Updates an entry after its home, the standing of its home, or the view of the members has changed. */
-export function attend(core: PlaneCore, entry: Entry, nowMs: number): void {
+export function applyStanding(core: PlaneCore, entry: Entry, nowMs: number): void {
   const { record, home } = entry
   if (!home || !isLive(record)) return
   if (home.standing === 'own') {
@@ -30,45 +30,46 @@ export function attend(core: PlaneCore, entry: Entry, nowMs: number): void {
   } else if (home.standing === 'lost' && entry.hideAtMs === UNKNOWN) {
     entry.hideAtMs = core.neighbours.lostAtMs(home.origin, nowMs) + record.content.ttlMs
   }
-  core.account(entry)
-  watch(core, entry, nowMs)
+  core.updateProtection(entry)
+  scheduleOrphan(core, entry, nowMs)
 }
 
 /** Schedules the next step of an entry: hide it, remove it from the digest, or drop it. */
-export function watch(core: PlaneCore, entry: Entry, nowMs: number): void {
-  const isWaiting = entry.hideAtMs !== UNKNOWN && !entry.hidden
+export function scheduleOrphan(core: PlaneCore, entry: Entry, nowMs: number): void {
+  const willHide = entry.hideAtMs !== UNKNOWN && !entry.hidden
   const agedAtMs = nowMs + untilAgedMs(core, entry)
-  // A record from disk gets its full ttl, however old it is.
-  const isAgeless = core.judges(entry) || core.memory.aged.has(entry)
-  if (isWaiting && isAgeless) core.wheel.schedule(entry, entry.hideAtMs)
-  else core.wheel.schedule(entry, isWaiting ? Math.min(entry.hideAtMs, agedAtMs) : agedAtMs)
+  // A record from disk may be past the horizon already, and still stays visible for its ttl.
+  const ignoresAge = core.decidesLapse(entry) || core.memory.aged.has(entry)
+  if (willHide && ignoresAge) core.wheel.schedule(entry, entry.hideAtMs)
+  else core.wheel.schedule(entry, willHide ? Math.min(entry.hideAtMs, agedAtMs) : agedAtMs)
 }
 
 /** Handles a due live entry with another node as its home. */
 export function orphanDue(core: PlaneCore, entry: Entry, nowMs: number): void {
   const { hidden, hideAtMs } = entry
-  const isOver = !hidden && hideAtMs !== UNKNOWN && nowMs >= hideAtMs
-  if (isOver && isExcused(core, entry, { dueAtMs: hideAtMs, nowMs })) return
-  if (isOver && core.judges(entry) && !entry.record.content?.persistence) {
-    core.account(entry)
+  const isHideDue = !hidden && hideAtMs !== UNKNOWN && nowMs >= hideAtMs
+  if (isHideDue && postponeLapse(core, entry, { dueAtMs: hideAtMs, nowMs })) return
+  // No other node will decide, so protection decides as for an instance of this node.
+  if (isHideDue && core.decidesLapse(entry) && !entry.record.content?.persistence) {
+    core.updateProtection(entry)
     core.protection.lapse(entry, nowMs)
   } else if (core.ageLeftMs(entry) <= 0) {
     // While this node is isolated, no other node can refresh the record.
     if (hidden || !core.neighbours.isolation.isHolding) core.drop(entry)
-  } else if (entry.inDigest && core.isFading(entry)) {
-    core.fade(entry)
-    watch(core, entry, nowMs)
-  } else if (isOver) hide(core, entry)
-  else watch(core, entry, nowMs)
+  } else if (entry.inDigest && core.isNearHorizon(entry)) {
+    core.removeFromDigest(entry)
+    scheduleOrphan(core, entry, nowMs)
+  } else if (isHideDue) hide(core, entry)
+  else scheduleOrphan(core, entry, nowMs)
 }
 
 export function hide(core: PlaneCore, entry: Entry): void {
   if (entry.hidden) return
   core.setHidden(entry, true, { event: 'hidden', detail: whyHidden(entry), reason: 'hidden' })
-  watch(core, entry, core.time.lastMs)
+  scheduleOrphan(core, entry, core.time.lastMs)
   core.options.metrics.hidden.inc()
-  // The loss of the node itself is logged as such.
-  if (core.isJudged(entry)) core.lapseLog.hidden(entry)
+  // The record of a lost member is not logged here; `MembershipLog` reports the loss.
+  if (core.canLapse(entry)) core.lapseLog.hidden(entry)
 }
 
 export function whyHidden({ record }: Entry): string {
@@ -76,7 +77,7 @@ export function whyHidden({ record }: Entry): string {
   return `its home node "${home}" is lost, and no other node received a renewal`
 }
 
-/** Time until an entry is due because of its age. */
+/** Time until an entry leaves the digest, or, if it has left it, until it is dropped. */
 function untilAgedMs(core: PlaneCore, entry: Entry): number {
   return core.ageLeftMs(entry) - (entry.inDigest ? QUIET_MS : 0)
 }

@@ -9,12 +9,12 @@
 import { ROAMING_RENEWALS, UNKNOWN } from '../constants.ts'
 import type { Entry } from '../table/entry.ts'
 
-/** Call this for each renewal that a client sends to this node, before `evidenceAtMs` changes. */
+/** Call this for each renewal that a client sends to this node, before `lastRenewalMs` changes. */
 export function noteDirect(entry: Entry, nowMs: number): void {
-  const { evidenceAtMs, record, wasForwarded } = entry
+  const { lastRenewalMs, record, wasForwarded } = entry
   const ttlMs = record.content?.ttlMs ?? 0
   // Clients renew after a third of the ttl, so another node received a renewal in between.
-  const wasElsewhere = evidenceAtMs !== UNKNOWN && nowMs - evidenceAtMs > ttlMs / 2
+  const wasElsewhere = lastRenewalMs !== UNKNOWN && nowMs - lastRenewalMs > ttlMs / 2
   note(entry, wasForwarded || wasElsewhere)
   entry.wasForwarded = false
 }
@@ -25,7 +25,7 @@ export function noteForwarded(entry: Entry): void {
   entry.wasForwarded = true
 }
 
-/** A client that has failed over once counts as roaming for some time only. */
+/** Counts down, so that a client that switched nodes only once soon stops counting as roaming. */
 function note(entry: Entry, hasSwitched: boolean): void {
   if (hasSwitched) entry.roaming = ROAMING_RENEWALS
   else if (entry.roaming > 0) entry.roaming -= 1

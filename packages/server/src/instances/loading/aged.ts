@@ -6,19 +6,20 @@
  */
 
 import type { Entry } from '../table/entry.ts'
-import { watch } from '../liveness/orphans.ts'
+import { scheduleOrphan } from '../liveness/orphans.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { isLive, vouched } from '../record/record.ts'
+import { isLive, withVersion } from '../record/record.ts'
 
 /** Call it after a sync, for each entry in `memory.aged`. */
 export function reviewAged(core: PlaneCore, entry: Entry): void {
   const { memory } = core
-  if (!core.isFading(entry)) {
-    // A peer has sent a later life. It may lack the other parts.
+  if (!core.isNearHorizon(entry)) {
+    // A peer has sent a newer version of the life, so the record is current again. The peer may
+    // lack the content or the override from this disk, so send it the whole record.
     memory.aged.delete(entry)
     core.neighbours.wrote(entry, false)
   } else if (memory.mayBeForgotten(entry.record)) core.drop(entry)
-  else if (!memory.isUnsure) redate(core, entry)
+  else if (!memory.hasUnmetPeers) redate(core, entry)
 }
 
 function redate(core: PlaneCore, entry: Entry): void {
@@ -27,15 +28,15 @@ function redate(core: PlaneCore, entry: Entry): void {
   if (!life) return
   core.memory.aged.delete(entry)
   if (isLive(record)) {
-    // The home stays the lost one, so the instance still needs a renewal.
-    core.admit(entry, {
+    // Keep the old, lost home, so that the instance is hidden unless its client renews it.
+    core.setRecord(entry, {
       ...record,
-      life: vouched(life, core.stamps.next(life.lifeVersion), life.home),
+      life: withVersion(life, core.stamps.next(life.lifeVersion), life.home),
     })
-    watch(core, entry, core.time.lastMs)
+    scheduleOrphan(core, entry, core.time.lastMs)
   } else {
-    core.admit(entry, { ...record, life: { ...life, tombAtMs: core.options.clock.wallMs() } })
-    core.bury(entry, core.time.lastMs)
+    core.setRecord(entry, { ...record, life: { ...life, tombAtMs: core.options.clock.wallMs() } })
+    core.scheduleTombstone(entry, core.time.lastMs)
   }
   core.neighbours.wrote(entry, false)
 }

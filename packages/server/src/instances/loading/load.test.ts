@@ -95,7 +95,7 @@ test('loaded instances do not count as newcomers, and protection holds them when
   const { load, keepAlive, ids, entry, plane } = setUp()
   const names = Array.from({ length: 20 }, (_, at) => `i${at}`)
   load(...names.map((id) => stored(id)))
-  expect(entry({ id: 'i0' })?.bornAtMs).toBe(UNKNOWN)
+  expect(entry({ id: 'i0' })?.appearedAtMs).toBe(UNKNOWN)
   keepAlive(names.slice(0, 5), 120_000)
   expect(ids()).toHaveLength(20)
   expect(plane.stats()).toMatchObject({ held: 15, protectedServices: 1 })

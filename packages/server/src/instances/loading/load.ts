@@ -10,7 +10,7 @@
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
 import { HORIZON_MS, REFUSE_MS, UNKNOWN } from '../constants.ts'
-import { attend } from '../liveness/orphans.ts'
+import { applyStanding } from '../liveness/orphans.ts'
 import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { merge } from '../record/merge.ts'
@@ -43,11 +43,11 @@ export function load(core: PlaneCore, instances: Iterable<StoredInstance>, downM
     const before = known?.record ?? EMPTY_RECORD
     const record = merge(before, currentParts(core, instance.record, before))
     if (record === before) continue
-    if (!isWelcome(instance, lastStamp)) tally.refused += 1
+    if (!isLoadable(instance, lastStamp)) tally.refused += 1
     else if (!fits(core, record, before)) tally.leftOut += 1
     else {
       const entry = known ?? core.table.take(instance.key, core.feed.revision)
-      admit(core, entry, {
+      loadRecord(core, entry, {
         record,
         nowMs,
         silentMs: instance.hidden === true ? Infinity : silentMs,
@@ -59,7 +59,7 @@ export function load(core: PlaneCore, instances: Iterable<StoredInstance>, downM
 }
 
 /** True for instances, tombstones and policies. Excludes the nodes of the registry, which register themselves again. */
-function isWelcome({ key, record }: StoredInstance, lastStamp: number): boolean {
+function isLoadable({ key, record }: StoredInstance, lastStamp: number): boolean {
   if (key.service === DISCOVERY_SERVICE) return false
   const { life, override } = record
   const isEnded = life !== null && (life.cancelled || life.evicted)
@@ -71,7 +71,10 @@ function fits(core: PlaneCore, record: InstanceRecord, before: InstanceRecord): 
   return !isLive(record) || isLive(before) || core.liveCount < core.options.limits.instancesMax
 }
 
-/** Omits the parts of a record whose end the peers may have forgotten. `known`: their record. */
+/**
+ * Omits the parts of a stored record that may have ended while this node was down, so long ago that
+ * the peers have dropped the tombstone. `known` is the record from the peers.
+ */
 function currentParts(
   core: PlaneCore,
   stored: InstanceRecord,
@@ -79,45 +82,52 @@ function currentParts(
 ): InstanceRecord {
   const { memory } = core
   if (!memory.mayBeForgotten(stored) || isSameLife(stored, known)) return stored
-  const decision = { ...EMPTY_RECORD, override: stored.override }
-  return known.life && !memory.mayBeForgotten(decision) ? decision : EMPTY_RECORD
+  const override = { ...EMPTY_RECORD, override: stored.override }
+  return known.life && !memory.mayBeForgotten(override) ? override : EMPTY_RECORD
 }
 
-/** A client may use its session again after the tombstone was dropped. That is another life. */
+/**
+ * Equal lifetimes are not enough: after a tombstone was dropped, the client may have registered
+ * again with the same `session`.
+ */
 function isSameLife({ life }: InstanceRecord, known: InstanceRecord): boolean {
   if (!life || !known.life || compareStamps(life.lifetime, known.life.lifetime) !== 0) return false
   return (known.content?.registeredAtMs ?? 0) <= wallMsOf(life.lifeVersion)
 }
 
-interface Admission {
+interface LoadedRecord {
   readonly record: InstanceRecord
   readonly nowMs: number
   /** For how long the client could have renewed the instance at another node. */
   readonly silentMs: number
 }
 
-function admit(core: PlaneCore, entry: Entry, { record, nowMs, silentMs }: Admission): void {
+function loadRecord(
+  core: PlaneCore,
+  entry: Entry,
+  { record, nowMs, silentMs }: LoadedRecord,
+): void {
   for (const at of stampsOf(record)) core.stamps.observe(at)
   const isNewLife = record.life !== entry.record.life
-  // The peers know better for how long an instance that they show stays visible.
+  // If the entry is visible, it came from a peer, whose hide time is more accurate.
   if (isNewLife && isLive(record) && !entry.isShown()) {
     const leftMs = Math.max(0, record.content.ttlMs - silentMs)
     const isHidden = leftMs === 0
-    entry.bornAtMs = UNKNOWN
+    entry.appearedAtMs = UNKNOWN
     entry.hideAtMs = silentMs > 0 ? nowMs + leftMs : UNKNOWN
     if (isLive(entry.record)) core.setHidden(entry, isHidden, { event: 'loaded' })
     else entry.hidden = isHidden
   }
   const reason = record.life?.cancelled === true ? 'cancelled' : 'evicted'
-  core.admit(entry, record, { event: 'loaded', reason })
-  if (core.isFading(entry)) core.memory.aged.add(entry)
+  core.setRecord(entry, record, { event: 'loaded', reason })
+  if (core.isNearHorizon(entry)) core.memory.aged.add(entry)
   else core.neighbours.wrote(entry, false)
-  if (isLive(record)) attend(core, entry, nowMs)
+  if (isLive(record)) applyStanding(core, entry, nowMs)
   else if (record.life && isNewLife) {
     entry.hidden = false
     entry.hideAtMs = UNKNOWN
     core.neighbours.forget(entry)
-    core.bury(entry, nowMs, Math.min(HORIZON_MS, core.ageLeftMs(entry)))
+    core.scheduleTombstone(entry, nowMs, Math.min(HORIZON_MS, core.ageLeftMs(entry)))
   }
 }
 

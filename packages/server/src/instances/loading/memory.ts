@@ -1,7 +1,7 @@
 /**
- * What a node knows about the limits of its own records and of those of its peers. A start needs it
- * to merge the disk with the peers: a record that a peer lacks is either news to it, or has ended so
- * long ago that the peer has dropped the tombstone.
+ * Tracks how far back this node and its peers have dropped records. A starting node needs that for
+ * a record on its disk that a peer lacks: either the peer never received it, or it ended so long
+ * ago that the peer has dropped the tombstone.
  *
  * @module
  */
@@ -31,7 +31,7 @@ export class Memory implements KeptMemory {
   /** True until the records on disk are in the table. */
   isLoading = false
   /** True while a peer that this process has not met may have later records. */
-  isUnsure = false
+  hasUnmetPeers = false
   /** Entries from disk that are too old for the digest. They stay on this node until it has met its peers. */
   readonly aged = new Set<Entry>()
 
@@ -57,7 +57,7 @@ export function isLatest(
   { memory, stamps }: { readonly memory: Memory; readonly stamps: HybridClock },
   stamp: Stamp | undefined,
 ): boolean {
-  return !memory.isUnsure || stamp?.by === stamps.origin
+  return !memory.hasUnmetPeers || stamp?.by === stamps.origin
 }
 
 /** Epoch milliseconds of the last version of a life. For a record without one, of its override. */

@@ -9,7 +9,9 @@ import { foldedEnds, foldName } from '@rollcall/protocol'
 import type { Entry, ServiceTable } from '../table/entry.ts'
 import { aliasesOf } from '../record/aliases.ts'
 
-/** Counts, since each instance with an alias adds its service. */
+/**
+ * Maps a name to its services. It counts references, since many instances may add the same alias.
+ */
 export class ServicesByKey {
   readonly #all = new Map<string, Map<ServiceTable, number>>()
 

@@ -19,13 +19,13 @@ const ALL = ''
 type Timers = Pick<Clock, 'after' | 'monotonicMs'>
 
 export class NameWaits {
-  /** Apart, so that long lists do not delay the requests for one service. */
-  readonly #ofOne: Sleepers
-  readonly #ofAll: Sleepers
+  /** Two separate sets, so that waking the readers of all services does not delay the others. */
+  readonly #ofOne: Waiters
+  readonly #ofAll: Waiters
 
   constructor({ feed, table, options }: PlaneCore) {
-    this.#ofOne = new Sleepers(options.clock)
-    this.#ofAll = new Sleepers(options.clock)
+    this.#ofOne = new Waiters(options.clock)
+    this.#ofAll = new Waiters(options.clock)
     feed.subscribeAll(({ env, service }) => {
       if (env !== options.env) return
       if (!this.#ofOne.isEmpty) this.#ofOne.wake(foldName(service))
@@ -45,7 +45,7 @@ export class NameWaits {
   }
 }
 
-class Sleepers {
+class Waiters {
   readonly #clock: Timers
   readonly #byName = new Map<string, Set<() => void>>()
   readonly #due = new Set<string>()

@@ -28,7 +28,7 @@ export function hasAlias({ service, record: { content } }: ShownInstance, name: 
   return aliasesOf(service.name, content.foreign).some((one) => foldName(one) === foldName(name))
 }
 
-/** The services that it returns may have no visible instance. Lower case comes before capitals. */
+/** Results may have no visible instance. They are sorted with lower case before capitals. */
 export class ServiceNames {
   readonly #core: PlaneCore
   readonly #waits: NameWaits

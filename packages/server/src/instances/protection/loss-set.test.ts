@@ -22,12 +22,12 @@ function setUp(size: number) {
   const settle = (nowMs: number) => {
     const allowed = set.allowance(nowMs)
     const leaving = [...set.held].slice(0, Math.min(allowed, set.held.size))
-    for (const entry of leaving) set.leave(entry, nowMs, false)
+    for (const entry of leaving) set.removeLapsed(entry, nowMs, false)
     return leaving.length
   }
   const comeNew = (nowMs: number) => {
     const entry = new Entry(service, 'z1', 'new')
-    entry.bornAtMs = nowMs
+    entry.appearedAtMs = nowMs
     set.join(nowMs, true)
     return entry
   }
@@ -57,12 +57,12 @@ test.each([
 test('removes a third of 3,000 at 15 % per ttl, and the rest when it is small', () => {
   const { set, lapse, settle, startMs } = setUp(3_000)
   lapse(1_000, startMs)
-  const left: [number, number][] = []
+  const removed: [number, number][] = []
   for (let at = 0; at <= 4 * TTL_MS; at += 1_000) {
     const count = settle(startMs + at)
-    if (count > 0) left.push([Math.floor(at / TTL_MS), count])
+    if (count > 0) removed.push([Math.floor(at / TTL_MS), count])
   }
-  expect(left).toEqual([
+  expect(removed).toEqual([
     [0, 450],
     [1, 450],
     [2, 100],
@@ -93,9 +93,9 @@ test('holds more than half until the maximum duration, even if the first ones we
     settle(startMs + at * 500)
   }
   expect(set.held.size).toBe(45)
-  let left = 0
-  for (let at = 30_000; at < CEILING_MS; at += 1_000) left += settle(startMs + at)
-  expect(left).toBe(0)
+  let removed = 0
+  for (let at = 30_000; at < CEILING_MS; at += 1_000) removed += settle(startMs + at)
+  expect(removed).toBe(0)
 })
 
 test('new registrations compensate losses', () => {
@@ -125,7 +125,7 @@ test('a newcomer compensates losses for two ttls only', () => {
 
 test('compares losses with the size before earlier cancels', () => {
   const { set, members, lapse, settle, startMs } = setUp(100)
-  for (const entry of members.splice(0, 80)) set.quit(entry, startMs)
+  for (const entry of members.splice(0, 80)) set.remove(entry, startMs)
   lapse(15, startMs + 1_000)
   expect(settle(startMs + 1_000)).toBe(15)
 })
@@ -174,11 +174,11 @@ test('protection of a set ends when the set allows all removals, even if the oth
   expect(set.protection()?.sinceMs).toBe(laterMs)
 })
 
-test('`forgive` clears all lapses', () => {
+test('`clearLapses` clears all lapses', () => {
   const { set, lapse, settle, startMs } = setUp(100)
   lapse(60, startMs)
   settle(startMs)
-  set.forgive()
+  set.clearLapses()
   expect(set.held.size).toBe(0)
   expect(set.protection()).toBeUndefined()
 })

@@ -1,6 +1,6 @@
 /**
  * Decides how many lapsed members of a set may be removed now. A set is a service, or all
- * instances that this node judges.
+ * instances that this node decides about.
  *
  * The losses of a deployment or a crash are small compared with the size of the set, or new
  * registrations compensate them. The losses of a network failure are large. So protection measures
@@ -26,7 +26,7 @@ export interface LossSetOptions {
 export const ALL = Number.POSITIVE_INFINITY
 
 interface Counted {
-  readonly bornAtMs: number
+  readonly appearedAtMs: number
 }
 
 export class LossSet<Entry extends Counted> {
@@ -39,11 +39,15 @@ export class LossSet<Entry extends Counted> {
   #size = 0
   #sizes: SlidingMax
   #newcomers: SlidingCount
-  #left: SlidingCount
-  #leftThisTtl: SlidingCount
+  #removed: SlidingCount
+  #removedThisTtl: SlidingCount
   #lastLapseMs = 0
-  /** Defined while the set is protected. Then the reference size is fixed, and no loss expires. */
-  #protected: { readonly sinceMs: number; readonly reference: number; left: number } | undefined
+  /**
+   * Defined while the set is protected. Its size before the loss (`reference`) is then fixed, and
+   * removals do not expire.
+   */
+  #protected: { readonly sinceMs: number; readonly reference: number; removed: number } | undefined
+  /** Defined once protection has reached its maximum duration; see `#releasable`. */
   #release: { readonly fromMs: number; readonly count: number; released: number } | undefined
 
   constructor({ ttlMs, ceilingMs }: LossSetOptions) {
@@ -51,8 +55,8 @@ export class LossSet<Entry extends Counted> {
     this.#ttlMs = ttlMs
     this.#sizes = new SlidingMax(2 * ttlMs)
     this.#newcomers = new SlidingCount(2 * ttlMs)
-    this.#left = new SlidingCount(2 * ttlMs)
-    this.#leftThisTtl = new SlidingCount(ttlMs)
+    this.#removed = new SlidingCount(2 * ttlMs)
+    this.#removedThisTtl = new SlidingCount(ttlMs)
   }
 
   get size(): number {
@@ -60,21 +64,21 @@ export class LossSet<Entry extends Counted> {
   }
 
   /**
-   * Extends the memory of the set to a longer ttl. Keeps losses and sizes. Drops the newcomers,
+   * Extends the windows of the set to a longer ttl. Keeps losses and sizes. Drops the newcomers,
    * which can only increase the protection.
    */
   fit(ttlMs: number, nowMs: number): void {
     if (ttlMs <= this.#ttlMs) return
-    const [largest, left, leftThisTtl] = [this.#sizes, this.#left, this.#leftThisTtl]
+    const [largest, removed, removedThisTtl] = [this.#sizes, this.#removed, this.#removedThisTtl]
     this.#ttlMs = ttlMs
     this.#sizes = new SlidingMax(2 * ttlMs)
     this.#sizes.note(nowMs, largest.max(nowMs))
     this.#sizes.note(nowMs, this.#size)
     this.#newcomers = new SlidingCount(2 * ttlMs)
-    this.#left = new SlidingCount(2 * ttlMs)
-    this.#left.add(nowMs, left.total(nowMs))
-    this.#leftThisTtl = new SlidingCount(ttlMs)
-    this.#leftThisTtl.add(nowMs, leftThisTtl.total(nowMs))
+    this.#removed = new SlidingCount(2 * ttlMs)
+    this.#removed.add(nowMs, removed.total(nowMs))
+    this.#removedThisTtl = new SlidingCount(ttlMs)
+    this.#removedThisTtl.add(nowMs, removedThisTtl.total(nowMs))
   }
 
   /** Adds a member. Only a `newcomer` compensates a loss. */
@@ -83,16 +87,16 @@ export class LossSet<Entry extends Counted> {
     this.#resize(nowMs, 1)
   }
 
-  /** Removes a member without a loss: it was cancelled, or another node judges it now. */
-  quit(entry: Entry, nowMs: number): void {
+  /** Removes a member without a loss: it was cancelled, or another node decides about it now. */
+  remove(entry: Entry, nowMs: number): void {
     this.held.delete(entry)
     this.#uncount(entry, nowMs)
     this.#resize(nowMs, -1)
-    this.#close()
+    this.#endIfNoneHeld()
   }
 
   /** Stops counting a member as a newcomer. */
-  age(entry: Entry, nowMs: number): void {
+  dropNewcomer(entry: Entry, nowMs: number): void {
     this.#uncount(entry, nowMs)
   }
 
@@ -106,29 +110,29 @@ export class LossSet<Entry extends Counted> {
   /** Marks a lapsed member as alive again. */
   recover(entry: Entry): void {
     this.held.delete(entry)
-    this.#close()
+    this.#endIfNoneHeld()
   }
 
   /**
    * Removes a lapsed member. Does not count it as a loss if an operator decided (`overruled`), or
    * if protection has reached its maximum duration. Otherwise it would delay later removals.
    */
-  leave(entry: Entry, nowMs: number, overruled: boolean): void {
+  removeLapsed(entry: Entry, nowMs: number, overruled: boolean): void {
     this.held.delete(entry)
     if (this.#release) this.#release.released += 1
     else if (!overruled) {
-      this.#left.add(nowMs)
-      this.#leftThisTtl.add(nowMs)
-      if (this.#protected) this.#protected.left += 1
+      this.#removed.add(nowMs)
+      this.#removedThisTtl.add(nowMs)
+      if (this.#protected) this.#protected.removed += 1
     }
     this.#resize(nowMs, -1)
-    this.#close()
+    this.#endIfNoneHeld()
   }
 
   /** Clears all lapses after a long stall, when no deadline is reliable. */
-  forgive(): void {
+  clearLapses(): void {
     this.held.clear()
-    this.#close()
+    this.#endIfNoneHeld()
   }
 
   /** Returns how many held members may be removed now. Starts and ends protection. */
@@ -143,14 +147,14 @@ export class LossSet<Entry extends Counted> {
       this.#protected = undefined
       return ALL
     }
-    this.#protected ??= { sinceMs: nowMs, reference, left: this.#left.total(nowMs) }
+    this.#protected ??= { sinceMs: nowMs, reference, removed: this.#removed.total(nowMs) }
     if (nowMs - this.#protected.sinceMs >= this.#ceilingMs(this.#ttlMs)) {
       this.#release = { fromMs: nowMs, count: this.held.size, released: 0 }
       return this.#releasable(nowMs)
     }
     if (net * 2 > reference) return 0
     const perTtl = Math.max(1, Math.floor(LOSS_RATIO * reference))
-    return Math.max(0, perTtl - this.#leftThisTtl.total(nowMs))
+    return Math.max(0, perTtl - this.#removedThisTtl.total(nowMs))
   }
 
   /** True when new registrations, at any node, compensate the losses. */
@@ -167,13 +171,13 @@ export class LossSet<Entry extends Counted> {
 
   /** Lapsed members, removed or held, less the newcomers that are still alive. */
   #netLoss(nowMs: number): number {
-    const left = this.#protected?.left ?? this.#left.total(nowMs)
-    return this.held.size + left - this.#newcomers.total(nowMs)
+    const removed = this.#protected?.removed ?? this.#removed.total(nowMs)
+    return this.held.size + removed - this.#newcomers.total(nowMs)
   }
 
   /** True when the remaining loss fits into the quota of this ttl, and no member lapsed for a ttl. */
   #isOver(nowMs: number, reference: number): boolean {
-    const rest = this.held.size + this.#leftThisTtl.total(nowMs)
+    const rest = this.held.size + this.#removedThisTtl.total(nowMs)
     return rest <= LOSS_RATIO * reference && nowMs - this.#lastLapseMs >= this.#ttlMs
   }
 
@@ -186,8 +190,8 @@ export class LossSet<Entry extends Counted> {
     return Math.max(0, Math.ceil(release.count * share) - release.released)
   }
 
-  #uncount({ bornAtMs }: Counted, nowMs: number): void {
-    if (bornAtMs !== UNKNOWN) this.#newcomers.remove(bornAtMs, nowMs)
+  #uncount({ appearedAtMs }: Counted, nowMs: number): void {
+    if (appearedAtMs !== UNKNOWN) this.#newcomers.remove(appearedAtMs, nowMs)
   }
 
   #resize(nowMs: number, by: number): void {
@@ -195,7 +199,7 @@ export class LossSet<Entry extends Counted> {
     this.#sizes.note(nowMs, this.#size)
   }
 
-  #close(): void {
+  #endIfNoneHeld(): void {
     if (this.held.size > 0) return
     this.#protected = undefined
     this.#release = undefined

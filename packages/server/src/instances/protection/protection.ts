@@ -1,7 +1,7 @@
 /**
  * Decides which lapsed instances are removed, and holds the others.
  *
- * Every lapsed instance belongs to two sets: its service, and all instances that this node judges.
+ * Every lapsed instance belongs to two sets: its service, and all instances that this node decides about.
  * It is removed when both sets allow it, or when an operator decided so. The order is random.
  *
  * @module
@@ -29,8 +29,8 @@ export interface ProtectionOptions {
   /** True while this node is cut off. Then only an operator can end a hold. */
   readonly isPaused: () => boolean
   /** Evicts or hides a lapsed entry. */
-  readonly leave: (entry: Entry) => void
-  /** Marks a lapsed entry as held. */
+  readonly evictOrHide: (entry: Entry) => void
+  /** Keeps a lapsed entry visible as held. */
   readonly hold: (entry: Entry) => void
 }
 
@@ -61,7 +61,7 @@ export class Protection {
   readonly #node: LossSet<Entry>
   readonly #holding = new Set<ServiceTable>()
   /** Entries that lapsed since the last call of `settle`. */
-  #fresh: Entry[] = []
+  #newlyLapsed: Entry[] = []
   #settledAllMs = 0
   #worked = 0
 
@@ -86,7 +86,7 @@ export class Protection {
 
   /**
    * Updates the membership of an entry in the two sets: `isCounted` for its service, `isOurs` for
-   * the instances that this node judges. An entry with an unknown `bornAtMs` is not a newcomer.
+   * the instances that this node decides about. An entry with an unknown `appearedAtMs` is not a newcomer.
    */
   count(entry: Entry, { isCounted, isOurs, ttlMs }: Membership, nowMs: number): void {
     const countedIn = Number(isCounted) * OF_SERVICE + Number(isOurs) * OF_NODE
@@ -95,33 +95,33 @@ export class Protection {
     const { service } = entry
     if (isCounted) service.losses ??= new LossSet({ ttlMs, ceilingMs: serviceCeilingMs })
     // An instance that only changes its home is not a newcomer, in either set.
-    if (isCounted && changed === OF_NODE) forgetBirth(entry, nowMs, this.#node)
-    const newcomer = entry.bornAtMs !== UNKNOWN
+    if (isCounted && changed === OF_NODE) dropNewcomer(entry, nowMs, this.#node)
+    const newcomer = entry.appearedAtMs !== UNKNOWN
     if ((changed & OF_SERVICE) !== 0) {
       if (isCounted) service.losses?.fit(ttlMs, nowMs)
       if (isCounted) service.losses?.join(nowMs, newcomer)
-      else service.losses?.quit(entry, nowMs)
+      else service.losses?.remove(entry, nowMs)
     }
     if ((changed & OF_NODE) !== 0) {
       if (isOurs) this.#node.join(nowMs, newcomer)
       else this.#handOver(entry, nowMs)
     }
     entry.countedIn = countedIn
-    if (countedIn === 0) entry.bornAtMs = UNKNOWN
-    this.#tidy(service)
+    if (countedIn === 0) entry.appearedAtMs = UNKNOWN
+    this.#forgetIfNoneHeld(service)
   }
 
-  /** Removes an entry from the set of this node, since another node judges it now. */
+  /** Removes an entry from the set of this node, since another node decides about it now. */
   #handOver(entry: Entry, nowMs: number): void {
     entry.service.losses?.recover(entry)
-    this.#node.quit(entry, nowMs)
+    this.#node.remove(entry, nowMs)
   }
 
   /** Counts an eviction by another node as a loss of the service. */
   lostElsewhere(entry: Entry, nowMs: number): void {
     if ((entry.countedIn & OF_SERVICE) === 0) return
     entry.service.losses?.lapse(entry, nowMs)
-    this.#leave(entry, nowMs, false)
+    this.#removeLapsed(entry, nowMs, false)
   }
 
   /** Marks an entry as lapsed. `settle` decides whether it is removed. */
@@ -129,18 +129,17 @@ export class Protection {
     entry.service.losses?.lapse(entry, nowMs)
     this.#node.lapse(entry, nowMs)
     // The sets no longer count it as a newcomer. A second lapse must not subtract it again.
-    entry.bornAtMs = UNKNOWN
+    entry.appearedAtMs = UNKNOWN
     this.#holding.add(entry.service)
-    this.#fresh.push(entry)
+    this.#newlyLapsed.push(entry)
   }
 
-  /** Marks an entry as alive. Returns whether it was held. */
-  recover(entry: Entry): boolean {
-    if (!this.#node.held.has(entry)) return false
+  /** Ends the lapse of an entry, if it has lapsed. */
+  recover(entry: Entry): void {
+    if (!this.#node.held.has(entry)) return
     entry.service.losses?.recover(entry)
     this.#node.recover(entry)
-    this.#tidy(entry.service)
-    return true
+    this.#forgetIfNoneHeld(entry.service)
   }
 
   isHeld(entry: Entry): boolean {
@@ -152,47 +151,48 @@ export class Protection {
    * each step; entries may recover or end in between.
    */
   *settle(time: Time): Generator<void> {
-    const fresh = this.#fresh
-    this.#fresh = []
+    const newlyLapsed = this.#newlyLapsed
+    this.#newlyLapsed = []
     const { random, hold } = this.#options
-    const services = [...this.#due(fresh, time.lastMs)]
+    const services = [...this.#due(newlyLapsed, time.lastMs)]
     for (const service of sample(services, services.length, random)) {
       yield* this.#settleService(service, time)
-      this.#tidy(service)
+      this.#forgetIfNoneHeld(service)
       if (this.#endsStep()) yield
     }
-    for (const entry of fresh) {
+    for (const entry of newlyLapsed) {
       if (this.isHeld(entry)) hold(entry)
       if (this.#endsStep()) yield
     }
   }
 
-  /** Judges one service at once, after a decision of an operator. */
+  /** Settles one service at once, after a decision of an operator. */
   review(service: ServiceTable, time: Time): void {
     Array.from(this.#settleService(service, time))
-    this.#tidy(service)
+    this.#forgetIfNoneHeld(service)
   }
 
   /** Returns services with new lapses at each call, and all services with held instances only once a second. */
-  #due(fresh: readonly Entry[], nowMs: number): ReadonlySet<ServiceTable> {
-    if (nowMs - this.#settledAllMs < SETTLE_ALL_MS) return new Set(fresh.map((e) => e.service))
+  #due(newlyLapsed: readonly Entry[], nowMs: number): ReadonlySet<ServiceTable> {
+    if (nowMs - this.#settledAllMs < SETTLE_ALL_MS)
+      return new Set(newlyLapsed.map((e) => e.service))
     this.#settledAllMs = nowMs
     return this.#holding
   }
 
-  /** Counts one unit of work. */
+  /** Counts one unit of work. Returns true when the sweep should yield. */
   #endsStep(): boolean {
     this.#worked = (this.#worked + 1) % STEP_ENTRIES
     return this.#worked === 0
   }
 
   /** Clears all lapses after a long stall, when no deadline is reliable. Returns the held entries. */
-  forgive(): Entry[] {
+  clearLapses(): Entry[] {
     const held = [...this.#node.held]
-    for (const service of this.#holding) service.losses?.forgive()
-    this.#node.forgive()
+    for (const service of this.#holding) service.losses?.clearLapses()
+    this.#node.clearLapses()
     this.#holding.clear()
-    this.#fresh = []
+    this.#newlyLapsed = []
     return held
   }
 
@@ -222,12 +222,12 @@ export class Protection {
   *#settleService(service: ServiceTable, time: Time): Generator<void> {
     const losses = service.losses
     if (!losses) return
-    const { leave, random } = this.#options
+    const { evictOrHide, random } = this.#options
     const policy = policyOf(service)
     for (const entry of policy ? overruledBy(policy, losses, service.isolated) : []) {
       if (!losses.held.has(entry) && service.isolated?.has(entry) !== true) continue
-      this.#leave(entry, time.lastMs, true)
-      leave(entry)
+      this.#removeLapsed(entry, time.lastMs, true)
+      evictOrHide(entry)
       if (this.#endsStep()) yield
     }
     let decision = this.#decide(losses, time.lastMs)
@@ -240,8 +240,8 @@ export class Protection {
       if (decision.allowed === 0) return
       if (!losses.held.has(entry)) continue
       decision.allowed -= 1
-      this.#leave(entry, time.lastMs, decision.isCompensated)
-      leave(entry)
+      this.#removeLapsed(entry, time.lastMs, decision.isCompensated)
+      evictOrHide(entry)
       if (this.#endsStep()) yield
     }
   }
@@ -249,20 +249,22 @@ export class Protection {
   /** How many lapsed entries of a service both sets allow to remove now. */
   #decide(losses: LossSet<Entry>, nowMs: number): Decision {
     if (this.#options.isPaused()) return { atMs: nowMs, allowed: 0, isCompensated: false }
-    // A replacement may have registered at another home, which the set of this node does not include.
+    // In a deployment, the new instances may register at other nodes. The set of this node then
+    // sees only losses, so skip it if the newcomers of the service compensate them.
     const isCompensated = this.#options.isShared() && losses.isCompensated(nowMs)
     const allowedByNode = isCompensated ? ALL : this.#node.allowance(nowMs)
     return { atMs: nowMs, allowed: Math.min(losses.allowance(nowMs), allowedByNode), isCompensated }
   }
 
-  #leave(entry: Entry, nowMs: number, overruled: boolean): void {
-    if ((entry.countedIn & OF_SERVICE) !== 0) entry.service.losses?.leave(entry, nowMs, overruled)
-    if ((entry.countedIn & OF_NODE) !== 0) this.#node.leave(entry, nowMs, overruled)
+  #removeLapsed(entry: Entry, nowMs: number, overruled: boolean): void {
+    if ((entry.countedIn & OF_SERVICE) !== 0)
+      entry.service.losses?.removeLapsed(entry, nowMs, overruled)
+    if ((entry.countedIn & OF_NODE) !== 0) this.#node.removeLapsed(entry, nowMs, overruled)
     entry.countedIn = 0
-    this.#tidy(entry.service)
+    this.#forgetIfNoneHeld(entry.service)
   }
 
-  #tidy(service: ServiceTable): void {
+  #forgetIfNoneHeld(service: ServiceTable): void {
     if ((service.losses?.held.size ?? 0) === 0) this.#holding.delete(service)
   }
 }
@@ -276,10 +278,10 @@ export interface Membership {
 const OF_SERVICE = 1
 const OF_NODE = 2
 
-function forgetBirth(entry: Entry, nowMs: number, node: LossSet<Entry>): void {
-  entry.service.losses?.age(entry, nowMs)
-  if ((entry.countedIn & OF_NODE) !== 0) node.age(entry, nowMs)
-  entry.bornAtMs = UNKNOWN
+function dropNewcomer(entry: Entry, nowMs: number, node: LossSet<Entry>): void {
+  entry.service.losses?.dropNewcomer(entry, nowMs)
+  if ((entry.countedIn & OF_NODE) !== 0) node.dropNewcomer(entry, nowMs)
+  entry.appearedAtMs = UNKNOWN
 }
 
 /** Limited by the maximum for a whole node, since a ttl can be a day. */
@@ -300,8 +302,9 @@ export function forbidsProtection(policy: Override | undefined): boolean {
 }
 
 /**
- * "Forbidden" applies to all held entries. "Ended" applies once, to the entries that are held when
- * this node receives it. Its stamp cannot decide that, since the wall clock may have gone back.
+ * Returns the held entries that an operator's policy removes. "Forbidden" applies to all. "Ended"
+ * applies once, to those that are held when this node receives it. Its stamp cannot select them,
+ * since the wall clock may have gone back.
  */
 function overruledBy(
   policy: Override,

@@ -29,7 +29,7 @@ import { whereToAsk } from '../zones/selection.ts'
 
 export interface ExplainQuery extends ServiceKey {
   readonly zone?: string | undefined
-  /** Omit it to ask for the service, which is judged by its best instance. */
+  /** Omit it to ask for the service. The verdict is then that of its best instance. */
   readonly id?: string | undefined
   /** Limits the other services that the explanation names. */
   readonly among?: ((key: ServiceKey) => boolean) | undefined
@@ -72,8 +72,8 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   )
   const zones = core.zones?.views(query) ?? []
   const { verdict, because } = entry
-    ? judge(core, entry)
-    : judgeAbsence(query, { elsewhere, similar, zones, gap: gapOf(core), isAlias })
+    ? verdictOf(core, entry)
+    : verdictOfAbsent(query, { elsewhere, similar, zones, gap: gapOf(core), isAlias })
   return {
     verdict,
     sentence: `${subject(query)} ${because}${more}`,
@@ -84,14 +84,14 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   }
 }
 
-interface Judgement {
+interface Finding {
   readonly verdict: Verdict
   readonly because: string
 }
 
-function judge(core: PlaneCore, entry: Entry): Judgement {
+function verdictOf(core: PlaneCore, entry: Entry): Finding {
   const { record } = entry
-  if (entry.isShown()) return judgeShown(core, entry)
+  if (entry.isShown()) return verdictOfShown(core, entry)
   const when = new Date(record.life?.tombAtMs ?? 0).toISOString()
   if (record.life?.cancelled === true) {
     const because = `was cancelled at ${when} (${cancelDetail(entry)}). Its client must register it again.`
@@ -114,7 +114,7 @@ function judge(core: PlaneCore, entry: Entry): Judgement {
   return { verdict: 'never_registered', because: 'was never registered on this node.' }
 }
 
-function judgeShown(core: PlaneCore, entry: ShownInstance & Entry): Judgement {
+function verdictOfShown(core: PlaneCore, entry: ShownInstance & Entry): Finding {
   const { homeZone } = entry
   if (homeZone?.state === 'unreachable') {
     const since = new Date(homeZone.unreachableSinceMs).toISOString()
@@ -157,7 +157,7 @@ function whoSetStatus(record: LiveRecord): string {
   return statusReason === '' ? 'its client set it' : `its client ${reasonText(statusReason)}`
 }
 
-/** The instances of one service may have different origins. */
+/** Names the registrant. Only for a query with an id, since each instance has its own. */
 function originText({ id }: ExplainQuery, { record }: ShownInstance): string {
   const { protocol, principal, address } = registrantOf(record.content)
   if (id === undefined || protocol === undefined) return ''
@@ -189,7 +189,7 @@ function persistenceText({ life, content: { persistence, status } }: LiveRecord)
   return ` It is persistent, ${texts[persistence.checker]}.`
 }
 
-/** A service is judged by its best instance, which must not hide those that fail. */
+/** The verdict of a service is that of its best instance, so also mention those that are not up. */
 function othersText(core: PlaneCore, query: ExplainQuery, best: Entry): string {
   const others = entriesOf(core, query).flatMap((entry) =>
     entry !== best && entry.isShown() && effectiveStatus(entry.record) !== 'up' ? [entry] : [],
@@ -204,7 +204,7 @@ function othersText(core: PlaneCore, query: ExplainQuery, best: Entry): string {
   return ` ${which} is "${effectiveStatus(record)}": ${whoSetStatus(record)}.`
 }
 
-interface Surroundings {
+interface Hints {
   readonly elsewhere: readonly Place[]
   readonly similar: readonly SimilarName[]
   /** The zones that have the service, if this node does not copy it. */
@@ -214,10 +214,10 @@ interface Surroundings {
   readonly isAlias: boolean
 }
 
-function judgeAbsence(
+function verdictOfAbsent(
   { env, zone }: ExplainQuery,
-  { elsewhere, similar, zones, gap, isAlias }: Surroundings,
-): Judgement {
+  { elsewhere, similar, zones, gap, isAlias }: Hints,
+): Finding {
   if (zones.length > 0)
     return { verdict: 'other_zone', because: `is not known on this node; ${whereToAsk(zones)}.` }
   const places = elsewhere.map((at) => `env "${at.env}", zone "${at.zone}"`)
@@ -301,7 +301,7 @@ function ttlText({ content }: InstanceRecord): string {
   return content ? `the ttl of ${content.ttlMs} ms` : 'its ttl'
 }
 
-/** The history begins anew after a restart, but the record keeps its principal. */
+/** A restart empties the history, so fall back to the principal in the record. */
 function cancelDetail(entry: Entry): string {
   const principal = entry.record.life?.principal
   const isLast = entry.history.at(-1)?.event === 'cancelled'

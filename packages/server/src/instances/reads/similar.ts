@@ -51,7 +51,7 @@ function* similarInstances(core: PlaneCore, service: string, asked: string): Ite
     for (const { id, zone } of table.shown()) {
       const isCompleted = id.startsWith(start)
       const distance = isCompleted ? 0 : matcher.distanceTo(id)
-      // Another number is another instance, not a mistake.
+      // `web-2` is another instance than `web-1`, and no typo of it.
       if (distance === undefined || (!isCompleted && digitsOf(asked) !== digitsOf(id))) continue
       yield { name: { env: table.env, service, zone, id }, distance }
     }

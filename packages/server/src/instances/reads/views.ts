@@ -55,7 +55,7 @@ export function snapshot(core: PlaneCore, key: ServiceKey): ServiceSnapshot {
     // created.
     token: formatToken(
       core.feedOrigin,
-      service ? Math.max(revision, service.bornRevision) : core.feed.revision,
+      service ? Math.max(revision, service.createRevision) : core.feed.revision,
     ),
     protected: service ? core.protection.stateOf(service, nowMs) : null,
     instances: service?.shown() ?? [],

@@ -59,7 +59,8 @@ export class HybridClock {
    */
   next(...previous: readonly (Stamp | undefined)[]): Stamp {
     let at = this.#tick()
-    // All nodes that follow one clock count on from the same stamps, so their counters may meet.
+    // If the clock of one node is ahead, all others count on from its stamps, and could create
+    // equal numbers. So each node then uses only the numbers of its own remainder.
     if (at > stampAt(this.#clock.wallMs() + FOLLOWING_MS)) {
       at += (this.#stride + STRIDES - (at % STRIDES)) % STRIDES
       this.#last = at

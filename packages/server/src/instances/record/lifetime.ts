@@ -11,9 +11,9 @@ import type { Life } from './record.ts'
 import { compareStamps, lifetimeOf, sessionOf, type Stamp } from './stamp.ts'
 
 /** The lifetime of a client, compared with the registered one; `none` without a session. */
-export type Seniority = 'none' | 'older' | 'same' | 'newer'
+export type SessionOrder = 'none' | 'older' | 'same' | 'newer'
 
-export function seniority(session: number | undefined, life: Life | null): Seniority {
+export function compareSession(session: number | undefined, life: Life | null): SessionOrder {
   if (session === undefined) return 'none'
   if (life === null) return 'newer'
   const order = compareStamps(lifetimeOf(session), life.lifetime)

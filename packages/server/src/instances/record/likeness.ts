@@ -13,7 +13,7 @@ export function hasSameFacts(before: InstanceRecord, after: InstanceRecord): boo
 }
 
 /** Ignores the life, which clients do not see. Claims and refreshes only change the life. */
-export function sameToClients(before: InstanceRecord, after: InstanceRecord): boolean {
+export function isSameToClients(before: InstanceRecord, after: InstanceRecord): boolean {
   return (
     sameContent(before.content, after.content) &&
     (before.override?.value ?? null) === (after.override?.value ?? null)

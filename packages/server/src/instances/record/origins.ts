@@ -38,7 +38,7 @@ export class OriginPool {
       const inc = reader.count(fields[1])
       if (fields[0] === '' && inc === 0) return CLIENT
       const node = reader.name(fields[0])
-      return reader.isSound ? this.#take(node, inc) : CLIENT
+      return reader.isValid ? this.#take(node, inc) : CLIENT
     })
   }
 

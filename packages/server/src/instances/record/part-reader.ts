@@ -2,7 +2,7 @@
  * Checks the types of untrusted data while it is read.
  *
  * The reader does not throw. It returns a harmless default for an invalid part and remembers the
- * failure, so that the caller checks `isSound` only once, at the end.
+ * failure, so that the caller checks `isValid` only once, at the end.
  *
  * @module
  */
@@ -10,16 +10,16 @@
 import { isName } from '@rollcall/protocol'
 
 export class PartReader {
-  #isSound = true
+  #isValid = true
 
   /** True while every part was valid. */
-  get isSound(): boolean {
-    return this.#isSound
+  get isValid(): boolean {
+    return this.#isValid
   }
 
   /** Marks the data as invalid. */
   refuse(): void {
-    this.#isSound = false
+    this.#isValid = false
   }
 
   /** A whole number from 0 to `max`. */
@@ -73,7 +73,7 @@ export class PartReader {
     }
     for (const item of part as unknown[]) {
       items.push(read(item))
-      if (!this.#isSound) break
+      if (!this.#isValid) break
     }
     return items
   }

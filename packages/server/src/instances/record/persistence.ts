@@ -1,6 +1,6 @@
 /**
- * The fact that marks a persistent instance. Clients cannot set it. The nodes that check the
- * instance also talk through it, so they need no messages of their own.
+ * The fact that only a persistent instance has. Clients cannot set it. The first node also uses it
+ * to ask the second for its results, so the checks need no messages of their own.
  *
  * @module
  */

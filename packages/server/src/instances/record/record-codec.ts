@@ -58,8 +58,8 @@ export function liveParts(life: Life, origins: OriginWriter): unknown[] {
 
 /** The fields of any life: the fields of a live one, then how and when it ended. */
 export function lifeParts(life: Life, origins: OriginWriter): unknown[] {
-  const marks = (life.cancelled ? CANCELLED : 0) + (life.evicted ? EVICTED : 0)
-  return [...liveParts(life, origins), marks, life.tombAtMs]
+  const flags = (life.cancelled ? CANCELLED : 0) + (life.evicted ? EVICTED : 0)
+  return [...liveParts(life, origins), flags, life.tombAtMs]
 }
 
 /** The fields that every release can read. */
@@ -147,15 +147,15 @@ function isOmitted(part: unknown): boolean {
 function readLife(part: unknown, source: RecordSource): Life {
   const { reader } = source
   const fields = reader.fields(part, LIVE_FIELDS, LIFE_FIELDS)
-  const marks = reader.count(fields[5] ?? 0, CANCELLED + EVICTED)
+  const flags = reader.count(fields[5] ?? 0, CANCELLED + EVICTED)
   const tombAtMs = reader.count(fields[6] ?? 0, LAST_WALL_MS)
   // Only an ended life has an end time.
-  if (marks === 0 && tombAtMs !== 0) reader.refuse()
+  if (flags === 0 && tombAtMs !== 0) reader.refuse()
   return {
     lifetime: readStamp(fields, 0, source),
-    cancelled: (marks & CANCELLED) !== 0,
+    cancelled: (flags & CANCELLED) !== 0,
     lifeVersion: readStamp(fields, 2, source),
-    evicted: (marks & EVICTED) !== 0,
+    evicted: (flags & EVICTED) !== 0,
     home: readOrigin(fields[4], source),
     tombAtMs,
   }

@@ -128,7 +128,7 @@ export function isPatched({ contentVersion, clientVersion }: Content): boolean {
 }
 
 /** Returns the same life with a new version and a new home. */
-export function vouched(
+export function withVersion(
   { lifetime, cancelled, evicted, tombAtMs }: Life,
   lifeVersion: Stamp,
   home: Origin,

@@ -16,13 +16,13 @@ import { BATCH_EVERY_MS } from './constants.ts'
 import type { AckMessage, BatchMessage, Beat } from './messages.ts'
 import type { Taken } from './outbox.ts'
 import type { PeerLink } from './peer-link.ts'
-import type { Reunions } from './reunions.ts'
+import type { RejoinLog } from './rejoin-log.ts'
 import type { Routes } from './routes.ts'
 
 export interface BatchesOptions {
   readonly core: PlaneCore
   readonly routes: Routes
-  readonly reunions: Reunions
+  readonly rejoinLog: RejoinLog
   readonly metrics: Metrics
   /** Starts with the beat of this node. */
   readonly beats: () => readonly Beat[]
@@ -42,13 +42,13 @@ export class Batches {
   /** Queues a changed record for every peer. */
   wrote(entry: Entry, lifeOnly: boolean): void {
     const { core, routes } = this.#options
-    for (const link of routes.links.values()) this.#mark(link, entry, lifeOnly)
+    for (const link of routes.links.values()) this.#enqueue(link, entry, lifeOnly)
     if (routes.links.size > 0) this.#flushSoon(core.time.lastMs)
   }
 
   /** Queues the complete record of an entry for one peer. */
-  tell(link: PeerLink, entry: Entry): void {
-    this.#mark(link, entry, false)
+  queueFor(link: PeerLink, entry: Entry): void {
+    this.#enqueue(link, entry, false)
     this.#flushSoon(this.#options.core.time.lastMs)
   }
 
@@ -65,10 +65,10 @@ export class Batches {
   /** Calls `done` when every responding peer has the current state of an entry. */
   whenShippedToAll(entry: Entry, done: () => void): void {
     const { core, routes } = this.#options
-    const isOwed = [...routes.links.values()].some((link) => {
+    const isPending = [...routes.links.values()].some((link) => {
       return !link.isSilent(core.time.lastMs) && link.outbox.has(entry)
     })
-    if (!isOwed) done()
+    if (!isPending) done()
     else {
       this.whenShipped(entry, () => {
         this.whenShippedToAll(entry, done)
@@ -80,14 +80,14 @@ export class Batches {
   flush(link: PeerLink, nowMs: number, beat: boolean): void {
     // Tries both routes while the direct route is uncertain.
     const isRelayed = !link.isDirect(nowMs) && this.#options.routes.canRelay(link.node, nowMs)
-    let isOwed = beat
+    let isPending = beat
     for (;;) {
       const taken = link.outbox.take(nowMs)
-      if (taken.entries.length === 0 && !isOwed) return
+      if (taken.entries.length === 0 && !isPending) return
       const isSent = this.#send(link, taken, { nowMs, direct: true })
       const isRelaySent = isRelayed && this.#send(link, taken, { nowMs, direct: false })
       if (!isSent && !isRelaySent) return
-      isOwed = false
+      isPending = false
       if (!taken.isFull) return
     }
   }
@@ -99,20 +99,20 @@ export class Batches {
     if (sent.direct) link.ackedAtMs = nowMs
     if (link.outbox.size === 0) link.waitingSinceMs = UNKNOWN
     this.#options.metrics.peerRecordsSent.inc(sent.entries.length)
-    this.#options.reunions.sent(link.node, sent.entries)
+    this.#options.rejoinLog.sent(link.node, sent.entries)
     sent.entries.forEach((entry, at) => {
-      if (entry.record === sent.records[at]) this.#tellShipped(entry)
+      if (entry.record === sent.records[at]) this.#notifyShipped(entry)
     })
     if (link.outbox.size > 0) this.#flushSoon(nowMs)
   }
 
-  #tellShipped(entry: Entry): void {
+  #notifyShipped(entry: Entry): void {
     const waiting = this.#shipped.get(entry)
     this.#shipped.delete(entry)
     for (const done of waiting ?? []) done()
   }
 
-  #mark(link: PeerLink, entry: Entry, lifeOnly: boolean): void {
+  #enqueue(link: PeerLink, entry: Entry, lifeOnly: boolean): void {
     link.outbox.add(entry, lifeOnly)
     if (link.waitingSinceMs === UNKNOWN) link.waitingSinceMs = this.#options.core.time.lastMs
     if (!link.outbox.takeOverflow()) return

@@ -23,7 +23,7 @@ export const SYNC_RETRY_MS = 400
 export const SYNC_DEAD_MS = 5_000
 
 /** Minimum interval of comparisons with a peer during constant changes, when digests always differ. */
-export const LOOK_EVERY_MS = 10_000
+export const COMPARE_EVERY_MS = 10_000
 
 /** A comparison during constant changes skips buckets that changed within this time. */
 export const RESTING_MS = 5_000

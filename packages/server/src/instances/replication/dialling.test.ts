@@ -39,7 +39,7 @@ function setUp({ seeds = ['seed:1'], own = '10.0.0.1:80' } = {}) {
       receive(
         core,
         { key: keyOfId(node, 'infra.discovery'), record },
-        { isNews: true, isBooting: false, handOver() {} },
+        { isNewChange: true, isBooting: false, handOver() {} },
       )
     },
     remove(node: string) {

@@ -8,7 +8,7 @@ import {
   neighboursOf,
   notedTransport,
 } from '../../testing/replication-harness.ts'
-import { EMPTY_RECORD, vouched } from '../record/record.ts'
+import { EMPTY_RECORD, withVersion } from '../record/record.ts'
 import type { Origin } from '../record/stamp.ts'
 import { Forwarding } from './forwarding.ts'
 import { Members } from './members.ts'
@@ -60,10 +60,10 @@ function setUp() {
       core,
       { key: keyOfId(id), record },
       {
-        isNews: true,
+        isNewChange: true,
         isBooting: false,
-        handOver(entry, evidenceAtMs) {
-          forwarding.handOver(entry, evidenceAtMs, core.time.lastMs)
+        handOver(entry, lastRenewalMs) {
+          forwarding.handOver(entry, lastRenewalMs, core.time.lastMs)
         },
       },
     )
@@ -183,7 +183,7 @@ function handedOver() {
   const life = it.record({ id: 'b' })?.life
   if (!life) throw new Error('the instance has no life')
   const lifeVersion = { at: life.lifeVersion.at + 1, by: HOME }
-  it.bring({ ...EMPTY_RECORD, life: vouched(life, lifeVersion, HOME) }, 'b')
+  it.bring({ ...EMPTY_RECORD, life: withVersion(life, lifeVersion, HOME) }, 'b')
   expect(it.homeOf('b')).toBe('n2')
   return it
 }
@@ -232,7 +232,7 @@ test('an older renewal does not move the deadline back', () => {
   it.register({ id: 'b' })
   it.run(1_000)
   it.receive([{ key: keyOfId('b'), ageMs: 30_000 }])
-  expect(it.entry({ id: 'b' })?.evidenceAtMs).toBe(0)
+  expect(it.entry({ id: 'b' })?.lastRenewalMs).toBe(0)
 })
 
 test('forwards a renewal for another home at most twice, and never claims its instance', () => {

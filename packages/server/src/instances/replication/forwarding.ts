@@ -49,8 +49,8 @@ export class Forwarding {
   }
 
   /** Sends the time of the last renewal to the new home of an entry. */
-  handOver(entry: Entry, evidenceAtMs: number, nowMs: number): void {
-    this.#forwards.add(entry, { renewedAtMs: evidenceAtMs, nowMs, hops: 0, isFresh: false })
+  handOver(entry: Entry, lastRenewalMs: number, nowMs: number): void {
+    this.#forwards.add(entry, { renewedAtMs: lastRenewalMs, nowMs, hops: 0, isFresh: false })
   }
 
   forget(entry: Entry): void {
@@ -108,7 +108,7 @@ export class Forwarding {
     // not know whether it was delivered by another route. A former home may claim it only if the new home
     // is lost.
     const isOurs = forward.isFresh || (isLost && forward.hops === 0)
-    if (isOurs && entry.evidenceAtMs !== UNKNOWN && nowMs - forward.renewedAtMs < ttlMs)
+    if (isOurs && entry.lastRenewalMs !== UNKNOWN && nowMs - forward.renewedAtMs < ttlMs)
       claimRenewed(core, entry)
     return undefined
   }

@@ -5,7 +5,7 @@
  */
 
 import type { Metrics } from '../../telemetry/index.ts'
-import { outlive } from '../liveness/lapse.ts'
+import { reincarnateAfter } from '../liveness/lapse.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import type { Batches } from './batches.ts'
 import type { Forwarding } from './forwarding.ts'
@@ -13,7 +13,7 @@ import type { Members } from './members.ts'
 import type { BatchMessage, Beat, DirectMessage, MemberMessage, ShippedRecord } from './messages.ts'
 import type { PeerLink } from './peer-link.ts'
 import { receive, type Reception } from './receive.ts'
-import type { Reunions } from './reunions.ts'
+import type { RejoinLog } from './rejoin-log.ts'
 import type { Syncs } from './syncs.ts'
 import type { Routes } from './routes.ts'
 
@@ -23,7 +23,7 @@ export interface InboxOptions {
   readonly routes: Routes
   readonly batches: Batches
   readonly forwarding: Forwarding
-  readonly reunions: Reunions
+  readonly rejoinLog: RejoinLog
   readonly metrics: Metrics
   /** Starts with the beat of this node. */
   readonly beats: () => readonly Beat[]
@@ -49,22 +49,22 @@ export class Inbox {
     } else if (message.from === node) routes.passOn(node, message.to, message.message)
   }
 
-  /** Merges a record of a peer. `isNews`: it is a new change, not part of a sync. */
-  receive(from: string, shipped: ShippedRecord, isNews: boolean): Reception {
-    const { core, forwarding, reunions, metrics, isBooting } = this.#options
-    const isReturning = reunions.includes(from)
+  /** Merges a record of a peer. `isNewChange`: it is a new change, not part of a sync. */
+  receive(from: string, shipped: ShippedRecord, isNewChange: boolean): Reception {
+    const { core, forwarding, rejoinLog, metrics, isBooting } = this.#options
+    const isReturning = rejoinLog.includes(from)
     const before = isReturning ? core.table.find(shipped.key)?.record : undefined
     const home = shipped.record.life?.home
-    if (home) this.#outlive(home.node, home.inc)
+    if (home) this.#reincarnateAfter(home.node, home.inc)
     const reception = receive(core, shipped, {
-      isNews,
+      isNewChange,
       isBooting: isBooting(),
-      handOver: (entry, evidenceAtMs) => {
-        forwarding.handOver(entry, evidenceAtMs, core.time.lastMs)
+      handOver: (entry, lastRenewalMs) => {
+        forwarding.handOver(entry, lastRenewalMs, core.time.lastMs)
       },
     })
     const entry = isReturning ? core.table.find(shipped.key) : undefined
-    if (entry && entry.record !== before) reunions.received(from, entry, before)
+    if (entry && entry.record !== before) rejoinLog.received(from, entry, before)
     if (reception === 'merged') metrics.peerRecordsMerged.inc()
     else if (reception !== 'known' && reception !== 'incomplete') {
       metrics.peerRecordsRefused[reception].inc()
@@ -134,18 +134,19 @@ export class Inbox {
     link.mismatches = link.digestEqual ? 0 : link.mismatches + 1
   }
 
-  /** Takes a later incarnation when a peer knows one of this node, from before its wall clock went back. */
-  #outlive(node: string, inc: number): void {
+  /** See `reincarnateAfter`. Does nothing unless a peer knows a later incarnation of this node. */
+  #reincarnateAfter(node: string, inc: number): void {
     const { core } = this.#options
-    if (node === core.options.node && inc > core.stamps.origin.inc) outlive(core, inc)
+    if (node === core.options.node && inc > core.stamps.origin.inc) reincarnateAfter(core, inc)
   }
 
   #hear(beats: readonly Beat[], nowMs: number): void {
     const { core, members } = this.#options
     for (const beat of beats) {
-      this.#outlive(beat.node, beat.inc)
+      this.#reincarnateAfter(beat.node, beat.inc)
       if (beat.node === core.options.node || !members.hear(beat, nowMs)) continue
-      // This node judged the instances that it knew only from disk. Now their home can do so.
+      // This is the first beat of that node. Until now this node decided about its instances, which
+      // it knew from disk, so visit them again.
       for (const group of core.homes.groups()) {
         if (group.origin.node === beat.node) core.homes.walk(group)
       }

@@ -26,7 +26,7 @@ function setUp(others: readonly string[]) {
   const isolation = new Isolation({ core, members, replacements, log })
   neighbours.isolation = isolation
   plane.registerSelf({ addresses: ['http://10.0.0.1:80'] })
-  const route = { isNews: true, isBooting: false, handOver() {} }
+  const route = { isNewChange: true, isBooting: false, handOver() {} }
   for (const node of others) {
     const record = liveRecord({ home: { node, inc: 1 } })
     receive(core, { key: keyOfId(node, 'infra.discovery'), record }, route)
@@ -48,8 +48,8 @@ function setUp(others: readonly string[]) {
     sync(...nodes: readonly string[]) {
       for (const node of nodes) members.synced(node, nowMs())
     },
-    judge(isBooting = false) {
-      isolation.judge(nowMs(), isBooting)
+    update(isBooting = false) {
+      isolation.update(nowMs(), isBooting)
       return isolation.isCutOff
     },
     bring(id: string) {
@@ -73,61 +73,61 @@ test.each([
     const nodes = Array.from({ length: others }, (_, at) => `n${at + 2}`)
     const it = setUp(nodes)
     it.hear(...nodes.slice(0, heard))
-    expect(it.judge()).toBe(isCutOff)
+    expect(it.update()).toBe(isCutOff)
   },
 )
 
 test('a booting node does not count as cut off', () => {
   const it = setUp(['n2', 'n3'])
-  expect(it.judge(true)).toBe(false)
-  expect(it.judge(false)).toBe(true)
+  expect(it.update(true)).toBe(false)
+  expect(it.update(false)).toBe(true)
 })
 
 test('ignores removed members, but counts hidden ones', () => {
   const it = setUp(['n2', 'n3'])
   const hidden = memberEntry(it.core, 'n3')
   if (hidden) it.core.setHidden(hidden, true, { event: 'hidden' })
-  expect(it.judge(false)).toBe(true)
+  expect(it.update(false)).toBe(true)
   const removed = setUp(['n2', 'n3'])
   const entry = memberEntry(removed.core, 'n3')
   if (entry) endMember(removed.core, entry)
-  expect(removed.judge()).toBe(false)
+  expect(removed.update()).toBe(false)
 })
 
 test('ignores replaced members', () => {
   const it = setUp(['n2', 'n3', 'n4'])
   it.hear('n2')
   it.sync('n2')
-  expect(it.judge()).toBe(false)
+  expect(it.update()).toBe(false)
   it.clock.advanceNow(5_000)
-  expect(it.judge()).toBe(true)
+  expect(it.update()).toBe(true)
   it.replaced.add('n3').add('n4')
-  expect(it.judge()).toBe(false)
+  expect(it.update()).toBe(false)
 })
 
 test('isolation ends only when half of the members are heard and synchronized', () => {
   const it = setUp(['n2', 'n3', 'n4', 'n5'])
-  expect(it.judge()).toBe(true)
+  expect(it.update()).toBe(true)
   it.hear('n2', 'n3')
-  expect(it.judge()).toBe(true)
+  expect(it.update()).toBe(true)
   it.sync('n2')
-  expect(it.judge()).toBe(true)
+  expect(it.update()).toBe(true)
   it.sync('n3')
-  expect(it.judge()).toBe(false)
+  expect(it.update()).toBe(false)
   // Another returning member does not cut the node off again.
   it.hear('n4')
-  expect(it.judge()).toBe(false)
+  expect(it.update()).toBe(false)
 })
 
 test('isolation begins again when the members become silent', () => {
   const it = setUp(['n2', 'n3'])
   it.hear('n2')
   it.sync('n2')
-  expect(it.judge()).toBe(false)
+  expect(it.update()).toBe(false)
   it.clock.advanceNow(4_999)
-  expect(it.judge()).toBe(false)
+  expect(it.update()).toBe(false)
   it.clock.advanceNow(1)
-  expect(it.judge()).toBe(true)
+  expect(it.update()).toBe(true)
 })
 
 test('holds instances after their hide time while the node is cut off, and hides them afterwards', () => {
@@ -136,14 +136,14 @@ test('holds instances after their hide time while the node is cut off, and hides
   it.neighbours.known.add('n2')
   it.neighbours.standings.set('n2', 'lost')
   it.core.homes.review()
-  expect(it.judge()).toBe(true)
+  expect(it.update()).toBe(true)
   it.run(120_000)
   expect(it.ids()).toEqual(['a'])
   expect(it.shown({ id: 'a' })?.heldSinceMs).toBeGreaterThan(0)
   expect(it.plane.snapshot({ env: 'default', service: 'web' }).protected?.reason).toBe('isolated')
   it.hear('n2', 'n3')
   it.sync('n2', 'n3')
-  expect(it.judge()).toBe(false)
+  expect(it.update()).toBe(false)
   it.run(2_000)
   expect(it.ids()).toEqual([])
   expect(it.entry({ id: 'a' })?.heldSinceMs).toBe(0)
@@ -152,7 +152,7 @@ test('holds instances after their hide time while the node is cut off, and hides
 test('holds its own instances without renewals while the node is cut off', () => {
   const it = setUp(['n2', 'n3'])
   it.registerMany(10)
-  it.judge()
+  it.update()
   it.run(300_000)
   expect(it.ids()).toHaveLength(10)
   expect(it.plane.snapshot(WEB).protected).toMatchObject({ reason: 'isolated', held: 10 })
@@ -161,7 +161,7 @@ test('holds its own instances without renewals while the node is cut off', () =>
   it.run(60_000)
   it.hear('n2', 'n3')
   it.sync('n2', 'n3')
-  it.judge()
+  it.update()
   it.run(2_000)
   // Protection decides now, and nine of ten are too many.
   expect(it.ids()).toHaveLength(10)
@@ -171,12 +171,12 @@ test('holds its own instances without renewals while the node is cut off', () =>
 test('evicts its own dead instances when the isolation ends', () => {
   const it = setUp(['n2', 'n3'])
   it.registerMany(3)
-  it.judge()
+  it.update()
   it.run(120_000)
   expect(it.ids()).toHaveLength(3)
   it.hear('n2', 'n3')
   it.sync('n2', 'n3')
-  it.judge()
+  it.update()
   it.run(2_000)
   expect(it.ids()).toEqual([])
 })
@@ -190,7 +190,7 @@ test('protection decides about all instances after two hours', () => {
   it.core.homes.review()
   const runFor = (ms: number) => {
     for (let left = ms; left > 0; left -= 60_000) {
-      it.judge()
+      it.update()
       it.run(60_000)
     }
   }
@@ -210,11 +210,11 @@ test('logs the begin and the end of an isolation', () => {
   it.registerMany(3)
   it.hear('n2')
   it.sync('n2')
-  it.judge()
+  it.update()
   expect(it.lines).toEqual([])
   for (let at = 0; at < 120; at += 1) {
     it.run(1_000)
-    it.judge()
+    it.update()
   }
   expect(it.lines).toEqual([
     'warn: this node is cut off from most members; it removes no instances for two hours {"members":4,"reachable":1}',
@@ -222,7 +222,7 @@ test('logs the begin and the end of an isolation', () => {
   it.renew({ id: 'i0' })
   it.hear('n2')
   it.sync('n2')
-  it.judge()
+  it.update()
   expect(it.lines.slice(1)).toEqual([
     'info: this node reaches enough members again {"lastedMs":115000,"members":4,"reachable":2,"held":3}',
   ])
@@ -235,7 +235,7 @@ test('an operator can remove the held instances of a node that is cut off', () =
   it.neighbours.standings.set('n2', 'lost')
   it.neighbours.known.add('n2')
   it.core.homes.review()
-  it.judge()
+  it.update()
   it.run(120_000)
   expect(it.ids()).toHaveLength(2)
   it.plane.protect(WEB, 'end')
@@ -257,7 +257,7 @@ test.each([
     for (let left = ms; left > 0; left -= 1_000) {
       it.hear('n2')
       it.sync('n2')
-      it.judge()
+      it.update()
       it.run(1_000)
     }
   }
@@ -273,12 +273,12 @@ test('a client that uses several nodes has no more time when the lost member is 
   it.hear('n2')
   it.sync('n2')
   receiveRenewal(it.core, it.core.table.find(keyOfId('a')) as Entry, 1)
-  it.judge()
+  it.update()
   it.run(120_000)
   expect(it.ids()).toEqual(['a'])
   it.hear('n2', 'n3')
   it.sync('n2', 'n3')
-  it.judge()
+  it.update()
   it.run(2_000)
   expect(it.ids()).toEqual([])
 })

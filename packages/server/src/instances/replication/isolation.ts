@@ -58,7 +58,7 @@ export class Isolation implements Reach {
   }
 
   /** Updates the state. The isolation ends when half of the members are heard, and a sync with each returned node is done. */
-  judge(nowMs: number, isBooting: boolean): void {
+  update(nowMs: number, isBooting: boolean): void {
     const headcount = this.#count(nowMs)
     const { total, alive } = headcount
     if (2 * alive < total) {
@@ -85,7 +85,9 @@ export class Isolation implements Reach {
     return nowMs - this.#cutOffAtMs < HORIZON_MS ? 'isolated' : 'alone'
   }
 
-  /** Visits all entries again when instances may lapse that were kept before. */
+  /**
+   * Instances were kept because of the earlier state, so visit all entries again when it changes.
+   */
   #enter(state: State, missesMember: boolean): void {
     const isStricter = (this.#missesMember && !missesMember) || state !== this.#state
     this.#state = state

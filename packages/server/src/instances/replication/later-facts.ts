@@ -36,15 +36,15 @@ export class LaterFacts {
 
   /** Called when a node has left or was upgraded. */
   left(node: string): void {
-    if (this.#older.delete(node) && this.#older.size === 0) this.#tellAll()
+    if (this.#older.delete(node) && this.#older.size === 0) this.#queueAll()
   }
 
-  #tellAll(): void {
+  #queueAll(): void {
     const { core, routes, batches } = this.#parts
     for (const entry of core.table.entries()) {
       const { content } = entry.record
       if (!content || !hasLaterFacts(content)) continue
-      for (const link of routes.links.values()) batches.tell(link, entry)
+      for (const link of routes.links.values()) batches.queueFor(link, entry)
     }
   }
 }

@@ -28,10 +28,10 @@ export class Meetings {
   readonly #met = new Set<string>()
   /** The number of peers of the earlier process. */
   #expected = 0
-  #hasSurePeer = false
+  #hasPeerThatMetAll = false
   #hasCompletePeer = false
   /** True when a sync or the disk has brought records since the last review. */
-  #hasNews = false
+  #needsReview = false
   #servingSinceMs: number | undefined
   #countedAtMs = 0
   #aged: Iterator<Entry> | undefined
@@ -46,7 +46,7 @@ export class Meetings {
   /** Call it when the memory from disk is known, before the first sync. */
   start(): void {
     this.#expected = this.#core.memory.peerCount
-    this.#core.memory.isUnsure = !this.#hasMetAll()
+    this.#core.memory.hasUnmetPeers = !this.#hasMetAll()
   }
 
   /** Records the node at an address, or `undefined` when the address is not a peer. */
@@ -54,8 +54,8 @@ export class Meetings {
     if (!this.#unanswered.delete(address) && !this.#seedNodes.has(address)) return
     if (node === undefined) this.#seedNodes.delete(address)
     else this.#seedNodes.set(address, node)
-    this.#core.memory.isUnsure &&= !this.#hasMetAll()
-    this.#hasNews ||= this.#met.size > 0
+    this.#core.memory.hasUnmetPeers &&= !this.#hasMetAll()
+    this.#needsReview ||= this.#met.size > 0
   }
 
   /** Records a sync of all records. A peer of an earlier release reports no memory. */
@@ -65,22 +65,22 @@ export class Meetings {
     memory.peersServedMs = Math.max(memory.peersServedMs, theirs.servedMs)
     memory.forgottenMs = Math.max(memory.forgottenMs, theirs.forgottenMs)
     this.#met.add(node)
-    this.#hasSurePeer ||= theirs.hasMetAll
+    this.#hasPeerThatMetAll ||= theirs.hasMetAll
     this.#hasCompletePeer = theirs.isComplete
-    this.#hasNews = true
+    this.#needsReview = true
     this.#countPeers()
     this.#review()
   }
 
   /** Call it when the records on disk are in the table. */
   loaded(): void {
-    this.#hasNews ||= this.#seedCount === 0
+    this.#needsReview ||= this.#seedCount === 0
     this.#review()
   }
 
   /** Call it after a long stall, in which this node has missed changes. */
   startOver(): void {
-    this.#hasNews = false
+    this.#needsReview = false
     this.#servingSinceMs = undefined
   }
 
@@ -90,7 +90,7 @@ export class Meetings {
     return {
       forgottenMs: memory.forgottenMs,
       servedMs: time.lastMs - (this.#servingSinceMs ?? time.lastMs),
-      hasMetAll: !memory.isUnsure,
+      hasMetAll: !memory.hasUnmetPeers,
       isComplete: completeness.startingForMs(time.lastMs) === undefined,
     }
   }
@@ -105,11 +105,12 @@ export class Meetings {
     const core = this.#core
     const { memory } = core
     if (memory.isLoading) return
-    if (this.#hasNews) {
-      this.#hasNews = false
-      memory.isUnsure &&= !this.#hasMetAll()
-      // Peers that have just started without instances know no more than this node.
-      const hasMet = !memory.isUnsure || this.#hasCompletePeer
+    if (this.#needsReview) {
+      this.#needsReview = false
+      memory.hasUnmetPeers &&= !this.#hasMetAll()
+      // If all peers have started empty too, clients may still have to register, so the lists stay
+      // incomplete. `hasBegunEmpty` records that no other node knows more.
+      const hasMet = !memory.hasUnmetPeers || this.#hasCompletePeer
       if (hasMet && showsInstances(core)) core.completeness.complete()
       else core.completeness.hasBegunEmpty = hasMet
       if (this.#met.size > 0) this.#aged = memory.aged.values()
@@ -122,12 +123,15 @@ export class Meetings {
   }
 
   #hasMetAll(): boolean {
-    if (this.#hasSurePeer) return true
+    if (this.#hasPeerThatMetAll) return true
     if (this.#unanswered.size > 0 || this.#met.size < this.#expected) return false
     return [...this.#seedNodes.values()].every((node) => this.#met.has(node))
   }
 
-  /** Counts addresses, since a node may have had several ids. Includes nodes that have left, since they may return. */
+  /**
+   * Counts the peers that the next start must wait for. Counts addresses, since a node may have had
+   * several ids. Includes nodes that have left, since they may return.
+   */
   #countPeers(): void {
     const { memory, completeness, time } = this.#core
     const addresses = new Set(Array.from(membersSeen(this.#core), ({ address }) => address))
@@ -142,7 +146,7 @@ export class Meetings {
     memory.onChange()
   }
 
-  /** Such a peer may have run all the time. */
+  /** An earlier release reports no memory, so assume the worst: it has run all the time. */
   #assumed(): PeerMemory {
     const forgottenMs = this.#core.options.clock.wallMs() - HORIZON_MS + QUIET_MS
     return { forgottenMs, servedMs: HORIZON_MS, hasMetAll: false, isComplete: true }

@@ -58,12 +58,12 @@ export class MembershipLog {
   /** Logs what has changed since the last call. */
   tick(nowMs: number): void {
     for (const [node, seen] of this.#seen) {
-      this.#lookAtRecord(node, seen)
-      this.#lookAtBeats(node, seen, nowMs)
+      this.#checkRecord(node, seen)
+      this.#checkBeats(node, seen, nowMs)
     }
   }
 
-  #lookAtRecord(node: string, seen: Seen): void {
+  #checkRecord(node: string, seen: Seen): void {
     const { core, log } = this.#options
     const record = memberEntry(core, node)?.record
     const wasMember = seen.isMember
@@ -77,7 +77,7 @@ export class MembershipLog {
     else if (by !== core.options.node) log.info({ ...facts, at: by }, 'a node was removed')
   }
 
-  #lookAtBeats(node: string, seen: Seen, nowMs: number): void {
+  #checkBeats(node: string, seen: Seen, nowMs: number): void {
     const { members, log } = this.#options
     // The last beat may be from an earlier process. A node that left has none.
     if (members.incarnationOf(node) < seen.inc) return

@@ -6,7 +6,7 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
-import { tombOf } from '../writes/cancel.ts'
+import { tombstoneOf } from '../writes/cancel.ts'
 import type { Entry } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
@@ -27,7 +27,7 @@ export function* members(core: PlaneCore): Iterable<KnownMember> {
   for (const member of membersSeen(core)) if (isLive(member.entry.record)) yield member
 }
 
-/** Whether `members` has another node. Every answer of the catalog asks, so a lone node only counts. */
+/** Whether `members` has another node. It runs for each catalog response, hence the fast path. */
 export function hasOtherMembers(core: PlaneCore): boolean {
   const { node } = core.options
   let records = 0
@@ -71,7 +71,7 @@ export function schemeOf(url: string): Scheme {
 export function endMember(core: PlaneCore, entry: Entry): void {
   const { life } = entry.record
   if (!life) return
-  const tomb = tombOf(core, life, life.lifetime)
+  const tomb = tombstoneOf(core, life, life.lifetime)
   core.write(entry, { life: tomb }, { event: 'cancelled', reason: 'cancelled' })
-  core.bury(entry, core.time.lastMs)
+  core.scheduleTombstone(entry, core.time.lastMs)
 }

@@ -175,7 +175,7 @@ const message: fc.Arbitrary<DirectMessage> = fc.oneof(
       buckets: fc.constant(count),
       wanted: someOf(count),
       held: fc.array(plain({ key, hash: lanes })),
-      marks: fc.boolean(),
+      withHideTimes: fc.boolean(),
     }),
   ),
   plain({

@@ -46,12 +46,12 @@ function many<T>(count: number, one: T): T[] {
   return Array.from({ length: count }, () => one)
 }
 
-function isSound(message: PeerMessage): boolean {
+function isValid(message: PeerMessage): boolean {
   return new MessageDecoder().decode(encodeMessage(message)) !== undefined
 }
 
 const holds = (record: Partial<ShippedRecord['record']>, key = KEY) =>
-  isSound(answer([{ key, record: { ...EMPTY_RECORD, ...record } }]))
+  isValid(answer([{ key, record: { ...EMPTY_RECORD, ...record } }]))
 
 test('a message with lives only is small, and lists each place and origin once', () => {
   const claim = { key: KEY, record: { ...EMPTY_RECORD, life: LIFE } }
@@ -96,28 +96,28 @@ test('rejects values that no node writes', () => {
 
 test('limits the length of every list', () => {
   const bare = { key: KEY, record: { ...EMPTY_RECORD, life: LIFE } }
-  expect(isSound(answer(many(RECORDS_MAX, bare)))).toBe(true)
-  expect(isSound(answer(many(RECORDS_MAX + 1, bare)))).toBe(false)
-  expect(isSound(answer([], { lacking: many(RECORDS_MAX + 1, KEY) }))).toBe(false)
-  expect(isSound({ kind: 'ack', seq: 1, inc: 1, missing: [RECORDS_MAX] })).toBe(false)
-  expect(isSound({ kind: 'forward', seq: 1, hops: 3, renewals: [] })).toBe(false)
+  expect(isValid(answer(many(RECORDS_MAX, bare)))).toBe(true)
+  expect(isValid(answer(many(RECORDS_MAX + 1, bare)))).toBe(false)
+  expect(isValid(answer([], { lacking: many(RECORDS_MAX + 1, KEY) }))).toBe(false)
+  expect(isValid({ kind: 'ack', seq: 1, inc: 1, missing: [RECORDS_MAX] })).toBe(false)
+  expect(isValid({ kind: 'forward', seq: 1, hops: 3, renewals: [] })).toBe(false)
   const beats = many(2_001, { node: 'a', inc: 1, counter: 1, ageMs: 0 })
   const batch = { kind: 'batch', seq: 1, inc: 1, wallMs: 1, direct: [], records: [] } as const
-  expect(isSound({ ...batch, root: [0, 0], beats })).toBe(false)
-  expect(isSound({ ...batch, root: [0, 0], beats: beats.slice(1) })).toBe(true)
-  expect(isSound({ ...batch, root: [0, 2 ** 32], beats: [] })).toBe(false)
+  expect(isValid({ ...batch, root: [0, 0], beats })).toBe(false)
+  expect(isValid({ ...batch, root: [0, 0], beats: beats.slice(1) })).toBe(true)
+  expect(isValid({ ...batch, root: [0, 2 ** 32], beats: [] })).toBe(false)
 })
 
 test('the number of buckets is a power of two, and limits their indexes', () => {
   const digest = (lanes: number) =>
-    isSound({ kind: 'digest', sync: 1, resting: false, sums: new Uint32Array(lanes).fill(1) })
+    isValid({ kind: 'digest', sync: 1, resting: false, sums: new Uint32Array(lanes).fill(1) })
   expect([2, 4, 128, 2 * BUCKETS].map(digest)).toEqual([true, true, true, true])
   expect([0, 1, 3, 6, 4 * BUCKETS].map(digest)).toEqual([false, false, false, false, false])
   const zeros = (lanes: number) =>
-    isSound({ kind: 'digest', sync: 1, resting: false, sums: new Uint32Array(lanes) })
+    isValid({ kind: 'digest', sync: 1, resting: false, sums: new Uint32Array(lanes) })
   expect([2, 2 * BUCKETS, 3, 4 * BUCKETS].map(zeros)).toEqual([true, true, false, false])
   const wants = (buckets: number, wanted: number[]) =>
-    isSound({ kind: 'buckets', sync: 1, page: 0, buckets, wanted, held: [], marks: false })
+    isValid({ kind: 'buckets', sync: 1, page: 0, buckets, wanted, held: [], withHideTimes: false })
   expect(wants(64, [0, 63])).toBe(true)
   expect(wants(64, [64])).toBe(false)
   expect(wants(63, [1])).toBe(false)
@@ -135,9 +135,9 @@ test('the digest of an empty node is short', () => {
 test('a relay contains a message, but not another relay', () => {
   const inner = { kind: 'forward-ack', seq: 1 } as const
   const relay = { kind: 'relay', from: 'a', to: 'b', message: inner } as const
-  expect(isSound(relay)).toBe(true)
-  expect(isSound({ ...relay, message: relay as unknown as typeof inner })).toBe(false)
-  expect(isSound({ ...relay, to: 'not a name' })).toBe(false)
+  expect(isValid(relay)).toBe(true)
+  expect(isValid({ ...relay, message: relay as unknown as typeof inner })).toBe(false)
+  expect(isValid({ ...relay, to: 'not a name' })).toBe(false)
 })
 
 test.each([

@@ -38,6 +38,6 @@ export class MessageDecoder {
     const places = readPlaces(fields[1], reader)
     const origins = this.#pool.read(fields[2], reader)
     const message = readMessage(fields[0], { reader, places, origins, check: this.#check })
-    return reader.isSound ? message : undefined
+    return reader.isValid ? message : undefined
   }
 }

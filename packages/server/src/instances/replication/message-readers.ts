@@ -128,7 +128,7 @@ const READERS: Readers = {
       buckets,
       wanted: readIndexes(fields[4], buckets, reader),
       held: reader.list(fields[5], RECORDS_MAX, readHeld),
-      marks: reader.flag(fields[6]),
+      withHideTimes: reader.flag(fields[6]),
     }
   },
   'buckets-answer'(part, message) {

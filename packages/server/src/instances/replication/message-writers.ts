@@ -44,9 +44,9 @@ const WRITERS: Writers & typeof ZONE_WRITERS = {
   'digest-answer'({ sync, buckets, differing, booting, direct, beats }) {
     return [sync, buckets, differing, Number(booting), direct, beats.map(beatParts)]
   },
-  buckets({ sync, page, buckets, wanted, held, marks }, names) {
+  buckets({ sync, page, buckets, wanted, held, withHideTimes }, names) {
     const sums = held.map(({ key, hash }) => [names.place(key), key.id, ...hash])
-    return [sync, page, buckets, wanted, sums, Number(marks)]
+    return [sync, page, buckets, wanted, sums, Number(withHideTimes)]
   },
   'buckets-answer'({ sync, page, records, lacking, left }, names) {
     const shipped = records.map((record) => shippedParts(record, names))

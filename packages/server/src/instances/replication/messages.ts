@@ -99,7 +99,7 @@ export interface DigestAnswerMessage {
   readonly memory?: PeerMemory
 }
 
-/** What the records of a node are worth to a node that starts. */
+/** What a starting node must know of a peer to merge its disk; see `loading/memory.ts`. */
 export interface PeerMemory {
   /** Epoch milliseconds of the latest record that it has dropped. */
   readonly forgottenMs: number
@@ -107,7 +107,7 @@ export interface PeerMemory {
   readonly servedMs: number
   /** True when it has the records of all its peers. */
   readonly hasMetAll: boolean
-  /** True when it does not mark its lists as those of a starting node. */
+  /** True when it no longer reports its lists as incomplete because of its start. */
   readonly isComplete: boolean
 }
 
@@ -123,7 +123,7 @@ export interface BucketsMessage {
     readonly hash: readonly [number, number]
   }[]
   /** True to include the hide times of equal records with a lost home. */
-  readonly marks: boolean
+  readonly withHideTimes: boolean
 }
 
 /** Answers `buckets` with records that are missing or different at the requester, and with keys that the responder lacks. */

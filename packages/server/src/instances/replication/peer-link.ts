@@ -33,7 +33,7 @@ export class PeerLink {
   /** The number of consecutive comparisons in which the digests differed although no change was queued. */
   mismatches = 0
   digestEqual: boolean | undefined
-  lookedAtMs = UNKNOWN
+  comparedAtMs = UNKNOWN
   /** Its wall clock minus the clock of this node, from its last batch. */
   clockOffsetMs: number | undefined
   readonly #sinceMs: number

@@ -23,16 +23,20 @@ function setUp(options: PlaneSetUp & { readonly isBooting?: boolean } = {}) {
   const { core } = harness.plane
   const neighbours = neighboursOf(harness.plane)
   neighbours.known.add('n2')
-  const handed: { readonly entry: Entry; readonly evidenceAtMs: number }[] = []
-  const take = (record: InstanceRecord, shipped: Partial<ShippedRecord> = {}, isNews = true) => {
+  const handed: { readonly entry: Entry; readonly lastRenewalMs: number }[] = []
+  const take = (
+    record: InstanceRecord,
+    shipped: Partial<ShippedRecord> = {},
+    isNewChange = true,
+  ) => {
     core.time.nowMs()
     const reception = receive(
       core,
       { key: keyOfId('a'), record, ...shipped },
       {
-        isNews,
+        isNewChange,
         isBooting: options.isBooting === true,
-        handOver: (entry, evidenceAtMs) => void handed.push({ entry, evidenceAtMs }),
+        handOver: (entry, lastRenewalMs) => void handed.push({ entry, lastRenewalMs }),
       },
     )
     const { counted, kept } = recount(harness.plane)
@@ -238,7 +242,7 @@ test('a former home sends the time of the last renewal after a claim, and no lon
   const home = { node: 'n3', inc: 1 }
   const lifeVersion = { at: (it.record()?.life?.lifeVersion.at ?? 0) + 1, by: home }
   it.take(it.later({ home, lifeVersion }))
-  expect(it.handed).toEqual([{ entry: it.entry(), evidenceAtMs: 0 }])
+  expect(it.handed).toEqual([{ entry: it.entry(), lastRenewalMs: 0 }])
   expect(stamps.origin.node).toBe('n1')
   it.run(2 * TTL_MS)
   expect(it.ids()).toEqual(['a'])
@@ -420,9 +424,9 @@ test('only the home applies a renewal, and only once', () => {
   const other = it.entry({ id: 'b' })
   if (!own || !other) throw new Error('the instance is missing')
   expect(receiveRenewal(it.core, own, 8_000)).toBe(false)
-  expect(own.evidenceAtMs).toBe(8_000)
+  expect(own.lastRenewalMs).toBe(8_000)
   expect(receiveRenewal(it.core, own, 7_000)).toBe(false)
-  expect(own.evidenceAtMs).toBe(8_000)
+  expect(own.lastRenewalMs).toBe(8_000)
   expect(receiveRenewal(it.core, other, 8_000)).toBe(true)
   it.plane.cancel(it.ref())
   expect(receiveRenewal(it.core, own, 9_000)).toBe(false)

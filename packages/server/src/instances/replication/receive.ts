@@ -11,9 +11,9 @@ import type { Entry } from '../table/entry.ts'
 import { overrideNote, withPrincipal } from '../reads/history.ts'
 import { stampsOf } from '../loading/load.ts'
 import { merge } from '../record/merge.ts'
-import { attend, hide } from '../liveness/orphans.ts'
+import { applyStanding, hide } from '../liveness/orphans.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
-import { isLive, POLICY_ID, vouched, type InstanceRecord } from '../record/record.ts'
+import { isLive, POLICY_ID, withVersion, type InstanceRecord } from '../record/record.ts'
 import { noteForwarded } from '../liveness/roaming.ts'
 import { stampAt, wallMsOf } from '../record/stamp.ts'
 import type { ShippedRecord } from './messages.ts'
@@ -29,11 +29,11 @@ export type Reception = 'merged' | 'known' | 'incomplete' | RecordRefusalCause
 
 export interface ReceiveOptions {
   /** True for new changes; false for the records of a sync. */
-  readonly isNews: boolean
+  readonly isNewChange: boolean
   /** While this node boots, it uses the hide times of its peers. */
   readonly isBooting: boolean
   /** Sends the time of the last renewal to the new home of an instance. */
-  readonly handOver: (entry: Entry, evidenceAtMs: number) => void
+  readonly handOver: (entry: Entry, lastRenewalMs: number) => void
 }
 
 /**
@@ -47,7 +47,7 @@ export function receive(
 ): Reception {
   const { key, record } = shipped
   const nowMs = core.time.lastMs
-  const refusal = refuse(core, shipped)
+  const refusal = refusalOf(core, shipped)
   if (refusal) return refusal
   const known = core.table.find(key)
   if (!known && isPartial(record)) return 'incomplete'
@@ -56,19 +56,19 @@ export function receive(
   const before = entry.record
   const merged = merge(before, record)
   if (merged === before) {
-    const marks = options.isBooting ? marksOf(core, before, shipped) : undefined
-    if (marks) {
-      mark(core, entry, marks)
-      attend(core, entry, nowMs)
+    const hideTime = options.isBooting ? hideTimeOf(core, before, shipped) : undefined
+    if (hideTime) {
+      applyHideTime(core, entry, hideTime)
+      applyStanding(core, entry, nowMs)
     }
     return isPartial(before) ? 'incomplete' : 'known'
   }
   if (refutes(entry, merged, nowMs)) refute(core, entry, merged)
-  else settle(core, { entry, merged, shipped }, options)
+  else applyMerged(core, { entry, merged, shipped }, options)
   return isPartial(entry.record) ? 'incomplete' : 'merged'
 }
 
-function refuse(core: PlaneCore, { key, record }: ShippedRecord): Reception | undefined {
+function refusalOf(core: PlaneCore, { key, record }: ShippedRecord): Reception | undefined {
   const { clock, limits } = core.options
   const wallMs = clock.wallMs()
   const lastStamp = stampAt(wallMs + REFUSE_MS)
@@ -95,8 +95,8 @@ function refutes(entry: Entry, merged: InstanceRecord, nowMs: number): boolean {
 }
 
 /** True when this node has received a renewal within the ttl. */
-function isFresh({ record, evidenceAtMs }: Entry, nowMs: number): boolean {
-  return evidenceAtMs !== UNKNOWN && nowMs - evidenceAtMs < (record.content?.ttlMs ?? 0)
+function isFresh({ record, lastRenewalMs }: Entry, nowMs: number): boolean {
+  return lastRenewalMs !== UNKNOWN && nowMs - lastRenewalMs < (record.content?.ttlMs ?? 0)
 }
 
 /** Makes this node the home of an instance that its former home has evicted despite a renewal here. */
@@ -109,7 +109,7 @@ function refute(core: PlaneCore, entry: Entry, merged: InstanceRecord): void {
   entry.hideAtMs = UNKNOWN
   core.write(
     entry,
-    { ...merged, life: vouched(alive, lifeVersion, core.stamps.origin) },
+    { ...merged, life: withVersion(alive, lifeVersion, core.stamps.origin) },
     { event: 'refuted', detail: `node "${life.home.node}" had not received its renewal` },
   )
   if (entry.hidden) core.reveal(entry, core.time.lastMs)
@@ -122,46 +122,48 @@ interface Arrival {
   readonly shipped: ShippedRecord
 }
 
-function settle(
+function applyMerged(
   core: PlaneCore,
   { entry, merged, shipped }: Arrival,
-  { isNews, isBooting, handOver }: ReceiveOptions,
+  { isNewChange, isBooting, handOver }: ReceiveOptions,
 ): void {
   const before = entry.record
   const nowMs = core.time.lastMs
   const wasOwn = entry.home?.standing === 'own'
   const lifeChanged = merged.life !== before.life
-  // Without a renewal here, the sender knows better how long ago the home was lost.
-  const usesMarks = isBooting || (lifeChanged && !isFresh(entry, nowMs))
-  const marks = usesMarks ? marksOf(core, merged, shipped) : undefined
+  // Unless this node has a recent renewal, use the hide time of the sender, which may have noticed
+  // the loss of the home earlier.
+  const usesHideTime = isBooting || (lifeChanged && !isFresh(entry, nowMs))
+  const hideTime = usesHideTime ? hideTimeOf(core, merged, shipped) : undefined
   if (lifeChanged) entry.hideAtMs = UNKNOWN
   if (merged.life?.evicted === true && isLive(before)) core.protection.lostElsewhere(entry, nowMs)
-  if (isNews && !isLive(before) && isLive(merged)) entry.bornAtMs = nowMs
+  if (isNewChange && !isLive(before) && isLive(merged)) entry.appearedAtMs = nowMs
   if (wasOwn && lifeChanged) core.protection.recover(entry)
   // Before the record changes. Otherwise watchers would see the instance for a moment.
-  if (marks?.hidden === true && !entry.isShown()) entry.hidden = true
-  core.admit(entry, merged, noteOf(before, merged))
+  if (hideTime?.hidden === true && !entry.isShown()) entry.hidden = true
+  core.setRecord(entry, merged, noteOf(before, merged))
   if (!isLive(merged)) {
-    end(core, entry)
+    handleEnded(core, entry)
     return
   }
-  if (marks) mark(core, entry, marks)
-  // The entry was hidden because of its former life.
-  if (lifeChanged && entry.hidden && marks?.hidden !== true) core.reveal(entry, nowMs)
+  if (hideTime) applyHideTime(core, entry, hideTime)
+  // The entry was hidden because its former home was lost, and now has a new life or home.
+  if (lifeChanged && entry.hidden && hideTime?.hidden !== true) core.reveal(entry, nowMs)
   if (entry.home?.standing === 'own') {
-    own(core, entry, nowMs)
+    keepAsHome(core, entry, nowMs)
     return
   }
   if (wasOwn) {
     core.release(entry)
-    // The new home would take the renewal by a keeper for a report of the instance.
-    if (entry.evidenceAtMs !== UNKNOWN && !merged.content.persistence)
-      handOver(entry, entry.evidenceAtMs)
+    // The last renewal of a persistent instance came from the keeper. Do not forward it: the new
+    // home would count it as a report of the instance.
+    if (entry.lastRenewalMs !== UNKNOWN && !merged.content.persistence)
+      handOver(entry, entry.lastRenewalMs)
   }
-  attend(core, entry, nowMs)
+  applyStanding(core, entry, nowMs)
 }
 
-function end(core: PlaneCore, entry: Entry): void {
+function handleEnded(core: PlaneCore, entry: Entry): void {
   const { life } = entry.record
   core.neighbours.forget(entry)
   entry.hidden = false
@@ -170,7 +172,7 @@ function end(core: PlaneCore, entry: Entry): void {
     return
   }
   const ageMs = core.options.clock.wallMs() - life.tombAtMs
-  core.bury(entry, core.time.lastMs, Math.min(HORIZON_MS, HORIZON_MS - ageMs))
+  core.scheduleTombstone(entry, core.time.lastMs, Math.min(HORIZON_MS, HORIZON_MS - ageMs))
 }
 
 /** Schedules the removal of a policy for a service without instances. Other policies are removed with the last instance. */
@@ -181,26 +183,26 @@ function watchPolicy(core: PlaneCore, entry: Entry): void {
 }
 
 /** Handles a record of a peer that names this incarnation as its home. */
-function own(core: PlaneCore, entry: Entry, nowMs: number): void {
-  if (entry.evidenceAtMs === UNKNOWN) entry.evidenceAtMs = nowMs
+function keepAsHome(core: PlaneCore, entry: Entry, nowMs: number): void {
+  if (entry.lastRenewalMs === UNKNOWN) entry.lastRenewalMs = nowMs
   watchDeadline(core, entry)
 }
 
-type Marks = NonNullable<ShippedRecord['orphan']>
+type HideTime = NonNullable<ShippedRecord['orphan']>
 
 /** Returns the hide time of the sender, if the home of the record is not alive. */
-function marksOf(
+function hideTimeOf(
   core: PlaneCore,
   record: InstanceRecord,
   { orphan }: ShippedRecord,
-): Marks | undefined {
+): HideTime | undefined {
   if (!orphan || !isLive(record)) return undefined
   const standing = core.homes.standingOf(record.life.home)
   return standing === 'trusted' || standing === 'own' ? undefined : orphan
 }
 
 /** Uses the hide time of the sender. Otherwise each node that receives the record would show it for another ttl. */
-function mark(core: PlaneCore, entry: Entry, { hideInMs, hidden }: Marks): void {
+function applyHideTime(core: PlaneCore, entry: Entry, { hideInMs, hidden }: HideTime): void {
   entry.hideAtMs = Math.max(0, core.time.lastMs + hideInMs)
   if (hidden) hide(core, entry)
 }
@@ -226,11 +228,11 @@ function noteOf(
 
 /** Applies a forwarded renewal. Returns true when it has to be forwarded to another home. */
 export function receiveRenewal(core: PlaneCore, entry: Entry, renewedAtMs: number): boolean {
-  if (!isLive(entry.record) || !core.isJudged(entry)) return false
+  if (!isLive(entry.record) || !core.canLapse(entry)) return false
   if (entry.home?.standing !== 'own') return true
   noteForwarded(entry)
   if (entry.record.content.persistence) core.onReport(entry, renewedAtMs)
-  if (renewedAtMs <= entry.evidenceAtMs) return false
+  if (renewedAtMs <= entry.lastRenewalMs) return false
   core.renewed(entry, renewedAtMs)
   watchDeadline(core, entry)
   return false

@@ -95,7 +95,7 @@ test('a member that was alive together with this node counts despite an equal ad
   const { plane } = setUpPlane()
   const { core } = plane
   neighboursOf(plane)
-  const route = { isNews: true, isBooting: false, handOver() {} }
+  const route = { isNewChange: true, isBooting: false, handOver() {} }
   for (const node of ['n2', 'n3']) {
     const record = liveRecord({ home: { node, inc: 1 } })
     receive(core, { key: keyOfId(node, 'infra.discovery'), record }, route)

@@ -44,7 +44,8 @@ export class Replacements {
     for (const member of membersOf(core)) {
       const { node, address } = member
       const isAlive = node === core.options.node || members.isAlive(node, nowMs)
-      // Peers also pass on the last beat of the process that this one has replaced.
+      // A relayed beat may be from the process that this one replaced, and make it look alive. Only
+      // a beat since this boot proves that both ran at the same time.
       const hasOverlapped = (members.silentMs(node, nowMs) ?? Infinity) <= nowMs - members.bootAtMs
       if ((isAlive && hasOverlapped) || this.#met.has(node)) met.add(node)
       const known = this.#successors.get(node)

@@ -10,7 +10,7 @@ export interface ReplicationState {
   readonly reasons: readonly string[]
 }
 
-export interface Obstacles {
+export interface Conditions {
   readonly isBooting: boolean
   readonly isRemoved: boolean
   /** The problem with the clock, if any. */
@@ -20,7 +20,7 @@ export interface Obstacles {
 /** The state before the start. */
 export const BEGINNING = stateOf({ isBooting: true, isRemoved: false, clock: undefined })
 
-export function stateOf({ isBooting, isRemoved, clock }: Obstacles): ReplicationState {
+export function stateOf({ isBooting, isRemoved, clock }: Conditions): ReplicationState {
   const reasons = [
     ...(isBooting ? ['copying the instances of its peers'] : []),
     ...(isRemoved ? ['this node was removed from the cluster; restart it to join again'] : []),

@@ -37,7 +37,7 @@ import type { MemberMessage } from './messages.ts'
 import type { PeerIdentity, PeerListener, PeerTransport } from './peer-transport.ts'
 import { PEER_VERSION } from './peer-version.ts'
 import { Replacements } from './replacements.ts'
-import { Reunions } from './reunions.ts'
+import { RejoinLog } from './rejoin-log.ts'
 import type { ReplicatorOptions } from './replicator-options.ts'
 import { BEGINNING, isSameState, stateOf, type ReplicationState } from './replication-state.ts'
 import { beginSyncs } from './sync-plan.ts'
@@ -62,7 +62,7 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   readonly #laterFacts: LaterFacts
   readonly #meetings: Meetings
   readonly #membershipLog: MembershipLog
-  readonly #reunions: Reunions
+  readonly #rejoinLog: RejoinLog
   #boot: Boot | undefined
   #isStarted = false
   #isRemoved = false
@@ -93,16 +93,16 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     this.isolation = new Isolation({ core, members, replacements, log: options.log })
     this.#membershipLog = new MembershipLog({ ...options, core, members })
     this.#dialling = new Dialling({ ...options, core, routes, transport: this.#transport })
-    this.#reunions = new Reunions({ members, routes, log: options.log })
-    const reunions = this.#reunions
-    this.batches = new Batches({ core, routes, reunions, metrics, beats })
+    this.#rejoinLog = new RejoinLog({ members, routes, log: options.log })
+    const rejoinLog = this.#rejoinLog
+    this.batches = new Batches({ core, routes, rejoinLog, metrics, beats })
     this.forwarding = new Forwarding({ core, routes, metrics })
     const { batches, forwarding } = this
     this.#heartbeats = new Heartbeats({ core, members, routes, batches })
     this.#laterFacts = new LaterFacts({ core, routes, batches })
     this.#meetings = new Meetings(core, options)
     const isBooting = () => this.#boot !== undefined
-    const parts = { core, members, routes, batches, forwarding, reunions, metrics }
+    const parts = { core, members, routes, batches, forwarding, rejoinLog, metrics }
     this.#inbox = new Inbox({ ...parts, beats, isBooting })
     this.syncs = new Syncs({
       core,
@@ -111,11 +111,11 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
       },
       receive: (record, node) => this.#inbox.receive(node, record, false),
       differed: (node, entries) => {
-        reunions.sent(node, entries)
+        rejoinLog.sent(node, entries)
       },
-      tell: (node, entry) => {
+      queueFor: (node, entry) => {
         const link = routes.links.get(node)
-        if (link) batches.tell(link, entry)
+        if (link) batches.queueFor(link, entry)
       },
       isBooting: () => isBooting() || core.memory.isLoading,
       memory: () => this.#meetings.report(),
@@ -239,11 +239,11 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
     })
     this.#noticeRemoval()
     this.#membershipLog.tick(nowMs)
-    this.#reunions.tick(nowMs)
+    this.#rejoinLog.tick(nowMs)
     this.#heartbeats.tick(nowMs, this.#isLeaving)
     this.core.homes.review()
     this.replacements.tick(nowMs)
-    this.isolation.judge(nowMs, this.#boot !== undefined)
+    this.isolation.update(nowMs, this.#boot !== undefined)
     this.forwarding.tick(nowMs)
     this.syncs.tick(nowMs)
     this.#beginSyncs(nowMs)
@@ -363,7 +363,8 @@ export class Replicator implements Neighbours, Omit<PeerListener, 'received'> {
   #drop(node: string): void {
     const ended = memberEntry(this.core, node)?.record.life?.home.inc
     this.members.leave(node, ended ?? this.members.incarnationOf(node))
-    // An open channel may already belong to its next process, and would not be reported again.
+    // Keep a link with an open channel: it may lead to the next process of the node already, and
+    // the transport would not report it again.
     if (this.routes.links.get(node)?.connected !== true) this.routes.links.delete(node)
     this.#laterFacts.left(node)
   }

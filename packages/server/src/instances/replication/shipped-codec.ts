@@ -73,7 +73,7 @@ export function readShipped(part: unknown, message: MessageParts): ShippedRecord
   const key = readKey(fields[0], fields[1], message)
   const principals = [readPrincipal(fields[6], message), readPrincipal(fields[7], message)] as const
   const record = withPrincipals(readRecord(fields.slice(2, 5), message), principals)
-  if (reader.isSound && !check.isValid({ key, record })) reader.refuse()
+  if (reader.isValid && !check.isValid({ key, record })) reader.refuse()
   if (fields[5] === OMITTED) return { key, record }
   const orphan = reader.fields(fields[5], 2)
   const hideInMs = reader.number(orphan[0])

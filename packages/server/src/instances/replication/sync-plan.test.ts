@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { createHandles } from '../../telemetry/metrics/handles.ts'
 import { setUpPlane } from '../../testing/index.ts'
 import { notedTransport } from '../../testing/replication-harness.ts'
-import { LOOK_EVERY_MS } from './constants.ts'
+import { COMPARE_EVERY_MS } from './constants.ts'
 import { Members } from './members.ts'
 import { PeerLink } from './peer-link.ts'
 import { beginSyncs } from './sync-plan.ts'
@@ -27,7 +27,7 @@ function setUp() {
     },
     receive: () => 'known',
     differed() {},
-    tell() {},
+    queueFor() {},
     isBooting: () => false,
     memory: () => ({ forgottenMs: 0, servedMs: 0, hasMetAll: true, isComplete: true }),
     direct: () => [],
@@ -103,7 +103,7 @@ test('syncs with a peer that may have missed changes when it answers, and not be
 test('compares resting buckets after two different digests, at most every 10 s', () => {
   const it = setUp()
   it.n2.mismatches = 1
-  it.n3.lookedAtMs = 20_000 - LOOK_EVERY_MS + 1
+  it.n3.comparedAtMs = 20_000 - COMPARE_EVERY_MS + 1
   it.n3.mismatches = 5
   expect(it.begin()).toEqual([])
   it.n2.mismatches = 2

@@ -8,7 +8,7 @@
 
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive } from '../record/record.ts'
-import { BEAT_MS, LOOK_EVERY_MS } from './constants.ts'
+import { BEAT_MS, COMPARE_EVERY_MS } from './constants.ts'
 import type { Members } from './members.ts'
 import { memberEntry } from './membership.ts'
 import type { PeerLink } from './peer-link.ts'
@@ -23,8 +23,8 @@ export interface SyncPlanOptions {
 }
 
 /** When to compare tables with a peer whose digest differs. */
-const LOOK = {
-  usual: { mismatches: 2, everyMs: LOOK_EVERY_MS, whole: false },
+const COMPARE = {
+  usual: { mismatches: 2, everyMs: COMPARE_EVERY_MS, whole: false },
   lacksMember: { mismatches: 1, everyMs: BEAT_MS, whole: true },
 }
 
@@ -32,20 +32,24 @@ const LOOK = {
 export function beginSyncs(options: SyncPlanOptions, nowMs: number): void {
   const { members, routes, syncs } = options
   for (const node of members.doubted(nowMs)) {
-    const guide = guideTo(routes, node, nowMs)
-    if (guide && nowMs >= guide.syncAgainAtMs) syncs.start(guide.node, true)
+    const source = sourceFor(routes, node, nowMs)
+    if (source && nowMs >= source.syncAgainAtMs) syncs.start(source.node, true)
   }
-  const look = lacksMember(options, nowMs) ? LOOK.lacksMember : LOOK.usual
+  const compare = lacksMember(options, nowMs) ? COMPARE.lacksMember : COMPARE.usual
   for (const link of routes.links.values()) {
     const isDue = link.needsSync && !link.isSilent(nowMs) && nowMs >= link.syncAgainAtMs
-    // Cleared before the sync, since changes that are dropped during it need another one.
+    // Clear the flag first: if the outbox overflows during this sync, another one must follow.
     if (isDue && !syncs.isRunning(link.node)) {
       link.needsSync = false
       syncs.start(link.node, true)
     }
-    if (!isDue && link.mismatches >= look.mismatches && nowMs - link.lookedAtMs >= look.everyMs) {
-      link.lookedAtMs = nowMs
-      syncs.start(link.node, look.whole)
+    if (
+      !isDue &&
+      link.mismatches >= compare.mismatches &&
+      nowMs - link.comparedAtMs >= compare.everyMs
+    ) {
+      link.comparedAtMs = nowMs
+      syncs.start(link.node, compare.whole)
     }
   }
 }
@@ -59,7 +63,7 @@ function lacksMember({ core, members }: SyncPlanOptions, nowMs: number): boolean
 }
 
 /** Returns a peer that has all changes of a node: the node itself, or a peer that reaches it directly. */
-function guideTo(routes: Routes, node: string, nowMs: number): PeerLink | undefined {
+function sourceFor(routes: Routes, node: string, nowMs: number): PeerLink | undefined {
   const own = routes.links.get(node)
   if (own?.isDirect(nowMs) === true && nowMs >= own.syncAgainAtMs) return own
   for (const link of routes.links.values()) {

@@ -37,7 +37,7 @@ function setUp(loses: (nth: number) => boolean = () => false) {
     neighboursOf(harness.plane)
     const told = new Set<Entry>()
     const ended: EndedSync[] = []
-    const route = { isNews: false, isBooting: false, handOver() {} }
+    const route = { isNewChange: false, isBooting: false, handOver() {} }
     const syncs = new Syncs({
       core,
       send(_node, message) {
@@ -46,7 +46,7 @@ function setUp(loses: (nth: number) => boolean = () => false) {
       },
       receive: (record) => receive(core, record, route),
       differed: () => {},
-      tell: (_node, entry) => void told.add(entry),
+      queueFor: (_node, entry) => void told.add(entry),
       isBooting: () => false,
       memory: () => ({ forgottenMs: 0, servedMs: 0, hasMetAll: true, isComplete: true }),
       direct: () => ['n9'],
@@ -76,8 +76,8 @@ function setUp(loses: (nth: number) => boolean = () => false) {
     one,
     other,
     /** Runs a sync from `n1`, including the changes that both queue, until it ends. */
-    sync(whole: boolean, marks = false) {
-      one.syncs.start('n2', whole, marks)
+    sync(whole: boolean, withHideTimes = false) {
+      one.syncs.start('n2', whole, withHideTimes)
       for (let round = 0; one.syncs.running > 0 && round < 40; round += 1) {
         deliver()
         for (const { harness } of [one, other]) harness.clock.advanceNow(SYNC_RETRY_MS)
@@ -93,7 +93,11 @@ function setUp(loses: (nth: number) => boolean = () => false) {
 
 function put({ harness }: Side, id: string, record: InstanceRecord): void {
   const { core } = harness.plane
-  receive(core, { key: keyOfId(id), record }, { isNews: false, isBooting: false, handOver() {} })
+  receive(
+    core,
+    { key: keyOfId(id), record },
+    { isNewChange: false, isBooting: false, handOver() {} },
+  )
 }
 
 /** All records of a side without local state. */

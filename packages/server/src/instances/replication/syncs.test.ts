@@ -15,13 +15,13 @@ function setUp({ isBooting = false } = {}) {
   const sent: { readonly to: string; readonly message: DirectMessage }[] = []
   const told: string[] = []
   const ended: EndedSync[] = []
-  const route = { isNews: false, isBooting, handOver() {} }
+  const route = { isNewChange: false, isBooting, handOver() {} }
   const syncs = new Syncs({
     core,
     send: (to, message) => void sent.push({ to, message }),
     receive: (record) => receive(core, record, route),
     differed: () => {},
-    tell: (_node, { id }) => void told.push(id),
+    queueFor: (_node, { id }) => void told.push(id),
     isBooting: () => isBooting,
     memory: () => ({ forgottenMs: 0, servedMs: 0, hasMetAll: true, isComplete: true }),
     direct: () => ['n3'],
@@ -183,7 +183,7 @@ test('a booting node requests all buckets, and the hide times of equal records',
   const none = { kind: 'digest-answer' as const, direct: [], beats: [], booting: false }
   it.syncs.digestAnswered('n3', { ...none, sync, buckets: BUCKETS, differing: [] })
   const ask = it.last('buckets')
-  expect(ask).toMatchObject({ marks: true, held: [{ key: keyOfId('a') }] })
+  expect(ask).toMatchObject({ withHideTimes: true, held: [{ key: keyOfId('a') }] })
 
   const peer = setUp()
   peer.neighbours.standings.set('n2', 'lost')
@@ -192,7 +192,7 @@ test('a booting node requests all buckets, and the hide times of equal records',
   peer.syncs.answerBuckets('n1', ask)
   const [marked] = peer.last('buckets-answer').records
   expect(marked).toMatchObject({ key: keyOfId('a'), orphan: { hideInMs: 60_000, hidden: false } })
-  peer.syncs.answerBuckets('n1', { ...ask, marks: false })
+  peer.syncs.answerBuckets('n1', { ...ask, withHideTimes: false })
   expect(peer.last('buckets-answer').records).toEqual([])
 })
 

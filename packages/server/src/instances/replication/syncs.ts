@@ -45,7 +45,7 @@ export interface SyncPort {
   /** Called with entries of which a node had another state, or none. */
   differed(node: string, entries: Iterable<Entry>): void
   /** Queues an entry for a peer with an older version of it. */
-  tell(node: string, entry: Entry): void
+  queueFor(node: string, entry: Entry): void
   /** True while the table lacks the records of the peers or of the disk. */
   isBooting(): boolean
   memory(): PeerMemory
@@ -66,13 +66,13 @@ export interface EndedSync {
   readonly memory: PeerMemory | undefined
 }
 
-interface Session {
+interface Run {
   readonly id: number
   readonly node: string
   readonly startedAtMs: number
   readonly whole: boolean
   /** True to use the hide times of the peer. */
-  readonly marks: boolean
+  readonly withHideTimes: boolean
   /** Undefined until the peer has answered the digest. */
   todo: number[] | undefined
   buckets: number
@@ -88,7 +88,7 @@ interface Session {
 export class Syncs {
   readonly #port: SyncPort
   /** At most one for each peer. */
-  readonly #sessions = new Map<string, Session>()
+  readonly #runs = new Map<string, Run>()
   #lastId = 0
 
   constructor(port: SyncPort) {
@@ -96,32 +96,32 @@ export class Syncs {
   }
 
   isRunning(node: string): boolean {
-    return this.#sessions.has(node)
+    return this.#runs.has(node)
   }
 
   get running(): number {
-    return this.#sessions.size
+    return this.#runs.size
   }
 
-  /** Drops all sessions, when this node takes a new incarnation. */
+  /** Drops all running syncs, when this node takes a new incarnation. */
   clear(): void {
-    this.#sessions.clear()
+    this.#runs.clear()
   }
 
   /**
    * Begins a sync, unless one with the peer is running. `whole`: include buckets with recent changes.
-   * `marks`: use the hide times of the peer.
+   * `withHideTimes`: use the hide times of the peer.
    */
-  start(node: string, whole: boolean, marks = false): void {
-    if (this.#sessions.has(node)) return
+  start(node: string, whole: boolean, withHideTimes = false): void {
+    if (this.#runs.has(node)) return
     const nowMs = this.#port.core.time.lastMs
     this.#lastId += 1
-    const session: Session = {
+    const run: Run = {
       id: this.#lastId,
       node,
       startedAtMs: nowMs,
       whole,
-      marks,
+      withHideTimes,
       todo: undefined,
       buckets: 0,
       page: 0,
@@ -132,15 +132,15 @@ export class Syncs {
       askedAtMs: nowMs,
       heardAtMs: nowMs,
     }
-    this.#sessions.set(node, session)
-    this.#ask(session)
+    this.#runs.set(node, run)
+    this.#ask(run)
   }
 
   /** Repeats requests without an answer, and ends syncs with silent peers. */
   tick(nowMs: number): void {
-    for (const session of this.#sessions.values()) {
-      if (nowMs - session.heardAtMs >= SYNC_DEAD_MS) this.#end(session, 'failed')
-      else if (nowMs - session.askedAtMs >= SYNC_RETRY_MS) this.#ask(session)
+    for (const run of this.#runs.values()) {
+      if (nowMs - run.heardAtMs >= SYNC_DEAD_MS) this.#end(run, 'failed')
+      else if (nowMs - run.askedAtMs >= SYNC_RETRY_MS) this.#ask(run)
     }
   }
 
@@ -148,39 +148,38 @@ export class Syncs {
 
   digestAnswered(node: string, answer: DigestAnswerMessage): void {
     const { sync, buckets, differing, booting, direct } = answer
-    const session = this.#sessionOf(node, sync)
-    if (!session || session.todo) return
+    const run = this.#runOf(node, sync)
+    if (!run || run.todo) return
     if (booting) {
-      this.#end(session, 'unready')
+      this.#end(run, 'unready')
       return
     }
     const { digest, time } = this.#port.core
     const rested = (bucket: number) =>
-      session.whole ||
-      digest.hasRested(bucket, { buckets, restingMs: RESTING_MS, nowMs: time.lastMs })
-    session.buckets = buckets
-    session.direct = direct
-    session.memory = answer.memory
-    session.todo = differing.filter(rested)
-    session.differed = session.todo.length > 0
-    if (session.marks) session.todo = [...new Set([...session.todo, ...this.#orphaned(buckets)])]
-    session.heardAtMs = time.lastMs
-    this.#goOn(session)
+      run.whole || digest.hasRested(bucket, { buckets, restingMs: RESTING_MS, nowMs: time.lastMs })
+    run.buckets = buckets
+    run.direct = direct
+    run.memory = answer.memory
+    run.todo = differing.filter(rested)
+    run.differed = run.todo.length > 0
+    if (run.withHideTimes) run.todo = [...new Set([...run.todo, ...this.#orphaned(buckets)])]
+    run.heardAtMs = time.lastMs
+    this.#askNextOrEnd(run)
   }
 
   bucketsAnswered(node: string, answer: BucketsAnswerMessage): void {
-    const session = this.#sessionOf(node, answer.sync)
-    if (!session?.todo || answer.page !== session.page) return
+    const run = this.#runOf(node, answer.sync)
+    if (!run?.todo || answer.page !== run.page) return
     const { core } = this.#port
     for (const shipped of answer.records) this.#take(node, shipped)
     for (const key of answer.lacking) {
       const entry = core.table.find(key)
-      if (entry) this.#port.tell(node, entry)
+      if (entry) this.#port.queueFor(node, entry)
     }
-    session.todo = [...answer.left, ...session.todo]
-    session.asked = []
-    session.heardAtMs = core.time.lastMs
-    this.#goOn(session)
+    run.todo = [...answer.left, ...run.todo]
+    run.asked = []
+    run.heardAtMs = core.time.lastMs
+    this.#askNextOrEnd(run)
   }
 
   /** The buckets of entries with a lost home. */
@@ -196,43 +195,42 @@ export class Syncs {
     this.#port.receive(shipped, node)
     const entry = this.#port.core.table.find(shipped.key)
     if (entry && merge(shipped.record, entry.record) !== shipped.record)
-      this.#port.tell(node, entry)
+      this.#port.queueFor(node, entry)
   }
 
-  #sessionOf(node: string, id: number): Session | undefined {
-    const session = this.#sessions.get(node)
-    return session?.id === id ? session : undefined
+  #runOf(node: string, id: number): Run | undefined {
+    const run = this.#runs.get(node)
+    return run?.id === id ? run : undefined
   }
 
-  #goOn(session: Session): void {
-    if (session.todo?.length === 0) {
-      this.#end(session, session.differed ? 'repaired' : 'equal')
+  #askNextOrEnd(run: Run): void {
+    if (run.todo?.length === 0) {
+      this.#end(run, run.differed ? 'repaired' : 'equal')
       return
     }
-    session.page += 1
-    this.#ask(session)
+    run.page += 1
+    this.#ask(run)
   }
 
-  #ask(session: Session): void {
+  #ask(run: Run): void {
     const { core } = this.#port
-    session.askedAtMs = core.time.lastMs
-    this.#port.send(
-      session.node,
-      session.todo ? this.#askBuckets(session, session.todo) : this.#askDigest(session),
-    )
+    run.askedAtMs = core.time.lastMs
+    this.#port.send(run.node, run.todo ? this.#askBuckets(run, run.todo) : this.#askDigest(run))
   }
 
-  #askDigest({ id, whole, marks }: Session): DigestMessage {
+  #askDigest({ id, whole, withHideTimes }: Run): DigestMessage {
     const { digest } = this.#port.core
     // A booting node does not know how many records the peer has, and every bucket must fit into a message.
-    const sums = digest.sums(marks ? BUCKETS : Math.max(digest.worthwhile, SYNC_BUCKETS_MIN))
+    const sums = digest.sums(
+      withHideTimes ? BUCKETS : Math.max(digest.suggestedBuckets, SYNC_BUCKETS_MIN),
+    )
     return { kind: 'digest', sync: id, sums, resting: !whole }
   }
 
-  #askBuckets(session: Session, todo: number[]): BucketsMessage {
+  #askBuckets(run: Run, todo: number[]): BucketsMessage {
     const { digest } = this.#port.core
-    const { id, page, buckets, marks } = session
-    const wanted = [...session.asked]
+    const { id, page, buckets, withHideTimes } = run
+    const wanted = [...run.asked]
     const held: { key: InstanceKey; hash: readonly [number, number] }[] = []
     const add = (bucket: number) => {
       for (const entry of digest.entries(bucket, buckets)) {
@@ -240,19 +238,19 @@ export class Syncs {
       }
     }
     for (const bucket of wanted) add(bucket)
-    while (session.asked.length === 0 && todo.length > 0 && held.length < PAGE_RECORDS_MAX) {
+    while (run.asked.length === 0 && todo.length > 0 && held.length < PAGE_RECORDS_MAX) {
       const bucket = todo.shift()
       if (bucket === undefined) break
       wanted.push(bucket)
       add(bucket)
     }
-    session.asked = wanted
-    return { kind: 'buckets', sync: id, page, buckets, wanted, held, marks }
+    run.asked = wanted
+    return { kind: 'buckets', sync: id, page, buckets, wanted, held, withHideTimes }
   }
 
-  #end(session: Session, outcome: SyncOutcome): void {
-    this.#sessions.delete(session.node)
-    const { node, startedAtMs, whole, direct, memory } = session
+  #end(run: Run, outcome: SyncOutcome): void {
+    this.#runs.delete(run.node)
+    const { node, startedAtMs, whole, direct, memory } = run
     this.#port.ended({ node, outcome, startedAtMs, whole, direct, memory })
   }
 
@@ -283,7 +281,7 @@ export class Syncs {
   }
 
   answerBuckets(node: string, message: BucketsMessage): void {
-    const { sync, page, buckets, wanted, held, marks } = message
+    const { sync, page, buckets, wanted, held, withHideTimes } = message
     const { core } = this.#port
     const nowMs = core.time.lastMs
     const theirs = new Map(held.map(({ key, hash }) => [instanceKeyText(key), hash]))
@@ -305,7 +303,7 @@ export class Syncs {
         if (!isEqual) {
           differing.push(entry)
           add(shippedOf(entry, entry.record, nowMs))
-        } else if (marks && entry.hideAtMs !== UNKNOWN) {
+        } else if (withHideTimes && entry.hideAtMs !== UNKNOWN) {
           add(shippedOf(entry, { ...EMPTY_RECORD, life }, nowMs))
         }
       }

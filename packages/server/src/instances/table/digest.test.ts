@@ -15,7 +15,7 @@ import type { InstanceRecord } from '../record/record.ts'
 import { receive } from '../replication/receive.ts'
 
 const hash = (record: InstanceRecord, id = 'a') => recordHash(looseEntry(id, record)).join()
-const WAY = { isNews: false, isBooting: false, handOver() {} }
+const WAY = { isNewChange: false, isBooting: false, handOver() {} }
 
 test('the hash includes every stamp and flag of a record, and the node that wrote it', () => {
   const override = { over: { at: 1, by: HOME }, value: 'down' as const }
@@ -66,11 +66,11 @@ test('a bucket counts as resting after a time without changes', () => {
 
 test('chooses a number of buckets with about 16 records in each', () => {
   const digest = new Digest()
-  expect(digest.worthwhile).toBe(64)
+  expect(digest.suggestedBuckets).toBe(64)
   digest.records = 64 * 16 + 1
-  expect(digest.worthwhile).toBe(128)
+  expect(digest.suggestedBuckets).toBe(128)
   digest.records = 1_000_000
-  expect(digest.worthwhile).toBe(16_384)
+  expect(digest.suggestedBuckets).toBe(16_384)
 })
 
 test('removes a tombstone from the digest before it drops it', () => {

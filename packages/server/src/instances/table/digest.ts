@@ -96,7 +96,7 @@ export class Digest {
   }
 
   /** A good number of buckets for a comparison: about 16 records in each. */
-  get worthwhile(): number {
+  get suggestedBuckets(): number {
     let buckets = 64
     while (buckets < BUCKETS && buckets * 16 < this.records) buckets *= 2
     return buckets

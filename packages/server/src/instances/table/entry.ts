@@ -45,9 +45,12 @@ export class Entry implements Timed<Entry> {
   wheelNext: Entry | null = null
   wheelPrevious: Entry | null = null
   /** Plane time of the last renewal on this node. */
-  evidenceAtMs = UNKNOWN
-  /** Plane time at which this node first saw its current life. Protection uses it to recognize new instances. */
-  bornAtMs = UNKNOWN
+  lastRenewalMs = UNKNOWN
+  /**
+   * Plane time at which this node first saw its current life; unknown unless it is a newcomer for
+   * protection.
+   */
+  appearedAtMs = UNKNOWN
   /** Links of the group of its home. Only `homes.ts` writes them. */
   home: HomeGroup | null = null
   homeNext: Entry | null = null
@@ -63,7 +66,7 @@ export class Entry implements Timed<Entry> {
   roaming = 0
   /** True when another node received the last renewal. Only `liveness/roaming.ts` writes it. */
   wasForwarded = false
-  /** The sets of protection that count it. Only `protection.ts` writes it. */
+  /** Bits for the sets of protection that count it. Only `protection.ts` writes it. */
   countedIn = 0
   heldSinceMs = 0
   revision = 0
@@ -159,12 +162,12 @@ export class ServiceTable {
   readonly #shownByZone = new Map<string, number>()
 
   /** The revision of the node when this table was created. It has no earlier changes. */
-  readonly bornRevision: number
+  readonly createRevision: number
 
-  constructor({ env, service }: ServiceKey, bornRevision: number) {
+  constructor({ env, service }: ServiceKey, createRevision: number) {
     this.env = env
     this.name = service
-    this.bornRevision = bornRevision
+    this.createRevision = createRevision
   }
 
   get(zone: string, id: string): Entry | undefined {

@@ -131,7 +131,7 @@ class Attend implements fc.Command<Model, Real> {
   check = () => true
   run(model: Model, real: Real) {
     let visits = 0
-    real.homes.attend(this.#limit, (entry) => {
+    real.homes.continueWalks(this.#limit, (entry) => {
       const home = model.homes.get(entry) ?? ''
       // Each entry is visited once for each change of standing, and only if it was in the group at that time.
       expect(model.owed.get(home)?.delete(entry)).toBe(true)

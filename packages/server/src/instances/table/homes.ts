@@ -50,7 +50,7 @@ export class Homes {
   }
 
   /** Continues the walks with up to `limit` entries. */
-  attend(limit: number, visit: (entry: Entry) => void): void {
+  continueWalks(limit: number, visit: (entry: Entry) => void): void {
     let left = limit
     for (const group of this.#walked) {
       for (let entry = group.walker; entry; entry = group.walker) {

@@ -16,9 +16,9 @@ import type { Timeline } from './timeline.ts'
 
 /** Times are epoch milliseconds. By default, the last hour. */
 export interface TimelineQuery extends ServiceKey, Pick<ExplainQuery, 'among'> {
-  /** Judges the minute from this time, compared with the hour around it. */
+  /** Describes the minute from this time, compared with the hour around it. */
   readonly at?: number | undefined
-  /** Judges the moment after the greatest loss since this time. */
+  /** Describes the moment after the greatest loss since this time. */
   readonly since?: number | undefined
 }
 
@@ -64,7 +64,7 @@ export async function lookBack(
 }
 
 interface Asked extends Span {
-  /** The judged moment, if the query names one. */
+  /** The described moment, if the query names one. */
   readonly atMs: number | undefined
   /** True when the query is about a time before the record. */
   readonly isTooEarly: boolean

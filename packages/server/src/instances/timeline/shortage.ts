@@ -27,8 +27,8 @@ export interface Shortage {
 const MINUTE_MS = 60_000
 
 /**
- * Judges the moment after the greatest loss: in the minute from `atMs`, since people remember a time
- * without seconds, or in the whole time. If there was none, judges `atMs`, or the end of the time.
+ * Describes the moment after the greatest loss: in the minute from `atMs`, since people remember a time
+ * without seconds, or in the whole time. If there was none, describes `atMs`, or the end of the time.
  */
 export function shortageOf(
   { start, changes }: Recorded,

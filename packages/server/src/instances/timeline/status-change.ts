@@ -65,7 +65,7 @@ export function decodeChange(line: string): StatusChange | undefined {
     upCount: reader.count(parts[10]),
   }
   const { event, detail } = change
-  if (!reader.isSound || event === undefined || typeof detail !== 'string') return undefined
+  if (!reader.isValid || event === undefined || typeof detail !== 'string') return undefined
   return { ...change, event, detail }
 }
 

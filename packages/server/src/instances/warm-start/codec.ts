@@ -54,7 +54,7 @@ export function memoryIn(line: unknown): KeptMemory | undefined {
   const reader = new PartReader()
   const forgottenMs = reader.count(memory?.['forgottenMs'], LAST_WALL_MS)
   const peerCount = reader.count(memory?.['peerCount'])
-  return reader.isSound ? { forgottenMs, peerCount } : undefined
+  return reader.isValid ? { forgottenMs, peerCount } : undefined
 }
 
 /** Returns undefined when the line is not a header of this version. */
@@ -66,7 +66,7 @@ export function decodeHeader(line: string): Header | undefined {
   const reader = new PartReader()
   const times = { writtenAt: reader.count(writtenAt), clock: reader.count(clock) }
   const memory = memoryIn(header)
-  return reader.isSound ? { node, ...times, ...(memory && { memory }) } : undefined
+  return reader.isValid ? { node, ...times, ...(memory && { memory }) } : undefined
 }
 
 /** The header of a snapshot that does not exist: a journal can begin before the first one. */
@@ -121,12 +121,12 @@ function encode({ key, record }: StoredInstance, parts: PartWriters): string {
 
 /**
  * Earlier releases reject a file with a further field, but accept origins that no stamp uses. So a
- * principal is stored as two origins: one of these marks with the incarnation 0, and its name with 1.
+ * principal is stored as two origins: one of these labels with the incarnation 0, and its name with 1.
  */
 const CANCELLED_BY = 'principal:cancel'
 const OVERRIDDEN_BY = 'principal:override'
 
-/** The registrant comes last: this mark with its protocol, its principal with 1, and its address with 2. */
+/** The registrant comes last: this label with its protocol, its principal with 1, and its address with 2. */
 const REGISTERED_WITH = 'registrant:'
 
 function registrantIn(origins: readonly Origin[]): string {
@@ -137,8 +137,8 @@ function registrantIn(origins: readonly Origin[]): string {
   return protocol === undefined ? '' : [protocol, part(1), part(2)].join(' ')
 }
 
-function principalAfter(mark: string, origins: readonly Origin[]): string | undefined {
-  const at = origins.findIndex(({ node, inc }) => inc === 0 && node === mark)
+function principalAfter(label: string, origins: readonly Origin[]): string | undefined {
+  const at = origins.findIndex(({ node, inc }) => inc === 0 && node === label)
   return at < 0 ? undefined : origins[at + 1]?.node
 }
 
@@ -200,7 +200,7 @@ export class InstanceDecoder {
       principalAfter(CANCELLED_BY, origins),
       principalAfter(OVERRIDDEN_BY, origins),
     ])
-    if (!reader.isSound) return undefined
+    if (!reader.isValid) return undefined
     const { env, service, zone } = this.#placeOf(parts as readonly string[])
     return { key: { env, service, zone, id: parts[3] as string }, record }
   }

@@ -104,7 +104,7 @@ test('restores the instances that peers have sent', async () => {
   const record = peer.entry({ id: 'theirs' })?.record
   if (!record) throw new Error('the instance is missing')
   const key = { ...web, zone: 'z1', id: 'theirs' }
-  const way = { isNews: true, isBooting: false, handOver: () => {} }
+  const way = { isNewChange: true, isBooting: false, handOver: () => {} }
   expect(receive(node.plane.core, { key, record }, way)).toBe('merged')
   await node.append()
   const after = newNode()

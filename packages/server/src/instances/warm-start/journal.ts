@@ -117,14 +117,14 @@ export class Journal implements Actor {
   /** Appends the changes 50 ms after the first one, and the last ones when `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     do {
-      if (!signal.aborted) await this.#untilDue(signal)
+      if (!signal.aborted) await this.#waitUntilDue(signal)
       await this.#write()
     } while (!signal.aborted)
   }
 
   /** Whether the journal has every change since the snapshot on disk. */
   get isComplete(): boolean {
-    return this.#current?.ended === false && !this.#isBehind
+    return this.#current?.ended === false && !this.#hasUnwritten
   }
 
   /** Makes the journal survive a power failure. Returns false on an error of the disk. */
@@ -141,12 +141,12 @@ export class Journal implements Actor {
     }
   }
 
-  get #isBehind(): boolean {
+  get #hasUnwritten(): boolean {
     return this.#changed.size > 0 || this.#hasNewMemory
   }
 
   /** Resolves 50 ms after the next change, or when `signal` aborts. */
-  #untilDue(signal: AbortSignal): Promise<void> {
+  #waitUntilDue(signal: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       let cancel = (): void => {}
       const end = (): void => {
@@ -160,12 +160,12 @@ export class Journal implements Actor {
         this.#wake = undefined
         cancel = this.#options.clock.after(EVERY_MS, end)
       }
-      if (this.#isBehind) this.#wake()
+      if (this.#hasUnwritten) this.#wake()
     })
   }
 
   async #write(): Promise<void> {
-    while (this.#isBehind) {
+    while (this.#hasUnwritten) {
       // Chosen together with the lines: a snapshot that begins later contains their state.
       const parts = this.#parts().filter(({ ended }) => !ended)
       if (parts.length === 0) this.#changed.clear()
@@ -179,8 +179,8 @@ export class Journal implements Actor {
   }
 
   #takeLines(): Buffer {
-    // The next process must start after this stamp. Since a starting node registers itself, every
-    // process writes one.
+    // Each write begins with the last stamp, after which the next process must start. Every process
+    // writes at least once, since a starting node registers itself.
     const { stamps, memory } = this.#options.core
     this.#hasNewMemory = false
     let lines = `${stamps.last}\n${encodeMemory(memory)}\n`

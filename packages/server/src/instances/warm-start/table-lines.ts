@@ -85,9 +85,9 @@ export class TableLines {
   #addEntry(entry: Entry): void {
     if (kindOf(entry) !== this.#kind) return
     const stored = storedOf(entry)
-    const isSound =
+    const isValid =
       this.#kind === 'listed' ? this.#check.isStorable(stored) : this.#check.isValid(stored)
-    const line = isSound ? this.#encode(stored) : ''
+    const line = isValid ? this.#encode(stored) : ''
     if (line === undefined) return
     if (line !== '' && this.#add(line)) this.#count += 1
     else this.#unsound += 1

@@ -170,14 +170,14 @@ export class WarmStart implements Actor {
 
   async #writeRegularly(signal: AbortSignal): Promise<void> {
     let waitMs = EVERY_MS * (1 - FIRST_SOONER * this.#options.random())
-    while (await this.#untilDue(waitMs, signal)) {
+    while (await this.#waitUntilDue(waitMs, signal)) {
       await this.#write(REST_FACTOR, signal)
       waitMs = EVERY_MS
     }
   }
 
   /** Waits for `waitMs`, or less when a write is due earlier. Returns false when `signal` aborts. */
-  async #untilDue(waitMs: number, signal: AbortSignal): Promise<boolean> {
+  async #waitUntilDue(waitMs: number, signal: AbortSignal): Promise<boolean> {
     using either = new LinkedSignal(signal, this.#due.signal)
     await this.#options.clock.sleep(waitMs, either.signal)
     if (this.#due.signal.aborted) this.#due = new AbortController()

@@ -47,7 +47,8 @@ export async function writeTable(job: WriteJob, signal: AbortSignal): Promise<Wr
     hasMore ||= stored.record.content !== null && needsSecondFile(stored.record.content)
     return encodeInstance(stored)
   }
-  // The journal of the old snapshot has these facts only until the new one replaces it.
+  // Write the later facts before the rename: it discards the old journal, which has them until
+  // then.
   const prepare = async () => !hasMore || (await writeLaterFacts(job, signal)) !== undefined
   const written = await writeFile({ ...job, file, kind: 'listed', encode, prepare }, signal)
   if (written && !hasMore) await disk.remove(laterFacts)

@@ -10,10 +10,10 @@ import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import { instanceNotFound, resolve } from '../table/find.ts'
 import { byPrincipal } from '../reads/history.ts'
-import { checkNewSession, checkSession, seniority } from '../record/lifetime.ts'
+import { checkNewSession, checkSession, compareSession } from '../record/lifetime.ts'
 import { isLatest } from '../loading/memory.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import type { Spreading } from './spreading.ts'
+import type { WriteContext } from './write-context.ts'
 import { isLive, signed, type Life } from '../record/record.ts'
 import { checkName } from './register.ts'
 import { lifetimeOf, type Stamp } from '../record/stamp.ts'
@@ -26,7 +26,7 @@ import { lifetimeOf, type Stamp } from '../record/stamp.ts'
 export function cancel(
   core: PlaneCore,
   ref: InstanceRef,
-  { session, local, principal }: { readonly session: number | undefined } & Spreading,
+  { session, local, principal }: { readonly session: number | undefined } & WriteContext,
 ): void {
   checkName(ref)
   const nowMs = core.time.nowMs()
@@ -34,13 +34,13 @@ export function cancel(
   const key = resolve(core, ref)
   const entry = core.table.find(key)
   const life = entry?.record.life ?? null
-  const standing = seniority(session, life)
-  if (standing === 'older') return
+  const order = compareSession(session, life)
+  if (order === 'older') return
   if (session !== undefined && entry?.record.content?.persistence && isLive(entry.record)) {
     const message = `Instance "${key.id}" of "${key.service}" is persistent, and belongs to no session. Cancel it without one.`
     throw invalidArgument(message, { field: 'session' })
   }
-  if (session !== undefined && standing === 'newer') {
+  if (session !== undefined && order === 'newer') {
     checkNewSession(session, core.options.clock.wallMs())
     const lifetime = lifetimeOf(session)
     end(core, entry ?? core.table.take(key, core.feed.revision), {
@@ -56,9 +56,10 @@ export function cancel(
   }
   if (!entry || !life || life.cancelled) throw instanceNotFound(key)
   const detail = detailOf(session, principal)
-  // A later lifetime may be on the disk of another node. Without a session, the cancel means that one too.
-  const isOpen = session === undefined && !isLatest(core, life.lifetime)
-  const lifetime = isOpen ? core.stamps.next(life.lifetime) : life.lifetime
+  // A peer that this node has not met may have a later lifetime. A cancel without a `session` must
+  // end that too, so it takes a new lifetime.
+  const mayHaveLater = session === undefined && !isLatest(core, life.lifetime)
+  const lifetime = mayHaveLater ? core.stamps.next(life.lifetime) : life.lifetime
   end(core, entry, { life, lifetime, nowMs, local, principal, detail })
 }
 
@@ -71,7 +72,7 @@ function detailOf(session: number | undefined, principal: string | undefined): s
   return session === undefined ? byPrincipal(principal) : `${BY_CLIENT}, principal "${principal}"`
 }
 
-interface Ending extends Spreading {
+interface Ending extends WriteContext {
   readonly life: Life | null
   readonly lifetime: Stamp
   readonly nowMs: number
@@ -83,17 +84,17 @@ function end(
   entry: Entry,
   { life, lifetime, nowMs, local, principal, detail }: Ending,
 ): void {
-  const tomb = signed(tombOf(core, life, lifetime), principal)
+  const tomb = signed(tombstoneOf(core, life, lifetime), principal)
   core.write(entry, { life: tomb, local }, { event: 'cancelled', detail, reason: 'cancelled' })
   core.neighbours.forget(entry)
   entry.hidden = false
   entry.hideAtMs = UNKNOWN
-  core.bury(entry, nowMs)
+  core.scheduleTombstone(entry, nowMs)
   core.options.metrics.cancels.inc()
 }
 
 /** Returns the life that cancels a lifetime. */
-export function tombOf(core: PlaneCore, life: Life | null, lifetime: Stamp): Life {
+export function tombstoneOf(core: PlaneCore, life: Life | null, lifetime: Stamp): Life {
   return {
     lifetime,
     cancelled: true,

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { settingExceeded } from '@rollcall/protocol/errors'
 import { claim } from '../liveness/deadline.ts'
 import type { Entry, ShownInstance } from '../table/entry.ts'
 import type { PlaneCore } from '../plane-core.ts'
@@ -12,18 +11,23 @@ import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../re
 import type { InstanceKey } from '../record/instance-key.ts'
 import { contentOf, EMPTY_RECORD, isLive, type InstanceRecord } from '../record/record.ts'
 import { CLIENT } from '../record/stamp.ts'
-import { admit, checkName, checkNewName } from './register.ts'
+import { keyOf } from '../table/digest.ts'
+import { checkRoom } from '../table/room.ts'
+import { applyRegistration, checkName, checkNewName } from './register.ts'
 import { extend } from './renew.ts'
 
 export interface PersistentWrite {
   readonly facts: Facts
   /** Begins a new lifetime, on which no earlier cancel has an effect. */
   readonly isNew: boolean
-  /** Whether the content stays marked as patched by an operator. */
+  /** Keeps `isPatched` true for the record, until the catalog has stored the operator's edits. */
   readonly isPatched: boolean
 }
 
-/** Returns the revision of the definition that a cancel has ended. A session ends only its own life. */
+/**
+ * Returns the revision of the definition that a cancel has ended. A cancel with a `session` ends
+ * only the life of that process, and never a definition.
+ */
 export function cancelledRevision({ life, content }: InstanceRecord): number | undefined {
   const isCancelled = life?.cancelled === true && life.lifetime.by.node !== CLIENT.node
   return isCancelled ? content?.persistence?.revision : undefined
@@ -65,14 +69,14 @@ export class PersistentRecords {
 
   /** Calls `listener` during each change of a record that is or was persistent. It must not write yet. */
   follow(listener: (key: InstanceKey) => void): void {
-    this.#core.onPersistent = ({ service, zone, id }) => {
-      listener({ env: service.env, service: service.name, zone, id })
+    this.#core.onPersistent = (entry) => {
+      listener(keyOf(entry))
     }
   }
 
   /** Completes the facts of a definition. Throws `limit_exceeded`, `invalid_argument`, `forbidden`. */
   complete(key: InstanceKey, facts: FactsRequest): Facts {
-    // The nodes of Consul come through its API alone.
+    // Only the Consul front may use the reserved service of Consul's nodes, and it sets `foreign`.
     if (facts.foreign === undefined) checkNewName(key)
     else checkName(key)
     return completeFacts(facts, this.#core.options.limits.defaultTtlMs)
@@ -84,14 +88,7 @@ export class PersistentRecords {
 
   /** Throws `limit_exceeded` if the plane has no room for the instance. */
   checkRoom(key: InstanceKey): void {
-    const { liveCount, options } = this.#core
-    const { instancesMax } = options.limits
-    if (liveCount < instancesMax || isLive(this.recordOf(key))) return
-    throw settingExceeded('limits.instancesMax', {
-      what: 'instances',
-      limit: instancesMax,
-      actual: liveCount + 1,
-    })
+    checkRoom(this.#core, this.#core.table.find(key))
   }
 
   /** Shows the instance with these facts. The home of a visible one stays. Throws `limit_exceeded`. */
@@ -102,7 +99,7 @@ export class PersistentRecords {
     const { record } = entry
     if (!isLive(record) || isNew) {
       const lifetime = isLive(record) ? core.stamps.next(record.life.lifetime) : undefined
-      admit(core, { entry, facts, lifetime, newer: isLive(record), nowMs })
+      applyRegistration(core, { entry, facts, lifetime, newer: isLive(record), nowMs })
     } else if (!isSameFacts(record.content, facts)) {
       const { content } = record
       const contentVersion = core.stamps.next(content.contentVersion)

@@ -18,10 +18,10 @@ import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../record/facts.ts'
 import { find, keyOf } from '../table/find.ts'
-import { checkNewSession, checkSession, seniority, superseded } from '../record/lifetime.ts'
+import { checkNewSession, checkSession, compareSession, superseded } from '../record/lifetime.ts'
 import { isLatest } from '../loading/memory.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import type { Spreading } from './spreading.ts'
+import type { WriteContext } from './write-context.ts'
 import {
   contentOf,
   isLive,
@@ -36,7 +36,7 @@ import { renewEntry } from './renew.ts'
 import { checkRoom } from '../table/room.ts'
 import { CLIENT, compareStamps, lifetimeOf, type Stamp } from '../record/stamp.ts'
 
-export interface RegisterRequest extends Spreading, Registering {
+export interface RegisterRequest extends WriteContext, Registering {
   readonly ref: InstanceRef
   readonly facts: FactsRequest
   /** Epoch milliseconds at which the client process started. */
@@ -61,20 +61,20 @@ export function register(core: PlaneCore, request: RegisterRequest) {
   const found = find(core, ref)
   checkPorts(facts.addresses, found && isLive(found.record) ? found.record.content.addresses : [])
   const known = found?.record.life ?? null
-  const standing = seniority(session, known)
-  if (found?.record.content?.persistence && isLive(found.record)) throw isPersistent(ref)
-  if (known && (standing === 'older' || (standing === 'same' && known.cancelled))) {
+  const order = compareSession(session, known)
+  if (found?.record.content?.persistence && isLive(found.record)) throw persistentExists(ref)
+  if (known && (order === 'older' || (order === 'same' && known.cancelled))) {
     metrics.registrations.superseded.inc()
     throw superseded(ref, known.lifetime)
   }
-  if (session !== undefined && standing === 'newer') checkNewSession(session, clock.wallMs())
+  if (session !== undefined && order === 'newer') checkNewSession(session, clock.wallMs())
   const entry = core.takeForLife(keyOf(core, ref, found), found)
   const lifetime = session !== undefined ? lifetimeOf(session) : undefined
-  const outcome = admit(core, {
+  const outcome = applyRegistration(core, {
     entry,
     facts,
     lifetime,
-    newer: standing === 'newer',
+    newer: order === 'newer',
     nowMs,
     local,
   })
@@ -95,17 +95,18 @@ export function registerSelf(core: PlaneCore, facts: FactsRequest): void {
   const complete = completeFacts(facts, core.options.limits.defaultTtlMs)
   const entry = core.takeForLife(key, core.table.find(key))
   const nowMs = core.time.nowMs()
-  // A new lifetime, since the goodbye of an earlier process may still be on its way.
+  // An earlier process of this node cancelled its record when it stopped. That cancel may still be
+  // in flight, so take a new lifetime, which it does not end.
   const newer = isLive(entry.record) && !core.isHome(entry)
   const lifetime = newer ? core.stamps.next(entry.record.life?.lifetime) : undefined
-  admit(core, { entry, facts: complete, lifetime, newer, nowMs })
+  applyRegistration(core, { entry, facts: complete, lifetime, newer, nowMs })
   entry.hideAtMs = UNKNOWN
   core.wheel.cancel(entry)
   if (entry.hidden) core.reveal(entry, nowMs)
   core.isServing = true
 }
 
-interface Admission extends Spreading {
+interface Registration extends WriteContext {
   readonly entry: Entry
   readonly facts: Facts
   readonly lifetime: Stamp | undefined
@@ -114,24 +115,24 @@ interface Admission extends Spreading {
   readonly nowMs: number
 }
 
-export function admit(core: PlaneCore, admission: Admission): RegisterOutcome {
-  const { entry, facts, newer, nowMs } = admission
+export function applyRegistration(core: PlaneCore, registration: Registration): RegisterOutcome {
+  const { entry, facts, newer, nowMs } = registration
   const { record } = entry
   if (!isLive(record)) {
-    beginLife(core, admission)
+    beginLife(core, registration)
     return 'created'
   }
-  // Patched content that equals the request is still new: it becomes the client's own content.
+  // A request that equals patched content is still a change, since it replaces the patch.
   const isSame = !isPatched(record.content) && isSameFacts(record.content, facts)
   if (!newer && isSame && isLatest(core, record.content.contentVersion)) {
     renewEntry(core, entry, nowMs)
     return 'renewed'
   }
-  replaceContent(core, admission, record)
+  replaceContent(core, registration, record)
   return 'changed'
 }
 
-function beginLife(core: PlaneCore, { entry, facts, lifetime, nowMs, local }: Admission): void {
+function beginLife(core: PlaneCore, { entry, facts, lifetime, nowMs, local }: Registration): void {
   const { life, content } = entry.record
   const wallMs = core.options.clock.wallMs()
   const stamp = core.stamps.next(life?.lifeVersion, content?.contentVersion)
@@ -140,7 +141,7 @@ function beginLife(core: PlaneCore, { entry, facts, lifetime, nowMs, local }: Ad
   core.wheel.cancel(entry)
   entry.hidden = false
   entry.hideAtMs = UNKNOWN
-  entry.bornAtMs = nowMs
+  entry.appearedAtMs = nowMs
   core.write(
     entry,
     {
@@ -161,22 +162,24 @@ function beginLife(core: PlaneCore, { entry, facts, lifetime, nowMs, local }: Ad
 }
 
 /**
- * Returns the lifetime of a life without a session. The session of an earlier life may be hours
- * ahead. Then only the lifetime follows it, so that versions keep the order of the writes.
+ * Returns the lifetime for a registration without a `session`. It must be later than the earlier
+ * one, whose client may have a clock that is hours ahead. Only the lifetime jumps ahead then, so
+ * that versions keep the order of the writes.
  */
 function lifetimeAfter(core: PlaneCore, stamp: Stamp, earlier: Life | null): Stamp {
   const isLater = earlier === null || compareStamps(stamp, earlier.lifetime) > 0
   return isLater ? stamp : core.stamps.next(earlier.lifetime)
 }
 
-function replaceContent(core: PlaneCore, admission: Admission, record: LiveRecord): void {
-  const { entry, facts, newer, nowMs, local } = admission
+function replaceContent(core: PlaneCore, registration: Registration, record: LiveRecord): void {
+  const { entry, facts, newer, nowMs, local } = registration
   const { life, content } = record
   const stamp = core.stamps.next(life.lifeVersion, content.contentVersion)
-  const given = newer ? admission.lifetime : undefined
-  // The cancel of this lifetime may be on the disk of another node. It must not end a later registration.
-  const isDoubtful = life.lifetime.by.node !== CLIENT.node && !isLatest(core, life.lifetime)
-  const isNewLife = isDoubtful && admission.lifetime === undefined
+  const given = newer ? registration.lifetime : undefined
+  // A peer that this node has not met may have a cancel of this lifetime. Take a new lifetime, so
+  // that the cancel does not end this later registration.
+  const mayBeCancelled = life.lifetime.by.node !== CLIENT.node && !isLatest(core, life.lifetime)
+  const isNewLife = mayBeCancelled && registration.lifetime === undefined
   const lifetime = given ?? (isNewLife ? lifetimeAfter(core, stamp, life) : life.lifetime)
   const wasHidden = entry.hidden
   const wallMs = core.options.clock.wallMs()
@@ -189,7 +192,7 @@ function replaceContent(core: PlaneCore, admission: Admission, record: LiveRecor
         contentVersion: stamp,
         clientVersion: stamp,
         unknownFacts: NO_FACTS,
-        ...carriedOver(admission, content, wallMs),
+        ...carriedOver(registration, content, wallMs),
       }),
       local,
     },
@@ -203,7 +206,7 @@ function replaceContent(core: PlaneCore, admission: Admission, record: LiveRecor
 
 /** The times that a new registration of the same life keeps. */
 function carriedOver(
-  { facts, newer }: Admission,
+  { facts, newer }: Registration,
   before: Content,
   wallMs: number,
 ): Pick<Content, 'registeredAtMs' | 'upSinceMs'> {
@@ -232,7 +235,7 @@ function keepAlive(core: PlaneCore, entry: Entry, nowMs: number): void {
   watchDeadline(core, entry)
 }
 
-function isPersistent({ service, env, id }: InstanceRef): RegistryError {
+function persistentExists({ service, env, id }: InstanceRef): RegistryError {
   const message = `Instance "${id}" of "${service}" is persistent. Register it as persistent, cancel it first, or choose another id.`
   return new RegistryError('already_exists', message, { details: { service, env, id } })
 }

@@ -9,13 +9,13 @@ import { REFRESH_MS } from '../constants.ts'
 import { claim, isStale, refresh, watchDeadline } from '../liveness/deadline.ts'
 import type { Entry } from '../table/entry.ts'
 import { find } from '../table/find.ts'
-import { checkSession, seniority } from '../record/lifetime.ts'
+import { checkSession, compareSession } from '../record/lifetime.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { isLive, type Content } from '../record/record.ts'
 import { noteDirect } from '../liveness/roaming.ts'
 
-/** What a client may send with a renewal. */
-export interface Evidence {
+/** What the client expects to be registered. If it differs, the renewal fails. */
+export interface Expected {
   readonly session?: number | undefined
   /** The content version of its last registration. */
   readonly content?: number | undefined
@@ -29,10 +29,10 @@ export type Renewal =
 const MISSING: Renewal = { outcome: 'missing' }
 
 /** Extends the deadline, or returns why it did not. Throws `ambiguous_zone`. */
-export function renew(core: PlaneCore, ref: InstanceRef, evidence: Evidence): Renewal {
+export function renew(core: PlaneCore, ref: InstanceRef, expected: Expected): Renewal {
   const nowMs = core.time.nowMs()
-  checkSession(evidence.session)
-  const renewal = renewFound(core, find(core, ref), { evidence, nowMs })
+  checkSession(expected.session)
+  const renewal = renewFound(core, find(core, ref), { expected, nowMs })
   core.options.metrics.renewals[renewal.outcome].inc()
   return renewal
 }
@@ -53,14 +53,14 @@ export function renewLive(core: PlaneCore, ref: InstanceRef): Entry | undefined 
  */
 export function renewMany(
   core: PlaneCore,
-  items: readonly (InstanceRef & Evidence)[],
+  items: readonly (InstanceRef & Expected)[],
 ): readonly Renewal[] {
   const nowMs = core.time.nowMs()
   for (const { session } of items) checkSession(session)
   const entries = items.map((item) => find(core, item))
   const counts = { renewed: 0, missing: 0, superseded: 0 }
-  const renewals = items.map((evidence, at) => {
-    const renewal = renewFound(core, entries[at], { evidence, nowMs })
+  const renewals = items.map((expected, at) => {
+    const renewal = renewFound(core, entries[at], { expected, nowMs })
     counts[renewal.outcome] += 1
     return renewal
   })
@@ -73,19 +73,19 @@ const OUTCOMES = ['renewed', 'missing', 'superseded'] as const
 function renewFound(
   core: PlaneCore,
   entry: Entry | undefined,
-  { evidence, nowMs }: { readonly evidence: Evidence; readonly nowMs: number },
+  { expected, nowMs }: { readonly expected: Expected; readonly nowMs: number },
 ): Renewal {
-  const renewal = entry ? judge(entry, evidence) : MISSING
+  const renewal = entry ? outcomeOf(entry, expected) : MISSING
   if (renewal.outcome === 'renewed') renewEntry(core, renewal.entry, nowMs)
   return renewal
 }
 
-function judge(entry: Entry, { session, content }: Evidence): Renewal {
+function outcomeOf(entry: Entry, { session, content }: Expected): Renewal {
   const { record } = entry
-  const standing = seniority(session, record.life)
-  if (standing === 'older') return { outcome: 'superseded', entry }
-  if (standing === 'newer' || !isLive(record)) return MISSING
-  if (content !== undefined && !isLatestContent(record.content, content, standing === 'same')) {
+  const order = compareSession(session, record.life)
+  if (order === 'older') return { outcome: 'superseded', entry }
+  if (order === 'newer' || !isLive(record)) return MISSING
+  if (content !== undefined && !isLatestContent(record.content, content, order === 'same')) {
     return MISSING
   }
   return { outcome: 'renewed', entry }
@@ -113,10 +113,12 @@ export function renewEntry(core: PlaneCore, entry: Entry, nowMs: number): void {
   extend(core, entry, nowMs)
 }
 
-/** Like `renewEntry`, but it is no sign of life of a client. */
+/**
+ * Like `renewEntry`, but does not count as a report of a persistent instance. Its keeper uses this.
+ */
 export function extend(core: PlaneCore, entry: Entry, nowMs: number): void {
   const { record } = entry
-  if (!isLive(record) || !core.isJudged(entry)) return
+  if (!isLive(record) || !core.canLapse(entry)) return
   noteDirect(entry, nowMs)
   core.renewed(entry, nowMs)
   if (entry.home?.standing === 'own') {

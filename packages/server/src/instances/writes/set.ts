@@ -13,7 +13,7 @@ import { isLatest } from '../loading/memory.ts'
 import { checkMetadata, isSameFacts } from '../record/facts.ts'
 import { find, instanceNotFound } from '../table/find.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
-import type { Spreading } from './spreading.ts'
+import type { WriteContext } from './write-context.ts'
 import {
   EMPTY_RECORD,
   POLICY_ID,
@@ -28,7 +28,7 @@ import {
 import { checkName } from './register.ts'
 
 /** Applies the whole patch or nothing. Throws `instance_not_found`, `limit_exceeded`, `forbidden`. */
-export function set(core: PlaneCore, ref: InstanceRef, patch: Patch & Spreading): Entry {
+export function set(core: PlaneCore, ref: InstanceRef, patch: Patch & WriteContext): Entry {
   checkName(ref)
   const entry = find(core, ref)
   // To clients, a hidden instance does not exist.
@@ -48,7 +48,7 @@ export function set(core: PlaneCore, ref: InstanceRef, patch: Patch & Spreading)
 export function patchedParts(
   core: PlaneCore,
   record: LiveRecord,
-  patch: Patch & Spreading,
+  patch: Patch & WriteContext,
 ): Omit<InstanceRecord, 'life'> {
   const override = patchedOverride(core, record, patch.statusOverride)
   return {

@@ -33,7 +33,7 @@ interface Asking {
 export class Follower {
   /** When the mirror last contained every change of its zone. */
   currentAtMs = -Infinity
-  /** The mirror contains no later change. A source with an older state would undo changes. */
+  /** When the mirror last changed. A new source must be more recent, or it would undo changes. */
   changedAtMs = -Infinity
   readonly #options: FollowerOptions
   #asking: Asking | undefined
@@ -57,7 +57,7 @@ export class Follower {
   tick(): void {
     const { mirror, sources, clock } = this.#options
     const nowMs = clock.monotonicMs()
-    if (this.#asking) this.#insist(this.#asking, nowMs)
+    if (this.#asking) this.#sendOrGiveUp(this.#asking, nowMs)
     const source = sources.choose(this)
     if (source === this.source || mirror.isBusy) return
     if (source === undefined) this.stop()
@@ -105,10 +105,10 @@ export class Follower {
   #ask(source: string, request: Asking['request'], phase: Asking['phase']): void {
     const nowMs = this.#options.clock.monotonicMs()
     this.#asking = { source, request, phase, askedAtMs: nowMs, repeatAtMs: nowMs }
-    this.#insist(this.#asking, nowMs)
+    this.#sendOrGiveUp(this.#asking, nowMs)
   }
 
-  #insist(asking: Asking, nowMs: number): void {
+  #sendOrGiveUp(asking: Asking, nowMs: number): void {
     const { source, request, phase, askedAtMs, repeatAtMs } = asking
     if (nowMs - askedAtMs > (phase === 'syncing' ? SYNC_SILENT_MS : SOURCE_SILENT_MS))
       this.#leave(source)

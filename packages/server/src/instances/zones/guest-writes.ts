@@ -6,10 +6,10 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { tombOf } from '../writes/cancel.ts'
+import { tombstoneOf } from '../writes/cancel.ts'
 import { keyOf } from '../table/digest.ts'
 import type { PlaneCore } from '../plane-core.ts'
-import { checkSession, seniority } from '../record/lifetime.ts'
+import { checkSession, compareSession } from '../record/lifetime.ts'
 import { merge } from '../record/merge.ts'
 import { EMPTY_RECORD, isLive, signed, type InstanceRecord, type Patch } from '../record/record.ts'
 import { receive } from '../replication/receive.ts'
@@ -20,7 +20,7 @@ import type { Send, WriteMessage } from './messages.ts'
 
 const ATTEMPTS = 6
 const ATTEMPT_MS = 500
-const LOOK_EVERY_MS = 10
+const POLL_EVERY_MS = 10
 
 export interface GuestWritesOptions {
   readonly core: PlaneCore
@@ -47,8 +47,8 @@ export class GuestWrites {
   async cancel(guest: Guest, session: number | undefined, principal?: string): Promise<void> {
     checkSession(session)
     const { life } = guest.copy.record
-    if (!life || (session !== undefined && seniority(session, life) !== 'same')) return
-    const tomb = signed(tombOf(this.#options.core, life, life.lifetime), principal)
+    if (!life || (session !== undefined && compareSession(session, life) !== 'same')) return
+    const tomb = signed(tombstoneOf(this.#options.core, life, life.lifetime), principal)
     await this.#write(guest, { life: tomb }, principal)
   }
 
@@ -68,8 +68,8 @@ export class GuestWrites {
         })
       }
       send(node, { kind: 'zone-write', key: keyOf(guest), record, ...(principal && { principal }) })
-      for (let waitedMs = 0; waitedMs < ATTEMPT_MS && !isDone(); waitedMs += LOOK_EVERY_MS) {
-        await new Promise<void>((resolve) => core.options.clock.after(LOOK_EVERY_MS, resolve))
+      for (let waitedMs = 0; waitedMs < ATTEMPT_MS && !isDone(); waitedMs += POLL_EVERY_MS) {
+        await new Promise<void>((resolve) => core.options.clock.after(POLL_EVERY_MS, resolve))
       }
     }
   }
@@ -78,8 +78,8 @@ export class GuestWrites {
 /** Applies the write of another zone, and replicates it. Such a write can end a life, but not begin one. */
 export function receiveWrite(core: PlaneCore, message: WriteMessage, from: string): void {
   const entry = core.table.find(message.key)
-  if (!entry || !core.isJudged(entry) || message.record.life?.cancelled === false) return
-  const way = { isNews: true, isBooting: false, handOver: () => {} }
+  if (!entry || !core.canLapse(entry) || message.record.life?.cancelled === false) return
+  const way = { isNewChange: true, isBooting: false, handOver: () => {} }
   if (receive(core, message, way) !== 'merged') return
   core.neighbours.wrote(entry, false)
   core.onZoneWrite({ ...message, from })

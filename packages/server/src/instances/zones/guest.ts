@@ -8,7 +8,7 @@
 import { shownStatus, type Guest, type HomeZone, type Place } from '../table/entry.ts'
 import { overrideNote, withPrincipal } from '../reads/history.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
-import { sameToClients } from '../record/likeness.ts'
+import { isSameToClients } from '../record/likeness.ts'
 import { statusOverride, type InstanceRecord } from '../record/record.ts'
 
 /**
@@ -43,13 +43,13 @@ function present(core: PlaneCore, guest: Guest, as: 'shown' | 'replaced' | 'gone
   core.recount(guest, () => {
     guest.record = copy.record
     guest.hidden = !isShown
-    // Each node of the other zone has its own time for the begin of a hold.
+    // Keep the first time: each node of the other zone reports another one for the same hold.
     guest.heldSinceMs = isHeld ? heldSinceMs || copy.heldSinceMs : 0
     guest.homeZone = mirror.homeZone
   })
   mirror.shownCount += Number(isShown) - Number(wasShown)
   const isSameHold = heldSinceMs === guest.heldSinceMs && homeZone === guest.homeZone
-  if (isShown === wasShown && (!isShown || (isSameHold && sameToClients(record, copy.record))))
+  if (isShown === wasShown && (!isShown || (isSameHold && isSameToClients(record, copy.record))))
     return
   const note = isShown ? changeNote(guest, { record, wasShown }) : removalNote(guest, as)
   core.remember(guest, note)
@@ -64,7 +64,7 @@ function changeNote(
   before: { readonly record: InstanceRecord; readonly wasShown: boolean },
 ): ChangeNote {
   const detail = `in zone "${homeZone.zone}"`
-  const isSame = sameToClients(before.record, record)
+  const isSame = isSameToClients(before.record, record)
   if (!before.wasShown) return { event: isSame ? 'shown' : 'registered', detail }
   if (statusOverride(record) !== statusOverride(before.record))
     return record.override ? overrideNote(record.override) : { event: 'override_lifted' }

@@ -80,7 +80,7 @@ export class Mirror implements Listing {
     this.#sweep(stream, (guest) => buckets.size > 0 && buckets.has(bucketOf(keyOf(guest))))
   }
 
-  /** Marks, hides or shows all guests. */
+  /** Sets the state of the zone, and shows or hides all guests accordingly. */
   enter(homeZone: HomeZone): void {
     this.homeZone = homeZone
     if (homeZone.state === 'removed') this.#sweep(Infinity, () => true)

@@ -63,7 +63,8 @@ export class OtherZone {
   }
 
   tick(): void {
-    // Otherwise the answers of this zone would depend on the node that a client asks.
+    // A peer of an older release cannot show guests. Wait for its upgrade, or the answers of this
+    // zone would depend on the node that a client asks.
     const isWaiting = !this.hasCopy && this.#options.contacts.hasOlderPeer
     if (this.isRemoved || isWaiting) this.follower.stop()
     else this.follower.tick()
@@ -71,7 +72,7 @@ export class OtherZone {
     this.mirror.tick()
   }
 
-  /** Updates the state of the zone, and with it the marks of its instances. */
+  /** Updates the state of the zone, which its instances show as `homeZone`. */
   review(): void {
     const { zone, mirror } = this
     const { clock, log } = this.#options.core.options
@@ -135,8 +136,8 @@ export class OtherZone {
   #nodes(): Guest[] {
     const nodes: Guest[] = []
     for (const { guests } of this.#options.core.table.named(DISCOVERY_SERVICE)) {
-      for (const namesakes of guests?.values() ?? []) {
-        for (const guest of namesakes)
+      for (const ofSameId of guests?.values() ?? []) {
+        for (const guest of ofSameId)
           if (guest.mirror === this.mirror && guest.copy.record.content) nodes.push(guest)
       }
     }

@@ -73,7 +73,7 @@ export class Source {
     }
     if (after !== served.after) return
     served.isSent = false
-    if (served.answer || served.stream.hasNews) this.#flushSoon()
+    if (served.answer || served.stream.hasPending) this.#flushSoon()
   }
 
   /** Sends the pages that are due. Ends streams whose follower is gone or too slow. */
@@ -113,7 +113,7 @@ export class Source {
     { request, stream, after, askedAtMs, notBeforeMs }: Served,
     nowMs: number,
   ): PageMessage | undefined {
-    if (!stream.hasNews && nowMs - askedAtMs < BEAT_MS) return undefined
+    if (!stream.hasPending && nowMs - askedAtMs < BEAT_MS) return undefined
     const { heardAtMs } = stream.listing
     if (heardAtMs < notBeforeMs) return undefined
     this.#pages += 1

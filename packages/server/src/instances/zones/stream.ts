@@ -45,7 +45,7 @@ export class Stream {
     return this.#changed.size
   }
 
-  get hasNews(): boolean {
+  get hasPending(): boolean {
     return this.#sync !== undefined || this.backlog > 0
   }
 
@@ -70,7 +70,7 @@ export class Stream {
       if (copies.length + names.length === COPIES_MAX || bytes >= BATCH_BYTES) break
     }
     const { gap } = this.listing
-    const isLast = !this.hasNews
+    const isLast = !this.hasPending
     const sweep = isLast && gap === undefined ? this.#sweep : undefined
     if (sweep) this.#sweep = undefined
     return { copies, names, sweep, isSynced: !this.#sync, isLast, isIsolated: gap === 'isolated' }
@@ -111,7 +111,8 @@ export class Stream {
     }
     const differing = differingBuckets(ours, theirs)
     const filled = differingBuckets(noSums(), theirs)
-    // While absence proves nothing, the follower needs every end, also to pass it on to its peers.
+    // While this listing is incomplete, the follower does not remove what a stream omits. So it
+    // needs every tombstone, also to pass it on to its peers.
     const needsEnds = listing.gap !== undefined
     const isNeeded = ({ key, isListed }: KeyedCopy): boolean => {
       const bucket = bucketOf(key)

@@ -130,7 +130,7 @@ export class ZoneFile implements Actor {
     for (const { zone, mirror, selection } of others) {
       const stream = new Stream(mirror, { selection, sums: noSums() })
       const head = { kind: 'zone-page', zone, stream: 0, after: 0, page: 0, asOfMs: 0 } as const
-      while (stream.hasNews) yield `${encodeMessage({ ...head, ...stream.take() })}\n`
+      while (stream.hasPending) yield `${encodeMessage({ ...head, ...stream.take() })}\n`
     }
   }
 

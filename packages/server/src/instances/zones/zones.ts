@@ -111,7 +111,7 @@ export class Zones {
    * Resolves when this node has the instances of all zones that answer, so that its first clients do
    * not lose them.
    */
-  async caughtUp(signal: AbortSignal): Promise<void> {
+  async waitUntilSynced(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options.core.options
     for (let waitedMs = 0; waitedMs < BOOT_MAX_MS; waitedMs += TICK_MS) {
       const isAwaited = ({ follower: { phase } }: OtherZone): boolean =>

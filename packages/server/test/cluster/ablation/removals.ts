@@ -55,7 +55,7 @@ export function freshTtlAtHeal(): void {
       if (!wasLost || !members.isAlive(node, core.time.lastMs)) return
       for (const entry of core.table.entries()) {
         if (entry.home?.standing !== 'own') continue
-        entry.evidenceAtMs = core.time.lastMs
+        entry.lastRenewalMs = core.time.lastMs
         deadlines.watchDeadline(core, entry)
       }
     }
@@ -89,7 +89,7 @@ export function trustedUnsynced(): void {
 
 /** A node does not take a later incarnation than the one that a peer knows. */
 export function outlivesNobody(): void {
-  replace(lapses, 'outlive', () => () => {})
+  replace(lapses, 'reincarnateAfter', () => () => {})
 }
 
 /** Records with a stamp more than a minute ahead are rejected. */
@@ -171,8 +171,8 @@ export function noSessions(): void {
     }
   })
   replace(InstancePlane.prototype, 'cancel', (original) => {
-    return function (this: InstancePlane, ...[ref, , spreading]) {
-      original.call(this, ref, undefined, spreading)
+    return function (this: InstancePlane, ...[ref, , context]) {
+      original.call(this, ref, undefined, context)
     }
   })
 }

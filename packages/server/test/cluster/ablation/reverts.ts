@@ -96,7 +96,7 @@ function dropsHideTime(when: (way: receiving.ReceiveOptions, isKnown: boolean) =
 
 /** Only syncs contain hide times. */
 export function batchesWithoutHideTimes(): void {
-  dropsHideTime(({ isNews }) => isNews)
+  dropsHideTime(({ isNewChange }) => isNewChange)
 }
 
 /** A running node uses the hide time of a peer only for a new key. */
@@ -124,7 +124,7 @@ export function showsBeforeHiding(): void {
 /** Instances that register at other homes are no newcomers. */
 export function newcomersOnlyAtHome(): void {
   replace(receiving, 'receive', (original) => (core, shipped, way) => {
-    return original(core, shipped, { ...way, isNews: false })
+    return original(core, shipped, { ...way, isNewChange: false })
   })
 }
 

@@ -75,7 +75,7 @@ function quietAfterMs({ ttlMs }: CheckOptions): number {
 /** Nodes must not claim, hide, evict, send or sync instances after a long time without events. */
 export function checkQuiet(history: History, options: CheckOptions): Violation[] {
   const clients = [...history.keys.values()].flatMap(({ clientEvents, overrides }) =>
-    [...clientEvents.filter(isNews), ...overrides].map(({ atMs }) => atMs),
+    [...clientEvents.filter(isNewChange), ...overrides].map(({ atMs }) => atMs),
   )
   const faults = history.faults.map(({ atMs }) => atMs)
   const conditions = history.nodes.flatMap((node) => history.condition(node).times)
@@ -186,7 +186,7 @@ function renewalsIn(history: History, { fromMs, toMs }: { fromMs: number; toMs: 
 }
 
 /** True for events other than a renewal, which cause no messages between nodes. */
-function isNews(event: ClientEvent): boolean {
+function isNewChange(event: ClientEvent): boolean {
   return !('op' in event) || (event.kind === 'accepted' && event.op !== 'renew')
 }
 

@@ -112,7 +112,7 @@ function oldDisk(name: string, starts: readonly string[]): Scenario {
         // Instead of two hours of ticks.
         const { core } = planeOf(world, 'B')
         for (const node of TWO) world.jumpWall(node, HORIZON_MS)
-        for (const entry of core.tombstones) if (core.isJudged(entry)) core.drop(entry)
+        for (const entry of core.tombstones) if (core.canLapse(entry)) core.drop(entry)
         put(world, 'B', 'new')
       })
       if (starts.includes('B')) world.at(10, () => world.leave('B'))

@@ -102,19 +102,19 @@ export class ClusterWatcher {
     if (changed.size > 0 && revision <= this.#revision) {
       this.#reactions.fail(`receives ${revision} after ${this.#revision}`)
     }
-    let isNews = changed.size === 0
+    let isNewChange = changed.size === 0
     for (const [entry, reason] of changed) {
       const place = `${entry.zone} ${entry.id}`
       const seen = entry.isShown() ? look(entry) : undefined
       if (seen === undefined && reason === undefined)
         this.#reactions.fail(`${place} was removed without a reason`)
-      isNews ||= seen !== this.#view.get(place) || hasFlickeredElsewhere(entry)
+      isNewChange ||= seen !== this.#view.get(place) || hasFlickeredElsewhere(entry)
       if (seen === undefined) this.#view.delete(place)
       else this.#view.set(place, seen)
     }
     const names = [...changed.keys()].map(({ id }) => id)
     // Changes within a short time are delivered as one, so an instance may have changed back.
-    if (isLive && !isNews && !names.some((id) => this.#reactions.hasFlickered(id))) {
+    if (isLive && !isNewChange && !names.some((id) => this.#reactions.hasFlickered(id))) {
       this.#reactions.fail(`received a change without a difference, of ${names.join(', ')}`)
     }
     this.#revision = Math.max(this.#revision, revision)

@@ -25,18 +25,18 @@ interface Differences {
 /** The last changes are acknowledged within this time. During constant changes, the queue is never empty. */
 const SETTLE_MS = 2_000
 
-export interface ReunionsOptions {
+export interface RejoinLogOptions {
   readonly members: Members
   readonly routes: Routes
   readonly log: Logger
 }
 
-export class Reunions {
-  readonly #options: ReunionsOptions
+export class RejoinLog {
+  readonly #options: RejoinLogOptions
   /** By lost node, until the sync after its return. */
   readonly #differences = new Map<string, Differences>()
 
-  constructor(options: ReunionsOptions) {
+  constructor(options: RejoinLogOptions) {
     this.#options = options
   }
 

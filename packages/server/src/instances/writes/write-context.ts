@@ -1,5 +1,5 @@
 /**
- * What a write carries besides its content.
+ * Who sends a write, and whether this node replicates it.
  *
  * @module
  */
@@ -7,7 +7,7 @@
 import type { InstanceKey } from '../record/instance-key.ts'
 import type { InstanceRecord } from '../record/record.ts'
 
-export interface Spreading {
+export interface WriteContext {
   /** True: do not replicate the write, since the caller sends it to the other nodes. */
   readonly local?: boolean | undefined
   /** The principal that requests a cancel or a patch. */
