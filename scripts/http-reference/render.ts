@@ -5,6 +5,7 @@
  * @module
  */
 
+import { fieldsOf } from '@rollcall/protocol'
 import { ROUTES, type ListedRoute, type Media } from '@rollcall/protocol/api'
 import { curlOf } from './curl.ts'
 import { describedFields, outlineOf, type Described } from './fields.ts'
@@ -24,7 +25,7 @@ export function renderHttpReference(page: string): string {
 function renderRoute(route: ListedRoute, explained: Set<string>): string {
   const { method, path, summary, description, query = {}, body, example = {} } = route
   const parameters = (query['type'] === 'object' ? query : { properties: query }) as Described
-  const names = Object.keys(parameters.properties ?? {})
+  const names = Object.keys(fieldsOf(parameters))
   const request = [
     names.length > 0 && `Query: ${codes(names)}.`,
     body && `Body: ${contentOf(body)}.`,

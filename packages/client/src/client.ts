@@ -5,7 +5,7 @@
  */
 
 import { setMaxListeners } from 'node:events'
-import { API_BASE, type AuditAnswer, type AuditLine, type AuditQuery } from '@rollcall/protocol'
+import type { AuditLine, AuditQuery } from '@rollcall/protocol'
 import { silentLog, systemClock, type Logger } from '@rollcall/runtime'
 import { Backups } from './backups/backups.ts'
 import { CatalogCalls } from './catalog/catalog-calls.ts'
@@ -13,7 +13,7 @@ import { partsOf, type CommonOptions, type Platform } from './client-parts.ts'
 import { CommonClient } from './common-client.ts'
 import { Duties } from './coordination/duties.ts'
 import { lead, type LeadOptions, type OwnLead } from './coordination/lead.ts'
-import { withQuery } from './http/paths.ts'
+import { Calls } from './http/calls.ts'
 import type { WatchOptions } from './http/reconnecting.ts'
 import { Sentinel } from './sentinel.ts'
 import { TLS_OPTIONS, type TlsOptions } from './http/tls-options.ts'
@@ -110,9 +110,7 @@ export class RollcallClient extends CommonClient {
 
   /** Reads the newest lines of the audit log of the node that answers, oldest first. */
   async audit(query: AuditQuery = {}): Promise<AuditLine[]> {
-    const path = withQuery(`${API_BASE}/audit`, { ...query })
-    const answer = await this.#parts.transport.call({ method: 'GET', path })
-    return (answer.body as AuditAnswer).lines
+    return (await new Calls(this.#parts).send('GET /audit', { query })).body.lines
   }
 
   /**

@@ -5,7 +5,6 @@
  */
 
 import {
-  API_BASE,
   HEADERS,
   type Cluster,
   type Diagnosis,
@@ -17,7 +16,6 @@ import {
   type Instance,
   type MemberList,
   type MemberRemoval,
-  type NewLeader,
   type PatchBody,
   type ProtectionAction,
   type ProtectionAnswer,
@@ -37,24 +35,14 @@ import type { CommonOptions } from './client-parts.ts'
 import { Elections } from './coordination/elections.ts'
 import { Groups } from './work/groups.ts'
 import { Holders } from './coordination/holders.ts'
-import type { Call, HttpTransport } from './http/http-transport.ts'
+import type { HttpTransport } from './http/http-transport.ts'
 import { Kv } from './kv/kv.ts'
 import { Leases } from './coordination/leases.ts'
 import { Locks } from './coordination/locks.ts'
 import { Namespaces } from './resources/namespaces.ts'
 import { everyPage, type PageQuery } from './http/pages.ts'
-import {
-  defined,
-  filterQuery,
-  instancePath,
-  memberPath,
-  servicePath,
-  withQuery,
-  type Filters,
-  type InstanceAt,
-  type Query,
-  type Where,
-} from './http/paths.ts'
+import { defined, filterQuery, type Filters, type InstanceAt, type Where } from './http/paths.ts'
+import { pathTo } from './http/routes.ts'
 import { OVERVIEW, type OverviewEvent } from './services/overview.ts'
 import { follow, type WatchOptions } from './http/reconnecting.ts'
 import { ResourceTypes } from './resources/resource-types.ts'
@@ -127,8 +115,9 @@ export class CommonClient implements AsyncDisposable {
     at: InstanceAt,
     body: RegisterBody,
   ): Promise<{ created: boolean; instance: Instance }> {
-    const answer = await this.#call('PUT', this.#instance(at), { body })
-    return { created: answer.status === 201, instance: answer.body as Instance }
+    const request = { ...this.#instance(at), body }
+    const answer = await this.#calls.send('PUT /services/{service}/instances/{id}', request)
+    return { created: answer.status === 201, instance: answer.body }
   }
 
   /**
@@ -137,8 +126,8 @@ export class CommonClient implements AsyncDisposable {
    */
   async registerMany(items: readonly RegistrationItem[]): Promise<RegistrationsAnswer> {
     const instances = items.map((item) => ({ ...item, ...defined(this.#where(item)) }))
-    const answer = await this.#call('PUT', `${API_BASE}/instances?full=1`, { body: { instances } })
-    return answer.body as RegistrationsAnswer
+    const request = { query: { full: '1' as const }, body: { instances } }
+    return (await this.#calls.send('PUT /instances', request)).body
   }
 
   /** Renews one instance. `home` is the node that tracks its deadline, or empty if unknown. */
@@ -147,31 +136,30 @@ export class CommonClient implements AsyncDisposable {
     evidence: { session?: number; content?: number } = {},
   ): Promise<{ home: string }> {
     const { session, content } = evidence
-    const path = withQuery(`${instancePath(at)}/heartbeat`, {
-      ...this.#where(at),
-      session,
-      content,
-    })
-    const answer = await this.#call('POST', path)
+    const request = { params: at, query: { ...this.#where(at), session, content } }
+    const answer = await this.#calls.send(
+      'POST /services/{service}/instances/{id}/heartbeat',
+      request,
+    )
     return { home: answer.header(HEADERS.home) ?? '' }
   }
 
   /** Renews up to 10,000 instances (4 MiB as JSON) in one request. */
   async renewMany(items: readonly HeartbeatItem[]): Promise<HeartbeatsAnswer> {
     const instances = items.map((item) => ({ ...defined(this.#where(item)), ...item }))
-    const answer = await this.#call('POST', `${API_BASE}/heartbeats`, { body: { instances } })
-    return answer.body as HeartbeatsAnswer
+    return (await this.#calls.send('POST /heartbeats', { body: { instances } })).body
   }
 
   /** Applies a patch of an operator; null removes the override or a metadata pair. */
   async patch(at: InstanceAt, patch: PatchBody): Promise<Instance> {
-    const answer = await this.#call('PATCH', this.#instance(at), { body: patch })
-    return answer.body as Instance
+    const request = { ...this.#instance(at), body: patch }
+    return (await this.#calls.send('PATCH /services/{service}/instances/{id}', request)).body
   }
 
   /** Cancels an instance; with a `session`, only if no newer process has registered it. */
   async cancel(at: InstanceAt, { session }: { session?: number } = {}): Promise<void> {
-    await this.#call('DELETE', this.#instance(at, { session }))
+    const query = { ...this.#where(at), session }
+    await this.#calls.send('DELETE /services/{service}/instances/{id}', { params: at, query })
   }
 
   /** Reads one page of services. */
@@ -179,7 +167,7 @@ export class CommonClient implements AsyncDisposable {
     query: { env?: string; prefix?: string; limit?: number; cursor?: string } = {},
   ): Promise<ServiceList> {
     const env = query.env ?? this.#env
-    return await this.#get(withQuery(`${API_BASE}/services`, { ...query, env }))
+    return (await this.#calls.send('GET /services', { query: { ...query, env } })).body
   }
 
   /** Iterates over all services and fetches pages on demand. */
@@ -198,32 +186,34 @@ export class CommonClient implements AsyncDisposable {
     const { near, after, waitMs, signal } = query
     const filters = { ...filterQuery(query), ...this.#where(query), near }
     const wait = waitMs === undefined ? undefined : `${waitMs}ms`
-    const path = withQuery(servicePath(name), { ...filters, after, wait })
-    const plain = withQuery(servicePath(name), filters)
-    const read = () => this.#call('GET', path, { signal, waitMs: waitMs ?? 0 })
-    return this.#views.read(plain, read, () => this.#call('GET', plain, { signal }))
+    const plain = { params: { service: name }, query: filters, signal }
+    const poll = { ...plain, query: { ...filters, after, wait }, waitMs: waitMs ?? 0 }
+    const line = 'GET /services/{service}'
+    const read = (request: typeof plain) => () => this.#calls.send(line, request)
+    return this.#views.read(pathTo(line, plain), read(poll), read(plain))
   }
 
   /** Reads one instance. */
   async instance(at: InstanceAt): Promise<Instance> {
-    return await this.#get(this.#instance(at))
+    return (await this.#calls.send('GET /services/{service}/instances/{id}', this.#instance(at)))
+      .body
   }
 
   /** Finds up to 20 instances of any service by a part of their id, hostname or address. */
   async findInstances(text: string): Promise<Instance[]> {
-    const path = withQuery(`${API_BASE}/instances`, { q: text })
-    return (await this.#get<FoundInstances>(path)).instances
+    return (await this.#calls.send('GET /instances', { query: { q: text } })).body.instances
   }
 
   /** Reads up to 1,000 instances with this hostname, of any service and env. */
-  instancesOn(hostname: string): Promise<FoundInstances> {
-    return this.#get(withQuery(`${API_BASE}/instances`, { hostname }))
+  async instancesOn(hostname: string): Promise<FoundInstances> {
+    return (await this.#calls.send('GET /instances', { query: { hostname } })).body
   }
 
   /** Explains why a service or an instance is listed or missing. */
   async explain(query: Where & { service: string; id?: string }): Promise<Explanation> {
     const { service, id } = query
-    return await this.#get(withQuery(`${API_BASE}/explain`, { service, id, ...this.#where(query) }))
+    const request = { query: { service, id, ...this.#where(query) } }
+    return (await this.#calls.send('GET /explain', request)).body
   }
 
   /**
@@ -235,7 +225,8 @@ export class CommonClient implements AsyncDisposable {
     query: { env?: string; at?: number; since?: number } = {},
   ): Promise<ServiceTimeline> {
     const { env = this.#env, at, since } = query
-    return await this.#get(withQuery(`${servicePath(service)}/timeline`, { env, at, since }))
+    const request = { params: { service }, query: { env, at, since } }
+    return (await this.#calls.send('GET /services/{service}/timeline', request)).body
   }
 
   /** Ends, forbids or allows the protection of a service. */
@@ -244,9 +235,9 @@ export class CommonClient implements AsyncDisposable {
     action: ProtectionAction,
     where: { env?: string } = {},
   ): Promise<ProtectionAnswer> {
-    const path = withQuery(`${servicePath(service)}/protection`, { env: where.env ?? this.#env })
-    const answer = await this.#call('POST', path, { body: { action } })
-    return answer.body as ProtectionAnswer
+    const query = { env: where.env ?? this.#env }
+    const request = { params: { service }, query, body: { action } }
+    return (await this.#calls.send('POST /services/{service}/protection', request)).body
   }
 
   /** Runs a transaction on keys. */
@@ -270,41 +261,39 @@ export class CommonClient implements AsyncDisposable {
   }
 
   /** Reads the principal of this client, and its rules. */
-  whoami(): Promise<Identity> {
-    return this.#get(`${API_BASE}/whoami`)
+  async whoami(): Promise<Identity> {
+    return (await this.#calls.send('GET /whoami', {})).body
   }
 
   /** Reads the state of the cluster, as the node that answers sees it. */
-  cluster(): Promise<Cluster> {
-    return this.#get(`${API_BASE}/cluster`)
+  async cluster(): Promise<Cluster> {
+    return (await this.#calls.send('GET /cluster', {})).body
   }
 
   /** Lets the node that answers check itself and its cluster for risks. */
-  diagnose(): Promise<Diagnosis> {
-    return this.#get(`${API_BASE}/doctor`)
+  async diagnose(): Promise<Diagnosis> {
+    return (await this.#calls.send('GET /doctor', {})).body
   }
 
   /** Reads the members of the cluster, as the node that answers sees them. */
-  members(): Promise<MemberList> {
-    return this.#get(`${API_BASE}/cluster/members`)
+  async members(): Promise<MemberList> {
+    return (await this.#calls.send('GET /cluster/members', {})).body
   }
 
   /** Removes a member. `planes` is empty if it was dead; a live member leaves these planes itself. */
   async removeMember(id: string): Promise<MemberRemoval> {
-    const answer = await this.#call('DELETE', memberPath(id))
-    return answer.status === 202 ? (answer.body as MemberRemoval) : { planes: [] }
+    const answer = await this.#calls.send('DELETE /cluster/members/{id}', { params: { id } })
+    return answer.status === 202 ? answer.body : { planes: [] }
   }
 
   /** Removes a zone that was shut down, with its instances. Throws `not_empty` while its nodes run. */
   async removeZone(zone: string): Promise<void> {
-    await this.#call('DELETE', `${API_BASE}/cluster/zones/${encodeURIComponent(zone)}`)
+    await this.#calls.send('DELETE /cluster/zones/{zone}', { params: { zone } })
   }
 
   /** Transfers the leadership of the catalog, to any node by default. Returns the new leader. */
   async transferLeadership(to?: string): Promise<string> {
-    const body = to === undefined ? {} : { to }
-    const answer = await this.#call('POST', `${API_BASE}/cluster/leader/transfer`, { body })
-    return (answer.body as NewLeader).leader
+    return (await this.#calls.send('POST /cluster/leader/transfer', { body: { to } })).body.leader
   }
 
   /**
@@ -312,7 +301,7 @@ export class CommonClient implements AsyncDisposable {
    * `precondition_failed` while the catalog has a majority, or another node has newer writes.
    */
   async recoverCatalog(): Promise<void> {
-    await this.#call('POST', `${API_BASE}/cluster/members/recover`, { body: { force: true } })
+    await this.#calls.send('POST /cluster/members/recover', { body: { force: true } })
   }
 
   /** Returns whether any of the servers is ready. */
@@ -342,16 +331,8 @@ export class CommonClient implements AsyncDisposable {
     return this.close()
   }
 
-  #call(method: Call['method'], path: string, more: Omit<Call, 'method' | 'path'> = {}) {
-    return this.#transport.call({ method, path, ...more })
-  }
-
-  async #get<Body>(path: string): Promise<Body> {
-    return (await this.#call('GET', path)).body as Body
-  }
-
-  #instance(at: InstanceAt, query: Query = {}): string {
-    return withQuery(instancePath(at), { ...this.#where(at), ...query })
+  #instance(at: InstanceAt) {
+    return { params: at, query: this.#where(at) }
   }
 
   #where(at: { readonly env?: string | undefined; readonly zone?: string | undefined }) {

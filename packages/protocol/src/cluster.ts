@@ -29,7 +29,7 @@ export const EtcdMemberView = Type.Object({
   state: Type.Optional(
     Type.Enum([...ETCD_MEMBER_STATES], {
       description:
-        'failed: it no longer answers this node. unknown: this node cannot reach the address that the member advertises.',
+        'failed: it has not answered this node for a few seconds. unknown: it has never answered at the address that it advertises, which is not in `--etcd` and may belong to another network.',
     }),
   ),
 })
@@ -78,16 +78,17 @@ export const CatalogView = Type.Object({
   viewRevision: Type.Integer({ description: 'The revision up to which this node answers reads.' }),
   leader: Type.Union([Type.String(), Type.Null()], {
     description:
-      'The node that leads the catalog; null if there is none, and for an external etcd.',
+      'The node that leads the catalog; null if there is none, and for an external etcd, whose members are not nodes.',
   }),
-  voters: Type.Integer(),
+  voters: Type.Integer({ description: 'The number of members with a vote; 1 on one machine.' }),
   faultTolerance: Type.Integer({
-    description: 'How many more voters may fail while the catalog stays available.',
+    description:
+      'How many more voters may fail while the catalog stays available. Members of unknown state count as running.',
   }),
   dbBytes: Type.Integer(),
   quotaBytes: Type.Union([Type.Integer(), Type.Null()], {
     description:
-      'The maximum size; null if only the disk limits it, or if etcd does not report its quota.',
+      'The limit of `dbBytes`, the size on disk; null if only the disk limits it, or if etcd does not report it (before 3.6).',
   }),
   clusterToken: Type.Optional(
     Type.String({ description: 'Identifies the cluster of nodes that stores the catalog.' }),
@@ -95,9 +96,20 @@ export const CatalogView = Type.Object({
   foundedAt: Type.Optional(
     Type.Integer({ description: 'Epoch milliseconds; when that cluster was founded.' }),
   ),
-  member: Type.Optional(OwnMemberView),
-  etcdVersion: Type.Optional(Type.String({ description: 'Version of the queried etcd member.' })),
-  etcdMembers: Type.Optional(Type.Array(EtcdMemberView, { description: 'All members of etcd.' })),
+  member: Type.Optional(
+    Type.Object(OwnMemberView.properties, {
+      description: 'Only with `--raft`: that of this node.',
+    }),
+  ),
+  etcdVersion: Type.Optional(
+    Type.String({ description: 'Only with etcd: that of the queried member.' }),
+  ),
+  etcdMembers: Type.Optional(
+    Type.Array(EtcdMemberView, {
+      description:
+        'Only with etcd. Absent, like `etcdVersion`, if its user may not read the status.',
+    }),
+  ),
 })
 export type CatalogView = Static<typeof CatalogView>
 
@@ -139,7 +151,8 @@ export const Cluster = Type.Object({
     }),
     replaced: Type.Optional(
       Type.Integer({
-        description: 'Number of lost members whose address now leads to another node.',
+        description:
+          'Number of lost members whose address now leads to another node. They do not count towards the majority.',
       }),
     ),
     stopped: Type.Optional(
@@ -149,7 +162,7 @@ export const Cluster = Type.Object({
     ),
     minority: Type.Boolean({
       description:
-        'Whether fewer than half of the members are reachable, not counting stopped ones. The node then hides no instances.',
+        'Whether fewer than half of the members are reachable, not counting stopped ones. The node then removes no instances for two hours, and protects services with the reason `isolated`.',
     }),
     protected: Type.Boolean({
       description: 'Whether protection keeps instances whose deadline has passed.',
@@ -204,14 +217,14 @@ export const Member = Type.Object({
       }),
       digestEqual: Type.Union([Type.Boolean(), Type.Null()], {
         description:
-          'Whether its last digest equals that of this node; null if it has not sent one, or is not alive.',
+          'Whether its last digest equals that of this node; null if it has not sent one, or is not alive. Short differences are normal under load.',
       }),
       clockOffsetMs: unlessUnknown(
         'Milliseconds by which its wall clock is ahead of that of this node; null if unknown.',
       ),
     }),
     catalog: Type.Union([CatalogMember, Type.Null()], {
-      description: 'Null for a node without an etcd member of its own.',
+      description: 'Null for a node without `--raft`.',
     }),
   }),
 })
@@ -246,7 +259,7 @@ export const ClusterLeader = Type.Object({
   }),
   memberId: Type.Union([Type.String(), Type.Null()], {
     description:
-      "The engine's id of the leader; null on a single node, and if etcd does not report its status.",
+      "The engine's id of the leader; null on a single node, and if the user of etcd may not read its status.",
   }),
   self: Type.Boolean({ description: 'Whether this is the node that answers.' }),
   term: Type.Integer({ description: '0 on a single node, which elects no leader.' }),

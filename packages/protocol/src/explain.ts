@@ -65,7 +65,8 @@ export const Explanation = Type.Object({
   ),
   similar: Type.Optional(
     Type.Array(SimilarName, {
-      description: 'Up to 5 visible names that are similar to an unknown name, the closest first.',
+      description:
+        'For an unknown name: up to 5 visible ones that differ in letter case, in `-`, `_` and `.`, or by one typing error, the closest first.',
     }),
   ),
   history: Type.Array(HistoryEvent, { description: 'Up to 64 events, oldest first.' }),

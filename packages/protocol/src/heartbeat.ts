@@ -17,7 +17,8 @@ export const HeartbeatItem = Type.Object(
     content: Type.Optional(
       Type.Integer({
         minimum: 0,
-        description: 'The last `contentVersion` that the client received.',
+        description:
+          'The last `contentVersion` that the client received. If the node has older content, or other content of the same session, the client must register again.',
       }),
     ),
   },
@@ -40,7 +41,7 @@ export const InstanceRef = Type.Object({
 export type InstanceRef = Static<typeof InstanceRef>
 
 export const HeartbeatsAnswer = Type.Object({
-  renewed: Type.Integer(),
+  renewed: Type.Integer({ description: 'The number of renewed instances.' }),
   missing: Type.Array(InstanceRef, { description: 'Register these again.' }),
   superseded: Type.Array(InstanceRef, {
     description: 'A newer process has registered these; stop renewing them.',

@@ -27,11 +27,14 @@ export const InstanceStatus = Type.Enum([...INSTANCE_STATUSES], {
 export type InstanceStatus = (typeof INSTANCE_STATUSES)[number]
 
 const Metadata = Type.Record(Type.String(), Type.String(), {
-  description: 'Up to 128 pairs, 48 KiB of UTF-8 in all.',
+  description: 'Up to 128 pairs, 48 KiB of UTF-8 in all. Default: none.',
 })
-const Tags = Type.Array(Type.String({ minLength: 1 }), { description: 'Up to 256.' })
+const Tags = Type.Array(Type.String({ minLength: 1 }), {
+  description: 'Up to 256 tags of 4,096 characters, 49,152 in all. Default: none.',
+})
 const Addresses = Type.Array(Type.String({ pattern: ADDRESS_PATTERN }), {
-  description: 'Where the instance listens, each `scheme://host:port`; up to 16.',
+  description:
+    'Where the instance listens: up to 16 of `scheme://host:port` with an optional path, a port from 1 to 65535, and IPv6 addresses in brackets.',
 })
 const Weight = Type.Integer({
   minimum: 0,
@@ -41,11 +44,15 @@ const Weight = Type.Integer({
 const TtlMs = Type.Integer({
   minimum: LIMITS.ttlMinMs,
   maximum: LIMITS.ttlMaxMs,
-  description: 'How long the instance lives without a renewal; renew after a third of it.',
+  description:
+    'How long the instance lives without a renewal; renew after a third of it. Default 90,000.',
 })
 
-/** Start of the client process in epoch milliseconds. Distinguishes it from its predecessor. */
-export const Session = Type.Integer({ minimum: LIMITS.sessionMin })
+export const Session = Type.Integer({
+  minimum: LIMITS.sessionMin,
+  description:
+    'The start time of the client process, at most 23 hours ahead of the clock of the node. It distinguishes a process from its successor, in whatever order their requests arrive.',
+})
 
 const closed = { additionalProperties: false } as const
 
@@ -61,7 +68,8 @@ export const RegisterBody = Type.Object(
     statusReason: Type.Optional(
       Type.String({
         maxLength: LIMITS.statusReasonMaxLength,
-        description: 'Why the instance has this status, such as the result of a failed check.',
+        description:
+          'Why the instance has this status, such as the result of a failed check. Nodes of release 0.2.0 and earlier reject it.',
       }),
     ),
     ttlMs: Type.Optional(TtlMs),
@@ -80,7 +88,7 @@ export const RegisterBody = Type.Object(
         minimum: LIMITS.checkIntervalMinMs,
         maximum: Number.MAX_SAFE_INTEGER,
         description:
-          'Cancels the instance when its checks have failed for so long. Needs `checks`.',
+          'Cancels the instance when its checks have failed for so long, at least 1,000. Needs `checks`.',
       }),
     ),
   },
@@ -145,82 +153,92 @@ export const InstanceCheck = Type.Object({
 })
 export type InstanceCheck = Static<typeof InstanceCheck>
 
-export const Instance = Type.Object({
-  service: Type.String(),
-  env: Type.String(),
-  zone: Type.String(),
-  id: Type.String(),
-  hostname: Type.String(),
-  addresses: Type.Array(Type.String()),
-  version: Type.String(),
-  weight: Type.Integer(),
-  tags: Type.Array(Type.String()),
-  metadata: Type.Record(Type.String(), Type.String()),
-  status: Type.Enum([...INSTANCE_STATUSES], {
-    description: 'The effective status: the override if there is one.',
-  }),
-  statusReason: Type.Optional(
-    Type.String({ description: 'Why its client has set the status; absent during an override.' }),
-  ),
-  statusOverride: Type.Optional(InstanceStatus),
-  persistent: Type.Optional(
-    Type.Boolean({ description: 'True if it stays without renewals; otherwise absent.' }),
-  ),
-  protocol: Type.Optional(
-    Type.String({
-      description: `The protocol that registered it, if known: ${PROTOCOLS.join(', ')}.`,
+export const Instance = Type.Object(
+  {
+    service: Type.String(),
+    env: Type.String(),
+    zone: Type.String(),
+    id: Type.String(),
+    hostname: Type.String(),
+    addresses: Type.Array(Type.String()),
+    version: Type.String(),
+    weight: Type.Integer(),
+    tags: Type.Array(Type.String()),
+    metadata: Type.Record(Type.String(), Type.String()),
+    status: Type.Enum([...INSTANCE_STATUSES], {
+      description: 'The effective status: the override if there is one.',
     }),
-  ),
-  registeredBy: Type.Optional(
-    Type.Object(
-      { principal: Type.Optional(Type.String()), address: Type.Optional(Type.String()) },
-      {
-        description:
-          'The caller that registered it. Only in the read of one instance, and in `explain`.',
-      },
+    statusReason: Type.Optional(
+      Type.String({ description: 'From its client or a failed check; absent during an override.' }),
     ),
-  ),
-  aliases: Type.Optional(
-    Type.Array(Type.String(), {
+    statusOverride: Type.Optional(
+      Type.Enum([...INSTANCE_STATUSES], { description: 'Only if an operator has set it.' }),
+    ),
+    persistent: Type.Optional(
+      Type.Boolean({ description: 'True if it stays without renewals; otherwise absent.' }),
+    ),
+    protocol: Type.Optional(
+      Type.String({
+        description: `The protocol that registered it, if known: ${PROTOCOLS.join(', ')}.`,
+      }),
+    ),
+    registeredBy: Type.Optional(
+      Type.Object(
+        { principal: Type.Optional(Type.String()), address: Type.Optional(Type.String()) },
+        {
+          description:
+            'The caller that registered it, where known. Only in the read of one instance, and in `explain`.',
+        },
+      ),
+    ),
+    aliases: Type.Optional(
+      Type.Array(Type.String(), {
+        description:
+          "Other names under which clients of Eureka, Consul and DNS find it: Eureka's `vipAddress`.",
+      }),
+    ),
+    checkStates: Type.Optional(
+      Type.Array(InstanceCheck, {
+        description: "Checks with states of their own, such as those of Consul's clients.",
+      }),
+    ),
+    ttlMs: Type.Integer(),
+    registeredAt: Type.Integer({
+      description: 'Epoch milliseconds; when its current process first registered it.',
+    }),
+    upSince: Type.Integer({ description: 'Since when its client reports `up`, or 0.' }),
+    home: Type.String({
       description:
-        "Other names under which clients of Eureka, Consul and DNS find it: Eureka's `vipAddress`.",
+        'The node that tracks its deadline. A new home is no change, so that the loss of a node wakes no watcher: lists and watches may name the earlier one. A read of one instance is current.',
     }),
-  ),
-  checkStates: Type.Optional(
-    Type.Array(InstanceCheck, {
-      description: "Checks with states of their own, such as those of Consul's clients.",
+    contentVersion: Type.Integer({
+      description: 'Grows when its client or an operator changes it.',
     }),
-  ),
-  ttlMs: Type.Integer(),
-  registeredAt: Type.Integer({
-    description: 'Epoch milliseconds; when its current process first registered it.',
-  }),
-  upSince: Type.Integer({ description: 'Epoch milliseconds; last time the status became `up`.' }),
-  home: Type.String({ description: 'The node that tracks its deadline.' }),
-  contentVersion: Type.Integer(),
-  revision: Type.Integer({
-    description: 'Revision of its last visible change on the node that answers.',
-  }),
-  heldSince: Type.Optional(
-    Type.Integer({
-      description: 'When its deadline passed. Protection keeps the instance; prefer others.',
+    revision: Type.Integer({
+      description: 'Revision of its last visible change on the node that answers.',
     }),
-  ),
-  homeZone: Type.Optional(
-    Type.String({
-      description: 'The zone of its home, if that is not the zone of the node that answers.',
-    }),
-  ),
-  unreachableSince: Type.Optional(
-    Type.Integer({
-      description:
-        'Since when `homeZone` is unreachable. The instance may have ended; prefer others.',
-    }),
-  ),
-  lastRenewedAt: Type.Optional(
-    Type.Integer({
-      description: 'Epoch milliseconds; absent if the node that answers does not know it.',
-    }),
-  ),
-})
+    heldSince: Type.Optional(
+      Type.Integer({
+        description: 'When its deadline passed. Protection keeps the instance; prefer others.',
+      }),
+    ),
+    homeZone: Type.Optional(
+      Type.String({
+        description: 'The zone of its home, if that is not the zone of the node that answers.',
+      }),
+    ),
+    unreachableSince: Type.Optional(
+      Type.Integer({
+        description:
+          'Since when `homeZone` is unreachable. The instance may have ended; prefer others.',
+      }),
+    ),
+    lastRenewedAt: Type.Optional(
+      Type.Integer({
+        description: 'Only in the read of one instance, if the node knows it.',
+      }),
+    ),
+  },
+  { title: 'instance' },
+)
 export type Instance = Static<typeof Instance>

@@ -18,7 +18,7 @@ export const Problem = Type.Object({
 })
 export type Problem = Static<typeof Problem>
 
-export const Health = Type.Object({ status: Type.Literal('ok') })
+export const Health = Type.Object({ status: Type.Literal('ok', { description: 'Always `ok`.' }) })
 
 export const NotReady = Type.Object({
   status: Type.Literal('not_ready'),

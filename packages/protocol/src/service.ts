@@ -30,7 +30,7 @@ export const ServiceSummary = Type.Object({
   env: Type.String(),
   instanceCount: Type.Integer(),
   upCount: Type.Integer(),
-  zones: Type.Record(Type.String(), Type.Integer()),
+  zones: Type.Record(Type.String(), Type.Integer(), { description: 'How many are in each zone.' }),
   revision: Type.Integer(),
   protected: Protected,
 })

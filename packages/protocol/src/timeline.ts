@@ -38,7 +38,7 @@ export const ServiceTimeline = Type.Object({
     { at: AT, ...COUNTS },
     { description: 'The moment with the most instances that were `up`.' },
   ),
-  sentences: Type.Array(Type.String(), { description: 'What was missing, and why.' }),
+  sentences: Type.Array(Type.String(), { description: 'Which instances were missing, and why.' }),
   missing: Type.Array(TimelineEvent, {
     description:
       'The instances that were `up` at the peak, but not at `at`, each with the event that explains it. Up to 200.',

@@ -18,7 +18,7 @@ const Rule = Type.Object({
 export const Identity = Type.Object({
   principal: Type.String(),
   by: Type.Enum(['token', 'certificate', 'network', 'secret', 'nothing'], {
-    description: 'What has identified the principal.',
+    description: 'What has identified the principal; `secret` is another node.',
   }),
   address: Type.Union([Type.String(), Type.Null()], {
     description: 'The IP address of the client, as the node sees it.',

@@ -15,7 +15,7 @@ export const ZoneView = Type.Object({
   reachable: Type.Boolean(),
   lagMs: Type.Union([Type.Integer(), Type.Null()], {
     description:
-      'This node has all changes of the zone that are older than this; null before the first copy.',
+      'This node has all changes of the zone that are older than this, which is up to 3,000 in normal operation; null before the first copy.',
   }),
   instances: Type.Integer({
     description: 'Its instances that this node shows, without its nodes.',

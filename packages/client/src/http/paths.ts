@@ -4,7 +4,7 @@
  * @module
  */
 
-import { API_BASE, type InstanceStatus } from '@rollcall/protocol'
+import type { InstanceStatus } from '@rollcall/protocol'
 
 /** Default: the env and zone of the node. */
 export interface Where {
@@ -28,6 +28,8 @@ export interface Filters {
   readonly metadata?: Readonly<Record<string, string>>
 }
 
+type FilterQuery = { readonly [K in Exclude<keyof Filters, 'metadata'>]: Filters[K] }
+
 /** Undefined omits the parameter, a list repeats it. */
 export type QueryValue = string | number | readonly string[] | undefined
 
@@ -50,23 +52,10 @@ export function pathWithSlashes(path: string): string {
   return path.split('/').map(encodeURIComponent).join('/')
 }
 
-export function servicePath(service: string): string {
-  return `${API_BASE}/services/${encodeURIComponent(service)}`
-}
-
-export function instancePath({ service, id }: Pick<InstanceAt, 'service' | 'id'>): string {
-  return `${servicePath(service)}/instances/${encodeURIComponent(id)}`
-}
-
-export function memberPath(id: string): string {
-  return `${API_BASE}/cluster/members/${encodeURIComponent(id)}`
-}
-
 /** Converts filters to query parameters; metadata pairs become `metadata.<key>=<value>`. */
-export function filterQuery({ zone, status, tag, version, metadata = {} }: Filters): Query {
-  const query: Record<string, QueryValue> = { zone, status, tag, version }
-  for (const [key, value] of Object.entries(metadata)) query[`metadata.${key}`] = value
-  return query
+export function filterQuery({ zone, status, tag, version, metadata = {} }: Filters): FilterQuery {
+  const pairs = Object.entries(metadata).map(([key, value]) => [`metadata.${key}`, value] as const)
+  return { zone, status, tag, version, ...Object.fromEntries(pairs) }
 }
 
 function valuesOf(value: QueryValue): readonly string[] {

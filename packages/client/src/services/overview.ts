@@ -4,8 +4,9 @@
  * @module
  */
 
-import { API_BASE, type CatalogEvent, type NodeStatus, type RollEvent } from '@rollcall/protocol'
+import type { CatalogEvent, NodeStatus, RollEvent } from '@rollcall/protocol'
 import type { Feed } from '../http/reconnecting.ts'
+import { pathTo } from '../http/routes.ts'
 
 export type OverviewEvent =
   | { readonly kind: 'status'; readonly data: NodeStatus }
@@ -19,7 +20,7 @@ export const OVERVIEW: Feed<OverviewEvent> = {
   kinds: new Set(['status', 'services', 'catalog']),
   lastEventId: undefined,
   disconnected: { kind: 'disconnected' },
-  path: () => `${API_BASE}/overview`,
+  path: () => pathTo('GET /overview', {}),
   connected() {},
   restart() {},
   take: ({ event, data }) => ({ kind: event, data }) as OverviewEvent,

@@ -7,11 +7,13 @@
  */
 
 import { HEADERS, hasCode, type ServiceView } from '@rollcall/protocol'
-import type { Answer } from '../http/answers.ts'
+import type { AnswerTo } from '../http/routes.ts'
 import { withMissing } from './missing-instances.ts'
 import { isRegistryError } from '../http/problems.ts'
 
 const VIEWS_MAX = 256
+
+type Answer = AnswerTo<'GET /services/{service}'>
 
 interface Known {
   readonly view: ServiceView
@@ -19,6 +21,7 @@ interface Known {
   readonly isPatched: boolean
 }
 
+/** @internal */
 export class ServiceViews {
   /** The least recently read service first. */
   readonly #known = new Map<string, Known>()
@@ -47,8 +50,9 @@ export class ServiceViews {
     }
   }
 
-  #take(key: string, answer: Answer): ServiceView {
-    const view = answer.body as ServiceView
+  #take(key: string, answer: Answer): ServiceView | undefined {
+    if (answer.status === 304) return undefined
+    const view = answer.body
     const earlier = isComplete(answer) ? [] : (this.#known.get(key)?.view.instances ?? [])
     const instances = withMissing(view.instances, earlier)
     const isPatched = instances !== view.instances

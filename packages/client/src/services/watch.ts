@@ -4,14 +4,9 @@
  * @module
  */
 
-import {
-  API_BASE,
-  type ChangeEvent,
-  type Instance,
-  type ResyncEvent,
-  type SnapshotEvent,
-} from '@rollcall/protocol'
-import { filterQuery, withQuery, type Filters } from '../http/paths.ts'
+import type { ChangeEvent, Instance, ResyncEvent, SnapshotEvent } from '@rollcall/protocol'
+import { filterQuery, type Filters } from '../http/paths.ts'
+import { pathTo } from '../http/routes.ts'
 import { follow, type EventMessage, type Feed, type WatchOptions } from '../http/reconnecting.ts'
 import { ResumePoint } from './resume-point.ts'
 import { WatchedInstances } from './watched-instances.ts'
@@ -63,12 +58,8 @@ class ServiceFeed implements Feed<WatchEvent> {
 
   path(): string {
     const { services, env } = this.#query
-    return withQuery(`${API_BASE}/watch`, {
-      service: services,
-      env,
-      ...filterQuery(this.#query),
-      after: this.#resume.after,
-    })
+    const query = { service: [...services], env, ...filterQuery(this.#query) }
+    return pathTo('GET /watch', { query: { ...query, after: this.#resume.after } })
   }
 
   get isOutdated(): boolean {

@@ -1,3 +1,139 @@
+import { Type } from 'typebox'
+import { AUDIT_LINES_MAX, AuditAnswer } from '../audit.ts'
+import { CatalogAdmission, Cluster, ClusterLeader } from '../cluster.ts'
+import { MemberList, MemberRemoval, NewLeader } from '../cluster.ts'
+import { Diagnosis } from '../diagnosis.ts'
+import { Name } from '../instance.ts'
+import { LIMITS } from '../limits.ts'
+import { Identity } from '../whoami.ts'
 import type { Routes } from './route.ts'
 
-export const CLUSTER_ROUTES = {} satisfies Routes
+const closed = { additionalProperties: false } as const
+const Address = Type.String({ minLength: 1, maxLength: 512, description: '`host:port`.' })
+const Successor = Type.String({
+  ...Name,
+  description: 'The new leader. Default: any other member.',
+})
+
+export const CLUSTER_ROUTES = {
+  'GET /cluster': {
+    id: 'getCluster',
+    summary: 'The cluster, as this node sees it',
+    needs: 'read operator',
+    answers: { 200: Cluster },
+  },
+  'GET /whoami': {
+    id: 'whoami',
+    summary: 'The principal of the caller, and its rules',
+    description:
+      'A wrong token, or an anonymous caller without any rights, gets 401 with its address in `details`.',
+    needs: 'nothing',
+    answers: { 200: Identity },
+  },
+  'GET /doctor': {
+    id: 'diagnose',
+    summary: 'Risks of this node, its machine and its cluster',
+    needs: 'read operator',
+    answers: { 200: Diagnosis },
+  },
+  'GET /audit': {
+    id: 'readAuditLog',
+    summary: 'Recent changes and refusals on this node',
+    description: 'A node without an audit log in a file returns `precondition_failed`.',
+    needs: 'read operator',
+    query: {
+      principal: Type.Optional(
+        Type.String({ minLength: 1, maxLength: 128, description: 'Only lines of this principal.' }),
+      ),
+      name: Type.Optional(
+        Type.String({
+          maxLength: LIMITS.kvKeyMaxBytes,
+          description: 'Only lines whose `name` or `to` starts with this text.',
+        }),
+      ),
+      limit: Type.Optional(
+        Type.Integer({ minimum: 1, maximum: AUDIT_LINES_MAX, description: 'Default 100 lines.' }),
+      ),
+    },
+    answers: { 200: AuditAnswer },
+    errors: ['precondition_failed'],
+    example: { query: 'name=config/&limit=20' },
+  },
+  'GET /cluster/members': {
+    id: 'listNodes',
+    summary: 'The members of the cluster, as this node sees them',
+    needs: 'read operator',
+    answers: { 200: MemberList },
+  },
+  'DELETE /cluster/zones/{zone}': {
+    id: 'removeZone',
+    summary: 'Remove a zone that was shut down, with its instances',
+    description:
+      'All nodes of this zone remove it. The request also succeeds if it was removed before, and returns `not_empty` while its nodes run.',
+    needs: 'write operator',
+    params: { zone: Name },
+    answers: { 204: null },
+    errors: ['member_not_found', 'not_empty'],
+    example: { path: { zone: 'west' } },
+  },
+  'DELETE /cluster/members/{id}': {
+    id: 'removeNode',
+    summary: 'Remove a member that will not return',
+    description: `The node informs the others, and logs the removal with the address and the \`User-Agent\` of the client. It answers 204 for a dead member. For a running one it answers 202, and tells it to leave; this may be the node that answers. That member then returns \`not_ready\`, and joins again when it is restarted.
+If it has a member of the catalog, that is removed too. Then it can only join again after its folder \`<data>/member\` was deleted.`,
+    needs: 'write operator',
+    params: { id: Name },
+    answers: { 202: MemberRemoval, 204: null },
+    errors: ['member_not_found', 'last_voter'],
+    example: { path: { id: 'n3' } },
+  },
+  'GET /cluster/leader': {
+    id: 'getCatalogLeader',
+    summary: 'The node whose engine leads the catalog',
+    description:
+      'On one machine, the leader is this node. With an external etcd, no node leads, since every node accepts writes. `quorum_lost` means that etcd has no leader.',
+    needs: 'read operator',
+    answers: { 200: ClusterLeader },
+    errors: ['quorum_lost'],
+  },
+  'POST /cluster/leader/transfer': {
+    id: 'transferCatalogLeader',
+    summary: 'Transfer the leadership of the catalog, for example before maintenance',
+    needs: 'write operator',
+    body: Type.Object({ to: Type.Optional(Successor) }, closed),
+    answers: { 200: NewLeader },
+    errors: ['member_not_found', 'last_voter', 'not_a_cluster'],
+    example: { body: { to: 'n2' } },
+  },
+  'POST /cluster/members': {
+    id: 'addCatalogMember',
+    summary: 'Add a member of the catalog for a node without data',
+    description: `The member replaces an earlier one of that node, and has no vote yet. An etcd can be started with the answer. More than five members cause \`limit_exceeded\`.
+Nodes with \`--raft\` and \`--join\` join by themselves, so this route is only for other tools. If the cluster has a token or a secret, only a node can use it.`,
+    needs: 'write operator',
+    body: Type.Object({ id: Name, raft: Address, http: Address }, closed),
+    answers: { 201: CatalogAdmission },
+    errors: ['join_in_progress', 'not_a_cluster'],
+    example: { body: { id: 'n2', raft: '10.0.0.6:7071', http: '10.0.0.6:7070' } },
+  },
+  'POST /cluster/members/{id}/promote': {
+    id: 'promoteCatalogMember',
+    summary: 'Give a new member of the catalog a vote',
+    needs: 'write operator',
+    params: { id: Name },
+    answers: { 200: Type.Object({}) },
+    errors: ['not_in_sync', 'member_not_found', 'not_a_cluster'],
+    example: { path: { id: 'n2' } },
+  },
+  'POST /cluster/members/recover': {
+    id: 'recoverCatalog',
+    summary: 'Make the member of this node the only one, after a majority was lost for good',
+    description: `The node accepts writes when it has copied its catalog, and \`catalog.member.state\` in \`GET /cluster\` is then \`running\`.
+It returns \`precondition_failed\` while a majority runs, if another running node has newer writes, or if it has no member with a vote. It needs \`--join\` besides \`--raft\`.`,
+    needs: 'write operator',
+    body: Type.Object({ force: Type.Literal(true, { description: 'Must be `true`.' }) }, closed),
+    answers: { 202: Type.Object({}) },
+    errors: ['precondition_failed', 'not_a_cluster'],
+    example: { body: { force: true } },
+  },
+} satisfies Routes

@@ -1,3 +1,126 @@
+import { Type } from 'typebox'
+import { HeartbeatItem, HeartbeatsAnswer, HeartbeatsBody } from '../heartbeat.ts'
+import { Instance, Name, PatchBody, RegisterBody, Session } from '../instance.ts'
+import { LIMITS } from '../limits.ts'
+import { FoundInstances } from '../overview.ts'
+import { RegistrationsAnswer, RegistrationsBody } from '../registrations.ts'
 import type { Routes } from './route.ts'
 
-export const INSTANCE_ROUTES = {} satisfies Routes
+const params = { service: Name, id: Name }
+const path = { service: 'web', id: 'web-1' }
+
+const PLACE = {
+  env: Type.Optional(Name),
+  zone: Type.Optional(
+    Type.String({
+      ...Name,
+      description: 'Required only if the instance is registered in several zones.',
+    }),
+  ),
+}
+const session = Type.Optional(Session)
+const flag = (description: string) => Type.Optional(Type.Enum(['0', '1'], { description }))
+const sought = (maxLength: number, description: string) =>
+  Type.Optional(Type.String({ minLength: 1, maxLength, description }))
+
+export const INSTANCE_ROUTES = {
+  'PUT /services/{service}/instances/{id}': {
+    id: 'registerInstance',
+    summary: 'Register an instance, or update its registration',
+    description: `Repeating the request renews the instance. 201 means that it is new.
+An ordinary registration of a persistent instance returns \`already_exists\`. Only a persistent registration returns \`catalog_not_shared\` and \`unavailable\`.`,
+    needs: 'write services',
+    params,
+    query: PLACE,
+    body: RegisterBody,
+    answers: { 200: Instance, 201: Instance },
+    errors: ['superseded', 'ambiguous_zone', 'already_exists', 'catalog_not_shared', 'unavailable'],
+    example: { path, body: { addresses: ['http://10.0.0.5:8080'], tags: ['blue'] } },
+  },
+  'PUT /instances': {
+    id: 'registerInstances',
+    summary: 'Register up to 1,000 instances at once',
+    description: `The body has up to 1 MiB. Nodes of release 0.2.0 and earlier lack this route.
+A refused item does not affect the others. Its \`problem\` is the error of a single registration: \`superseded\`, \`ambiguous_zone\`, \`limit_exceeded\`, \`forbidden\`, or \`invalid_argument\` for a session that is too far ahead. If the body does not match the schema, or if the caller may not write one of the services, the node rejects the request and registers nothing.`,
+    needs: 'write services',
+    query: { full: flag('1: each result also has the `instance`.') },
+    body: RegistrationsBody,
+    answers: { 200: RegistrationsAnswer },
+    example: {
+      body: { instances: [{ service: 'mail', id: 'mail-1', addresses: ['smtp://10.0.0.7:25'] }] },
+    },
+  },
+  'POST /services/{service}/instances/{id}/heartbeat': {
+    id: 'renewInstance',
+    summary: 'Renew an instance for another ttl',
+    description: `The header \`X-Rollcall-Home\` of the answer names the home of the instance.
+After \`instance_not_found\`, register again; the node returns it even if the request has other errors too. After \`superseded\`, stop.`,
+    needs: 'write services',
+    params,
+    query: { ...PLACE, session, content: HeartbeatItem.properties.content },
+    answers: { 204: null },
+    errors: ['instance_not_found', 'superseded', 'ambiguous_zone'],
+    example: { path },
+  },
+  'POST /heartbeats': {
+    id: 'renewInstances',
+    summary: 'Renew up to 10,000 instances at once',
+    description:
+      'The body has up to 4 MiB. If one item is invalid or ambiguous, the node rejects the request and renews nothing.',
+    needs: 'write services',
+    query: { homes: flag('1: also return the home node of each instance.') },
+    body: HeartbeatsBody,
+    answers: { 200: HeartbeatsAnswer },
+    errors: ['ambiguous_zone'],
+    example: { body: { instances: [path] } },
+  },
+  'GET /services/{service}/instances/{id}': {
+    id: 'getInstance',
+    summary: 'One instance',
+    needs: 'read services',
+    params,
+    query: PLACE,
+    answers: { 200: Instance },
+    errors: ['instance_not_found', 'ambiguous_zone'],
+    example: { path },
+  },
+  'GET /instances': {
+    id: 'findInstances',
+    summary: 'Up to 20 instances of any service and env, or those of a machine',
+    needs: 'read services',
+    query: {
+      q: sought(512, 'A part of an id, a hostname or an address, in any letter case.'),
+      hostname: sought(
+        LIMITS.hostnameMaxLength,
+        'Instead of `q`: a whole hostname, in any letter case. Finds up to 1,000 instances.',
+      ),
+    },
+    answers: { 200: FoundInstances },
+    example: { query: 'q=10.0.0' },
+  },
+  'PATCH /services/{service}/instances/{id}': {
+    id: 'overrideInstance',
+    summary: "Override an instance's status, metadata or weight as an operator",
+    description: `The body is a merge patch (RFC 7396). \`null\` removes the override, deletes one pair or all pairs of the metadata, and sets the weight 1.
+\`statusOverride\` replaces the status that the client reports, and stays when the client registers again. Metadata and weight last only until then.`,
+    needs: 'write services',
+    params,
+    query: PLACE,
+    body: PatchBody,
+    answers: { 200: Instance },
+    errors: ['instance_not_found', 'ambiguous_zone'],
+    example: { path, body: { statusOverride: 'out_of_service' } },
+  },
+  'DELETE /services/{service}/instances/{id}': {
+    id: 'cancelInstance',
+    summary: 'Cancel an instance',
+    description: `It disappears at once, until its client registers again. With a \`session\`, the request cancels only that process and its predecessors, so a late request of an old process returns 204 and changes nothing.
+The cancel of a persistent instance has no \`session\`, and needs the catalog.`,
+    needs: 'write services',
+    params,
+    query: { ...PLACE, session },
+    answers: { 204: null },
+    errors: ['instance_not_found', 'ambiguous_zone'],
+    example: { path },
+  },
+} satisfies Routes

@@ -40,6 +40,8 @@ export interface Route {
   readonly needs: `${Exclude<Level, 'none'>} ${Area}` | 'nothing'
   /** The same level in one of these areas is enough too. */
   readonly orIn?: readonly Area[]
+  /** Its tags in OpenAPI besides that of its section. */
+  readonly moreTags?: readonly string[]
   /** Whether a client must send an `Idempotency-Key` to repeat the request safely. */
   readonly isKeyed?: true
   readonly params?: TProperties

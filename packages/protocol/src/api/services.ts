@@ -1,3 +1,150 @@
+import { Type } from 'typebox'
+import { Explanation } from '../explain.ts'
+import { InstanceStatus, Name } from '../instance.ts'
+import { LIMITS } from '../limits.ts'
+import { ProtectionAnswer, ProtectionBody, ServiceList, ServiceView } from '../service.ts'
+import { ServiceTimeline } from '../timeline.ts'
+import { FILTERS, several, Tag, withMetadata } from './filters.ts'
+import { PAGING, waitFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 
-export const SERVICE_ROUTES = {} satisfies Routes
+const params = { service: Name }
+const path = { service: 'web' }
+const env = Type.Optional(Name)
+const prefix = Type.Optional(Type.String({ maxLength: LIMITS.nameMaxLength }))
+const time = (description: string) => Type.Optional(Type.Integer({ minimum: 0, description }))
+
+const TargetGroup = Type.Object({
+  targets: Type.Array(Type.String(), { description: 'One `host:port`.' }),
+  labels: Type.Record(Type.String(), Type.String()),
+})
+
+export const SERVICE_ROUTES = {
+  'GET /services': {
+    id: 'listServices',
+    summary: 'Services that have instances, by env and name',
+    description:
+      '`prefix` selects by the start of the name. No service appears twice, but one that is added or removed between two pages may be missing.',
+    needs: 'read services',
+    query: {
+      env: Type.Optional(Type.String({ minLength: 1, description: '`*` for all envs.' })),
+      prefix,
+      limit: PAGING.limit,
+      cursor: Type.Optional(Type.String({ minLength: 1, maxLength: 1_024 })),
+    },
+    answers: { 200: ServiceList },
+    example: { query: 'env=*&limit=50' },
+  },
+  'GET /services/{service}': {
+    id: 'getService',
+    summary: 'One service with its instances, at once or when it changes',
+    description: `An instance must match all filters: \`zone\`, \`status\` (the effective one), \`tag\`, \`version\` and its metadata. Apart from \`near\`, the order of the instances is undefined.
+The headers \`ETag\` and \`X-Rollcall-Token\` identify the same state as \`token\`. With \`If-None-Match\`, an unchanged service returns 304. The header \`X-Rollcall-Incomplete\` means that the node may lack live instances.
+
+A service returns an empty list for two hours after its last instance has ended. Then it returns \`service_not_found\`, which lists other envs with a service of this name.`,
+    needs: 'read services',
+    params,
+    query: withMetadata({
+      ...FILTERS,
+      env,
+      after: Type.Optional(
+        Type.String({
+          minLength: 1,
+          maxLength: 256,
+          description: 'The token of the state that the client already has.',
+        }),
+      ),
+      wait: waitFor('a change'),
+    }),
+    answers: { 200: ServiceView, 304: null },
+    errors: ['service_not_found', 'too_many_watchers', 'shutting_down'],
+    example: { path, query: 'status=up&tag=blue' },
+  },
+  'POST /services/{service}/protection': {
+    id: 'setProtection',
+    summary: 'End, forbid or allow the protection of lapsed instances of a service',
+    description:
+      '`end` removes the kept instances, `forbid` also disables protection for this service, and `allow` enables it again.',
+    needs: 'write services',
+    params,
+    query: { env },
+    body: ProtectionBody,
+    answers: { 200: ProtectionAnswer },
+    errors: ['service_not_found'],
+    example: { path, body: { action: 'end' } },
+  },
+  'GET /explain': {
+    id: 'explainInstance',
+    summary: 'Explain why clients can or cannot see an instance',
+    description: `Only \`service\` is required. Unknown instances get a verdict too.
+
+| verdict | meaning |
+| --- | --- |
+| \`visible\` | the instance is listed, and \`up\` |
+| \`held_by_status\` | the instance is listed, but its status keeps traffic away |
+| \`protected\` | its deadline has passed, and protection keeps it |
+| \`cancelled\` | its client or an operator cancelled it |
+| \`evicted\` | it was not renewed within its ttl |
+| \`hidden\` | its home is lost, and no other node has received a renewal |
+| \`other_zone\`, \`other_env\` | it exists in the places that \`elsewhere\` lists |
+| \`never_registered\` | the node has no record of it in the last two hours |
+| \`unknown\` | the node cannot know |`,
+    needs: 'read services',
+    query: { service: Name, env, zone: Type.Optional(Name), id: Type.Optional(Name) },
+    answers: { 200: Explanation },
+    example: { query: 'service=web&id=web-1' },
+  },
+  'GET /services/{service}/timeline': {
+    id: 'getServiceTimeline',
+    summary: 'Explain why a service was short of instances, also before a restart',
+    description:
+      'Send either `at` or `since`; the `at` of the answer is the judged moment. Each node answers from its own record, which `limits.timelineKeepMs` and `limits.timelineMaxBytes` limit.',
+    needs: 'read services',
+    params,
+    query: {
+      env,
+      at: time(
+        'Judges the minute from this time: the moment after the greatest loss, compared with the hour around it.',
+      ),
+      since: time('Judges the moment after the greatest loss since then. Default: an hour ago.'),
+    },
+    answers: { 200: ServiceTimeline },
+    example: { path },
+  },
+  'GET /prometheus/targets': {
+    id: 'listPrometheusTargets',
+    summary: 'Instances or machines as targets for http_sd of Prometheus',
+    description: 'The node returns `unavailable` rather than a list that may be incomplete.',
+    needs: 'read services',
+    query: withMetadata({
+      kind: Type.Optional(
+        Type.Enum(['services', 'machines'], { description: 'Default services.' }),
+      ),
+      port: Type.Optional(
+        Type.Integer({
+          minimum: 1,
+          maximum: 65_535,
+          description: 'The port to scrape. Required for machines; replaces that of an instance.',
+        }),
+      ),
+      service: several(Name, 'Repeat it for up to 256 services.'),
+      prefix,
+      env: Type.Optional(
+        Type.Union([Type.Literal('*'), Name], { description: '`*` for all envs.' }),
+      ),
+      zone: FILTERS.zone,
+      status: several(InstanceStatus, 'Repeat it to accept several. Default: all.'),
+      tag: several(Tag, 'Repeat it to require several.'),
+      version: FILTERS.version,
+      ns: Type.Optional(
+        Type.String({ description: 'The path of the namespace; empty for the root.' }),
+      ),
+      catalog: Type.Optional(
+        Type.Boolean({ description: 'false: omits all that comes from namespaces.' }),
+      ),
+    }),
+    answers: { 200: Type.Array(TargetGroup) },
+    errors: ['namespace_not_found', 'unavailable'],
+    example: { query: 'service=web' },
+  },
+} satisfies Routes

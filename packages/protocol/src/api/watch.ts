@@ -1,3 +1,43 @@
-import type { Routes } from './route.ts'
+import { Type } from 'typebox'
+import { Name } from '../instance.ts'
+import { Revision } from '../kv.ts'
+import { FILTERS, several, withMetadata } from './filters.ts'
+import { media, type Routes } from './route.ts'
 
-export const WATCH_ROUTES = {} satisfies Routes
+export const WATCH_ROUTES = {
+  'GET /watch': {
+    id: 'watch',
+    summary: 'Changes of services, keys and namespaces as server-sent events',
+    description: `For \`kv\` and \`ns\`, the caller needs \`read\` in \`keys\` and \`namespaces\` instead. \`env\` and the filters of a service apply to all services.
+The stream lasts until one side closes the connection, and errors come only before it starts. Events: \`snapshot\`, \`change\`, \`kv-snapshot\`, \`kv\`, \`ns-snapshot\`, \`ns\`, \`resync\`, \`ping\`, \`bye\`.`,
+    needs: 'read services',
+    moreTags: ['kv', 'namespaces'],
+    query: withMetadata({
+      ...FILTERS,
+      service: several(Name, 'The name of a service; repeat it for up to 256.'),
+      kv: several(Type.String(), 'A prefix of keys; repeat it for up to 16.'),
+      ns: several(
+        Type.String(),
+        'The path of a namespace, including those below; repeat it for up to 16.',
+      ),
+      env: Type.Optional(Name),
+      after: Type.Optional(
+        Type.String({
+          minLength: 1,
+          maxLength: 256,
+          description: 'The last event id, to resume. The header `Last-Event-ID` overrides it.',
+        }),
+      ),
+      from: Type.Optional(
+        Type.Integer({
+          ...Revision,
+          description:
+            'A revision of the catalog, after which the stream starts, without a snapshot. An event id overrides it.',
+        }),
+      ),
+    }),
+    answers: { 200: media('text/event-stream', Type.String()) },
+    errors: ['too_many_watchers', 'shutting_down', 'unavailable', 'namespace_not_found'],
+    example: { query: 'service=web&service=api&kv=config/' },
+  },
+} satisfies Routes

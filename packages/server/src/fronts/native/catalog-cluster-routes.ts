@@ -6,9 +6,7 @@
  * @module
  */
 
-import { CatalogAdmission, ClusterLeader, Name, NewLeader, Problem } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
-import { Type, type Static } from 'typebox'
 import {
   toOperate,
   type CatalogMembers,
@@ -16,73 +14,14 @@ import {
   type Operations,
   type EngineCluster,
 } from '../../operations/index.ts'
+import { route, WithStatus } from '../shared/declared-routes.ts'
 import { notACluster } from '../shared/not-a-cluster.ts'
 import { refusal } from '../../http/problem.ts'
 import { isNode } from '../../http/node-connections.ts'
 import type { Readiness } from '../../http/readiness.ts'
 
-const closed = { additionalProperties: false } as const
-
-const NoQuery = Type.Object({}, closed)
-const MemberParams = Type.Object({ id: Name })
-const Address = Type.String({ minLength: 1, maxLength: 512, description: '`host:port`' })
-
-const TransferBody = Type.Object(
-  {
-    to: Type.Optional(Type.String({ ...Name, description: 'Default: any member that can lead.' })),
-  },
-  closed,
-)
-const JoinBody = Type.Object({ id: Name, raft: Address, http: Address }, closed)
-const RecoverBody = Type.Object({ force: Type.Literal(true) }, closed)
-
 const NODES_ONLY =
   'Only a node with the cluster secret can add a member; start the new node with --raft, --join and --cluster-secret.'
-
-const tags = ['cluster']
-const querystring = NoQuery
-
-const SCHEMAS = {
-  leader: {
-    operationId: 'getCatalogLeader',
-    summary: 'The node whose engine leads the catalog',
-    tags,
-    querystring,
-    response: { 200: ClusterLeader, '4xx': Problem },
-  },
-  transfer: {
-    operationId: 'transferCatalogLeader',
-    summary: 'Transfer the leadership of the catalog to another member',
-    tags,
-    querystring,
-    body: TransferBody,
-    response: { 200: NewLeader, '4xx': Problem },
-  },
-  join: {
-    operationId: 'addCatalogMember',
-    summary: 'Add a member to the catalog',
-    tags,
-    querystring,
-    body: JoinBody,
-    response: { 201: CatalogAdmission, '4xx': Problem },
-  },
-  promote: {
-    operationId: 'promoteCatalogMember',
-    summary: 'Make a member of the catalog a voter',
-    tags,
-    querystring,
-    params: MemberParams,
-    response: { 200: Type.Object({}), '4xx': Problem },
-  },
-  recover: {
-    operationId: 'recoverCatalog',
-    summary: 'Start the catalog again from its last member',
-    tags,
-    querystring,
-    body: RecoverBody,
-    response: { 202: Type.Object({}), '4xx': Problem },
-  },
-}
 
 export interface CatalogClusterRoutesOptions {
   readonly node: string
@@ -95,7 +34,7 @@ export const catalogClusterRoutes: FastifyPluginAsync<CatalogClusterRoutesOption
 ) => {
   const { node, readiness } = options
 
-  app.get('/cluster/leader', { schema: SCHEMAS.leader }, ({ operations }): ClusterLeader => {
+  route(app, 'GET /cluster/leader', ({ operations }) => {
     operations.demand('catalog.status', [toOperate('read')])
     const { catalog, catalogMembers } = operations
     const { cluster: etcd } = catalog.status()
@@ -128,41 +67,25 @@ export const catalogClusterRoutes: FastifyPluginAsync<CatalogClusterRoutesOption
       done()
     })
 
-    ready.post<{ Body: Static<typeof TransferBody> }>(
-      '/cluster/leader/transfer',
-      { schema: SCHEMAS.transfer },
-      async ({ operations, body }): Promise<NewLeader> => ({
-        leader: await membersOf(operations, 'transfer').transfer(body.to),
-      }),
-    )
+    route(ready, 'POST /cluster/leader/transfer', async ({ operations, body }) => ({
+      leader: await membersOf(operations, 'transfer').transfer(body.to),
+    }))
 
-    ready.post<{ Body: Static<typeof JoinBody> }>(
-      '/cluster/members',
-      { schema: SCHEMAS.join },
-      async ({ operations, body: { id, raft }, raw }, reply) => {
-        const members = membersOf(operations, 'add')
-        if (members.isSecretRequired && !isNode(raw)) throw refusal('forbidden', NODES_ONLY)
-        return reply.code(201).send(await members.add({ id, raft }))
-      },
-    )
+    route(ready, 'POST /cluster/members', async ({ operations, body: { id, raft }, raw }) => {
+      const members = membersOf(operations, 'add')
+      if (members.isSecretRequired && !isNode(raw)) throw refusal('forbidden', NODES_ONLY)
+      return new WithStatus(201, await members.add({ id, raft }))
+    })
 
-    ready.post<{ Params: Static<typeof MemberParams> }>(
-      '/cluster/members/:id/promote',
-      { schema: SCHEMAS.promote },
-      async ({ operations, params: { id } }) => {
-        await membersOf(operations, 'promote').promote(id)
-        return {}
-      },
-    )
+    route(ready, 'POST /cluster/members/{id}/promote', async ({ operations, params }) => {
+      await membersOf(operations, 'promote').promote(params.id)
+      return {}
+    })
 
-    ready.post(
-      '/cluster/members/recover',
-      { schema: SCHEMAS.recover },
-      async ({ operations }, reply) => {
-        await membersOf(operations, 'recover').recover()
-        return reply.code(202).send({})
-      },
-    )
+    route(ready, 'POST /cluster/members/recover', async ({ operations }) => {
+      await membersOf(operations, 'recover').recover()
+      return new WithStatus(202, {})
+    })
   })
 }
 

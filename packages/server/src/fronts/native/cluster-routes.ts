@@ -6,22 +6,17 @@
  */
 
 import {
-  Cluster,
-  Diagnosis,
-  MemberList,
-  MemberRemoval,
-  Name,
-  Problem,
   hasCode,
   type CatalogMember,
   type CatalogView,
+  type Cluster,
   type EtcdMemberView,
   type EtcdRole,
   type Member,
+  type MemberRemoval,
 } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
-import { Type, type Static } from 'typebox'
 import type {
   CatalogMembers,
   ClusterNode,
@@ -32,47 +27,9 @@ import type {
 } from '../../operations/index.ts'
 import type { Readiness } from '../../http/readiness.ts'
 import { requesterOf } from '../../http/requester.ts'
+import { NO_CONTENT, route, WithStatus } from '../shared/declared-routes.ts'
 import { areSeparate } from '../shared/separate-catalogs.ts'
 import { catalogClusterRoutes } from './catalog-cluster-routes.ts'
-import { zoneRoutes } from './zone-routes.ts'
-
-const MemberParams = Type.Object({ id: Name })
-const NoQuery = Type.Object({}, { additionalProperties: false })
-
-const tags = ['cluster']
-const querystring = NoQuery
-
-const SCHEMAS = {
-  cluster: {
-    operationId: 'getCluster',
-    summary: 'The cluster, as this node sees it',
-    tags,
-    querystring,
-    response: { 200: Cluster, '4xx': Problem },
-  },
-  doctor: {
-    operationId: 'diagnose',
-    summary: 'Risks of this node and its cluster',
-    tags,
-    querystring,
-    response: { 200: Diagnosis, '4xx': Problem },
-  },
-  members: {
-    operationId: 'listNodes',
-    summary: 'The members of the cluster, as this node sees them',
-    tags,
-    querystring,
-    response: { 200: MemberList, '4xx': Problem },
-  },
-  remove: {
-    operationId: 'removeNode',
-    summary: 'Remove a member from the cluster',
-    tags,
-    querystring,
-    params: MemberParams,
-    response: { 202: MemberRemoval, 204: Type.Null(), '4xx': Problem },
-  },
-}
 
 export interface ClusterRoutesOptions {
   readonly node: string
@@ -86,29 +43,36 @@ export const clusterRoutes: FastifyPluginAsync<ClusterRoutesOptions> = async (ap
   const { version, readiness, log } = options
   const startedAt = options.clock.wallMs()
 
-  app.get('/cluster', { schema: SCHEMAS.cluster }, ({ operations }) =>
-    presentCluster(operations, { version, startedAt }),
-  )
+  route(app, 'GET /cluster', ({ operations }) => presentCluster(operations, { version, startedAt }))
 
-  app.get('/doctor', { schema: SCHEMAS.doctor }, ({ operations }) => operations.diagnose())
+  route(app, 'GET /whoami', ({ operations }) => {
+    const { principal, by, address = null, rights } = operations.caller
+    return { principal, by, address, allRights: rights.isAll, rules: [...rights.rules] }
+  })
 
-  app.get('/cluster/members', { schema: SCHEMAS.members }, ({ operations }) => ({
+  route(app, 'GET /doctor', ({ operations }) => operations.diagnose())
+
+  route(app, 'GET /audit', async ({ operations, query }) => ({
+    lines: await operations.audit.recent(query),
+  }))
+
+  route(app, 'GET /cluster/members', ({ operations }) => ({
     members: operations.cluster.members().map((member) => presentMember(member, operations)),
     sharedCatalog: !areSeparate(operations),
     ...zonesOf(operations.cluster),
   }))
 
-  app.delete<{ Params: Static<typeof MemberParams> }>(
-    '/cluster/members/:id',
-    {
-      schema: SCHEMAS.remove,
-      // Before it has heard from the others, a node would treat them as dead or unknown.
-      onRequest(_request, _reply, done) {
-        readiness.check()
-        done()
-      },
-    },
-    async (request, reply) => {
+  await app.register(async (ready) => {
+    // Before it has heard from the others, a node would treat them as dead or unknown.
+    ready.addHook('onRequest', async () => readiness.check())
+
+    route(ready, 'DELETE /cluster/zones/{zone}', ({ operations, params: { zone }, raw }) => {
+      operations.cluster.removeZone(zone)
+      log.info({ zone, ...requesterOf(raw) }, 'removed a zone')
+      return NO_CONTENT
+    })
+
+    route(ready, 'DELETE /cluster/members/{id}', async (request) => {
       const { cluster, catalogMembers } = request.operations
       const { id } = request.params
       const address = cluster.members().find((member) => member.id === id)?.address
@@ -116,14 +80,13 @@ export const clusterRoutes: FastifyPluginAsync<ClusterRoutesOptions> = async (ap
       const hadCatalog = (await catalogMembers?.remove(id)) === true
       const isLeaving = removeFrom(cluster, { id, isKnown: hadCatalog }) === 'left'
       log.info({ member: id, address, ...requesterOf(request.raw) }, 'removed a node')
-      if (!isLeaving) return reply.code(204).send()
+      if (!isLeaving) return NO_CONTENT
       const planes: MemberRemoval['planes'] = hadCatalog ? ['instances', 'catalog'] : ['instances']
-      return reply.code(202).send({ planes })
-    },
-  )
+      return new WithStatus(202, { planes })
+    })
+  })
 
   await app.register(catalogClusterRoutes, options)
-  await app.register(zoneRoutes, options)
 }
 
 /** A node that has been silent for a day is a member of the catalog only. */

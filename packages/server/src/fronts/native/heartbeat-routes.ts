@@ -4,31 +4,13 @@
  * @module
  */
 
-import {
-  HeartbeatsAnswer,
-  type HeartbeatItem,
-  HeartbeatsBody,
-  LIMITS,
-  Problem,
-  limitExceeded,
-  type InstanceRef,
-} from '@rollcall/protocol'
+import { LIMITS, limitExceeded, type HeartbeatItem, type InstanceRef } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
-import { Type, type Static } from 'typebox'
-import { declareFrequent } from '../../http/frequent-calls.ts'
+import { frequentRoute } from '../shared/declared-routes.ts'
 import { JSON_HEADERS, jsonAnswer } from '../shared/json-type.ts'
 import { logRefusal } from '../../http/refusal-log.ts'
 import { refusal } from '../../http/problem.ts'
-
-const HomesQuery = Type.Object(
-  {
-    homes: Type.Optional(
-      Type.Enum(['0', '1'], { description: '1: also return the home node of each instance.' }),
-    ),
-  },
-  { additionalProperties: false },
-)
 
 export interface HeartbeatRoutesOptions {
   readonly limits: { readonly heartbeatsBodyMaxBytes: number }
@@ -38,18 +20,8 @@ export interface HeartbeatRoutesOptions {
 export const heartbeatRoutes: FastifyPluginAsync<HeartbeatRoutesOptions> = async (app, options) => {
   const { limits, log } = options
 
-  declareFrequent<{ Body: HeartbeatsBody; Querystring: Static<typeof HomesQuery> }>(app, {
-    method: 'POST',
-    url: '/heartbeats',
+  frequentRoute(app, 'POST /heartbeats', {
     bodyLimit: limits.heartbeatsBodyMaxBytes,
-    schema: {
-      operationId: 'renewInstances',
-      summary: 'Renew up to 10,000 instances at once',
-      tags: ['instances'],
-      querystring: HomesQuery,
-      body: HeartbeatsBody,
-      response: { 200: HeartbeatsAnswer, '4xx': Problem },
-    },
     handle: (request) => {
       const { instances } = request.operations
       const sent = request.body.instances

@@ -12,7 +12,6 @@ import type { Readiness } from '../../http/readiness.ts'
 import type { ServiceBodies } from '../shared/service-bodies.ts'
 import type { Waiters } from '../../http/waiters.ts'
 import { mustAccept } from '../shared/accepts.ts'
-import { auditRoutes } from './audit-routes.ts'
 import { catalogRoutes } from './catalog-routes.ts'
 import { clusterRoutes } from './cluster-routes.ts'
 import { explainRoutes } from './explain-routes.ts'
@@ -21,10 +20,8 @@ import { instanceRoutes } from './instance-routes.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 import { mustCheck } from './preconditions.ts'
 import { prometheusRoutes, type PrometheusOptions } from './prometheus/index.ts'
-import { protectionRoutes } from './protection-routes.ts'
 import { registrationRoutes } from './registration-routes.ts'
 import { serviceRoutes } from './service-routes.ts'
-import { addWhoami } from './whoami-routes.ts'
 
 export interface NativeOptions extends PrometheusOptions {
   readonly node: string
@@ -53,9 +50,7 @@ export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, optio
         mustCheck(request)
         done()
       })
-      addWhoami(api)
       await api.register(clusterRoutes, options)
-      await api.register(auditRoutes)
       await api.register(async (ready) => {
         ready.addHook('onRequest', (_request, _reply, done) => {
           readiness.check()
@@ -65,7 +60,6 @@ export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, optio
         await ready.register(heartbeatRoutes, options)
         await ready.register(serviceRoutes, options)
         await ready.register(registrationRoutes, options)
-        await ready.register(protectionRoutes, options)
         await ready.register(explainRoutes, options)
         await ready.register(prometheusRoutes, options)
         await ready.register(catalogRoutes, options)

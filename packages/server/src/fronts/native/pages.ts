@@ -13,18 +13,16 @@ import {
   formOfPattern,
   NAME_PATTERN,
 } from '@rollcall/protocol'
+import type { QueryOf } from '@rollcall/protocol/api'
 import type { Instances, ServiceKey, ServiceSummary } from '../../operations/index.ts'
 import { presentProtection } from '../shared/present-instance.ts'
 
-export interface PageQuery {
-  readonly env?: string | undefined
-  readonly prefix?: string | undefined
-  readonly limit?: number | undefined
-  readonly cursor?: string | undefined
-}
-
 /** Returns one page; `next` is the cursor of the following one. Throws `invalid_argument`, `limit_exceeded`. */
-export function pageOf(instances: Instances, query: PageQuery, pageMax: number): ServiceList {
+export function pageOf(
+  instances: Instances,
+  query: QueryOf<'GET /services'>,
+  pageMax: number,
+): ServiceList {
   const { prefix, limit = Math.min(LIMITS.pageDefault, pageMax), cursor } = query
   if (limit > pageMax) throw limitExceeded('page size', pageMax, limit)
   const env = query.env === '*' ? undefined : (query.env ?? instances.place.env)

@@ -6,17 +6,13 @@
 
 import {
   LIMITS,
-  Problem,
-  RegistrationsAnswer,
-  RegistrationsBody,
   RegistryError,
   limitExceeded,
   type RegistrationItem,
   type RegistrationResult,
 } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
-import type { FastifyPluginAsync, FastifyRequest } from 'fastify'
-import { Type, type Static } from 'typebox'
+import type { FastifyPluginAsync } from 'fastify'
 import { problemOf } from '../../http/problem.ts'
 import { logRefusal } from '../../http/refusal-log.ts'
 import {
@@ -26,32 +22,16 @@ import {
   toWriteSome,
   type Registered,
 } from '../../operations/index.ts'
+import { route, type RequestTo } from '../shared/declared-routes.ts'
 import { presentInstance } from '../shared/present-instance.ts'
 
-const FullQuery = Type.Object(
-  { full: Type.Optional(Type.Enum(['0', '1'], { description: '1: also return each instance.' })) },
-  { additionalProperties: false },
-)
-
-interface Route {
-  Body: RegistrationsBody
-  Querystring: Static<typeof FullQuery>
-}
-
-const schema = {
-  operationId: 'registerInstances',
-  summary: 'Register up to 1,000 instances at once',
-  tags: ['instances'],
-  querystring: FullQuery,
-  body: RegistrationsBody,
-  response: { 200: RegistrationsAnswer, '4xx': Problem },
-}
+type Request = RequestTo<'PUT /instances'>
 
 export const registrationRoutes: FastifyPluginAsync<{ readonly log: Logger }> = async (
   app,
   { log },
 ) => {
-  app.put<Route>('/instances', { schema }, async (request): Promise<RegistrationsAnswer> => {
+  route(app, 'PUT /instances', async (request) => {
     const items = request.body.instances
     if (items.length > LIMITS.registrationsMax) {
       throw limitExceeded('registrations in one request', LIMITS.registrationsMax, items.length)
@@ -85,17 +65,14 @@ export const registrationRoutes: FastifyPluginAsync<{ readonly log: Logger }> = 
   })
 }
 
-function register(request: FastifyRequest<Route>, item: RegistrationItem): RegistrationResult {
+function register(request: Request, item: RegistrationItem): RegistrationResult {
   const { instances } = request.operations
   const { service, id, env = instances.place.env, zone, session } = item
   const ref = { env, service, zone, id }
   return resultOf(request, instances.register({ ref, facts: item, session, protocol: 'native' }))
 }
 
-async function define(
-  request: FastifyRequest<Route>,
-  item: RegistrationItem,
-): Promise<RegistrationResult> {
+async function define(request: Request, item: RegistrationItem): Promise<RegistrationResult> {
   const { instances, persistent } = request.operations
   const { service, id, env = instances.place.env, zone, ...body } = item
   const from = directAddress(request.socket.remoteAddress, request.headers)
@@ -103,10 +80,7 @@ async function define(
   return resultOf(request, await persistent.register({ ref, body, from, protocol: 'native' }))
 }
 
-function resultOf(
-  request: FastifyRequest<Route>,
-  { created, instance }: Registered,
-): RegistrationResult {
+function resultOf(request: Request, { created, instance }: Registered): RegistrationResult {
   const status = created ? 201 : 200
   const contentVersion = instance.record.content.contentVersion.at
   if (request.query.full !== '1') return { status, contentVersion }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { HEADERS } from '@rollcall/protocol'
+import { HEADERS, type ServiceView } from '@rollcall/protocol'
 import type { FastifyReply } from 'fastify'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
 import type { Instances } from '../../operations/index.ts'
@@ -13,13 +13,13 @@ import { JSON_TYPE } from '../shared/json-type.ts'
 import type { ServiceBody } from '../shared/service-bodies.ts'
 
 /** By the bytes of the body, which are plain or compressed. */
-const answers = new WeakMap<Buffer, PlainAnswer>()
+const answers = new WeakMap<Buffer, PlainAnswer<ServiceView>>()
 
 /** Returns 200 with the body, compressed if the client accepts that. */
 export function serviceAnswer(
   body: ServiceBody,
   request: Pick<PlainRequest, 'headers' | 'operations'>,
-): PlainAnswer {
+): PlainAnswer<ServiceView> {
   const { instances } = request.operations
   const gzipped = acceptsGzip(request) ? body.gzipped() : undefined
   const bytes = gzipped ?? body.json
@@ -37,7 +37,7 @@ export function serviceAnswer(
 }
 
 /** The ETag is weak, since the token is the same for every encoding. */
-export function notModified({ token }: ServiceBody, { gap }: Instances): PlainAnswer {
+export function notModified({ token }: ServiceBody, { gap }: Instances): PlainAnswer<never> {
   const headers = { etag: `W/"${token}"`, [HEADERS.token]: token }
   return { status: 304, headers: gap ? { ...headers, [HEADERS.incomplete]: gap } : headers }
 }

@@ -101,9 +101,9 @@ describe('openapi.json', () => {
   const BYTES = new Set(['PUT /registry/v1/kv/{key}', 'POST /registry/v1/restore'])
   /** The contract: the statuses of each operation, and whether it has a body. */
   const CONTRACT: Readonly<Record<string, readonly [answers: string, body: boolean]>> = {
-    'GET /healthz': ['200', false],
+    'GET /healthz': ['200 4XX', false],
     'GET /readyz': ['200 4XX 503', false],
-    'GET /metrics': ['200', false],
+    'GET /metrics': ['200 4XX', false],
     'PUT /registry/v1/services/{service}/instances/{id}': ['200 201 4XX', true],
     'GET /registry/v1/services/{service}/instances/{id}': ['200 4XX', false],
     'PATCH /registry/v1/services/{service}/instances/{id}': ['200 4XX', true],

@@ -101,7 +101,7 @@ function located(app: FastifyInstance, line: Line): Located {
   const schema = {
     operationId: declared.id,
     summary: declared.summary,
-    tags: [declared.tag],
+    tags: [declared.tag, ...(declared.moreTags ?? [])],
     ...(description !== undefined && { description }),
     // The router has no name for a wildcard, so its title keeps the name for OpenAPI.
     ...(params && {

@@ -5,43 +5,13 @@
  */
 
 import type { IncomingHttpHeaders } from 'node:http'
-import { HEADERS, InstanceStatus, LIMITS, Name } from '@rollcall/protocol'
-import { Type, type Static, type TProperties } from 'typebox'
+import { HEADERS } from '@rollcall/protocol'
+import type { QueryOf } from '@rollcall/protocol/api'
 import { effectiveStatus, type ShownInstance } from '../../operations/index.ts'
 
-const FILTER_PROPERTIES = {
-  zone: Type.Optional(Name),
-  near: Type.Optional(
-    Type.String({
-      ...Name,
-      description:
-        'Lists the instances of this zone first. Default: the header X-Rollcall-Zone, or else the site of the node.',
-    }),
-  ),
-  status: Type.Optional(InstanceStatus),
-  tag: Type.Optional(Type.String({ minLength: 1, maxLength: LIMITS.tagMaxLength })),
-  version: Type.Optional(Type.String({ maxLength: LIMITS.versionMaxLength })),
-}
 const METADATA_PREFIX = 'metadata.'
 
-/** Returns the schema of a query with these properties and the filters. */
-export function filteredQuery<P extends TProperties>(properties: P) {
-  return Type.Object(
-    { ...FILTER_PROPERTIES, ...properties },
-    {
-      additionalProperties: false,
-      patternProperties: {
-        '^metadata\\..+$': {
-          type: 'string',
-          description: 'Only instances with this value in their metadata.',
-        },
-      },
-    },
-  )
-}
-
-const FilterQuery = filteredQuery({})
-export type FilterQuery = Static<typeof FilterQuery> & { readonly [metadata: string]: unknown }
+type FilterQuery = Omit<QueryOf<'GET /services/{service}'>, 'env' | 'after' | 'wait'>
 
 export interface InstanceFilter {
   /** Identifies the filter in caches; empty for the filter that matches every instance. */

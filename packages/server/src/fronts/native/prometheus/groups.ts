@@ -5,15 +5,10 @@
  */
 
 import type { InstanceStatus, Whereabouts } from '@rollcall/protocol'
-import { Type, type Static } from 'typebox'
+import type { AnswerOf } from '@rollcall/protocol/api'
 import type { Place } from '../../../operations/index.ts'
 
-export const TargetGroup = Type.Object({
-  targets: Type.Array(Type.String(), { description: 'One `host:port`.' }),
-  labels: Type.Record(Type.String(), Type.String()),
-})
-export type TargetGroup = Static<typeof TargetGroup>
-
+type TargetGroup = AnswerOf<'GET /prometheus/targets'>['body'][number]
 type Pairs = Readonly<Record<string, string>>
 
 /** An instance or a machine, as it was when it was read. */

@@ -6,14 +6,14 @@
  */
 
 import { Readable } from 'node:stream'
-import { Problem, RegistryError } from '@rollcall/protocol'
+import { RegistryError } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
-import { Type } from 'typebox'
 import { placesOf, Slices, toReadSome } from '../../../operations/index.ts'
+import { route, SENT } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
-import { groupOf, TargetGroup, type Subject } from './groups.ts'
-import { checkQuery, filterOf, TargetsQuery } from './query.ts'
+import { groupOf, type Subject } from './groups.ts'
+import { checkQuery, filterOf } from './query.ts'
 import { sorted } from './sorted.ts'
 import { instancesOf, machinesOf, servicesOf, type Reading } from './subjects.ts'
 
@@ -23,21 +23,13 @@ export interface PrometheusOptions {
 
 const CHUNK_CHARS = 64 * 1_024
 
-const SCHEMA = {
-  operationId: 'listPrometheusTargets',
-  summary: 'Instances or machines as targets for http_sd of Prometheus',
-  tags: ['services'],
-  querystring: TargetsQuery,
-  response: { 200: Type.Array(TargetGroup), '4xx': Problem },
-}
-
 export const prometheusRoutes: FastifyPluginAsync<PrometheusOptions> = async (app, options) => {
   const { clock } = options
 
-  app.get<{ Querystring: TargetsQuery }>(
-    '/prometheus/targets',
-    { schema: SCHEMA },
-    async ({ operations, query }, reply) => {
+  route(
+    app,
+    'GET /prometheus/targets',
+    async ({ operations, query }, reply): Promise<typeof SENT> => {
       checkQuery(query)
       const hasCatalog =
         query.catalog !== false && operations.caller.rights.allows(toReadSome('namespaces'))
@@ -47,7 +39,8 @@ export const prometheusRoutes: FastifyPluginAsync<PrometheusOptions> = async (ap
       const machines = services ? [] : await machinesOf(reading)
       const lists = services?.map((key) => () => instancesOf(reading, key)) ?? [() => machines]
       const chunks = Readable.from(encode(lists, reading), { objectMode: false })
-      return reply.type(JSON_TYPE).send(chunks)
+      void reply.type(JSON_TYPE).send(chunks)
+      return SENT
     },
   )
 }

@@ -4,56 +4,13 @@
  * @module
  */
 
-import {
-  InstanceStatus,
-  invalidArgument,
-  limitExceeded,
-  LIMITS,
-  MACHINE_SERVICE,
-  Name,
-} from '@rollcall/protocol'
-import { Type, type Static, type TSchema } from 'typebox'
-import { NS } from '../resource-params.ts'
+import { invalidArgument, limitExceeded, LIMITS, MACHINE_SERVICE } from '@rollcall/protocol'
+import type { QueryOf } from '@rollcall/protocol/api'
 import type { Subject } from './groups.ts'
 
 const METADATA_PREFIX = 'metadata.'
 
-const several = <T extends TSchema>(one: T, description: string) =>
-  Type.Optional(Type.Union([one, Type.Array(one)], { description }))
-
-export const TargetsQuery = Type.Object(
-  {
-    kind: Type.Optional(Type.Enum(['services', 'machines'], { description: 'Default services.' })),
-    port: Type.Optional(
-      Type.Integer({
-        minimum: 1,
-        maximum: 65_535,
-        description: 'The port to scrape. Required for machines; replaces that of an instance.',
-      }),
-    ),
-    service: several(Name, 'Repeat it for up to 256 services.'),
-    prefix: Type.Optional(Type.String({ maxLength: LIMITS.nameMaxLength })),
-    env: Type.Optional(Type.Union([Type.Literal('*'), Name], { description: '`*` for all envs.' })),
-    zone: Type.Optional(Name),
-    status: several(InstanceStatus, 'Repeat it to accept several. Default: all.'),
-    tag: several(
-      Type.String({ minLength: 1, maxLength: LIMITS.tagMaxLength }),
-      'Repeat it to require several.',
-    ),
-    version: Type.Optional(Type.String({ maxLength: LIMITS.versionMaxLength })),
-    ns: Type.Optional(NS),
-    catalog: Type.Optional(
-      Type.Boolean({ description: 'false: omits all that comes from namespaces.' }),
-    ),
-  },
-  {
-    additionalProperties: false,
-    patternProperties: {
-      '^metadata\\..+$': { type: 'string', description: 'Only with this value in the metadata.' },
-    },
-  },
-)
-export type TargetsQuery = Static<typeof TargetsQuery>
+export type TargetsQuery = QueryOf<'GET /prometheus/targets'>
 
 /** Throws for parameters that do not fit together, since an empty list would hide the mistake. */
 export function checkQuery({ kind, port, service, prefix, ns, catalog }: TargetsQuery): void {

@@ -5,10 +5,8 @@
  * @module
  */
 
-import { API_BASE, Problem } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
-import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
-import { Type } from 'typebox'
+import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import {
   oncePerRights,
   toReadSome,
@@ -16,6 +14,7 @@ import {
   type Operations,
 } from '../../../operations/index.ts'
 import type { Metrics } from '../../../telemetry/index.ts'
+import { route, SENT, type RequestTo } from '../../shared/declared-routes.ts'
 import { instanceFilter } from '../../shared/instance-filter.ts'
 import { refusal } from '../../../http/problem.ts'
 import { BYE } from '../../../http/event-stream.ts'
@@ -31,7 +30,7 @@ import type { ServiceTopic } from './service-topic.ts'
 import { formatWatchId, parseWatchId, type WatchPoint } from './watch-id.ts'
 import { WatchHub } from './watch-hub.ts'
 import { planOf } from './watch-plan.ts'
-import { checkFrom, keysOf, pathsOf, prefixesOf, WatchQuery } from './watch-query.ts'
+import { checkFrom, keysOf, pathsOf, prefixesOf, type WatchQuery } from './watch-query.ts'
 import { WatchStream } from './watch-stream.ts'
 
 export interface WatchOptions {
@@ -60,40 +59,26 @@ export const watchRoutes: FastifyPluginAsync<WatchOptions> = async (app, options
   metrics.kvWatchers.collect(total((hub) => hub.countOf('kv')))
   metrics.nsWatchers.collect(total((hub) => hub.countOf('ns')))
 
-  app.get<{ Querystring: WatchQuery }>(
-    `${API_BASE}/watch`,
-    {
-      exposeHeadRoute: false,
-      schema: {
-        operationId: 'watch',
-        summary: 'Changes of services, keys and namespaces as server-sent events',
-        description:
-          'Events: `snapshot`, `change`, `kv-snapshot`, `kv`, `ns-snapshot`, `ns`, `resync`, `ping`, `bye`; docs/reference/http.md describes their data.',
-        tags: ['services', 'kv', 'namespaces'],
-        querystring: WatchQuery,
-        response: {
-          200: { content: { 'text/event-stream': { schema: Type.String() } } },
-          '4xx': Problem,
-        },
-      },
-      onRequest: (request, _reply, done) => {
-        if (!isEventSource(request.headers)) readiness.check()
-        if (request.accepts().type(['text/event-stream']) === false) {
-          throw refusal(
-            'not_acceptable',
-            'This route answers with text/event-stream; send a matching "Accept" header.',
-          )
-        }
-        done()
-      },
+  route(app, 'GET /watch', {
+    exposeHeadRoute: false,
+    onRequest: (request, _reply, done) => {
+      if (!isEventSource(request.headers)) readiness.check()
+      if (request.accepts().type(['text/event-stream']) === false) {
+        throw refusal(
+          'not_acceptable',
+          'This route answers with text/event-stream; send a matching "Accept" header.',
+        )
+      }
+      done()
     },
-    (request, reply) => {
+    handle: async (request, reply) => {
       checkRights(request.operations, request.query)
       const begin = () => watch(options, hubOf(request.operations), { request, reply })
       const { headers } = request
-      return isEventSource(headers) ? watchWhenReady(options, { request, reply }, begin) : begin()
+      await (isEventSource(headers) ? watchWhenReady(options, { request, reply }, begin) : begin())
+      return SENT
     },
-  )
+  })
 }
 
 /**
@@ -110,7 +95,7 @@ function checkRights(operations: Operations, query: WatchQuery): void {
 }
 
 interface Exchange {
-  readonly request: FastifyRequest<{ Querystring: WatchQuery }>
+  readonly request: RequestTo<'GET /watch'>
   readonly reply: FastifyReply
 }
 

@@ -4,50 +4,13 @@
  * @module
  */
 
-import { LIMITS, Name, Revision, invalidArgument, limitExceeded } from '@rollcall/protocol'
-import { Type, type Static } from 'typebox'
+import { LIMITS, invalidArgument, limitExceeded } from '@rollcall/protocol'
+import type { QueryOf } from '@rollcall/protocol/api'
 import type { ServiceKey } from '../../../operations/index.ts'
-import { filteredQuery } from '../../shared/instance-filter.ts'
 import { PathSet } from './path-set.ts'
 import { PrefixSet } from './prefix-set.ts'
 
-const Prefix = Type.String()
-const Path = Type.String()
-
-export const WatchQuery = filteredQuery({
-  service: Type.Optional(
-    Type.Union([Name, Type.Array(Name)], {
-      description: 'The name of a service; repeat it for up to 256 services.',
-    }),
-  ),
-  kv: Type.Optional(
-    Type.Union([Prefix, Type.Array(Prefix)], {
-      description: 'The prefix of the keys to watch; repeat it for up to 16 prefixes.',
-    }),
-  ),
-  ns: Type.Optional(
-    Type.Union([Path, Type.Array(Path)], {
-      description: 'The path of a namespace; repeat it for up to 16 namespaces.',
-    }),
-  ),
-  env: Type.Optional(Name),
-  after: Type.Optional(
-    Type.String({
-      minLength: 1,
-      maxLength: 256,
-      description:
-        'The id of the last event that the client received; the header Last-Event-ID overrides it.',
-    }),
-  ),
-  from: Type.Optional(
-    Type.Integer({
-      ...Revision,
-      description:
-        'The revision of the keys and namespaces that the client has; an event id overrides it.',
-    }),
-  ),
-})
-export type WatchQuery = Static<typeof WatchQuery> & { readonly [metadata: string]: unknown }
+export type WatchQuery = QueryOf<'GET /watch'>
 
 /** Returns the services without duplicates. Throws `limit_exceeded`. */
 export function keysOf({ service = [], env }: WatchQuery, nodeEnv: string): ServiceKey[] {

@@ -1,0 +1,41 @@
+/**
+ * The query parameters that select instances.
+ *
+ * @module
+ */
+
+import { Type, type TObject, type TOptional, type TProperties } from 'typebox'
+import type { TArray, TSchema, TUnion } from 'typebox'
+import { InstanceStatus, Name } from '../instance.ts'
+import { LIMITS } from '../limits.ts'
+
+export const Tag = Type.String({ minLength: 1, maxLength: LIMITS.tagMaxLength })
+
+export const FILTERS = {
+  zone: Type.Optional(Name),
+  near: Type.Optional(
+    Type.String({
+      ...Name,
+      description:
+        'Lists the instances of this zone first. Default: the header `X-Rollcall-Zone`, or else the site of the node.',
+    }),
+  ),
+  status: Type.Optional(InstanceStatus),
+  tag: Type.Optional(Tag),
+  version: Type.Optional(Type.String({ maxLength: LIMITS.versionMaxLength })),
+}
+
+/** Returns a query with these parameters, and with any number of `metadata.KEY`. */
+export function withMetadata<P extends TProperties>(properties: P): TObject<P> {
+  const pair = Type.String({ description: 'Only instances with this value in their metadata.' })
+  const patternProperties = { '^metadata\\..+$': pair }
+  return Type.Object(properties, { additionalProperties: false, patternProperties })
+}
+
+/** Returns a parameter that may be repeated. */
+export function several<T extends TSchema>(
+  one: T,
+  description: string,
+): TOptional<TUnion<[T, TArray<T>]>> {
+  return Type.Optional(Type.Union([one, Type.Array(one)], { description }))
+}
