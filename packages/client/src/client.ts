@@ -8,7 +8,6 @@ import { setMaxListeners } from 'node:events'
 import type { AuditLine, AuditQuery } from '@rollcall/protocol'
 import { silentLog, systemClock, type Logger } from '@rollcall/runtime'
 import { Backups } from './backups/backups.ts'
-import { CatalogCalls } from './catalog/catalog-calls.ts'
 import { partsOf, type CommonOptions, type Platform } from './client-parts.ts'
 import { CommonClient } from './common-client.ts'
 import { Duties } from './coordination/duties.ts'
@@ -60,7 +59,7 @@ export class RollcallClient extends CommonClient {
     setMaxListeners(0, parts.transport.closing)
     super(options, parts)
     this.backups = new Backups(parts)
-    this.sentinel = new Sentinel(new CatalogCalls(parts))
+    this.sentinel = new Sentinel(new Calls(parts))
     this.#parts = parts
     this.#duties = new Duties(parts)
   }

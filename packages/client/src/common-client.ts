@@ -105,9 +105,9 @@ export class CommonClient implements AsyncDisposable {
     this.elections = new Elections(this.#calls, this.#watchOptions)
     this.groups = new Groups(this.#catalog)
     this.locks = new Locks(this.#calls)
-    this.namespaces = new Namespaces(this.#catalog, this.#watchOptions)
-    this.resources = new Resources(this.#catalog)
-    this.types = new ResourceTypes(this.#catalog)
+    this.namespaces = new Namespaces(this.#calls, this.#watchOptions)
+    this.resources = new Resources(this.#calls)
+    this.types = new ResourceTypes(this.#calls)
   }
 
   /** Registers an instance or updates its content. `created` is false for an update. */
@@ -250,14 +250,14 @@ export class CommonClient implements AsyncDisposable {
    * pattern.
    */
   search(query: SearchQuery): Promise<SearchAnswer> {
-    return search(this.#catalog, query)
+    return search(this.#calls, query)
   }
 
   /** Iterates over all results of a search and fetches pages on demand. */
   everyHit(
     query: Omit<SearchQuery, 'limit' | 'cursor'>,
   ): AsyncGenerator<SearchHit, void, undefined> {
-    return everyHit(this.#catalog, query)
+    return everyHit(this.#calls, query)
   }
 
   /** Reads the principal of this client, and its rules. */

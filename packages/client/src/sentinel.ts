@@ -5,7 +5,6 @@
  */
 
 import {
-  API_BASE,
   storedName,
   type SentinelAdoptBody,
   type SentinelAdoption,
@@ -18,11 +17,9 @@ import {
   type SentinelRules,
   type SentinelRulesHistory,
 } from '@rollcall/protocol'
-import type { CatalogCalls, ReadOptions, WriteOptions } from './catalog/catalog-calls.ts'
+import type { ReadOptions, WriteOptions } from './catalog/catalog-calls.ts'
+import type { Calls } from './http/calls.ts'
 import { everyPage, type PageQuery } from './http/pages.ts'
-import { withQuery, type Query } from './http/paths.ts'
-
-const PATH = `${API_BASE}/sentinel/apps`
 
 /** The rules of one kind of an application. */
 export interface SentinelRulesAt {
@@ -45,16 +42,17 @@ export interface SentinelQuery {
 
 /** Sentinel's applications. A name may be that of `project.name`, or its stored form. */
 export class Sentinel {
-  readonly #calls: CatalogCalls
+  readonly #calls: Calls
 
-  constructor(calls: CatalogCalls) {
+  constructor(calls: Calls) {
     this.#calls = calls
   }
 
   /** Reads one page of the applications. `search` also finds the address or hostname of a machine. */
-  list(query: SentinelQuery & { readonly cursor?: string } = {}): Promise<SentinelAppList> {
-    const { search, limit, cursor } = query
-    return this.#read(PATH, query, { search, limit, cursor })
+  async list(query: SentinelQuery & { readonly cursor?: string } = {}): Promise<SentinelAppList> {
+    const { search, limit, cursor, signal } = query
+    const request = { query: { search, limit, cursor }, signal }
+    return (await this.#calls.send('GET /sentinel/apps', request)).body
   }
 
   /** Iterates over all applications, and fetches pages on demand. */
@@ -66,13 +64,15 @@ export class Sentinel {
   }
 
   /** Reads the machines of an application, and whether each has the stored rules. */
-  get(app: string, options: ReadOptions = {}): Promise<SentinelApp> {
-    return this.#read(appPath(app), options)
+  async get(app: string, options: ReadOptions = {}): Promise<SentinelApp> {
+    const request = { params: { app: storedName(app) } }
+    return (await this.#calls.read('GET /sentinel/apps/{app}', request, options)).body
   }
 
   /** Reads the stored rules. Their revision is 0 if there are none. */
-  rules(at: SentinelRulesAt, options: ReadOptions = {}): Promise<SentinelRules> {
-    return this.#read(rulesPath(at), options)
+  async rules(at: SentinelRulesAt, options: ReadOptions = {}): Promise<SentinelRules> {
+    const request = { params: paramsOf(at) }
+    return (await this.#calls.read('GET /sentinel/apps/{app}/rules/{kind}', request, options)).body
   }
 
   /** Replaces the rules of one kind, also on the machines. An empty list removes theirs. */
@@ -81,8 +81,8 @@ export class Sentinel {
     rules: readonly SentinelRule[],
     { ifRevision, ...options }: SentinelWriteOptions = {},
   ): Promise<SentinelRules> {
-    const call = { method: 'PUT', path: rulesPath(at), body: { rules, ifRevision } } as const
-    return (await this.#calls.write(call, options)).body as SentinelRules
+    const request = { params: paramsOf(at), body: { rules, ifRevision } }
+    return (await this.#calls.write('PUT /sentinel/apps/{app}/rules/{kind}', request, options)).body
   }
 
   /** Deletes the stored rules of one kind. Machines keep those that they have. */
@@ -90,13 +90,17 @@ export class Sentinel {
     at: SentinelRulesAt,
     { ifRevision, ...options }: SentinelWriteOptions = {},
   ): Promise<SentinelRules> {
-    const path = withQuery(rulesPath(at), { ifRevision })
-    return (await this.#calls.write({ method: 'DELETE', path }, options)).body as SentinelRules
+    const request = { params: paramsOf(at), query: { ifRevision } }
+    return (await this.#calls.write('DELETE /sentinel/apps/{app}/rules/{kind}', request, options))
+      .body
   }
 
   /** Reads the last versions of the rules, newest first. */
-  history(at: SentinelRulesAt, options: ReadOptions = {}): Promise<SentinelRulesHistory> {
-    return this.#read(`${rulesPath(at)}/history`, options)
+  async history(at: SentinelRulesAt, options: ReadOptions = {}): Promise<SentinelRulesHistory> {
+    const request = { params: paramsOf(at) }
+    return (
+      await this.#calls.read('GET /sentinel/apps/{app}/rules/{kind}/history', request, options)
+    ).body
   }
 
   /** Stores the version `to` again; by default, the one before the current one. */
@@ -104,9 +108,10 @@ export class Sentinel {
     at: SentinelRulesAt,
     { to, ifRevision, ...options }: SentinelWriteOptions & { readonly to?: number } = {},
   ): Promise<SentinelRules> {
-    const body = { revision: to, ifRevision }
-    const call = { method: 'POST', path: `${rulesPath(at)}/rollback`, body } as const
-    return (await this.#calls.write(call, options)).body as SentinelRules
+    const request = { params: paramsOf(at), body: { revision: to, ifRevision } }
+    return (
+      await this.#calls.write('POST /sentinel/apps/{app}/rules/{kind}/rollback', request, options)
+    ).body
   }
 
   /** Stores the rules that a running machine has. */
@@ -115,34 +120,28 @@ export class Sentinel {
     choice: SentinelAdoptBody = {},
     options: WriteOptions = {},
   ): Promise<SentinelAdoption> {
-    const call = { method: 'POST', path: `${appPath(app)}/adopt`, body: choice } as const
-    return (await this.#calls.write(call, options)).body as SentinelAdoption
+    const request = { params: { app: storedName(app) }, body: choice }
+    return (await this.#calls.write('POST /sentinel/apps/{app}/adopt', request, options)).body
   }
 
   /** Reads the resources that the machines of an application know. */
-  resources(app: string, query: SentinelQuery = {}): Promise<SentinelResources> {
-    const { search, limit } = query
-    return this.#read(`${appPath(app)}/resources`, query, { search, limit })
+  async resources(app: string, query: SentinelQuery = {}): Promise<SentinelResources> {
+    const { search, limit, signal } = query
+    const request = { params: { app: storedName(app) }, query: { search, limit }, signal }
+    return (await this.#calls.send('GET /sentinel/apps/{app}/resources', request)).body
   }
 
   /** Reads the calls of each second of the last five minutes, summed over the machines. */
-  metrics(
+  async metrics(
     app: string,
     query: SentinelQuery & { readonly resource?: string } = {},
   ): Promise<SentinelMetrics> {
-    const { search, resource, limit } = query
-    return this.#read(`${appPath(app)}/metrics`, query, { search, resource, limit })
-  }
-
-  async #read<Body>(path: string, options: ReadOptions, query: Query = {}): Promise<Body> {
-    return (await this.#calls.read(path, options, { query })).body as Body
+    const { search, resource, limit, signal } = query
+    const request = { params: { app: storedName(app) }, query: { search, resource, limit }, signal }
+    return (await this.#calls.send('GET /sentinel/apps/{app}/metrics', request)).body
   }
 }
 
-function appPath(app: string): string {
-  return `${PATH}/${encodeURIComponent(storedName(app))}`
-}
-
-function rulesPath({ app, kind }: SentinelRulesAt): string {
-  return `${appPath(app)}/rules/${encodeURIComponent(kind)}`
+function paramsOf({ app, kind }: SentinelRulesAt): SentinelRulesAt {
+  return { app: storedName(app), kind }
 }

@@ -27,21 +27,26 @@ const Kind = Type.Enum([...NAMESPACE_KINDS], {
 
 const MATCH = {
   description:
-    'An RE2 regular expression. Machines whose hostname matches register here automatically.',
+    'An RE2 expression. New machines whose hostname contains a match are registered in this leaf. It has no effect in an inner namespace. In an answer or a change, null means none.',
 }
 
 /** A namespace without its children and resources. */
-export const Namespace = Type.Object({
-  id: Type.String({ description: 'Does not change when the namespace is renamed or moved.' }),
-  path: Type.String(),
-  name: Type.String({ description: 'The last part of the path; the root has a name too.' }),
-  kind: Kind,
-  match: Type.Union([Type.String(), Type.Null()], MATCH),
-  comment: Type.String(),
-  revision: Type.Integer({
-    description: 'Revision of its last change, not counting its resources.',
-  }),
-})
+export const Namespace = Type.Object(
+  {
+    id: Type.String({ description: 'Does not change when the namespace is renamed or moved.' }),
+    path: Type.String(),
+    name: Type.String({
+      description: 'The last part of the path; that of the root is set with `--root-name`.',
+    }),
+    kind: Kind,
+    match: Type.Union([Type.String(), Type.Null()], MATCH),
+    comment: Type.String(),
+    revision: Type.Integer({
+      description: 'Revision of its last change, not counting its resources.',
+    }),
+  },
+  { title: 'namespace' },
+)
 export interface Namespace {
   id: string
   path: string
@@ -59,9 +64,7 @@ const counts = {
 /** A namespace with its descendants, down to the requested depth. */
 export const NamespaceTree = Type.Object({
   ...Namespace.properties,
-  children: Type.Array(
-    Type.Object({ ...Namespace.properties }, { description: 'Each with its own children.' }),
-  ),
+  children: Type.Array(Namespace, { description: 'Each with its own `children` and `resources`.' }),
   resources: Type.Record(Type.String(), Type.Integer(), counts),
 })
 export interface NamespaceTree extends Namespace {
@@ -89,7 +92,9 @@ export const NamespacePatch = Type.Object(
   {
     name: Type.Optional(Name),
     parent: Type.Optional(
-      Type.String({ description: 'The path of the new parent. All descendants move along.' }),
+      Type.String({
+        description: 'The path of the new parent, empty for the root. All descendants move along.',
+      }),
     ),
     match: Type.Optional(Type.Union([Type.String(), Type.Null()], MATCH)),
     comment: Type.Optional(Type.String()),

@@ -17,7 +17,8 @@ export const TypeBody = Type.Object(
     ),
     schema: Type.Optional(
       Type.Record(Type.String(), Type.Unknown(), {
-        description: 'A JSON Schema for the properties. Absent: all properties are valid.',
+        description:
+          'A JSON Schema (draft 2020-12) for the properties. Patterns are RE2 expressions, `format` is not checked, and references must stay within the schema. Keywords that are unknown or have no effect are rejected. Absent: all properties are valid.',
       }),
     ),
   },
@@ -25,24 +26,29 @@ export const TypeBody = Type.Object(
 )
 export type TypeBody = Static<typeof TypeBody>
 
-const Condition = Type.Record(Type.String(), Type.String(), {
-  description: 'Holds if the resource has all these properties with these values.',
-})
+const condition = (effect: string) =>
+  Type.Optional(
+    Type.Record(Type.String(), Type.String(), {
+      description: `${effect} the resource has all these values, such as \`{"trigger": "deadman"}\`.`,
+    }),
+  )
 
 /** A property that a built-in type describes. */
 export const ResourceField = Type.Object({
   name: Type.String(),
   description: Type.String(),
-  example: Type.Optional(Type.String()),
-  default: Type.Optional(Type.String({ description: 'Applies if the property is absent.' })),
-  required: Type.Optional(Type.Boolean()),
-  requiredIf: Type.Optional(Condition),
-  requiredUnless: Type.Optional(Condition),
+  example: Type.Optional(Type.String({ description: 'A valid value.' })),
+  default: Type.Optional(
+    Type.String({ description: "What lodastack's services receive if the property is absent." }),
+  ),
+  required: Type.Optional(Type.Boolean({ description: 'True if every resource needs it.' })),
+  requiredIf: condition('The property is required if'),
+  requiredUnless: condition('The property is required unless'),
   choices: Type.Optional(Type.Array(Type.String(), { description: 'The valid values.' })),
   formats: Type.Optional(
     Type.Array(
       Type.Object({
-        when: Type.Optional(Condition),
+        when: condition('The format applies only if'),
         pattern: Type.String({ description: 'A regular expression that the value must match.' }),
         reason: Type.String({ description: 'The fault of a value that does not match.' }),
       }),
@@ -51,20 +57,23 @@ export const ResourceField = Type.Object({
 })
 export type ResourceField = Static<typeof ResourceField>
 
-export const ResourceType = Type.Object({
-  type: Type.String(),
-  primaryKey: Type.Union([Type.String(), Type.Null()]),
-  schema: Type.Union([Type.Record(Type.String(), Type.Unknown()), Type.Null()]),
-  revision: Type.Integer({
-    description: 'Revision of the description; 0 for a built-in type.',
-  }),
-  fields: Type.Optional(
-    Type.Array(ResourceField, {
-      description:
-        'Only for `alarm` and `collect`. A resource that does not fit them is stored, and marked as incomplete.',
+export const ResourceType = Type.Object(
+  {
+    type: Type.String(),
+    primaryKey: Type.Union([Type.String(), Type.Null()]),
+    schema: Type.Union([Type.Record(Type.String(), Type.Unknown()), Type.Null()]),
+    revision: Type.Integer({
+      description: 'Revision of the description; 0 for a built-in type without one.',
     }),
-  ),
-})
+    fields: Type.Optional(
+      Type.Array(ResourceField, {
+        description:
+          'Only for `alarm` and `collect`; no description changes them. A resource that does not fit them is stored, and marked as incomplete.',
+      }),
+    ),
+  },
+  { title: 'type' },
+)
 export type ResourceType = Static<typeof ResourceType>
 
 export const ResourceTypeList = Type.Object({

@@ -24,19 +24,22 @@ export const FieldFault = Type.Object({
 })
 export type FieldFault = Static<typeof FieldFault>
 
-export const Resource = Type.Object({
-  id: Type.String({ description: 'Does not change when the resource is moved.' }),
-  ns: Type.String({ description: 'The path of the namespace that holds it.' }),
-  type: Type.String(),
-  properties: Properties,
-  revision: Type.Integer({ description: 'Revision of its last change.' }),
-  incomplete: Type.Optional(
-    Type.Array(FieldFault, {
-      description:
-        "Where it does not fit the fields of its type. lodastack's services do not receive it. Absent: it is complete.",
-    }),
-  ),
-})
+export const Resource = Type.Object(
+  {
+    id: Type.String({ description: 'Does not change when the resource is moved.' }),
+    ns: Type.String({ description: 'The path of the namespace that holds it.' }),
+    type: Type.String(),
+    properties: Properties,
+    revision: Type.Integer({ description: 'Revision of its last change.' }),
+    incomplete: Type.Optional(
+      Type.Array(FieldFault, {
+        description:
+          "Where it does not fit the fields of its type. lodastack's services do not receive it. Absent: it is complete.",
+      }),
+    ),
+  },
+  { title: 'resource' },
+)
 export type Resource = Static<typeof Resource>
 
 export const ResourceList = Type.Object({
@@ -140,13 +143,20 @@ export type PlacementBody = Static<typeof PlacementBody>
 
 export const PlacementAnswer = Type.Object({
   namespaces: Type.Array(Type.Array(Path), {
-    description: 'The leaves of each hostname; none if the caller may not read one of them.',
+    description:
+      'For each hostname, the leaves whose `match` fits, or else `pool`; none if the caller may not read one of them.',
   }),
 })
 export type PlacementAnswer = Static<typeof PlacementAnswer>
 
 export const TransferBody = Type.Object(
-  { from: Path, to: Path, ids: Type.Array(RowId, { description: 'Up to 4,000.' }) },
+  {
+    from: Path,
+    to: Path,
+    ids: Type.Array(RowId, {
+      description: 'Distinct ids: up to 2,000 for a move, and 4,000 for a copy.',
+    }),
+  },
   closed,
 )
 export type TransferBody = Static<typeof TransferBody>

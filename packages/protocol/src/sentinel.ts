@@ -73,7 +73,7 @@ export const SentinelRulesHistory = Type.Object({
   versions: Type.Array(
     Type.Object({
       revision: Type.Integer(),
-      at: Type.Integer({ description: 'Epoch milliseconds.' }),
+      at: Type.Integer({ description: 'Epoch milliseconds; 0 if the time was not kept.' }),
       principal: Type.Optional(Type.String()),
       rules: Type.Optional(Rules),
     }),
@@ -118,7 +118,7 @@ export const SentinelAppList = Type.Object({
       kinds: Type.Array(Kind, { description: 'The kinds of rules that are stored.' }),
       matches: Type.Optional(
         Type.Array(Type.Object({ id: MachineId, hostname: Type.String() }), {
-          description: 'The first machines that match `search`.',
+          description: 'Up to five machines that match `search`, unless the name has all words.',
         }),
       ),
     }),
@@ -187,10 +187,10 @@ export const SentinelMetrics = Type.Object({
       resource: Type.String(),
       points: Type.Array(SentinelPoint, { description: 'Without the seconds that had no calls.' }),
     }),
-    { description: 'The busiest first.' },
+    { description: 'The one with the most passed and blocked calls first.' },
   ),
   total: Type.Integer({ description: 'How many resources match, also beyond `limit`.' }),
-  machines: Type.Integer({ description: 'How many machines the sums contain.' }),
+  machines: Type.Integer({ description: 'How many healthy machines the sums contain completely.' }),
   missing: Missing,
 })
 export type SentinelMetrics = Static<typeof SentinelMetrics>

@@ -47,11 +47,6 @@ export function waitText(waitMs: number): string | undefined {
   return waitMs > 0 ? `${Math.ceil(waitMs)}ms` : undefined
 }
 
-/** Encodes the parts of a path, but not its slashes. */
-export function pathWithSlashes(path: string): string {
-  return path.split('/').map(encodeURIComponent).join('/')
-}
-
 /** Converts filters to query parameters; metadata pairs become `metadata.<key>=<value>`. */
 export function filterQuery({ zone, status, tag, version, metadata = {} }: Filters): FilterQuery {
   const pairs = Object.entries(metadata).map(([key, value]) => [`metadata.${key}`, value] as const)

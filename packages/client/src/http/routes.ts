@@ -12,11 +12,13 @@ import type { Answer } from './answers.ts'
 import type { Call } from './http-transport.ts'
 import { withQuery, type Query } from './paths.ts'
 
-/** A list is a path: its parts are encoded, and its slashes are not. */
+/** A list is a path: its parts are encoded, and its slashes are not. It may be empty. */
 type ParamValue = string | number | readonly string[]
 
-/** An optional field may also be undefined, which omits it. */
-type Loose<T> = { readonly [K in keyof T]: undefined extends T[K] ? T[K] | undefined : T[K] }
+/** An optional field may also be undefined, which omits it, and a list may be read-only. */
+type Loose<T> = {
+  readonly [K in keyof T]: undefined extends T[K] ? T[K] | undefined : Readonly<T[K]>
+}
 
 /** The part `Name` of a request: forbidden without fields, and optional if all of them are. */
 type Part<Name extends string, T> = [keyof T] extends [never]
@@ -55,8 +57,8 @@ export function pathTo<L extends Line>(line: L, target: NoInfer<Target<L>>): str
   const { params = {}, query = {} } = target as Untyped
   const path = line
     .slice(line.indexOf('/'))
-    .replaceAll(/\{(\w+)\}/g, (_, name: string) =>
-      [params[name] ?? ''].flat().map(encodeURIComponent).join('/'),
+    .replaceAll(/\/\{(\w+)\}/g, (_, name: string) =>
+      ['', params[name] ?? ''].flat().map(encodeURIComponent).join('/'),
     )
   return withQuery(API_BASE + path, query)
 }

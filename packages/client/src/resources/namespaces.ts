@@ -4,20 +4,12 @@
  * @module
  */
 
-import {
-  API_BASE,
-  type Namespace,
-  type NamespacePatch,
-  type NamespaceTree,
-  type NewNamespace,
-} from '@rollcall/protocol'
+import type { Namespace, NamespacePatch, NamespaceTree, NewNamespace } from '@rollcall/protocol'
 import { deletion, unlessAbsent, type Deleted } from '../catalog/absence.ts'
-import { type CatalogCalls, type ReadOptions, type WriteOptions } from '../catalog/catalog-calls.ts'
+import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import type { Calls } from '../http/calls.ts'
 import { watchNamespace, type NamespaceWatchEvent, type NamespaceWatchQuery } from './ns-watch.ts'
-import { pathWithSlashes } from '../http/paths.ts'
 import type { WatchOptions } from '../http/reconnecting.ts'
-
-const PATH = `${API_BASE}/namespaces`
 
 export interface NamespaceReadOptions extends ReadOptions {
   /** Levels below the namespace, default 1; 0 for the namespace alone. Up to 10,000 namespaces. */
@@ -29,20 +21,19 @@ export interface NamespaceReadOptions extends ReadOptions {
  * root is empty.
  */
 export class Namespaces {
-  readonly #calls: CatalogCalls
+  readonly #calls: Calls
   readonly #watchOptions: WatchOptions
 
-  constructor(calls: CatalogCalls, watchOptions: WatchOptions) {
+  constructor(calls: Calls, watchOptions: WatchOptions) {
     this.#calls = calls
     this.#watchOptions = watchOptions
   }
 
   /** Reads a namespace and its descendants; undefined if it does not exist. */
   async get(path: string, options: NamespaceReadOptions = {}): Promise<NamespaceTree | undefined> {
-    const query = { depth: options.depth }
-    const read = this.#calls.read(pathOf(path), options, { query })
-    const answer = await unlessAbsent('namespace_not_found', read)
-    return answer?.body as NamespaceTree | undefined
+    const request = { params: paramsOf(path), query: { depth: options.depth } }
+    const read = this.#calls.read('GET /namespaces/{path}', request, options)
+    return (await unlessAbsent('namespace_not_found', read))?.body
   }
 
   /**
@@ -54,9 +45,8 @@ export class Namespaces {
     namespace: NewNamespace,
     options: WriteOptions = {},
   ): Promise<Namespace> {
-    const call = { method: 'POST', path: pathOf(parent), body: namespace } as const
-    const answer = await this.#calls.write(call, options)
-    return answer.body as Namespace
+    const request = { params: paramsOf(parent), body: namespace }
+    return (await this.#calls.write('POST /namespaces/{path}', request, options)).body
   }
 
   /**
@@ -69,14 +59,17 @@ export class Namespaces {
     patch: NamespacePatch,
     options: WriteOptions = {},
   ): Promise<Namespace> {
-    const call = { method: 'PATCH', path: pathOf(path), body: patch } as const
-    const answer = await this.#calls.write(call, options)
-    return answer.body as Namespace
+    const request = { params: paramsOf(path), body: patch }
+    return (await this.#calls.write('PATCH /namespaces/{path}', request, options)).body
   }
 
   /** Deletes a namespace. Throws `not_empty` if it contains namespaces or machines. */
   async delete(path: string, options: WriteOptions = {}): Promise<Deleted> {
-    const write = this.#calls.write({ method: 'DELETE', path: pathOf(path) }, options)
+    const write = this.#calls.write(
+      'DELETE /namespaces/{path}',
+      { params: paramsOf(path) },
+      options,
+    )
     return await deletion('namespace_not_found', write)
   }
 
@@ -90,6 +83,7 @@ export class Namespaces {
   }
 }
 
-function pathOf(path: string): string {
-  return path === '' ? PATH : `${PATH}/${pathWithSlashes(path)}`
+/** The path of the root has no parts, which gives the routes at `/namespaces`. */
+function paramsOf(path: string): { path: string[] } {
+  return { path: path === '' ? [] : path.split('/') }
 }

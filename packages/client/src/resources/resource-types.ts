@@ -4,23 +4,17 @@
  * @module
  */
 
-import {
-  API_BASE,
-  type ResourceType,
-  type ResourceTypeList,
-  type TypeBody,
-} from '@rollcall/protocol'
+import type { ResourceType, ResourceTypeList, TypeBody } from '@rollcall/protocol'
 import { deletion, unlessAbsent, type Deleted } from '../catalog/absence.ts'
-import { type CatalogCalls, type ReadOptions, type WriteOptions } from '../catalog/catalog-calls.ts'
+import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import type { Calls } from '../http/calls.ts'
 import { everyPage, type PageQuery } from '../http/pages.ts'
-
-const PATH = `${API_BASE}/types`
 
 /** Resource types, which may require a primary key and a JSON Schema. */
 export class ResourceTypes {
-  readonly #calls: CatalogCalls
+  readonly #calls: Calls
 
-  constructor(calls: CatalogCalls) {
+  constructor(calls: Calls) {
     this.#calls = calls
   }
 
@@ -29,8 +23,7 @@ export class ResourceTypes {
     query: ReadOptions & { readonly limit?: number; readonly cursor?: string } = {},
   ): Promise<ResourceTypeList> {
     const { limit, cursor } = query
-    const answer = await this.#calls.read(PATH, query, { query: { limit, cursor } })
-    return answer.body as ResourceTypeList
+    return (await this.#calls.read('GET /types', { query: { limit, cursor } }, query)).body
   }
 
   /** Iterates over all types and fetches pages on demand. */
@@ -41,9 +34,8 @@ export class ResourceTypes {
 
   /** Reads the description of a type; undefined if it has none. */
   async get(type: string, options: ReadOptions = {}): Promise<ResourceType | undefined> {
-    const read = this.#calls.read(pathOf(type), options)
-    const answer = await unlessAbsent('resource_not_found', read)
-    return answer?.body as ResourceType | undefined
+    const read = this.#calls.read('GET /types/{type}', { params: { type } }, options)
+    return (await unlessAbsent('resource_not_found', read))?.body
   }
 
   /**
@@ -55,18 +47,14 @@ export class ResourceTypes {
     description: TypeBody,
     options: WriteOptions = {},
   ): Promise<{ readonly created: boolean; readonly described: ResourceType }> {
-    const call = { method: 'PUT', path: pathOf(type), body: description } as const
-    const answer = await this.#calls.write(call, options)
-    return { created: answer.status === 201, described: answer.body as ResourceType }
+    const request = { params: { type }, body: description }
+    const { status, body } = await this.#calls.write('PUT /types/{type}', request, options)
+    return { created: status === 201, described: body }
   }
 
   /** Deletes the description of a type; its resources stay. */
   async delete(type: string, options: WriteOptions = {}): Promise<Deleted> {
-    const write = this.#calls.write({ method: 'DELETE', path: pathOf(type) }, options)
+    const write = this.#calls.write('DELETE /types/{type}', { params: { type } }, options)
     return await deletion('resource_not_found', write)
   }
-}
-
-function pathOf(type: string): string {
-  return `${PATH}/${encodeURIComponent(type)}`
 }

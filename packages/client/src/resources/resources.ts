@@ -5,7 +5,6 @@
  */
 
 import {
-  API_BASE,
   RegistryError,
   type AgentRuleList,
   type BatchAnswer,
@@ -21,9 +20,10 @@ import {
   type TransferBody,
 } from '@rollcall/protocol'
 import { deletion, unlessAbsent, type Deleted } from '../catalog/absence.ts'
-import { type CatalogCalls, type ReadOptions, type WriteOptions } from '../catalog/catalog-calls.ts'
+import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import type { Calls } from '../http/calls.ts'
 import { everyPage, type PageQuery } from '../http/pages.ts'
-import { withQuery } from '../http/paths.ts'
+import type { AnswerTo, Target } from '../http/routes.ts'
 
 export interface ResourcePlace {
   readonly type: string
@@ -65,19 +65,17 @@ export type PropertiesPatch = Readonly<Record<string, string | null>>
  * `schema_violation`, `revision_conflict`, `invalid_parent` or `limit_exceeded`.
  */
 export class Resources {
-  readonly #calls: CatalogCalls
+  readonly #calls: Calls
 
-  constructor(calls: CatalogCalls) {
+  constructor(calls: Calls) {
     this.#calls = calls
   }
 
   /** Reads one page of a type, sorted by namespace and key. */
   async list(query: ResourceListQuery): Promise<ResourceList> {
     const { type, ns, template, limit, cursor } = query
-    const answer = await this.#calls.read(listPath(type), query, {
-      query: { ns, template: flagOf(template), limit, cursor },
-    })
-    return answer.body as ResourceList
+    const request = { params: { type }, query: { ns, template: flagOf(template), limit, cursor } }
+    return (await this.#calls.read('GET /resources/{type}', request, query)).body
   }
 
   /** Iterates over all resources of a type and fetches pages on demand. */
@@ -89,12 +87,8 @@ export class Resources {
   }
 
   /** Reads a resource: one row for each namespace that has it. */
-  async rows(
-    { type, id, ns, template }: ResourceAt,
-    options: ReadOptions = {},
-  ): Promise<readonly Resource[]> {
-    const query = { ns, template: flagOf(template) }
-    const read = this.#calls.read(rowPath(type, id), options, { query })
+  async rows(at: ResourceAt, options: ReadOptions = {}): Promise<readonly Resource[]> {
+    const read = this.#calls.read('GET /resources/{type}/{id}', targetOf(at), options)
     const answer = await unlessAbsent('resource_not_found', read)
     return answer ? rowsOf(answer.body) : []
   }
@@ -105,10 +99,14 @@ export class Resources {
     options: ReadOptions & { readonly after?: string | undefined } = {},
   ): Promise<AgentRuleList | undefined> {
     const query = { hostname, after: options.after }
-    const { status, body } = await this.#calls.read(`${API_BASE}/agent-rules`, options, { query })
+    const read: Promise<AnswerTo<'GET /agent-rules'>> = this.#calls.read(
+      'GET /agent-rules',
+      { query },
+      options,
+    )
+    const { status, body } = await read
     if (status === 304) return undefined
-    const list = body as AgentRuleList | undefined
-    if (Array.isArray(list?.rules)) return list
+    if (Array.isArray(body?.rules)) return body
     throw new RegistryError(
       'internal',
       'The response has no rules. Check that it is from a registry.',
@@ -121,9 +119,8 @@ export class Resources {
     resource: NewResource,
     options: WriteOptions = {},
   ): Promise<Resource> {
-    const call = { method: 'POST', path: placePath(place), body: resource } as const
-    const answer = await this.#calls.write(call, options)
-    return answer.body as Resource
+    const request = { ...placeOf(place), body: resource }
+    return (await this.#calls.write('POST /resources/{type}', request, options)).body
   }
 
   /** Replaces all resources of a type in one namespace. */
@@ -132,11 +129,8 @@ export class Resources {
     resources: readonly NewResource[],
     options: IfRevision = {},
   ): Promise<ReplaceAnswer> {
-    const { ifRevision } = options
-    const body = { resources, ...(ifRevision !== undefined && { ifRevision }) }
-    const call = { method: 'PUT', path: placePath(place), body } as const
-    const answer = await this.#calls.write(call, options)
-    return answer.body as ReplaceAnswer
+    const request = { ...placeOf(place), body: { resources, ifRevision: options.ifRevision } }
+    return (await this.#calls.write('PUT /resources/{type}', request, options)).body
   }
 
   /** Merges properties, without `ns` in every namespace that has the resource. Returns all rows. */
@@ -145,15 +139,13 @@ export class Resources {
     properties: PropertiesPatch,
     options: IfRevision = {},
   ): Promise<readonly Resource[]> {
-    const { ifRevision } = options
-    const body = { properties, ...(ifRevision !== undefined && { ifRevision }) }
-    const answer = await this.#calls.write({ method: 'PATCH', path: atPath(at), body }, options)
-    return rowsOf(answer.body)
+    const request = { ...targetOf(at), body: { properties, ifRevision: options.ifRevision } }
+    return rowsOf((await this.#calls.write('PATCH /resources/{type}/{id}', request, options)).body)
   }
 
   /** Deletes a resource, without `ns` from every namespace that has it. */
   async delete(at: ResourceAt, options: WriteOptions = {}): Promise<Deleted> {
-    const write = this.#calls.write({ method: 'DELETE', path: atPath(at) }, options)
+    const write = this.#calls.write('DELETE /resources/{type}/{id}', targetOf(at), options)
     return await deletion('resource_not_found', write)
   }
 
@@ -163,10 +155,9 @@ export class Resources {
     ops: readonly ResourceOperation[],
     options: WriteOptions & { readonly template?: boolean } = {},
   ): Promise<BatchAnswer> {
-    const path = withQuery(`${listPath(type)}/batch`, { template: flagOf(options.template) })
-    const call = { method: 'POST', path, body: { ops } } as const
-    const answer = await this.#calls.write(call, options)
-    return answer.body as BatchAnswer
+    const query = { template: flagOf(options.template) }
+    const request = { params: { type }, query, body: { ops } }
+    return (await this.#calls.write('POST /resources/{type}/batch', request, options)).body
   }
 
   /** Returns why `batch` would reject each operation, and writes nothing. */
@@ -175,9 +166,8 @@ export class Resources {
     ops: readonly ResourceOperation[],
     { signal }: Pick<ReadOptions, 'signal'> = {},
   ): Promise<BatchCheck['problems']> {
-    const path = `${listPath(type)}/check`
-    const answer = await this.#calls.repeatable({ method: 'POST', path, body: { ops }, signal })
-    return (answer.body as BatchCheck).problems
+    const request = { params: { type }, body: { ops }, signal }
+    return (await this.#calls.send('POST /resources/{type}/check', request)).body.problems
   }
 
   /** Returns the leaves in which new machines would be registered, for up to 4,000 hostnames. */
@@ -185,52 +175,43 @@ export class Resources {
     hostnames: readonly string[],
     { signal }: Pick<ReadOptions, 'signal'> = {},
   ): Promise<PlacementAnswer['namespaces']> {
-    const call = { method: 'POST', path: `${API_BASE}/placements`, body: { hostnames } } as const
-    const answer = await this.#calls.repeatable({ ...call, signal })
-    return (answer.body as PlacementAnswer).namespaces
+    const request = { body: { hostnames }, signal }
+    return (await this.#calls.send('POST /placements', request)).body.namespaces
   }
 
   /** Moves resources to another namespace; they keep their ids. */
-  move(type: string, transfer: TransferBody, options: WriteOptions = {}): Promise<TransferAnswer> {
-    return this.#transfer(`${listPath(type)}/move`, transfer, options)
+  async move(
+    type: string,
+    transfer: TransferBody,
+    options: WriteOptions = {},
+  ): Promise<TransferAnswer> {
+    const request = { params: { type }, body: transfer }
+    return (await this.#calls.write('POST /resources/{type}/move', request, options)).body
   }
 
   /** Copies resources to another namespace; the copies get new ids. */
-  copy(type: string, transfer: TransferBody, options: WriteOptions = {}): Promise<TransferAnswer> {
-    return this.#transfer(`${listPath(type)}/copy`, transfer, options)
-  }
-
-  async #transfer(
-    path: string,
-    body: TransferBody,
-    options: WriteOptions,
+  async copy(
+    type: string,
+    transfer: TransferBody,
+    options: WriteOptions = {},
   ): Promise<TransferAnswer> {
-    const answer = await this.#calls.write({ method: 'POST', path, body }, options)
-    return answer.body as TransferAnswer
+    const request = { params: { type }, body: transfer }
+    return (await this.#calls.write('POST /resources/{type}/copy', request, options)).body
   }
 }
 
-function listPath(type: string): string {
-  return `${API_BASE}/resources/${encodeURIComponent(type)}`
+function placeOf({ type, ns, template }: ResourcePlace): Target<'POST /resources/{type}'> {
+  return { params: { type }, query: { ns, template: flagOf(template) } }
 }
 
-function rowPath(type: string, id: string): string {
-  return `${listPath(type)}/${encodeURIComponent(id)}`
-}
-
-function placePath({ type, ns, template }: ResourcePlace): string {
-  return withQuery(listPath(type), { ns, template: flagOf(template) })
-}
-
-function atPath({ type, id, ns, template }: ResourceAt): string {
-  return withQuery(rowPath(type, id), { ns, template: flagOf(template) })
+function targetOf({ type, id, ns, template }: ResourceAt): Target<'DELETE /resources/{type}/{id}'> {
+  return { params: { type, id }, query: { ns, template: flagOf(template) } }
 }
 
 function flagOf(template: boolean | undefined): '1' | undefined {
   return template === true ? '1' : undefined
 }
 
-function rowsOf(body: unknown): readonly Resource[] {
-  const rows = body as Resource | ResourceRows
+function rowsOf(rows: Resource | ResourceRows): readonly Resource[] {
   return 'resources' in rows ? rows.resources : [rows]
 }

@@ -5,14 +5,14 @@
  */
 
 import {
-  API_BASE,
   formatCondition,
   type SearchAnswer,
   type SearchCondition,
   type SearchHit,
   type SearchMode,
 } from '@rollcall/protocol'
-import type { CatalogCalls, ReadOptions } from '../catalog/catalog-calls.ts'
+import type { ReadOptions } from '../catalog/catalog-calls.ts'
+import type { Calls } from '../http/calls.ts'
 import { everyPage, type PageQuery } from '../http/pages.ts'
 
 /** Needs `value`, `where`, or both. */
@@ -34,19 +34,17 @@ export interface SearchQuery extends ReadOptions {
 }
 
 /** Reads one page of results. */
-export async function search(calls: CatalogCalls, query: SearchQuery): Promise<SearchAnswer> {
+export async function search(calls: Calls, query: SearchQuery): Promise<SearchAnswer> {
   const { value, key, mode, type, ns, limit, cursor } = query
   const sought = key === undefined ? { q: value } : { key, value }
   const where = query.where?.map(formatCondition)
-  const answer = await calls.read(`${API_BASE}/search`, query, {
-    query: { ...sought, mode, where, type, ns, limit, cursor },
-  })
-  return answer.body as SearchAnswer
+  const request = { query: { ...sought, mode, where, type, ns, limit, cursor } }
+  return (await calls.read('GET /search', request, query)).body
 }
 
 /** Iterates over all results and fetches pages on demand. */
 export async function* everyHit(
-  calls: CatalogCalls,
+  calls: Calls,
   query: Omit<SearchQuery, 'limit' | 'cursor'>,
 ): AsyncGenerator<SearchHit, void, undefined> {
   const read = (page: PageQuery) => search(calls, { ...query, ...page })

@@ -1,3 +1,100 @@
+import { Type } from 'typebox'
+import { Namespace, NamespacePatch, NamespaceTree, NewNamespace } from '../namespace.ts'
+import { FRESHNESS } from './parameters.ts'
 import type { Routes } from './route.ts'
 
-export const NAMESPACE_ROUTES = {} satisfies Routes
+const AT_PATH = {
+  params: {
+    path: Type.String({
+      description: 'Names from the root down, separated by slashes: `product/server`.',
+    }),
+  },
+  rest: 'path',
+}
+
+const CREATE = {
+  needs: 'write namespaces',
+  isKeyed: true,
+  body: NewNamespace,
+  answers: { 201: Namespace },
+} as const
+
+const READ = {
+  needs: 'read namespaces',
+  query: {
+    depth: Type.Optional(
+      Type.Integer({
+        minimum: 0,
+        description: 'How many levels of children to return; 0: none. Default 1.',
+      }),
+    ),
+    ...FRESHNESS,
+  },
+  // The schema describes one level of children, and the type all of them.
+  answers: { 200: Type.Unsafe<NamespaceTree>(NamespaceTree) },
+} as const
+
+export const NAMESPACE_ROUTES = {
+  'POST /namespaces': {
+    id: 'createTopNamespace',
+    summary: 'Create a namespace below the root',
+    description: '`Location` has its URL.',
+    ...CREATE,
+    errors: ['already_exists', 'idempotency_conflict'],
+    example: { body: { name: 'shop', kind: 'inner', comment: 'all that sells' } },
+  },
+  'POST /namespaces/{path}': {
+    id: 'createNamespace',
+    summary: 'Create a namespace below another',
+    description:
+      'It gets copies of the templates of its parent, and `Location` has its URL. `invalid_parent` means that the parent is a leaf.',
+    ...CREATE,
+    ...AT_PATH,
+    errors: ['namespace_not_found', 'invalid_parent', 'already_exists', 'idempotency_conflict'],
+    example: { path: { path: 'shop' }, body: { name: 'db', kind: 'leaf', match: '^db-[0-9]+$' } },
+  },
+  'GET /namespaces': {
+    id: 'getRootNamespace',
+    summary: 'The root namespace and its children',
+    description: 'An answer with more than 10,000 namespaces is refused with `limit_exceeded`.',
+    ...READ,
+    example: { query: 'depth=5' },
+  },
+  'GET /namespaces/{path}': {
+    id: 'getNamespace',
+    summary: 'A namespace and its children',
+    ...READ,
+    ...AT_PATH,
+    errors: ['namespace_not_found'],
+    example: { path: { path: 'shop/db' } },
+  },
+  'PATCH /namespaces/{path}': {
+    id: 'changeNamespace',
+    summary: 'Rename, move or describe a namespace, together with everything below it',
+    description: 'A change of the root, and a rename or move of `pool`, return `forbidden`.',
+    needs: 'write namespaces',
+    isKeyed: true,
+    ...AT_PATH,
+    body: NamespacePatch,
+    answers: { 200: Namespace },
+    errors: [
+      'namespace_not_found',
+      'would_cycle',
+      'invalid_parent',
+      'already_exists',
+      'revision_conflict',
+    ],
+    example: { path: { path: 'shop/db' }, body: { name: 'databases', parent: '' } },
+  },
+  'DELETE /namespaces/{path}': {
+    id: 'deleteNamespace',
+    summary: 'Delete a namespace that holds neither namespaces nor machines',
+    description: 'Its other resources are deleted with it. The root and `pool` return `forbidden`.',
+    needs: 'write namespaces',
+    isKeyed: true,
+    ...AT_PATH,
+    answers: { 204: null },
+    errors: ['namespace_not_found', 'not_empty'],
+    example: { path: { path: 'shop' } },
+  },
+} satisfies Routes

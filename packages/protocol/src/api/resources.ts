@@ -1,3 +1,282 @@
+import { Type, type TString } from 'typebox'
+import { AgentRuleList } from '../agent-rule-list.ts'
+import { Name } from '../instance.ts'
+import { ResourceType, ResourceTypeList, TypeBody } from '../resource-type.ts'
+import { BatchAnswer, BatchBody, BatchCheck, NewResource, PlacementAnswer } from '../resource.ts'
+import { PlacementBody, ReplaceAnswer, ReplaceBody, Resource, ResourceList } from '../resource.ts'
+import { ResourcePatch, ResourceRows, TransferAnswer, TransferBody } from '../resource.ts'
+import { SEARCH_MODES } from '../search-conditions.ts'
+import { SearchAnswer } from '../search.ts'
+import { FRESHNESS, PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'
 
-export const RESOURCE_ROUTES = {} satisfies Routes
+const text = (description: string): TString => Type.String({ description })
+
+const params = {
+  type: Type.String({
+    minLength: 1,
+    description: 'machine, collect, alarm, deploy, or a type of your own.',
+  }),
+}
+const withId = { ...params, id: Type.String({ minLength: 1 }) }
+
+const template = Type.Optional(
+  Type.Enum(['0', '1'], {
+    description:
+      '1: the templates that an inner namespace copies to new namespaces, instead of resources.',
+  }),
+)
+const IN_ONE = { ns: text('The path of the namespace. Required.'), template }
+const IN_ONE_OR_ALL = {
+  ns: Type.Optional(
+    text('Only this namespace, not those below. Default: all that contain the id.'),
+  ),
+  template,
+}
+const SUBTREE = Type.Optional(text('This namespace and those below it. Default: the root.'))
+
+/** One resource if the request names a namespace. Otherwise a list, since several may contain the same id. */
+const OneOrAll = Type.Union([Resource, ResourceRows])
+
+const READ = { needs: 'read namespaces', params } as const
+const WRITE = { needs: 'write namespaces', isKeyed: true, params } as const
+const TRANSFER = {
+  ...WRITE,
+  body: TransferBody,
+  answers: { 200: TransferAnswer },
+  errors: ['resource_not_found', 'already_exists'],
+} as const
+const ADD_ERRORS = [
+  'namespace_not_found',
+  'invalid_parent',
+  'already_exists',
+  'schema_violation',
+] as const
+
+const ns = 'databases'
+const [machine, collect] = [{ type: 'machine' }, { type: 'collect' }]
+const addition = { add: { ns, properties: { name: 'memory' } } }
+
+export const RESOURCE_ROUTES = {
+  'PUT /types/{type}': {
+    id: 'putType',
+    summary: 'Set the primary key and the schema of a resource type',
+    description:
+      'A new description gets 201, with `Location`. The request returns `schema_violation` if existing resources do not match, `already_exists` if two of them would have the same primary key, and `limit_exceeded` if the primary key of more than 2,000 would change.',
+    ...WRITE,
+    needs: 'write operator',
+    body: TypeBody,
+    answers: { 200: ResourceType, 201: ResourceType },
+    errors: ['schema_violation', 'already_exists'],
+    example: {
+      path: { type: 'rack' },
+      body: { primaryKey: 'name', schema: { required: ['row'] } },
+    },
+  },
+  'GET /types/{type}': {
+    id: 'getType',
+    summary: 'The primary key and the schema of a resource type',
+    description: 'Missing parts are null. The type must be built in, or have a description.',
+    ...READ,
+    query: FRESHNESS,
+    answers: { 200: ResourceType },
+    errors: ['resource_not_found'],
+    example: { path: machine },
+  },
+  'GET /types': {
+    id: 'listTypes',
+    summary: 'Built-in resource types and types with a description, by name',
+    needs: 'read namespaces',
+    query: { ...PAGING, ...FRESHNESS },
+    answers: { 200: ResourceTypeList },
+  },
+  'DELETE /types/{type}': {
+    id: 'deleteType',
+    summary: 'Delete the description of a resource type and keep its resources',
+    description:
+      'They need no primary key any more. The request returns `limit_exceeded` if more than 2,000 have one.',
+    ...WRITE,
+    needs: 'write operator',
+    answers: { 204: null },
+    errors: ['resource_not_found'],
+    example: { path: { type: 'rack' } },
+  },
+  'POST /resources/{type}': {
+    id: 'addResource',
+    summary: 'Add a resource',
+    description:
+      '`Location` has its URL. The namespace must be a leaf (`invalid_parent`), and contain neither the id nor the primary key (`already_exists`).',
+    ...WRITE,
+    query: IN_ONE,
+    body: NewResource,
+    answers: { 201: Resource },
+    errors: ADD_ERRORS,
+    example: {
+      path: machine,
+      query: `ns=${ns}`,
+      body: { id: 'm-1', properties: { hostname: 'db-1', rack: 'r7' } },
+    },
+  },
+  'GET /resources/{type}': {
+    id: 'listResources',
+    summary: 'Resources of a type in a namespace and the namespaces below it',
+    description:
+      'They are sorted by namespace and key. Each appears once, unless it is moved or renamed between two pages: then it may appear twice or not at all.',
+    ...READ,
+    query: { ns: SUBTREE, template, ...PAGING, ...FRESHNESS },
+    answers: { 200: ResourceList },
+    errors: ['namespace_not_found'],
+    example: { path: machine, query: `ns=${ns}&limit=50` },
+  },
+  'GET /resources/{type}/{id}': {
+    id: 'getResource',
+    summary: 'A resource, from one namespace or from all that contain it',
+    description: 'Without `ns`, the answer is a list with one entry for each namespace.',
+    ...READ,
+    params: withId,
+    query: { ...IN_ONE_OR_ALL, ...FRESHNESS },
+    answers: { 200: OneOrAll },
+    errors: ['namespace_not_found', 'resource_not_found'],
+    example: { path: { ...machine, id: 'm-1' }, query: `ns=${ns}` },
+  },
+  'PATCH /resources/{type}/{id}': {
+    id: 'mergeResource',
+    summary: 'Merge properties into a resource, in one namespace or in all that contain it',
+    description: 'The answer has the same form as that of a read.',
+    ...WRITE,
+    params: withId,
+    query: IN_ONE_OR_ALL,
+    body: ResourcePatch,
+    answers: { 200: OneOrAll },
+    errors: ['resource_not_found', 'already_exists', 'schema_violation', 'revision_conflict'],
+    example: { path: { ...machine, id: 'm-1' }, body: { properties: { rack: null, os: 'linux' } } },
+  },
+  'PUT /resources/{type}': {
+    id: 'replaceResources',
+    summary: 'Replace all resources of a type in a namespace',
+    description:
+      'Given ids are kept. At most 4,000 resources may be added, changed and deleted together.',
+    ...WRITE,
+    query: IN_ONE,
+    body: ReplaceBody,
+    answers: { 200: ReplaceAnswer },
+    errors: [...ADD_ERRORS, 'revision_conflict'],
+    example: {
+      path: collect,
+      query: `ns=${ns}`,
+      body: { resources: [{ id: 'c-1', properties: { name: 'cpu', interval: '10' } }] },
+    },
+  },
+  'POST /resources/{type}/batch': {
+    id: 'batchResources',
+    summary: 'Add, update and delete up to 4,000 resources in one transaction',
+    description:
+      'An operation can change the result of an earlier one. A change of a primary key counts as two operations.',
+    ...WRITE,
+    query: { template },
+    body: BatchBody,
+    answers: { 200: BatchAnswer },
+    errors: [...ADD_ERRORS, 'resource_not_found', 'revision_conflict'],
+    example: {
+      path: collect,
+      body: { ops: [addition, { update: { ns, id: 'c-1', properties: { interval: '30' } } }] },
+    },
+  },
+  'POST /resources/{type}/check': {
+    id: 'checkResources',
+    summary: 'List the operations that a batch would reject, without writing',
+    description:
+      'The node skips a rejected operation and checks the next one. The right to read any namespace is enough; a missing right to write is the problem of an operation. A batch that is too large as a whole gets `limit_exceeded`.',
+    ...READ,
+    body: BatchBody,
+    answers: { 200: BatchCheck },
+    example: { path: collect, body: { ops: [addition] } },
+  },
+  'POST /placements': {
+    id: 'findPlacements',
+    summary: 'Find the leaves in which new machines would be registered, without writing',
+    needs: 'read namespaces',
+    body: PlacementBody,
+    answers: { 200: PlacementAnswer },
+    example: { body: { hostnames: ['db-7', 'web-9'] } },
+  },
+  'POST /resources/{type}/move': {
+    id: 'moveResources',
+    summary: 'Move resources to another namespace; they keep their ids',
+    description:
+      'The node moves nothing if a resource is missing, or its primary key exists in the target.',
+    ...TRANSFER,
+    example: { path: machine, body: { from: ns, to: 'pool', ids: ['m-1'] } },
+  },
+  'POST /resources/{type}/copy': {
+    id: 'copyResources',
+    summary: 'Copy resources to another namespace; the copies get new ids',
+    description: 'Like a move, it copies all or nothing.',
+    ...TRANSFER,
+    example: { path: collect, body: { from: ns, to: 'pool', ids: ['c-1'] } },
+  },
+  'GET /search': {
+    id: 'searchResources',
+    summary: 'Search resources by the values of their properties',
+    description: `Send \`q\`, or \`key\` with \`value\`; [conditions](../namespaces.md#search) in \`where\` go beside them or in their place.
+
+All searches return hits in the same fixed order, on every node and after a restart. So a \`cursor\` stays valid, and a resource that matches all the time appears once, whatever is added, renamed or deleted in between. A page may be shorter than \`limit\` although \`next\` is not null.
+
+An invalid expression or condition returns \`invalid_argument\`. More than 16 conditions, an expression of more than 512 characters or 1,000 instructions, a value of more than 4,096 characters, and a search of more than ten seconds return \`limit_exceeded\`. \`unavailable\` means that too many long searches are waiting, or that the node is indexing many changes, such as after a start.
+
+An expression skips values that are too long for it: those with more characters than a million divided by its number of instructions.`,
+    needs: 'read namespaces',
+    query: {
+      type: Type.Optional(Type.String({ minLength: 1, description: 'Default: all types.' })),
+      ns: SUBTREE,
+      q: Type.Optional(text('The text to search for in every property and in the id.')),
+      key: Type.Optional(
+        Type.String({ minLength: 1, description: 'The property to search in; `_id` is the id.' }),
+      ),
+      value: Type.Optional(text('The text to search for in the property `key`.')),
+      mode: Type.Optional(
+        Type.Enum([...SEARCH_MODES], {
+          description:
+            'Default exact. regex: an RE2 expression that matches anywhere in the value.',
+        }),
+      ),
+      where: Type.Optional(
+        Type.Union([Type.String(), Type.Array(Type.String())], {
+          description:
+            '`KEY=VALUE`, `KEY^=PREFIX`, `KEY*=PART` or `KEY~=REGEX`. May be repeated; all conditions must hold.',
+        }),
+      ),
+      ...PAGING,
+      ...FRESHNESS,
+    },
+    answers: { 200: SearchAnswer },
+    errors: ['namespace_not_found', 'unavailable'],
+    example: { query: 'type=machine&key=hostname&value=db-&mode=prefix' },
+  },
+  'GET /agent-rules': {
+    id: 'listAgentRules',
+    summary: 'The resources of the type agent-rule in the namespaces of a machine',
+    description: `These are the [rules for the agent](../agent.md#rules-for-a-fleet) of the machine \`hostname\`. More than 256 return \`limit_exceeded\`. The caller needs \`read\` on all its leaves, or \`write\` on the service \`infra.machine\`. Leaves that are not its [home](../access.md#machines) are listed in \`guests\`.`,
+    needs: 'read namespaces',
+    orIn: ['services'],
+    query: {
+      hostname: Name,
+      after: Type.Optional(
+        Type.String({ maxLength: 64, description: 'The `token` of an earlier answer.' }),
+      ),
+      ...FRESHNESS,
+    },
+    answers: { 200: AgentRuleList, 304: null },
+    example: { query: 'hostname=db-1' },
+  },
+  'DELETE /resources/{type}/{id}': {
+    id: 'deleteResource',
+    summary: 'Delete a resource from one namespace, or from all that contain it',
+    ...WRITE,
+    params: withId,
+    query: IN_ONE_OR_ALL,
+    answers: { 204: null },
+    errors: ['resource_not_found'],
+    example: { path: { ...machine, id: 'm-1' } },
+  },
+} satisfies Routes

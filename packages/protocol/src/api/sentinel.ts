@@ -1,3 +1,155 @@
+import { Type, type TInteger, type TOptional } from 'typebox'
+import { Name } from '../instance.ts'
+import { SENTINEL_RULE_KINDS, SentinelAdoptBody, SentinelAdoption } from '../sentinel.ts'
+import { SentinelApp, SentinelAppList, SentinelMetrics, SentinelResources } from '../sentinel.ts'
+import { SentinelRollbackBody, SentinelRules, SentinelRulesBody } from '../sentinel.ts'
+import { SentinelRulesHistory } from '../sentinel.ts'
+import { FRESHNESS, PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'
 
-export const SENTINEL_ROUTES = {} satisfies Routes
+const params = { app: Name }
+const withKind = { ...params, kind: Type.Enum([...SENTINEL_RULE_KINDS]) }
+
+const search = Type.Optional(
+  Type.String({
+    maxLength: 1_024,
+    description: 'Words, in any letter case. Each must be a part of the name of the resource.',
+  }),
+)
+
+function limitOf(usual: string, max: string): TOptional<TInteger> {
+  const description = `How many resources: by default ${usual}, and at most ${max}.`
+  return Type.Optional(Type.Integer({ minimum: 1, description }))
+}
+
+const WRITE_RULES = {
+  needs: 'write sentinel',
+  isKeyed: true,
+  params: withKind,
+  answers: { 200: SentinelRules },
+} as const
+
+const shop = { app: 'shop' }
+const flow = { ...shop, kind: 'flow' }
+
+export const SENTINEL_ROUTES = {
+  'GET /sentinel/apps': {
+    id: 'listSentinelApps',
+    summary: "Sentinel's applications that have machines or rules, by name",
+    needs: 'read sentinel',
+    query: {
+      search: Type.Optional(
+        Type.String({
+          maxLength: 512,
+          description:
+            'Words, in any letter case. Each must be a part of the name of the application, or of `IP:PORT` or the host name of one machine.',
+        }),
+      ),
+      ...PAGING,
+    },
+    answers: { 200: SentinelAppList },
+    example: { query: 'search=shop' },
+  },
+  'GET /sentinel/apps/{app}': {
+    id: 'getSentinelApp',
+    summary: 'The machines of an application, and whether each has the stored rules',
+    description:
+      'Both lists are empty for an unknown application. [sentinel.md](../sentinel.md#how-rules-reach-the-machines) explains `delivery`.',
+    needs: 'read sentinel',
+    params,
+    query: FRESHNESS,
+    answers: { 200: SentinelApp },
+    example: { path: shop },
+  },
+  'POST /sentinel/apps/{app}/adopt': {
+    id: 'adoptSentinelRules',
+    summary: 'Store the rules of a running machine',
+    description:
+      'The request returns `instance_not_found` without such a healthy machine, `invalid_argument` if the nodes may not call it, and `unavailable` if it does not answer.',
+    needs: 'write sentinel',
+    isKeyed: true,
+    params,
+    body: SentinelAdoptBody,
+    answers: { 200: SentinelAdoption },
+    errors: ['instance_not_found', 'unavailable'],
+    example: { path: shop, body: {} },
+  },
+  'GET /sentinel/apps/{app}/resources': {
+    id: 'listSentinelResources',
+    summary: 'The resources that the machines of an application know, by name',
+    description:
+      'These are the [resources](../sentinel.md#resources-and-metrics) that the healthy machines have used since their start. An application without machines has none.',
+    needs: 'read sentinel',
+    params,
+    query: { search, limit: limitOf('1,000', '10,000') },
+    answers: { 200: SentinelResources },
+    example: { path: shop, query: 'search=pay' },
+  },
+  'GET /sentinel/apps/{app}/metrics': {
+    id: 'getSentinelMetrics',
+    summary: 'The calls of the last five minutes, summed over the machines of an application',
+    needs: 'read sentinel',
+    params,
+    query: {
+      search,
+      resource: Type.Optional(
+        Type.String({
+          minLength: 1,
+          maxLength: 1_024,
+          description: 'Only the resource of this name.',
+        }),
+      ),
+      limit: limitOf('20', '200'),
+    },
+    answers: { 200: SentinelMetrics },
+    example: { path: shop, query: 'resource=/pay' },
+  },
+  'PUT /sentinel/apps/{app}/rules/{kind}': {
+    id: 'putSentinelRules',
+    summary: 'Replace the rules of one kind, on all machines of the application',
+    description:
+      'The application needs no machines. The answer has the [rules](../sentinel.md#rules) as stored, and equal rules keep their revision. An invalid rule returns `invalid_argument` with its `index`, from 0, and its `field`.',
+    ...WRITE_RULES,
+    body: SentinelRulesBody,
+    errors: ['revision_conflict'],
+    example: { path: flow, body: { rules: [{ resource: '/pay', count: 5 }] } },
+  },
+  'GET /sentinel/apps/{app}/rules/{kind}': {
+    id: 'getSentinelRules',
+    summary: 'The stored rules of one kind',
+    description: 'If none are stored, `revision` is 0 and the list is empty.',
+    needs: 'read sentinel',
+    params: withKind,
+    query: FRESHNESS,
+    answers: { 200: SentinelRules },
+    example: { path: flow },
+  },
+  'DELETE /sentinel/apps/{app}/rules/{kind}': {
+    id: 'deleteSentinelRules',
+    summary: 'Stop managing one kind of rules; machines keep those that they have',
+    description: 'The answer has the revision 0 and no rules, also if none were stored.',
+    ...WRITE_RULES,
+    query: { ifRevision: SentinelRulesBody.properties.ifRevision },
+    errors: ['revision_conflict'],
+    example: { path: flow },
+  },
+  'GET /sentinel/apps/{app}/rules/{kind}/history': {
+    id: 'getSentinelRulesHistory',
+    summary: 'The last versions of the rules of one kind',
+    needs: 'read sentinel',
+    params: withKind,
+    query: FRESHNESS,
+    answers: { 200: SentinelRulesHistory },
+    example: { path: flow },
+  },
+  'POST /sentinel/apps/{app}/rules/{kind}/rollback': {
+    id: 'rollBackSentinelRules',
+    summary: 'Return to an earlier version of the rules of one kind',
+    description:
+      'Stores a version of the history again, or repeats its removal. `key_not_found` means that the history lacks the version.',
+    ...WRITE_RULES,
+    body: SentinelRollbackBody,
+    errors: ['key_not_found', 'revision_conflict'],
+    example: { path: flow, body: {} },
+  },
+} satisfies Routes

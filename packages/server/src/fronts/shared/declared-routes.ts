@@ -43,10 +43,15 @@ export const NOT_MODIFIED = new WithStatus<304>(304)
 /** The handler has sent the answer itself, as a stream or from cached bytes. */
 export const SENT = Symbol('sent')
 
+/** A value that gives the same JSON as a `T`: it may be read-only, and have undefined for an absent field. */
+type Sendable<T> = unknown extends T
+  ? T
+  : { readonly [K in keyof T]: Sendable<T[K]> | (undefined extends T[K] ? undefined : never) }
+
 type Returned<Answer> = Answer extends { status: infer Status; body: infer Body }
   ? Status extends 200
-    ? Body
-    : WithStatus<Status, Body>
+    ? Sendable<Body>
+    : WithStatus<Status, Sendable<Body>>
   : never
 
 /** What the handler of a route returns: the body of the answer 200, or another declared answer. */

@@ -4,72 +4,27 @@
  * @module
  */
 
-import {
-  isGatewayKind,
-  Name,
-  Problem,
-  RegistryError,
-  SENTINEL_RULE_KINDS,
-  SentinelAdoptBody,
-  SentinelAdoption,
-  SentinelApp,
-} from '@rollcall/protocol'
-import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
-import { Type, type Static } from 'typebox'
+import { isGatewayKind, RegistryError, SENTINEL_RULE_KINDS } from '@rollcall/protocol'
+import type { SentinelAdoption } from '@rollcall/protocol'
+import type { FastifyPluginAsync, FastifyReply } from 'fastify'
+import { route, type RequestTo } from '../../shared/declared-routes.ts'
 import { mustShareRules } from '../../shared/separate-catalogs.ts'
-import { FRESHNESS, readable, tellWritten } from '../catalog-reads.ts'
-
-const closed = { additionalProperties: false } as const
-const Params = Type.Object({ app: Name })
-const FreshQuery = Type.Object(FRESHNESS, closed)
-
-const SCHEMAS = {
-  show: {
-    operationId: 'getSentinelApp',
-    summary: 'The machines of an application, and whether each has the stored rules',
-    tags: ['sentinel'],
-    params: Params,
-    querystring: FreshQuery,
-    response: { 200: SentinelApp, '4xx': Problem },
-  },
-  adopt: {
-    operationId: 'adoptSentinelRules',
-    summary: 'Store the rules of a running machine',
-    tags: ['sentinel'],
-    params: Params,
-    querystring: Type.Object({}, closed),
-    body: SentinelAdoptBody,
-    response: { 200: SentinelAdoption, '4xx': Problem },
-  },
-}
-
-interface Adopt {
-  Params: Static<typeof Params>
-  Body: SentinelAdoptBody
-}
+import { readable, tellWritten } from '../catalog-reads.ts'
 
 /** These errors concern one kind, so the other kinds are still adopted. */
 const OF_ONE_KIND = ['invalid_argument', 'limit_exceeded', 'revision_conflict']
 
 export const machineRoutes: FastifyPluginAsync = async (app) => {
-  app.get<{ Params: Static<typeof Params>; Querystring: Static<typeof FreshQuery> }>(
-    '/sentinel/apps/:app',
-    { schema: SCHEMAS.show },
-    async (request, reply) => {
-      await readable(request, reply)
-      return request.operations.sentinelMachines.show(request.params.app)
-    },
-  )
+  route(app, 'GET /sentinel/apps/{app}', async (request, reply) => {
+    await readable(request, reply)
+    return request.operations.sentinelMachines.show(request.params.app)
+  })
 
-  app.post<Adopt>(
-    '/sentinel/apps/:app/adopt',
-    { schema: SCHEMAS.adopt, preHandler: mustShareRules },
-    (request, reply) => adopt(request, reply),
-  )
+  route(app, 'POST /sentinel/apps/{app}/adopt', { preHandler: mustShareRules, handle: adopt })
 }
 
 async function adopt(
-  request: FastifyRequest<Adopt>,
+  request: RequestTo<'POST /sentinel/apps/{app}/adopt'>,
   reply: FastifyReply,
 ): Promise<SentinelAdoption> {
   const { operations, params, body } = request
