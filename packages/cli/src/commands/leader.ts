@@ -7,13 +7,13 @@
 import type { Command } from 'commander'
 import type { OwnLead } from '@rollcall/client'
 import { Backoff, systemClock, systemRandom } from '@rollcall/runtime'
-import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
+import { withClientOptions } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { present } from '../present.ts'
-import { HELD_HELP, withHeldOptions, type HeldFlags } from '../supervisor/held-options.ts'
-import { Supervisor } from '../supervisor/supervisor.ts'
+import { setHeldAction, type HeldJob } from '../supervisor/held-action.ts'
+import { HELD_HELP, withHeldOptions } from '../supervisor/held-options.ts'
 
-interface Flags extends ClientFlags, HeldFlags {
+interface Flags {
   readonly value?: string
 }
 
@@ -38,24 +38,12 @@ export function addLeader(program: Command, context: CommandContext): void {
     .option('--value <TEXT>', 'publish this while COMMAND runs, such as its address')
     .addHelpText('after', HELP)
   const ttl = 'how long the others wait if this machine fails'
-  withClientOptions(withHeldOptions(command, ttl)).action(
-    async (name: string, words: readonly string[], flags: Flags) => {
-      context.exitWith(await runWhileLeading(name, words, { ...context, flags }))
-    },
-  )
+  setHeldAction(withClientOptions(withHeldOptions(command, ttl)), context, runWhileLeading)
 }
 
-async function runWhileLeading(
-  name: string,
-  words: readonly string[],
-  context: CommandContext & { readonly flags: Flags },
-): Promise<number> {
-  const { flags, io } = context
-  await using connection = await connect(flags, context)
-  const { client, log } = connection
-  using supervisor = new Supervisor(context, { log, graceMs: flags.grace, isInteractive: true })
-  const signal = supervisor.stopping
-  const options = { signal, ...present({ ttlMs: flags.ttl, value: flags.value }) }
+async function runWhileLeading(job: HeldJob<Flags>, { io }: CommandContext): Promise<number> {
+  const { name, words, flags, client, log, supervisor } = job
+  const options = { ...job.options, ...present({ value: flags.value }) }
   const backoff = new Backoff({ ...RESTART, random: systemRandom })
   const term = async (held: OwnLead) => {
     const startedMs = systemClock.monotonicMs()
@@ -64,17 +52,12 @@ async function runWhileLeading(
     if (systemClock.monotonicMs() - startedMs > RESTART.maxMs) backoff.reset()
     return exit
   }
-  try {
-    for (;;) {
-      const { code = 0, startError } = (await client.lead(name, term, options)) ?? {}
-      if (startError !== undefined) io.err(startError)
-      if (code === 0 || startError !== undefined || supervisor.stopCode !== undefined) return code
-      const waitMs = backoff.nextMs()
-      log.warn({ code, waitMs: Math.ceil(waitMs) }, 'the command failed, campaigning again')
-      await systemClock.sleep(waitMs, signal)
-    }
-  } catch (error) {
-    if (supervisor.stopCode === undefined) throw error
-    return supervisor.stopCode
+  for (;;) {
+    const { code = 0, startError } = (await client.lead(name, term, options)) ?? {}
+    if (startError !== undefined) io.err(startError)
+    if (code === 0 || startError !== undefined || supervisor.stopCode !== undefined) return code
+    const waitMs = backoff.nextMs()
+    log.warn({ code, waitMs: Math.ceil(waitMs) }, 'the command failed, campaigning again')
+    await systemClock.sleep(waitMs, options.signal)
   }
 }

@@ -11,6 +11,7 @@ import type { CommandContext } from '../context.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
 import { jsonLine, tableLines, timeText } from '../output.ts'
 import { present } from '../present.ts'
+import { allOf } from '../read-all.ts'
 
 interface Flags extends ClientFlags, FreshnessFlags {
   readonly prefix?: string
@@ -31,8 +32,7 @@ export function addLeaders(program: Command, context: CommandContext): void {
   withClientOptions(withFreshness(command)).action(async (flags: Flags) => {
     await using connection = await connect(flags, context)
     const query = { ...freshnessOf(flags), ...present({ prefix: flags.prefix }) }
-    const elections: ElectionSummary[] = []
-    for await (const each of connection.client.elections.every(query)) elections.push(each)
+    const elections = await allOf(connection.client.elections.every(query))
     const { out } = context.io
     if (connection.json) out(jsonLine({ elections }))
     else for (const line of tableLines(HEADINGS, elections.map(rowOf), context.io)) out(line)

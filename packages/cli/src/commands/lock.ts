@@ -6,14 +6,14 @@
  */
 
 import type { Command } from 'commander'
-import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
+import { withClientOptions } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { parseDuration } from '../durations.ts'
 import { present } from '../present.ts'
-import { HELD_HELP, withHeldOptions, type HeldFlags } from '../supervisor/held-options.ts'
-import { Supervisor } from '../supervisor/supervisor.ts'
+import { setHeldAction, type HeldJob } from '../supervisor/held-action.ts'
+import { HELD_HELP, withHeldOptions } from '../supervisor/held-options.ts'
 
-interface Flags extends ClientFlags, HeldFlags {
+interface Flags {
   readonly wait?: number
 }
 
@@ -38,34 +38,16 @@ export function addLock(program: Command, context: CommandContext): void {
     )
     .addHelpText('after', HELP)
   const ttl = 'how long the lock stays taken if this machine fails'
-  withClientOptions(withHeldOptions(command, ttl)).action(
-    async (name: string, words: readonly string[], flags: Flags) => {
-      context.exitWith(await runWithLock(name, words, { ...context, flags }))
-    },
-  )
+  setHeldAction(withClientOptions(withHeldOptions(command, ttl)), context, runWithLock)
 }
 
-async function runWithLock(
-  name: string,
-  words: readonly string[],
-  context: CommandContext & { readonly flags: Flags },
-): Promise<number> {
-  const { flags, io } = context
-  await using connection = await connect(flags, context)
-  const { client, log } = connection
-  using supervisor = new Supervisor(context, { log, graceMs: flags.grace, isInteractive: true })
-  const signal = supervisor.stopping
-  const options = { signal, ...present({ ttlMs: flags.ttl, waitMs: flags.wait }) }
-  try {
-    const { code, startError } = await client.withLock(
-      name,
-      (held) => supervisor.run(words, { held, env: { ROLLCALL_LOCK_TOKEN: String(held.token) } }),
-      options,
-    )
-    if (startError !== undefined) io.err(startError)
-    return code
-  } catch (error) {
-    if (supervisor.stopCode === undefined) throw error
-    return supervisor.stopCode
-  }
+async function runWithLock(job: HeldJob<Flags>, { io }: CommandContext): Promise<number> {
+  const { name, words, flags, client, supervisor, options } = job
+  const { code, startError } = await client.withLock(
+    name,
+    (held) => supervisor.run(words, { held, env: { ROLLCALL_LOCK_TOKEN: String(held.token) } }),
+    { ...options, ...present({ waitMs: flags.wait }) },
+  )
+  if (startError !== undefined) io.err(startError)
+  return code
 }

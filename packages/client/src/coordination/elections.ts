@@ -13,6 +13,7 @@ import { waitText } from '../http/paths.ts'
 import { pathTo } from '../http/routes.ts'
 import { follow, type EventMessage, type Feed, type WatchOptions } from '../http/reconnecting.ts'
 import { base64Of, fromBase64, type Value } from '../catalog/values.ts'
+import type { LockListQuery } from './locks.ts'
 
 export interface CampaignRequest {
   /** Unique among the candidates, 1 to 512 bytes. */
@@ -54,13 +55,7 @@ export interface Election {
   readonly queue: readonly { readonly candidate: string; readonly token: number }[]
 }
 
-export interface ElectionListQuery extends ReadOptions {
-  /** Only elections whose name starts with this. */
-  readonly prefix?: string
-  /** Up to 1,000, default 100. */
-  readonly limit?: number
-  readonly cursor?: string
-}
+export type ElectionListQuery = LockListQuery
 
 /** A candidate with its token. */
 export interface CandidateToken {
@@ -133,12 +128,8 @@ export class Elections {
   /** Reads one page of the elections that have a leader, by name. */
   async list(query: ElectionListQuery = {}): Promise<ElectionList> {
     const { prefix, limit, cursor } = query
-    const answer = await this.#calls.read(
-      'GET /elections',
-      { query: { prefix, limit, cursor } },
-      query,
-    )
-    return answer.body
+    const request = { query: { prefix, limit, cursor } }
+    return (await this.#calls.read('GET /elections', request, query)).body
   }
 
   /** Iterates over all elections that have a leader, and fetches pages on demand. */

@@ -8,45 +8,21 @@ import { Backoff, reasonOf } from '@rollcall/runtime'
 import type { CommonClient } from '../common-client.ts'
 import { worthAnotherTime } from '../http/problems.ts'
 import type { Value } from '../catalog/values.ts'
-import {
-  isEndOfLease,
-  whileFirst,
-  type Outcome,
-  type Queue,
-  type WhileFirstParts,
-} from './while-first.ts'
+import { isEndOfLease, whileFirst, type Outcome, type Queue } from './while-first.ts'
+import type { OwnPlace, PlaceOptions, WhileFirstParts } from './while-first.ts'
 
 const RETRY_FIRST_MS = 500
 const RETRY_MAX_MS = 10_000
 
-export interface LeadOptions {
-  /**
-   * How long the others wait if this process crashes, default 15 s. In a cluster, at least 5 s.
-   */
-  readonly ttlMs?: number
+export interface LeadOptions extends PlaceOptions {
   /** Published while this process leads, such as its address. Default: empty. */
   readonly value?: Value
-  /** Ends the campaign, and aborts the signal of the work. */
-  readonly signal?: AbortSignal
-  /** How long `close` waits for the work after it has aborted its signal, default 30 s. */
-  readonly graceMs?: number
 }
 
 /** The lead while the work runs. */
-export interface OwnLead {
-  /** Aborts when the work must stop: the lead is lost, the caller aborts, or the client closes. */
-  readonly signal: AbortSignal
-  /** Aborts only when the lead is lost, early enough to stop before another process leads. */
-  readonly lost: AbortSignal
-  /**
-   * The fencing token, which is greater than those of all earlier leaders. Send it with each write,
-   * so that the resource can reject the writes of earlier leaders.
-   */
-  readonly token: number
+export interface OwnLead extends OwnPlace {
   /** Whether this process leads now. Check it before each action, since timers may be late. */
   readonly isLeading: boolean
-  /** How much time is left to stop when `lost` aborts because no registry answers. */
-  readonly marginMs: number
   /** Publishes another value. Throws `not_holder` if this process does not lead. */
   proclaim(value: Value): Promise<void>
 }

@@ -25,7 +25,7 @@ export interface LockRequest {
 }
 
 export interface LockListQuery extends ReadOptions {
-  /** Only locks whose name starts with this. */
+  /** Only names that start with this. */
   readonly prefix?: string
   /** Up to 1,000, default 100. */
   readonly limit?: number

@@ -29,11 +29,20 @@ const POLL_MS = 30_000
 const RETRY_FIRST_MS = 100
 const RETRY_MAX_MS = 2_000
 
-export interface WhileFirstOptions {
-  readonly ttlMs?: number | undefined
+/** The options that locks and elections share. */
+export interface PlaceOptions {
+  /** How long the others wait if this process crashes, default 15 s. In a cluster, at least 5 s. */
+  readonly ttlMs?: number
+  /** Aborts the wait in the queue, and the signal of the work. */
+  readonly signal?: AbortSignal
+  /** How long `close` waits for the work after it has aborted its signal, default 30 s. */
+  readonly graceMs?: number
+}
+
+interface WhileFirstOptions extends PlaceOptions {
+  readonly queue: Queue
   /** How long to wait in the queue. Default: without a limit. */
-  readonly waitMs?: number | undefined
-  readonly signal?: AbortSignal | undefined
+  readonly waitMs?: number
 }
 
 export interface WhileFirstParts {
@@ -64,14 +73,24 @@ export interface Queue {
   readonly isFirst: (token: number, signal: AbortSignal) => Promise<boolean>
 }
 
-/** The place while the work runs. */
-export interface FirstPlace {
-  readonly me: string
+/** The first place in a queue, which is a lock or the lead, while the work runs. */
+export interface OwnPlace {
+  /** Aborts when the work must stop: the place is lost, the caller aborts, or the client closes. */
   readonly signal: AbortSignal
+  /** Aborts only when the place is lost, early enough to stop before another process gets it. */
   readonly lost: AbortSignal
+  /**
+   * The fencing token, which is greater than those of all earlier owners or leaders. Send it with
+   * each write, so that the resource can reject their writes.
+   */
   readonly token: number
-  readonly isHeld: boolean
+  /** How much time is left to stop when `lost` aborts because no registry answers. */
   readonly marginMs: number
+}
+
+interface FirstPlace extends OwnPlace {
+  readonly me: string
+  readonly isHeld: boolean
 }
 
 export type Outcome<T> =
@@ -84,7 +103,7 @@ export type Outcome<T> =
 /** Waits, runs the work and leaves the queue. Throws if this process does not become the first. */
 export async function whileFirst<T>(
   parts: WhileFirstParts,
-  { queue, ...options }: WhileFirstOptions & { readonly queue: Queue },
+  { queue, ...options }: WhileFirstOptions,
   work: (place: FirstPlace) => Promise<T> | T,
 ): Promise<Outcome<T>> {
   const { ttlMs = DEFAULT_TTL_MS, waitMs = Infinity, signal: stop } = options

@@ -7,38 +7,20 @@
 import { Backoff } from '@rollcall/runtime'
 import type { CommonClient } from '../common-client.ts'
 import { worthAnotherTime } from '../http/problems.ts'
-import { isEndOfLease, whileFirst, type Queue, type WhileFirstParts } from './while-first.ts'
+import { isEndOfLease, whileFirst, type Queue } from './while-first.ts'
+import type { OwnPlace, PlaceOptions, WhileFirstParts } from './while-first.ts'
 
 const RETRY = { firstMs: 250, maxMs: 5_000 }
 
-export interface WithLockOptions {
-  /**
-   * How long the lock stays taken if this process crashes, default 15 s. In a cluster, at least 5 s.
-   */
-  readonly ttlMs?: number
+export interface WithLockOptions extends PlaceOptions {
   /** How long to wait for the lock before the call throws `lock_held`. Default: until it is free. */
   readonly waitMs?: number
-  /** Aborts the wait, and the signal of the work. */
-  readonly signal?: AbortSignal
-  /** How long `close` waits for the work after it has aborted its signal, default 30 s. */
-  readonly graceMs?: number
 }
 
 /** The lock while the work runs. */
-export interface OwnLock {
-  /** Aborts when the work must stop: the lock is lost, the caller aborts, or the client closes. */
-  readonly signal: AbortSignal
-  /** Aborts only when the lock is lost, early enough to stop before another owner gets it. */
-  readonly lost: AbortSignal
-  /**
-   * The fencing token, which is greater than those of all earlier owners. Send it with each write,
-   * so that the resource can reject the writes of earlier owners.
-   */
-  readonly token: number
+export interface OwnLock extends OwnPlace {
   /** Whether the lock is held now. Check it before each action, since timers may be late. */
   readonly isHeld: boolean
-  /** How much time is left to stop when `lost` aborts because no registry answers. */
-  readonly marginMs: number
 }
 
 export interface WithLockParts extends WhileFirstParts {
