@@ -18,25 +18,18 @@ export {
 } from './backup.ts'
 export { restoreEffects, restoreWarnings, STALE_BACKUP } from './restore-text.ts'
 export {
-  CATALOG_ENGINES,
-  CATALOG_STATES,
   CatalogAdmission,
   CatalogMember,
   CatalogView,
   Cluster,
   ClusterLeader,
-  ETCD_ROLES,
   EtcdMemberView,
-  MEMBER_STATES,
   Member,
   MemberList,
   MemberRemoval,
   NewLeader,
   OwnMemberView,
-  type CatalogEngine,
-  type CatalogState,
   type EtcdRole,
-  type MemberState,
 } from './cluster.ts'
 export {
   Check,
@@ -48,7 +41,7 @@ export {
   type Endpoint,
 } from './check.ts'
 export { durationMsOf } from './duration.ts'
-export { AUDIT_LINES_MAX, AuditAnswer, AuditLine, type AuditQuery } from './audit.ts'
+export { AUDIT_LINES_MAX, AuditLine, type AuditQuery } from './audit.ts'
 export { CHECKS, Diagnosis, Risk, type CheckName } from './diagnosis.ts'
 export {
   CampaignAnswer,
@@ -82,7 +75,7 @@ export {
   storedName,
   withShownNames,
 } from './escaped-names.ts'
-export { Explanation, HISTORY_EVENTS, HistoryEvent, SimilarName, VERDICTS } from './explain.ts'
+export { Explanation, HISTORY_EVENTS, SimilarName, VERDICTS } from './explain.ts'
 export type { HistoryEventName, Verdict } from './explain.ts'
 export {
   AckBody,
@@ -140,7 +133,6 @@ export {
   Name,
   PatchBody,
   RegisterBody,
-  Session,
 } from './instance.ts'
 export {
   Key,
@@ -223,7 +215,7 @@ export {
   type Whereabouts,
 } from './reach.ts'
 export { checkPorts } from './ports.ts'
-export { Health, NotReady, Problem } from './problem.ts'
+export { NotReady, Problem } from './problem.ts'
 export { ALARM, BUILT_IN_FIELDS, COLLECT, incompleteOf, withDerived } from './built-in-fields.ts'
 export {
   addedFaults,
@@ -257,10 +249,8 @@ export {
 } from './search-conditions.ts'
 export {
   PROTECTION_ACTIONS,
-  PROTECTION_REASONS,
   Protected,
   ProtectionAnswer,
-  ProtectionBody,
   ServiceList,
   ServiceSummary,
   ServiceView,

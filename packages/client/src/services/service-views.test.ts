@@ -1,16 +1,29 @@
 import { RegistryError, type Instance, type ServiceView } from '@rollcall/protocol'
 import { instanceOf } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
-import type { Answer } from '../http/answers.ts'
+import type { AnswerTo } from '../http/routes.ts'
 import { ServiceViews } from './service-views.ts'
+
+type Answer = AnswerTo<'GET /services/{service}'>
 
 const instances = (ids: string): Instance[] => ids.split('').map((id) => instanceOf({ id }))
 
 function answer(ids: string, incomplete?: string): Answer {
-  const body = { service: 'a', token: ids, instances: instances(ids) }
+  const body = {
+    service: 'a',
+    env: 'default',
+    revision: 1,
+    token: ids,
+    protected: null,
+    instances: instances(ids),
+  }
   return { status: 200, body, bytes: new Uint8Array(), header: () => incomplete }
 }
-const unchanged = (incomplete?: string): Answer => ({ ...answer('', incomplete), status: 304 })
+const unchanged = (incomplete?: string): Answer => ({
+  ...answer('', incomplete),
+  status: 304,
+  body: undefined,
+})
 
 function setUp() {
   const views = new ServiceViews()

@@ -11,7 +11,9 @@ import { effectiveStatus, type ShownInstance } from '../../operations/index.ts'
 
 const METADATA_PREFIX = 'metadata.'
 
-type FilterQuery = Omit<QueryOf<'GET /services/{service}'>, 'env' | 'after' | 'wait'>
+type FilterQuery = Omit<QueryOf<'GET /services/{service}'>, 'env' | 'after' | 'wait'> & {
+  readonly [metadata: string]: unknown
+}
 
 export interface InstanceFilter {
   /** Identifies the filter in caches; empty for the filter that matches every instance. */

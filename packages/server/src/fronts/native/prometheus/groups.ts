@@ -8,7 +8,7 @@ import type { InstanceStatus, Whereabouts } from '@rollcall/protocol'
 import type { AnswerOf } from '@rollcall/protocol/api'
 import type { Place } from '../../../operations/index.ts'
 
-type TargetGroup = AnswerOf<'GET /prometheus/targets'>['body'][number]
+export type TargetGroup = AnswerOf<'GET /prometheus/targets'>['body'][number]
 type Pairs = Readonly<Record<string, string>>
 
 /** An instance or a machine, as it was when it was read. */
