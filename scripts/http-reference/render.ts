@@ -14,15 +14,17 @@ const GENERATED = /(?<=<!-- routes: (\w+) -->\n)[^]*?(?=<!-- end of routes -->)/
 
 /** Returns the page with the current routes between its markers. */
 export function renderHttpReference(page: string): string {
+  // An object with a title is explained at its first use on the page.
+  const titles = new Set<string>()
   return page.replaceAll(GENERATED, (_, name: string) => {
     // A field is explained at its first use in a section.
     const explained = new Set<string>()
     const routes = [...ROUTES.values()].filter(({ section }) => section === name)
-    return `\n${routes.map((route) => renderRoute(route, explained)).join('')}`
+    return `\n${routes.map((route) => renderRoute(route, explained, titles)).join('')}`
   })
 }
 
-function renderRoute(route: ListedRoute, explained: Set<string>): string {
+function renderRoute(route: ListedRoute, explained: Set<string>, titles: Set<string>): string {
   const { method, path, summary, description, query = {}, body, example = {} } = route
   const parameters = (query['type'] === 'object' ? query : { properties: query }) as Described
   const names = Object.keys(fieldsOf(parameters))
@@ -37,7 +39,7 @@ function renderRoute(route: ListedRoute, explained: Set<string>): string {
   const errors = route.errors?.map((code) => `[\`${code}\`](errors.md#${code})`).join(', ')
   const schemas = [parameters, body, ...Object.values(route.answers)] as (Described | null)[]
   const rows = schemas
-    .flatMap((schema, at) => (schema ? describedFields(schema, { withForms: at < 2 }) : []))
+    .flatMap((schema, at) => (schema ? describedFields(schema, { withForms: at < 2, titles }) : []))
     .filter((row) => !explained.has(row) && explained.add(row))
   const paragraphs = [
     `### \`${method} ${path}\``,
