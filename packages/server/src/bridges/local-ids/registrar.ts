@@ -93,8 +93,8 @@ export class Registrar {
   async deregister(target: Target): Promise<void> {
     const found = this.resolver.toWrite('instances.cancelAnywhere', target)
     await this.#eachInTurn(found, async (current) => {
-      // An earlier mark may have failed.
-      await this.#markSharers(current.registration)
+      // An earlier update of their `agents` may have failed.
+      await this.#updateSharers(current.registration)
       await this.#cancel(current)
     })
   }
@@ -185,7 +185,7 @@ export class Registrar {
     const keepsOrigin = added.every(({ called }) => !called)
     await this.#store(key, { facts, registration, checks, from, keepsOrigin, isDryRun })
     if (isDryRun) return
-    await this.#markSharers({ ...registration, checks: keptOf(checks) })
+    await this.#updateSharers({ ...registration, checks: keptOf(checks) })
     const changed = this.#shared.index.at(key)
     if (changed && isNeedless(changed)) await this.#cancel(changed)
   }
@@ -223,7 +223,7 @@ export class Registrar {
     await this.#store(key, stored)
     for (const [kind, reason] of inherited) instances.set(key, beginMaintenance(kind, reason))
     await Promise.all(replaced.filter((old) => old !== same).map((old) => this.#cancel(old)))
-    await this.#markSharers(registration)
+    await this.#updateSharers(registration)
     if (same) return
     this.#reviewLater(key)
     // The next call of the client may reach another node.
@@ -309,7 +309,7 @@ export class Registrar {
     ]
   }
 
-  /** Marks the first replica, so that the deregistration of the refused one cannot remove it. */
+  /** Sets `isContested` on the first replica, so that the refused one cannot deregister it. */
   async #refuseBeside(first: Indexed): Promise<never> {
     await this.#replace(first, { isContested: true })
     const message = `An instance with another address and working checks has this id, and was registered from the same address, as behind a proxy or NAT. ${UNIQUE_IDS} To move an instance, remove it with "rollcall cancel" first.`
@@ -321,7 +321,7 @@ export class Registrar {
     const review = (): void => {
       const registration = this.#shared.index.at(key)?.registration
       if (!registration) return
-      this.#markSharers(registration).catch((error: unknown) => {
+      this.#updateSharers(registration).catch((error: unknown) => {
         // The next registration or deregistration with this id repeats it.
         if (!(error instanceof RegistryError)) throw error
       })
@@ -329,10 +329,10 @@ export class Registrar {
     this.#shared.clock.after(REVIEW_AFTER_MS, review, 'background')
   }
 
-  async #markSharers(registration: Registration): Promise<void> {
+  async #updateSharers(registration: Registration): Promise<void> {
     const { sharers, agents } = sharersOf(this.resolver.writable, registration)
-    const unmarked = sharers.filter((one) => !isDeepStrictEqual(one.registration.agents, agents))
-    await Promise.all(unmarked.map((one) => this.#replace(one, { agents })))
+    const outdated = sharers.filter((one) => !isDeepStrictEqual(one.registration.agents, agents))
+    await Promise.all(outdated.map((one) => this.#replace(one, { agents })))
   }
 
   #replace({ key, foreign: before, registration }: Indexed, fields: object): Promise<void> {
