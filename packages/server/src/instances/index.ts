@@ -60,6 +60,7 @@ export type { ListQuery, PlaneStats, ServiceSnapshot, ServiceSummary } from './r
 export { wallMsOf } from './record/stamp.ts'
 export { WarmStart, type WarmStartOptions } from './warm-start/warm-start.ts'
 export {
+  instanceKeyText,
   serviceKeyText,
   type InstanceKey,
   type InstanceRef,

@@ -9,7 +9,7 @@ import { UNCHECKED } from '@rollcall/checks'
 import { RegistryError } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { Catalog, Definitions, StoredDefinition } from '../../catalog/index.ts'
-import { cancelledRevision, type InstanceKey, type InstanceRecord } from '../../instances/index.ts'
+import { cancelledRevision, instanceKeyText, type InstanceKey, type InstanceRecord } from '../../instances/index.ts'
 import { rankFor } from '../calls/division.ts'
 import {
   dutyState,
@@ -41,11 +41,6 @@ const RENEWALS_PER_TTL = 3
 
 /** In these states the checks and the timers of the first node go on. All other states stop them. */
 const CHECKING: ReadonlySet<DutyState['kind']> = new Set(['first', 'second', 'settling', 'standby'])
-
-/** Unique, since names contain no spaces. */
-export function textOf({ env, service, zone, id }: InstanceKey): string {
-  return `${env} ${service} ${zone} ${id}`
-}
 
 export class Duty {
   readonly key: InstanceKey
@@ -114,7 +109,7 @@ export class Duty {
     const { live } = this.#parts.nodes
     const able = callsLoopback ? live.filter(({ machine }) => machine === origin?.machine) : live
     const canCheck = able.length > 0
-    return { stored, ranks: rankFor(textOf(this.key), canCheck ? able : live), canCheck }
+    return { stored, ranks: rankFor(instanceKeyText(this.key), canCheck ? able : live), canCheck }
   }
 
   #step(state: DutyState, record: InstanceRecord, nowMs: number): void {

@@ -7,9 +7,9 @@
 
 import { CheckRunner, type Prober } from '@rollcall/checks'
 import { withoutRepeats, type Actor, type Random } from '@rollcall/runtime'
-import type { InstanceKey } from '../../instances/index.ts'
+import { instanceKeyText, type InstanceKey } from '../../instances/index.ts'
 import { NetworkFault } from './network-fault.ts'
-import { Duty, textOf, type DutyParts } from './duty.ts'
+import { Duty, type DutyParts } from './duty.ts'
 import type { OwnChecks } from './own-checks.ts'
 import { limitSockets, type SocketOptions } from './sockets.ts'
 
@@ -100,7 +100,7 @@ export class Keeper implements Actor {
   }
 
   #enqueue(key: InstanceKey): Duty {
-    const text = textOf(key)
+    const text = instanceKeyText(key)
     const duty = this.#duties.get(text) ?? new Duty(key, this.#parts)
     this.#duties.set(text, duty)
     this.#pending.add(duty)
@@ -122,7 +122,7 @@ export class Keeper implements Actor {
     if (this.#pending.size > duties.length) this.#turnAfter(0)
     for (const duty of duties) {
       this.#pending.delete(duty)
-      if (!duty.review()) this.#duties.delete(textOf(duty.key))
+      if (!duty.review()) this.#duties.delete(instanceKeyText(duty.key))
     }
   }
 }

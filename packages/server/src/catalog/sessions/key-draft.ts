@@ -6,12 +6,13 @@
  */
 
 import type { Commit, Compare, Operation } from '../engine.ts'
+import { unchanged } from '../engine/commit-parts.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { kvKey } from '../key-schema.ts'
 import type { ViewTables } from '../view/tables.ts'
 import { listMarked } from './marked-list.ts'
 import type { MarkedKey } from './mark-table.ts'
-import { aliveKey, isAt, markKey, writeFlags, writeMark } from './records.ts'
+import { aliveKey, markKey, writeFlags, writeMark } from './records.ts'
 
 interface Content {
   readonly value: Uint8Array
@@ -93,7 +94,7 @@ export class KeyDraft {
       acquired.length > DELAY_COMPARES
         ? [{ kind: 'unchanged_since', prefix: markKey('w', ''), revision }]
         : acquired.map((key) =>
-            isAt(markKey('w', key), tables.marks.delays.get(key)?.modRevision ?? 0),
+            unchanged(markKey('w', key), tables.marks.delays.get(key)?.modRevision ?? 0),
           )
     return { compares: [...this.#compares.values(), ...delays], then }
   }
@@ -162,7 +163,7 @@ export class KeyDraft {
 
   #read(key: string): MarkedKey | undefined {
     const stored = this.#source.tables.marks.get(key)
-    this.#compares.set(kvKey(key), isAt(kvKey(key), stored?.modRevision ?? 0))
+    this.#compares.set(kvKey(key), unchanged(kvKey(key), stored?.modRevision ?? 0))
     return this.#changed.has(key) ? this.#changed.get(key) : stored
   }
 

@@ -15,7 +15,8 @@
 
 import { Type, type Static, type TSchema } from 'typebox'
 import { Check } from 'typebox/value'
-import type { Compare, Operation } from '../engine.ts'
+import type { Operation } from '../engine.ts'
+import { decodeJson, encodeJson } from '../engine/json-value.ts'
 import { FAMILY } from '../key-schema.ts'
 import { SESSION_LIMITS } from '../limits.ts'
 
@@ -72,7 +73,7 @@ export function parseSessionKey(stored: string): { id: string; isAlive: boolean 
 }
 
 export function putRecord(key: string, record: object): Extract<Operation, { kind: 'put' }> {
-  return { kind: 'put', key, value: Buffer.from(JSON.stringify(record)) }
+  return { kind: 'put', key, value: encodeJson(record) }
 }
 
 /** Puts a mark, or deletes it. */
@@ -89,18 +90,13 @@ export function writeFlags(key: string, flags: string): Operation {
   return writeMark('f', key, flags === '0' ? undefined : { flags })
 }
 
-/** Holds while a stored key has this modRevision; 0: while it does not exist. */
-export function isAt(key: string, revision: number): Compare {
-  return { kind: 'revision', key, of: 'mod', is: '=', revision }
-}
-
 /** Returns undefined for another format. */
 export function decode<Schema extends TSchema>(
   schema: Schema,
   value: Uint8Array,
 ): Static<Schema> | undefined {
   try {
-    const record: unknown = JSON.parse(Buffer.from(value).toString())
+    const record = decodeJson(value)
     return Check(schema, record) ? record : undefined
   } catch {
     return undefined

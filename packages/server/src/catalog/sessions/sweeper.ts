@@ -2,12 +2,13 @@ import { RegistryError } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import { COMMIT_LIMITS, type Commit, type Operation } from '../engine.ts'
 import { operationBytes } from '../engine/check-commit.ts'
+import { unchanged } from '../engine/commit-parts.ts'
 import type { History } from '../history/history.ts'
 import { kvKey } from '../key-schema.ts'
 import { KV_LIMITS } from '../limits.ts'
 import type { ViewTables } from '../view/tables.ts'
 import type { MarkedKey } from './mark-table.ts'
-import { isAt, markKey, sessionKey, writeMark } from './records.ts'
+import { markKey, sessionKey, writeMark } from './records.ts'
 import type { Session } from './session-table.ts'
 
 const RETRY_MS = 500
@@ -94,7 +95,7 @@ function nextCommit(tables: ViewTables, nowMs: number): Commit | undefined {
     for (const write of writes) bytes += operationBytes(write)
     if (commit.then.length > 0 && bytes > KV_LIMITS.valueBytes / 2) break
     commit.then.push(...writes)
-    if (commit.compares.push(isAt(stored, modRevision)) === COMMIT_LIMITS.compares) break
+    if (commit.compares.push(unchanged(stored, modRevision)) === COMMIT_LIMITS.compares) break
   }
   return commit.then.length > 0 ? commit : undefined
 }
