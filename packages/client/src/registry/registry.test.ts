@@ -4,6 +4,7 @@ import { FakeClock, instanceOf, StandIn, until } from '@rollcall/runtime/testing
 import { expect, test } from 'vitest'
 import { RollcallClient } from '../client.ts'
 import { json, pathOf, problem, send } from '../testing/stand-in.ts'
+import type { UpdateOptions } from './registered-instances.ts'
 import { Registry } from './registry.ts'
 
 const SERVICE = '/registry/v1/services/orders/instances/o-1'
@@ -63,6 +64,23 @@ test('changes only the named options of an instance', async () => {
     tags: ['blue'],
     status: 'down',
   })
+})
+
+test('register and update send every option that their type has', async () => {
+  await using at = await setUp()
+  const options: Required<UpdateOptions> = {
+    hostname: 'other',
+    version: '2',
+    weight: 3,
+    tags: ['blue'],
+    metadata: { team: 'shop' },
+    status: 'down',
+    statusReason: 'no disk',
+    ttlMs: 30_000,
+  }
+  const orders = await at.registry.register('orders', { port: 80, id: 'o-1', ...options })
+  await orders.update({ ...options, weight: 4 })
+  expect(at.sent()).toMatchObject([options, { ...options, weight: 4 }])
 })
 
 test('drops the reason for a status with the next status', async () => {

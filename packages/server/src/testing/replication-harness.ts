@@ -17,6 +17,7 @@ import { Replicator } from '../instances/replication/replicator.ts'
 import { stampAt, type Origin, type Stamp } from '../instances/record/stamp.ts'
 import type { ZoneSettings } from '../instances/zones/zones.ts'
 import { createHandles } from '../telemetry/metrics/handles.ts'
+import { DEFAULT_FACTS } from './default-facts.ts'
 import { recordingLog } from './recording-log.ts'
 import { EventQueue } from './simulation/event-queue.ts'
 import { CALM, Links } from './simulation/links.ts'
@@ -60,18 +61,11 @@ export function liveRecord(written: Written = {}): InstanceRecord {
   const { home = HOME, genMs = WALL_MS, verMs = genMs, cverMs = genMs, by = home } = written
   const lifetime = stampOf(genMs, HOME)
   const facts = {
+    ...DEFAULT_FACTS,
     hostname: 'h',
     addresses: ['http://10.0.0.1:80'],
     version: written.version ?? '1',
-    weight: 1,
-    tags: [],
-    metadata: {},
-    status: 'up' as const,
     ttlMs: written.ttlMs ?? 90_000,
-    statusReason: '',
-    persistence: null,
-    foreign: '',
-    registrant: '',
   }
   const life: Life = {
     lifetime,

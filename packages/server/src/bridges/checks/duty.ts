@@ -9,7 +9,12 @@ import { UNCHECKED } from '@rollcall/checks'
 import { RegistryError } from '@rollcall/protocol'
 import type { Clock, Logger } from '@rollcall/runtime'
 import type { Catalog, Definitions, StoredDefinition } from '../../catalog/index.ts'
-import { cancelledRevision, instanceKeyText, type InstanceKey, type InstanceRecord } from '../../instances/index.ts'
+import {
+  cancelledRevision,
+  instanceKeyText,
+  type InstanceKey,
+  type InstanceRecord,
+} from '../../instances/index.ts'
 import { rankFor } from '../calls/division.ts'
 import {
   dutyState,

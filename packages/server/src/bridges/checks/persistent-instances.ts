@@ -8,7 +8,17 @@
 import { checkPorts, RegistryError } from '@rollcall/protocol'
 import type { Actor } from '@rollcall/runtime'
 import { WriteQueue, type Catalog, type Definition } from '../../catalog/index.ts'
-import { instanceKeyText, isLive, isPatched, isSameRegistrant, registrantText, type InstanceKey, type InstanceRef, type Registered, type Registering } from '../../instances/index.ts'
+import {
+  instanceKeyText,
+  isLive,
+  isPatched,
+  isSameRegistrant,
+  registrantText,
+  type InstanceKey,
+  type InstanceRef,
+  type Registered,
+  type Registering,
+} from '../../instances/index.ts'
 import { define, type PersistentBody } from './define.ts'
 import { Keeper, type KeeperOptions } from './keeper.ts'
 import { factsOf, verdictIn } from './listing.ts'
@@ -70,7 +80,9 @@ export class PersistentInstances implements Actor {
    */
   async register(request: PersistentRequest): Promise<Registered> {
     const key = this.#options.instances.resolve(request.ref)
-    return this.#queue.run({ exclusive: [instanceKeyText(key)] }, () => this.#register(key, request))
+    return this.#queue.run({ exclusive: [instanceKeyText(key)] }, () =>
+      this.#register(key, request),
+    )
   }
 
   /** Rejects as `register` would for the content of the request, and changes nothing. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { DEFAULT_FACTS } from '../../testing/default-facts.ts'
 import { setUpPlane, type PlaneSetUp } from '../../testing/index.ts'
 import { REFUSE_MS, UNKNOWN } from '../constants.ts'
 import { POLICY_ID, type StoredInstance } from '../record/record.ts'
@@ -31,23 +32,14 @@ function stored(id: string, about: StoredOf = {}): StoredInstance {
         tombAtMs: 0,
       },
       content: {
+        ...DEFAULT_FACTS,
         lifetime: stamp,
         contentVersion: stamp,
         clientVersion: stamp,
-        statusReason: '',
-        persistence: null,
-        foreign: '',
-        registrant: '',
         unknownFacts: [],
         registeredAtMs: stampedMs,
         upSinceMs: stampedMs,
-        hostname: '',
         addresses: ['http://10.0.0.9:80'],
-        version: '',
-        weight: 1,
-        tags: [],
-        metadata: {},
-        status: 'up',
         ttlMs,
       },
       override: null,

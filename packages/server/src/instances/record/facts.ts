@@ -2,9 +2,8 @@
  * The facts that a client registers about its instance. `FACTS` declares each fact once; the type
  * `Facts` is derived from the declarations.
  *
- * To add a fact, append its declaration, then follow the compiler: it names `contentOf` and the
- * places that build content. The schema in `protocol` and the APIs that show the fact come next.
- * Nothing else has to change: files and messages carry the facts in the order of `FACTS`.
+ * Files and messages carry the facts in the order of `FACTS`, so a new one comes last.
+ * `CONTRIBUTING.md` lists the other files that it needs.
  *
  * @module
  */

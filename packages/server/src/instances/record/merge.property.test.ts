@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { DEFAULT_FACTS } from '../../testing/default-facts.ts'
 import { merge } from './merge.ts'
 import { isLive, type Content, type InstanceRecord, type Life, type Override } from './record.ts'
 import { compareStamps, type Stamp } from './stamp.ts'
@@ -20,21 +21,12 @@ const life: fc.Arbitrary<Life> = fc
 const content: fc.Arbitrary<Content> = fc
   .record({ lifetime: stamp, contentVersion: stamp, isWhole: fc.boolean() })
   .map(({ isWhole, ...parts }) => ({
+    ...DEFAULT_FACTS,
     ...parts,
     clientVersion: parts.contentVersion,
     // A node of the first release drops them from the same version.
-    statusReason: '',
-    persistence: null,
-    foreign: '',
-    registrant: '',
     unknownFacts: isWhole ? ['new'] : [],
     hostname: `h ${text(parts.lifetime)} ${text(parts.contentVersion)}`,
-    addresses: [],
-    version: '',
-    weight: 1,
-    tags: [],
-    metadata: {},
-    status: 'up' as const,
     ttlMs: 90_000,
     registeredAtMs: 1,
     upSinceMs: 1,

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { DEFAULT_FACTS } from '../../testing/default-facts.ts'
 import { BUCKETS } from '../table/digest.ts'
 import { EMPTY_RECORD, POLICY_ID, type Content, type Life } from '../record/record.ts'
 import { CLIENT, type Origin } from '../record/stamp.ts'
@@ -18,23 +19,18 @@ const LIFE: Life = {
   tombAtMs: 0,
 }
 const CONTENT: Content = {
+  ...DEFAULT_FACTS,
   lifetime: { at: 5, by: CLIENT },
   contentVersion: { at: 9, by: N1 },
   clientVersion: { at: 9, by: N1 },
   registeredAtMs: 1,
   upSinceMs: 1,
-  statusReason: '',
-  persistence: null,
-  foreign: '',
-  registrant: '',
   unknownFacts: [],
   hostname: 'h',
   addresses: ['http://h:80'],
   version: '1',
-  weight: 1,
   tags: ['t'],
   metadata: { a: 'b' },
-  status: 'up',
   ttlMs: 90_000,
 }
 
@@ -175,8 +171,10 @@ test('reads any number of origins correctly, and keeps a limited number', () => 
 
 test('the estimated size of a record is close to its real size', () => {
   const content = { ...CONTENT, metadata: { text: 'x'.repeat(4_000) }, tags: ['y'.repeat(128)] }
+  const withReason = { ...CONTENT, statusReason: 'z'.repeat(256) }
   for (const record of [
     { ...EMPTY_RECORD, life: LIFE, content },
+    { ...EMPTY_RECORD, life: LIFE, content: withReason },
     { ...EMPTY_RECORD, life: LIFE },
   ]) {
     const shipped = { key: KEY, record }

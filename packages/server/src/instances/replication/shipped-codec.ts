@@ -16,7 +16,7 @@ import {
   wholeContentParts,
   type RecordSource,
 } from '../record/record-codec.ts'
-import { POLICY_ID, withPrincipals } from '../record/record.ts'
+import { POLICY_ID, withPrincipals, type Content } from '../record/record.ts'
 import type { ShippedRecord } from './messages.ts'
 import type { NameWriter, Place } from './name-lists.ts'
 
@@ -39,10 +39,13 @@ const STAMPS_BYTES = 200
 export function roughBytes({ key, record: { content } }: ShippedRecord): number {
   let bytes = STAMPS_BYTES + key.id.length
   if (!content) return bytes
-  bytes += content.hostname.length + content.version.length + content.foreign.length
-  bytes += content.registrant.length
-  for (const address of content.addresses) bytes += address.length + 3
-  for (const tag of content.tags) bytes += tag.length + 3
+  // Several times as fast as a loop over `FACT_NAMES`.
+  for (const name in content) {
+    const value = content[name as keyof Content]
+    if (typeof value === 'string') bytes += value.length
+    if (!Array.isArray(value)) continue
+    for (const item of value) if (typeof item === 'string') bytes += item.length + 3
+  }
   for (const check of content.persistence?.checks ?? []) bytes += JSON.stringify(check).length
   for (const name in content.metadata) {
     bytes += name.length + (content.metadata[name]?.length ?? 0) + 6

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { DEFAULT_FACTS } from '../../testing/default-facts.ts'
 import { POLICY_ID, type Content, type StoredInstance } from '../record/record.ts'
 import { CLIENT, type Origin } from '../record/stamp.ts'
 import { decodeHeader, encodeHeader, encodeInstance, InstanceDecoder } from './codec.ts'
@@ -40,15 +41,12 @@ const unpatched = fc.record({
 const content: fc.Arbitrary<Content> = fc
   .tuple(unpatched, fc.option(stamp))
   .map(([each, clientVersion]) => ({
+    ...DEFAULT_FACTS,
     ...each,
     clientVersion:
       clientVersion && clientVersion.at !== each.contentVersion.at
         ? clientVersion
         : each.contentVersion,
-    statusReason: '',
-    persistence: null,
-    foreign: '',
-    registrant: '',
     unknownFacts: [],
   }))
 const place = fc.record({ env: name, service: name, zone: name })
