@@ -29,7 +29,7 @@ import {
   type SearchHit,
   type ServiceView,
 } from '@rollcall/protocol'
-import { CatalogCalls, type WriteOptions } from './catalog/catalog-calls.ts'
+import type { WriteOptions } from './catalog/catalog-calls.ts'
 import { Calls } from './http/calls.ts'
 import type { CommonOptions } from './client-parts.ts'
 import { Elections } from './coordination/elections.ts'
@@ -83,7 +83,6 @@ export class CommonClient implements AsyncDisposable {
   /** The requirements of resource types. */
   readonly types: ResourceTypes
   readonly #transport: HttpTransport
-  readonly #catalog: CatalogCalls
   readonly #calls: Calls
   readonly #views = new ServiceViews()
   readonly #watchOptions: WatchOptions
@@ -91,19 +90,17 @@ export class CommonClient implements AsyncDisposable {
   readonly #zone: string | undefined
 
   constructor(options: CommonOptions, parts: WatchOptions) {
-    const { transport, random, log } = parts
-    this.#transport = transport
+    this.#transport = parts.transport
     this.#watchOptions = parts
     this.#env = options.env
     this.#zone = options.zone
-    this.#catalog = new CatalogCalls({ transport, random, log })
     this.#calls = new Calls(parts)
 
-    this.kv = new Kv(this.#catalog, this.#watchOptions)
-    this.leases = new Leases(this.#catalog)
-    this.holders = new Holders(this.#catalog)
+    this.kv = new Kv(this.#calls, this.#watchOptions)
+    this.leases = new Leases(this.#calls)
+    this.holders = new Holders(this.#calls)
     this.elections = new Elections(this.#calls, this.#watchOptions)
-    this.groups = new Groups(this.#catalog)
+    this.groups = new Groups(this.#calls)
     this.locks = new Locks(this.#calls)
     this.namespaces = new Namespaces(this.#calls, this.#watchOptions)
     this.resources = new Resources(this.#calls)
@@ -242,7 +239,7 @@ export class CommonClient implements AsyncDisposable {
 
   /** Runs a transaction on keys. */
   txn(txn: Txn, options: WriteOptions = {}): Promise<TxnAnswer> {
-    return sendTxn(this.#catalog, txn, options)
+    return sendTxn(this.#calls, txn, options)
   }
 
   /**

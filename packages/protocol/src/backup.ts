@@ -30,7 +30,7 @@ const SubtreeReport = Type.Object(
     }),
     changes: Type.Array(SubtreeChange, { description: 'The first 1,000 of each action.' }),
   },
-  { description: 'Only for the restore of a subtree.' },
+  { description: 'Only with `ns`, also in a dry run.' },
 )
 
 const Deleted = Type.Object(
@@ -38,7 +38,10 @@ const Deleted = Type.Object(
     DeletedKind,
     TInteger
   >,
-  { description: 'What the restore would delete. Only for a dry run of the whole catalog.' },
+  {
+    description:
+      'What the restore would delete; only in a dry run of the whole catalog. `versions` are those of the history, and `candidates` hold or await a lock or a lead.',
+  },
 )
 
 const ConsulServices = Type.Object(
@@ -52,8 +55,12 @@ const ConsulServices = Type.Object(
   { description: "Registrations of Consul's agent API. Absent for a subtree." },
 )
 
+const Generation = Type.Integer({
+  description: 'The number of the active content, which increases with every restore.',
+})
+
 export const RestoreAnswer = Type.Object({
-  generation: Type.Integer({ description: 'Generation of the current content.' }),
+  generation: Generation,
   revision: Type.Integer({
     description: 'Greater than every earlier revision, of this registry and of the backup.',
   }),
@@ -63,7 +70,10 @@ export const RestoreAnswer = Type.Object({
   }),
   tookMs: Type.Integer(),
   isEmptyOverData: Type.Optional(
-    Type.Boolean({ description: 'True if the backup has no data, and the restore deletes some.' }),
+    Type.Boolean({
+      description:
+        'True if the backup [has no data](../backup.md#after-a-loss-of-data), and the restore deletes some.',
+    }),
   ),
   isStale: Type.Optional(
     Type.Boolean({ description: 'True if the backup was taken without a majority.' }),
@@ -78,10 +88,11 @@ export const RESTORE_STATES = ['idle', 'verifying', 'writing', 'flipping', 'clea
 export type RestoreState = (typeof RESTORE_STATES)[number]
 
 export const RestoreStatus = Type.Object({
-  state: Type.Enum([...RESTORE_STATES]),
-  generation: Type.Integer({
-    description: 'Generation of the current content; each restore increments it.',
+  state: Type.Enum([...RESTORE_STATES], {
+    description:
+      '`verifying`: receives and checks the file. `writing`: writes the new content. `flipping`: activates it. `cleaning`: reads it, and deletes the old content.',
   }),
+  generation: Generation,
   progress: Type.Union([Type.Number(), Type.Null()], {
     description: 'Progress of this state, 0 to 1; null if unknown.',
   }),

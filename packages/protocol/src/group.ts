@@ -15,38 +15,21 @@ const Payload = Type.Optional(
   Type.String({ description: 'Given to the member that works on the shard. Up to 256 bytes.' }),
 )
 
+const Shard = Type.Object({ id: Text, payload: Payload, label: Type.Optional(Text) }, closed)
+
 export const ShardSource = Type.Union(
   [
-    Type.Object({ count: Count }, { ...closed, description: 'Shards named `0` to `count - 1`.' }),
-    Type.Object(
-      {
-        shards: Type.Array(
-          Type.Object({ id: Text, payload: Payload, label: Type.Optional(Text) }, closed),
-        ),
-      },
-      { ...closed, description: 'A list of shards.' },
-    ),
-    Type.Object(
-      { service: Text, env: Type.Optional(Text) },
-      { ...closed, description: 'A shard for each live instance of a service.' },
-    ),
-    Type.Object(
-      { machines: Type.String() },
-      {
-        ...closed,
-        description: 'A shard for each machine below a namespace that is neither dead nor offline.',
-      },
-    ),
-    Type.Object(
-      { sentinel: Text },
-      {
-        ...closed,
-        description:
-          'A shard for each live machine of a Sentinel application; `*`: of all applications.',
-      },
-    ),
+    Type.Object({ count: Count }, closed),
+    Type.Object({ shards: Type.Array(Shard) }, closed),
+    Type.Object({ service: Text, env: Type.Optional(Text) }, closed),
+    Type.Object({ machines: Type.String() }, closed),
+    Type.Object({ sentinel: Text }, closed),
   ],
-  { description: 'What the shards are: exactly one of these forms.' },
+  {
+    title: 'source',
+    description:
+      'What the shards are. `count`: those named `0` to `count - 1`. `shards`: a list. `service`: one for each live instance. `machines`: one for each machine below a namespace that is neither dead nor offline. `sentinel`: one for each live machine of a Sentinel application, or of all with `*`.',
+  },
 )
 export type ShardSource = Static<typeof ShardSource>
 
@@ -63,7 +46,11 @@ export const Elastic = Type.Object(
       }),
     ),
   },
-  { ...closed, description: 'For `desiredMembers`, which an autoscaler can follow.' },
+  {
+    ...closed,
+    description:
+      'The [rules](../coordination.md#elastic-groups) for `desiredMembers`, which an autoscaler can follow. The number rises at once.',
+  },
 )
 
 const SETTINGS = {
@@ -72,25 +59,27 @@ const SETTINGS = {
     Type.String({
       minLength: 1,
       description:
-        'The name of a label. Shards with a label go only to members whose label of this name has the same value.',
+        'The name of a label. Shards with a label go only to members whose label of this name has the same value. The label of an instance is its metadata with this name, or its zone for `zone`; that of a machine is its property.',
     }),
   ),
   debounceMs: Type.Optional(
     Type.Integer({
       minimum: 0,
-      description: 'How long changes are collected before shards move. Default 1,000.',
+      description:
+        'How long changes are collected before shards move. Default 1,000, at most 60,000.',
     }),
   ),
   graceMs: Type.Optional(
     Type.Integer({
       minimum: 0,
-      description: 'How long the shards of a lost member wait for its return. Default 0.',
+      description:
+        'How long the shards of a lost or restarting member wait for its return. Default 0.',
     }),
   ),
   elastic: Type.Optional(Elastic),
 }
 
-export const GroupSettings = Type.Object(SETTINGS, closed)
+export const GroupSettings = Type.Object(SETTINGS, { ...closed, title: 'settings' })
 export type GroupSettings = Static<typeof GroupSettings>
 
 export const MEMBER_STATES = ['active', 'draining', 'disabled'] as const
@@ -100,7 +89,10 @@ const MEMBER_SETTINGS = {
     Type.Integer({ minimum: 1, description: 'Its part of the shards. Default 1, up to 1,000.' }),
   ),
   capacity: Type.Optional(
-    Type.Integer({ minimum: 0, description: 'The most shards that it takes, up to 1,000.' }),
+    Type.Integer({
+      minimum: 0,
+      description: 'The most shards that it takes. Default and limit 1,000.',
+    }),
   ),
   labels: Type.Optional(Type.Record(Type.String(), Type.String())),
   state: Type.Optional(
@@ -123,13 +115,17 @@ export type MemberBody = Static<typeof MemberBody>
 export const MemberPatch = Type.Object(MEMBER_SETTINGS, closed)
 export type MemberPatch = Static<typeof MemberPatch>
 
-const Incarnation = Type.Integer({
+export const Incarnation = Type.Integer({
   ...Revision,
-  description: 'The membership: another one of the same member has another number.',
+  description: 'Identifies a membership. A member that joins anew gets another number.',
 })
 const Token = Type.Integer({
   ...Revision,
   description: 'The fencing token. Each grant of a shard has a greater one than all before.',
+})
+export const Received = Type.Integer({
+  ...Revision,
+  description: 'The last generation that the member has received.',
 })
 const Generation = Type.Integer({ description: 'The number of a change of the assignments.' })
 
@@ -161,24 +157,23 @@ export const ReportBody = Type.Object(
     inc: Incarnation,
     sequence: Type.Integer({
       ...Revision,
-      description: 'Greater with each report of a membership. A late report is ignored.',
+      description: 'Grows with each report. One that arrives after a greater one is ignored.',
     }),
-    generation: Type.Integer({
-      ...Revision,
-      description: 'The last generation that the member has received.',
-    }),
+    generation: Received,
     stopping: Type.Array(Type.String({ minLength: 1 }), {
-      description: 'Shards on which the work has not ended yet. Other revoked shards are released.',
+      description:
+        'Shards on which the work has not ended yet. All others that were revoked up to `generation` are released.',
     }),
     leaving: Type.Optional(
       Type.Boolean({
-        description: 'It starts no more work, and releases all shards that are not in `stopping`.',
+        description:
+          'The member starts no more work, gets no more shards, and releases all shards that are not in `stopping`.',
       }),
     ),
     returns: Type.Optional(
       Type.Boolean({
         description:
-          'With `leaving`: it may return, so it keeps its shards in a group with a grace.',
+          'With `leaving`: an active member keeps its shards if the group has a `graceMs`.',
       }),
     ),
     failing: Type.Optional(
@@ -192,7 +187,7 @@ export const ReportBody = Type.Object(
         ),
         {
           maxItems: FAILURE_LIMITS.perMember,
-          description: 'Failing shards with their last error.',
+          description: 'Failing shards with their last error, of up to 300 characters.',
         },
       ),
     ),
@@ -204,8 +199,8 @@ export type ReportBody = Static<typeof ReportBody>
 export const ShardFailure = Type.Object({
   shard: Type.String(),
   member: Type.String(),
-  error: Type.String({ description: 'The last error.' }),
-  since: Type.Integer({ description: 'When the member first reported it.' }),
+  error: Type.String({ description: 'The last error of a failing shard.' }),
+  since: Type.Integer({ description: 'When the member first reported the failure.' }),
 })
 export type ShardFailure = Static<typeof ShardFailure>
 
@@ -230,9 +225,11 @@ export const GroupMember = Type.Object({
   capacity: Type.Integer(),
   labels: Type.Record(Type.String(), Type.String()),
   shards: Type.Integer({ description: 'How many shards it has.' }),
-  revoking: Type.Integer({ description: 'How many shards it still has to stop.' }),
+  revoking: Type.Integer({ description: 'How many shards the member still has to stop.' }),
   failing: Type.Optional(Type.Integer({ description: 'How many of its shards fail.' })),
-  leaving: Type.Optional(Type.Boolean({ description: 'It is stopping, and gets no more shards.' })),
+  leaving: Type.Optional(
+    Type.Boolean({ description: 'The member is stopping, and gets no more shards.' }),
+  ),
 })
 export type GroupMember = Static<typeof GroupMember>
 
@@ -249,9 +246,9 @@ const Summary = {
   name: Type.String(),
   generation: Generation,
   members: Type.Integer(),
-  shards: Type.Integer({ description: 'Shards that exist.' }),
-  unassigned: Type.Integer({ description: 'Shards on which no member works.' }),
-  failing: Type.Optional(Type.Integer({ description: 'Shards on which the work fails.' })),
+  shards: Type.Integer({ description: 'How many shards exist.' }),
+  unassigned: Type.Integer({ description: 'The number of shards on which no member works.' }),
+  failing: Type.Optional(Type.Integer({ description: 'How many shards fail.' })),
   desiredMembers: Type.Union([Type.Integer(), Type.Null()], {
     description:
       'How many members the group should have; null without `elastic`, and until the first number is known.',
@@ -267,47 +264,52 @@ export const GroupList = Type.Object({
 })
 export type GroupList = Static<typeof GroupList>
 
-export const GroupView = Type.Object({
-  ...Summary,
-  settings: Type.Object(SETTINGS),
-  revision: Type.Integer({ ...Revision, description: 'The revision of the settings.' }),
-  coordinator: Type.Union([Type.String(), Type.Null()], {
-    description: 'The node that assigns the shards.',
-  }),
-  members: Type.Array(GroupMember),
-  drained: Type.Optional(
-    Type.Array(Type.String(), {
-      description: 'Members that are absent, and stay drained or disabled when they return.',
+export const GroupView = Type.Object(
+  {
+    ...Summary,
+    settings: Type.Object(SETTINGS, { title: 'settings' }),
+    revision: Type.Integer({ ...Revision, description: 'The revision of the settings.' }),
+    coordinator: Type.Union([Type.String(), Type.Null()], {
+      description: 'The node that assigns the shards.',
     }),
-  ),
-  failures: Type.Optional(
-    Type.Array(ShardFailure, { description: 'Up to 100 of the failing shards.' }),
-  ),
-  idle: Type.Record(Type.String(), Type.Integer(), {
-    description:
-      'Unassigned shards by reason: `no_member`, `affinity` (no member has the label), `capacity` (all members are full), `awaiting_release` (the last owner has not stopped yet), `pending` (a node is about to assign them), `limit` (all groups together have too many shards).',
-  }),
-  recent: Type.Array(
-    Type.Object({
-      generation: Generation,
-      at: Type.Integer(),
-      granted: Type.Integer(),
-      revoked: Type.Integer(),
+    members: Type.Array(GroupMember),
+    drained: Type.Optional(
+      Type.Array(Type.String(), {
+        description: 'Members that are absent, and stay drained or disabled when they return.',
+      }),
+    ),
+    failures: Type.Optional(
+      Type.Array(ShardFailure, { description: 'Up to 100 of the failing shards, oldest first.' }),
+    ),
+    idle: Type.Record(Type.String(), Type.Integer(), {
+      description:
+        'Unassigned shards by reason: `no_member`, `affinity` (no member has the label), `capacity` (all members are full), `awaiting_release` (the last owner has not stopped yet), `pending` (a node is about to assign them), `limit` (all groups together have too many shards).',
     }),
-    { description: 'The latest changes, newest first.' },
-  ),
-})
+    recent: Type.Array(
+      Type.Object({
+        generation: Generation,
+        at: Type.Integer(),
+        granted: Type.Integer(),
+        revoked: Type.Integer(),
+      }),
+      { description: 'The latest changes, newest first.' },
+    ),
+  },
+  { title: 'group' },
+)
 export type GroupView = Static<typeof GroupView>
 
 export const ShardView = Type.Object({
   id: Type.String(),
   owner: Type.Union([Type.String(), Type.Null()]),
   token: Type.Optional(Token),
-  reason: Type.Optional(Type.Enum([...IDLE_REASONS])),
-  from: Type.Optional(Type.String({ description: 'The member that still has to stop it.' })),
+  reason: Type.Optional(Type.Enum([...IDLE_REASONS], { description: 'Why `owner` is null.' })),
+  from: Type.Optional(
+    Type.String({ description: 'The member that still has to stop a moving shard.' }),
+  ),
   to: Type.Optional(Type.String({ description: 'The member that waits for it.' })),
   payload: Type.Optional(Type.String()),
-  error: Type.Optional(Type.String({ description: 'The last error, if the work on it fails.' })),
+  error: Type.Optional(Type.String({ description: 'The last error of a failing shard.' })),
 })
 export type ShardView = Static<typeof ShardView>
 

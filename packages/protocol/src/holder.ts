@@ -13,26 +13,35 @@ export const HolderKind = Type.Enum(['lease', 'session'])
 export type HolderKind = Static<typeof HolderKind>
 
 export const Held = Type.Object({
-  kind: Type.Enum(['key', 'lock', 'election', 'group']),
+  kind: Type.Enum(['key', 'lock', 'election', 'group'], {
+    description: '`election`: the holder leads it. `group`: the holder is a member.',
+  }),
   name: Type.String(),
 })
 export type Held = Static<typeof Held>
 
 export const Holder = Type.Object({
   kind: HolderKind,
-  id: Type.String({ description: 'That of a lease is a whole number.' }),
-  name: Type.String(),
+  id: Type.String({ description: 'A text; that of a lease has only digits.' }),
+  name: Type.String({ description: 'May be empty.' }),
   protocol: Type.String({ description: '`native`, `raftd` or `consul`.' }),
-  owner: Type.Optional(Type.String({ description: 'Only from a node with an access file.' })),
-  node: Type.Optional(Type.String({ description: 'The node that a session names.' })),
+  owner: Type.Optional(
+    Type.String({ description: 'Its principal, if its node had an access file.' }),
+  ),
+  node: Type.Optional(
+    Type.String({ description: 'Of a session: the node that its client has named.' }),
+  ),
   ttlMs: Type.Optional(
     Type.Integer({
-      description: 'A session lasts twice as long, or without it until it is ended.',
+      description:
+        'A session ends twice this time after its last renewal. Absent if it has no ttl.',
     }),
   ),
   atEnd: Type.Enum(['release', 'delete'], { description: 'What its end does to its keys.' }),
-  holds: Type.Array(Held, { description: 'Up to 10.' }),
-  holdsMore: Type.Boolean(),
+  holds: Type.Array(Held, {
+    description: 'Up to 10. A place in a queue is not listed, nor a key inside a lease of raftd.',
+  }),
+  holdsMore: Type.Boolean({ description: 'Whether it holds more than these.' }),
 })
 export type Holder = Static<typeof Holder>
 

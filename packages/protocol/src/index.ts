@@ -9,13 +9,7 @@ export { AgentRuleList } from './agent-rule-list.ts'
 export { Policy, Rights, type Decision, type Need } from './rights.ts'
 export { Identity } from './whoami.ts'
 export { API_BASE, BACKUP_TYPE, HEADERS } from './headers.ts'
-export {
-  RESTORE_STATES,
-  RestoreAnswer,
-  RestoreStatus,
-  SubtreeChange,
-  type RestoreState,
-} from './backup.ts'
+export { RestoreAnswer, RestoreStatus, SubtreeChange, type RestoreState } from './backup.ts'
 export { restoreEffects, restoreWarnings, STALE_BACKUP } from './restore-text.ts'
 export {
   CatalogAdmission,
@@ -80,8 +74,6 @@ export type { HistoryEventName, Verdict } from './explain.ts'
 export {
   AckBody,
   AssignmentView,
-  CheckpointBody,
-  CheckpointView,
   GroupList,
   GroupMember,
   GroupSettings,
@@ -143,7 +135,6 @@ export {
   KvList,
   KvPutAnswer,
   KvRetention,
-  KvRetentionBody,
   KvRetentionRule,
   KvVersion,
   LeaseId,
@@ -153,9 +144,6 @@ export {
   GrantAnswer,
   GrantBody,
   KeepAliveAnswer,
-  KeepAliveBody,
-  LEASE_KINDS,
-  LEASE_STATES,
   LeaseList,
   LeaseSummary,
   LeaseView,
@@ -259,15 +247,7 @@ export {
 export { parseJsonText, withFlagsAsText } from './json-text.ts'
 export { decodePem, decodeText, type TextOptions } from './text-file.ts'
 export { ServiceTimeline, TimelineEvent } from './timeline.ts'
-export {
-  COMPARE_OPS,
-  TxnAnswer,
-  TxnBody,
-  TxnCompare,
-  TxnOperation,
-  TxnResult,
-  type CompareOp,
-} from './txn.ts'
+export { TxnAnswer, TxnBody, TxnCompare, TxnOperation, TxnResult } from './txn.ts'
 export {
   ByeEvent,
   ChangeEvent,

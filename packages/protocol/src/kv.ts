@@ -23,7 +23,8 @@ export const Key = Type.String({ minLength: 1, description: '1 to 1,900 bytes of
 
 /** A number of JSON would round them. The catalog checks the range. */
 export const KeyFlags = Type.String({
-  description: "The flags of Consul's clients: an unsigned number of 64 bits, in decimal.",
+  description:
+    'The [flags of Consul](consul.md#keys-and-sessions) as a decimal text of up to 64 bits, such as `"42"`. A list omits 0.',
 })
 
 export const KeySession = Type.Object(
@@ -33,15 +34,18 @@ export const KeySession = Type.Object(
     node: Type.Optional(Type.String()),
     owner: Type.Optional(Type.String()),
   },
-  { description: 'The session that holds the key. Only its id, unless the caller may read it.' },
+  {
+    description:
+      'The session that holds the key. It has only its `id` if the caller may not read it, or if it has just ended.',
+  },
 )
 export type KeySession = Static<typeof KeySession>
 
 export const KvEntry = Type.Object({
   key: Type.String(),
   valueBase64: Type.Optional(Type.String({ description: 'Omitted with `keysOnly`.' })),
-  modRevision: Type.Integer({ description: 'Revision of its last put.' }),
-  createRevision: Type.Integer({ description: 'Revision of the put that created it.' }),
+  modRevision: Type.Integer({ description: 'The revision of the last put of the key.' }),
+  createRevision: Type.Integer({ description: 'The revision of the put that created the key.' }),
   lease: Type.Optional(
     Type.Integer({ description: 'The lease with which the key ends; absent if there is none.' }),
   ),
@@ -60,22 +64,20 @@ export type KvList = Static<typeof KvList>
 
 export const KvPutAnswer = Type.Object({
   key: Type.String(),
-  modRevision: Type.Integer(),
-  createRevision: Type.Integer(),
+  modRevision: KvEntry.properties.modRevision,
+  createRevision: KvEntry.properties.createRevision,
   created: Type.Boolean({ description: 'Whether the put created the key.' }),
 })
 export type KvPutAnswer = Static<typeof KvPutAnswer>
 
 export const KvDeleted = Type.Object({
-  deleted: Type.Integer({ description: 'Number of deleted keys.' }),
+  deleted: Type.Integer({ description: 'How many were deleted.' }),
 })
 export type KvDeleted = Static<typeof KvDeleted>
 
 export const KvVersion = Type.Object({
-  revision: Type.Integer({ description: 'Revision of the write.' }),
-  at: Type.Optional(
-    Type.Integer({ description: 'Epoch milliseconds; absent if the write was not recorded.' }),
-  ),
+  revision: Type.Integer({ description: 'Of a version: the revision of its write.' }),
+  at: Type.Optional(Type.Integer({ description: 'The time of the write, if it was recorded.' })),
   principal: Type.Optional(Type.String({ description: 'Only from a node with an access file.' })),
   deleted: Type.Boolean({ description: 'Whether the write deleted the key.' }),
   bytes: Type.Integer({ description: 'The length of the value.' }),
@@ -86,29 +88,34 @@ export type KvVersion = Static<typeof KvVersion>
 
 export const KvHistory = Type.Object({
   key: Type.String(),
-  keeps: Type.Integer({ description: 'How many earlier versions are kept; 0: none.' }),
-  modRevision: Type.Integer({ description: 'Of the key; 0: it does not exist.' }),
+  keeps: Type.Integer({
+    description: 'How many earlier versions are kept. With 0, the list is empty.',
+  }),
+  modRevision: Type.Integer({ description: 'That of the key, or 0 if it does not exist.' }),
   versions: Type.Array(KvVersion, {
     description: 'The newest first. If the key exists, the first is its present value.',
   }),
 })
 export type KvHistory = Static<typeof KvHistory>
 
+const KEPT = { minimum: 0, maximum: 100 }
 const Versions = Type.Integer({
-  minimum: 0,
-  maximum: 100,
+  ...KEPT,
   description: 'Earlier versions of each key; 0 excludes the prefix from a shorter one.',
 })
 
 export const KvRetentionBody = Type.Object({ versions: Versions }, { additionalProperties: false })
 export type KvRetentionBody = Static<typeof KvRetentionBody>
 
-export const KvRetentionRule = Type.Object({ prefix: Type.String(), versions: Versions })
+export const KvRetentionRule = Type.Object({ prefix: Type.String(), versions: Type.Integer(KEPT) })
 export type KvRetentionRule = Static<typeof KvRetentionRule>
 
 export const KvRetention = Type.Object({
   rules: Type.Array(KvRetentionRule),
   bytes: Type.Integer({ description: 'The size of all versions.' }),
-  maxBytes: Type.Integer({ description: 'Above it, the largest user loses its oldest versions.' }),
+  maxBytes: Type.Integer({
+    description:
+      'Above it, the [largest user](../keys.md#history-and-rollback) loses its oldest versions.',
+  }),
 })
 export type KvRetention = Static<typeof KvRetention>

@@ -40,7 +40,9 @@ export const GrantAnswer = Type.Object({
 })
 export type GrantAnswer = { id: number; name: string; ttlMs: number; state: LeaseState }
 
-const Kind = Type.Enum([...LEASE_KINDS], { description: 'The protocol that granted the lease.' })
+const Kind = Type.Enum([...LEASE_KINDS], {
+  description: 'The protocol that granted the lease: this API, or [raftd](raftd.md).',
+})
 
 export const LeaseSummary = Type.Object({ ...GrantAnswer.properties, kind: Kind })
 export type LeaseSummary = GrantAnswer & { kind: LeaseKind }

@@ -12,19 +12,34 @@ export type CompareOp = (typeof COMPARE_OPS)[number]
 
 const closed = { additionalProperties: false } as const
 
-const Op = Type.Optional(Type.Enum([...COMPARE_OPS], { description: 'Default `=`.' }))
+const op = Type.Optional(
+  Type.Enum([...COMPARE_OPS], {
+    description:
+      'How the revision of the key must compare with the given one; default `=`. A missing key has 0.',
+  }),
+)
 /** An empty prefix means every key. */
 const Prefix = Type.String()
-const Base64 = Type.String({ description: 'Up to 1 MiB, in base64.' })
+const Base64 = Type.String({ description: 'The exact value, up to 1 MiB.' })
+const exists = Type.Boolean({ description: 'Whether the key must exist, or must not.' })
+const empty = Type.Literal(true, { description: 'Always `true`: no key must have the prefix.' })
+const unchangedSince = Type.Integer({
+  ...Revision,
+  description:
+    'No existing key with the prefix must have been put after this revision. Deletes do not count.',
+})
 
-export const TxnCompare = Type.Union([
-  Type.Object({ key: Key, exists: Type.Boolean() }, closed),
-  Type.Object({ key: Key, modRevision: Revision, op: Op }, closed),
-  Type.Object({ key: Key, createRevision: Revision, op: Op }, closed),
-  Type.Object({ key: Key, valueBase64: Base64 }, closed),
-  Type.Object({ prefix: Prefix, empty: Type.Literal(true) }, closed),
-  Type.Object({ prefix: Prefix, unchangedSince: Revision }, closed),
-])
+export const TxnCompare = Type.Union(
+  [
+    Type.Object({ key: Key, exists }, closed),
+    Type.Object({ key: Key, modRevision: Revision, op }, closed),
+    Type.Object({ key: Key, createRevision: Revision, op }, closed),
+    Type.Object({ key: Key, valueBase64: Base64 }, closed),
+    Type.Object({ prefix: Prefix, empty }, closed),
+    Type.Object({ prefix: Prefix, unchangedSince }, closed),
+  ],
+  { title: 'compare' },
+)
 export type TxnCompare =
   | { key: string; exists: boolean }
   | { key: string; modRevision: number; op?: CompareOp }
@@ -33,35 +48,34 @@ export type TxnCompare =
   | { prefix: string; empty: true }
   | { prefix: string; unchangedSince: number }
 
-export const TxnOperation = Type.Union([
-  Type.Object(
-    {
-      put: Type.Object(
-        {
-          key: Key,
-          valueBase64: Base64,
-          lease: Type.Optional(LeaseId),
-          flags: Type.Optional(KeyFlags),
-        },
-        closed,
-      ),
-    },
-    closed,
-  ),
-  Type.Object({ delete: Type.Object({ key: Key }, closed) }, closed),
-  Type.Object(
-    { deletePrefix: Type.Object({ prefix: Type.String({ minLength: 1 }) }, closed) },
-    closed,
-  ),
-  Type.Object({ get: Type.Object({ key: Key }, closed) }, closed),
-])
+const Put = Type.Object(
+  { key: Key, valueBase64: Base64, lease: Type.Optional(LeaseId), flags: Type.Optional(KeyFlags) },
+  closed,
+)
+
+export const TxnOperation = Type.Union(
+  [
+    Type.Object({ put: Put }, closed),
+    Type.Object({ delete: Type.Object({ key: Key }, closed) }, closed),
+    Type.Object(
+      { deletePrefix: Type.Object({ prefix: Type.String({ minLength: 1 }) }, closed) },
+      closed,
+    ),
+    Type.Object({ get: Type.Object({ key: Key }, closed) }, closed),
+  ],
+  { title: 'operation' },
+)
 export type TxnOperation = Static<typeof TxnOperation>
 
 export const TxnBody = Type.Object(
   {
     compares: Type.Optional(Type.Array(TxnCompare, { description: 'Up to 96.' })),
-    then: Type.Optional(Type.Array(TxnOperation, { description: 'Run if all compares succeed.' })),
-    otherwise: Type.Optional(Type.Array(TxnOperation, { description: 'Run if a compare fails.' })),
+    then: Type.Optional(
+      Type.Array(TxnOperation, { description: 'Run in order if all compares are true.' }),
+    ),
+    otherwise: Type.Optional(
+      Type.Array(TxnOperation, { description: 'Run if a compare is false.' }),
+    ),
   },
   closed,
 )
@@ -89,6 +103,9 @@ export const TxnAnswer = Type.Object({
     description:
       'Revision of the change; without a change, the revision at which the compares ran.',
   }),
-  results: Type.Array(TxnResult, { description: 'One for each operation that ran.' }),
+  results: Type.Array(TxnResult, {
+    description:
+      'One for each operation that ran. A `get` sees the operations before it, and is null for a missing key.',
+  }),
 })
 export type TxnAnswer = Static<typeof TxnAnswer>

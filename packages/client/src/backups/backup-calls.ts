@@ -4,18 +4,10 @@
  * @module
  */
 
-import {
-  API_BASE,
-  BACKUP_TYPE,
-  hasCode,
-  RegistryError,
-  type RestoreAnswer,
-  type RestoreStatus,
-} from '@rollcall/protocol'
+import { BACKUP_TYPE, hasCode, RegistryError } from '@rollcall/protocol'
+import type { RestoreAnswer, RestoreStatus } from '@rollcall/protocol'
 import type { Call, HttpTransport, OpenStream } from '../http/http-transport.ts'
-import { withQuery } from '../http/paths.ts'
-
-const PATH = `${API_BASE}/restore`
+import { callTo, type AnswerTo } from '../http/routes.ts'
 
 export interface BackupOptions {
   /**
@@ -33,8 +25,8 @@ export async function openBackup(
   headers: Readonly<Record<string, string>> = {},
 ): Promise<OpenStream> {
   const open = (stale?: '1'): Promise<OpenStream> => {
-    const path = withQuery(`${API_BASE}/backup`, { stale })
-    return transport.open({ method: 'GET', path, headers, streams: BACKUP_TYPE, signal })
+    const request = { query: { stale }, headers, streams: BACKUP_TYPE, signal }
+    return transport.open(callTo('GET /backup', request))
   }
   try {
     return await open()
@@ -69,26 +61,25 @@ export async function sendRestore(
   file: Pick<Call, 'upload' | 'bytes' | 'headers'>,
   { ns, dryRun, consulServices, signal }: RestoreOptions,
 ): Promise<RestoreAnswer> {
-  const upload = transport.upload({
+  const call = callTo('POST /restore', {
     ...file,
-    method: 'POST',
-    path: withQuery(PATH, {
+    query: {
       ns,
       dryRun: dryRun === true ? '1' : undefined,
       consulServices: consulServices === true ? '1' : undefined,
-    }),
+    },
     headers: { 'content-type': BACKUP_TYPE, ...file.headers },
     timeoutMs: Number.POSITIVE_INFINITY,
     signal,
   })
-  const answer = await upload.catch((error: unknown) => {
+  const answer = await transport.upload(call).catch((error: unknown) => {
     throw lostAnswer(error, ns) ?? error
   })
-  return answer.body as RestoreAnswer
+  return (answer as AnswerTo<'POST /restore'>).body
 }
 
 export async function restoreStatus(transport: HttpTransport): Promise<RestoreStatus> {
-  return (await transport.call({ method: 'GET', path: PATH })).body as RestoreStatus
+  return ((await transport.call(callTo('GET /restore', {}))) as AnswerTo<'GET /restore'>).body
 }
 
 /** Unlike a write, a whole restore cannot be repeated, so the error says how to check its outcome. */

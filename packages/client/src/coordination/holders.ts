@@ -4,16 +4,10 @@
  * @module
  */
 
-import {
-  API_BASE,
-  type Holder,
-  type HolderKind,
-  type HolderList,
-  type HeldKey,
-  type HeldKeyList,
-  type SessionView,
-} from '@rollcall/protocol'
-import type { CatalogCalls, ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import type { HeldKey, HeldKeyList, Holder, HolderKind } from '@rollcall/protocol'
+import type { HolderList, SessionView } from '@rollcall/protocol'
+import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import type { Calls } from '../http/calls.ts'
 import { everyPage, type PageQuery } from '../http/pages.ts'
 
 export interface HolderQuery extends ReadOptions {
@@ -32,17 +26,17 @@ export interface HeldKeyQuery extends ReadOptions {
 
 /** Leases, and the sessions of Consul's clients. Nodes before 0.4.0 answer `route_not_found`. */
 export class Holders {
-  readonly #calls: CatalogCalls
+  readonly #calls: Calls
 
-  constructor(calls: CatalogCalls) {
+  constructor(calls: Calls) {
     this.#calls = calls
   }
 
   /** Reads one page of holders, by name. */
   async list(query: HolderQuery & Partial<PageQuery> = {}): Promise<HolderList> {
     const { name, kind, limit, cursor } = query
-    const call = { query: { name, kind, limit, cursor } }
-    return (await this.#calls.read(`${API_BASE}/holders`, query, call)).body as HolderList
+    const request = { query: { name, kind, limit, cursor } }
+    return (await this.#calls.read('GET /holders', request, query)).body
   }
 
   /** Iterates over all holders and fetches pages on demand. */
@@ -54,8 +48,8 @@ export class Holders {
   /** Reads one page of the keys that sessions hold, in byte order. */
   async keys(query: HeldKeyQuery & Partial<PageQuery> = {}): Promise<HeldKeyList> {
     const { prefix, session, limit, cursor } = query
-    const call = { query: { prefix, session, limit, cursor } }
-    return (await this.#calls.read(`${API_BASE}/held-keys`, query, call)).body as HeldKeyList
+    const request = { query: { prefix, session, limit, cursor } }
+    return (await this.#calls.read('GET /held-keys', request, query)).body
   }
 
   /** Iterates over all keys that sessions hold and fetches pages on demand. */
@@ -66,7 +60,7 @@ export class Holders {
 
   /** Reads a session. Throws `session_not_found`. */
   async session(id: string, options: ReadOptions = {}): Promise<SessionView> {
-    return (await this.#calls.read(pathOf(id), options)).body as SessionView
+    return (await this.#calls.read('GET /sessions/{id}', { params: { id } }, options)).body
   }
 
   /**
@@ -74,10 +68,6 @@ export class Holders {
    * session, but the response was lost and the call was repeated.
    */
   async endSession(id: string, options: Pick<WriteOptions, 'signal'> = {}): Promise<void> {
-    await this.#calls.repeatable({ method: 'DELETE', path: pathOf(id), ...options })
+    await this.#calls.send('DELETE /sessions/{id}', { params: { id }, ...options })
   }
-}
-
-function pathOf(id: string): string {
-  return `${API_BASE}/sessions/${encodeURIComponent(id)}`
 }

@@ -4,20 +4,12 @@
  * @module
  */
 
-import {
-  API_BASE,
-  type GrantAnswer,
-  type KeepAliveAnswer,
-  type LeaseList,
-  type LeaseSummary,
-  type LeaseView,
-  type RenewedLease,
-} from '@rollcall/protocol'
-import type { CatalogCalls, ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import type { GrantAnswer, KeepAliveAnswer, LeaseList } from '@rollcall/protocol'
+import type { LeaseSummary, LeaseView, RenewedLease } from '@rollcall/protocol'
+import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
+import type { Calls } from '../http/calls.ts'
 import type { Call } from '../http/http-transport.ts'
 import { everyPage, type PageQuery } from '../http/pages.ts'
-
-const PATH = `${API_BASE}/leases`
 
 export interface LeaseListQuery extends ReadOptions {
   /** Only leases whose name starts with this. */
@@ -31,9 +23,9 @@ export type KeepAliveOptions = Pick<Call, 'timeoutMs' | 'signal'>
 
 /** Leases. A key that is put with a lease is deleted when the lease ends. */
 export class Leases {
-  readonly #calls: CatalogCalls
+  readonly #calls: Calls
 
-  constructor(calls: CatalogCalls) {
+  constructor(calls: Calls) {
     this.#calls = calls
   }
 
@@ -42,22 +34,18 @@ export class Leases {
     { ttlMs, name }: { readonly ttlMs: number; readonly name?: string },
     options: WriteOptions = {},
   ): Promise<GrantAnswer> {
-    const body = { ttlMs, ...(name === undefined ? {} : { name }) }
-    const answer = await this.#calls.write({ method: 'POST', path: PATH, body }, options)
-    return answer.body as GrantAnswer
+    return (await this.#calls.write('POST /leases', { body: { ttlMs, name } }, options)).body
   }
 
   /** Reads a lease with its keys. Throws `lease_not_found`. */
   async get(id: number, options: ReadOptions = {}): Promise<LeaseView> {
-    const answer = await this.#calls.read(pathOf(id), options)
-    return answer.body as LeaseView
+    return (await this.#calls.read('GET /leases/{id}', { params: { id } }, options)).body
   }
 
   /** Reads one page of leases, by name and id. */
   async list(query: LeaseListQuery = {}): Promise<LeaseList> {
     const { name, limit, cursor } = query
-    const answer = await this.#calls.read(PATH, query, { query: { name, limit, cursor } })
-    return answer.body as LeaseList
+    return (await this.#calls.read('GET /leases', { query: { name, limit, cursor } }, query)).body
   }
 
   /** Iterates over all leases and fetches pages on demand. */
@@ -73,9 +61,8 @@ export class Leases {
    * `lease_not_found`.
    */
   async keepAlive(id: number, options: KeepAliveOptions = {}): Promise<RenewedLease> {
-    const path = `${pathOf(id)}/keepalive`
-    const answer = await this.#calls.repeatable({ method: 'POST', path, ...options })
-    return answer.body as RenewedLease
+    const request = { params: { id }, ...options }
+    return (await this.#calls.send('POST /leases/{id}/keepalive', request)).body
   }
 
   /** Renews up to 10,000 leases; `missing` are those that have ended. */
@@ -83,9 +70,8 @@ export class Leases {
     ids: readonly number[],
     options: KeepAliveOptions = {},
   ): Promise<KeepAliveAnswer> {
-    const call = { method: 'POST', path: `${PATH}/keepalive`, body: { ids }, ...options } as const
-    const answer = await this.#calls.repeatable(call)
-    return answer.body as KeepAliveAnswer
+    const request = { body: { ids: [...ids] }, ...options }
+    return (await this.#calls.send('POST /leases/keepalive', request)).body
   }
 
   /**
@@ -93,10 +79,6 @@ export class Leases {
    * ended the lease, but the response was lost and the call was repeated.
    */
   async revoke(id: number, options: Pick<WriteOptions, 'signal'> = {}): Promise<void> {
-    await this.#calls.repeatable({ method: 'DELETE', path: pathOf(id), ...options })
+    await this.#calls.send('DELETE /leases/{id}', { params: { id }, ...options })
   }
-}
-
-function pathOf(id: number): string {
-  return `${PATH}/${id}`
 }

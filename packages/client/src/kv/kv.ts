@@ -4,37 +4,19 @@
  * @module
  */
 
-import {
-  API_BASE,
-  HEADERS,
-  RegistryError,
-  type KeySession,
-  type KvDeleted,
-  type KvEntry as SentEntry,
-  type KvHistory,
-  type KvList,
-  type KvPutAnswer,
-  type KvVersion,
-} from '@rollcall/protocol'
+import { HEADERS, RegistryError, type KeySession, type KvHistory } from '@rollcall/protocol'
+import type { KvEntry as SentEntry, KvPutAnswer, KvVersion } from '@rollcall/protocol'
 import { deletion, unlessAbsent, type Deleted } from '../catalog/absence.ts'
-import {
-  numberIn,
-  revisionOf,
-  type CatalogCalls,
-  type ReadOptions,
-  type WriteOptions,
-} from '../catalog/catalog-calls.ts'
+import { numberIn, revisionOf } from '../catalog/catalog-calls.ts'
+import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import type { Answer } from '../http/answers.ts'
+import type { Calls } from '../http/calls.ts'
 import { KvRetention } from './kv-retention.ts'
 import { rollBack, type KvRollbackOptions, type KvRolledBack } from './kv-rollback.ts'
 import { watchKv, type KvWatchEvent, type KvWatchQuery } from './kv-watch.ts'
 import { everyPage, type PageQuery } from '../http/pages.ts'
-import { withQuery } from '../http/paths.ts'
 import type { WatchOptions } from '../http/reconnecting.ts'
 import { bytesOf, fromBase64, type Value } from '../catalog/values.ts'
-
-const PATH = `${API_BASE}/kv`
-const HISTORY_PATH = `${API_BASE}/kv-history`
 
 export interface KvEntry {
   readonly key: string
@@ -97,10 +79,10 @@ export interface KvDeleteOptions extends WriteOptions {
 export class Kv {
   /** The prefixes whose keys have a history. */
   readonly retention: KvRetention
-  readonly #calls: CatalogCalls
+  readonly #calls: Calls
   readonly #watchOptions: WatchOptions
 
-  constructor(calls: CatalogCalls, watchOptions: WatchOptions) {
+  constructor(calls: Calls, watchOptions: WatchOptions) {
     this.retention = new KvRetention(calls)
     this.#calls = calls
     this.#watchOptions = watchOptions
@@ -108,7 +90,7 @@ export class Kv {
 
   /** Reads a key; undefined if it does not exist. */
   async get(key: string, options: ReadOptions = {}): Promise<KvEntry | undefined> {
-    const read = this.#calls.read(pathOf(key), options, { expects: 'bytes' })
+    const read = this.#calls.read('GET /kv/{key}', { params: { key }, expects: 'bytes' }, options)
     const answer = await unlessAbsent('key_not_found', read)
     return answer && entryOf(key, answer)
   }
@@ -116,17 +98,14 @@ export class Kv {
   /** Throws `revision_conflict`, or `lease_not_found` if the lease has ended. */
   async put(key: string, value: Value, options: KvPutOptions = {}): Promise<KvPutAnswer> {
     const { ifRevision, lease } = options
-    const path = withQuery(pathOf(key), { ifRevision, lease })
-    const call = { method: 'PUT', path, bytes: bytesOf(value) } as const
-    const answer = await this.#calls.write(call, options)
-    return answer.body as KvPutAnswer
+    const request = { params: { key }, query: { ifRevision, lease }, bytes: bytesOf(value) }
+    return (await this.#calls.write('PUT /kv/{key}', request, options)).body
   }
 
   /** Deletes a key. `deleted` is false if it did not exist. Throws `revision_conflict`. */
   async delete(key: string, options: KvDeleteOptions = {}): Promise<Deleted> {
-    const path = withQuery(pathOf(key), { ifRevision: options.ifRevision })
-    const write = this.#calls.write({ method: 'DELETE', path }, options)
-    return await deletion('key_not_found', write)
+    const request = { params: { key }, query: { ifRevision: options.ifRevision } }
+    return await deletion('key_not_found', this.#calls.write('DELETE /kv/{key}', request, options))
   }
 
   /**
@@ -136,25 +115,17 @@ export class Kv {
     prefix: string,
     options: WriteOptions = {},
   ): Promise<{ readonly deleted: number; readonly revision: number }> {
-    const path = withQuery(PATH, { prefix })
-    const answer = await this.#calls.write({ method: 'DELETE', path }, options)
-    return { ...(answer.body as KvDeleted), revision: revisionOf(answer) }
+    const answer = await this.#calls.write('DELETE /kv', { query: { prefix } }, options)
+    return { ...answer.body, revision: revisionOf(answer) }
   }
 
   /** Reads one page of keys, in byte order. */
   async list(query: KvListQuery = {}): Promise<KvPage> {
-    const { prefix, limit, cursor, keysOnly, separator, contains } = query
-    const answer = await this.#calls.read(PATH, query, {
-      query: {
-        prefix,
-        limit,
-        cursor,
-        separator,
-        contains,
-        keysOnly: keysOnly === true ? '1' : undefined,
-      },
-    })
-    const { entries, folders, next, revision } = answer.body as KvList
+    const { prefix, limit, cursor, separator, contains } = query
+    const keysOnly = query.keysOnly === true ? '1' : undefined
+    const request = { query: { prefix, limit, cursor, separator, contains, keysOnly } } as const
+    const answer = await this.#calls.read('GET /kv', request, query)
+    const { entries, folders, next, revision } = answer.body
     return { entries: entries.map(listed), ...(folders && { folders }), next, revision }
   }
 
@@ -168,15 +139,16 @@ export class Kv {
 
   /** Lists the last versions of a key, the newest first, without their values. */
   async history(key: string, options: ReadOptions = {}): Promise<KvHistory> {
-    return (await this.#calls.read(pathOf(key, HISTORY_PATH), options)).body as KvHistory
+    return (await this.#calls.read('GET /kv-history/{key}', { params: { key } }, options)).body
   }
 
   /** Reads one version of a key. Throws `key_not_found` if the history does not have it. */
   async version(key: string, revision: number, options: ReadOptions = {}): Promise<KvVersionValue> {
-    const answer = await this.#calls.read(pathOf(key, HISTORY_PATH), options, {
-      query: { revision },
-    })
-    const [{ valueBase64, ...version }] = (answer.body as { versions: [KvVersion] }).versions
+    const request = { params: { key }, query: { revision } }
+    const [found] = (await this.#calls.read('GET /kv-history/{key}', request, options)).body
+      .versions
+    if (!found) throw new RegistryError('internal', 'The response of the registry has no version.')
+    const { valueBase64, ...version } = found
     return valueBase64 === undefined ? version : { ...version, value: fromBase64(valueBase64) }
   }
 
@@ -202,10 +174,6 @@ export class Kv {
 export function listed({ valueBase64, ...entry }: SentEntry): ListedKey {
   if (valueBase64 === undefined) return entry
   return { ...entry, value: fromBase64(valueBase64) }
-}
-
-function pathOf(key: string, base: string = PATH): string {
-  return `${base}/${encodeURIComponent(key)}`
 }
 
 function entryOf(key: string, answer: Answer): KvEntry {

@@ -4,15 +4,11 @@
  * @module
  */
 
-import {
-  API_BASE,
-  type TxnAnswer as SentAnswer,
-  type TxnCompare as SentCompare,
-  type TxnOperation as SentOperation,
-  type TxnResult as SentResult,
-} from '@rollcall/protocol'
-import type { CatalogCalls, WriteOptions } from '../catalog/catalog-calls.ts'
+import type { TxnCompare as SentCompare, TxnOperation as SentOperation } from '@rollcall/protocol'
+import type { TxnResult as SentResult } from '@rollcall/protocol'
+import type { WriteOptions } from '../catalog/catalog-calls.ts'
 import { base64Of, fromBase64, type Value } from '../catalog/values.ts'
+import type { Calls } from '../http/calls.ts'
 
 /** A condition. The revisions of a missing key are 0. */
 export type TxnCompare =
@@ -54,20 +50,14 @@ export interface TxnAnswer {
   readonly results: readonly TxnResult[]
 }
 
-export async function sendTxn(
-  calls: CatalogCalls,
-  txn: Txn,
-  options: WriteOptions,
-): Promise<TxnAnswer> {
+export async function sendTxn(calls: Calls, txn: Txn, options: WriteOptions): Promise<TxnAnswer> {
   const { compares = [], then = [], otherwise = [] } = txn
   const body = {
     compares: compares.map(sentCompare),
     then: then.map(sentOperation),
     otherwise: otherwise.map(sentOperation),
   }
-  const call = { method: 'POST', path: `${API_BASE}/txn`, body } as const
-  const answer = await calls.write(call, options)
-  const { results, ...rest } = answer.body as SentAnswer
+  const { results, ...rest } = (await calls.write('POST /txn', { body }, options)).body
   return { ...rest, results: results.map(resultOf) }
 }
 

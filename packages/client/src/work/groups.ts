@@ -4,33 +4,14 @@
  * @module
  */
 
-import {
-  API_BASE,
-  HEADERS,
-  type AssignmentView,
-  type CheckpointView,
-  type GroupList,
-  type GroupSettings,
-  type GroupSummary,
-  type GroupView,
-  type JoinedMember,
-  type MemberBody,
-  type MemberPatch,
-  type ReportBody,
-  type ShardList,
-  type ShardView,
-} from '@rollcall/protocol'
-import {
-  revisionOf,
-  type CatalogCalls,
-  type ReadOptions,
-  type WriteOptions,
-} from '../catalog/catalog-calls.ts'
+import { HEADERS, type AssignmentView, type GroupList } from '@rollcall/protocol'
+import type { GroupSettings, GroupSummary, GroupView, JoinedMember } from '@rollcall/protocol'
+import type { MemberBody, MemberPatch, ReportBody, ShardList, ShardView } from '@rollcall/protocol'
+import { revisionOf, type ReadOptions, type WriteOptions } from '../catalog/catalog-calls.ts'
+import type { Calls } from '../http/calls.ts'
 import { everyPage, type PageQuery } from '../http/pages.ts'
-import { withQuery } from '../http/paths.ts'
+import { waitText } from '../http/paths.ts'
 import { base64Of, fromBase64, type Value } from '../catalog/values.ts'
-
-const PATH = `${API_BASE}/groups`
 
 export interface GroupListQuery extends ReadOptions {
   /** Only groups whose name starts with this. */
@@ -69,9 +50,9 @@ export type MemberAt = Pick<JoinedMember, 'group' | 'member'>
 
 /** Worker groups, which divide shards among their members. */
 export class Groups {
-  readonly #calls: CatalogCalls
+  readonly #calls: Calls
 
-  constructor(calls: CatalogCalls) {
+  constructor(calls: Calls) {
     this.#calls = calls
   }
 
@@ -84,21 +65,19 @@ export class Groups {
     settings: GroupSettings,
     { ifRevision, ...options }: WriteOptions & { readonly ifRevision?: number } = {},
   ): Promise<GroupView> {
-    const path = withQuery(pathOf(name), { ifRevision })
-    const answer = await this.#calls.write({ method: 'PUT', path, body: settings }, options)
-    return answer.body as GroupView
+    const request = { params: { name }, query: { ifRevision }, body: settings }
+    return (await this.#calls.write('PUT /groups/{name}', request, options)).body
   }
 
   /** Reads a group with its members. Throws `group_not_found`. */
   async get(name: string, options: ReadOptions = {}): Promise<GroupView> {
-    return (await this.#calls.read(pathOf(name), options)).body as GroupView
+    return (await this.#calls.read('GET /groups/{name}', { params: { name } }, options)).body
   }
 
   /** Reads one page of the groups, by name. */
   async list(query: GroupListQuery = {}): Promise<GroupList> {
     const { prefix, limit, cursor } = query
-    return (await this.#calls.read(PATH, query, { query: { prefix, limit, cursor } }))
-      .body as GroupList
+    return (await this.#calls.read('GET /groups', { query: { prefix, limit, cursor } }, query)).body
   }
 
   /** Iterates over all groups, and fetches pages on demand. */
@@ -114,16 +93,16 @@ export class Groups {
     name: string,
     { force = false, ...options }: WriteOptions & { readonly force?: boolean } = {},
   ): Promise<void> {
-    const path = withQuery(pathOf(name), { force: force ? 'true' : undefined })
-    await this.#calls.write({ method: 'DELETE', path }, options)
+    const query = { force: force ? 'true' : undefined } as const
+    await this.#calls.write('DELETE /groups/{name}', { params: { name }, query }, options)
   }
 
   /** Reads one page of the shards of a group, by id. */
   async shards(name: string, query: ShardListQuery = {}): Promise<ShardList> {
     const { unassigned = false, limit, cursor } = query
-    const filter = { unassigned: unassigned ? 'true' : undefined, limit, cursor }
-    const answer = await this.#calls.read(`${pathOf(name)}/shards`, query, { query: filter })
-    return answer.body as ShardList
+    const filter = { unassigned: unassigned ? 'true' : undefined, limit, cursor } as const
+    const request = { params: { name }, query: filter }
+    return (await this.#calls.read('GET /groups/{name}/shards', request, query)).body
   }
 
   /** Iterates over all shards of a group, and fetches pages on demand. */
@@ -137,14 +116,14 @@ export class Groups {
 
   /** Joins a group. Throws `already_exists` if the member is present under another lease. */
   async join(at: MemberAt, body: MemberBody, options: WriteOptions = {}): Promise<JoinedMember> {
-    const call = { method: 'PUT', path: memberPath(at), body } as const
-    return (await this.#calls.write(call, options)).body as JoinedMember
+    const request = { params: paramsOf(at), body }
+    return (await this.#calls.write('PUT /groups/{name}/members/{member}', request, options)).body
   }
 
   /** Changes a member without its help, for example to drain it. Throws `member_not_found`. */
   async edit(at: MemberAt, patch: MemberPatch, options: WriteOptions = {}): Promise<void> {
-    const call = { method: 'PATCH', path: memberPath(at), body: patch } as const
-    await this.#calls.write(call, options)
+    const request = { params: paramsOf(at), body: patch }
+    await this.#calls.write('PATCH /groups/{name}/members/{member}', request, options)
   }
 
   /**
@@ -155,8 +134,10 @@ export class Groups {
     joined: JoinedMember,
     { returns, ...options }: { readonly returns?: boolean; readonly signal?: AbortSignal } = {},
   ): Promise<void> {
-    const path = withQuery(memberPath(joined), { inc: joined.inc, returns: returns?.toString() })
-    await this.#calls.repeatable({ method: 'DELETE', path, ...options })
+    const flag = returns === undefined ? undefined : (`${returns}` as const)
+    const query = { inc: joined.inc, returns: flag }
+    const request = { params: paramsOf(joined), query, ...options }
+    await this.#calls.send('DELETE /groups/{name}/members/{member}', request)
   }
 
   /** Reads the shards of a member; undefined if nothing is later than `after`. Throws `lease_lost`. */
@@ -164,13 +145,10 @@ export class Groups {
     joined: JoinedMember,
     { after, waitMs = 0, signal }: AssignmentQuery = {},
   ): Promise<AssignmentView | undefined> {
-    const path = withQuery(`${memberPath(joined)}/assignment`, {
-      inc: joined.inc,
-      after,
-      wait: waitMs > 0 ? `${Math.ceil(waitMs)}ms` : undefined,
-    })
-    const answer = await this.#calls.repeatable({ method: 'GET', path, waitMs, signal })
-    return answer.status === 304 ? undefined : (answer.body as AssignmentView)
+    const query = { inc: joined.inc, after, wait: waitText(waitMs) }
+    const request = { params: paramsOf(joined), query, waitMs, signal }
+    const answer = await this.#calls.send('GET /groups/{name}/members/{member}/assignment', request)
+    return answer.status === 304 ? undefined : answer.body
   }
 
   /** Confirms that the member has stopped all shards that are not in a generation. */
@@ -179,9 +157,8 @@ export class Groups {
     generation: number,
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<void> {
-    const body = { inc: joined.inc, generation }
-    const path = `${memberPath(joined)}/ack`
-    await this.#calls.repeatable({ method: 'POST', path, body, ...options })
+    const request = { params: paramsOf(joined), body: { inc: joined.inc, generation }, ...options }
+    await this.#calls.send('POST /groups/{name}/members/{member}/ack', request)
   }
 
   /** Releases single shards, announces a stop, and says which shards fail. Throws `lease_lost`. */
@@ -190,8 +167,8 @@ export class Groups {
     report: Omit<ReportBody, 'inc'>,
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<void> {
-    const [path, body] = [`${memberPath(joined)}/report`, { ...report, inc: joined.inc }]
-    await this.#calls.repeatable({ method: 'PUT', path, body, ...options })
+    const request = { params: paramsOf(joined), body: { ...report, inc: joined.inc }, ...options }
+    await this.#calls.send('PUT /groups/{name}/members/{member}/report', request)
   }
 
   /** Stores data for the next owner of a shard, and returns the revision. Throws `not_holder`. */
@@ -200,9 +177,8 @@ export class Groups {
     { shard, token, data, sequence }: Checkpoint,
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<number> {
-    const answer = await this.#calls.repeatable({
-      method: 'PUT',
-      path: checkpointPath(group, shard),
+    const answer = await this.#calls.send('PUT /groups/{name}/shards/{shard}/checkpoint', {
+      params: { name: group, shard },
       body: { member, inc, token, dataBase64: base64Of(data) },
       ...(sequence !== undefined && { headers: { [HEADERS.sequence]: String(sequence) } }),
       ...options,
@@ -216,20 +192,12 @@ export class Groups {
     shard: string,
     options: ReadOptions = {},
   ): Promise<Uint8Array | undefined> {
-    const answer = await this.#calls.read(checkpointPath(group, shard), options)
-    if (answer.status === 204) return undefined
-    return fromBase64((answer.body as CheckpointView).dataBase64)
+    const line = 'GET /groups/{name}/shards/{shard}/checkpoint'
+    const answer = await this.#calls.read(line, { params: { name: group, shard } }, options)
+    return answer.status === 204 ? undefined : fromBase64(answer.body.dataBase64)
   }
 }
 
-function pathOf(name: string): string {
-  return `${PATH}/${encodeURIComponent(name)}`
-}
-
-function memberPath({ group, member }: MemberAt): string {
-  return `${pathOf(group)}/members/${encodeURIComponent(member)}`
-}
-
-function checkpointPath(group: string, shard: string): string {
-  return `${pathOf(group)}/shards/${encodeURIComponent(shard)}/checkpoint`
+function paramsOf({ group, member }: MemberAt): { name: string; member: string } {
+  return { name: group, member }
 }

@@ -1,3 +1,77 @@
-import type { Routes } from './route.ts'
+import { Type } from 'typebox'
+import { RestoreAnswer, RestoreStatus } from '../backup.ts'
+import { BACKUP_TYPE } from '../headers.ts'
+import { switchFor } from './parameters.ts'
+import { media, type Routes } from './route.ts'
 
-export const BACKUP_ROUTES = {} satisfies Routes
+/** The schema accepts any content; the catalog checks the file line by line. */
+const File = media(
+  BACKUP_TYPE,
+  Type.Unknown({ description: 'NDJSON, as `GET /backup` returns it.' }),
+)
+
+export const BACKUP_ROUTES = {
+  'GET /backup': {
+    id: 'getBackup',
+    summary: 'Back up the whole catalog as one file',
+    description: `The file shows one revision, which is in \`X-Rollcall-Revision\`. It is compressed for clients that accept gzip, and has these lines of JSON:
+
+| line | content |
+| --- | --- |
+| first | \`{format: "rollcall-backup", version: 1, generation, revision, createdAt}\` |
+| keys | \`{k, v, lease?}\`, in the order of the keys; \`v\` is base64 |
+| leases | \`{lease: {id, name, ttlMs, kind}}\` |
+| last | \`{end: true, count, sha256, revision}\`: the number of keys, and a checksum of all bytes before this line |
+
+A file without the last line is incomplete, whatever the status was. At most eight backups can be read at the same time.`,
+    needs: 'read operator',
+    query: {
+      stale: switchFor(
+        'without a majority, return a backup that [may lack the last writes](../backup.md#without-a-majority) instead of `unavailable`. That answer has `X-Rollcall-Stale`, and the `generation` in its first line is 0',
+      ),
+    },
+    answers: { 200: File },
+    errors: ['unavailable'],
+    errorStatuses: ['5xx'],
+  },
+  'POST /restore': {
+    id: 'restoreBackup',
+    summary: 'Replace the content of the catalog, or one subtree, with a backup',
+    description: `The body is the file, plain or with \`Content-Encoding: gzip\`, of up to 8 GiB (\`limits.restoreBodyMaxBytes\`). The node stores and checks the file, writes the new content beside the old one, and activates it in one step. If the restore fails before that step, the old content stays unchanged.
+Afterwards every lease has its full ttl, and watchers receive \`resync\` with the reason \`restored\`.
+
+The node answers when it shows the new content, or after one minute with \`X-Rollcall-View: behind\`. After the upload, the restore continues even if the client disconnects. \`invalid_backup\` names the line. After \`outcome_unknown\`, compare the generation in \`GET /registry/v1/restore\`.
+
+A [subtree](../backup.md#restore-one-subtree) is restored with ordinary writes, which \`GET /registry/v1/restore\` does not show. It can also return \`namespace_not_found\` if the backup lacks the path, \`invalid_parent\`, \`schema_violation\` and \`revision_conflict\`.`,
+    needs: 'write operator',
+    query: {
+      ns: Type.Optional(
+        Type.String({ description: 'Restore only this namespace and those below.' }),
+      ),
+      dryRun: switchFor(
+        'only check the file and the free space, and return the current `generation` and `revision`',
+      ),
+      consulServices: switchFor(
+        "add the registrations of Consul's agent API that only the backup has, even if the registry has [some of its own](../backup.md#services-of-consuls-agent-api). Rejected with `ns`",
+      ),
+    },
+    body: File,
+    answers: { 200: RestoreAnswer },
+    errors: [
+      'invalid_backup',
+      'restore_in_progress',
+      'engine_full',
+      'unavailable',
+      'outcome_unknown',
+    ],
+    errorStatuses: ['5xx'],
+    example: { query: 'dryRun=1', body: '@backup.ndjson' },
+  },
+  'GET /restore': {
+    id: 'getRestoreStatus',
+    summary: 'The progress of a restore',
+    needs: 'read operator',
+    answers: { 200: RestoreStatus },
+    errorStatuses: ['5xx'],
+  },
+} satisfies Routes

@@ -1,3 +1,60 @@
+import { Type } from 'typebox'
+import { HeldKeyList, HolderKind, HolderList, SessionView } from '../holder.ts'
+import { Name } from '../instance.ts'
+import { FRESHNESS, NamePrefix, PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'
 
-export const HOLDER_ROUTES = {} satisfies Routes
+const orIn = ['coordination', 'operator'] as const
+const params = { id: Name }
+const example = { path: { id: '$SESSION' } }
+
+export const HOLDER_ROUTES = {
+  'GET /holders': {
+    id: 'listHolders',
+    summary: 'Leases and sessions with what they hold, by name, kind and id',
+    needs: 'read keys',
+    orIn,
+    query: { name: NamePrefix, kind: Type.Optional(HolderKind), ...PAGING, ...FRESHNESS },
+    answers: { 200: HolderList },
+    example: { query: 'kind=session' },
+  },
+  'GET /held-keys': {
+    id: 'listHeldKeys',
+    summary: 'The keys that sessions hold, in byte order',
+    needs: 'read keys',
+    orIn,
+    query: {
+      prefix: Type.Optional(Type.String({ description: 'Default: every key.' })),
+      session: Type.Optional(
+        Type.String({ ...Name, description: 'Only the keys of the session with this id.' }),
+      ),
+      ...PAGING,
+      ...FRESHNESS,
+    },
+    answers: { 200: HeldKeyList },
+    example: { query: 'prefix=service/' },
+  },
+  'GET /sessions/{id}': {
+    id: 'getSession',
+    summary: 'One session',
+    needs: 'read keys',
+    orIn,
+    params,
+    query: FRESHNESS,
+    answers: { 200: SessionView },
+    errors: ['session_not_found'],
+    example,
+  },
+  'DELETE /sessions/{id}': {
+    id: 'endSession',
+    summary: 'End a session, which loses its keys',
+    description:
+      "As with Consul's `session/destroy`, its keys are released or deleted, and cannot be acquired during its lock delay.",
+    needs: 'write keys',
+    orIn,
+    params,
+    answers: { 204: null },
+    errors: ['session_not_found'],
+    example,
+  },
+} satisfies Routes

@@ -1,3 +1,191 @@
-import type { Routes } from './route.ts'
+import { Type } from 'typebox'
+import { Key, KvDeleted, KvHistory, KvList, KvPutAnswer, KvRetention } from '../kv.ts'
+import { KvRetentionBody, KvRetentionRule, LeaseId, Revision } from '../kv.ts'
+import { TxnAnswer, TxnBody } from '../txn.ts'
+import { FRESHNESS, PAGING, switchFor, waitFor } from './parameters.ts'
+import { media, type Routes } from './route.ts'
 
-export const KV_ROUTES = {} satisfies Routes
+const OF_KEY = { params: { key: Key }, rest: 'key' }
+const path = { key: 'config/db' }
+
+/** The schema accepts any body as a value. */
+const Bytes = media<Uint8Array | undefined>(
+  'application/octet-stream',
+  Type.Unknown({ description: 'The value.' }),
+)
+
+const READING = {
+  ...FRESHNESS,
+  after: Type.Optional(
+    Type.Integer({ ...Revision, description: 'The revision that the client already has.' }),
+  ),
+  wait: waitFor('a change'),
+}
+
+const ifRevision = Type.Optional(
+  Type.Integer({
+    ...Revision,
+    description: 'Write only if the key has this `modRevision`; 0: only if it does not exist.',
+  }),
+)
+
+const CONDITIONS = Type.Object({
+  'if-match': Type.Optional(
+    Type.String({
+      description: 'Write only if one of these ETags is current; *: only if the target exists.',
+    }),
+  ),
+  'if-none-match': Type.Optional(
+    Type.String({
+      description:
+        'Write only if none of these ETags is current; *: only if the target does not exist.',
+    }),
+  ),
+})
+
+const OF_RULE = { prefix: Type.String({ description: 'That of the rule; empty for all keys.' }) }
+
+export const KV_ROUTES = {
+  'PUT /kv/{key}': {
+    id: 'putKey',
+    summary: 'Set a key to the bytes of the body',
+    description: `The content type is ignored, and an empty body writes an empty value. The body has at most 2 MiB (\`limits.catalogBodyMaxBytes\`).
+Without \`lease\`, the key is detached from its lease. The request can be [conditional](#conditional-requests). \`revision_conflict\` has \`details: {key, expected, actual}\`.`,
+    needs: 'write keys',
+    isKeyed: true,
+    ...OF_KEY,
+    query: { ifRevision, lease: Type.Optional(LeaseId) },
+    headers: CONDITIONS,
+    body: Bytes,
+    answers: { 200: KvPutAnswer },
+    errors: ['revision_conflict', 'precondition_failed', 'lease_not_found'],
+    errorStatuses: ['412'],
+    example: { path, body: 'postgres://10.0.0.7:5432' },
+  },
+  'GET /kv/{key}': {
+    id: 'getKey',
+    summary: 'The value of a key, at once or when it changes',
+    description: `The answer has \`ETag: "<modRevision>"\`, \`X-Rollcall-Create-Revision\`, \`X-Rollcall-Lease\` if the key has a lease, and \`X-Rollcall-Session\` with the id of the [session](#holders-and-sessions) that holds it.
+An unchanged key returns 304 with \`If-None-Match\`, and at the end of a [long poll](#long-poll-of-keys).`,
+    needs: 'read keys',
+    ...OF_KEY,
+    query: READING,
+    answers: { 200: Bytes, 304: null },
+    errors: ['key_not_found'],
+    example: { path },
+  },
+  'GET /kv': {
+    id: 'listKeys',
+    summary: 'Keys below a prefix in byte order, at once or when one changes',
+    description: `A page ends early if its values exceed 4 MiB. Each page shows the state at its own \`revision\`, and no key appears twice.
+A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whatever \`separator\` and \`contains\` select.`,
+    needs: 'read keys',
+    query: {
+      prefix: Type.Optional(Type.String({ description: 'Default: every key.' })),
+      ...PAGING,
+      keysOnly: switchFor('omit the values'),
+      separator: Type.Optional(
+        Type.String({
+          minLength: 1,
+          maxLength: 16,
+          description:
+            'Such as `/`. Keys that contain it after the prefix are omitted, and their `folders` count for `limit`.',
+        }),
+      ),
+      contains: Type.Optional(
+        Type.String({
+          maxLength: 512,
+          description:
+            'Only keys that contain all these words, in any letter case. A page searches at most 5,000 keys, so it can be empty and still have a `next`.',
+        }),
+      ),
+      ...READING,
+    },
+    answers: { 200: KvList, 304: null },
+    example: { query: 'prefix=config/&limit=50' },
+  },
+  'DELETE /kv/{key}': {
+    id: 'deleteKey',
+    summary: 'Delete a key',
+    needs: 'write keys',
+    isKeyed: true,
+    ...OF_KEY,
+    query: { ifRevision },
+    headers: CONDITIONS,
+    answers: { 204: null },
+    errors: ['key_not_found', 'revision_conflict', 'precondition_failed'],
+    errorStatuses: ['412'],
+    example: { path },
+  },
+  'DELETE /kv': {
+    id: 'deleteKeys',
+    summary: 'Delete up to 10,000 keys below a prefix',
+    description: 'All are deleted in one revision. More keys return `limit_exceeded`.',
+    needs: 'write keys',
+    isKeyed: true,
+    query: { prefix: Type.String({ minLength: 1, description: 'At least one byte.' }) },
+    answers: { 200: KvDeleted },
+    example: { query: 'prefix=config/' },
+  },
+  'GET /kv-history/{key}': {
+    id: 'getKeyHistory',
+    summary: 'The last versions of a key, or one with its value',
+    description:
+      'To [roll back](../keys.md#history-and-rollback), put the value of a version with the `modRevision` of this answer as `ifRevision`. An unknown `revision` returns `key_not_found`.',
+    needs: 'read keys',
+    ...OF_KEY,
+    query: {
+      revision: Type.Optional(
+        Type.Integer({ ...Revision, description: 'Return only this version, with its value.' }),
+      ),
+      ...FRESHNESS,
+    },
+    answers: { 200: KvHistory },
+    errors: ['key_not_found'],
+    example: { path },
+  },
+  'PUT /kv-retention': {
+    id: 'putKeyRetention',
+    summary: 'Keep earlier versions of the keys below a prefix',
+    description: 'For each key, the longest prefix decides. At most 100 prefixes have a rule.',
+    needs: 'write operator',
+    query: OF_RULE,
+    body: KvRetentionBody,
+    answers: { 200: KvRetentionRule },
+    example: { query: 'prefix=config/', body: { versions: 10 } },
+  },
+  'GET /kv-retention': {
+    id: 'listKeyRetention',
+    summary: 'The prefixes whose keys have a history',
+    needs: 'read operator',
+    query: FRESHNESS,
+    answers: { 200: KvRetention },
+  },
+  'DELETE /kv-retention': {
+    id: 'deleteKeyRetention',
+    summary: 'Remove the rule of a prefix, and the versions that no other rule keeps',
+    description: '`deleted` is 1, or 0 if the prefix had no rule.',
+    needs: 'write operator',
+    query: OF_RULE,
+    answers: { 200: KvDeleted },
+    example: { query: 'prefix=config/' },
+  },
+  'POST /txn': {
+    id: 'transact',
+    summary: 'Compare and change several keys in one atomic transaction',
+    description: `Operations that change keys need \`write\`. Both branches together have at most 4,000 operations, and a put with \`flags\` counts as two.
+A branch must not write a key twice, or put a key below a prefix that it deletes.`,
+    needs: 'read keys',
+    isKeyed: true,
+    body: TxnBody,
+    answers: { 200: TxnAnswer },
+    errors: ['lease_not_found'],
+    example: {
+      body: {
+        compares: [{ key: 'lock', exists: false }],
+        then: [{ put: { key: 'lock', valueBase64: 'bWU=' } }],
+        otherwise: [{ get: { key: 'lock' } }],
+      },
+    },
+  },
+} satisfies Routes

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { Type, type TOptional, type TString } from 'typebox'
+import { Type, type TEnum, type TOptional, type TString } from 'typebox'
 import { WAIT_PATTERN } from '../names.ts'
 
 /** Of all reads of the catalog. */
@@ -23,9 +23,13 @@ export const PAGING = {
   cursor: Type.Optional(Type.String({ minLength: 1, maxLength: 8_192 })),
 }
 
+export const NamePrefix = Type.Optional(
+  Type.String({ description: 'Only names that start with this text.' }),
+)
+
 /** Of the lists of locks and elections. */
 export const QUEUE_LIST = {
-  prefix: Type.Optional(Type.String({ description: 'Only names that start with this text.' })),
+  prefix: NamePrefix,
   ...PAGING,
   ...FRESHNESS,
 }
@@ -34,4 +38,9 @@ export const QUEUE_LIST = {
 export function waitFor(what: string): TOptional<TString> {
   const description = `How long to wait for ${what}, such as \`30s\`; at most 5 minutes.`
   return Type.Optional(Type.String({ pattern: WAIT_PATTERN, description }))
+}
+
+/** Returns a parameter that is off by default, and has this effect with the value 1. */
+export function switchFor(effect: string): TOptional<TEnum<['0', '1']>> {
+  return Type.Optional(Type.Enum(['0', '1'], { description: `1: ${effect}.` }))
 }

@@ -4,82 +4,12 @@
  * @module
  */
 
-import type { Readable } from 'node:stream'
-import {
-  BACKUP_TYPE,
-  invalidArgument,
-  Problem,
-  RestoreAnswer,
-  RestoreStatus,
-} from '@rollcall/protocol'
+import { BACKUP_TYPE, invalidArgument } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
-import { Type, type Static } from 'typebox'
 import { restoreFrom, sendBackup, takeStreams } from '../shared/backup-exchange.ts'
+import { route, SENT } from '../shared/declared-routes.ts'
 import { tellWritten } from './catalog-reads.ts'
-
-const closed = { additionalProperties: false } as const
-const NoQuery = Type.Object({}, closed)
-const BackupQuery = Type.Object(
-  {
-    stale: Type.Optional(
-      Type.Enum(['0', '1'], {
-        description: '1: without a majority, return a backup that may lack the last writes.',
-      }),
-    ),
-  },
-  closed,
-)
-const RestoreQuery = Type.Object(
-  {
-    ns: Type.Optional(Type.String({ description: 'Restore only this namespace and those below.' })),
-    dryRun: Type.Optional(
-      Type.Enum(['0', '1'], { description: '1: check the backup without restoring it.' }),
-    ),
-    consulServices: Type.Optional(
-      Type.Enum(['0', '1'], {
-        description: "1: add the backup's registrations of Consul's agent API to the present ones.",
-      }),
-    ),
-  },
-  closed,
-)
-
-const tags = ['backup']
-/** The schema accepts any content; the catalog checks the file line by line. */
-const File = {
-  content: {
-    [BACKUP_TYPE]: {
-      schema: Type.Unknown({ description: 'NDJSON, as `GET /backup` returns it.' }),
-    },
-  },
-}
-const response = { '4xx': Problem, '5xx': Problem }
-
-const SCHEMAS = {
-  backup: {
-    operationId: 'getBackup',
-    summary: 'Back up the whole catalog as one file',
-    tags,
-    querystring: BackupQuery,
-    response: { ...response, 200: File },
-  },
-  restore: {
-    operationId: 'restoreBackup',
-    summary: 'Replace the content of the catalog, or one subtree, with a backup',
-    tags,
-    querystring: RestoreQuery,
-    body: File,
-    response: { ...response, 200: RestoreAnswer },
-  },
-  status: {
-    operationId: 'getRestoreStatus',
-    summary: 'The progress of a restore',
-    tags,
-    querystring: NoQuery,
-    response: { ...response, 200: RestoreStatus },
-  },
-}
 
 export interface BackupRoutesOptions {
   readonly limits: { readonly restoreBodyMaxBytes: number }
@@ -89,17 +19,17 @@ export interface BackupRoutesOptions {
 export const backupRoutes: FastifyPluginAsync<BackupRoutesOptions> = async (app, options) => {
   takeStreams(app)
 
-  app.get<{ Querystring: Static<typeof BackupQuery> }>(
-    '/backup',
-    { schema: SCHEMAS.backup, config: { answers: [BACKUP_TYPE, 'application/json'] } },
-    (request, reply) =>
-      sendBackup({ ...options, mayBeStale: request.query.stale === '1' }, request, reply),
-  )
+  route(app, 'GET /backup', {
+    config: { answers: [BACKUP_TYPE, 'application/json'] },
+    handle: async (request, reply) => {
+      await sendBackup({ ...options, mayBeStale: request.query.stale === '1' }, request, reply)
+      return SENT
+    },
+  })
 
-  app.post<{ Querystring: Static<typeof RestoreQuery>; Body: Readable | undefined }>(
-    '/restore',
-    { schema: SCHEMAS.restore, bodyLimit: options.limits.restoreBodyMaxBytes },
-    async (request, reply): Promise<RestoreAnswer> => {
+  route(app, 'POST /restore', {
+    bodyLimit: options.limits.restoreBodyMaxBytes,
+    handle: async (request, reply) => {
       const { ns, dryRun, consulServices } = request.query
       const [isDryRun, withConsulServices] = [dryRun === '1', consulServices === '1']
       if (withConsulServices && ns !== undefined) {
@@ -107,19 +37,15 @@ export const backupRoutes: FastifyPluginAsync<BackupRoutesOptions> = async (app,
           'A subtree has no services of Consul. Omit them, or restore the whole catalog.'
         throw invalidArgument(message, { field: 'consulServices' })
       }
-      const answer = await restoreFrom(options, request, {
-        reply,
-        isDryRun,
-        withConsulServices,
-        ns,
-      })
+      const how = { reply, isDryRun, withConsulServices, ns }
+      const answer = await restoreFrom(options, request, how)
       tellWritten(reply, answer)
       const { isBehind: _isBehind, ...body } = answer
       return body
     },
-  )
+  })
 
-  app.get('/restore', { schema: SCHEMAS.status }, ({ operations }): RestoreStatus => {
+  route(app, 'GET /restore', ({ operations }) => {
     const { state, generation, progress, error } = operations.catalog.backups.status()
     return { state, generation, progress: progress ?? null, ...(error && { error }) }
   })

@@ -1,167 +1,96 @@
 /**
- * Worker groups: create, read, delete.
+ * Worker groups, their shards, and the checkpoints of those.
  *
  * @module
  */
 
-import {
-  GROUP_DEFAULTS,
-  GroupList,
-  GroupSettings,
-  GroupView,
-  Name,
-  Problem,
-  Revision,
-} from '@rollcall/protocol'
+import { GROUP_DEFAULTS, HEADERS, invalidArgument, type GroupSettings } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
-import { Type, type Static } from 'typebox'
 import type { GroupSpec } from '../../operations/index.ts'
+import { bytesOf } from '../shared/base64.ts'
+import { NO_CONTENT, route, WithStatus } from '../shared/declared-routes.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
-import { mustShareCatalog } from '../shared/separate-catalogs.ts'
-import { FRESHNESS, readable, tellWritten } from './catalog-reads.ts'
-import { PAGING } from './cursors.ts'
-import { groupPageOf, groupView } from './group-answers.ts'
-import { groupMemberRoutes } from './group-member-routes.ts'
-import { groupShardRoutes } from './group-shard-routes.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
-
-const closed = { additionalProperties: false } as const
-
-const GroupParams = Type.Object({ name: Name })
-type GroupParams = Static<typeof GroupParams>
-
-const Flag = Type.Optional(Type.Enum(['true']))
-const PutQuery = Type.Object(
-  {
-    ifRevision: Type.Optional(
-      Type.Integer({
-        ...Revision,
-        description: 'Only if the settings have this revision; 0: if the group is new.',
-      }),
-    ),
-  },
-  closed,
-)
-const DeleteQuery = Type.Object({ force: Flag }, closed)
-const ListQuery = Type.Object(
-  {
-    prefix: Type.Optional(
-      Type.String({ description: 'Only groups whose name starts with this text.' }),
-    ),
-    ...PAGING,
-    ...FRESHNESS,
-  },
-  closed,
-)
-const FreshnessQuery = Type.Object(FRESHNESS, closed)
+import { mustShareCatalog } from '../shared/separate-catalogs.ts'
+import { readable, tellWritten } from './catalog-reads.ts'
+import { groupPageOf, groupView, shardPageOf } from './group-answers.ts'
+import { groupMemberRoutes } from './group-member-routes.ts'
 
 export interface GroupRoutesOptions {
   readonly waits: PollWaits
   readonly limits: { readonly pageMax: number; readonly waitMaxMs: number }
 }
 
-const tags = ['groups']
-const params = GroupParams
-
-const SCHEMAS = {
-  put: {
-    operationId: 'putGroup',
-    summary: 'Create a worker group, or replace its settings',
-    tags,
-    params,
-    querystring: PutQuery,
-    body: GroupSettings,
-    response: { 200: GroupView, 201: GroupView, '4xx': Problem },
-  },
-  read: {
-    operationId: 'getGroup',
-    summary: 'A worker group with its members, and why shards have no owner',
-    tags,
-    params,
-    querystring: FreshnessQuery,
-    response: { 200: GroupView, '4xx': Problem },
-  },
-  list: {
-    operationId: 'listGroups',
-    summary: 'Worker groups, by name',
-    tags,
-    querystring: ListQuery,
-    response: { 200: GroupList, '4xx': Problem },
-  },
-  delete: {
-    operationId: 'deleteGroup',
-    summary: 'Delete a worker group',
-    tags,
-    params,
-    querystring: DeleteQuery,
-    response: { 204: Type.Null(), '4xx': Problem },
-  },
-}
-
 export const groupRoutes: FastifyPluginAsync<GroupRoutesOptions> = async (app, options) => {
-  const { limits } = options
+  const { pageMax } = options.limits
 
   app.addHook('preHandler', mustShareCatalog)
   await app.register(groupMemberRoutes, options)
-  await app.register(groupShardRoutes, options)
 
-  app.put<{ Params: GroupParams; Querystring: Static<typeof PutQuery>; Body: GroupSettings }>(
-    '/groups/:name',
-    { schema: SCHEMAS.put },
-    async (request, reply): Promise<GroupView> => {
-      const { groups } = request.operations.catalog
-      const { coordinator } = request.operations
-      const {
-        params: { name },
-        query: { ifRevision },
-      } = request
-      const idempotency = idempotencyOf(request)
-      const written = await groups.put(name, specOf(request.body), { ifRevision, idempotency })
-      tellWritten(reply, written)
-      void reply.code(written.created ? 201 : 200)
-      return groupView({ groups, coordinator }, name)
-    },
-  )
+  route(app, 'GET /groups/{name}/shards', async (request, reply) => {
+    const { catalog, coordinator } = request.operations
+    await readable(request, reply)
+    const { name } = request.params
+    const group = catalog.groups.get(name)
+    return shardPageOf({ name, group, plan: coordinator.planOf(group) }, request.query, pageMax)
+  })
 
-  app.get<{ Params: GroupParams; Querystring: Static<typeof FreshnessQuery> }>(
-    '/groups/:name',
-    { schema: SCHEMAS.read },
-    async (request, reply): Promise<GroupView> => {
-      const { groups } = request.operations.catalog
-      const { coordinator } = request.operations
-      await readable(request, reply)
-      const { name } = request.params
-      return groupView({ groups, coordinator }, name)
-    },
-  )
+  route(app, 'PUT /groups/{name}/shards/{shard}/checkpoint', async (request, reply) => {
+    const { groups } = request.operations.catalog
+    const { name: group, shard } = request.params
+    const { dataBase64, ...owner } = request.body
+    const data = bytesOf(dataBase64, 'body.dataBase64')
+    const sequence = sequenceOf(request.headers[HEADERS.sequence])
+    tellWritten(reply, await groups.saveCheckpoint({ ...owner, group, shard, data, sequence }))
+    return NO_CONTENT
+  })
 
-  app.get<{ Querystring: Static<typeof ListQuery> }>(
-    '/groups',
-    { schema: SCHEMAS.list },
-    async (request, reply) => {
-      const { groups } = request.operations.catalog
-      const { coordinator } = request.operations
-      await readable(request, reply)
-      return groupPageOf({ groups, coordinator }, request.query, limits.pageMax)
-    },
-  )
+  route(app, 'GET /groups/{name}/shards/{shard}/checkpoint', async (request, reply) => {
+    await readable(request, reply)
+    const { name, shard } = request.params
+    const checkpoint = request.operations.catalog.groups.get(name).checkpoints.get(shard)
+    return checkpoint ? { token: checkpoint.token, dataBase64: checkpoint.dataBase64 } : NO_CONTENT
+  })
 
-  app.delete<{ Params: GroupParams; Querystring: Static<typeof DeleteQuery> }>(
-    '/groups/:name',
-    { schema: SCHEMAS.delete },
-    async (request, reply) => {
-      const { groups } = request.operations.catalog
-      const force = request.query.force !== undefined
-      const { name } = request.params
-      const idempotency = idempotencyOf(request)
-      tellWritten(reply, await groups.delete(name, { force, idempotency }))
-      return reply.code(204).send()
-    },
-  )
+  route(app, 'PUT /groups/{name}', async (request, reply) => {
+    const { catalog, coordinator } = request.operations
+    const { name } = request.params
+    const how = { ifRevision: request.query.ifRevision, idempotency: idempotencyOf(request) }
+    const written = await catalog.groups.put(name, specOf(request.body), how)
+    tellWritten(reply, written)
+    const view = groupView({ groups: catalog.groups, coordinator }, name)
+    return written.created ? new WithStatus(201, view) : view
+  })
+
+  route(app, 'GET /groups/{name}', async (request, reply) => {
+    const { catalog, coordinator } = request.operations
+    await readable(request, reply)
+    return groupView({ groups: catalog.groups, coordinator }, request.params.name)
+  })
+
+  route(app, 'GET /groups', async (request, reply) => {
+    const { catalog, coordinator } = request.operations
+    await readable(request, reply)
+    return groupPageOf({ groups: catalog.groups, coordinator }, request.query, pageMax)
+  })
+
+  route(app, 'DELETE /groups/{name}', async (request, reply) => {
+    const how = { force: request.query.force !== undefined, idempotency: idempotencyOf(request) }
+    tellWritten(reply, await request.operations.catalog.groups.delete(request.params.name, how))
+    return NO_CONTENT
+  })
 }
 
 function specOf({ elastic, ...settings }: GroupSettings): GroupSpec {
   const { cooldownMs, ...defaults } = GROUP_DEFAULTS
   const spec = { ...defaults, ...settings }
   return elastic ? { ...spec, elastic: { cooldownMs, ...elastic } } : spec
+}
+
+/** It is a header, because nodes of 0.2.0 refuse a body with another field. */
+function sequenceOf(header: string | string[] | undefined): number | undefined {
+  if (header === undefined) return undefined
+  if (typeof header === 'string' && /^\d{1,15}$/.test(header)) return Number(header)
+  const message = 'X-Rollcall-Sequence must be a whole number, such as 7.'
+  throw invalidArgument(message, { field: `headers.${HEADERS.sequence}` })
 }

@@ -4,106 +4,22 @@
  * @module
  */
 
-import {
-  HEADERS,
-  invalidArgument,
-  Key,
-  KvDeleted,
-  KvList,
-  KvPutAnswer,
-  LeaseId,
-  Problem,
-  Revision,
-  WAIT_PATTERN,
-} from '@rollcall/protocol'
-import type { FastifyInstance, FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
-import { Type, type Static } from 'typebox'
-import {
-  declareFrequent,
-  sendPlain,
-  type PlainAnswer,
-  type PlainRequest,
-} from '../../http/frequent-calls.ts'
-import { keyNotFound, type KvCondition, type ReadPoint } from '../../operations/index.ts'
+import { HEADERS, invalidArgument } from '@rollcall/protocol'
+import type { QueryOf } from '@rollcall/protocol/api'
+import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
+import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
-import {
-  catalogAnswer,
-  FRESHNESS,
-  readable,
-  readPointOf,
-  tellRead,
-  tellWritten,
-} from './catalog-reads.ts'
-import { PAGING } from './cursors.ts'
-import { isSeen } from './entity-tags.ts'
+import { keyNotFound, type KvCondition, type ReadPoint } from '../../operations/index.ts'
+import { frequentRoute, NO_CONTENT, NOT_MODIFIED, route } from '../shared/declared-routes.ts'
+import type { PlainRequestTo, RequestTo } from '../shared/declared-routes.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
-import { kvPageOf } from './kv-pages.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
+import { catalogAnswer, readable, readPointOf, tellRead, tellWritten } from './catalog-reads.ts'
+import { isSeen } from './entity-tags.ts'
+import { kvPageOf } from './kv-pages.ts'
 import { pollKeys, type KvPoll } from './long-polls.ts'
-import { preconditionOf, PRECONDITION_HEADERS } from './preconditions.ts'
+import { preconditionOf } from './preconditions.ts'
 import { parseWait } from './wait.ts'
-
-const KeyParams = Type.Object({ '*': Key })
-type KeyParams = Static<typeof KeyParams>
-
-const closed = { additionalProperties: false } as const
-
-const WAITING = {
-  after: Type.Optional(
-    Type.Integer({ ...Revision, description: 'The revision that the client already has.' }),
-  ),
-  wait: Type.Optional(
-    Type.String({ pattern: WAIT_PATTERN, description: 'How long to wait for a change: `30s`.' }),
-  ),
-}
-const ReadQuery = Type.Object({ ...FRESHNESS, ...WAITING }, closed)
-type ReadQuery = Static<typeof ReadQuery>
-
-const ListQuery = Type.Object(
-  {
-    prefix: Type.Optional(Type.String({ description: 'Default: every key.' })),
-    ...PAGING,
-    keysOnly: Type.Optional(Type.Enum(['0', '1'], { description: '1: omit the values.' })),
-    separator: Type.Optional(
-      Type.String({
-        minLength: 1,
-        maxLength: 16,
-        description: 'Return keys that contain it after the prefix as `folders`.',
-      }),
-    ),
-    contains: Type.Optional(
-      Type.String({
-        maxLength: 512,
-        description: 'Only keys that contain all these words, in any letter case.',
-      }),
-    ),
-    ...ReadQuery.properties,
-  },
-  closed,
-)
-type ListQuery = Static<typeof ListQuery>
-
-const IF_REVISION = Type.Optional(
-  Type.Integer({
-    ...Revision,
-    description:
-      'Write only if this is the modRevision of the key; 0: only if the key does not exist.',
-  }),
-)
-const PutQuery = Type.Object({ ifRevision: IF_REVISION, lease: Type.Optional(LeaseId) }, closed)
-const DeleteQuery = Type.Object({ ifRevision: IF_REVISION }, closed)
-const PrefixQuery = Type.Object({ prefix: Type.String({ minLength: 1 }) }, closed)
-
-interface Read {
-  Params: KeyParams
-  Querystring: ReadQuery
-}
-
-interface Put {
-  Params: KeyParams
-  Querystring: Static<typeof PutQuery>
-  Body: Buffer | undefined
-}
 
 export interface KvRoutesOptions {
   readonly waits: PollWaits
@@ -114,58 +30,6 @@ export interface KvRoutesOptions {
   }
 }
 
-const tags = ['kv']
-const params = KeyParams
-/** The schema accepts any body as a value. */
-const Bytes = {
-  content: { 'application/octet-stream': { schema: Type.Unknown({ description: 'The value.' }) } },
-}
-
-const SCHEMAS = {
-  read: {
-    operationId: 'getKey',
-    summary: 'The value of a key, at once or when it changes',
-    tags,
-    params,
-    querystring: ReadQuery,
-    response: { 200: Bytes, 304: Type.Null(), '4xx': Problem },
-  },
-  put: {
-    operationId: 'putKey',
-    summary: 'Set a key to the bytes of the body',
-    tags,
-    params,
-    querystring: PutQuery,
-    headers: PRECONDITION_HEADERS,
-    body: Bytes,
-    response: { 200: KvPutAnswer, 412: Problem, '4xx': Problem },
-  },
-  remove: {
-    operationId: 'deleteKey',
-    summary: 'Delete a key',
-    tags,
-    params,
-    querystring: DeleteQuery,
-    headers: PRECONDITION_HEADERS,
-    response: { 204: Type.Null(), 412: Problem, '4xx': Problem },
-  },
-  list: {
-    operationId: 'listKeys',
-    summary: 'Keys below a prefix, at once or when one changes',
-    tags,
-    querystring: ListQuery,
-    response: { 200: KvList, 304: Type.Null(), '4xx': Problem },
-  },
-  removeAll: {
-    operationId: 'deleteKeys',
-    summary: 'Delete up to 10,000 keys below a prefix',
-    tags,
-    querystring: PrefixQuery,
-    response: { 200: KvDeleted, '4xx': Problem },
-  },
-}
-
-const PATH = '/kv/*'
 /** Clients that send `Accept: application/json` with every request also get the bytes of a value. */
 const VALUE_TYPES = ['application/octet-stream', 'application/json']
 const NO_BYTES = new Uint8Array()
@@ -175,10 +39,7 @@ const CHECKED = { checksTags: true }
 export const kvRoutes: FastifyPluginAsync<KvRoutesOptions> = async (app, options) => {
   takeBytes(app)
 
-  declareFrequent<Read>(app, {
-    method: 'GET',
-    url: PATH,
-    schema: SCHEMAS.read,
+  frequentRoute(app, 'GET /kv/{key}', {
     config: { answers: VALUE_TYPES },
     handle: (request) => {
       if (isPoll(request.query)) return undefined
@@ -193,10 +54,7 @@ export const kvRoutes: FastifyPluginAsync<KvRoutesOptions> = async (app, options
     },
   })
 
-  declareFrequent<Put>(app, {
-    method: 'PUT',
-    url: PATH,
-    schema: SCHEMAS.put,
+  frequentRoute(app, 'PUT /kv/{key}', {
     config: CHECKED,
     bodyLimit: options.limits.catalogBodyMaxBytes,
     takes: 'bytes',
@@ -210,39 +68,39 @@ export const kvRoutes: FastifyPluginAsync<KvRoutesOptions> = async (app, options
     },
   })
 
-  app.delete<{ Params: KeyParams; Querystring: Static<typeof DeleteQuery> }>(
-    PATH,
-    { schema: SCHEMAS.remove, config: CHECKED },
-    async (request, reply) => {
-      const options = { ...conditionOf(request), idempotency: idempotencyOf(request) }
-      tellWritten(reply, await request.operations.catalog.kv.delete(request.params['*'], options))
-      return reply.code(204).send()
+  route(app, 'DELETE /kv/{key}', {
+    config: CHECKED,
+    handle: async (request, reply) => {
+      const how = { ...conditionOf(request), idempotency: idempotencyOf(request) }
+      tellWritten(reply, await request.operations.catalog.kv.delete(request.params['*'], how))
+      return NO_CONTENT
     },
-  )
+  })
 
-  app.get<{ Querystring: ListQuery }>('/kv', { schema: SCHEMAS.list }, (request, reply) =>
-    readList(options, request, reply),
-  )
+  route(app, 'GET /kv', async (request, reply) => {
+    const { prefix = '', keysOnly } = request.query
+    const { isNew, point } = await changed(options, { request, reply, prefix })
+    if (!isNew) return NOT_MODIFIED
+    const query = { ...request.query, keysOnly: keysOnly === '1' }
+    const page = kvPageOf(request.operations.catalog.kv, query, options.limits.pageMax)
+    return { ...page, revision: point.revision }
+  })
 
-  app.delete<{ Querystring: Static<typeof PrefixQuery> }>(
-    '/kv',
-    { schema: SCHEMAS.removeAll },
-    async (request, reply) => {
-      const idempotency = idempotencyOf(request)
-      const written = await request.operations.catalog.kv.deletePrefix(request.query.prefix, {
-        idempotency,
-      })
-      tellWritten(reply, written)
-      return { deleted: written.deleted }
-    },
-  )
+  route(app, 'DELETE /kv', async (request, reply) => {
+    const { kv } = request.operations.catalog
+    const idempotency = idempotencyOf(request)
+    const written = await kv.deletePrefix(request.query.prefix, { idempotency })
+    tellWritten(reply, written)
+    return { deleted: written.deleted }
+  })
 }
 
 /** Reads the condition of a write from its query or its headers. */
 function conditionOf({
-  query: { ifRevision },
+  query,
   headers,
-}: PlainRequest<{ Querystring: Static<typeof DeleteQuery> }>): KvCondition {
+}: Pick<RequestTo<'DELETE /kv/{key}'>, 'query' | 'headers'>): KvCondition {
+  const { ifRevision } = query
   const check = preconditionOf(headers)
   if (!check) return { ifRevision }
   if (ifRevision === undefined)
@@ -269,7 +127,10 @@ function takeBytes(app: FastifyInstance): void {
 }
 
 /** Returns the value of a key, from a view that is at `point`. */
-function valueAnswer(request: PlainRequest<Read>, point: ReadPoint): PlainAnswer {
+function valueAnswer(
+  request: PlainRequestTo<'GET /kv/{key}'>,
+  point: ReadPoint,
+): PlainAnswer<Uint8Array> {
   const key = request.params['*']
   const held = request.operations.catalog.kv.peek(key)
   if (!held) throw keyNotFound(key)
@@ -291,25 +152,12 @@ function valueAnswer(request: PlainRequest<Read>, point: ReadPoint): PlainAnswer
   return { status: 200, headers, body }
 }
 
-async function readList(
-  options: KvRoutesOptions,
-  request: FastifyRequest<{ Querystring: ListQuery }>,
-  reply: FastifyReply,
-): Promise<KvList | FastifyReply> {
-  const { prefix = '', limit, cursor, keysOnly, separator, contains } = request.query
-  const { isNew, point } = await changed(options, { request, reply, prefix })
-  if (!isNew) return reply.code(304).send()
-  const query = { prefix, limit, cursor, separator, contains, keysOnly: keysOnly === '1' }
-  const page = kvPageOf(request.operations.catalog.kv, query, options.limits.pageMax)
-  return { ...page, revision: point.revision }
-}
-
 interface Watched extends Pick<KvPoll, 'prefix' | 'key'> {
-  readonly request: FastifyRequest<{ Querystring: ReadQuery }>
+  readonly request: Pick<RequestTo<'GET /kv/{key}'>, 'operations' | 'query' | 'headers'>
   readonly reply: FastifyReply
 }
 
-function isPoll({ after, wait }: ReadQuery): boolean {
+function isPoll({ after, wait }: QueryOf<'GET /kv/{key}'>): boolean {
   return after !== undefined || wait !== undefined
 }
 

@@ -7,23 +7,7 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
-import { Type } from 'typebox'
 import { refusal } from '../../http/problem.ts'
-
-/** The schema of both headers, for routes that support them. */
-export const PRECONDITION_HEADERS = Type.Object({
-  'if-match': Type.Optional(
-    Type.String({
-      description: 'Write only if one of these ETags is current; *: only if the target exists.',
-    }),
-  ),
-  'if-none-match': Type.Optional(
-    Type.String({
-      description:
-        'Write only if none of these ETags is current; *: only if the target does not exist.',
-    }),
-  ),
-})
 
 /** Throws `precondition_failed` unless a write may replace the content with this tag; undefined if there is none. */
 export type CheckTag = (tag: string | undefined) => void

@@ -4,35 +4,22 @@
  * @module
  */
 
-import { Problem, TxnAnswer, TxnBody } from '@rollcall/protocol'
+import type { TxnAnswer, TxnBody } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
-import { Type } from 'typebox'
 import type { Txn, TxnCompare, TxnOperation, TxnResult } from '../../operations/index.ts'
 import { base64Of, bytesOf } from '../shared/base64.ts'
-import { tellWritten } from './catalog-reads.ts'
+import { route } from '../shared/declared-routes.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
+import { tellWritten } from './catalog-reads.ts'
 
 export interface TxnRoutesOptions {
   readonly limits: { readonly catalogBodyMaxBytes: number }
 }
 
-export const txnRoutes: FastifyPluginAsync<TxnRoutesOptions> = async (app, options) => {
-  const { limits } = options
-
-  app.post<{ Body: TxnBody }>(
-    '/txn',
-    {
-      bodyLimit: limits.catalogBodyMaxBytes,
-      schema: {
-        operationId: 'transact',
-        summary: 'Compare and change several keys in one transaction',
-        tags: ['kv'],
-        querystring: Type.Object({}, { additionalProperties: false }),
-        body: TxnBody,
-        response: { 200: TxnAnswer, '4xx': Problem },
-      },
-    },
-    async (request, reply): Promise<TxnAnswer> => {
+export const txnRoutes: FastifyPluginAsync<TxnRoutesOptions> = async (app, { limits }) => {
+  route(app, 'POST /txn', {
+    bodyLimit: limits.catalogBodyMaxBytes,
+    handle: async (request, reply) => {
       const { catalog } = request.operations
       const idempotency = idempotencyOf(request)
       const answer = await catalog.txn(txnOf(request.body), { idempotency })
@@ -40,7 +27,7 @@ export const txnRoutes: FastifyPluginAsync<TxnRoutesOptions> = async (app, optio
       const { succeeded, revision, results } = answer
       return { succeeded, revision, results: results.map(presentResult) }
     },
-  )
+  })
 }
 
 function txnOf({ compares = [], then = [], otherwise = [] }: TxnBody): Txn {

@@ -88,7 +88,7 @@ export function route<L extends Line>(
 export function frequentRoute<L extends Line>(
   app: FastifyInstance,
   line: L,
-  call: NoInfer<Omit<FrequentCall<PartsOf<L>, AnswerOf<L>['body']>, keyof Located>>,
+  call: NoInfer<Omit<FrequentCall<PartsOf<L>, Sendable<AnswerOf<L>['body']>>, keyof Located>>,
 ): void {
   declareFrequent(app, { ...located(app, line), ...call } as FrequentCall)
 }
@@ -103,6 +103,7 @@ function located(app: FastifyInstance, line: Line): Located {
     status,
     schema ?? Type.Null(),
   ])
+  const errors = ['4xx', ...(declared.errorStatuses ?? [])].map((status) => [status, Problem])
   const schema = {
     operationId: declared.id,
     summary: declared.summary,
@@ -115,7 +116,7 @@ function located(app: FastifyInstance, line: Line): Located {
     querystring: Type.IsObject(query) ? query : Type.Object(query, { additionalProperties: false }),
     ...(headers && { headers }),
     ...(body && { body }),
-    response: { ...Object.fromEntries(answers), '4xx': Problem } as unknown,
+    response: Object.fromEntries([...answers, ...errors]) as unknown,
   }
   const url = path
     .slice(app.prefix.length)
