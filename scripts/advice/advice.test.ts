@@ -33,8 +33,9 @@ const FOREIGN = new Set([
 /** The parts whose messages can reach a command. Other fronts answer only their own clients. */
 const REACHES_COMMANDS =
   /^packages\/(?!dashboard|server\/src\/(fronts\/(?!app|native|shared)|config|telemetry))/
+/** A string that is only a method and a path names a route to the compiler, and is no message. */
 const STEP_OF_PROGRAMS =
-  /(?<!`)\b(GET|PUT|POST|DELETE|call) \/\w\S* \w|send the header|etcd[cu]tl [a-z-]/
+  /(?<!`)(?!(?<=')[A-Z]+ \S+')\b(GET|PUT|POST|DELETE|call) \/\w\S* \w|send the header|etcd[cu]tl [a-z-]/
 
 function faultsIn(lines: readonly Line[], find: (line: Line) => readonly string[]): string[] {
   return lines.flatMap((line) => find(line).map((fault) => `${line.file}:${line.number}: ${fault}`))
