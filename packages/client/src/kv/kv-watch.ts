@@ -5,7 +5,6 @@
  */
 
 import {
-  API_BASE,
   type KvEvent,
   type KvSnapshotEvent,
   type ResyncEvent,
@@ -13,7 +12,7 @@ import {
   type WatchedPut,
 } from '@rollcall/protocol'
 import { CatalogPoint } from '../catalog/catalog-point.ts'
-import { withQuery } from '../http/paths.ts'
+import { pathTo } from '../http/routes.ts'
 import { follow, type EventMessage, type Feed, type WatchOptions } from '../http/reconnecting.ts'
 import { fromBase64 } from '../catalog/values.ts'
 
@@ -81,7 +80,7 @@ class KvEventFeed implements Feed<KvWatchEvent> {
   }
 
   path(): string {
-    return withQuery(`${API_BASE}/watch`, { kv: this.#prefix, from: this.#point.from })
+    return pathTo('GET /watch', { query: { kv: this.#prefix, from: this.#point.from } })
   }
 
   connected(): void {

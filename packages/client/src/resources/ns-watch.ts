@@ -5,7 +5,6 @@
  */
 
 import {
-  API_BASE,
   type Namespace,
   type NsEvent,
   type NsSnapshotEvent,
@@ -14,7 +13,7 @@ import {
   type ResyncReason,
 } from '@rollcall/protocol'
 import { CatalogPoint } from '../catalog/catalog-point.ts'
-import { withQuery } from '../http/paths.ts'
+import { pathTo } from '../http/routes.ts'
 import { follow, type EventMessage, type Feed, type WatchOptions } from '../http/reconnecting.ts'
 
 export interface NamespaceWatchQuery {
@@ -80,7 +79,7 @@ class NamespaceEventFeed implements Feed<NamespaceWatchEvent> {
   }
 
   path(): string {
-    return withQuery(`${API_BASE}/watch`, { ns: this.#path, from: this.#point.from })
+    return pathTo('GET /watch', { query: { ns: this.#path, from: this.#point.from } })
   }
 
   /** The last connection may have failed in the middle of a revision. */
