@@ -54,7 +54,7 @@ const rows = [
     pkg('protocol'),
   ]),
   mayImport('security', security, [pkg('protocol')]),
-  mayImport('config', server('config'), [pkg('protocol')]),
+  mayImport('config', server('config'), [`${security}networks\\.ts$`, pkg('protocol')]),
   mayImport('telemetry', telemetry, [pkg('runtime'), pkg('protocol')]),
   mayImport('operations', server('operations'), [
     planeIndex('instances'),
