@@ -4,7 +4,6 @@
  * @module
  */
 
-import { isIP } from 'node:net'
 import { Type } from 'typebox'
 import { notes, path } from './field-notes.ts'
 
@@ -32,11 +31,4 @@ export const ACCESS_FIELDS = {
       changing: 'Every process at an added address can claim the rights of any network.',
     }),
   }),
-}
-
-/** Returns undefined unless the text is an IP address or a network. */
-export function parseProxy(text: string): string | undefined {
-  const [, address = '', bits = 0] = /^([^/%]+)(?:\/(\d{1,3}))?$/.exec(text) ?? []
-  const version = isIP(address)
-  return version !== 0 && Number(bits) <= (version === 4 ? 32 : 128) ? text : undefined
 }

@@ -5,7 +5,7 @@
  */
 
 import { Value } from 'typebox/value'
-import { parseProxy } from './access-schema.ts'
+import { parseNetwork } from '../security/networks.ts'
 import { parseDomain, parseResolver } from './dns-schema.ts'
 import { parseEtcdUrl } from './etcd-schema.ts'
 import { SECRET_MASK, type ConfigField } from './fields.ts'
@@ -32,8 +32,8 @@ const ITEMS: Readonly<Record<string, (text: string) => string | undefined>> = {
   origins: parseOrigin,
   dnsDomain: parseDomain,
   dnsResolver: parseResolver,
-  trustedProxies: parseProxy,
-  callNetworks: parseProxy,
+  trustedProxies: networkAsGiven,
+  callNetworks: networkAsGiven,
   zoneServices: parseZoneRule,
 }
 
@@ -128,4 +128,8 @@ function mayHoldPassword({ key }: ConfigField, raw: unknown): boolean {
 function hidden({ label, field }: RawSetting): Misfit {
   const hint = CREDENTIALS[field.key] ?? 'the value is not shown, since it may hold a password'
   return { problem: `${label} must be ${field.form}; ${hint}` }
+}
+
+function networkAsGiven(text: string): string | undefined {
+  return parseNetwork(text) && text
 }

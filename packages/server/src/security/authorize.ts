@@ -10,7 +10,7 @@ import { timingSafeEqual } from 'node:crypto'
 import { RegistryError } from '@rollcall/protocol'
 import { ANONYMOUS, type AccessList, type Principal } from './access-list.ts'
 import { CALLERS, type Caller } from './caller.ts'
-import { clientAddress, forwardedMachine, Networks, parseNetwork } from './networks.ts'
+import { clientAddress, forwardedMachine, networksOf } from './networks.ts'
 
 /** Routes that need no token, since they only show whether the node is alive and ready. */
 const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz'])
@@ -50,8 +50,7 @@ export interface AccessOptions {
 export function createAuthorize(token: string | undefined, options: AccessOptions = {}): Authorize {
   const { file, trustedProxies = [] } = options
   const root = token === undefined ? undefined : Buffer.from(token)
-  const networks = trustedProxies.flatMap((text) => parseNetwork(text) ?? [])
-  const proxies = new Networks(networks.map((network) => [network, true] as const))
+  const proxies = networksOf(trustedProxies)
   const identify: Authorize = (credentials) => {
     const address = clientAddress(credentials.address, credentials.forwardedFor, proxies)
     if (!root && !file) return at(address, CALLERS.anyone)
@@ -73,7 +72,7 @@ export function createAuthorize(token: string | undefined, options: AccessOption
     if (root && isSame(Buffer.from(shown), root)) return at(address, CALLERS.root)
     throw unauthenticated(list ? UNKNOWN_TOKEN : WRONG_TOKEN, address)
   }
-  if (networks.length === 0) return identify
+  if (trustedProxies.length === 0) return identify
   return (credentials) => {
     const caller = identify(credentials)
     const { address, forwardedFor } = credentials

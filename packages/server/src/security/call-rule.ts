@@ -6,8 +6,9 @@
  */
 
 import { isIP } from 'node:net'
+import { isLoopback } from '@rollcall/protocol'
 import ipaddr from 'ipaddr.js'
-import { Networks, parseNetwork } from './networks.ts'
+import { networksOf, type Networks } from './networks.ts'
 
 /** Where a registration came from. It is empty for one through a proxy. */
 export interface CallOrigin {
@@ -44,7 +45,6 @@ const NEVER = networksOf([
 ])
 /** Has `::` and the obsolete form of IPv4 in IPv6, but also `::1`. */
 const LOW_IPV6 = networksOf(['::/96'])
-const LOOPBACK = networksOf(['127.0.0.0/8', '::1'])
 
 /** Returns the address of a client, or undefined if its request has passed a proxy. */
 export function directAddress(
@@ -54,8 +54,9 @@ export function directAddress(
   return Object.keys(headers).some((name) => FORWARDING.test(name)) ? undefined : connected
 }
 
+/** Unlike `isLoopback`, it is false for the name `localhost`, which may resolve to any address. */
 export function isLoopbackIp(address: string): boolean {
-  return LOOPBACK.find(plain(address)) === true
+  return isLoopback(plain(address) ?? '')
 }
 
 export class CallRule {
@@ -82,14 +83,13 @@ export class CallRule {
   refusal(origin: CallOrigin, address: string, port: number): string | undefined {
     const ip = plain(address)
     if (ip === undefined) return `${address} is no IP address`
-    const isLoopback = LOOPBACK.find(ip) === true
-    if (!isLoopback && (NEVER.find(ip) ?? LOW_IPV6.find(ip))) {
+    if (!isLoopback(ip) && (NEVER.find(ip) ?? LOW_IPV6.find(ip))) {
       return `${ip} is a link-local, unspecified, multicast or metadata address, which --call-networks cannot allow`
     }
     if (this.#isRegistry(ip, port)) {
       return `port ${port} of ${ip} belongs to the registry or its etcd, which --call-networks cannot allow`
     }
-    if (isLoopback) return this.#loopbackRefusal(origin, ip)
+    if (isLoopback(ip)) return this.#loopbackRefusal(origin, ip)
     if (ip === origin.address || this.#networks.find(ip)) return undefined
     const came = origin.address === undefined ? 'through a proxy' : `from ${origin.address}`
     return `the registration came ${came}, and ${ip} is not in --call-networks`
@@ -115,7 +115,7 @@ export class CallRule {
   }
 
   #isHere(ip: string): boolean {
-    return this.#own.has(ip) || LOOPBACK.find(ip) === true
+    return this.#own.has(ip) || isLoopback(ip)
   }
 }
 
@@ -124,9 +124,4 @@ function plain(address: string | undefined): string | undefined {
   const version = isIP(address ?? '')
   if (address === undefined || version === 0) return undefined
   return version === 4 ? address : ipaddr.process(address.replace(/%.*/, '')).toString()
-}
-
-function networksOf(texts: readonly string[]): Networks<true> {
-  const networks = texts.flatMap((text) => parseNetwork(text) ?? [])
-  return new Networks(networks.map((network) => [network, true] as const))
 }

@@ -47,6 +47,12 @@ export class Networks<Value> {
   }
 }
 
+/** Takes networks and single addresses, and skips other texts. */
+export function networksOf(texts: readonly string[]): Networks<true> {
+  const networks = texts.flatMap((text) => parseNetwork(text) ?? [])
+  return new Networks(networks.map((network) => [network, true] as const))
+}
+
 /**
  * Returns the last address on the way of a request that is no trusted proxy, since a client can
  * write the earlier ones itself. Undefined if a trusted proxy has sent something else than an address.
