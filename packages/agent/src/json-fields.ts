@@ -16,14 +16,14 @@ export function parseJson(text: string | undefined): unknown {
 
 /** Returns the value at a path of keys, or undefined. */
 export function fieldOf(value: unknown, ...keys: readonly string[]): unknown {
-  return keys.reduce((part, key) => (isObject(part) ? part[key] : undefined), value)
+  return keys.reduce((part, key) => (isObjectOrArray(part) ? part[key] : undefined), value)
 }
 
 /** Returns the items of an array or the values of an object. */
 export function itemsOf(value: unknown): unknown[] {
-  return isObject(value) ? Object.values(value) : []
+  return isObjectOrArray(value) ? Object.values(value) : []
 }
 
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+function isObjectOrArray(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null
 }

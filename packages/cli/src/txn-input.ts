@@ -5,7 +5,7 @@
  */
 
 import type { Txn, TxnCompare, TxnOperation } from '@rollcall/client'
-import { invalidArgument, parseJsonText } from '@rollcall/protocol'
+import { invalidArgument, isObject, parseJsonText } from '@rollcall/protocol'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -58,6 +58,6 @@ function listOf(txn: Fields, name: string): readonly Fields[] {
 }
 
 function fieldsOf(value: unknown, what: string): Fields {
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Fields
+  if (isObject(value)) return value
   throw invalidArgument(`${what} must be an object.`)
 }

@@ -245,7 +245,7 @@ export {
   type ProtectionAction,
 } from './service.ts'
 export { parseJsonText, withFlagsAsText } from './json-text.ts'
-export { decodePem, decodeText, type TextOptions } from './text-file.ts'
+export { certificateBlocks, decodePem, decodeText, type TextOptions } from './text-file.ts'
 export { ServiceTimeline, TimelineEvent } from './timeline.ts'
 export { TxnAnswer, TxnBody, TxnCompare, TxnOperation, TxnResult } from './txn.ts'
 export {

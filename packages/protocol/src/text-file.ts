@@ -35,6 +35,12 @@ const OTHER_FILES: readonly (readonly [string, readonly number[]])[] = [
 ]
 
 const PEM_BLOCK_OR_OTHER = /(-----BEGIN [A-Z\d ]+-----[^-]+-----END )|\uFFFD/g
+const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
+
+/** Returns each certificate of a text as PEM, without checking its content. */
+export function certificateBlocks(text: string): string[] {
+  return text.match(CERTIFICATE) ?? []
+}
 
 /** Never guesses an encoding that a file does not show. Throws `invalid_argument` with the line. */
 export function decodeText(bytes: Uint8Array, options: TextOptions): string {

@@ -7,14 +7,13 @@
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ServerCheck } from '@rollcall/client/http'
-import { invalidArgument } from '@rollcall/protocol'
+import { certificateBlocks, invalidArgument } from '@rollcall/protocol'
 import { setIn } from '../client-options.ts'
 import type { Environment } from '../context.ts'
 import { orUnreadable, readInputFile } from '../input-file.ts'
 
 const CA_FILES_MAX = 2_000
 const CA_FILE_MAX_BYTES = 4 * 1_024 * 1_024
-const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
 
 /** Adds the scheme to an address such as `CONSUL_HTTP_ADDR`, which may lack it. */
 export function withScheme(address: string, env: Environment): string {
@@ -45,7 +44,7 @@ async function certificatesBelow(folder: string): Promise<string> {
     const stats = await stat(path).catch(() => undefined)
     if (!stats?.isFile() || stats.size > CA_FILE_MAX_BYTES) continue
     const text = new TextDecoder().decode(await readInputFile(path, CA_FILE_MAX_BYTES))
-    for (const [pem] of text.matchAll(CERTIFICATE)) certificates.add(pem)
+    for (const pem of certificateBlocks(text)) certificates.add(pem)
   }
   if (certificates.size > 0) return [...certificates].join('\n')
   throw invalidArgument(`The folder "${folder}" of CONSUL_CAPATH has no certificate in PEM format.`)

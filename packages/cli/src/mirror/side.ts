@@ -5,6 +5,7 @@
  * @module
  */
 
+import { isObject } from '@rollcall/protocol'
 import type { KeyRule } from './metadata-keys.ts'
 
 /** The key in the metadata of a copy. Consul accepts no dot in it. */
@@ -67,8 +68,7 @@ export interface Side {
 
 /** Returns the fields of a JSON object, and none for any other value. */
 export function objectOf(value: unknown): Readonly<Record<string, unknown>> {
-  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value)
-  return isObject ? (value as Record<string, unknown>) : {}
+  return isObject(value) ? value : {}
 }
 
 export function textOf(value: unknown): string {

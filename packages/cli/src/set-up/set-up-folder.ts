@@ -8,7 +8,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
-import { decodePem, invalidArgument } from '@rollcall/protocol'
+import { certificateBlocks, decodePem, invalidArgument } from '@rollcall/protocol'
 import { isSystemError } from '@rollcall/runtime'
 import type { Authority } from '../server-module.ts'
 import { WholeFile } from '../whole-file.ts'
@@ -127,7 +127,7 @@ export function certificatesIn(
   text: string,
   name: string,
 ): [X509Certificate, ...X509Certificate[]] {
-  const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []
+  const blocks = certificateBlocks(text)
   const [first, ...others] = blocks.flatMap(
     (block) => parsed((pem) => new X509Certificate(pem), block) ?? [],
   )

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { DISCOVERY_SERVICE, invalidArgument, LIMITS } from '@rollcall/protocol'
+import { DISCOVERY_SERVICE, invalidArgument, isObject, LIMITS } from '@rollcall/protocol'
 import type { FactsRequest, InstanceKey, ServiceKey, WriteContext } from '../../operations/index.ts'
 import { nameIn } from '../shared/foreign-names.ts'
 
@@ -20,9 +20,7 @@ export class ArticleRequest {
 
   /** Throws `invalid_argument` unless the body is an object. */
   constructor(body: unknown) {
-    if (typeof body !== 'object' || body === null || Array.isArray(body)) {
-      throw invalidArgument('The body must be a JSON object.')
-    }
+    if (!isObject(body)) throw invalidArgument('The body must be a JSON object.')
     this.#fields = new Map(Object.entries(body).map(([name, value]) => [name.toLowerCase(), value]))
   }
 

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { escapeName, parseJsonText } from '@rollcall/protocol'
+import { escapeName, isObject, parseJsonText } from '@rollcall/protocol'
 import { serviceKeyText, type ServiceKey } from '../../operations/index.ts'
 import { faultOfName } from '../shared/foreign-names.ts'
 
@@ -99,9 +99,7 @@ function mapObject(
 }
 
 function objectIn(value: unknown, where: string): Readonly<Record<string, unknown>> {
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
-    return value as Readonly<Record<string, unknown>>
-  }
+  if (isObject(value)) return value
   throw new Error(`${where} is not an object`)
 }
 

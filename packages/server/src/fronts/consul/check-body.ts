@@ -4,7 +4,7 @@
  * @module
  */
 
-import { CHECK_STATUSES, invalidArgument, type CheckStatus } from '@rollcall/protocol'
+import { CHECK_STATUSES, invalidArgument, isObject, type CheckStatus } from '@rollcall/protocol'
 import type { CalledCheck, KeptCheck, WantedCheck } from '../../operations/index.ts'
 import { unsupported } from './answers.ts'
 import type { Fields } from './fields.ts'
@@ -157,7 +157,7 @@ function httpIn(fields: Fields): NonNullable<CalledCheck['http']> {
 
 function headersIn(header: unknown): [string, string][] {
   const wrong = (): Error => invalidCheck('Header must be an object of lists of strings')
-  if (typeof header !== 'object' || header === null || Array.isArray(header)) throw wrong()
+  if (!isObject(header)) throw wrong()
   return Object.entries(header).flatMap(([name, given]: [string, unknown]) => {
     const values = given ?? []
     if (!Array.isArray(values) || values.some((value) => typeof value !== 'string')) throw wrong()

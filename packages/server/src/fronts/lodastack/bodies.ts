@@ -4,7 +4,7 @@
  * @module
  */
 
-import { invalidArgument } from '@rollcall/protocol'
+import { invalidArgument, isObject } from '@rollcall/protocol'
 import type { Properties } from '../../operations/index.ts'
 
 /** One object of a body. */
@@ -13,9 +13,7 @@ export class Body {
 
   /** Throws `invalid_argument` unless `json` is an object. */
   constructor(json: unknown) {
-    if (typeof json !== 'object' || json === null || Array.isArray(json)) {
-      throw invalidArgument('The body must be a JSON object.')
-    }
+    if (!isObject(json)) throw invalidArgument('The body must be a JSON object.')
     this.#fields = new Map(Object.entries(json).map(([name, value]) => [name.toLowerCase(), value]))
   }
 
@@ -76,9 +74,7 @@ export function bodiesOf(json: unknown): readonly Body[] {
 /** Reads a flat object of strings. Throws `invalid_argument`. */
 export function propertiesOf(name: string, value: unknown): Properties {
   const rule = 'a flat object whose values are strings'
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw invalidArgument(`${name} must be ${rule}.`, { field: name })
-  }
+  if (!isObject(value)) throw invalidArgument(`${name} must be ${rule}.`, { field: name })
   for (const [key, part] of Object.entries(value)) {
     if (typeof part === 'string') continue
     throw invalidArgument(`${name} must be ${rule}; "${key}" is not a string.`, { field: name })

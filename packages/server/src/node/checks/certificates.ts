@@ -6,7 +6,7 @@
 
 import { X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
-import { decodePem } from '@rollcall/protocol'
+import { certificateBlocks, decodePem } from '@rollcall/protocol'
 import { hasCode } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
 import { faultText, readTlsFiles, type ServedTls, type TlsPaths } from '../tls-files.ts'
@@ -109,13 +109,9 @@ async function expiryOf(
   choose: (...times: number[]) => number,
 ): Promise<number | undefined> {
   try {
-    const text = decodePem(await readFile(path), path)
-    const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END/g)
-    if (!blocks) return undefined
-    const times = blocks.map((block) =>
-      Date.parse(new X509Certificate(`${block} CERTIFICATE-----`).validTo),
-    )
-    return choose(...times)
+    const blocks = certificateBlocks(decodePem(await readFile(path), path))
+    if (blocks.length === 0) return undefined
+    return choose(...blocks.map((block) => Date.parse(new X509Certificate(block).validTo)))
   } catch {
     // Neither a system error nor a malformed certificate can be used.
     return undefined
