@@ -8,7 +8,7 @@
 import { randomBytes } from 'node:crypto'
 import process from 'node:process'
 import type { Readable } from 'node:stream'
-import { systemClock, type Logger } from '@rollcall/runtime'
+import { inLine, Serial, systemClock, type Logger } from '@rollcall/runtime'
 import type { Context, Environment } from '../context.ts'
 import { CommandRun, type Held } from './command-run.ts'
 import { Guard } from './guard.ts'
@@ -69,10 +69,9 @@ export class Supervisor implements Disposable {
   /** The last signal that was left to the commands. If it ends one, it counts as a stop. */
   #passed: Delivery | undefined
   /** Signals are handled one after the other. */
-  #handling = Promise.resolve()
+  readonly #handling = new Serial()
   #unhandled = 0
   #arrived = () => {}
-  #starting = Promise.resolve()
 
   /** Until disposed, signals no longer end this process. */
   constructor(context: Pick<Context, 'env' | 'own'>, options: SupervisorOptions) {
@@ -114,7 +113,7 @@ export class Supervisor implements Disposable {
     const exit = await tree.exited
     options.onExit?.()
     if (!tree.isStopping) await this.#awaitLateSignal()
-    await this.#handling
+    await this.#handling.idle()
     const passed = this.#passed
     if (passed && (this.#told || exit.code === exitCodeOfSignal(passed.name))) {
       this.#told ??= passed.name
@@ -134,9 +133,7 @@ export class Supervisor implements Disposable {
 
   /** Starting a process blocks this one. Hundreds in one turn would delay the renewal of the lease. */
   #ownTurn(): Promise<void> {
-    const turn = () => new Promise<void>((resolve) => systemClock.after(0, resolve))
-    this.#starting = this.#starting.then(turn)
-    return this.#starting
+    return new Promise((resolve) => inLine(systemClock, resolve))
   }
 
   #start(words: readonly string[], tag: string, options: CommandOptions): ProcessTree {
@@ -165,7 +162,7 @@ export class Supervisor implements Disposable {
     if (STOPS.has(name)) this.#told ??= name
     this.#unhandled += 1
     this.#arrived()
-    this.#handling = this.#handling.then(async () => {
+    void this.#handling.run(async () => {
       await this.#handle(name)
       this.#unhandled -= 1
     })
@@ -173,7 +170,7 @@ export class Supervisor implements Disposable {
 
   /** A signal to many processes may end a command before it reaches this process. */
   #awaitLateSignal(): Promise<void> {
-    this.#handling = this.#handling.then(async () => {
+    return this.#handling.run(async () => {
       if ((await this.#witness.reported()).length === 0 || this.#unhandled > 0) return
       await new Promise<void>((resolve) => {
         const cancel = systemClock.after(LATE_SIGNAL_MS, resolve)
@@ -183,7 +180,6 @@ export class Supervisor implements Disposable {
         }
       })
     })
-    return this.#handling
   }
 
   async #handle(name: NodeJS.Signals): Promise<void> {

@@ -12,7 +12,7 @@
 import { mkdir, open, rename, rm, stat, type FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { invalidArgument, RegistryError, type AuditLine, type AuditQuery } from '@rollcall/protocol'
-import { isSystemError } from '@rollcall/runtime'
+import { isSystemError, Serial } from '@rollcall/runtime'
 import type { AuditSink } from './audit-log.ts'
 import { fairShareOf } from './fair-share.ts'
 import { isLineOfChange } from './line.ts'
@@ -29,7 +29,7 @@ export class AuditFiles implements AuditSink {
   readonly #changes: string
   readonly #oldChanges: string
   /** A reader must not open the files while they are renamed. */
-  #turn: Promise<unknown> = Promise.resolve()
+  readonly #serial = new Serial()
   /** Whether the last run may have left a part of a line. */
   #mayBeTorn = true
 
@@ -67,7 +67,7 @@ export class AuditFiles implements AuditSink {
 
   async write(bytes: Buffer): Promise<number> {
     if ((await sizeOf(this.name)) + bytes.length > this.#fileMaxBytes)
-      await this.#inTurn(() => this.#rotate())
+      await this.#serial.run(() => this.#rotate())
     await using file = await open(this.name, 'a+', 0o600)
     if (this.#mayBeTorn) await endLine(file)
     this.#mayBeTorn = false
@@ -79,7 +79,7 @@ export class AuditFiles implements AuditSink {
   async recent(query: AuditQuery): Promise<AuditLine[]> {
     const files: FileHandle[] = []
     try {
-      await this.#inTurn(async () => {
+      await this.#serial.run(async () => {
         for (const path of [this.name, this.#old, this.#changes, this.#oldChanges]) {
           const file = await unlessMissing(open(path, 'r'))
           if (file) files.push(file)
@@ -93,12 +93,6 @@ export class AuditFiles implements AuditSink {
     } finally {
       await Promise.all(files.map((file) => file.close()))
     }
-  }
-
-  #inTurn(act: () => Promise<void>): Promise<void> {
-    const acted = this.#turn.then(act)
-    this.#turn = acted.catch(() => {})
-    return acted
   }
 
   async #rotate(): Promise<void> {

@@ -6,7 +6,7 @@
  */
 
 import type { AuditLine, AuditQuery } from '@rollcall/protocol'
-import { isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import { isSystemError, Serial, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import { CALLERS, isChange, type AuditEvent, type AuditWriter } from '../../security/index.ts'
 import type { Counter } from '../../telemetry/index.ts'
 import type { BacklogFile } from './backlog-file.ts'
@@ -66,7 +66,7 @@ export class AuditLog implements Actor, AuditWriter {
   #loss = { lines: 0, lastMs: Number.NEGATIVE_INFINITY }
   /** Lines that did not fit into the buffer, and are not in the log of the node yet. */
   #dropped = 0
-  #writing: Promise<void> = Promise.resolve()
+  readonly #writing = new Serial()
   #start = { wallMs: Number.NaN, text: '' }
 
   constructor(options: AuditLogOptions) {
@@ -139,11 +139,10 @@ export class AuditLog implements Actor, AuditWriter {
 
   /** Resolves when the lines so far are written, or when the sink accepts no more. */
   flush(): Promise<void> {
-    this.#writing = this.#writing.then(async () => {
+    return this.#writing.run(async () => {
       await this.#writeAll()
       await this.#options.backlog.note(this.unwritten)
     })
-    return this.#writing
   }
 
   get #isBehind(): boolean {

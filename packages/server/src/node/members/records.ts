@@ -13,7 +13,7 @@ import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { RegistryError } from '@rollcall/protocol'
-import { isSystemError } from '@rollcall/runtime'
+import { isSystemError, Serial } from '@rollcall/runtime'
 import { Type, type Static, type TSchema } from 'typebox'
 import { Value } from 'typebox/value'
 import { MEMBER_FOLDER } from './member-folder.ts'
@@ -72,7 +72,7 @@ export class RecordFile<T> {
   readonly #schema: TSchema
   readonly #remedy: string
   #value: T | undefined
-  #writing: Promise<unknown> = Promise.resolve()
+  readonly #writing = new Serial()
 
   constructor(path: string, schema: TSchema, remedy: string) {
     this.path = path
@@ -97,9 +97,7 @@ export class RecordFile<T> {
 
   /** Writes what `change` returns, if it differs. Changes happen one after the other. */
   update(change: (value: T | undefined) => T): Promise<void> {
-    const written = this.#writing.then(() => this.#write(change(this.#value)))
-    this.#writing = written.catch(() => {})
-    return written
+    return this.#writing.run(() => this.#write(change(this.#value)))
   }
 
   async #write(value: T): Promise<void> {
