@@ -4,14 +4,11 @@
  * @module
  */
 
+import { tryJson } from '@rollcall/runtime'
+
 /** Returns undefined for a text that is not JSON. */
 export function parseJson(text: string | undefined): unknown {
-  if (text === undefined || text === '') return undefined
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
+  return text ? tryJson(text) : undefined
 }
 
 /** Returns the value at a path of keys, or undefined. */

@@ -13,7 +13,7 @@ import {
   type SentinelApp,
   type SentinelRules,
 } from '@rollcall/protocol'
-import { systemClock } from '@rollcall/runtime'
+import { pause, systemClock } from '@rollcall/runtime'
 import type { ClientFlags } from './client-options.ts'
 import type { Io } from './context.ts'
 import { parseDuration } from './durations.ts'
@@ -52,7 +52,7 @@ export async function untilCurrent(
     const problem = problemOf(state, written)
     const leftMs = endsAtMs - systemClock.monotonicMs()
     if (problem === undefined || leftMs <= 0) return { state, problem }
-    await new Promise<void>((resolve) => systemClock.after(Math.min(POLL_MS, leftMs), resolve))
+    await pause(systemClock, Math.min(POLL_MS, leftMs))
   }
 }
 

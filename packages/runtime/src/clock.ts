@@ -46,6 +46,16 @@ export const systemClock: Clock = {
   sleep: (ms, signal) => sleepOn(systemClock, ms, signal),
 }
 
+/**
+ * Waits without an abort signal. `sleep` would add a listener to the shared signal for every
+ * caller, and Node warns after ten.
+ */
+export function pause(clock: Pick<Clock, 'after'>, ms: number): Promise<void> {
+  return new Promise((resolve) => {
+    clock.after(ms, resolve)
+  })
+}
+
 /** Implements `sleep` with `after`. Removes its listener from the signal. */
 export function sleepOn(
   clock: Pick<Clock, 'after'>,

@@ -14,3 +14,13 @@ export function isError(value: unknown): value is Error {
 export function isSystemError(error: unknown): error is NodeJS.ErrnoException {
   return isError(error) && 'syscall' in error
 }
+
+/** Resolves to undefined if the file or folder does not exist. */
+export async function unlessMissing<T>(acting: Promise<T>): Promise<T | undefined> {
+  try {
+    return await acting
+  } catch (error) {
+    if (isSystemError(error) && error.code === 'ENOENT') return undefined
+    throw error
+  }
+}

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { tryJson } from '@rollcall/runtime'
 import { notUnderstood, segmentOf, type Endpoint } from './endpoint.ts'
 import type { KeyRule } from './metadata-keys.ts'
 import { metadataOf, objectOf, textOf, type Entry, type Reading, type Side } from './side.ts'
@@ -81,7 +82,7 @@ export class EurekaSide implements Side {
   /** The delta has the removals of three minutes, and none after a restart. A server may disable it. */
   async #ended(): Promise<Entry[]> {
     const { status, text } = await this.#endpoint.send('GET', '/apps/delta')
-    const changes = status === 200 ? (instancesIn(jsonIn(text)) ?? []) : []
+    const changes = status === 200 ? (instancesIn(tryJson(text)) ?? []) : []
     const latest = new Map(changes.map((one) => [pathOf(entryOf(one)), one]))
     return [...latest.values()].filter((one) => one['actionType'] === 'DELETED').map(entryOf)
   }
@@ -99,14 +100,6 @@ function withXmlTexts(value: unknown): unknown {
   if (objectOf(value) !== value) return value
   const pairs = Object.entries(objectOf(value))
   return Object.fromEntries(pairs.map(([key, part]) => [key, withXmlTexts(part)]))
-}
-
-function jsonIn(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }
 
 /** Old servers write a list of one item as that item. */

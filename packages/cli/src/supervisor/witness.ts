@@ -9,7 +9,7 @@
 
 import { spawn, type ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
-import { systemClock } from '@rollcall/runtime'
+import { pause, systemClock } from '@rollcall/runtime'
 
 /** A signal interrupts `read`. The answer to a line follows the reports of all earlier signals. */
 const WITNESS = `for name in HUP INT QUIT TERM USR1 USR2; do trap "echo SIG$name; hit=1" $name; done
@@ -52,7 +52,7 @@ export class Witness implements Disposable {
 
   /** Ask once for each signal, and one at a time. */
   async hasReceived(name: NodeJS.Signals): Promise<boolean> {
-    await new Promise<void>((resolve) => systemClock.after(ASK_AFTER_MS, resolve))
+    await pause(systemClock, ASK_AFTER_MS)
     const isReported = (await this.reported()).includes(name)
     this.#reportedMs.delete(name)
     return isReported

@@ -10,6 +10,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { invalidArgument } from '@rollcall/protocol'
+import { chunksOf } from '@rollcall/runtime'
 import type { WantedCheck } from '../local-ids/definition.ts'
 import { isOfAgent, isService } from '../local-ids/ids.ts'
 import type { LocalIds, Writer } from '../local-ids/local-ids.ts'
@@ -157,8 +158,7 @@ export class CatalogWriter {
         this.#registrar.resolver.writable.among(one),
     )
     const edit = (old: Registration): Registration => withNode(old, node)
-    for (let at = 0; at < outdated.length; at += WRITES_AT_ONCE) {
-      const some = outdated.slice(at, at + WRITES_AT_ONCE)
+    for (const some of chunksOf(outdated, WRITES_AT_ONCE)) {
       await this.#registrar.changeAll(some, { edit, from: undefined })
     }
   }

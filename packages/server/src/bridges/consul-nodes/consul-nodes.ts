@@ -11,7 +11,14 @@
  */
 
 import { CONSUL_NODE_SERVICE, RegistryError } from '@rollcall/protocol'
-import { together, withoutRepeats, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import {
+  chunksOf,
+  together,
+  withoutRepeats,
+  type Actor,
+  type Clock,
+  type Logger,
+} from '@rollcall/runtime'
 import type { Catalog, Session } from '../../catalog/index.ts'
 import type { InstancePlane, ServiceChanges } from '../../instances/index.ts'
 import type { CallingNodes } from '../calls/calling-nodes.ts'
@@ -105,8 +112,9 @@ export class ConsulNodes implements Actor {
         const startMs = clock.monotonicMs()
         const writes = await look()
         pauseMs = Math.max(everyMs, (clock.monotonicMs() - startMs) / LOOK_SHARE)
-        for (let at = 0; at < writes.length && !signal.aborted; at += WRITES_AT_ONCE) {
-          await Promise.all(writes.slice(at, at + WRITES_AT_ONCE).map((write) => this.#try(write)))
+        for (const some of chunksOf(writes, WRITES_AT_ONCE)) {
+          if (signal.aborted) break
+          await Promise.all(some.map((write) => this.#try(write)))
         }
       }
     }

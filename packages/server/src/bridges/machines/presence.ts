@@ -15,7 +15,7 @@
  * @module
  */
 
-import { together, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import { chunksOf, together, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import { Absences } from './absences.ts'
 import type { PresenceSettings } from './judgement.ts'
 import { reviewAll, reviewSeen, type MachineCatalog, type Task } from './review.ts'
@@ -210,8 +210,8 @@ export class MachinePresence implements Actor {
   ): Promise<ReadonlySet<string>> {
     const { catalog, clock } = this.#options
     const unregistered = new Set<string>()
-    for (let at = 0; at < hostnames.length && !signal.aborted; at += SLICE) {
-      const some = hostnames.slice(at, at + SLICE)
+    for (const some of chunksOf(hostnames, SLICE)) {
+      if (signal.aborted) break
       const tasks = some.flatMap((hostname) => this.#tasksFor(hostname))
       for (const task of tasks) if (task.verdict === 'register') unregistered.add(task.hostname)
       const due = tasks.filter(

@@ -6,7 +6,7 @@
  */
 
 import { RegistryError, type ErrorCode } from '@rollcall/protocol/errors'
-import { withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
+import { chunksOf, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import type { ShownInstance } from '../../instances/index.ts'
 import type { Absences } from './absences.ts'
 import { STATUS, writtenBy } from './judgement.ts'
@@ -61,8 +61,7 @@ export class PresenceWriter {
   async write(tasks: readonly (Task | Registration)[]): Promise<void> {
     const done: Record<string, number> = {}
     const failures: RegistryError[] = []
-    for (let at = 0; at < tasks.length; at += AT_ONCE) {
-      const some = tasks.slice(at, at + AT_ONCE)
+    for (const some of chunksOf(tasks, AT_ONCE)) {
       const ends = await Promise.all(some.map((task) => this.#tryTo(task)))
       ends.forEach((end, index) => {
         const verdict = some[index]?.verdict ?? ''

@@ -7,7 +7,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
+import { chunksOf, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import type { SentinelMachines } from '../../catalog/index.ts'
 import type { InstancePlane } from '../../instances/index.ts'
 import { SENTINEL_ENV } from './machine.ts'
@@ -50,8 +50,7 @@ export class MachineKeeper {
   async #write(app: string, changes: readonly RecordChange[]): Promise<boolean> {
     const { stored } = this.#options
     try {
-      for (let at = 0; at < changes.length; at += AT_ONCE) {
-        const some = changes.slice(at, at + AT_ONCE)
+      for (const some of chunksOf(changes, AT_ONCE)) {
         await Promise.all(
           some.map(({ id, record, ifRevision }) => stored.put({ app, id }, record, ifRevision)),
         )

@@ -6,11 +6,10 @@
  */
 
 import type { ClientDuplexStream } from '@grpc/grpc-js'
-import { invariant, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
+import { invariant, pause, withoutRepeats, type Clock, type Logger } from '@rollcall/runtime'
 import { Endpoint, type CallOptions, type EtcdTls } from './endpoint.ts'
 import { asRefusal, EtcdFailure } from './etcd-failure.ts'
 import { METHODS, type Method } from './methods.ts'
-import { pause } from './pause.ts'
 
 /** Timeout of one attempt: longer than a healthy member needs, shorter than an election. */
 export const CALL_MS = 1_200

@@ -8,7 +8,7 @@
  * @module
  */
 
-import { invariant, type Clock } from '@rollcall/runtime'
+import { chunksOf, invariant, type Clock } from '@rollcall/runtime'
 import { SharedQuestion } from '../../catalog/engine/shared-question.ts'
 import type { EtcdClient } from './etcd-client.ts'
 import { METHODS } from './methods.ts'
@@ -58,8 +58,7 @@ export class LeaseReader {
     this.#records = new Map()
     const all = [...records.values()]
     const seen = new Map<string, LeaseSeen>()
-    for (let from = 0; from < all.length; from += TOGETHER) {
-      const some = all.slice(from, from + TOGETHER)
+    for (const some of chunksOf(all, TOGETHER)) {
       const success = some.map((key) => ({ request_range: { key, count_only: true } }))
       const request = { compare: [], success }
       const { header, responses } = await this.#client.read(METHODS.txn, request, READ_WITHIN_MS)

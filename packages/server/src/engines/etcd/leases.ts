@@ -5,7 +5,7 @@
  * @module
  */
 
-import { invariant, type Clock, type Random } from '@rollcall/runtime'
+import { invariant, pause, type Clock, type Random } from '@rollcall/runtime'
 import {
   checkLeaseId,
   drawLeaseId,
@@ -24,7 +24,6 @@ import { LeaseReader } from './lease-reader.ts'
 import type { LeaseKeyLimit } from './lease-key-limit.ts'
 import { RESULT, TARGET } from './messages.ts'
 import { METHODS } from './methods.ts'
-import { pause } from './pause.ts'
 import type { LocalState } from './local-state.ts'
 
 /** Several streams, because a stuck renewal delays all later ones on its stream. */

@@ -6,6 +6,7 @@
  * @module
  */
 
+import { chunksOf } from '@rollcall/runtime'
 import { decide, type Content, type KeyHead } from '../../catalog/engine/decide.ts'
 import type { Commit, CommitResult, KeyValue } from '../../catalog/engine.ts'
 import { leasesOf } from './commit-request.ts'
@@ -56,8 +57,8 @@ export class PastContent implements Content {
         looks.push([look, ([stored]) => content.#keepLease(id, stored)])
       }
     }
-    for (let from = 0; from < looks.length; from += TOGETHER) {
-      await lookAt(client, looks.slice(from, from + TOGETHER), etcdRevision - 1)
+    for (const some of chunksOf(looks, TOGETHER)) {
+      await lookAt(client, some, etcdRevision - 1)
     }
     return content
   }

@@ -6,14 +6,13 @@
  */
 
 import { hasCode, RegistryError } from '@rollcall/protocol/errors'
-import { invariant, type Clock, type Random } from '@rollcall/runtime'
+import { invariant, pause, type Clock, type Random } from '@rollcall/runtime'
 import { drawLeaseId } from '../../catalog/engine/lease-terms.ts'
 import type { EtcdClient } from './etcd-client.ts'
 import { EtcdFailure } from './etcd-failure.ts'
 import type { Keyspace } from './keyspace.ts'
 import { RESULT, TARGET, type CompareRequest, type Int64 } from './messages.ts'
 import { METHODS } from './methods.ts'
-import { pause } from './pause.ts'
 
 const TTL_S = 30
 const RENEW_EVERY_MS = 5_000

@@ -8,7 +8,7 @@
 
 import { createHash } from 'node:crypto'
 import { hasCode, type RegistryError } from '@rollcall/protocol/errors'
-import { invariant, start, type Clock } from '@rollcall/runtime'
+import { chunksOf, invariant, start, type Clock } from '@rollcall/runtime'
 import { RestoreCheck, type Restored as RestoredEntry } from '../../catalog/engine/restore-check.ts'
 import type { Restorable } from '../../catalog/engine.ts'
 import type { EtcdClient } from './etcd-client.ts'
@@ -109,9 +109,8 @@ class Restore {
   async #grantLeases(): Promise<void> {
     const { number, local } = this.#options
     const { leases } = this.#check
-    for (let from = 0; from < leases.length; from += GRANTS_AT_ONCE) {
+    for (const some of chunksOf(leases, GRANTS_AT_ONCE)) {
       this.#checkGoing()
-      const some = leases.slice(from, from + GRANTS_AT_ONCE)
       const grants = some.map(({ id, ttlMs }) => {
         const grant = { ID: etcdLease(number, id), TTL: ttlMs / 1_000 }
         return this.#grant(grant)

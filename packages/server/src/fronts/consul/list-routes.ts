@@ -5,6 +5,7 @@
  */
 
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { pause } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { declareFrequent, sendPlain, type PlainRequest } from '../../http/frequent-calls.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
@@ -53,7 +54,7 @@ export function addListRoutes(api: FastifyInstance, options: ConsulOptions): voi
         const asked = askedIn(request, path)
         const { index, waitMs } = asked.query
         const restMs = Math.min(waitMs, isBlind(request) ? BLIND_WAIT_MS : lists.restMsOf(asked))
-        if (restMs > 0) await pause(reply, options, restMs)
+        if (restMs > 0) await delayAnswer(reply, options, restMs)
         if (isBlind(request)) return sendPlain(reply, NO_SERVICES)
         return answerBlocking(reply, options, {
           query: { index, waitMs: waitMs - restMs },
@@ -119,9 +120,7 @@ function checkComplete(gap: string | undefined): void {
   throw new RegistryError('unavailable', message, { details: { reason: gap } })
 }
 
-function pause(reply: FastifyReply, { clock }: ConsulOptions, ms: number): Promise<void> {
+function delayAnswer(reply: FastifyReply, { clock }: ConsulOptions, ms: number): Promise<void> {
   waitOnPurpose(reply.raw)
-  return new Promise((resolve) => {
-    clock.after(ms, resolve)
-  })
+  return pause(clock, ms)
 }

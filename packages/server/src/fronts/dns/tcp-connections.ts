@@ -6,7 +6,7 @@
  */
 
 import type { Socket } from 'node:net'
-import type { Clock } from '@rollcall/runtime'
+import { pause, type Clock } from '@rollcall/runtime'
 import type { Responder } from './responder.ts'
 
 export const CONNECTIONS_MAX = 256
@@ -71,7 +71,7 @@ export class TcpConnections {
         if (!(response instanceof Promise)) await written(socket, response)
         else if (socket.writableNeedDrain) await Promise.all(late)
         count += 1
-        if (count % BATCH === 0) await new Promise<void>((resolve) => this.#clock.after(0, resolve))
+        if (count % BATCH === 0) await pause(this.#clock, 0)
       }
       await Promise.all(late)
     } catch {

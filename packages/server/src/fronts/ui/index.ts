@@ -7,7 +7,7 @@
 
 import { readFile } from 'node:fs/promises'
 import { extname } from 'node:path'
-import { isSystemError } from '@rollcall/runtime'
+import { unlessMissing } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 
 /** The bundle contains them beside this module. */
@@ -55,11 +55,6 @@ export const uiRoutes: FastifyPluginAsync = async (app) => {
   })
 }
 
-async function read(path: string): Promise<Buffer | undefined> {
-  try {
-    return await readFile(new URL(path, FILES))
-  } catch (error) {
-    if (isSystemError(error) && error.code === 'ENOENT') return undefined
-    throw error
-  }
+function read(path: string): Promise<Buffer | undefined> {
+  return unlessMissing(readFile(new URL(path, FILES)))
 }

@@ -12,7 +12,7 @@
 import { mkdir, open, rename, rm, stat, type FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { invalidArgument, RegistryError, type AuditLine, type AuditQuery } from '@rollcall/protocol'
-import { isSystemError, Serial } from '@rollcall/runtime'
+import { isSystemError, Serial, unlessMissing } from '@rollcall/runtime'
 import type { AuditSink } from './audit-log.ts'
 import { fairShareOf } from './fair-share.ts'
 import { isLineOfChange } from './line.ts'
@@ -159,13 +159,4 @@ async function endLine(file: FileHandle): Promise<void> {
 
 async function sizeOf(path: string): Promise<number> {
   return (await unlessMissing(stat(path)))?.size ?? 0
-}
-
-async function unlessMissing<T>(acting: Promise<T>): Promise<T | undefined> {
-  try {
-    return await acting
-  } catch (error) {
-    if (isSystemError(error) && error.code === 'ENOENT') return undefined
-    throw error
-  }
 }

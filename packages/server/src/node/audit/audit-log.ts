@@ -6,7 +6,14 @@
  */
 
 import type { AuditLine, AuditQuery } from '@rollcall/protocol'
-import { isSystemError, Serial, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import {
+  isSystemError,
+  pause,
+  Serial,
+  type Actor,
+  type Clock,
+  type Logger,
+} from '@rollcall/runtime'
 import { CALLERS, isChange, type AuditEvent, type AuditWriter } from '../../security/index.ts'
 import type { Counter } from '../../telemetry/index.ts'
 import type { BacklogFile } from './backlog-file.ts'
@@ -130,7 +137,7 @@ export class AuditLog implements Actor, AuditWriter {
     await this.flush()
     for (let attempt = 0; attempt < STOP_ATTEMPTS && this.#isBehind; attempt += 1) {
       if (this.problem !== undefined) break
-      await new Promise<void>((resolve) => clock.after(STOP_PAUSE_MS, resolve))
+      await pause(clock, STOP_PAUSE_MS)
       await this.flush()
     }
     await this.#keepUnwritten()

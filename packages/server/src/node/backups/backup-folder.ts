@@ -9,7 +9,7 @@ import { createReadStream } from 'node:fs'
 import { mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { hasCode } from '@rollcall/protocol'
-import { isSystemError } from '@rollcall/runtime'
+import { isSystemError, unlessMissing } from '@rollcall/runtime'
 import { checkBackup, type BackupContent } from '../../catalog/index.ts'
 
 export interface SavedBackup {
@@ -58,10 +58,7 @@ export class BackupFolder {
 
   /** Returns those of all nodes of the zone. */
   async listZone(): Promise<SavedBackup[]> {
-    const names = await readdir(this.path).catch((error: unknown) => {
-      if (isSystemError(error) && error.code === 'ENOENT') return []
-      throw error
-    })
+    const names = (await unlessMissing(readdir(this.path))) ?? []
     const files = names.flatMap((name): SavedBackup[] => {
       const [, node = '', zone, time = ''] = NAME.exec(name) ?? []
       const createdMs = zone === this.#zone && Date.parse(time.replace(TIME, '$1-$2-$3T$4:$5:$6Z'))

@@ -13,7 +13,7 @@ import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { RegistryError } from '@rollcall/protocol'
-import { isSystemError, Serial } from '@rollcall/runtime'
+import { Serial, unlessMissing } from '@rollcall/runtime'
 import { Type, type Static, type TSchema } from 'typebox'
 import { Value } from 'typebox/value'
 import { MEMBER_FOLDER } from './member-folder.ts'
@@ -87,12 +87,8 @@ export class RecordFile<T> {
 
   /** Throws `unavailable` for a damaged file. */
   async read(): Promise<void> {
-    try {
-      this.#value = this.#parse(await readFile(this.path, 'utf8'))
-    } catch (error) {
-      if (!isSystemError(error) || error.code !== 'ENOENT') throw error
-      this.#value = undefined
-    }
+    const text = await unlessMissing(readFile(this.path, 'utf8'))
+    this.#value = text === undefined ? undefined : this.#parse(text)
   }
 
   /** Writes what `change` returns, if it differs. Changes happen one after the other. */
