@@ -30,6 +30,7 @@ import type {
   Restorable,
   Snapshot,
 } from '../../catalog/engine.ts'
+import { restoring } from '../../catalog/engine/refusals.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { Committer } from './committer.ts'
 import { Delivered } from './delivered.ts'
@@ -46,7 +47,7 @@ import { MemberProbes } from './member-probes.ts'
 import type { EtcdMember } from './messages.ts'
 import { Reader } from './reader.ts'
 import { restoreInto } from './restore.ts'
-import { RestoreLock, restoring } from './restore-lock.ts'
+import { RestoreLock } from './restore-lock.ts'
 import { LocalState } from './local-state.ts'
 import { staleSnapshot } from './stale-snapshot.ts'
 import { Sweeper } from './sweeper.ts'
@@ -267,8 +268,7 @@ export class EtcdEngine implements Engine, AsyncDisposable {
 
   status(): EngineStatus {
     const { broken, seen } = this.#health
-    const { sizeBytes = 0, quotaBytes } = seen ?? {}
-    const { version = '', term = 0, leader } = seen ?? {}
+    const { sizeBytes = 0, quotaBytes, version = '', term = 0, leader } = seen ?? {}
     const generation = this.#local.isOpen ? this.#local.generation.number : 0
     const { isPending: isCleaning } = this.#sweeper
     const cluster = { version, members: this.#probes.view(), term, leader }

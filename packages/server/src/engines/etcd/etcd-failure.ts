@@ -107,10 +107,6 @@ export function outcomeUnknown(
   return new RegistryError('outcome_unknown', message)
 }
 
-export function shuttingDown(): RegistryError {
-  return new RegistryError('shutting_down', 'The catalog is shutting down; use another node.')
-}
-
 /** Converts an `EtcdFailure` to the error for the caller. */
 export function asRefusal(error: unknown): unknown {
   return error instanceof EtcdFailure ? error.refusal() : error

@@ -8,8 +8,9 @@
 
 import type { ClientDuplexStream } from '@grpc/grpc-js'
 import type { Clock } from '@rollcall/runtime'
+import { shuttingDown } from '../../catalog/engine/refusals.ts'
 import type { EtcdClient } from './etcd-client.ts'
-import { EtcdFailure, failureOf, shuttingDown, unavailable } from './etcd-failure.ts'
+import { EtcdFailure, failureOf, unavailable } from './etcd-failure.ts'
 import type { LeaseId, LeaseRenewed } from './messages.ts'
 import { METHODS } from './methods.ts'
 

@@ -5,9 +5,10 @@
  * @module
  */
 
-import { hasCode, RegistryError } from '@rollcall/protocol/errors'
+import { hasCode } from '@rollcall/protocol/errors'
 import { invariant, pause, type Clock, type Random } from '@rollcall/runtime'
 import { drawLeaseId } from '../../catalog/engine/lease-terms.ts'
+import { restoring } from '../../catalog/engine/refusals.ts'
 import type { EtcdClient } from './etcd-client.ts'
 import { EtcdFailure } from './etcd-failure.ts'
 import type { Keyspace } from './keyspace.ts'
@@ -154,9 +155,4 @@ async function grantOnce(client: EtcdClient, ID: number): Promise<void> {
   } catch (error) {
     if (!hasCode(error, 'already_exists')) throw error
   }
-}
-
-export function restoring(): RegistryError {
-  const message = 'A restore is already running; wait until it has finished.'
-  return new RegistryError('unavailable', message, { details: { reason: 'restoring' } })
 }

@@ -7,13 +7,14 @@
 
 import { hasCode } from '@rollcall/protocol/errors'
 import type { Logger } from '@rollcall/runtime'
+import { restoring } from '../../catalog/engine/refusals.ts'
 import type { EtcdClient } from './etcd-client.ts'
 import { decodeGeneration } from './generation.ts'
 import type { Keyspace } from './keyspace.ts'
 import { etcdLease } from './keyspace.ts'
 import type { KeySpan } from './messages.ts'
 import { METHODS } from './methods.ts'
-import { endLease, RestoreLock, restoring, type RestoreLockOptions } from './restore-lock.ts'
+import { endLease, RestoreLock, type RestoreLockOptions } from './restore-lock.ts'
 import { contentGone, type LocalState } from './local-state.ts'
 
 const SLICE = 1_000

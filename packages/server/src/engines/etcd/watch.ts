@@ -12,9 +12,10 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { Clock } from '@rollcall/runtime'
 import type { Batch, Change } from '../../catalog/engine.ts'
+import { shuttingDown } from '../../catalog/engine/refusals.ts'
 import type { Delivered } from './delivered.ts'
 import type { EtcdClient } from './etcd-client.ts'
-import { cancellationOf, EtcdFailure, failureOf, shuttingDown } from './etcd-failure.ts'
+import { cancellationOf, EtcdFailure, failureOf } from './etcd-failure.ts'
 import {
   decodeGeneration,
   generationChanged,

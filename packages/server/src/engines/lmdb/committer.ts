@@ -11,6 +11,7 @@ import type { Clock } from '@rollcall/runtime'
 import type { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
 import { Gathering } from '../../catalog/engine/gathering.ts'
 import type { LeaseBook } from '../../catalog/engine/lease-book.ts'
+import { shuttingDown } from '../../catalog/engine/refusals.ts'
 import { inSlices, turn } from '../../catalog/engine/slices.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { StoredContent } from './content.ts'
@@ -382,8 +383,4 @@ function outcomeUnknown(): RegistryError {
   const message =
     'The disk did not confirm the commit, which may have been written; read before you repeat it.'
   return new RegistryError('outcome_unknown', message)
-}
-
-function shuttingDown(): RegistryError {
-  return new RegistryError('shutting_down', 'The catalog is shutting down; use another node.')
 }

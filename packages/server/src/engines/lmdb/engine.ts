@@ -26,6 +26,7 @@ import type {
   Restorable,
   Snapshot,
 } from '../../catalog/engine.ts'
+import { restoring, shuttingDown } from '../../catalog/engine/refusals.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { ChangeLog } from './change-log.ts'
 import { Committer } from './committer.ts'
@@ -275,9 +276,7 @@ export class LmdbEngine implements Engine, AsyncDisposable {
 
   async #close(): Promise<void> {
     const isIdle = await this.#committer.close()
-    this.#feed.cutOff(
-      new RegistryError('shutting_down', 'The catalog is shutting down; use another node.'),
-    )
+    this.#feed.cutOff(shuttingDown())
     // Do not wait for a disk that does not respond. The end of the process closes the file, too.
     if (!isIdle) return
     for (const snapshot of this.#snapshots) await snapshot[Symbol.asyncDispose]()
@@ -333,11 +332,6 @@ async function allowRefusal(act: () => Promise<void>): Promise<void> {
   } catch (error) {
     if (!hasCode(error, 'unavailable') && !hasCode(error, 'shutting_down')) throw error
   }
-}
-
-function restoring(): RegistryError {
-  const message = 'A restore is already running; wait until it has finished.'
-  return new RegistryError('unavailable', message, { details: { reason: 'restoring' } })
 }
 
 /** The prefixes below which a commit reads all keys. */

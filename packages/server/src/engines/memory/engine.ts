@@ -5,7 +5,6 @@
  * @module
  */
 
-import { RegistryError } from '@rollcall/protocol/errors'
 import { invariant, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
 import { checkCommit } from '../../catalog/engine/check-commit.ts'
@@ -26,6 +25,7 @@ import type {
   Restorable,
   Snapshot,
 } from '../../catalog/engine.ts'
+import { restoring, shuttingDown } from '../../catalog/engine/refusals.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { MemoryContent } from './content.ts'
 import { MemoryLeases } from './leases.ts'
@@ -204,13 +204,4 @@ class MemoryEngine implements Engine {
   #checkOpen(): void {
     if (this.#isClosed) throw shuttingDown()
   }
-}
-
-function shuttingDown(): RegistryError {
-  return new RegistryError('shutting_down', 'The catalog is shutting down; use another node.')
-}
-
-function restoring(): RegistryError {
-  const message = 'A restore is already running; wait until it has finished.'
-  return new RegistryError('unavailable', message, { details: { reason: 'restoring' } })
 }
