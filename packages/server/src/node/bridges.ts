@@ -91,7 +91,8 @@ export function createBridges(options: BridgesOptions): Bridges {
   const resolver = createResolver(config.dnsResolver)
   parts.catalog.watchReleases(() => hasEarlierRelease(parts.instances))
   const localIds = new LocalIds(parts)
-  const consulNodes = new ConsulNodes({ ...parts, persistent, localIds, nodes: callers })
+  const { sightings } = machines
+  const consulNodes = new ConsulNodes({ ...parts, persistent, localIds, sightings, nodes: callers })
   const all = together(machines, calls.all, coordinator, persistent, consulNodes, resolver)
   return {
     presence: machines,

@@ -20,6 +20,7 @@ import {
   type Resolve,
   type SentinelDirectory,
 } from '../bridges/index.ts'
+import { Sightings } from '../bridges/machines/sightings.ts'
 import { createApp, type AppOptions, type HttpLimits } from '../fronts/app.ts'
 import type { Catalog } from '../catalog/index.ts'
 import { LONG_BODY_CHARS } from '../fronts/shared/body-parsers.ts'
@@ -172,6 +173,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     catalog: served,
     persistent,
     localIds,
+    sightings: new Sightings({ plane, onAppeared: () => {} }),
     nodes: { live: [{ id: plane.place.node, machine: 'here', isStale: false }] },
     isHearing: () => readiness.isReady,
     clock,

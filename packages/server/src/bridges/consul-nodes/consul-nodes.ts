@@ -28,6 +28,7 @@ import { isService } from '../local-ids/ids.ts'
 import type { LocalIds, Writer } from '../local-ids/local-ids.ts'
 import { Registrar } from '../local-ids/registrar.ts'
 import { registrationIn } from '../local-ids/registration.ts'
+import type { Sightings } from '../machines/sightings.ts'
 import { Liveness, type Write } from './liveness.ts'
 import { SessionEnds } from './session-ends.ts'
 
@@ -36,6 +37,7 @@ export interface ConsulNodesOptions {
   readonly catalog: Pick<Catalog, 'sessions' | 'definitions' | 'readNow'>
   readonly persistent: PersistentInstances
   readonly localIds: LocalIds
+  readonly sightings: Sightings
   readonly nodes: Pick<CallingNodes, 'live'>
   /** Whether this node would receive the heartbeats of agents. */
   readonly isHearing: () => boolean
@@ -88,7 +90,7 @@ export class ConsulNodes implements Actor {
       ).run(signal)
     } finally {
       unsubscribe()
-      this.#liveness.stop()
+      this.#options.sightings.stop()
     }
   }
 

@@ -24,7 +24,7 @@ import type { Registration } from '../local-ids/registration.ts'
 import { hostsOfMachine } from '../locations/locations.ts'
 import { Absences } from '../machines/absences.ts'
 import { isReport } from '../machines/machine-reports.ts'
-import { Sightings } from '../machines/sightings.ts'
+import type { Sightings } from '../machines/sightings.ts'
 import { nodeFieldsOf, nodeOfAgent, type NodeFields } from './node-record.ts'
 import { aliveTie, stateIn } from './ties.ts'
 
@@ -32,6 +32,7 @@ export interface LivenessOptions {
   readonly instances: InstancePlane
   readonly catalog: Pick<Catalog, 'sessions'>
   readonly persistent: Pick<PersistentInstances, 'report'>
+  readonly sightings: Sightings
   readonly index: RegistrationIndex
   /** Has all rights. */
   readonly registrar: Registrar
@@ -58,11 +59,7 @@ export class Liveness {
 
   constructor(options: LivenessOptions) {
     this.#options = options
-    this.#sightings = new Sightings({ plane: options.instances, onAppeared: () => {} })
-  }
-
-  stop(): void {
-    this.#sightings.stop()
+    this.#sightings = options.sightings
   }
 
   /** Call it about every second, also while a look or its writes take longer. */

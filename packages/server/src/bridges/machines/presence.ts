@@ -61,9 +61,10 @@ const REVIEW_SHARE = 0.05
 const SLICE = 500
 
 export class MachinePresence implements Actor {
+  /** The nodes of Consul use them too. */
+  readonly sightings: Sightings
   readonly #options: MachinePresenceOptions
   readonly #absences: Absences
-  readonly #sightings: Sightings
   readonly #unplaced: Unplaced
   readonly #writer: PresenceWriter
   /** Machines that appeared since the last check. */
@@ -83,7 +84,7 @@ export class MachinePresence implements Actor {
     this.#options = options
     this.#absences = new Absences(settings)
     this.#unplaced = new Unplaced({ instances, catalog, clock })
-    this.#sightings = new Sightings({
+    this.sightings = new Sightings({
       plane: instances,
       onAppeared: (shown) => {
         this.#appeared.add(shown.id)
@@ -114,7 +115,7 @@ export class MachinePresence implements Actor {
   /** Runs beside the writes, so that a slow commit does not count as a stall. */
   async #listen(signal: AbortSignal): Promise<void> {
     const { clock, isHearing } = this.#options
-    const sightings = this.#sightings
+    const { sightings } = this
     try {
       do {
         await sightings.follow(() => clock.sleep(0, signal))
@@ -141,7 +142,7 @@ export class MachinePresence implements Actor {
   /** Returns what to do for a machine that is present. */
   #tasksFor(hostname: string): readonly (Task | Registration)[] {
     const { catalog, settings, clock } = this.#options
-    const sighting = this.#sightings.of(hostname)
+    const sighting = this.sightings.of(hostname)
     if (!sighting) return []
     const rows = catalog.machines.find(hostname)
     if (rows.length === 0) {
@@ -152,7 +153,7 @@ export class MachinePresence implements Actor {
     }
     this.#unplaced.forget(hostname)
     if (!settings.presence) return []
-    const sightings = this.#sightings
+    const sightings = this.sightings
     const absences = this.#absences
     return reviewSeen(hostname, rows, {
       catalog,
@@ -175,8 +176,8 @@ export class MachinePresence implements Actor {
   async #review(signal: AbortSignal): Promise<void> {
     const { settings } = this.#options
     if (settings.presence && !(await this.#followAll(signal))) return
-    this.#unplaced.keep((hostname) => this.#sightings.of(hostname) !== undefined)
-    const all = [...this.#sightings.hostnames]
+    this.#unplaced.keep((hostname) => this.sightings.of(hostname) !== undefined)
+    const all = [...this.sightings.hostnames]
     this.#unregistered = await this.#updatePresent(all, this.#unregistered, signal)
   }
 
@@ -185,7 +186,7 @@ export class MachinePresence implements Actor {
     const startedMs = clock.monotonicMs()
     const review = await reviewAll({
       catalog,
-      sightings: this.#sightings,
+      sightings: this.sightings,
       absences: this.#absences,
       settings,
       wallMs: clock.wallMs(),

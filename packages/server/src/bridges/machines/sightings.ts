@@ -6,6 +6,7 @@
 
 import type { InstancePlane, ServiceChanges, ShownInstance } from '../../instances/index.ts'
 import { MACHINE_SERVICE } from '@rollcall/protocol'
+import { Serial } from '@rollcall/runtime'
 
 export type SeenPlane = Pick<InstancePlane, 'elsewhere' | 'subscribe' | 'snapshot'>
 
@@ -32,6 +33,7 @@ export class Sightings {
   /** By hostname. A machine is rarely in more than one place. */
   readonly #seen = new Map<string, readonly Sighting[]>()
   readonly #subscriptions = new Map<string, () => void>()
+  readonly #following = new Serial()
 
   constructor(options: SightingsOptions) {
     this.#options = options
@@ -39,9 +41,14 @@ export class Sightings {
 
   /**
    * Subscribes to the envs that have machines. Call it about every second. The instances of a new
-   * env are read in slices, with `yieldTurn` between them.
+   * env are read in slices, with `yieldTurn` between them. A call waits for the earlier ones, so
+   * that no caller continues with a part of an env.
    */
-  async follow(yieldTurn: () => Promise<unknown>): Promise<void> {
+  follow(yieldTurn: () => Promise<unknown>): Promise<void> {
+    return this.#following.run(() => this.#follow(yieldTurn))
+  }
+
+  async #follow(yieldTurn: () => Promise<unknown>): Promise<void> {
     const { plane } = this.#options
     for (const { env } of plane.elsewhere({ env: NO_ENV, service: MACHINE_SERVICE })) {
       if (this.#subscriptions.has(env)) continue
