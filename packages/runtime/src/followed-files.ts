@@ -15,6 +15,7 @@ import { isSystemError } from './system-error.ts'
 
 const LOOK_EVERY_MS = 200
 const FILE_MAX_BYTES = 8 * 1_024 * 1_024
+const MISSING = 'missing'
 
 export interface FollowedFilesOptions<T> {
   /** For messages, such as `the access file`. */
@@ -29,6 +30,8 @@ export interface FollowedFilesOptions<T> {
    * `RegistryError` to refuse it. Each look asks again, since the answer may depend on the time.
    */
   readonly admit?: (next: T, current: T) => T
+  /** Makes a single file optional: the value while it is missing, and until it was usable once. */
+  readonly fallback?: T
   readonly lookEveryMs?: number
   /** At a reload, a change is read at once, and so is a version that was unusable. */
   readonly reloads?: Reloads | undefined
@@ -49,10 +52,13 @@ export class FollowedFiles<T> implements Actor {
   /** The version on disk, while `admit` refuses it. */
   #refused: { readonly version: T } | undefined
 
-  /** Rejects with `invalid_argument` if the files are unusable. */
+  /** Rejects with `invalid_argument` if the files are unusable, unless there is a `fallback`. */
   static async open<T>(options: FollowedFilesOptions<T>): Promise<FollowedFiles<T>> {
     const fingerprint = await fingerprintOf(options.paths)
-    return new FollowedFiles(options, await readFiles(options), fingerprint)
+    const { fallback } = options
+    const files = new FollowedFiles(options, fallback ?? (await readFiles(options)), fingerprint)
+    if (fallback !== undefined && fingerprint !== MISSING) await files.#load()
+    return files
   }
 
   private constructor(options: FollowedFilesOptions<T>, current: T, fingerprint: string) {
@@ -91,10 +97,11 @@ export class FollowedFiles<T> implements Actor {
   /** Uses the version on disk. `known` has it, if it was refused before. */
   async #load(known?: { readonly version: T }): Promise<void> {
     const { what, log, admit = (next) => next } = this.#options
+    const fallback = this.#seen === MISSING ? this.#options.fallback : undefined
     this.#read = this.#seen
     this.#refused = undefined
     try {
-      this.#refused = known ?? { version: await readFiles(this.#options) }
+      this.#refused = known ?? { version: fallback ?? (await readFiles(this.#options)) }
       this.current = admit(this.#refused.version, this.current)
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
@@ -151,7 +158,7 @@ async function fingerprintOf(paths: readonly string[]): Promise<string> {
   const one = (path: string) =>
     stat(path, { bigint: true }).then(
       ({ ino, size, ctimeNs }) => `${ino} ${size} ${ctimeNs}`,
-      String,
+      (error) => (isSystemError(error) && error.code === 'ENOENT' ? MISSING : String(error)),
     )
   return (await Promise.all(paths.map(one))).join()
 }

@@ -50,7 +50,8 @@ import { gaugeDisk } from './disk-gauges.ts'
 import { openDns } from './dns.ts'
 import { logRisks, openDoctor } from './doctor.ts'
 import { createApp, type AppOptions } from '../fronts/app.ts'
-import { TrafficPlanFile } from './traffic-plan-file.ts'
+import { TrafficPlans } from '../fronts/bilibili/index.ts'
+import { followTrafficPlans } from './traffic-plan-file.ts'
 import { listen, unlisten } from '../http/listener.ts'
 import { Readiness } from '../http/readiness.ts'
 import { Waiters } from '../http/waiters.ts'
@@ -147,7 +148,7 @@ export class RegistryNode implements Actor {
     if (members) gaugeMember(metrics, members)
     const instances = this.#createPlane(metrics)
     const cluster = this.#createCluster({ folder: folder.path, plane: instances, metrics, members })
-    const planFile = this.#createPlanFile(folder.path)
+    const trafficPlans = new TrafficPlans()
     const planes = { instances, catalog: catalog.catalog }
     const bridges = this.#createBridges({ ...planes, metrics }, cluster)
     const shared = { ...planes, members, clock, log, metrics }
@@ -157,7 +158,7 @@ export class RegistryNode implements Actor {
       ...planes,
       audit: records.audit,
       metrics,
-      trafficPlans: planFile.plans,
+      trafficPlans,
       machineReports: bridges.machineReports,
       sentinel: bridges.sentinel,
       sentinelTraffic: bridges.sentinelTraffic,
@@ -182,7 +183,8 @@ export class RegistryNode implements Actor {
     cluster.listensAt(url)
     const warmStart = this.#createWarmStart({ folder: folder.path, instances, metrics })
     await warmStart.read(signal)
-    await planFile.look()
+    const planPath = join(folder.path, 'scheduler.json')
+    const planFile = await followTrafficPlans(trafficPlans, planPath, this.#options)
     if (signal.aborted) return
     await using planning = start(planFile)
     await using keeping = start(warmStart)
@@ -330,10 +332,6 @@ export class RegistryNode implements Actor {
     const bridges = createBridges({ ...this.#options, ...parts, ...others })
     gaugeBridges(parts.metrics, bridges, parts.catalog)
     return bridges
-  }
-
-  #createPlanFile(folder: string): TrafficPlanFile {
-    return new TrafficPlanFile({ ...this.#options, path: join(folder, 'scheduler.json') })
   }
 
   /** DNS has the same operations, and closes with the server. */

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { escapeName, isObject, parseJsonText } from '@rollcall/protocol'
+import { escapeName, invalidArgument, isObject, parseJsonText } from '@rollcall/protocol'
 import { serviceKeyText, type ServiceKey } from '../../operations/index.ts'
 import { faultOfName } from '../shared/foreign-names.ts'
 
@@ -55,13 +55,13 @@ export class TrafficPlans {
 
 /**
  * Parses one plan or a list of plans, each `{appid, env, clients}`. `app_id`, as in the original's
- * files, is also accepted. Throws an `Error` with the reason.
+ * files, is also accepted. Throws `invalid_argument` with the reason.
  */
 export function parsePlans(text: string): readonly TrafficPlan[] {
   const value = parseJsonText(text, 'The file')
   const plans = (Array.isArray(value) ? value : [value]).map(parsePlan)
   const texts = new Set(plans.map(({ key }) => serviceKeyText(key)))
-  if (texts.size < plans.length) throw new Error('an app has two plans in one env')
+  if (texts.size < plans.length) throw invalidArgument('an app has two plans in one env')
   return plans
 }
 
@@ -84,7 +84,7 @@ function parseZones(value: unknown, where: string): object {
 function parseWeight(value: unknown, where: string): object {
   const { weight } = objectIn(value, where)
   if (typeof weight === 'number' && Number.isSafeInteger(weight) && weight >= 0) return { weight }
-  throw new Error(`${where}.weight is not a whole number >= 0`)
+  throw invalidArgument(`${where}.weight is not a whole number >= 0`)
 }
 
 function mapObject(
@@ -100,12 +100,12 @@ function mapObject(
 
 function objectIn(value: unknown, where: string): Readonly<Record<string, unknown>> {
   if (isObject(value)) return value
-  throw new Error(`${where} is not an object`)
+  throw invalidArgument(`${where} is not an object`)
 }
 
 function nameIn(value: unknown, where: string): string {
-  if (typeof value !== 'string') throw new Error(`${where} is not a string`)
+  if (typeof value !== 'string') throw invalidArgument(`${where} is not a string`)
   const fault = faultOfName(value)
   if (fault === undefined) return value
-  throw new Error(`${where} has a name that ${fault}`)
+  throw invalidArgument(`${where} has a name that ${fault}`)
 }
