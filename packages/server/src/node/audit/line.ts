@@ -5,6 +5,7 @@
  */
 
 import { LIMITS, type AuditLine } from '@rollcall/protocol'
+import { tryJson } from '@rollcall/runtime'
 import { isChange, type AuditEvent } from '../../security/index.ts'
 
 /** As long as the longest key. Only invalid names are longer. */
@@ -48,12 +49,7 @@ export function isLineOfChange(line: string): boolean {
 /** Returns undefined for a line that a crash has torn, or that another program wrote. */
 export function parseLine(line: string): AuditLine | undefined {
   if (!line.startsWith('{"time":') || !RESULT.test(line)) return undefined
-  try {
-    return JSON.parse(line) as AuditLine
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined
-    throw error
-  }
+  return tryJson(line) as AuditLine | undefined
 }
 
 function bounded(text: string | undefined): string | undefined {

@@ -4,6 +4,8 @@
  * @module
  */
 
+import { tryJson } from '@rollcall/runtime'
+
 /** The calls of one resource in one second. */
 export interface MetricLine {
   /** The start of the second, by the clock of the machine. */
@@ -72,7 +74,7 @@ export function metricPageOf(text: string): MetricPage | undefined {
 
 /** Returns undefined if the text is not an answer of `clusterNode`. */
 export function knownResourcesOf(text: string): KnownResources | undefined {
-  const nodes = jsonOf(text)
+  const nodes = tryJson(text)
   if (!Array.isArray(nodes)) return undefined
   const names = new Set<string>()
   let nowMs: number | undefined
@@ -88,13 +90,4 @@ export function knownResourcesOf(text: string): KnownResources | undefined {
 /** Returns the start of the second. */
 export function secondOf(ms: number): number {
   return Math.floor(ms / 1_000) * 1_000
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined
-    throw error
-  }
 }

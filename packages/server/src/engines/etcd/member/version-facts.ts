@@ -6,6 +6,7 @@
  */
 
 import { join } from 'node:path'
+import { tryJson } from '@rollcall/runtime'
 import { readBuckets } from './bolt-file.ts'
 import { FILES } from './etcd-arguments.ts'
 import { bodyOf, type RaftTls } from './raft-api.ts'
@@ -31,7 +32,7 @@ export async function readStored(folder: string): Promise<ClusterFacts | undefin
   if (!cluster || !members) return undefined
   return {
     clusterVersion: cluster.get('clusterVersion')?.toString() ?? '',
-    members: Array.from(members.values(), (member) => listed(parse(member.toString()))),
+    members: Array.from(members.values(), (member) => listed(tryJson(member.toString()))),
   }
 }
 
@@ -46,7 +47,7 @@ export async function askRunning(
 
 async function askOne(url: string, tls: RaftTls | undefined): Promise<readonly RunningFacts[]> {
   const [versions, members] = await Promise.all(
-    ['/version', '/members'].map(async (path) => parse((await bodyOf({ url, tls }, path)) ?? '')),
+    ['/version', '/members'].map(async (path) => tryJson((await bodyOf({ url, tls }, path)) ?? '')),
   )
   const { etcdserver: version, etcdcluster: clusterVersion } = fieldsOf(versions)
   if (typeof version !== 'string' || typeof clusterVersion !== 'string') return []
@@ -67,12 +68,4 @@ function listed(record: unknown): ListedMember {
 
 function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
   return Object(value) as Readonly<Record<string, unknown>>
-}
-
-function parse(json: string): unknown {
-  try {
-    return JSON.parse(json)
-  } catch {
-    return undefined
-  }
 }
