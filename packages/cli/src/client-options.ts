@@ -11,6 +11,7 @@ import type { Logger } from '@rollcall/runtime'
 import type { Context, Environment } from './context.ts'
 import { parseDuration } from './durations.ts'
 import { lineLog } from './line-log.ts'
+import { printer, type Print } from './output.ts'
 import { present } from './present.ts'
 
 const DEFAULT_SERVER = 'http://127.0.0.1:7070'
@@ -47,6 +48,7 @@ export interface RegistrySettings extends TlsOptions {
 export interface Connection extends AsyncDisposable {
   readonly client: RollcallClient
   readonly json: boolean
+  readonly print: Print
   readonly log: Logger
 }
 
@@ -124,12 +126,18 @@ export async function connect(flags: ClientFlags, { io, env }: Context): Promise
   const timeoutMs = timeoutOf(flags, env)
   const { RollcallClient } = await import('@rollcall/client')
   const client = new RollcallClient({ servers, log, ...present({ ...who, timeoutMs }) })
-  return { client, json, log, [Symbol.asyncDispose]: () => client.close() }
+  const print = printer(json, io.out)
+  return { client, json, print, log, [Symbol.asyncDispose]: () => client.close() }
 }
 
 export function timeoutOf(flags: ClientFlags, env: Environment): number | undefined {
   const text = setIn(env, 'ROLLCALL_TIMEOUT')
   return flags.timeout ?? (text === undefined ? undefined : parseTimeout(text, 'ROLLCALL_TIMEOUT'))
+}
+
+/** For a command without a connection. */
+export function printerOf(flags: Pick<ClientFlags, 'json'>, { io, env }: Context): Print {
+  return printer(flags.json ?? wantsJson(env), io.out)
 }
 
 export function wantsJson(env: Environment): boolean {

@@ -31,6 +31,16 @@ export function withUsed(
   return [used(all), rows.map(used)]
 }
 
+/** Prints a result: `value` for `--json`, and otherwise a text, or lines that are only built then. */
+export type Print = (value: unknown, text: string | (() => Iterable<string>)) => void
+
+export function printer(isJson: boolean, out: (line: string) => void): Print {
+  return (value, text) => {
+    if (isJson) out(jsonLine(value))
+    else for (const line of typeof text === 'string' ? [text] : text()) out(line)
+  }
+}
+
 export function jsonLine(value: unknown): string {
   return JSON.stringify(value)
 }

@@ -7,7 +7,7 @@
 import type { Command } from 'commander'
 import { invalidArgument, isName } from '@rollcall/protocol'
 import { hintsOf } from '../access-hints.ts'
-import { wantsJson } from '../client-options.ts'
+import { printerOf, wantsJson } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { EXIT, isRegistryError } from '../errors.ts'
 import { jsonLine } from '../output.ts'
@@ -63,14 +63,14 @@ function addToken(access: Command, context: CommandContext): void {
     })
 }
 
-function addSecret(access: Command, { io, env }: CommandContext): void {
+function addSecret(access: Command, context: CommandContext): void {
   access
     .command('secret')
     .description('make a random secret for the nodes of a cluster')
     .option('--json', 'print JSON (env: ROLLCALL_JSON)')
     .action((flags: Flags) => {
       const secret = newClusterSecret()
-      io.out((flags.json ?? wantsJson(env)) ? jsonLine({ secret }) : secret)
+      printerOf(flags, context)({ secret }, secret)
     })
 }
 

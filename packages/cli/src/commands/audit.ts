@@ -15,13 +15,13 @@ import {
 } from '@rollcall/protocol'
 import {
   connect,
+  printerOf,
   registrySettings,
-  wantsJson,
   withClientOptions,
   type ClientFlags,
 } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
-import { jsonLine, tableLines, timeText } from '../output.ts'
+import { tableLines, timeText } from '../output.ts'
 
 interface Flags extends ClientFlags {
   readonly principal?: string
@@ -61,9 +61,7 @@ export function addAudit(program: Command, context: CommandContext): void {
       .flat(2)
       .sort((left, right) => Date.parse(left.time) - Date.parse(right.time))
       .slice(-limit)
-    const { out } = context.io
-    if (flags.json ?? wantsJson(context.env)) out(jsonLine({ lines }))
-    else for (const line of tableLines(HEADINGS, lines.map(rowOf), context.io)) out(line)
+    printerOf(flags, context)({ lines }, () => tableLines(HEADINGS, lines.map(rowOf), context.io))
   })
 }
 

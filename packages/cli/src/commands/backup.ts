@@ -11,7 +11,6 @@ import { systemClock } from '@rollcall/runtime'
 import { unlessInterrupted } from '../unless-interrupted.ts'
 import { connect, withClientOptions, type ClientFlags, type Connection } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
-import { jsonLine } from '../output.ts'
 import { WholeFile } from '../whole-file.ts'
 
 const PRINT_EVERY_MS = 2_000
@@ -67,7 +66,7 @@ async function begin({ client }: Connection, { context, signal }: Saving): Promi
 }
 
 async function save(path: string, connection: Connection, saving: Saving): Promise<void> {
-  const { out, err } = saving.context.io
+  const { err } = saving.context.io
   const download = await begin(connection, saving)
   await using file = await WholeFile.open(path)
   let bytes = 0
@@ -83,8 +82,10 @@ async function save(path: string, connection: Connection, saving: Saving): Promi
   await file.finish()
   const { revision, count = 0 } = { ...download.whole(), revision: download.revision }
   const stale = download.isStale ? { isStale: true } : {}
-  if (connection.json) out(jsonLine({ file: path, revision, count, bytes, ...stale }))
-  else out(`Saved ${count} keys as of revision ${revision} to ${path}, ${byteText(bytes)}.`)
+  connection.print(
+    { file: path, revision, count, bytes, ...stale },
+    `Saved ${count} keys as of revision ${revision} to ${path}, ${byteText(bytes)}.`,
+  )
 }
 
 function interrupted(result: string): RegistryError {

@@ -8,7 +8,6 @@ import type { Command } from 'commander'
 import { shownName, storedName } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
-import { jsonLine } from '../output.ts'
 import { withSuggestion } from '../similar-names.ts'
 
 const HELP = `
@@ -28,8 +27,9 @@ export function addCancel(program: Command, context: CommandContext): void {
     await connection.client
       .cancel({ service, id })
       .catch(withSuggestion(connection, { service, id }))
-    const { out } = context.io
-    if (connection.json) out(jsonLine({ cancelled: { service, id } }))
-    else out(`Cancelled ${shownName(service)} ${shownName(id)}.`)
+    connection.print(
+      { cancelled: { service, id } },
+      `Cancelled ${shownName(service)} ${shownName(id)}.`,
+    )
   })
 }

@@ -8,10 +8,9 @@ import { X509Certificate } from 'node:crypto'
 import type { Command } from 'commander'
 import { invalidArgument, shellWord } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
-import { wantsJson } from '../client-options.ts'
+import { printerOf } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { checkDuration, parseDuration } from '../durations.ts'
-import { jsonLine } from '../output.ts'
 import type { CertificateAndKey } from '../server-module.ts'
 import { parseNames } from '../set-up/node-list.ts'
 import {
@@ -59,8 +58,7 @@ export function addCert(program: Command, context: CommandContext): void {
         const args = command.processedArgs as (string | undefined)[]
         const [flags, folder] = [command.opts<Flags>(), new SetUpFolder(args.at(-1) ?? '.')]
         const { lines, ...fields } = await act({ folder, flags, context, name: args[0] ?? '' })
-        if (flags.json ?? wantsJson(context.env)) context.io.out(jsonLine(fields))
-        else for (const line of lines) context.io.out(line)
+        printerOf(flags, context)(fields, () => lines)
       })
   const lasting = (name: string): Command =>
     cert

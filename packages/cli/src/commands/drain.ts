@@ -8,7 +8,6 @@ import type { Command } from 'commander'
 import { storedName, withShownNames, type Instance } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
-import { jsonLine } from '../output.ts'
 import { withSuggestion } from '../similar-names.ts'
 
 const HELP = `
@@ -39,7 +38,7 @@ function addKind(program: Command, kind: keyof typeof KINDS, context: CommandCon
       const instance = await connection.client
         .patch({ service, id }, { statusOverride })
         .catch(withSuggestion(connection, { service, id }))
-      context.io.out(connection.json ? jsonLine(instance) : withShownNames(sentence(instance)))
+      connection.print(instance, withShownNames(sentence(instance)))
     },
   )
 }

@@ -18,7 +18,7 @@ import { systemClock } from '@rollcall/runtime'
 import { checkLines } from '../check-lines.ts'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext, Io } from '../context.ts'
-import { jsonLine, tableLines, timeText } from '../output.ts'
+import { tableLines, timeText } from '../output.ts'
 import { present } from '../present.ts'
 import { localTime, parseTime, withLocalTimes } from '../times.ts'
 
@@ -45,17 +45,13 @@ export function addExplain(program: Command, context: CommandContext): void {
         context.warn('--zone has no effect with --at or --since, which explain all zones together.')
       }
       await using connection = await connect(flags, context)
-      const { client, json } = connection
+      const { client, print } = connection
       const answer = times
         ? await client.timeline(service, times)
         : await client.explain({ service, ...present({ id }) })
-      const { out } = context.io
-      if (json) out(jsonLine(answer))
-      else
-        for (const line of 'verdict' in answer
-          ? linesOf(answer, context.io)
-          : timelineOf(answer, context.io))
-          out(line)
+      print(answer, () =>
+        'verdict' in answer ? linesOf(answer, context.io) : timelineOf(answer, context.io),
+      )
     },
   )
 }

@@ -27,7 +27,6 @@ import {
   type ElasticFlags,
   type SourceFlags,
 } from '../group-settings.ts'
-import { jsonLine } from '../output.ts'
 import { present } from '../present.ts'
 
 interface Flags extends ClientFlags, SourceFlags, ElasticFlags {
@@ -64,7 +63,7 @@ export function addPut(group: Command, context: CommandContext): void {
       return written
     })
     const text = `Group ${name} has ${view.shards} shards. Start members with: rollcall work ${shellWord(name)} -- COMMAND {shard}`
-    context.io.out(connection.json ? jsonLine(view) : text)
+    connection.print(view, text)
   })
 }
 
@@ -99,7 +98,7 @@ export function addSet(group: Command, context: CommandContext): void {
       return groups.put(name, next, { ifRevision: revision })
     })
     const text = `Group ${name} has ${view.shards} shards. Settings: ${settingTexts(view.settings).join(', ')}`
-    context.io.out(connection.json ? jsonLine(view) : text)
+    connection.print(view, text)
   })
 }
 

@@ -15,7 +15,7 @@ import {
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext, Io } from '../context.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
-import { jsonLine, tableLines, timeText } from '../output.ts'
+import { tableLines, timeText } from '../output.ts'
 import { propertiesText } from '../properties.ts'
 import { addPut, addSet } from './group-put.ts'
 import { addScale } from './group-scale.ts'
@@ -67,13 +67,10 @@ function addGet(group: Command, context: CommandContext): void {
     const view = await groups.get(name, freshnessOf(flags))
     const shards: ShardView[] = []
     if (flags.shards) for await (const shard of groups.everyShard(name)) shards.push(shard)
-    const { out } = context.io
-    if (connection.json) out(jsonLine(flags.shards ? { ...view, allShards: shards } : view))
-    else {
-      for (const line of linesOf(view, context.io)) out(line)
-      if (flags.shards)
-        for (const line of ['', ...tableLines(SHARDS, shards.map(shardRow), context.io)]) out(line)
-    }
+    connection.print(flags.shards ? { ...view, allShards: shards } : view, () => [
+      ...linesOf(view, context.io),
+      ...(flags.shards ? ['', ...tableLines(SHARDS, shards.map(shardRow), context.io)] : []),
+    ])
   })
 }
 
@@ -83,9 +80,7 @@ function addList(group: Command, context: CommandContext): void {
     await using connection = await connect(flags, context)
     const groups: GroupSummary[] = []
     for await (const each of connection.client.groups.every(freshnessOf(flags))) groups.push(each)
-    const { out } = context.io
-    if (connection.json) out(jsonLine({ groups }))
-    else for (const line of tableLines(GROUPS, groups.map(groupRow), context.io)) out(line)
+    connection.print({ groups }, () => tableLines(GROUPS, groups.map(groupRow), context.io))
   })
 }
 
@@ -102,7 +97,7 @@ function addDrain(group: Command, context: CommandContext): void {
       const state = flags.undo ? 'active' : 'draining'
       await connection.client.groups.edit({ group: name, member }, { state })
       const text = `${member} is ${state}.`
-      context.io.out(connection.json ? jsonLine({ name, member, state }) : text)
+      connection.print({ name, member, state }, text)
     },
   )
 }
@@ -117,7 +112,7 @@ function addDelete(group: Command, context: CommandContext): void {
     async (name: string, flags: ClientFlags & { readonly force?: true }) => {
       await using connection = await connect(flags, context)
       await connection.client.groups.delete(name, { force: flags.force === true })
-      context.io.out(connection.json ? jsonLine({ deleted: name }) : `Deleted group ${name}.`)
+      connection.print({ deleted: name }, `Deleted group ${name}.`)
     },
   )
 }

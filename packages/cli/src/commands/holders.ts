@@ -17,7 +17,7 @@ import type { CommandContext } from '../context.ts'
 import { formatDuration } from '../durations.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
 import { sessionText } from '../held-keys.ts'
-import { jsonLine, tableLines } from '../output.ts'
+import { tableLines } from '../output.ts'
 import { present } from '../present.ts'
 import { allOf } from '../read-all.ts'
 
@@ -74,9 +74,9 @@ function addListing(command: Command, listing: Listing, context: CommandContext)
     await using connection = await connect(flags, context)
     const query = { ...freshnessOf(flags), ...present({ name: flags.name, kind }) }
     const holders = await allOf(connection.client.holders.every(query)).catch(withOldNode)
-    const { out } = context.io
-    if (connection.json) out(jsonLine(kind ? { sessions: holders } : { holders }))
-    else for (const line of tableLines(headings, holders.map(rowOf), context.io)) out(line)
+    connection.print(kind ? { sessions: holders } : { holders }, () =>
+      tableLines(headings, holders.map(rowOf), context.io),
+    )
   })
 }
 
@@ -90,8 +90,7 @@ function addGet(session: Command, context: CommandContext): void {
     const { holders } = connection.client
     const view = await holders.session(id, freshnessOf(flags)).catch(withOldNode)
     const keys = (await allOf(holders.everyKey({ session: id }))).map(({ key }) => key)
-    const lines = connection.json ? [jsonLine({ ...view, keys })] : [...sentencesOf(view), ...keys]
-    for (const line of lines) context.io.out(line)
+    connection.print({ ...view, keys }, () => [...sentencesOf(view), ...keys])
   })
 }
 
@@ -104,7 +103,7 @@ function addEnd(session: Command, context: CommandContext): void {
   withClientOptions(command).action(async (id: string, flags: ClientFlags) => {
     await using connection = await connect(flags, context)
     await connection.client.holders.endSession(id).catch(withOldNode)
-    context.io.out(connection.json ? jsonLine({ ended: id }) : `Ended session ${id}.`)
+    connection.print({ ended: id }, `Ended session ${id}.`)
   })
 }
 

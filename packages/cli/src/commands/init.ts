@@ -9,9 +9,8 @@ import { readFile } from 'node:fs/promises'
 import type { Command } from 'commander'
 import { decodePem, invalidArgument, shellWord } from '@rollcall/protocol'
 import { isSystemError, systemClock } from '@rollcall/runtime'
-import { wantsJson } from '../client-options.ts'
+import { printerOf } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
-import { jsonLine } from '../output.ts'
 import type { ServerModule } from '../server-module.ts'
 import { clusterFiles, type Files } from '../set-up/cluster-files.ts'
 import { parseNames, parseNodes, type NodeList } from '../set-up/node-list.ts'
@@ -66,9 +65,9 @@ export function addInit(program: Command, context: CommandContext): void {
         )
       }
       const paths = Object.keys(files).sort()
-      if (flags.json ?? wantsJson(context.env))
-        context.io.out(jsonLine({ folder: folder.path, files: paths, names }))
-      else for (const line of nextSteps(folder, { ...flags, names })) context.io.out(line)
+      printerOf(flags, context)({ folder: folder.path, files: paths, names }, () =>
+        nextSteps(folder, { ...flags, names }),
+      )
     })
 }
 

@@ -11,7 +11,6 @@ import type { CommandContext } from '../context.ts'
 import { exportPath, readSettled, writeExport } from '../export-output.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
 import { keyFileParts } from '../key-file.ts'
-import { jsonLine } from '../output.ts'
 import { present } from '../present.ts'
 
 interface Flags extends ClientFlags, FreshnessFlags {
@@ -63,9 +62,7 @@ async function runExport(
   await writeExport(keyFileParts(keys), file, context)
   if (file === undefined) return
   const count = keys.length
-  context.io.out(
-    connection.json ? jsonLine({ file, count }) : `Saved ${keyCount(count)} to ${file}.`,
-  )
+  connection.print({ file, count }, `Saved ${keyCount(count)} to ${file}.`)
 }
 
 export function keyCount(count: number): string {

@@ -53,9 +53,7 @@ function addHistory(kv: Command, context: CommandContext): void {
     const { io } = context
     if (flags.revision === undefined) {
       const history = await client.kv.history(key, freshnessOf(flags))
-      if (json) io.out(jsonLine(history))
-      else for (const line of tableLines(HEADINGS, rowsOf(history), io)) io.out(line)
-      return
+      return connection.print(history, () => tableLines(HEADINGS, rowsOf(history), io))
     }
     const { value, ...version } = await client.kv.version(key, flags.revision, freshnessOf(flags))
     if (json) io.out(jsonLine({ ...version, valueBase64: value && base64Of(value) }))
@@ -108,7 +106,7 @@ function addRollback(kv: Command, context: CommandContext): void {
     const done = answer.deleted
       ? `Deleted ${key}, as revision ${answer.to} did.`
       : `Set ${key} to its value of revision ${answer.to}. It is now at revision ${answer.revision}.`
-    context.io.out(connection.json ? jsonLine(answer) : done)
+    connection.print(answer, done)
   })
 }
 
@@ -129,7 +127,7 @@ function addSet(retention: Command, context: CommandContext): void {
       const rule = await connection.client.kv.retention.set(prefix, flags.versions)
       const kept = rule.versions === 1 ? '1 earlier version' : `${rule.versions} earlier versions`
       const done = `Each key that starts with "${prefix}" keeps ${kept}.`
-      context.io.out(connection.json ? jsonLine(rule) : done)
+      connection.print(rule, done)
     },
   )
 }
@@ -143,7 +141,7 @@ function addList(retention: Command, context: CommandContext): void {
     const rows = answer.rules.map(({ prefix, versions }) => [prefix || "''", String(versions)])
     const size = `The history takes ${(answer.bytes / MIB).toFixed(1)} of ${answer.maxBytes / MIB} MiB.`
     const table = tableLines(['PREFIX', 'VERSIONS'], rows, io)
-    for (const line of connection.json ? [jsonLine(answer)] : [...table, size]) io.out(line)
+    connection.print(answer, () => [...table, size])
   })
 }
 
@@ -156,7 +154,7 @@ function addDelete(retention: Command, context: CommandContext): void {
     await using connection = await connect(flags, context)
     const answer = await connection.client.kv.retention.delete(prefix)
     if (!answer.deleted) throw missing(`"${prefix}" has no rule; see: rollcall kv retention list`)
-    context.io.out(connection.json ? jsonLine(answer) : `Removed the rule of "${prefix}".`)
+    connection.print(answer, `Removed the rule of "${prefix}".`)
   })
 }
 

@@ -9,7 +9,6 @@ import type { KvPutEvent, KvWatchEvent } from '@rollcall/client'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { wholeNumber } from '../numbers.ts'
-import { jsonLine } from '../output.ts'
 import { present } from '../present.ts'
 import { base64Of, valueText } from '../value-text.ts'
 
@@ -29,10 +28,8 @@ export function addKvWatch(kv: Command, context: CommandContext): void {
     using lifetime = context.openLifetime()
     const { prefix, from } = flags
     const query = { ...present({ prefix, from }), signal: lifetime.signal }
-    const { out } = context.io
     for await (const event of connection.client.kv.watch(query)) {
-      if (connection.json) out(jsonLine(jsonOf(event)))
-      else for (const line of linesOf(event)) out(line)
+      connection.print(jsonOf(event), () => linesOf(event))
     }
   })
 }

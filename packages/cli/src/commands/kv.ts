@@ -89,8 +89,7 @@ function addPut(kv: Command, context: CommandContext): void {
       await warnOfHeldKeys(connection.client, [{ key, does: 'put' }], context)
       const answer = await connection.client.kv.put(key, value, present({ ifRevision, lease }))
       const done = answer.created ? 'Created' : 'Changed'
-      if (connection.json) context.io.out(jsonLine(answer))
-      else context.io.out(`${done} ${key} at revision ${answer.modRevision}.`)
+      connection.print(answer, `${done} ${key} at revision ${answer.modRevision}.`)
     },
   )
 }
@@ -122,8 +121,7 @@ async function deleteKey(key: string, flags: DeleteFlags, context: CommandContex
   await warnOfHeldKeys(connection.client, [{ key, does: 'delete' }], context)
   const { deleted, revision } = await connection.client.kv.delete(key, present({ ifRevision }))
   if (!deleted) throw keyNotFound(key)
-  if (connection.json) context.io.out(jsonLine({ deleted: 1, revision }))
-  else context.io.out(`Deleted ${key}.`)
+  connection.print({ deleted: 1, revision }, `Deleted ${key}.`)
 }
 
 async function deletePrefix(
@@ -135,8 +133,7 @@ async function deletePrefix(
   await warnOfHeldKeys(connection.client, [{ key: prefix, does: 'deletePrefix' }], context)
   const answer = await connection.client.kv.deletePrefix(prefix)
   const count = answer.deleted === 1 ? '1 key' : `${answer.deleted} keys`
-  if (connection.json) context.io.out(jsonLine(answer))
-  else context.io.out(`Deleted ${count}.`)
+  connection.print(answer, `Deleted ${count}.`)
 }
 
 function addList(kv: Command, context: CommandContext): void {

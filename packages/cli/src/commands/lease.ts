@@ -12,7 +12,7 @@ import { formatDuration, parseDuration } from '../durations.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
 import { ifAnswered } from '../held-keys.ts'
 import { leaseId } from '../numbers.ts'
-import { jsonLine, tableLines } from '../output.ts'
+import { tableLines } from '../output.ts'
 import { present } from '../present.ts'
 import { addLeaseRun } from './lease-run.ts'
 
@@ -56,7 +56,7 @@ function addGrant(lease: Command, context: CommandContext): void {
       )
     }
     // Only the id, so that a script can use the output as it is.
-    context.io.out(connection.json ? jsonLine(granted) : String(granted.id))
+    connection.print(granted, String(granted.id))
   })
 }
 
@@ -69,9 +69,7 @@ function addGet(lease: Command, context: CommandContext): void {
     async (id: number, flags: ClientFlags & FreshnessFlags) => {
       await using connection = await connect(flags, context)
       const view = await connection.client.leases.get(id, freshnessOf(flags))
-      const { out } = context.io
-      if (connection.json) out(jsonLine(view))
-      else for (const line of linesOf(view)) out(line)
+      connection.print(view, () => linesOf(view))
     },
   )
 }
@@ -86,9 +84,7 @@ function addList(lease: Command, context: CommandContext): void {
     const query = { ...freshnessOf(flags), ...present({ name: flags.name }) }
     const leases: LeaseSummary[] = []
     for await (const each of connection.client.leases.every(query)) leases.push(each)
-    const { out } = context.io
-    if (connection.json) out(jsonLine({ leases }))
-    else for (const line of tableLines(HEADINGS, leases.map(rowOf), context.io)) out(line)
+    connection.print({ leases }, () => tableLines(HEADINGS, leases.map(rowOf), context.io))
     if (connection.json) return
     const read = connection.client.holders.list({ ...query, kind: 'session', limit: 1 })
     if ((await ifAnswered(read))?.holders.length) context.io.err(SESSIONS_TOO)
@@ -103,13 +99,11 @@ function addKeepAlive(lease: Command, context: CommandContext): void {
   withClientOptions(command).action(async (ids: readonly number[], flags: ClientFlags) => {
     await using connection = await connect(flags, context)
     const answer = await connection.client.leases.keepAliveMany(ids)
-    const { out } = context.io
-    if (connection.json) out(jsonLine(answer))
-    else {
-      for (const { id, ttlMs } of answer.renewed) {
-        out(`Lease ${id} lives for another ${formatDuration(ttlMs)}.`)
-      }
-    }
+    connection.print(answer, () =>
+      answer.renewed.map(
+        ({ id, ttlMs }) => `Lease ${id} lives for another ${formatDuration(ttlMs)}.`,
+      ),
+    )
     if (answer.missing.length > 0) throw leasesNotFound(answer.missing)
   })
 }
@@ -122,7 +116,7 @@ function addRevoke(lease: Command, context: CommandContext): void {
   withClientOptions(command).action(async (id: number, flags: ClientFlags) => {
     await using connection = await connect(flags, context)
     await connection.client.leases.revoke(id)
-    context.io.out(connection.json ? jsonLine({ revoked: id }) : `Revoked lease ${id}.`)
+    connection.print({ revoked: id }, `Revoked lease ${id}.`)
   })
 }
 

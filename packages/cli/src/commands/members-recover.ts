@@ -10,7 +10,6 @@ import { systemClock } from '@rollcall/runtime'
 import type { Command } from 'commander'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
-import { jsonLine } from '../output.ts'
 
 const CONSEQUENCES = [
   'This makes the node that answers the only member of the catalog. Use it only if a majority of the members is lost for good.',
@@ -32,7 +31,7 @@ export function addRecover(list: Command, context: CommandContext): void {
     await connection.client.recoverCatalog()
     await untilWritable(connection.client)
     const done = 'The catalog accepts writes again. Other nodes join it when they run.'
-    context.io.out(connection.json ? jsonLine({ recovering: true }) : done)
+    connection.print({ recovering: true }, done)
   })
 }
 

@@ -9,7 +9,7 @@ import type { Member, ZoneView } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext, Io } from '../context.ts'
 import { formatDuration } from '../durations.ts'
-import { jsonLine, tableLines } from '../output.ts'
+import { tableLines } from '../output.ts'
 import { addRecover } from './members-recover.ts'
 
 const HEADINGS = ['ID', 'ADDRESS', 'ZONE', 'STATE', 'HEARD', 'OUTBOX', 'LAG', 'DIGEST', 'CLOCK']
@@ -20,20 +20,16 @@ const SEPARATE =
   'Each node has its own keys and leases. Start the nodes with --raft and --join to share one catalog.'
 
 export function addMembers(program: Command, context: CommandContext): void {
-  const { out } = context.io
   const list = program
     .command('members')
     .description('list the nodes of the cluster, as the node that answers sees them')
   withClientOptions(list).action(async (flags: ClientFlags) => {
     await using connection = await connect(flags, context)
     const { members, zones, sharedCatalog } = await connection.client.members()
-    if (connection.json) out(jsonLine({ members, zones, sharedCatalog }))
-    else
-      for (const line of [
-        ...tableLines(...tableOf(members), context.io),
-        ...zoneLines(zones ?? [], context.io),
-      ])
-        out(line)
+    connection.print({ members, zones, sharedCatalog }, () => [
+      ...tableLines(...tableOf(members), context.io),
+      ...zoneLines(zones ?? [], context.io),
+    ])
     if (sharedCatalog === false)
       connection.log.warn({ reason: SEPARATE }, 'the nodes do not share a catalog')
   })
@@ -45,8 +41,10 @@ export function addMembers(program: Command, context: CommandContext): void {
     await using connection = await connect(flags, context)
     const { planes } = await connection.client.removeMember(id)
     const isLeaving = planes.length > 0
-    if (connection.json) out(jsonLine({ removed: id, leaving: isLeaving }))
-    else out(isLeaving ? `${id} is alive and was told to leave.` : `Removed ${id}.`)
+    connection.print(
+      { removed: id, leaving: isLeaving },
+      isLeaving ? `${id} is alive and was told to leave.` : `Removed ${id}.`,
+    )
   })
   addRemoveZone(list, context)
   addTransfer(list, context)
@@ -61,7 +59,7 @@ function addRemoveZone(list: Command, context: CommandContext): void {
   withClientOptions(remove).action(async (zone: string, flags: ClientFlags) => {
     await using connection = await connect(flags, context)
     await connection.client.removeZone(zone)
-    context.io.out(connection.json ? jsonLine({ removed: zone }) : `Removed zone ${zone}.`)
+    connection.print({ removed: zone }, `Removed zone ${zone}.`)
   })
 }
 
@@ -73,7 +71,7 @@ function addTransfer(list: Command, context: CommandContext): void {
   withClientOptions(transfer).action(async (id: string | undefined, flags: ClientFlags) => {
     await using connection = await connect(flags, context)
     const leader = await connection.client.transferLeadership(id)
-    context.io.out(connection.json ? jsonLine({ leader }) : `${leader} leads the catalog.`)
+    connection.print({ leader }, `${leader} leads the catalog.`)
   })
 }
 

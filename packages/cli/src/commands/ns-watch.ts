@@ -11,7 +11,6 @@ import { connect, withClientOptions, type ClientFlags } from '../client-options.
 import type { CommandContext } from '../context.ts'
 import { pathOf, pathText } from '../namespace-path.ts'
 import { wholeNumber } from '../numbers.ts'
-import { jsonLine } from '../output.ts'
 import { present } from '../present.ts'
 import { contentText } from '../properties.ts'
 
@@ -30,10 +29,8 @@ export function addNsWatch(ns: Command, context: CommandContext): void {
     using lifetime = context.openLifetime()
     const { from } = flags
     const query = { path: pathOf(path), ...present({ from }), signal: lifetime.signal }
-    const { out } = context.io
     for await (const event of connection.client.namespaces.watch(query)) {
-      if (connection.json) out(jsonLine(event))
-      else for (const line of linesOf(event)) out(line)
+      connection.print(event, () => linesOf(event))
     }
   })
 }

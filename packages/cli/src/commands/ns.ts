@@ -19,7 +19,7 @@ import type { CommandContext } from '../context.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
 import { pathOf, pathText, splitPath } from '../namespace-path.ts'
 import { wholeNumber } from '../numbers.ts'
-import { jsonLine, tableLines } from '../output.ts'
+import { tableLines } from '../output.ts'
 import { present } from '../present.ts'
 import { addNsWatch } from './ns-watch.ts'
 
@@ -82,14 +82,12 @@ function addListing(ns: Command, kind: keyof typeof LISTINGS, context: CommandCo
     const options = { depth: flags.depth, ...freshnessOf(flags) }
     const tree = await connection.client.namespaces.get(pathOf(path), options)
     if (!tree) throw namespaceNotFound(path)
-    const { out } = context.io
     const isTree = kind === 'tree'
     const namespaces = allBelow(tree)
-    if (connection.json) out(jsonLine(isTree ? tree : { namespaces }))
-    else {
+    connection.print(isTree ? tree : { namespaces }, () => {
       const rows = isTree ? rowsOf(tree, '') : namespaces.map((one) => rowOf(one.path, one))
-      for (const line of tableLines(HEADINGS, rows, context.io)) out(line)
-    }
+      return tableLines(HEADINGS, rows, context.io)
+    })
   })
 }
 
@@ -104,9 +102,7 @@ function addGet(ns: Command, context: CommandContext): void {
       const { namespaces } = connection.client
       const found = await namespaces.get(pathOf(path), { depth: 1, ...freshnessOf(flags) })
       if (!found) throw namespaceNotFound(path)
-      const { out } = context.io
-      if (connection.json) out(jsonLine(found))
-      else for (const line of linesOf(found)) out(line)
+      connection.print(found, () => linesOf(found))
     },
   )
 }
@@ -133,7 +129,7 @@ function addCreate(ns: Command, context: CommandContext): void {
       ...present({ match, comment }),
     })
     const done = `Created ${created.path} (${created.kind}) at revision ${created.revision}.`
-    context.io.out(connection.json ? jsonLine(created) : done)
+    connection.print(created, done)
   })
 }
 
@@ -189,8 +185,7 @@ async function change({ path, patch, flags, context }: Change): Promise<void> {
   const changed = await connection.client.namespaces.change(pathOf(path), patch)
   const isElsewhere = changed.path !== pathOf(path)
   const done = isElsewhere ? `Moved ${pathOf(path)} to ${changed.path}` : `Changed ${changed.path}`
-  const { json } = connection
-  context.io.out(json ? jsonLine(changed) : `${done} at revision ${changed.revision}.`)
+  connection.print(changed, `${done} at revision ${changed.revision}.`)
 }
 
 function addDelete(ns: Command, context: CommandContext): void {
@@ -203,7 +198,7 @@ function addDelete(ns: Command, context: CommandContext): void {
     const { deleted, revision } = await connection.client.namespaces.delete(pathOf(path))
     if (!deleted) throw namespaceNotFound(path)
     const done = `Deleted ${pathOf(path)}.`
-    context.io.out(connection.json ? jsonLine({ deleted: pathOf(path), revision }) : done)
+    connection.print({ deleted: pathOf(path), revision }, done)
   })
 }
 

@@ -13,7 +13,6 @@ import {
 } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
-import { jsonLine } from '../output.ts'
 import { protectedText } from '../protected-text.ts'
 import { withSuggestion } from '../similar-names.ts'
 
@@ -29,13 +28,9 @@ export function addProtection(program: Command, context: CommandContext): void {
       const answer = await connection.client
         .protect(service, action)
         .catch(withSuggestion(connection, { service }))
-      const { out } = context.io
-      if (connection.json) {
-        out(jsonLine(answer))
-        return
-      }
       const may = answer.forbidden ? 'forbidden' : 'allowed'
-      out(
+      connection.print(
+        answer,
         `Protection of ${shownName(service)} is ${may}. ${protectedText(answer.protected) ?? 'It holds nothing.'}`,
       )
     },

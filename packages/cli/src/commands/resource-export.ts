@@ -13,7 +13,6 @@ import type { CommandContext } from '../context.ts'
 import { exportPath, readSettled, writeExport } from '../export-output.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
 import { pathOf } from '../namespace-path.ts'
-import { jsonLine } from '../output.ts'
 
 interface Flags extends ClientFlags, FreshnessFlags {
   readonly ns: string
@@ -74,5 +73,5 @@ async function runExport(type: string, flags: Flags, context: CommandContext): P
   if (file === undefined) return
   const count = resources.length
   const counted = count === 1 ? '1 resource' : `${count} resources`
-  context.io.out(json ? jsonLine({ file, format, count }) : `Saved ${counted} to ${file}.`)
+  connection.print({ file, format, count }, `Saved ${counted} to ${file}.`)
 }

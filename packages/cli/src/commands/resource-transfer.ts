@@ -8,7 +8,6 @@ import type { Command } from 'commander'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { pathOf, pathText } from '../namespace-path.ts'
-import { jsonLine } from '../output.ts'
 
 interface Flags extends ClientFlags {
   readonly from: string
@@ -38,10 +37,7 @@ function addTransfer(resource: Command, kind: keyof typeof KINDS, context: Comma
     const answer = await connection.client.resources[kind](type, transfer)
     const count = answer.resources.length
     const what = count === 1 ? '1 resource' : `${count} resources`
-    const { out } = context.io
-    if (connection.json) out(jsonLine(answer))
-    else {
-      out(`${KINDS[kind].done} ${what} to ${pathText(transfer.to)} at revision ${answer.revision}.`)
-    }
+    const done = `${KINDS[kind].done} ${what} to ${pathText(transfer.to)}`
+    connection.print(answer, `${done} at revision ${answer.revision}.`)
   })
 }

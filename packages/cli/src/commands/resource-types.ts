@@ -17,7 +17,7 @@ import {
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { readInputFile } from '../input-file.ts'
-import { jsonLine, tableLines } from '../output.ts'
+import { tableLines } from '../output.ts'
 import { present } from '../present.ts'
 import { propertiesText } from '../properties.ts'
 
@@ -54,7 +54,7 @@ function addTypes(resource: Command, context: CommandContext): void {
       ...tableLines(HEADINGS, types.map(rowOf), io),
       ...(fields ? ['', ...tableLines(FIELD_HEADINGS, fields.map(fieldRowOf), io)] : []),
     ]
-    for (const line of connection.json ? [jsonLine({ types })] : lines) io.out(line)
+    connection.print({ types }, () => lines)
   })
 }
 
@@ -79,16 +79,15 @@ function addDescribe(resource: Command, context: CommandContext): void {
     }
     await using connection = await connect(flags, context)
     const { types } = connection.client
-    const { out } = context.io
     if (forget === true) {
       const answer = await types.delete(type)
       if (!answer.deleted) throw typeNotFound(type)
-      out(connection.json ? jsonLine(answer) : `Removed the description of type ${type}.`)
+      connection.print(answer, `Removed the description of type ${type}.`)
       return
     }
     const { created, described } = await types.put(type, description)
     const done = `${created ? 'Described' : 'Changed'} ${type} at revision ${described.revision}.`
-    out(connection.json ? jsonLine(described) : done)
+    connection.print(described, done)
   })
 }
 

@@ -6,13 +6,13 @@
 
 import type { Command } from 'commander'
 import { RegistryError, faultsText, invalidArgument, type Resource } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
+import { connect, type Connection, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { collect } from '../filters.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
 import { pathOf, pathText } from '../namespace-path.ts'
 import { wholeNumber } from '../numbers.ts'
-import { jsonLine, tableLines } from '../output.ts'
+import { tableLines } from '../output.ts'
 import { present } from '../present.ts'
 import { contentText, propertiesOf } from '../properties.ts'
 import { addResourceExport } from './resource-export.ts'
@@ -67,9 +67,7 @@ function addList(resource: Command, context: CommandContext): void {
       const query = { ...placeOf(type, flags), ...freshnessOf(flags) }
       const resources: Resource[] = []
       for await (const each of connection.client.resources.every(query)) resources.push(each)
-      const { out } = context.io
-      if (connection.json) out(jsonLine({ resources }))
-      else for (const line of tableLines(HEADINGS, resources.map(rowOf), context.io)) out(line)
+      show(resources, connection, context)
     },
   )
 }
@@ -90,7 +88,7 @@ function addGet(resource: Command, context: CommandContext): void {
         freshnessOf(flags),
       )
       if (rows.length === 0) throw resourceNotFound(type, id)
-      show(rows, connection.json, context)
+      show(rows, connection, context)
     },
   )
 }
@@ -116,7 +114,7 @@ function addAdd(resource: Command, context: CommandContext): void {
         )
       }
       // Only the id, so that a script can use the output as it is.
-      context.io.out(connection.json ? jsonLine(added) : added.id)
+      connection.print(added, added.id)
     },
   )
 }
@@ -151,7 +149,7 @@ function addSet(resource: Command, context: CommandContext): void {
     const { resources } = connection.client
     const options = present({ ifRevision })
     const rows = await resources.merge(atOf({ type, id, flags }), properties, options)
-    show(rows, connection.json, context)
+    show(rows, connection, context)
   })
 }
 
@@ -168,7 +166,7 @@ function addDelete(resource: Command, context: CommandContext): void {
     const { resources } = connection.client
     const { deleted, revision } = await resources.delete(atOf({ type, id, flags }))
     if (!deleted) throw resourceNotFound(type, id)
-    context.io.out(connection.json ? jsonLine({ deleted: id, revision }) : `Deleted ${type} ${id}.`)
+    connection.print({ deleted: id, revision }, `Deleted ${type} ${id}.`)
   })
 }
 
@@ -186,9 +184,8 @@ function atOf({ type, id, flags: { ns, template } }: Target) {
   return { type, id, ...present({ ns: ns === undefined ? undefined : pathOf(ns), template }) }
 }
 
-function show(rows: readonly Resource[], json: boolean, { io }: CommandContext): void {
-  if (json) io.out(jsonLine({ resources: rows }))
-  else for (const line of tableLines(HEADINGS, rows.map(rowOf), io)) io.out(line)
+function show(rows: readonly Resource[], { print }: Connection, { io }: CommandContext): void {
+  print({ resources: rows }, () => tableLines(HEADINGS, rows.map(rowOf), io))
 }
 
 function rowOf(resource: Resource): string[] {

@@ -20,7 +20,7 @@ import { collect } from '../filters.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
 import { pathOf, pathText } from '../namespace-path.ts'
 import { wholeNumber } from '../numbers.ts'
-import { jsonLine, tableLines } from '../output.ts'
+import { tableLines } from '../output.ts'
 import { present } from '../present.ts'
 import { contentText } from '../properties.ts'
 
@@ -72,9 +72,10 @@ export function addSearch(program: Command, context: CommandContext): void {
         if (isMore) break
         hits.push(hit)
       }
-      const { out, err } = context.io
-      if (connection.json) out(jsonLine({ hits, more: isMore }))
-      else for (const line of tableLines(HEADINGS, hits.map(rowOf), context.io)) out(line)
+      const { err } = context.io
+      connection.print({ hits, more: isMore }, () =>
+        tableLines(HEADINGS, hits.map(rowOf), context.io),
+      )
       if (isMore && !connection.json)
         err(`There are more than ${limit} results; raise --limit to see them.`)
     },

@@ -11,7 +11,6 @@ import { inCommandTerms } from '../command-terms.ts'
 import type { CommandContext } from '../context.ts'
 import { EXIT } from '../errors.ts'
 import { countText } from '../import-text.ts'
-import { jsonLine } from '../output.ts'
 import { present } from '../present.ts'
 
 interface Flags extends ClientFlags {
@@ -40,7 +39,7 @@ export function addSentinelAdopt(sentinel: Command, context: CommandContext): vo
       ...(adopted.length === 0 ? [`Adopted no rules of ${answer.machine}.`] : adopted),
       ...answer.skipped.map(({ kind, reason }) => `Skipped ${kind}: ${inCommandTerms(reason)}`),
     ]
-    for (const line of connection.json ? [jsonLine(answer)] : lines) context.io.out(line)
+    connection.print(answer, () => lines)
     // A script must not go on to replace rules that it believes are stored.
     if (answer.skipped.some(({ failed }) => failed)) context.exitWith(EXIT.failed)
   })

@@ -119,7 +119,7 @@ function getRules(context: CommandContext): Action {
         : versionIn(await sentinel.history({ app, kind }), revision)
     // An empty list, passed on to "set", would remove the rules that the machines have from code.
     demandStored(found)
-    context.io.out(connection.json ? jsonLine(found) : JSON.stringify(found.rules, undefined, 2))
+    connection.print(found, JSON.stringify(found.rules, undefined, 2))
   }
 }
 
@@ -168,7 +168,7 @@ function deleteRules(context: CommandContext): Action {
       demandStored(await sentinel.rules({ app, kind }, { consistency: 'linearizable' }))
     }
     const answer = await sentinel.deleteRules({ app, kind }, present({ ifRevision }))
-    context.io.out(connection.json ? jsonLine(answer) : deletionOf(answer))
+    connection.print(answer, deletionOf(answer))
   }
 }
 
@@ -186,8 +186,7 @@ function history(context: CommandContext): Action {
       rules ? String(rules.length) : 'deleted',
     ])
     const { io } = context
-    const lines = connection.json ? [jsonLine(answer)] : tableLines(HEADINGS, rows, io)
-    for (const line of lines) io.out(line)
+    connection.print(answer, () => tableLines(HEADINGS, rows, io))
   }
 }
 

@@ -10,7 +10,7 @@ import { connect, withClientOptions, type ClientFlags } from '../client-options.
 import type { CommandContext } from '../context.ts'
 import { EXIT } from '../errors.ts'
 import { countText } from '../import-text.ts'
-import { jsonLine, tableLines } from '../output.ts'
+import { tableLines } from '../output.ts'
 import { present } from '../present.ts'
 import {
   demandKnown,
@@ -51,8 +51,7 @@ function addList(sentinel: Command, context: CommandContext): void {
     const { io } = context
     const columns = HEADINGS.length - (search === undefined ? 1 : 0)
     const rows = apps.map((app) => rowOf(app).slice(0, columns))
-    if (connection.json) io.out(jsonLine({ apps }))
-    else for (const line of tableLines(HEADINGS.slice(0, columns), rows, io)) io.out(line)
+    connection.print({ apps }, () => tableLines(HEADINGS.slice(0, columns), rows, io))
   })
 }
 
@@ -73,7 +72,7 @@ function addGet(sentinel: Command, context: CommandContext): void {
     demandKnown(state)
     const { io } = context
     const lines = [...summaryOf(state), ...machineLines(state.machines, io)]
-    for (const line of connection.json ? [jsonLine(state)] : lines) io.out(line)
+    connection.print(state, () => lines)
     if (flags.wait === undefined || problem === undefined) return
     context.warn(problem)
     context.exitWith(EXIT.failed)

@@ -8,7 +8,7 @@ import type { Command } from 'commander'
 import { shownName, storedName, type ServiceSummary } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
-import { jsonLine, tableLines } from '../output.ts'
+import { tableLines } from '../output.ts'
 import { present } from '../present.ts'
 
 interface Flags extends ClientFlags {
@@ -28,9 +28,7 @@ export function addServices(program: Command, context: CommandContext): void {
     for await (const service of connection.client.everyService(present({ prefix: flags.prefix }))) {
       services.push(service)
     }
-    const { out } = context.io
-    if (connection.json) out(jsonLine({ services }))
-    else for (const line of tableLines(HEADINGS, services.map(rowOf), context.io)) out(line)
+    connection.print({ services }, () => tableLines(HEADINGS, services.map(rowOf), context.io))
   })
 }
 

@@ -12,7 +12,6 @@ import type { CommandContext } from '../context.ts'
 import { EXIT } from '../errors.ts'
 import { warnOfHeldKeys, type KeyWrite } from '../held-keys.ts'
 import { readInputFile } from '../input-file.ts'
-import { jsonLine } from '../output.ts'
 import { parseTxn } from '../txn-input.ts'
 import { base64Of, valueText } from '../value-text.ts'
 
@@ -49,9 +48,7 @@ export function addTxn(program: Command, context: CommandContext): void {
     const operations = [...(txn.then ?? []), ...(txn.otherwise ?? [])]
     await warnOfHeldKeys(connection.client, operations.flatMap(writeOf), context)
     const answer = await connection.client.txn(txn)
-    const { out } = context.io
-    if (connection.json) out(jsonLine({ ...answer, results: answer.results.map(wireOf) }))
-    else for (const line of linesOf(answer)) out(line)
+    connection.print({ ...answer, results: answer.results.map(wireOf) }, () => linesOf(answer))
     if (!answer.succeeded) context.exitWith(EXIT.failed)
   })
 }

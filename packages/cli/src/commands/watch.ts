@@ -10,7 +10,6 @@ import { shownName, storedName, withShownNames, type Instance } from '@rollcall/
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { filtersOf, withFilters, type FilterFlags } from '../filters.ts'
-import { jsonLine } from '../output.ts'
 import { protectedText } from '../protected-text.ts'
 import { suggestionFor } from '../similar-names.ts'
 
@@ -29,11 +28,9 @@ export function addWatch(program: Command, context: CommandContext): void {
       services: services.map(storedName),
       signal: lifetime.signal,
     }
-    const { out } = context.io
     const unseen = new Set(query.services)
     for await (const event of connection.client.watch(query)) {
-      if (connection.json) out(jsonLine(event))
-      else for (const line of linesOf(event)) out(line)
+      connection.print(event, () => linesOf(event))
       if (event.kind !== 'snapshot' || event.data.known || !unseen.delete(event.data.service))
         continue
       const found = await suggestionFor(connection, { service: event.data.service })
