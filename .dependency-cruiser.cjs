@@ -152,6 +152,13 @@ module.exports = {
       to: { path: telemetry, dependencyTypesNot: ['type-only'] },
     },
     {
+      name: 'sdk-without-schemas',
+      severity: 'error',
+      comment: 'The SDK imports only the types of the routes, so that its bundles stay small.',
+      from: { path: pkg('client'), pathNot: '\\.test\\.ts$' },
+      to: { path: `${pkg('protocol')}api/`, dependencyTypesNot: ['type-only'] },
+    },
+    {
       name: 'testing-only-in-tests',
       severity: 'error',
       comment: 'Fakes and simulators never reach production code.',

@@ -120,8 +120,8 @@ export class Sentinel {
     choice: SentinelAdoptBody = {},
     options: WriteOptions = {},
   ): Promise<SentinelAdoption> {
-    const request = { params: { app: storedName(app) }, body: choice }
-    return (await this.#calls.write('POST /sentinel/apps/{app}/adopt', request, options)).body
+    const request = { params: { app: storedName(app) }, body: choice, signal: options.signal }
+    return (await this.#calls.send('POST /sentinel/apps/{app}/adopt', request)).body
   }
 
   /** Reads the resources that the machines of an application know. */

@@ -4,6 +4,7 @@ import { Instance, Name, PatchBody, RegisterBody, Session } from '../instance.ts
 import { LIMITS } from '../limits.ts'
 import { FoundInstances } from '../overview.ts'
 import { RegistrationsAnswer, RegistrationsBody } from '../registrations.ts'
+import { switchFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 
 const params = { service: Name, id: Name }
@@ -19,7 +20,6 @@ const PLACE = {
   ),
 }
 const session = Type.Optional(Session)
-const flag = (description: string) => Type.Optional(Type.Enum(['0', '1'], { description }))
 const sought = (maxLength: number, description: string) =>
   Type.Optional(Type.String({ minLength: 1, maxLength, description }))
 
@@ -43,7 +43,7 @@ An ordinary registration of a persistent instance returns \`already_exists\`. On
     description: `The body has up to 1 MiB. Nodes of release 0.2.0 and earlier lack this route.
 A refused item does not affect the others. Its \`problem\` is the error of a single registration: \`superseded\`, \`ambiguous_zone\`, \`limit_exceeded\`, \`forbidden\`, or \`invalid_argument\` for a session that is too far ahead. If the body does not match the schema, or if the caller may not write one of the services, the node rejects the request and registers nothing.`,
     needs: 'write services',
-    query: { full: flag('1: each result also has the `instance`.') },
+    query: { full: switchFor('each result also has the `instance`') },
     body: RegistrationsBody,
     answers: { 200: RegistrationsAnswer },
     example: {
@@ -68,7 +68,7 @@ After \`instance_not_found\`, register again; the node returns it even if the re
     description:
       'The body has up to 4 MiB. If one item is invalid or ambiguous, the node rejects the request and renews nothing.',
     needs: 'write services',
-    query: { homes: flag('1: also return the home node of each instance.') },
+    query: { homes: switchFor('also return the home node of each instance') },
     body: HeartbeatsBody,
     answers: { 200: HeartbeatsAnswer },
     errors: ['ambiguous_zone'],

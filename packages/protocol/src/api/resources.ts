@@ -7,7 +7,7 @@ import { PlacementBody, ReplaceAnswer, ReplaceBody, Resource, ResourceList } fro
 import { ResourcePatch, ResourceRows, TransferAnswer, TransferBody } from '../resource.ts'
 import { SEARCH_MODES } from '../search-conditions.ts'
 import { SearchAnswer } from '../search.ts'
-import { FRESHNESS, PAGING } from './parameters.ts'
+import { FRESHNESS, PAGING, switchFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 
 const text = (description: string): TString => Type.String({ description })
@@ -20,11 +20,8 @@ const params = {
 }
 const withId = { ...params, id: Type.String({ minLength: 1 }) }
 
-const template = Type.Optional(
-  Type.Enum(['0', '1'], {
-    description:
-      '1: the templates that an inner namespace copies to new namespaces, instead of resources.',
-  }),
+const template = switchFor(
+  'the templates that an inner namespace copies to new namespaces, instead of resources',
 )
 const IN_ONE = { ns: text('The path of the namespace. Required.'), template }
 const IN_ONE_OR_ALL = {

@@ -67,7 +67,6 @@ export const SENTINEL_ROUTES = {
     description:
       'The request returns `instance_not_found` without such a healthy machine, `invalid_argument` if the nodes may not call it, and `unavailable` if it does not answer.',
     needs: 'write sentinel',
-    isKeyed: true,
     params,
     body: SentinelAdoptBody,
     answers: { 200: SentinelAdoption },

@@ -38,6 +38,6 @@ The stream lasts until one side closes the connection, and errors come only befo
     }),
     answers: { 200: media('text/event-stream', Type.String()) },
     errors: ['too_many_watchers', 'shutting_down', 'unavailable', 'namespace_not_found'],
-    example: { query: 'service=web&service=api&kv=config/' },
+    example: { query: 'service=web&service=api' },
   },
 } satisfies Routes

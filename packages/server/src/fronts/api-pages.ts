@@ -5,6 +5,7 @@
  */
 
 import { existsSync } from 'node:fs'
+import { posix } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import swagger from '@fastify/swagger'
 import swaggerUi from '@fastify/swagger-ui'
@@ -45,7 +46,8 @@ export async function createApiPages({
     },
     transform: ({ schema, url }) => {
       const name = nameOfRest(schema)
-      return { schema: withProblems(withRest(schema, name)), url: url.replace(/\*$/, `:${name}`) }
+      const described = withManualLinks(withProblems(withRest(schema, name)))
+      return { schema: described, url: url.replace(/\*$/, `:${name}`) }
     },
   })
   await app.register(swaggerUi, {
@@ -68,6 +70,15 @@ function withProblems<S extends FastifySchema>(schema: S): S {
   const problem = { description: 'An error', content: { [PROBLEM_TYPE]: { schema: Problem } } }
   const described = responses.map(([status, body]) => [status, body === Problem ? problem : body])
   return { ...schema, response: Object.fromEntries(described) as unknown }
+}
+
+/** The links in descriptions are relative to `docs/reference/http.md`. The node serves that manual as HTML. */
+function withManualLinks<S extends FastifySchema>(schema: S): S {
+  const text = JSON.stringify(schema).replaceAll(
+    /\]\((?:([\w./-]+)\.md|(?=#))/g,
+    (_, page: string = 'http') => `](${posix.join('../ui/manual/docs/reference', page)}.html`,
+  )
+  return JSON.parse(text) as S
 }
 
 type Params = { readonly properties?: Readonly<Record<string, { readonly title?: string }>> }

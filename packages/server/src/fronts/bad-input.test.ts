@@ -2,9 +2,9 @@ import type { ErrorCode, Problem } from '@rollcall/protocol'
 import { afterAll, describe, expect, test } from 'vitest'
 import { memoryAudit, operationsOf, setUpApp, type Call, type Operation } from '../testing/index.ts'
 import { NOT_A_CLUSTER } from '../testing/bad-catalog-rows.ts'
-import { BAD_NAMES, ROWS, SOUND } from '../testing/bad-input-rows.ts'
+import { BAD_NAMES, ROWS } from '../testing/bad-input-rows.ts'
 import type { SoundCall } from '../testing/bad-common-rows.ts'
-import { fill, lineOf, Sequence } from '../testing/sound-calls.ts'
+import { fill, lineOf, Sequence, SOUND } from '../testing/sound-calls.ts'
 import { STATUS_OF } from '../http/problem.ts'
 
 const STREAM = /\/(watch|overview)$/
@@ -59,16 +59,15 @@ async function expectRefused(line: string, code: ErrorCode, call?: Call): Promis
   return answer.body as unknown as Problem
 }
 
-test('every operation has rows and a valid call, and there are no others', () => {
+test('every declared route is served, and all rows belong to one', () => {
   const names = operations.map(({ name }) => name).sort()
   expect(Object.keys(SOUND).sort()).toEqual(names)
-  expect(Object.keys(ROWS).sort()).toEqual(names)
+  expect(names).toEqual(expect.arrayContaining(Object.keys(ROWS)))
 })
 
 test('the valid calls succeed, so that each row fails only for its own error', async () => {
   await using other = await setUpApp({ auditLog: memoryAudit() })
   other.cluster.hidesOthers = true
-  await fill(other)
   const sequence = new Sequence(other)
   for (const [name, sound] of Object.entries(SOUND)) {
     if (STREAM.test(name) || NOT_A_CLUSTER.has(name)) continue
@@ -264,6 +263,9 @@ const WRONG_BODIES: readonly (readonly [string, unknown])[] = [
 
 function soundOf({ name }: Operation): SoundCall {
   const sound = SOUND[name] ?? {}
+  // The rows concern the instance and the machine that exist.
+  if (name.endsWith('/batch')) return { ...sound, path: { type: 'machine' } }
+  if (name.includes('/instances/{id}')) return { ...sound, path: { service: 'web', id: 'a' } }
   // A renewal reports a missing lease before other errors.
   return name.endsWith('/{id}/keepalive') ? { ...sound, path: { id: String(lease) } } : sound
 }

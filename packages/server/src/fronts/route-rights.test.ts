@@ -13,11 +13,13 @@ import {
   parseTlsFiles,
   type AccessList,
 } from '../security/index.ts'
-import { EVERY_ROUTE, OPEN_ROUTES, type RouteCall } from '../testing/every-route.ts'
+import { DECLARED_CALLS, OTHER_CALLS, OPEN_ROUTES, type RouteCall } from '../testing/every-route.ts'
 import { as, memoryAudit, setUpApp, soon, type AppHarness } from '../testing/index.ts'
 import { fill, Sequence } from '../testing/sound-calls.ts'
 import { MachineNames } from './dns/machine-names.ts'
 import { ServiceRecords } from './dns/service-names.ts'
+
+const EVERY_ROUTE = [...DECLARED_CALLS, ...OTHER_CALLS]
 
 /** The entry of each kind of principal in the access file. */
 const KINDS = {
@@ -108,7 +110,6 @@ async function setUp(kind: Kind) {
   })
   t.cluster.hidesOthers = true
   t.plane.registerSelf({ addresses: ['http://10.0.0.9:7070'] })
-  await fill(t)
   // A replica on another machine, which a registration with the same id marks.
   await t.persistent.register({
     ref: { env: 'default', service: 'web', id: 'replica' },
@@ -225,6 +226,7 @@ async function walk(t: Walker, kind: Kind) {
   let lease = ''
   for (const call of EVERY_ROUTE) {
     const { name, areas, may, outcome, waits = false } = call
+    if (call === OTHER_CALLS[0]) await fill(t)
     const sent = await sequence.prepare(name, { path: { lease }, ...call })
     // A read is refused after it was served, when its answer may be cached.
     if (may === 'write') faults.push(...(await refusalFaults(t, kind, { sent, call })))
@@ -285,6 +287,7 @@ test.each(byRun<Kind[]>(['token'], Object.keys(KINDS) as Kind[]))(
 
 test('the network of Sentinel clients reaches only their machines and the nodes', async () => {
   await using t = await setUp('network')
+  await fill(t)
   const legacy = [{ area: 'services', prefix: '', env: 'infra.sentinel', may: 'write' }]
   const principals = { old: { ...KINDS.network, policies: ['legacy'] } }
   t.accessFile?.write(JSON.stringify({ principals, policies: { legacy } }))
@@ -310,6 +313,8 @@ test('the network of Sentinel clients reaches only their machines and the nodes'
     // The search, and requests in bulk without an item.
     '/registry/v1/heartbeats',
     '/registry/v1/instances',
+    // The list of all envs, which shows only its own.
+    '/registry/v1/services',
     '/v1/agent/members',
     '/v1/agent/self',
     '/v1/status/peers',

@@ -17,13 +17,13 @@ import {
   badLine as bad,
   badWaiting,
   type Row,
-  type SoundCall,
 } from './bad-common-rows.ts'
-import { ELECTION_ROWS, ELECTION_SOUND } from './bad-election-rows.ts'
-import { GROUP_ROWS, GROUP_SOUND } from './bad-group-rows.ts'
-import { LOCK_ROWS, LOCK_SOUND } from './bad-lock-rows.ts'
-import { RESOURCE_ROWS, RESOURCE_SOUND } from './bad-resource-rows.ts'
-import { SENTINEL_ROWS, SENTINEL_SOUND } from './bad-sentinel-rows.ts'
+import { ELECTION_ROWS } from './bad-election-rows.ts'
+import { GROUP_ROWS } from './bad-group-rows.ts'
+import { LOCK_ROWS } from './bad-lock-rows.ts'
+import { RESOURCE_ROWS } from './bad-resource-rows.ts'
+import { SENTINEL_ROWS } from './bad-sentinel-rows.ts'
+import { SOUND } from './sound-calls.ts'
 
 const BASE = '/registry/v1'
 const KEY = `${BASE}/kv/{key}`
@@ -31,46 +31,9 @@ const LEASE = `${BASE}/leases/{id}`
 const SESSION = `${BASE}/sessions/{id}`
 const V = 'dg=='
 
-/** A valid call for each operation, in an order in which they succeed. */
-export const CATALOG_SOUND: Readonly<Record<string, SoundCall>> = {
-  [`PUT ${KEY}`]: { path: { key: 'a' }, body: 'v' },
-  [`GET ${KEY}`]: { path: { key: 'a' } },
-  [`DELETE ${KEY}`]: { path: { key: 'a' } },
-  [`GET ${BASE}/kv`]: {},
-  [`DELETE ${BASE}/kv`]: { query: 'prefix=b' },
-  [`PUT ${BASE}/kv-retention`]: { query: 'prefix=h', body: { versions: 2 } },
-  [`GET ${BASE}/kv-retention`]: {},
-  [`GET ${BASE}/kv-history/{key}`]: { path: { key: 'h' } },
-  [`DELETE ${BASE}/kv-retention`]: { query: 'prefix=h' },
-  [`POST ${BASE}/txn`]: { body: { then: [{ get: { key: 'a' } }] } },
-  [`POST ${BASE}/leases`]: { body: { ttlMs: 5_000 } },
-  [`GET ${BASE}/leases`]: {},
-  [`POST ${BASE}/leases/keepalive`]: { body: { ids: [7] } },
-  [`GET ${LEASE}`]: { path: { id: '7' } },
-  [`POST ${LEASE}/keepalive`]: { path: { id: '7' } },
-  [`DELETE ${LEASE}`]: { path: { id: '7' } },
-  [`GET ${BASE}/holders`]: {},
-  [`GET ${BASE}/held-keys`]: {},
-  [`GET ${SESSION}`]: {},
-  [`DELETE ${SESSION}`]: {},
-  ...LOCK_SOUND,
-  ...ELECTION_SOUND,
-  ...GROUP_SOUND,
-  ...SENTINEL_SOUND,
-  [`GET ${BASE}/backup`]: {},
-  [`POST ${BASE}/restore`]: { query: 'dryRun=1', body: fileOf([]).toString() },
-  [`GET ${BASE}/restore`]: {},
-  ...RESOURCE_SOUND,
-  [`GET ${BASE}/cluster/leader`]: {},
-  [`POST ${BASE}/cluster/leader/transfer`]: { body: { to: 'n2' } },
-  [`POST ${BASE}/cluster/members`]: { body: { id: 'n4', raft: 'h:1', http: 'h:2' } },
-  [`POST ${BASE}/cluster/members/{id}/promote`]: { path: { id: 'n2' } },
-  [`POST ${BASE}/cluster/members/recover`]: { body: { force: true } },
-}
-
 /** Operations that only work with etcd. */
 export const NOT_A_CLUSTER: ReadonlySet<string> = new Set(
-  Object.keys(CATALOG_SOUND).filter((name) => name.startsWith('POST /registry/v1/cluster/')),
+  Object.keys(SOUND).filter((name) => name.startsWith('POST /registry/v1/cluster/')),
 )
 
 const badKeys = (method: string): Row[] => [
@@ -295,11 +258,8 @@ export const CATALOG_ROWS: Readonly<Record<string, readonly Row[]>> = {
   ...ELECTION_ROWS,
   ...GROUP_ROWS,
   ...SENTINEL_ROWS,
-  [`GET ${BASE}/backup`]: [],
   [`POST ${BASE}/restore`]: RESTORE_ROWS,
-  [`GET ${BASE}/restore`]: [],
   ...RESOURCE_ROWS,
-  [`GET ${BASE}/cluster/leader`]: [],
   [`POST ${BASE}/cluster/leader/transfer`]: [notACluster({})],
   [`POST ${BASE}/cluster/members`]: [
     notACluster({ id: 'n4', raft: 'h:1', http: 'h:2' }),

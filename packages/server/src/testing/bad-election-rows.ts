@@ -14,23 +14,12 @@ import {
   badPages,
   badWaiting,
   type Row,
-  type SoundCall,
 } from './bad-common-rows.ts'
 
 const BASE = '/registry/v1/elections'
 const ELECTION = `${BASE}/{name}`
 const AT = `${BASE}/job`
-const path = { name: 'job' }
 const V = 'dg=='
-
-/** In an order in which they succeed. */
-export const ELECTION_SOUND: Readonly<Record<string, SoundCall>> = {
-  [`POST ${ELECTION}/campaign`]: { path, body: { candidate: 'a', lease: 7 } },
-  [`POST ${ELECTION}/proclaim`]: { path, body: { candidate: 'a', token: 7, valueBase64: V } },
-  [`GET ${ELECTION}`]: { path },
-  [`GET ${BASE}`]: {},
-  [`POST ${ELECTION}/resign`]: { path, body: { candidate: 'a', token: 7 } },
-}
 
 const tooLong = (body: object): Row => ({
   what: 'a candidate of 513 bytes',

@@ -13,7 +13,6 @@ import {
   badNumbers,
   badPages,
   type Row,
-  type SoundCall,
 } from './bad-common-rows.ts'
 
 const BASE = '/registry/v1/groups'
@@ -21,27 +20,8 @@ const GROUP = `${BASE}/{name}`
 const MEMBER = `${GROUP}/members/{member}`
 const CHECKPOINT = `${GROUP}/shards/{shard}/checkpoint`
 const AT = `${BASE}/g`
-const name = { name: 'g' }
-const path = { ...name, member: 'm', shard: '0' }
 const report = { inc: 7, sequence: 1, generation: 0, stopping: [] }
 const source = { count: 3 }
-
-/** In an order in which they succeed. */
-export const GROUP_SOUND: Readonly<Record<string, SoundCall>> = {
-  [`PUT ${GROUP}`]: { path, body: { source } },
-  [`GET ${GROUP}`]: { path },
-  [`GET ${BASE}`]: {},
-  [`GET ${GROUP}/shards`]: { path },
-  [`PUT ${MEMBER}`]: { path, body: { lease: 7 } },
-  [`PATCH ${MEMBER}`]: { path, body: { weight: 2 } },
-  [`GET ${MEMBER}/assignment`]: { path, query: 'inc=7' },
-  [`POST ${MEMBER}/ack`]: { path, body: { inc: 7, generation: 0 } },
-  [`PUT ${MEMBER}/report`]: { path, body: report },
-  [`PUT ${CHECKPOINT}`]: { path, body: { member: 'm', inc: 7, token: 7, dataBase64: 'dg==' } },
-  [`GET ${CHECKPOINT}`]: { path },
-  [`DELETE ${MEMBER}`]: { path, query: 'inc=7' },
-  [`DELETE ${GROUP}`]: { path },
-}
 
 const badBody = (body: object, code: ErrorCode = 'invalid_argument'): Row => ({
   what: `the body ${JSON.stringify(body).slice(0, 80)}`,

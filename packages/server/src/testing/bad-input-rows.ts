@@ -6,8 +6,8 @@
  */
 
 import type { ErrorCode } from '@rollcall/protocol'
-import { CATALOG_ROWS, CATALOG_SOUND } from './bad-catalog-rows.ts'
-import type { Row, SoundCall } from './bad-common-rows.ts'
+import { CATALOG_ROWS } from './bad-catalog-rows.ts'
+import type { Row } from './bad-common-rows.ts'
 
 const BASE = '/registry/v1'
 const INSTANCE = `${BASE}/services/{service}/instances/{id}`
@@ -28,37 +28,6 @@ export const BAD_NAMES: readonly { readonly what: string; readonly name: string 
   { what: 'with a line break at its end', name: 'web\n' },
   { what: 'with a null character', name: 'web\0' },
 ]
-
-/** A valid call for each operation. */
-export const SOUND: Readonly<Record<string, SoundCall>> = {
-  'GET /healthz': {},
-  'GET /readyz': {},
-  'GET /metrics': {},
-  [`PUT ${INSTANCE}`]: { body: { addresses: ADDRESSES } },
-  [`GET ${INSTANCE}`]: {},
-  [`PATCH ${INSTANCE}`]: { body: { weight: 3 } },
-  [`DELETE ${INSTANCE}`]: {},
-  [`POST ${INSTANCE}/heartbeat`]: {},
-  [`POST ${BASE}/heartbeats`]: { body: { instances: [{ service: 'web', id: 'a' }] } },
-  [`PUT ${BASE}/instances`]: { body: { instances: [] } },
-  [`GET ${BASE}/services`]: {},
-  [`GET ${BASE}/services/{service}`]: {},
-  [`POST ${BASE}/services/{service}/protection`]: { body: { action: 'allow' } },
-  [`GET ${BASE}/explain`]: { query: 'service=web' },
-  [`GET ${BASE}/services/{service}/timeline`]: {},
-  [`GET ${BASE}/watch`]: { query: 'service=web' },
-  [`GET ${BASE}/prometheus/targets`]: {},
-  [`GET ${BASE}/overview`]: {},
-  [`GET ${BASE}/audit`]: {},
-  [`GET ${BASE}/instances`]: { query: 'q=a' },
-  [`GET ${BASE}/cluster`]: {},
-  [`GET ${BASE}/doctor`]: {},
-  [`GET ${BASE}/whoami`]: {},
-  [`GET ${BASE}/cluster/members`]: {},
-  [`DELETE ${BASE}/cluster/members/{id}`]: { path: { id: 'n3' } },
-  [`DELETE ${BASE}/cluster/zones/{zone}`]: { path: { zone: 'west' } },
-  ...CATALOG_SOUND,
-}
 
 const bad = (what: string, line: string, code: ErrorCode = 'invalid_argument'): Row => ({
   what,
@@ -342,9 +311,6 @@ const PROTECTION_ROWS: readonly Row[] = [
 
 /** The requests that each operation must reject. The routes for probes have no parameters. */
 export const ROWS: Readonly<Record<string, readonly Row[]>> = {
-  'GET /healthz': [],
-  'GET /readyz': [],
-  'GET /metrics': [],
   [`PUT ${INSTANCE}`]: PUT_ROWS,
   [`GET ${INSTANCE}`]: strayPlaces('GET'),
   [`PATCH ${INSTANCE}`]: PATCH_ROWS,
@@ -371,12 +337,7 @@ export const ROWS: Readonly<Record<string, readonly Row[]>> = {
   [`GET ${BASE}/explain`]: EXPLAIN_ROWS,
   [`GET ${BASE}/services/{service}/timeline`]: TIMELINE_ROWS,
   [`GET ${BASE}/watch`]: WATCH_ROWS,
-  [`GET ${BASE}/cluster`]: [],
-  [`GET ${BASE}/doctor`]: [],
-  [`GET ${BASE}/whoami`]: [],
-  [`GET ${BASE}/cluster/members`]: [],
   [`GET ${BASE}/prometheus/targets`]: [bad('port 0', `GET ${BASE}/prometheus/targets?port=0`)],
-  [`GET ${BASE}/overview`]: [],
   [`GET ${BASE}/audit`]: [bad('no lines', `GET ${BASE}/audit?limit=0`)],
   [`GET ${BASE}/instances`]: [bad('no text', `GET ${BASE}/instances?q=`)],
   [`DELETE ${BASE}/cluster/zones/{zone}`]: [

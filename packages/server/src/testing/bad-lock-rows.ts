@@ -13,22 +13,11 @@ import {
   badPages,
   badWaiting,
   type Row,
-  type SoundCall,
 } from './bad-common-rows.ts'
 
 const BASE = '/registry/v1/locks'
 const LOCK = `${BASE}/{name}`
 const AT = `${BASE}/job`
-const path = { name: 'job' }
-
-/** In an order in which they succeed. */
-export const LOCK_SOUND: Readonly<Record<string, SoundCall>> = {
-  [`POST ${LOCK}/acquire`]: { path, body: { owner: 'a', lease: 7 } },
-  [`POST ${LOCK}/check`]: { path, body: { token: 7 } },
-  [`GET ${LOCK}`]: { path },
-  [`GET ${BASE}`]: {},
-  [`POST ${LOCK}/release`]: { path, body: { owner: 'a', token: 7 } },
-}
 
 const tooLong = (body: object): Row => ({
   what: 'an owner of 513 bytes',

@@ -6,14 +6,7 @@
  */
 
 import type { ErrorCode } from '@rollcall/protocol'
-import {
-  badFreshness,
-  badKeeping,
-  badLine as bad,
-  badPages,
-  type Row,
-  type SoundCall,
-} from './bad-common-rows.ts'
+import { badFreshness, badKeeping, badLine as bad, badPages, type Row } from './bad-common-rows.ts'
 
 const BASE = '/registry/v1'
 const ROOT = `${BASE}/namespaces`
@@ -23,39 +16,9 @@ const LIST = `${BASE}/resources/{type}`
 const ROW = `${LIST}/{id}`
 const MACHINES = `${BASE}/resources/machine`
 
-const PATH = { path: 'shop/db' }
 const NEW = { name: 'new', kind: 'leaf' }
-const MACHINE = { type: 'machine' }
-const M1 = { type: 'machine', id: 'm-1' }
 const H9 = { properties: { hostname: 'h9' } }
 const TRANSFER = { from: 'pool', to: 'shop/db', ids: ['m-1'] }
-
-/** A valid call for each operation, in an order in which they succeed. */
-export const RESOURCE_SOUND: Readonly<Record<string, SoundCall>> = {
-  [`GET ${ROOT}`]: {},
-  [`POST ${ROOT}`]: { body: NEW },
-  [`GET ${NS}`]: { path: PATH },
-  [`POST ${NS}`]: { path: { path: 'shop' }, body: NEW },
-  [`PATCH ${NS}`]: { path: PATH, body: { comment: 'c' } },
-  [`DELETE ${NS}`]: { path: { path: 'new' } },
-  [`GET ${BASE}/types`]: {},
-  [`PUT ${TYPE}`]: { path: { type: 'rack' }, body: { primaryKey: 'name' } },
-  [`GET ${TYPE}`]: { path: { type: 'rack' } },
-  [`DELETE ${TYPE}`]: { path: { type: 'rack' } },
-  [`GET ${LIST}`]: { path: MACHINE },
-  [`POST ${LIST}`]: { path: MACHINE, query: 'ns=shop/db', body: H9 },
-  [`GET ${ROW}`]: { path: M1 },
-  [`PATCH ${ROW}`]: { path: M1, body: { properties: { os: 'linux' } } },
-  [`PUT ${LIST}`]: { path: { type: 'collect' }, query: 'ns=shop/db', body: { resources: [] } },
-  [`POST ${LIST}/batch`]: { path: MACHINE, body: { ops: [] } },
-  [`POST ${LIST}/check`]: { path: MACHINE, body: { ops: [] } },
-  [`POST ${BASE}/placements`]: { body: { hostnames: ['h1'] } },
-  [`POST ${LIST}/move`]: { path: MACHINE, body: TRANSFER },
-  [`POST ${LIST}/copy`]: { path: MACHINE, body: { ...TRANSFER, from: 'shop/db', to: 'pool' } },
-  [`GET ${BASE}/search`]: { query: 'q=h1' },
-  [`GET ${BASE}/agent-rules`]: { query: 'hostname=h1' },
-  [`DELETE ${ROW}`]: { path: M1 },
-}
 
 const body = (what: string, given: unknown, code: ErrorCode = 'invalid_argument'): Row => ({
   what,
@@ -157,7 +120,10 @@ const ADD_ROWS: readonly Row[] = [
     ...body('an existing hostname', { properties: { hostname: 'h1' } }, 'already_exists'),
     line: `POST ${MACHINES}?ns=pool`,
   },
-  body('a missing primary key', { properties: { os: 'linux' } }),
+  {
+    ...body('a missing primary key', { properties: { os: 'linux' } }),
+    line: `POST ${MACHINES}?ns=shop/db`,
+  },
 ]
 
 const rowRows = (method: string): Row[] => [

@@ -12,27 +12,11 @@ import {
   badNumbers,
   badPages,
   type Row,
-  type SoundCall,
 } from './bad-common-rows.ts'
 
 const APPS = '/registry/v1/sentinel/apps'
 const RULES = `${APPS}/{app}/rules/{kind}`
 const FLOW = `${APPS}/shop/rules/flow`
-const path = { app: 'shop', kind: 'flow' }
-
-/** A valid call for each operation, in an order in which they succeed. */
-export const SENTINEL_SOUND: Readonly<Record<string, SoundCall>> = {
-  [`GET ${APPS}`]: {},
-  [`GET ${APPS}/{app}/resources`]: { path: { app: 'shop' } },
-  [`GET ${APPS}/{app}/metrics`]: { path: { app: 'shop' } },
-  [`PUT ${RULES}`]: { path, body: { rules: [{ resource: 'a', count: 5 }] } },
-  [`GET ${RULES}`]: { path },
-  [`DELETE ${RULES}`]: { path },
-  [`GET ${RULES}/history`]: { path },
-  [`POST ${RULES}/rollback`]: { path, body: {} },
-  [`GET ${APPS}/{app}`]: { path },
-  [`POST ${APPS}/{app}/adopt`]: { path, body: {} },
-}
 
 const badPlaces = (method: string, end = ''): Row[] => [
   bad('an unknown kind', `${method} ${APPS}/shop/rules/flows${end}`),

@@ -1,14 +1,15 @@
 /**
  * A valid call for every route of every protocol, with the right that it needs. The calls succeed in
- * this order, on a node with the content of `sound-calls.ts`.
+ * this order.
  *
  * @module
  */
 
 import type { Area } from '@rollcall/protocol'
+import { ROUTES } from '@rollcall/protocol/api'
 import { fileOf } from './backup-files.ts'
 import type { SoundCall } from './bad-common-rows.ts'
-import { SOUND } from './bad-input-rows.ts'
+import { SOUND } from './sound-calls.ts'
 
 export interface RouteCall extends SoundCall {
   /** The method and the path, with its parameters in braces. */
@@ -31,8 +32,9 @@ const BASE = '/registry/v1'
 
 /** The routes that show no data, or only what the rights of the caller allow. */
 export const OPEN_ROUTES: readonly string[] = [
-  'GET /healthz',
-  'GET /readyz',
+  ...[...ROUTES.values()].flatMap(({ method, path, needs }) =>
+    needs === 'nothing' ? `${method} ${path}` : [],
+  ),
   'OPTIONS /',
   'GET /',
   'GET /ui',
@@ -40,42 +42,29 @@ export const OPEN_ROUTES: readonly string[] = [
   'GET /openapi.json',
   'GET /docs',
   'GET /docs/{path}',
-  `GET ${BASE}/overview`,
-  `GET ${BASE}/whoami`,
   'POST /api/v1/user/signin',
   'GET /api/v1/user/signout',
   'GET /v1/status/leader',
   'GET /v1/catalog/services',
 ]
 
-/** The first match decides. */
-const NATIVE_AREAS: readonly (readonly [RegExp, Area])[] = [
-  [/^(PUT|DELETE) \/types/, 'operator'],
-  [/ \/(cluster|doctor|backup|restore|audit|kv-retention)/, 'operator'],
-  [/ \/(services|instances|heartbeats|explain|watch|prometheus)/, 'services'],
-  [/ \/(kv|txn|leases|holders|held-keys|sessions)/, 'keys'],
-  [/ \/(locks|elections|groups)/, 'coordination'],
-  [/ \/(namespaces|types|resources|search|agent-rules|placements)/, 'namespaces'],
-  [/ \/sentinel/, 'sentinel'],
-  [/ \/metrics/, 'metrics'],
-]
 const LEASES = { instead: ['coordination', 'operator'] } as const
 
-function native(name: string, sound: SoundCall): RouteCall {
-  const areas = NATIVE_AREAS.find(([pattern]) => pattern.test(name.replace(BASE, '')))?.[1]
-  const may = /^GET |\/(check|txn|placements)$/.test(name) ? 'read' : 'write'
-  if (!areas && !OPEN_ROUTES.includes(name)) throw new Error(`${name} has no area.`)
+/** The examples of the declared routes, with the rights that the table states. They need an empty node. */
+export const DECLARED_CALLS: readonly RouteCall[] = [...ROUTES.values()].map((route) => {
+  const { method, path, needs, orIn: instead = [] } = route
+  const name = `${method} ${path}`
+  const [may, area] = needs.split(' ') as [string, Area | undefined]
   return {
-    ...sound,
+    ...SOUND[name],
     name,
-    areas: areas ? [areas] : [],
-    may,
-    // A lease exists only for the callers that may use it.
-    ...(/\/(leases|sessions)/.test(name) && { ...LEASES, servedWith: 'write' }),
-    ...(/\/(holders|held-keys)$/.test(name) && LEASES),
-    ...(name.endsWith('/agent-rules') && { instead: ['services'] }),
+    areas: area ? [area] : [],
+    instead,
+    may: may === 'write' ? may : 'read',
+    // A lease exists only for the callers that may use it, and the example of a transaction writes.
+    ...(/\/(leases|sessions|txn)/.test(name) && { servedWith: 'write' }),
   }
-}
+})
 
 type More = Partial<RouteCall>
 
@@ -361,9 +350,9 @@ const RESTORES = ['restore', 'db/restore'].map((path) =>
   operator.writes(`POST,PUT ${V1}/${path}`, { body: fileOf([]).toString() }),
 )
 
-export const EVERY_ROUTE: readonly RouteCall[] = [
+/** They need the content of `fill`. */
+export const OTHER_CALLS: readonly RouteCall[] = [
   ...CONSUL_KEYS.flat(),
-  ...Object.entries(SOUND).map(([name, sound]) => native(name, sound)),
   ...CONSUL_AGENT.flat(),
   ...[BILIBILI, EUREKA, CONSUL_READS, ARTICLE, SENTINEL, RAFTD, LODASTACK, LASTING, RESTORES].flat(
     2,

@@ -1,17 +1,31 @@
 /**
- * Turns the valid calls of `bad-input-rows.ts` into requests that succeed, if sent in their order.
+ * Turns the examples of the declared routes, and other valid calls, into requests that succeed, if sent in their order.
  *
  * @module
  */
 
+import { ROUTES } from '@rollcall/protocol/api'
 import type { AppHarness, Json } from './app-harness.ts'
+import { fileOf } from './backup-files.ts'
 import type { SoundCall } from './bad-common-rows.ts'
 import { grantShards } from './grant-shards.ts'
+
+/** The example of each route by its method and whole path, with 7 for each value of an earlier answer. */
+export const SOUND: Readonly<Record<string, SoundCall>> = Object.fromEntries(
+  [...ROUTES.values()].map(({ method, path, example: { body, ...others } = {} }) => {
+    const inUrl = JSON.stringify(others).replaceAll(/\$[A-Z]+/g, '7')
+    const inBody = JSON.stringify({ body }).replaceAll(/"\$[A-Z]+"/g, '7')
+    const parts = { ...(JSON.parse(inUrl) as SoundCall), ...(JSON.parse(inBody) as SoundCall) }
+    const file = body === '@backup.ndjson' && { body: fileOf([]).toString() }
+    return [`${method} ${path}`, { ...parts, ...file }]
+  }),
+)
 
 export class Sequence {
   readonly #t: AppHarness
   #token: unknown = 7
   #inc: unknown = 7
+  #group = ''
 
   constructor(t: AppHarness) {
     this.#t = t
@@ -27,6 +41,7 @@ export class Sequence {
     let { path } = sound
     if (name.includes('/leases/{id}')) path = { id: String(id) }
     if (name.includes('/sessions/{id}')) path = await newSession(this.#t)
+    this.#group = path?.['name'] ?? 'g'
     const line = lineOf(name, path ? { ...sound, path } : sound)
     const { body } = withIds(sound, { lease: id, token: this.#token, inc: this.#inc })
     return { line: line.replace('inc=7', `inc=${String(this.#inc)}`), body }
@@ -37,7 +52,7 @@ export class Sequence {
     if (/\/(acquire|campaign)$/.test(name)) this.#token = (JSON.parse(answer) as Json)['token']
     if (name.startsWith('PUT') && name.endsWith('/{member}')) {
       this.#inc = (JSON.parse(answer) as Json)['inc']
-      this.#token = await grantShards(this.#t, 'g')
+      this.#token = await grantShards(this.#t, this.#group)
     }
   }
 }

@@ -6,28 +6,13 @@
 
 import { HEADERS, invalidArgument } from '@rollcall/protocol'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { Type, type Static } from 'typebox'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import type { Operations, ReadPoint, Written } from '../../operations/index.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { areSeparate } from '../shared/separate-catalogs.ts'
 
-const CONSISTENCIES = ['view', 'linearizable'] as const
-
-/** Query parameters that all reads of the catalog share. */
-export const FRESHNESS = {
-  consistency: Type.Optional(
-    Type.Enum([...CONSISTENCIES], {
-      description:
-        'linearizable: includes every write that any node has answered before. Default view: the state that this node has received.',
-    }),
-  ),
-}
-
-const FreshnessQuery = Type.Object(FRESHNESS)
-
 export type ReadRequest = Pick<
-  FastifyRequest<{ Querystring: Static<typeof FreshnessQuery> }>,
+  FastifyRequest<{ Querystring: { readonly consistency?: 'view' | 'linearizable' } }>,
   'operations' | 'query' | 'headers'
 >
 

@@ -6,13 +6,6 @@
 
 import { createHash } from 'node:crypto'
 import { LIMITS, invalidArgument, limitExceeded, type RegistryError } from '@rollcall/protocol'
-import { Type } from 'typebox'
-
-/** Query parameters that lists share. A cursor may contain a long path or key. */
-export const PAGING = {
-  limit: Type.Optional(Type.Integer({ minimum: 1 })),
-  cursor: Type.Optional(Type.String({ minLength: 1, maxLength: 8_192 })),
-}
 
 export interface PageQuery {
   readonly limit?: number | undefined

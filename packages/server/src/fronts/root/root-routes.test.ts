@@ -213,7 +213,7 @@ describe('openapi.json', () => {
     'POST /registry/v1/leases/keepalive': ['200 4XX', true],
   }
 
-  test('describes exactly the routes of the contract', async () => {
+  test('describes each route of the contract', async () => {
     await using t = await setUpApp()
     const answer = await t.ask('GET /openapi.json')
     expect([answer.status, answer.headers['content-type'], answer.body]).toMatchObject([
@@ -225,7 +225,8 @@ describe('openapi.json', () => {
       name,
       [Object.keys(responses).sort().join(' '), requestBody !== undefined],
     ])
-    expect(Object.fromEntries(described)).toEqual(CONTRACT)
+    // `bad-input.test.ts` checks that all other routes are declared.
+    expect(Object.fromEntries(described)).toMatchObject(CONTRACT)
   })
 
   test('has a summary, the schemas and the path parameters of each route', async () => {
@@ -261,6 +262,13 @@ describe('openapi.json', () => {
       ['412', '4XX', '5XX'].flatMap((status) => Object.keys(responses[status]?.content ?? {})),
     )
     expect(new Set(types)).toEqual(new Set(['application/problem+json']))
+  })
+
+  test('links to the manual that the node serves', async () => {
+    await using t = await setUpApp()
+    const { text } = await t.ask('GET /openapi.json')
+    expect(text).toContain('](../ui/manual/docs/sentinel.html#resources-and-metrics)')
+    expect(text.match(/\]\((?!\.\.\/ui\/|https?:)[^)]*/g)).toBeNull()
   })
 
   test('describes values as bytes', async () => {
