@@ -90,7 +90,6 @@ export type { RulesWritten, SentinelRuleSets } from './sentinel/sentinel-rules.t
 export type { SentinelRecord } from './sentinel/sentinel-record.ts'
 export type { StoredMachine } from './sentinel/sentinel-table.ts'
 export type { HeldKey } from './view/kv-table.ts'
-export { Slices } from './engine/slices.ts'
 export {
   Definition,
   type CalledCheck,

@@ -46,7 +46,6 @@ export {
   OWN_TYPES,
   reportOf,
   sessionNotFound,
-  Slices,
   unreleased,
 } from '../catalog/index.ts'
 export type {

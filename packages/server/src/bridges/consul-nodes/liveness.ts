@@ -12,8 +12,8 @@
 
 import { isIP } from 'node:net'
 import { CONSUL_NODE_SERVICE, isLoopback, LIMITS } from '@rollcall/protocol'
-import type { Clock, Logger } from '@rollcall/runtime'
-import { Slices, type Catalog } from '../../catalog/index.ts'
+import { Slices, type Clock, type Logger } from '@rollcall/runtime'
+import { type Catalog } from '../../catalog/index.ts'
 import type { InstancePlane, ShownInstance } from '../../instances/index.ts'
 import type { PersistentInstances } from '../checks/persistent-instances.ts'
 import { isService } from '../local-ids/ids.ts'

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { Clock, Logger } from '@rollcall/runtime'
-import { Slices, type Catalog, type Session } from '../../catalog/index.ts'
+import { Slices, type Clock, type Logger } from '@rollcall/runtime'
+import { type Catalog, type Session } from '../../catalog/index.ts'
 import { isLive, type InstanceKey, type InstancePlane } from '../../instances/index.ts'
 import { NODE_CHECKS } from '../local-ids/maintenance.ts'
 import type { RegistrationIndex } from '../local-ids/registration-index.ts'

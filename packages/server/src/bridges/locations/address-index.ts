@@ -6,8 +6,8 @@
  */
 
 import { RESERVED_PREFIX } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
-import { normalIp, Slices } from '../../catalog/index.ts'
+import { Slices, type Clock } from '@rollcall/runtime'
+import { normalIp } from '../../catalog/index.ts'
 import {
   serviceKeyText,
   type InstancePlane,

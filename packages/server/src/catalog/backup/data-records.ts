@@ -6,13 +6,12 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
+import { Slices, type Clock } from '@rollcall/runtime'
 import { agentRegistrationOf } from '../definitions/agent-registration.ts'
 import type { Definition } from '../definitions/definition-record.ts'
 import type { Engine } from '../engine.ts'
 import { decodeJson } from '../engine/json-value.ts'
 import type { Restored } from '../engine/restore-check.ts'
-import { Slices } from '../engine/slices.ts'
 import { FAMILY, GROUP_PART, GROUP_SPEC, parseDefinitionKey } from '../key-schema.ts'
 import { POOL_ID, ROOT_ID } from '../namespaces/namespace-record.ts'
 import { MACHINE } from '../resource-types/known-types.ts'

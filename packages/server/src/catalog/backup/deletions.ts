@@ -5,9 +5,8 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
+import { Slices, type Clock } from '@rollcall/runtime'
 import type { KeyValue, Snapshot } from '../engine.ts'
-import { Slices } from '../engine/slices.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { FAMILY, GROUP_PART, GROUP_SPEC } from '../key-schema.ts'
 import { decodeRules } from '../sentinel/rule-table.ts'

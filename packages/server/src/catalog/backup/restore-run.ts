@@ -7,10 +7,9 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import { invariant, type Clock } from '@rollcall/runtime'
+import { invariant, Slices, type Clock } from '@rollcall/runtime'
 import { holdDefinitions, type RestoreHold } from '../definitions/restore-hold.ts'
 import type { Engine, Replaced } from '../engine.ts'
-import { Slices } from '../engine/slices.ts'
 import { BackupReader, type BackupSummary } from './backup-reader.ts'
 import { countData } from './data-records.ts'
 import { countDeletions, type Deletions } from './deletions.ts'

@@ -5,12 +5,11 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
+import { inSlices, type Clock } from '@rollcall/runtime'
 import { agentRegistrationOf, type AgentRegistration } from '../definitions/agent-registration.ts'
 import type { Definition } from '../definitions/definition-record.ts'
 import type { Engine, KeyValue } from '../engine.ts'
 import { decodeJson } from '../engine/json-value.ts'
-import { inSlices } from '../engine/slices.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { definitionKey, FAMILY, parseDefinitionKey } from '../key-schema.ts'
 import type { Restored } from '../engine/restore-check.ts'

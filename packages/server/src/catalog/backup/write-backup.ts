@@ -5,12 +5,11 @@
  */
 
 import { createHash } from 'node:crypto'
-import { invariant, type Clock } from '@rollcall/runtime'
+import { invariant, Slices, type Clock } from '@rollcall/runtime'
 import type { KeyValue, Lease, Snapshot } from '../engine.ts'
 import { withOwnRevision } from '../history/history-record.ts'
 import { LEASE_PREFIX, parseLeaseKey } from '../key-schema.ts'
 import { readMeta } from '../leases/lease-meta.ts'
-import { Slices } from '../engine/slices.ts'
 import {
   endLine,
   entryLine,

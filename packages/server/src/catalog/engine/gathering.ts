@@ -4,8 +4,7 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
-import { turn } from './slices.ts'
+import { turn, type Clock } from '@rollcall/runtime'
 
 /**
  * Wait for this share of the previous group, for a multiple of the time that it took, but not longer

@@ -1,5 +1,5 @@
+import { Slices } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
-import { Slices } from '../engine/slices.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { isAmong } from '../leases/find-lease.ts'
 import type { LeaseMeta } from '../leases/lease-meta.ts'

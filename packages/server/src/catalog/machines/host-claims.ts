@@ -7,9 +7,9 @@
  */
 
 import type { RegistryError } from '@rollcall/protocol/errors'
+import { Slices } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Compare } from '../engine.ts'
-import { Slices } from '../engine/slices.ts'
 import type { AmongPaths } from '../namespaces/namespace-reads.ts'
 import { POOL_ID } from '../namespaces/namespace-record.ts'
 import { forbidden } from '../refusals.ts'

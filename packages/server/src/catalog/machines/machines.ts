@@ -1,7 +1,7 @@
 import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { Slices } from '@rollcall/runtime'
 import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
 import type { Written, CatalogCore } from '../catalog-core.ts'
-import { Slices } from '../engine/slices.ts'
 import { FAMILY } from '../key-schema.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
 import { POOL_ID } from '../namespaces/namespace-record.ts'

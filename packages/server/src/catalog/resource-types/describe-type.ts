@@ -6,6 +6,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
+import { Slices } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Operation } from '../engine.ts'
 import type { Hold, Holds } from '../concurrency/holds.ts'
@@ -17,7 +18,6 @@ import type { ResourceType } from './type-table.ts'
 import type { ResourceRow } from '../resources/resource-index.ts'
 import { planRows } from '../resources/row-commit.ts'
 import { RowDraft } from '../resources/row-draft.ts'
-import { Slices } from '../engine/slices.ts'
 import { KNOWN_TYPES } from './known-types.ts'
 import { SchemaChecks } from './schema-checks.ts'
 import { sentenceOf } from './schema-words.ts'

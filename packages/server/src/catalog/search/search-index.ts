@@ -1,5 +1,4 @@
-import { inLine, type Clock } from '@rollcall/runtime'
-import { Slices } from '../engine/slices.ts'
+import { inLine, Slices, type Clock } from '@rollcall/runtime'
 import type { ResourceIndex, ResourceRow } from '../resources/resource-index.ts'
 import { InvertedIndex } from './inverted-index.ts'
 

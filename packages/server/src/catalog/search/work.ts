@@ -7,8 +7,7 @@
  */
 
 import { limitExceeded } from '@rollcall/protocol/errors'
-import type { Clock } from '@rollcall/runtime'
-import { SLICE_MS, Slices } from '../engine/slices.ts'
+import { SLICE_MS, Slices, type Clock } from '@rollcall/runtime'
 import { SEARCH_LIMITS } from '../limits.ts'
 import { unavailable } from '../refusals.ts'
 

@@ -1,7 +1,7 @@
 import { hasCode, invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import { inSlices } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Signed } from '../history/history.ts'
-import { inSlices } from '../engine/slices.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import type { AmongLeases, Holding } from '../leases/find-lease.ts'
 import { checkTtl } from '../leases/ttl.ts'

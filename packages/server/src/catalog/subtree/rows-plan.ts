@@ -6,8 +6,8 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
+import { Slices } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
-import { Slices } from '../engine/slices.ts'
 import { FAMILY, rowKey, type ListFamily } from '../key-schema.ts'
 import { claimsOf, type Claiming } from '../machines/host-claims.ts'
 import { hostnameOf } from '../machines/host-index.ts'

@@ -5,10 +5,9 @@
  */
 
 import { limitExceeded, RegistryError } from '@rollcall/protocol/errors'
-import type { Clock } from '@rollcall/runtime'
+import { Slices, type Clock } from '@rollcall/runtime'
 import { BackupReader, type BackupSummary } from '../backup/backup-reader.ts'
 import type { BackupEntry } from '../backup/parse-line.ts'
-import { Slices } from '../engine/slices.ts'
 import {
   FAMILY,
   parseListKey,

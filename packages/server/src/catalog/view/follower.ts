@@ -10,6 +10,7 @@ import { hasCode, RegistryError } from '@rollcall/protocol/errors'
 import {
   Backoff,
   LinkedSignal,
+  Slices,
   type Actor,
   type Clock,
   type Logger,
@@ -17,7 +18,6 @@ import {
 } from '@rollcall/runtime'
 import type { Metrics } from '../../telemetry/index.ts'
 import type { Batch, Engine } from '../engine.ts'
-import { Slices } from '../engine/slices.ts'
 import type { FoldName } from '../machines/host-index.ts'
 import type { Freshness } from './freshness.ts'
 import { ViewTables } from './tables.ts'

@@ -4,8 +4,7 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
-import { turn } from '../../catalog/engine/slices.ts'
+import { turn, type Clock } from '@rollcall/runtime'
 import type { Batch } from '../../catalog/engine.ts'
 import type { Committer } from './committer.ts'
 import { bytesSoFar, decodeBatch, numberKey, readNumber } from './records.ts'

@@ -7,12 +7,11 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { Clock } from '@rollcall/runtime'
+import { inSlices, turn, type Clock } from '@rollcall/runtime'
 import type { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
 import { Gathering } from '../../catalog/engine/gathering.ts'
 import type { LeaseBook } from '../../catalog/engine/lease-book.ts'
 import { shuttingDown } from '../../catalog/engine/refusals.ts'
-import { inSlices, turn } from '../../catalog/engine/slices.ts'
 import type { Metrics } from '../../telemetry/index.ts'
 import { StoredContent } from './content.ts'
 import { Group } from './group.ts'

@@ -9,8 +9,7 @@
  */
 
 import { readSync } from 'node:fs'
-import type { Clock } from '@rollcall/runtime'
-import { turn } from '../../catalog/engine/slices.ts'
+import { turn, type Clock } from '@rollcall/runtime'
 
 /** Offsets and flags in a page. */
 const PAGE = { header: 24, number: 0, flags: 18, lower: 20, overflowPages: 20 }

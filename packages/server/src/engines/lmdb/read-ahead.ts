@@ -8,8 +8,7 @@
 
 import type { KeyHead } from '../../catalog/engine/decide.ts'
 import { COMMIT_LIMITS } from '../../catalog/engine/limits.ts'
-import { turn } from '../../catalog/engine/slices.ts'
-import type { Clock } from '@rollcall/runtime'
+import { turn, type Clock } from '@rollcall/runtime'
 import type { StoredContent } from './content.ts'
 
 const PAGE = 1_000

@@ -6,8 +6,7 @@
  */
 
 import { snapshotPages } from '../../catalog/engine/page.ts'
-import { turn } from '../../catalog/engine/slices.ts'
-import type { Clock } from '@rollcall/runtime'
+import { turn, type Clock } from '@rollcall/runtime'
 import type { KeyValue, Lease, Snapshot } from '../../catalog/engine.ts'
 import type { StoredContent } from './content.ts'
 import type { ReadTransaction } from './store.ts'

@@ -5,14 +5,13 @@
  * @module
  */
 
-import { invariant, type Clock, type Logger, type Random } from '@rollcall/runtime'
+import { inSlices, invariant, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import { RevisionFeed } from '../../catalog/engine/revision-feed.ts'
 import { checkCommit } from '../../catalog/engine/check-commit.ts'
 import { decide, endOfLease, type Write } from '../../catalog/engine/decide.ts'
 import { LeaseBook } from '../../catalog/engine/lease-book.ts'
 import { expireLeases } from '../../catalog/engine/lease-expiry.ts'
 import { checkRange, takePage } from '../../catalog/engine/page.ts'
-import { inSlices } from '../../catalog/engine/slices.ts'
 import type {
   Batch,
   Commit,

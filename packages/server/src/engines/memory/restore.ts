@@ -5,9 +5,8 @@
  */
 
 import { RegistryError } from '@rollcall/protocol/errors'
-import type { Clock } from '@rollcall/runtime'
+import { inSlices, type Clock } from '@rollcall/runtime'
 import { RestoreCheck, type Restored } from '../../catalog/engine/restore-check.ts'
-import { inSlices } from '../../catalog/engine/slices.ts'
 import type { Restorable } from '../../catalog/engine.ts'
 
 export interface ReadSource {

@@ -8,10 +8,9 @@
 
 import type { IncomingHttpHeaders } from 'node:http'
 import { limitExceeded } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { Slices, type Clock } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
-import { Slices } from '../../operations/index.ts'
 import { acceptsGzip, VARY } from '../shared/gzip.ts'
 import { formatFor, type Format, type Frame } from './formats.ts'
 import { crcOf, GZIP_HEADER, gzipTrailer, pieceOf, type Piece } from './pieces.ts'

@@ -5,10 +5,9 @@
  */
 
 import { hasCode, incompleteOf, invalidArgument } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { Slices, type Clock } from '@rollcall/runtime'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import {
-  Slices,
   type Catalog,
   type Ending,
   type Properties,

@@ -6,7 +6,8 @@
 
 import { HEADERS, invalidArgument, originalName, type Instance } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
-import { Slices, type Instances, type ShownInstance } from '../../../operations/index.ts'
+import { Slices } from '@rollcall/runtime'
+import { type Instances, type ShownInstance } from '../../../operations/index.ts'
 import type { Rights } from '../../../security/index.ts'
 import { BYE, openEventStream, PREAMBLE } from '../../../http/event-stream.ts'
 import type { Readiness } from '../../../http/readiness.ts'

@@ -7,9 +7,9 @@
 
 import { Readable } from 'node:stream'
 import { RegistryError } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { Slices, type Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
-import { placesOf, Slices, toReadSome } from '../../../operations/index.ts'
+import { placesOf, toReadSome } from '../../../operations/index.ts'
 import { route, SENT } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
 import { groupOf, type Subject } from './groups.ts'

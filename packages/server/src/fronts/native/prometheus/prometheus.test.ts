@@ -1,6 +1,5 @@
-import { systemClock } from '@rollcall/runtime'
+import { Slices, systemClock } from '@rollcall/runtime'
 import { expect, test, vi } from 'vitest'
-import { Slices } from '../../../operations/index.ts'
 import { accessText, as } from '../../../testing/access.ts'
 import {
   setUpApp,

@@ -4,8 +4,7 @@
  * @module
  */
 
-import { compareText } from '@rollcall/runtime'
-import type { Slices } from '../../../operations/index.ts'
+import { compareText, type Slices } from '@rollcall/runtime'
 
 /** Sorting these takes about two milliseconds. */
 const RUN_MAX = 2_048

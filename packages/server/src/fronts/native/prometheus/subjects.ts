@@ -6,6 +6,7 @@
 
 import { isIP } from 'node:net'
 import { isLoopback, MACHINE_SERVICE, RESERVED_PREFIX } from '@rollcall/protocol'
+import type { Slices } from '@rollcall/runtime'
 import {
   effectiveStatus,
   HOSTNAME,
@@ -16,7 +17,6 @@ import {
   type Resource,
   type ServiceKey,
   type ShownInstance,
-  type Slices,
 } from '../../../operations/index.ts'
 import type { Subject } from './groups.ts'
 import { listOf, type TargetsQuery } from './query.ts'

@@ -4,7 +4,8 @@
  * @module
  */
 
-import { inLine, type Clock } from '@rollcall/runtime'
+import type { Clock } from './clock.ts'
+import { inLine } from './in-line.ts'
 
 /** The length of a slice. */
 export const SLICE_MS = 10

@@ -1,4 +1,4 @@
-import { FakeClock } from '@rollcall/runtime/testing'
+import { FakeClock } from './testing/index.ts'
 import { expect, test } from 'vitest'
 import { inSlices, Slices } from './slices.ts'
 
