@@ -1,14 +1,16 @@
-import { mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { invalidArgument } from '@rollcall/protocol/errors'
 import { decodeYaml } from '@rollcall/protocol/yaml'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { start } from './actors.ts'
 import { FollowedFiles } from './followed-files.ts'
 import { silentLog } from './logger.ts'
 import { Reloads } from './reloads.ts'
 import { FakeClock, until } from './testing/index.ts'
+
+vi.mock('node:fs/promises', { spy: true })
 
 test('follows a replaced link, waits for its writer, and keeps the last good version', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'rollcall-followed-'))
@@ -20,7 +22,7 @@ test('follows a replaced link, waits for its writer, and keeps the last good ver
     await rename(`${path}.new`, path)
   }
   const parse = ([text = '']: readonly string[]) => {
-    if (text === 'broken') throw invalidArgument('It is broken.')
+    if (text.startsWith('broken')) throw invalidArgument('It is broken.')
     return text
   }
   const options = {
@@ -44,6 +46,14 @@ test('follows a replaced link, waits for its writer, and keeps the last good ver
   await link('3', 'broken')
   await lookTwice()
   expect([file.current, file.problem]).toEqual(['two', 'It is broken.'])
+  await writeFile(path, 'broken again')
+  await file.look()
+  const shortage = Object.assign(new Error('EMFILE'), { code: 'EMFILE', syscall: 'open' })
+  vi.mocked(readFile).mockRejectedValueOnce(shortage)
+  await file.look()
+  expect(file.problem).toContain('(EMFILE)')
+  await file.look()
+  expect(file.problem).toBe('It is broken.')
   await writeFile(path, Buffer.from('Köln', 'latin1'))
   await lookTwice()
   expect(file.problem).toContain(`The list ${path} is not valid UTF-8 in line 1.`)

@@ -16,6 +16,8 @@ import { isSystemError } from './system-error.ts'
 const LOOK_EVERY_MS = 200
 const FILE_MAX_BYTES = 8 * 1_024 * 1_024
 const MISSING = 'missing'
+/** Errors that say nothing about the file, so that the next look may succeed. */
+const PASSING_ERRORS: ReadonlySet<unknown> = new Set(['EMFILE', 'ENFILE', 'ENOMEM', 'EIO'])
 
 export interface FollowedFilesOptions<T> {
   /** For messages, such as `the access file`. */
@@ -105,9 +107,13 @@ export class FollowedFiles<T> implements Actor {
       this.current = admit(this.#refused.version, this.current)
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
-      const { message: reason } = error
+      const { message: reason, details } = error
+      const isPassing = PASSING_ERRORS.has(details['cause'])
+      const isLogged = known !== undefined || (isPassing && reason === this.problem)
+      if (isPassing) this.#read = ''
       this.problem = reason
-      if (!known) log.warn({ what, reason }, 'cannot use a changed file; keeping the last good one')
+      if (!isLogged)
+        log.warn({ what, reason }, 'cannot use a changed file; keeping the last good one')
       return
     }
     this.#refused = undefined
@@ -148,7 +154,7 @@ async function readBytes(what: string, path: string): Promise<Uint8Array> {
     if (!isSystemError(error)) throw error
     throw invalidArgument(
       `Cannot read ${what} ${path} (${error.code}); check its path and permissions.`,
-      { path },
+      { path, cause: error.code ?? '' },
     )
   }
 }
