@@ -56,7 +56,11 @@ export function build() {
   })
 }
 
-/** The name that the test runner looks for. */
+/**
+ * The name that the test runner looks for.
+ *
+ * @public
+ */
 export { setUp as setup }
 
 /**

@@ -83,6 +83,8 @@ export const THEMES = [
     'tests',
     'scripts',
   ),
+  // With the dashboard's own tsconfig.json, knip would follow its imports into `dist/`.
+  check('unused', 'node_modules/knip/bin/knip.js', '--no-progress', '--tsConfig=tsconfig.json'),
   check('build', 'node_modules/typescript-native/bin/tsc', '-b', 'tsconfig.build.json'),
   check('types', 'node_modules/typescript-native/bin/tsc', '-p', 'tsconfig.json'),
   tests('unit', 'check', workers(1.5)),
@@ -94,7 +96,7 @@ export const THEMES = [
 ]
 
 /** `types` has checked the source of `build`, which adds the declarations of each package. */
-const LONG_ONLY = ['build', 'alone']
+const LONG_ONLY = ['unused', 'build', 'alone']
 
 /**
  * Returns the themes of a run.

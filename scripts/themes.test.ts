@@ -20,9 +20,9 @@ test('selects all themes without a name', () => {
   expect(selected()).toEqual([...checks, 'simulator', 'etcd', 'process'])
 })
 
-test('the long run has the build and all themes of tests', () => {
+test('the long run has the slow checks and all themes of tests', () => {
   const names = themesOf('long').map(({ name }) => name)
-  expect(names).toEqual(['build', 'unit', 'simulator', 'etcd', 'process', 'alone'])
+  expect(names).toEqual(['unused', 'build', 'unit', 'simulator', 'etcd', 'process', 'alone'])
 })
 
 test('selects themes by name or group, in their fixed order', () => {
@@ -47,6 +47,7 @@ test.each([
   ['format', 'format:check'],
   ['lint', 'lint'],
   ['imports', 'imports'],
+  ['unused', 'unused'],
   ['types', 'typecheck'],
 ])('the theme "%s" runs the same command as "npm run %s"', (name, script) => {
   const [, ...options] = THEMES.find((theme) => theme.name === name)?.args ?? []
