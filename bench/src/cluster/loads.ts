@@ -45,7 +45,7 @@ export interface TheirClient extends RepeatedReport {
 const WITHIN_MS = 120_000
 
 /** The duration of each measurement. */
-export function lengthOf({ quick }: Bench): { seconds: number; warmUpSeconds: number } {
+function lengthOf({ quick }: Bench): { seconds: number; warmUpSeconds: number } {
   return quick ? { seconds: 2, warmUpSeconds: 1 } : { seconds: 6, warmUpSeconds: 2 }
 }
 

@@ -11,7 +11,7 @@ import { encode, fieldsOf, leaseGrant, METHODS, type Message } from '../tools/gr
 import { Connection, mustSucceed } from './connection.ts'
 
 /** Resolves once the client has the lock, with a function that releases it. */
-export type Acquire = (lock: string) => Promise<() => Promise<void>>
+type Acquire = (lock: string) => Promise<() => Promise<void>>
 
 /** Creates a client with this number. */
 export type LockClient = (client: number) => Promise<Acquire>

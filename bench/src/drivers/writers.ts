@@ -10,7 +10,7 @@ import { input, report } from './conversation.ts'
 import { etcdPuts } from './etcd-puts.ts'
 import { repeated, type RepeatedReport } from './repeated.ts'
 
-export interface Writing {
+interface Writing {
   readonly url: string
   readonly writers: number
   /** The number of keys, which are written in turn. */

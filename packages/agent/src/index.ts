@@ -4,4 +4,4 @@
  * @module
  */
 
-export { dryRunAgent, runAgent, type AgentOptions } from './run-agent.ts'
+export { dryRunAgent, runAgent } from './run-agent.ts'

@@ -63,7 +63,7 @@ export function readKernelName(proc: ProcReader, pid: number): string | undefine
  * Reads the file name of the program of a process, without its folders, which may contain the names
  * of users and customers.
  */
-export function readProgram(proc: ProcReader, pid: number): string | undefined {
+function readProgram(proc: ProcReader, pid: number): string | undefined {
   const path = proc.link(`${pid}/exe`)
   // The kernel appends this after the file was replaced, for example by an update.
   return path === undefined ? undefined : basename(path.replace(/ \(deleted\)$/, ''))

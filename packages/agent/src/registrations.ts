@@ -30,13 +30,13 @@ export interface Survey {
 /**
  * The default ttl allows three missed renewals, which is enough time to restart the agent.
  */
-export const MACHINE_TTL_MS = LIMITS.ttlDefaultMs
+const MACHINE_TTL_MS = LIMITS.ttlDefaultMs
 
 /**
  * The agent cancels a closed socket within seconds. The ttl only matters after a crash of the agent.
  * It is short, since pids and ports are soon outdated without an agent.
  */
-export const SOCKET_TTL_MS = 30_000
+const SOCKET_TTL_MS = 30_000
 
 /** Maximum number of items in a metadata list, which keeps the metadata below its limit. */
 const LIST_MAX = 16

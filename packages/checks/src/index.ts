@@ -5,16 +5,9 @@
  */
 
 export { planCheck, type CommandCheck, type PlannedCheck, type Timing } from './plan.ts'
-export {
-  afterResult,
-  isSameHealth,
-  UNCHECKED,
-  worstOf,
-  type Health,
-  type Standing,
-} from './health.ts'
-export { Prober, type FaultCause, type ProbeOptions, type ProbeRules } from './prober.ts'
+export { afterResult, UNCHECKED, worstOf, type Health, type Standing } from './health.ts'
+export { Prober, type ProbeOptions, type ProbeRules } from './prober.ts'
 export { authorityOf } from './connection.ts'
 export { problemOfError, type Problem } from './problem.ts'
-export { CheckRunner, type CheckOptions } from './runner.ts'
+export { CheckRunner } from './runner.ts'
 export { systemLookup } from './host-names.ts'

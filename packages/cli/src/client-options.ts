@@ -97,7 +97,7 @@ export function registrySettings(flags: RegistryFlags, env: Environment): Regist
 }
 
 /** Of two options, or of two variables, the token takes precedence over the file. */
-export function tokenSettings(
+function tokenSettings(
   flags: RegistryFlags,
   env: Environment,
 ): Pick<RegistrySettings, 'token' | 'tokenFile'> {

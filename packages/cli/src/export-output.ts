@@ -10,7 +10,7 @@ import type { CommandContext } from './context.ts'
 import { present } from './present.ts'
 import { WholeFile } from './whole-file.ts'
 
-export interface Page<Item> {
+interface Page<Item> {
   readonly items: readonly Item[]
   readonly next: string | null
 }

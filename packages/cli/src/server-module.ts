@@ -23,14 +23,14 @@ export interface ServerOption {
   readonly env: string
 }
 
-export interface ServerSources {
+interface ServerSources {
   readonly flags: ServerFlags
   readonly env: Readonly<NodeJS.ProcessEnv>
   /** Receives a sentence for each option that has no effect. */
   readonly warn: (sentence: string) => void
 }
 
-export interface RunOptions extends ServerSources {
+interface RunOptions extends ServerSources {
   readonly stdout: (line: string) => void
   /** Receives the token of the node, if it has one, before it listens. */
   readonly onToken?: (token: string) => void
@@ -64,7 +64,7 @@ export interface Authority {
   readonly key: KeyObject
 }
 
-export interface Lifespan {
+interface Lifespan {
   readonly nowMs: number
   readonly forMs: number
 }

@@ -22,7 +22,6 @@ import { withLock, type OwnLock, type WithLockOptions } from './coordination/wit
 import { work, type WorkOptions } from './work/work.ts'
 
 export { DEFAULT_TIMEOUT_MS } from './client-parts.ts'
-export type { ServiceQuery } from './common-client.ts'
 
 const DEFAULT_SERVER = 'http://127.0.0.1:7070'
 

@@ -84,7 +84,7 @@ export const RestoreAnswer = Type.Object({
 })
 export type RestoreAnswer = Static<typeof RestoreAnswer>
 
-export const RESTORE_STATES = ['idle', 'verifying', 'writing', 'flipping', 'cleaning'] as const
+const RESTORE_STATES = ['idle', 'verifying', 'writing', 'flipping', 'cleaning'] as const
 export type RestoreState = (typeof RESTORE_STATES)[number]
 
 export const RestoreStatus = Type.Object({

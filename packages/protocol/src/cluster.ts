@@ -8,16 +8,15 @@
 import { Type, type Static } from 'typebox'
 import { ZoneView } from './zone.ts'
 
-export const CATALOG_ENGINES = ['memory', 'lmdb', 'etcd'] as const
-export type CatalogEngine = (typeof CATALOG_ENGINES)[number]
+const CATALOG_ENGINES = ['memory', 'lmdb', 'etcd'] as const
 
-export const CATALOG_STATES = ['ok', 'stale', 'unavailable'] as const
+const CATALOG_STATES = ['ok', 'stale', 'unavailable'] as const
 export type CatalogState = (typeof CATALOG_STATES)[number]
 
-export const ETCD_ROLES = ['leader', 'follower', 'learner'] as const
+const ETCD_ROLES = ['leader', 'follower', 'learner'] as const
 export type EtcdRole = (typeof ETCD_ROLES)[number]
 
-export const ETCD_MEMBER_STATES = ['running', 'failed', 'unknown'] as const
+const ETCD_MEMBER_STATES = ['running', 'failed', 'unknown'] as const
 
 /** A member of the etcd that stores the catalog. */
 export const EtcdMemberView = Type.Object({
@@ -35,8 +34,8 @@ export const EtcdMemberView = Type.Object({
 })
 export type EtcdMemberView = Static<typeof EtcdMemberView>
 
-export const OWN_MEMBER_STATES = ['empty', 'starting', 'running', 'failed', 'removed'] as const
-export const FOUNDING_STATES = ['undecided', 'never', 'possible', 'claimed'] as const
+const OWN_MEMBER_STATES = ['empty', 'starting', 'running', 'failed', 'removed'] as const
+const FOUNDING_STATES = ['undecided', 'never', 'possible', 'claimed'] as const
 
 /** The etcd member of the node that answers. Nodes read it of each other, too. */
 export const OwnMemberView = Type.Object({
@@ -179,8 +178,7 @@ export const Cluster = Type.Object({
 })
 export type Cluster = Static<typeof Cluster>
 
-export const MEMBER_STATES = ['alive', 'lost', 'removed'] as const
-export type MemberState = (typeof MEMBER_STATES)[number]
+const MEMBER_STATES = ['alive', 'lost', 'removed'] as const
 
 export const Member = Type.Object({
   id: Type.String(),

@@ -40,13 +40,13 @@ export const HISTORY_EVENTS = [
 ] as const
 export type HistoryEventName = (typeof HISTORY_EVENTS)[number]
 
-export const HistoryEvent = Type.Object({
+const HistoryEvent = Type.Object({
   at: Type.Integer({ description: 'Epoch milliseconds.' }),
   event: Type.Enum([...HISTORY_EVENTS]),
   node: Type.String(),
   detail: Type.Optional(Type.String()),
 })
-export type HistoryEvent = Static<typeof HistoryEvent>
+type HistoryEvent = Static<typeof HistoryEvent>
 
 export const SimilarName = Type.Object({
   env: Type.String(),

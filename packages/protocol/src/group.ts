@@ -33,7 +33,7 @@ export const ShardSource = Type.Union(
 )
 export type ShardSource = Static<typeof ShardSource>
 
-export const Elastic = Type.Object(
+const Elastic = Type.Object(
   {
     shardsPerMember: Type.Integer({ minimum: 1 }),
     min: Type.Integer({ minimum: 0 }),
@@ -82,7 +82,7 @@ const SETTINGS = {
 export const GroupSettings = Type.Object(SETTINGS, { ...closed, title: 'settings' })
 export type GroupSettings = Static<typeof GroupSettings>
 
-export const MEMBER_STATES = ['active', 'draining', 'disabled'] as const
+const MEMBER_STATES = ['active', 'draining', 'disabled'] as const
 
 const MEMBER_SETTINGS = {
   weight: Type.Optional(
@@ -233,7 +233,7 @@ export const GroupMember = Type.Object({
 })
 export type GroupMember = Static<typeof GroupMember>
 
-export const IDLE_REASONS = [
+const IDLE_REASONS = [
   'no_member',
   'affinity',
   'capacity',

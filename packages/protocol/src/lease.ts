@@ -8,10 +8,10 @@ import { Type, type Static } from 'typebox'
 import { LIMITS } from './limits.ts'
 import { LeaseId } from './kv.ts'
 
-export const LEASE_STATES = ['CREATE', 'ALIVE'] as const
+const LEASE_STATES = ['CREATE', 'ALIVE'] as const
 export type LeaseState = (typeof LEASE_STATES)[number]
 
-export const LEASE_KINDS = ['native', 'raftd'] as const
+const LEASE_KINDS = ['native', 'raftd'] as const
 export type LeaseKind = (typeof LEASE_KINDS)[number]
 
 const State = Type.Enum([...LEASE_STATES], {

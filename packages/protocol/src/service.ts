@@ -7,7 +7,7 @@
 import { Type, type Static } from 'typebox'
 import { Instance } from './instance.ts'
 
-export const PROTECTION_REASONS = ['mass_lapse', 'node_mass_lapse', 'isolated'] as const
+const PROTECTION_REASONS = ['mass_lapse', 'node_mass_lapse', 'isolated'] as const
 
 export const Protected = Type.Union(
   [

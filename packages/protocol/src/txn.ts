@@ -7,7 +7,7 @@
 import { Type, type Static } from 'typebox'
 import { Key, KeyFlags, LeaseId, Revision } from './kv.ts'
 
-export const COMPARE_OPS = ['=', '<', '>'] as const
+const COMPARE_OPS = ['=', '<', '>'] as const
 export type CompareOp = (typeof COMPARE_OPS)[number]
 
 const closed = { additionalProperties: false } as const

@@ -6,7 +6,7 @@
  */
 
 export { start, together, untilAborted, type Actor, type Running } from './actors.ts'
-export { Backoff, type BackoffOptions } from './backoff.ts'
+export { Backoff } from './backoff.ts'
 export { chunksOf } from './chunks.ts'
 export { pause, sleepOn, systemClock, type Clock } from './clock.ts'
 export { inLine } from './in-line.ts'

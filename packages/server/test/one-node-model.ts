@@ -8,7 +8,7 @@ import { TICK_MS } from '../src/instances/constants.ts'
 import type { ShownInstance } from '../src/instances/index.ts'
 
 export const TTL_MS = 9_000
-export const HOUR_MS = 3_600_000
+const HOUR_MS = 3_600_000
 const SWEPT_WITHIN_MS = 2_000
 const RELEASE_MS = 60_000
 const SERVICE_CEILING_MS = 10 * TTL_MS

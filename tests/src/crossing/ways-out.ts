@@ -9,7 +9,7 @@ import { soon } from '@rollcall/server/testing'
 import { openEvents } from '../../../packages/server/src/testing/watch-reader.ts'
 import type { Client, CrossingNode, Reply } from './node.ts'
 
-export interface Asking {
+interface Asking {
   readonly node: CrossingNode
   readonly client: Client
   /** As a client of another protocol writes it. */
@@ -18,7 +18,7 @@ export interface Asking {
 }
 
 /** Returns what the caller has learned. */
-export type Look = () => Promise<string>
+type Look = () => Promise<string>
 
 export interface WayOut {
   /** Its folder in `fronts/`. */

@@ -6,7 +6,7 @@
 
 import type { Point } from './trend.ts'
 
-export interface Line {
+interface Line {
   readonly name: string
   readonly points: readonly Point[]
   readonly colour: string

@@ -6,7 +6,7 @@
 
 import { parseArgs } from 'node:util'
 
-export const SUITES = ['instances', 'pressure', 'catalog', 'etcd'] as const
+const SUITES = ['instances', 'pressure', 'catalog', 'etcd'] as const
 export type Suite = (typeof SUITES)[number]
 
 export interface Options {

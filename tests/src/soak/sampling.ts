@@ -9,7 +9,7 @@ import { sampleOf } from '../../../bench/src/tools/metrics.ts'
 import type { OurNode } from '../../../bench/src/tools/our-node.ts'
 
 /** The columns of the CSV file, in this order. */
-export const SERIES = {
+const SERIES = {
   heapUsedBytes: 'nodejs_heap_size_used_bytes',
   externalBytes: 'nodejs_external_memory_bytes',
   residentBytes: 'process_resident_memory_bytes',

@@ -25,7 +25,7 @@ export function startMeasuredServer(options: ServerOptions = {}): Promise<Server
 }
 
 /** Measures a node once. Recent garbage may still be included; `leastFootprint` avoids that. */
-export async function footprintOf(server: Server): Promise<Footprint> {
+async function footprintOf(server: Server): Promise<Footprint> {
   server.child.signal('SIGUSR2')
   const { text } = await call(`${server.url}/metrics`)
   const sample = (name: string) => {

@@ -8,7 +8,7 @@
 import { curl, type CurlAnswer, type CurlOptions } from './curl.ts'
 
 /** The common fields of every response. */
-export interface Envelope {
+interface Envelope {
   readonly httpstatus: number
   readonly data: unknown
   readonly msg: string

@@ -10,7 +10,7 @@ import { runCli, startCli } from './run-cli.ts'
 
 export type System = 'eureka' | 'consul'
 
-export interface App {
+interface App {
   readonly service: string
   readonly id: string
   readonly port: number
@@ -21,7 +21,7 @@ export interface App {
   readonly metadata?: Readonly<Record<string, string>>
 }
 
-export interface Listed {
+interface Listed {
   readonly id: string
   readonly port: number
   readonly isUp: boolean

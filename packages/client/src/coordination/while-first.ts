@@ -53,7 +53,7 @@ export interface WhileFirstParts {
 }
 
 /** One request that enters the queue, or waits in it. */
-export interface Turn {
+interface Turn {
   /** Identifies this process in the queue. */
   readonly me: string
   readonly lease: number

@@ -10,7 +10,7 @@ import type { Clock } from '@rollcall/runtime'
 import type { OpenStream } from './http-transport.ts'
 
 /** Three times the server's ping interval of 15 s. */
-export const SILENCE_MS = 45_000
+const SILENCE_MS = 45_000
 
 /** Larger than the snapshot of a service with 2 million instances; stops an endless event. */
 const EVENT_MAX_LENGTH = 2 ** 28

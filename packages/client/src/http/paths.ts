@@ -31,7 +31,7 @@ export interface Filters {
 type FilterQuery = { readonly [K in Exclude<keyof Filters, 'metadata'>]: Filters[K] }
 
 /** Undefined omits the parameter, a list repeats it. */
-export type QueryValue = string | number | readonly string[] | undefined
+type QueryValue = string | number | readonly string[] | undefined
 
 export type Query = Readonly<Record<string, QueryValue>>
 

@@ -171,7 +171,7 @@ export class Kv {
 }
 
 /** Decodes the value of an entry. */
-export function listed({ valueBase64, ...entry }: SentEntry): ListedKey {
+function listed({ valueBase64, ...entry }: SentEntry): ListedKey {
   if (valueBase64 === undefined) return entry
   return { ...entry, value: fromBase64(valueBase64) }
 }

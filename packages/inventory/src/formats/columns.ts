@@ -36,7 +36,7 @@ export function headerOf(property: string): string {
   return /^(?:id$|ns$|properties\.)/.test(property) ? PREFIX + property : property
 }
 
-export function propertyOf(header: string): string {
+function propertyOf(header: string): string {
   return header.startsWith(PREFIX) ? header.slice(PREFIX.length) : header
 }
 

@@ -11,7 +11,7 @@ import { headerOf } from './columns.ts'
 import { writeAnsible } from './write-ansible.ts'
 import { yamlText } from './yaml-text.ts'
 
-export const EXPORT_FORMATS = [...FORMATS, 'ansible'] as const
+const EXPORT_FORMATS = [...FORMATS, 'ansible'] as const
 export type ExportFormat = (typeof EXPORT_FORMATS)[number]
 
 export interface WriteResourcesOptions {

@@ -4,13 +4,13 @@
  * @module
  */
 
-export { createAuthority, type TestAuthority, type TestCertificate } from './authority.ts'
+export { createAuthority, type TestCertificate } from './authority.ts'
 export { Child, FROM_SOURCE, ROOT, type ChildEnd, type ChildOptions, type Core } from './child.ts'
 export { collectGarbage } from './collect-garbage.ts'
 export { eventsIn, eventsOf, type EventSourceMessage } from './events.ts'
 export { FakeClock } from './fake-clock.ts'
 export { freePort } from './free-port.ts'
-export { SentinelStandIn, type SentinelBehavior, type SentinelSecond } from './sentinel-stand-in.ts'
+export { SentinelStandIn, type SentinelSecond } from './sentinel-stand-in.ts'
 export { instanceOf, StandIn, type Script, type Seen } from './stand-in.ts'
 export { TcpProxy } from './tcp-proxy.ts'
 export { byRun, inLongRun, testSeed } from './test-run.ts'

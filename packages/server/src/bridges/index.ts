@@ -5,19 +5,14 @@
  */
 
 export { GroupCoordinator, type ShardCounts } from './groups/coordinator.ts'
-export {
-  MachinePresence,
-  type MachinePresenceOptions,
-  type MachinePresenceSettings,
-} from './machines/presence.ts'
+export { MachinePresence } from './machines/presence.ts'
 export {
   SentinelDirectory,
   type SentinelApp,
   type SentinelDirectoryOptions,
-  type SentinelSettings,
 } from './sentinel/directory.ts'
 export type { ListedMachine } from './sentinel/listing.ts'
-export { SENTINEL_ENV, type Heartbeat, type SentinelMachine } from './sentinel/machine.ts'
+export { SENTINEL_ENV, type Heartbeat } from './sentinel/machine.ts'
 export { SentinelTraffic } from './sentinel/traffic/sentinel-traffic.ts'
 export { EVERY_APP } from './groups/shard-lists.ts'
 export { CallingNodes, type CallingNodesOptions } from './calls/calling-nodes.ts'
@@ -27,12 +22,12 @@ export { PersistentInstances, type PersistentOptions } from './checks/persistent
 export { machineNotFound } from './machines/machine-changes.ts'
 export { MachineReports, reportedIps } from './machines/machine-reports.ts'
 export type { Report } from './machines/report.ts'
-export { SentinelCallers, type CalledMachine } from './sentinel/callers.ts'
+export { SentinelCallers } from './sentinel/callers.ts'
 export { CommandPort, type CommandPortOptions } from './sentinel/command-port.ts'
 export { Origins } from './sentinel/origin.ts'
 export { AppMachines } from './sentinel/app-machines.ts'
 export { RuleDelivery, type DeliveryOptions } from './sentinel/delivery.ts'
-export type { Family, Resolve, Resolved } from './locations/host-addresses.ts'
+export type { Resolve, Resolved } from './locations/host-addresses.ts'
 export { hostAndPortOf, placesOf, secondFamilyOf } from './locations/host-and-port.ts'
 export type { HostAndPort, Place } from './locations/host-and-port.ts'
 export { hostsOfMachine, Locations, machineNameOf } from './locations/locations.ts'

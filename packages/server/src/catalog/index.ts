@@ -6,14 +6,7 @@
 
 export type { ReadPoint, ReadQuery, Written } from './catalog-core.ts'
 export { Catalog } from './catalog.ts'
-export type {
-  Engine,
-  EngineCluster,
-  EngineMember,
-  KeyValue,
-  Restorable,
-  Snapshot,
-} from './engine.ts'
+export type { Engine, EngineCluster, EngineMember, KeyValue } from './engine.ts'
 export type { Version } from './history/versions.ts'
 export type { HolderPlace, HolderView } from './holders/holder.ts'
 export type { Holders } from './holders/holders.ts'
@@ -21,7 +14,7 @@ export type { Idempotency } from './idempotency/idempotency.ts'
 export { compareKeys } from './engine/key-order.ts'
 export { KeySelection } from './kv/key-selection.ts'
 export type { KvChanges } from './kv/kv-feed.ts'
-export type { Kv, KvCondition, KvPutAnswer } from './kv/kv.ts'
+export type { KvCondition } from './kv/kv.ts'
 export { compilePattern } from './patterns/patterns.ts'
 export { keyNotFound, sessionNotFound } from './refusals.ts'
 export { leaseNotFound } from './engine/lease-terms.ts'
@@ -32,20 +25,14 @@ export { checkBackup, type BackupContent } from './backup/check-backup.ts'
 export { lastingContent } from './backup/lasting-content.ts'
 export { writeBackup } from './backup/write-backup.ts'
 export type { Candidacy } from './elections/election-table.ts'
-export type { CampaignRequest } from './elections/elections.ts'
-export type { Leaders } from './elections/leaders.ts'
-export type { Locks } from './elections/locks.ts'
 export type { QueuePlace, Queues, QueueSummary } from './elections/queues.ts'
 export { isPayload } from './groups/group-checks.ts'
-export type { WorkerPlace, Membership } from './groups/group-members.ts'
+export type { Membership } from './groups/group-members.ts'
 export type {
   Assignment,
-  DesiredMembers,
-  ElasticSpec,
   Grant,
   GroupSpec,
   WorkerRecord,
-  WorkerState,
   Shard,
   ShardSource,
 } from './groups/group-records.ts'
@@ -63,7 +50,7 @@ export type { KeyedLeases } from './leases/keyed-leases.ts'
 export type { KeyedLeaseEntry } from './leases/keyed-lease.ts'
 export type { LeaseSummary } from './leases/lease-meta.ts'
 export type { NativeLeases } from './leases/native-leases.ts'
-export type { Claiming, HostRights } from './machines/host-claims.ts'
+export type { Claiming } from './machines/host-claims.ts'
 export type { Viewer } from './machines/machine-reads.ts'
 export type { Machines } from './machines/machines.ts'
 export type { NamespacePatch } from './namespaces/change-namespace.ts'
@@ -89,7 +76,6 @@ export type { StoredRules } from './sentinel/rule-table.ts'
 export type { RulesWritten, SentinelRuleSets } from './sentinel/sentinel-rules.ts'
 export type { SentinelRecord } from './sentinel/sentinel-record.ts'
 export type { StoredMachine } from './sentinel/sentinel-table.ts'
-export type { HeldKey } from './view/kv-table.ts'
 export {
   Definition,
   type CalledCheck,
@@ -100,7 +86,7 @@ export type { StoredDefinition } from './definitions/definition-table.ts'
 export type { Definitions } from './definitions/definitions.ts'
 export { isWriteStep, type KeyStep, type StepFailure } from './sessions/key-draft.ts'
 export type { MarkedKey } from './sessions/mark-table.ts'
-export type { MarkedKeys, StepsAnswer } from './sessions/marked-keys.ts'
+export type { MarkedKeys } from './sessions/marked-keys.ts'
 export { noteFields } from './sessions/note.ts'
 export type { Session } from './sessions/session-table.ts'
 export type { NewSession, Sessions } from './sessions/sessions.ts'

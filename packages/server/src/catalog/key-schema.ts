@@ -131,7 +131,7 @@ export function parseCandidacyKey(stored: string): { name: string; candidate: st
   return { name: unescapeName(stored.slice(from, slash)), candidate: stored.slice(slash + 1) }
 }
 
-export const GROUPS_PREFIX = `${FAMILY.group}/`
+const GROUPS_PREFIX = `${FAMILY.group}/`
 
 /** The letters of the records that a group has for each member or shard. */
 export const GROUP_PART = {

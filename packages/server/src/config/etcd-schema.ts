@@ -10,7 +10,7 @@ import { notes, type OptionNotes } from './field-notes.ts'
 /** One endpoint is enough; the node uses the others when it fails. */
 const ENDPOINTS_MAX = 16
 
-export const ETCD_URL_FORM =
+const ETCD_URL_FORM =
   'http://HOST:PORT, https://HOST:PORT or unix:/PATH, such as http://10.0.0.5:2379'
 
 const PATH = { minLength: 1, maxLength: 4_096, pattern: '^[^\\u0000-\\u001f\\u007f-\\u009f]+$' }

@@ -8,7 +8,7 @@ import type { TSchema } from 'typebox'
 import type { LimitNotes, OptionNotes } from './field-notes.ts'
 import { ConfigSchema } from './schema.ts'
 
-export type FieldKind = 'text' | 'list' | 'boolean' | 'integer' | 'choice'
+type FieldKind = 'text' | 'list' | 'boolean' | 'integer' | 'choice'
 
 /** The names of a field, the values it accepts, and what a change costs. */
 export interface ConfigField {

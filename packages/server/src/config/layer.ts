@@ -7,7 +7,7 @@
 import { FIELDS, SECTIONS, type ConfigField } from './fields.ts'
 
 /** Where a value comes from. A later origin in this list overrides an earlier one. */
-export const ORIGINS = ['default', 'file', 'env', 'flag'] as const
+const ORIGINS = ['default', 'file', 'env', 'flag'] as const
 export type Origin = (typeof ORIGINS)[number]
 
 export interface RawSetting {

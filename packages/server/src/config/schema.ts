@@ -25,9 +25,9 @@ import { TLS_FIELDS } from './tls-schema.ts'
 import { ZONE_FIELDS } from './zone-schema.ts'
 
 /** The storage engines of a catalog that belongs to one node. */
-export const ENGINES = ['lmdb', 'memory'] as const
+const ENGINES = ['lmdb', 'memory'] as const
 
-export const LOG_LEVELS = ['error', 'warn', 'info', 'debug'] as const
+const LOG_LEVELS = ['error', 'warn', 'info', 'debug'] as const
 
 const NAME = { minLength: 1, maxLength: LIMITS.nameMaxLength, pattern: NAME_PATTERN }
 /** The characters that are valid in a header and visible in a shell and in a file. */
@@ -217,11 +217,11 @@ export const ConfigSchema = Type.Object(
 /** The configuration with every value as in a file. */
 export type Settings = Static<typeof ConfigSchema>
 
-export type ConfigLimits = Readonly<Settings['limits']>
+type ConfigLimits = Readonly<Settings['limits']>
 
-export type ConfigMachines = Readonly<Settings['machines']>
+type ConfigMachines = Readonly<Settings['machines']>
 
-export type ConfigSentinel = Readonly<Settings['sentinel']>
+type ConfigSentinel = Readonly<Settings['sentinel']>
 
 /** The configuration as the node uses it. Frozen; only `node.ts` reads it, and passes values to the other parts. */
 export interface Config extends Readonly<

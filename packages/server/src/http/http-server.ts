@@ -27,7 +27,7 @@ import { upgradesOnlyAt, type PeerAcceptor } from './upgrades.ts'
 import { answerText, UPLOAD_STUCK, type AnswerWireError } from './wire-errors.ts'
 
 /** Enough for the longest URL: a poll of 1,500 apps with names of 40 characters. */
-export const HEADERS_MAX_BYTES = 131_072
+const HEADERS_MAX_BYTES = 131_072
 const HOST = /^host$/i
 const NOT_ONE_HOST = refusal('invalid_argument', 'Send exactly one "Host" header.')
 

@@ -8,7 +8,6 @@
 export type { ServiceChanges } from './changes/change-feed.ts'
 export type { Changed } from './changes/change-set.ts'
 export type { ShownInstance } from './table/entry.ts'
-export type { Explanation, ExplainQuery, Place } from './reads/explain.ts'
 export { cancelledRevision } from './writes/persistent.ts'
 export { hasAlias, inCapitals } from './names/service-names.ts'
 export { foreignFact, foreignFields } from './record/foreign.ts'
@@ -21,9 +20,8 @@ export {
   type Registering,
 } from './record/registrant.ts'
 export type { Facts, FactsRequest } from './record/facts.ts'
-export type { LoadTally } from './loading/load.ts'
-export { InstancePlane, type BatchRenewal, type Registered } from './plane.ts'
-export type { PlaneLimits, PlaneOptions } from './plane-core.ts'
+export { InstancePlane, type Registered } from './plane.ts'
+export type { PlaneLimits } from './plane-core.ts'
 export type { WriteContext, ZoneWrite } from './writes/write-context.ts'
 export type { ProtectionState } from './protection/protection.ts'
 export {
@@ -33,7 +31,6 @@ export {
   statusOverride,
   statusReason,
   type InstanceRecord,
-  type LiveRecord,
   type Patch,
 } from './record/record.ts'
 export type { RegisterRequest } from './writes/register.ts'
@@ -53,12 +50,10 @@ export {
   type PeerListener,
   type PeerTransport,
 } from './replication/peer-transport.ts'
-export type { ReplicationState } from './replication/replication-state.ts'
 export { Replicator } from './replication/replicator.ts'
-export type { Resumption } from './changes/resume.ts'
-export type { ListQuery, PlaneStats, ServiceSnapshot, ServiceSummary } from './reads/views.ts'
+export type { ServiceSnapshot, ServiceSummary } from './reads/views.ts'
 export { wallMsOf } from './record/stamp.ts'
-export { WarmStart, type WarmStartOptions } from './warm-start/warm-start.ts'
+export { WarmStart } from './warm-start/warm-start.ts'
 export {
   instanceKeyText,
   serviceKeyText,

@@ -14,7 +14,7 @@ import { checkedOf, type Findings, type Probe } from './checks/findings.ts'
 export const SCRAPE_WAIT_MS = 500
 /** A probe rests so many times as long as it ran, so that it takes at most 2 % of the time. */
 const REST_FACTOR = 50
-export const REST_MAX_MS = 60_000
+const REST_MAX_MS = 60_000
 
 export interface RiskGaugeOptions {
   readonly metrics: Pick<NodeMetrics, 'risks' | 'beforeScrape'>

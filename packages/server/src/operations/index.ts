@@ -17,12 +17,10 @@ export type Catalog = Operations['catalog']
 export type Kv = Catalog['kv']
 export type NativeLeases = Catalog['leases']
 export type Leaders = Catalog['leaders']
-export type Locks = Catalog['locks']
 export type Queues = Omit<Leaders, 'proclaim'>
 export type Groups = Catalog['groups']
 export type Namespaces = Catalog['namespaces']
 export type Resources = Catalog['resources']
-export type Machines = Catalog['machines']
 export type GroupCoordinator = Operations['coordinator']
 export type SentinelDirectory = Operations['sentinel']
 export type ClusterView = Operations['cluster']
@@ -57,14 +55,12 @@ export type {
   Grant,
   GroupEntry,
   GroupSpec,
-  HeldKey,
   HolderPlace,
   Idempotency,
   KeyedLeaseEntry,
   KeyValue,
   KvChanges,
   KvCondition,
-  KvPutAnswer,
   LeaseSummary,
   WorkerEntry,
   Membership,
@@ -165,8 +161,7 @@ export type {
   ServiceFacts,
   WantedCheck,
 } from '../bridges/index.ts'
-export type { PersistentBody } from '../bridges/index.ts'
-export type { CalledCheck, ReportedCheck } from '../catalog/index.ts'
+export type { CalledCheck } from '../catalog/index.ts'
 export { machineNotFound, reportedIps, type Report } from '../bridges/index.ts'
 export type { ClusterHealth, ClusterNode } from './cluster-view.ts'
 export type { KeyStep, MarkedKey, NewSession, Session, StepFailure } from '../catalog/index.ts'

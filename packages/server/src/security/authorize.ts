@@ -123,7 +123,7 @@ function unauthenticated(message: string, address: string | undefined): Registry
 }
 
 /** Reads the token from an `Authorization` header; undefined when the scheme is not Bearer. */
-export function bearerToken(header: string | undefined): string | undefined {
+function bearerToken(header: string | undefined): string | undefined {
   return header === undefined ? undefined : /^Bearer +([!-~]+) *$/i.exec(header)?.[1]
 }
 

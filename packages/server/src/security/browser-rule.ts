@@ -25,7 +25,7 @@ export interface BrowserRuleOptions {
   readonly hasToken: boolean
 }
 
-export interface BrowserRequest {
+interface BrowserRequest {
   readonly method?: string | undefined
   readonly headers: IncomingHttpHeaders
   readonly socket?: object

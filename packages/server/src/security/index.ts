@@ -5,23 +5,11 @@
  */
 
 export { parseAccessFile } from './access-file.ts'
-export { hashToken, type AccessList, type Principal } from './access-list.ts'
+export { hashToken, type AccessList } from './access-list.ts'
 export { describeNeed } from './describe-need.ts'
-export type { Decision, Need, Rights } from './rights.ts'
-export {
-  bearerToken,
-  createAuthorize,
-  type AccessOptions,
-  type Authorize,
-  type Credentials,
-} from './authorize.ts'
-export {
-  createBrowserRule,
-  isFromBrowser,
-  type AdmitBrowser,
-  type BrowserRequest,
-  type BrowserRuleOptions,
-} from './browser-rule.ts'
+export type { Need, Rights } from './rights.ts'
+export { createAuthorize, type Authorize, type Credentials } from './authorize.ts'
+export { createBrowserRule, isFromBrowser, type AdmitBrowser } from './browser-rule.ts'
 export { CALLERS, type Caller } from './caller.ts'
 export { isLongSecret, issueCertificate, type NodeCertificate } from './certificate.ts'
 export { isIssuedBy, namesOf } from './client-certificate.ts'
@@ -36,13 +24,7 @@ export {
 } from './tls.ts'
 export { digestOf } from './rights.ts'
 export { parseTlsFiles, type TlsFiles } from './tls-files.ts'
-export {
-  assertSafeToListen,
-  hostOf,
-  mayAdmitPeers,
-  usesTls,
-  type ListenChoice,
-} from './listen-rule.ts'
+export { assertSafeToListen, hostOf, mayAdmitPeers, usesTls } from './listen-rule.ts'
 export {
   Audit,
   isChange,

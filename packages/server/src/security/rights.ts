@@ -8,7 +8,7 @@
 import { createHash } from 'node:crypto'
 import { Policy as BarePolicy, Rights as BareRights, type AccessRule } from '@rollcall/protocol'
 
-export type { Decision, Need } from '@rollcall/protocol'
+export type { Need } from '@rollcall/protocol'
 
 export class Policy extends BarePolicy {
   /** Equal for equal rules. */

@@ -8,7 +8,7 @@ import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import { invalidArgument, type RegistryError } from '@rollcall/protocol'
 
-export interface PemFile {
+interface PemFile {
   /** For messages, such as `--tls-cert`. */
   readonly option: string
   readonly path: string

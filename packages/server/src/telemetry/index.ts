@@ -4,9 +4,8 @@
  * @module
  */
 
-export type { LogSink } from './fd-sink.ts'
 export { logLibraryOutput } from './library-output.ts'
-export { createLog, type NodeLog, type LogLevel, type LogOptions } from './log.ts'
+export { createLog, type NodeLog } from './log.ts'
 export type { Metrics } from './metrics/handles.ts'
 export type { Counter } from './metrics/kinds.ts'
 export { createMetrics, type NodeMetrics } from './metrics/node-metrics.ts'

@@ -6,14 +6,14 @@
 
 import type { FastifyInstance } from 'fastify'
 
-export interface Parameter {
+interface Parameter {
   readonly name: string
   readonly in: 'path' | 'query'
   readonly required?: boolean
   readonly schema: unknown
 }
 
-export interface Described {
+interface Described {
   readonly operationId?: string
   readonly summary?: string
   readonly parameters?: readonly Parameter[]

@@ -15,7 +15,7 @@ import { serialOrderContract } from './engine-contract/serial-order.ts'
 import { snapshotContract } from './engine-contract/snapshots.ts'
 import { watchContract } from './engine-contract/watch.ts'
 
-export type { EngineHome, EngineKind } from './engine-contract/home.ts'
+export type { EngineKind } from './engine-contract/home.ts'
 
 /** Declares the tests for one kind of engine. */
 export function runEngineContract(kind: EngineKind): void {

@@ -10,18 +10,11 @@ export { setUpApp, type Answer, type AppHarness, type AppSetUp, type Call } from
 export { grantShards } from './grant-shards.ts'
 export { recordingLog } from './recording-log.ts'
 export { soon } from './soon.ts'
-export { dial, type Wire } from './wire.ts'
+export { dial } from './wire.ts'
 export { openEvents, openWatch, type WatchEvent, type WatchReader } from './watch-reader.ts'
-export { countHeld, type Held } from './count-held.ts'
+export { countHeld } from './count-held.ts'
 export { ackOnDemand, toldOthers } from './told-others.ts'
 export { recount, setUpPlane, type PlaneHarness, type PlaneSetUp } from './plane-harness.ts'
 export { EtcdProxy } from './etcd-proxy.ts'
-export {
-  askEtcd,
-  EtcdMembers,
-  etcdProgram,
-  ETCD_VERSIONS,
-  type EtcdMember,
-  type EtcdRelease,
-} from './etcd-members.ts'
+export { askEtcd, EtcdMembers, etcdProgram, type EtcdMember } from './etcd-members.ts'
 export { memoryAudit } from './memory-audit.ts'

@@ -31,7 +31,7 @@ export interface PlaneSetUp {
 }
 
 /** The part of a reference that matters to a test. */
-export type PlaceOf = Partial<InstanceRef>
+type PlaceOf = Partial<InstanceRef>
 
 export interface PlaneHarness {
   readonly clock: FakeClock

@@ -32,7 +32,7 @@ const RULE = new CallRule({
   registry: [],
 })
 
-export const ORIGINS = new Origins(() => RULE, [''])
+const ORIGINS = new Origins(() => RULE, [''])
 
 type Required = Pick<SentinelDirectoryOptions, 'instances' | 'catalog' | 'clock'>
 

@@ -15,7 +15,7 @@ import type { FakeClock } from '@rollcall/runtime/testing'
 const MANY = 100_000
 
 /** Returns the kind, the resources and the templates of each namespace, by path. */
-export function treeContent(catalog: Catalog, types: readonly string[]): Record<string, unknown> {
+function treeContent(catalog: Catalog, types: readonly string[]): Record<string, unknown> {
   const { namespaces, resources } = catalog
   return Object.fromEntries(
     Array.from(namespaces.below(''), (namespace) => {

@@ -76,7 +76,7 @@ export interface PlanOptions {
   readonly only?: readonly string[]
 }
 
-export interface PlannedStep {
+interface PlannedStep {
   readonly name: string
   readonly run: Step
   readonly random: Random

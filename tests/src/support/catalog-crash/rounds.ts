@@ -15,7 +15,7 @@ import { SharedCounter } from './shared-counter.ts'
 import type { Worker } from './worker.ts'
 
 /** A running node that uses the same folder in every round. */
-export interface CrashNode extends AsyncDisposable {
+interface CrashNode extends AsyncDisposable {
   readonly url: string
   kill9(): Promise<void>
   /** Its warnings and errors. */

@@ -7,7 +7,7 @@
 import type { Prober } from '@rollcall/checks'
 import type { Logger } from '@rollcall/runtime'
 
-export type CheckOutcome = 'passed' | 'failed' | 'skipped'
+type CheckOutcome = 'passed' | 'failed' | 'skipped'
 
 export interface SocketOptions {
   readonly socketsMax: number

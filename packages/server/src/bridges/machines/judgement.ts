@@ -49,9 +49,9 @@ export interface MachineState {
 
 /** The properties of a machine that contain its presence. */
 export const STATUS = 'status'
-export const SLEEP = 'sleep'
+const SLEEP = 'sleep'
 /** Not part of the original protocol. The time of death must survive a restart of the registry. */
-export const DEAD_SINCE = 'deadSince'
+const DEAD_SINCE = 'deadSince'
 
 const MS_PER_S = 1_000
 const SECONDS = /^[1-9]\d{0,11}$/

@@ -27,7 +27,7 @@ export interface Command {
 }
 
 /** `rejected`: the status is not 200. */
-export type CallOutcome = 'answered' | 'rejected' | 'timeout' | 'failed' | 'not_called'
+type CallOutcome = 'answered' | 'rejected' | 'timeout' | 'failed' | 'not_called'
 
 export interface CallFailure {
   readonly outcome: Exclude<CallOutcome, 'answered'>

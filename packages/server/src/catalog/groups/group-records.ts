@@ -122,7 +122,7 @@ export const LEFT = Number.MAX_SAFE_INTEGER
 export const AWAY = LEFT - 1
 
 /** One publication, as shown to operators. */
-export interface RecentChange {
+interface RecentChange {
   readonly generation: number
   readonly atMs: number
   readonly granted: number
@@ -142,7 +142,7 @@ export interface GenerationRecord {
   readonly admitted?: number | undefined
 }
 
-export interface DesiredMembers {
+interface DesiredMembers {
   readonly members: number
   /** When it changed. */
   readonly sinceMs: number

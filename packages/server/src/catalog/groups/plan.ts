@@ -82,7 +82,7 @@ export interface Plan {
  * How long the shards of a membership that has ended are held back. By then, its member has stopped
  * by its own clock; the pause covers an engine that ended the lease a little early.
  */
-export const RELEASE_AFTER_MS = 1_000
+const RELEASE_AFTER_MS = 1_000
 
 /** Plans the next generation. `changed` is empty if there is nothing to do. */
 export function plan(request: PlanRequest): Plan {

@@ -12,7 +12,7 @@ import type { LeaseMeta } from '../leases/lease-meta.ts'
 import { HOLDINGS_LISTED } from '../limits.ts'
 import type { Session } from '../sessions/session-table.ts'
 
-export type Held = Holding & { readonly kind: Exclude<Holding['kind'], 'internal'> }
+type Held = Holding & { readonly kind: Exclude<Holding['kind'], 'internal'> }
 
 /** What a caller may see. Default: everything. */
 export interface HolderView extends AmongLeases {

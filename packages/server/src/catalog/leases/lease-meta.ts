@@ -9,7 +9,7 @@ import { decodeJson, encodeJson } from '../engine/json-value.ts'
 import { leaseMetaKey } from '../key-schema.ts'
 
 /** `CREATE` until the lease has had a key, then `ALIVE`. */
-export type LeaseUse = 'CREATE' | 'ALIVE'
+type LeaseUse = 'CREATE' | 'ALIVE'
 /** The protocol that granted the lease. The keys of a native lease end together, those of a raftd lease one by one. */
 export type LeaseKind = 'native' | 'raftd'
 

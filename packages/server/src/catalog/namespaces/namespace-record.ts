@@ -22,7 +22,7 @@ export interface NamespaceRecord {
 export const ROOT_ID = '0'
 /** The leaf for machines whose hostname matches no pattern. */
 export const POOL_ID = '1'
-export const POOL_NAME = 'pool'
+const POOL_NAME = 'pool'
 
 const ROOT: NamespaceRecord = {
   parent: '',

@@ -20,12 +20,6 @@ const WHERE_BITS = 20
 /** An odd number with evenly distributed bits. */
 const ODD = 0x9e_37_79_b1
 
-/** A row and its place. */
-export interface Placed {
-  readonly place: number
-  readonly row: ResourceRow
-}
-
 /** All rows, sorted by place. */
 export class RowOrder {
   readonly #rows = new ChunkedMap<number, ResourceRow>(numbersBelow)

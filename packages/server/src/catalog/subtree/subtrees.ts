@@ -12,7 +12,7 @@ import { SubtreeWriter, type SubtreeParts } from './subtree-writer.ts'
 import { planTree } from './tree-plan.ts'
 
 /** The rights of a caller outside the subtree. The first two throw if a right is missing. */
-export interface SubtreeGuard extends Claiming {
+interface SubtreeGuard extends Claiming {
   readonly createParent: (path: string) => void
   readonly describeType: (type: string) => void
   readonly readable: AmongPaths

@@ -12,7 +12,7 @@ import { asRefusal, EtcdFailure } from './etcd-failure.ts'
 import { METHODS, type Method } from './methods.ts'
 
 /** Timeout of one attempt: longer than a healthy member needs, shorter than an election. */
-export const CALL_MS = 1_200
+const CALL_MS = 1_200
 /** Attempts of a read, each on another member if possible. */
 const READ_TRIES = 3
 const RETRY_AFTER_MS = 50

@@ -24,10 +24,5 @@ export { findEtcd } from './member/find-etcd.ts'
 export { assertMayJoin, assertMayLaunch, launchProblem } from './member/version-check.ts'
 export { isUntested } from './member/releases.ts'
 export { moveCatalog } from './member/move-catalog.ts'
-export {
-  OwnMember,
-  type OwnMemberOptions,
-  type OwnMemberStatus,
-  type Prepare,
-} from './member/own-member.ts'
+export { OwnMember, type OwnMemberOptions, type OwnMemberStatus } from './member/own-member.ts'
 export type { MemberStart } from './member/etcd-arguments.ts'

@@ -93,7 +93,7 @@ export function foreign(file: string): RegistryError {
   return refusal(file, 'foreign_file', 'is not a catalog that this version can read')
 }
 
-export function torn(file: string): RegistryError {
+function torn(file: string): RegistryError {
   return refusal(file, 'torn_file', 'is damaged: parts of it are missing')
 }
 

@@ -16,12 +16,7 @@ const LOOK_EVERY_MS = 1_000
 /** The disk counts as full below this. */
 const FULL_BELOW_BYTES = 1_024 * 1_024
 
-export type BrokenReason =
-  | 'disk_full'
-  | 'write_failed'
-  | 'not_responding'
-  | 'folder_gone'
-  | 'not_synced'
+type BrokenReason = 'disk_full' | 'write_failed' | 'not_responding' | 'folder_gone' | 'not_synced'
 
 export interface Broken {
   readonly reason: BrokenReason

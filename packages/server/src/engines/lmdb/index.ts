@@ -4,4 +4,4 @@
  * @module
  */
 
-export { openLmdbEngine, type LmdbEngine, type LmdbEngineOptions } from './engine.ts'
+export { openLmdbEngine, type LmdbEngine } from './engine.ts'

@@ -22,12 +22,12 @@ import type { KeyHead } from '../../catalog/engine/decide.ts'
 const GENERATION_BYTES = 4
 const NUMBER_BYTES = 8
 const TWO_32 = 2 ** 32
-export const HEAD_BYTES = 24
+const HEAD_BYTES = 24
 
 /** LMDB does not accept empty values. */
 export const NOTHING = Buffer.from([0])
 
-export function writeNumber(bytes: Buffer, value: number, at: number): void {
+function writeNumber(bytes: Buffer, value: number, at: number): void {
   bytes.writeUInt32BE(Math.floor(value / TWO_32), at)
   bytes.writeUInt32BE(value % TWO_32, at + 4)
 }

@@ -4,4 +4,4 @@
  * @module
  */
 
-export { createMemoryEngine, type MemoryEngineOptions } from './engine.ts'
+export { createMemoryEngine } from './engine.ts'

@@ -18,7 +18,7 @@ import type { KnownEmpties } from './known-empties.ts'
 import type { TrafficPlans } from './traffic-plans.ts'
 
 /** The duration of a poll. Clients time out a little later. */
-export const HOLD_MS = 30_000
+const HOLD_MS = 30_000
 
 export interface PollsOptions {
   readonly apps: AppBodies

@@ -32,7 +32,7 @@ import {
 type Texts = Readonly<Record<string, string>>
 type Content = ShownInstance['record']['content']
 
-export interface ConsulNode {
+interface ConsulNode {
   readonly ID: string
   readonly Node: string
   readonly Address: string
@@ -41,7 +41,7 @@ export interface ConsulNode {
   readonly Meta: Texts | null
 }
 
-export interface ConsulService {
+interface ConsulService {
   readonly ID: string
   readonly Service: string
   readonly Tags: readonly string[]

@@ -7,7 +7,7 @@
 import { invalidArgument, limitExceeded, type RegistryError } from '@rollcall/protocol'
 import { unsupported } from './answers.ts'
 
-export const FILTER_LIMITS = { characters: 8_192, conditions: 256, depth: 32, patterns: 8 } as const
+const FILTER_LIMITS = { characters: 8_192, conditions: 256, depth: 32, patterns: 8 } as const
 
 export interface Condition {
   readonly kind: 'equals' | 'empty' | 'contains' | 'matches'

@@ -10,7 +10,7 @@ import { compilePattern } from '../../operations/index.ts'
 import { badFilter, parseFilter, quoted, type Condition, type Expression } from './filter-syntax.ts'
 
 /** Instructions of the patterns times characters of the texts, for one answer. */
-export const PATTERN_STEPS_MAX = 50_000_000
+const PATTERN_STEPS_MAX = 50_000_000
 
 /** A list has the shape of its items. An object with the key `*` is a map. */
 export type Shape =

@@ -9,7 +9,7 @@ import { decode, type DecodedPacket } from 'dns-packet'
 import type { Random } from '@rollcall/runtime'
 import { draw, SRV_TARGET_AT, type EncodedRecord, type Tiers } from './records.ts'
 
-export const RCODES = {
+const RCODES = {
   noerror: 0,
   formerr: 1,
   servfail: 2,
@@ -18,7 +18,7 @@ export const RCODES = {
   refused: 5,
   badvers: 16,
 } as const
-export type Rcode = keyof typeof RCODES
+type Rcode = keyof typeof RCODES
 
 /** Fits into one packet on every IPv6 path. */
 export const UNFRAGMENTED_BYTES = 1_232

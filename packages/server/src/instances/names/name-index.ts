@@ -12,7 +12,7 @@ import { aliasesOf } from '../record/aliases.ts'
 /**
  * Maps a name to its services. It counts references, since many instances may add the same alias.
  */
-export class ServicesByKey {
+class ServicesByKey {
   readonly #all = new Map<string, Map<ServiceTable, number>>()
 
   of(name: string): Iterable<ServiceTable> {

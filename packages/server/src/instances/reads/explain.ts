@@ -35,7 +35,7 @@ export interface ExplainQuery extends ServiceKey {
   readonly among?: ((key: ServiceKey) => boolean) | undefined
 }
 
-export interface Place {
+interface Place {
   readonly env: string
   readonly zone: string
   readonly id: string

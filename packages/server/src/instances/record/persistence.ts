@@ -34,7 +34,7 @@ export interface CheckState {
   readonly ofNode?: NodeCheck
 }
 
-export interface NodeCheck {
+interface NodeCheck {
   readonly node: string
   readonly kind: InstanceCheck['kind']
   readonly name?: string

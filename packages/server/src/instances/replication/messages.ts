@@ -68,7 +68,7 @@ export interface ForwardMessage {
   }[]
 }
 
-export interface ForwardAckMessage {
+interface ForwardAckMessage {
   readonly kind: 'forward-ack'
   readonly seq: number
 }
@@ -138,7 +138,7 @@ export interface BucketsAnswerMessage {
 }
 
 /** A message that a third node relays, since the sender cannot reach the receiver. */
-export interface RelayMessage {
+interface RelayMessage {
   readonly kind: 'relay'
   readonly from: string
   readonly to: string

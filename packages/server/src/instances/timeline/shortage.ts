@@ -10,7 +10,7 @@
 import type { Counts, Span, StatusChange } from './status-change.ts'
 import type { Recorded } from './timeline.ts'
 
-export interface Moment extends Counts {
+interface Moment extends Counts {
   readonly atMs: number
 }
 

@@ -118,7 +118,7 @@ export class TableLines {
 const NEWLINE = 0x0a
 
 /** Undefined for the nodes of the registry, which register themselves again. */
-export function kindOf(entry: Entry): Kind | undefined {
+function kindOf(entry: Entry): Kind | undefined {
   if (entry.service.name === DISCOVERY_SERVICE) return undefined
   if (entry.isShown() || (entry.id === POLICY_ID && entry.record.override !== null)) return 'listed'
   return entry.record.life ? 'unlisted' : undefined

@@ -86,7 +86,7 @@ export interface ZoneNote {
 }
 
 /** Sent every second to the nodes of the own zone. */
-export interface NotesMessage {
+interface NotesMessage {
   readonly kind: 'zone-notes'
   readonly notes: readonly ZoneNote[]
 }

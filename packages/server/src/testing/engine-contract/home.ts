@@ -91,7 +91,7 @@ export async function contentOf(engine: Engine, prefix = ''): Promise<Record<str
   }
 }
 
-export const text = (value: Uint8Array): string => Buffer.from(value).toString()
+const text = (value: Uint8Array): string => Buffer.from(value).toString()
 
 /** Converts the value of an entry to text. */
 export function plain({ key, value, createRevision, modRevision, lease }: KeyValue) {

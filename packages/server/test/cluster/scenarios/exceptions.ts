@@ -138,7 +138,7 @@ const SAMPLED_MS = 500
 /** Digests are compared every ten seconds, and a difference counts at the second comparison. */
 const TWO_LOOKS_MS = 20_000
 
-export const EXCEPTIONS: readonly Exception[] = [
+const EXCEPTIONS: readonly Exception[] = [
   {
     name: 'lost with a disk',
     reason: 'The nodes that had the request started with empty disks before they had passed it on.',

@@ -57,7 +57,7 @@ export type ClientEvent = { readonly atMs: number; readonly process: number } & 
 )
 
 /** An override of an operator that a node accepted. */
-export interface OverrideEvent {
+interface OverrideEvent {
   readonly atMs: number
   readonly node: string
   readonly value: string | null
@@ -184,7 +184,7 @@ export class History {
   }
 }
 
-export function pairOf(one: string, other: string): string {
+function pairOf(one: string, other: string): string {
   return one < other ? `${one} ${other}` : `${other} ${one}`
 }
 

@@ -19,7 +19,7 @@ import { METHODS, type Method } from '../methods.ts'
 import type { InitialMember } from './etcd-arguments.ts'
 
 /** More voters make writes slower, and do not make the cluster safer. */
-export const MEMBERS_MAX = 5
+const MEMBERS_MAX = 5
 /** A node whose new member has no vote and does not run by then has given up, and makes room for others. */
 const JOIN_WITHIN_S = 60
 

@@ -12,7 +12,7 @@ import { setUpApp, type AppHarness, type AppSetUp } from '../../../testing/app-h
 import { recordingLog } from '../../../testing/recording-log.ts'
 import { Responder, type ResponderOptions, type Transport } from '../responder.ts'
 
-export interface Asked {
+interface Asked {
   readonly source?: string
   readonly transport?: Transport
   /** The size in the EDNS options. By default, the query has none. */

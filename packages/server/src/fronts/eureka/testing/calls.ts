@@ -25,7 +25,7 @@ type Headers = Readonly<Record<string, string>>
 export const AS_JSON = { headers: { accept: 'application/json' } }
 
 /** Returns an instance as Spring sends it. */
-export function springInstance(more: Json = {}): Json {
+function springInstance(more: Json = {}): Json {
   return {
     instanceId: 'a',
     app: 'ORDERS',

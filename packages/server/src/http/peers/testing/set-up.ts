@@ -39,7 +39,7 @@ export interface NodeSetUp {
 }
 
 /** The events of a transport, in order. */
-export interface TransportEvents {
+interface TransportEvents {
   readonly connected: (readonly [address: string, peer: PeerIdentity])[]
   readonly disconnected: (readonly [address: string, node: string])[]
   readonly accepted: PeerIdentity[]
@@ -50,7 +50,7 @@ export interface TransportEvents {
   readonly counted: PeerRefusal[]
 }
 
-export interface TestNode extends AsyncDisposable {
+interface TestNode extends AsyncDisposable {
   readonly address: string
   readonly port: number
   readonly clock: FakeClock
