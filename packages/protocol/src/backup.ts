@@ -85,7 +85,6 @@ export const RestoreAnswer = Type.Object({
 export type RestoreAnswer = Static<typeof RestoreAnswer>
 
 const RESTORE_STATES = ['idle', 'verifying', 'writing', 'flipping', 'cleaning'] as const
-export type RestoreState = (typeof RESTORE_STATES)[number]
 
 export const RestoreStatus = Type.Object({
   state: Type.Enum([...RESTORE_STATES], {

@@ -63,7 +63,7 @@ export const ERROR_CODES = [
 export type ErrorCode = (typeof ERROR_CODES)[number]
 
 /** JSON values, which clients receive unchanged. */
-export type ErrorDetail =
+type ErrorDetail =
   | string
   | number
   | boolean

@@ -12,13 +12,13 @@ const Next = Type.Union([Type.String(), Type.Null()])
 export const HolderKind = Type.Enum(['lease', 'session'])
 export type HolderKind = Static<typeof HolderKind>
 
-export const Held = Type.Object({
+const Held = Type.Object({
   kind: Type.Enum(['key', 'lock', 'election', 'group'], {
     description: '`election`: the holder leads it. `group`: the holder is a member.',
   }),
   name: Type.String(),
 })
-export type Held = Static<typeof Held>
+type Held = Static<typeof Held>
 
 export const Holder = Type.Object({
   kind: HolderKind,

@@ -9,7 +9,7 @@ export { AgentRuleList } from './agent-rule-list.ts'
 export { Policy, Rights, type Decision, type Need } from './rights.ts'
 export { Identity } from './whoami.ts'
 export { API_BASE, BACKUP_TYPE, HEADERS } from './headers.ts'
-export { RestoreAnswer, RestoreStatus, SubtreeChange, type RestoreState } from './backup.ts'
+export { RestoreAnswer, RestoreStatus, SubtreeChange } from './backup.ts'
 export { restoreEffects, restoreWarnings, STALE_BACKUP } from './restore-text.ts'
 export {
   CatalogAdmission,
@@ -37,17 +37,7 @@ export {
 export { durationMsOf } from './duration.ts'
 export { AUDIT_LINES_MAX, AuditLine, type AuditQuery } from './audit.ts'
 export { CHECKS, Diagnosis, Risk, type CheckName } from './diagnosis.ts'
-export {
-  CampaignAnswer,
-  CampaignBody,
-  ElectionList,
-  ElectionSummary,
-  ElectionView,
-  Leader,
-  ProclaimAnswer,
-  ProclaimBody,
-  ResignBody,
-} from './election.ts'
+export { ElectionList, ElectionSummary, ElectionView, Leader } from './election.ts'
 export {
   ERROR_CODES,
   RegistryError,
@@ -56,9 +46,7 @@ export {
   limitExceeded,
   settingExceeded,
   type ErrorCode,
-  type ErrorDetail,
   type ErrorDetails,
-  type RegistryErrorOptions,
 } from './errors.ts'
 export {
   escapeName,
@@ -83,7 +71,6 @@ export {
   MemberBody,
   MemberPatch,
   ShardList,
-  ShardSource,
   ShardView,
   ReportBody,
   ShardFailure,
@@ -98,15 +85,7 @@ export {
   type SettingChange,
 } from './group-setting-texts.ts'
 export { HeartbeatItem, HeartbeatsAnswer, HeartbeatsBody, InstanceRef } from './heartbeat.ts'
-export {
-  Held,
-  Holder,
-  HolderKind,
-  HolderList,
-  HeldKey,
-  HeldKeyList,
-  SessionView,
-} from './holder.ts'
+export { Holder, HolderKind, HolderList, HeldKey, HeldKeyList, SessionView } from './holder.ts'
 export {
   RegistrationItem,
   RegistrationResult,
@@ -127,7 +106,6 @@ export {
   RegisterBody,
 } from './instance.ts'
 export {
-  Key,
   KeySession,
   KvDeleted,
   KvEntry,
@@ -137,8 +115,6 @@ export {
   KvRetention,
   KvRetentionRule,
   KvVersion,
-  LeaseId,
-  Revision,
 } from './kv.ts'
 export {
   GrantAnswer,
@@ -148,20 +124,16 @@ export {
   LeaseSummary,
   LeaseView,
   RenewedLease,
-  type LeaseKind,
-  type LeaseState,
 } from './lease.ts'
 export { LIMITS, NAME_MAX_LENGTH, PAGE_MAX, WATCH_SERVICES_MAX } from './limits.ts'
 export {
   AcquireBody,
   CheckAnswer,
-  CheckBody,
   HeldLock,
   LockList,
   LockSummary,
   LockView,
   QueuedLock,
-  ReleaseBody,
 } from './lock.ts'
 export {
   ADDRESS_PATTERN,
@@ -176,16 +148,8 @@ export {
   RESERVED_PREFIX,
   isName,
 } from './names.ts'
-export {
-  exampleOf,
-  fieldsOf,
-  formOf,
-  formOfPattern,
-  FORMS,
-  type Form,
-  type Shape,
-} from './forms.ts'
-export { isObject, mismatchOf, type Mismatch, type MismatchOptions } from './mismatch.ts'
+export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from './forms.ts'
+export { isObject, mismatchOf } from './mismatch.ts'
 export {
   NAMESPACE_KINDS,
   Namespace,
@@ -245,26 +209,21 @@ export {
   type ProtectionAction,
 } from './service.ts'
 export { parseJsonText, withFlagsAsText } from './json-text.ts'
-export { certificateBlocks, decodePem, decodeText, type TextOptions } from './text-file.ts'
+export { certificateBlocks, decodePem, decodeText } from './text-file.ts'
 export { ServiceTimeline, TimelineEvent } from './timeline.ts'
 export { TxnAnswer, TxnBody, TxnCompare, TxnOperation, TxnResult } from './txn.ts'
 export {
-  ByeEvent,
   ChangeEvent,
   KvEvent,
   KvSnapshotEvent,
-  NAMESPACE_CHANGES,
   NsEvent,
   NsSnapshotEvent,
-  PingEvent,
   REMOVAL_REASONS,
   RESYNC_REASONS,
   Removal,
   ResyncEvent,
   SnapshotEvent,
-  WATCH_PARTS,
   WatchedPut,
-  type NamespaceChangeKind,
   type RemovalReason,
   type ResyncReason,
   type WatchPart,
@@ -284,7 +243,6 @@ export {
   type WarnedInstance,
 } from './overview.ts'
 export {
-  DELIVERY_STATES,
   isGatewayKind,
   SENTINEL_RULE_KINDS,
   SentinelAdoptBody,

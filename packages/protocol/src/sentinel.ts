@@ -25,7 +25,7 @@ export function isGatewayKind(kind: SentinelRuleKind): boolean {
 /** One rule in Sentinel's own format. */
 export type SentinelRule = Readonly<Record<string, unknown>>
 
-export const DELIVERY_STATES = ['current', 'pending', 'failed', 'not_called', 'unhealthy'] as const
+const DELIVERY_STATES = ['current', 'pending', 'failed', 'not_called', 'unhealthy'] as const
 export type DeliveryState = (typeof DELIVERY_STATES)[number]
 
 const closed = { additionalProperties: false } as const

@@ -30,7 +30,7 @@ export const RESYNC_REASONS = [
 export type ResyncReason = (typeof RESYNC_REASONS)[number]
 
 /** What a watch can cover. One watch can have several parts. */
-export const WATCH_PARTS = ['services', 'kv', 'ns'] as const
+const WATCH_PARTS = ['services', 'kv', 'ns'] as const
 export type WatchPart = (typeof WATCH_PARTS)[number]
 
 export const SnapshotEvent = Type.Object({
@@ -106,7 +106,7 @@ export interface NsSnapshotEvent {
   more: boolean
 }
 
-export const NAMESPACE_CHANGES = [
+const NAMESPACE_CHANGES = [
   'created',
   'changed',
   'moved',
@@ -114,7 +114,6 @@ export const NAMESPACE_CHANGES = [
   'resources',
   'templates',
 ] as const
-export type NamespaceChangeKind = (typeof NAMESPACE_CHANGES)[number]
 
 /** The changes of one revision to one namespace. A revision may cause several of these events. */
 export const NsEvent = Type.Object({
@@ -148,9 +147,3 @@ export const ResyncEvent = Type.Object({
   ),
 })
 export type ResyncEvent = Static<typeof ResyncEvent>
-
-export const PingEvent = Type.Object({ t: Type.Integer({ description: 'Epoch milliseconds.' }) })
-export type PingEvent = Static<typeof PingEvent>
-
-export const ByeEvent = Type.Object({ reason: Type.Literal('shutting_down') })
-export type ByeEvent = Static<typeof ByeEvent>

@@ -6,4 +6,4 @@
  */
 
 export { checkAgentRule, parseRuleFile, parseRuleResource } from './parse.ts'
-export type { AgentRule, Conditions, RuleCheck } from './rule.ts'
+export type { AgentRule, Conditions } from './rule.ts'

@@ -6,6 +6,6 @@
  * @module
  */
 
-export type { Example, Media, Route } from './route.ts'
+export type { Media } from './route.ts'
 export type { AnswerOf, BodyOf, Line, LineWith, ParamsOf, QueryOf, RouteAt } from './route-types.ts'
 export { ROUTES, type ListedRoute } from './table.ts'

@@ -19,7 +19,7 @@ export interface Media<Parsed = unknown> {
  * A request that succeeds after the examples of the routes before it. `$NAME` stands for a value
  * from an earlier answer; as a whole field of the body, it is a number.
  */
-export interface Example {
+interface Example {
   /** The values of the parameters in the path. */
   readonly path?: Readonly<Record<string, string>>
   readonly query?: string
