@@ -6,7 +6,7 @@
 
 import { hasCode } from '@rollcall/client/browser'
 import type { NamespaceTree } from '@rollcall/protocol'
-import type { Described } from '../model/resource-form.ts'
+import type { Described } from '../model/resource-fields.ts'
 import { everyBelow, sortedTypes } from '../model/tree.ts'
 import { api } from './connection.ts'
 

@@ -5,7 +5,7 @@
  */
 
 import { useState, type ReactNode } from 'react'
-import type { Described } from '../model/resource-form.ts'
+import type { Described } from '../model/resource-fields.ts'
 
 export function TypeChoice({
   types,

@@ -19,7 +19,7 @@ import {
   type Draft,
   type Pair,
   type PropertyField,
-} from '../../model/resource-form.ts'
+} from '../../model/resource-fields.ts'
 import { leavesOf, MACHINE } from '../../model/tree.ts'
 import { Form, LoadedAction } from '../../parts/action.tsx'
 import { focus } from '../../parts/focus.ts'

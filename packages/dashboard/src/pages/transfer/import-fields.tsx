@@ -6,7 +6,7 @@
 
 import { FORMATS, type Rows } from '@rollcall/inventory'
 import type { ReactNode } from 'react'
-import type { Choices } from '../../model/import.ts'
+import type { Choices } from '../../model/import-choices.ts'
 
 /** The rows in which an example for a column is sought. */
 const EXAMPLE_ROWS = 50

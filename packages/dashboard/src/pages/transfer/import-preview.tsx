@@ -12,7 +12,7 @@ import {
 } from '@rollcall/inventory'
 import { useEffect, useMemo, useRef, useState, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
-import { inWordsOfPage, KINDS, linesOf, type Kind, type Line } from '../../model/import.ts'
+import { inWordsOfPage, KINDS, linesOf, type Kind, type Line } from '../../model/import-choices.ts'
 import { outcome } from '../../parts/action.tsx'
 import { Failure } from '../../parts/page.tsx'
 import { Table, type Column } from '../../parts/table.tsx'

@@ -1,6 +1,6 @@
 import { checkImportOptions, readRows } from '@rollcall/inventory'
 import { expect, test } from 'vitest'
-import { inWordsOfPage, linesOf, omitting, optionsOf } from './import.ts'
+import { inWordsOfPage, linesOf, omitting, optionsOf } from './import-choices.ts'
 
 test('every combination of choices is a valid request, and a removal stays in its namespace', () => {
   for (let bits = 0; bits < 8; bits += 1) {

@@ -7,7 +7,7 @@ import {
   patchOf,
   propertiesOf,
   type Pair,
-} from './resource-form.ts'
+} from './resource-fields.ts'
 
 const machine = fieldsOf({ type: 'machine', primaryKey: 'hostname', schema: null })
 
