@@ -11,12 +11,13 @@ import type { Socket } from 'node:net'
 import { setImmediate } from 'node:timers'
 import type { Clock } from '@rollcall/runtime'
 import type { CatchUp } from './catch-up.ts'
+import { writeLong, type LongWire } from './long-wire.ts'
 import { parsePlainHead, type PlainHead } from './plain-head.ts'
 import { failNext, latestAnswer } from './request-order.ts'
 import { startsTls } from './tls-connections.ts'
 
 /** A complete answer. */
-export type Wire = Buffer | string
+export type Wire = Buffer | string | LongWire
 /** Runs the handler, and may throw or reject. Returns undefined if it has done nothing. */
 export type Respond = (body: Buffer | undefined) => Wire | Promise<Wire> | undefined
 
@@ -252,6 +253,7 @@ export class FastConnection {
 
   #send(wire: Wire, keepsAlive: boolean): void {
     const socket = this.#socket
+    if (typeof wire === 'object' && 'parts' in wire) return this.#sendLong(wire, keepsAlive)
     const isLast = this.#isLast || !keepsAlive
     if (!isLast) joinBatch(socket)
     const isAccepted = socket.write(wire)
@@ -261,6 +263,15 @@ export class FastConnection {
     socket
       .pause()
       .once('drain', () => this.#settle(this.#isLast ? () => socket.destroySoon() : undefined))
+  }
+
+  #sendLong(wire: LongWire, keepsAlive: boolean): void {
+    const socket = this.#socket
+    this.#isBusy = true
+    writeLong(socket, wire).then(
+      () => this.#settle(this.#isLast || !keepsAlive ? () => socket.destroySoon() : undefined),
+      (error: unknown) => socket.destroy(error as Error),
+    )
   }
 
   /** Has the framework answer with the error, in the form of the front. The handler does not run again. */

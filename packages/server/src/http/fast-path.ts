@@ -62,7 +62,7 @@ export class FastPath {
   readonly #options: FastPathOptions
   readonly #byMethod = new Map<string, Served[]>()
   /** The bytes of shared answers, which contain the date. */
-  readonly #wires = new WeakMap<PlainAnswer, { readonly date: string; readonly wire: Buffer }>()
+  readonly #wires = new WeakMap<PlainAnswer, { readonly date: string; readonly wire: Wire }>()
   /** By the URL of a read. */
   readonly #targets = new Memo<Target>(2_048)
   #second = -1
@@ -170,7 +170,7 @@ export class FastPath {
     return wire
   }
 
-  #wireOf({ status, headers, body }: PlainAnswer, lastLines: string): Wire {
+  #wireOf({ status, headers, body, parts }: PlainAnswer, lastLines: string): Wire {
     let head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${HEADERS.node}: ${this.#options.node}\r\n`
     for (const name in headers) {
       const value = headers[name]
@@ -178,7 +178,8 @@ export class FastPath {
       head += `${name}: ${value}\r\n`
     }
     if (status === 204 || status === 304) return head + lastLines
-    head += `content-length: ${Buffer.byteLength(body ?? '')}\r\n${lastLines}`
+    head += `content-length: ${parts?.length ?? Buffer.byteLength(body ?? '')}\r\n${lastLines}`
+    if (parts) return { head, parts }
     if (typeof body !== 'object') return head + (body ?? '')
     const wire = Buffer.allocUnsafe(head.length + body.length)
     wire.set(body, wire.write(head, 'latin1'))

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { Readable } from 'node:stream'
 import type {
   FastifyInstance,
   FastifyReply,
@@ -19,12 +20,22 @@ export type PlainRequest<Parts extends RouteGenericInterface = RouteGenericInter
   'method' | 'url' | 'headers' | 'params' | 'query' | 'body' | 'socket' | 'operations'
 >
 
+/** A long body, which is written part by part at the speed of the client. */
+export interface LongBody {
+  /** The bytes of all chunks. */
+  readonly length: number
+  /** Called for each request. It must let other work run between its chunks. */
+  chunks(): AsyncIterable<Buffer>
+}
+
 /** An encoded answer. `Value` is the type of what its body encodes. */
 export interface PlainAnswer<Value = unknown> {
   readonly status: number
   /** By lower-case name, with `content-type` if there is a body, and without `content-length`. */
   readonly headers: Readonly<Record<string, string | number>>
   readonly body?: string | Buffer
+  /** In place of `body`. Nothing compresses it later. */
+  readonly parts?: LongBody
   /** Whether many requests get this same object. Then its bytes are cached while it lives. */
   readonly isShared?: boolean
   /** Exists only in the type. */
@@ -74,7 +85,11 @@ export function declareFrequent<Parts extends RouteGenericInterface>(
 }
 
 export function sendPlain(reply: FastifyReply, answer: PlainAnswer): FastifyReply {
-  return reply.code(answer.status).headers(answer.headers).send(answer.body)
+  const { status, headers, body, parts } = answer
+  void reply.code(status).headers(headers)
+  if (!parts) return reply.send(body)
+  const stream = Readable.from(parts.chunks(), { objectMode: false })
+  return reply.header('content-length', parts.length).send(stream)
 }
 
 declare module 'fastify' {

@@ -12,8 +12,8 @@ import { Slices, type Clock } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import { acceptsGzip, VARY } from '../shared/gzip.ts'
+import { crcOf, GZIP_HEADER, gzipTrailer, pieceOf, type Piece } from '../shared/pieces.ts'
 import { formatFor, type Format, type Frame } from './formats.ts'
-import { crcOf, GZIP_HEADER, gzipTrailer, pieceOf, type Piece } from './pieces.ts'
 import { present, type Row } from './rows.ts'
 
 export interface List {
