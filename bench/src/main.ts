@@ -24,6 +24,7 @@ import { consulScenarios } from './peers/consul.ts'
 import { eurekaScenarios } from './peers/eureka.ts'
 import { resourceScenarios } from './resources/index.ts'
 import { sentinelScenarios } from './sentinel/index.ts'
+import { millionStallScenarios, stallScenarios } from './stalls/index.ts'
 import { exitClean } from './tools/clean-exit.ts'
 import { debianTools } from './tools/debian-packages.ts'
 import { machineOf } from './tools/machine.ts'
@@ -32,6 +33,8 @@ import { zoneScenarios } from './zones/index.ts'
 
 const SUITES: Readonly<Record<string, readonly Scenario[]>> = {
   clients: clientScenarios,
+  stalls: stallScenarios,
+  'stalls-million': millionStallScenarios,
   instances: instanceScenarios,
   catalog: catalogScenarios,
   checks: checkScenarios,

@@ -17,13 +17,13 @@ export interface Options extends Omit<Bench, 'tools' | 'note'> {
 
 export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
 
-  SUITE            clients, instances, catalog, checks, sentinel, groups, resources, import,
-                   dashboard, dns, eureka, consul: one node; cluster: three; zones: 2 to 10 zones;
-                   agent: its CPU time
+  SUITE            clients, stalls, stalls-million, instances, catalog, checks, sentinel, groups,
+                   resources, import, dashboard, dns, eureka, consul: one node; cluster: three;
+                   zones: 2 to 10 zones; agent: its CPU time
   --only NAME,…    run these scenarios only; "read" also selects "read-sdk"
   --rounds N       how often the sides of a comparison take turns (3)
   --seconds N      the length of a turn in the suites clients, dns, eureka and consul (1)
-  --command PATH   in the suite clients, measure the rollcall.js of another, built checkout
+  --command PATH   measure the rollcall.js of another, built checkout
   --baseline PATH  in the suite clients, compare the barest request with that rollcall.js
   --quick          short and small, to see that it works
   --no-build       measure what was compiled last

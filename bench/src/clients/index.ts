@@ -5,7 +5,6 @@
  * @module
  */
 
-import { execFileSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import type * as Sdk from '@rollcall/client'
@@ -15,9 +14,10 @@ import { keyOf, KEYS, VALUE_BYTES } from '../catalog/workload.ts'
 import { Connection, mustSucceed } from '../drivers/connection.ts'
 import { etcdPuts } from '../drivers/etcd-puts.ts'
 import { repeated } from '../drivers/repeated.ts'
-import { CONNECTIONS } from '../suite/measures.ts'
+import { CONNECTIONS, leaveMeasuredCore } from '../suite/measures.ts'
 import { bodyOf, keepAliveCall, sawData, sawWrites } from '../suite/peer-calls.ts'
 import {
+  atMost,
   DRIVER_CORE,
   MEASURED_CORE,
   type Bench,
@@ -49,11 +49,6 @@ export const clientScenarios: readonly Scenario[] = [
   { name: 'lapse', about: '100,000 instances lapse at once', run: lapse },
   { name: 'memory', about: 'the resident memory of an empty node', run: memory },
 ]
-
-/** Moves this process to the core of the load, for scenarios in which it is the client. */
-function leaveMeasuredCore(): void {
-  execFileSync('taskset', ['-a', '-c', '-p', String(DRIVER_CORE), String(process.pid)])
-}
 
 async function put(bench: Bench): Promise<Row[]> {
   leaveMeasuredCore()
@@ -177,8 +172,4 @@ async function memory(bench: Bench): Promise<Row[]> {
   const details = { least: Math.min(...sizes), most: Math.max(...sizes) }
   const measure = 'resident memory of an empty node'
   return [{ ...atMost(median(sizes), EMPTY_MAX_MIB, ' MiB'), measure, details }]
-}
-
-function atMost(value: number, most: number, unit: string): Pick<Row, 'ours' | 'targets'> {
-  return { ours: { value, unit }, targets: [{ text: `≤ ${most}${unit}`, isMet: value <= most }] }
 }

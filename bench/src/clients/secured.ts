@@ -39,7 +39,7 @@ export const securedScenarios: readonly Scenario[] = [
 async function rights(bench: Bench): Promise<Row[]> {
   await using folder = await temporaryFolder()
   const file = join(folder.path, 'access.json')
-  await writeFile(file, accessText())
+  await writeFile(file, accessText(TEAM_TOKEN))
   await using node = await filledNode(bench.command, ['--access', file])
   await using plain = await filledNode(bench.command)
   const contests: Contest[] = []
@@ -90,9 +90,10 @@ function ofTeams(request: Request): Request {
   return { ...request, headers }
 }
 
-function accessText(): string {
+/** An access file with 10,000 rules. `token` is the template of the tokens of its 1,000 principals. */
+export function accessText(token: string): string {
   const teams = Array.from({ length: SERVICES }, (_, n) => {
-    const hash = createHash('sha256').update(filled(TEAM_TOKEN, n)).digest('hex')
+    const hash = createHash('sha256').update(filled(token, n)).digest('hex')
     return {
       principal: `"team-${n}": { "tokens": ["sha256:${hash}"], "policies": ["team-${n}"] }`,
       policy: `"team-${n}": ${filled(JSON.stringify(POLICY), n)}`,

@@ -37,3 +37,8 @@ export function listen(): void {
   })
   lines.on('close', () => process.exit(0))
 }
+
+/** Returns each command until the run has ended, for a driver that does not `listen`. */
+export function commands(): AsyncIterable<string> {
+  return createInterface({ input: process.stdin })
+}

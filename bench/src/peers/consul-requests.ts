@@ -89,7 +89,8 @@ function check(): object {
   }
 }
 
-function go(method: string, path: string, text: string = ''): Request {
+/** Adds the headers of the client to a call. */
+export function go(method: string, path: string, text: string = ''): Request {
   const length = String(Buffer.byteLength(filled(text, 0)))
   const headers: Request['headers'] = [
     ['Host', '127.0.0.1:8500'],

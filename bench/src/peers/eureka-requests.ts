@@ -62,7 +62,8 @@ export function registration(build: string): Request {
   return spring('POST', APP, JSON.stringify({ instance }))
 }
 
-function spring(method: string, path: string, text: string = ''): Request {
+/** Adds the headers of the client to a call. */
+export function spring(method: string, path: string, text: string = ''): Request {
   const length = String(Buffer.byteLength(filled(text, 0)))
   const headers: Request['headers'] = [
     ['Accept', 'application/json, application/*+json'],

@@ -46,6 +46,8 @@ export interface Row {
   /** Comparisons with something other than `theirs`, as text. */
   readonly compared?: readonly string[]
   readonly targets?: readonly { readonly text: string; readonly isMet: boolean }[]
+  /** What a reader of the table must know about the figure. */
+  readonly notes?: readonly string[]
   /** Further figures that explain the result. */
   readonly details: Readonly<Record<string, string | number>>
 }
@@ -66,6 +68,12 @@ export function isSelected(only: readonly string[], name: string): boolean {
 /** Compares our figure with one of a peer in the same unit. */
 export function against(row: Omit<Row, 'ratio'> & { readonly theirs: Figure }): Row {
   return { ...row, ratio: row.ours.value / row.theirs.value }
+}
+
+/** Our figure with its upper bound, if it has one. */
+export function atMost(value: number, most: number | undefined, unit: string): Pick<Row, 'ours' | 'targets'> {
+  const targets = most === undefined ? [] : [{ text: `≤ ${most}${unit}`, isMet: value <= most }]
+  return { ours: { value, unit }, targets }
 }
 
 export function perSecond(value: number): Figure {

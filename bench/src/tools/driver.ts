@@ -11,6 +11,8 @@ import { Child, type Core } from '@rollcall/runtime/testing'
 export class Driver implements AsyncDisposable {
   readonly child: Child
   readonly #script: string
+  /** How many reports of each name were returned. */
+  readonly #taken = new Map<string, number>()
 
   /** Starts `drivers/<script>.ts`. */
   constructor(script: string, core: Core, input: object) {
@@ -23,9 +25,11 @@ export class Driver implements AsyncDisposable {
 
   /** Returns the next report with a name. Rejects if the driver ends without it. */
   report<T>(name: string, withinMs: number): Promise<T> {
+    let earlier = this.#taken.get(name) ?? 0
+    this.#taken.set(name, earlier + 1)
     const find = (line: string) => {
       const [reported, value] = JSON.parse(line) as [string, T]
-      return reported === name ? { value } : undefined
+      return reported === name && earlier-- === 0 ? { value } : undefined
     }
     return this.child
       .line(`"${name}" as driver ${this.#script}`, find, withinMs)

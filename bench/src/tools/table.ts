@@ -1,12 +1,12 @@
 /**
- * Renders rows as Markdown, in the form that docs/performance.md has.
+ * Renders rows as Markdown.
  *
  * @module
  */
 
 import type { Figure, Row } from '../suite/scenario.ts'
 
-const HEAD = ['measure', 'Rollcall', 'compared with', 'target']
+const HEAD = ['measure', 'Rollcall', 'compared with', 'target', 'notes']
 
 /** Renders a complete table, without the columns that are empty in all rows. */
 export function tableOf(rows: readonly Row[]): string {
@@ -34,12 +34,14 @@ export function numberText(value: number): string {
   return value.toLocaleString('en-GB', { maximumFractionDigits: digits })
 }
 
-function cellsOf({ measure, ours, theirs, ratio, compared = [], targets = [] }: Row): string[] {
+function cellsOf(row: Row): string[] {
+  const { measure, ours, theirs, ratio, compared = [], targets = [], notes = [] } = row
   const times = ratio === undefined ? '' : `${ratio.toFixed(2)} × `
   return [
     measure,
     figureText(ours),
     theirs ? `${times}etcd (${figureText(theirs)})` : compared.join('; '),
     targets.map(({ text, isMet }) => `${text}: ${isMet ? 'met' : '**missed**'}`).join('; '),
+    notes.join('; '),
   ]
 }
