@@ -21,7 +21,15 @@ import {
   type Side,
 } from './contest.ts'
 import { INSTANCE, jsonCall, registration, sendEach, SERVICE, startNode } from './node.ts'
-import { FORM_TYPE, requestOf, SERVICES, type Call, type Client, type Request } from './requests.ts'
+import {
+  FORM_TYPE,
+  newIds,
+  requestOf,
+  SERVICES,
+  type Call,
+  type Client,
+  type Request,
+} from './requests.ts'
 
 /** A call, and how to see that the node has done it. */
 interface Checked extends Call {
@@ -37,8 +45,6 @@ interface Checked extends Call {
 const INSTANCES = 10 * SERVICES
 const BATCH = 1_000
 const BULK_CONNECTIONS = 4
-/** More registrations than any run makes. */
-const IDS_EACH_RUN = 10_000_000
 const RENEWED = 'rollcall_renewals_total{outcome="renewed"}'
 const CREATED = 'rollcall_registrations_total{outcome="created"}'
 const KEY = `${API_BASE}/kv/config/orders-{service}`
@@ -78,14 +84,14 @@ const RENEW_BILIBILI: Checked = {
 }
 const GET: Checked = { what: 'get a key', method: 'GET', path: KEY, answer: /^007x{253}$/ }
 const REGISTER: Checked = {
-  what: 'register',
+  what: 'new registration',
   ...jsonCall('PUT', INSTANCE, registration()),
   answer: /"id":"i-\d+007".*"status":"up"/,
   counter: CREATED,
 }
 const METADATA = encodeURIComponent('{"region":"eu-west-1","shard":"7","commit":"9f8e7d6c5b4a"}')
 const REGISTER_BILIBILI: Checked = {
-  what: 'bilibili register',
+  what: 'new registration of bilibili',
   method: 'POST',
   path: '/discovery/register',
   body: {
@@ -211,9 +217,7 @@ function frequent(name: string, cases: Cases): Scenario {
 
 /** A load in which every request registers new instances. */
 async function newInstances(node: OurNode, client: Client, call: Checked): Promise<Load> {
-  let first = 0
-  const ids = () => ({ first: (first += IDS_EACH_RUN), count: IDS_EACH_RUN })
-  return { ...(await loadOf(node, requestOf(client, call), call.answer)), ids }
+  return { ...(await loadOf(node, requestOf(client, call), call.answer)), ids: newIds() }
 }
 
 function registering(name: string, client: Client, call: Checked): Scenario {
@@ -223,7 +227,7 @@ function registering(name: string, client: Client, call: Checked): Scenario {
     const load = await newInstances(node, client, call)
     await using bare = await startBare(load.answer)
     const ours = { ...counted(node, underWrk(bench, node, load), call), warmUpSeconds: 3 }
-    const rivals = [{ name: 'node:http', target: 0.6, side: underWrk(bench, bare, load) }]
+    const rivals = [{ name: 'node:http', target: 0.8, side: underWrk(bench, bare, load) }]
     return await compare(bench, { measure, ours, rivals })
   }
   return { name, about: measure, run }

@@ -206,7 +206,7 @@ export function median(values: readonly number[]): number {
 }
 
 /** Work that a server does after its turn, such as writing to disk, must not slow the next side down. */
-async function untilIdle(pid: number): Promise<void> {
+export async function untilIdle(pid: number): Promise<void> {
   for (let look = 0; look < IDLE.looksMax; look += 1) {
     const cpu = cpuUse(pid)
     await sleep(IDLE.lookMs)

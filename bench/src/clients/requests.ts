@@ -31,6 +31,8 @@ export interface Ids {
   readonly count: number
 }
 
+/** More registrations than any run makes. */
+const IDS_EACH_RUN = 10_000_000
 const ACCEPT = ['Accept', 'application/json, text/plain, */*'] as const
 const AXIOS = ['User-Agent', 'axios/1.23.0'] as const
 const ENCODINGS = ['Accept-Encoding', 'gzip, compress, deflate, br'] as const
@@ -66,6 +68,12 @@ export function requestOf(client: Client, call: Call): Request {
     nginx: [HOST, ...FORWARDED, ...length, ...axios, ENCODINGS],
   }
   return { ...call, headers: headers[client] }
+}
+
+/** Each call of the result returns numbers that no earlier run has used. */
+export function newIds(): () => Ids {
+  let first = 0
+  return () => ({ first: (first += IDS_EACH_RUN), count: IDS_EACH_RUN })
 }
 
 /** Fills a template for instance number `n`. */

@@ -7,6 +7,6 @@
 import type { Scenario } from '../suite/scenario.ts'
 import { failover } from './failover.ts'
 import { ownMembers } from './own-members.ts'
-import { sizing } from './sizing.ts'
+import { sizingScenarios } from './sizing.ts'
 
-export const clusterScenarios: readonly Scenario[] = [ownMembers, failover, sizing]
+export const clusterScenarios: readonly Scenario[] = [ownMembers, failover, ...sizingScenarios]

@@ -15,10 +15,13 @@ export interface Pace {
   readonly perSecond: number
 }
 
-/** Calls `act` with 0, 1, … at a fixed rate, and resolves once all calls are complete. Rejects with the first failure. */
+/**
+ * Calls `act` with 0, 1, … and the time at which that call was due, and resolves once all calls are
+ * complete. Rejects with the first failure.
+ */
 export async function paced(
   { count, perSecond }: Pace,
-  act: (n: number) => Promise<void>,
+  act: (n: number, dueAtMs: number) => Promise<void>,
 ): Promise<void> {
   const sinceMs = systemClock.monotonicMs()
   const underWay = new Set<Promise<void>>()
@@ -26,7 +29,7 @@ export async function paced(
   for (let n = 0; n < count && failures.length === 0;) {
     const due = Math.floor(((systemClock.monotonicMs() - sinceMs) * perSecond) / 1_000) + 1
     for (; n < Math.min(due, count); n += 1) {
-      const one = act(n).catch((error: unknown) => {
+      const one = act(n, sinceMs + (n * 1_000) / perSecond).catch((error: unknown) => {
         failures.push(error)
       })
       underWay.add(one)

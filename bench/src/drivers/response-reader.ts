@@ -1,7 +1,6 @@
 /**
- * Reads HTTP/1.1 answers from a stream, in the formats that our node sends to drivers: with a length,
- * or without a body. It parses only the necessary headers, so that a driver on one core can keep up
- * with a server on another.
+ * Reads HTTP/1.1 answers from a stream: with a length, in chunks, or without a body. It parses only
+ * the necessary headers, so that a driver on one core can keep up with a server on another.
  *
  * @module
  */
@@ -14,7 +13,14 @@ export interface HttpAnswer {
   readonly body: Buffer
 }
 
+interface Body {
+  readonly body: Buffer
+  /** Where the next answer starts. */
+  readonly end: number
+}
+
 const HEAD_END = Buffer.from('\r\n\r\n')
+const LINE_END = '\r\n'
 const EMPTY = Buffer.alloc(0)
 
 export class ResponseReader {
@@ -33,11 +39,10 @@ export class ResponseReader {
       if (headEnd < 0) break
       const head = bytes.toString('latin1', 0, headEnd)
       const status = Number(head.slice(9, 12))
-      const bodyAt = headEnd + HEAD_END.length
-      const end = bodyAt + bodyLength(head, status)
-      if (end > bytes.length) break
-      this.#onAnswer({ status, head, body: bytes.subarray(bodyAt, end) })
-      bytes = bytes.subarray(end)
+      const read = bodyAt(bytes, headEnd + HEAD_END.length, bodyLength(head, status))
+      if (!read) break
+      this.#onAnswer({ status, head, body: read.body })
+      bytes = bytes.subarray(read.end)
     }
     // Copy the rest, since the caller may reuse the chunk.
     this.#rest = bytes.length === 0 ? EMPTY : Buffer.from(bytes)
@@ -49,9 +54,31 @@ export function headerIn(head: string, name: string): string | undefined {
   return new RegExp(`^${name}: ?(.*)$`, 'im').exec(head)?.[1]?.trimEnd()
 }
 
-function bodyLength(head: string, status: number): number {
+function bodyLength(head: string, status: number): number | 'chunked' {
   if (status === 204 || status === 304) return 0
   const length = headerIn(head, 'content-length')
-  if (length === undefined) throw new Error(`An answer without a length:\n${head}`)
-  return Number(length)
+  if (length !== undefined) return Number(length)
+  if (headerIn(head, 'transfer-encoding') === 'chunked') return 'chunked'
+  throw new Error(`An answer without a length:\n${head}`)
+}
+
+/** Returns undefined while the body is incomplete. */
+function bodyAt(bytes: Buffer, start: number, length: number | 'chunked'): Body | undefined {
+  if (length === 'chunked') return chunksAt(bytes, start)
+  const end = start + length
+  return end > bytes.length ? undefined : { body: bytes.subarray(start, end), end }
+}
+
+function chunksAt(bytes: Buffer, start: number): Body | undefined {
+  const chunks: Buffer[] = []
+  for (let at = start; ;) {
+    const sizeEnd = bytes.indexOf(LINE_END, at)
+    if (sizeEnd < 0) return undefined
+    const size = Number.parseInt(bytes.toString('latin1', at, sizeEnd), 16)
+    const dataAt = sizeEnd + LINE_END.length
+    at = dataAt + size + LINE_END.length
+    if (at > bytes.length) return undefined
+    if (size === 0) return { body: Buffer.concat(chunks), end: at }
+    chunks.push(bytes.subarray(dataAt, dataAt + size))
+  }
 }

@@ -18,6 +18,11 @@ export const SERVICE_NAMES = go('GET', '/v1/catalog/services')
 export const GET_KEY = go('GET', KEY)
 export const PUT_KEY = go('PUT', KEY, VALUE)
 export const PASS = go('PUT', `/v1/agent/check/pass/service:${ID}?note=`)
+export const DEREGISTER_NODE = go(
+  'PUT',
+  '/v1/catalog/deregister',
+  JSON.stringify({ Node: 'host-{id}', Address: '', Datacenter: '', ServiceID: '', CheckID: '' }),
+)
 
 /** `build` is a value in the metadata. The TTL is longer than any run. */
 export function agentRegistration(build: string): Request {

@@ -2,94 +2,163 @@
  * The protocol of Consul, beside a real server with the same instances on the same core.
  *
  * An agent of Consul looks at all its services in each call, and is made for those of one machine. So
- * it gets only a few, and the others are in the catalog. A node is the agent of all its clients.
+ * it gets only a few, and the others are in the catalog, except in the row of its registrations.
+ * A node is the agent of all its clients.
  *
  * @module
  */
 
+import { setTimeout as sleep } from 'node:timers/promises'
 import { ask, type Server } from '../clients/contest.ts'
-import { SERVICES } from '../clients/requests.ts'
-import { ourNode } from '../suite/measures.ts'
-import { isSelected, MEASURED_CORE } from '../suite/scenario.ts'
+import { filled, SERVICES } from '../clients/requests.ts'
+import { leaveMeasuredCore, ourNode } from '../suite/measures.ts'
+import { atMost, isSelected, MEASURED_CORE } from '../suite/scenario.ts'
 import type { Bench, Row, Scenario } from '../suite/scenario.ts'
-import { CONSUL_ADVICE, consulVersion, startConsul } from '../tools/consul.ts'
-import { agentRegistration, catalogRegistration, GET_KEY, HEALTH } from './consul-requests.ts'
-import { PASS, PUT_KEY, SERVICE_NAMES, VALUE } from './consul-requests.ts'
+import { settledMemory } from '../suite/settled-memory.ts'
+import { CONSUL_ADVICE, consulVersion, startConsul, type Consul } from '../tools/consul.ts'
+import { agentRegistration, catalogRegistration, DEREGISTER_NODE } from './consul-requests.ts'
+import { GET_KEY, HEALTH, PASS, PUT_KEY, SERVICE_NAMES, VALUE } from './consul-requests.ts'
+import { changeToWaiting, writeBesideWaits } from './consul-waits.ts'
+import { readsInDeployment } from './deployment.ts'
 import { askEach, fight, instancesIn, occurrences, READ_TARGET, WRITE_TARGET } from './duel.ts'
-import { CHANGED_BUILD, FIRST_BUILD, type Duel, type Party } from './duel.ts'
+import { FIRST_BUILD, residentBeside, type Duel, type Parties, type Party } from './duel.ts'
 
 const AT_THE_AGENT = 10
+const REGISTER_TARGET = 4
+const RESIDENT_TARGET = 1.25
+const REGISTRATION_MAX_KIB = 4
+const AT_REST_AFTER_MS = 2_000
+const MEMORY_LOOKS = 2
+/** All clients have one address here. */
+const MANY_CLIENTS = { limits: { http_max_conns_per_client: 20_000 } }
+/** A long run registers more than a node accepts by default. */
+const MANY_REGISTRATIONS = { ROLLCALL_LIMITS_PERSISTENT_MAX: '1000000' }
 
-const AGENT_WRITES: readonly Duel[] = [
+const AT_AGENT = agentRegistration(FIRST_BUILD)
+const IN_CATALOG = catalogRegistration(FIRST_BUILD)
+const DEPLOYMENT = { read: HEALTH, register: IN_CATALOG, cancel: DEREGISTER_NODE, check: HEALTH }
+
+const PASSING: Duel = {
+  name: 'pass',
+  measure: '`agent/check/pass`',
+  request: PASS,
+  target: WRITE_TARGET,
+  isRight: ({ status }) => status === 200,
+}
+
+const NEW = { isNew: true, target: REGISTER_TARGET, hasWorked: isListed }
+const REGISTRATIONS: readonly Duel[] = [
   {
-    name: 'pass',
-    measure: '`agent/check/pass`',
-    request: PASS,
-    target: WRITE_TARGET,
-    isRight: ({ status }) => status === 200,
+    ...NEW,
+    name: 'register-catalog',
+    measure: 'new registration with `catalog/register`',
+    request: IN_CATALOG,
+    isRight: ({ text }) => text.trim() === 'true',
   },
   {
+    ...NEW,
     name: 'register-agent',
-    measure: '`agent/service/register`, with a change',
-    request: agentRegistration('{trace}'),
-    target: WRITE_TARGET,
+    measure: 'new registration with `agent/service/register`',
+    request: AT_AGENT,
     isRight: ({ status }) => status === 200,
-    hasWorked: (server) => hasNewBuild(server, AT_THE_AGENT - 1),
   },
 ]
-
-const CATALOG_WRITE: Duel = {
-  name: 'register-catalog',
-  measure: '`catalog/register`, with a change',
-  request: catalogRegistration('{trace}'),
-  target: WRITE_TARGET,
-  isRight: ({ text }) => text.trim() === 'true',
-  hasWorked: (server) => hasNewBuild(server, AT_THE_AGENT),
-}
 
 export const consulScenarios: readonly Scenario[] = [
   {
     name: 'calls',
     about: 'the calls of the client for Go, beside Consul',
-    parts: [...readsOf(0), ...AGENT_WRITES, CATALOG_WRITE].map(({ name }) => name),
+    parts: [...readsOf(0), PASSING].map(({ name }) => name),
     run: calls,
   },
+  {
+    name: 'in-use',
+    about: 'memory, waiting clients and a rolling deployment, beside Consul',
+    parts: ['memory', 'change', 'deployment', 'empty-waits'],
+    run: inUse,
+  },
+  ...REGISTRATIONS.map((duel) => ({
+    name: duel.name,
+    about: `${duel.measure}, beside Consul`,
+    run: (bench: Bench) => registering(bench, duel),
+  })),
 ]
 
-async function calls(bench: Bench): Promise<Row[]> {
+async function realConsul(bench: Bench): Promise<Consul> {
   const version = await consulVersion()
   if (version === undefined) throw new Error(CONSUL_ADVICE)
   bench.note(`Consul ${version}`)
-  const count = instancesIn(bench)
-  await using consul = await startConsul(MEASURED_CORE)
-  const theirs = { url: consul.url, pid: consul.pid, count }
-  await askEach({ ...theirs, count: AT_THE_AGENT }, agentRegistration(FIRST_BUILD))
-  await askEach(theirs, catalogRegistration(FIRST_BUILD), AT_THE_AGENT)
-  return [...(await withAgent(bench, theirs)), ...(await withCatalog(bench, theirs))]
+  leaveMeasuredCore()
+  return await startConsul(MEASURED_CORE, MANY_CLIENTS)
 }
 
-async function withAgent(bench: Bench, theirs: Party): Promise<Row[]> {
+function partiesOf(node: Server, consul: Server, count: number): Parties {
+  const partyOf = ({ url, pid }: Server): Party => ({ url, pid, count })
+  return { ours: partyOf(node), theirs: partyOf(consul), peer: 'Consul' }
+}
+
+async function calls(bench: Bench): Promise<Row[]> {
+  await using consul = await realConsul(bench)
   await using node = await ourNode(bench, { collects: false })
-  const ours = { url: node.url, pid: node.pid, count: theirs.count }
-  await askEach(ours, agentRegistration(FIRST_BUILD))
+  const parties = partiesOf(node, consul, instancesIn(bench))
+  const { ours, theirs } = parties
+  const agent = { ...theirs, count: AT_THE_AGENT }
+  await askEach(agent, AT_AGENT)
+  await askEach(theirs, IN_CATALOG, AT_THE_AGENT)
+  await askEach(ours, AT_AGENT)
   for (const party of [ours, theirs]) await askEach({ ...party, count: SERVICES }, PUT_KEY)
   const rows: Row[] = []
-  for (const duel of readsOf(ours.count / SERVICES)) {
-    rows.push(...(await fight(bench, { ours, theirs, peer: 'Consul' }, duel)))
-  }
-  const agent = { ...theirs, count: AT_THE_AGENT }
-  for (const duel of AGENT_WRITES) {
-    rows.push(...(await fight(bench, { ours, theirs: agent, peer: 'Consul' }, duel)))
+  for (const duel of readsOf(ours.count / SERVICES))
+    rows.push(...(await fight(bench, parties, duel)))
+  return [...rows, ...(await fight(bench, { ...parties, theirs: agent }, PASSING))]
+}
+
+async function inUse(bench: Bench): Promise<Row[]> {
+  await using consul = await realConsul(bench)
+  await using node = await ourNode(bench, { collects: false })
+  const parties = partiesOf(node, consul, instancesIn(bench))
+  await askEach(parties.theirs, IN_CATALOG)
+  const rows = await memory(bench, parties.theirs)
+  await askEach(parties.ours, IN_CATALOG)
+  return [
+    ...rows,
+    ...(await changeToWaiting(bench, parties)),
+    ...(await readsInDeployment(bench, parties, DEPLOYMENT)),
+    ...(await writeBesideWaits(bench, parties)),
+  ]
+}
+
+/** A new node gets the instances that Consul has in its catalog, through each of the two calls. */
+async function memory(bench: Bench, consul: Party): Promise<Row[]> {
+  if (!isSelected(bench.only, 'memory')) return []
+  const rows: Row[] = []
+  for (const request of [IN_CATALOG, AT_AGENT]) {
+    await using node = await ourNode(bench)
+    const parties = partiesOf(node, consul, consul.count)
+    const before = await settledMemory(node, MEMORY_LOOKS)
+    await askEach(parties.ours, request)
+    await sleep(AT_REST_AFTER_MS)
+    const resident = residentBeside(parties, RESIDENT_TARGET)
+    const after = await settledMemory(node, MEMORY_LOOKS)
+    const eachKiB = (part: keyof typeof after) =>
+      (after[part] - before[part]) / consul.count / 1_024
+    rows.push(
+      {
+        measure: `memory of a registration with \`${request.path}\`, after a collection`,
+        ...atMost(eachKiB('heap') + eachKiB('external'), REGISTRATION_MAX_KIB, ' KiB'),
+        details: { externalKiB: eachKiB('external'), residentKiB: eachKiB('resident') },
+      },
+      { measure: `resident memory with ${consul.count} of them`, ...resident },
+    )
   }
   return rows
 }
 
-async function withCatalog(bench: Bench, theirs: Party): Promise<Row[]> {
-  if (!isSelected(bench.only, CATALOG_WRITE.name)) return []
-  await using node = await ourNode(bench, { collects: false })
-  const ours = { url: node.url, pid: node.pid, count: theirs.count }
-  await askEach(ours, catalogRegistration(FIRST_BUILD))
-  return await fight(bench, { ours, theirs, peer: 'Consul' }, CATALOG_WRITE)
+/** Both servers start empty. */
+async function registering(bench: Bench, duel: Duel): Promise<Row[]> {
+  await using consul = await realConsul(bench)
+  await using node = await ourNode(bench, { collects: false, env: MANY_REGISTRATIONS })
+  return await fight(bench, partiesOf(node, consul, 1), duel)
 }
 
 function readsOf(instancesEach: number): Duel[] {
@@ -118,7 +187,6 @@ function readsOf(instancesEach: number): Duel[] {
   ]
 }
 
-/** Whether an instance of the service of instance `n` has been registered again. */
-async function hasNewBuild(server: Server, n: number): Promise<boolean> {
-  return CHANGED_BUILD.test((await ask(server, HEALTH, n)).text)
+async function isListed(server: Server, n: number): Promise<boolean> {
+  return (await ask(server, HEALTH, n)).text.includes(filled('-{id}"', n))
 }

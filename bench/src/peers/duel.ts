@@ -6,15 +6,16 @@
 
 import { invariant } from '@rollcall/runtime'
 import { ask, compare, underWrk, type Answer, type Server, type Side } from '../clients/contest.ts'
-import { SERVICES, type Request } from '../clients/requests.ts'
+import { newIds, SERVICES, type Request } from '../clients/requests.ts'
 import { CONNECTIONS } from '../suite/measures.ts'
-import { isSelected, type Bench, type Row } from '../suite/scenario.ts'
+import { isSelected, type Bench, type Figure, type Row } from '../suite/scenario.ts'
+import { residentMiB } from '../tools/resident-memory.ts'
+import { figureText } from '../tools/table.ts'
 
 export const READ_TARGET = 5
 export const WRITE_TARGET = 2
-/** The metadata `build` at first, and after a registration with `{trace}`. */
+/** The metadata `build` of the instances that fill a server. */
 export const FIRST_BUILD = 'first-build'
-export const CHANGED_BUILD = /"build":"[\da-f]{10}"/
 
 /** A server, and the number of instances or keys that requests use in turn. */
 export interface Party extends Server {
@@ -36,8 +37,10 @@ export interface Duel {
   readonly target: number
   /** Judges the answer for the last instance or key. */
   readonly isRight: (answer: Answer) => boolean
-  /** Judges a server after the load. */
-  readonly hasWorked?: (server: Server) => Promise<boolean>
+  /** Each request is for an instance that the server has never seen. */
+  readonly isNew?: boolean
+  /** Judges a server after the load, which has included a request for number `n`. */
+  readonly hasWorked?: (server: Server, n: number) => Promise<boolean>
   readonly connections?: number
   /** For the other server. */
   readonly warmUpSeconds?: number
@@ -45,6 +48,8 @@ export interface Duel {
 
 const OUR_WARM_UP_SECONDS = 3
 const SENDERS = 16
+/** Each run gets this far. */
+const SAMPLE = 5
 
 export function instancesIn({ quick }: Bench): number {
   return quick ? SERVICES : 10 * SERVICES
@@ -65,7 +70,7 @@ export async function sideOf(bench: Bench, party: Party, duel: Duel): Promise<Si
   const answer = await ask(party, request, party.count - 1)
   const wrong = `${party.url}${request.path} is wrong: ${answer.text.slice(0, 2_000)}`
   invariant(isRight(answer), wrong)
-  const ids = () => ({ first: 0, count: party.count })
+  const ids = duel.isNew ? newIds() : () => ({ first: 0, count: party.count })
   return underWrk(bench, party, { request, answer, ids, connections })
 }
 
@@ -85,10 +90,27 @@ export async function fight(bench: Bench, parties: Parties, duel: Duel): Promise
     ours,
     rivals: [{ name: parties.peer, target, side }],
   })
+  const n = SAMPLE + (duel.isNew ? newIds()().first : 0)
   for (const party of [parties.ours, parties.theirs]) {
-    invariant((await hasWorked?.(party)) ?? true, `${measure} had no effect at ${party.url}.`)
+    invariant((await hasWorked?.(party, n)) ?? true, `${measure} had no effect at ${party.url}.`)
   }
   return rows
+}
+
+/** Our figure beside that of a peer in the same unit. */
+export function beside(ours: Figure, peer: string, value: number): Pick<Row, 'ours' | 'compared'> {
+  const times = value > 0 ? `${(ours.value / value).toFixed(2)} × ` : ''
+  return { ours, compared: [`${times}${peer} (${figureText({ ...ours, value })})`] }
+}
+
+/** The resident memory of both servers, with the greatest ratio that meets the target. */
+export function residentBeside(
+  { ours, theirs, peer }: Parties,
+  ratioMax: number,
+): Omit<Row, 'measure'> {
+  const [our, their] = [residentMiB(ours.pid), residentMiB(theirs.pid)]
+  const targets = [{ text: `≤ ${ratioMax}`, isMet: our / their <= ratioMax }]
+  return { ...beside({ value: our, unit: ' MiB' }, peer, their), targets, details: {} }
 }
 
 export function occurrences(text: string, part: string): number {

@@ -18,6 +18,7 @@ export const WHOLE_LIST = spring('GET', '/eureka/apps/')
 export const DELTA = spring('GET', '/eureka/apps/delta')
 export const ONE_APP = spring('GET', APP)
 export const ONE_INSTANCE = spring('GET', `${APP}/${ID}`)
+export const CANCEL = spring('DELETE', `${APP}/${ID}`)
 export const RENEWAL = spring('PUT', `${APP}/${ID}?status=UP&lastDirtyTimestamp=${DIRTY_AT_MS}`)
 
 /** `build` is a value in the metadata. */

@@ -10,23 +10,22 @@ import { ask, type Answer } from '../clients/contest.ts'
 import { SERVICES } from '../clients/requests.ts'
 import { paced } from '../drivers/paced.ts'
 import { latenessDuring } from '../suite/loop-lateness.ts'
-import { ourNode } from '../suite/measures.ts'
+import { leaveMeasuredCore, ourNode } from '../suite/measures.ts'
 import { isSelected, MEASURED_CORE, milliseconds } from '../suite/scenario.ts'
 import type { Bench, Row, Scenario } from '../suite/scenario.ts'
 import { EUREKA_VERSION, startEureka } from '../tools/eureka.ts'
 import type { OurNode } from '../tools/our-node.ts'
-import { residentMiB } from '../tools/resident-memory.ts'
-import { numberText } from '../tools/table.ts'
+import { readsInDeployment } from './deployment.ts'
 import { askEach, fight, instancesIn, occurrences, READ_TARGET, sideOf } from './duel.ts'
-import { CHANGED_BUILD, FIRST_BUILD, WRITE_TARGET, type Duel, type Parties } from './duel.ts'
-import { DELTA, ONE_APP, ONE_INSTANCE, registration } from './eureka-requests.ts'
+import { FIRST_BUILD, residentBeside, WRITE_TARGET, type Duel, type Parties } from './duel.ts'
+import { changeToPolls } from './eureka-polls.ts'
+import { CANCEL, DELTA, ONE_APP, ONE_INSTANCE, registration } from './eureka-requests.ts'
 import { RENEWAL, WHOLE_LIST } from './eureka-requests.ts'
 
+const REGISTER_TARGET = 3
 const MEMORY_TARGET = 0.5
 
 const IN_DELTA = 100
-/** An instance that each run reaches. */
-const SAMPLE = 10
 /** A node keeps a change in its delta for three minutes. */
 const DELTA_EMPTY_AFTER_MS = 182_000
 /** Eureka is filled later than the node, so it has to forget sooner. No request costs more by this. */
@@ -40,11 +39,12 @@ const WARM_UP_SECONDS = { register: 40, renew: 25, read: 12, again: 5 }
 
 const REGISTER: Duel = {
   name: 'register',
-  measure: 'register, with a change',
-  request: registration('{trace}'),
-  target: WRITE_TARGET,
+  measure: 'new registration',
+  request: registration(FIRST_BUILD),
+  isNew: true,
+  target: REGISTER_TARGET,
   isRight: ({ status }) => status === 204,
-  hasWorked: async (server) => CHANGED_BUILD.test((await ask(server, ONE_INSTANCE, SAMPLE)).text),
+  hasWorked: async (server, n) => (await ask(server, ONE_INSTANCE, n)).text.includes(FIRST_BUILD),
   warmUpSeconds: WARM_UP_SECONDS.again,
 }
 
@@ -54,8 +54,8 @@ const RENEW: Duel = {
   request: RENEWAL,
   target: WRITE_TARGET,
   isRight: ({ status }) => status === 200,
-  async hasWorked(server) {
-    const { text } = await ask(server, ONE_INSTANCE, SAMPLE)
+  async hasWorked(server, n) {
+    const { text } = await ask(server, ONE_INSTANCE, n)
     const { instance } = JSON.parse(text) as { instance: { leaseInfo: Record<string, number> } }
     const { lastRenewalTimestamp = 0, registrationTimestamp = 0 } = instance.leaseInfo
     return lastRenewalTimestamp > registrationTimestamp
@@ -63,16 +63,34 @@ const RENEW: Duel = {
   warmUpSeconds: WARM_UP_SECONDS.renew,
 }
 
+const DEPLOYMENT = {
+  read: ONE_APP,
+  register: REGISTER.request,
+  cancel: CANCEL,
+  check: ONE_INSTANCE,
+}
+
 export const eurekaScenarios: readonly Scenario[] = [
   {
     name: 'calls',
     about: `the calls of Spring Cloud, beside Eureka of Spring Cloud Netflix ${EUREKA_VERSION}`,
-    parts: ['renew', 'read-app', 'read-all', 'read-delta', 'register', 'delay', 'memory'],
+    parts: [
+      'renew',
+      'read-app',
+      'read-all',
+      'read-delta',
+      'memory',
+      'change',
+      'deployment',
+      'delay',
+      'register',
+    ],
     run: calls,
   },
 ]
 
 async function calls(bench: Bench): Promise<Row[]> {
+  leaveMeasuredCore()
   const count = instancesIn(bench)
   const filling = registration(FIRST_BUILD)
   await using node = await ourNode(bench, { collects: false })
@@ -88,17 +106,20 @@ async function calls(bench: Bench): Promise<Row[]> {
   const atFirst = memory(bench, parties, 'after the registrations and one list')
   if (!bench.quick && isSelected(bench.only, REGISTER.name)) {
     // Now, while the delta of the node is still full.
-    const side = await sideOf(bench, theirs, { ...REGISTER, request: filling })
+    const side = await sideOf(bench, theirs, { ...REGISTER, isNew: false })
     await side.run(WARM_UP_SECONDS.register)
   }
   return [
     ...(await fight(bench, parties, RENEW)),
     ...(await lists(bench, parties)),
     ...(await delta(bench, parties, filledAtMs)),
-    ...(await fight(bench, parties, REGISTER)),
     ...atFirst,
-    ...memory(bench, parties, 'after all the loads'),
+    ...memory(bench, parties, 'after the renewals and reads'),
+    ...(await changeToPolls(bench, parties)),
+    ...(await deployment(bench, parties)),
     ...(await delays(bench, node, first.lateMaxMs)),
+    // Last, since it leaves the servers with different instances.
+    ...(await fight(bench, parties, REGISTER)),
   ]
 }
 
@@ -145,17 +166,15 @@ async function delta(bench: Bench, parties: Parties, filledAtMs: number): Promis
   })
 }
 
-function memory(bench: Bench, { ours, theirs, peer }: Parties, when: string): Row[] {
+function memory(bench: Bench, parties: Parties, when: string): Row[] {
   if (!isSelected(bench.only, 'memory')) return []
-  const [our, their] = [residentMiB(ours.pid), residentMiB(theirs.pid)]
-  const row = {
-    measure: `resident memory ${when}`,
-    ours: { value: our, unit: ' MiB' },
-    compared: [`${(our / their).toFixed(2)} × ${peer} (${numberText(their)} MiB)`],
-    targets: [{ text: `≤ ${MEMORY_TARGET}`, isMet: our / their <= MEMORY_TARGET }],
-    details: {},
-  }
-  return [row]
+  return [{ measure: `resident memory ${when}`, ...residentBeside(parties, MEMORY_TARGET) }]
+}
+
+async function deployment(bench: Bench, parties: Parties): Promise<Row[]> {
+  const rows = await readsInDeployment(bench, parties, DEPLOYMENT)
+  const notes = ['Eureka answers from a cache that is up to 30 s old']
+  return rows.map((row) => ({ ...row, notes }))
 }
 
 /** A node encodes a list when it is asked for, so each of these lists has new parts. */

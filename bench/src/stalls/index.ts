@@ -8,7 +8,6 @@ import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { API_BASE } from '@rollcall/protocol'
-import { invariant } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { startNode } from '../clients/node.ts'
 import { filled } from '../clients/requests.ts'
@@ -41,6 +40,13 @@ interface Run {
   readonly node: OurNode
   readonly probe: Probe
   readonly reader: Driver
+}
+
+interface Fault {
+  /** The target that it concerns. */
+  readonly text: string
+  readonly isMet: boolean
+  readonly note: string
 }
 
 const REFERENCE: Plan = {
@@ -124,26 +130,43 @@ async function readRow(run: Run, large: LargeRequest): Promise<Row> {
       }
       all.push(await probe.during(read))
     }
-    notes.push(`${encoding === 'gzip' ? '' : 'without gzip: '}${firstAndRepeated(all.slice(-count))}`)
+    notes.push(
+      `${encoding === 'gzip' ? '' : 'without gzip: '}${firstAndRepeated(all.slice(-count))}`,
+    )
     // A route that does not compress would send the same again.
     if (!all.some(({ result }) => result.isCompressed)) break
   }
   const reads = all.map(({ result }) => result)
-  const refusal = reads.findLast(({ status }) => status >= 400)
-  const short = reads.find((read) => read.status < 400 && !read.isCompressed && read.count < least)
-  invariant(!short, `${name} has ${short?.count} of ${least} entries: ${short?.start}`)
   const path = request.path.slice(0, SHOWN_PATH_LENGTH)
   const row = rowOf(run, `${name}: \`${request.method} ${path}\``, all)
-  const details = {
-    ...row.details,
-    tookMs: reads.map(({ tookMs }) => Math.round(tookMs)).join(' '),
-    bytes: Math.max(...reads.map(({ bytes }) => bytes)),
+  const fault = faultOf(plan, reads, least)
+  return {
+    ...row,
+    targets: [...(row.targets ?? []), ...(fault ? [fault] : [])],
+    notes: [...notes, ...(fault ? [fault.note] : [])],
+    details: {
+      ...row.details,
+      tookMs: reads.map(({ tookMs }) => Math.round(tookMs)).join(' '),
+      bytes: Math.max(...reads.map(({ bytes }) => bytes)),
+    },
   }
-  if (!refusal) return { ...row, notes, details }
-  const isMet = plan.mayRefuse && NAMES_A_LIMIT.test(refusal.start)
-  const text = plan.mayRefuse ? 'names its limit' : 'is answered'
-  const said = `refused with ${refusal.status} in ${numberText(refusal.tookMs)} ms: ${refusal.start.trim()}`
-  return { ...row, targets: [...(row.targets ?? []), { text, isMet }], notes: [said], details }
+}
+
+/** A refusal or a part of the list is no fast answer. */
+function faultOf({ mayRefuse }: Plan, reads: readonly Read[], least: number): Fault | undefined {
+  const refusal = reads.findLast(({ status }) => status >= 400)
+  if (refusal) {
+    const { status, tookMs, start } = refusal
+    return {
+      text: mayRefuse ? 'names its limit' : 'is answered',
+      isMet: mayRefuse && NAMES_A_LIMIT.test(start),
+      note: `refused with ${status} in ${numberText(tookMs)} ms: ${start.trim()}`,
+    }
+  }
+  const short = reads.find(({ isCompressed, count }) => !isCompressed && count < least)
+  return (
+    short && { text: 'is whole', isMet: false, note: `only ${short.count} of ${least} entries` }
+  )
 }
 
 /** Each version of the file has other tokens, which show when the node has read it. */

@@ -87,13 +87,21 @@ function ofNative(size: Size): Entry[] {
   const body = { type: JSON_TYPE, text: batchOf(workloadOf(size), 0, renewed) }
   const lastPart = { endsWith: '"more":false' }
   return [
-    ['services', get(`services?env=*&${page}`), each('"orders-', Math.min(services, 1_000))],
+    [
+      'services',
+      get(`services?env=*&${page}`),
+      each('"service":', Math.min(services, LIMITS.pageMax)),
+    ],
     ['search', get('instances?q=nowhere')],
     ['machine', get('instances?hostname=nowhere')],
     ['explain', get('explain?service=ordres-7&id=i-7'), each('"verdict":', 1)],
     ['prometheus', byGo('GET', `${API_BASE}/prometheus/targets`), each('"targets":', instances)],
     ['overview', get('overview'), { ...lastPart, ...each('"service":"orders-', services) }],
-    ['watch-services', get(`watch?service=${watched.join('&service=')}`), { endsWith: `"service":"${watched.at(-1)}"` }],
+    [
+      'watch-services',
+      get(`watch?service=${watched.join('&service=')}`),
+      { endsWith: `"service":"${watched.at(-1)}"` },
+    ],
     ['watch-keys', get('watch?kv=config/'), { ...lastPart, ...each('"config/orders-', keys) }],
     ['keys-page', get(`kv?${page}`), each('"config/orders-', LIMITS.pageMax)],
     ['keys-folders', get(`kv?prefix=config/&separator=/&${page}`), each('"config/orders-', 1)],

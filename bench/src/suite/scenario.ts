@@ -71,7 +71,11 @@ export function against(row: Omit<Row, 'ratio'> & { readonly theirs: Figure }): 
 }
 
 /** Our figure with its upper bound, if it has one. */
-export function atMost(value: number, most: number | undefined, unit: string): Pick<Row, 'ours' | 'targets'> {
+export function atMost(
+  value: number,
+  most: number | undefined,
+  unit: string,
+): Pick<Row, 'ours' | 'targets'> {
   const targets = most === undefined ? [] : [{ text: `≤ ${most}${unit}`, isMet: value <= most }]
   return { ours: { value, unit }, targets }
 }

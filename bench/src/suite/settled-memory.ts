@@ -12,11 +12,11 @@ const LOOKS = 10
 const EVERY_MS = 1_000
 const never = new AbortController().signal
 
-/** Takes ten seconds. */
-export async function settledMemory(node: OurNode): Promise<Memory> {
+/** Takes a second for each look. */
+export async function settledMemory(node: OurNode, looks: number = LOOKS): Promise<Memory> {
   node.collectGarbage()
   let least = await node.memory()
-  for (let look = 1; look < LOOKS; look += 1) {
+  for (let look = 1; look < looks; look += 1) {
     await systemClock.sleep(EVERY_MS, never)
     const now = await node.memory()
     least = {

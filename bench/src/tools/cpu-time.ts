@@ -54,7 +54,7 @@ export function busyShare(before: Times, after: Times): number {
 }
 
 /** Returns the CPU seconds of a process since its start (proc(5), `/proc/PID/stat`). */
-function cpuSeconds(pid: number): number {
+export function cpuSeconds(pid: number): number {
   const text = readFileSync(`/proc/${pid}/stat`, 'utf8')
   // The program name, in parentheses, may contain any character.
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ')

@@ -19,6 +19,8 @@ export interface OurNodeOptions {
   readonly http?: string
   /** Further options of `rollcall server`. */
   readonly args?: readonly string[]
+  /** Further environment variables. */
+  readonly env?: Readonly<Record<string, string>>
   /** The data folder; by default a new one that is removed at the end. */
   readonly data?: string
   /** The maximum size of the heap; by default that of Node.js. */
@@ -129,7 +131,7 @@ export function spawnOurNode(
     ...(heapMiB === undefined ? [] : [`--max-old-space-size=${heapMiB}`]),
   ]
   const args = ['server', '--id', id, '--http', http, '--data', data, ...(options.args ?? [])]
-  const env = token === undefined ? {} : { ROLLCALL_TOKEN: token }
+  const env = { ...options.env, ...(token !== undefined && { ROLLCALL_TOKEN: token }) }
   const command = options.command ?? COMMAND
   return new Child({ args: [...nodeArgs, command, ...args, ...QUIET], core, env })
 }
