@@ -10,7 +10,7 @@ import type { InstanceKey, InstanceRef, ServiceKey } from './record/instance-key
 import { DISCOVERY_SERVICE, type ProtectionAction, type ZoneView } from '@rollcall/protocol'
 import { cancel } from './writes/cancel.ts'
 import { gapOf, type Gap } from './reads/completeness.ts'
-import type { ChangeListener } from './changes/change-feed.ts'
+import type { AnyChangeListener, ChangeListener } from './changes/change-feed.ts'
 import { SHIP_WAIT_MS, SLICE_MS, TICK_MS } from './constants.ts'
 import type { Entry, ShownInstance } from './table/entry.ts'
 import { explain, type Explanation, type ExplainQuery } from './reads/explain.ts'
@@ -363,7 +363,7 @@ export class InstancePlane implements Actor {
   }
 
   /** See `ChangeFeed.subscribeAll`. */
-  subscribeAll(listener: (key: ServiceKey) => void): () => void {
+  subscribeAll(listener: AnyChangeListener): () => void {
     return this.#core.feed.subscribeAll(listener)
   }
 

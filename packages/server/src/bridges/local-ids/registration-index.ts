@@ -5,14 +5,16 @@
  * @module
  */
 
-import { CONSUL_NODE_SERVICE } from '@rollcall/protocol'
-import type {
-  InstanceKey,
-  InstancePlane,
-  ServiceKey,
-  ShownInstance,
-} from '../../instances/index.ts'
-import { hostIn, isNode, PROXY, registrationIn, type Registration } from './registration.ts'
+import type { InstanceKey, InstancePlane, ShownInstance } from '../../instances/index.ts'
+import { MultiMap } from './multi-map.ts'
+import {
+  hostIn,
+  isNode,
+  mayBeRegistration,
+  PROXY,
+  registrationIn,
+  type Registration,
+} from './registration.ts'
 
 export interface Indexed {
   readonly key: InstanceKey
@@ -28,46 +30,44 @@ export interface Indexed {
  */
 export type By = 'id' | 'check' | 'node' | 'host' | 'bare'
 
-interface Followed {
-  token: string
-  /** By zone and stored id. */
-  readonly indexed: Map<string, Indexed>
-}
+type Instances = Pick<InstancePlane, 'place' | 'serviceKeys' | 'subscribeAll' | 'snapshot'>
+type Changed = Parameters<Parameters<Instances['subscribeAll']>[0]>[1]
 
-type Instances = Pick<
-  InstancePlane,
-  'place' | 'serviceKeys' | 'subscribeAll' | 'snapshot' | 'resume' | 'revisionOf'
->
-
-const NONE: ReadonlySet<Indexed> = new Set()
-
-/** Covers the default env. Has no index and no subscription before its first use. */
+/**
+ * Covers the default env. It follows each change in the same turn of the event loop, so it grows in
+ * the slices in which a node loads its instances, and no request has to build it.
+ */
 export class RegistrationIndex {
-  readonly #instances: Instances
-  readonly #sets: Record<By, Map<string, Set<Indexed>>> = {
-    id: new Map(),
-    check: new Map(),
-    host: new Map(),
-    node: new Map(),
-    bare: new Map(),
+  readonly #sets: Record<By, MultiMap<Indexed>> = {
+    id: new MultiMap(),
+    check: new MultiMap(),
+    host: new MultiMap(),
+    node: new MultiMap(),
+    bare: new MultiMap(),
   }
-  readonly #services = new Map<string, Followed>()
-  readonly #changed = new Set<string>()
-  #hasBegun = false
+  /** By service and stored id. */
+  readonly #services = new Map<string, MultiMap<Indexed>>()
+  #changed: Changed[] = []
 
   constructor(instances: Instances) {
-    this.#instances = instances
+    const { env } = instances.place
+    for (const key of instances.serviceKeys()) {
+      if (key.env !== env) continue
+      for (const instance of instances.snapshot(key).own) this.#add(instance)
+    }
+    instances.subscribeAll((key, entry) => {
+      if (key.env === env && !entry.homeZone) this.#note(entry)
+    })
   }
 
   /** Consume the results before you await. */
   find(by: By, text: string): ReadonlySet<Indexed> {
     this.#catchUp()
-    return this.#sets[by].get(by === 'node' || by === 'bare' ? text.toLowerCase() : text) ?? NONE
+    return this.#sets[by].get(by === 'node' || by === 'bare' ? text.toLowerCase() : text)
   }
 
   /** The registration of the node itself. Nodes of two zones may each have accepted one. */
   nodeNamed(name: string): Indexed | undefined {
-    if (!this.#hasNodes) return undefined
     let first: Indexed | undefined
     for (const one of this.find('bare', name))
       if (!first || one.key.zone < first.key.zone) first = one
@@ -75,89 +75,67 @@ export class RegistrationIndex {
   }
 
   /** The registrations of all nodes. Consume them before you await. */
-  *nodes(): Iterable<Indexed> {
-    if (!this.#hasNodes) return
+  nodes(): Iterable<Indexed> {
     this.#catchUp()
-    for (const set of this.#sets.bare.values()) yield* set
+    return this.#sets.bare.values()
   }
 
   at({ service, zone, id }: InstanceKey): Indexed | undefined {
     this.#catchUp()
-    return this.#services.get(service)?.indexed.get(`${zone} ${id}`)
+    return this.#at(service, zone, id)
   }
 
-  /** Looks for nodes run in the background, and must not build an index that no request needs. */
-  get #hasNodes(): boolean {
-    const { env } = this.#instances.place
-    return this.#instances.revisionOf({ env, service: CONSUL_NODE_SERVICE }) !== undefined
+  #at(service: string, zone: string, id: string): Indexed | undefined {
+    for (const one of this.#services.get(service)?.get(id) ?? []) {
+      if (one.key.zone === zone) return one
+    }
+    return undefined
   }
 
-  #begin(): void {
-    const { env } = this.#instances.place
-    this.#hasBegun = true
-    this.#instances.subscribeAll((key) => {
-      if (key.env === env) this.#changed.add(key.service)
+  /** The plane is in the middle of a change, so the entry is indexed afterwards. */
+  #note(entry: Changed): void {
+    const mayMatter =
+      this.#services.has(entry.service.name) || mayBeRegistration(entry.record.content?.foreign)
+    if (!mayMatter || this.#changed.push(entry) > 1) return
+    queueMicrotask(() => {
+      this.#catchUp()
     })
-    for (const key of this.#instances.serviceKeys())
-      if (key.env === env) this.#changed.add(key.service)
   }
 
   #catchUp(): void {
-    if (!this.#hasBegun) this.#begin()
-    for (const service of this.#changed) {
-      this.#changed.delete(service)
-      const key = { env: this.#instances.place.env, service }
-      const { token, own } = this.#instances.snapshot(key)
-      const before = this.#services.get(service)
-      const resumed = before && this.#instances.resume(key, before.token)
-      const followed = before ?? { token, indexed: new Map<string, Indexed>() }
-      followed.token = token
-      if (resumed?.kind === 'changes') {
-        for (const entry of resumed.changes.changed.keys()) {
-          if (!entry.homeZone) this.#put(followed, entry, entry.isShown() ? entry : undefined)
-        }
-      } else {
-        for (const { key: gone } of followed.indexed.values()) this.#put(followed, gone, undefined)
-        for (const instance of own) this.#put(followed, instance, instance)
+    if (this.#changed.length === 0) return
+    const changed = this.#changed
+    this.#changed = []
+    for (const entry of changed) {
+      const before = this.#at(entry.service.name, entry.zone, entry.id)
+      if (!entry.isShown()) {
+        if (before?.instance === entry) this.#remove(before)
+      } else if (before?.instance !== entry || before.foreign !== entry.record.content.foreign) {
+        if (before) this.#remove(before)
+        this.#add(entry)
       }
-      if (followed.indexed.size === 0 && this.#isEmpty(key)) this.#services.delete(service)
-      else this.#services.set(service, followed)
     }
   }
 
-  #isEmpty(key: ServiceKey): boolean {
-    return this.#instances.snapshot(key).own[Symbol.iterator]().next().done === true
-  }
-
-  #put(
-    { indexed }: Followed,
-    { zone, id }: Pick<InstanceKey, 'zone' | 'id'>,
-    instance: ShownInstance | undefined,
-  ): void {
-    const place = `${zone} ${id}`
-    const before = indexed.get(place)
-    const foreign = instance?.record.content.foreign ?? ''
-    if (before?.instance === instance && before?.foreign === foreign) return
-    if (before) this.#unlink(before)
+  #add(instance: ShownInstance): void {
+    const { service, zone, id, record } = instance
+    const { foreign } = record.content
     const registration = registrationIn(foreign)
-    if (!instance || !registration) {
-      indexed.delete(place)
-      return
-    }
-    const key = { env: instance.service.env, service: instance.service.name, zone, id }
-    const after = { key, instance, registration, foreign }
-    indexed.set(place, after)
-    for (const [by, text] of textsOf(registration)) {
-      this.#sets[by].set(text, (this.#sets[by].get(text) ?? new Set<Indexed>()).add(after))
-    }
+    if (!registration) return
+    const key = { env: service.env, service: service.name, zone, id }
+    const indexed = { key, instance, registration, foreign }
+    const ofService = this.#services.get(service.name) ?? new MultiMap<Indexed>()
+    this.#services.set(service.name, ofService)
+    ofService.add(id, indexed)
+    for (const [by, text] of textsOf(registration)) this.#sets[by].add(text, indexed)
   }
 
-  #unlink(indexed: Indexed): void {
-    for (const [by, text] of textsOf(indexed.registration)) {
-      const set = this.#sets[by].get(text)
-      set?.delete(indexed)
-      if (set?.size === 0) this.#sets[by].delete(text)
-    }
+  #remove(indexed: Indexed): void {
+    const { service, id } = indexed.key
+    const ofService = this.#services.get(service)
+    ofService?.delete(id, indexed)
+    if (ofService?.isEmpty === true) this.#services.delete(service)
+    for (const [by, text] of textsOf(indexed.registration)) this.#sets[by].delete(text, indexed)
   }
 }
 

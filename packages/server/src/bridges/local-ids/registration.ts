@@ -69,6 +69,11 @@ export type Registration = Static<typeof Registration>
 
 let validator: Validator | undefined
 
+/** A quick test, which does not parse the fact. */
+export function mayBeRegistration(foreign: string | undefined): boolean {
+  return foreign?.startsWith('consul ') === true
+}
+
 /** Returns undefined for an instance of another protocol, and for a fact that is not valid. */
 export function registrationIn(foreign: string): Registration | undefined {
   const fields = foreignFields('consul', foreign)

@@ -34,6 +34,8 @@ export interface ServiceChanges {
 
 export type ChangeListener = (changes: ServiceChanges) => void
 
+export type AnyChangeListener = (key: ServiceKey, entry: Entry) => void
+
 interface Topic {
   readonly listeners: Set<ChangeListener>
   /** Undefined while there are no changes to deliver. */
@@ -56,7 +58,7 @@ export class ChangeFeed {
   readonly #ring: (Change | undefined)[] = []
   readonly #ringSize: number
   readonly #topics = new Map<string, Topic>()
-  readonly #ofAll = new Set<(key: ServiceKey) => void>()
+  readonly #ofAll = new Set<AnyChangeListener>()
   #revision = 0
 
   constructor({ clock, ringSize }: ChangeFeedOptions) {
@@ -77,7 +79,7 @@ export class ChangeFeed {
     entry.revision = this.#revision
     service.changed(this.#revision, this.#clock.wallMs())
     const key = { env: service.env, service: service.name }
-    for (const listener of this.#ofAll) listener(key)
+    for (const listener of this.#ofAll) listener(key, entry)
     const topic = this.#topics.get(serviceKeyText(key))
     if (!topic) return
     if (!topic.pending) topic.first = this.#revision
@@ -116,7 +118,7 @@ export class ChangeFeed {
   }
 
   /** Calls `listener` during each change of any service. It must not read the plane yet. */
-  subscribeAll(listener: (key: ServiceKey) => void): () => void {
+  subscribeAll(listener: AnyChangeListener): () => void {
     this.#ofAll.add(listener)
     return () => this.#ofAll.delete(listener)
   }

@@ -134,8 +134,8 @@ export const instances = {
     inEnvOrder([...scope.planes.instances.serviceKeys()].filter(readableBy(scope))),
   ),
   subscribeAll: services.reads(some, ({ planes, may }, listener) =>
-    planes.instances.subscribeAll((key) => {
-      if (may(service(key))) listener(key)
+    planes.instances.subscribeAll((key, entry) => {
+      if (may(service(key))) listener(key, entry)
     }),
   ),
   changedSince: services.reads(some, (scope, revision) =>
