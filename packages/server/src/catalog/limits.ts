@@ -46,6 +46,9 @@ export const MARKED_LIMITS = {
   /** Of one list, which has no pages. */
   listedKeys: 250_000,
   listedBytes: 128 * 1_024 * 1_024,
+  /** Of all lists of one transaction. */
+  allListedKeys: 1_000_000,
+  allListedBytes: 384 * 1_024 * 1_024,
   /** Deleted keys whose revisions a node remembers. */
   deletes: 100_000,
   /** Conflicts before a write is rejected. Its client has set no condition that it could check. */

@@ -36,10 +36,12 @@ export class DeletedKeys {
     return this.#revisions.get(stored) ?? 0
   }
 
-  *below(prefix: string): Generator<readonly [string, number], void, undefined> {
-    for (const entry of this.#revisions.entries(prefix)) {
-      if (!entry[0].startsWith(prefix)) return
-      yield entry
-    }
+  /** Returns the latest delete from `from` up to, but without, `to`; 0 if none is known. */
+  lastBetween(from: string, to: string): number {
+    let last = 0
+    this.#revisions.forRange(from, to, false, (_, revision) => {
+      if (revision > last) last = revision
+    })
+    return last
   }
 }

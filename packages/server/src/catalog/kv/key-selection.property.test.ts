@@ -8,7 +8,7 @@ const text = (minLength: number) => fc.string({ unit, minLength, maxLength: 3 })
 
 test('a list of a selection has exactly the selected keys of the whole list', async () => {
   await using t = await setUpCatalog()
-  const { kv } = t.catalog
+  const { kv, marked } = t.catalog
   const keys = new Set(fc.sample(text(1), { numRuns: 400, seed: 1 }))
   await Promise.all(Array.from(keys, (key) => kv.put(key, new Uint8Array())))
   const query = fc.record({ prefix: text(0), after: fc.option(text(1), { nil: undefined }) })
@@ -16,13 +16,14 @@ test('a list of a selection has exactly the selected keys of the whole list', as
     fc.property(fc.array(text(0), { maxLength: 5 }), query, (prefixes, { prefix, after }) => {
       const has = (key: string) => prefixes.filter((one) => key.startsWith(one)).length % 2 === 1
       const from = { prefix: Array.from(prefix)[1] ?? '', after }
+      const readable = new KeySelection(prefixes, has)
       const all = kv.list({ ...from, limit: 1_000 }).entries.filter(({ key }) => has(key))
-      expect(kv.list({ ...from, limit: 20, among: new KeySelection(prefixes, has) })).toMatchObject(
-        {
-          entries: all.slice(0, 20),
-          more: all.length > 20,
-        },
-      )
+      expect(kv.list({ ...from, limit: 20, among: readable })).toMatchObject({
+        entries: all.slice(0, 20),
+        more: all.length > 20,
+      })
+      const below = kv.list({ prefix, limit: 1_000 }).entries.map(({ key }) => key)
+      expect(marked.names(prefix, '', { readable })).toEqual(below.filter(has))
     }),
     { numRuns: 500 },
   )

@@ -11,6 +11,12 @@ const LAST_CODE_POINT = 0x10_ff_ff
 const BEFORE_SURROGATES = 0xd7_ff
 const AFTER_SURROGATES = 0xe0_00
 
+export interface KeyRange {
+  readonly from: string
+  /** The first key after the range; undefined if the range has no end. */
+  readonly to: string | undefined
+}
+
 export class KeySelection {
   readonly has: (key: string) => boolean
   /** Sorted. `has` is the same for all keys from one border up to the next. */
@@ -26,6 +32,14 @@ export class KeySelection {
   /** Returns where the selection continues after a key that it omits; undefined if it does not. */
   after(omitted: string): string | undefined {
     return this.#borders.find((border) => compareKeys(border, omitted) > 0 && this.has(border))
+  }
+
+  /** Returns the selected parts of all keys with a prefix, in order. */
+  rangesBelow(prefix: string): KeyRange[] {
+    const inner = this.#borders.filter((border) => border !== prefix && border.startsWith(prefix))
+    return [prefix, ...inner].flatMap((from, at) =>
+      this.has(from) ? [{ from, to: inner[at] ?? endOf(prefix) }] : [],
+    )
   }
 }
 

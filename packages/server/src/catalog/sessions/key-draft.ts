@@ -5,12 +5,16 @@
  * @module
  */
 
+import { limitExceeded } from '@rollcall/protocol/errors'
 import type { Commit, Compare, Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
 import { compareKeys } from '../engine/key-order.ts'
+import { COMMIT_LIMITS } from '../engine/limits.ts'
 import { kvKey } from '../key-schema.ts'
+import type { KeySelection } from '../kv/key-selection.ts'
+import { MARKED_LIMITS } from '../limits.ts'
 import type { ViewTables } from '../view/tables.ts'
-import { listMarked } from './marked-list.ts'
+import { listMarked, type MarkedList } from './marked-list.ts'
 import type { MarkedKey } from './mark-table.ts'
 import { aliveKey, markKey, writeFlags, writeMark } from './records.ts'
 
@@ -45,8 +49,8 @@ export interface DraftSource {
   readonly nowMs: number
   /** Whether the caller may use a living session. */
   readonly mayUse: (session: string) => boolean
-  /** Whether a list shows a key. */
-  readonly mayRead: (key: string) => boolean
+  /** The keys that a list shows. Default: all. */
+  readonly readable: KeySelection | undefined
 }
 
 /** Stands for the revision of the commit, which is not known yet. */
@@ -60,17 +64,19 @@ export function isWriteStep({ kind }: Pick<KeyStep, 'kind'>): boolean {
   return WRITES.has(kind)
 }
 
-type Outcome = readonly MarkedKey[] | StepFailure['reason']
+type Outcome = Iterable<MarkedKey> | StepFailure['reason']
 type Step<Kind> = KeyStep & { readonly kind: Kind }
 
 export class KeyDraft {
   /** The keys that each step has written, read or checked. */
-  readonly results: (readonly MarkedKey[])[] = []
+  readonly results: Iterable<MarkedKey>[] = []
   readonly failures: StepFailure[] = []
   readonly #source: DraftSource
   readonly #changed = new Map<string, MarkedKey | undefined>()
   readonly #compares = new Map<string, Compare>()
   readonly #acquired = new Set<string>()
+  #listedKeys = 0
+  #listedBytes = 0
 
   constructor(source: DraftSource, steps: readonly KeyStep[]) {
     this.#source = source
@@ -115,10 +121,9 @@ export class KeyDraft {
         this.#changed.set(step.key, undefined)
         return []
       case 'deletePrefix':
-        for (const { key } of this.#below(step.key)) this.#changed.set(key, undefined)
-        return []
+        return this.#deleteBelow(step.key)
       case 'list':
-        return this.#below(step.key, this.#source.mayRead)
+        return this.#list(step.key)
       case 'checkAbsent':
         return found ? 'exists' : []
       case 'get':
@@ -167,14 +172,38 @@ export class KeyDraft {
     return this.#changed.has(key) ? this.#changed.get(key) : stored
   }
 
-  #below(prefix: string, has: (key: string) => boolean = () => true): MarkedKey[] {
+  #list(prefix: string): Iterable<MarkedKey> {
+    const { readable } = this.#source
+    const changed = [...this.#changed]
+      .filter(([key]) => key.startsWith(prefix) && readable?.has(key) !== false)
+      .sort(([left], [right]) => compareKeys(left, right))
+    return withChanges(this.#stored(prefix, readable), changed)
+  }
+
+  #deleteBelow(prefix: string): Outcome {
+    const stored = this.#stored(prefix)
+    // The engine would refuse the commit too, but only after it has been built.
+    const { operations } = COMMIT_LIMITS
+    if (stored.size > operations) {
+      throw limitExceeded('operations in one commit', operations, stored.size)
+    }
+    for (const key of this.#changed.keys()) {
+      if (key.startsWith(prefix)) this.#changed.set(key, undefined)
+    }
+    for (const { key } of stored) this.#changed.set(key, undefined)
+    return []
+  }
+
+  #stored(prefix: string, readable?: KeySelection): MarkedList {
     const { tables, revision } = this.#source
     this.#compares.set(`*${prefix}`, { kind: 'unchanged_since', prefix: kvKey(prefix), revision })
-    const kept = listMarked(tables, prefix, (key) => has(key) && !this.#changed.has(key))
-    const written = [...this.#changed.values()].filter((entry) => entry !== undefined)
-    return [...kept, ...written.filter(({ key }) => key.startsWith(prefix) && has(key))].sort(
-      (left, right) => compareKeys(left.key, right.key),
-    )
+    const list = listMarked(tables, { prefix, readable })
+    const [keys, bytes] = [(this.#listedKeys += list.size), (this.#listedBytes += list.bytes)]
+    const { allListedKeys: keysMax, allListedBytes: bytesMax } = MARKED_LIMITS
+    if (keys > keysMax) throw limitExceeded('keys in the lists of a transaction', keysMax, keys)
+    if (bytes > bytesMax)
+      throw limitExceeded('bytes in the lists of a transaction', bytesMax, bytes)
+    return list
   }
 
   /** Also adds a compare, so that the commit fails if the session ends first. */
@@ -201,6 +230,20 @@ export class KeyDraft {
     }
     return writes
   }
+}
+
+/** Merges two sorted lists. A change without an entry is a delete. */
+function* withChanges(
+  stored: Iterable<MarkedKey>,
+  changes: readonly (readonly [string, MarkedKey | undefined])[],
+): Generator<MarkedKey, void> {
+  const changed = new Set(changes.map(([key]) => key))
+  const written = changes.flatMap(([, entry]) => entry ?? [])
+  for (const entry of stored) {
+    while (written[0] && compareKeys(written[0].key, entry.key) < 0) yield* written.splice(0, 1)
+    if (!changed.has(entry.key)) yield entry
+  }
+  yield* written
 }
 
 /** Whether a put of this content would leave the key as it is. */

@@ -1,4 +1,4 @@
-import type { Clock } from '@rollcall/runtime'
+import { compareText, type Clock } from '@rollcall/runtime'
 import type { KeyValue } from '../engine.ts'
 import { compareKeys } from '../engine/key-order.ts'
 import { FAMILY, KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
@@ -23,6 +23,8 @@ export interface Revised {
 
 type Created = Pick<KeyValue, 'createRevision'>
 
+type Marks<Kind extends 'f' | 'h'> = Pick<ReadonlyMap<string, Mark<Kind> & Revised>, 'get'>
+
 export interface Delay extends Revised {
   /**
    * The end of a lock delay, on the monotonic clock. A node counts from when it sees the record, so
@@ -44,8 +46,9 @@ export class MarkTable implements Reducer {
   hasNewDelay = false
   /** The revision of the horizon key; see `Horizon`. */
   horizon = 0
-  readonly #flags = new Map<string, Mark<'f'> & Revised>()
-  readonly #holds = new Map<string, Mark<'h'> & Revised>()
+  /** Trees, since `frozen` copies them in constant time. */
+  readonly #flags = new OrderedMap<string, Mark<'f'> & Revised>(undefined, compareText)
+  readonly #holds = new OrderedMap<string, Mark<'h'> & Revised>(undefined, compareText)
   readonly #ofHolder = new Map<string, Set<string>>()
   /** The keys whose mark names a holder. */
   readonly #locked = new OrderedMap<string, string>(undefined, compareKeys)
@@ -61,14 +64,13 @@ export class MarkTable implements Reducer {
 
   get(key: string): MarkedKey | undefined {
     const held = this.#kv.get(kvKey(key))
-    return held && this.present(held)
+    return held && present(held, this.#flags, this.#holds)
   }
 
-  present(held: HeldKey): MarkedKey {
-    const { key, value, createRevision, modRevision, lease } = presentHeld(held)
-    const flags = this.flagsOf(key, held) ?? '0'
-    const { count: lockCount = 0, holder } = ifCurrent(this.#holds.get(key), held) ?? {}
-    return { key, value, createRevision, modRevision, lease, flags, lockCount, holder }
+  /** Returns a function that presents keys with the marks that they have now. */
+  frozen(): (held: HeldKey) => MarkedKey {
+    const [flags, holds] = [this.#flags.clone(), this.#holds.clone()]
+    return (held) => present(held, flags, holds)
   }
 
   /** Returns undefined if the flags are 0. */
@@ -153,6 +155,13 @@ export class MarkTable implements Reducer {
     this.#ofHolder.set(holder, (this.#ofHolder.get(holder) ?? new Set<string>()).add(key))
     if (!this.#sessions.living(holder)) this.#sessions.toSweep.add(holder)
   }
+}
+
+function present(held: HeldKey, ofFlags: Marks<'f'>, ofHolds: Marks<'h'>): MarkedKey {
+  const { key, value, createRevision, modRevision, lease } = presentHeld(held)
+  const flags = ifCurrent(ofFlags.get(key), held)?.flags ?? '0'
+  const { count: lockCount = 0, holder } = ifCurrent(ofHolds.get(key), held) ?? {}
+  return { key, value, createRevision, modRevision, lease, flags, lockCount, holder }
 }
 
 function ifCurrent<T extends Revised>(

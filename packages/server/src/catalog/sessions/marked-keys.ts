@@ -1,7 +1,7 @@
 import { limitExceeded } from '@rollcall/protocol/errors'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { History, Signed } from '../history/history.ts'
-import { kvKey, userKey } from '../key-schema.ts'
+import { kvKey } from '../key-schema.ts'
 import type { AmongLeases } from '../leases/find-lease.ts'
 import { KV_LIMITS, MARKED_LIMITS } from '../limits.ts'
 import { Lost, untilWon } from '../concurrency/lost-races.ts'
@@ -17,21 +17,20 @@ import {
   type StepFailure,
 } from './key-draft.ts'
 import type { MarkedKey } from './mark-table.ts'
-import { heldBelow, listMarked, listNames } from './marked-list.ts'
+import { listMarked, listNames, sharedStart, storedRanges, visitBelow } from './marked-list.ts'
+import type { Below } from './marked-list.ts'
 import { writeFlags } from './records.ts'
 import { knownSession } from './sessions.ts'
 
-export interface Readable {
-  /** Lists omit the other keys. Default: all keys. */
-  readonly mayRead?: ((key: string) => boolean) | undefined
-}
+/** Lists omit the other keys. */
+export type Readable = Pick<Below, 'readable'>
 
 export interface StepsAnswer {
   readonly hasWritten: boolean
   /** If there is a failure, nothing was written. */
   readonly failures: readonly StepFailure[]
-  /** The keys of each step, if none has failed. */
-  readonly results: readonly (readonly MarkedKey[])[]
+  /** The keys of each step, if none has failed. Later writes do not change them. */
+  readonly results: readonly Iterable<MarkedKey>[]
 }
 
 type StepOptions = Signed & AmongLeases & Readable
@@ -53,14 +52,23 @@ export class MarkedKeys {
     return this.#core.tables.marks.get(key)
   }
 
-  /** Sorted. Throws `limit_exceeded`. */
-  list(prefix: string, { mayRead }: Readable = {}): MarkedKey[] {
-    return listMarked(this.#core.tables, prefix, mayRead)
+  /** Sorted. Later writes do not change the result. Throws `limit_exceeded`. */
+  list(prefix: string, { readable }: Readable = {}): Iterable<MarkedKey> {
+    return listMarked(this.#core.tables, { prefix, readable })
   }
 
   /** Returns the sorted names, each cut after the first separator that follows the prefix. */
-  names(prefix: string, separator: string, { mayRead }: Readable = {}): string[] {
-    return listNames(this.#core.tables.kv, { prefix, separator }, mayRead)
+  names(prefix: string, separator: string, { readable }: Readable = {}): string[] {
+    return listNames(this.#core.tables.kv, { prefix, readable }, separator)
+  }
+
+  /**
+   * Returns the prefix below which a write ends the wait for a list: its own, unless it is empty.
+   * Consul then watches the nearest branch of its radix tree, which has the keys that start most
+   * like the prefix.
+   */
+  watchedFor(prefix: string, { readable }: Readable = {}): string {
+    return sharedStart(this.#core.tables.kv, { prefix, readable })
   }
 
   /** Waits until all nodes use the same horizon. Call it before `changedAt` and `changedBelow`. */
@@ -82,15 +90,15 @@ export class MarkedKeys {
    * updates the index of one without keys. With a constant index, each such poll would block for
    * its whole wait, and delay the changes of the other prefixes.
    */
-  changedBelow(prefix: string, { mayRead }: Readable = {}): number {
+  changedBelow(prefix: string, { readable }: Readable = {}): number {
     const { tables, view } = this.#core
     let last = 0
-    for (const held of heldBelow(tables.kv, prefix, mayRead)) {
-      if (held.modRevision > last) last = held.modRevision
-    }
+    visitBelow(tables.kv, { prefix, readable }, ({ modRevision }) => {
+      if (modRevision > last) last = modRevision
+    })
     last = Math.max(last || view.revision, this.#horizon.revision)
-    for (const [stored, revision] of view.feed.deleted.below(kvKey(prefix))) {
-      if (revision > last && (mayRead?.(userKey(stored)) ?? true)) last = revision
+    for (const [from, to] of storedRanges({ prefix, readable })) {
+      last = Math.max(last, view.feed.deleted.lastBetween(from, to))
     }
     return last
   }
@@ -150,9 +158,7 @@ export class MarkedKeys {
     const results = draft.results.map((entries, at) => {
       const step = steps[at]
       const gone = step?.kind === 'list' ? this.#deleted(step.key, readAt, revision) : undefined
-      return entries
-        .filter(({ key, modRevision }) => modRevision === PENDING || !gone?.has(key))
-        .map((entry) => committedAt(revision, entry))
+      return committedAt(revision, entries, gone)
     })
     return { hasWritten: true, failures: [], results }
   }
@@ -160,7 +166,7 @@ export class MarkedKeys {
   /** The steps may have created a key and deleted it again, which needs no commit. */
   #answerWithoutCommit({ failures, results }: KeyDraft): StepsAnswer {
     const { revision } = this.#core.view
-    const shown = results.map((entries) => entries.map((entry) => committedAt(revision, entry)))
+    const shown = results.map((entries) => committedAt(revision, entries))
     return { hasWritten: false, failures, results: failures.length > 0 ? [] : shown }
   }
 
@@ -179,16 +185,24 @@ export class MarkedKeys {
       revision: view.revision,
       nowMs: this.#core.options.clock.monotonicMs(),
       mayUse: (id: string) => knownSession(tables, id, options) !== undefined,
-      mayRead: options.mayRead ?? (() => true),
+      readable: options.readable,
     }
     return new KeyDraft(source, steps)
   }
 }
 
-function committedAt(revision: number, entry: MarkedKey): MarkedKey {
-  if (entry.modRevision !== PENDING) return entry
-  const createRevision = entry.createRevision === PENDING ? revision : entry.createRevision
-  return { ...entry, createRevision, modRevision: revision }
+/** Gives the written keys their revision, and omits those of the others that are `gone`. */
+function* committedAt(
+  revision: number,
+  entries: Iterable<MarkedKey>,
+  gone?: ReadonlySet<string>,
+): Generator<MarkedKey, void> {
+  for (const entry of entries) {
+    if (entry.modRevision === PENDING) {
+      const createRevision = entry.createRevision === PENDING ? revision : entry.createRevision
+      yield { ...entry, createRevision, modRevision: revision }
+    } else if (gone?.has(entry.key) !== true) yield entry
+  }
 }
 
 function checkStep(step: KeyStep): void {

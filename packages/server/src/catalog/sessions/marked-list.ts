@@ -1,58 +1,103 @@
 /**
- * All keys below a prefix at one revision.
+ * All keys below a prefix at one revision. Collecting them takes about a millisecond for 50,000
+ * keys. The expensive part, presenting each, is left to the reader, which may work in slices.
  *
  * @module
  */
 
 import { limitExceeded } from '@rollcall/protocol/errors'
-import { kvKey, userKey } from '../key-schema.ts'
+import { compareKeys } from '../engine/key-order.ts'
+import { KV_PREFIX, kvKey, userKey } from '../key-schema.ts'
+import { endOf, KeySelection } from '../kv/key-selection.ts'
 import { MARKED_LIMITS } from '../limits.ts'
 import type { HeldKey, KvTable } from '../view/kv-table.ts'
 import type { ViewTables } from '../view/tables.ts'
 import type { MarkedKey } from './mark-table.ts'
 
-type KeyFilter = (key: string) => boolean
+export interface Below {
+  readonly prefix: string
+  /** Default: all keys. */
+  readonly readable?: KeySelection | undefined
+}
 
-export function* heldBelow(kv: KvTable, prefix: string, has?: KeyFilter): Generator<HeldKey, void> {
-  const stored = kvKey(prefix)
-  for (const held of kv.from(stored)) {
-    if (!held.key.startsWith(stored)) return
-    if (!has || has(userKey(held.key))) yield held
-  }
+/** Later writes do not change it. */
+export interface MarkedList extends Iterable<MarkedKey> {
+  readonly size: number
+  /** Of all names and values. */
+  readonly bytes: number
+}
+
+const ALL_KEYS = new KeySelection([], () => true)
+const KV_END = endOf(KV_PREFIX) as string
+
+/** Returns the ranges of stored keys, each with its first key and the first key after it. */
+export function storedRanges({ prefix, readable = ALL_KEYS }: Below): [string, string][] {
+  return readable
+    .rangesBelow(prefix)
+    .map(({ from, to }) => [kvKey(from), to === undefined ? KV_END : kvKey(to)])
+}
+
+export function visitBelow(kv: KvTable, below: Below, act: (held: HeldKey) => void): void {
+  for (const [from, to] of storedRanges(below)) kv.visit(from, to, act)
 }
 
 /** Throws `limit_exceeded`. */
 export function listMarked(
   { kv, marks }: Pick<ViewTables, 'kv' | 'marks'>,
-  prefix: string,
-  has?: KeyFilter,
-): MarkedKey[] {
+  below: Below,
+): MarkedList {
   const found: HeldKey[] = []
   let bytes = 0
-  for (const held of heldBelow(kv, prefix, has)) {
+  visitBelow(kv, below, (held) => {
     bytes += held.key.length + held.value.length
     checkSize(found.push(held), bytes)
+  })
+  const present = marks.frozen()
+  return {
+    size: found.length,
+    bytes,
+    *[Symbol.iterator]() {
+      for (const held of found) yield present(held)
+    },
   }
-  return found.map((held) => marks.present(held))
 }
 
 /** Cuts each key after the first separator that follows the prefix. Throws `limit_exceeded`. */
-export function listNames(
-  kv: KvTable,
-  { prefix, separator }: { readonly prefix: string; readonly separator: string },
-  has?: KeyFilter,
-): string[] {
+export function listNames(kv: KvTable, below: Below, separator: string): string[] {
   const names: string[] = []
+  const start = kvKey(below.prefix).length
   let bytes = 0
-  for (const held of heldBelow(kv, prefix, has)) {
-    const key = userKey(held.key)
-    const at = separator === '' ? -1 : key.indexOf(separator, prefix.length)
-    const name = at < 0 ? key : key.slice(0, at + separator.length)
-    if (name === names.at(-1)) continue
+  let folder: string | undefined
+  visitBelow(kv, below, ({ key }) => {
+    if (folder !== undefined && key.startsWith(folder)) return
+    const at = separator === '' ? -1 : key.indexOf(separator, start)
+    folder = at < 0 ? undefined : key.slice(0, at + separator.length)
+    const name = userKey(folder ?? key)
     bytes += name.length
     checkSize(names.push(name), bytes)
-  }
+  })
   return names
+}
+
+/** Returns the longest start of the prefix that a key has too, but at least its first folder. */
+export function sharedStart(kv: KvTable, { prefix, readable }: Below): string {
+  let shared = prefix.slice(0, prefix.indexOf('/') + 1) || prefix
+  let witness: string | undefined
+  for (const character of prefix.slice(shared.length)) {
+    const longer = shared + character
+    if (witness?.startsWith(longer) !== true) witness = firstBelow(kv, { prefix: longer, readable })
+    if (witness === undefined) break
+    shared = longer
+  }
+  return shared
+}
+
+function firstBelow(kv: KvTable, below: Below): string | undefined {
+  for (const [from, to] of storedRanges(below)) {
+    const [first] = kv.from(from)
+    if (first && compareKeys(first.key, to) < 0) return userKey(first.key)
+  }
+  return undefined
 }
 
 function checkSize(keys: number, bytes: number): void {

@@ -23,6 +23,8 @@ export class SessionTable implements Reducer {
   readonly byTie = new Map<string, Set<string>>()
   readonly #records = new Map<string, Session>()
   readonly #order = new OrderedMap<Place, Session>(undefined, comparePlaces)
+  /** A tree, since `all` copies it in constant time. */
+  readonly #living = new OrderedMap<string, Session>(undefined, compareKeys)
   readonly #leases = new Map<string, number>()
   #hasChanged = false
   #changedAt = 0
@@ -58,9 +60,9 @@ export class SessionTable implements Reducer {
     return this.#leases.get(id) ?? 0
   }
 
-  /** Unsorted. */
-  all(): Session[] {
-    return [...this.#records.values()].filter(({ id }) => this.#leases.has(id))
+  /** Returns the living sessions, sorted by id. Later changes do not affect the result. */
+  all(): Iterable<Session> {
+    return this.#living.clone().values()
   }
 
   /** Returns the living sessions after a place, sorted by name, then id. */
@@ -79,12 +81,16 @@ export class SessionTable implements Reducer {
       const record = decode(SessionRecord, value)
       if (record) this.#putRecord({ ...record, ...describedBy(record.note), id, createRevision })
     }
-    if (this.living(id)) this.toSweep.delete(id)
-    else this.toSweep.add(id)
+    const session = this.living(id)
+    if (session) {
+      this.#living.set(id, session)
+      this.toSweep.delete(id)
+    } else this.toSweep.add(id)
   }
 
   delete(stored: string): void {
     const { id, isAlive } = parseSessionKey(stored)
+    this.#living.delete(id)
     if (!isAlive) {
       this.#deleteRecord(id)
       return

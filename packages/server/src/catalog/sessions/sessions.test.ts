@@ -98,7 +98,9 @@ test('the next node releases the keys of a session that has ended while no node 
   await t.clock.advance(60_000)
   await using node = await t.another()
   await t.clock.advance(1_999)
-  expect(node.catalog.marked.list('')).toMatchObject([{ flags: '7', holder: undefined, value }])
+  expect([...node.catalog.marked.list('')]).toMatchObject([
+    { flags: '7', holder: undefined, value },
+  ])
   expect(await acquire(node.catalog, 'kept', next)).toBe('delayed')
   await t.clock.advance(1)
   expect(await stored(t)).toEqual([
@@ -125,7 +127,7 @@ test('a restore keeps flags and versions, ends all sessions, and raises every la
   await t.clock.advance(0)
   expect(marked.get('a')).toMatchObject({ flags: '7', lockCount: 1, holder: undefined })
   expect(kvHistory.of('a').versions).toHaveLength(2)
-  expect(sessions.list()).toEqual([])
+  expect([...sessions.list()]).toEqual([])
   expect(marked.changedBelow('b/')).toBeGreaterThan(before)
 })
 
@@ -154,7 +156,7 @@ test('all nodes of a cluster report the same last change, also one that started 
 test('beyond their limit, deletes are forgotten and the floor rises', () => {
   const deleted = new DeletedKeys(1, 2)
   deleted.append({ revision: 2, changes: ['k/a', 'k/b'] })
-  expect([deleted.floor, [...deleted.below('k/a')]]).toEqual([1, [['k/a', 2]]])
+  expect([deleted.floor, deleted.lastBetween('k/a', 'k/b')]).toEqual([1, 2])
   deleted.append({ revision: 3, changes: ['k/c'] })
   expect([deleted.floor, deleted.of('k/a')]).toEqual([3, 0])
 })
@@ -170,5 +172,6 @@ test('a list in a write omits a key that another node has just deleted', async (
   ])
   await t.clock.advance(0)
   t.engine.resumeWatches()
-  expect((await ended(t, applied)).results).toMatchObject([[{ key: 'a/2' }], [{ key: 'b' }]])
+  const { results } = await ended(t, applied)
+  expect(results.map((keys) => [...keys])).toMatchObject([[{ key: 'a/2' }], [{ key: 'b' }]])
 })

@@ -2,7 +2,6 @@ import { hasCode, invalidArgument, limitExceeded } from '@rollcall/protocol/erro
 import { inSlices } from '@rollcall/runtime'
 import type { CatalogCore } from '../catalog-core.ts'
 import type { Signed } from '../history/history.ts'
-import { compareKeys } from '../engine/key-order.ts'
 import type { AmongLeases, Holding } from '../leases/find-lease.ts'
 import { checkTtl } from '../leases/ttl.ts'
 import { SESSION_LIMITS } from '../limits.ts'
@@ -21,14 +20,22 @@ export interface NewSession extends Omit<SessionRecord, 'owner'> {
 
 /** Returns a live session if the caller may see it. `among` filters it as it would a lease. */
 export function knownSession(
-  { sessions, marks }: ViewTables,
+  tables: ViewTables,
   id: string,
+  how: AmongLeases,
+): Session | undefined {
+  return ifShown(tables, tables.sessions.living(id), how)
+}
+
+function ifShown(
+  { marks }: ViewTables,
+  session: Session | undefined,
   { among }: AmongLeases,
 ): Session | undefined {
-  const session = sessions.living(id)
   if (!session || !among) return session
+  const { id, owner } = session
   const holdings = () => Array.from(marks.heldBy(id), (name): Holding => ({ kind: 'key', name }))
-  return among({ name: '', kind: 'native', owner: session.owner, holdings }) ? session : undefined
+  return among({ name: '', kind: 'native', owner, holdings }) ? session : undefined
 }
 
 /** The session that holds a key. It has only its id if the caller may not see it, or it has ended. */
@@ -85,11 +92,18 @@ export class Sessions {
     return knownSession(this.#core.tables, id, how)
   }
 
-  /** Sorted by id. */
-  list(how: AmongLeases = {}): Session[] {
-    const all = this.#core.tables.sessions.all()
-    const shown = all.filter(({ id }) => this.get(id, how) !== undefined)
-    return shown.sort((left, right) => compareKeys(left.id, right.id))
+  /**
+   * Returns the sessions that live now, sorted by id. One that the filter rejects is undefined, so
+   * that a reader can pause after any step.
+   */
+  list(how: AmongLeases = {}): Iterable<Session | undefined> {
+    const { tables } = this.#core
+    const all = tables.sessions.all()
+    return {
+      *[Symbol.iterator]() {
+        for (const session of all) yield ifShown(tables, session, how)
+      },
+    }
   }
 
   /** The ids of the sessions with each tie. Some of them may have ended. */

@@ -34,7 +34,7 @@ export class KvTable implements Reducer {
    * times as fast.
    */
   #isPlain = true
-  readonly #order = new OrderedMap<string, undefined>(undefined, (left, right) =>
+  readonly #order = new OrderedMap<string, HeldKey>(undefined, (left, right) =>
     this.#compare(left, right),
   )
   /** Deleted keys that are still in the sorted list. */
@@ -52,15 +52,14 @@ export class KvTable implements Reducer {
   put(entry: KeyValue): void {
     const before = this.#entries.get(entry.key)
     if (before) this.#unlink(before)
-    else {
-      if (this.#isPlain && ABOVE_PLAIN.test(entry.key)) this.#isPlain = false
-      this.#order.set(entry.key, undefined)
-    }
+    else if (this.#isPlain && ABOVE_PLAIN.test(entry.key)) this.#isPlain = false
     // Reuse the existing string, so that there is only one copy.
     const key = before?.key ?? entry.key
     const { createRevision, modRevision, lease } = entry
     const value = packValue(entry.value)
-    this.#entries.set(key, { key, value, createRevision, modRevision, lease })
+    const held = { key, value, createRevision, modRevision, lease }
+    this.#entries.set(key, held)
+    this.#order.set(key, held)
     if (lease === 0) return
     const keys = this.#ofLease.get(lease)
     if (keys) keys.add(key)
@@ -81,8 +80,15 @@ export class KvTable implements Reducer {
   }
 
   /** Returns keys in order, starting with `from`. */
-  *from(from: string): Generator<HeldKey, void, undefined> {
-    for (const key of this.#order.keys(from)) yield this.#entries.get(key) as HeldKey
+  from(from: string): Iterable<HeldKey> {
+    return this.#order.values(from)
+  }
+
+  /** Visits the keys from `from` up to, but without, `to`. It is several times as fast as `from`. */
+  visit(from: string, to: string, act: (held: HeldKey) => void): void {
+    this.#order.forRange(from, to, false, (_, held) => {
+      act(held)
+    })
   }
 
   /** Unsorted. */

@@ -18,7 +18,7 @@ export const UNPLACED_WAIT_MS = 250
 
 export interface Reading {
   /** With the headers of its index. */
-  readonly answer: PlainAnswer
+  readonly answer: PlainAnswer | Promise<PlainAnswer>
   /** How the result relates to the index of the query. `unplaced`: the client may be ahead of this node. */
   readonly since: 'same' | 'changed' | 'unplaced'
 }
@@ -56,7 +56,7 @@ export async function answerBlocking(
     reading = watched.read()
     if (!isWoken) break
   }
-  return sendPlain(reply, reading.answer)
+  return sendPlain(reply, await reading.answer)
 }
 
 /** An error must not reach the feed of changes. The next read throws it to the request. */

@@ -22,7 +22,8 @@ export interface Named {
 export interface CatalogRead {
   /** The revision of the last change of the result. */
   index(): number
-  answer(index: number): PlainAnswer
+  /** Reads the catalog before it returns, even if it encodes the answer later. */
+  answer(index: number): PlainAnswer | Promise<PlainAnswer>
   /** See `Watched`. */
   listen(wake: () => void): () => void
 }
@@ -67,7 +68,7 @@ export function declareRead(
       const query = new Query(request)
       if (query.index !== 0) return undefined
       const read = readOf(request, query)
-      const answer = (): PlainAnswer => read.answer(read.index())
+      const answer = (): PlainAnswer | Promise<PlainAnswer> => read.answer(read.index())
       return fresh(request.operations.catalog, query)?.then(answer) ?? answer()
     },
     otherwise: async (request, reply) => {

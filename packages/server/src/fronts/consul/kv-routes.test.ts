@@ -1,6 +1,7 @@
 import { hostname } from 'node:os'
 import { gzipSync } from 'node:zlib'
-import { expect, test } from 'vitest'
+import { Slices } from '@rollcall/runtime'
+import { expect, test, vi } from 'vitest'
 import { accessText, as, setUpApp, type Answer, type AppHarness } from '../../testing/index.ts'
 
 const LOCK_FLAGS = '3304740253564472344'
@@ -104,7 +105,7 @@ test('a read blocks until its own keys change, also by a delete of an older key'
   expect((await missing.answer).status).toBe(404)
 })
 
-test('an empty list ends its wait at a write in its first folder, which Spring needs', async () => {
+test('an empty list ends its wait at a write nearby, which Spring needs', async () => {
   await using t = await setUpApp()
   await put(t, 'config/application/a')
   const { index, answer } = await blocked(t, 'kv/config/orders/?recurse')
@@ -113,6 +114,73 @@ test('an empty list ends its wait at a write in its first folder, which Spring n
   // Spring goes on with its first index.
   const again = await t.ask(`GET /v1/kv/config/orders/?recurse&wait=55s&index=${index}`)
   expect([again.status, indexOf(again) > index]).toEqual([404, true])
+})
+
+// The expected waits are those that Consul 1.7.3 ends.
+test.each([
+  ['PUT', 'application/a', ['shop/', 'audit/', 'application,prod/']],
+  ['PUT', 'orders/a', ['shop/', 'orders,prod/', 'ordinary/', 'orders/z/']],
+  ['DELETE', 'orders/a', ['shop/', 'orders,prod/', 'ordinary/', 'orders/z/']],
+  ['PUT', 'new/a', ['shop/']],
+])(
+  '%s config/%s ends the waits for empty lists that start most like it',
+  async (method, key, ended) => {
+    await using t = await setUpApp()
+    for (const one of ['application/a', 'billing/a', 'orders/a', 'orders/b'])
+      await put(t, `config/${one}`)
+    const found: string[] = []
+    const empty = ['shop/', 'audit/', 'application,prod/', 'orders,prod/', 'ordinary/', 'orders/z/']
+    for (const prefix of [...empty, 'billing/']) {
+      const { answer } = await blocked(t, `kv/config/${prefix}?recurse`)
+      void answer.then(() => found.push(prefix))
+    }
+    await t.ask(`${method} /v1/kv/config/${key}`, { body: 'new' })
+    await expect.poll(() => found.toSorted()).toEqual(ended.toSorted())
+    expect(t.waiters.count).toBe(7 - ended.length)
+  },
+)
+
+test('a long list is encoded in slices, and shows the state at its start', async () => {
+  await using t = await setUpApp()
+  const { kv, marked, sessions } = t.catalog.catalog
+  const value = Buffer.alloc(500, 'v')
+  const keys = Array.from({ length: 200 }, (_, at) => `a/${1_000 + at}`)
+  await Promise.all(keys.map((key) => marked.put(key, { value, flags: '7' })))
+  const ids = await Promise.all(keys.map(() => session(t, { Node: 'n' })))
+  const reads = () => [
+    ...['kv/a/?recurse', 'kv/a/?keys', 'session/list', 'session/node/n'].map((path) =>
+      t.ask(`GET /v1/${path}`),
+    ),
+    t.ask('PUT /v1/txn', { body: [{ KV: { Verb: 'get-tree', Key: 'a/' } }] }),
+  ]
+  const before = await Promise.all(reads())
+  expect(entriesOf(before[0]!)).toHaveLength(200)
+
+  // Each slice is over at once, and the next one waits for the clock.
+  let looks = 0
+  vi.spyOn(t.clock, 'monotonicMs').mockImplementation(() => (looks += 1) * 10)
+  const pause = vi.spyOn(Slices.prototype, 'pause')
+  const sliced = reads()
+  await expect.poll(() => pause.mock.calls.length).toBe(5)
+  pause.mockRestore()
+  await marked.put('a/1199', { value: Buffer.from('new'), flags: '8' })
+  await kv.delete('a/1198')
+  await sessions.destroy(ids.toSorted().at(-1)!)
+  const after = await t.withTurns(Promise.all(sliced))
+  expect(after.map(({ text }) => text)).toEqual(before.map(({ text }) => text))
+  expect(after.map(indexOf)).toEqual(before.map(indexOf))
+})
+
+test('a list in a transaction has the keys of earlier operations in their places', async () => {
+  await using t = await setUpApp()
+  for (const key of ['b', 'd', 'f']) await put(t, key)
+  const steps = ['set g', 'set a', 'delete d', 'set f', 'set c', 'get-tree ', 'delete-tree ']
+  const body = steps.map((step) => ({ KV: { Verb: step.split(' ')[0], Key: step.split(' ')[1] } }))
+  const results = (await t.ask('PUT /v1/txn', { body })).body['Results'] as {
+    KV: { Key: string }
+  }[]
+  expect(results.map(({ KV }) => KV.Key).join('')).toBe('gafc' + 'abcfg')
+  expect((await t.ask('GET /v1/kv/?keys')).body).toEqual([])
 })
 
 test('an index of another catalog does not block for long, nor one from before lost changes', async () => {

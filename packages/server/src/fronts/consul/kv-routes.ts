@@ -5,6 +5,7 @@
  */
 
 import { hasCode, invalidArgument } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, sendPlain } from '../../http/frequent-calls.ts'
 import type { PlainAnswer, PlainRequest } from '../../http/frequent-calls.ts'
@@ -12,6 +13,7 @@ import { oncePerRights, type Catalog, type KeyStep } from '../../operations/inde
 import { checkShared } from '../shared/separate-catalogs.ts'
 import { indexedAnswer, indexHeaders, textAnswer } from './answers.ts'
 import { declareRead, type CatalogRead, type Named } from './catalog-reads.ts'
+import { withJsonList } from './json-list.ts'
 import { keyJson, missingKey, NO, NO_BYTES, unsignedOf, YES } from './kv-shapes.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
@@ -30,7 +32,7 @@ const RAW_HEADERS = {
 interface LastList {
   name?: string
   index?: number
-  answer?: PlainAnswer | undefined
+  answer?: PlainAnswer | Promise<PlainAnswer> | undefined
 }
 
 export function addKvRoutes(api: FastifyInstance, options: ConsulOptions): void {
@@ -39,7 +41,7 @@ export function addKvRoutes(api: FastifyInstance, options: ConsulOptions): void 
     url: PATH,
     readOf: ({ operations, params: { '*': key = '' } }, query) =>
       query.has('keys') || query.has('recurse')
-        ? listRead(operations.catalog, { key, query }, lastOf(operations))
+        ? listRead(operations.catalog, { key, query, clock: options.clock }, lastOf(operations))
         : keyRead(operations.catalog, key, query),
   })
   declareFrequent<Named>(api, {
@@ -76,7 +78,11 @@ function keyRead(catalog: Catalog, key: string, query: Query): CatalogRead {
 
 function listRead(
   catalog: Catalog,
-  { key: prefix, query }: { readonly key: string; readonly query: Query },
+  {
+    key: prefix,
+    query,
+    clock,
+  }: { readonly key: string; readonly query: Query; readonly clock: Clock },
   last: LastList,
 ): CatalogRead {
   const { marked } = catalog
@@ -84,14 +90,15 @@ function listRead(
   const given = query.text('separator') || query.text('seperator')
   const separator = query.has('keys') ? given : undefined
   const nameNow = (): string => JSON.stringify([catalog.readNow()?.revision, prefix, separator])
-  const encode = (index: number): PlainAnswer => {
+  const encode = (index: number): PlainAnswer | Promise<PlainAnswer> => {
+    const isAlwaysFound = separator !== undefined && prefix === ''
+    const answer = (json: string | Buffer): PlainAnswer =>
+      json === '[]' && !isAlwaysFound ? notFound(index) : indexedAnswer(index, json)
     if (separator === undefined) {
-      const entries = marked.list(prefix).map(keyJson)
-      return entries.length === 0 ? notFound(index) : indexedAnswer(index, `[${entries.join(',')}]`)
+      return withJsonList(clock, { items: marked.list(prefix), encode: keyJson }, answer)
     }
-    const names = marked.names(prefix, separator)
-    const isMissing = names.length === 0 && prefix !== ''
-    return isMissing ? notFound(index) : indexedAnswer(index, JSON.stringify(names))
+    const items = marked.names(prefix, separator)
+    return withJsonList(clock, { items, encode: (name) => JSON.stringify(name) }, answer)
   }
   return {
     index: () => {
@@ -103,17 +110,25 @@ function listRead(
     },
     answer: (index) => {
       const isLast = last.name === nameNow() && last.index === index
-      const answer = (isLast ? last.answer : undefined) ?? encode(index)
-      if (isLast && (answer.body?.length ?? 0) <= SHARED_MAX_LENGTH) last.answer = answer
-      return answer
+      return isLast ? (last.answer ?? share(last, encode(index))) : encode(index)
     },
-    listen: (wake) => {
-      // An empty list has the index of the catalog. As in Consul, a write nearby ends its wait.
-      const mayBeEmpty = last.name !== nameNow() || last.index === catalog.readNow()?.revision
-      const folder = prefix.slice(0, prefix.indexOf('/') + 1) || prefix
-      return listenBelow(catalog, mayBeEmpty ? folder : prefix, wake)
-    },
+    listen: (wake) => listenBelow(catalog, marked.watchedFor(prefix), wake),
   }
+}
+
+/** Keeps an answer for other readers. A large one is kept only for those that arrive while it is made. */
+function share(
+  last: LastList,
+  answer: PlainAnswer | Promise<PlainAnswer>,
+): PlainAnswer | Promise<PlainAnswer> {
+  last.answer = answer
+  const forget = (): void => {
+    if (last.answer === answer) last.answer = undefined
+  }
+  Promise.resolve(answer).then(({ body = '' }) => {
+    if (body.length > SHARED_MAX_LENGTH) forget()
+  }, forget)
+  return answer
 }
 
 function listenBelow({ kv }: Catalog, prefix: string, wake: () => void): () => void {

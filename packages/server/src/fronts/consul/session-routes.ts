@@ -22,6 +22,7 @@ import { indexedAnswer, textAnswer, unsupported } from './answers.ts'
 import { declareRead, type Named } from './catalog-reads.ts'
 import { textIn } from './check-body.ts'
 import { Fields, jsonIn } from './fields.ts'
+import { withJsonList, type JsonList } from './json-list.ts'
 import { YES } from './kv-shapes.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
@@ -36,6 +37,7 @@ const DELAY_MAX_MS = 60_000
 const DELAY_SECONDS_END = 1_000
 
 type Sessions = Operations['catalog']['sessions']
+type Find = (sessions: Sessions, request: PlainRequest<Named>) => JsonList<Session | undefined>
 
 export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): void {
   const shared = { schema: HIDDEN, preHandler: mustShareCatalog }
@@ -50,10 +52,7 @@ export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): 
   const url = '/session/renew/*'
   declareFrequent<Named>(api, { method: 'PUT', url, schema: HIDDEN, takes: 'bytes', handle: renew })
 
-  const addRead = (
-    path: string,
-    find: (sessions: Sessions, request: PlainRequest<Named>) => readonly object[],
-  ): void => {
+  const addRead = (path: string, find: Find): void => {
     declareRead(api, options, {
       url: `/session/${path}`,
       readOf: (request, query) => {
@@ -61,24 +60,31 @@ export function addSessionRoutes(api: FastifyInstance, options: ConsulOptions): 
         const { sessions } = request.operations.catalog
         return {
           index: () => sessions.changedAt(),
-          answer: (index) => indexedAnswer(index, JSON.stringify(find(sessions, request))),
+          answer: (index) =>
+            withJsonList(options.clock, find(sessions, request), (json) =>
+              indexedAnswer(index, json),
+            ),
           listen: (wake) => sessions.subscribe(wake),
         }
       },
     })
   }
-  addRead('list', (sessions) => sessions.list().map(present))
-  addRead('info/*', (sessions, request) => {
-    const session = sessions.get(nameIn(request, 'session'))
-    return session ? [present(session)] : []
-  })
+  addRead('list', (sessions) => ({ items: sessions.list(), encode }))
+  addRead('info/*', (sessions, request) => ({
+    items: [sessions.get(nameIn(request, 'session'))],
+    encode,
+  }))
   addRead('node/*', (sessions, request) => {
     const name = nameIn(request, 'node name').toLowerCase()
-    return sessions
-      .list()
-      .filter(({ node }) => node.toLowerCase() === name)
-      .map(present)
+    return {
+      items: sessions.list(),
+      encode: (session) => (session?.node.toLowerCase() === name ? encode(session) : undefined),
+    }
   })
+}
+
+function encode(session: Session | undefined): string | undefined {
+  return session && JSON.stringify(present(session))
 }
 
 async function renew(request: PlainRequest<Named>): Promise<PlainAnswer> {

@@ -5,15 +5,22 @@
  */
 
 import { invalidArgument, withFlagsAsText } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { sendPlain, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
-import { isWriteStep, type KeyStep, type StepFailure } from '../../operations/index.ts'
+import {
+  isWriteStep,
+  type KeyStep,
+  type MarkedKey,
+  type StepFailure,
+} from '../../operations/index.ts'
 import { bytesOf } from '../shared/base64.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { checkShared } from '../shared/separate-catalogs.ts'
 import { unsupported } from './answers.ts'
 import { fresh } from './catalog-reads.ts'
 import { Fields, jsonIn } from './fields.ts'
+import { withJsonList } from './json-list.ts'
 import { keyJson, NO_BYTES, unsignedOf } from './kv-shapes.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
@@ -22,12 +29,12 @@ const SHOWN_MAX_LENGTH = 64
 const READ_FIELDS = ',"Index":0,"LastContact":0,"KnownLeader":true,"ConsistencyLevel":""'
 const OTHER_KINDS = ['Node', 'Service', 'Check', 'Session', 'Intention']
 
-export function addTxnRoute(api: FastifyInstance, { limits }: ConsulOptions): void {
+export function addTxnRoute(api: FastifyInstance, { limits, clock }: ConsulOptions): void {
   const route = { schema: HIDDEN, bodyLimit: limits.catalogBodyMaxBytes }
-  api.put('/txn', route, async (request, reply) => sendPlain(reply, await run(request)))
+  api.put('/txn', route, async (request, reply) => sendPlain(reply, await run(request, clock)))
 }
 
-async function run(request: PlainRequest): Promise<PlainAnswer> {
+async function run(request: PlainRequest, clock: Clock): Promise<PlainAnswer> {
   const { catalog } = request.operations
   const query = new Query(request)
   const { body } = request
@@ -43,20 +50,32 @@ async function run(request: PlainRequest): Promise<PlainAnswer> {
   if (isRead) await fresh(catalog, query)
   const { failures, results } = await catalog.marked.apply(steps)
   const errors = failures.map((one) => ({ OpIndex: one.at, What: whatOf(one, steps[one.at]) }))
-  const entries = results.flatMap((found, at) => {
-    const hasValues = steps[at]?.kind === 'get' || steps[at]?.kind === 'list'
-    return found.map((one) => `{"KV":${keyJson(hasValues ? one : { ...one, value: NO_BYTES })}}`)
-  })
-  const outcome =
-    errors.length > 0
-      ? `"Results":null,"Errors":${JSON.stringify(errors)}`
-      : `"Results":[${entries.join(',')}],"Errors":null`
   const leader = isRead && { 'x-consul-knownleader': 'true', 'x-consul-lastcontact': 0 }
   const headers = { 'content-type': JSON_TYPE, ...leader }
-  return {
-    status: errors.length > 0 ? 409 : 200,
-    headers,
-    body: `{${outcome}${isRead ? READ_FIELDS : ''}}`,
+  const end = `${isRead ? READ_FIELDS : ''}}`
+  if (errors.length > 0) {
+    return {
+      status: 409,
+      headers,
+      body: `{"Results":null,"Errors":${JSON.stringify(errors)}${end}`,
+    }
+  }
+  const list = {
+    before: '{"Results":',
+    items: shownKeys(results, steps),
+    encode: (entry: MarkedKey) => `{"KV":${keyJson(entry)}}`,
+    after: `,"Errors":null${end}`,
+  }
+  return withJsonList(clock, list, (json) => ({ status: 200, headers, body: json }))
+}
+
+function* shownKeys(
+  results: readonly Iterable<MarkedKey>[],
+  steps: readonly KeyStep[],
+): Generator<MarkedKey, void> {
+  for (const [at, found] of results.entries()) {
+    const hasValues = steps[at]?.kind === 'get' || steps[at]?.kind === 'list'
+    for (const entry of found) yield hasValues ? entry : { ...entry, value: NO_BYTES }
   }
 }
 

@@ -15,7 +15,7 @@ const { reads, writes, renews } = area('keys')
 const bySession = (): readonly Touched[] => []
 const markedOf = ({ planes }: Scope): MarkedKeys => planes.catalog.marked
 const sessionsOf = ({ planes }: Scope): Sessions => planes.catalog.sessions
-const readable = (scope: Scope) => ({ mayRead: readableKeys(scope).has })
+const readable = (scope: Scope) => ({ readable: readableKeys(scope) })
 
 export const marked = {
   agree: reads(bySession, (scope) => forReader(scope).marked.agree()),
@@ -27,6 +27,9 @@ export const marked = {
   ),
   changedBelow: reads(someBelow, (scope, prefix) =>
     markedOf(scope).changedBelow(prefix, readable(scope)),
+  ),
+  watchedFor: reads(someBelow, (scope, prefix) =>
+    markedOf(scope).watchedFor(prefix, readable(scope)),
   ),
   put: writes(itself, { signs: 2 }),
   apply: writes(
