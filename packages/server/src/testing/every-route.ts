@@ -212,6 +212,7 @@ const RAFTD = [
 const ONE = { path: { key: 'a' } }
 const CONSUL_KEYS = [
   ...['', '?recurse', '?keys'].map((query) => keys.reads(`GET /v1/kv/{key}${query}`, ONE)),
+  keys.reads('GET /v1/kv/{key}?keys&index=999999&wait=1s', { ...ONE, waits: true }),
   ...['', '?cas=1'].map((query) => keys.writes(`PUT,DELETE /v1/kv/{key}${query}`, ONE)),
   keys.writes('PUT /v1/txn', { body: [{ KV: { Verb: 'set', Key: 'a' } }] }),
   keys.writes('PUT /v1/session/create', LEASES),

@@ -1,35 +1,27 @@
 class Topic<Message> {
-  #listeners = new Set<(message: Message) => void>()
-  #isNotifying = false
+  /** In the order in which they were added, each with its number. */
+  readonly #listeners = new Map<(message: Message) => void, number>()
+  #added = 0
 
   get size(): number {
     return this.#listeners.size
   }
 
   add(listener: (message: Message) => void): void {
-    this.#own().add(listener)
+    this.#listeners.set(listener, (this.#added += 1))
   }
 
   delete(listener: (message: Message) => void): void {
-    this.#own().delete(listener)
+    this.#listeners.delete(listener)
   }
 
   /** Skips listeners that were added or removed meanwhile. */
   notify(message: Message): void {
-    this.#isNotifying = true
-    try {
-      for (const listener of this.#listeners) {
-        if (this.#listeners.has(listener)) listener(message)
-      }
-    } finally {
-      this.#isNotifying = false
+    const last = this.#added
+    for (const [listener, number] of this.#listeners) {
+      if (number > last) return
+      listener(message)
     }
-  }
-
-  /** Copies the set while it is being iterated. */
-  #own(): Set<(message: Message) => void> {
-    if (this.#isNotifying) this.#listeners = new Set(this.#listeners)
-    return this.#listeners
   }
 }
 

@@ -1,8 +1,9 @@
 import { hostname } from 'node:os'
 import { gzipSync } from 'node:zlib'
-import { Slices } from '@rollcall/runtime'
+import { inLine, Slices } from '@rollcall/runtime'
 import { expect, test, vi } from 'vitest'
 import { accessText, as, setUpApp, type Answer, type AppHarness } from '../../testing/index.ts'
+import { ENDS_PER_TURN } from '../shared/poll-waits.ts'
 
 const LOCK_FLAGS = '3304740253564472344'
 const indexOf = ({ headers }: Answer): number => Number(headers['x-consul-index'])
@@ -140,6 +141,24 @@ test.each([
   },
 )
 
+test('a write that ends many waits answers a limited number in each turn', async () => {
+  await using t = await setUpApp()
+  await put(t, 'a/x')
+  const path = `GET /v1/kv/a/?recurse&index=${indexOf(await t.ask('GET /v1/kv/a/?recurse'))}`
+  const answers = Array.from({ length: 2 * ENDS_PER_TURN + 1 }, () => t.ask(path))
+  await t.untilWaiting(answers.length)
+  await put(t, 'a/x', 'new')
+  const left = [t.waiters.count]
+  for (const _ of [1, 2]) {
+    await new Promise<void>((resolve) => {
+      inLine(t.clock, () => resolve(void left.push(t.waiters.count)))
+      t.clock.advanceNow(0)
+    })
+  }
+  expect(left).toEqual([ENDS_PER_TURN + 1, 1, 0])
+  for (const answer of await Promise.all(answers)) expect(answer.text).toContain('"bmV3"')
+})
+
 test('a long list is encoded in slices, and shows the state at its start', async () => {
   await using t = await setUpApp()
   const { kv, marked, sessions } = t.catalog.catalog
@@ -154,7 +173,7 @@ test('a long list is encoded in slices, and shows the state at its start', async
     t.ask('PUT /v1/txn', { body: [{ KV: { Verb: 'get-tree', Key: 'a/' } }] }),
   ]
   const before = await Promise.all(reads())
-  expect(entriesOf(before[0]!)).toHaveLength(200)
+  expect(entriesOf(before[0] as Answer)).toHaveLength(200)
 
   // Each slice is over at once, and the next one waits for the clock.
   let looks = 0
@@ -165,7 +184,7 @@ test('a long list is encoded in slices, and shows the state at its start', async
   pause.mockRestore()
   await marked.put('a/1199', { value: Buffer.from('new'), flags: '8' })
   await kv.delete('a/1198')
-  await sessions.destroy(ids.toSorted().at(-1)!)
+  await sessions.destroy(ids.toSorted().at(-1) ?? '')
   const after = await t.withTurns(Promise.all(sliced))
   expect(after.map(({ text }) => text)).toEqual(before.map(({ text }) => text))
   expect(after.map(indexOf)).toEqual(before.map(indexOf))
@@ -179,7 +198,7 @@ test('a list in a transaction has the keys of earlier operations in their places
   const results = (await t.ask('PUT /v1/txn', { body })).body['Results'] as {
     KV: { Key: string }
   }[]
-  expect(results.map(({ KV }) => KV.Key).join('')).toBe('gafc' + 'abcfg')
+  expect(results.map(({ KV }) => KV.Key).join('')).toBe('gafcabcfg')
   expect((await t.ask('GET /v1/kv/?keys')).body).toEqual([])
 })
 

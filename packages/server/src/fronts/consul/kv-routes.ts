@@ -31,6 +31,7 @@ const RAW_HEADERS = {
 /** The last list of callers with the same rights. A change wakes all watchers of a list in a row. */
 interface LastList {
   name?: string
+  revision?: number | undefined
   index?: number
   answer?: PlainAnswer | Promise<PlainAnswer> | undefined
 }
@@ -89,7 +90,8 @@ function listRead(
   // Consul also takes the second spelling.
   const given = query.text('separator') || query.text('seperator')
   const separator = query.has('keys') ? given : undefined
-  const nameNow = (): string => JSON.stringify([catalog.readNow()?.revision, prefix, separator])
+  const name = JSON.stringify([prefix, separator])
+  const isLast = (): boolean => last.name === name && last.revision === catalog.readNow()?.revision
   const encode = (index: number): PlainAnswer | Promise<PlainAnswer> => {
     const isAlwaysFound = separator !== undefined && prefix === ''
     const answer = (json: string | Buffer): PlainAnswer =>
@@ -102,15 +104,14 @@ function listRead(
   }
   return {
     index: () => {
-      const name = nameNow()
-      if (last.name === name && last.index !== undefined) return last.index
+      if (isLast() && last.index !== undefined) return last.index
       const index = marked.changedBelow(prefix)
-      Object.assign(last, { name, index, answer: undefined })
+      Object.assign(last, { name, revision: catalog.readNow()?.revision, index, answer: undefined })
       return index
     },
     answer: (index) => {
-      const isLast = last.name === nameNow() && last.index === index
-      return isLast ? (last.answer ?? share(last, encode(index))) : encode(index)
+      const isShared = isLast() && last.index === index
+      return isShared ? (last.answer ?? share(last, encode(index))) : encode(index)
     },
     listen: (wake) => listenBelow(catalog, marked.watchedFor(prefix), wake),
   }

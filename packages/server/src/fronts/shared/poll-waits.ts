@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
+import { inLine, type Clock } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { shuttingDown, type Waiters } from '../../http/waiters.ts'
 import { whenGone } from '../../http/when-gone.ts'
@@ -24,9 +24,16 @@ export interface Wait {
   readonly watchers: number
 }
 
+/** An answer takes about 0.1 ms. If a change ends more waits, the others end in later turns. */
+export const ENDS_PER_TURN = 100
+
 export class PollWaits {
   readonly #options: PollWaitsOptions
   #count = 0
+  /** Waits that the current change has ended. */
+  #ended = 0
+  /** The ends for later turns, in groups. */
+  readonly #later: (() => void)[][] = []
 
   constructor(options: PollWaitsOptions) {
     this.#options = options
@@ -51,15 +58,18 @@ export class PollWaits {
     const { clock, waiters } = this.#options
     return new Promise((resolve, reject) => {
       const ends: (() => void)[] = [() => (this.#count -= 1)]
-      const finish = (news?: News): void => {
+      let told: { readonly news: News } | undefined
+      const finish = (): void => {
         for (const end of ends.splice(0)) end()
-        resolve(news)
+        resolve(told?.news)
+      }
+      const tell = (news: News): void => {
+        if (told) return
+        told = { news }
+        this.#inTurn(finish)
       }
       const fail = (error: unknown): void => {
         reject(error)
-        finish()
-      }
-      const giveUp = (): void => {
         finish()
       }
       this.#count += 1
@@ -69,11 +79,28 @@ export class PollWaits {
             fail(shuttingDown())
           }, watchers),
         )
-        ends.push(listen(finish))
-        ends.push(clock.after(waitMs, giveUp), whenGone(reply.request.raw, reply.raw, giveUp))
+        ends.push(listen(tell))
+        ends.push(clock.after(waitMs, finish), whenGone(reply.request.raw, reply.raw, finish))
       } catch (error) {
         fail(error)
       }
+    })
+  }
+
+  #inTurn(end: () => void): void {
+    if (this.#ended === 0) queueMicrotask(() => (this.#ended = 0))
+    this.#ended += 1
+    if (this.#ended <= ENDS_PER_TURN) return end()
+    const group = this.#later.at(-1)
+    if (group && group.length < ENDS_PER_TURN) return void group.push(end)
+    if (this.#later.push([end]) === 1) this.#endNextGroup()
+  }
+
+  #endNextGroup(): void {
+    inLine(this.#options.clock, () => {
+      const group = this.#later.shift() ?? []
+      if (this.#later.length > 0) this.#endNextGroup()
+      for (const end of group) end()
     })
   }
 }
