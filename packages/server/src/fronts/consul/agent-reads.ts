@@ -6,58 +6,77 @@
  */
 
 import { originalName } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import { isMadeByAgent, isNode, NODE_CHECKS, type Indexed } from '../../operations/index.ts'
 import { digestOf } from '../../security/index.ts'
+import { acceptsGzip, GZIP_HEADERS } from '../shared/gzip.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
+import { longBodyOf, pieceOf, type Piece } from '../shared/pieces.ts'
+import { run, type Later, type Work } from '../shared/work.ts'
 import type { WithId } from './agent-routes.ts'
 import { agentOf } from './agent.ts'
 import { textAnswer, unsupported } from './answers.ts'
 import { entryOf } from './entry.ts'
 import type { ConsulCheck, ConsulEntry } from './entry.ts'
 import { compileFilter } from './filter.ts'
-import { HIDDEN } from './options.ts'
+import { HIDDEN, type ConsulOptions } from './options.ts'
 import { DATACENTER, Query } from './query.ts'
 import { CHECK_SHAPE, SERVICE_SHAPE } from './shapes.ts'
 
 interface Read {
   readonly request: FastifyRequest<WithId>
   readonly query: Query
+  readonly clock: Clock
 }
+
+/** Presenting a registration counts as this many steps. */
+const ENTRY_STEPS = 8
+const PIECE_LENGTH = 65_536
 
 /** The worst comes first. */
 const STATUSES = { maintenance: 503, critical: 503, warning: 429, passing: 200 } as const
 type Aggregated = keyof typeof STATUSES
 
-const HANDLERS: Readonly<Record<string, (read: Read) => PlainAnswer>> = {
-  services: listServices,
-  checks: listChecks,
-  'service/*': showService,
-  'health/service/id/*': healthById,
-  'health/service/name/*': healthByName,
+interface Health extends Pick<ConsulEntry, 'Service' | 'Checks'> {
+  readonly AggregatedStatus: Aggregated
 }
 
-export function addAgentReads(api: FastifyInstance): void {
+const HANDLERS: Readonly<Record<string, (read: Read) => Later<PlainAnswer>>> = {
+  services: (read) => run(read.clock, listServices(read)),
+  checks: (read) => run(read.clock, listChecks(read)),
+  'service/*': showService,
+  'health/service/id/*': healthById,
+  'health/service/name/*': (read) => run(read.clock, healthByName(read)),
+}
+
+export function addAgentReads(api: FastifyInstance, { clock }: ConsulOptions): void {
   for (const [path, handler] of Object.entries(HANDLERS)) {
-    api.get<WithId>(`/agent/${path}`, { schema: HIDDEN }, (request, reply) => {
-      return sendPlain(reply, handler({ request, query: new Query(request) }))
+    api.get<WithId>(`/agent/${path}`, { schema: HIDDEN }, async (request, reply) => {
+      return sendPlain(reply, await handler({ request, query: new Query(request), clock }))
     })
   }
 }
 
-function listServices(read: Read): PlainAnswer {
+function* listServices(read: Read): Work<PlainAnswer> {
   const filter = compileFilter(read.query.text('filter'), SERVICE_SHAPE)
-  const services = servicesOf(read).map((one) => presented(one).Service)
-  const pairs = services.filter((one) => filter.matches(one)).map((one) => [one.ID, one])
-  return json(Object.fromEntries(pairs))
+  const byId = new Map<string, string>()
+  yield* forEachEntry(servicesOf(read), ({ Service }) => {
+    if (filter.matches(Service)) byId.set(Service.ID, fieldOf(Service.ID, Service))
+  })
+  return yield* jsonList(read, '{}', byId.values())
 }
 
-function listChecks(read: Read): PlainAnswer {
+function* listChecks(read: Read): Work<PlainAnswer> {
   const filter = compileFilter(read.query.text('filter'), CHECK_SHAPE)
-  const checks = ownOf(read).flatMap((one) => checksOf(presented(one)))
-  const pairs = checks.filter((one) => filter.matches(one)).map((one) => [one.CheckID, one])
-  return json(Object.fromEntries(pairs))
+  const byId = new Map<string, string>()
+  yield* forEachEntry(ownOf(read), (entry) => {
+    for (const check of checksOf(entry)) {
+      if (filter.matches(check)) byId.set(check.CheckID, fieldOf(check.CheckID, check))
+    }
+  })
+  return yield* jsonList(read, '{}', byId.values())
 }
 
 function showService(read: Read): PlainAnswer {
@@ -80,36 +99,42 @@ function showService(read: Read): PlainAnswer {
 function healthById(read: Read): PlainAnswer {
   const entry = entryById(read)
   const unknown = { AggregatedStatus: 'critical', Service: null, Checks: null }
-  return healthAnswer(read, entry ? [entry] : [], entry ? healthOf(entry) : unknown)
+  const health = entry && healthOf(entry)
+  return healthAnswer(read, health ? [health.AggregatedStatus] : [], json(health ?? unknown))
 }
 
-function healthByName(read: Read): PlainAnswer {
+function* healthByName(read: Read): Work<PlainAnswer> {
   const name = read.request.params['*']
   const named = servicesOf(read).filter(({ key }) => originalName(key.service) === name)
-  const entries = named.map(presented)
-  return healthAnswer(read, entries, entries.map(healthOf))
+  const [found, items]: [Aggregated[], string[]] = [[], []]
+  yield* forEachEntry(named, (entry) => {
+    const health = healthOf(entry)
+    found.push(health.AggregatedStatus)
+    items.push(JSON.stringify(health))
+  })
+  return healthAnswer(read, found, yield* jsonList(read, '[]', items))
 }
 
-function healthAnswer(read: Read, entries: readonly ConsulEntry[], value: unknown): PlainAnswer {
-  const isKnown = entries.length > 0
-  const worst = worstOf(entries.flatMap(checksOf))
-  const [status, reason] = isKnown ? [STATUSES[worst], worst] : [404, 'not found']
+/** `found` has the status of each service. */
+function healthAnswer(read: Read, found: readonly Aggregated[], asJson: PlainAnswer): PlainAnswer {
+  const worst = worstOf(found)
+  const [status, reason] = found.length > 0 ? [STATUSES[worst], worst] : [404, 'not found']
   const { query, request } = read
   const isText =
     query.text('format') === 'text' || request.headers.accept?.startsWith('text/plain') === true
-  const { headers, body = '' } = isText ? textAnswer(status, reason) : json(value)
-  return { status, headers: { ...headers, 'x-consul-reason': reason }, body }
+  const answer = isText ? textAnswer(status, reason) : asJson
+  return { ...answer, status, headers: { ...answer.headers, 'x-consul-reason': reason } }
 }
 
-function healthOf(entry: ConsulEntry): object {
+function healthOf(entry: ConsulEntry): Health {
   const checks = checksOf(entry)
-  return { AggregatedStatus: worstOf(checks), Service: entry.Service, Checks: checks }
+  const found = checks.map(({ CheckID, Status }) =>
+    isMadeByAgent(CheckID) ? 'maintenance' : Status,
+  )
+  return { AggregatedStatus: worstOf(found), Service: entry.Service, Checks: checks }
 }
 
-function worstOf(checks: readonly ConsulCheck[]): Aggregated {
-  const found = checks.map(({ CheckID: id, Status: status }): Aggregated =>
-    isMadeByAgent(id) ? 'maintenance' : status,
-  )
+function worstOf(found: readonly Aggregated[]): Aggregated {
   return (Object.keys(STATUSES) as Aggregated[]).find((one) => found.includes(one)) ?? 'passing'
 }
 
@@ -131,12 +156,47 @@ function presented({ instance }: Indexed): ConsulEntry {
   return entryOf(instance, { datacenter: DATACENTER })
 }
 
+/** Presents the registrations as they are now, also if they change between two slices. */
+function* forEachEntry(all: readonly Indexed[], act: (entry: ConsulEntry) => void): Work {
+  const fixed = all.map(({ instance: { service, zone, id, record, revision, heldSinceMs } }) => {
+    return { service, zone, id, record, revision, heldSinceMs }
+  })
+  for (const instance of fixed) {
+    act(entryOf(instance, { datacenter: DATACENTER }))
+    yield ENTRY_STEPS
+  }
+}
+
 /** An agent does not list `serfHealth`, which its servers keep. */
 function checksOf({ Checks }: ConsulEntry): ConsulCheck[] {
   const own = Checks.filter(({ CheckID }) => CheckID !== NODE_CHECKS.alive)
-  return own.map((check) => ({ ...check, CreateIndex: 0, ModifyIndex: 0 }))
+  return own.map((check) => Object.assign(check, { CreateIndex: 0, ModifyIndex: 0 }))
 }
 
 function json(value: unknown): PlainAnswer {
   return { status: 200, headers: { 'content-type': JSON_TYPE }, body: JSON.stringify(value) }
+}
+
+function fieldOf(name: string, value: object): string {
+  return `${JSON.stringify(name)}:${JSON.stringify(value)}`
+}
+
+/** One address may have registered thousands of services, as a proxy or a mirror does. */
+function* jsonList(read: Read, brackets: '{}' | '[]', items: Iterable<string>): Work<PlainAnswer> {
+  const isGzip = acceptsGzip(read.request)
+  const pieces: Piece[] = []
+  let [text, comma] = [brackets.charAt(0), '']
+  for (const item of items) {
+    text += comma + item
+    comma = ','
+    if (text.length < PIECE_LENGTH) continue
+    pieces.push(pieceOf(text, isGzip))
+    text = ''
+    yield PIECE_LENGTH
+  }
+  text += brackets.charAt(1)
+  const headers = { 'content-type': JSON_TYPE }
+  if (pieces.length === 0) return { status: 200, headers, body: text }
+  const parts = longBodyOf([...pieces, pieceOf(text, isGzip)], { clock: read.clock, isGzip })
+  return { status: 200, headers: { ...headers, ...(isGzip && GZIP_HEADERS) }, parts }
 }

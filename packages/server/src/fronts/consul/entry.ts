@@ -104,7 +104,7 @@ const NO_SERVICE: ConsulService = {
 }
 
 export function entryOf(instance: ShownInstance, options: EntryOptions): ConsulEntry {
-  const registration = registrationIn(instance.record.content.foreign) ?? asIf(instance, options)
+  const registration = registrationOf(instance.id, instance.record.content, options.place)
   const service = serviceOf(instance, registration)
   const own = statesOf(instance, registration, service.Service)
   const states = [
@@ -131,8 +131,12 @@ export function entryOfAgent(node: NodeFields, datacenter: string): ConsulEntry 
   return { Node: nodeOf({ id: NODE_ID, ...node }, datacenter), Service: NO_SERVICE, Checks }
 }
 
+export function registrationOf(id: string, content: Content, place?: Place): Registration {
+  return registrationIn(content.foreign) ?? asIf(id, place)
+}
+
 /** The registration that an instance of another protocol would have. */
-function asIf({ id: stored }: ShownInstance, { place }: EntryOptions): Registration {
+function asIf(stored: string, place: Place | undefined): Registration {
   const id = originalName(stored)
   const address = place?.host ?? ''
   return {
@@ -168,10 +172,8 @@ function serviceOf({ service, record }: ShownInstance, registration: Registratio
     ...meta
   } = metadata
   const { id, address = '', port = 0, via } = registration
-  const tagged = {
-    ...(via !== 'catalog' && taggedAs(address, { Address: address, Port: port })),
-    ...registration.tagged,
-  }
+  const derived = via === 'catalog' ? {} : taggedAs(address, { Address: address, Port: port })
+  const tagged = Object.assign(derived, registration.tagged)
   return {
     ID: id,
     Service: originalName(service.name),
@@ -188,7 +190,8 @@ function serviceOf({ service, record }: ShownInstance, registration: Registratio
 /** The tagged addresses that an agent derives from an IP address. */
 function taggedAs<T>(address: string, value: T): Record<string, T> {
   const version = isIP(address)
-  return version === 0 ? {} : { [`lan_ipv${version}`]: value, [`wan_ipv${version}`]: value }
+  if (version === 4) return { lan_ipv4: value, wan_ipv4: value }
+  return version === 6 ? { lan_ipv6: value, wan_ipv6: value } : {}
 }
 
 /** `serfHealth`, and the copies of the other checks of the node that the record of a service has. */

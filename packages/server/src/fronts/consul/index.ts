@@ -27,7 +27,7 @@ export const consulRoutes: FastifyPluginAsync<ConsulOptions> = async (app, optio
   await app.register(
     async (api) => {
       takeBytes(api)
-      addHooks(api)
+      addHooks(api, options)
       answerFailures(api, {
         ...options,
         answer: (reply, { failure }) => sendFailure(reply, failure),
@@ -35,7 +35,7 @@ export const consulRoutes: FastifyPluginAsync<ConsulOptions> = async (app, optio
       addListRoutes(api, options)
       addStatusRoutes(api, options)
       addAgentRoutes(api)
-      addAgentReads(api)
+      addAgentReads(api, options)
       addCatalogWrites(api)
       addKvRoutes(api, options)
       addTxnRoute(api, options)
@@ -46,9 +46,9 @@ export const consulRoutes: FastifyPluginAsync<ConsulOptions> = async (app, optio
   )
 }
 
-function addHooks(api: FastifyInstance): void {
+function addHooks(api: FastifyInstance, { clock }: ConsulOptions): void {
   redirectOddSlashes(api)
-  indentOnRequest(api)
+  indentOnRequest(api, clock)
   api.addHook('onRoute', ({ config }) => {
     if (config?.frequent) config.frequent.needsHooks = (url) => isPretty(url) || hasOddSlashes(url)
   })

@@ -9,6 +9,7 @@ import type { NodeFields } from '../../operations/index.ts'
 import type { ConsulCheck } from './entry.ts'
 import { compileFilter, type Filter, type Shape } from './filter.ts'
 import { Listed, type Row } from './listed.ts'
+import type { KeptRow } from './row-parts.ts'
 import { CATALOG_SHAPE, CHECK_SHAPE, HEALTH_SHAPE, NODE_SHAPE, SERVICE_SHAPE } from './shapes.ts'
 
 /** All that a list depends on, except the instances and the caller. */
@@ -32,11 +33,23 @@ interface Kind {
   readonly shape: Shape
   /** Whether it also has nodes without a service. */
   readonly hasNodes?: true
-  /** Returns the rows for the instances of one service. */
-  rowsOf(instances: readonly Listed[], filter: Filter, name: string): Row[]
-  /** Default: an array. */
-  join?(items: readonly string[]): string
+  rowsOf(one: Listed, filter: Filter, name: string): Row[]
+  /** Returns the text before and after the items. Default: an array. */
+  frame?(heads: readonly string[]): Frame
 }
+
+type Frame = readonly [start: string, end: string]
+
+/** The JSON of rows, in the order of an answer. */
+export interface Arranged {
+  /** Those that belong to the frame. */
+  readonly heads: string[]
+  /** With `near`, one group for each distance. */
+  readonly groups: string[][]
+}
+
+/** In the catalog of one node, the key of each service starts so. Lower keys belong to the frame. */
+const ITEM = ' '
 
 export type ListPath = keyof typeof KINDS
 
@@ -44,66 +57,66 @@ const KINDS = {
   '/health/service': {
     names: 'service',
     shape: HEALTH_SHAPE,
-    rowsOf: (all, filter) =>
-      all.filter(({ entry }) => filter.matches(entry)).map((one) => one.health),
+    rowsOf: (one, filter) => (filter.matches(one.entry) ? [one.health] : []),
   },
   '/health/checks': {
     names: 'service',
     shape: CHECK_SHAPE,
-    rowsOf: (all, filter) =>
-      checksOf(all, (check) => check.ServiceID !== '' && filter.matches(check)),
+    rowsOf: (one, filter) =>
+      checksOf(one, (check) => check.ServiceID !== '' && filter.matches(check)),
   },
   '/health/node': {
     names: 'node',
     hasNodes: true,
     shape: CHECK_SHAPE,
-    rowsOf: (all, filter) => checksOf(all, (check) => filter.matches(check)),
+    rowsOf: (one, filter) => checksOf(one, (check) => filter.matches(check)),
   },
   '/health/state': {
     names: 'state',
     hasNodes: true,
     shape: CHECK_SHAPE,
-    rowsOf: (all, filter, state) =>
+    rowsOf: (one, filter, state) =>
       checksOf(
-        all,
+        one,
         (check) => (state === 'any' || check.Status === state) && filter.matches(check),
       ),
   },
   '/catalog/service': {
     names: 'service',
     shape: CATALOG_SHAPE,
-    rowsOf: (all, filter) => inCatalog(all, filter).map((one) => one.catalog),
+    rowsOf: (one, filter) => (isInCatalog(one, filter) ? [one.catalog] : []),
   },
   '/catalog/services': {
     shape: CATALOG_SHAPE,
-    rowsOf: (all, filter) => summaryOf(inCatalog(all, filter)),
-    join: (items) => `{${items.join(',')}}`,
+    // `Summaries` makes one row of all those of a service.
+    rowsOf: (of, filter) => (isInCatalog(of, filter) ? [{ key: '', json: '', of }] : []),
+    frame: () => ['{', '}'],
   },
   '/catalog/nodes': {
     hasNodes: true,
     shape: NODE_SHAPE,
-    rowsOf: (all, filter) =>
-      all.filter(({ entry }) => filter.matches(entry.Node)).map((one) => one.node),
+    rowsOf: (one, filter) => (filter.matches(one.entry.Node) ? [one.node] : []),
   },
   '/catalog/node': {
     names: 'node',
     hasNodes: true,
     shape: SERVICE_SHAPE,
-    rowsOf: (all, filter) => ofNode(all, filter, (id) => `${JSON.stringify(id)}:`),
-    join: ([node, ...services]) =>
-      node ? `{"Node":${node},"Services":{${services.join(',')}}}` : 'null',
+    rowsOf: (one, filter) => ofNode(one, filter, (id) => `${JSON.stringify(id)}:`),
+    frame: ([node]) => (node ? [`{"Node":${node},"Services":{`, '}}'] : ['null', '']),
   },
   '/catalog/node-services': {
     names: 'node',
     hasNodes: true,
     shape: SERVICE_SHAPE,
     // A node without any service has `null`, unless there is a filter. A second row starts the list.
-    rowsOf: (all, filter) => [
-      ...ofNode(all, filter, () => ''),
-      ...(all.some(({ isNode }) => !isNode || !filter.isEmpty) ? [{ key: '\0', json: '[' }] : []),
+    rowsOf: (one, filter) => [
+      ...ofNode(one, filter, () => ''),
+      ...(!one.isNode || !filter.isEmpty ? [{ key: '\0', json: '[' }] : []),
     ],
-    join: ([node = 'null', start, ...services]) =>
-      `{"Node":${node},"Services":${start ? `[${services.join(',')}]` : 'null'}}`,
+    frame: ([node = 'null', start]) => [
+      `{"Node":${node},"Services":${start ?? 'null'}`,
+      start ? ']}' : '}',
+    ],
   },
 } as const satisfies Record<string, Kind>
 
@@ -114,6 +127,8 @@ export class ListForm {
   readonly #kind: Kind
   readonly #filter: Filter
   readonly #zone: string
+  /** Empty if the order does not depend on it. */
+  readonly #near: string
 
   /** `zone` is that of this node. Throws `invalid_argument` and `limit_exceeded`. */
   constructor(selection: Selection, zone: string) {
@@ -122,14 +137,26 @@ export class ListForm {
     this.#kind = KINDS[path]
     this.#filter = compileFilter(filter, this.#kind.shape)
     this.#zone = zone
+    this.#near = this.#kind.frame ? '' : selection.near.toLowerCase()
     if (this.#kind.names === 'state' && !['any', ...CHECK_STATUSES].includes(name)) {
       throw invalidArgument(`The state must be any, ${CHECK_STATUSES.join(', ')}.`)
     }
   }
 
+  get isSummary(): boolean {
+    return this.#selection.path === '/catalog/services'
+  }
+
+  /** Whether it may omit most of the instances that it is made from. */
+  get isSelective(): boolean {
+    const { name, tags, isPassing, nodeMeta, filter } = this.#selection
+    const isOfState = this.#kind.names === 'state' && name !== 'any'
+    return isOfState || isPassing || tags.length + nodeMeta.length + filter.length > 0
+  }
+
   /** The order for `near` depends on the zone of the node, and the rows of services have more than their text. */
   get isHashedAsSent(): boolean {
-    return this.#selection.near === '' && this.#selection.path !== '/catalog/services'
+    return this.#selection.near === '' && !this.isSummary
   }
 
   /** Begins a round of calls of `rowsOf`, which share the limit of the filter. */
@@ -137,39 +164,45 @@ export class ListForm {
     this.#filter.reset()
   }
 
-  rowsOf(instances: readonly Listed[]): Row[] {
+  rowsOf(one: Listed): Row[] {
     const { name, tags, isPassing, nodeMeta } = this.#selection
-    const node = this.#kind.names === 'node' ? name.toLowerCase() : undefined
-    const wanted = tags.map((tag) => tag.toLowerCase())
-    const selected = instances.filter(
-      ({ isNode, entry: { Node, Service, Checks } }) =>
-        (!isNode || this.#kind.hasNodes === true) &&
-        (node === undefined || Node.Node.toLowerCase() === node) &&
-        (!isPassing || Checks.every(({ Status }) => Status === 'passing')) &&
-        wanted.every((tag) => Service.Tags.some((own) => own.toLowerCase() === tag)) &&
-        nodeMeta.every((pair) => hasPair(Node.Meta ?? {}, pair)),
-    )
-    return this.#kind.rowsOf(selected, this.#filter, name)
+    const { Node, Service, Checks } = one.entry
+    const isSelected =
+      (!one.isNode || this.#kind.hasNodes === true) &&
+      (this.#kind.names !== 'node' || Node.Node.toLowerCase() === name.toLowerCase()) &&
+      (!isPassing || Checks.every(({ Status }) => Status === 'passing')) &&
+      tags.every((tag) => Service.Tags.some((own) => own.toLowerCase() === tag.toLowerCase())) &&
+      nodeMeta.every((pair) => hasPair(Node.Meta ?? {}, pair))
+    return isSelected ? this.#kind.rowsOf(one, this.#filter, name) : []
   }
 
   rowsOfAgent(): Row[] {
     const { agent } = this.#selection
-    return agent ? this.rowsOf([Listed.ofAgent(agent, this.#zone)]) : []
+    return agent ? this.rowsOf(Listed.ofAgent(agent, this.#zone)) : []
   }
 
-  /** Takes ordered rows. */
-  encode(rows: readonly Row[]): string {
-    const items = this.#nearFirst(rows).map(({ json }) => json)
-    return this.#kind.join?.(items) ?? `[${items.join(',')}]`
+  /** Returns what a list must keep of a row. */
+  kept({ key, json, unsent = '', of }: Row, count: number): KeptRow {
+    const placed = this.#near === '' ? undefined : of
+    const isNear = placed?.entry.Node.Node.toLowerCase() === this.#near
+    const zone = placed?.zone ?? ''
+    return { key, rank: of?.rank ?? 0, json, unsent, zone, isNear, count, hash: 0 }
   }
 
-  #nearFirst(rows: readonly Row[]): readonly Row[] {
-    const near = this.#selection.near.toLowerCase()
-    if (near === '' || this.#kind.join) return rows
-    const isOn = ({ of }: Row): boolean => of?.entry.Node.Node.toLowerCase() === near
-    const zone = rows.find(isOn)?.of?.zone ?? this.#zone
-    const distanceOf = (row: Row): number => (isOn(row) ? 0 : 1 + Number(row.of?.zone !== zone))
-    return rows.toSorted((a, b) => distanceOf(a) - distanceOf(b))
+  /** Takes ordered rows. `zone` is that of the node of `near`, if the list has it. */
+  arranged(rows: readonly KeptRow[], zone: string = this.#zone): Arranged {
+    const hasHeads = this.#kind.names === 'node' && this.#kind.frame !== undefined
+    const arranged: Arranged = { heads: [], groups: [[], [], []] }
+    for (const row of rows) {
+      const distance = this.#near === '' || row.isNear ? 0 : 1 + Number(row.zone !== zone)
+      if (hasHeads && row.key < ITEM) arranged.heads.push(row.json)
+      else arranged.groups[distance]?.push(row.json)
+    }
+    return arranged
+  }
+
+  frame(heads: readonly string[]): Frame {
+    return this.#kind.frame?.(heads) ?? ['[', ']']
   }
 }
 
@@ -178,37 +211,19 @@ function hasPair(meta: Readonly<Record<string, string>>, pair: string): boolean 
   return meta[key] === value.join(':')
 }
 
-function checksOf(all: readonly Listed[], fits: (check: ConsulCheck) => boolean): Row[] {
-  return all.flatMap(({ checks }) => checks.filter(({ check }) => fits(check)))
+function checksOf(one: Listed, fits: (check: ConsulCheck) => boolean): Row[] {
+  return one.entry.Checks.filter(fits).map((check) => one.rowOf(check))
 }
 
-function inCatalog(all: readonly Listed[], filter: Filter): readonly Listed[] {
-  return filter.isEmpty ? all : all.filter(({ flat }) => filter.matches(flat))
-}
-
-/** Clients take a new index of this list as the sign that any registration has changed. */
-function summaryOf(all: readonly Listed[]): Row[] {
-  const key = all[0]?.entry.Service.Service
-  if (key === undefined) return []
-  const tags = new Set<string>()
-  let sum = 0
-  for (const { entry, fingerprint } of all) {
-    for (const tag of entry.Service.Tags) tags.add(tag)
-    sum += fingerprint
-  }
-  const json = `${JSON.stringify(key)}:${JSON.stringify([...tags].sort())}`
-  return [{ key, json, unsent: String(sum) }]
+function isInCatalog(one: Listed, filter: Filter): boolean {
+  return filter.isEmpty || filter.matches(one.flat)
 }
 
 /** The node comes first, also if the filter leaves none of its services. */
-function ofNode(all: readonly Listed[], filter: Filter, before: (id: string) => string): Row[] {
-  return all.flatMap((of) => {
-    const { Service } = of.entry
-    const key = ` ${Service.ID}`
-    const json = (): string => before(Service.ID) + JSON.stringify(of.service)
-    return [
-      { ...of.node, key: '' },
-      ...(!of.isNode && filter.matches(Service) ? [{ key, json: json(), of }] : []),
-    ]
-  })
+function ofNode(of: Listed, filter: Filter, before: (id: string) => string): Row[] {
+  const { Service } = of.entry
+  const node = { key: '', json: of.node.json, of }
+  if (of.isNode || !filter.matches(Service)) return [node]
+  const json = before(Service.ID) + JSON.stringify(of.service)
+  return [node, { key: ITEM + Service.ID, json, of }]
 }

@@ -4,19 +4,22 @@
  * @module
  */
 
-import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { invalidArgument } from '@rollcall/protocol'
 import { pause } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { declareFrequent, sendPlain, type PlainRequest } from '../../http/frequent-calls.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { nameIn } from '../shared/foreign-names.ts'
 import { acceptsGzip } from '../shared/gzip.ts'
+import { andThen } from '../shared/work.ts'
 import { agentNamed } from './agent.ts'
 import { indexedAnswer } from './answers.ts'
-import { answerBlocking, type Reading } from './blocking.ts'
-import { place, type ListState } from './content-index.ts'
+import { answerBlocking } from './blocking.ts'
+import { ListAnswers } from './list-answers.ts'
 import { LIST_KINDS, type ListPath } from './list-forms.ts'
-import { Lists, toList, type Wanted } from './lists.ts'
+import { ListReader, type Asked } from './list-reader.ts'
+import { toList } from './list-sources.ts'
+import { Lists } from './lists.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
 
@@ -28,13 +31,10 @@ interface Named {
   readonly Params: { readonly '*'?: string }
 }
 
-interface Asked extends Wanted {
-  readonly query: Query
-  readonly takesGzip: boolean
-}
-
 export function addListRoutes(api: FastifyInstance, options: ConsulOptions): void {
-  const lists = new Lists(options.clock)
+  const { clock } = options
+  const lists = new Lists(clock)
+  const caches = { lists, answers: new ListAnswers(clock), clock }
 
   for (const path of Object.keys(LIST_KINDS) as ListPath[]) {
     const isBlind = ({ operations }: PlainRequest): boolean =>
@@ -46,21 +46,36 @@ export function addListRoutes(api: FastifyInstance, options: ConsulOptions): voi
       handle(request) {
         const asked = askedIn(request, path)
         if (isBlind(request)) return asked.query.index === 0 ? NO_SERVICES : undefined
-        if (asked.query.index > 0 && lists.restMsOf(asked) > 0) return undefined
-        const reading = readerOf(lists, asked)()
+        if (asked.query.index === 0) {
+          return andThen(ListReader.open(caches, asked), (reader) => reader.current().answer)
+        }
+        if (lists.restMsOf(asked, 'new') > 0) return undefined
+        const reader = ListReader.open(caches, asked)
+        if (reader instanceof Promise) {
+          // `otherwise` shares this update, and gets its error.
+          reader.catch(() => undefined)
+          return undefined
+        }
+        const reading = reader.current()
         return reading.since === 'changed' ? reading.answer : undefined
       },
       async otherwise(request, reply) {
         const asked = askedIn(request, path)
         const { index, waitMs } = asked.query
-        const restMs = Math.min(waitMs, isBlind(request) ? BLIND_WAIT_MS : lists.restMsOf(asked))
+        const restMs = Math.min(
+          waitMs,
+          isBlind(request) ? BLIND_WAIT_MS : lists.restMsOf(asked, 'new'),
+        )
         if (restMs > 0) await delayAnswer(reply, options, restMs)
         if (isBlind(request)) return sendPlain(reply, NO_SERVICES)
+        const reader = await ListReader.open(caches, asked)
+        // A client that has left in the meantime must not take the place of a watcher.
+        const leftMs = request.socket.destroyed ? 0 : waitMs - restMs
         return answerBlocking(reply, options, {
-          query: { index, waitMs: waitMs - restMs },
-          read: readerOf(lists, asked),
-          listen: (wake) => request.operations.instances.names.listen(asked.service, wake),
-        })
+          query: { index, waitMs: leftMs },
+          read: () => reader.read(),
+          listen: (wake) => reader.listen(wake),
+        }).finally(() => reader.close())
       },
     })
   }
@@ -84,40 +99,8 @@ function askedIn(request: PlainRequest<Named>, path: ListPath): Asked {
   }
   const service = names === 'service' ? nameIn('The name of the service', name) : undefined
   const { operations } = request
-  return { operations, selection, service, query, takesGzip: acceptsGzip(request) }
-}
-
-function readerOf(lists: Lists, asked: Asked): () => Reading {
-  const { operations, query, service, takesGzip } = asked
-  /** The state that the client has, once this request has seen it. */
-  let known: ListState | undefined
-  return () => {
-    const list = lists.get(asked)
-    const { since, index } = place(
-      query.index,
-      list.state,
-      known && known.digest !== list.state.digest,
-    )
-    if (since === 'same') known = list.state
-    else {
-      // A client that asks for one service without an index may have nothing else to call.
-      const isUseful = query.index === 0 && service !== undefined && !list.isEmpty
-      if (!isUseful) checkComplete(operations.instances.gapToPeers)
-    }
-    return {
-      since,
-      get answer() {
-        return list.answer(index, takesGzip)
-      },
-    }
-  }
-}
-
-/** Clients keep their list after an error. */
-function checkComplete(gap: string | undefined): void {
-  if (gap === undefined) return
-  const message = `This node may lack instances, because it is ${gap}; ask another node, or try again.`
-  throw new RegistryError('unavailable', message, { details: { reason: gap } })
+  const id = operations.caller.rights.digest + JSON.stringify(selection)
+  return { id, operations, selection, service, query, takesGzip: acceptsGzip(request) }
 }
 
 function delayAnswer(reply: FastifyReply, { clock }: ConsulOptions, ms: number): Promise<void> {

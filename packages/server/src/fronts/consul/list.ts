@@ -1,132 +1,221 @@
 /**
- * One list, for all callers with the same rights. It keeps the rows of each service, so a change
- * costs only the instances of that service, unless it changes the list.
+ * One list, for all callers with the same rights. An update costs only the instances that have
+ * changed, and the parts in which their rows are.
  *
  * @module
  */
 
-import type { PlainAnswer } from '../../http/frequent-calls.ts'
+import { isLoopbackAddress, RegistryError } from '@rollcall/protocol'
+import { compareText, type Clock } from '@rollcall/runtime'
 import type { ShownInstance } from '../../operations/index.ts'
-import { gzipNow, VARY } from '../shared/gzip.ts'
-import { indexedAnswer } from './answers.ts'
-import { stateOf, type ListState } from './content-index.ts'
+import { sorted, type Work } from '../shared/work.ts'
+import { editionOf, type Edition } from './edition.ts'
 import type { ListForm } from './list-forms.ts'
-import type { Listed, Row } from './listed.ts'
+import { ListMembers, type Change, type LiveRecord, type Search } from './list-members.ts'
+import { Listed, nodeNameOf, type Row } from './listed.ts'
+import { edited, type KeptRow, type Part } from './row-parts.ts'
+import { Summaries } from './summaries.ts'
 
-/** The instances of a service. */
-export interface Source {
-  readonly listed: readonly Listed[]
-  /** Those whose address depends on the caller. */
-  readonly local: readonly ShownInstance[]
+/** About 200 MB as plain text. The list of the names of services has no limit. */
+const INSTANCES_MAX = 200_000
+
+/** The limit for the patterns of a filter holds for this many instances together. */
+const INSTANCES_PER_FILTER_LIMIT = 10_000
+/** Measured. */
+const LIST_BYTES = 3_072
+const PART_BYTES = 1_024
+const LOCAL_BYTES = 150
+/** Making the rows of an instance counts as this many steps. */
+const INSTANCE_STEPS = 8
+/**
+ * Edits are packed when there are this many: at the end of a node, or also within one. With a higher
+ * minimum, their text outlives the young generation of the heap.
+ */
+const EDITS_MIN = 256
+const EDITS_MAX = 16_384
+
+/** An instance whose address depends on the caller. */
+export interface Local {
+  readonly instance: ShownInstance
+  readonly record: LiveRecord
 }
 
-export interface Sources {
-  /** Undefined for a service that the list does not show. */
-  revisionOf(service: string): number | undefined
-  read(service: string): Source
-}
-
-interface Part extends Pick<Source, 'local'> {
+export interface Update extends Omit<Search, 'since'> {
+  /** The revision of the plane when the update begins. */
   readonly revision: number
-  readonly rows: readonly Row[]
+  /** The addresses of a local instance in this list. Default: all. */
+  readonly offered: ((local: Local) => readonly string[]) | undefined
 }
-
-/** Measured with empty lists, and with services that have no row. */
-const LIST_BYTES = 2_048
-const PART_BYTES = 200
 
 export class List {
-  /** The revision of the plane that it reflects. */
-  revision: number | undefined
-  state: ListState = { digest: '', index: 0 }
-  isEmpty = true
-  /** Blocking queries do not update it before this monotonic time. */
-  restsUntilMs = 0
-  local: readonly ShownInstance[] = []
+  /** It has all changes of the plane up to this revision; -1 before the first update. */
+  revision = -1
+  local: readonly Local[] = []
   readonly #form: ListForm
-  readonly #parts = new Map<string, Part>()
-  #isOutdated = true
-  #body = Buffer.alloc(0)
-  #plain: PlainAnswer | undefined
-  #gzipped: PlainAnswer | undefined
+  readonly #clock: Clock
+  readonly #members = new ListMembers()
+  readonly #locals = new Map<ShownInstance, Local>()
+  readonly #summaries: Summaries | undefined
+  #parts: readonly Part[] = []
+  #edits: KeptRow[] = []
+  #edition: Edition | undefined
+  #hasOtherLocals = false
+  #filtered = 0
 
-  constructor(form: ListForm) {
+  constructor(form: ListForm, clock: Clock) {
     this.#form = form
+    this.#clock = clock
+    this.#summaries = form.isSummary ? new Summaries() : undefined
+    this.#edit(form.rowsOfAgent(), 1)
   }
 
-  /** The body also exists compressed, and with its head. */
+  /** The result of the last complete update. */
+  get edition(): Edition {
+    return this.#edition as Edition
+  }
+
   get bytes(): number {
-    return LIST_BYTES + PART_BYTES * this.#parts.size + 3 * this.#body.length
+    const parts = this.#parts.reduce((sum, { bytes }) => sum + PART_BYTES + bytes.length, 0)
+    const members = this.#members.bytes * (this.#summaries ? 2 : 1)
+    return LIST_BYTES + parts + members + LOCAL_BYTES * this.#locals.size
   }
 
   get services(): Iterable<string> {
-    return this.#parts.keys()
+    return this.#members.services
   }
 
-  /** Reads these services again. Throws `limit_exceeded`, and can then be repeated. */
-  update(services: Iterable<string>, sources: Sources, wallMs: number): void {
-    this.#form.begin()
-    for (const service of services) {
-      const revision = sources.revisionOf(service)
-      const before = this.#parts.get(service)
-      if (revision === before?.revision) continue
-      const { listed = [], local = [] } = revision === undefined ? {} : sources.read(service)
-      const rows = this.#form.rowsOf(listed).sort(byKey)
-      if (revision === undefined || listed.length + local.length === 0) this.#parts.delete(service)
-      else this.#parts.set(service, { revision, rows, local })
-      this.#isOutdated ||=
-        !areSame(rows, before?.rows ?? []) || local.length + (before?.local.length ?? 0) > 0
-    }
-    if (this.#isOutdated) this.#encode(wallMs)
-  }
-
-  answer(index: number, takesGzip: boolean): PlainAnswer {
-    const plain = (this.#plain ??= {
-      ...indexedAnswer(this.state.index, this.#body),
-      isShared: true,
+  /** One update at a time. Throws `limit_exceeded`, after which the list is unusable. */
+  *update(update: Update): Work {
+    const { services, sources, offered } = update
+    const parts = this.#parts
+    this.#filtered = 0
+    const showsAll = this.revision < 0 && !this.#summaries && !this.#form.isSelective
+    const found = yield* this.#members.changesIn({
+      services,
+      sources,
+      since: this.revision,
+      admit: (count) => {
+        if (showsAll && count > INSTANCES_MAX) throw tooLong()
+        return update.admit(count)
+      },
     })
-    const shared = takesGzip ? (this.#gzipped ??= compressed(plain, this.#body)) : plain
-    if (index === this.state.index) return shared
-    return { ...shared, headers: { ...shared.headers, 'x-consul-index': index }, isShared: false }
+    const changes = this.#summaries ? found : yield* this.#withinLimit(found)
+    if (this.#summaries) yield* this.#sumUp(this.#summaries, changes, offered)
+    else yield* this.#editByNode(changes, offered)
+    yield* this.#pack()
+    if (!this.#edition || this.#parts !== parts) {
+      const wallMs = this.#clock.wallMs()
+      const content = { form: this.#form, parts: this.#parts }
+      this.#edition = yield* editionOf(content, wallMs, this.#edition)
+    }
+    if (this.#hasOtherLocals) this.local = [...this.#locals.values()]
+    this.#hasOtherLocals = false
+    this.revision = update.revision
   }
 
-  #encode(wallMs: number): void {
-    const parts = [...this.#parts.values()]
-    const found = parts.flatMap(({ rows }) => rows)
-    const all = [...found, ...this.#form.rowsOfAgent()].sort(byKey)
-    const rows = all.filter(({ key }, at) => key !== all[at - 1]?.key)
-    const body = Buffer.from(this.#form.encode(rows))
-    const content = this.#form.isHashedAsSent
-      ? body
-      : rows.map(({ json, unsent = '' }) => json + unsent).join('\n')
-    const state = stateOf(content, wallMs, this.state)
-    this.local = parts.flatMap(({ local }) => local)
-    this.#isOutdated = false
-    if (state === this.state) return
-    this.state = state
-    this.isEmpty = rows.length === 0
-    this.#body = body
-    this.#plain = undefined
-    this.#gzipped = undefined
+  /** Refuses a list that would be too long, before it has taken memory. */
+  *#withinLimit(changes: readonly Change[]): Work<readonly Change[]> {
+    if (changes.length <= INSTANCES_MAX) return changes
+    const relevant: Change[] = []
+    let added = 0
+    for (const change of changes) {
+      const { instance, record } = change
+      if (this.#members.has(instance)) relevant.push(change)
+      else if (record && (isLocal(record) || this.#rowsOf(instance, record).length > 0)) {
+        relevant.push(change)
+        if ((added += 1) > INSTANCES_MAX) throw tooLong()
+      }
+      yield INSTANCE_STEPS
+    }
+    return relevant
+  }
+
+  /** Rows are ordered by node. Made in that order, they are packed once, and few exist as text. */
+  *#editByNode(changes: readonly Change[], offered: Update['offered']): Work {
+    const placed: (Change & { readonly node: string })[] = []
+    for (const { instance, record } of changes) {
+      const known = record ?? this.#members.recordOf(instance)
+      placed.push({ instance, record, node: known ? nodeNameOf(instance, known) : '' })
+      yield 1
+    }
+    let last = ''
+    for (const change of yield* sorted(placed, byNode)) {
+      if (this.#edits.length >= (change.node === last ? EDITS_MAX : EDITS_MIN)) yield* this.#pack()
+      last = change.node
+      const [before, after] = this.#replace(change, offered)
+      this.#edit(before, -1)
+      this.#edit(after, 1)
+      yield INSTANCE_STEPS
+    }
+    if (this.#members.count > INSTANCES_MAX) throw tooLong()
+  }
+
+  *#sumUp(summaries: Summaries, changes: readonly Change[], offered: Update['offered']): Work {
+    for (const change of changes) {
+      const { name } = change.instance.service
+      const [[before], [after]] = this.#replace(change, offered)
+      if (before?.of) summaries.count(name, before.of, -1)
+      if (after?.of) summaries.count(name, after.of, 1)
+      yield INSTANCE_STEPS
+    }
+    for (const [before, after] of summaries.takeChanges()) {
+      this.#edit(before, -1)
+      this.#edit(after, 1)
+      if (this.#edits.length >= EDITS_MAX) yield* this.#pack()
+      yield INSTANCE_STEPS
+    }
+  }
+
+  /** Returns the earlier and the new rows of the instance. */
+  #replace({ instance, record }: Change, offered: Update['offered']): [Row[], Row[]] {
+    const known = this.#members.recordOf(instance)
+    const before = known ? this.#rowsOf(instance, known) : []
+    const local = record && isLocal(record) ? { instance, record } : undefined
+    if (this.#locals.delete(instance) || local) this.#hasOtherLocals = true
+    if (local) this.#locals.set(instance, local)
+    const shown = local && offered ? withAddresses(local.record, offered(local)) : record
+    const after = shown ? this.#rowsOf(instance, shown) : []
+    if (after.length > 0) this.#members.set(instance, shown)
+    // It stays a member, so that the list notices its end.
+    else if (local) this.#members.set(instance, undefined)
+    else this.#members.delete(instance)
+    return [before, after]
+  }
+
+  #rowsOf(instance: ShownInstance, record: LiveRecord): Row[] {
+    if (this.#filtered % INSTANCES_PER_FILTER_LIMIT === 0) this.#form.begin()
+    this.#filtered += 1
+    return this.#form.rowsOf(Listed.of(instance, record))
+  }
+
+  #edit(rows: readonly Row[], count: number): void {
+    for (const row of rows) this.#edits.push(this.#form.kept(row, count))
+  }
+
+  *#pack(): Work {
+    const edits = this.#edits
+    this.#edits = []
+    this.#parts = yield* edited(this.#parts, edits)
   }
 }
 
-/** Among rows with one key, all nodes choose the same. */
-function byKey(a: Row, b: Row): number {
-  if (a.key !== b.key) return a.key < b.key ? -1 : 1
-  const age = (a.of?.rank ?? 0) - (b.of?.rank ?? 0)
-  if (age !== 0) return age
-  return a.json === b.json ? 0 : Number(a.json > b.json) * 2 - 1
+/** Returns undefined if no address is left. */
+function withAddresses(record: LiveRecord, addresses: readonly string[]): LiveRecord | undefined {
+  if (addresses === record.content.addresses) return record
+  return addresses.length > 0 ? { ...record, content: { ...record.content, addresses } } : undefined
 }
 
-function areSame(rows: readonly Row[], others: readonly Row[]): boolean {
-  const isSame = ({ json, unsent }: Row, at: number): boolean =>
-    json === others[at]?.json && unsent === others[at].unsent
-  return rows.length === others.length && rows.every(isSame)
+/** Consul returns the address of its own registrations to everybody. */
+export function isLocal({ content: { addresses, foreign } }: LiveRecord): boolean {
+  return !foreign.startsWith('consul ') && addresses.some(isLoopbackAddress)
 }
 
-function compressed(plain: PlainAnswer, json: Buffer): PlainAnswer {
-  const body = gzipNow(json)
-  if (!body) return plain
-  return { ...plain, headers: { ...plain.headers, 'content-encoding': 'gzip', vary: VARY }, body }
+function byNode(a: Change & { readonly node: string }, b: typeof a): number {
+  return compareText(a.node, b.node) || compareText(a.instance.id, b.instance.id)
+}
+
+function tooLong(): RegistryError {
+  const details = { what: 'instances in a list of Consul', limit: INSTANCES_MAX }
+  const message = `The limit for ${details.what} is ${INSTANCES_MAX}, and this list has more. Ask for one service or one state, or add a filter.`
+  return new RegistryError('limit_exceeded', message, { details })
 }

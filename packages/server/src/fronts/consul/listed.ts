@@ -1,6 +1,6 @@
 /**
- * An instance in the forms of the catalog and of the health API, each encoded once per change. They
- * contain nothing that differs between nodes, since the index is a hash of them.
+ * An instance in the forms of the catalog and of the health API. They contain nothing that differs
+ * between nodes, since the index is a hash of them. A list keeps the rows, but never these objects.
  *
  * @module
  */
@@ -13,7 +13,13 @@ import {
   type NodeFields,
   type ShownInstance,
 } from '../../operations/index.ts'
-import { entryOf, entryOfAgent, type ConsulCheck, type ConsulEntry } from './entry.ts'
+import {
+  entryOf,
+  entryOfAgent,
+  registrationOf,
+  type ConsulCheck,
+  type ConsulEntry,
+} from './entry.ts'
 import { DATACENTER } from './query.ts'
 
 /** An item of a list. */
@@ -31,40 +37,36 @@ export interface Row {
 const NODE_INDEXES = { CreateIndex: 1, ModifyIndex: 1 }
 /** Nothing is part of a mesh. */
 const NO_PROXY = { MeshGateway: {}, Expose: {} }
+const NO_MESH = { Proxy: NO_PROXY, Connect: {} }
 
-interface Placement extends Pick<Listed, 'revision' | 'zone' | 'rank'> {
+interface Placement extends Pick<Listed, 'zone' | 'rank'> {
   /** Distinguishes instances with the same node and id. */
   readonly key: string
   readonly indexes: typeof NODE_INDEXES
 }
 
 export class Listed {
-  readonly revision: number
   readonly zone: string
   readonly entry: ConsulEntry
   /** Among the registrations that describe one node, the lowest decides: the node's own, or the oldest. */
   readonly rank: number
   readonly #key: string
   readonly #indexes: typeof NODE_INDEXES
-  #health: Row | undefined
-  #catalog: Row | undefined
-  #node: Row | undefined
-  #checks: readonly (Row & { readonly check: ConsulCheck })[] | undefined
-  #fingerprint: number | undefined
 
-  private constructor(entry: ConsulEntry, { revision, zone, rank, key, indexes }: Placement) {
+  private constructor(entry: ConsulEntry, { zone, rank, key, indexes }: Placement) {
     this.entry = entry
-    this.revision = revision
     this.zone = zone
     this.rank = rank
     this.#key = key
     this.#indexes = indexes
   }
 
-  static of(instance: ShownInstance, addresses: readonly string[]): Listed {
-    const { revision, zone, id, service, record } = instance
-    const [place] = placesOf(record.content, addresses)
-    const entry = entryOf(instance, { datacenter: DATACENTER, place })
+  /** `record` is a current or an earlier one of the instance. */
+  static of(instance: ShownInstance, record: ShownInstance['record']): Listed {
+    const { zone, id, service } = instance
+    const [place] = placesOf(record.content)
+    const then = { service, zone, id, record, revision: 0, heldSinceMs: 0 }
+    const entry = entryOf(then, { datacenter: DATACENTER, place })
     const { registeredAtMs, contentVersion } = record.content
     const overriddenAtMs = record.override ? wallMsOf(record.override.over) : 0
     const indexes = {
@@ -73,18 +75,12 @@ export class Listed {
     }
     const rank = entry.Service.ID === NODE_ID ? 0 : registeredAtMs
     const key = `\0${service.name}\0${zone}\0${id}`
-    return new Listed(entry, { revision, zone, rank, key, indexes })
+    return new Listed(entry, { zone, rank, key, indexes })
   }
 
   /** A node that has no registration. Any registration on it decides in its place. */
   static ofAgent(node: NodeFields, zone: string): Listed {
-    const placement = {
-      revision: 0,
-      zone,
-      rank: Number.MAX_SAFE_INTEGER,
-      key: '',
-      indexes: NODE_INDEXES,
-    }
+    const placement = { zone, rank: Number.MAX_SAFE_INTEGER, key: '', indexes: NODE_INDEXES }
     return new Listed(entryOfAgent(node, DATACENTER), placement)
   }
 
@@ -93,42 +89,37 @@ export class Listed {
   }
 
   get health(): Row {
-    if (this.#health) return this.#health
     const { Node, Service, Checks } = this.entry
-    return (this.#health = this.#row(Service.ID, {
-      Node: { ...Node, ...NODE_INDEXES },
+    return this.#row(Service.ID, {
+      Node: joined(Node, NODE_INDEXES),
       Service: this.service,
       Checks: Checks.map((check) => this.#indexed(check)),
-    }))
+    })
   }
 
   get catalog(): Row {
-    return (this.#catalog ??= this.#row(this.entry.Service.ID, this.flat))
+    return this.#row(this.entry.Service.ID, this.flat)
   }
 
   get node(): Row {
     const { Node } = this.entry
     const key = Node.Node.toLowerCase()
-    return (this.#node ??= { key, json: JSON.stringify({ ...Node, ...NODE_INDEXES }), of: this })
+    return { key, json: JSON.stringify(joined(Node, NODE_INDEXES)), of: this }
   }
 
   /** The instances of one node have the same row for the check of that node. */
-  get checks(): readonly (Row & { readonly check: ConsulCheck })[] {
-    return (this.#checks ??= this.entry.Checks.map((check) => {
-      const row = this.#row(check.CheckID, this.#indexed(check), check.ServiceID === '')
-      return { ...row, check }
-    }))
+  rowOf(check: ConsulCheck): Row {
+    return this.#row(check.CheckID, this.#indexed(check), check.ServiceID === '')
   }
 
   /** Changes with the registration, but not with its health. */
   get fingerprint(): number {
-    if (this.#fingerprint !== undefined) return this.#fingerprint
     const digest = hash('sha1', JSON.stringify([this.entry.Node, this.entry.Service]))
-    return (this.#fingerprint = Number.parseInt(digest.slice(0, 8), 16))
+    return Number.parseInt(digest.slice(0, 8), 16)
   }
 
   get service(): object {
-    return { ...this.entry.Service, Proxy: NO_PROXY, Connect: {}, ...this.#indexes }
+    return Object.assign(joined(this.entry.Service, NO_MESH), this.#indexes)
   }
 
   /** The form of `/v1/catalog/service`. */
@@ -158,11 +149,24 @@ export class Listed {
   }
 
   #indexed(check: ConsulCheck): object {
-    return { ...check, ...(check.ServiceID === '' ? NODE_INDEXES : this.#indexes) }
+    return joined(check, check.ServiceID === '' ? NODE_INDEXES : this.#indexes)
   }
 
   #row(id: string, value: object, isOfNode: boolean = false): Row {
     const key = `${this.entry.Node.Node}\0${id}`.toLowerCase() + (isOfNode ? '' : this.#key)
     return { key, json: JSON.stringify(value), of: this }
   }
+}
+
+/** Returns the name of the node in lower case, without making the whole entry. */
+export function nodeNameOf({ id }: ShownInstance, { content }: ShownInstance['record']): string {
+  return registrationOf(id, content, placesOf(content)[0]).node.toLowerCase()
+}
+
+/**
+ * A literal that starts with a spread and has further fields gets a new hidden class each time in
+ * Node.js 20. Those stay in memory until a full collection: 280 MB for 100,000 instances.
+ */
+function joined(first: object, second: object): object {
+  return Object.assign({}, first, second)
 }

@@ -1,164 +1,170 @@
 /**
- * The lists that clients have asked for. A list is brought up to date when it is read.
+ * The lists that clients have asked for. A list is brought up to date when it is read, and requests
+ * that arrive meanwhile share that update or the next one.
  *
  * @module
  */
 
-import { CONSUL_NODE_SERVICE, isLoopbackAddress, RESERVED_PREFIX } from '@rollcall/protocol'
+import { createHash } from 'node:crypto'
 import type { Clock } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
-import {
-  hasAlias,
-  inCapitals,
-  toReadSome,
-  type Operations,
-  type ServiceKey,
-  type ShownInstance,
-} from '../../operations/index.ts'
-import type { Need } from '../../security/index.ts'
-import { ListForm, type Selection } from './list-forms.ts'
-import { List, type Source, type Sources } from './list.ts'
-import { Listed } from './listed.ts'
+import { andThen, run, type Later, type Work } from '../shared/work.ts'
+import { SHORT_SIZE_MAX, type Edition } from './edition.ts'
+import { ListForm } from './list-forms.ts'
+import { ListSources, type Wanted } from './list-sources.ts'
+import { List, type Local, type Update } from './list.ts'
 
-const CACHE_MAX_BYTES = 256 * 1_024 * 1_024
+const CACHE_MAX_BYTES = 96 * 1_024 * 1_024
+/** Updates with more instances run one after the other, since each needs megabytes. */
+const LONG_UPDATE = 10_000
 const SLOW_UPDATE_MS = 5
 const REST_PER_UPDATE = 10
+/** Each watcher gets the whole list again, so a longer list rests longer. */
+const SIZE_PER_REST_MS = 10_000
 export const REST_MAX_MS = 1_000
 
-export interface Wanted {
-  readonly operations: Operations
-  readonly selection: Selection
-  /** The stored name, for a list of one service. */
-  readonly service: string | undefined
+interface Kept {
+  readonly list: List
+  bytes: number
+  /** Blocking queries do not update it before this monotonic time. */
+  restsUntilMs: number
+  /** Whether the rest also holds for queries that are already waiting. */
+  isLarge: boolean
+}
+
+interface Asking {
+  readonly id: string
+  readonly wanted: Wanted
+  /** The list must be at least this new. */
+  readonly revision: number
+  readonly offered?: Update['offered']
 }
 
 export class Lists {
   readonly #clock: Clock
-  readonly #listed = new WeakMap<ShownInstance, Listed>()
-  readonly #lists = new LRUCache<string, List>({ maxSize: CACHE_MAX_BYTES })
+  readonly #sources = new ListSources()
+  readonly #lists = new LRUCache<string, Kept>({ maxSize: CACHE_MAX_BYTES })
+  readonly #updating = new Map<string, Promise<List>>()
+  #lastLongUpdate: Promise<void> = Promise.resolve()
 
   constructor(clock: Clock) {
     this.#clock = clock
   }
 
-  /** Throws `forbidden`, `unauthenticated`, `invalid_argument` and `limit_exceeded`. */
-  get(wanted: Wanted): List {
-    const id = idOf(wanted)
-    const list = this.#current(id, wanted)
-    if (list.local.length === 0) return list
-    const { caller, locations } = wanted.operations
-    const offered: Offered = ({ id: stored, record }) =>
-      locations.offered({ id: stored, facts: record.content }, caller.address)
-    // All callers that are offered the same addresses share a list.
-    const omitted = list.local.flatMap((one) => {
-      const isOffered = offered(one) === one.record.content.addresses
-      return isOffered ? [] : `${one.service.name} ${one.zone} ${one.id}`
+  /**
+   * Returns an edition with all changes up to now. Throws, or rejects with, `forbidden`,
+   * `unauthenticated`, `invalid_argument` and `limit_exceeded`.
+   */
+  get(wanted: Wanted): Later<Edition> {
+    const { revision } = wanted.operations.instances
+    return andThen(this.#current({ id: wanted.id, wanted, revision }), ({ edition, local }) => {
+      if (local.length === 0) return edition
+      const { caller, locations } = wanted.operations
+      const offered = ({ instance, record }: Local): readonly string[] =>
+        locations.offered({ id: instance.id, facts: record.content }, caller.address)
+      // All callers that are offered the same addresses share a list.
+      return andThen(run(this.#clock, digestOfOmitted(local, offered)), (omitted) => {
+        if (omitted === undefined) return edition
+        const asking = { id: wanted.id + omitted, wanted, revision, offered }
+        return andThen(this.#current(asking), (own) => own.edition)
+      })
     })
-    if (omitted.length === 0) return list
-    return this.#current(id + omitted.join(), wanted, offered)
   }
 
-  /** Returns how long a blocking query should wait before it reads, so that watchers of a long list cannot keep the node busy. */
-  restMsOf(wanted: Wanted): number {
-    const list = this.#lists.peek(idOf(wanted))
-    if (!list || list.revision === wanted.operations.instances.revision) return 0
-    return Math.max(0, Math.ceil(list.restsUntilMs - this.#clock.monotonicMs()))
+  /**
+   * Returns how long a blocking query should wait before it reads, so that watchers of a long list
+   * cannot keep the node busy.
+   */
+  restMsOf({ id, operations }: Wanted, query: 'new' | 'waiting'): number {
+    const kept = this.#lists.peek(id)
+    if (!kept || kept.list.revision === operations.instances.revision) return 0
+    if (query === 'waiting' && !kept.isLarge) return 0
+    return Math.max(0, Math.ceil(kept.restsUntilMs - this.#clock.monotonicMs()))
   }
 
-  #current(id: string, wanted: Wanted, offered?: Offered): List {
-    const { operations, selection } = wanted
-    const { revision, place } = operations.instances
+  #current(asking: Asking): Later<List> {
+    const { id, revision } = asking
     const known = this.#lists.get(id)
-    if (known?.revision === revision) return known
-    // A copy, since a slice of the URL would keep the URL in memory, and with it a token.
-    const list = known ?? new List(new ListForm(structuredClone(selection), place.zone))
-    const { bytes } = list
-    const startMs = this.#clock.monotonicMs()
-    list.update(this.#toRead(list, wanted), this.#sourcesOf(wanted, offered), this.#clock.wallMs())
-    list.revision = revision
-    const endMs = this.#clock.monotonicMs()
-    if (endMs - startMs > SLOW_UPDATE_MS) {
-      list.restsUntilMs = endMs + Math.min(REST_PER_UPDATE * (endMs - startMs), REST_MAX_MS)
+    if (known && known.list.revision >= revision) return known.list
+    const updating = this.#updating.get(id)
+    if (updating) {
+      return updating.then((list) => (list.revision >= revision ? list : this.#current(asking)))
     }
-    if (known && list.bytes === bytes) return list
+    const kept = known ?? this.#begin(asking.wanted)
+    const startMs = this.#clock.monotonicMs()
+    const before = known?.list.edition
+    const result = run(this.#clock, this.#update(kept, asking))
+    const finish = (): List => {
+      const restMs = restMsAfter(this.#clock.monotonicMs() - startMs, kept.list.edition, before)
+      if (restMs > 0) {
+        kept.restsUntilMs = this.#clock.monotonicMs() + restMs
+        kept.isLarge = result instanceof Promise
+      }
+      return kept.list
+    }
+    if (!(result instanceof Promise)) return finish()
+    const shared = result.then(finish).finally(() => this.#updating.delete(id))
+    this.#updating.set(id, shared)
+    return shared
+  }
+
+  #begin({ selection, operations }: Wanted): Kept {
+    // A copy, since a slice of the URL would keep the URL in memory, and with it a token.
+    const form = new ListForm(structuredClone(selection), operations.instances.place.zone)
+    return { list: new List(form, this.#clock), bytes: 0, restsUntilMs: 0, isLarge: false }
+  }
+
+  *#update(kept: Kept, { id, wanted, offered }: Asking): Work {
+    const { list } = kept
+    let leave: (() => void) | undefined
+    const enter = (): Promise<void> => {
+      const before = this.#lastLongUpdate
+      this.#lastLongUpdate = new Promise((resolve) => (leave = resolve))
+      return before
+    }
+    try {
+      yield* list.update({
+        revision: wanted.operations.instances.revision,
+        services: this.#sources.servicesToRead(list, wanted),
+        sources: this.#sources.of(wanted),
+        offered,
+        admit: (count) => (count > LONG_UPDATE && !leave ? enter() : undefined),
+      })
+    } catch (error) {
+      this.#lists.delete(id)
+      throw error
+    } finally {
+      leave?.()
+    }
+    // Even the longest list is kept, since building it again would cost far more.
+    const bytes = Math.min(list.bytes + 4 * id.length, CACHE_MAX_BYTES / 2)
+    if (bytes === kept.bytes && this.#lists.has(id)) return
+    kept.bytes = bytes
     // The cache keeps the old size of a value that is set again.
     this.#lists.delete(id)
-    this.#lists.set(id, list, { size: list.bytes + 4 * id.length })
-    return list
-  }
-
-  /** Returns the services that may have changed. A new list makes a call that needs its right. */
-  #toRead(list: List, { operations, service }: Wanted): Iterable<string> {
-    const { instances } = operations
-    const { env } = instances.place
-    const namesOf = (keys: Iterable<ServiceKey>): string[] =>
-      [...keys].filter((key) => key.env === env).map((key) => key.service)
-    if (service !== undefined) {
-      // Services of other protocols are stored in lower case.
-      if (
-        list.revision === undefined &&
-        instances.readable(env)?.(service.toLowerCase()) === false
-      ) {
-        instances.revisionOf({ env, service })
-      }
-      const { names } = instances
-      const found = [...names.inAnyCase({ env, service }), ...names.withAlias({ env, service })]
-      return [...list.services, ...namesOf(found)]
-    }
-    const changed = list.revision === undefined ? undefined : instances.changedSince(list.revision)
-    if (changed) return namesOf(changed)
-    operations.demand('instances.serviceKeys', [toList(operations)])
-    return [...list.services, ...namesOf(instances.serviceKeys())]
-  }
-
-  #sourcesOf(
-    { operations: { instances }, service: asked }: Wanted,
-    offered: Offered | undefined,
-  ): Sources {
-    const { env } = instances.place
-    return {
-      revisionOf: (service) =>
-        service.startsWith(RESERVED_PREFIX) && service !== CONSUL_NODE_SERVICE
-          ? undefined
-          : instances.revisionOf({ env, service }),
-      read: (service) => {
-        const all = [...instances.snapshot({ env, service }).instances]
-        const isWhole = asked === undefined || inCapitals(asked) === inCapitals(service)
-        return this.#sourceOf(isWhole ? all : all.filter((one) => hasAlias(one, asked)), offered)
-      },
-    }
-  }
-
-  #sourceOf(instances: Iterable<ShownInstance>, offered: Offered | undefined): Source {
-    const [listed, local]: [Listed[], ShownInstance[]] = [[], []]
-    for (const instance of instances) {
-      const { addresses, foreign } = instance.record.content
-      // Consul returns the address of its own registrations to everybody.
-      const isLocal = !foreign.startsWith('consul ') && addresses.some(isLoopbackAddress)
-      if (isLocal) local.push(instance)
-      const own = isLocal && offered ? offered(instance) : addresses
-      if (own === addresses) listed.push(this.#shared(instance))
-      else if (own.length > 0) listed.push(Listed.of(instance, own))
-    }
-    return { listed, local }
-  }
-
-  #shared(instance: ShownInstance): Listed {
-    const known = this.#listed.get(instance)
-    if (known?.revision === instance.revision) return known
-    const listed = Listed.of(instance, instance.record.content.addresses)
-    this.#listed.set(instance, listed)
-    return listed
+    this.#lists.set(id, kept, { size: bytes })
   }
 }
 
-type Offered = (instance: ShownInstance) => readonly string[]
-
-function idOf({ operations, selection }: Wanted): string {
-  return operations.caller.rights.digest + JSON.stringify(selection)
+function restMsAfter(updateMs: number, edition: Edition, before: Edition | undefined): number {
+  const ofUpdate = updateMs > SLOW_UPDATE_MS ? REST_PER_UPDATE * updateMs : 0
+  const isSentAgain = edition !== before && edition.size > SHORT_SIZE_MAX
+  const ofSending = isSentAgain ? edition.size / SIZE_PER_REST_MS : 0
+  return Math.min(Math.max(ofUpdate, ofSending), REST_MAX_MS)
 }
 
-/** The right that a list of all services needs. */
-export function toList({ instances }: Operations): Need {
-  return { ...toReadSome('services'), env: instances.place.env }
+/** Returns undefined if the caller is offered all addresses. */
+function* digestOfOmitted(
+  all: readonly Local[],
+  offered: (local: Local) => readonly string[],
+): Work<string | undefined> {
+  let digest: ReturnType<typeof createHash> | undefined
+  for (const local of all) {
+    const { service, zone, id } = local.instance
+    if (offered(local) !== local.record.content.addresses) {
+      digest = (digest ?? createHash('sha1')).update(`${service.name} ${zone} ${id},`)
+    }
+    yield 1
+  }
+  return digest?.digest('hex')
 }

@@ -21,6 +21,7 @@ const LEVEL = { level: 3 }
 
 /** The `Vary` of compressed answers. Answers to browsers also depend on the origin of the page. */
 export const VARY = 'accept-encoding, origin'
+export const GZIP_HEADERS = { 'content-encoding': 'gzip', vary: VARY }
 
 const gzipAsync = promisify(gzip)
 const gunzipAsync = promisify(gunzip)

@@ -1,0 +1,147 @@
+/**
+ * Follows a list for one request. While a long list is being updated, the request keeps the edition
+ * that it has, and is woken when the next one is complete.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
+import { andThen, type Later } from '../shared/work.ts'
+import type { Reading, Watched } from './blocking.ts'
+import { place, type ListState, type Placed } from './content-index.ts'
+import type { Edition } from './edition.ts'
+import type { ListAnswers } from './list-answers.ts'
+import type { Wanted } from './list-sources.ts'
+import type { Lists } from './lists.ts'
+import type { Query } from './query.ts'
+
+export interface Asked extends Wanted {
+  readonly query: Query
+  readonly takesGzip: boolean
+}
+
+export interface Caches {
+  readonly lists: Lists
+  readonly answers: ListAnswers
+  readonly clock: Clock
+}
+
+interface Got {
+  readonly edition: Edition
+  /** The state of the plane when the edition was asked for. */
+  readonly revision: number
+  readonly gap: string | undefined
+}
+
+export class ListReader implements Watched {
+  readonly #caches: Caches
+  readonly #asked: Asked
+  #got: Got
+  /** The state that the client has, once this request has seen it. */
+  #known: ListState | undefined
+  #wake: (() => void) | undefined
+  #isUpdating = false
+  #failure: { readonly error: unknown } | undefined
+  #cancelRest: (() => void) | undefined
+  #hasRested = false
+
+  private constructor(caches: Caches, asked: Asked, got: Got) {
+    this.#caches = caches
+    this.#asked = asked
+    this.#got = got
+  }
+
+  /** Fails as `Lists.get` does. */
+  static open(caches: Caches, asked: Asked): Later<ListReader> {
+    return andThen(get(caches.lists, asked), (got) => new ListReader(caches, asked, got))
+  }
+
+  /** Reads the edition that it has. Throws `unavailable`. */
+  current(): Reading {
+    const { operations, query, service, takesGzip } = this.#asked
+    const { edition, revision, gap } = this.#got
+    const { since, index } = this.#place()
+    if (since === 'same') this.#known = edition.state
+    // A client that asks for one service without an index may have nothing else to call.
+    else if (query.index !== 0 || service === undefined || edition.size === 0) {
+      const { instances } = operations
+      // The node may have become complete while it built the list.
+      checkComplete(instances.gapToPeers ?? (instances.revision === revision ? undefined : gap))
+    }
+    const { answers } = this.#caches
+    return {
+      since,
+      get answer() {
+        return answers.get(edition, index, takesGzip)
+      },
+    }
+  }
+
+  read(): Reading {
+    if (this.#failure) throw this.#failure.error
+    // Once a list is new to the client, further changes do not delay the answer.
+    if (this.#place().since !== 'changed') this.#update()
+    return this.current()
+  }
+
+  listen(wake: () => void): () => void {
+    const { operations, service } = this.#asked
+    const stop = operations.instances.names.listen(service, wake)
+    this.#wake = wake
+    return () => {
+      this.#wake = undefined
+      stop()
+    }
+  }
+
+  close(): void {
+    this.#cancelRest?.()
+  }
+
+  #place(): Placed {
+    const { state } = this.#got.edition
+    return place(this.#asked.query.index, state, this.#known && this.#known.digest !== state.digest)
+  }
+
+  #update(): void {
+    const { lists, clock } = this.#caches
+    const isCurrent = this.#got.revision === this.#asked.operations.instances.revision
+    if (isCurrent || this.#isUpdating || this.#cancelRest) return
+    const restMs = this.#hasRested ? 0 : lists.restMsOf(this.#asked, 'waiting')
+    this.#hasRested = restMs > 0
+    if (restMs > 0) {
+      this.#cancelRest = clock.after(restMs, () => {
+        this.#cancelRest = undefined
+        this.#wake?.()
+      })
+      return
+    }
+    const got = get(lists, this.#asked)
+    if (got instanceof Promise) void this.#await(got)
+    else this.#got = got
+  }
+
+  async #await(got: Promise<Got>): Promise<void> {
+    this.#isUpdating = true
+    try {
+      this.#got = await got
+    } catch (error) {
+      this.#failure = { error }
+    }
+    this.#isUpdating = false
+    this.#wake?.()
+  }
+}
+
+function get(lists: Lists, asked: Asked): Later<Got> {
+  const { revision, gapToPeers: gap } = asked.operations.instances
+  return andThen(lists.get(asked), (edition) => ({ edition, revision, gap }))
+}
+
+/** Clients keep their list after an error. */
+function checkComplete(gap: string | undefined): void {
+  if (gap === undefined) return
+  const message = `This node may lack instances, because it is ${gap}; ask another node, or try again.`
+  throw new RegistryError('unavailable', message, { details: { reason: gap } })
+}
