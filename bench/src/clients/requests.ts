@@ -8,6 +8,8 @@
  * @module
  */
 
+import type { HttpRequest } from '../drivers/connection.ts'
+
 export const TOKEN = 'bench-0123456789abcdef0123456789abcdef'
 export const SERVICES = 1_000
 export const JSON_TYPE = 'application/json'
@@ -82,6 +84,14 @@ export function filled(template: string, n: number): string {
     .replaceAll('{service}', String(n % SERVICES).padStart(3, '0'))
     .replaceAll('{ip}', () => `10.1.${100 + (Math.floor(n / 100) % 100)}.${100 + (n % 100)}`)
     .replaceAll(/\{(id|trace)\}/g, String(n).padStart(10, '0'))
+}
+
+/** A request without a body for number `n`, as a `Connection` takes it. */
+export function readOf({ method, path, headers }: Request, n: number): HttpRequest {
+  const lines = headers
+    .filter(([name]) => name !== 'Host')
+    .map((header) => `${header.join(': ')}\r\n`)
+  return { method, path: filled(path, n), headers: filled(lines.join(''), n) }
 }
 
 /** A script for wrk that sends a request for each of `ids`, in turn. */

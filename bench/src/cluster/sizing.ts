@@ -99,7 +99,7 @@ async function waiting({ quick }: Bench): Promise<Row[]> {
     await OF_CONSUL.fill(node, quick ? SERVICES : INSTANCES_OF_WAITING)
     const beforeMiB = residentMiB(node.pid)
     await using clients = new WaitingClients(node)
-    await clients.open(count, () => HEALTH)
+    await clients.open(count, HEALTH)
     const idleMiB = residentMiB(node.pid) - beforeMiB
     await askEach({ url: node.url, pid: node.pid, count: SERVICES }, agentRegistration('changed'))
     await clients.allHave('"changed"')

@@ -48,6 +48,15 @@ test('reconnects if the server has closed the connection between two requests', 
   expect(new Set(sockets).size).toBe(2)
 })
 
+test('takes a new connection at once if the server announces the end of the last one', async () => {
+  await using at = await setUp((socket) => {
+    if (socket.writable) socket.end(OK.replace('OK', 'OK\r\nConnection: close'))
+  })
+  for (const path of ['/a', '/b', '/c']) {
+    expect(await at.connection.request('GET', path)).toMatchObject({ status: 200 })
+  }
+})
+
 test('rejects if a request is not answered, or the connection is refused', async () => {
   await using silent = await setUp((socket) => socket.end())
   await expect(silent.connection.request('GET', '/a')).rejects.toThrow('closed the connection')

@@ -59,6 +59,8 @@ export class Connection {
     const reader = new ResponseReader((answer) => {
       const pending = this.#pending
       this.#pending = undefined
+      // Eureka ends a connection after 100 requests.
+      if (answer.head.includes('Connection: close')) this.#socket = undefined
       pending?.resolve(answer)
     })
     socket.on('data', (chunk) => {
@@ -66,7 +68,8 @@ export class Connection {
     })
     // The node closes idle connections; that is an error only during a request.
     const fail = (error: Error) => {
-      if (this.#socket === socket) this.#socket = undefined
+      if (this.#socket !== socket) return
+      this.#socket = undefined
       this.#pending?.reject(error)
       this.#pending = undefined
     }

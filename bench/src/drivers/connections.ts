@@ -4,7 +4,7 @@
  * @module
  */
 
-import { Connection, mustSucceed } from './connection.ts'
+import { Connection, mustSucceed, type HttpRequest } from './connection.ts'
 import type { HttpAnswer } from './response-reader.ts'
 
 export class Connections {
@@ -26,6 +26,11 @@ export class Connections {
   /** Sends a request and returns the answer with any status. Read the body at once. */
   async ask(method: string, path: string): Promise<HttpAnswer> {
     return this.#lend((connection) => connection.request(method, path))
+  }
+
+  /** The same for any request. */
+  async send(request: HttpRequest): Promise<HttpAnswer> {
+    return this.#lend((connection) => connection.send(request))
   }
 
   async #lend(use: (connection: Connection) => Promise<HttpAnswer>): Promise<HttpAnswer> {

@@ -33,7 +33,7 @@ export async function changeToWaiting(bench: Bench, parties: Parties): Promise<R
   const request = { ...HEALTH, path: filled(HEALTH.path, INSTANCE) }
   const timesAt = async (party: Party): Promise<number[]> => {
     await using clients = new WaitingClients(party)
-    await clients.open(count, () => request)
+    await clients.open(count, request)
     const times: number[] = []
     for (let round = 0; round < WARM_UP_CHANGES + bench.rounds; round += 1) {
       const build = `change-${round}`
@@ -81,7 +81,7 @@ async function costOfWrite(party: Party, count: number): Promise<{ ended: number
   await askEach({ ...party, count: SERVICES }, PUT_KEY)
   await ask(party, SHARED_KEY, 0)
   await using clients = new WaitingClients(party)
-  await clients.open(count, () => go('GET', `${PROFILE}?recurse=`))
+  await clients.open(count, go('GET', `${PROFILE}?recurse=`))
   await sleep(WATCHED_MS)
   clients.forget()
   const before = cpuSeconds(party.pid)

@@ -6,7 +6,8 @@
 
 import { invariant, systemClock } from '@rollcall/runtime'
 import { ask, untilIdle } from '../clients/contest.ts'
-import { filled, SERVICES, type Request } from '../clients/requests.ts'
+import { filled, readOf, SERVICES, type Request } from '../clients/requests.ts'
+import { Connections } from '../drivers/connections.ts'
 import { paced } from '../drivers/paced.ts'
 import { isSelected, milliseconds, type Bench, type Row } from '../suite/scenario.ts'
 import { quantile } from '../tools/quantile.ts'
@@ -66,13 +67,16 @@ async function deploy(
   const oldId = (n: number) =>
     version * IDS_EACH_VERSION + Math.floor(n / DEPLOYED_SERVICES) * SERVICES + serviceOf(n)
   const times = new Float64Array((count / REPLACED_PER_SECOND) * READS_PER_SECOND)
+  // These cost the client less than `ask`, whose time would be part of the figure.
+  const readers = new Connections(party.url)
   await Promise.all([
     paced({ count, perSecond: REPLACED_PER_SECOND }, async (n) => {
       await ask(party, calls.register, oldId(n) + IDS_EACH_VERSION)
       await ask(party, calls.cancel, oldId(n))
     }),
     paced({ count: times.length, perSecond: READS_PER_SECOND }, async (n, dueAtMs) => {
-      await ask(party, calls.read, serviceOf(n))
+      const { status } = await readers.send(readOf(calls.read, serviceOf(n)))
+      invariant(status === 200, `A read at ${party.url} was answered with ${status}.`)
       times[n] = systemClock.monotonicMs() - dueAtMs
     }),
   ])

@@ -9,8 +9,8 @@ import { gunzipSync } from 'node:zlib'
 import { invariant, systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { untilIdle, type Server } from '../clients/contest.ts'
-import { filled, type Request } from '../clients/requests.ts'
-import { Connection } from '../drivers/connection.ts'
+import { readOf, type Request } from '../clients/requests.ts'
+import { Connection, type HttpRequest } from '../drivers/connection.ts'
 import { headerIn, type HttpAnswer } from '../drivers/response-reader.ts'
 
 interface Ended {
@@ -34,12 +34,12 @@ export class WaitingClients implements AsyncDisposable {
   }
 
   /** Adds a client for each number below `count`, and resolves when the server is idle again. */
-  async open(count: number, requestOf: (client: number) => Request): Promise<void> {
+  async open(count: number, request: Request): Promise<void> {
     const opener = async (): Promise<void> => {
       while (this.#connections.length < count) {
         const connection = new Connection(this.#server.url)
         const client = this.#connections.push(connection) - 1
-        const ask = asking(connection, requestOf(client), client)
+        const ask = asking(connection, readOf(request, client))
         this.#keepWaiting(client, ask, await ask()).catch((error: unknown) => {
           this.#failure ??= error
         })
@@ -89,14 +89,11 @@ export class WaitingClients implements AsyncDisposable {
 /** Waits for a change of the previous answer, if there is one. */
 type Ask = (previous?: HttpAnswer) => Promise<HttpAnswer>
 
-function asking(connection: Connection, request: Request, client: number): Ask {
-  const plain = filled(request.path, client)
-  const own = request.headers.filter(([name]) => name !== 'Host')
-  const headers = own.map(([name, value]) => `${name}: ${value}\r\n`).join('')
+function asking(connection: Connection, plain: HttpRequest): Ask {
   return async (previous) => {
     const index = previous && headerIn(previous.head, 'x-consul-index')
-    const path = index === undefined ? plain : `${plain}&index=${index}&${WAIT}`
-    const answer = await connection.send({ method: 'GET', path, headers })
+    const path = index === undefined ? plain.path : `${plain.path}&index=${index}&${WAIT}`
+    const answer = await connection.send({ ...plain, path })
     invariant(answer.status === 200 || answer.status === 404, `${path} got ${answer.status}.`)
     return answer
   }
