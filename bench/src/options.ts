@@ -23,7 +23,7 @@ export const USAGE = `Usage: npm run bench -- SUITE [OPTION…]
   --only NAME,…    run these scenarios only; "read" also selects "read-sdk"
   --rounds N       how often the sides of a comparison take turns (3)
   --seconds N      the length of a turn in the suites clients, dns, eureka and consul (1)
-  --command PATH   measure the rollcall.js of another, built checkout
+  --command PATH   in clients, stalls, eureka and consul, measure the rollcall.js of another checkout
   --baseline PATH  in the suite clients, compare the barest request with that rollcall.js
   --quick          short and small, to see that it works
   --no-build       measure what was compiled last
