@@ -14,7 +14,7 @@ import { quantile } from '../tools/quantile.ts'
 import { beside, type Parties, type Party } from './duel.ts'
 
 /** The calls of one protocol. */
-export interface Deployment {
+interface Deployment {
   readonly read: Request
   readonly register: Request
   readonly cancel: Request
