@@ -139,11 +139,11 @@ test('answers before the record is updated, and a repetition meanwhile gets the 
     if (commits === 2) await held
   })
   await using _ = harness
-  const first = await kv.put('a', bytes('1'), { idempotency })
+  const first = await kv.deletePrefix('w', { idempotency })
   await harness.clock.advance(0)
   expect(counted.commits).toBe(2)
-  expect(await kv.put('a', bytes('1'), { idempotency })).toEqual(first)
-  const other = kv.put('b', bytes('1'), { idempotency: { ...idempotency, request: 'x' } })
+  expect(await kv.deletePrefix('w', { idempotency })).toEqual(first)
+  const other = kv.deletePrefix('b', { idempotency: { ...idempotency, request: 'x' } })
   await expect(other).rejects.toMatchObject({ code: 'idempotency_conflict' })
   expect(counted.commits).toBe(2)
 
@@ -156,19 +156,78 @@ test('answers before the record is updated, and a repetition meanwhile gets the 
   letKeep()
   await stopped
   await using again = await harness.another()
-  expect(await again.catalog.kv.put('a', bytes('1'), { idempotency })).toEqual(first)
+  expect(await again.catalog.kv.deletePrefix('w', { idempotency })).toEqual(first)
 })
 
-test('a repeatable put needs one commit, and concurrent answers are stored with one more', async () => {
+test('a put and a delete need one commit, and keep their answers after the key has changed', async () => {
   const { harness, kv, counted } = await setUpCounted()
   await using _ = harness
-  const put = (n: number) =>
-    kv.put(`a/${n}`, bytes('1'), { idempotency: { key: `k${n}`, request: `${n}` } })
+  const as = (key: string) => ({ idempotency: { key, request: key } })
+  let ifRevision = 0
+  const writes = (keys: typeof kv) => [
+    () => keys.put('a', bytes('1'), as('create')),
+    () => keys.put('a', bytes('2'), as('change')),
+    () => keys.put('b', bytes('1'), { ifRevision: 0, ...as('create if') }),
+    () => keys.put('b', bytes('2'), { ifRevision, ...as('change if') }),
+    () => keys.delete('a', as('delete')),
+  ]
+  const first = []
+  for (const write of writes(kv)) {
+    first.push(await write())
+    ifRevision = kv.get('b')?.createRevision ?? 0
+  }
+  await harness.clock.advance(0)
+  expect(counted.commits).toBe(5)
+  expect(first).toMatchObject([
+    { created: true },
+    { created: false, createRevision: first[0]?.revision },
+    { created: true },
+    { created: false, createRevision: first[2]?.revision },
+    {},
+  ])
+  await kv.delete('b')
+  await kv.put('a', bytes('again'))
+  await harness.stop()
+  await using again = await harness.another()
+  expect(await Promise.all(writes(again.catalog.kv).map((write) => write()))).toEqual(first)
+})
+
+test('a put whose key another write creates or deletes meanwhile has the right answer, also when repeated', async () => {
+  const { harness, kv } = await setUpCounted()
+  await using _ = harness
+  const put = (key: string) => kv.put('a', bytes(key), { idempotency: { key, request: '' } })
+  const [one, two] = await Promise.all([put('one'), put('two')])
+  expect(one.created).toBe(true)
+  expect(two).toMatchObject({ created: false, createRevision: one.revision })
+  const [, three] = await Promise.all([kv.delete('a'), put('three')])
+  expect(three).toMatchObject({ created: true, createRevision: three.revision })
+  await kv.delete('a')
+  await harness.clock.advance(0)
+  expect(await Promise.all(['one', 'two', 'three'].map(put))).toEqual([one, two, three])
+  expect(kv.get('a')).toBeUndefined()
+})
+
+test('answers a put from a record of release 0.3.0 that has no answer', async () => {
+  const { harness, kv } = await setUp()
+  await using _ = harness
+  const created = await kv.put('a', bytes('1'))
+  const value = bytes(JSON.stringify({ request: idempotency.request }))
+  const then = [{ kind: 'put', key: requestKey('n1', idempotency.key), value } as const]
+  const { revision } = await harness.engine.commit({ compares: [], then })
+  const answer = await kv.put('a', bytes('2'), { idempotency })
+  expect(answer).toMatchObject({ revision, createRevision: created.revision, created: false })
+})
+
+test('concurrent answers are stored with one more commit', async () => {
+  const { harness, kv, counted } = await setUpCounted()
+  await using _ = harness
+  const clear = (n: number) =>
+    kv.deletePrefix(`a/${n}`, { idempotency: { key: `k${n}`, request: `${n}` } })
   const numbers = Array.from({ length: 40 }, (_each, n) => n)
-  const first = await Promise.all(numbers.map(put))
+  const first = await Promise.all(numbers.map(clear))
   await harness.clock.advance(0)
   expect(counted.commits).toBe(41)
-  expect(await Promise.all(numbers.map(put))).toEqual(first)
+  expect(await Promise.all(numbers.map(clear))).toEqual(first)
   expect(counted.commits).toBe(81)
 })
 
@@ -183,13 +242,13 @@ test('a missing record does not affect the answers of others', async () => {
     if (keeps) await commit({ compares: [], then: [{ kind: 'delete', key: name }] })
     return commit(what)
   }
-  const put = (n: number) =>
-    kv.put(`a/${n}`, bytes('1'), { idempotency: { key: `k${n}`, request: '' } })
-  const first = await Promise.all([0, 1, 2].map(put))
+  const clear = (n: number) =>
+    kv.deletePrefix(`a/${n}`, { idempotency: { key: `k${n}`, request: '' } })
+  const first = await Promise.all([0, 1, 2].map(clear))
   await harness.clock.advance(0)
-  expect(await put(0)).toEqual(first[0])
-  expect(await put(2)).toEqual(first[2])
-  expect((await put(1)).revision).toBeGreaterThan(first[1]?.revision ?? 0)
+  expect(await clear(0)).toEqual(first[0])
+  expect(await clear(2)).toEqual(first[2])
+  expect((await clear(1)).revision).toBeGreaterThan(first[1]?.revision ?? 0)
 })
 
 /** Fails every commit after the first ones, with which a write succeeds, until the result is called. */

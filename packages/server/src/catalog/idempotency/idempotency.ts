@@ -1,7 +1,8 @@
 /**
  * Idempotent requests. The record of a request is written in the same commit as its changes, so
- * neither exists without the other. The answer is added to the record in a later commit, without
- * delaying the response. Until then, repeated requests are answered from memory.
+ * neither exists without the other. If the answer can be foreseen, that record is complete.
+ * Otherwise the answer is added in a later commit, without delaying the response. Until then,
+ * repeated requests are answered from memory.
  *
  * The records are stored under the id of this node, and no other node writes there. If a write
  * changes nothing when its compares fail, one commit both looks for the record and writes. For all
@@ -15,7 +16,7 @@
 
 import { invalidArgument, limitExceeded, RegistryError } from '@rollcall/protocol/errors'
 import type { Written, CatalogCore } from '../catalog-core.ts'
-import type { Commit, CommitResult, KeyValue, Operation } from '../engine.ts'
+import type { Commit, CommitResult, Compare, KeyValue, Operation } from '../engine.ts'
 import { entryOf } from '../engine/commit-parts.ts'
 import { KeptAnswers, type AnsweredRecord } from './kept-answers.ts'
 import { requestKey } from '../key-schema.ts'
@@ -41,6 +42,20 @@ interface Record {
   readonly request: string
   /** Absent until the answer is stored. */
   readonly answer?: unknown
+  /** Replaces the answer. */
+  readonly foreseen?: Foreseen | undefined
+}
+
+/** The parts of an answer that do not follow from the request and the revision of its commit. */
+export interface Foreseen {
+  /** Of the key of a put; 0: the put creates it. */
+  readonly createRevision?: number
+}
+
+export interface Forecast {
+  readonly foreseen: Foreseen
+  /** The forecast is right if this holds. Otherwise the write is repeated without a forecast. */
+  readonly assumes?: Compare
 }
 
 /** `kept` resolves when the record contains the answer, or cannot. */
@@ -60,15 +75,17 @@ interface Running {
 export type Perform<Answer> = (receipt: readonly Operation[]) => Promise<Answer>
 
 /**
- * Returns the answer of a write that was done at a revision, if a crash prevented that its answer was
- * stored. Without it, a repetition rejects with `outcome_unknown` and the revision.
+ * Returns the answer of a write that was done at a revision, if it was foreseen, or if a crash prevented
+ * that it was stored. Without it, a repetition rejects with `outcome_unknown` and the revision.
  */
-export type Recover<Answer> = (revision: number) => Promise<Answer>
+export type Recover<Answer> = (revision: number, foreseen?: Foreseen) => Promise<Answer>
 
 export interface Answering<Answer> {
   /** Converts the result to the answer, or throws. Results of added operations come last. */
   readonly toAnswer: (result: CommitResult) => Promise<Answer>
   readonly recover?: Recover<Answer>
+  /** Saves the commit that stores the answer. It needs `recover`. */
+  readonly forecast?: Forecast | undefined
   /** Replaces `CatalogCore.commit`. */
   readonly send?: (commit: Commit) => Promise<CommitResult>
 }
@@ -100,7 +117,7 @@ export class IdempotentWrites {
       const { results } = await this.#core.commit({ compares: [], then: [get] })
       const found = entryOf(results[0])
       if (found) return this.#repeated(idempotency, found, recover)
-      return this.#withReceipt(idempotency, async (put) => {
+      return this.#withReceipt(idempotency, undefined, async (put) => {
         return this.#keep(put, idempotency, await perform([put]))
       })
     })
@@ -110,22 +127,23 @@ export class IdempotentWrites {
   async commitOnce<Answer extends Written>(
     idempotency: Idempotency | undefined,
     commit: Commit,
-    { toAnswer, recover, send = (whole) => this.#core.commit(whole) }: Answering<Answer>,
+    answering: Answering<Answer>,
   ): Promise<Answer> {
+    const { toAnswer, recover, send = (whole) => this.#core.commit(whole) } = answering
     if (!idempotency) return toAnswer(await send(commit))
-    return this.#joined(idempotency, () =>
-      this.#withReceipt(idempotency, async (put) => {
-        const { key } = put
-        const result = await send({
-          compares: [...commit.compares, { kind: 'exists', key, exists: false }],
-          then: [...commit.then, put],
-          otherwise: [...(commit.otherwise ?? []), { kind: 'get', key }],
-        })
-        const found = result.succeeded ? undefined : entryOf(result.results.at(-1))
-        if (found) return this.#repeated(idempotency, found, recover)
+    const attempt = (forecast?: Forecast): Promise<Answered<Answer>> =>
+      this.#withReceipt(idempotency, forecast?.foreseen, async (put) => {
+        const result = await send(withReceipt(commit, put, forecast?.assumes))
+        if (!result.succeeded) {
+          const found = entryOf(result.results.at(-1))
+          if (found) return this.#repeated(idempotency, found, recover)
+          if (forecast?.assumes) return attempt()
+        } else if (forecast && recover) {
+          return { answer: await recover(result.revision, forecast.foreseen) }
+        }
         return this.#keep(put, idempotency, await toAnswer(result))
-      }),
-    )
+      })
+    return this.#joined(idempotency, () => attempt(answering.forecast))
   }
 
   /** Resolves when no answer is being stored. */
@@ -150,18 +168,19 @@ export class IdempotentWrites {
     const answer = done.then((answered) => answered.answer)
     this.#running.set(stored, { request, answer })
     const forget = () => this.#running.delete(stored)
-    void done.then(async ({ kept }) => {
-      await kept
-      forget()
-    }, forget)
+    void done.then(({ kept }) => kept?.then(forget) ?? forget(), forget)
     return answer
   }
 
   /** Passes `act` the put that records the request. It must be part of the commit of the write. */
-  #withReceipt<T>(idempotency: Idempotency, act: (put: AnsweredRecord) => Promise<T>): Promise<T> {
-    const { request } = idempotency
+  #withReceipt<T>(
+    idempotency: Idempotency,
+    foreseen: Foreseen | undefined,
+    act: (put: AnsweredRecord) => Promise<T>,
+  ): Promise<T> {
     const key = this.#keyOf(idempotency)
-    return this.#leases.use((lease) => act({ kind: 'put', key, value: encode({ request }), lease }))
+    const value = encode({ request: idempotency.request, foreseen })
+    return this.#leases.use((lease) => act({ kind: 'put', key, value, lease }))
   }
 
   #keyOf({ key, principal }: Idempotency): string {
@@ -177,7 +196,7 @@ export class IdempotentWrites {
     const record = decode(value)
     if (record.request !== request) throw idempotencyConflict(key)
     if (record.answer === undefined) {
-      if (recover) return { answer: await recover(createRevision) }
+      if (recover) return { answer: await recover(createRevision, record.foreseen) }
       const message = `The request was done at revision ${createRevision}; its answer was not stored. Read the data instead.`
       const details = { revision: createRevision }
       throw new RegistryError('outcome_unknown', message, { details })
@@ -191,6 +210,18 @@ export class IdempotentWrites {
     const value = encode({ request, answer })
     const isKept = value.length <= IDEMPOTENCY_LIMITS.answerBytes
     return { answer, kept: isKept ? this.#answers.keep({ ...put, value }) : undefined }
+  }
+}
+
+/** The commit fails if the receipt exists, and then reads it as its last result. */
+function withReceipt(commit: Commit, receipt: AnsweredRecord, assumed?: Compare): Commit {
+  const { key } = receipt
+  const compares: Compare[] = [...commit.compares, { kind: 'exists', key, exists: false }]
+  if (assumed) compares.push(assumed)
+  return {
+    compares,
+    then: [...commit.then, receipt],
+    otherwise: [...(commit.otherwise ?? []), { kind: 'get', key }],
   }
 }
 

@@ -3,7 +3,12 @@ import { entryOf, unchanged } from '../engine/commit-parts.ts'
 import { presentHeld, type HeldKey } from '../view/kv-table.ts'
 import type { RestartReason } from '../view/view.ts'
 import type { KvChanges, KvListener } from './kv-feed.ts'
-import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
+import type {
+  Forecast,
+  Foreseen,
+  WriteOptions,
+  IdempotentWrites,
+} from '../idempotency/idempotency.ts'
 import type { Written, CatalogCore } from '../catalog-core.ts'
 import type { Commit, CommitResult, Compare, KeyValue, Operation } from '../engine.ts'
 import type { History, Signed } from '../history/history.ts'
@@ -95,7 +100,8 @@ export class Kv {
     const { ifRevision, check, lease, idempotency } = options
     if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
     const stored = kvKey(key)
-    const recover = (revision: number) => this.#putAnswer(key, revision)
+    const recover = (revision: number, foreseen?: Foreseen) =>
+      this.#putAnswer(key, revision, foreseen)
     const toAnswer = ({ revision, succeeded, results }: CommitResult) => {
       if (!succeeded) throw conflict(key, ifRevision, entryOf(results[0]))
       return this.#putAnswer(key, revision)
@@ -103,7 +109,8 @@ export class Kv {
     const send = (commit: Commit) => this.#history.commit(commit, options)
     if (lease === undefined && !check) {
       const commit = putCommit(stored, value, options)
-      return this.#idempotent.commitOnce(idempotency, commit, { toAnswer, recover, send })
+      const forecast = idempotency && this.#forecast(stored, ifRevision)
+      return this.#idempotent.commitOnce(idempotency, commit, { toAnswer, recover, forecast, send })
     }
     const perform = async (receipt: readonly Operation[]) => {
       const write = async (condition: KvCondition) => {
@@ -133,7 +140,8 @@ export class Kv {
     const send = (commit: Commit) => this.#history.commit(commit, options)
     if (!check) {
       const commit = deleteCommit(stored, ifRevision)
-      return this.#idempotent.commitOnce(idempotency, commit, { toAnswer, recover, send })
+      const forecast = { foreseen: {} }
+      return this.#idempotent.commitOnce(idempotency, commit, { toAnswer, recover, forecast, send })
     }
     // Without a key, the condition is not evaluated (RFC 9110, section 13.2.1).
     const checkFound = (revision: number) => {
@@ -209,9 +217,25 @@ export class Kv {
     })
   }
 
-  async #putAnswer(key: string, revision: number): Promise<KvPutAnswer> {
+  /** Foresees the `createRevision` of a put from the view, which may be behind. */
+  #forecast(stored: string, ifRevision: number | undefined): Forecast | undefined {
+    if (!this.#core.view.isBuilt) return undefined
+    const held = this.#core.tables.kv.get(stored)
+    const revision = held?.createRevision ?? 0
+    const foreseen = { createRevision: revision }
+    if (ifRevision === undefined) {
+      return {
+        foreseen,
+        assumes: { kind: 'revision', key: stored, of: 'create', is: '=', revision },
+      }
+    }
+    return ifRevision === (held?.modRevision ?? 0) ? { foreseen } : undefined
+  }
+
+  async #putAnswer(key: string, revision: number, foreseen?: Foreseen): Promise<KvPutAnswer> {
     const isBehind = !(await this.#core.waitForView(revision))
-    const seen = isBehind ? undefined : this.#createRevisionSeen(key, revision)
+    const known = foreseen?.createRevision === 0 ? revision : foreseen?.createRevision
+    const seen = known ?? (isBehind ? undefined : this.#createRevisionSeen(key, revision))
     const createRevision = seen ?? (await this.#createRevisionStored(key, revision))
     const created = createRevision === revision
     return { key, modRevision: revision, createRevision, created, revision, isBehind }

@@ -61,7 +61,7 @@ export const kvRoutes: FastifyPluginAsync<KvRoutesOptions> = async (app, options
     handle: async (request) => {
       const { operations, params, query, body = NO_BYTES } = request
       const idempotency = idempotencyOf(request)
-      const how = { ...conditionOf(request), lease: query.lease, idempotency }
+      const how = { lease: query.lease, idempotency, ...conditionOf(request) }
       const written = await operations.catalog.kv.put(params['*'], body, how)
       const { key, modRevision, createRevision, created } = written
       return catalogAnswer(operations, { key, modRevision, createRevision, created }, written)
