@@ -6,17 +6,25 @@
 
 import type { Random } from '@rollcall/runtime'
 
-const WORDS = 4
 const WORD = 2 ** 32
 const BYTE_DIGITS = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 
-/** Returns 128 random bits as hexadecimal digits. */
-export function drawIdempotencyKey(random: Random): string {
-  let key = ''
-  for (let at = 0; at < WORDS; at += 1) {
-    const word = Math.floor(random() * WORD)
-    // `toString(16)` is slow for numbers above 2^31.
-    for (let shift = 24; shift >= 0; shift -= 8) key += BYTE_DIGITS[(word >>> shift) & 0xff]
-  }
-  return key
+/**
+ * Returns 32 hexadecimal digits: the low bits of the time, and 96 random bits. A node stores the keys
+ * in their order, so those of one moment share a page of its file instead of changing one each.
+ */
+export function drawIdempotencyKey(random: Random, wallMs: number): string {
+  return digitsOf(wallMs) + drawDigits(random) + drawDigits(random) + drawDigits(random)
+}
+
+/** Returns 32 random bits as hexadecimal digits. */
+export function drawDigits(random: Random): string {
+  return digitsOf(random() * WORD)
+}
+
+/** `toString(16)` is slow for numbers above 2^31. */
+function digitsOf(word: number): string {
+  let digits = ''
+  for (let shift = 24; shift >= 0; shift -= 8) digits += BYTE_DIGITS[(word >>> shift) & 0xff]
+  return digits
 }

@@ -1,4 +1,4 @@
-import { seededRandom, silentLog } from '@rollcall/runtime'
+import { seededRandom, silentLog, systemClock } from '@rollcall/runtime'
 import { expect, test } from 'vitest'
 import { Calls } from './calls.ts'
 import type { Call, HttpTransport } from './http-transport.ts'
@@ -7,7 +7,12 @@ test('the compiler rejects a call that disagrees with its declaration', async ()
   const sent = new Set<string>()
   const call = async ({ method, path }: Call) => ({ body: sent.add(`${method} ${path}`) })
   const transport = { call } as unknown as HttpTransport
-  const calls = new Calls({ transport, random: seededRandom(1), log: silentLog })
+  const calls = new Calls({
+    transport,
+    clock: systemClock,
+    random: seededRandom(1),
+    log: silentLog,
+  })
   const params = { name: 'a/b' }
   const { body } = await calls.read('GET /locks/{name}', { params }, { consistency: 'view' })
   expect([...sent]).toEqual(['GET /registry/v1/locks/a%2Fb?consistency=view'])

@@ -7,7 +7,7 @@
 
 import { HEADERS, RegistryError, hasCode } from '@rollcall/protocol'
 import type { Line, LineWith } from '@rollcall/protocol/api'
-import type { Logger, Random } from '@rollcall/runtime'
+import type { Clock, Logger, Random } from '@rollcall/runtime'
 import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
 import { drawIdempotencyKey } from '../catalog/idempotency-key.ts'
 import type { Answer } from './answers.ts'
@@ -18,6 +18,7 @@ type KeyedLine = LineWith<{ isKeyed: true }>
 
 export interface CallsOptions {
   readonly transport: HttpTransport
+  readonly clock: Pick<Clock, 'wallMs'>
   readonly random: Random
   readonly log: Logger
 }
@@ -70,8 +71,8 @@ export class Calls {
     request: NoInfer<RequestTo<L>>,
     options: WriteOptions,
   ): Promise<AnswerTo<L>> {
-    const { transport, random } = this.#options
-    const { idempotencyKey = drawIdempotencyKey(random), signal } = options
+    const { transport, clock, random } = this.#options
+    const { idempotencyKey = drawIdempotencyKey(random, clock.wallMs()), signal } = options
     const headers = { [HEADERS.idempotencyKey]: idempotencyKey }
     try {
       const answer = await transport.callOnce({ headers, signal, ...callTo(line, request) })

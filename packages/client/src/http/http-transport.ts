@@ -230,15 +230,14 @@ export class HttpTransport {
     const { signal } = limits
     if (signal.aborted) throw reasonOf(signal)
     const body = bodyOf(call)
+    const headers: Record<string, string> = {}
+    if (token !== undefined) headers['authorization'] = `Bearer ${token}`
+    if (body !== null) headers['content-type'] = call.bytes ? BYTES_TYPE : 'application/json'
     const request = sender.send({
       origin: server.origin,
       path: server.base + call.path,
       method: call.method,
-      headers: {
-        ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
-        ...(body === null ? {} : { 'content-type': call.bytes ? BYTES_TYPE : 'application/json' }),
-        ...call.headers,
-      },
+      headers: Object.assign(headers, call.headers),
       body,
       signal,
       isStreamed: call.streams !== undefined,

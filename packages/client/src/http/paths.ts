@@ -36,9 +36,12 @@ type QueryValue = string | number | readonly string[] | undefined
 export type Query = Readonly<Record<string, QueryValue>>
 
 export function withQuery(path: string, query: Query): string {
-  const pairs = Object.entries(query).flatMap(([name, value]) =>
-    valuesOf(value).map((each) => `${encodeURIComponent(name)}=${encodeURIComponent(each)}`),
-  )
+  const pairs: string[] = []
+  for (const name of Object.keys(query)) {
+    for (const value of valuesOf(query[name])) {
+      pairs.push(`${encodeURIComponent(name)}=${encodeURIComponent(value)}`)
+    }
+  }
   return pairs.length === 0 ? path : `${path}?${pairs.join('&')}`
 }
 

@@ -57,9 +57,7 @@ export function pathTo<L extends Line>(line: L, target: NoInfer<Target<L>>): str
   const { params = {}, query = {} } = target as Untyped
   const path = line
     .slice(line.indexOf('/'))
-    .replaceAll(/\/\{(\w+)\}/g, (_, name: string) =>
-      ['', params[name] ?? ''].flat().map(encodeURIComponent).join('/'),
-    )
+    .replaceAll(/\/\{(\w+)\}/g, (_, name: string) => segmentsOf(params[name] ?? ''))
   return withQuery(API_BASE + path, query)
 }
 
@@ -67,4 +65,10 @@ export function pathTo<L extends Line>(line: L, target: NoInfer<Target<L>>): str
 export function callTo<L extends Line>(line: L, request: NoInfer<RequestTo<L>>): Call {
   const method = line.slice(0, line.indexOf(' ')) as Call['method']
   return { method, path: pathTo(line, request), ...(request as object) }
+}
+
+function segmentsOf(value: ParamValue): string {
+  return typeof value === 'object'
+    ? value.map(segmentsOf).join('')
+    : `/${encodeURIComponent(value)}`
 }

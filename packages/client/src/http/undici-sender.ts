@@ -73,17 +73,22 @@ export class UndiciSender implements Sender {
     return response
   }
 
-  async #send({ body, isStreamed, ...request }: Request): Promise<HttpResponse> {
-    const isUpload = typeof body === 'object' && body !== null && Symbol.asyncIterator in body
-    if (!isUpload && isStreamed === false) return this.#exchange(request, body)
-    const sent = isUpload ? Readable.from(body, { objectMode: false }) : body
+  #send(request: Request): Promise<HttpResponse> {
+    const { body, isStreamed } = request
+    return !isUpload(body) && isStreamed === false
+      ? this.#exchange(request, body)
+      : this.#stream(request)
+  }
+
+  async #stream({ body, isStreamed: _isStreamed, ...request }: Request): Promise<HttpResponse> {
+    const sent = isUpload(body) ? Readable.from(body, { objectMode: false }) : body
     const response = await this.#agent.request({ ...request, body: sent })
     return new UndiciResponse(response.statusCode, response.headers, response.body)
   }
 
   /** Collects the response without a stream, which would cost more than the rest of a small call. */
   #exchange(
-    { signal, ...request }: Omit<Request, 'body'>,
+    { origin, path, method, headers, signal, reset }: Request,
     body: string | Uint8Array | null,
   ): Promise<HttpResponse> {
     return new Promise((resolve, reject) => {
@@ -102,13 +107,20 @@ export class UndiciSender implements Sender {
         onResponseEnd: () => resolve(response),
         onResponseError: (_controller, error) => reject(error),
       }
-      this.#agent.dispatch({ ...request, body }, handler)
+      this.#agent.dispatch(
+        { origin, path, method, headers, body, ...(reset && { reset }) },
+        handler,
+      )
     })
   }
 
   async close(): Promise<void> {
     await Promise.all([this.#agent, ...this.#retired].map((agent) => agent.destroy()))
   }
+}
+
+function isUpload(body: HttpRequest['body']): body is AsyncIterable<Uint8Array> {
+  return typeof body === 'object' && body !== null && Symbol.asyncIterator in body
 }
 
 /** A stream, or all its chunks. */
