@@ -242,7 +242,7 @@ export interface DefinedPlace {
 }
 
 export function definitionKey({ env, service, zone, id }: DefinedPlace): string {
-  return [FAMILY.definition, ...[env, service, zone, id].map(escapeName)].join('/')
+  return `${FAMILY.definition}/${escapeName(env)}/${escapeName(service)}/${escapeName(zone)}/${escapeName(id)}`
 }
 
 export function editsKey(place: DefinedPlace): string {
@@ -378,9 +378,9 @@ export function hostKey(hostname: string): string {
 }
 
 function escapeName(name: string): string {
-  return name.replaceAll('%', '%25').replaceAll('/', '%2F')
+  return /[%/]/.test(name) ? name.replaceAll('%', '%25').replaceAll('/', '%2F') : name
 }
 
 function unescapeName(escaped: string): string {
-  return escaped.replaceAll('%2F', '/').replaceAll('%25', '%')
+  return escaped.includes('%') ? escaped.replaceAll('%2F', '/').replaceAll('%25', '%') : escaped
 }

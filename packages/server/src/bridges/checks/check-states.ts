@@ -32,8 +32,10 @@ export function reportedIn(record: InstanceRecord, { reported = [] }: Definition
   const before = statesIn(record).filter(isReported)
   return reported.map(({ key, ttlMs, firstStatus }) => {
     const first = { key, status: initialStatus(firstStatus), output: '', reports: 0 }
-    const { ttlMs: _ttlMs, ...state }: CheckState = before.find((old) => old.key === key) ?? first
-    return ttlMs === undefined ? state : { ...state, ttlMs }
+    const old: CheckState = before.find((state) => state.key === key) ?? first
+    if (old.ttlMs === ttlMs) return old
+    const { ttlMs: _ttlMs, ...state } = old
+    return ttlMs === undefined ? state : { ttlMs, ...state }
   })
 }
 
@@ -76,10 +78,11 @@ export function withChangeTimes(
   const before = statesIn(record)
   return states.map((given) => {
     if (given.ofNode) return given
+    const old = before.find(({ key }) => key === given.key)
+    const sinceMs = old && checkStatusOf(old) === checkStatusOf(given) ? old.sinceMs : wallMs
+    if (given.sinceMs === sinceMs) return given
     const { sinceMs: _sinceMs, ...state } = given
-    const old = before.find(({ key }) => key === state.key)
-    const sinceMs = old && checkStatusOf(old) === checkStatusOf(state) ? old.sinceMs : wallMs
-    return sinceMs === undefined ? state : { ...state, sinceMs }
+    return sinceMs === undefined ? state : { sinceMs, ...state }
   })
 }
 

@@ -52,7 +52,8 @@ export function isDefinition({ persistent, checks, removeAfterDownMs }: Register
 /** Rejects with `invalid_argument`, `limit_exceeded`, or `forbidden` for an address. */
 export async function define(body: PersistentBody, context: DefineContext): Promise<Definition> {
   checkFields(body)
-  const { checks, ...facts } = asStored(body)
+  const facts = asStored(body)
+  const { checks } = facts
   if (!checks) return facts
   const { rule, origin, addressesOf } = context
   const endpoints = checks.map(({ target }) => ({
@@ -71,7 +72,7 @@ export async function define(body: PersistentBody, context: DefineContext): Prom
       return allowed.some(isLoopbackIp)
     }),
   )
-  return { ...facts, checks, origin: asJson(origin), callsLoopback: areLoopback.includes(true) }
+  return Object.assign(facts, { origin: asJson(origin), callsLoopback: areLoopback.includes(true) })
 }
 
 /**
@@ -96,7 +97,7 @@ function isReadOnly({ http: { method = 'GET', body = '' } = {} }: CalledCheck): 
 function checkFields(body: PersistentBody): void {
   const { persistent, removeAfterDownMs, status, foreign = '' } = body
   const checks = [...(body.checks ?? []), ...(body.reported ?? [])]
-  const keys = checks.flatMap(({ key }) => key ?? [])
+  const keys = checks.map(({ key }) => key).filter((key) => key !== undefined)
   if (persistent !== true) {
     const message =
       'The nodes check and remove only persistent instances. Set "persistent", or omit "checks" and "removeAfterDownMs".'
@@ -124,16 +125,15 @@ function checkFields(body: PersistentBody): void {
 
 /** Validates the definition as a restore will, since no schema has checked the body of a front. */
 function asStored(body: PersistentBody): Definition {
-  const { session: _session, persistent: _persistent, checks = [], reported = [], ...facts } = body
-  const definition = asJson({
-    ...facts,
-    removeAfterDownMs: clamp(facts.removeAfterDownMs, LIMITS.checkIntervalMinMs),
+  const { checks = [], reported = [], removeAfterDownMs } = body
+  const bounded = {
+    session: undefined,
+    persistent: undefined,
+    removeAfterDownMs: clamp(removeAfterDownMs, LIMITS.checkIntervalMinMs),
     checks: checks.length > 0 ? checks.map(clampCheck) : undefined,
-    reported:
-      reported.length > 0
-        ? reported.map((check) => ({ ...check, ttlMs: clamp(check.ttlMs, LIMITS.ttlMinMs) }))
-        : undefined,
-  })
+    reported: reported.length > 0 ? reported.map(clampReported) : undefined,
+  }
+  const definition: unknown = asJson(Object.assign({}, body, bounded))
   validator ??= Compile(Definition)
   if (validator.Check(definition)) return definition as Definition
   const [error] = validator.Errors(definition)
@@ -149,6 +149,11 @@ function clampCheck(check: CalledCheck): object {
     failures: clamp(check.failures, 1, LIMITS.checkThresholdMax),
     successes: clamp(check.successes, 1, LIMITS.checkThresholdMax),
   }
+}
+
+function clampReported(check: ReportedCheck): object {
+  const ttlMs = clamp(check.ttlMs, LIMITS.ttlMinMs)
+  return ttlMs === check.ttlMs ? check : { ...check, ttlMs }
 }
 
 function clamp(

@@ -54,7 +54,7 @@ export class FirstNode {
     if (this.#since.revision !== stored.revision) this.#since = { revision: stored.revision }
     const { called, giveUpAtMs } = this.#called(state, nowMs)
     const { states: reported, leftMs } = this.#reported(stored, record)
-    const verdict = { ...called, reported }
+    const verdict = { reported, ...called }
     const removalAtMs = this.#removalAtMs(stored, verdict, nowMs)
     const coming = [giveUpAtMs, removalAtMs].filter((atMs) => atMs > nowMs)
     const dueAtMs = Math.min(nowMs + leftMs, ...coming)

@@ -52,8 +52,9 @@ export function verdictIn(
  * the record win.
  */
 export function editsIn(record: InstanceRecord, defined: Facts, stored: StoredEdits): Edits {
-  const { statusOverride: storedStatus, ...storedFacts } = stored.edits
   const { life, content, override } = record
+  if (!override && !(content && isPatched(content))) return stored.edits
+  const { statusOverride: storedStatus, ...storedFacts } = stored.edits
   const status = override ? statusOverride(record) : storedStatus
   const isCurrent = life?.cancelled === false && content?.persistence?.revision === stored.revision
   return {
@@ -74,22 +75,27 @@ export function recordFacts(
   { edits, revision }: StoredEdits,
   verdict: Verdict & { readonly checks: readonly CheckState[] },
 ): Facts {
-  const { health, checks, reported: _reported, ...checking } = verdict
-  const pairs = Object.entries({ ...defined.metadata, ...edits.metadata })
-  const metadata = Object.fromEntries(
-    pairs.filter((pair): pair is [string, string] => pair[1] !== null),
-  )
-  return {
-    ...defined,
-    weight: edits.weight ?? defined.weight,
-    metadata: edits.metadata ? metadata : defined.metadata,
-    ...(checking.checker !== 'none' && {
-      status: health.status,
-      statusReason: health.status === 'up' ? '' : health.reason,
-    }),
-    ...(checks.length > 0 && statusOf(checks)),
-    persistence: { revision, ...checking, ...(checks.length > 0 && { checks }) },
+  const { health, checks, checker, second } = verdict
+  const persistence = {
+    revision,
+    checker,
+    ...(second !== undefined && { second }),
+    ...(checks.length > 0 && { checks }),
   }
+  const { status, statusReason } =
+    checks.length > 0 ? statusOf(checks) : checker === 'none' ? defined : factsOfHealth(health)
+  const weight = edits.weight ?? defined.weight
+  const metadata = edits.metadata ? edited(defined.metadata, edits.metadata) : defined.metadata
+  return { ...defined, weight, metadata, status, statusReason, persistence }
+}
+
+function factsOfHealth(health: Health): Pick<Facts, 'status' | 'statusReason'> {
+  return { status: health.status, statusReason: health.status === 'up' ? '' : health.reason }
+}
+
+function edited(metadata: Facts['metadata'], edits: Edits['metadata']): Facts['metadata'] {
+  const pairs = Object.entries({ ...metadata, ...edits })
+  return Object.fromEntries(pairs.filter((pair): pair is [string, string] => pair[1] !== null))
 }
 
 function differences(defined: Facts, patched: Facts): Edits {

@@ -152,7 +152,7 @@ export class PersistentInstances implements Actor {
       registrantText(request),
     ]
     const isKept = sent === '' || isSameRegistrant(known, sent)
-    const definition = { ...defined, registrant: isKept ? known : sent }
+    const definition = Object.assign(defined, { registrant: isKept ? known : sent })
     const { addresses } = persistent.complete(key, factsOf(definition))
     persistent.checkRoom(key)
     if (nodes.areSeparate) throw catalogNotShared()

@@ -30,7 +30,7 @@ export function publish(
   const states = [...calledStates(definition, verdict.health), ...reported, ...ofNode]
   const checks = withChangeTimes(states, record, instances.persistent.wallMs())
   const instance = instances.persistent.write(place, {
-    facts: recordFacts(defined, { edits, revision }, { ...verdict, checks }),
+    facts: recordFacts(defined, { edits, revision }, { checks, ...verdict }),
     isNew: (record.content?.persistence?.revision ?? 0) < createRevision,
     isPatched: !isSaved,
   })

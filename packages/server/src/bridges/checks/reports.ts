@@ -118,6 +118,8 @@ function countsRenewals(state: CheckState, all: readonly CheckState[]): boolean 
   return state === all.find(({ ttlMs }) => ttlMs !== undefined)
 }
 
-function withLapsed({ isLapsed: _was, ...state }: CheckState, isLapsed: boolean): CheckState {
-  return isLapsed ? { ...state, isLapsed } : state
+function withLapsed(given: CheckState, isLapsed: boolean): CheckState {
+  if (!isLapsed && given.isLapsed === undefined) return given
+  const { isLapsed: _was, ...state } = given
+  return isLapsed ? { isLapsed, ...state } : state
 }

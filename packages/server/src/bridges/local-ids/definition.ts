@@ -33,7 +33,9 @@ export function definitionOf(
 ): PersistentBody {
   const kept = checks.map((check) => check.kept)
   // As in Consul, no check removes a node.
-  const removals = isNode(registration) ? [] : kept.flatMap((one) => one.removeAfterMs ?? [])
+  const removals = isNode(registration)
+    ? []
+    : kept.map((one) => one.removeAfterMs).filter((ms) => ms !== undefined)
   const { port, node, via, machine } = registration
   const host = addressIn(registration).replace(/^\[(.*)\]$/, '$1')
   const inUrl = isIP(host) === 6 && !host.includes('%') ? `[${host}]` : host
@@ -48,13 +50,15 @@ export function definitionOf(
     weight: facts.weight ?? 1,
     addresses: isHost && port ? [`${schemeOf(facts, checks, authority)}://${authority}`] : [],
     ...(isHost && { hostname }),
-    checks: checks.flatMap(({ called }) => called ?? []),
+    checks: checks.map(({ called }) => called).filter((check) => check !== undefined),
     reported: [
-      ...checks.flatMap(({ reported }) => reported ?? []),
+      ...checks.map(({ reported }) => reported).filter((check) => check !== undefined),
       ...(machine === undefined ? [] : [MACHINE_CHECK]),
     ],
     ...(removals.length > 0 && { removeAfterDownMs: Math.min(...removals) }),
-    foreign: foreignOf({ ...registration, ...(kept.length > 0 && { checks: kept }) }),
+    foreign: foreignOf(
+      kept.length > 0 ? Object.assign(registration, { checks: kept }) : registration,
+    ),
   }
 }
 
@@ -77,11 +81,12 @@ export function checksIn(
   body: PersistentBody | undefined,
   { checks = [] }: Registration,
 ): WantedCheck[] {
-  return checks.flatMap((kept) => {
-    const called = body?.checks?.find((check) => check.key === kept.id)
-    const reported = body?.reported?.find((check) => check.key === kept.id)
-    return (called ?? reported) ? [{ kept, called, reported }] : []
-  })
+  const all = checks.map((kept) => ({
+    kept,
+    called: body?.checks?.find((check) => check.key === kept.id),
+    reported: body?.reported?.find((check) => check.key === kept.id),
+  }))
+  return all.filter(({ called, reported }) => called ?? reported)
 }
 
 /** Keeps the order, so that a repeated registration is the same definition. */

@@ -209,10 +209,11 @@ export class Registrar {
     const keeps = stays && !wanted.replacesChecks
     const before = keeps ? checksIn(persistent.bodyOf(stays.key), stays.registration) : []
     const checks = merged(before, wanted.checks)
-    const checked = { ...wanted.registration, checks: keptOf(checks) }
+    const checked = Object.assign({}, wanted.registration, { checks: keptOf(checks) })
     const { agents } = sharersOf(writable, checked)
-    const registration = { ...checked, ...(agents && { agents }) }
-    const stored = { protocol: 'consul', ...wanted, registration, checks } as const
+    const registration = agents ? { ...checked, agents } : checked
+    const { facts, from } = wanted
+    const stored = { protocol: 'consul', facts, registration, checks, from } as const
     const hasMoved = same !== undefined && !isSameNode(same.registration, registration)
     const inherited = same && !hasMoved ? [] : this.#maintenanceFor(registration, replaced)
     if (hasMoved && hasNodeMaintenance(same)) {

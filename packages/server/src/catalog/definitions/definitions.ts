@@ -46,7 +46,8 @@ export class Definitions {
   }
 
   editsOf(place: DefinedPlace): Edits {
-    return this.#table?.edits.get(definitionKey(place)) ?? NO_EDITS
+    const edits = this.#table?.edits
+    return (edits?.size ? edits.get(definitionKey(place)) : undefined) ?? NO_EDITS
   }
 
   /**
@@ -144,7 +145,8 @@ export class Definitions {
     before: StoredDefinition | undefined,
   ): Operation[] {
     const edits = this.editsOf(place)
-    const lasting = before ? lastingEdits(edits, before.definition, definition) : NO_EDITS
+    const isEdited = before && edits !== NO_EDITS
+    const lasting = isEdited ? lastingEdits(edits, before.definition, definition) : NO_EDITS
     return [
       { kind: 'put', key: definitionKey(place), value: encodeJson(definition) },
       ...(isDeepStrictEqual(edits, lasting) ? [] : [editsWrite(place, lasting)]),

@@ -57,11 +57,11 @@ export function addAgentRoutes(api: FastifyInstance): void {
 async function registerService(request: Request): Promise<PlainAnswer> {
   const replacesChecks = new Query(request).flag('replace-existing-checks')
   const fields = bodyOf(request)
-  const { kept, ...service } = serviceIn(fields, 'Name')
+  const { kept, service, facts } = serviceIn(fields, 'Name')
   const checks = checksIn(fields, kept.id)
   fields.refuseUnread()
-  const registration = { ...kept, ...nodeOf(agentOf(request), kept.address) }
-  const wanted = { registration, checks, replacesChecks, from: senderOf(request), ...service }
+  const registration = Object.assign({}, kept, nodeOf(agentOf(request), kept.address))
+  const wanted = { service, facts, registration, checks, replacesChecks, from: senderOf(request) }
   await request.operations.localIds.register(wanted)
   return DONE
 }

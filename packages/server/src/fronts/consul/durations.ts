@@ -21,7 +21,8 @@ const TEXT_MAX_LENGTH = 64
 
 /** Returns whole milliseconds, rounded up. Throws `invalid_argument`, also for a negative duration. */
 export function durationMsOf(field: string, text: string): number {
-  if (text === '0') return 0
+  // Go's client sends `0s` for each duration that is not set.
+  if (text === '0' || text === '0s') return 0
   let [ms, length] = [0, 0]
   for (const [part, count, unit = ''] of text.slice(0, TEXT_MAX_LENGTH).matchAll(PART)) {
     ms += Number(count) * (MS_OF[unit] ?? 0)

@@ -6,10 +6,20 @@
  */
 
 import { isObject, invalidArgument, type RegistryError } from '@rollcall/protocol'
+import { Memo } from '../../http/memo.ts'
 import { refusal } from '../../http/problem.ts'
 import { durationMsOf } from './durations.ts'
 
 const SHOWN_MAX_LENGTH = 64
+/** A registration sends and reads about a hundred keys, nearly always the same ones. */
+const foldedKeys = new Memo<string>(1_024)
+
+interface Field {
+  /** As it was sent. */
+  readonly key: string
+  readonly value: unknown
+  isRead: boolean
+}
 
 /** Parses the body of a request; undefined for an empty one. Throws `invalid_json`. */
 export function jsonIn(body: unknown): unknown {
@@ -24,9 +34,8 @@ export function jsonIn(body: unknown): unknown {
 
 /** Each method returns undefined for a field that is not set, and throws `invalid_argument` for another type. */
 export class Fields {
-  /** By the folded key. Reading a field removes it from `#unread`. */
-  readonly #values = new Map<string, unknown>()
-  readonly #unread = new Map<string, string>()
+  /** By the folded key. */
+  readonly #fields = new Map<string, Field>()
   readonly #path: string
 
   /** `path` names a nested object in errors, such as `Check`. Undefined and null are empty objects. */
@@ -35,22 +44,20 @@ export class Fields {
     if (value === undefined || value === null) return
     if (!isObject(value)) throw wrongType(path || 'The body', 'an object')
     for (const key of Object.keys(value)) {
-      if (value[key] === null) continue
-      const folded = fold(key)
-      this.#values.set(folded, value[key])
-      this.#unread.set(folded, key)
+      const sent = value[key]
+      if (sent !== null) this.#fields.set(fold(key), { key, value: sent, isRead: false })
     }
   }
 
   get isEmpty(): boolean {
-    return this.#values.size === 0
+    return this.#fields.size === 0
   }
 
   /** Returns the value as it was sent. */
   raw(name: string): unknown {
-    const folded = fold(name)
-    this.#unread.delete(folded)
-    return this.#values.get(folded)
+    const field = this.#fields.get(fold(name))
+    if (field) field.isRead = true
+    return field?.value
   }
 
   text(name: string): string | undefined {
@@ -102,7 +109,8 @@ export class Fields {
 
   /** Refuses the first field that no method has read. */
   refuseUnread(): void {
-    for (const key of this.#unread.values()) {
+    for (const { key, isRead } of this.#fields.values()) {
+      if (isRead) continue
       const field = this.#nameOf(key.slice(0, SHOWN_MAX_LENGTH))
       const message = `Request decode failed: unknown field ${JSON.stringify(field)}; omit it.`
       throw invalidArgument(message, { field })
@@ -121,8 +129,10 @@ export class Fields {
 }
 
 function fold(key: string): string {
-  const lower = key.toLowerCase()
-  return lower.includes('_') ? lower.replaceAll('_', '') : lower
+  const known = foldedKeys.get(key)
+  if (known !== undefined) return known
+  const folded = key.toLowerCase().replaceAll('_', '')
+  return key.length > SHOWN_MAX_LENGTH ? folded : foldedKeys.offer(key, folded)
 }
 
 function isText(value: unknown): value is string {

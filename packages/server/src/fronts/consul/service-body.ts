@@ -58,7 +58,7 @@ export function serviceIn(fields: Fields, nameField: 'Name' | 'Service'): Wanted
 export function checksIn(fields: Fields, serviceId: string): WantedCheck[] {
   const single = fields.object('Check')
   const given = [...(single ? [single] : []), ...(fields.objects('Checks') ?? [])]
-  const checks = given.flatMap((check) => checkIn(check, '') ?? [])
+  const checks = given.map((check) => checkIn(check, '')).filter((check) => check !== undefined)
   return checks.map(({ kept, called, reported }, at) => {
     const numbered = `service:${serviceId}${checks.length > 1 ? `:${at + 1}` : ''}`
     const key = kept.id === '' ? numbered : kept.id
