@@ -40,7 +40,8 @@ function foreignToken(path: string, { url, headers }: Head): string | undefined 
   return isLodastack ? headers['authtoken']?.toString() : undefined
 }
 
-function passwordOf(authorization = ''): string | undefined {
+function passwordOf(authorization: string | undefined): string | undefined {
+  if (authorization === undefined) return undefined
   const pair = Buffer.from(BASIC.exec(authorization)?.[1] ?? '', 'base64').toString()
   return pair.includes(':') ? pair.slice(pair.indexOf(':') + 1) : undefined
 }

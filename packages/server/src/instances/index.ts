@@ -15,6 +15,7 @@ export { aliasesOf } from './record/aliases.ts'
 export { checksOf, checkStatusOf, type Checker, type CheckState } from './record/persistence.ts'
 export {
   isSameRegistrant,
+  protocolOf,
   registrantOf,
   registrantText,
   type Registering,

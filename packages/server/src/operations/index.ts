@@ -102,6 +102,7 @@ export {
   foreignFields,
   hasAlias,
   inCapitals,
+  protocolOf,
   registrantOf,
   serviceKeyText,
   statusOverride,

@@ -38,7 +38,8 @@ export const instanceRoutes: FastifyPluginAsync<InstanceRoutesOptions> = async (
   frequentRoute(app, 'PUT /services/{service}/instances/{id}', {
     handle: (request) => {
       if (isDefinition(request.body)) return undefined
-      const { session, ...facts } = request.body
+      const facts = request.body
+      const { session } = facts
       const { instances } = request.operations
       return answerOf(instances.register({ ref: at(request), facts, session, protocol: 'native' }))
     },

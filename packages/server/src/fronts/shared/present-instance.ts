@@ -9,6 +9,7 @@ import {
   aliasesOf,
   checksOf,
   effectiveStatus,
+  protocolOf,
   registrantOf,
   statusOverride,
   statusReason,
@@ -22,7 +23,7 @@ export function presentInstance(shown: ShownInstance): Instance {
   const { content, life } = record
   const override = statusOverride(record)
   const reason = statusReason(record)
-  const { protocol } = registrantOf(content)
+  const protocol = protocolOf(content)
   const aliases = aliasesOf(service.name, content.foreign)
   return {
     service: service.name,

@@ -80,6 +80,8 @@ export class ServiceNames {
       `${Number(homeZone !== undefined)}${Number(zone !== options.zone)}${zone}`
     for (const key of this.inAnyCase(ref).filter(among)) {
       const service = table.service(key)
+      const own = service?.get(options.zone, ref.id)
+      if (own?.isShown()) return own
       const found = [...(service?.shown(service.withGuests(ref.id)) ?? [])]
       if (found.length > 0) return found.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a))
     }

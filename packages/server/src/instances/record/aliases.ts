@@ -16,7 +16,10 @@ export function aliasesOf(service: string, foreign: string = ''): readonly strin
   if (!foreign.startsWith('eureka ')) return NONE
   const own = `"${service}"`
   let aliases = NONE
-  for (const [, list = own] of foreign.matchAll(VIPS)) {
+  // `matchAll` would copy the expression.
+  VIPS.lastIndex = 0
+  for (let match = VIPS.exec(foreign); match; match = VIPS.exec(foreign)) {
+    const list = match[1] ?? own
     if (list === own) continue
     const names = (JSON.parse(list) as string).split(',').map((name) => escapeName(name.trim()))
     const others = names.filter((name) => name !== '' && foldName(name) !== foldName(service))

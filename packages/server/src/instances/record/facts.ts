@@ -33,6 +33,9 @@ interface Fact<T> {
 
 type Metadata = Readonly<Record<string, string>>
 
+/** In UTF-8, for one unit of `length`. */
+const CHARACTER_MAX_BYTES = 3
+
 export const FACTS = {
   hostname: text('hostname characters', LIMITS.hostnameMaxLength),
   addresses: texts(
@@ -87,19 +90,37 @@ export type FactsRequest = {
 
 /** Completes and checks facts. Throws `limit_exceeded`, or `invalid_argument` for a ttl out of bounds. */
 export function completeFacts(request: FactsRequest, defaultTtlMs: number): Facts {
-  const facts: Partial<Record<FactName, unknown>> = {}
-  for (const name of FACT_NAMES) {
-    const { absent, check, isEqual } = declarationOf(name)
-    const value = request[name] ?? (name === 'ttlMs' ? defaultTtlMs : absent)
-    if (value !== absent) check(value)
-    // Shares the default object, which saves memory with a million instances.
-    facts[name] = value === absent || isEqual(value, absent) ? absent : value
+  // A loop over the names is several times slower.
+  return {
+    hostname: complete(FACTS.hostname, request.hostname),
+    addresses: complete(FACTS.addresses, request.addresses),
+    version: complete(FACTS.version, request.version),
+    weight: complete(FACTS.weight, request.weight),
+    tags: complete(FACTS.tags, request.tags),
+    metadata: complete(FACTS.metadata, request.metadata),
+    status: complete(FACTS.status, request.status),
+    ttlMs: complete(FACTS.ttlMs, request.ttlMs ?? defaultTtlMs),
+    statusReason: complete(FACTS.statusReason, request.statusReason),
+    persistence: complete(FACTS.persistence, request.persistence),
+    foreign: complete(FACTS.foreign, request.foreign),
+    registrant: complete(FACTS.registrant, request.registrant),
   }
-  return facts as Facts
+}
+
+function complete<T>({ absent, check, isEqual }: Fact<T>, given: T | undefined): T {
+  const value = given ?? absent
+  if (value === absent) return absent
+  check(value)
+  // Shares the default object, which saves memory with a million instances.
+  return isEqual(value, absent) ? absent : value
 }
 
 export function isSameFacts(left: Facts, right: Facts): boolean {
-  return FACT_NAMES.every((name) => declarationOf(name).isEqual(left[name], right[name]))
+  for (const name of FACT_NAMES) {
+    const [one, other] = [left[name], right[name]]
+    if (one !== other && !declarationOf(name).isEqual(one, other)) return false
+  }
+  return true
 }
 
 /** Checks the types of all facts. Without closures, since a start calls it for every instance. */
@@ -110,10 +131,13 @@ export function areFacts(facts: Readonly<Record<FactName, unknown>>): boolean {
 
 /** Throws `limit_exceeded` when the metadata is too large. */
 export function checkMetadata(metadata: Metadata): void {
-  const pairs = Object.entries(metadata)
-  checkCount('metadata pairs', pairs.length, LIMITS.metadataMaxPairs)
+  const keys = Object.keys(metadata)
+  checkCount('metadata pairs', keys.length, LIMITS.metadataMaxPairs)
+  let length = 0
+  for (const key of keys) length += key.length + (metadata[key]?.length ?? 0)
+  if (length * CHARACTER_MAX_BYTES <= LIMITS.metadataMaxBytes) return
   let bytes = 0
-  for (const [key, value] of pairs) bytes += Buffer.byteLength(key) + Buffer.byteLength(value)
+  for (const text of Object.entries(metadata).flat()) bytes += Buffer.byteLength(text)
   checkCount('metadata bytes', bytes, LIMITS.metadataMaxBytes)
 }
 

@@ -88,8 +88,14 @@ export function isSamePersistence(left: Persistence | null, right: Persistence |
     left?.revision === right?.revision &&
     left?.checker === right?.checker &&
     left?.second === right?.second &&
-    (left?.checks === right?.checks || isDeepStrictEqual(left?.checks, right?.checks))
+    isSameStates(left?.checks, right?.checks)
   )
+}
+
+/** Most states are the same object, which `isDeepStrictEqual` sees at once, unless it is in a list. */
+function isSameStates(left: Persistence['checks'], right: Persistence['checks']): boolean {
+  if (!left || left.length !== right?.length) return left === right
+  return left.every((state, at) => isDeepStrictEqual(state, right[at]))
 }
 
 function isCheckState(value: unknown): boolean {

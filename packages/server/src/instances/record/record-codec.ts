@@ -59,7 +59,9 @@ export function liveParts(life: Life, origins: OriginWriter): unknown[] {
 /** The fields of any life: the fields of a live one, then how and when it ended. */
 export function lifeParts(life: Life, origins: OriginWriter): unknown[] {
   const flags = (life.cancelled ? CANCELLED : 0) + (life.evicted ? EVICTED : 0)
-  return [...liveParts(life, origins), flags, life.tombAtMs]
+  const parts = liveParts(life, origins)
+  parts.push(flags, life.tombAtMs)
+  return parts
 }
 
 /** The fields that every release can read. */
@@ -71,10 +73,11 @@ export function contentParts(content: Content, origins: OriginWriter): unknown[]
 
 /** Includes the facts that were added after the first release. */
 export function wholeContentParts(content: Content, origins: OriginWriter): unknown[] {
-  if (!hasLaterFacts(content)) return contentParts(content, origins)
+  const later = laterFactsOf(content)
+  if (later.length === 0) return contentParts(content, origins)
   const parts = firstParts(content, origins)
   addClientVersion(parts, content, origins)
-  parts.push(...laterFactsOf(content))
+  parts.push(...later)
   return parts
 }
 

@@ -19,23 +19,27 @@ export interface Registrant extends Omit<Registering, 'protocol'> {
   readonly protocol: string | undefined
 }
 
+type RegistrantFacts = Readonly<Record<'registrant' | 'foreign', string>>
+
 export function registrantText({ protocol, principal, address }: Registering): string {
   // `join` copies the address, which may be a slice that keeps the head of a request in memory.
   return protocol === undefined ? '' : [protocol, principal, address].join(' ')
 }
 
-/** Releases before 0.4.0 stored no registrant, but began the fact `foreign` with its protocol. */
-export function registrantOf(
-  facts: Readonly<Record<'registrant' | 'foreign', string>>,
-): Registrant {
-  const [protocol, principal, address] = facts.registrant
-    ? facts.registrant.split(' ')
-    : facts.foreign.split(' ', 1)
+export function registrantOf(facts: RegistrantFacts): Registrant {
+  const [, principal, address] = facts.registrant.split(' ')
   return {
-    protocol: protocol || undefined,
+    protocol: protocolOf(facts),
     principal: principal || undefined,
     address: address || undefined,
   }
+}
+
+/** Releases before 0.4.0 stored no registrant, but began the fact `foreign` with its protocol. */
+export function protocolOf({ registrant, foreign }: RegistrantFacts): string | undefined {
+  const text = registrant || foreign
+  const end = text.indexOf(' ')
+  return (end < 0 ? text : text.slice(0, end)) || undefined
 }
 
 /** Ignores the address, so that a registration that a client repeats on another path is no change. */
