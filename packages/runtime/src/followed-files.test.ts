@@ -1,16 +1,14 @@
-import { mkdtemp, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { invalidArgument } from '@rollcall/protocol/errors'
 import { decodeYaml } from '@rollcall/protocol/yaml'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { start } from './actors.ts'
 import { FollowedFiles } from './followed-files.ts'
 import { silentLog } from './logger.ts'
 import { Reloads } from './reloads.ts'
 import { FakeClock, until } from './testing/index.ts'
-
-vi.mock('node:fs/promises', { spy: true })
 
 test('follows a replaced link, waits for its writer, and keeps the last good version', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'rollcall-followed-'))
@@ -21,7 +19,10 @@ test('follows a replaced link, waits for its writer, and keeps the last good ver
     await symlink(name, `${path}.new`)
     await rename(`${path}.new`, path)
   }
+  const passing: Error[] = []
   const parse = ([text = '']: readonly string[]) => {
+    const error = passing.pop()
+    if (error) throw error
     if (text.startsWith('broken')) throw invalidArgument('It is broken.')
     return text
   }
@@ -48,8 +49,7 @@ test('follows a replaced link, waits for its writer, and keeps the last good ver
   expect([file.current, file.problem]).toEqual(['two', 'It is broken.'])
   await writeFile(path, 'broken again')
   await file.look()
-  const shortage = Object.assign(new Error('EMFILE'), { code: 'EMFILE', syscall: 'open' })
-  vi.mocked(readFile).mockRejectedValueOnce(shortage)
+  passing.push(invalidArgument('Cannot read it (EMFILE).', { cause: 'EMFILE' }))
   await file.look()
   expect(file.problem).toContain('(EMFILE)')
   await file.look()
