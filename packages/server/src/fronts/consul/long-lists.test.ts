@@ -162,7 +162,7 @@ inLongRun(test)('refuses a list with too many instances, but serves a selection'
   t.register({}, { status: 'down' })
   const ask = (path: string) => t.withTurns(t.ask(`GET /v1/${path}`))
   const { status, text } = await ask('health/state/any')
-  expect([status, text]).toEqual([400, expect.stringContaining('list of Consul is 200000')])
+  expect([status, text]).toEqual([413, expect.stringContaining('list of Consul is 200000')])
   expect((await ask('health/state/critical')).body).toHaveLength(1)
   expect(Object.keys((await ask('catalog/services')).body)).toHaveLength(202)
 })
