@@ -77,8 +77,7 @@ export function longBodyOf(pieces: readonly Piece[], sending: Sending): LongBody
   return joinedBody(clock, isGzip ? [GZIP_HEADER, ...own, gzipTrailer(pieces)] : own)
 }
 
-/** Returns the joined buffers as the `parts` of an answer. */
-export function joinedBody(clock: Clock, buffers: readonly Buffer[]): LongBody {
+function joinedBody(clock: Clock, buffers: readonly Buffer[]): LongBody {
   const length = buffers.reduce((sum, bytes) => sum + bytes.length, 0)
   return { length, chunks: () => chunksOf(clock, buffers, (bytes) => bytes) }
 }
