@@ -140,7 +140,7 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
   const options = {
     ...given,
     log: withoutRepeats(given.log, given.clock),
-    bodies: new ServiceBodies(),
+    bodies: new ServiceBodies(given.clock),
     waits: new PollWaits(given),
   }
   given.metrics.longPolls.collect(() => options.waits.count)

@@ -28,7 +28,12 @@ export class SteppedWatches {
     this.#options = options
     const instances = this.#instances
     const { clock } = options
-    this.#hub = new WatchHub({ instances, bodies: new ServiceBodies(), clock, active: new Set() })
+    this.#hub = new WatchHub({
+      instances,
+      bodies: new ServiceBodies(clock),
+      clock,
+      active: new Set(),
+    })
   }
 
   /** Opens a watch after the event with this id, or from the start. */

@@ -22,12 +22,12 @@ export interface AppQuery {
 
 const MATCHES_MAX = 5
 
-/** Sorted by stored name. Reads the planes: consume it before you await. */
+/** Sorted by stored name. Yields undefined for each one that the search omits, so that a reader can pause. */
 export function* listApps(
   listing: Listing,
   rules: Pick<SentinelRuleSets, 'apps' | 'of'>,
   { search, after = '', among = () => true }: AppQuery,
-): Iterable<AppSummary> {
+): Iterable<AppSummary | undefined> {
   const words = search.toLowerCase().match(/\S+/g) ?? []
   for (const app of [...new Set([...listing.apps(), ...rules.apps()])].sort()) {
     if (app <= after || !among(app)) continue
@@ -36,14 +36,15 @@ export function* listApps(
     const rest = words.filter((word) => !name.includes(word) && word !== app.toLowerCase())
     const machines = listing.machines(app)
     const matches = rest.length === 0 ? undefined : matching(machines, rest)
-    if (matches?.length === 0) continue
-    yield {
-      app,
-      machines: machines.length,
-      healthy: machines.filter(({ isHealthy }) => isHealthy).length,
-      kinds: [...rules.of(app).keys()],
-      ...(matches && { matches }),
-    }
+    yield matches?.length === 0
+      ? undefined
+      : {
+          app,
+          machines: machines.length,
+          healthy: machines.filter(({ isHealthy }) => isHealthy).length,
+          kinds: [...rules.of(app).keys()],
+          ...(matches && { matches }),
+        }
   }
 }
 

@@ -172,8 +172,8 @@ export class SentinelDirectory implements Actor {
     return this.#listing.apps()
   }
 
-  /** Also the applications that have only rules. Consume it before you await. */
-  list(query: AppQuery): Iterable<AppSummary> {
+  /** Also the applications that have only rules. See `listApps`. */
+  list(query: AppQuery): Iterable<AppSummary | undefined> {
     return listApps(this.#listing, this.#options.catalog.sentinelRules, query)
   }
 

@@ -35,7 +35,9 @@ test('each key expires on its own, and the lease ends with the last one', async 
     code: 'lease_not_found',
     details: { lease: id },
   })
-  expect(keyedLeases.find({ namePrefix: '', key: undefined, match: 'exact' })).toEqual([])
+  expect([...keyedLeases.find({ namePrefix: '', key: undefined, match: 'exact' })].flat()).toEqual(
+    [],
+  )
 })
 
 test('an unused lease ends after its ttl', async () => {
@@ -98,7 +100,9 @@ test('finds a key, keys with a prefix, or all keys, sorted by lease name and key
     }
   }
   const found = (key: string | undefined, match: 'exact' | 'prefix') =>
-    keyedLeases.find({ namePrefix: '/esq/', key, match }).map(({ lease, key }) => [lease.name, key])
+    [...keyedLeases.find({ namePrefix: '/esq/', key, match })]
+      .flat()
+      .map(({ lease, key }) => [lease.name, key])
 
   expect(found('node', 'exact')).toEqual([
     ['/esq/1', 'node'],

@@ -109,31 +109,36 @@ export class KeyedLeases {
     return { ...summarize(meta), ...(await keyedLeaseState(this.#core, meta)) }
   }
 
-  /** Returns keys sorted by lease name, then key. Without `key`, returns every key. */
-  find(
+  /**
+   * Yields the sorted keys of each lease with the prefix, by the name of the lease. Without `key`, it
+   * yields every key. The catalog may change between two leases.
+   */
+  *find(
     query: {
       readonly namePrefix: string
       readonly key: string | undefined
       readonly match: 'exact' | 'prefix'
     } & AmongLeases,
-  ): readonly FoundEntry[] {
+  ): Iterable<readonly FoundEntry[]> {
     const { namePrefix, key = '', match } = query
-    const { leases } = this.#core.tables
     const isExact = query.key !== undefined && match === 'exact'
-    const found: FoundEntry[] = []
-    for (const meta of leases.named(namePrefix)) {
-      if (!isAmong(this.#core, meta, query)) continue
-      const inner = leases.inner(meta.id)
+    const next = (after?: LeaseMeta): LeaseMeta | void =>
+      this.#core.tables.leases.named(namePrefix, after).next().value
+    for (let meta = next(); meta; meta = next(meta)) {
+      if (!isAmong(this.#core, meta, query)) {
+        yield []
+        continue
+      }
+      const inner = this.#core.tables.leases.inner(meta.id)
       const keys = isExact
         ? [key]
         : [...inner.keys()].filter((name) => name.startsWith(key)).sort(compareKeys)
       const lease = summarize(meta)
-      for (const name of keys) {
+      yield keys.flatMap((name) => {
         const entry = inner.get(name)
-        if (entry) found.push({ key: name, value: entry.value, lease })
-      }
+        return entry ? { key: name, value: entry.value, lease } : []
+      })
     }
-    return found
   }
 
   async #meta(id: number, how: AmongLeases): Promise<LeaseMeta> {

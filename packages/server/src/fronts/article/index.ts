@@ -6,7 +6,7 @@
  */
 
 import { DISCOVERY_SERVICE, originalName, RegistryError } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyReply } from 'fastify'
 import {
   effectiveStatus,
@@ -18,6 +18,7 @@ import { answerFailures, type Failed } from '../shared/answer-failures.ts'
 import { takeAsJson } from '../shared/body-parsers.ts'
 import { streamByName } from '../shared/by-name.ts'
 import { messageOf } from '../shared/foreign-names.ts'
+import { LongText } from '../shared/long-text.ts'
 import { encodeTimes, lastChangeOf, type Seen } from '../shared/nanoseconds.ts'
 import { declareFrequent, sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import type { Readiness } from '../../http/readiness.ts'
@@ -31,6 +32,7 @@ export interface ArticleOptions {
 }
 
 const schema = { hide: true }
+const [BEFORE = '', AFTER = ''] = envelope(OK, '', '|').split('|')
 const DONE: PlainAnswer = {
   status: 200,
   headers: { 'content-type': JSON_TYPE },
@@ -45,7 +47,7 @@ export const articleRoutes: FastifyPluginAsync<ArticleOptions> = async (app, opt
       takeAsJson(api, { types: '*', clock: options.clock })
       answerFailures(api, { ...options, answer: fail })
       addWriteRoutes(api)
-      addReadRoutes(api)
+      addReadRoutes(api, options.clock)
     },
     { prefix: '/api' },
   )
@@ -85,43 +87,52 @@ function addWriteRoutes(api: FastifyInstance): void {
   })
 }
 
-function addReadRoutes(api: FastifyInstance): void {
-  api.post('/fetch', { schema }, ({ body, operations }, reply) => {
+function addReadRoutes(api: FastifyInstance, clock: Clock): void {
+  api.post('/fetch', { schema }, async ({ body, operations }, reply) => {
     const { instances } = operations
     const request = new ArticleRequest(body)
-    return send(reply, fetched(instances, request.service(), request.wantedStatus()))
+    const steps = fetched(instances, request.service(), request.wantedStatus())
+    const answer = await stepwise(clock, steps)
+    return asJson(reply).send(answer)
   })
 
   api.post('/fetchall', { schema }, (request, reply) => {
     const { instances } = request.operations
-    const [before = '', after = ''] = envelope(OK, '', '|').split('|')
     const encode = (shown: ShownInstance, latest: bigint) =>
       encodeInstance(shown, { latest, renewedAtMs: undefined })
-    return asJson(reply).send(streamByName(instances, { before, after, encode }))
+    return asJson(reply).send(
+      streamByName(instances, { clock, before: BEFORE, after: AFTER, encode }),
+    )
   })
 
-  api.post('/nodes', { schema }, ({ body, operations }, reply) => {
+  api.post('/nodes', { schema }, async ({ body, operations }, reply) => {
     const { instances } = operations
     const env = new ArticleRequest(body).env()
-    return send(reply, fetched(instances, { env, service: DISCOVERY_SERVICE }, UP))
+    const answer = await stepwise(
+      clock,
+      fetched(instances, { env, service: DISCOVERY_SERVICE }, UP),
+    )
+    return asJson(reply).send(answer)
   })
 }
 
 /** Returns the instances of all zones in one list. Throws `service_not_found` if none has one of these statuses. */
-function fetched(instances: Instances, key: ServiceKey, status: number): string {
+function* fetched(instances: Instances, key: ServiceKey, status: number): Steps<Buffer> {
   // The registry nodes are visible in every env.
   const isRegistry = key.service === DISCOVERY_SERVICE
   const source = isRegistry ? { ...key, env: instances.place.env } : key
   const snapshot = instances.snapshot(source)
   const latest = lastChangeOf(snapshot)
-  const found: string[] = []
+  const found = new LongText().add(`${BEFORE}{"instances":[`)
   for (const shown of snapshot.instances) {
-    if ((statusOf(shown) & status) === 0) continue
-    const { lastRenewedAtMs } = instances.instance({ ...source, zone: shown.zone, id: shown.id })
-    const as = isRegistry ? { env: key.env, name: OWN_APP } : shown.service
-    found.push(encodeInstance(shown, { latest, renewedAtMs: lastRenewedAtMs }, as))
+    if ((statusOf(shown) & status) !== 0) {
+      const { lastRenewedAtMs } = instances.instance({ ...source, zone: shown.zone, id: shown.id })
+      const as = isRegistry ? { env: key.env, name: OWN_APP } : shown.service
+      found.addItem(encodeInstance(shown, { latest, renewedAtMs: lastRenewedAtMs }, as))
+    }
+    yield 1
   }
-  if (found.length > 0) return `{"instances":[${found.join(',')}],"latest_timestamp":${latest}}`
+  if (found.hasItems) return found.add(`],"latest_timestamp":${latest}}${AFTER}`).bytes()
   const message = `"${key.service}" has no instance with this status in env "${key.env}".`
   throw new RegistryError('service_not_found', message)
 }
@@ -152,10 +163,6 @@ function fail(reply: FastifyReply, { failure, refusal }: Failed): FastifyReply {
   }
   const code = failure ? CODE_OF[failure.code] : SERVER_ERROR
   return asJson(reply).send(envelope(code, failure ? messageOf(failure) : 'internal error'))
-}
-
-function send(reply: FastifyReply, data: string): FastifyReply {
-  return asJson(reply).send(envelope(OK, '', data))
 }
 
 /** `data` is encoded JSON. */

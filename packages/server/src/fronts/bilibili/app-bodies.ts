@@ -8,6 +8,7 @@
  */
 
 import { DISCOVERY_SERVICE } from '@rollcall/protocol'
+import { awaited, stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import type {
   Instances,
   ServiceKey,
@@ -15,6 +16,7 @@ import type {
   ShownInstance,
 } from '../../operations/index.ts'
 import { nameAsJson } from '../shared/foreign-names.ts'
+import { LongText } from '../shared/long-text.ts'
 import { encoded, type Encoded, type ServiceBodies } from '../shared/service-bodies.ts'
 import { envelope } from './answers.ts'
 import { OK } from './codes.ts'
@@ -22,8 +24,13 @@ import { encodeInstance, statusOf, type ShownAs } from './instances.ts'
 import type { LatestTimes } from './latest-times.ts'
 import type { TrafficPlans } from './traffic-plans.ts'
 
-/** The length of the envelope before its data. */
-const DATA_AT = envelope(OK, '').length - 1
+/** The steps of a slice that an app counts as, since its instances are not known here. */
+const APP_STEPS = 32
+
+/** The text before and after the data of an answer. */
+export type Around = readonly [before: string, after: string]
+
+export const IN_ENVELOPE: Around = [envelope(OK, '').slice(0, -1), '}']
 
 export interface AppQuery extends ServiceKey {
   /** Default: all zones. */
@@ -39,6 +46,8 @@ export interface AppBody extends Encoded {
   /** Identifies the body. */
   readonly serial: number
   readonly app: string
+  /** Identifies the state of the app from which it was encoded. */
+  readonly state: string
   /** Whether the requested zones have instances of any status. */
   readonly exists: boolean
   /** Whether no instance has a requested status. */
@@ -50,6 +59,7 @@ export interface AppBodiesOptions {
   readonly bodies: ServiceBodies
   readonly plans: TrafficPlans
   readonly latestTimes: LatestTimes
+  readonly clock: Clock
 }
 
 export class AppBodies {
@@ -61,7 +71,7 @@ export class AppBodies {
   }
 
   /** Returns the current state of the app, from the cache if it has not changed. */
-  get(instances: Instances, query: AppQuery): AppBody {
+  get(instances: Instances, query: AppQuery): AppBody | Promise<AppBody> {
     const { bodies, latestTimes } = this.#options
     const { env, zone = '', status, isFlat = false } = query
     return bodies.inForm(instances, sourceOf(instances, query), {
@@ -70,37 +80,74 @@ export class AppBodies {
     })
   }
 
-  /** Returns an answer with several apps. `wrap` receives their JSON by name; `id` identifies what it adds. */
-  join(id: string, apps: readonly AppBody[], wrap: (byApp: string) => string): Encoded {
+  /** Like `get`. An app may change while later ones are encoded. */
+  getAll(instances: Instances, queries: readonly AppQuery[]): AppBody[] | Promise<AppBody[]> {
+    return stepwise(this.#options.clock, this.#readAll(instances, queries))
+  }
+
+  /** Whether an app of this env has changed since its body was begun. */
+  isOld(instances: Instances, env: string, { app: service, state }: AppBody): boolean {
+    return state !== this.#stateOf(instances.revisionOf(sourceOf(instances, { env, service })))
+  }
+
+  /** Returns an answer with the JSON of several apps by name. `id` identifies the text around it. */
+  join(id: string, apps: readonly AppBody[], around: () => Around): Encoded | Promise<Encoded> {
     const serials = apps.map(({ serial }) => serial).join(',')
     return this.#options.bodies.joined(`bilibili ${serials} ${id}`, () => {
-      const parts = apps.map(
-        ({ app, json }) => `${nameAsJson(app)}:${json.toString('utf8', DATA_AT, json.length - 1)}`,
-      )
-      return wrap(`{${parts.join(',')}}`)
+      const [before, after] = around()
+      const parts = apps.flatMap(({ app, json }, at) => [
+        Buffer.from(`${at === 0 ? '' : ','}${nameAsJson(app)}:`),
+        json.subarray(IN_ENVELOPE[0].length, -IN_ENVELOPE[1].length),
+      ])
+      return Buffer.concat([Buffer.from(`${before}{`), ...parts, Buffer.from(`}${after}`)])
     })
   }
 
-  #encode(instances: Instances, query: AppQuery, snapshot: ServiceSnapshot): AppBody {
+  *#readAll(instances: Instances, queries: readonly AppQuery[]): Steps<AppBody[]> {
+    const bodies: AppBody[] = []
+    for (const query of queries) {
+      bodies.push(yield* awaited(this.get(instances, query)))
+      yield APP_STEPS
+    }
+    return bodies
+  }
+
+  #stateOf(revision: number = 0): string {
+    return `${revision} ${this.#options.latestTimes.version}`
+  }
+
+  *#encode(instances: Instances, query: AppQuery, snapshot: ServiceSnapshot): Steps<AppBody> {
+    const state = this.#stateOf(snapshot.revision)
     const latest = this.#options.latestTimes.of(query, snapshot)
     const plan = this.#options.plans.get(query)
-    const zones = encodeZones(instances, placed(query, snapshot), { status: query.status, latest })
-    const all = [...zones.values()].flat()
-    const byZone = `{${[...zones].map(([zone, of]) => `${nameAsJson(zone)}:[${of.join(',')}]`).join(',')}}`
-    const parts = query.isFlat
-      ? [`"instances":[${all.join(',')}]`, `"zone_instances":${byZone}`]
-      : [`"instances":${byZone}`]
-    if (plan !== undefined) parts.push(`"scheduler":${plan}`)
-    parts.push(`"latest_timestamp":${latest}`)
+    const zones = yield* encodeZones(instances, placed(query, snapshot), {
+      zone: query.zone,
+      status: query.status,
+      latest,
+    })
+    const [all, byZone] = [new LongText(), new LongText()]
+    for (const [zone, list] of zones) {
+      if (list.hasItems && query.isFlat) all.addItem(list)
+      byZone
+        .addItem(`${nameAsJson(zone)}:[`)
+        .add(list)
+        .add(']')
+    }
+    const text = new LongText().add(`${IN_ENVELOPE[0]}{"instances":`)
+    if (query.isFlat) text.add('[').add(all).add('],"zone_instances":')
+    text.add('{').add(byZone).add('}')
+    if (plan !== undefined) text.add(`,"scheduler":${plan}`)
+    const body = yield* encoded(text.add(`,"latest_timestamp":${latest}}${IN_ENVELOPE[1]}`).bytes())
     this.#serial += 1
     return {
       serial: this.#serial,
       // A copy, since a slice of the URL of a poll would keep all of that URL in the cache.
       app: Buffer.from(query.service).toString(),
+      state,
       exists: zones.size > 0,
-      isEmpty: all.length === 0,
+      isEmpty: ![...zones.values()].some(({ hasItems }) => hasItems),
       latest,
-      ...encoded(envelope(OK, `{${parts.join(',')}}`)),
+      ...body,
     }
   }
 }
@@ -113,35 +160,37 @@ export function sourceOf(instances: Instances, key: ServiceKey): ServiceKey {
 }
 
 /** Returns a list for every zone with instances, even if none has a requested status. */
-function encodeZones(
+function* encodeZones(
   instances: Instances,
-  placed: readonly Placed[],
-  { status, latest }: { readonly status: number; readonly latest: bigint },
-): Map<string, string[]> {
-  const zones = new Map<string, string[]>()
-  for (const { shown, as } of placed) {
+  { all, as }: Placed,
+  { zone: wanted, status, latest }: Pick<AppQuery, 'zone' | 'status'> & { readonly latest: bigint },
+): Steps<Map<string, LongText>> {
+  const zones = new Map<string, LongText>()
+  for (const shown of all) {
     const zone = as.zone ?? shown.zone
-    const list = zones.get(zone) ?? []
-    zones.set(zone, list)
-    if ((statusOf(shown) & status) === 0) continue
-    const { env, name } = shown.service
-    const ref = { env, service: name, zone: shown.zone, id: shown.id }
-    const { lastRenewedAtMs } = instances.instance(ref)
-    list.push(encodeInstance(shown, { latest, renewedAtMs: lastRenewedAtMs }, as))
+    if (wanted === undefined || zone === wanted) {
+      const list = zones.get(zone) ?? new LongText()
+      zones.set(zone, list)
+      if ((statusOf(shown) & status) !== 0) {
+        const { env, name } = shown.service
+        const ref = { env, service: name, zone: shown.zone, id: shown.id }
+        const { lastRenewedAtMs } = instances.instance(ref)
+        list.addItem(encodeInstance(shown, { latest, renewedAtMs: lastRenewedAtMs }, as))
+      }
+    }
+    yield 1
   }
   return zones
 }
 
 interface Placed {
-  readonly shown: ShownInstance
+  readonly all: Iterable<ShownInstance>
   readonly as: ShownAs
 }
 
-/** Returns the instances in the requested zones. For the registry itself, a zone without a node gets the nodes of this zone. */
-function placed({ env, service, zone }: AppQuery, { instances, own }: ServiceSnapshot): Placed[] {
-  const all = [...instances]
-  const there = zone === undefined ? all : all.filter((shown) => shown.zone === zone)
-  if (service !== DISCOVERY_SERVICE) return there.map((shown) => ({ shown, as: {} }))
-  const as = there.length > 0 ? { env } : { env, zone }
-  return (there.length > 0 ? there : [...own]).map((shown) => ({ shown, as }))
+/** For the registry itself, a zone without a node gets the nodes of this zone. */
+function placed({ env, service, zone }: AppQuery, { instances, own }: ServiceSnapshot): Placed {
+  if (service !== DISCOVERY_SERVICE) return { all: instances, as: {} }
+  const there = [...instances].filter((shown) => zone === undefined || shown.zone === zone)
+  return there.length > 0 ? { all: there, as: { env } } : { all: own, as: { env, zone } }
 }

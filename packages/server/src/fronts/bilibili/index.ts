@@ -42,7 +42,7 @@ export interface BilibiliOptions {
 export const bilibiliRoutes: FastifyPluginAsync<BilibiliOptions> = async (app, options) => {
   const { bodies, waits, clock, trafficPlans: plans = new TrafficPlans() } = options
   const latestTimes = new LatestTimes()
-  const apps = new AppBodies({ bodies, plans, latestTimes })
+  const apps = new AppBodies({ bodies, plans, latestTimes, clock })
   const polls = new LongPolls({ apps, plans, waits, knownEmpties: new KnownEmpties() })
   // Subscribe before any poll, so that polls see the increased time of the app.
   plans.subscribe((key) => {
@@ -57,7 +57,7 @@ export const bilibiliRoutes: FastifyPluginAsync<BilibiliOptions> = async (app, o
         done()
       })
       addWriteRoutes(api)
-      addReadRoutes(api, apps)
+      addReadRoutes(api, apps, clock)
       addPollRoutes(api, { polls, apps })
     },
     { prefix: '/discovery' },

@@ -9,7 +9,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { sendPlain } from '../../http/frequent-calls.ts'
 import { send, sharedAnswerOf } from './answers.ts'
-import type { AppBodies } from './app-bodies.ts'
+import type { AppBodies, Around } from './app-bodies.ts'
 import { NOT_FOUND, NOT_MODIFIED, OK } from './codes.ts'
 import { APPS_MAX, LONG_URL, Parameters, parseInt64 } from './parameters.ts'
 import type { Poll, LongPolls } from './polls.ts'
@@ -27,7 +27,7 @@ export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesO
     const service = parameters.name('appid')
     const since = new Map([[service, parameters.int64('latest_timestamp')]])
     const poll = readPoll(request, parameters, since)
-    if (!polls.body(poll, service).exists) return notFound(reply, service)
+    if (!(await polls.body(poll, service)).exists) return notFound(reply, service)
     waitOnPurpose(reply.raw)
     const found = await polls.wait(reply, poll)
     const [body] = found?.changed ?? []
@@ -44,19 +44,17 @@ export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesO
     const found = await polls.wait(reply, poll)
     if (!found) return send(reply, NOT_MODIFIED)
     const { changed, missing } = found
-    const answer = apps.join(`polls ${missing.join(' ')}`, changed, (byApp) =>
-      encode(byApp, missing),
-    )
+    const answer = await apps.join(`polls ${missing.join(' ')}`, changed, () => around(missing))
     return sendPlain(reply, sharedAnswerOf(request, answer))
   })
 }
 
 /** Only this answer has no `ttl`, and lists the missing apps in `error`. */
-function encode(byApp: string, missing: readonly string[]): string {
+function around(missing: readonly string[]): Around {
   const error = JSON.stringify({
     [NOT_FOUND]: missing.length > 0 ? missing.map(originalName) : null,
   })
-  return `{"code":${OK},"data":${byApp},"error":${error},"message":"${OK}"}`
+  return [`{"code":${OK},"data":`, `,"error":${error},"message":"${OK}"}`]
 }
 
 function readPoll(request: FastifyRequest, parameters: Parameters, since: Poll['since']): Poll {

@@ -9,6 +9,7 @@
  */
 
 import { LIMITS } from '@rollcall/protocol'
+import { andThen } from '@rollcall/runtime'
 import type { Instances } from '../../operations/index.ts'
 import type { FastifyReply } from 'fastify'
 import type { Listen, PollWaits } from '../shared/poll-waits.ts'
@@ -54,7 +55,7 @@ export class LongPolls {
   }
 
   /** Returns an app with the instances that are up. */
-  body({ instances, env, zone }: Poll, service: string): AppBody {
+  body({ instances, env, zone }: Poll, service: string): AppBody | Promise<AppBody> {
     return this.#options.apps.get(instances, { env, zone, service, status: UP })
   }
 
@@ -63,21 +64,32 @@ export class LongPolls {
    * `too_many_watchers`, and `shutting_down` when the node stops.
    */
   async wait(reply: FastifyReply, request: Poll): Promise<Found | undefined> {
-    const bodies = this.#bodies(request)
+    const { apps, waits } = this.#options
+    const reading = this.#bodies(request)
+    const bodies = reading instanceof Promise ? await reading : reading
     const poll = capped(request, bodies)
     if (bodies.some((body) => this.#isNews(poll, body))) return this.#found(poll, bodies)
-    const listen: Listen<Found> = (tell) =>
-      this.#subscribe(poll, (app) => {
-        // Only a wake-up that ends the poll reads the other apps.
-        if (this.#isNews(poll, this.body(poll, app))) tell(this.#found(poll, this.#bodies(poll)))
-      })
+    const listen: Listen<true> = (tell) => {
+      const look = (app: string): void =>
+        void andThen(this.body(poll, app), (body) => {
+          if (this.#isNews(poll, body)) tell(true)
+        })
+      // An app may have changed while the others were encoded.
+      for (const body of bodies === reading ? [] : bodies) {
+        if (apps.isOld(poll.instances, poll.env, body)) queueMicrotask(() => look(body.app))
+      }
+      return this.#subscribe(poll, look)
+    }
     // A poll needs memory for each app, so it counts as the watches that would cover them.
     const watchers = Math.ceil(poll.since.size / LIMITS.watchServicesMax)
-    return this.#options.waits.wait(reply, { waitMs: HOLD_MS, watchers }, listen)
+    // Only a wake-up that ends the poll reads the other apps.
+    const hasNews = await waits.wait(reply, { waitMs: HOLD_MS, watchers }, listen)
+    return hasNews && this.#found(poll, await this.#bodies(poll))
   }
 
-  #bodies(poll: Poll): readonly AppBody[] {
-    return Array.from(poll.since.keys(), (app) => this.body(poll, app))
+  #bodies({ instances, env, zone, since }: Poll): AppBody[] | Promise<AppBody[]> {
+    const queries = Array.from(since.keys(), (service) => ({ env, zone, service, status: UP }))
+    return this.#options.apps.getAll(instances, queries)
   }
 
   #subscribe({ instances, env, since }: Poll, act: (app: string) => void): () => void {

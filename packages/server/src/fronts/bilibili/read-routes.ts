@@ -5,6 +5,7 @@
  */
 
 import { DISCOVERY_SERVICE, originalName } from '@rollcall/protocol'
+import { andThen, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import {
   effectiveStatus,
@@ -16,7 +17,7 @@ import { streamByName } from '../shared/by-name.ts'
 import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
 import { Memo } from '../../http/memo.ts'
 import { answerOf, checkCallback, envelope, headersOf, send, sharedAnswerOf } from './answers.ts'
-import type { AppBodies, AppBody, AppQuery } from './app-bodies.ts'
+import { IN_ENVELOPE, type AppBodies, type AppQuery } from './app-bodies.ts'
 import { NOT_FOUND, OK } from './codes.ts'
 import { encodeInstance, UP, WAITING } from './instances.ts'
 import { APPS_MAX, LONG_URL, Parameters } from './parameters.ts'
@@ -32,7 +33,7 @@ const SCHEME = /^[^/]*:\/\//
 
 const schema = { hide: true }
 
-export function addReadRoutes(app: FastifyInstance, apps: AppBodies): void {
+export function addReadRoutes(app: FastifyInstance, apps: AppBodies, clock: Clock): void {
   const queries = new Memo<AppQuery>(URLS_REMEMBERED)
   const queryOf = (request: PlainRequest): AppQuery => {
     const parameters = new Parameters(request)
@@ -45,8 +46,10 @@ export function addReadRoutes(app: FastifyInstance, apps: AppBodies): void {
     url: '/fetch',
     schema,
     handle(request) {
-      const body = read(apps, request, queries.get(request.url) ?? queryOf(request))
-      return body.exists ? sharedAnswerOf(request, body) : answerOf(request, NOT_FOUND)
+      const query = forClient(request, queries.get(request.url) ?? queryOf(request))
+      return andThen(apps.get(request.operations.instances, query), (body) =>
+        body.exists ? sharedAnswerOf(request, body) : answerOf(request, NOT_FOUND),
+      )
     },
   })
 
@@ -59,20 +62,26 @@ export function addReadRoutes(app: FastifyInstance, apps: AppBodies): void {
       const parameters = new Parameters(request)
       const queryFor = reader(request, parameters)
       const names = new Set(parameters.names('appid', APPS_MAX))
-      const found = [...names]
-        .map((name) => read(apps, request, queryFor(name)))
-        .filter((body) => body.exists)
-      const answer = apps.join('fetchs', found, (byApp) => envelope(OK, byApp))
-      return sharedAnswerOf(request, answer)
+      const wanted = Array.from(names, (name) => forClient(request, queryFor(name)))
+      const joined = andThen(apps.getAll(request.operations.instances, wanted), (bodies) =>
+        apps.join(
+          'fetchs',
+          bodies.filter(({ exists }) => exists),
+          () => IN_ENVELOPE,
+        ),
+      )
+      return andThen(joined, (answer) => sharedAnswerOf(request, answer))
     },
   })
 
   app.get('/fetch/all', { schema }, (request, reply) => {
     const { instances } = request.operations
-    const [before = '', after = ''] = envelope(OK, '|').split('|')
+    const [before, after] = IN_ENVELOPE
     const encode = (shown: ShownInstance, latest: bigint) =>
       encodeInstance(shown, { latest, renewedAtMs: undefined })
-    return reply.headers(headersOf(OK)).send(streamByName(instances, { before, after, encode }))
+    return reply
+      .headers(headersOf(OK))
+      .send(streamByName(instances, { clock, before, after, encode }))
   })
 
   app.get('/nodes', { schema }, (request, reply) => {
@@ -91,9 +100,8 @@ function reader(request: PlainRequest, parameters: Parameters): (service: string
   return (service) => ({ env, service, zone, status, isFlat })
 }
 
-function read(apps: AppBodies, { operations, headers }: PlainRequest, query: AppQuery): AppBody {
-  const isFlat = FLAT_CLIENT.test(headers['user-agent'] ?? '')
-  return apps.get(operations.instances, isFlat ? { ...query, isFlat } : query)
+function forClient({ headers }: PlainRequest, query: AppQuery): AppQuery {
+  return FLAT_CLIENT.test(headers['user-agent'] ?? '') ? { ...query, isFlat: true } : query
 }
 
 /** Returns the registry nodes of the zone of this node, as addresses without a scheme. */

@@ -9,6 +9,7 @@ import type { Clock, Random } from '@rollcall/runtime'
 import { oncePerRights, type Operations } from '../../operations/index.ts'
 import { DATACENTER } from '../shared/datacenter.ts'
 import { consulNode } from './consul-node-names.ts'
+import { awaitBuilt, whenBuilt } from './building.ts'
 import { HostNames, type AddressType } from './host-names.ts'
 import { MachineNames } from './machine-names.ts'
 import { fold, joinLabels, parseName, spells, type Name } from './names.ts'
@@ -95,7 +96,7 @@ export class Authority {
   /** Returns the function that answers a query; undefined for a name in none of the domains. */
   answererOf(query: Query): ((operations: Operations) => Reply | LaterReply) | undefined {
     const domain = this.#domainOf(query.labels)
-    if (domain) return (operations) => this.#answer(query, domain, operations)
+    if (domain) return (operations) => whenBuilt(() => this.#answer(query, domain, operations))
     if (isReverse(query.labels)) return (operations) => this.#reverse.answer(query, operations)
     return undefined
   }
@@ -138,7 +139,7 @@ export class Authority {
     // The resolver of the client may know a host name that the node cannot resolve.
     const reply = (): Reply => replyOf(read() ?? alias)
     if (updates.length === 0) return reply()
-    return { now: reply(), later: () => Promise.all(updates).then(reply) }
+    return { now: reply(), later: () => Promise.all(updates).then(() => awaitBuilt(reply)) }
   }
 
   #findOwn(labels: readonly string[], operations: Operations): RecordSet | undefined {

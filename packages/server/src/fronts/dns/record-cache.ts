@@ -13,7 +13,7 @@ const ENTRY_BYTES = 1_024
 /** With the objects around it. */
 const RECORD_BYTES = 256
 
-interface Cached {
+export interface Cached {
   readonly revision: number
   /** Undefined if the name does not exist. */
   readonly records: RecordSet | undefined

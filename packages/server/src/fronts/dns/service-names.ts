@@ -5,7 +5,7 @@
  */
 
 import { isLoopbackAddress } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import {
   aliasesOf,
   hasAlias,
@@ -13,16 +13,20 @@ import {
   type ServiceKey,
   type ShownInstance,
 } from '../../operations/index.ts'
+import { fixedInstance } from '../shared/fixed-instance.ts'
+import { StillBuilding } from './building.ts'
 import { createEndpoints, type EndpointOf } from './endpoints.ts'
 import { readingsOf, type Name, type Reading } from './names.ts'
-import { createRecordCache } from './record-cache.ts'
+import { createRecordCache, type Cached } from './record-cache.ts'
 import { NO_RECORDS, type RecordSet } from './records.ts'
-import { serviceRecords, UNUSABLE } from './service-records.ts'
+import { serviceRecords, UNUSABLE, type Selection } from './service-records.ts'
 
 /** Records that took longer to build are kept for a multiple of that time, however often their service changes. */
 const SLOW_BUILD_MS = 10
 const KEEP_PER_BUILD = 10
 const KEEP_MAX_MS = 1_000
+/** Also beyond that maximum, so that the queries that have waited for them find them. */
+const KEEP_PER_BUILD_MIN = 2
 
 export interface Asking {
   readonly operations: Operations
@@ -38,17 +42,20 @@ interface Wanted extends Pick<Reading, 'selector'> {
   readonly zone: string | undefined
 }
 
+type Built = Pick<Cached, 'records' | 'local'>
+
 export class ServiceRecords {
   readonly #endpointOf: EndpointOf
   readonly #clock: Clock
   readonly #cache = createRecordCache()
+  readonly #building = new Map<string, Promise<unknown>>()
 
   constructor({ ttl, clock }: { readonly ttl: number; readonly clock: Clock }) {
     this.#clock = clock
     this.#endpointOf = createEndpoints(ttl)
   }
 
-  /** Returns undefined if the name does not exist for the caller. */
+  /** Returns undefined if the name does not exist for the caller. Throws `StillBuilding`. */
   find(
     { head, env: givenEnv, zone }: Pick<Name, 'head' | 'env' | 'zone'>,
     asking: Asking,
@@ -91,42 +98,74 @@ export class ServiceRecords {
     // Revision 0: no instance has ever been visible.
     if (revision === 0) return undefined
     const id = JSON.stringify([key, aliased.length > 0 && [name, aliased], domain, selector, zone])
-    const shared = this.#cache.get(id)
-    if (shared?.revision === revision && !shared.local) return shared.records
-    if (shared?.keptUntilMs && this.#clock.monotonicMs() < shared.keptUntilMs) return shared.records
-    const local =
-      shared?.revision === revision
-        ? (shared.local ?? [])
-        : instancesOf(wanted, operations).filter(hasLoopback)
-    if (local.length === 0) return this.#encode(wanted, { id, revision }, asking)
-    if (shared?.local !== local) this.#cache.set(id, { revision, records: undefined, local })
+    const shared = this.#cached({ id, revision }, () => this.#ofAll(wanted, asking))
+    const { local } = shared
+    if (!local) return shared.records
     // All callers that are offered the same addresses share their records.
     const ownId = id + local.map((one) => offeredTo(operations, one).length).join()
-    const own = this.#cache.get(ownId)
-    if (own?.revision === revision) return own.records
-    return this.#encode(wanted, { id: ownId, revision }, asking)
+    return this.#cached({ id: ownId, revision }, () => this.#ofCaller(wanted, asking)).records
   }
 
-  #encode(
-    wanted: Wanted,
+  #cached(
     { id, revision }: { readonly id: string; readonly revision: number },
-    { operations, domain }: Asking,
-  ): RecordSet | undefined {
-    const startMs = this.#clock.monotonicMs()
-    const records = serviceRecords(instancesOf(wanted, operations), {
-      selector: wanted.selector,
-      zone: wanted.zone,
+    build: () => Steps<Built>,
+  ): Built {
+    const clock = this.#clock
+    const known = this.#cache.get(id)
+    if (known?.revision === revision) return known
+    const startMs = clock.monotonicMs()
+    if (known?.keptUntilMs && startMs < known.keptUntilMs) return known
+    const keep = (built: Built): Built => {
+      this.#cache.set(id, {
+        ...built,
+        revision,
+        keptUntilMs: keptUntilMs(startMs, clock.monotonicMs()),
+      })
+      return built
+    }
+    let building = this.#building.get(id)
+    if (!building) {
+      const built = stepwise(clock, build())
+      if (!(built instanceof Promise)) return keep(built)
+      building = built.then(keep).finally(() => this.#building.delete(id))
+      this.#building.set(id, building)
+    }
+    throw new StillBuilding(building)
+  }
+
+  *#ofAll(wanted: Wanted, asking: Asking): Steps<Built> {
+    const all = yield* instancesOf(wanted, asking.operations)
+    const local: ShownInstance[] = []
+    for (const one of all) {
+      if (hasLoopback(one)) local.push(one)
+      yield 1
+    }
+    if (local.length > 0) return { records: undefined, local }
+    return { records: yield* serviceRecords(all, this.#selectionOf(wanted, asking)) }
+  }
+
+  *#ofCaller(wanted: Wanted, asking: Asking): Steps<Built> {
+    const all = yield* instancesOf(wanted, asking.operations)
+    return { records: yield* serviceRecords(all, this.#selectionOf(wanted, asking)) }
+  }
+
+  #selectionOf({ selector, zone }: Wanted, { operations, domain }: Asking): Selection {
+    return {
+      selector,
+      zone,
       domain,
       ownZone: operations.instances.place.zone,
       endpointOf: this.#endpointOf,
       offered: (instance) => offeredTo(operations, instance),
-    })
-    const tookMs = this.#clock.monotonicMs() - startMs
-    const keptUntilMs =
-      tookMs > SLOW_BUILD_MS ? startMs + Math.min(KEEP_PER_BUILD * tookMs, KEEP_MAX_MS) : undefined
-    this.#cache.set(id, { revision, records, keptUntilMs })
-    return records
+    }
   }
+}
+
+function keptUntilMs(startMs: number, endMs: number): number | undefined {
+  const tookMs = endMs - startMs
+  if (tookMs <= SLOW_BUILD_MS) return undefined
+  const keepMs = Math.min(KEEP_PER_BUILD * tookMs, KEEP_MAX_MS)
+  return startMs + Math.max(keepMs, KEEP_PER_BUILD_MIN * tookMs)
 }
 
 /** Names that differ from the query only in case come before those with other punctuation. */
@@ -148,10 +187,18 @@ function hasSameDots({ key, aliased, name }: Wanted, { instances }: Operations):
   return false
 }
 
-function instancesOf({ key, aliased, name }: Wanted, { instances }: Operations): ShownInstance[] {
-  const all = (one: ServiceKey): ShownInstance[] => [...instances.snapshot(one).instances]
-  const others = aliased.flatMap(all).filter((one) => hasAlias(one, name))
-  return key ? [...all(key), ...others] : others
+function* instancesOf(
+  { key, aliased, name }: Wanted,
+  { instances }: Operations,
+): Steps<ShownInstance[]> {
+  const found: ShownInstance[] = []
+  for (const [at, service] of [key, ...aliased].entries()) {
+    for (const one of service ? instances.snapshot(service).instances : []) {
+      if (at === 0 || hasAlias(one, name)) found.push(fixedInstance(one))
+      yield 1
+    }
+  }
+  return found
 }
 
 function offeredTo(

@@ -5,6 +5,7 @@
  */
 
 import { foldedEnds } from '@rollcall/protocol'
+import type { Steps } from '@rollcall/runtime'
 import {
   effectiveStatus,
   placesOf,
@@ -52,33 +53,56 @@ interface Member {
 }
 
 /** Returns undefined if no instance matches. */
-export function serviceRecords(
-  instances: Iterable<ShownInstance>,
+export function* serviceRecords(
+  all: readonly ShownInstance[],
   selection: Selection,
-): RecordSet | undefined {
+): Steps<RecordSet | undefined> {
   const { selector, zone } = selection
-  const all = [...instances]
-  const inZone = instancesIn(zone, all)
-  const tag = selector === undefined ? undefined : meantBy(selector, tagsOf(all))
+  const inZone = yield* instancesIn(zone, all)
+  const tag = selector === undefined ? undefined : meantBy(selector, yield* distinct(all, tagsOf))
   const scheme = selector === undefined ? undefined : fold(selector)
-  const members = inZone.flatMap((one) => memberOf(one, { tag, scheme }, selection) ?? [])
-  const records = recordsOf(members, selection)
+  const members: Member[] = []
+  for (const one of inZone) {
+    const member = memberOf(one, { tag, scheme }, selection)
+    if (member) members.push(member)
+    yield 1
+  }
+  const records = yield* recordsOf(members, selection)
   if (records.a ?? records.aaaa ?? records.cname) return records
-  if (scheme && tagsOf(inZone).some((one) => foldedEnds(one).includes(scheme))) return NO_RECORDS
+  if (scheme && (yield* distinct(inZone, tagsOf)).some((one) => foldedEnds(one).includes(scheme)))
+    return NO_RECORDS
   return members.length > 0 ? UNUSABLE : undefined
 }
 
-function tagsOf(instances: readonly ShownInstance[]): string[] {
-  return instances.flatMap(({ record }) => record.content.tags)
+function tagsOf({ record }: ShownInstance): readonly string[] {
+  return record.content.tags
 }
 
-function instancesIn(asked: string | undefined, all: ShownInstance[]): ShownInstance[] {
+function* distinct(
+  instances: readonly ShownInstance[],
+  namesOf: (instance: ShownInstance) => readonly string[],
+): Steps<string[]> {
+  const names = new Set<string>()
+  for (const one of instances) {
+    for (const name of namesOf(one)) names.add(name)
+    yield 1
+  }
+  return [...names]
+}
+
+function* filtered<T>(items: readonly T[], fits: (item: T) => boolean): Steps<T[]> {
+  const found = items.filter(fits)
+  yield items.length
+  return found
+}
+
+function* instancesIn(
+  asked: string | undefined,
+  all: readonly ShownInstance[],
+): Steps<readonly ShownInstance[]> {
   if (asked === undefined) return all
-  const zone = meantBy(
-    asked,
-    all.map((one) => one.zone),
-  )
-  return all.filter((one) => one.zone.toLowerCase() === zone)
+  const zone = meantBy(asked, yield* distinct(all, (one) => [one.zone]))
+  return yield* filtered(all, (one) => one.zone.toLowerCase() === zone)
 }
 
 /** Without a `scheme`, every instance is a member with all its addresses. */
@@ -101,16 +125,19 @@ function memberOf(
   return { instance, endpoints, distance: instance.homeZone ? 2 : atSite }
 }
 
-function recordsOf(members: readonly Member[], selection: Selection): RecordSet {
-  const reachable = members.filter(({ endpoints }) => endpoints.length > 0)
-  const usable = usableOf(reachable).sort((a, b) => a.distance - b.distance)
-  const nearest = usable[0]?.distance
-  const countNearest = (among: readonly Member[]): number =>
-    among.filter(({ distance }) => distance === nearest).length
-  const spills = countNearest(usable) < SPILL_BELOW * countNearest(reachable)
-  const tiers = [0, 1, 2]
-    .map((own) => usable.filter(({ distance }) => distance === own).slice(0, RECORDS_MAX))
-    .filter((tier) => tier.length > 0)
+function* recordsOf(members: readonly Member[], selection: Selection): Steps<RecordSet> {
+  const reachable = yield* filtered(members, ({ endpoints }) => endpoints.length > 0)
+  const usable = yield* usableOf(reachable)
+  const tiers: Member[][] = []
+  let spills = false
+  for (const own of [0, 1, 2]) {
+    const isThere = ({ distance }: Member): boolean => distance === own
+    const tier = yield* filtered(usable, isThere)
+    if (tier.length === 0) continue
+    if (tiers.length === 0)
+      spills = tier.length < SPILL_BELOW * (yield* filtered(reachable, isThere)).length
+    tiers.push(tier.slice(0, RECORDS_MAX))
+  }
   const hosts = new Map<string, EncodedRecord>()
   const ofType = (type: Host['type']): Tiers | undefined =>
     tiersOf(tiers.map((tier) => newHosts(tier, type, hosts)))
@@ -118,21 +145,24 @@ function recordsOf(members: readonly Member[], selection: Selection): RecordSet 
   const cname = (a ?? aaaa) ? undefined : ofType('cname')
   // With one priority, an answer that is too small for all instances is drawn from all zones.
   const byPriority = spills ? [tiers.flat()] : tiers
-  const srv = tiersOf(srvRecords(byPriority, { domain: selection.domain, hosts }))
+  const srv = tiersOf(yield* srvRecords(byPriority, { domain: selection.domain, hosts }))
   const hasHostNames = srv?.some((tier) => tier.some(({ hostName }) => hostName !== undefined))
   return { a, aaaa, cname, srv, hasHostNames }
 }
 
-function usableOf(members: readonly Member[]): Member[] {
-  const up = members.filter(({ instance }) => effectiveStatus(instance.record) === 'up')
-  const heard = preferred(up, ({ homeZone }) => homeZone?.state !== 'unreachable')
-  const renewed = preferred(heard, ({ heldSinceMs }) => heldSinceMs === 0)
-  return preferred(renewed, ({ record }) => record.content.weight > 0)
+function* usableOf(members: readonly Member[]): Steps<Member[]> {
+  const up = yield* filtered(members, ({ instance }) => effectiveStatus(instance.record) === 'up')
+  const heard = yield* preferred(up, ({ homeZone }) => homeZone?.state !== 'unreachable')
+  const renewed = yield* preferred(heard, ({ heldSinceMs }) => heldSinceMs === 0)
+  return yield* preferred(renewed, ({ record }) => record.content.weight > 0)
 }
 
 /** Returns the members that fulfil the condition, or all if none does. */
-function preferred(members: Member[], condition: (instance: ShownInstance) => boolean): Member[] {
-  const fulfilling = members.filter(({ instance }) => condition(instance))
+function* preferred(
+  members: Member[],
+  condition: (instance: ShownInstance) => boolean,
+): Steps<Member[]> {
+  const fulfilling = yield* filtered(members, ({ instance }) => condition(instance))
   return fulfilling.length > 0 ? fulfilling : members
 }
 
@@ -152,17 +182,19 @@ function newHosts(tier: readonly Member[], type: Host['type'], hosts: Hosts): En
 }
 
 /** One record for each instance, since its further addresses may speak other protocols. */
-function srvRecords(
+function* srvRecords(
   tiers: readonly Member[][],
   { hosts, domain }: { hosts: Hosts; domain: string },
-): Tiers {
+): Steps<Tiers> {
   const weightOf = ({ instance }: Member): number => Math.max(1, instance.record.content.weight)
   const heaviest = Math.max(1, ...tiers.map((tier) => Math.max(...tier.map(weightOf))))
   const step = Math.min(WEIGHT_STEP, UINT16_MAX / heaviest)
   const places = new Set<string>()
-  return tiers.map((tier, at) => {
+  const lists: EncodedRecord[][] = []
+  for (const [at, tier] of tiers.entries()) {
     const records: EncodedRecord[] = []
     for (const member of tier) {
+      yield 1
       const [endpoint] = member.endpoints
       if (endpoint?.port === undefined || places.has(endpoint.place)) continue
       places.add(endpoint.place)
@@ -173,6 +205,7 @@ function srvRecords(
         type === 'cname' ? { bytes, hostName: text } : { bytes, glue: hosts.get(text)?.bytes },
       )
     }
-    return records
-  })
+    lists.push(records)
+  }
+  return lists
 }

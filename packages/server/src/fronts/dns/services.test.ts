@@ -1,6 +1,8 @@
+import { stepwise } from '@rollcall/runtime'
 import { expect, test, vi } from 'vitest'
 import type { FactsRequest, ShownInstance } from '../../operations/index.ts'
 import { createEndpoints } from './endpoints.ts'
+import type { RecordSet } from './records.ts'
 import { serviceRecords } from './service-records.ts'
 import { dataOf, reverseOf, setUpDns } from './testing/set-up.ts'
 
@@ -110,15 +112,20 @@ test('offers held and unreachable instances only if there is no other', async ()
     shown(3, { homeZone: { zone: 'z2', state: 'unreachable' } }),
   ]
   const offeredFrom = (start: number) =>
-    serviceRecords(all.slice(start), {
-      selector: undefined,
-      zone: undefined,
-      ownZone: 'z1',
-      domain: 'd',
-      endpointOf: createEndpoints(0),
-      offered: ({ record }) => record.content.addresses,
-    })
-      ?.a?.flat()
+    (
+      stepwise(
+        dns.app.clock,
+        serviceRecords(all.slice(start), {
+          selector: undefined,
+          zone: undefined,
+          ownZone: 'z1',
+          domain: 'd',
+          endpointOf: createEndpoints(0),
+          offered: ({ record }) => record.content.addresses,
+        }),
+      ) as RecordSet | undefined
+    )?.a
+      ?.flat()
       .map(({ bytes }) => bytes.at(-1))
   expect([0, 1, 2].map(offeredFrom)).toEqual([[1], [2], [3]])
 })

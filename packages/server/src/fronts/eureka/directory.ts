@@ -7,11 +7,14 @@
  * that may have changed in that time, also before this object existed. A removal that this node has
  * not seen then leaves the client with too many instances, which the hash does show.
  *
+ * An update runs in slices, and replaces the immutable rows and changes of one application at a time.
+ * A list can therefore take them at any moment, with a hash that fits.
+ *
  * @module
  */
 
 import { originalName } from '@rollcall/protocol'
-import { compareText, type Clock } from '@rollcall/runtime'
+import { compareText, stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import {
   effectiveStatus,
   hostAndPortOf,
@@ -21,6 +24,7 @@ import {
   type Operations,
   type ShownInstance,
 } from '../../operations/index.ts'
+import { fixedInstance } from '../shared/fixed-instance.ts'
 import { idOf, storedFields } from './fields.ts'
 import { isReserved } from './names.ts'
 import type { Row } from './rows.ts'
@@ -56,7 +60,7 @@ interface Changed {
   readonly atMs: number
 }
 
-interface Change {
+export interface Change {
   readonly row: Row
   readonly atMs: number
 }
@@ -70,6 +74,8 @@ export interface DirectoryOptions {
 export class Directory implements Disposable {
   /** By name in capitals. Current after `update`, like all properties. */
   readonly apps = new Map<string, App>()
+  /** The latest change of each instance with a recent one, by application, the oldest first. */
+  readonly recent = new Map<string, readonly Change[]>()
   /** Changes with any row. */
   state = 0
   /** Changes with the recent rows, and with any row. */
@@ -79,12 +85,13 @@ export class Directory implements Disposable {
   readonly #options: DirectoryOptions
   readonly #unsubscribe: () => void
   /** The services that have changed since the last update, with the monotonic time of that change. */
-  readonly #changed = new Map<string, number>()
-  /** By application and id. Within an application, the oldest first. */
-  readonly #recent = new Map<string, Map<string, Change>>()
+  #changed = new Map<string, number>()
   readonly #byContent = new WeakMap<object, Row>()
   #expiresAtMs = Infinity
   #serial = 0
+  #isBegun = false
+  #running: Promise<void> | undefined
+  #next: Promise<void> | undefined
   #cancel: (() => void) | undefined
 
   constructor(options: DirectoryOptions) {
@@ -92,43 +99,31 @@ export class Directory implements Disposable {
     const { instances } = options.all
     const { env } = instances.place
     this.#options = options
-    const offsetMs = clock.monotonicMs() - clock.wallMs()
-    for (const { service } of instances.list({ env })) {
-      const { changedAtMs } = instances.snapshot({ env, service })
-      this.#changed.set(service, Math.min(changedAtMs + offsetMs, clock.monotonicMs()))
-    }
     this.#unsubscribe = instances.subscribeAll((key) => {
       if (key.env !== env) return
       this.#changed.set(key.service, clock.monotonicMs())
       this.#cancel ??= clock.after(FOLLOW_MS, () => {
         this.#cancel = undefined
-        this.update()
+        void this.update()
       })
     })
   }
 
-  /** Reads the applications that have changed. */
-  update(): void {
-    if (this.#changed.size > 0) {
-      const apps = new Map<string, Changed>()
-      for (const [service, atMs] of this.#changed) {
-        const app = inCapitals(service)
-        apps.set(app, { service, atMs: Math.max(atMs, apps.get(app)?.atMs ?? atMs) })
-      }
-      this.#changed.clear()
-      for (const [app, changed] of apps) if (!isReserved(app)) this.#read(app, changed)
+  /** Reads the applications that have changed before the call. */
+  update(): void | Promise<void> {
+    if (this.#running) {
+      // It may have missed a change, so all new callers share the next one.
+      return (this.#next ??= this.#running.then(() => {
+        this.#next = undefined
+        return this.update()
+      }))
     }
-    const nowMs = this.#options.clock.monotonicMs()
-    if (nowMs >= this.#expiresAtMs) this.#expire(nowMs)
-  }
-
-  /** Returns the latest row of each instance with a recent change, by application. */
-  recentRows(): Row[] {
-    const rows: Row[] = []
-    for (const changes of this.#recent.values()) {
-      for (const row of inOrderOfDelta(changes.values())) rows.push(row)
-    }
-    return rows
+    const { clock } = this.#options
+    if (this.#isBegun && this.#changed.size === 0 && clock.monotonicMs() < this.#expiresAtMs)
+      return undefined
+    const done = stepwise(clock, this.#update())
+    if (!(done instanceof Promise)) return undefined
+    return (this.#running = done.finally(() => (this.#running = undefined)))
   }
 
   [Symbol.dispose](): void {
@@ -136,31 +131,68 @@ export class Directory implements Disposable {
     this.#cancel?.()
   }
 
-  #read(app: string, { service, atMs }: Changed): void {
+  *#update(): Steps<void> {
+    const services = this.#isBegun ? this.#changed : this.#allServices(this.#changed)
+    this.#isBegun = true
+    this.#changed = new Map()
+    const apps = new Map<string, Changed>()
+    for (const [service, atMs] of services) {
+      const app = inCapitals(service)
+      apps.set(app, { service, atMs: Math.max(atMs, apps.get(app)?.atMs ?? atMs) })
+      yield 1
+    }
+    for (const [app, changed] of apps) {
+      if (!isReserved(app)) yield* this.#read(app, changed)
+      yield 1
+    }
+    const nowMs = this.#options.clock.monotonicMs()
+    if (nowMs >= this.#expiresAtMs) yield* this.#expire(nowMs)
+  }
+
+  *#allServices(changed: ReadonlyMap<string, number>): Iterable<readonly [string, number]> {
+    const {
+      clock,
+      all: { instances },
+    } = this.#options
+    const { env } = instances.place
+    const offsetMs = clock.monotonicMs() - clock.wallMs()
+    for (const { service } of instances.list({ env })) {
+      const { changedAtMs } = instances.snapshot({ env, service })
+      yield [service, Math.min(changedAtMs + offsetMs, clock.monotonicMs())]
+    }
+    yield* changed
+  }
+
+  *#read(app: string, { service, atMs }: Changed): Steps<void> {
     const { all, clock } = this.#options
     const { instances } = all
     const before = this.apps.get(app)?.rows
     const rows = new Map<string, Row>()
-    const changed: Row[] = []
+    const shares: Share[] = []
+    const changed = new Map<string, Row>()
     for (const key of instances.names.inAnyCase({ env: instances.place.env, service })) {
-      const snapshot = instances.snapshot(key)
       // Sorted, so that all nodes give an id that is used twice to the same instance.
-      for (const shown of [...snapshot.instances].sort(byZone)) {
+      for (const shown of yield* byZone(instances.snapshot(key).instances)) {
         const row = this.#rowOf(app, shown, rows)
+        yield 1
         if (!row) continue
         rows.set(row.id, row)
-        if (before?.get(row.id) !== row) changed.push(row)
+        count(row, shares)
+        if (before?.get(row.id) !== row) changed.set(row.id, row)
       }
     }
     for (const row of before?.values() ?? []) {
+      yield 1
       if (rows.has(row.id)) continue
-      changed.push({ ...row, serial: this.#next(), action: 'DELETED', removedAtMs: clock.wallMs() })
+      const serial = this.#newSerial()
+      changed.set(row.id, { ...row, serial, action: 'DELETED', removedAtMs: clock.wallMs() })
     }
-    if (changed.length === 0) return
-    this.state = this.deltaState = this.#next()
+    if (changed.size === 0) return
+    this.recent.set(app, yield* withChanges(this.recent.get(app) ?? [], changed, atMs))
+    this.#expiresAtMs = Math.min(this.#expiresAtMs, atMs + DELTA_MS)
+    this.state = this.deltaState = this.#newSerial()
     if (rows.size === 0) this.apps.delete(app)
-    else this.apps.set(app, appOf(rows, this.state))
-    this.#remember(app, changed, atMs)
+    else this.apps.set(app, { state: this.state, rows, shares })
   }
 
   /** Returns undefined for an instance without an address that a client could call. */
@@ -172,7 +204,7 @@ export class Directory implements Disposable {
     if (!row) return undefined
     const id = taken.has(row.ownId) ? `${row.ownId}@${service.name}@${zone}` : row.ownId
     if (row === known && id === row.id) return row
-    const made = id === row.id ? row : { ...row, id, serial: this.#next() }
+    const made = id === row.id ? row : { ...row, id, serial: this.#newSerial() }
     this.#byContent.set(record.content, made)
     return made
   }
@@ -189,7 +221,7 @@ export class Directory implements Disposable {
     const ownId = fields ? idOf(fields, hostname) : originalName(shown.id)
     const isUnknown = fields?.status === 'UNKNOWN' && statusOverride(record) === undefined
     return {
-      serial: this.#next(),
+      serial: this.#newSerial(),
       app,
       ownId,
       id: ownId,
@@ -211,67 +243,57 @@ export class Directory implements Disposable {
     return hostAndPortOf(this.#options.all.locations.offered({ id, facts: record.content }, caller))
   }
 
-  #remember(app: string, rows: readonly Row[], atMs: number): void {
-    const changes = this.#recent.get(app) ?? new Map<string, Change>()
-    this.#recent.set(app, changes)
-    for (const row of rows) {
-      changes.delete(row.id)
-      changes.set(row.id, { row, atMs })
-    }
-    this.#expiresAtMs = Math.min(this.#expiresAtMs, atMs + DELTA_MS)
-  }
-
   /** Runs at most once in `FOLLOW_MS`, since each run changes the delta. */
-  #expire(nowMs: number): void {
+  *#expire(nowMs: number): Steps<void> {
     let oldestMs = Infinity
-    for (const [app, changes] of this.#recent) {
-      for (const [id, { atMs }] of changes) {
-        if (atMs + DELTA_MS > nowMs) {
-          oldestMs = Math.min(oldestMs, atMs)
-          break
-        }
-        changes.delete(id)
-      }
-      if (changes.size === 0) this.#recent.delete(app)
+    for (const [app, changes] of this.recent) {
+      const first = changes.findIndex(({ atMs }) => atMs + DELTA_MS > nowMs)
+      oldestMs = Math.min(oldestMs, changes[first]?.atMs ?? Infinity)
+      if (first < 0) this.recent.delete(app)
+      else if (first > 0) this.recent.set(app, changes.slice(first))
+      yield 1
     }
-    this.deltaState = this.#next()
+    this.deltaState = this.#newSerial()
     this.#expiresAtMs = Math.max(oldestMs + DELTA_MS, nowMs + FOLLOW_MS)
   }
 
-  #next(): number {
+  #newSerial(): number {
     return (this.#serial += 1)
   }
 }
 
-/**
- * Removals come last: for an application that it lacks, the Java client adopts all rows of the delta,
- * and undoes only later removals. But eureka-js-client removes by host and port, so a removal comes
- * before a new instance at the same address.
- */
-function inOrderOfDelta(changes: Iterable<Change>): Row[] {
-  const [live, removed]: [Row[], Row[]] = [[], []]
-  for (const { row } of changes) (row.action === 'DELETED' ? removed : live).push(row)
-  if (removed.length === 0) return live
-  const addressOf = ({ record }: Row): string | undefined => record.content.addresses[0]
-  const used = new Set(live.map(addressOf))
-  const isReplaced = (row: Row): boolean => used.has(addressOf(row))
-  return removed.filter(isReplaced).concat(
-    live,
-    removed.filter((row) => !isReplaced(row)),
-  )
-}
-
-function appOf(rows: ReadonlyMap<string, Row>, state: number): App {
-  const shares: Share[] = []
-  for (const { service, audiences, status } of rows.values()) {
-    let share = shares.find((one) => one.service === service && one.audiences === audiences)
-    if (!share) shares.push((share = { service, audiences, counts: STATUSES.map(() => 0) }))
-    const at = STATUSES.indexOf(status)
-    share.counts[at] = (share.counts[at] ?? 0) + 1
+function* withChanges(
+  earlier: readonly Change[],
+  changed: ReadonlyMap<string, Row>,
+  atMs: number,
+): Steps<Change[]> {
+  const changes: Change[] = []
+  for (const change of earlier) {
+    if (!changed.has(change.row.id)) changes.push(change)
+    yield 1
   }
-  return { state, rows, shares }
+  for (const row of changed.values()) {
+    changes.push({ row, atMs })
+    yield 1
+  }
+  return changes
 }
 
-function byZone({ zone: left }: ShownInstance, { zone: right }: ShownInstance): number {
-  return compareText(left, right)
+function count({ service, audiences, status }: Row, shares: Share[]): void {
+  let share = shares.find((one) => one.service === service && one.audiences === audiences)
+  if (!share) shares.push((share = { service, audiences, counts: STATUSES.map(() => 0) }))
+  const at = STATUSES.indexOf(status)
+  share.counts[at] = (share.counts[at] ?? 0) + 1
+}
+
+function* byZone(instances: Iterable<ShownInstance>): Steps<ShownInstance[]> {
+  const zones = new Map<string, ShownInstance[]>()
+  for (const shown of instances) {
+    const list = zones.get(shown.zone) ?? []
+    zones.set(shown.zone, list)
+    list.push(fixedInstance(shown))
+    yield 1
+  }
+  const sorted = [...zones].sort(([left], [right]) => compareText(left, right))
+  return ([] as ShownInstance[]).concat(...sorted.map(([, list]) => list))
 }

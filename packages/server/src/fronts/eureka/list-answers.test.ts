@@ -4,6 +4,7 @@ import { setUpApp } from '../../testing/index.ts'
 import { CALLERS } from '../../security/index.ts'
 import { Directory } from './directory.ts'
 import { ListAnswers, type List } from './list-answers.ts'
+import { rowsOf } from './list-rows.ts'
 
 test('a long list lets other work run, and has the state of its request or a later one', async () => {
   await using t = await setUpApp()
@@ -14,9 +15,9 @@ test('a long list lets other work run, and has the state of its request or a lat
   vi.spyOn(clock, 'monotonicMs').mockImplementation(() => (nowMs += 100))
   const answers = new ListAnswers(clock)
   const rowsNow = () => [...directory.apps.values()].flatMap(({ rows }) => [...rows.values()])
-  const rows = vi.fn<List['rows']>(rowsNow)
+  const rows = vi.fn<List['rows']>(() => rowsOf([...directory.apps.values()], () => true))
   const read = async (): Promise<string> => {
-    directory.update()
+    void directory.update()
     const list: List = {
       id: 'apps',
       state: directory.state,

@@ -5,14 +5,16 @@
  */
 
 import { escapeName, isLoopback } from '@rollcall/protocol'
+import { andThen } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { LRUCache } from 'lru-cache'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import { refusal } from '../../http/problem.ts'
 import { inCapitals, toReadSome } from '../../operations/index.ts'
-import { Directory, FAR, NEAR, type App, type DirectoryOptions, type Share } from './directory.ts'
+import { Directory, FAR, NEAR, type DirectoryOptions, type Share } from './directory.ts'
 import { formatFor } from './formats.ts'
 import { ListAnswers, type List } from './list-answers.ts'
+import { rowsOf, rowsOfDelta } from './list-rows.ts'
 import { present, type Row } from './rows.ts'
 import { STATUSES } from './statuses.ts'
 import { NOT_FOUND } from './write-routes.ts'
@@ -61,7 +63,7 @@ export function addReadRoutes(
         const { env } = operations.instances.place
         operations.demand('instances.list', [{ ...toReadSome('services'), env }])
         const reader = readerOf()
-        return read(reader, request, reader.viewOf(request))
+        return andThen(reader.update(), () => read(reader, request, reader.viewOf(request)))
       },
     })
   }
@@ -84,9 +86,12 @@ export class EurekaReads implements Disposable {
     this.#answers = new ListAnswers(options.clock)
   }
 
-  /** Also brings the directory up to date. */
+  /** Call it before each read. */
+  update(): void | Promise<void> {
+    return this.#directory.update()
+  }
+
   viewOf({ operations, socket }: Request): View {
-    this.#directory.update()
     const { rights, address = '' } = operations.caller
     const { env } = operations.instances.place
     const isNear = !this.#directory.hasAudiences || isWithNode(address, socket.localAddress)
@@ -110,7 +115,7 @@ export class EurekaReads implements Disposable {
     const list: List = {
       id: `${view.id} apps`,
       state,
-      rows: () => rowsOf(apps.values(), view.sees),
+      rows: () => rowsOf([...apps.values()], view.sees),
       hash: () => this.#hashFor(view),
       frame: (format, { hash }) => format.list(1, hash),
     }
@@ -125,7 +130,7 @@ export class EurekaReads implements Disposable {
     const list: List = {
       id: `${view.id} delta`,
       state: this.#directory.deltaState,
-      rows: () => this.#directory.recentRows().filter(view.sees),
+      rows: () => rowsOfDelta([...this.#directory.recent.values()], view.sees),
       hash: () => this.#hashFor(view),
       // Some clients skip a delta with the version of their last one, which may be from another node.
       frame: (format, { crc, hash }) => format.list(crc, hash),
@@ -168,9 +173,7 @@ export class EurekaReads implements Disposable {
           (row) => fits(row) && view.sees(row),
         )
       },
-      hash: (rows) =>
-        hashOf(STATUSES.map((one) => rows.filter(({ status }) => status === one).length)),
-      frame: (format, { hash }) => format.list(-1, hash),
+      frame: (format, { rows }) => format.list(-1, hashOfRows(rows)),
     }
     return this.#answers.get(list, request.headers)
   }
@@ -222,10 +225,13 @@ export class EurekaReads implements Disposable {
   }
 }
 
-function rowsOf(apps: Iterable<App>, fits: (row: Row) => boolean): Row[] {
-  const found: Row[] = []
-  for (const { rows } of apps) for (const row of rows.values()) if (fits(row)) found.push(row)
-  return found
+function hashOfRows(rows: readonly Row[]): string {
+  const counts = STATUSES.map(() => 0)
+  for (const { status } of rows) {
+    const at = STATUSES.indexOf(status)
+    counts[at] = (counts[at] ?? 0) + 1
+  }
+  return hashOf(counts)
 }
 
 function hashOf(counts: readonly number[]): string {

@@ -5,14 +5,16 @@
  */
 
 import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { inSlices, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
-import type { Operations } from '../../operations/index.ts'
+import { reportedIps, type Operations, type ShownInstance } from '../../operations/index.ts'
 import { FormFields } from '../shared/form-fields.ts'
+import { listOf } from '../shared/long-text.ts'
 import { sendData, sendDone, sendPieces } from './answers.ts'
 import { Body, propertiesOf } from './bodies.ts'
 import { nsOf, pathOf } from './ns.ts'
 import { readReport } from './report.ts'
-import { reportsOf, type ReportJson } from './reports.ts'
+import { isLater, presentReport, reportsOf, type ReportJson } from './reports.ts'
 import { asMachine, hostnameOf, resourceOf } from './rows.ts'
 
 const schema = { hide: true }
@@ -43,22 +45,26 @@ export function addAgentWrites(api: FastifyInstance): void {
 }
 
 /** Adds the routes that read reports. */
-export function addAgentReads(api: FastifyInstance): void {
-  api.get('/agents', { schema }, ({ operations }, reply) =>
-    sendPieces(reply, objectOf(reportsOf(operations))),
-  )
+export function addAgentReads(api: FastifyInstance, clock: Clock): void {
+  api.get('/agents', { schema }, async ({ operations }, reply) => {
+    const encode = (shown: ShownInstance): string =>
+      `${JSON.stringify(shown.id)}:${JSON.stringify(presentReport(operations, shown))}`
+    return sendPieces(reply, clock, listOf(await reportsOf(operations, clock), encode, ['{', '}']))
+  })
 
-  api.get('/agent', { schema }, (request, reply) => {
+  api.get('/agent', { schema }, async (request, reply) => {
     const { operations } = request
     const { catalog } = operations
     const fields = new FormFields(request)
     const [ip, ns] = [fields.text('ip'), fields.text('ns')]
-    if (ip !== '') return sendData(reply, newestAt(operations, ip))
+    if (ip !== '') return sendData(reply, await newestAt(operations, ip, clock))
     if (ns === '') throw invalidArgument('ip or ns is missing.', { field: 'ip' })
     const { path } = catalog.namespaces.get(pathOf(ns, catalog.namespaces))
-    const isThere = (hostname: string) =>
-      catalog.machines.find(hostname).some((row) => isAtOrBelow(row.ns, path))
-    return sendPieces(reply, listOf(reportsOf(operations), isThere))
+    const encode = (shown: ShownInstance): string =>
+      catalog.machines.find(shown.id).some((row) => isAtOrBelow(row.ns, path))
+        ? JSON.stringify(presentReport(operations, shown))
+        : ''
+    return sendPieces(reply, clock, listOf(await reportsOf(operations, clock), encode))
   })
 }
 
@@ -69,38 +75,16 @@ function withIp({ ips, ...properties }: Readonly<Record<string, string>>) {
     : { ...properties, ip: ips }
 }
 
-function newestAt(operations: Operations, ip: string): ReportJson {
-  let newest: ReportJson | undefined
-  for (const [, report] of reportsOf(operations)) {
-    if (!report.newiplist.includes(ip)) continue
-    if (!newest || report.utime > newest.utime) newest = report
-  }
-  if (newest) return newest
+async function newestAt(operations: Operations, ip: string, clock: Clock): Promise<ReportJson> {
+  let newest: ShownInstance | undefined
+  await inSlices(clock, await reportsOf(operations, clock), (shown) => {
+    const hasIp = reportedIps(shown.record.content.metadata).includes(ip)
+    if (hasIp && isLater(shown, newest)) newest = shown
+  })
+  if (newest) return presentReport(operations, newest)
   throw new RegistryError('instance_not_found', `No agent has reported the address "${ip}".`)
 }
 
 function isAtOrBelow(path: string, above: string): boolean {
   return above === '' || path === above || path.startsWith(`${above}/`)
-}
-
-function* listOf(
-  entries: Iterable<readonly [string, unknown]>,
-  isWanted: (name: string) => boolean,
-): Iterable<string> {
-  let separator = '['
-  for (const [name, value] of entries) {
-    if (!isWanted(name)) continue
-    yield separator + JSON.stringify(value)
-    separator = ','
-  }
-  yield separator === '[' ? '[]' : ']'
-}
-
-function* objectOf(entries: Iterable<readonly [string, unknown]>): Iterable<string> {
-  let separator = '{'
-  for (const [name, value] of entries) {
-    yield `${separator}${JSON.stringify(name)}:${JSON.stringify(value)}`
-    separator = ','
-  }
-  yield separator === '{' ? '{}' : '}'
 }

@@ -4,32 +4,43 @@
  * @module
  */
 
-import { Readable } from 'node:stream'
+import type { Clock } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import { INTERNAL, RETRY_AFTER_S } from '../../http/problem.ts'
 import type { Failed } from '../shared/answer-failures.ts'
+import { bytesOf, streamOf } from '../shared/long-text.ts'
 import { PLAIN_STATUS_OF } from '../shared/plain-status.ts'
 import { messageOf } from './words.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 
 const OK = 200
 const SUCCESS = 'success'
-/** Small pieces are joined to chunks of this many characters. */
-const CHUNK = 16_384
-
-type Pieces = Iterable<string> | AsyncIterable<string>
 
 /** Answers a read. */
 export function sendData(reply: FastifyReply, data: unknown): FastifyReply {
   return send(reply, { status: OK, data, message: '' })
 }
 
-/** Answers a read with pieces of encoded JSON. */
-export function sendPieces(reply: FastifyReply, pieces: Pieces): FastifyReply {
+/** Answers a read with a stream of pieces of encoded JSON. */
+export function sendPieces(
+  reply: FastifyReply,
+  clock: Clock,
+  pieces: Iterable<string>,
+): FastifyReply {
   return reply
     .code(OK)
     .type(JSON_TYPE)
-    .send(Readable.from(enveloped(pieces)))
+    .send(streamOf(clock, enveloped(pieces)))
+}
+
+/** Like `sendPieces`, for an answer that may be compressed. */
+export async function sendJoined(
+  reply: FastifyReply,
+  clock: Clock,
+  pieces: Iterable<string>,
+): Promise<FastifyReply> {
+  const body = await bytesOf(clock, enveloped(pieces))
+  return reply.code(OK).type(JSON_TYPE).send(body)
 }
 
 /** Answers a successful write. */
@@ -58,13 +69,8 @@ function send(reply: FastifyReply, { status, data, message }: Envelope): Fastify
   return reply.code(status).type(JSON_TYPE).send(body)
 }
 
-async function* enveloped(pieces: Pieces): AsyncIterable<string> {
-  let chunk = `{"httpstatus":${OK},"data":`
-  for await (const piece of pieces) {
-    chunk += piece
-    if (chunk.length < CHUNK) continue
-    yield chunk
-    chunk = ''
-  }
-  yield `${chunk},"msg":""}`
+function* enveloped(pieces: Iterable<string>): Iterable<string> {
+  yield `{"httpstatus":${OK},"data":`
+  yield* pieces
+  yield ',"msg":""}'
 }

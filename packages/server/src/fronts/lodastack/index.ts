@@ -77,7 +77,7 @@ function addFormRoutes(api: FastifyInstance, options: LodastackOptions): void {
   addNamespaceWrites(api)
   addReads(api, options)
   addResourceForms(api)
-  addAgentReads(api)
+  addAgentReads(api, options.clock)
   addStatusRoutes(api)
   addGroupRoutes(api)
   addUserRoutes(api)
@@ -110,7 +110,7 @@ function addReads(api: FastifyInstance, { clock }: LodastackOptions): void {
   }
   for (const before of ALIASES.search) {
     api.get(`${before}/resource/search`, { schema }, (request, reply) =>
-      searchResources(request, reply, readerAt(before)),
+      searchResources(request, reply, { reader: readerAt(before), clock }),
     )
   }
 }

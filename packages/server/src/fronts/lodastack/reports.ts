@@ -5,7 +5,9 @@
  */
 
 import { MACHINE_SERVICE } from '@rollcall/protocol'
+import { inSlices, type Clock } from '@rollcall/runtime'
 import { reportedIps, type Operations, type ShownInstance } from '../../operations/index.ts'
+import { fixedInstance } from '../shared/fixed-instance.ts'
 import { nsOf } from './ns.ts'
 
 /** A report in the format of the protocol. */
@@ -28,20 +30,24 @@ export interface ReportJson {
   readonly utime: string
 }
 
-/** Yields the latest report of every live machine, by hostname. */
-export function* reportsOf(operations: Operations): Iterable<readonly [string, ReportJson]> {
-  const { instances } = operations
-  const { env } = instances.place
-  // Collect first, since the table may change while the answer is sent.
+/** Returns the instance with the latest report of every live machine. */
+export async function reportsOf(
+  { instances }: Operations,
+  clock: Clock,
+): Promise<Iterable<ShownInstance>> {
+  const { own } = instances.snapshot({ env: instances.place.env, service: MACHINE_SERVICE })
   const newest = new Map<string, ShownInstance>()
-  for (const shown of instances.snapshot({ env, service: MACHINE_SERVICE }).own) {
-    const known = newest.get(shown.id)
-    if (!known || utimeOf(known) < utimeOf(shown)) newest.set(shown.id, shown)
-  }
-  for (const [hostname, shown] of newest) yield [hostname, present(operations, shown)]
+  await inSlices(clock, own, (shown) => {
+    if (isLater(shown, newest.get(shown.id))) newest.set(shown.id, fixedInstance(shown))
+  })
+  return newest.values()
 }
 
-function present(
+export function isLater(shown: ShownInstance, other: ShownInstance | undefined): boolean {
+  return !other || utimeOf(other) < utimeOf(shown)
+}
+
+export function presentReport(
   { catalog: { machines, namespaces } }: Operations,
   shown: ShownInstance,
 ): ReportJson {

@@ -18,12 +18,18 @@ import {
 } from '../../operations/index.ts'
 import { FormFields } from '../shared/form-fields.ts'
 import { whenGone } from '../../http/when-gone.ts'
-import { sendData, sendPieces } from './answers.ts'
+import { listOf } from '../shared/long-text.ts'
+import { sendData, sendJoined, sendPieces } from './answers.ts'
 import { shown } from './completed.ts'
 import { nsOf, pathOf, placeOf, typeOf } from './ns.ts'
 
 /** The page shows incomplete resources, so that people can repair them. Services do not receive them. */
 export type Reader = 'page' | 'service'
+
+interface Reading {
+  readonly reader: Reader
+  readonly clock: Clock
+}
 
 /** Lists are streamed page by page, so that a long one is never whole in memory. */
 const PAGE = 1_000
@@ -34,46 +40,31 @@ const PATTERN = /[\\^$.*+?()[\]{}|]/
 export function listResources(
   request: FastifyRequest,
   reply: FastifyReply,
-  { reader, clock }: { readonly reader: Reader; readonly clock: Clock },
+  { reader, clock }: Reading,
 ): FastifyReply {
   const { catalog } = request.operations
   const fields = new FormFields(request)
   const place = placeOf(fields.text('ns'), fields.text('type'), catalog.namespaces)
   // Read the first page before the answer starts, since errors of the request occur there.
   const first = pageOf(catalog, place)
-  return sendPieces(reply, listed(catalog, place, { first, reader, slices: new Slices(clock) }))
+  const encode = (resource: Resource): string =>
+    isSentTo(reader, resource) ? JSON.stringify(shown(place, resource, catalog.namespaces)) : ''
+  return sendPieces(reply, clock, listOf(resourcesFrom(catalog, place, first), encode))
 }
 
-interface Listing {
-  readonly first: ReturnType<typeof pageOf>
-  readonly reader: Reader
-  readonly slices: Slices
-}
-
-async function* listed(
+function* resourcesFrom(
   catalog: Catalog,
   place: ResourcePlace,
-  { first, reader, slices }: Listing,
-): AsyncIterable<string> {
-  let separator = '['
+  first: ReturnType<typeof pageOf>,
+): Iterable<Resource> {
   for (let page = first; ; page = pageOf(catalog, place, page.next)) {
-    const rows = sentTo(reader, page.resources).map((resource) =>
-      JSON.stringify(shown(place, resource, catalog.namespaces)),
-    )
-    if (rows.length > 0) {
-      yield separator + rows.join(',')
-      separator = ','
-    }
-    if (page.next === undefined) break
-    // Omitted rows fill no socket, so a long list of them would never pause by itself.
-    if (slices.isOver(PAGE)) await slices.pause()
+    yield* page.resources
+    if (page.next === undefined) return
   }
-  yield separator === '[' ? '[]' : ']'
 }
 
-function sentTo(reader: Reader, resources: readonly Resource[]): readonly Resource[] {
-  if (reader === 'page') return resources
-  return resources.filter(({ type, properties }) => !incompleteOf(type, properties))
+function isSentTo(reader: Reader, { type, properties }: Resource): boolean {
+  return reader === 'page' || !incompleteOf(type, properties)
 }
 
 function pageOf({ resources }: Catalog, place: ResourcePlace, after?: string) {
@@ -84,7 +75,7 @@ function pageOf({ resources }: Catalog, place: ResourcePlace, after?: string) {
 export async function searchResources(
   request: FastifyRequest,
   reply: FastifyReply,
-  reader: Reader,
+  { reader, clock }: Reading,
 ): Promise<FastifyReply> {
   const { catalog } = request.operations
   const { namespaces } = catalog
@@ -103,10 +94,22 @@ export async function searchResources(
   try {
     const query = { type, ns, value, ...(key !== '' && { key }) }
     const modes = modesOf(fields.text('mod'), value)
-    return sendData(reply, await found(catalog, { query, modes, ending, reader }))
+    const byNs = await found(catalog, { query, modes, ending, reader, slices: new Slices(clock) })
+    return await sendJoined(reply, clock, piecesOf(byNs))
   } finally {
     stop()
   }
+}
+
+function* piecesOf(byNs: ReadonlyMap<string, readonly Properties[]>): Iterable<string> {
+  let separator = ''
+  yield '{'
+  for (const [ns, rows] of byNs) {
+    yield `${separator}${JSON.stringify(ns)}:`
+    yield* listOf(rows, (row) => JSON.stringify(row))
+    separator = ','
+  }
+  yield '}'
 }
 
 /** Supports `fuzzy` both as text, as in the original's documentation, and as pattern, as in its code. */
@@ -121,12 +124,13 @@ interface Searching {
   readonly modes: readonly SearchMode[]
   readonly ending: Ending
   readonly reader: Reader
+  readonly slices: Slices
 }
 
 async function found(
   catalog: Catalog,
   { query, modes, ...searching }: Searching,
-): Promise<Readonly<Record<string, readonly Properties[]>>> {
+): Promise<ReadonlyMap<string, readonly Properties[]>> {
   const byNs = new Map<string, Properties[]>()
   for (const mode of modes) {
     try {
@@ -137,7 +141,7 @@ async function found(
     }
     if (byNs.size > 0) break
   }
-  return Object.fromEntries(byNs)
+  return byNs
 }
 
 async function collect(
@@ -147,12 +151,14 @@ async function collect(
     byNs,
     ending,
     reader,
-  }: Pick<Searching, 'ending' | 'reader'> & { readonly byNs: Map<string, Properties[]> },
+    slices,
+  }: Omit<Searching, 'query' | 'modes'> & { readonly byNs: Map<string, Properties[]> },
 ): Promise<void> {
   let after: string | undefined
   do {
     const page = await search({ ...query, after }, ending)
-    for (const resource of sentTo(reader, page.hits)) {
+    for (const resource of page.hits) {
+      if (!isSentTo(reader, resource)) continue
       const ns = nsOf(resource.ns, namespaces)
       const row = shown({}, resource, namespaces)
       const rows = byNs.get(ns)
@@ -160,5 +166,6 @@ async function collect(
       else byNs.set(ns, [row])
     }
     after = page.next
+    if (slices.isOver(page.hits.length)) await slices.pause()
   } while (after !== undefined)
 }

@@ -6,6 +6,7 @@
  */
 
 import { hasCode } from '@rollcall/protocol'
+import { andThen } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import type {
   Instances,
@@ -50,32 +51,41 @@ export interface QueuePoll {
 }
 
 /**
- * Resolves with the service once its filtered instances differ from those of the client, or
- * undefined on timeout. Throws `invalid_argument` for an invalid token.
+ * Resolves with the service once its filtered instances differ from those of the client, or on
+ * timeout. Throws `invalid_argument` for an invalid token.
  */
 export async function pollService(
   { waits, bodies }: { readonly waits: PollWaits; readonly bodies: ServiceBodies },
   reply: FastifyReply,
   poll: ServicePoll,
-): Promise<ServiceBody | undefined> {
+): Promise<{ readonly body: ServiceBody; readonly isNews: boolean }> {
   const { instances } = reply.request.operations
   const { key, filter } = poll
-  const first = bodies.get(instances, key, filter)
-  if (hasServiceNews(instances, poll, first)) return first
-  return waits.wait<ServiceBody>(reply, poll.waitMs, (tell) =>
+  const read = (): ServiceBody | Promise<ServiceBody> => bodies.get(instances, key, filter)
+  if (hasServiceNews(instances, poll)) return { body: await read(), isNews: true }
+  const reading = read()
+  const first = reading instanceof Promise ? await reading : reading
+  // The service may have changed while it was encoded.
+  if (first !== reading && hasServiceNews(instances, poll))
+    return { body: await read(), isNews: true }
+  // The first change of an unknown service ends the poll, even if the filter excludes its instances.
+  const differs = (body: ServiceBody): boolean =>
+    first.known ? !sameInstances(first, body) : body.known
+  const news = await waits.wait<ServiceBody>(reply, poll.waitMs, (tell) =>
     instances.subscribe(key, () => {
-      const body = bodies.get(instances, key, filter)
-      // The first change of an unknown service ends the poll, even if the filter excludes its instances.
-      if (!first.known || !sameInstances(first, body)) tell(body)
+      void andThen(read(), (body) => {
+        if (!first.known || differs(body)) tell(body)
+      })
     }),
   )
+  if (news) return { body: news, isNews: true }
+  // The token of a timeout must not skip a change that is still being encoded.
+  const body = await read()
+  return { body, isNews: body !== first && differs(body) }
 }
 
-function hasServiceNews(
-  instances: Instances,
-  { key, after }: ServicePoll,
-  { known }: ServiceBody,
-): boolean {
+function hasServiceNews(instances: Instances, { key, after }: ServicePoll): boolean {
+  const known = instances.revisionOf(key) !== undefined
   if (after === undefined) return known
   const resumption = instances.resume(key, after)
   if (resumption.kind === 'changes') return resumption.changes.changed.size > 0

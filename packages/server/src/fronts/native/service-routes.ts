@@ -5,6 +5,7 @@
  */
 
 import { HEADERS, type ServiceView } from '@rollcall/protocol'
+import { andThen } from '@rollcall/runtime'
 import type { FastifyPluginAsync, FastifyReply } from 'fastify'
 import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import type { ServiceKey } from '../../operations/index.ts'
@@ -14,7 +15,7 @@ import { instanceFilter } from '../shared/instance-filter.ts'
 import { presentProtection } from '../shared/present-instance.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { notModified, sendAtOnce, serviceAnswer } from './service-answers.ts'
-import type { ServiceBodies } from '../shared/service-bodies.ts'
+import type { ServiceBodies, ServiceBody } from '../shared/service-bodies.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 import { tagsIn } from './entity-tags.ts'
 import { pollService } from './long-polls.ts'
@@ -23,6 +24,7 @@ import { serviceNotFound } from './service-not-found.ts'
 import { parseWait } from './wait.ts'
 
 type Read = 'GET /services/{service}'
+type Answer = PlainAnswer<ServiceView>
 
 export interface ServiceRoutesOptions {
   readonly node: string
@@ -60,13 +62,18 @@ export const serviceRoutes: FastifyPluginAsync<ServiceRoutesOptions> = async (ap
 function readNow(
   bodies: ServiceBodies,
   request: PlainRequestTo<Read>,
-): PlainAnswer<ServiceView> | undefined {
+): Answer | Promise<Answer> | undefined {
   const { query, headers } = request
   if (query.after !== undefined || query.wait !== undefined) return undefined
   const { instances } = request.operations
-  const key = keyOf(request)
-  const body = bodies.get(instances, key, instanceFilter(query, headers))
-  if (!body.known) throw serviceNotFound(instances, key, body.token)
+  const body = bodies.get(instances, keyOf(request), instanceFilter(query, headers))
+  return andThen(body, (read) => answerOf(read, request))
+}
+
+function answerOf(body: ServiceBody, request: PlainRequestTo<Read>): Answer {
+  const { headers, operations } = request
+  const { instances } = operations
+  if (!body.known) throw serviceNotFound(instances, keyOf(request), body.token)
   const seen = headers['if-none-match']
   if (seen !== undefined && tagsIn(seen).includes(body.token)) return notModified(body, instances)
   return serviceAnswer(body, request)
@@ -84,9 +91,9 @@ async function readChanged(
   const waitMs = parseWait(query.wait, options.limits.waitMaxMs)
   const after = query.after ?? tagsIn(headers['if-none-match'])[0]
   waitOnPurpose(reply.raw)
-  const body = await pollService(options, reply, { key, filter, after, waitMs })
-  if (body) return sendAtOnce(reply, options.node, serviceAnswer(body, request))
-  return sendPlain(reply, notModified(options.bodies.get(instances, key, filter), instances))
+  const { body, isNews } = await pollService(options, reply, { key, filter, after, waitMs })
+  if (isNews) return sendAtOnce(reply, options.node, serviceAnswer(body, request))
+  return sendPlain(reply, notModified(body, instances))
 }
 
 function keyOf({ operations, params, query }: Omit<PlainRequestTo<Read>, 'body'>): ServiceKey {

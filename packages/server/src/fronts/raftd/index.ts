@@ -37,7 +37,7 @@ export const raftdRoutes: FastifyPluginAsync<RaftdOptions> = async (app, options
   await app.register(async (leases) => {
     takeForms(leases)
     addLeaseRoutes(leases)
-    addLeaseReads(leases)
+    addLeaseReads(leases, options.clock)
   })
   await app.register(async (join) => {
     addJoinRoute(join, options.clock)

@@ -4,11 +4,12 @@
  * @module
  */
 
-import { Readable } from 'node:stream'
+import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import type { Catalog, KeyedLeaseEntry, LeaseSummary } from '../../operations/index.ts'
 import { consistencyOf } from './consistency.ts'
 import { FormFields } from '../shared/form-fields.ts'
+import { bytesOf, listOf, streamOf } from '../shared/long-text.ts'
 import { sendJson } from './lease-routes.ts'
 import { jsonOf } from './values.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
@@ -23,7 +24,7 @@ const PAGE = 1_000
 
 const schema = { hide: true }
 
-export function addLeaseReads(api: FastifyInstance): void {
+export function addLeaseReads(api: FastifyInstance, clock: Clock): void {
   api.route<KeyRoute>({
     method: ['GET', 'POST'],
     url: '/lease/kv/*',
@@ -40,7 +41,8 @@ export function addLeaseReads(api: FastifyInstance): void {
         key: key === EVERY_KEY ? undefined : key,
         match: fields.text('match') === 'prefix' ? 'prefix' : 'exact',
       })
-      return sendJson(reply, `[${found.map(present).join(',')}]`)
+      const items = listOf(found, (entries) => entries.map(present).join(','))
+      return sendJson(reply, await bytesOf(clock, items))
     },
   })
 
@@ -48,26 +50,22 @@ export function addLeaseReads(api: FastifyInstance): void {
     const { catalog } = request.operations
     const namePrefix = new FormFields(request).text('prefix')
     await catalog.readable(consistencyOf(request.url))
-    return reply.type(JSON_TYPE).send(Readable.from(listed(catalog, namePrefix)))
+    return reply.type(JSON_TYPE).send(streamOf(clock, listOf(named(catalog, namePrefix), listed)))
   })
 }
 
-/** Lists only the leases of this protocol, since the native API has another kind. */
-function* listed({ leases }: Catalog, namePrefix: string): Iterable<string> {
-  let separator = '['
-  let after: Pick<LeaseSummary, 'name' | 'id'> | undefined
-  for (;;) {
+function* named({ leases }: Catalog, namePrefix: string): Iterable<LeaseSummary> {
+  let after: LeaseSummary | undefined
+  do {
     const page = leases.list({ namePrefix, after, limit: PAGE })
-    for (const lease of page.leases) {
-      after = lease
-      if (lease.kind !== 'raftd') continue
-      const { id, name, ttlMs, state } = lease
-      yield separator + JSON.stringify({ id, name, ttl: ttlMs / 1_000, status: state })
-      separator = ','
-    }
-    if (!page.more) break
-  }
-  yield separator === '[' ? '[]' : ']'
+    yield* page.leases
+    after = page.more ? page.leases.at(-1) : undefined
+  } while (after)
+}
+
+/** Lists only the leases of this protocol, since the native API has another kind. */
+function listed({ kind, id, name, ttlMs, state }: LeaseSummary): string {
+  return kind === 'raftd' ? JSON.stringify({ id, name, ttl: ttlMs / 1_000, status: state }) : ''
 }
 
 function valueOnly({ value }: KeyedLeaseEntry): string {

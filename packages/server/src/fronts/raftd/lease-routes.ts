@@ -77,7 +77,7 @@ export function addLeaseRoutes(api: FastifyInstance): void {
 }
 
 /** Sends encoded JSON. */
-export function sendJson(reply: FastifyReply, json: string): FastifyReply {
+export function sendJson(reply: FastifyReply, json: string | Buffer): FastifyReply {
   return reply.type(JSON_TYPE).send(json)
 }
 

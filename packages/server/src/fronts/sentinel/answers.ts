@@ -5,12 +5,13 @@
  * @module
  */
 
-import { Readable } from 'node:stream'
 import { escapeName, originalName } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
 import type { ListedMachine, SentinelApp, SentinelDirectory } from '../../operations/index.ts'
 import type { Failed } from '../shared/answer-failures.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
+import { listOf, streamOf } from '../shared/long-text.ts'
 
 /** The code of invalid requests. */
 const INVALID = -1
@@ -36,11 +37,18 @@ export function appNames(directory: SentinelDirectory): readonly string[] {
 }
 
 /** Streams all applications with their machines, so that the answer is never whole in memory. */
-export function sendApps(reply: FastifyReply, directory: SentinelDirectory): FastifyReply {
-  return reply
-    .code(200)
-    .type(JSON_TYPE)
-    .send(Readable.from(encodeApps(directory, appNames(directory))))
+export function sendApps(
+  reply: FastifyReply,
+  directory: SentinelDirectory,
+  clock: Clock,
+): FastifyReply {
+  const encode = (name: string): string => {
+    const app = directory.find(escapeName(name))
+    return app ? JSON.stringify(presentApp(app)) : ''
+  }
+  const around = ['{"success":true,"code":0,"msg":"success","data":[', ']}'] as const
+  const pieces = listOf(appNames(directory), encode, around)
+  return reply.code(200).type(JSON_TYPE).send(streamOf(clock, pieces))
 }
 
 export function presentMachine(machine: ListedMachine) {
@@ -56,17 +64,6 @@ export function presentMachine(machine: ListedMachine) {
     healthy: isHealthy,
     version,
   }
-}
-
-function* encodeApps(directory: SentinelDirectory, names: readonly string[]): Iterable<string> {
-  let separator = '{"success":true,"code":0,"msg":"success","data":['
-  for (const name of names) {
-    const app = directory.find(escapeName(name))
-    if (!app) continue
-    yield separator + JSON.stringify(presentApp(app))
-    separator = ','
-  }
-  yield separator === ',' ? ']}' : `${separator}]}`
 }
 
 /** Nothing is `dead`, since the registry removes it at that time. */

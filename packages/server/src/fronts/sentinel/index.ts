@@ -6,6 +6,7 @@
  */
 
 import { escapeName, RegistryError } from '@rollcall/protocol'
+import type { Clock } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyPluginAsync, FastifyRequest } from 'fastify'
 import { directAddress, SENTINEL_ENV, toWrite } from '../../operations/index.ts'
 import { isFromBrowser } from '../../security/index.ts'
@@ -17,6 +18,7 @@ import { addressOf, heartbeatOf } from './requests.ts'
 
 export interface SentinelOptions {
   readonly readiness: Readiness
+  readonly clock: Clock
 }
 
 const schema = { hide: true }
@@ -34,7 +36,7 @@ export const sentinelRoutes: FastifyPluginAsync<SentinelOptions> = async (app, o
         refusal ? refuse(reply, refusal) : fail(reply, failure?.message ?? 'internal error'),
     })
     addWrites(api)
-    addReads(api)
+    addReads(api, options.clock)
   })
 }
 
@@ -67,13 +69,13 @@ function addWrites(api: FastifyInstance): void {
   })
 }
 
-function addReads(api: FastifyInstance): void {
+function addReads(api: FastifyInstance, clock: Clock): void {
   api.get('/app/names.json', { schema }, ({ operations }, reply) =>
     succeed(reply, appNames(operations.sentinel)),
   )
 
   api.get('/app/briefinfos.json', { schema }, ({ operations }, reply) =>
-    sendApps(reply, operations.sentinel),
+    sendApps(reply, operations.sentinel, clock),
   )
 
   api.get<{ Params: { readonly app: string } }>(

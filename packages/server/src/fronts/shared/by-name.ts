@@ -1,11 +1,12 @@
 /**
  * All instances of the node by service name, for protocols with a request for everything.
- * The answer is a stream that encodes one service at a time, so it is never whole in memory.
+ * The answer is a stream, so it is never whole in memory.
  *
  * @module
  */
 
-import { Readable } from 'node:stream'
+import type { Readable } from 'node:stream'
+import type { Clock } from '@rollcall/runtime'
 import {
   SENTINEL_ENV,
   type Instances,
@@ -13,9 +14,11 @@ import {
   type ShownInstance,
 } from '../../operations/index.ts'
 import { nameAsJson } from './foreign-names.ts'
+import { listOf, streamOf } from './long-text.ts'
 import { lastChangeOf } from './nanoseconds.ts'
 
 export interface ByName {
+  readonly clock: Clock
   /** The text before and after the object of lists. */
   readonly before: string
   readonly after: string
@@ -29,31 +32,35 @@ export interface ByName {
  */
 export function streamByName(instances: Instances, byName: ByName): Readable {
   // Before the stream, so that a refusal can still be the answer.
-  const named = new Map<string, ServiceKey[]>()
-  for (const { env, service } of instances.list({})) {
-    if (env === SENTINEL_ENV) continue
-    const keys = named.get(service)
-    if (keys) keys.push({ env, service })
-    else named.set(service, [{ env, service }])
-  }
-  return Readable.from(chunks(instances, named, byName))
+  const services = instances.list({})
+  return streamOf(byName.clock, piecesOf(instances, services, byName))
 }
 
-function* chunks(
+function* piecesOf(
   instances: Instances,
-  named: ReadonlyMap<string, readonly ServiceKey[]>,
+  services: Iterable<ServiceKey>,
   { before, after, encode }: ByName,
 ): Iterable<string> {
-  let separator = `${before}{`
-  for (const [name, keys] of named) {
-    const parts: string[] = []
+  const named = new Map<string, ServiceKey[]>()
+  for (const { env, service } of services) {
+    if (env !== SENTINEL_ENV) named.set(service, [...(named.get(service) ?? []), { env, service }])
+    yield ''
+  }
+  // Of the start of each service, so that the time claims no change that its list lacks.
+  let latest = 0n
+  function* inServices(keys: readonly ServiceKey[]): Iterable<ShownInstance> {
     for (const key of keys) {
       const snapshot = instances.snapshot(key)
-      const latest = lastChangeOf(snapshot)
-      for (const shown of snapshot.instances) parts.push(encode(shown, latest))
+      latest = lastChangeOf(snapshot)
+      yield* snapshot.instances
     }
-    yield `${separator}${nameAsJson(name)}:[${parts.join(',')}]`
+  }
+  let separator = ''
+  yield `${before}{`
+  for (const [name, keys] of named) {
+    yield `${separator}${nameAsJson(name)}:`
+    yield* listOf(inServices(keys), (shown) => encode(shown, latest))
     separator = ','
   }
-  yield `${named.size === 0 ? separator : ''}}${after}`
+  yield `}${after}`
 }

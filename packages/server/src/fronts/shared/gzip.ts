@@ -36,6 +36,11 @@ export function gzipNow(body: Buffer): Buffer | undefined {
   return body.length < GZIP_MIN_BYTES ? undefined : gzipSync(body, LEVEL)
 }
 
+/** Compresses on another thread. */
+export function gzipLater(body: Buffer | string): Promise<Buffer> {
+  return gzipAsync(body, LEVEL)
+}
+
 /** Does for an answer of the fast path what `gzipAnswers` does for the routes. */
 export function compress(answer: PlainAnswer, asked: IncomingHttpHeaders): PlainAnswer {
   const { status, headers, body = '' } = answer
@@ -52,7 +57,7 @@ export function gzipAnswers(app: FastifyInstance): void {
     const type = reply.getHeader('content-type')
     if (!isText(payload, type) || payload.length < GZIP_MIN_BYTES) return payload
     if (!acceptsGzip(request) || reply.hasHeader('content-encoding')) return payload
-    const compressed = await gzipAsync(payload, LEVEL)
+    const compressed = await gzipLater(payload)
     void reply.header('content-encoding', 'gzip').header('vary', VARY)
     return compressed
   })

@@ -7,7 +7,7 @@ import { ServiceBodies } from './service-bodies.ts'
 function setUp() {
   const t = setUpPlane()
   t.register()
-  const bodies = new ServiceBodies()
+  const bodies = new ServiceBodies(t.clock)
   const read = (value: string) =>
     bodies.get(t.plane, { env: 'default', service: 'web' }, instanceFilter({ 'metadata.k': value }))
   return { ...t, bodies, read }
@@ -24,18 +24,19 @@ test('encodes a body once per change', () => {
 test('does not give a cached body to a caller that may not read it', async () => {
   await using t = await setUpApp()
   t.register()
-  const bodies = new ServiceBodies()
+  const bodies = new ServiceBodies(t.clock)
   const key = { env: 'default', service: 'web' }
   const readAs = (caller: keyof typeof CALLERS) =>
     bodies.get(t.operationsOf(CALLERS[caller]).instances, key, instanceFilter({}))
-  expect(readAs('root').known).toBe(true)
+  expect(readAs('root')).toMatchObject({ known: true })
   expect(() => readAs('anonymous')).toThrow('may not read the service "web"')
 })
 
 test('the answers of all fronts count towards one limit', () => {
   const { read, bodies } = setUp()
   const first = read('a')
-  for (const id of ['a', 'b']) bodies.joined(id, () => 'x'.repeat(16 * 1_024 * 1_024 - 600))
+  for (let id = 0; id < 64; id += 1)
+    void bodies.joined(`${id}`, () => Buffer.alloc(512 * 1_024 - 514))
   expect(read('a')).not.toBe(first)
 })
 
@@ -46,6 +47,6 @@ test.each([
   const { read } = setUp()
   const first = read('first')
   const padding = 'x'.repeat(length)
-  for (let n = 0; n < count; n += 1) read(`${n}${padding}`)
+  for (let n = 0; n < count; n += 1) void read(`${n}${padding}`)
   expect(read('first')).not.toBe(first)
 })

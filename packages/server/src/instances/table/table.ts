@@ -18,8 +18,10 @@ export class Table {
   readonly names = new NameIndex()
   /** By env, then by name. Two look-ups are cheaper than building a joined key. */
   readonly #envs = new Map<string, Map<string, ServiceTable>>()
-  /** A cache for lists. Cleared when a service is added or removed. */
+  /** A cache for lists, which is never changed in place. Undefined before the first list. */
   #sorted: readonly Placed[] | undefined
+  /** The services that were added (true) or removed since it was sorted. */
+  readonly #moved = new Map<ServiceTable, boolean>()
 
   service(key: ServiceKey): ServiceTable | undefined {
     return this.#envs.get(key.env)?.get(key.service)
@@ -40,7 +42,7 @@ export class Table {
       service = new ServiceTable(key, revision)
       this.#env(key.env).set(key.service, service)
       this.names.count(service, 1)
-      this.#sorted = undefined
+      if (this.#sorted) this.#moved.set(service, true)
     }
     return service
   }
@@ -56,7 +58,7 @@ export class Table {
     this.#env(service.env).delete(service.name)
     if (this.#env(service.env).size === 0) this.#envs.delete(service.env)
     this.names.count(service, -1)
-    this.#sorted = undefined
+    if (this.#sorted && !this.#moved.delete(service)) this.#moved.set(service, false)
   }
 
   /** The services with a name in all envs. */
@@ -84,10 +86,7 @@ export class Table {
 
   /** Services sorted by env and name, from the first key after `after`. */
   *inOrder(after = ''): Iterable<ServiceTable> {
-    this.#sorted ??= [...this.services()]
-      .map((service) => ({ text: textOf(service), service }))
-      .sort((left, right) => (left.text < right.text ? -1 : 1))
-    const sorted = this.#sorted
+    const sorted = this.#sort()
     const first = countOfFirst(sorted, ({ text }) => text <= after)
     for (let at = first; at < sorted.length; at += 1) {
       const service = sorted[at]?.service
@@ -95,6 +94,21 @@ export class Table {
         yield service
       }
     }
+  }
+
+  /** Sorting a list that is sorted except for its end takes only one pass. */
+  #sort(): readonly Placed[] {
+    const moved = this.#moved
+    if (this.#sorted && moved.size === 0) return this.#sorted
+    const added = this.#sorted
+      ? [...moved.keys()].filter((one) => moved.get(one))
+      : [...this.services()]
+    this.#sorted = (this.#sorted ?? [])
+      .filter(({ service }) => !moved.has(service))
+      .concat(added.map((service) => ({ text: textOf(service), service })))
+      .sort((left, right) => (left.text < right.text ? -1 : 1))
+    moved.clear()
+    return this.#sorted
   }
 }
 

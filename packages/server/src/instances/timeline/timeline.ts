@@ -9,7 +9,7 @@
  */
 
 import { DISCOVERY_SERVICE, type InstanceStatus } from '@rollcall/protocol'
-import { isSystemError, type Actor, type Clock, type Logger } from '@rollcall/runtime'
+import { isSystemError, Slices, type Actor, type Clock, type Logger } from '@rollcall/runtime'
 import { shownStatus, type Entry } from '../table/entry.ts'
 import type { ChangeNote, PlaneCore } from '../plane-core.ts'
 import type { ServiceKey } from '../record/instance-key.ts'
@@ -126,6 +126,7 @@ export class Timeline implements Actor {
   }
 
   async #writePending(): Promise<void> {
+    const slices = new Slices(this.#options.clock)
     while (this.#pending.length > 0) {
       const pending = this.#pending
       this.#pending = []
@@ -134,6 +135,7 @@ export class Timeline implements Actor {
         for (const { key, change } of pending.slice(at, at + STEP))
           lines += encodeChange(key, change)
         await this.#append(Buffer.from(lines))
+        if (slices.isOver(STEP)) await slices.pause()
       }
     }
   }

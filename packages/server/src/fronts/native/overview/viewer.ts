@@ -5,14 +5,16 @@
  */
 
 import type { ServerResponse } from 'node:http'
-import type { Clock } from '@rollcall/runtime'
+import { Slices, type Clock } from '@rollcall/runtime'
 import { serviceKeyText, type ServiceKey } from '../../../operations/index.ts'
 import { frame, frameOf, PING_MS } from '../../../http/event-stream.ts'
 import { News } from './news.ts'
 import type { Rolls } from './rolls.ts'
 
-/** A page ends at this length, so that other requests are served in between. */
+/** A page ends at this length, or with a slice, so that other requests are served in between. */
 const PAGE_LENGTH = 128 * 1_024
+/** The steps of a slice that a service counts as. */
+const SERVICE_STEPS = 32
 
 export interface ViewerOptions {
   readonly raw: ServerResponse
@@ -60,12 +62,13 @@ export class Viewer {
   #page(): Buffer {
     const { services } = this.news
     this.#left ??= services.size
+    const slices = new Slices(this.#options.clock)
     let page = ''
     for (const [text, key] of services) {
       services.delete(text)
       this.#left -= 1
       page += (page && ',') + this.#options.rolls.get(key)
-      if (page.length >= PAGE_LENGTH) break
+      if (page.length >= PAGE_LENGTH || slices.isOver(SERVICE_STEPS)) break
     }
     return frameOf('services', `{"services":[${page}],"more":${this.#left > 0}}`)
   }

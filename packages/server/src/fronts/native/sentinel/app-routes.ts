@@ -6,25 +6,33 @@
  */
 
 import { limitExceeded, type SentinelAppList } from '@rollcall/protocol'
+import { Slices, type Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { route } from '../../shared/declared-routes.ts'
 import { nextOf, pageOf } from '../cursors.ts'
 
 export interface AppRoutesOptions {
   readonly limits: { readonly pageMax: number }
+  readonly clock: Clock
 }
 
 /** A client of Sentinel tracks up to 6,000 resources. */
 const RESOURCES = { what: 'resources of Sentinel in an answer', usual: 1_000, max: 10_000 }
 const CHARTS = { what: 'resources with metrics in an answer', usual: 20, max: 200 }
 
-export const appRoutes: FastifyPluginAsync<AppRoutesOptions> = async (app, { limits }) => {
-  route(app, 'GET /sentinel/apps', ({ operations, query }) => {
+/** The steps of a slice that an application counts as. */
+const APP_STEPS = 32
+
+export const appRoutes: FastifyPluginAsync<AppRoutesOptions> = async (app, { limits, clock }) => {
+  route(app, 'GET /sentinel/apps', async ({ operations, query }) => {
     const { search = '' } = query
     const list = ['sentinel', search]
     const { limit, after } = pageOf(query, list, limits.pageMax)
     const apps: SentinelAppList['apps'] = []
+    const slices = new Slices(clock)
     for (const summary of operations.sentinel.list({ search, after })) {
+      if (slices.isOver(APP_STEPS)) await slices.pause()
+      if (!summary) continue
       if (apps.length === limit) return { apps, next: nextOf(apps.at(-1)?.app, list) }
       apps.push(summary)
     }

@@ -5,16 +5,21 @@
  */
 
 import type { ChangeEvent, Removal } from '@rollcall/protocol'
+import { stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import type { Changed, Instances, ServiceChanges, ServiceKey } from '../../../operations/index.ts'
 import type { InstanceFilter } from '../../shared/instance-filter.ts'
 import { presentInstance } from '../../shared/present-instance.ts'
 import type { ServiceBodies, ServiceBody } from '../../shared/service-bodies.ts'
-import { frame, frameOf, idLine } from '../../../http/event-stream.ts'
+import { frame, idLine } from '../../../http/event-stream.ts'
+import { ServiceOpening } from './service-opening.ts'
 import type { Opening, Topic, TopicFrame, TopicListener } from './topic.ts'
+import type { Turns } from './turns.ts'
 
 export interface ServiceTopicOptions {
   readonly instances: Instances
   readonly bodies: ServiceBodies
+  readonly clock: Clock
+  readonly turns: Turns
   readonly key: ServiceKey
   readonly filter: InstanceFilter
 }
@@ -25,6 +30,8 @@ export class ServiceTopic implements Topic {
   readonly #listeners = new Set<TopicListener>()
   /** The instances that match the filter, to send one removal when an instance no longer does. */
   #fitting = new Set<string>()
+  /** Until `#fitting` is complete, any instance may have matched. */
+  #isComplete = false
   #unsubscribe: (() => void) | undefined
   #snapshot: { readonly body: ServiceBody; readonly frame: TopicFrame } | undefined
 
@@ -47,7 +54,9 @@ export class ServiceTopic implements Topic {
       this.#unsubscribe = instances.subscribe(key, (changes) => {
         this.#publish(changes)
       })
-      this.#look()
+      this.#fitting = new Set()
+      this.#isComplete = false
+      this.#look(this.#fitting)
     }
     this.#listeners.add(listener)
     return () => {
@@ -60,27 +69,42 @@ export class ServiceTopic implements Topic {
   }
 
   snapshot(): Opening {
-    return new OneFrame(this, () => this.#whole())
+    const { instances, bodies, turns, key, filter } = this.#options
+    return new ServiceOpening(this, {
+      turns,
+      read: () => bodies.get(instances, key, filter),
+      framesOf: (body) => this.#framesOf(body),
+    })
   }
 
   /** Returns the changes that a watcher missed as one event; undefined if the filter excludes all of them. */
-  missed({ revision, changed }: ServiceChanges): Opening | undefined {
-    // Send removals for all instances that do not match now: a superfluous removal is harmless.
-    const encoded = this.#changeFrame(revision, changed, () => true)
-    return encoded && new OneFrame(this, () => encoded)
+  missed(changes: ServiceChanges): Opening | undefined {
+    const encoded = this.#missedFrame(changes)
+    return encoded && new ServiceOpening(this, [encoded])
   }
 
-  #whole(): TopicFrame {
-    const { instances, bodies, key, filter } = this.#options
-    const body = bodies.get(instances, key, filter)
-    if (this.#snapshot?.body !== body) {
-      this.#snapshot = { body, frame: withId(snapshotEvent(body), body.token, 0) }
-    }
-    return this.#snapshot.frame
+  /** Adds the changes since the body was begun. Returns undefined if they are no longer known. */
+  #framesOf(body: ServiceBody): TopicFrame[] | undefined {
+    const { instances, key } = this.#options
+    if (this.#snapshot?.body !== body) this.#snapshot = { body, frame: snapshotFrame(body) }
+    const whole = this.#snapshot.frame
+    // The watcher ignores the pending changes, which these frames contain.
+    instances.flush(key)
+    if ((instances.revisionOf(key) ?? 0) === body.revision) return [whole]
+    const resumption = instances.resume(key, body.token)
+    if (resumption.kind === 'start_over') return undefined
+    const missed = this.#missedFrame(resumption.changes)
+    return missed ? [{ ...whole, more: true }, missed] : [whole]
+  }
+
+  /** Has removals for all instances that do not match now: a superfluous removal is harmless. */
+  #missedFrame({ revision, changed }: ServiceChanges): TopicFrame | undefined {
+    return this.#changeFrame(revision, changed, () => true)
   }
 
   #publish({ revision, changed }: ServiceChanges): void {
-    const encoded = this.#changeFrame(revision, changed, (name) => this.#fitting.delete(name))
+    const wasSeen = (name: string): boolean => this.#fitting.delete(name) || !this.#isComplete
+    const encoded = this.#changeFrame(revision, changed, wasSeen)
     if (!encoded) return
     for (const listener of this.#listeners) listener.change(encoded)
   }
@@ -107,50 +131,34 @@ export class ServiceTopic implements Topic {
     const token = instances.token(revision)
     const { service, env } = key
     const event: ChangeEvent = { service, env, revision, token, upserted, removed }
-    return withId(frame('change', event), token, changed.size)
+    return withId([frame('change', event)], token, changed.size)
   }
 
-  #look(): void {
+  #look(fitting: Set<string>): void {
+    const { clock, turns } = this.#options
+    if (turns.mayGoOn(() => this.#look(fitting))) void stepwise(clock, this.#collect(fitting))
+  }
+
+  *#collect(fitting: Set<string>): Steps<void> {
     const { instances, key, filter } = this.#options
-    this.#fitting = new Set()
     for (const shown of instances.snapshot(key).instances) {
-      if (filter.fits(shown)) this.#fitting.add(`${shown.zone} ${shown.id}`)
+      if (filter.fits(shown)) fitting.add(`${shown.zone} ${shown.id}`)
+      yield 1
     }
+    if (fitting !== this.#fitting) return
+    // A watcher may have an instance that was removed before this walk reached it.
+    instances.flush(key)
+    this.#isComplete = true
   }
 }
 
-/** An opening with a single frame, created on demand. */
-class OneFrame implements Opening {
-  readonly isLong = false
-  readonly topic: Topic
-  readonly #make: () => TopicFrame
-  #isTold = false
-
-  constructor(topic: Topic, make: () => TopicFrame) {
-    this.topic = topic
-    this.#make = make
-  }
-
-  get needsChanges(): boolean {
-    return this.#isTold
-  }
-
-  mayGoOn(): boolean {
-    return true
-  }
-
-  next(): TopicFrame | undefined {
-    if (this.#isTold) return undefined
-    this.#isTold = true
-    return this.#make()
-  }
+function withId(event: readonly Buffer[], token: string, changes: number): TopicFrame {
+  const id = idLine(token)
+  const eventWithId = Buffer.concat([id, ...event])
+  return { event: eventWithId.subarray(id.length), eventWithId, changes }
 }
 
-function withId(event: Buffer, token: string, changes: number): TopicFrame {
-  return { event, eventWithId: Buffer.concat([idLine(token), event]), changes }
-}
-
-function snapshotEvent({ known, head, json, instancesAt }: ServiceBody): Buffer {
-  const instances = json.subarray(instancesAt).toString()
-  return frameOf('snapshot', `{${head},"known":${String(known)},"instances":[${instances}`)
+function snapshotFrame({ known, head, json, instancesAt, token }: ServiceBody): TopicFrame {
+  const start = `event: snapshot\ndata: {${head},"known":${String(known)},"instances":[`
+  return withId([Buffer.from(start), json.subarray(instancesAt), Buffer.from('\n\n')], token, 0)
 }

@@ -9,7 +9,7 @@ import { WatchStream } from './watch-stream.ts'
 function setUp() {
   const { plane: instances, clock } = setUpPlane()
   const active = new Set<WatchHub>()
-  const hub = new WatchHub({ instances, bodies: new ServiceBodies(), clock, active })
+  const hub = new WatchHub({ instances, bodies: new ServiceBodies(clock), clock, active })
   const topics = (service: string) => hub.topics([{ env: 'default', service }], instanceFilter({}))
   const enter = (service: string) => {
     const stream = new WatchStream({

@@ -59,11 +59,12 @@ export class WatchHub {
 
   /** Returns the topics of services, shared by all watchers with the same filter. */
   topics(keys: readonly ServiceKey[], filter: InstanceFilter): ServiceTopic[] {
-    const { instances, bodies } = this.#options
+    const { instances, bodies, clock } = this.#options
+    const turns = this.#turns
     return keys.map((key) => {
       const text = `${serviceKeyText(key)} ${filter.key}`
       const known = this.#services.get(text)
-      const topic = known ?? new ServiceTopic({ instances, bodies, key, filter })
+      const topic = known ?? new ServiceTopic({ instances, bodies, clock, turns, key, filter })
       this.#services.set(text, topic)
       return topic
     })

@@ -91,6 +91,7 @@ describe('a slow client', () => {
     // More than the buffers of both sockets hold.
     registerLarge(t, 'i', 2_500)
     await using stuck = await t.watch('service=web')
+    await soon('the snapshot begins', () => stuck.text().includes('event: snapshot'))
     stuck.pause()
     await using other = await t.watch('service=api')
     await other.next()
@@ -176,6 +177,7 @@ describe('a disconnected watcher', () => {
     await two[Symbol.asyncDispose]()
     await three[Symbol.asyncDispose]()
     await t.untilWaiting(0)
+    await t.clock.advance(0)
     expect([t.held, await t.metric('rollcall_watchers')]).toEqual([
       { listeners: 0, alarms: before },
       'rollcall_watchers 0',

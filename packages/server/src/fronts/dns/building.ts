@@ -1,0 +1,40 @@
+/**
+ * Lets a query wait for records that one slice could not build. A lookup asks many names on its way,
+ * so it is ended by an exception, and repeated when they are in the cache.
+ *
+ * @module
+ */
+
+import type { LaterReply, Reply } from './wire.ts'
+
+/** A name has several readings, each of which may be another large service. */
+const WAITS_MAX = 4
+const UNSURE: Reply = { rcode: 'servfail' }
+
+export class StillBuilding extends Error {
+  readonly done: Promise<unknown>
+
+  constructor(done: Promise<unknown>) {
+    super('The records of a service are still being built.')
+    this.done = done
+  }
+}
+
+export function whenBuilt(
+  answer: () => Reply | LaterReply,
+  waits: number = WAITS_MAX,
+): Reply | LaterReply {
+  try {
+    return answer()
+  } catch (error) {
+    if (!(error instanceof StillBuilding)) throw error
+    if (waits === 0) return UNSURE
+    return { now: UNSURE, later: () => error.done.then(() => awaitBuilt(answer, waits - 1)) }
+  }
+}
+
+/** Like `whenBuilt`, for a query that is already waiting. */
+export async function awaitBuilt(answer: () => Reply | LaterReply, waits?: number): Promise<Reply> {
+  const reply = whenBuilt(answer, waits)
+  return 'rcode' in reply ? reply : reply.later()
+}
