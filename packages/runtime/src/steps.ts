@@ -9,36 +9,44 @@ import type { Clock } from './clock.ts'
 import { Slices } from './slices.ts'
 
 /** Yields the number of steps since the last yield, or a promise through `awaited`. Each yield may pause. */
-export type Steps<T> = Generator<number | Promise<unknown>, T, unknown>
+export type Steps<T = void> = Generator<number | Promise<unknown>, T, unknown>
+export type Later<T> = T | Promise<T>
 
-/** Runs the work in slices, the first one at once. */
+/** Work with fewer steps never pauses, however slow the machine is. */
+const AT_ONCE_STEPS = 1_024
+
+/** Runs the work. The first slice is short, since many requests may begin theirs in one turn of the event loop. */
 export function stepwise<T>(
   clock: Pick<Clock, 'after' | 'monotonicMs'>,
   steps: Steps<T>,
-): T | Promise<T> {
+): Later<T> {
   const slices = new Slices(clock)
-  const resume = (given?: unknown): T | Promise<T> => {
-    for (let step = steps.next(given); ; step = steps.next()) {
-      if (step.done === true) return step.value
-      if (typeof step.value !== 'number') return step.value.then(resumeSoon)
-      if (slices.isOver(step.value)) return resumeLater()
-    }
+  for (let count = 0; ;) {
+    const { done, value } = steps.next()
+    if (done === true) return value
+    if (typeof value !== 'number') return value.then((given) => goOn(steps, slices, given))
+    count += value
+    if (count > AT_ONCE_STEPS && slices.isBegun)
+      return slices.pause().then(() => goOn(steps, slices))
   }
-  const resumeLater = (given?: unknown): Promise<T> => slices.pause().then(() => resume(given))
-  const resumeSoon = (given: unknown): T | Promise<T> =>
-    slices.isBegun ? resumeLater(given) : resume(given)
-  return resume()
+}
+
+async function goOn<T>(steps: Steps<T>, slices: Slices, first?: unknown): Promise<T> {
+  if (slices.isOver(AT_ONCE_STEPS)) await slices.pause()
+  for (let given = first; ;) {
+    const { done, value } = steps.next(given)
+    if (done === true) return value
+    given = typeof value === 'number' ? undefined : await value
+    if (slices.isOver(typeof value === 'number' ? value : AT_ONCE_STEPS)) await slices.pause()
+  }
 }
 
 /** The `await` of `Steps`. A rejection ends the work, without an exception in its generator. */
-export function* awaited<T>(result: T | Promise<T>): Steps<T> {
+export function* awaited<T>(result: Later<T>): Steps<T> {
   return result instanceof Promise ? ((yield result) as T) : result
 }
 
 /** Calls `use` with a result: at once, unless it is a promise. */
-export function andThen<T, Next>(
-  result: T | Promise<T>,
-  use: (result: T) => Next | Promise<Next>,
-): Next | Promise<Next> {
+export function andThen<T, Next>(result: Later<T>, use: (result: T) => Later<Next>): Later<Next> {
   return result instanceof Promise ? result.then(use) : use(result)
 }

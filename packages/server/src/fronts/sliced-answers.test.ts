@@ -3,14 +3,13 @@ import { soon, type AppHarness } from '../testing/index.ts'
 import { openWatch } from '../testing/watch-reader.ts'
 import { setUpDns } from './dns/testing/set-up.ts'
 
-const COUNT = 300
+const COUNT = 1_100
 const APP = 'env=default&status=1&hostname=h'
 
 async function setUp() {
-  const dns = await setUpDns({ answersMax: 1_000 })
+  const dns = await setUpDns({ answersMax: COUNT })
   const t = dns.app
-  // Long enough for several parts of text.
-  const metadata = { padding: 'é'.repeat(400) }
+  const metadata = { text: 'é' }
   for (let at = 0; at < COUNT; at += 1) {
     const addresses = [`http://10.0.${at >> 8}.${at & 255}:80`]
     t.register({ id: `i${at}`, zone: `z${1 + (at % 2)}` }, { addresses, metadata })
@@ -79,7 +78,7 @@ test('a long poll does not miss a change that comes while its service is encoded
   const paused = slowDown(s.t)
   const poll = s.t.api(`GET /services/web?wait=1m&after=${token}`)
   await paused()
-  s.cancel('i299')
+  s.cancel('i1099')
   expect((await s.t.withTurns(poll)).body['instances']).toHaveLength(COUNT - 1)
 })
 

@@ -24,8 +24,9 @@ import { encodeInstance, statusOf, type ShownAs } from './instances.ts'
 import type { LatestTimes } from './latest-times.ts'
 import type { TrafficPlans } from './traffic-plans.ts'
 
-/** The steps of a slice that an app counts as, since its instances are not known here. */
-const APP_STEPS = 32
+/** An app counts as these steps of a slice, and one more for about each instance. */
+const APP_STEPS = 8
+const STEP_BYTES = 256
 
 /** The text before and after the data of an answer. */
 export type Around = readonly [before: string, after: string]
@@ -106,8 +107,9 @@ export class AppBodies {
   *#readAll(instances: Instances, queries: readonly AppQuery[]): Steps<AppBody[]> {
     const bodies: AppBody[] = []
     for (const query of queries) {
-      bodies.push(yield* awaited(this.get(instances, query)))
-      yield APP_STEPS
+      const body = yield* awaited(this.get(instances, query))
+      bodies.push(body)
+      yield APP_STEPS + body.json.length / STEP_BYTES
     }
     return bodies
   }

@@ -6,7 +6,7 @@
  */
 
 import { originalName } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
+import { stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import { isMadeByAgent, isNode, NODE_CHECKS, type Indexed } from '../../operations/index.ts'
@@ -14,7 +14,6 @@ import { digestOf } from '../../security/index.ts'
 import { acceptsGzip, GZIP_HEADERS } from '../shared/gzip.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
 import { longBodyOf, pieceOf, type Piece } from '../shared/pieces.ts'
-import { run, type Later, type Work } from '../shared/work.ts'
 import type { WithId } from './agent-routes.ts'
 import { agentOf } from './agent.ts'
 import { textAnswer, unsupported } from './answers.ts'
@@ -44,11 +43,11 @@ interface Health extends Pick<ConsulEntry, 'Service' | 'Checks'> {
 }
 
 const HANDLERS: Readonly<Record<string, (read: Read) => Later<PlainAnswer>>> = {
-  services: (read) => run(read.clock, listServices(read)),
-  checks: (read) => run(read.clock, listChecks(read)),
+  services: (read) => stepwise(read.clock, listServices(read)),
+  checks: (read) => stepwise(read.clock, listChecks(read)),
   'service/*': showService,
   'health/service/id/*': healthById,
-  'health/service/name/*': (read) => run(read.clock, healthByName(read)),
+  'health/service/name/*': (read) => stepwise(read.clock, healthByName(read)),
 }
 
 export function addAgentReads(api: FastifyInstance, { clock }: ConsulOptions): void {
@@ -59,7 +58,7 @@ export function addAgentReads(api: FastifyInstance, { clock }: ConsulOptions): v
   }
 }
 
-function* listServices(read: Read): Work<PlainAnswer> {
+function* listServices(read: Read): Steps<PlainAnswer> {
   const filter = compileFilter(read.query.text('filter'), SERVICE_SHAPE)
   const byId = new Map<string, string>()
   yield* forEachEntry(servicesOf(read), ({ Service }) => {
@@ -68,7 +67,7 @@ function* listServices(read: Read): Work<PlainAnswer> {
   return yield* jsonList(read, '{}', byId.values())
 }
 
-function* listChecks(read: Read): Work<PlainAnswer> {
+function* listChecks(read: Read): Steps<PlainAnswer> {
   const filter = compileFilter(read.query.text('filter'), CHECK_SHAPE)
   const byId = new Map<string, string>()
   yield* forEachEntry(ownOf(read), (entry) => {
@@ -103,7 +102,7 @@ function healthById(read: Read): PlainAnswer {
   return healthAnswer(read, health ? [health.AggregatedStatus] : [], json(health ?? unknown))
 }
 
-function* healthByName(read: Read): Work<PlainAnswer> {
+function* healthByName(read: Read): Steps<PlainAnswer> {
   const name = read.request.params['*']
   const named = servicesOf(read).filter(({ key }) => originalName(key.service) === name)
   const [found, items]: [Aggregated[], string[]] = [[], []]
@@ -157,7 +156,7 @@ function presented({ instance }: Indexed): ConsulEntry {
 }
 
 /** Presents the registrations as they are now, also if they change between two slices. */
-function* forEachEntry(all: readonly Indexed[], act: (entry: ConsulEntry) => void): Work {
+function* forEachEntry(all: readonly Indexed[], act: (entry: ConsulEntry) => void): Steps {
   const fixed = all.map(({ instance: { service, zone, id, record, revision, heldSinceMs } }) => {
     return { service, zone, id, record, revision, heldSinceMs }
   })
@@ -182,7 +181,7 @@ function fieldOf(name: string, value: object): string {
 }
 
 /** One address may have registered thousands of services, as a proxy or a mirror does. */
-function* jsonList(read: Read, brackets: '{}' | '[]', items: Iterable<string>): Work<PlainAnswer> {
+function* jsonList(read: Read, brackets: '{}' | '[]', items: Iterable<string>): Steps<PlainAnswer> {
   const isGzip = acceptsGzip(read.request)
   const pieces: Piece[] = []
   let [text, comma] = [brackets.charAt(0), '']

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Work } from '../shared/work.ts'
+import type { Steps } from '@rollcall/runtime'
 import { stateOf, type ListState } from './content-index.ts'
 import type { ListForm } from './list-forms.ts'
 import { PART_STEPS, shownIn, totalsOf, type KeptRow, type Part, type Totals } from './row-parts.ts'
@@ -22,7 +22,7 @@ export interface Edition extends Content, Totals {
 }
 
 /** Returns `before` if it shows the same rows. */
-export function* editionOf(content: Content, wallMs: number, before?: Edition): Work<Edition> {
+export function* editionOf(content: Content, wallMs: number, before?: Edition): Steps<Edition> {
   const { size, sum } = totalsOf(content.parts)
   if (before?.size === size && before.sum === sum) return before
   const hashed = size > SHORT_SIZE_MAX ? `${size} ${sum}` : yield* hashedTextOf(content)
@@ -30,7 +30,7 @@ export function* editionOf(content: Content, wallMs: number, before?: Edition): 
 }
 
 /** Returns the whole answer. Only for short lists. */
-export function* textOf(content: Content): Work<string> {
+export function* textOf(content: Content): Steps<string> {
   const { form, parts } = content
   const { heads, groups } = form.arranged(yield* rowsOf(parts), nearZoneOf(content))
   const [start, end] = form.frame(heads)
@@ -43,12 +43,12 @@ export function nearZoneOf({ parts }: Content): string | undefined {
 }
 
 /** Earlier releases hash this same text. */
-function* hashedTextOf(content: Content): Work<string> {
+function* hashedTextOf(content: Content): Steps<string> {
   if (content.form.isHashedAsSent) return yield* textOf(content)
   return (yield* rowsOf(content.parts)).map(({ json, unsent }) => json + unsent).join('\n')
 }
 
-function* rowsOf(parts: readonly Part[]): Work<KeptRow[]> {
+function* rowsOf(parts: readonly Part[]): Steps<KeptRow[]> {
   const rows: KeptRow[] = []
   for (const [at, part] of parts.entries()) {
     // A node with thousands of instances fills whole parts with rows that are not shown.

@@ -5,12 +5,11 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
+import { andThen, stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import { GZIP_HEADERS, gzipNow } from '../shared/gzip.ts'
 import { inflated, longBodyOf, pieceOf, type Piece } from '../shared/pieces.ts'
-import { andThen, run, type Later, type Work } from '../shared/work.ts'
 import { indexedAnswer } from './answers.ts'
 import { nearZoneOf, SHORT_SIZE_MAX, textOf, type Edition } from './edition.ts'
 import type { ListForm } from './list-forms.ts'
@@ -69,7 +68,7 @@ export class ListAnswers {
     const isShort = edition.size <= SHORT_SIZE_MAX
     const work = isShort ? short(edition, takesGzip) : this.#long(edition, cached, takesGzip)
     const slot = takesGzip ? 'gzip' : 'plain'
-    const answer = andThen(run(this.#clock, work), ({ answer, bytes }) => {
+    const answer = andThen(stepwise(this.#clock, work), ({ answer, bytes }) => {
       // The edition may outlive its list.
       const all = edition.parts.reduce((sum, part) => sum + part.bytes.length, bytes)
       cached[slot] = { edition, answer, bytes: all }
@@ -90,7 +89,7 @@ export class ListAnswers {
     this.#cache.set(form, cached, { size: Math.min(bytes, CACHE_MAX_BYTES / 2) })
   }
 
-  *#long(edition: Edition, cached: Cached, takesGzip: boolean): Work<Sized> {
+  *#long(edition: Edition, cached: Cached, takesGzip: boolean): Steps<Sized> {
     const isGzip = takesGzip || edition.size > PLAIN_SIZE_MAX
     const known = (cached[isGzip ? 'gzipParts' : 'plainParts'] ??= new WeakMap())
     const pieces = yield* piecesOf(edition, known, isGzip)
@@ -108,7 +107,7 @@ interface Sized {
   readonly bytes: number
 }
 
-function* short(edition: Edition, takesGzip: boolean): Work<Sized> {
+function* short(edition: Edition, takesGzip: boolean): Steps<Sized> {
   const json = Buffer.from(yield* textOf(edition))
   const compressed = takesGzip ? gzipNow(json) : undefined
   // The buffer of zlib has at least 16 KiB.
@@ -130,7 +129,7 @@ function* piecesOf(
   edition: Edition,
   known: WeakMap<Part, Encoded>,
   isGzip: boolean,
-): Work<Piece[]> {
+): Steps<Piece[]> {
   const { form, parts } = edition
   const zone = nearZoneOf(edition)
   const heads: string[] = []

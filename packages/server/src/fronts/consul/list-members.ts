@@ -5,8 +5,8 @@
  * @module
  */
 
+import type { Steps } from '@rollcall/runtime'
 import type { ShownInstance } from '../../operations/index.ts'
-import type { Work } from '../shared/work.ts'
 
 export type LiveRecord = ShownInstance['record']
 
@@ -78,7 +78,7 @@ export class ListMembers {
     if (members?.size === 0) this.#byService.delete(name)
   }
 
-  *changesIn({ services, sources, since, admit }: Search): Work<Change[]> {
+  *changesIn({ services, sources, since, admit }: Search): Steps<Change[]> {
     const changes: Change[] = []
     for (const service of services) {
       yield admit(changes.length) ?? 1
@@ -110,7 +110,7 @@ function* addGone(
   changes: Change[],
   members: Iterable<ShownInstance>,
   instances: readonly ShownInstance[],
-): Work {
+): Steps {
   const present = new Set<ShownInstance>()
   for (const instance of instances) {
     present.add(instance)

@@ -6,8 +6,7 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import type { Clock } from '@rollcall/runtime'
-import { andThen, type Later } from '../shared/work.ts'
+import { andThen, type Clock, type Later } from '@rollcall/runtime'
 import type { Reading, Watched } from './blocking.ts'
 import { place, type ListState, type Placed } from './content-index.ts'
 import type { Edition } from './edition.ts'

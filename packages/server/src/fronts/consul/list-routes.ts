@@ -5,13 +5,12 @@
  */
 
 import { invalidArgument } from '@rollcall/protocol'
-import { pause } from '@rollcall/runtime'
+import { andThen, pause } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { declareFrequent, sendPlain, type PlainRequest } from '../../http/frequent-calls.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { nameIn } from '../shared/foreign-names.ts'
 import { acceptsGzip } from '../shared/gzip.ts'
-import { andThen } from '../shared/work.ts'
 import { agentNamed } from './agent.ts'
 import { indexedAnswer } from './answers.ts'
 import { answerBlocking } from './blocking.ts'

@@ -6,9 +6,9 @@
  */
 
 import { isLoopbackAddress, RegistryError } from '@rollcall/protocol'
-import { compareText, type Clock } from '@rollcall/runtime'
+import { compareText, type Clock, type Steps } from '@rollcall/runtime'
 import type { ShownInstance } from '../../operations/index.ts'
-import { sorted, type Work } from '../shared/work.ts'
+import { sorted } from '../shared/sorted.ts'
 import { editionOf, type Edition } from './edition.ts'
 import type { ListForm } from './list-forms.ts'
 import { ListMembers, type Change, type LiveRecord, type Search } from './list-members.ts'
@@ -85,7 +85,7 @@ export class List {
   }
 
   /** One update at a time. Throws `limit_exceeded`, after which the list is unusable. */
-  *update(update: Update): Work {
+  *update(update: Update): Steps {
     const { services, sources, offered } = update
     const parts = this.#parts
     this.#filtered = 0
@@ -114,7 +114,7 @@ export class List {
   }
 
   /** Refuses a list that would be too long, before it has taken memory. */
-  *#withinLimit(changes: readonly Change[]): Work<readonly Change[]> {
+  *#withinLimit(changes: readonly Change[]): Steps<readonly Change[]> {
     if (changes.length <= INSTANCES_MAX) return changes
     const relevant: Change[] = []
     let added = 0
@@ -131,7 +131,7 @@ export class List {
   }
 
   /** Rows are ordered by node. Made in that order, they are packed once, and few exist as text. */
-  *#editByNode(changes: readonly Change[], offered: Update['offered']): Work {
+  *#editByNode(changes: readonly Change[], offered: Update['offered']): Steps {
     const placed: (Change & { readonly node: string })[] = []
     for (const { instance, record } of changes) {
       const known = record ?? this.#members.recordOf(instance)
@@ -150,7 +150,7 @@ export class List {
     if (this.#members.count > INSTANCES_MAX) throw tooLong()
   }
 
-  *#sumUp(summaries: Summaries, changes: readonly Change[], offered: Update['offered']): Work {
+  *#sumUp(summaries: Summaries, changes: readonly Change[], offered: Update['offered']): Steps {
     for (const change of changes) {
       const { name } = change.instance.service
       const [[before], [after]] = this.#replace(change, offered)
@@ -192,7 +192,7 @@ export class List {
     for (const row of rows) this.#edits.push(this.#form.kept(row, count))
   }
 
-  *#pack(): Work {
+  *#pack(): Steps {
     const edits = this.#edits
     this.#edits = []
     this.#parts = yield* edited(this.#parts, edits)

@@ -6,9 +6,8 @@
  */
 
 import { createHash } from 'node:crypto'
-import type { Clock } from '@rollcall/runtime'
+import { andThen, stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
-import { andThen, run, type Later, type Work } from '../shared/work.ts'
 import { SHORT_SIZE_MAX, type Edition } from './edition.ts'
 import { ListForm } from './list-forms.ts'
 import { ListSources, type Wanted } from './list-sources.ts'
@@ -63,7 +62,7 @@ export class Lists {
       const offered = ({ instance, record }: Local): readonly string[] =>
         locations.offered({ id: instance.id, facts: record.content }, caller.address)
       // All callers that are offered the same addresses share a list.
-      return andThen(run(this.#clock, digestOfOmitted(local, offered)), (omitted) => {
+      return andThen(stepwise(this.#clock, digestOfOmitted(local, offered)), (omitted) => {
         if (omitted === undefined) return edition
         const asking = { id: wanted.id + omitted, wanted, revision, offered }
         return andThen(this.#current(asking), (own) => own.edition)
@@ -93,7 +92,7 @@ export class Lists {
     const kept = known ?? this.#begin(asking.wanted)
     const startMs = this.#clock.monotonicMs()
     const before = known?.list.edition
-    const result = run(this.#clock, this.#update(kept, asking))
+    const result = stepwise(this.#clock, this.#update(kept, asking))
     const finish = (): List => {
       const restMs = restMsAfter(this.#clock.monotonicMs() - startMs, kept.list.edition, before)
       if (restMs > 0) {
@@ -114,7 +113,7 @@ export class Lists {
     return { list: new List(form, this.#clock), bytes: 0, restsUntilMs: 0, isLarge: false }
   }
 
-  *#update(kept: Kept, { id, wanted, offered }: Asking): Work {
+  *#update(kept: Kept, { id, wanted, offered }: Asking): Steps {
     const { list } = kept
     let leave: (() => void) | undefined
     const enter = (): Promise<void> => {
@@ -157,7 +156,7 @@ function restMsAfter(updateMs: number, edition: Edition, before: Edition | undef
 function* digestOfOmitted(
   all: readonly Local[],
   offered: (local: Local) => readonly string[],
-): Work<string | undefined> {
+): Steps<string | undefined> {
   let digest: ReturnType<typeof createHash> | undefined
   for (const local of all) {
     const { service, zone, id } = local.instance

@@ -1,7 +1,7 @@
+import { stepwise } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { run } from '../shared/work.ts'
 import { edited, shownIn, totalsOf, type KeptRow, type Part } from './row-parts.ts'
 
 /** A few rows fill a part, so the rows of one key span several. */
@@ -11,7 +11,7 @@ const rowOf = (id: number, count: number): KeptRow => {
   return { key, rank, json, unsent: '', zone: '', isNear: false, count, hash: 0 }
 }
 const apply = (parts: readonly Part[], edits: KeptRow[]) =>
-  run(new FakeClock(), edited(parts, edits)) as readonly Part[]
+  stepwise(new FakeClock(), edited(parts, edits)) as readonly Part[]
 
 test('shows the first row of each key, with totals that do not depend on the order of edits', () => {
   const batches = fc.array(fc.uniqueArray(fc.nat(499), { maxLength: 30, size: 'max' }), {

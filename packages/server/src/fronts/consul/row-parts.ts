@@ -9,9 +9,9 @@
  */
 
 import { hash } from 'node:crypto'
-import { compareText, countOfFirst } from '@rollcall/runtime'
+import { compareText, countOfFirst, type Steps } from '@rollcall/runtime'
 import { deflated, inflated } from '../shared/pieces.ts'
-import { sorted, type Work } from '../shared/work.ts'
+import { sorted } from '../shared/sorted.ts'
 
 export interface KeptRow {
   readonly key: string
@@ -58,7 +58,7 @@ const SUMS = 16 ** HASH_DIGITS
 export function* edited(
   parts: readonly Part[],
   unsorted: readonly KeptRow[],
-): Work<readonly Part[]> {
+): Steps<readonly Part[]> {
   const edits = merged(yield* sorted(unsorted, compare))
   if (edits.length === 0) return parts
   const result: Part[] = []

@@ -131,7 +131,7 @@ export class Directory implements Disposable {
     this.#cancel?.()
   }
 
-  *#update(): Steps<void> {
+  *#update(): Steps {
     const services = this.#isBegun ? this.#changed : this.#allServices(this.#changed)
     this.#isBegun = true
     this.#changed = new Map()
@@ -163,7 +163,7 @@ export class Directory implements Disposable {
     yield* changed
   }
 
-  *#read(app: string, { service, atMs }: Changed): Steps<void> {
+  *#read(app: string, { service, atMs }: Changed): Steps {
     const { all, clock } = this.#options
     const { instances } = all
     const before = this.apps.get(app)?.rows
@@ -244,7 +244,7 @@ export class Directory implements Disposable {
   }
 
   /** Runs at most once in `FOLLOW_MS`, since each run changes the delta. */
-  *#expire(nowMs: number): Steps<void> {
+  *#expire(nowMs: number): Steps {
     let oldestMs = Infinity
     for (const [app, changes] of this.recent) {
       const first = changes.findIndex(({ atMs }) => atMs + DELTA_MS > nowMs)

@@ -46,7 +46,7 @@ export function* rowsOfDelta(apps: readonly (readonly Change[])[], fits: Fits): 
   return found
 }
 
-function* append(found: Row[], rows: readonly Row[], fits: Fits): Steps<void> {
+function* append(found: Row[], rows: readonly Row[], fits: Fits): Steps {
   for (const row of rows) {
     if (fits(row)) found.push(row)
     yield 1

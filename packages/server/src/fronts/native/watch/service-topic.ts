@@ -139,7 +139,7 @@ export class ServiceTopic implements Topic {
     if (turns.mayGoOn(() => this.#look(fitting))) void stepwise(clock, this.#collect(fitting))
   }
 
-  *#collect(fitting: Set<string>): Steps<void> {
+  *#collect(fitting: Set<string>): Steps {
     const { instances, key, filter } = this.#options
     for (const shown of instances.snapshot(key).instances) {
       if (filter.fits(shown)) fitting.add(`${shown.zone} ${shown.id}`)
