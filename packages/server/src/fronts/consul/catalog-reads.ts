@@ -4,10 +4,11 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
+import { andThen, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import type { Catalog } from '../../operations/index.ts'
+import { compressLong } from '../shared/gzip.ts'
 import { answerBlocking, type Reading } from './blocking.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
@@ -68,7 +69,8 @@ export function declareRead(
       const query = new Query(request)
       if (query.index !== 0) return undefined
       const read = readOf(request, query)
-      const answer = (): PlainAnswer | Promise<PlainAnswer> => read.answer(read.index())
+      const answer = (): PlainAnswer | Promise<PlainAnswer> =>
+        andThen(read.answer(read.index()), (made) => compressLong(made, request.headers))
       return fresh(request.operations.catalog, query)?.then(answer) ?? answer()
     },
     otherwise: async (request, reply) => {

@@ -9,6 +9,7 @@ import { Readable } from 'node:stream'
 import { gunzip, gzip, gzipSync } from 'node:zlib'
 import { promisify } from 'node:util'
 import { invalidArgument, limitExceeded } from '@rollcall/protocol'
+import type { Later } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { PlainAnswer } from '../../http/frequent-calls.ts'
 import { hasNoBody } from './body-parsers.ts'
@@ -16,6 +17,8 @@ import { JSON_TYPE } from './json-type.ts'
 
 /** Smaller answers fit into a packet or two without compression. */
 const GZIP_MIN_BYTES = 1_024
+/** Compressing more would take longer than half a slice. */
+export const GZIP_NOW_MAX_BYTES = 512 * 1_024
 /** Prefers speed over size: bodies change often, and compression delays other requests. */
 const LEVEL = { level: 3 }
 
@@ -43,12 +46,24 @@ export function gzipLater(body: Buffer | string): Promise<Buffer> {
 
 /** Does for an answer of the fast path what `gzipAnswers` does for the routes. */
 export function compress(answer: PlainAnswer, asked: IncomingHttpHeaders): PlainAnswer {
-  const { status, headers, body = '' } = answer
-  if (body.length < GZIP_MIN_BYTES || !acceptsGzip({ headers: asked })) return answer
-  if (headers['content-encoding'] !== undefined) return answer
-  if (!isText(body, headers['content-type'])) return answer
-  const encoding = { 'content-encoding': 'gzip', vary: VARY }
-  return { status, headers: { ...headers, ...encoding }, body: gzipSync(body, LEVEL) }
+  const { body = '' } = answer
+  return isToCompress(answer, asked) ? withGzip(answer, gzipSync(body, LEVEL)) : answer
+}
+
+/** For a frequent call whose answer may be too long for `compress`: uses another thread then. */
+export function compressLong(answer: PlainAnswer, asked: IncomingHttpHeaders): Later<PlainAnswer> {
+  const { body = '' } = answer
+  if (body.length <= GZIP_NOW_MAX_BYTES || !isToCompress(answer, asked)) return answer
+  return gzipLater(body).then((bytes) => withGzip(answer, bytes))
+}
+
+function isToCompress({ headers, body = '' }: PlainAnswer, asked: IncomingHttpHeaders): boolean {
+  if (body.length < GZIP_MIN_BYTES || !acceptsGzip({ headers: asked })) return false
+  return headers['content-encoding'] === undefined && isText(body, headers['content-type'])
+}
+
+function withGzip({ status, headers }: PlainAnswer, body: Buffer): PlainAnswer {
+  return { status, headers: { ...headers, 'content-encoding': 'gzip', vary: VARY }, body }
 }
 
 /** Compresses text answers that their routes have not compressed. */

@@ -13,7 +13,7 @@
 import { awaited, stepwise, type Clock, type Steps } from '@rollcall/runtime'
 import { LRUCache } from 'lru-cache'
 import type { Instances, ServiceKey, ServiceSnapshot } from '../../operations/index.ts'
-import { gzipLater, gzipNow } from './gzip.ts'
+import { GZIP_NOW_MAX_BYTES, gzipLater, gzipNow } from './gzip.ts'
 import type { InstanceFilter } from './instance-filter.ts'
 import { LongText } from './long-text.ts'
 import { presentInstance, presentProtection } from './present-instance.ts'
@@ -21,8 +21,6 @@ import { presentInstance, presentProtection } from './present-instance.ts'
 const CACHE_MAX_BYTES = 64 * 1_024 * 1_024
 /** Overhead of an entry, measured with answers of a few bytes. */
 const ENTRY_BYTES = 1_024
-/** Compressing more would take longer than half a slice. */
-const GZIP_NOW_MAX_BYTES = 512 * 1_024
 
 /** JSON that many clients receive. */
 export interface Encoded {
