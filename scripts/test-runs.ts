@@ -29,6 +29,7 @@ export const ONLY_LONG: readonly string[] = [
   ...filesIn('tests/src', 'catalog-pressure cluster-join open-files pressure uploads'),
   // The same question to each route or option.
   'packages/cli/src/options/every-option.test.ts',
+  'packages/server/src/fronts/bounded-work.test.ts',
   'packages/server/src/fronts/empty-bodies.test.ts',
   // Faults and operations in real time.
   'tests/src/routine/',
