@@ -25,6 +25,8 @@ import { SWAGGER_FILES, SWAGGER_LICENSES, swaggerLicenses } from './swagger-lice
 const OUT = join(ROOT, 'dist')
 /** The modules of the SDK, by their name in `dist/`. */
 const SDKS = { index: 'index', browser: 'browser/index' }
+/** The entries of threads. */
+const WORKERS = { 'access-worker': 'packages/server/src/node/access-worker.ts' }
 /** Written last, so that the next run repeats an interrupted one. */
 const LICENSES = join(OUT, 'third-party-licenses.txt')
 
@@ -127,6 +129,7 @@ async function bundle() {
       lineLimit: 200,
     }),
     build({ ...node, ...AS_COMMONJS, banner: {}, entryPoints: LIBRARIES }),
+    build({ ...node, entryPoints: WORKERS, minifyWhitespace: true, lineLimit: 200 }),
     ...[sdk, browser].flatMap((each) => [build(each), build({ ...each, ...AS_COMMONJS })]),
   ])
   nameSources(builds[0].metafile)

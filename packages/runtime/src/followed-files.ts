@@ -26,7 +26,7 @@ export interface FollowedFilesOptions<T> {
   /** Turns a file into text. `name` starts a sentence. Throws a `RegistryError`. */
   readonly decode: (bytes: Uint8Array, name: string) => string
   /** Gets the text and the bytes of each path. Throws a `RegistryError` if they are unusable. */
-  readonly parse: (texts: readonly string[], files: readonly Uint8Array[]) => T
+  readonly parse: (texts: readonly string[], files: readonly Uint8Array[]) => T | Promise<T>
   /**
    * Decides whether a new version replaces the current one, and returns the value to use. Throws a
    * `RegistryError` to refuse it. Each look asks again, since the answer may depend on the time.

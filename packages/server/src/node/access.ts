@@ -13,11 +13,11 @@ import {
   CALLERS,
   createAuthorize,
   createBrowserRule,
-  parseAccessFile,
   type AccessList,
   type Audit,
   type AuditEvent,
 } from '../security/index.ts'
+import { parseWithoutStall } from './access-thread.ts'
 
 export type AccessFile = FollowedFiles<AccessList>
 
@@ -108,6 +108,6 @@ function sourceOf(path: string): Omit<FollowedFilesOptions<AccessList>, keyof Fo
     what: 'the access file',
     paths: [path],
     decode: decodeYaml,
-    parse: ([text = ''], [bytes]) => parseAccessFile(path, text, bytes),
+    parse: ([text = ''], [bytes]) => parseWithoutStall({ path, text, bytes }),
   }
 }

@@ -31,8 +31,28 @@ const CREDENTIALS = {
   networks: { parse: parseNetwork, form: 'an IP address or a network such as 10.1.0.0/16' },
 } satisfies Record<string, { readonly parse: Parse; readonly form: string }>
 
-/** Throws `invalid_argument` with the problems and their lines. No message contains a token. */
+/** A valid file as plain data, so that another thread can read it. */
+export interface AccessContent {
+  readonly policies: readonly (readonly [name: string, rules: readonly AccessRule[]])[]
+  readonly principals: readonly NamedPolicies[]
+  readonly unusedPolicies: readonly string[]
+  readonly sha256: string
+}
+
+/** A principal with the sorted names of its policies. */
+type NamedPolicies = Omit<Principal, 'rights'> & { readonly policies: readonly string[] }
+
+/** Throws as `readAccessContent`. */
 export function parseAccessFile(path: string, text: string, bytes?: Uint8Array): AccessList {
+  const steps = indexAccess(readAccessContent(path, text, bytes))
+  for (;;) {
+    const { done, value } = steps.next()
+    if (done === true) return value
+  }
+}
+
+/** Throws `invalid_argument` with the problems and their lines. No message contains a token. */
+export function readAccessContent(path: string, text: string, bytes?: Uint8Array): AccessContent {
   const yaml = new YamlReader(path, text)
   // The parser misreads the text after a syntax error, which would add false problems.
   const reader = new AccessReader(yaml)
@@ -41,15 +61,33 @@ export function parseAccessFile(path: string, text: string, bytes?: Uint8Array):
   const sha256 = createHash('sha256')
     .update(bytes ?? text)
     .digest('hex')
-  return new AccessList(principals, [...reader.unusedPolicies], sha256)
+  const [policies, unusedPolicies] = [[...reader.policies], [...reader.unusedPolicies]]
+  return { policies, principals, unusedPolicies, sha256 }
+}
+
+/** Yields the number of rules that it has worked on, so that its caller can pause. */
+export function* indexAccess(content: AccessContent): Generator<number, AccessList> {
+  const policies = new Map(BUILT_IN_POLICIES)
+  for (const [name, rules] of content.policies) {
+    policies.set(name, new Policy(rules))
+    yield 1 + rules.length
+  }
+  const shared = new Map<string, Rights>()
+  const principals: Principal[] = []
+  for (const { name, tokens, certificates, networks, policies: names } of content.principals) {
+    const key = names.join(' ')
+    const rights = shared.get(key) ?? new Rights(names.flatMap((one) => policies.get(one) ?? []))
+    shared.set(key, rights)
+    principals.push({ name, tokens, certificates, networks, rights })
+    yield 1
+  }
+  return new AccessList(principals, content.unusedPolicies, content.sha256)
 }
 
 class AccessReader {
+  readonly policies = new Map<string, readonly AccessRule[]>()
   readonly unusedPolicies = new Set<string>()
   readonly #yaml: YamlReader
-  readonly #policies = new Map(BUILT_IN_POLICIES)
-  /** By the names of their policies. */
-  readonly #rights = new Map<string, Rights>()
   /** The principal of each token, certificate and network. */
   readonly #owners = new Map<string, string>()
 
@@ -57,7 +95,7 @@ class AccessReader {
     this.#yaml = yaml
   }
 
-  read(): readonly Principal[] {
+  read(): readonly NamedPolicies[] {
     const yaml = this.#yaml
     const { principals, policies } = yaml.fields(yaml.root, 'the file', ['principals', 'policies'])
     // An empty file is more likely an interrupted copy than the wish to refuse everybody.
@@ -74,7 +112,7 @@ class AccessReader {
     if (BUILT_IN_POLICIES.has(name))
       yaml.report(item, `the policy "${name}" is built in; choose another name`)
     const rules = yaml.list(item).flatMap((rule) => this.#rule(name, rule) ?? [])
-    this.#policies.set(name, new Policy(rules))
+    this.policies.set(name, rules)
     this.unusedPolicies.add(name)
   }
 
@@ -109,7 +147,7 @@ class AccessReader {
     return area === 'namespaces' ? prefix.replaceAll(/^\/|\/$/g, '') : prefix
   }
 
-  #principal(name: string, item: Item): Principal {
+  #principal(name: string, item: Item): NamedPolicies {
     const yaml = this.#yaml
     if (!isName(name)) yaml.report(item, `the name of a principal must be ${NAME_FORM}`)
     if (RESERVED.includes(name))
@@ -127,7 +165,7 @@ class AccessReader {
       tokens: read('tokens'),
       certificates: read('certificate'),
       networks: read('networks'),
-      rights: this.#rightsOf(fields.policies),
+      policies: this.#policiesIn(fields.policies),
     }
   }
 
@@ -145,19 +183,16 @@ class AccessReader {
     return text
   }
 
-  #rightsOf(item: Item): Rights {
+  #policiesIn(item: Item): string[] {
     const yaml = this.#yaml
-    const known: Parse = (name) => (this.#policies.has(name) ? name : undefined)
+    const known: Parse = (name) =>
+      this.policies.has(name) || BUILT_IN_POLICIES.has(name) ? name : undefined
     const problem = `a policy must be defined under "policies", or be one of ${[...BUILT_IN_POLICIES.keys()].join(', ')}`
     const names = [
       ...new Set(yaml.list(item).flatMap((one) => yaml.text(one, known, problem) ?? [])),
     ].sort()
     for (const name of names) this.unusedPolicies.delete(name)
-    const key = names.join(' ')
-    const rights =
-      this.#rights.get(key) ?? new Rights(names.flatMap((name) => this.#policies.get(name) ?? []))
-    this.#rights.set(key, rights)
-    return rights
+    return names
   }
 }
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-export { parseAccessFile } from './access-file.ts'
+export { indexAccess, parseAccessFile, type AccessContent } from './access-file.ts'
 export { hashToken, type AccessList } from './access-list.ts'
 export { describeNeed } from './describe-need.ts'
 export type { Need, Rights } from './rights.ts'
