@@ -28,11 +28,14 @@ const TICK_MS = 1_000
  */
 const GATHER_MS = 20
 const REVIEWS_PER_TURN = 200
+const ENQUEUED_PER_TURN = 2_000
 
 export class Keeper implements Actor {
   readonly #parts: DutyParts
   readonly #duties = new Map<string, Duty>()
   readonly #pending = new Set<Duty>()
+  /** The instances that a review of all has not enqueued yet. */
+  #walk: Iterator<InstanceKey, void> | undefined
   #isRunning = false
   #disturbedAtMs = -Infinity
   #cancelTurn: (() => void) | undefined
@@ -83,7 +86,8 @@ export class Keeper implements Actor {
         if (hasChanged || nodes.hasQuietMember) this.#disturbedAtMs = instances.persistent.nowMs()
         if (hasChanged) this.#enqueueAll()
         const nowMs = clock.monotonicMs()
-        for (const duty of this.#duties.values()) if (duty.dueAtMs <= nowMs) this.#enqueue(duty.key)
+        for (const duty of this.#duties.values()) if (duty.dueAtMs <= nowMs) this.#pending.add(duty)
+        if (this.#pending.size > 0) this.#turnAfter(GATHER_MS)
       }
     } finally {
       this.#isRunning = false
@@ -94,17 +98,35 @@ export class Keeper implements Actor {
   }
 
   #enqueueAll(): void {
-    for (const { place } of this.#parts.definitions.all()) this.#enqueue(place)
-    for (const duty of this.#duties.values()) this.#pending.add(duty)
+    this.#walk = this.#allKeys()
     this.#turnAfter(0)
   }
 
+  *#allKeys(): Generator<InstanceKey, void> {
+    const { definitions } = this.#parts
+    for (const { place } of definitions.all()) yield place
+    for (const { key } of this.#duties.values()) if (!definitions.get(key)) yield key
+  }
+
+  #walkOn(): void {
+    for (let count = 0; this.#walk && count < ENQUEUED_PER_TURN; count += 1) {
+      const { done, value } = this.#walk.next()
+      if (done === true) this.#walk = undefined
+      else this.#pending.add(this.#dutyOf(value))
+    }
+  }
+
   #enqueue(key: InstanceKey): Duty {
+    const duty = this.#dutyOf(key)
+    this.#pending.add(duty)
+    this.#turnAfter(GATHER_MS)
+    return duty
+  }
+
+  #dutyOf(key: InstanceKey): Duty {
     const text = instanceKeyText(key)
     const duty = this.#duties.get(text) ?? new Duty(key, this.#parts)
     this.#duties.set(text, duty)
-    this.#pending.add(duty)
-    this.#turnAfter(GATHER_MS)
     return duty
   }
 
@@ -116,10 +138,11 @@ export class Keeper implements Actor {
   }
 
   #turn(): void {
+    this.#walkOn()
     const duties: Duty[] = []
     for (const duty of this.#pending) if (duties.push(duty) === REVIEWS_PER_TURN) break
     this.#cancelTurn = undefined
-    if (this.#pending.size > duties.length) this.#turnAfter(0)
+    if (this.#walk || this.#pending.size > duties.length) this.#turnAfter(0)
     for (const duty of duties) {
       this.#pending.delete(duty)
       if (!duty.review()) this.#duties.delete(instanceKeyText(duty.key))
