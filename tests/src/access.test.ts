@@ -58,3 +58,18 @@ test('nodes follow their access files, and doctor reports a difference and a bro
   await writeFile(fileB, OPERATORS)
   await until('the files are equal', async () => (await risksAt(a)) === '' || undefined)
 })
+
+test('a large file is read in another thread, with the same rights and the same problems', async () => {
+  await using folder = await temporaryFolder()
+  const file = join(folder.path, 'access.yaml')
+  const many = Array.from({ length: 200 }, (_, at) => entry(`team-${at}`, 'own')).join('')
+  const policies = `policies:\n  own: [{ area: services, prefix: '', may: read }]\n`
+  await writeFile(file, OPERATORS + many + policies)
+  await using node = await startServer({ args: ['--access', file] })
+  const statuses = ['/services', '/doctor'].map((path) => get(node, path, 'team-199'))
+  expect((await Promise.all(statuses)).map(({ status }) => status)).toEqual([200, 403])
+
+  await writeFile(file, OPERATORS + many + policies.replace('read', 'look'))
+  await until('the node has read it', () => node.stderr.find((one) => one.includes('last good')))
+  expect(await risksAt(node)).toContain('access.yaml:204: "may" must be one of')
+})
