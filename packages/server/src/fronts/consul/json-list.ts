@@ -4,12 +4,14 @@
  * @module
  */
 
-import { Slices, type Clock } from '@rollcall/runtime'
+import type { Clock } from '@rollcall/runtime'
+import { andThen, run, type Later, type Work } from '../shared/work.ts'
 
 /** Longer text leaves the heap at once, so that the collector need not copy it. */
 const PART_LENGTH = 64 * 1_024
-/** An item counts as one more step of a slice for each this many characters. */
-const STEP_LENGTH = 1_024
+/** The steps of an item, which has one more for each `STEP_LENGTH` characters. */
+const ITEM_STEPS = 8
+const STEP_LENGTH = 256
 
 export interface JsonList<Item> {
   readonly items: Iterable<Item>
@@ -22,26 +24,16 @@ export interface JsonList<Item> {
 
 type Body = string | Buffer
 
-/** Calls `answer` with the JSON: at once if one slice is enough for it. `items` must not change. */
+/** Calls `answer` with the JSON: at once if the list is short. `items` must not change. */
 export function withJsonList<Item, Answer>(
   clock: Clock,
   list: JsonList<Item>,
   answer: (json: Body) => Answer,
-): Answer | Promise<Answer> {
-  const slices = new Slices(clock)
-  const work = encoded(list, slices)
-  const resume = (): Answer | Promise<Answer> => {
-    const step = work.next()
-    return step.done === true ? answer(step.value) : slices.pause().then(resume)
-  }
-  return resume()
+): Later<Answer> {
+  return andThen(run(clock, encoded(list)), answer)
 }
 
-/** Yields at the end of each slice. */
-function* encoded<Item>(
-  { items, encode, before = '', after = '' }: JsonList<Item>,
-  slices: Slices,
-): Generator<void, Body> {
+function* encoded<Item>({ items, encode, before = '', after = '' }: JsonList<Item>): Work<Body> {
   const parts: Buffer[] = []
   let text = `${before}[`
   let comma = ''
@@ -55,18 +47,19 @@ function* encoded<Item>(
       parts.push(Buffer.from(text))
       text = ''
     }
-    if (slices.isOver(1 + (json?.length ?? 0) / STEP_LENGTH)) yield
+    yield ITEM_STEPS + (json?.length ?? 0) / STEP_LENGTH
   }
   text += `]${after}`
-  return parts.length === 0 ? text : yield* joined([...parts, Buffer.from(text)], slices)
+  return parts.length === 0 ? text : yield* joined([...parts, Buffer.from(text)])
 }
 
-function* joined(parts: readonly Buffer[], slices: Slices): Generator<void, Buffer> {
+/** One buffer, since the hook that compresses answers skips those in parts. */
+function* joined(parts: readonly Buffer[]): Work<Buffer> {
   const whole = Buffer.allocUnsafeSlow(parts.reduce((sum, { length }) => sum + length, 0))
   let at = 0
   for (const part of parts) {
     at += part.copy(whole, at)
-    if (slices.isOver(part.length / STEP_LENGTH)) yield
+    yield part.length / STEP_LENGTH
   }
   return whole
 }
