@@ -77,28 +77,40 @@ export interface ReportTimes {
   readonly hasPeers: boolean
 }
 
+interface LastReport {
+  readonly key: string
+  readonly reports: number
+  readonly atMs: number
+}
+
 /** Finds the checks of one instance whose ttl has passed. Each ttl starts at the first call. */
 export class ReportTimers {
-  readonly #lastReports = new Map<string, { readonly reports: number; readonly atMs: number }>()
+  /** In the order of the states. A list needs a quarter of the memory of a map. */
+  #lastReports: readonly LastReport[] = []
 
   /** `leftMs`: the time until the next check may lapse. */
   evaluate(
     states: readonly CheckState[],
     { nowMs, renewedAtMs, disturbedAtMs, wasUnreachable, hasPeers }: ReportTimes,
   ): { readonly states: readonly CheckState[]; readonly leftMs: number } {
-    if (wasUnreachable) this.#lastReports.clear()
+    const before = wasUnreachable ? [] : this.#lastReports
+    this.#lastReports = states.map(
+      ({ key, reports = 0 }) =>
+        before.find((last) => last.key === key && last.reports === reports) ?? {
+          key,
+          reports,
+          atMs: nowMs,
+        },
+    )
     let leftMs = Infinity
-    const evaluated = states.map((state) => {
-      const { key, ttlMs, reports = 0, isLapsed } = state
+    const evaluated = states.map((state, at) => {
+      const { ttlMs, isLapsed } = state
       if (ttlMs === undefined) return withLapsed(state, false)
-      const known = this.#lastReports.get(key)
-      const last = known?.reports === reports ? known : { reports, atMs: nowMs }
-      this.#lastReports.set(key, last)
       const repeatedAtMs = countsRenewals(state, states) ? renewedAtMs : -Infinity
       // A node that still shows the check as passing forwards a "passing" report as a mere renewal.
       // So a recent renewal ends the lapse; without one, the check stays lapsed.
       if (isLapsed === true && nowMs - repeatedAtMs >= ttlMs) return state
-      const lastMs = Math.max(last.atMs, repeatedAtMs)
+      const lastMs = Math.max(this.#lastReports[at]?.atMs ?? nowMs, repeatedAtMs)
       const endMs = Math.min(
         Math.max(lastMs, disturbedAtMs) + ttlMs,
         lastMs + LAPSE_MAX_TTLS * ttlMs,

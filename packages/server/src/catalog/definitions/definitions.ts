@@ -135,7 +135,10 @@ export class Definitions {
     const revision = await this.#commit(compares, this.#puts(place, definition, before))
     if (revision instanceof Lost) return revision
     const createRevision = before?.createRevision ?? revision
-    const stored = { place, definition, createRevision, revision }
+    // The record of the instance then shares its texts and lists with the view.
+    const seen = this.get(place)
+    const stored =
+      seen?.revision === revision ? seen : { place, definition, createRevision, revision }
     return { outcome: before ? 'changed' : 'created', stored }
   }
 

@@ -116,3 +116,21 @@ test('ends watches with the reason while cut off, and accepts them afterwards', 
   publish(batch(2))
   expect(await readTo(feed, 1, 2)).toEqual([1, 2])
 })
+
+test('with a log, memory keeps only the revisions that a watcher still needs', async () => {
+  const asked: number[] = []
+  const batchAt = (revision: number) => ({ revision, changes: [] })
+  const readLog = async (from: number) => [batchAt(asked[asked.push(from) - 1] ?? 0)]
+  const feed = new RevisionFeed({ revision: 0, keepBytes: 1_000, keepRevisions: 100, readLog })
+  const watch = (from: number) =>
+    feed.watch(from, new AbortController().signal)[Symbol.asyncIterator]()
+  const first = watch(1)
+  for (const revision of [1, 2]) {
+    const next = first.next()
+    feed.publish([batchAt(revision)])
+    await next
+  }
+  feed.publish([batchAt(3), batchAt(4)])
+  expect([(await first.next()).value, asked]).toEqual([[batchAt(3), batchAt(4)], []])
+  expect([(await watch(2).next()).value, asked]).toEqual([[batchAt(2)], [2]])
+})

@@ -1,7 +1,7 @@
 /**
  * Feeds all watchers of an engine. The newest revisions are in memory once; a watcher only stores
  * its next revision, so a slow one needs no memory. Older revisions come from the log of the
- * engine, if it has one.
+ * engine, if it has one. With a log, memory has only the revisions that a watcher still needs.
  *
  * @module
  */
@@ -45,6 +45,7 @@ export class RevisionFeed {
   #revision: number
   #generation = 0
   #cutOff: RegistryError | undefined
+  readonly #followers = new Set<Follower>()
   readonly #waiting = new Set<() => void>()
 
   constructor(options: FeedOptions) {
@@ -87,20 +88,26 @@ export class RevisionFeed {
     return this.#follow({ next: fromRevision, generation, signal })
   }
 
-  async *#follow({ next, generation, signal }: Follower): AsyncGenerator<readonly Batch[]> {
-    let wanted = next
-    while (!signal.aborted) {
-      if (this.#cutOff) throw this.#cutOff
-      if (generation !== this.#generation) throw generationChanged()
-      if (wanted > this.#revision) {
-        await this.#changed(signal)
-        continue
+  async *#follow(follower: Follower): AsyncGenerator<readonly Batch[]> {
+    const { generation, signal } = follower
+    this.#followers.add(follower)
+    try {
+      while (!signal.aborted) {
+        const { next } = follower
+        if (this.#cutOff) throw this.#cutOff
+        if (generation !== this.#generation) throw generationChanged()
+        if (next > this.#revision) {
+          await this.#changed(signal)
+          continue
+        }
+        const part = next > this.#forgotten ? this.#fromMemory(next) : await this.#fromLog(next)
+        if (generation !== this.#generation) continue
+        if (!part) throw compacted(next)
+        follower.next = part.next
+        if (part.batches.length > 0) yield part.batches
       }
-      const part = wanted > this.#forgotten ? this.#fromMemory(wanted) : await this.#fromLog(wanted)
-      if (generation !== this.#generation) continue
-      if (!part) throw compacted(wanted)
-      if (part.batches.length > 0) yield part.batches
-      wanted = part.next
+    } finally {
+      this.#followers.delete(follower)
     }
   }
 
@@ -126,11 +133,15 @@ export class RevisionFeed {
   }
 
   #forget(): void {
-    const { keepBytes, keepRevisions } = this.#options
+    const { keepBytes, keepRevisions, readLog } = this.#options
+    const wanted = readLog ? Array.from(this.#followers, ({ next }) => next) : []
+    const needed = wanted.length > 0 ? Math.min(...wanted) : 0
     for (;;) {
       const count = this.#kept.length - this.#start
       const oldest = this.#kept[this.#start]
-      if (!oldest || count <= 1 || (this.#bytes <= keepBytes && count <= keepRevisions)) break
+      if (!oldest || count <= 1) break
+      const fits = this.#bytes <= keepBytes && count <= keepRevisions
+      if (fits && oldest.batch.revision >= needed) break
       this.#forgotten = oldest.batch.revision
       this.#bytes -= oldest.bytes
       this.#start += 1
@@ -166,7 +177,7 @@ interface Part {
 }
 
 interface Follower {
-  readonly next: number
+  next: number
   readonly generation: number
   readonly signal: AbortSignal
 }
