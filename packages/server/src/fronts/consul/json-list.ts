@@ -4,8 +4,7 @@
  * @module
  */
 
-import type { Clock } from '@rollcall/runtime'
-import { andThen, run, type Later, type Work } from '../shared/work.ts'
+import { andThen, stepwise, type Clock, type Later, type Steps } from '@rollcall/runtime'
 
 /** Longer text leaves the heap at once, so that the collector need not copy it. */
 const PART_LENGTH = 64 * 1_024
@@ -30,10 +29,10 @@ export function withJsonList<Item, Answer>(
   list: JsonList<Item>,
   answer: (json: Body) => Answer,
 ): Later<Answer> {
-  return andThen(run(clock, encoded(list)), answer)
+  return andThen(stepwise(clock, encoded(list)), answer)
 }
 
-function* encoded<Item>({ items, encode, before = '', after = '' }: JsonList<Item>): Work<Body> {
+function* encoded<Item>({ items, encode, before = '', after = '' }: JsonList<Item>): Steps<Body> {
   const parts: Buffer[] = []
   let text = `${before}[`
   let comma = ''
@@ -54,7 +53,7 @@ function* encoded<Item>({ items, encode, before = '', after = '' }: JsonList<Ite
 }
 
 /** One buffer, since the hook that compresses answers skips those in parts. */
-function* joined(parts: readonly Buffer[]): Work<Buffer> {
+function* joined(parts: readonly Buffer[]): Steps<Buffer> {
   const whole = Buffer.allocUnsafeSlow(parts.reduce((sum, { length }) => sum + length, 0))
   let at = 0
   for (const part of parts) {
