@@ -25,6 +25,8 @@ export {
   OwnMemberView,
   type EtcdRole,
 } from './cluster.ts'
+/** @public The SDK's bundled types refer to it. */
+export type { CatalogState } from './cluster.ts'
 export {
   Check,
   CHECK_DEFAULTS,
