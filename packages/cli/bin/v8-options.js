@@ -8,6 +8,7 @@
  * @module
  */
 import { channel } from 'node:diagnostics_channel'
+import { availableParallelism } from 'node:os'
 import { setFlagsFromString } from 'node:v8'
 
 /**
@@ -32,6 +33,7 @@ export function setClientOptions() {
 export function setNodeOptions() {
   const { execPath, execArgv, argv, env } = process
   if (IS_NODE_20) startSmall()
+  limitCollections()
   if (OPTIONS.every((option) => execArgv.includes(option))) return
   // Node.js 22.15 and later. It would close the channel to a parent that used `fork`.
   const { execve } = /** @type {{ execve?: (...call: unknown[]) => never }} */ (process)
@@ -54,4 +56,14 @@ export function setNodeOptions() {
 function startSmall() {
   setFlagsFromString('--semi-space-growth-factor=1 --no-turbofan')
   LISTENING.subscribe(() => setFlagsFromString('--semi-space-growth-factor=2 --turbofan'))
+}
+
+/**
+ * By default, the heap may grow to four times its live size before the next full collection. And on a
+ * single core, the four threads that mark the heap would leave requests a fifth of the time; without
+ * them, V8 marks in short steps between requests.
+ */
+function limitCollections() {
+  setFlagsFromString('--heap-growing-percent=50')
+  if (availableParallelism() === 1) setFlagsFromString('--no-concurrent-marking')
 }
