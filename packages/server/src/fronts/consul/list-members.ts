@@ -100,6 +100,7 @@ export class ListMembers {
         }
         if (at % 64 === 63) yield admit(changes.length) ?? 64
       }
+      yield instances.length % 64
       if (members && stayed < members.size) yield* addGone(changes, members.keys(), instances)
     }
     return changes

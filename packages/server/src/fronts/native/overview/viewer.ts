@@ -5,7 +5,7 @@
  */
 
 import type { ServerResponse } from 'node:http'
-import { Slices, type Clock } from '@rollcall/runtime'
+import { inLine, Slices, type Clock } from '@rollcall/runtime'
 import { serviceKeyText, type ServiceKey } from '../../../operations/index.ts'
 import { frame, frameOf, PING_MS } from '../../../http/event-stream.ts'
 import { News } from './news.ts'
@@ -30,6 +30,7 @@ export class Viewer {
   readonly #options: ViewerOptions
   /** How many services of the first list are left; undefined before its first page. */
   #left: number | undefined
+  #isQueued = false
   #status = ''
   #sentAtMs = 0
 
@@ -55,8 +56,14 @@ export class Viewer {
     if (raw.write(Buffer.concat(frames)) && this.news.services.size > 0) this.#sendSoon()
   }
 
+  /** One page in each turn of the event loop, however many viewers and reasons there are. */
   #sendSoon(): void {
-    this.#options.clock.after(0, () => this.send())
+    if (this.#isQueued) return
+    this.#isQueued = true
+    inLine(this.#options.clock, () => {
+      this.#isQueued = false
+      this.send()
+    })
   }
 
   #page(): Buffer {
