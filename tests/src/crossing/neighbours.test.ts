@@ -1,4 +1,4 @@
-import { byRun, testSeed } from '@rollcall/runtime/testing'
+import { byRun, inLongRun, testSeed } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { startNode, type Client, type CrossingNode } from './node.ts'
@@ -203,7 +203,7 @@ const movedAs = (Name: string): (readonly [string, ...Call])[] => [
   [MACHINE, REGISTER, { ...onNode, Name }],
 ]
 
-test('another principal cannot bring a maintenance onto the node of hr', async () => {
+inLongRun(test)('another principal cannot bring a maintenance onto the node of hr', async () => {
   const ways: Record<string, (readonly [string, ...Call])[]> = {
     moved: movedAs('pay-api'),
     movedAndRenamed: movedAs('pay-web'),

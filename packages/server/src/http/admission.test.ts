@@ -94,7 +94,7 @@ test('requires the token on every route of every protocol', async () => {
 })
 
 describe.each(Object.entries(FOREIGN_PAGES).slice(byRun(-2, 0)))('%s', (_, headers) => {
-  test('is rejected on every route of every protocol, with any token', async () => {
+  inLongRun(test)('is rejected on every route of every protocol, with any token', async () => {
     await using t = await setUpWire({ token: TOKEN, origins: [PAGE] })
     const before = stateOf(t)
     for (const answer of await t.send([...t.routes, ...NOWHERE], { ...headers, ...BEARER })) {

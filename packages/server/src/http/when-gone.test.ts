@@ -36,6 +36,8 @@ describe('of requests sent at once over one connection', () => {
       expect(held.listeners).toBeGreaterThan(0)
       socket.destroy()
       await t.untilWaiting(0)
+      // The watches have shared a turn of the event loop, which ends now.
+      await t.clock.advance(0)
       expect(held).toEqual({ listeners: 0, alarms: 0 })
     },
   )

@@ -1,3 +1,4 @@
+import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { CALLERS } from '../../security/index.ts'
 import { setUpApp, setUpPlane } from '../../testing/index.ts'
