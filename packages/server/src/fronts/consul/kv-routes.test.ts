@@ -382,3 +382,12 @@ test('paths and bodies of shell scripts are treated as in Consul', async () => {
   await send('/v1/kv/z', { method: 'PUT', headers: { 'content-encoding': 'gzip' }, body })
   expect(entriesOf(await t.ask('GET /v1/kv/z'))).toMatchObject([{ Value: body.toString('base64') }])
 })
+
+test('refuses a transaction whose lists are too large together, by the name of the limit', async () => {
+  await using t = await setUpApp()
+  const value = Buffer.alloc(1_024 * 1_024)
+  for (let at = 0; at < 7; at += 1) await t.catalog.catalog.kv.put(`a/${at}`, value)
+  const body = Array.from({ length: 64 }, () => ({ KV: { Verb: 'get-tree', Key: 'a/' } }))
+  const { status, text } = await t.ask('PUT /v1/txn', { body })
+  expect(`${status} ${text.slice(0, 300)}`).toMatch(/^413 .*bytes in the lists of a transaction/)
+})

@@ -1,4 +1,3 @@
-import { inLongRun } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { CALLERS } from '../../security/index.ts'
 import { setUpApp, setUpPlane } from '../../testing/index.ts'

@@ -7,14 +7,14 @@
 
 import { Readable } from 'node:stream'
 import { RegistryError } from '@rollcall/protocol'
-import { Slices, type Clock } from '@rollcall/runtime'
+import { compareText, Slices, stepwise, type Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
 import { placesOf, toReadSome } from '../../../operations/index.ts'
 import { route, SENT } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
+import { sorted } from '../../shared/sorted.ts'
 import { groupOf, type Subject } from './groups.ts'
 import { checkQuery, filterOf } from './query.ts'
-import { sorted } from './sorted.ts'
 import { instancesOf, machinesOf, servicesOf, type Reading } from './subjects.ts'
 
 export interface PrometheusOptions {
@@ -38,7 +38,7 @@ export const prometheusRoutes: FastifyPluginAsync<PrometheusOptions> = async (ap
       checkComplete(reading)
       const machines = services ? [] : await machinesOf(reading)
       const lists = services?.map((key) => () => instancesOf(reading, key)) ?? [() => machines]
-      const chunks = Readable.from(encode(lists, reading), { objectMode: false })
+      const chunks = Readable.from(encode(lists, reading, clock), { objectMode: false })
       void reply.type(JSON_TYPE).send(chunks)
       return SENT
     },
@@ -64,12 +64,13 @@ function checkComplete({ operations: { instances, catalog }, query, hasCatalog }
 async function* encode(
   lists: readonly (() => Promise<Subject[]> | Subject[])[],
   { operations, query, slices }: Reading,
+  clock: Clock,
 ): AsyncGenerator<string> {
   const fits = filterOf(query)
   let text = '['
   let separator = ''
   for (const list of lists) {
-    for (const subject of await sorted(await list(), slices)) {
+    for (const subject of await stepwise(clock, sorted(await list(), byPlace))) {
       if (slices.isOver()) await slices.pause()
       if (!fits(subject)) continue
       const addresses = operations.locations.offered(subject, operations.caller.address)
@@ -83,4 +84,8 @@ async function* encode(
     }
   }
   yield `${text}]`
+}
+
+function byPlace(left: Subject, right: Subject): number {
+  return compareText(left.id, right.id) || compareText(left.zone, right.zone)
 }

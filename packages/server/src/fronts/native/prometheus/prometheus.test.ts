@@ -1,4 +1,3 @@
-import { Slices, systemClock } from '@rollcall/runtime'
 import { expect, test, vi } from 'vitest'
 import { accessText, as } from '../../../testing/access.ts'
 import {
@@ -8,7 +7,6 @@ import {
   type Call,
 } from '../../../testing/app-harness.ts'
 import type { TargetGroup } from './groups.ts'
-import { sorted } from './sorted.ts'
 
 const ROOT = as('root-token')
 const ROUTE = 'GET /prometheus/targets'
@@ -162,12 +160,4 @@ test('answers an error instead of a list that may lack targets or labels', async
   await expect(t.ids('catalog=false')).rejects.toThrow(/^503.*it is starting/)
   t.plane.core.completeness.hasBegunEmpty = true
   expect(await t.ids('catalog=false')).toBe('c a b')
-})
-
-test('sorts a list of several runs', async () => {
-  const ids = Array.from({ length: 5_003 }, (_, at) => String((at * 7_919) % 5_003))
-  const places = ids.map((id) => ({ id, zone: '' }))
-  expect((await sorted(places, new Slices(systemClock))).map(({ id }) => id)).toEqual(
-    ids.toSorted(),
-  )
 })
