@@ -99,7 +99,7 @@ test.each([
   ['Set --raft.', 'its command has no option --raft'],
   ['Set ROLLCALL_SERVERS.', 'a node does not know ROLLCALL_SERVERS'],
   ['raise limits.keysMax', 'a node does not know limits.keysMax'],
-  ['See docs/backup.md#nowhere.', 'there is no docs/backup.md#nowhere'],
+  ['See docs/operate/backup.md#nowhere.', 'there is no docs/operate/backup.md#nowhere'],
 ])('finds the fault in: %s', (text, fault) => {
   const line = { file: 'packages/cli/src/check-options.ts', text }
   expect([

@@ -58,7 +58,7 @@ test('a node has each metric that an alert or the dashboard queries', async () =
 
 test('each alert has its tests and its row in the manual', () => {
   const tests = deployed('prometheus/alerts.test.yaml')
-  const manual = readFileSync(join(ROOT, 'docs/monitoring.md'), 'utf8')
+  const manual = readFileSync(join(ROOT, 'docs/operate/monitoring.md'), 'utf8')
   const alerts = alertRules().map(({ alert }) => alert)
   const isTested = (alert: string) =>
     tests.includes(`${alert} fires`) && tests.includes(`${alert} is quiet`)
@@ -70,7 +70,7 @@ test('the files and their manual name the version of the package', () => {
   const read = (file: string) => readFileSync(join(ROOT, file), 'utf8')
   const { version } = JSON.parse(read('package.json')) as { version: string }
   const files = ['docker/Dockerfile', 'docker/compose.yaml', 'kubernetes/rollcall.yaml']
-  for (const text of [...files.map(deployed), read('docs/production.md')]) {
+  for (const text of [...files.map(deployed), read('docs/operate/production.md')]) {
     expect(new Set(text.match(/(?<=rollcall[:-])\d+\.\d+\.\d+/g))).toEqual(new Set([version]))
   }
 })

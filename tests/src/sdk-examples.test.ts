@@ -27,7 +27,7 @@ const registry = connect()
 const { client } = registry
 `
 
-test.each(['README.md', 'docs/sdk.md'])('the examples of %s run', async (page) => {
+test.each(['README.md', 'docs/use/sdk.md'])('the examples of %s run', async (page) => {
   await using node = await startServer()
   await using billing = await startBilling(node)
   await using folder = await temporaryFolder()
@@ -67,7 +67,7 @@ test.each(['fastify', 'express'])(
     const cwd = folder.path
     if (framework === 'express') await install(cwd, ['express@5', '@types/express@5'])
     await linkPackages(cwd, framework === 'express' ? ['rollcall'] : ['rollcall', 'fastify'])
-    const [file = ''] = await compiled(cwd, await examplesOf(`docs/examples/${framework}.md`))
+    const [file = ''] = await compiled(cwd, await examplesOf(`docs/use/${framework}.md`))
 
     const port = await freePort()
     const env = { ROLLCALL_SERVER: node.url, HOST: '127.0.0.1', PORT: String(port) }
@@ -84,8 +84,8 @@ test.each(['fastify', 'express'])(
   },
 )
 
-test('docs/sdk.md has every export and every call', async () => {
-  const page = await readFile(join(ROOT, 'docs/sdk.md'), 'utf8')
+test('docs/use/sdk.md has every export and every call', async () => {
+  const page = await readFile(join(ROOT, 'docs/use/sdk.md'), 'utf8')
   const code = [...page.matchAll(/```[^]*?```|`[^`\n]+`/g)].join(' ')
   const named = new Set(code.match(/\w+/g))
   const types = await readFile(join(ROOT, 'dist/index.d.ts'), 'utf8')

@@ -115,7 +115,7 @@ export const KvRetention = Type.Object({
   bytes: Type.Integer({ description: 'The size of all versions.' }),
   maxBytes: Type.Integer({
     description:
-      'Above it, the [largest user](../keys.md#history-and-rollback) loses its oldest versions.',
+      'Above it, the [largest user](../use/keys.md#history-and-rollback) loses its oldest versions.',
   }),
 })
 export type KvRetention = Static<typeof KvRetention>

@@ -87,7 +87,7 @@ export class Site implements AsyncDisposable {
     return child
   }
 
-  /** Starts a node, and waits as `docs/upgrading.md` says. */
+  /** Starts a node, and waits as `docs/operate/upgrading.md` says. */
   async start(node: SiteNode, env: Env = {}): Promise<void> {
     node.child = this.launch(['server', '--config', this.path(`${node.id}.yaml`)], {
       ROLLCALL_RAFT: `127.0.0.1:${node.raftPort}`,

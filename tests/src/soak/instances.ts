@@ -127,7 +127,7 @@ interface FilesOptions {
 
 function writeFiles(samples: readonly Sample[], options: FilesOptions): string {
   const { minutes, instances, isKept } = options
-  const folder = isKept ? join(ROOT, 'docs') : join(CACHE, 'soak')
+  const folder = isKept ? join(ROOT, 'docs/internals') : join(CACHE, 'soak')
   mkdirSync(folder, { recursive: true })
   const file = join(folder, 'soak-instances')
   writeFileSync(`${file}.csv`, csvOf(samples))

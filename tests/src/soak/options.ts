@@ -23,7 +23,7 @@ export interface Options {
 
 export const USAGE = `Usage: npm run soak -- SUITE [--minutes N] [--instances N] [--polls N] [--rounds N] [--seed N]
 
-  instances   one node with all kinds of requests; writes docs/soak-instances.csv and .svg
+  instances   one node with all kinds of requests; writes docs/internals/soak-instances.csv and .svg
   pressure    one node with very many concurrent long polls
   catalog     one node under load that is killed at random times, and then runs without a kill
   etcd        the contract of engines on two versions of etcd, with one and three members

@@ -56,9 +56,9 @@ export function deployed(file: string): string {
   return readFileSync(join(DEPLOY, file), 'utf8')
 }
 
-/** Returns the first block of shell commands below a heading of `docs/production.md`. */
+/** Returns the first block of shell commands below a heading of `docs/operate/production.md`. */
 export function manualCommands(heading: string): string {
-  const manual = readFileSync(join(ROOT, 'docs/production.md'), 'utf8')
+  const manual = readFileSync(join(ROOT, 'docs/operate/production.md'), 'utf8')
   const [, section = ''] = manual.split(`# ${heading}\n`)
   const commands = /^```sh\n(.*?)^```/ms.exec(section)?.[1]
   if (commands === undefined) throw new Error(`The manual has no commands below "${heading}".`)

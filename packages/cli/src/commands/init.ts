@@ -28,7 +28,7 @@ interface InitFlags {
 
 const HELP = `
 Only you can read the files, and none that exists is overwritten. If all nodes are on loopback, they
-run in the folder itself, as a trial. docs/production.md has all steps.`
+run in the folder itself, as a trial. docs/operate/production.md has all steps.`
 
 export function addInit(program: Command, context: CommandContext): void {
   program
@@ -130,7 +130,7 @@ function nextSteps(
         ...nodes.map((_, at) => `rollcall server --config ${file(`node${at + 1}.yaml`)}`),
       ]
     : [
-        `Copy ${file('config')} and ${file('rollcall.env')} to ${nodes.map(({ host }) => host).join(', ')}, and start the nodes: docs/production.md, step 3.`,
+        `Copy ${file('config')} and ${file('rollcall.env')} to ${nodes.map(({ host }) => host).join(', ')}, and start the nodes: docs/operate/production.md, step 3.`,
       ]
   const agents = isTrial
     ? ['Start an agent:', `(set -a; . ${file('agent/agent.env')}; exec rollcall agent)`]

@@ -27,7 +27,7 @@ A file without the last line is incomplete, whatever the status was. At most eig
     needs: 'read operator',
     query: {
       stale: switchFor(
-        'without a majority, return a backup that [may lack the last writes](../backup.md#without-a-majority) instead of `unavailable`. That answer has `X-Rollcall-Stale`, and the `generation` in its first line is 0',
+        'without a majority, return a backup that [may lack the last writes](../operate/backup.md#without-a-majority) instead of `unavailable`. That answer has `X-Rollcall-Stale`, and the `generation` in its first line is 0',
       ),
     },
     answers: { 200: File },
@@ -42,7 +42,7 @@ Afterwards every lease has its full ttl, and watchers receive \`resync\` with th
 
 The node answers when it shows the new content, or after one minute with \`X-Rollcall-View: behind\`. After the upload, the restore continues even if the client disconnects. \`invalid_backup\` names the line. After \`outcome_unknown\`, compare the generation in \`GET /registry/v1/restore\`.
 
-A [subtree](../backup.md#restore-one-subtree) is restored with ordinary writes, which \`GET /registry/v1/restore\` does not show. It can also return \`namespace_not_found\` if the backup lacks the path, \`invalid_parent\`, \`schema_violation\` and \`revision_conflict\`.`,
+A [subtree](../operate/backup.md#restore-one-subtree) is restored with ordinary writes, which \`GET /registry/v1/restore\` does not show. It can also return \`namespace_not_found\` if the backup lacks the path, \`invalid_parent\`, \`schema_violation\` and \`revision_conflict\`.`,
     needs: 'write operator',
     query: {
       ns: Type.Optional(
@@ -52,7 +52,7 @@ A [subtree](../backup.md#restore-one-subtree) is restored with ordinary writes, 
         'only check the file and the free space, and return the current `generation` and `revision`',
       ),
       consulServices: switchFor(
-        "add the registrations of Consul's agent API that only the backup has, even if the registry has [some of its own](../backup.md#services-of-consuls-agent-api). Rejected with `ns`",
+        "add the registrations of Consul's agent API that only the backup has, even if the registry has [some of its own](../operate/backup.md#services-of-consuls-agent-api). Rejected with `ns`",
       ),
     },
     body: File,

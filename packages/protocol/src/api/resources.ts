@@ -215,7 +215,7 @@ export const RESOURCE_ROUTES = {
   'GET /search': {
     id: 'searchResources',
     summary: 'Search resources by the values of their properties',
-    description: `Send \`q\`, or \`key\` with \`value\`; [conditions](../namespaces.md#search) in \`where\` go beside them or in their place.
+    description: `Send \`q\`, or \`key\` with \`value\`; [conditions](../use/namespaces.md#search) in \`where\` go beside them or in their place.
 
 All searches return hits in the same fixed order, on every node and after a restart. So a \`cursor\` stays valid, and a resource that matches all the time appears once, whatever is added, renamed or deleted in between. A page may be shorter than \`limit\` although \`next\` is not null.
 
@@ -253,7 +253,7 @@ An expression skips values that are too long for it: those with more characters 
   'GET /agent-rules': {
     id: 'listAgentRules',
     summary: 'The resources of the type agent-rule in the namespaces of a machine',
-    description: `These are the [rules for the agent](../agent.md#rules-for-a-fleet) of the machine \`hostname\`. More than 256 return \`limit_exceeded\`. The caller needs \`read\` on all its leaves, or \`write\` on the service \`infra.machine\`. Leaves that are not its [home](../access.md#machines) are listed in \`guests\`.`,
+    description: `These are the [rules for the agent](../use/agent.md#rules-for-a-fleet) of the machine \`hostname\`. More than 256 return \`limit_exceeded\`. The caller needs \`read\` on all its leaves, or \`write\` on the service \`infra.machine\`. Leaves that are not its [home](../operate/access.md#machines) are listed in \`guests\`.`,
     needs: 'read namespaces',
     orIn: ['services'],
     query: {

@@ -50,7 +50,7 @@ export function renderConfigReference(): string {
     table(['key', 'environment', 'default', 'unit'], machines.map(limitRow)),
     ...machines.map(article),
     '## Sentinel\n',
-    'How long the machines of [Sentinel clients](../sentinel.md) stay in the lists. These options have no flags.\n',
+    'How long the machines of [Sentinel clients](../use/sentinel.md) stay in the lists. These options have no flags.\n',
     table(['key', 'environment', 'default', 'unit'], sentinel.map(limitRow)),
     ...sentinel.map(article),
     '## Limits\n',

@@ -7,14 +7,14 @@
 const MANUAL = [
   ['HTTP reference', 'reference/http'],
   ['Errors', 'reference/errors'],
-  ['Services', 'services'],
-  ['SDK', 'sdk'],
-  ['Keys and leases', 'keys'],
-  ['Namespaces', 'namespaces'],
-  ['Leaders, locks and worker groups', 'coordination'],
-  ['Clusters', 'cluster'],
-  ['Zones', 'zones'],
-  ['Access', 'access'],
+  ['Services', 'use/services'],
+  ['SDK', 'use/sdk'],
+  ['Keys and leases', 'use/keys'],
+  ['Namespaces', 'use/namespaces'],
+  ['Leaders, locks and worker groups', 'use/coordination'],
+  ['Clusters', 'operate/cluster'],
+  ['Zones', 'operate/zones'],
+  ['Access', 'operate/access'],
 ]
 
 /** Markdown. */

@@ -6,9 +6,9 @@ import { expect, test } from 'vitest'
 const SOURCES = fileURLToPath(new URL('..', import.meta.url))
 const FOLLOWED_FILES = new URL('../../../runtime/src/followed-files.ts', import.meta.url)
 const PROBER = new URL('../../../checks/src/prober.ts', import.meta.url)
-const PAGE = new URL('../../../../docs/log.md', import.meta.url)
+const PAGE = new URL('../../../../docs/reference/log.md', import.meta.url)
 
-test('the node writes every message that docs/log.md explains', () => {
+test('the node writes every message that docs/reference/log.md explains', () => {
   const sources = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts'))
     .map((path) => readFileSync(join(SOURCES, path), 'utf8'))

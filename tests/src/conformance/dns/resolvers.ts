@@ -66,7 +66,7 @@ export const RESOLVERS: Readonly<Record<string, Start>> = {
       listen-on { 127.0.0.1; }; listen-on-v6 { none; };
       forward only; forwarders { ${UPSTREAM}; };
       dnssec-validation yes; trust-anchor-telemetry no;`
-    const config = `${inManual('dns.md', 'bind').replace('options {', options)}
+    const config = `${inManual('use/dns.md', 'bind').replace('options {', options)}
       controls { };
       trust-anchors { . static-ds 1 8 2 "${DIGEST}"; };
       zone "." { type hint; file "${await file(folder, 'root.hints', ROOT_HINTS)}"; };`
@@ -97,13 +97,13 @@ export const RESOLVERS: Readonly<Record<string, Start>> = {
     forward-zone:
       name: "."
       forward-addr: ${UPSTREAM}
-    ${inManual('dns.md', 'unbound')}`
+    ${inManual('use/dns.md', 'unbound')}`
     const unbound = await commandOf('unbound', 'usr/sbin/unbound')
     return machine.start([...unbound, '-dd', '-c', await file(folder, 'unbound.conf', config)])
   },
 
   dnsmasq(machine, folder) {
     const own = `listen-address=127.0.0.1\nserver=${UPSTREAM}\nstop-dns-rebind\nbogus-priv`
-    return startDnsmasq(machine, folder, `${own}\n${inManual('dns.md', 'dnsmasq')}`)
+    return startDnsmasq(machine, folder, `${own}\n${inManual('use/dns.md', 'dnsmasq')}`)
   },
 }

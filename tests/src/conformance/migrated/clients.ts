@@ -51,7 +51,7 @@ export function startShipping(site: Site): Promise<Child> {
 
 /** Starts the balancer of the manual, which takes the place of Consul's agent. */
 export async function startBalancer(site: Site, host: Host, balance = 'roundrobin'): Promise<void> {
-  const config = `${inManual('migrating.md', 'haproxy')}  balance ${balance}\n`
+  const config = `${inManual('operate/migrating.md', 'haproxy')}  balance ${balance}\n`
   await startHaproxy(site.on(host), await site.file(`${host}.cfg`, config))
 }
 

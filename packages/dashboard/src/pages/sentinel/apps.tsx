@@ -78,8 +78,8 @@ export function ApplicationsPage({ q = '' }: Params): ReactNode {
             'No application or machine matches.'
           ) : (
             <>
-              No application has reported yet. The <a href="manual/docs/sentinel.html">manual</a>{' '}
-              shows how to connect one.
+              No application has reported yet. The{' '}
+              <a href="manual/docs/use/sentinel.html">manual</a> shows how to connect one.
             </>
           )
         }

@@ -50,7 +50,7 @@ export function ImportPage({ ns = '', type = MACHINE }: Params): ReactNode {
       above={<a href={to('namespaces', { ns })}>{ns || 'Namespaces'}</a>}
       lead={lead}
       error={error}
-      actions={<a href="manual/docs/import.html">How files are read</a>}
+      actions={<a href="manual/docs/use/import.html">How files are read</a>}
     >
       {mayImport && tree && <Source tree={tree} types={types} first={type} />}
     </Page>
