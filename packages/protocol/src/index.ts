@@ -109,6 +109,7 @@ export {
 } from './instance.ts'
 export {
   KeySession,
+  KvChange,
   KvDeleted,
   KvEntry,
   KvHistory,
@@ -210,6 +211,7 @@ export {
   ServiceView,
   type ProtectionAction,
 } from './service.ts'
+export { serverUrl } from './server-url.ts'
 export { parseJsonText, withFlagsAsText } from './json-text.ts'
 export { certificateBlocks, decodePem, decodeText } from './text-file.ts'
 export { ServiceTimeline, TimelineEvent } from './timeline.ts'

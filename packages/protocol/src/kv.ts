@@ -86,12 +86,26 @@ export const KvVersion = Type.Object({
 })
 export type KvVersion = Static<typeof KvVersion>
 
+export const KvChange = Type.Object(
+  {
+    at: Type.Integer({ description: 'Epoch milliseconds; see `source`.' }),
+    source: Type.Enum(['history', 'node', 'unknown'], {
+      description:
+        '`history`: the time was recorded with the write. `node`: this node received the write then, within a second, or a minute for old writes. `unknown`: the write was before `at`, from when this node remembers.',
+    }),
+    principal: Type.Optional(Type.String({ description: 'Only if the history has recorded it.' })),
+  },
+  { description: 'The last change. Absent for a missing key without a recorded delete.' },
+)
+export type KvChange = Static<typeof KvChange>
+
 export const KvHistory = Type.Object({
   key: Type.String(),
   keeps: Type.Integer({
     description: 'How many earlier versions are kept. With 0, the list is empty.',
   }),
   modRevision: Type.Integer({ description: 'That of the key, or 0 if it does not exist.' }),
+  changed: Type.Optional(KvChange),
   versions: Type.Array(KvVersion, {
     description: 'The newest first. If the key exists, the first is its present value.',
   }),

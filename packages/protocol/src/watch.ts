@@ -64,7 +64,7 @@ export type ChangeEvent = Static<typeof ChangeEvent>
 /** A page of the keys with a prefix. The first page replaces everything known about the prefix. */
 export const KvSnapshotEvent = Type.Object({
   revision: Revision,
-  prefix: Type.String(),
+  prefix: Type.String({ description: 'The watched prefix or key.' }),
   entries: Type.Array(KvEntry),
   more: Type.Boolean({ description: 'Whether another page of the prefix follows.' }),
 })

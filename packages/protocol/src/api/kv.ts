@@ -129,7 +129,7 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
   },
   'GET /kv-history/{key}': {
     id: 'getKeyHistory',
-    summary: 'The last versions of a key, or one with its value',
+    summary: 'The last change and versions of a key, or one version with its value',
     description:
       'To [roll back](../use/keys.md#history-and-rollback), put the value of a version with the `modRevision` of this answer as `ifRevision`. An unknown `revision` returns `key_not_found`.',
     needs: 'read keys',

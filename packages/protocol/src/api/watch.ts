@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { Name } from '../instance.ts'
-import { Revision } from '../kv.ts'
+import { Key, Revision } from '../kv.ts'
 import { FILTERS, several, withMetadata } from './filters.ts'
 import { media, type Routes } from './route.ts'
 
@@ -8,14 +8,15 @@ export const WATCH_ROUTES = {
   'GET /watch': {
     id: 'watch',
     summary: 'Changes of services, keys and namespaces as server-sent events',
-    description: `For \`kv\` and \`ns\`, the caller needs \`read\` in \`keys\` and \`namespaces\` instead. \`env\` and the filters of a service apply to all services.
+    description: `For \`key\` and \`kv\`, the caller needs \`read\` in \`keys\` instead, and for \`ns\` in \`namespaces\`. \`env\` and the filters of a service apply to all services.
 The stream lasts until one side closes the connection, and errors come only before it starts. Events: \`snapshot\`, \`change\`, \`kv-snapshot\`, \`kv\`, \`ns-snapshot\`, \`ns\`, \`resync\`, \`ping\`, \`bye\`.`,
     needs: 'read services',
     moreTags: ['kv', 'namespaces'],
     query: withMetadata({
       ...FILTERS,
       service: several(Name, 'The name of a service; repeat it for up to 256.'),
-      kv: several(Type.String(), 'A prefix of keys; repeat it for up to 16.'),
+      key: several(Key, 'One key, without the keys that start with it. It need not exist.'),
+      kv: several(Type.String(), 'A prefix of keys; repeat it and `key` for up to 16 together.'),
       ns: several(
         Type.String(),
         'The path of a namespace, including those below; repeat it for up to 16.',

@@ -85,7 +85,7 @@ export class CatalogCore {
     this.options = options
     this.failureLog = withoutRepeats(options.log, options.clock)
     this.waiters = new RevisionWaiters(options.clock)
-    this.view = new View(this.waiters)
+    this.view = new View(this.waiters, options.clock)
     this.freshness = new Freshness(options.clock)
     this.#newestOfEngine = new SharedQuestion(() => options.engine.revision(), options.clock)
   }

@@ -7,6 +7,7 @@
 export type { ReadPoint, ReadQuery, Written } from './catalog-core.ts'
 export { Catalog } from './catalog.ts'
 export type { Engine, EngineCluster, EngineMember, KeyValue } from './engine.ts'
+export type { LastChange } from './history/kv-history.ts'
 export type { Version } from './history/versions.ts'
 export type { HolderPlace, HolderView } from './holders/holder.ts'
 export type { Holders } from './holders/holders.ts'

@@ -91,6 +91,7 @@ export type {
   TxnCompare,
   TxnOperation,
   TxnResult,
+  LastChange,
   Version,
   Written,
 } from '../catalog/index.ts'

@@ -7,11 +7,21 @@ import { checkKey, checkText } from '../refusals.ts'
 import type { History } from './history.ts'
 import type { Version } from './versions.ts'
 
+export interface LastChange {
+  /** Epoch milliseconds. */
+  readonly atMs: number
+  /** `node`: when this node received the write. `unknown`: the write was before `atMs`. */
+  readonly source: 'history' | 'node' | 'unknown'
+  readonly principal?: string | undefined
+}
+
 export interface KeyHistory {
   /** How many earlier versions are kept; 0: the key has no history. */
   readonly keeps: number
   /** Of the key; 0: it does not exist. */
   readonly modRevision: number
+  /** Undefined for a missing key without a recorded delete. */
+  readonly changed: LastChange | undefined
   /** The newest first. */
   readonly versions: readonly Version[]
 }
@@ -36,11 +46,10 @@ export class KvHistory {
     checkKey(key)
     const { history, kv } = this.#core.tables
     const stored = kvKey(key)
-    return {
-      keeps: history.keptOf(stored),
-      modRevision: kv.get(stored)?.modRevision ?? 0,
-      versions: this.#history.versionsOf(stored),
-    }
+    const modRevision = kv.get(stored)?.modRevision ?? 0
+    const versions = this.#history.versionsOf(stored)
+    const changed = this.#lastChange(modRevision, versions[0])
+    return { keeps: history.keptOf(stored), modRevision, changed, versions }
   }
 
   retention(): Retention {
@@ -68,5 +77,16 @@ export class KvHistory {
     await this.#core.readable({ consistency: 'linearizable' })
     const deleted = this.#core.tables.history.rules.has(kvKey(prefix))
     return { ...(await this.#history.setRule(kvKey(prefix), undefined)), deleted }
+  }
+
+  #lastChange(modRevision: number, newest: Version | undefined): LastChange | undefined {
+    const exists = modRevision > 0
+    // The newest version of a missing key has a value if its delete was not recorded.
+    if (newest?.atMs !== undefined && (exists || newest.bytes === undefined)) {
+      return { atMs: newest.atMs, source: 'history', principal: newest.principal }
+    }
+    if (!exists) return undefined
+    const { atMs, isKnown } = this.#core.view.times.of(modRevision)
+    return { atMs, source: isKnown ? 'node' : 'unknown' }
   }
 }

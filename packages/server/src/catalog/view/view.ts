@@ -1,8 +1,10 @@
+import type { Clock } from '@rollcall/runtime'
 import type { Batch } from '../engine.ts'
 import { KvFeed } from '../kv/kv-feed.ts'
 import { nodesBefore } from '../namespaces/nodes-before.ts'
 import { NamespaceFeed } from '../namespaces/namespace-feed.ts'
 import { unavailable } from '../refusals.ts'
+import { RevisionTimes } from './revision-times.ts'
 import type { RevisionWaiters } from './revision-waiters.ts'
 import { KeyFeed } from './key-feed.ts'
 import type { ViewTables } from './tables.ts'
@@ -18,15 +20,18 @@ export class View {
   readonly feed = new KvFeed()
   readonly namespaceFeed = new NamespaceFeed()
   readonly keyFeed = new KeyFeed()
+  readonly times = new RevisionTimes()
   /** Called after each step. It must be cheap. */
   onStep: (() => void) | undefined
   readonly #waiters: RevisionWaiters
+  readonly #clock: Pick<Clock, 'wallMs'>
   readonly #restarts = new Set<{ readonly listener: (reason: RestartReason) => void }>()
   #tables: ViewTables | undefined
   #revision = 0
 
-  constructor(waiters: RevisionWaiters) {
+  constructor(waiters: RevisionWaiters, clock: Pick<Clock, 'wallMs'>) {
     this.#waiters = waiters
+    this.#clock = clock
   }
 
   get isBuilt(): boolean {
@@ -51,6 +56,7 @@ export class View {
     const rows = tables.apply(batch.changes)
     this.#revision = batch.revision
     tables.sessions.stamp(batch.revision)
+    this.times.append(batch.revision, this.#clock.wallMs())
     this.feed.append(batch, tables.kv)
     this.namespaceFeed.append(batch.revision, { nodes, rows }, tables.namespaces)
     this.keyFeed.append(batch)
@@ -63,6 +69,7 @@ export class View {
     this.#tables = tables
     this.#revision = revision
     tables.sessions.stamp(0)
+    this.times.restart(revision, this.#clock.wallMs())
     this.feed.restart(revision)
     this.namespaceFeed.restart(revision)
     if (reason) for (const { listener } of Array.from(this.#restarts)) listener(reason)

@@ -68,3 +68,23 @@ test('a page of a search reads a limited number of keys', async () => {
   }
   expect(await pages(t, 'contains=15000')).toEqual([[], ['pay/15000']])
 })
+
+test('says when a key last changed, and by whom if the history has recorded it', async () => {
+  await using t = await setUpApp({ access })
+  const { clock, catalog } = t.catalog
+  const changed = async () => (await t.api('GET /kv-history/pay/a', as('pay'))).body['changed']
+  const write = async (method: string) => {
+    const at = clock.wallMs()
+    await t.api(`${method} /kv/pay/a`, as('pay'))
+    await clock.advance(5_000)
+    return at
+  }
+  expect(await changed()).toBeUndefined()
+  const first = { at: await write('PUT'), source: 'node' }
+  await catalog.kvHistory.keep('pay/', 9)
+  expect(await changed()).toEqual(first)
+  for (const method of ['DELETE', 'PUT']) {
+    const at = await write(method)
+    expect(await changed()).toEqual({ at, source: 'history', principal: 'pay' })
+  }
+})

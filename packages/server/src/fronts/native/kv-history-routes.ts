@@ -4,9 +4,9 @@
  * @module
  */
 
-import { RegistryError, type KvVersion } from '@rollcall/protocol'
+import { RegistryError, type KvChange, type KvVersion } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
-import type { Version } from '../../operations/index.ts'
+import type { LastChange, Version } from '../../operations/index.ts'
 import { route } from '../shared/declared-routes.ts'
 import { readable, tellWritten } from './catalog-reads.ts'
 
@@ -15,7 +15,8 @@ export const kvHistoryRoutes: FastifyPluginAsync = async (app) => {
     await readable(request, reply)
     const key = request.params['*']
     const { revision } = request.query
-    const { versions, ...history } = request.operations.catalog.kvHistory.of(key)
+    const { versions, changed, ...facts } = request.operations.catalog.kvHistory.of(key)
+    const history = { ...facts, ...(changed && { changed: presentChange(changed) }) }
     if (revision === undefined) return { key, ...history, versions: versions.map(present) }
     const version = versions.find((one) => one.revision === revision)
     if (!version) throw versionNotFound(key, revision)
@@ -48,6 +49,10 @@ function present({ revision, atMs, principal, bytes, value }: Version): KvVersio
     bytes: bytes ?? 0,
     hasValue: value !== undefined,
   }
+}
+
+function presentChange({ atMs, source, principal }: LastChange): KvChange {
+  return { at: atMs, source, ...(principal !== undefined && { principal }) }
 }
 
 function valueOf({ value }: Version): Pick<KvVersion, 'valueBase64'> {

@@ -89,7 +89,10 @@ function checkRights(operations: Operations, query: WatchQuery): void {
   const { instances } = operations
   for (const key of keysOf(query, instances.place.env)) instances.revisionOf(key)
   const prefixes = [query.kv ?? []].flat().map((prefix) => toReadSome('keys', prefix))
-  operations.demand('catalog.kv.subscribe', prefixes)
+  const keys = [query.key ?? []]
+    .flat()
+    .map((name) => ({ area: 'keys', may: 'read', name }) as const)
+  operations.demand('catalog.kv.subscribe', [...prefixes, ...keys])
   const paths = [query.ns ?? []].flat().map((path) => toReadSome('namespaces', path))
   operations.demand('catalog.namespaces.subscribe', paths)
 }
@@ -121,7 +124,7 @@ async function watch(options: WatchOptions, hub: WatchHub, exchange: Exchange): 
   if (!of.services && !of.kv && !of.ns) {
     throw refusal(
       'invalid_argument',
-      'Name the services, keys or namespaces to watch with "service", "kv" or "ns".',
+      'Name the services, keys or namespaces to watch with "service", "key", "kv" or "ns".',
     )
   }
   const lastEventId = headers['last-event-id']

@@ -28,7 +28,9 @@ export class KvSnapshot implements Opening {
   readonly isLong = true
   readonly topic: PagedTopic
   readonly #catalog: Catalog
+  /** The prefixes, and then the single keys. */
   readonly #prefixes: readonly string[]
+  readonly #keys: readonly string[]
   readonly #turns: Turns
   #at = 0
   #after: string | undefined
@@ -37,7 +39,8 @@ export class KvSnapshot implements Opening {
   constructor(topic: PagedTopic, { catalog, prefixes, turns }: KvSnapshotOptions) {
     this.topic = topic
     this.#catalog = catalog
-    this.#prefixes = prefixes.prefixes
+    this.#prefixes = [...prefixes.prefixes, ...prefixes.keys]
+    this.#keys = prefixes.keys
     this.#turns = turns
   }
 
@@ -65,7 +68,7 @@ export class KvSnapshot implements Opening {
 
   #read(prefix: string, isWhole: boolean): TopicFrame {
     const revision = this.#catalog.status().viewRevision
-    const found = this.#catalog.kv.list({ prefix, after: this.#after, limit: STEP_MAX_ENTRIES })
+    const found = this.#entriesOf(prefix)
     const entries = firstBytes(found.entries)
     const more = found.more || entries.length < found.entries.length
     if (more) this.#after = entries.at(-1)?.key
@@ -78,6 +81,16 @@ export class KvSnapshot implements Opening {
     const encoded = pageFrame(page, isLast)
     if (isWhole && isLast) this.topic.keepPage(encoded)
     return encoded
+  }
+
+  #entriesOf(prefix: string): { readonly entries: readonly KeyValue[]; readonly more: boolean } {
+    const { kv } = this.#catalog
+    if (!this.#keys.includes(prefix)) {
+      return kv.list({ prefix, after: this.#after, limit: STEP_MAX_ENTRIES })
+    }
+    // A key sorts first among those that start with it. Only a list has its flags and its session.
+    const { entries } = kv.list({ prefix, limit: 1 })
+    return { entries: entries.filter(({ key }) => key === prefix), more: false }
   }
 }
 

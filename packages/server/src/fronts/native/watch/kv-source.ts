@@ -1,5 +1,5 @@
 /**
- * The keys with the prefixes of a watch.
+ * The keys of a watch.
  *
  * @module
  */
@@ -20,7 +20,9 @@ export class KvSource implements TopicSource {
 
   /** Throws if the caller may read no key below one of the prefixes, before a stream is open. */
   constructor(catalog: Catalog, prefixes: PrefixSet) {
-    for (const prefix of prefixes.prefixes) catalog.kv.list({ prefix, limit: 0 })
+    for (const prefix of [...prefixes.prefixes, ...prefixes.keys]) {
+      catalog.kv.list({ prefix, limit: 0 })
+    }
     this.#catalog = catalog
     this.#prefixes = prefixes
   }

@@ -1,33 +1,36 @@
 /**
- * The key prefixes of one watch.
+ * The prefixes and the single keys of one watch.
  *
  * @module
  */
 
 import type { Kv, KvChanges } from '../../../operations/index.ts'
 
-/** Drops prefixes that start with another one, so that each key has at most one of them. */
+/** Drops prefixes and keys that start with another prefix, so that each key is covered once. */
 export class PrefixSet {
   readonly prefixes: readonly string[]
+  /** Watched without the keys that start with them. */
+  readonly keys: readonly string[]
   /** The longest common prefix. */
   readonly common: string
 
-  constructor(prefixes: readonly string[]) {
+  constructor(prefixes: readonly string[], keys: readonly string[] = []) {
     const sorted = [...new Set(prefixes)].sort()
     this.prefixes = sorted.filter(
       (prefix) => !sorted.some((other) => other !== prefix && prefix.startsWith(other)),
     )
-    this.common = commonStart(this.prefixes)
+    this.keys = [...new Set(keys)].sort().filter((key) => !this.#isBelow(key))
+    this.common = commonStart([...this.prefixes, ...this.keys])
   }
 
   /** Equal for equal sets. */
   get text(): string {
-    return JSON.stringify(this.prefixes)
+    return JSON.stringify([this.prefixes, this.keys])
   }
 
-  /** Returns the changes of a revision to keys with these prefixes, if any. */
+  /** Returns the changes of a revision to the watched keys, if any. */
   of(changes: KvChanges): KvChanges | undefined {
-    if (this.prefixes.length === 1) return changes
+    if (this.prefixes.length === 1 && this.keys.length === 0) return changes
     const puts = changes.puts.filter(({ key }) => this.#has(key))
     const deletes = changes.deletes.filter((key) => this.#has(key))
     if (puts.length + deletes.length === 0) return undefined
@@ -40,6 +43,10 @@ export class PrefixSet {
   }
 
   #has(key: string): boolean {
+    return this.keys.includes(key) || this.#isBelow(key)
+  }
+
+  #isBelow(key: string): boolean {
     return this.prefixes.some((prefix) => key.startsWith(prefix))
   }
 }

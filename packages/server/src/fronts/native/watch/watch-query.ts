@@ -21,13 +21,14 @@ export function keysOf({ service = [], env }: WatchQuery, nodeEnv: string): Serv
   return names.map((name) => ({ env: env ?? nodeEnv, service: name }))
 }
 
-/** Returns the prefixes; undefined if the watch has no keys. Throws `limit_exceeded`. */
-export function prefixesOf({ kv }: WatchQuery): PrefixSet | undefined {
-  const prefixes = kv === undefined ? [] : [kv].flat()
-  if (prefixes.length > LIMITS.watchPrefixesMax) {
-    throw limitExceeded('prefixes in one watch', LIMITS.watchPrefixesMax, prefixes.length)
+/** Returns the prefixes and keys; undefined if the watch has none. Throws `limit_exceeded`. */
+export function prefixesOf({ kv = [], key = [] }: WatchQuery): PrefixSet | undefined {
+  const [prefixes, keys] = [[kv].flat(), [key].flat()]
+  const count = prefixes.length + keys.length
+  if (count > LIMITS.watchPrefixesMax) {
+    throw limitExceeded('prefixes in one watch', LIMITS.watchPrefixesMax, count)
   }
-  return prefixes.length > 0 ? new PrefixSet(prefixes) : undefined
+  return count > 0 ? new PrefixSet(prefixes, keys) : undefined
 }
 
 /** Returns the paths; undefined if the watch has no namespaces. Throws `limit_exceeded`. */
@@ -40,8 +41,8 @@ export function pathsOf({ ns }: WatchQuery): PathSet | undefined {
 }
 
 /** Throws `invalid_argument` for `from` without keys and namespaces. */
-export function checkFrom({ kv, ns, from }: WatchQuery): void {
-  if (from === undefined || kv !== undefined || ns !== undefined) return
-  const message = '"from" applies to keys and namespaces only; add "kv" or "ns", or omit it.'
+export function checkFrom({ key, kv, ns, from }: WatchQuery): void {
+  if (from === undefined || (key ?? kv ?? ns) !== undefined) return
+  const message = '"from" applies to keys and namespaces only; add "key", "kv" or "ns", or omit it.'
   throw invalidArgument(message, { field: 'query' })
 }
