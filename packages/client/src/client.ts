@@ -5,7 +5,7 @@
  */
 
 import { setMaxListeners } from 'node:events'
-import type { AuditLine, AuditQuery } from '@rollcall/protocol'
+import { serverUrl, type AuditLine, type AuditQuery } from '@rollcall/protocol'
 import { silentLog, systemClock, type Logger } from '@rollcall/runtime'
 import { Backups } from './backups/backups.ts'
 import { partsOf, type CommonOptions, type Platform } from './client-parts.ts'
@@ -18,6 +18,9 @@ import { Sentinel } from './sentinel.ts'
 import { TLS_OPTIONS, type TlsOptions } from './http/tls-options.ts'
 import { followTokenFile } from './http/token-file.ts'
 import { UndiciSender } from './http/undici-sender.ts'
+import { checkGroupsOfCalls, COMMON_CALLS } from './options/known-options.ts'
+import { _, checkCalls, only, warnAboutUnknown } from './options/unknown-options.ts'
+import type { KnownOf, Table } from './options/unknown-options.ts'
 import { withLock, type OwnLock, type WithLockOptions } from './coordination/with-lock.ts'
 import { work, type WorkOptions } from './work/work.ts'
 
@@ -27,11 +30,35 @@ const DEFAULT_SERVER = 'http://127.0.0.1:7070'
 
 export interface ClientOptions extends CommonOptions, TlsOptions {
   /**
-   * The client uses one server until it fails, then the next. Default: port 7070 of this machine.
+   * URLs, or `HOST:PORT`. The client uses one server until it fails, then the next. Default: port
+   * 7070 of this machine.
    */
   readonly servers?: readonly string[]
   /** The path of a file with the token, which each request reads again. `token` takes precedence. */
   readonly tokenFile?: string | undefined
+}
+
+const OPTIONS: KnownOf<ClientOptions> = only(
+  'servers',
+  'token',
+  'tokenFile',
+  'env',
+  'zone',
+  'timeoutMs',
+  ...TLS_OPTIONS,
+  'clock',
+  'random',
+  'log',
+)
+
+const HELD = ['ttlMs', 'graceMs', 'signal'] as const
+
+const CALLS: Table<RollcallClient> = {
+  ...COMMON_CALLS,
+  withLock: [_, _, only(...HELD, 'waitMs')],
+  lead: [_, _, only(...HELD, 'value')],
+  work: [_, only(...HELD, 'run', 'member', 'settings')],
+  audit: [only('principal', 'name', 'limit')],
 }
 
 /**
@@ -44,10 +71,12 @@ export class RollcallClient extends CommonClient {
   readonly sentinel: Sentinel
   readonly #parts: WatchOptions
   readonly #duties: Duties
+  readonly #env: string | undefined
 
   /** Does not connect yet. Throws `invalid_argument` for a malformed server, token or certificate. */
   constructor(options: ClientOptions = {}) {
-    const { servers = [DEFAULT_SERVER], tokenFile, log = silentLog } = options
+    const { tokenFile, log = silentLog } = options
+    const servers = (options.servers ?? [DEFAULT_SERVER]).map((text) => serverUrl(text, options))
     const token =
       options.token ?? (tokenFile === undefined ? undefined : followTokenFile(tokenFile, log))
     const createSender: Platform['createSender'] = (given) =>
@@ -61,6 +90,10 @@ export class RollcallClient extends CommonClient {
     this.sentinel = new Sentinel(new Calls(parts))
     this.#parts = parts
     this.#duties = new Duties(parts)
+    this.#env = options.env
+    warnAboutUnknown(options, { call: 'new RollcallClient()', known: OPTIONS, log: options.log })
+    checkCalls<RollcallClient>(this, CALLS, { path: '', log: options.log })
+    checkGroupsOfCalls(this, options.log)
   }
 
   /**
@@ -103,7 +136,8 @@ export class RollcallClient extends CommonClient {
    */
   work(group: string, options: WorkOptions): Promise<void> {
     const parts = { ...this.#parts, client: this }
-    return this.#duties.run(options, (signal) => work(parts, { ...options, group, signal }))
+    const env = this.#env
+    return this.#duties.run(options, (signal) => work(parts, { ...options, group, env, signal }))
   }
 
   /** Reads the newest lines of the audit log of the node that answers, oldest first. */

@@ -29,7 +29,7 @@ export class Registry implements AsyncDisposable {
   readonly client: RollcallClient
   readonly #services: Services
 
-  constructor(options: ServicesOptions & { readonly client: RollcallClient }) {
+  constructor(options: Omit<ServicesOptions, 'attempt'> & { readonly client: RollcallClient }) {
     this.client = options.client
     this.#services = new Services({ ...options, attempt: plainAttempt })
   }

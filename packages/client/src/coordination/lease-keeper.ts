@@ -25,6 +25,18 @@ import {
 } from '@rollcall/runtime'
 import type { CommonClient } from '../common-client.ts'
 import { isRegistryError } from '../http/problems.ts'
+import { only, warnAboutUnknown, type KnownOf } from '../options/unknown-options.ts'
+
+const KNOWN: KnownOf<LeaseKeeperOptions> = only(
+  'client',
+  'lease',
+  'sentAtMs',
+  'atEnd',
+  'clock',
+  'random',
+  'log',
+  'onLost',
+)
 
 /** The margin at the end of the ttl. */
 const MARGIN_RATIO = 0.15
@@ -73,6 +85,7 @@ export class LeaseKeeper implements Actor {
 
   constructor(options: LeaseKeeperOptions) {
     const { clock = systemClock, random = systemRandom, log = silentLog } = options
+    warnAboutUnknown(options, { call: 'LeaseKeeper', known: KNOWN, log: options.log })
     this.#options = options
     this.#clock = clock
     this.#random = random
@@ -90,10 +103,10 @@ export class LeaseKeeper implements Actor {
       readonly signal?: AbortSignal | undefined
     },
   ): Promise<LeaseKeeper> {
-    const { clock = systemClock, signal } = options
-    const sentAtMs = clock.monotonicMs()
+    const { signal, ...rest } = options
+    const sentAtMs = (options.clock ?? systemClock).monotonicMs()
     const lease = await options.client.leases.grant(request, signal && { signal })
-    return new LeaseKeeper({ ...options, lease, sentAtMs })
+    return new LeaseKeeper({ ...rest, lease, sentAtMs })
   }
 
   get id(): number {

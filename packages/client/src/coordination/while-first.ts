@@ -109,7 +109,8 @@ export async function whileFirst<T>(
   const { ttlMs = DEFAULT_TTL_MS, waitMs = Infinity, signal: stop } = options
   if (stop?.aborted) throw reasonOf(stop)
   const request = { ttlMs, name: `${queue.kind} ${queue.name}` }
-  const keeper = await LeaseKeeper.grant(request, { ...parts, signal: stop })
+  const { client, clock, random, log } = parts
+  const keeper = await LeaseKeeper.grant(request, { client, clock, random, log, signal: stop })
   // Disposing revokes the lease, which frees the place.
   await using _ = start(keeper)
   using lost = new LinkedSignal(keeper.lost)
@@ -117,7 +118,7 @@ export async function whileFirst<T>(
   // The checks continue while the work stops.
   using done = new LinkedSignal(lost.signal)
   const { signal } = held
-  const me = ownName(parts.random)
+  const me = ownName(random)
   const token = await untilFirst(parts, queue, { me, lease: keeper.id, waitMs, signal })
   keeper.check()
   if (signal.aborted) throw reasonOf(signal)

@@ -191,7 +191,7 @@ export class HttpTransport {
       const hasBytes = call.expects === 'bytes' && response.status < 400
       const read = hasBytes ? response.bytes() : response.text()
       const content = await limits.race<string | Uint8Array>(read).catch((error: unknown) => {
-        throw unreachable(server, error, limits.signal)
+        throw unreachable({ server, error }, limits.signal, this.#options.sender)
       })
       return answerOf({ server, response, content })
     } finally {
@@ -244,7 +244,7 @@ export class HttpTransport {
     })
     // undici ignores the signal while a request waits for its connection, so race against it.
     return limits.race(request).catch((error: unknown) => {
-      throw unreachable(server, error, signal)
+      throw unreachable({ server, error }, signal, sender)
     })
   }
 

@@ -22,6 +22,8 @@ export interface WatchOptions {
 export interface Feed<Event> {
   /** The path of the next connection. */
   path(): string
+  /** Called when a node refuses the path. Returns whether `path` now has a form for older nodes. */
+  fallBack?(): boolean
   /** The value of `Last-Event-ID`. */
   readonly lastEventId: string | undefined
   /** Called for each new connection. `isComplete`: false when the node may lack instances. */
@@ -105,7 +107,11 @@ async function* connection<Event>(
     [HEADERS.client]: 'sdk',
     ...(id === undefined ? {} : { 'last-event-id': id }),
   }
-  const stream = await transport.open({ method: 'GET', path: feed.path(), headers, signal })
+  const open = () => transport.open({ method: 'GET', path: feed.path(), headers, signal })
+  const stream = await open().catch((error: unknown) => {
+    if (hasCode(error, 'invalid_argument') && feed.fallBack?.()) return open()
+    throw error
+  })
   feed.connected(stream.header(HEADERS.incomplete) === undefined)
   const leave = () => {
     transport.leave(stream.server)

@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { tlsAdviceOf } from './tls-advice.ts'
+
 export interface HttpRequest {
   readonly method: 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE'
   /** The scheme, host and port. */
@@ -34,6 +36,8 @@ export interface Sender {
    * rejects if it fails.
    */
   send(request: HttpRequest): Promise<HttpResponse>
+  /** Absent in browsers, which hide why a connection has failed. */
+  readonly adviceOf?: typeof tlsAdviceOf
   /** Closes all connections. */
   close(): Promise<void>
 }

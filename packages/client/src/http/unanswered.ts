@@ -7,8 +7,8 @@
 import { RegistryError } from '@rollcall/protocol'
 import { isError, reasonOf } from '@rollcall/runtime'
 import { isRegistryError } from './problems.ts'
+import type { Sender } from './sender.ts'
 import type { Server } from './servers.ts'
-import { tlsAdviceOf } from './tls-advice.ts'
 
 /** With these codes, the connection failed before the request was sent. */
 const NEVER_SENT: ReadonlySet<string> = new Set([
@@ -30,11 +30,16 @@ export interface Failure {
 }
 
 /** Passes on aborts and bugs; any other failure means that the server is unavailable. */
-export function unreachable(server: Server, error: unknown, signal: AbortSignal): Error {
+export function unreachable(
+  { server, error }: { readonly server: Server; readonly error: unknown },
+  signal: AbortSignal,
+  sender: Sender,
+): Error {
   if (signal.aborted) return reasonOf(signal)
   const reason = shortReason(error)
   if (isError(error) && reason === INVALID_REQUEST) return error
-  const { advice, isUnsent = NEVER_SENT.has(reason) } = tlsAdviceOf(server, reason, error) ?? {}
+  const { advice, isUnsent = NEVER_SENT.has(reason) } =
+    sender.adviceOf?.(server, reason, error) ?? {}
   return new RegistryError('unavailable', `${server.url} failed: ${reason}.`, {
     cause: error,
     details: {

@@ -8,6 +8,7 @@ import { Readable } from 'node:stream'
 import { reasonOf } from '@rollcall/runtime'
 import { Agent, type Dispatcher } from 'undici'
 import type { HttpRequest, HttpResponse, Sender } from './sender.ts'
+import { tlsAdviceOf } from './tls-advice.ts'
 import { createConnector, type Connector, type ConnectorOptions } from './tls-connector.ts'
 
 /** The timeout for the connection alone; the response may take longer. */
@@ -20,6 +21,7 @@ type Request = HttpRequest & { readonly reset?: true }
 
 /** Has its own connection pool, which `close` destroys. */
 export class UndiciSender implements Sender {
+  readonly adviceOf = tlsAdviceOf
   readonly #connector: Connector
   readonly #clock: ConnectorOptions['clock']
   readonly #hasCertificate: boolean

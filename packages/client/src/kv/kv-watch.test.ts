@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { FakeClock, StandIn, until, type Script } from '@rollcall/runtime/testing'
 import { RollcallClient, type KvWatchEvent, type KvWatchQuery } from '../index.ts'
-import { queryOf, send, type SentEvent } from '../testing/stand-in.ts'
+import { problem, queryOf, send, type SentEvent } from '../testing/stand-in.ts'
 
 const page = (id: string, more = false): SentEvent => ({
   event: 'kv-snapshot',
@@ -140,4 +140,17 @@ test('reads no snapshot when it starts from a revision, until the server starts 
     { kv: 'p/', id: undefined },
   ])
   expect(s.summary()).toEqual(['change p/1', 'resync compacted', 'first p/2 …', 'first p/2'])
+})
+
+test('watches one key as a prefix on a node that refuses the parameter, and drops the others', async () => {
+  const old = inTurn([page('1', true), page('12'), change('12'), change('1', 6)])
+  await using far = await StandIn.open((seen, response) => {
+    if ('key' in seen.query) problem(response, 400, { code: 'invalid_argument' })
+    else return old(seen, response)
+  })
+  await using s = setUp(far.url, { key: 'p/1' })
+  await s.until('all came', () => s.events.length === 2)
+  expect(far.seen.map(queryOf)).toEqual([{ key: 'p/1' }, { kv: 'p/1' }])
+  expect(s.summary()).toEqual(['first p/1', 'change p/1'])
+  expect(s.events[1]).toMatchObject({ revision: 6, deletes: [] })
 })

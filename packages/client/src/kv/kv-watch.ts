@@ -17,7 +17,9 @@ import { follow, type EventMessage, type Feed, type WatchOptions } from '../http
 import { fromBase64 } from '../catalog/values.ts'
 
 export interface KvWatchQuery {
-  /** Default: every key. */
+  /** Only this key, which need not exist. Overrides `prefix`. */
+  readonly key?: string
+  /** All keys that start with this text. Default: every key. */
   readonly prefix?: string
   /** Only changes after this revision, without a snapshot. */
   readonly from?: number
@@ -67,11 +69,14 @@ const KINDS: ReadonlySet<string> = new Set(['kv-snapshot', 'kv', 'resync'])
 /** Delivers each revision once. */
 class KvEventFeed implements Feed<KvWatchEvent> {
   readonly kinds = KINDS
-  readonly #prefix: string
+  readonly #key: string | undefined
+  /** Undefined while the node selects the key. */
+  #prefix: string | undefined
   readonly #point: CatalogPoint
 
-  constructor({ prefix = '', from }: KvWatchQuery) {
-    this.#prefix = prefix
+  constructor({ key, prefix = '', from }: KvWatchQuery) {
+    this.#key = key
+    this.#prefix = key === undefined ? prefix : undefined
     this.#point = new CatalogPoint(from)
   }
 
@@ -80,7 +85,16 @@ class KvEventFeed implements Feed<KvWatchEvent> {
   }
 
   path(): string {
-    return pathTo('GET /watch', { query: { kv: this.#prefix, from: this.#point.from } })
+    const kv = this.#prefix
+    const key = kv === undefined ? this.#key : undefined
+    return pathTo('GET /watch', { query: { key, kv, from: this.#point.from } })
+  }
+
+  /** A node before 0.4.0 refuses `key`. It gets the key as a prefix, and this feed drops the others. */
+  fallBack(): boolean {
+    if (this.#prefix !== undefined || !this.#key) return false
+    this.#prefix = this.#key
+    return true
   }
 
   connected(): void {
@@ -105,20 +119,32 @@ class KvEventFeed implements Feed<KvWatchEvent> {
   #change({ revision, puts, deletes }: KvEvent): KvWatchEvent | undefined {
     if (this.#point.has(revision)) return undefined
     this.#point.delivered(revision)
-    return { kind: 'change', revision, puts: puts.map(putOf), deletes }
+    const ours = {
+      puts: puts.filter(({ key }) => this.#has(key)).map(putOf),
+      deletes: deletes.filter((key) => this.#has(key)),
+    }
+    if (ours.puts.length + ours.deletes.length === 0) return undefined
+    return { kind: 'change', revision, ...ours }
   }
 
-  #page({ revision, entries, more }: KvSnapshotEvent): KvWatchEvent {
+  #page({ revision, entries, more }: KvSnapshotEvent): KvWatchEvent | undefined {
+    const first = this.#point.page({ revision, more })
+    const isOfPrefix = this.#key === undefined
+    // A key sorts first among those that start with it.
+    if (!first && !isOfPrefix) return undefined
     return {
       kind: 'snapshot',
-      first: this.#point.page({ revision, more }),
-      more,
+      first,
+      more: more && isOfPrefix,
       revision,
-      entries: entries.map(({ valueBase64 = '', ...entry }) => ({
-        ...entry,
-        value: fromBase64(valueBase64),
-      })),
+      entries: entries
+        .filter(({ key }) => this.#has(key))
+        .map(({ valueBase64 = '', ...entry }) => ({ ...entry, value: fromBase64(valueBase64) })),
     }
+  }
+
+  #has(key: string): boolean {
+    return key === (this.#key ?? key)
   }
 }
 

@@ -137,7 +137,7 @@ export class Kv {
     for await (const page of everyPage(read)) yield* page.entries
   }
 
-  /** Lists the last versions of a key, the newest first, without their values. */
+  /** Reads when a key last changed, and its last versions, the newest first, without their values. */
   async history(key: string, options: ReadOptions = {}): Promise<KvHistory> {
     return (await this.#calls.read('GET /kv-history/{key}', { params: { key } }, options)).body
   }
@@ -161,7 +161,7 @@ export class Kv {
   }
 
   /**
-   * Watches the keys with a prefix until `signal` aborts or the client is closed. Yields the
+   * Watches one key, or those with a prefix, until `signal` aborts or the client is closed. Yields the
    * existing keys, then the changes of each revision, once and in order. Resumes after a lost
    * connection. Throws errors that a retry cannot fix, such as an invalid token.
    */

@@ -40,7 +40,7 @@ import {
   resultsIn,
   supersededBy,
 } from './registrar-calls.ts'
-import type { RegistrarOptions } from './registrar-options.ts'
+import { checkRegistrarOptions, type RegistrarOptions } from './registrar-options.ts'
 import { Settling } from './settling.ts'
 import {
   RegistrarState,
@@ -96,6 +96,7 @@ export class Registrar implements Actor {
 
   constructor(options: RegistrarOptions) {
     const { client, clock = systemClock, random = systemRandom, log = silentLog } = options
+    checkRegistrarOptions(options)
     this.#client = client
     this.#clock = clock
     this.#random = random

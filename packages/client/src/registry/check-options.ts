@@ -10,11 +10,14 @@ import { NAME_MAX_LENGTH, closest, invalidArgument, isName } from '@rollcall/pro
 /** Throws `invalid_argument` with the name that was probably meant. `call` names the function. */
 export function checkOptions(call: string, options: object, known: readonly string[]): void {
   for (const name of Object.keys(options)) {
-    if (known.includes(name)) continue
-    const meant = closest(name, known)
-    const hint = meant === undefined ? `It has: ${known.join(', ')}.` : `Did you mean "${meant}"?`
-    throw invalidArgument(`${call} has no option "${name}". ${hint}`)
+    if (!known.includes(name)) throw invalidArgument(unknownOption(call, name, known))
   }
+}
+
+export function unknownOption(call: string, name: string, known: readonly string[]): string {
+  const meant = closest(name, known)
+  const hint = meant === undefined ? `It has: ${known.join(', ')}.` : `Did you mean "${meant}"?`
+  return `${call} has no option "${name}". ${hint}`
 }
 
 export function checkNames(service: string, id: string | undefined): void {

@@ -6,6 +6,7 @@
 
 import { hostname } from 'node:os'
 import process from 'node:process'
+import { serverUrl } from '@rollcall/protocol'
 import { systemClock, systemRandom } from '@rollcall/runtime'
 import { DEFAULT_TIMEOUT_MS, RollcallClient } from '../client.ts'
 import { thisHost } from '../self-registration/host.ts'
@@ -17,31 +18,42 @@ import { signOffAtSignals } from './sign-off.ts'
 
 /** Each option has an environment variable, such as `ROLLCALL_SERVER`, for the case that it is absent. */
 export interface ConnectOptions extends CommonConnectOptions, TlsOptions {
-  /** One or several URLs; the others are used when one fails. Default: port 7070 of this machine. */
+  /**
+   * One or several URLs, or `HOST:PORT`; the others are used when one fails. Default: port 7070 of
+   * this machine.
+   */
   readonly server?: string | readonly string[]
   /** The path of a file with the token. A new token in it needs no restart. */
   readonly tokenFile?: string
 }
 
 /**
- * Returns at once; the first call connects. When the process receives SIGTERM or SIGINT, its
- * registrations are cancelled, and it hands over its locks, leads and shards.
+ * Returns at once; the first call connects. A text or a list stands for the option `server`. When
+ * the process receives SIGTERM or SIGINT, its registrations are cancelled, and it hands over its
+ * locks, leads and shards.
  */
-export function connect(options: ConnectOptions = {}): Registry {
+export function connect(given: ConnectOptions | string | readonly string[] = {}): Registry {
+  const isServer = typeof given === 'string' || Array.isArray(given)
+  const options = (isServer ? { server: given } : given) as ConnectOptions
   checkConnectOptions(options, ['tokenFile', ...TLS_OPTIONS])
   const { timeoutMs = DEFAULT_TIMEOUT_MS, log = consoleLog } = options
   const server = options.server ?? setting('SERVER')
   const token = options.token ?? (options.tokenFile === undefined ? setting('TOKEN') : undefined)
   const env = options.env ?? setting('ENV')
   const zone = options.zone ?? setting('ZONE')
-  const servers = [server ?? []].flat().flatMap((urls) => urls.split(',').map((url) => url.trim()))
+  const tls = {
+    ca: options.ca ?? setting('CA'),
+    clientCert: options.clientCert ?? setting('CLIENT_CERT'),
+    clientKey: options.clientKey ?? setting('CLIENT_KEY'),
+  }
+  const servers = [server ?? []]
+    .flat()
+    .flatMap((texts) => texts.split(',').map((text) => serverUrl(text.trim(), tls)))
   const client = new RollcallClient({
     timeoutMs,
     log,
     tokenFile: options.tokenFile ?? setting('TOKEN_FILE'),
-    ca: options.ca ?? setting('CA'),
-    clientCert: options.clientCert ?? setting('CLIENT_CERT'),
-    clientKey: options.clientKey ?? setting('CLIENT_KEY'),
+    ...tls,
     ...(server !== undefined && { servers }),
     ...(token !== undefined && { token }),
     ...(env !== undefined && { env }),

@@ -8,9 +8,12 @@ import { RegistryError } from '@rollcall/protocol'
 import { LinkedSignal } from '@rollcall/runtime'
 import type { RollcallClient } from '../client.ts'
 import { defined, type Filters, type Where } from '../http/paths.ts'
+import { Setting, type SettingOptions } from '../kv/setting.ts'
+import { only, warnAboutUnknown, type KnownOf } from '../options/unknown-options.ts'
 import type { LeadOptions, OwnLead } from '../coordination/lead.ts'
 import type { OwnLock, WithLockOptions } from '../coordination/with-lock.ts'
 import type { WorkOptions } from '../work/work.ts'
+import { attemptInNode } from './http-attempt.ts'
 import {
   RegisteredInstances,
   type Registered,
@@ -23,6 +26,8 @@ import type { SignOff } from './sign-off.ts'
 
 /** The sign-off may wait for the caller of `withLock`, if that leads or holds another lock. */
 const SIGN_OFF_WAIT_MS = 2_000
+
+const OF_SETTING: KnownOf<SettingOptions<unknown>> = only('default', 'parse')
 
 export interface RegistryParts extends Where, RegisteredInstancesOptions {
   readonly spillBelow?: number | undefined
@@ -44,7 +49,7 @@ export class Registry implements AsyncDisposable {
     this.client = parts.client
     this.#parts = parts
     this.#registered = new RegisteredInstances(parts)
-    this.#services = new Services(parts)
+    this.#services = new Services({ ...parts, attempt: attemptInNode })
   }
 
   /**
@@ -59,6 +64,17 @@ export class Registry implements AsyncDisposable {
   /** Follows a service. Services with the same filters share their connections. */
   service(name: string, filters: Filters = {}): Service {
     return this.#services.get(name, filters)
+  }
+
+  /**
+   * Follows a key with a JSON value, and resolves when it is read. Without a default, throws if the
+   * key is missing or broken, or if no registry answers in time. Always throws a refusal.
+   */
+  setting<T = unknown>(key: string, options: SettingOptions<T> = {}): Promise<Setting<T>> {
+    const { clock, log, timeoutMs } = this.#parts
+    warnAboutUnknown(options, { call: 'setting()', known: OF_SETTING, log })
+    const { closing } = this.#services
+    return Setting.open(key, options, { kv: this.client.kv, clock, log, timeoutMs, closing })
   }
 
   /** Runs `work` while this process holds a lock. See `RollcallClient.withLock`. */
@@ -122,7 +138,7 @@ export class Registry implements AsyncDisposable {
 
   /**
    * Cancels the registrations, hands over, and ends the watches, which would keep the process
-   * running. Requests in progress can still use `client` and the last list of each service.
+   * running. Requests in progress can still use `client` and the last lists and settings.
    */
   async #leave(): Promise<void> {
     this.#signOff?.[Symbol.dispose]()

@@ -4,6 +4,7 @@ import { FakeClock, instanceOf, StandIn, until, type Script } from '@rollcall/ru
 import { expect, test } from 'vitest'
 import { RollcallClient } from '../client.ts'
 import { deadPort, send } from '../testing/stand-in.ts'
+import { attemptInNode } from './http-attempt.ts'
 import { Services } from './services.ts'
 
 const hangs: Script = () => {}
@@ -24,7 +25,14 @@ async function setUp(script: Script, addressesOf = (url: string) => [url]) {
   })
   const clock = new FakeClock()
   const client = new RollcallClient({ servers: [registry.url], clock })
-  const services = new Services({ client, clock, random: () => 0, log: silentLog, timeoutMs: 1 })
+  const services = new Services({
+    client,
+    clock,
+    random: () => 0,
+    log: silentLog,
+    timeoutMs: 1,
+    attempt: attemptInNode,
+  })
   const service = services.get('orders', {})
   return {
     first,
@@ -71,7 +79,14 @@ test('offers loopback addresses unless they are known to be on another machine',
   })
   const clock = new FakeClock()
   await using client = new RollcallClient({ servers: [registry.url], clock })
-  const parts = { client, clock, random: () => 0, log: silentLog, timeoutMs: 1 }
+  const parts = {
+    client,
+    clock,
+    random: () => 0,
+    log: silentLog,
+    timeoutMs: 1,
+    attempt: attemptInNode,
+  }
   const services = new Services({ ...parts, hostname: 'here' })
   const picked = Object.keys(all).map((name) => services.get(name, {}).pick())
   const outcomes = await Promise.all(picked.map((each) => each.then((p) => p.address, String)))
@@ -179,4 +194,16 @@ test.each([302, 303, 307])('follows a %d after a POST like the global fetch', as
   const { url, redirected } = await fetch(s.first.url, POST)
   expect(await s.service.fetch('/', POST)).toMatchObject({ url, redirected })
   expect(s.second.seen[1]).toEqual(s.second.seen[0])
+})
+
+test('a network error names the service and its instances, and keeps its type and cause', async () => {
+  const dead = `http://127.0.0.1:${await deadPort()}`
+  await using s = await setUp(hangs, () => [dead])
+  s.second.script = (_, response) => response.destroy()
+  const error: unknown = await s.text(POST).catch((thrown: unknown) => thrown)
+  expect(error).toBeInstanceOf(TypeError)
+  expect(error).toMatchObject({
+    message: `fetch failed: no instance of "orders" served the request; tried "first" at ${dead} (ECONNREFUSED), "second" at ${s.second.url} (UND_ERR_SOCKET).`,
+    cause: { code: 'UND_ERR_SOCKET' },
+  })
 })

@@ -6,16 +6,11 @@
  */
 
 import { reachableAddresses, RegistryError, statedMachine, type Instance } from '@rollcall/protocol'
-import { LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
+import { isError, LinkedSignal, type Clock, type Logger } from '@rollcall/runtime'
+import { shortReason } from '../http/unanswered.ts'
 import { placeOf } from '../services/missing-instances.ts'
 import type { Balancer } from './balancer.ts'
-import {
-  attemptInNode,
-  hasStream,
-  httpAddress,
-  isRepeatable,
-  type Attempt,
-} from './http-attempt.ts'
+import { hasStream, httpAddress, isRepeatable, type Attempt } from './http-attempt.ts'
 import type { ServiceEvent, SharedWatches } from './shared-watches.ts'
 
 const ATTEMPTS_MAX = 3
@@ -44,8 +39,8 @@ export interface ServiceOptions {
   readonly hostname?: string
   /** Ends the watches. */
   readonly closing: AbortSignal
-  /** Sends one request to an instance. Default: as Node.js does. */
-  readonly attempt?: (url: string, init: RequestInit) => Promise<Attempt>
+  /** Sends one request to an instance. */
+  readonly attempt: (url: string, init: RequestInit) => Promise<Attempt>
 }
 
 /**
@@ -93,12 +88,13 @@ export class Service {
   /**
    * Like the global `fetch`, with a path on an instance of the service. A request goes to another
    * instance if no connection was made. If it may be repeated, it also does so after a broken
-   * connection, and after 502, 503 or 504.
+   * connection, and after 502, 503 or 504. The `TypeError` of a network failure names the instances.
    */
   async fetch(path: string, init: RequestInit = {}): Promise<Response> {
     const calledMs = this.#options.clock.monotonicMs()
     await this.#listed(init.signal ?? undefined)
     const tried: Instance[] = []
+    const outcomes: string[] = []
     for (;;) {
       init.signal?.throwIfAborted()
       const { address, instance } = this.#choose(httpAddress, tried)
@@ -106,11 +102,17 @@ export class Service {
       const url = address.replace(/\/$/, '') + path.replace(/^\/?/, '/')
       const attempt = await this.#send(instance, { url, init, calledMs })
       const isLast = tried.length === ATTEMPTS_MAX || !mayRetry(attempt, init)
+      const tell = (outcome: string | number) =>
+        outcomes.push(`"${instance.id}" at ${address} (${outcome})`)
       if (attempt.kind === 'answered') {
         if (isLast) return attempt.response
+        tell(attempt.response.status)
         // The body of an answer that is discarded may be broken too.
         await attempt.response.body?.cancel().catch(() => {})
-      } else if (isLast) throw attempt.error
+      } else {
+        tell(shortReason(attempt.error))
+        if (isLast) throw errorOf(attempt, this.name, outcomes)
+      }
     }
   }
 
@@ -148,7 +150,7 @@ export class Service {
 
   /** Makes one attempt, and reports its outcome to the balancer. */
   async #send(instance: Instance, { url, init, calledMs }: Outgoing): Promise<Attempt> {
-    const { balancer, clock, attempt: send = attemptInNode } = this.#options
+    const { balancer, clock, attempt: send } = this.#options
     const startedMs = clock.monotonicMs()
     const endTrial = balancer.trying(instance)
     const attempt = await send(url, init)
@@ -249,6 +251,20 @@ interface Outgoing {
   readonly init: RequestInit
   /** When the caller made the request, monotonic. */
   readonly calledMs: number
+}
+
+/** Keeps the type and the cause of a network error. Others, such as the reason of an abort, stay. */
+function errorOf(
+  { kind, error }: Exclude<Attempt, { kind: 'answered' }>,
+  service: string,
+  outcomes: readonly string[],
+): unknown {
+  const isOfNetwork = kind === 'unsent' || kind === 'broken'
+  if (!isOfNetwork || !isError(error) || error.name !== 'TypeError') return error
+  const tried = [...new Set(outcomes)].join(', ')
+  // Programs may look for the words of the platform, such as "fetch failed".
+  const message = `${error.message}: no instance of "${service}" served the request; tried ${tried}.`
+  return new TypeError(message, { cause: error.cause ?? error })
 }
 
 function isFailure(attempt: Attempt): boolean {

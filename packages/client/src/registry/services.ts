@@ -38,6 +38,11 @@ export class Services {
     this.#options = options
   }
 
+  /** Aborts when the watches end. */
+  get closing(): AbortSignal {
+    return this.#closing.signal
+  }
+
   get isClosed(): boolean {
     return this.#closing.signal.aborted
   }

@@ -47,13 +47,13 @@ export class Member {
 
   /** Works until the signal aborts. Rejects if the membership ends before, or does not begin. */
   async work(onJoined: () => void): Promise<void> {
-    const { clock } = this.#parts
+    const { client, clock, random, log } = this.#parts
     const { at, ttlMs, signal } = this.#options
     const waitMs = this.#joinAtMs - clock.monotonicMs()
     if (waitMs > 0 && !(await clock.sleep(waitMs, signal))) return
     const keeper = await LeaseKeeper.grant(
       { ttlMs, name: `worker ${at.group}` },
-      { ...this.#parts, signal },
+      { client, clock, random, log, signal },
     )
     // Disposing revokes the lease.
     await using _ = start(keeper)

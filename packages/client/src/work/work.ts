@@ -52,16 +52,11 @@ export interface WorkOptions {
 /** See `RollcallClient.work`. */
 export async function work(
   parts: WorkParts,
-  options: WorkOptions & { readonly group: string },
+  options: WorkOptions & { readonly group: string; readonly env?: string | undefined },
 ): Promise<void> {
   const { clock, random } = parts
-  const {
-    group,
-    run,
-    settings,
-    ttlMs = DEFAULT_TTL_MS,
-    signal = new AbortController().signal,
-  } = options
+  const { group, run, ttlMs = DEFAULT_TTL_MS, signal = new AbortController().signal } = options
+  const settings = options.settings && inEnv(options.settings, options.env)
   const { name, ...body } = options.member ?? {}
   const at = { group, member: name ?? ownName(random) }
   const log = withoutRepeats(parts.log, clock)
@@ -82,4 +77,11 @@ export async function work(
       await clock.sleep(backoff.nextMs(), signal)
     }
   }
+}
+
+/** A service without an env is that of the client, as in all its other calls. */
+function inEnv(settings: GroupSettings, env: string | undefined): GroupSettings {
+  const { source } = settings
+  if (env === undefined || !source || !('service' in source)) return settings
+  return { ...settings, source: { ...source, env: source.env ?? env } }
 }
