@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import type { RollcallClient, TlsOptions } from '@rollcall/client'
-import { invalidArgument, storedName } from '@rollcall/protocol'
+import { invalidArgument, serverUrl, storedName } from '@rollcall/protocol'
 import type { Logger } from '@rollcall/runtime'
 import type { Context, Environment } from './context.ts'
 import { parseDuration } from './durations.ts'
@@ -57,7 +57,7 @@ export function withRegistryOptions(command: Command): Command {
     .optionsGroup(GROUP)
     .option(
       '--server <URL,…>',
-      `registry nodes, tried in turn (env: ROLLCALL_SERVER, default: ${DEFAULT_SERVER})`,
+      `registry nodes as URLs or HOST:PORT, tried in turn (env: ROLLCALL_SERVER, default: ${DEFAULT_SERVER})`,
     )
     .option('--token <SECRET>', 'authenticates the client (env: ROLLCALL_TOKEN)')
     .option(
@@ -84,13 +84,14 @@ export function withClientOptions(command: Command): Command {
 /** Flags take precedence over the environment, and the environment over the defaults. */
 export function registrySettings(flags: RegistryFlags, env: Environment): RegistrySettings {
   const server = flags.server ?? setIn(env, 'ROLLCALL_SERVER') ?? DEFAULT_SERVER
+  const tls = tlsSettings(flags, env)
   return {
     servers: server
       .split(',')
-      .map((url) => url.trim())
+      .map((text) => serverUrl(text.trim(), tls))
       .filter((url) => url !== ''),
     ...tokenSettings(flags, env),
-    ...tlsSettings(flags, env),
+    ...tls,
     env: optionalName(flags.env ?? setIn(env, 'ROLLCALL_ENV')),
     zone: optionalName(flags.zone ?? setIn(env, 'ROLLCALL_ZONE')),
   }

@@ -16,6 +16,10 @@ test('a refusal names what the user of a command can type', async () => {
   expect(await said('drain web a')).toContain('choose one with --zone.')
   expect(await said('drain web b')).toContain('run "rollcall explain" to see why')
   expect(await said('instances mail')).toContain('"rollcall services" lists the services.')
+  expect(await said('cancel web b')).toContain('run "rollcall explain" to see why')
+  expect(await said('lease get 7')).toContain('"rollcall lease grant"')
+  expect(await said('kv rollback k')).toContain('"rollcall kv retention set"')
+  expect(await said('kv history k --revision 1')).toContain('"rollcall kv history"')
   expect(await said('drain web a --json')).toMatch(/"detail":".* --zone\."/)
 })
 

@@ -31,17 +31,20 @@ const COOLDOWN_MAX_MS = 86_400_000
 export function withSource(command: Command): Command {
   return command
     .option('--count <N>', 'shards named 0 to N-1', wholeNumber('--count'))
-    .option('--service <NAME>', 'a shard for each live instance of a service')
+    .option('--service <NAME>', 'a shard for each live instance of a service in --env')
     .option('--machines <NAMESPACE>', 'a shard for each machine below a namespace')
     .option('--sentinel <APP>', 'a shard for each machine of a Sentinel application; *: of all')
 }
 
-/** Returns undefined without such an option. Throws `invalid_argument` for more than one. */
-export function settingsOf(flags: SourceFlags): GroupSettings | undefined {
+/**
+ * Returns undefined without such an option. `env` is that of a service. Throws `invalid_argument`
+ * for more than one.
+ */
+export function settingsOf(flags: SourceFlags, env?: string): GroupSettings | undefined {
   const { count, service, machines, sentinel } = flags
   const sources = [
     ...(count === undefined ? [] : [{ count }]),
-    ...(service === undefined ? [] : [{ service: storedName(service) }]),
+    ...(service === undefined ? [] : [{ service: storedName(service), ...present({ env }) }]),
     ...(machines === undefined ? [] : [{ machines }]),
     ...(sentinel === undefined
       ? []

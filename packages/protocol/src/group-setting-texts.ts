@@ -66,8 +66,8 @@ function sourceText(source: ShardSource): string {
   if ('shards' in source) return `a list of ${source.shards.length} shards`
   if ('machines' in source) return `--machines ${shellWord(source.machines)}`
   if ('sentinel' in source) return `--sentinel ${shellWord(shownName(source.sentinel))}`
-  if (source.env === undefined) return `--service ${shellWord(shownName(source.service))}`
-  return `the service ${shownName(source.service)} of the env ${shownName(source.env)}`
+  const env = source.env === undefined ? '' : ` --env ${shellWord(shownName(source.env))}`
+  return `--service ${shellWord(shownName(source.service))}${env}`
 }
 
 /** The order of a list has no meaning. */

@@ -15,7 +15,12 @@ import {
   type GroupSettings,
   type GroupView,
 } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
+import {
+  connect,
+  registrySettings,
+  withClientOptions,
+  type ClientFlags,
+} from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { parseDuration } from '../durations.ts'
 import {
@@ -47,7 +52,7 @@ export function addPut(group: Command, context: CommandContext): void {
     .description('create a group, or replace all its settings')
     .argument('<name>')
   withClientOptions(withSettings(command)).action(async (name: string, flags: Flags) => {
-    const { source, ...others } = givenIn(flags)
+    const { source, ...others } = givenIn(flags, context)
     if (!source) throw invalidArgument('Say what the shards are, for example with --count 6.')
     const settings = { source, ...others, ...present({ elastic: elasticOf(flags) }) }
     await using connection = await connect(flags, context)
@@ -76,7 +81,7 @@ export function addSet(group: Command, context: CommandContext): void {
     .option('--no-affinity', 'any member may get any shard')
     .option('--no-elastic', 'ask for no number of members')
   withClientOptions(command).action(async (name: string, flags: Flags) => {
-    const given = givenIn(flags)
+    const given = givenIn(flags, context)
     if (flags.elastic === false && hasElastic(flags)) {
       throw invalidArgument('Use either --no-elastic or the options for the number of members.')
     }
@@ -116,10 +121,11 @@ function withSettings(command: Command): Command {
   return withElastic(command)
 }
 
-function givenIn(flags: Flags): Partial<GroupSettings> {
+function givenIn(flags: Flags, context: CommandContext): Partial<GroupSettings> {
   const { grace: graceMs, debounce: debounceMs } = flags
   const affinity = flags.affinity === false ? undefined : flags.affinity
-  return { ...settingsOf(flags), ...present({ affinity, graceMs, debounceMs }) }
+  const { env } = registrySettings(flags, context.env)
+  return { ...settingsOf(flags, env), ...present({ affinity, graceMs, debounceMs }) }
 }
 
 function current(groups: Groups, name: string): Promise<GroupView> {

@@ -66,7 +66,9 @@ function addGet(group: Command, context: CommandContext): void {
     const { groups } = connection.client
     const view = await groups.get(name, freshnessOf(flags))
     const shards: ShardView[] = []
-    if (flags.shards) for await (const shard of groups.everyShard(name)) shards.push(shard)
+    if (flags.shards) {
+      for await (const shard of groups.everyShard(name, freshnessOf(flags))) shards.push(shard)
+    }
     connection.print(flags.shards ? { ...view, allShards: shards } : view, () => [
       ...linesOf(view, context.io),
       ...(flags.shards ? ['', ...tableLines(SHARDS, shards.map(shardRow), context.io)] : []),

@@ -89,7 +89,9 @@ function addGet(session: Command, context: CommandContext): void {
     await using connection = await connect(flags, context)
     const { holders } = connection.client
     const view = await holders.session(id, freshnessOf(flags)).catch(withOldNode)
-    const keys = (await allOf(holders.everyKey({ session: id }))).map(({ key }) => key)
+    const keys = (await allOf(holders.everyKey({ session: id, ...freshnessOf(flags) }))).map(
+      ({ key }) => key,
+    )
     connection.print({ ...view, keys }, () => [...sentencesOf(view), ...keys])
   })
 }

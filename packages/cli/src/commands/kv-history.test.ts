@@ -8,7 +8,7 @@ test('rolls back an edit, a rollback and a delete', async () => {
   await kv('put c/a good')
   expect(await kv('history c/a')).toMatchObject({
     code: 3,
-    err: [expect.stringContaining('retention set')],
+    err: [expect.stringMatching(/It last changed at \d.*audit --name c\/a.*retention set c\/$/s)],
   })
   await kv('retention set c/')
   expect((await kv('retention list')).out[1]).toMatch(/^c\/ +10$/)
@@ -33,4 +33,28 @@ test('rolls back an edit, a rollback and a delete', async () => {
   }
   expect((await kv('retention delete c/')).code).toBe(0)
   expect((await kv('retention delete c/')).code).toBe(3)
+})
+
+test('a write in a terminal says that it has replaced a value without a history', async () => {
+  await using r = await openRegistry()
+  const said = async (line: string, input?: object) =>
+    (await r.run(line.split(' '), { isTerminal: true, input: JSON.stringify(input ?? '') })).err
+  const gone = [expect.stringMatching(/^"c\/a" has no history, .* retention set c\/$/)]
+  const remove = [{ delete: { key: 'c/a' } }]
+  for (const [line, input, note] of [
+    ['kv put c/a 2', undefined, gone],
+    ['kv delete c/a', undefined, gone],
+    ['kv delete --prefix c/', undefined, gone],
+    ['kv import', [{ key: 'c/a', value: 'Mg==' }], gone],
+    ['txn', { then: remove }, gone],
+    ['txn', { otherwise: remove }, []],
+    ['kv import --dry-run', [{ key: 'c/a', value: 'Mg==' }], []],
+    ['kv put c/a 2 --json', undefined, []],
+    ['kv put c/ new', undefined, []],
+    ['kv retention set c/', undefined, []],
+    ['kv put c/a 2', undefined, []],
+  ] as const) {
+    expect((await r.run(['kv', 'put', 'c/a', '1'])).err).toEqual([])
+    expect([line, await said(line, input)]).toEqual([line, note])
+  }
 })

@@ -5,14 +5,16 @@
  */
 
 import type { Command } from 'commander'
-import { RegistryError, type KvHistory, type KvVersion } from '@rollcall/protocol'
+import { RegistryError, shellWord, type KvHistory, type KvVersion } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
 import { heldKey, ifAnswered, warningOf } from '../held-keys.ts'
+import { historyAdvice } from '../lost-values.ts'
 import { wholeNumber } from '../numbers.ts'
 import { jsonLine, tableLines, timeText } from '../output.ts'
 import { present } from '../present.ts'
+import { localTime } from '../times.ts'
 import { base64Of } from '../value-text.ts'
 
 interface HistoryFlags extends ClientFlags, FreshnessFlags {
@@ -40,7 +42,7 @@ export function addKvHistory(kv: Command, context: CommandContext): void {
 function addHistory(kv: Command, context: CommandContext): void {
   const command = kv
     .command('history')
-    .description('list the last versions of a key, or print one')
+    .description('show when a key last changed and its last versions, or print one')
     .argument('<key>')
     .option(
       '--revision <REVISION>',
@@ -53,7 +55,11 @@ function addHistory(kv: Command, context: CommandContext): void {
     const { io } = context
     if (flags.revision === undefined) {
       const history = await client.kv.history(key, freshnessOf(flags))
-      return connection.print(history, () => tableLines(HEADINGS, rowsOf(history), io))
+      return connection.print(history, () => {
+        const table = tableLines(HEADINGS, rowsOf(history), io)
+        // A script gets one line for each version.
+        return io.isTerminal ? [...table, ...unrecordedChange(history)] : table
+      })
     }
     const { value, ...version } = await client.kv.version(key, flags.revision, freshnessOf(flags))
     if (json) io.out(jsonLine({ ...version, valueBase64: value && base64Of(value) }))
@@ -63,9 +69,12 @@ function addHistory(kv: Command, context: CommandContext): void {
   })
 }
 
-function rowsOf({ key, keeps, modRevision, versions }: KvHistory): string[][] {
+function rowsOf(history: KvHistory): string[][] {
+  const { key, keeps, modRevision, versions } = history
   if (keeps === 0) {
-    throw missing(`"${key}" has no history. Turn it on with: rollcall kv retention set PREFIX`)
+    const state = modRevision === 0 ? 'does not exist, and has' : 'has'
+    const sentences = [`"${key}" ${state} no history.`, ...unrecordedChange(history)]
+    throw missing([...sentences, historyAdvice(key)].join('\n'))
   }
   if (versions.length === 0) throw missing(`There is no key "${key}", and no version of it.`)
   return versions.map((version, index) => [
@@ -75,6 +84,18 @@ function rowsOf({ key, keeps, modRevision, versions }: KvHistory): string[][] {
     version.deleted ? '-' : String(version.bytes),
     index === 0 && modRevision > 0 ? 'current' : stateOf(version),
   ])
+}
+
+/** Says what the node knows about a last change that no version has recorded. */
+function unrecordedChange({ key, changed }: KvHistory): string[] {
+  if (!changed || changed.source === 'history') return []
+  const time = localTime(changed.at)
+  return [
+    changed.source === 'node'
+      ? `It last changed at ${time}.`
+      : `It last changed before ${time}; this node does not remember when.`,
+    `If the nodes keep an audit log, this shows who changed it: rollcall audit --name ${shellWord(key)}`,
+  ]
 }
 
 function stateOf({ deleted, hasValue }: KvVersion): string {

@@ -13,6 +13,7 @@ import { isRegistryError } from '../errors.ts'
 import { warnOfHeldKeys } from '../held-keys.ts'
 import { readInputFile } from '../input-file.ts'
 import { commonFolder, demandNoProblems, parseKeyFile, type FileKey } from '../key-file.ts'
+import { noteOfLostValues } from '../lost-values.ts'
 import { jsonLine } from '../output.ts'
 import { present } from '../present.ts'
 import { keyCount } from './kv-export.ts'
@@ -68,6 +69,7 @@ async function runImport(flags: Flags, context: CommandContext): Promise<void> {
   const writes = await differences(connection.client, keys, name)
   const puts = writes.flatMap(({ key, isNew }) => (isNew ? [] : { key, does: 'put' as const }))
   await warnOfHeldKeys(connection.client, puts, context)
+  const note = await noteOfLostValues(connection, dryRun ? [] : puts, context)
   const batches = batchesOf(writes)
   if (dryRun || batches.length > 1)
     for (const batch of batches) await rehearse(connection.client, batch).catch(withOldNode)
@@ -89,6 +91,7 @@ async function runImport(flags: Flags, context: CommandContext): Promise<void> {
   out(
     `${create} ${keyCount(created.length)} and ${change} ${changed.length}; ${unchanged} unchanged.`,
   )
+  note()
 }
 
 async function differences(

@@ -6,6 +6,7 @@
 
 import type { Command } from 'commander'
 import type { KvPutEvent, KvWatchEvent } from '@rollcall/client'
+import { invalidArgument } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { wholeNumber } from '../numbers.ts'
@@ -20,14 +21,18 @@ interface Flags extends ClientFlags {
 export function addKvWatch(kv: Command, context: CommandContext): void {
   const command = kv
     .command('watch')
-    .description('print keys, then each change, until interrupted')
+    .description('print a key or all with a prefix, then each change, until interrupted')
+    .argument('[key]', 'only this key, which need not exist')
     .option('--prefix <PREFIX>', 'only keys that start with PREFIX')
     .option('--from <REVISION>', 'only changes after this revision', wholeNumber('--from'))
-  withClientOptions(command).action(async (flags: Flags) => {
+  withClientOptions(command).action(async (key: string | undefined, flags: Flags) => {
+    if (key === '' || (key !== undefined && flags.prefix !== undefined)) {
+      throw invalidArgument('Name one key, or use --prefix without a key.')
+    }
     await using connection = await connect(flags, context)
     using lifetime = context.openLifetime()
     const { prefix, from } = flags
-    const query = { ...present({ prefix, from }), signal: lifetime.signal }
+    const query = { ...present({ key, prefix, from }), signal: lifetime.signal }
     for await (const event of connection.client.kv.watch(query)) {
       connection.print(jsonOf(event), () => linesOf(event))
     }

@@ -116,6 +116,7 @@ test.each([
   [['kv', 'put', 'a', 'b', '--if-revision', 'x'], '--if-revision must be a whole number, not "x".'],
   [['kv', 'put', 'a', 'b', '--lease', '0'], 'The id of a lease must be greater than 0.'],
   [['kv', 'delete'], /^Name one key/],
+  [['kv', 'watch', 'a', '--prefix', 'b'], /^Name one key/],
   [['kv', 'delete', 'a', '--prefix', 'b'], /^Name one key/],
 ])('%j is wrong usage', async (argv, sentence) => {
   const { code, err } = await run(argv)
@@ -125,4 +126,16 @@ test.each([
 test('rejects a value that is too large before sending it', async () => {
   const { code, err } = await run(['kv', 'put', 'a'], { input: Buffer.alloc(2 ** 20 + 1) })
   expect([code, err]).toEqual([1, [expect.stringContaining('bytes of input is 1048576')]])
+})
+
+test('watch of one key omits those that start with it, at a server given as HOST:PORT', async () => {
+  await using r = await openRegistry()
+  await r.run(['kv', 'put', 'a.bak', 'x'])
+  const env = { ROLLCALL_SERVER: new URL(r.url).host }
+  const watching = r.begin(['kv', 'watch', 'a'], { env })
+  await until('the snapshot came', () => watching.out[0])
+  for (const key of ['a.bak', 'a']) await r.run(['kv', 'put', key, 'y'])
+  await until('the change came', () => watching.out[1])
+  watching.stop()
+  expect([await watching.code, watching.out]).toEqual([0, ['* all at revision 1', '+ a 3 "y"']])
 })

@@ -7,10 +7,11 @@
 import type { Command } from 'commander'
 import type { ListedKey } from '@rollcall/client'
 import { LIMITS, RegistryError, invalidArgument } from '@rollcall/protocol'
-import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
+import { connect, withClientOptions, type ClientFlags, type Connection } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
-import { heldKey, heldSentence, ifAnswered, warnOfHeldKeys } from '../held-keys.ts'
+import { heldKey, heldSentence, ifAnswered, warnOfHeldKeys, type KeyWrite } from '../held-keys.ts'
+import { noteOfLostValues } from '../lost-values.ts'
 import { leaseId, wholeNumber } from '../numbers.ts'
 import { jsonLine, tableLines, withUsed } from '../output.ts'
 import { present } from '../present.ts'
@@ -86,10 +87,11 @@ function addPut(kv: Command, context: CommandContext): void {
       const value = text ?? (await context.readInput(LIMITS.kvValueMaxBytes))
       await using connection = await connect(flags, context)
       const { ifRevision, lease } = flags
-      await warnOfHeldKeys(connection.client, [{ key, does: 'put' }], context)
+      const note = await beforeWrite(connection, { key, does: 'put' }, context)
       const answer = await connection.client.kv.put(key, value, present({ ifRevision, lease }))
       const done = answer.created ? 'Created' : 'Changed'
       connection.print(answer, `${done} ${key} at revision ${answer.modRevision}.`)
+      note()
     },
   )
 }
@@ -118,10 +120,11 @@ function addDelete(kv: Command, context: CommandContext): void {
 async function deleteKey(key: string, flags: DeleteFlags, context: CommandContext): Promise<void> {
   await using connection = await connect(flags, context)
   const { ifRevision } = flags
-  await warnOfHeldKeys(connection.client, [{ key, does: 'delete' }], context)
+  const note = await beforeWrite(connection, { key, does: 'delete' }, context)
   const { deleted, revision } = await connection.client.kv.delete(key, present({ ifRevision }))
   if (!deleted) throw keyNotFound(key)
   connection.print({ deleted: 1, revision }, `Deleted ${key}.`)
+  note()
 }
 
 async function deletePrefix(
@@ -130,10 +133,21 @@ async function deletePrefix(
   context: CommandContext,
 ): Promise<void> {
   await using connection = await connect(flags, context)
-  await warnOfHeldKeys(connection.client, [{ key: prefix, does: 'deletePrefix' }], context)
+  const note = await beforeWrite(connection, { key: prefix, does: 'deletePrefix' }, context)
   const answer = await connection.client.kv.deletePrefix(prefix)
   const count = answer.deleted === 1 ? '1 key' : `${answer.deleted} keys`
   connection.print(answer, `Deleted ${count}.`)
+  note()
+}
+
+/** Returns the function to call after the write. */
+async function beforeWrite(
+  connection: Connection,
+  write: KeyWrite,
+  context: CommandContext,
+): Promise<() => void> {
+  await warnOfHeldKeys(connection.client, [write], context)
+  return await noteOfLostValues(connection, [write], context)
 }
 
 function addList(kv: Command, context: CommandContext): void {

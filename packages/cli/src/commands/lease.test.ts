@@ -29,7 +29,7 @@ test('renews leases and reports missing ones', async () => {
   await r.t.catalog.clock.advance(4_000)
   const both = await r.run(['lease', 'keepalive', id, '4711'])
   expect(both).toMatchObject({ code: 3, out: [`Lease ${id} lives for another 5 s.`] })
-  expect(both.err).toEqual(['There is no lease 4711; grant a new one.'])
+  expect(both.err).toEqual(['There is no lease 4711; run "rollcall lease grant" for a new one.'])
 })
 
 test('revokes a lease with its keys', async () => {

@@ -142,6 +142,6 @@ function parseTtl(text: string): number {
 }
 
 function leasesNotFound(ids: readonly number[]): RegistryError {
-  const message = `There is no lease ${ids.join(', ')}; grant a new one.`
+  const message = `There is no lease ${ids.join(', ')}; run "rollcall lease grant" for a new one.`
   return new RegistryError('lease_not_found', message, { details: { ids } })
 }

@@ -12,6 +12,7 @@ import type { CommandContext } from '../context.ts'
 import { EXIT } from '../errors.ts'
 import { warnOfHeldKeys, type KeyWrite } from '../held-keys.ts'
 import { readInputFile } from '../input-file.ts'
+import { noteOfLostValues } from '../lost-values.ts'
 import { parseTxn } from '../txn-input.ts'
 import { base64Of, valueText } from '../value-text.ts'
 
@@ -47,9 +48,14 @@ export function addTxn(program: Command, context: CommandContext): void {
     await using connection = await connect(flags, context)
     const operations = [...(txn.then ?? []), ...(txn.otherwise ?? [])]
     await warnOfHeldKeys(connection.client, operations.flatMap(writeOf), context)
+    const noteOf = (branch: readonly TxnOperation[] = []) =>
+      noteOfLostValues(connection, branch.flatMap(writeOf), context)
+    const [ifDone, ifNot] = [await noteOf(txn.then), await noteOf(txn.otherwise)]
     const answer = await connection.client.txn(txn)
     connection.print({ ...answer, results: answer.results.map(wireOf) }, () => linesOf(answer))
-    if (!answer.succeeded) context.exitWith(EXIT.failed)
+    if (answer.succeeded) return ifDone()
+    ifNot()
+    context.exitWith(EXIT.failed)
   })
 }
 

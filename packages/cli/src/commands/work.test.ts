@@ -83,3 +83,23 @@ test('creates an elastic group', async () => {
   await worker.code
   expect(settings).toMatchObject({ elastic: { shardsPerMember: 2, min: 1, max: 3 } })
 })
+
+test('--service means the service in the env of the command', async () => {
+  await using s = await openRegistryWithOutput()
+  const source = async () =>
+    ((await s.t.api('GET /groups/g')).body['settings'] as { source: object } | undefined)?.source
+  const worker = s.begin('work g --service orders --env staging -- true'.split(' '))
+  expect(await until('it exists', source)).toEqual({ service: 'orders', env: 'staging' })
+  worker.signal('SIGTERM')
+  await worker.code
+  expect(worker.err).toEqual([])
+
+  const env = { ROLLCALL_ENV: 'test' }
+  const kept = await s.run('group set g --grace 1s --env test'.split(' '))
+  expect([kept.text, kept.err]).toEqual([
+    expect.stringContaining('--service orders --env staging,'),
+    [expect.stringMatching(/^--env has no effect without --service/)],
+  ])
+  await s.run('group set g --service web'.split(' '), { env })
+  expect(await source()).toEqual({ service: 'web', env: 'test' })
+})

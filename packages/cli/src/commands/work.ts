@@ -46,7 +46,8 @@ When its shard goes to another member, it is stopped; the other member begins on
 ${HELD_HELP}
 
 If the group does not exist, --count, --service, --machines or --sentinel creates it, with
---shards-per-member and the other options for its number of members.`
+--shards-per-member and the other options for its number of members. All envs share a group, so
+give the group of each env a name of its own.`
 
 export function addWork(program: Command, context: CommandContext): void {
   const command = program

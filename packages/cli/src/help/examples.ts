@@ -80,7 +80,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'kv put': ['rollcall kv put config/web/limit 100', 'rollcall kv put config/web/logo < logo.png'],
   'kv delete': ['rollcall kv delete config/web/limit', 'rollcall kv delete --prefix config/web/'],
   'kv list': ['rollcall kv list --prefix config/'],
-  'kv watch': ['rollcall kv watch --prefix config/'],
+  'kv watch': ['rollcall kv watch --prefix config/', 'rollcall kv watch config/billing.json'],
   'kv history': ['rollcall kv history config/web/limit'],
   'kv rollback': ['rollcall kv rollback config/web/limit'],
   'kv retention set': ['rollcall kv retention set config/ --versions 20'],

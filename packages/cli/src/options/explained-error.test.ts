@@ -15,7 +15,7 @@ test.each([
   [`services --env ${LONG}`, /^--env must be /],
   [`instances a --zone ${LONG}`, /^--zone must be /],
   ['ns create a/B', /^The argument <path> must be .*, not "B"\.$/],
-  ['locks --server 127.0.0.1:1', /^--server: .* must be a URL /],
+  ['locks --server ftp://127.0.0.1:1', /^--server: .* must be a URL /],
   ['locks --token é', /^--token: /],
   [`drain ${LONG} c`, /^The argument <service> must be /],
   ['work g --count 1 --weight 0 -- true', /^--weight/],

@@ -12,7 +12,7 @@ import { setIn, type RegistryFlags } from '../client-options.ts'
 import { commandsBelow } from '../command-path.ts'
 import type { Environment } from '../context.ts'
 import { unitWarning } from '../durations.ts'
-import { placeWarning } from './place-options.ts'
+import { placeWarning, sourceWarning } from './place-options.ts'
 
 /** One occurrence of an option on the command line. A switch has no text. */
 interface Given {
@@ -49,6 +49,7 @@ function warningOf(command: Command, one: Given, later: readonly Given[]): strin
   const { option, text = '' } = one
   return (
     placeWarning(command, option) ??
+    sourceWarning(command, option) ??
     later.map((other) => overrideWarning(one, other)).find((warning) => warning !== undefined) ??
     (option.flags.endsWith('<DURATION>') ? unitWarning(text, `--${option.name()} `) : undefined)
   )

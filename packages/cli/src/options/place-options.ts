@@ -16,13 +16,14 @@ interface PlaceOption {
 
 const OF_INSTANCES = 'agent register cancel drain undrain instances watch explain'.split(' ')
 
-const OF_GROUPS = 'all envs share a group, and --service means a service in the env of the node'
+/** They use `--env` only for the service whose instances are the shards of a group. */
+const OF_SOURCES = ['work', 'group put', 'group set']
 
 const OF_MIRRORS = 'Eureka and Consul use the env and the zone of the node'
 
 const PLACE_OPTIONS: Readonly<Record<string, PlaceOption>> = {
   env: {
-    commands: [...OF_INSTANCES, 'services', 'protection'],
+    commands: [...OF_INSTANCES, ...OF_SOURCES, 'services', 'protection'],
     reason: 'envs separate only services; keys, locks, groups and all else are shared',
   },
   zone: { commands: OF_INSTANCES, reason: 'zones select only the instances of a service' },
@@ -34,8 +35,12 @@ export function placeWarning(command: Command, option: Option): string | undefin
   const path = commandPath(command)
   if (place === undefined || place.commands.includes(path)) return undefined
   if (path === 'mirror') return `--${option.name()} has no effect on "mirror": ${OF_MIRRORS}.`
-  const hasSource =
-    option.name() === 'env' && command.options.some(({ long }) => long === '--service')
-  const reason = hasSource ? OF_GROUPS : place.reason
-  return `--${option.name()} has no effect on "${path}": ${reason}.`
+  return `--${option.name()} has no effect on "${path}": ${place.reason}.`
+}
+
+/** Returns the warning for `--env` on a command that uses it only together with `--service`. */
+export function sourceWarning(command: Command, option: Option): string | undefined {
+  if (option.name() !== 'env' || !OF_SOURCES.includes(commandPath(command))) return undefined
+  if (command.getOptionValue('service') !== undefined) return undefined
+  return '--env has no effect without --service: all envs share a group, and its settings name the env of its service.'
 }
