@@ -126,7 +126,7 @@ export class Setting<T = unknown> implements Disposable {
     limit.limit(clock, timeoutMs, late)
     const read = new Promise<void>((resolve, reject) => {
       this.#follow(resolve).catch((error: unknown) => {
-        if (!this.#isOpen) return reject(error as Error)
+        if (!this.#isOpen) return reject(error)
         log.error({ key: this.key, reason: reasonIn(error) }, 'cannot follow a setting')
       })
     })
