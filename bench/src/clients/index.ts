@@ -29,6 +29,7 @@ import { grpcCall } from '../tools/grpc-call.ts'
 import { runH2load, SHAPES, type Shape } from '../tools/h2load.ts'
 import { residentMiB } from '../tools/resident-memory.ts'
 import { callScenarios } from './calls.ts'
+import { consumerScenarios } from './consumers.ts'
 import { ask, compare, median, underWrk } from './contest.ts'
 import { INSTANCE, jsonCall, registration, sendEach, startNode, TTL_MS } from './node.ts'
 import { securedScenarios } from './secured.ts'
@@ -44,6 +45,7 @@ const AT_REST_AFTER_MS = 2_000
 export const clientScenarios: readonly Scenario[] = [
   ...callScenarios,
   ...securedScenarios,
+  ...consumerScenarios,
   { name: 'put', about: 'durable puts through the SDK, and through a client of etcd', run: put },
   { name: 'keep-alive', about: 'one keep-alive of a lease in each request', run: keepAlive },
   { name: 'lapse', about: '100,000 instances lapse at once', run: lapse },

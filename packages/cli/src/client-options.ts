@@ -126,7 +126,10 @@ export async function connect(flags: ClientFlags, { io, env }: Context): Promise
   const log = lineLog(io, { json })
   const timeoutMs = timeoutOf(flags, env)
   const { RollcallClient } = await import('@rollcall/client')
-  const client = new RollcallClient({ servers, log, ...present({ ...who, timeoutMs }) })
+  // A person who looks at a service does not depend on it. A script can say that it does.
+  const consumer = setIn(env, 'ROLLCALL_CONSUMER')
+  const options = present({ ...who, timeoutMs, consumer, observer: consumer === undefined })
+  const client = new RollcallClient({ servers, log, ...options })
   const print = printer(json, io.out)
   return { client, json, print, log, [Symbol.asyncDispose]: () => client.close() }
 }

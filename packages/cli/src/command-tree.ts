@@ -12,6 +12,7 @@ import { addBackup } from './commands/backup.ts'
 import { addCancel } from './commands/cancel.ts'
 import { addCert } from './commands/cert.ts'
 import { addCompletion } from './commands/completion.ts'
+import { addConsumers, addDependencies } from './commands/consumers.ts'
 import { addDoctor } from './commands/doctor.ts'
 import { addDrain } from './commands/drain.ts'
 import { addExplain } from './commands/explain.ts'
@@ -62,6 +63,8 @@ const TOPICS: Readonly<Record<string, readonly AddCommand[]>> = {
     addInstances,
     addWatch,
     addExplain,
+    addConsumers,
+    addDependencies,
     addDrain,
     addProtection,
     addCancel,

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { NO_CONSUMER } from '@rollcall/protocol'
 import {
   silentLog,
   systemRandom,
@@ -27,6 +28,10 @@ export interface CommonOptions {
    * The default zone of all calls. Absent: that of the node, and all zones for lists and watches.
    */
   readonly zone?: string
+  /** The service to which this client belongs, for the lists of consumers. */
+  readonly consumer?: string
+  /** True for a tool that only shows or copies what it reads. The lists of consumers omit it. */
+  readonly observer?: boolean
   /** How long to wait for the response of one server, default 10 s. Long polls add their wait. */
   readonly timeoutMs?: number
   readonly clock?: Clock
@@ -55,5 +60,14 @@ export function partsOf(
   const log = withoutRepeats(options.log ?? silentLog, clock)
   const sender = createSender({ timeoutMs, clock, log })
   const transport = new HttpTransport({ sender, servers, token, timeoutMs, clock, random, log })
+  transport.consumer = options.observer ? NO_CONSUMER : consumerText(options.consumer, options.env)
   return { transport, clock, random, log }
+}
+
+/** Returns a service in the form of `HEADERS.consumer`. */
+export function consumerText(
+  service: string | undefined,
+  env: string | undefined,
+): string | undefined {
+  return service && (env ? [service, env] : [service]).map(encodeURIComponent).join('@')
 }

@@ -14,6 +14,7 @@ import { Duties } from './coordination/duties.ts'
 import { lead, type LeadOptions, type OwnLead } from './coordination/lead.ts'
 import { Calls } from './http/calls.ts'
 import type { WatchOptions } from './http/reconnecting.ts'
+import { OwnServices } from './own-services.ts'
 import { Sentinel } from './sentinel.ts'
 import { TLS_OPTIONS, type TlsOptions } from './http/tls-options.ts'
 import { followTokenFile } from './http/token-file.ts'
@@ -44,6 +45,8 @@ const OPTIONS: KnownOf<ClientOptions> = only(
   'tokenFile',
   'env',
   'zone',
+  'consumer',
+  'observer',
   'timeoutMs',
   ...TLS_OPTIONS,
   'clock',
@@ -69,6 +72,8 @@ export class RollcallClient extends CommonClient {
   readonly backups: Backups
   /** The applications of Alibaba Sentinel. */
   readonly sentinel: Sentinel
+  /** @internal */
+  readonly ownServices: OwnServices
   readonly #parts: WatchOptions
   readonly #duties: Duties
   readonly #env: string | undefined
@@ -88,6 +93,7 @@ export class RollcallClient extends CommonClient {
     super(options, parts)
     this.backups = new Backups(parts)
     this.sentinel = new Sentinel(new Calls(parts))
+    this.ownServices = new OwnServices(parts.transport)
     this.#parts = parts
     this.#duties = new Duties(parts)
     this.#env = options.env

@@ -22,6 +22,8 @@ import {
   type RegisterBody,
   type RegistrationItem,
   type RegistrationsAnswer,
+  type ServiceConsumers,
+  type ServiceDependencies,
   type ServiceList,
   type ServiceSummary,
   type ServiceTimeline,
@@ -224,6 +226,24 @@ export class CommonClient implements AsyncDisposable {
     const { env = this.#env, at, since } = query
     const request = { params: { service }, query: { env, at, since } }
     return (await this.#calls.send('GET /services/{service}/timeline', request)).body
+  }
+
+  /** Lists who watches a service, or has looked it up in the last day. Needs the right to write it. */
+  async consumers(
+    service: string,
+    { env = this.#env, limit }: { env?: string; limit?: number } = {},
+  ): Promise<ServiceConsumers> {
+    const request = { params: { service }, query: { env, limit } }
+    return (await this.#calls.send('GET /services/{service}/consumers', request)).body
+  }
+
+  /** Lists the services that a service watches, or has looked up in the last day. */
+  async dependencies(
+    service: string,
+    { env = this.#env }: { env?: string } = {},
+  ): Promise<ServiceDependencies> {
+    const request = { params: { service }, query: { env } }
+    return (await this.#calls.send('GET /services/{service}/dependencies', request)).body
   }
 
   /** Ends, forbids or allows the protection of a service. */

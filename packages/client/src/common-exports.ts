@@ -6,6 +6,7 @@
 
 export { RegistryError, hasCode } from '@rollcall/protocol'
 export type {
+  Consumer,
   ErrorCode,
   Explanation,
   HeldKey,
@@ -15,6 +16,7 @@ export type {
   InstanceCheck,
   InstanceStatus,
   KeySession,
+  KeyWatchers,
   Namespace,
   NamespacePatch,
   NamespaceTree,
@@ -28,6 +30,8 @@ export type {
   ResourceType,
   SearchCondition,
   SearchHit,
+  ServiceConsumers,
+  ServiceDependencies,
   ServiceSummary,
   ServiceView,
   SessionView,

@@ -5,6 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { ConsumerSummary } from './consumers.ts'
 import { Instance } from './instance.ts'
 
 export const VERDICTS = [
@@ -67,6 +68,11 @@ export const Explanation = Type.Object({
     Type.Array(SimilarName, {
       description:
         'For an unknown name: up to 5 visible ones that differ in letter case, in `-`, `_` and `.`, or by one typing error, the closest first.',
+    }),
+  ),
+  askedBy: Type.Optional(
+    Type.Object(ConsumerSummary.properties, {
+      description: 'The consumers of a service without an instance up, for those who may write it.',
     }),
   ),
   history: Type.Array(HistoryEvent, { description: 'Up to 64 events, oldest first.' }),

@@ -34,7 +34,15 @@ export const HEADERS = {
   zone: 'x-rollcall-zone',
   /** In watches: the client handles a 503 itself, which a browser's `EventSource` does not. */
   client: 'x-rollcall-client',
+  /** In requests: the services of the caller, as `NAME` or `NAME@ENV` with commas, or `NO_CONSUMER`. */
+  consumer: 'x-rollcall-consumer',
 } as const
+
+/** In `HEADERS.consumer`: the caller only shows or copies what it reads. */
+export const NO_CONSUMER = '(none)'
+
+/** A node ignores a longer `HEADERS.consumer`. */
+export const CONSUMER_MAX_LENGTH = 512
 
 /** The base of the native API. */
 export const API_BASE = '/registry/v1'

@@ -8,7 +8,10 @@ export { AREAS, LEVELS, type AccessRule, type Area, type Level } from './access.
 export { AgentRuleList } from './agent-rule-list.ts'
 export { Policy, Rights, type Decision, type Need } from './rights.ts'
 export { Identity } from './whoami.ts'
-export { API_BASE, BACKUP_TYPE, HEADERS } from './headers.ts'
+export { API_BASE, BACKUP_TYPE, CONSUMER_MAX_LENGTH, HEADERS, NO_CONSUMER } from './headers.ts'
+export { Consumer, ConsumerSummary, Coverage, KeyWatchers, Neighbour } from './consumers.ts'
+export { ServiceConsumers, ServiceDependencies } from './consumers.ts'
+export { consumersText } from './consumers-text.ts'
 export { RestoreAnswer, RestoreStatus, SubtreeChange } from './backup.ts'
 export { restoreEffects, restoreWarnings, STALE_BACKUP } from './restore-text.ts'
 export {

@@ -8,6 +8,7 @@ import type { Command } from 'commander'
 import { shownName, storedName } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
+import { warnIfLast } from '../last-instance.ts'
 import { withSuggestion } from '../similar-names.ts'
 
 const HELP = `
@@ -31,5 +32,6 @@ export function addCancel(program: Command, context: CommandContext): void {
       { cancelled: { service, id } },
       `Cancelled ${shownName(service)} ${shownName(id)}.`,
     )
+    await warnIfLast(connection, service, context)
   })
 }

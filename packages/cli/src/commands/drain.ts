@@ -8,6 +8,7 @@ import type { Command } from 'commander'
 import { storedName, withShownNames, type Instance } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
+import { warnIfLast } from '../last-instance.ts'
 import { withSuggestion } from '../similar-names.ts'
 
 const HELP = `
@@ -39,6 +40,7 @@ function addKind(program: Command, kind: keyof typeof KINDS, context: CommandCon
         .patch({ service, id }, { statusOverride })
         .catch(withSuggestion(connection, { service, id }))
       connection.print(instance, withShownNames(sentence(instance)))
+      if (kind === 'drain') await warnIfLast(connection, service, context)
     },
   )
 }

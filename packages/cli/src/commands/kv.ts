@@ -17,6 +17,7 @@ import { jsonLine, tableLines, withUsed } from '../output.ts'
 import { present } from '../present.ts'
 import { base64Of } from '../value-text.ts'
 import { addKvHistory } from './kv-history.ts'
+import { addKvWatchers } from './consumers.ts'
 import { addKvExport } from './kv-export.ts'
 import { addKvImport } from './kv-import.ts'
 import { addKvWatch } from './kv-watch.ts'
@@ -45,6 +46,7 @@ export function addKv(program: Command, context: CommandContext): void {
   addDelete(kv, context)
   addList(kv, context)
   addKvWatch(kv, context)
+  addKvWatchers(kv, context)
   addKvHistory(kv, context)
   addKvExport(kv, context)
   addKvImport(kv, context)

@@ -7,7 +7,7 @@
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
 import { shortReason, type HttpRequest, type Sender } from '@rollcall/client/http'
-import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { HEADERS, invalidArgument, NO_CONSUMER, RegistryError } from '@rollcall/protocol'
 import { LinkedSignal, reasonOf, type Clock } from '@rollcall/runtime'
 import { inCommandTerms } from '../command-terms.ts'
 import { isRegistryError } from '../errors.ts'
@@ -137,6 +137,7 @@ export class Endpoint {
         ...headers,
         accept: 'application/json',
         'accept-encoding': 'gzip',
+        [HEADERS.consumer]: NO_CONSUMER,
         ...(body && { 'content-type': 'application/json' }),
       },
       body: body ? JSON.stringify(body) : null,

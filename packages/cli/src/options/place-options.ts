@@ -23,7 +23,14 @@ const OF_MIRRORS = 'Eureka and Consul use the env and the zone of the node'
 
 const PLACE_OPTIONS: Readonly<Record<string, PlaceOption>> = {
   env: {
-    commands: [...OF_INSTANCES, ...OF_SOURCES, 'services', 'protection'],
+    commands: [
+      ...OF_INSTANCES,
+      ...OF_SOURCES,
+      'services',
+      'protection',
+      'consumers',
+      'dependencies',
+    ],
     reason: 'envs separate only services; keys, locks, groups and all else are shared',
   },
   zone: { commands: OF_INSTANCES, reason: 'zones select only the instances of a service' },

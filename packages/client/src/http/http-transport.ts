@@ -8,7 +8,7 @@
  * @module
  */
 
-import { RegistryError, invalidArgument } from '@rollcall/protocol'
+import { HEADERS, RegistryError, invalidArgument } from '@rollcall/protocol'
 import { LinkedSignal, reasonOf, type Clock, type Logger, type Random } from '@rollcall/runtime'
 import { BYTES_TYPE, answerOf, unexpectedResponse, type Answer } from './answers.ts'
 import { askAgain } from './lost-answers.ts'
@@ -65,6 +65,10 @@ export interface OpenStream {
 }
 
 export class HttpTransport {
+  /** The value of `HEADERS.consumer` in reads. */
+  consumer: string | undefined
+  /** Aborts when `consumer` has changed, so that watches connect again. */
+  renamed?: AbortSignal
   readonly #options: HttpTransportOptions
   readonly #servers: Servers
   readonly #closing = new AbortController()
@@ -232,6 +236,7 @@ export class HttpTransport {
     const body = bodyOf(call)
     const headers: Record<string, string> = {}
     if (token !== undefined) headers['authorization'] = `Bearer ${token}`
+    if (this.consumer && call.method === 'GET') headers[HEADERS.consumer] = this.consumer
     if (body !== null) headers['content-type'] = call.bytes ? BYTES_TYPE : 'application/json'
     const request = sender.send({
       origin: server.origin,

@@ -67,20 +67,25 @@ export async function* follow<Event>(
   const stop = new LinkedSignal(until, transport.closing)
   const backoff = new Backoff({ firstMs: RECONNECT_FIRST_MS, maxMs: RECONNECT_MAX_MS, random })
   try {
-    do {
+    for (;;) {
+      const own = new LinkedSignal(stop.signal, transport.renamed)
       try {
-        for await (const event of connection(options, feed, stop.signal)) {
+        for await (const event of connection(options, feed, own.signal)) {
           backoff.reset()
           if (event !== undefined) yield event
         }
       } catch (error) {
         if (stop.signal.aborted) return
+        if (own.signal.aborted) continue
         if (!isWorthRetrying(error, feed)) throw error
         const reason = error instanceof Error ? error.message : String(error)
         log.warn({ reason }, 'lost the connection of a watch, reconnecting')
+      } finally {
+        own.release()
       }
       if (feed.disconnected) yield feed.disconnected
-    } while (await clock.sleep(backoff.nextMs(), stop.signal))
+      if (!(await clock.sleep(backoff.nextMs(), stop.signal))) return
+    }
   } finally {
     stop.release()
   }

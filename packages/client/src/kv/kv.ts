@@ -5,7 +5,7 @@
  */
 
 import { HEADERS, RegistryError, type KeySession, type KvHistory } from '@rollcall/protocol'
-import type { KvEntry as SentEntry, KvPutAnswer, KvVersion } from '@rollcall/protocol'
+import type { KeyWatchers, KvEntry as SentEntry, KvPutAnswer, KvVersion } from '@rollcall/protocol'
 import { deletion, unlessAbsent, type Deleted } from '../catalog/absence.ts'
 import { numberIn, revisionOf } from '../catalog/catalog-calls.ts'
 import type { ReadOptions, WriteOptions } from '../catalog/catalog-calls.ts'
@@ -140,6 +140,12 @@ export class Kv {
   /** Reads when a key last changed, and its last versions, the newest first, without their values. */
   async history(key: string, options: ReadOptions = {}): Promise<KvHistory> {
     return (await this.#calls.read('GET /kv-history/{key}', { params: { key } }, options)).body
+  }
+
+  /** Lists who watches a key, or has done so in the last day. Needs the right to write it. */
+  async watchers(key: string, { limit }: { limit?: number } = {}): Promise<KeyWatchers> {
+    return (await this.#calls.send('GET /kv-watchers/{key}', { params: { key }, query: { limit } }))
+      .body
   }
 
   /** Reads one version of a key. Throws `key_not_found` if the history does not have it. */

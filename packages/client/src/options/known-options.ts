@@ -36,6 +36,8 @@ export const COMMON_CALLS: Table<CommonClient> = {
   // Programs pass an instance, with all its fields.
   explain: [_],
   timeline: [_, only('env', 'at', 'since')],
+  consumers: [_, only('env', 'limit')],
+  dependencies: [_, only('env')],
   protect: [_, _, only('env')],
   txn: [only('compares', 'then', 'otherwise'), WRITE],
   search: [only(...SEARCH, ...PAGE)],
@@ -54,6 +56,7 @@ const KV: Table<Client['kv']> = {
   list: [only(...KEYS, ...PAGE, 'separator')],
   every: [only(...KEYS)],
   history: [_, READ],
+  watchers: [_, only('limit')],
   version: [_, _, READ],
   rollback: [_, only('to', 'ifRevision', 'signal')],
   watch: [only('key', 'prefix', 'from', 'signal')],

@@ -13,6 +13,8 @@ export interface CommonConnectOptions extends Where {
   readonly server?: string | readonly string[]
   /** Required if the registry has a token. */
   readonly token?: string
+  /** The service of this program in the lists of consumers. Default: those that it registers. */
+  readonly consumer?: string
   /** How long a call waits for an answer, default 10 s. */
   readonly timeoutMs?: number
   /** `pick()` also uses other zones while less than this share of the own zone is usable, default 0.5. */
@@ -26,6 +28,7 @@ const OPTIONS = [
   'token',
   'env',
   'zone',
+  'consumer',
   'spillBelow',
   'timeoutMs',
   'log',

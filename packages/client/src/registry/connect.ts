@@ -41,6 +41,7 @@ export function connect(given: ConnectOptions | string | readonly string[] = {})
   const token = options.token ?? (options.tokenFile === undefined ? setting('TOKEN') : undefined)
   const env = options.env ?? setting('ENV')
   const zone = options.zone ?? setting('ZONE')
+  const consumer = options.consumer ?? setting('CONSUMER')
   const tls = {
     ca: options.ca ?? setting('CA'),
     clientCert: options.clientCert ?? setting('CLIENT_CERT'),
@@ -56,6 +57,7 @@ export function connect(given: ConnectOptions | string | readonly string[] = {})
     ...tls,
     ...(server !== undefined && { servers }),
     ...(token !== undefined && { token }),
+    ...(consumer !== undefined && { consumer }),
     ...(env !== undefined && { env }),
   })
   return new Registry({

@@ -58,7 +58,11 @@ export class Registry implements AsyncDisposable {
    */
   async register(service: string, options: RegisterOptions): Promise<Registered> {
     this.#begin()
-    return await this.#registered.add(service, { ...defined(this.#parts), ...options })
+    const all = { ...defined(this.#parts), ...options }
+    const registered = await this.#registered.add(service, all)
+    // A persistent instance is usually another program, such as a database.
+    if (all.persistent !== true) this.client.ownServices.add(service, all.env)
+    return registered
   }
 
   /** Follows a service. Services with the same filters share their connections. */

@@ -1,8 +1,9 @@
 import { Type } from 'typebox'
+import { KeyWatchers } from '../consumers.ts'
 import { Key, KvDeleted, KvHistory, KvList, KvPutAnswer, KvRetention } from '../kv.ts'
 import { KvRetentionBody, KvRetentionRule, LeaseId, Revision } from '../kv.ts'
 import { TxnAnswer, TxnBody } from '../txn.ts'
-import { FRESHNESS, PAGING, switchFor, waitFor } from './parameters.ts'
+import { CallersLimit, FRESHNESS, PAGING, switchFor, waitFor } from './parameters.ts'
 import { media, type Routes } from './route.ts'
 
 const OF_KEY = { params: { key: Key }, rest: 'key' }
@@ -142,6 +143,16 @@ A [long poll](#long-poll-of-keys) wakes for every change below the prefix, whate
     },
     answers: { 200: KvHistory },
     errors: ['key_not_found'],
+    example: { path },
+  },
+  'GET /kv-watchers/{key}': {
+    id: 'listKeyWatchers',
+    summary: 'Who watches a key or a prefix of it, or has done so in the last day',
+    description: 'The node asks all nodes of its cluster. Reads that do not wait are not counted.',
+    needs: 'write keys',
+    ...OF_KEY,
+    query: { limit: CallersLimit },
+    answers: { 200: KeyWatchers },
     example: { path },
   },
   'PUT /kv-retention': {

@@ -23,6 +23,11 @@ export const PAGING = {
   cursor: Type.Optional(Type.String({ minLength: 1, maxLength: 8_192 })),
 }
 
+/** Of the lists of consumers and watchers. */
+export const CallersLimit = Type.Optional(
+  Type.Integer({ minimum: 1, maximum: 1_000, description: 'Callers in a list. Default 100.' }),
+)
+
 export const NamePrefix = Type.Optional(
   Type.String({ description: 'Only names that start with this text.' }),
 )

@@ -1,11 +1,12 @@
 import { Type } from 'typebox'
+import { ServiceConsumers, ServiceDependencies } from '../consumers.ts'
 import { Explanation } from '../explain.ts'
 import { InstanceStatus, Name } from '../instance.ts'
 import { LIMITS } from '../limits.ts'
 import { ProtectionAnswer, ProtectionBody, ServiceList, ServiceView } from '../service.ts'
 import { ServiceTimeline } from '../timeline.ts'
 import { FILTERS, several, Tag, withMetadata } from './filters.ts'
-import { PAGING, waitFor } from './parameters.ts'
+import { CallersLimit, PAGING, waitFor } from './parameters.ts'
 import type { Routes } from './route.ts'
 
 const params = { service: Name }
@@ -109,6 +110,27 @@ A service returns an empty list for two hours after its last instance has ended.
       since: time('Judges the moment after the greatest loss since then. Default: an hour ago.'),
     },
     answers: { 200: ServiceTimeline },
+    example: { path },
+  },
+  'GET /services/{service}/consumers': {
+    id: 'listConsumers',
+    summary: 'Who watches a service, or has looked it up in the last day',
+    description: `The node asks all nodes of its cluster, and names those that do not answer. The service need not exist.
+
+A client of any HTTP protocol names its own service with the header \`X-Rollcall-Consumer: NAME\` or \`NAME@ENV\`, several with commas, in up to 512 characters. Names may be percent-encoded. With the value \`(none)\`, its reads do not count.`,
+    needs: 'write services',
+    params,
+    query: { env, limit: CallersLimit },
+    answers: { 200: ServiceConsumers },
+    example: { path },
+  },
+  'GET /services/{service}/dependencies': {
+    id: 'listDependencies',
+    summary: 'The services that a service watches, or has looked up in the last day',
+    needs: 'write services',
+    params,
+    query: { env },
+    answers: { 200: ServiceDependencies },
     example: { path },
   },
   'GET /prometheus/targets': {

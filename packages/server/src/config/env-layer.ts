@@ -16,6 +16,7 @@ const NOT_OPTIONS: ReadonlySet<string> = new Set([
     'SERVER',
     'JSON',
     'TIMEOUT',
+    'CONSUMER',
     'AGENT_CONFIG',
     'PROGRAM_NAMES',
     'PUBLISH_ARGUMENTS',

@@ -41,6 +41,7 @@ test('has the limits of the contract, with its defaults', () => {
     instancesMax: 2_000_000,
     persistentMax: 100_000,
     checkSocketsMax: 8_192,
+    consumersMax: 100_000,
     tombstonesMax: 1_000_000,
     watchersMax: 50_000,
     watcherQueueMaxChanges: 1_000,

@@ -90,6 +90,17 @@ export const LimitsSchema = Type.Object(
       raising: 'Targets that hang use that many file descriptors.',
       lowering: 'Checks are skipped while many targets hang, those that have failed before first.',
     }),
+    consumersMax: limit(
+      100_000,
+      {
+        description:
+          'Pairs of a caller and a service that a node remembers for `rollcall consumers`; 0: none. A tenth more are for missing services, and a quarter more for watches of keys.',
+        unit: 'pairs',
+        raising: 'Each takes about 200 bytes of memory.',
+        lowering: 'New callers beyond it are not listed, and the answers say so.',
+      },
+      { minimum: 0, maximum: 500_000 },
+    ),
     tombstonesMax: limit(
       1_000_000,
       {

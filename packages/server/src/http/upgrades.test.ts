@@ -6,12 +6,13 @@ import { seededRandom, silentLog, start } from '@rollcall/runtime'
 import { expect, onTestFinished, test } from 'vitest'
 import { setUpCatalog } from '../testing/catalog-harness.ts'
 import { setUpApp, setUpPlane, soon } from '../testing/index.ts'
+import { LinkedShares } from '../testing/linked-shares.ts'
 import { createDirectory } from '../testing/sentinel-harness.ts'
 import { threeMembers } from '../testing/three-members.ts'
 import { PEER_VERSION, type PeerListener } from '../instances/index.ts'
 import { createMetrics } from '../telemetry/index.ts'
 import { Audit, createAuthorize, createBrowserRule, issueCertificate } from '../security/index.ts'
-import { LocalIds, Locations } from '../bridges/index.ts'
+import { Consumers, LocalIds, Locations } from '../bridges/index.ts'
 import { createOperations } from '../operations/index.ts'
 import { createApp } from '../fronts/app.ts'
 import { createPeerTransport } from './peers/index.ts'
@@ -89,6 +90,13 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
       sentinelMachines: { show: () => expect.unreachable(), held: () => expect.unreachable() },
       localIds: new LocalIds({ instances: plane, clock }),
       locations: new Locations({ instances: plane, clock }),
+      consumers: new Consumers({
+        instances: plane,
+        shares: new LinkedShares().add(node),
+        cluster: threeMembers(),
+        usesMax: 0,
+        clock,
+      }),
       persistent: {
         register: () => expect.unreachable(),
         validate: () => Promise.resolve(),

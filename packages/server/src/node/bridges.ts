@@ -10,6 +10,7 @@ import { together, type Actor, type Clock, type Logger, type Random } from '@rol
 import {
   CallingNodes,
   ConsulNodes,
+  Consumers,
   GroupCoordinator,
   hasEarlierRelease,
   LocalIds,
@@ -61,6 +62,7 @@ export interface Bridges {
   readonly localIds: LocalIds
   readonly consulNodes: ConsulNodes
   readonly locations: Locations
+  readonly consumers: Consumers
   readonly all: Actor
 }
 
@@ -93,7 +95,8 @@ export function createBridges(options: BridgesOptions): Bridges {
   const localIds = new LocalIds(parts)
   const { sightings } = machines
   const consulNodes = new ConsulNodes({ ...parts, persistent, localIds, sightings, nodes: callers })
-  const all = together(machines, calls.all, coordinator, persistent, consulNodes, resolver)
+  const consumers = new Consumers({ ...parts, shares, usesMax: config.limits.consumersMax })
+  const actors = [machines, calls.all, coordinator, persistent, consulNodes, resolver, consumers]
   return {
     presence: machines,
     machineReports: new MachineReports({ ...parts, reportTtlMs, registers: register }),
@@ -104,9 +107,10 @@ export function createBridges(options: BridgesOptions): Bridges {
     callers,
     persistent,
     locations: new Locations({ ...parts, resolve: resolver.resolve }),
+    consumers,
     localIds,
     consulNodes,
-    all,
+    all: together(...actors),
   }
 }
 

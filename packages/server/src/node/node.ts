@@ -166,6 +166,7 @@ export class RegistryNode implements Actor {
       persistent: bridges.persistent,
       localIds: bridges.localIds,
       locations: bridges.locations,
+      consumers: bridges.consumers,
       cluster: cluster.view,
       coordinator: bridges.coordinator,
       catalogMembers: members && catalogMembersOf(members, this.#options.clock),

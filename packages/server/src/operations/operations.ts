@@ -5,6 +5,7 @@
  */
 
 import { CatalogWriter, Registrar, tiesFor, type WantedTies } from '../bridges/index.ts'
+import type { LookUps, ReadingProtocol } from '../bridges/index.ts'
 import type { Caller, Rights } from '../security/index.ts'
 import { decide, demand } from './decide.ts'
 import type { Planes } from './planes.ts'
@@ -25,6 +26,8 @@ export type Operations = Offered<Planes, typeof TABLE> &
     readonly namedNodes: CatalogWriter
     /** See `tiesFor`. */
     readonly tiesFor: (wanted: WantedTies) => string[]
+    /** Notes the caller as a consumer of what it reads. `claim` is the value of `HEADERS.consumer`. */
+    readonly lookUps: (protocol: ReadingProtocol, claim?: string) => LookUps
   }
 
 type Part = Readonly<Record<string, unknown>>
@@ -41,6 +44,13 @@ export function createOperations(planes: Planes): (caller: Caller) => Operations
       return true
     })
   })
+  define(
+    Offered,
+    'lookUps',
+    (caller): Operations['lookUps'] =>
+      (protocol, claim) =>
+        planes.consumers.lookUpsOf({ caller, protocol, claim }),
+  )
   defineLocalIds(Offered, planes)
   return (caller) => new Offered(caller) as Operations
 }

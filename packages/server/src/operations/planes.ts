@@ -7,6 +7,7 @@
 import type { Diagnosis } from '@rollcall/protocol'
 import type {
   AppMachines,
+  Consumers,
   GroupCoordinator,
   MachineReports,
   LocalIds,
@@ -32,6 +33,7 @@ export interface Planes {
   readonly machineReports: Pick<MachineReports, 'report' | 'renew' | 'envs'>
   readonly localIds: LocalIds
   readonly locations: Locations
+  readonly consumers: Omit<Consumers, 'run'>
   readonly sentinel: SentinelDirectory
   readonly sentinelTraffic: Pick<SentinelTraffic, 'resources' | 'metrics'>
   readonly sentinelMachines: Pick<AppMachines, 'show' | 'held'>

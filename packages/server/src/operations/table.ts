@@ -8,6 +8,7 @@
 
 import type { Planes } from './planes.ts'
 import { all, area, FACT, itself, OPEN, type Rules } from './rules.ts'
+import { consumers } from './table/consumers.ts'
 import { queuesAndGroups } from './table/coordination.ts'
 import { keysAndLeases } from './table/keys.ts'
 import { machineReports } from './table/machines.ts'
@@ -41,6 +42,7 @@ export const TABLE = {
     },
   },
   locations,
+  consumers,
   // These only compute from a group that the caller has read.
   coordinator: { node: FACT, planOf: OPEN, countsOf: OPEN },
   health: OPEN,

@@ -11,6 +11,7 @@ import { until, type FakeClock, type SentinelStandIn } from '@rollcall/runtime/t
 import type { FastifyInstance, InjectOptions, LightMyRequestResponse } from 'fastify'
 import {
   ConsulNodes,
+  Consumers,
   GroupCoordinator,
   MachineReports,
   LocalIds,
@@ -33,6 +34,7 @@ import { createMetrics, type NodeMetrics } from '../telemetry/index.ts'
 import { ChangingAccess } from './access.ts'
 import { setUpCatalog, type CatalogHarness } from './catalog-harness.ts'
 import { setUpPlane, type PlaneHarness } from './plane-harness.ts'
+import { LinkedShares } from './linked-shares.ts'
 import { neededFronts, refuseLeftOut } from './needed-fronts.ts'
 import { createPersistent } from './persistent-harness.ts'
 import { withRoutes } from './route-list.ts'
@@ -184,6 +186,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     refusals: metrics.accessRefusals,
     hasPrincipals: access !== undefined,
   })
+  const shares = new LinkedShares().add(plane.place.node)
   const operationsOf = createOperations({
     audit,
     instances: plane,
@@ -199,6 +202,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     }).machines,
     persistent,
     locations: new Locations({ instances: plane, clock, log, resolve: setUp.resolve }),
+    consumers: new Consumers({ instances: plane, shares, cluster, clock, usesMax: 100_000 }),
     localIds,
     coordinator,
     cluster,

@@ -6,6 +6,7 @@
 
 import { MACHINE_SERVICE } from '@rollcall/protocol'
 import { chunksOf } from '@rollcall/runtime'
+import { CALLERS } from '../security/index.ts'
 import type { AppHarness } from './app-harness.ts'
 import { fill, newSession } from './sound-calls.ts'
 
@@ -34,6 +35,10 @@ export async function fillLarge(t: AppHarness): Promise<void> {
     const facts = { addresses: [`http://${ipOf(at)}:80`], hostname: `host-${at}`, tags: ['blue'] }
     t.register({ service: `s${at % LARGE.services}`, id: `i${at}` }, facts)
     t.register({ service: 'web', id: `w${at}` }, facts)
+    const lookUps = t.operationsOf({ ...CALLERS.root, address: ipOf(at) }).lookUps('native')
+    for (const service of ['web', `s${at % LARGE.services}`])
+      lookUps.service({ env: 'default', service })
+    lookUps.watch({ prefixes: ['config/'] })
   }
   await times(LARGE.keys, (at) => kv.put(`a/${at}`, VALUE))
   await times(LARGE.namespaces, (at) =>

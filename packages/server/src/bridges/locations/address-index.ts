@@ -31,6 +31,7 @@ interface Followed {
 export class AddressIndex {
   readonly #instances: IndexedInstances
   readonly #clock: Clock
+  readonly #addressesOf: typeof ipsOf
   /** Counts, since several instances of a service may share an address. */
   readonly #byIp = new Map<string, Map<ServiceKey, number>>()
   readonly #services = new Map<string, Followed>()
@@ -38,20 +39,27 @@ export class AddressIndex {
   #running: Promise<void> = Promise.resolve()
   #next: Promise<void> | undefined
 
-  constructor(instances: IndexedInstances, clock: Clock) {
+  /** `addressesOf` returns IP addresses in their normal form. */
+  constructor(instances: IndexedInstances, clock: Clock, addressesOf: typeof ipsOf = ipsOf) {
+    this.#addressesOf = addressesOf
     this.#instances = instances
     this.#clock = clock
   }
 
   /** Omits the services of the registry itself. The result has all changes from before the call. */
   async servicesAt(ip: string): Promise<ServiceKey[]> {
+    return (await this.current())(ip)
+  }
+
+  /** Like `servicesAt`, for many addresses. */
+  async current(): Promise<(ip: string) => ServiceKey[]> {
     // A pass that already runs may have missed a change, so all new callers share the next one.
     this.#next ??= this.#running.then(() => {
       this.#next = undefined
       return (this.#running = this.#catchUp())
     })
     await this.#next
-    return [...(this.#byIp.get(normalIp(ip) ?? '')?.keys() ?? [])]
+    return (ip) => [...(this.#byIp.get(normalIp(ip) ?? '')?.keys() ?? [])]
   }
 
   async #catchUp(): Promise<void> {
@@ -64,7 +72,7 @@ export class AddressIndex {
       const id = serviceKeyText(key)
       const followed = this.#services.get(id) ?? { key, token: undefined, ips: new Map() }
       for (const [entry, instance] of this.#changesOf(followed)) {
-        this.#put(followed, entry, instance ? ipsOf(instance) : [])
+        this.#put(followed, entry, instance ? this.#addressesOf(instance) : [])
         if (slices.isOver()) await slices.pause()
       }
       if (followed.ips.size > 0) this.#services.set(id, followed)
@@ -108,7 +116,8 @@ export class AddressIndex {
   }
 }
 
-function ipsOf({ record: { content } }: ShownInstance): string[] {
+/** Returns the IP addresses of an instance, in their normal form. */
+export function ipsOf({ record: { content } }: ShownInstance): string[] {
   const hosts = [...placesOf(content).map(({ host }) => host), secondFamilyOf(content) ?? '']
   return hosts.flatMap((host) => normalIp(host) ?? [])
 }

@@ -19,6 +19,7 @@ import { takeAsJson } from '../shared/body-parsers.ts'
 import { streamByName } from '../shared/by-name.ts'
 import { messageOf } from '../shared/foreign-names.ts'
 import { LongText } from '../shared/long-text.ts'
+import { lookUpsOf } from '../shared/look-ups.ts'
 import { encodeTimes, lastChangeOf, type Seen } from '../shared/nanoseconds.ts'
 import { declareFrequent, sendPlain, type PlainAnswer } from '../../http/frequent-calls.ts'
 import type { Readiness } from '../../http/readiness.ts'
@@ -88,16 +89,19 @@ function addWriteRoutes(api: FastifyInstance): void {
 }
 
 function addReadRoutes(api: FastifyInstance, clock: Clock): void {
-  api.post('/fetch', { schema }, async ({ body, operations }, reply) => {
+  api.post('/fetch', { schema }, async ({ body, operations, headers }, reply) => {
     const { instances } = operations
     const request = new ArticleRequest(body)
-    const steps = fetched(instances, request.service(), request.wantedStatus())
+    const key = request.service()
+    const steps = fetched(instances, key, request.wantedStatus())
+    lookUpsOf({ operations, headers }, 'article').service(key)
     const answer = await stepwise(clock, steps)
     return asJson(reply).send(answer)
   })
 
   api.post('/fetchall', { schema }, (request, reply) => {
     const { instances } = request.operations
+    lookUpsOf(request, 'article').all()
     const encode = (shown: ShownInstance, latest: bigint) =>
       encodeInstance(shown, { latest, renewedAtMs: undefined })
     return asJson(reply).send(

@@ -8,6 +8,7 @@ import { invalidArgument, LIMITS, originalName } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { sendPlain } from '../../http/frequent-calls.ts'
+import { lookUpsOf } from '../shared/look-ups.ts'
 import { send, sharedAnswerOf } from './answers.ts'
 import type { AppBodies, Around } from './app-bodies.ts'
 import { NOT_FOUND, NOT_MODIFIED, OK } from './codes.ts'
@@ -27,6 +28,7 @@ export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesO
     const service = parameters.name('appid')
     const since = new Map([[service, parameters.int64('latest_timestamp')]])
     const poll = readPoll(request, parameters, since)
+    using _ = noteWatch(request, poll)
     if (!(await polls.body(poll, service)).exists) return notFound(reply, service)
     waitOnPurpose(reply.raw)
     const found = await polls.wait(reply, poll)
@@ -40,6 +42,7 @@ export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesO
     const parameters = new Parameters(request)
     const since = readTimes(parameters)
     const poll = readPoll(request, parameters, since)
+    using _ = noteWatch(request, poll)
     waitOnPurpose(reply.raw)
     const found = await polls.wait(reply, poll)
     if (!found) return send(reply, NOT_MODIFIED)
@@ -47,6 +50,11 @@ export function addPollRoutes(app: FastifyInstance, { polls, apps }: PollRoutesO
     const answer = await apps.join(`polls ${missing.join(' ')}`, changed, () => around(missing))
     return sendPlain(reply, sharedAnswerOf(request, answer))
   })
+}
+
+function noteWatch(request: FastifyRequest, { env, since }: Poll): Disposable {
+  const services = Array.from(since.keys(), (service) => ({ env, service }))
+  return lookUpsOf(request, 'bilibili').watch({ services })
 }
 
 /** Only this answer has no `ttl`, and lists the missing apps in `error`. */

@@ -14,6 +14,7 @@ import {
   type ShownInstance,
 } from '../../operations/index.ts'
 import { streamByName } from '../shared/by-name.ts'
+import { lookUpsOf } from '../shared/look-ups.ts'
 import { declareFrequent, type PlainRequest } from '../../http/frequent-calls.ts'
 import { Memo } from '../../http/memo.ts'
 import { answerOf, checkCallback, envelope, headersOf, send, sharedAnswerOf } from './answers.ts'
@@ -47,6 +48,7 @@ export function addReadRoutes(app: FastifyInstance, apps: AppBodies, clock: Cloc
     schema,
     handle(request) {
       const query = forClient(request, queries.get(request.url) ?? queryOf(request))
+      lookUpsOf(request, 'bilibili').service(query)
       return andThen(apps.get(request.operations.instances, query), (body) =>
         body.exists ? sharedAnswerOf(request, body) : answerOf(request, NOT_FOUND),
       )
@@ -63,6 +65,8 @@ export function addReadRoutes(app: FastifyInstance, apps: AppBodies, clock: Cloc
       const queryFor = reader(request, parameters)
       const names = new Set(parameters.names('appid', APPS_MAX))
       const wanted = Array.from(names, (name) => forClient(request, queryFor(name)))
+      const lookUps = lookUpsOf(request, 'bilibili')
+      for (const query of wanted) lookUps.service(query)
       const joined = andThen(apps.getAll(request.operations.instances, wanted), (bodies) =>
         apps.join(
           'fetchs',
@@ -76,6 +80,7 @@ export function addReadRoutes(app: FastifyInstance, apps: AppBodies, clock: Cloc
 
   app.get('/fetch/all', { schema }, (request, reply) => {
     const { instances } = request.operations
+    lookUpsOf(request, 'bilibili').all()
     const [before, after] = IN_ENVELOPE
     const encode = (shown: ShownInstance, latest: bigint) =>
       encodeInstance(shown, { latest, renewedAtMs: undefined })

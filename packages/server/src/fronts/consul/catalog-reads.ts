@@ -7,8 +7,9 @@
 import { andThen, type Clock } from '@rollcall/runtime'
 import type { FastifyInstance } from 'fastify'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
-import type { Catalog } from '../../operations/index.ts'
+import type { Catalog, Watched } from '../../operations/index.ts'
 import { compressLong } from '../shared/gzip.ts'
+import { lookUpsOf } from '../shared/look-ups.ts'
 import { answerBlocking, type Reading } from './blocking.ts'
 import { HIDDEN, type ConsulOptions } from './options.ts'
 import { Query } from './query.ts'
@@ -21,6 +22,8 @@ export interface Named {
 }
 
 export interface CatalogRead {
+  /** The keys for which a blocking query waits. */
+  readonly watched?: Watched
   /** The revision of the last change of the result. */
   index(): number
   /** Reads the catalog before it returns, even if it encodes the answer later. */
@@ -77,9 +80,10 @@ export function declareRead(
       const { catalog } = request.operations
       const query = new Query(request)
       const read = readOf(request, query)
+      using _ = read.watched && lookUpsOf(request, 'consul').watch(read.watched)
       await fresh(catalog, query)
       const failures: unknown[] = []
-      return answerBlocking(reply, options, {
+      return await answerBlocking(reply, options, {
         query,
         read: () => {
           if (failures.length > 0) throw failures[0]

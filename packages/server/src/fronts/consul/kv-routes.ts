@@ -64,6 +64,7 @@ function keyRead(catalog: Catalog, key: string, query: Query): CatalogRead {
   if (key === '') throw missingKey()
   const { marked } = catalog
   return {
+    watched: { keys: [key] },
     index: () => marked.changedAt(key),
     answer: (index) => {
       const entry = marked.get(key)
@@ -103,6 +104,7 @@ function listRead(
     return withJsonList(clock, { items, encode: (name) => JSON.stringify(name) }, answer)
   }
   return {
+    watched: { prefixes: [prefix] },
     index: () => {
       if (isLast() && last.index !== undefined) return last.index
       const index = marked.changedBelow(prefix)

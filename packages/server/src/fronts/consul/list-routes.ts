@@ -9,8 +9,10 @@ import { andThen, pause } from '@rollcall/runtime'
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { declareFrequent, sendPlain, type PlainRequest } from '../../http/frequent-calls.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
+import type { ServiceKey } from '../../operations/index.ts'
 import { nameIn } from '../shared/foreign-names.ts'
 import { acceptsGzip } from '../shared/gzip.ts'
+import { lookUpsOf } from '../shared/look-ups.ts'
 import { agentNamed } from './agent.ts'
 import { indexedAnswer } from './answers.ts'
 import { answerBlocking } from './blocking.ts'
@@ -44,6 +46,7 @@ export function addListRoutes(api: FastifyInstance, options: ConsulOptions): voi
       schema: HIDDEN,
       handle(request) {
         const asked = askedIn(request, path)
+        for (const key of servicesIn(asked)) lookUpsOf(request, 'consul').service(key)
         if (isBlind(request)) return asked.query.index === 0 ? NO_SERVICES : undefined
         if (asked.query.index === 0) {
           return andThen(ListReader.open(caches, asked), (reader) => reader.current().answer)
@@ -60,6 +63,7 @@ export function addListRoutes(api: FastifyInstance, options: ConsulOptions): voi
       },
       async otherwise(request, reply) {
         const asked = askedIn(request, path)
+        using _ = lookUpsOf(request, 'consul').watch({ services: servicesIn(asked) })
         const { index, waitMs } = asked.query
         const restMs = Math.min(
           waitMs,
@@ -70,7 +74,7 @@ export function addListRoutes(api: FastifyInstance, options: ConsulOptions): voi
         const reader = await ListReader.open(caches, asked)
         // A client that has left in the meantime must not take the place of a watcher.
         const leftMs = request.socket.destroyed ? 0 : waitMs - restMs
-        return answerBlocking(reply, options, {
+        return await answerBlocking(reply, options, {
           query: { index, waitMs: leftMs },
           read: () => reader.read(),
           listen: (wake) => reader.listen(wake),
@@ -100,6 +104,11 @@ function askedIn(request: PlainRequest<Named>, path: ListPath): Asked {
   const { operations } = request
   const id = operations.caller.rights.digest + JSON.stringify(selection)
   return { id, operations, selection, service, query, takesGzip: acceptsGzip(request) }
+}
+
+/** The lists that name no service have no addresses of instances, or only those of one node. */
+function servicesIn({ operations, service }: Asked): ServiceKey[] {
+  return service === undefined ? [] : [{ env: operations.instances.place.env, service }]
 }
 
 function delayAnswer(reply: FastifyReply, { clock }: ConsulOptions, ms: number): Promise<void> {

@@ -42,6 +42,12 @@ interface Wanted extends Pick<Reading, 'selector'> {
   readonly zone: string | undefined
 }
 
+interface Found {
+  readonly records: RecordSet | undefined
+  /** The name that the query means. Undefined for the end of a longer one, which resolvers ask first. */
+  readonly service: string | undefined
+}
+
 type Built = Pick<Cached, 'records' | 'local'>
 
 export class ServiceRecords {
@@ -56,20 +62,30 @@ export class ServiceRecords {
   }
 
   /** Returns undefined if the name does not exist for the caller. Throws `StillBuilding`. */
-  find(
-    { head, env: givenEnv, zone }: Pick<Name, 'head' | 'env' | 'zone'>,
-    asking: Asking,
-  ): RecordSet | undefined {
+  find(name: Pick<Name, 'head' | 'env' | 'zone'>, asking: Asking): RecordSet | undefined {
+    const { head, zone, env = asking.operations.instances.place.env } = name
     if (head.length === 0 || (head.length === 1 && head[0]?.startsWith('_'))) return NO_RECORDS
-    const { names, place } = asking.operations.instances
-    const env = givenEnv ?? place.env
+    const { records, service } = this.#search({ head, env, zone }, asking)
+    if (service !== undefined) asking.operations.lookUps('dns').service({ env, service })
+    return records
+  }
+
+  #search(
+    { head, env, zone }: Pick<Name, 'head' | 'zone'> & Pick<ServiceKey, 'env'>,
+    asking: Asking,
+  ): Found {
+    const { names } = asking.operations.instances
     const exists = (key: ServiceKey): boolean =>
       this.#read({ key, aliased: [], name: '', selector: undefined, zone }, asking) !== undefined
     let isAbove = false
-    let respelled: RecordSet | undefined
+    let respelled: Found | undefined
+    let whole: string | undefined
+    let known: string | undefined
     for (const { service: name, selector } of readingsOf(head)) {
       const asked = { env, service: name }
       const keys = closestFirst(names.inAnySpelling(asked), asked)
+      whole ??= name
+      if (keys.length > 0) known ??= name
       // A tag that one service lacks must not lead to another one with a similar name.
       const key = keys.length > 1 ? keys.find(exists) : keys[0]
       const wanted = { key, aliased: names.withAlias(asked), name, selector, zone }
@@ -77,15 +93,18 @@ export class ServiceRecords {
       // The service `v2-orders` must not hide the instances of `orders` with the tag `v2`.
       const isExact = !name.includes('.') || hasSameDots(wanted, asking.operations)
       if (records && records !== UNUSABLE) {
-        if (isExact) return records
-        respelled ??= records
+        if (isExact) return { records, service: name }
+        respelled ??= { records, service: name }
         continue
       }
       const isWhole = selector === undefined || head.at(-1)?.startsWith('_') === true
       isAbove ||= isWhole && (names.endingIn(asked)?.some(exists) ?? true)
-      if (records && isExact) return isAbove ? NO_RECORDS : undefined
+      if (records && isExact) return { records: isAbove ? NO_RECORDS : undefined, service: name }
     }
-    return respelled ?? (isAbove ? NO_RECORDS : undefined)
+    if (respelled) return respelled
+    return isAbove
+      ? { records: NO_RECORDS, service: known }
+      : { records: undefined, service: known ?? whole }
   }
 
   #read(wanted: Wanted, asking: Asking): RecordSet | undefined {

@@ -11,6 +11,7 @@ import { LRUCache } from 'lru-cache'
 import { declareFrequent, type PlainAnswer, type PlainRequest } from '../../http/frequent-calls.ts'
 import { refusal } from '../../http/problem.ts'
 import { inCapitals, toReadSome } from '../../operations/index.ts'
+import { lookUpsOf } from '../shared/look-ups.ts'
 import { Directory, FAR, NEAR, type DirectoryOptions, type Share } from './directory.ts'
 import { formatFor } from './formats.ts'
 import { ListAnswers, type List } from './list-answers.ts'
@@ -62,11 +63,21 @@ export function addReadRoutes(
         const { operations } = request
         const { env } = operations.instances.place
         operations.demand('instances.list', [{ ...toReadSome('services'), env }])
+        note(request, path)
         const reader = readerOf()
         return andThen(reader.update(), () => read(reader, request, reader.viewOf(request)))
       },
     })
   }
+}
+
+/** A read of an instance by its id alone names no service. */
+function note(request: Request, path: string): void {
+  const { env } = request.operations.instances.place
+  const { app, vip = app }: Partial<Params> = request.params
+  const lookUps = lookUpsOf(request, 'eureka')
+  if (vip !== undefined) lookUps.service({ env, service: escapeName(vip.trim()) })
+  else if (path.startsWith('/apps')) lookUps.all(env)
 }
 
 /** Has all the state of the reads. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { consumersText } from '@rollcall/protocol'
 import type { FastifyPluginAsync } from 'fastify'
 import { route } from '../shared/declared-routes.ts'
 import { presentInDetail } from '../shared/present-instance.ts'
@@ -15,12 +16,16 @@ export interface ExplainRoutesOptions {
 export const explainRoutes: FastifyPluginAsync<ExplainRoutesOptions> = async (app, options) => {
   const { node } = options
 
-  route(app, 'GET /explain', ({ operations: { instances }, query }) => {
-    const explained = instances.explain({ ...query, env: query.env ?? instances.place.env })
+  route(app, 'GET /explain', async ({ operations: { instances, consumers }, query }) => {
+    const { service, env = instances.place.env } = query
+    const askedBy = await consumers.askingFor({ env, service })
+    const explained = instances.explain({ ...query, env })
     const { verdict, sentence, instance, elsewhere, similar, history } = explained
+    const asking = askedBy ? ` It is asked for by ${consumersText(askedBy)}.` : ''
     return {
       verdict,
-      sentence,
+      sentence: sentence + asking,
+      askedBy,
       ...(instance && { instance: presentInDetail(instance) }),
       elsewhere: [...elsewhere],
       ...(similar.length > 0 && { similar: [...similar] }),

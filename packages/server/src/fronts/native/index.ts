@@ -14,6 +14,7 @@ import type { Waiters } from '../../http/waiters.ts'
 import { mustAccept } from '../shared/accepts.ts'
 import { catalogRoutes } from './catalog-routes.ts'
 import { clusterRoutes } from './cluster-routes.ts'
+import { consumerRoutes } from './consumer-routes.ts'
 import { explainRoutes } from './explain-routes.ts'
 import { heartbeatRoutes } from './heartbeat-routes.ts'
 import { instanceRoutes } from './instance-routes.ts'
@@ -61,6 +62,7 @@ export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, optio
         await ready.register(serviceRoutes, options)
         await ready.register(registrationRoutes, options)
         await ready.register(explainRoutes, options)
+        await ready.register(consumerRoutes)
         await ready.register(prometheusRoutes, options)
         await ready.register(catalogRoutes, options)
       })

@@ -13,6 +13,7 @@ import { keyNotFound, type KvCondition, type ReadPoint } from '../../operations/
 import { frequentRoute, NO_CONTENT, NOT_MODIFIED, route } from '../shared/declared-routes.ts'
 import type { PlainRequestTo, RequestTo } from '../shared/declared-routes.ts'
 import { idempotencyOf } from '../shared/idempotency-key.ts'
+import { lookUpsOf } from '../shared/look-ups.ts'
 import type { PollWaits } from '../shared/poll-waits.ts'
 import { catalogAnswer, readable, readPointOf, tellRead, tellWritten } from './catalog-reads.ts'
 import { isSeen } from './entity-tags.ts'
@@ -171,6 +172,8 @@ async function changed(
   waitOnPurpose(reply.raw)
   const { after, wait } = request.query
   const waitMs = parseWait(wait, limits.waitMaxMs)
+  const watched = key === undefined ? { prefixes: [prefix] } : { keys: [key] }
+  using _ = lookUpsOf(request, 'native').watch(watched)
   const isNew = await pollKeys(waits, reply, { prefix, key, after, waitMs })
   const point = await request.operations.catalog.readable({})
   tellRead(reply, point)

@@ -12,6 +12,7 @@ import type { ServiceKey } from '../../operations/index.ts'
 import { frequentRoute, route } from '../shared/declared-routes.ts'
 import type { PlainRequestTo, RequestTo } from '../shared/declared-routes.ts'
 import { instanceFilter } from '../shared/instance-filter.ts'
+import { lookUpsOf } from '../shared/look-ups.ts'
 import { presentProtection } from '../shared/present-instance.ts'
 import { waitOnPurpose } from '../../http/request-order.ts'
 import { notModified, sendAtOnce, serviceAnswer } from './service-answers.ts'
@@ -66,7 +67,9 @@ function readNow(
   const { query, headers } = request
   if (query.after !== undefined || query.wait !== undefined) return undefined
   const { instances } = request.operations
-  const body = bodies.get(instances, keyOf(request), instanceFilter(query, headers))
+  const key = keyOf(request)
+  const body = bodies.get(instances, key, instanceFilter(query, headers))
+  lookUpsOf(request, 'native').service(key)
   return andThen(body, (read) => answerOf(read, request))
 }
 
@@ -91,6 +94,7 @@ async function readChanged(
   const waitMs = parseWait(query.wait, options.limits.waitMaxMs)
   const after = query.after ?? tagsIn(headers['if-none-match'])[0]
   waitOnPurpose(reply.raw)
+  using _ = lookUpsOf(request, 'native').watch({ services: [key] })
   const { body, isNews } = await pollService(options, reply, { key, filter, after, waitMs })
   if (isNews) return sendAtOnce(reply, options.node, serviceAnswer(body, request))
   return sendPlain(reply, notModified(body, instances))

@@ -9,9 +9,10 @@ import { Readable } from 'node:stream'
 import { RegistryError } from '@rollcall/protocol'
 import { compareText, Slices, stepwise, type Clock } from '@rollcall/runtime'
 import type { FastifyPluginAsync } from 'fastify'
-import { placesOf, toReadSome } from '../../../operations/index.ts'
+import { placesOf, toReadSome, type LookUps, type ServiceKey } from '../../../operations/index.ts'
 import { route, SENT } from '../../shared/declared-routes.ts'
 import { JSON_TYPE } from '../../shared/json-type.ts'
+import { lookUpsOf } from '../../shared/look-ups.ts'
 import { sorted } from '../../shared/sorted.ts'
 import { groupOf, type Subject } from './groups.ts'
 import { checkQuery, filterOf } from './query.ts'
@@ -26,23 +27,31 @@ const CHUNK_CHARS = 64 * 1_024
 export const prometheusRoutes: FastifyPluginAsync<PrometheusOptions> = async (app, options) => {
   const { clock } = options
 
-  route(
-    app,
-    'GET /prometheus/targets',
-    async ({ operations, query }, reply): Promise<typeof SENT> => {
-      checkQuery(query)
-      const hasCatalog =
-        query.catalog !== false && operations.caller.rights.allows(toReadSome('namespaces'))
-      const reading = { operations, query, hasCatalog, slices: new Slices(clock) }
-      const services = query.kind === 'machines' ? undefined : servicesOf(reading)
-      checkComplete(reading)
-      const machines = services ? [] : await machinesOf(reading)
-      const lists = services?.map((key) => () => instancesOf(reading, key)) ?? [() => machines]
-      const chunks = Readable.from(encode(lists, reading, clock), { objectMode: false })
-      void reply.type(JSON_TYPE).send(chunks)
-      return SENT
-    },
-  )
+  route(app, 'GET /prometheus/targets', async (request, reply): Promise<typeof SENT> => {
+    const { operations, query } = request
+    checkQuery(query)
+    const hasCatalog =
+      query.catalog !== false && operations.caller.rights.allows(toReadSome('namespaces'))
+    const reading = { operations, query, hasCatalog, slices: new Slices(clock) }
+    const services = query.kind === 'machines' ? undefined : servicesOf(reading)
+    if (services) note(lookUpsOf(request, 'prometheus'), reading, services)
+    checkComplete(reading)
+    const machines = services ? [] : await machinesOf(reading)
+    const lists = services?.map((key) => () => instancesOf(reading, key)) ?? [() => machines]
+    const chunks = Readable.from(encode(lists, reading, clock), { objectMode: false })
+    void reply.type(JSON_TYPE).send(chunks)
+    return SENT
+  })
+}
+
+function note(
+  lookUps: LookUps,
+  { operations, query }: Reading,
+  services: readonly ServiceKey[],
+): void {
+  const { env = operations.instances.place.env, prefix, service } = query
+  if (service === undefined) lookUps.all(env === '*' ? undefined : env, prefix)
+  else for (const key of services) lookUps.service(key)
 }
 
 function checkComplete({ operations: { instances, catalog }, query, hasCatalog }: Reading): void {

@@ -16,6 +16,7 @@ import {
 import type { Metrics } from '../../../telemetry/index.ts'
 import { route, SENT, type RequestTo } from '../../shared/declared-routes.ts'
 import { instanceFilter } from '../../shared/instance-filter.ts'
+import { lookUpsOf } from '../../shared/look-ups.ts'
 import { refusal } from '../../../http/problem.ts'
 import { BYE } from '../../../http/event-stream.ts'
 import type { Readiness } from '../../../http/readiness.ts'
@@ -176,7 +177,13 @@ function begin(options: WatchOptions, hub: WatchHub, watched: Watched & Exchange
     },
   })
   const exit = hub.enter(stream)
+  const noted = lookUpsOf(request, 'native').watch({
+    services: services.map(({ key }) => key),
+    keys: [request.query.key ?? []].flat(),
+    prefixes: [request.query.kv ?? []].flat(),
+  })
   whenGone(request.raw, reply.raw, () => {
+    noted[Symbol.dispose]()
     exit()
     leave()
   })

@@ -1,0 +1,111 @@
+/**
+ * Who uses a service or watches a key, and what a service uses.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+
+const ServiceName = Type.Object({ env: Type.String(), service: Type.String() })
+
+const By = Type.Enum(['name', 'address'], {
+  description:
+    '`name`: the client has sent the name of its service. `address`: the service is registered at the address of the client, which is a guess on a shared machine.',
+})
+
+const ACTIVITY = {
+  watching: Type.Boolean({ description: 'Whether a watch or a long poll is open now.' }),
+  lastAt: Type.Integer({ description: 'Epoch milliseconds, precise to a second.' }),
+}
+
+export const Consumer = Type.Object({
+  address: Type.Optional(Type.String({ description: 'An IP address.' })),
+  principal: Type.String(),
+  protocol: Type.String({
+    description: '`native`, `prometheus`, `bilibili`, `article`, `eureka`, `consul` or `dns`.',
+  }),
+  services: Type.Array(ServiceName, {
+    description: 'Up to 20 services to which it belongs, of those that the reader may read.',
+  }),
+  by: Type.Optional(By),
+  ...ACTIVITY,
+})
+export type Consumer = Static<typeof Consumer>
+
+/** A service at the other end of a dependency, with the sum of its callers. */
+export const Neighbour = Type.Object({
+  ...ServiceName.properties,
+  by: By,
+  callers: Type.Integer(),
+  ...ACTIVITY,
+})
+export type Neighbour = Static<typeof Neighbour>
+
+export const Coverage = Type.Object({
+  nodes: Type.Array(
+    Type.Object({
+      id: Type.String(),
+      since: Type.Optional(
+        Type.Integer({ description: 'From when it remembers, in epoch milliseconds.' }),
+      ),
+      failure: Type.Optional(Type.String({ description: 'Why its callers are missing.' })),
+    }),
+  ),
+  complete: Type.Boolean({
+    description: 'Whether every node has answered, and has noted every caller for a whole day.',
+  }),
+  caveats: Type.Array(Type.String(), {
+    description: 'Sentences that say what this answer cannot know.',
+  }),
+})
+export type Coverage = Static<typeof Coverage>
+
+export const ConsumerSummary = Type.Object({
+  ...ServiceName.properties,
+  services: Type.Array(Neighbour, { description: 'Up to 1,000, those with most callers first.' }),
+  total: Type.Integer({ description: 'The number of all callers.' }),
+  unnamed: Type.Integer({ description: 'The number of callers without a service.' }),
+})
+export type ConsumerSummary = Static<typeof ConsumerSummary>
+
+export const ServiceConsumers = Type.Object({
+  ...ConsumerSummary.properties,
+  consumers: Type.Array(Consumer, { description: 'Watchers first, then the latest.' }),
+  readAll: Type.Array(Consumer, {
+    description: 'Callers that fetch all services at once, and so may use this one.',
+  }),
+  readAllTotal: Type.Integer(),
+  ...Coverage.properties,
+})
+export type ServiceConsumers = Static<typeof ServiceConsumers>
+
+export const ServiceDependencies = Type.Object({
+  ...ServiceName.properties,
+  dependencies: Type.Array(
+    Type.Object({
+      ...Neighbour.properties,
+      up: Type.Integer({ description: 'The number of its instances that are up.' }),
+      total: Type.Integer({ description: 'The number of all its instances.' }),
+    }),
+    { description: 'Up to 1,000, those without an instance up first.' },
+  ),
+  readsAll: Type.Boolean({
+    description: 'Whether it fetches all services at once, and so may use more than these.',
+  }),
+  ...Coverage.properties,
+})
+export type ServiceDependencies = Static<typeof ServiceDependencies>
+
+export const KeyWatchers = Type.Object({
+  key: Type.String(),
+  watchers: Type.Array(
+    Type.Object({
+      ...Consumer.properties,
+      prefix: Type.Optional(Type.String({ description: 'Absent if it watches only this key.' })),
+    }),
+    { description: 'Open watches first, then the latest.' },
+  ),
+  total: Type.Integer(),
+  ...Coverage.properties,
+})
+export type KeyWatchers = Static<typeof KeyWatchers>

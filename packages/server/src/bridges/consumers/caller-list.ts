@@ -1,0 +1,125 @@
+/**
+ * Joins the callers that the nodes have reported, and finds their services.
+ *
+ * @module
+ */
+
+import type { Consumer, ConsumerSummary, Neighbour } from '@rollcall/protocol'
+import { compareText, type Steps } from '@rollcall/runtime'
+import { serviceKeyText, type ServiceKey } from '../../instances/index.ts'
+import { servicesClaimed } from './meanings.ts'
+import { WATCHING, type CallerGroup } from './shares.ts'
+
+export interface Naming {
+  readonly defaultEnv: string
+  readonly servicesAt: (ip: string) => readonly ServiceKey[]
+  /** Whether the reader may see the name of a service. */
+  readonly among: (key: ServiceKey) => boolean
+  readonly nowMs: number
+  readonly limit: number
+}
+
+export interface CallerList extends Omit<ConsumerSummary, keyof ServiceKey> {
+  /** The first `limit`. */
+  readonly callers: (Consumer & { prefix?: string })[]
+  readonly protocols: ReadonlySet<string>
+}
+
+interface Row extends Pick<CallerGroup, 'prefix'> {
+  readonly address: string
+  readonly principal: string
+  readonly protocol: string
+  readonly claimed: readonly ServiceKey[]
+  readonly ageS: number
+}
+
+export const NEIGHBOURS_MAX = 1_000
+const SERVICES_PER_CALLER_MAX = 20
+/** A caller takes a parse of its address, and a decision about rights. */
+const STEPS_PER_CALLER = 4
+
+export function* listCallers(groups: readonly CallerGroup[], naming: Naming): Steps<CallerList> {
+  const rows = yield* joined(groups, naming.defaultEnv)
+  const neighbours = new Map<string, Neighbour>()
+  const protocols = new Set<string>()
+  let first: CallerList['callers'] = []
+  let unnamed = 0
+  for (const { claimed, ageS, address, ...row } of rows.values()) {
+    const by = claimed.length > 0 ? 'name' : 'address'
+    const all = by === 'name' ? claimed : naming.servicesAt(address)
+    const services = all.filter(naming.among)
+    const activity = activityOf(ageS, naming.nowMs)
+    for (const key of services) addCaller(neighbours, { ...key, by, callers: 1, ...activity })
+    if (services.length === 0) unnamed += 1
+    protocols.add(row.protocol)
+    first.push({
+      ...(address !== '' && { address }),
+      ...row,
+      services: services.slice(0, SERVICES_PER_CALLER_MAX),
+      ...(services.length > 0 && { by }),
+      ...activity,
+    })
+    // One sort of all callers would be a long step.
+    if (first.length === 2 * naming.limit) first = first.sort(byActivity).slice(0, naming.limit)
+    yield STEPS_PER_CALLER + all.length
+  }
+  const services = [...neighbours.values()].sort((a, b) => b.callers - a.callers || byName(a, b))
+  return {
+    services: services.slice(0, NEIGHBOURS_MAX),
+    total: rows.size,
+    unnamed,
+    callers: first.sort(byActivity).slice(0, naming.limit),
+    protocols,
+  }
+}
+
+export function activityOf(ageS: number, nowMs: number): Pick<Consumer, 'watching' | 'lastAt'> {
+  return { watching: ageS === WATCHING, lastAt: nowMs - Math.max(ageS, 0) * 1_000 }
+}
+
+export function byName(one: ServiceKey, other: ServiceKey): number {
+  return compareText(one.service, other.service) || compareText(one.env, other.env)
+}
+
+/** A caller may have asked several nodes, and with several spellings. */
+function* joined(groups: readonly CallerGroup[], defaultEnv: string): Steps<Map<string, Row>> {
+  const rows = new Map<string, Row>()
+  for (const { claim, prefix, callers } of groups) {
+    const claimed = servicesClaimed(claim, defaultEnv)
+    const ofGroup = JSON.stringify([claimed, prefix])
+    for (const [address, principal, protocol, ageS] of callers) {
+      const id = `${address} ${protocol} ${principal} ${ofGroup}`
+      if (ageS < (rows.get(id)?.ageS ?? Infinity)) {
+        rows.set(id, {
+          address,
+          principal,
+          protocol,
+          claimed,
+          ageS,
+          ...(prefix !== undefined && { prefix }),
+        })
+      }
+      yield 1
+    }
+  }
+  return rows
+}
+
+function addCaller(neighbours: Map<string, Neighbour>, one: Neighbour): void {
+  const id = serviceKeyText(one)
+  const sum = neighbours.get(id)
+  if (!sum) return void neighbours.set(id, one)
+  sum.callers += 1
+  sum.watching ||= one.watching
+  sum.lastAt = Math.max(sum.lastAt, one.lastAt)
+  if (one.by === 'name') sum.by = 'name'
+}
+
+function byActivity(one: Consumer, other: Consumer): number {
+  return (
+    Number(other.watching) - Number(one.watching) ||
+    other.lastAt - one.lastAt ||
+    compareText(one.address ?? '', other.address ?? '') ||
+    compareText(one.protocol, other.protocol)
+  )
+}

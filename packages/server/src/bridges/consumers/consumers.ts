@@ -1,0 +1,238 @@
+/**
+ * Answers who uses a service or watches a key, for the whole cluster. Each node remembers only its own
+ * callers, and the node that has the request asks the others (`docs/adr/0043-consumers.md`).
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol'
+import type {
+  ConsumerSummary,
+  Coverage,
+  KeyWatchers,
+  ServiceConsumers,
+  ServiceDependencies,
+} from '@rollcall/protocol'
+import { stepwise, type Actor, type Clock, type Steps } from '@rollcall/runtime'
+import type { InstancePlane, MemberStatus, ServiceKey } from '../../instances/index.ts'
+import type { NodeShares, Shares, Topic } from '../calls/node-shares.ts'
+import { AddressIndex, type IndexedInstances } from '../locations/address-index.ts'
+import { activityOf, byName, listCallers, NEIGHBOURS_MAX, type CallerList } from './caller-list.ts'
+import { CAVEATS, coverageOf } from './coverage.ts'
+import { LookUps, type Memory, type Reader } from './look-ups.ts'
+import { sourcesOf } from './meanings.ts'
+import { addUsage, ShareReader } from './shares.ts'
+import type {
+  CallerGroup,
+  CallersShare,
+  DependenciesShare,
+  Share,
+  SharedDependency,
+} from './shares.ts'
+import { UseTable } from './use-table.ts'
+
+export interface ConsumersOptions {
+  readonly instances: Memory['instances'] & IndexedInstances & Pick<InstancePlane, 'list'>
+  readonly shares: NodeShares
+  readonly cluster: {
+    members(): readonly Pick<MemberStatus, 'id' | 'state'>[]
+    zones(): readonly unknown[]
+  }
+  /** 0: this node notes no callers. */
+  readonly usesMax: number
+  readonly clock: Clock
+}
+
+export interface ConsumersQuery {
+  /** Callers in a list. */
+  readonly limit?: number | undefined
+  /** Omits the names of the services for which it returns false. */
+  readonly among?: ((key: ServiceKey) => boolean) | undefined
+}
+
+const ANSWER_WITHIN_MS = 2_000
+const SWEEP_EVERY_MS = 600_000
+const DEFAULT_LIMIT = 100
+/** Finding the counts of a service takes a search in the list of all. */
+const STEPS_PER_DEPENDENCY = 64
+
+export class Consumers implements Actor {
+  readonly #options: ConsumersOptions
+  readonly #memory: Memory
+  readonly #byAddress: AddressIndex
+  readonly #consumers: Topic<ServiceKey, CallersShare>
+  readonly #dependencies: Topic<ServiceKey, DependenciesShare>
+  readonly #watchers: Topic<string, CallersShare>
+
+  constructor(options: ConsumersOptions) {
+    const { instances, usesMax, clock } = options
+    const startMs = clock.monotonicMs()
+    this.#options = options
+    this.#byAddress = new AddressIndex(instances, clock, sourcesOf)
+    this.#memory = {
+      table: usesMax > 0 ? new UseTable(usesMax) : undefined,
+      instances,
+      nowS: () => Math.floor((clock.monotonicMs() - startMs) / 1_000),
+    }
+    this.#consumers = this.#topic('consumers', (reader, key) => reader.consumersOf(key))
+    this.#watchers = this.#topic('key-watchers', (reader, key) => reader.watchersOf(key))
+    this.#dependencies = this.#topic('dependencies', (reader, key) =>
+      reader.dependenciesOf(key, instances.snapshot(key).instances),
+    )
+  }
+
+  lookUpsOf(reader: Reader): LookUps {
+    return new LookUps(this.#memory, reader)
+  }
+
+  async of({ env, service }: ServiceKey, query: ConsumersQuery = {}): Promise<ServiceConsumers> {
+    const shares = await this.#askAll(this.#consumers, { env, service })
+    const all = [...shares.answers.values()]
+    const named = await this.#list(
+      all.flatMap((share) => share.named),
+      query,
+    )
+    const readAll = await this.#list(
+      all.flatMap((share) => share.readAll),
+      query,
+    )
+    const { services, total, unnamed, callers, protocols } = named
+    const coverage = this.#coverage(shares, {
+      readAll: readAll.total > 0,
+      byAddress: services.some(({ by }) => by === 'address'),
+      dns: protocols.has('dns'),
+      proxy: true,
+    })
+    const ofAll = { readAll: readAll.callers, readAllTotal: readAll.total }
+    return { env, service, services, total, unnamed, consumers: callers, ...ofAll, ...coverage }
+  }
+
+  /** Returns the consumers of a service that has no instance up; undefined if it has one, or none asks. */
+  async askingFor(
+    key: ServiceKey,
+    { among }: ConsumersQuery = {},
+  ): Promise<ConsumerSummary | undefined> {
+    if (this.#countsOf(key).up > 0) return undefined
+    const { env, service, services, total, unnamed } = await this.of(key, { among, limit: 1 })
+    return total > 0 ? { env, service, services, total, unnamed } : undefined
+  }
+
+  async dependenciesOf(
+    { env, service }: ServiceKey,
+    query: ConsumersQuery = {},
+  ): Promise<ServiceDependencies> {
+    const shares = await this.#askAll(this.#dependencies, { env, service })
+    const all = [...shares.answers.values()]
+    const used = all.flatMap((share) => share.dependencies)
+    const dependencies = await stepwise(this.#options.clock, this.#joined(used, query))
+    const readsAll = all.some((share) => share.readsAll)
+    const byAddress = dependencies.some(({ by }) => by === 'address')
+    const coverage = this.#coverage(shares, { readAll: readsAll, byAddress, proxy: true })
+    return { env, service, dependencies, readsAll, ...coverage }
+  }
+
+  async watchersOf(key: string, query: ConsumersQuery = {}): Promise<KeyWatchers> {
+    const shares = await this.#askAll(this.#watchers, key)
+    const groups = [...shares.answers.values()].flatMap((share) => share.named)
+    const { callers, total, services } = await this.#list(groups, query)
+    const byAddress = services.some(({ by }) => by === 'address')
+    // Each zone has its own keys.
+    const coverage = this.#coverage(shares, { byAddress, plainReads: true, zones: false })
+    return { key, watchers: callers, total, ...coverage }
+  }
+
+  /** Makes room in the table, until `signal` aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options
+    const { table, nowS } = this.#memory
+    while (await clock.sleep(SWEEP_EVERY_MS, signal)) {
+      if (table) await stepwise(clock, table.sweep(nowS()))
+    }
+  }
+
+  #topic<Question, Answer>(
+    name: string,
+    read: (reader: ShareReader, question: Question) => Steps<Answer>,
+  ): Topic<Question, Answer> {
+    const { shares, instances, clock } = this.#options
+    return shares.topic(name, ANSWER_WITHIN_MS, (question: Question) => {
+      const { table } = this.#memory
+      if (table) return stepwise(clock, read(new ShareReader(table, this.#memory), question))
+      const message = `The node ${instances.place.node} notes no callers, since "limits.consumersMax" is 0.`
+      throw new RegistryError('unavailable', message)
+    })
+  }
+
+  /** Nodes with separate catalogs have consumers too, so it asks all members. */
+  async #askAll<Question, Answer>(
+    topic: Topic<Question, Answer>,
+    question: Question,
+  ): Promise<Shares<Answer>> {
+    const { cluster, instances } = this.#options
+    const idsOf = (wanted: MemberStatus['state']): string[] =>
+      cluster.members().flatMap(({ id, state }) => (state === wanted ? id : []))
+    const lost = idsOf('lost').map((id) => [id, `The node ${id} is not reachable.`] as const)
+    const { answers, failures } = await topic.askAll(question, [
+      instances.place.node,
+      ...idsOf('alive'),
+    ])
+    return { answers, failures: new Map([...lost, ...failures]) }
+  }
+
+  async #list(groups: readonly CallerGroup[], query: ConsumersQuery): Promise<CallerList> {
+    const { instances, clock } = this.#options
+    const { limit = DEFAULT_LIMIT, among = () => true } = query
+    // The index costs nothing before its first use.
+    const servicesAt = groups.length > 0 ? await this.#byAddress.current() : () => []
+    const naming = {
+      defaultEnv: instances.place.env,
+      servicesAt,
+      among,
+      limit,
+      nowMs: clock.wallMs(),
+    }
+    return stepwise(clock, listCallers(groups, naming))
+  }
+
+  *#joined(
+    used: readonly SharedDependency[],
+    { among = () => true }: ConsumersQuery,
+  ): Steps<ServiceDependencies['dependencies']> {
+    const sums = new Map<string, SharedDependency>()
+    for (const one of used) {
+      if (among(one)) addUsage(sums, one)
+      yield 1
+    }
+    const nowMs = this.#options.clock.wallMs()
+    const dependencies: ServiceDependencies['dependencies'] = []
+    for (const { env, service, isByName, ageS, callers } of sums.values()) {
+      dependencies.push({
+        env,
+        service,
+        by: isByName ? 'name' : 'address',
+        callers: new Set(callers).size,
+        ...activityOf(ageS, nowMs),
+        ...this.#countsOf({ env, service }),
+      })
+      yield STEPS_PER_DEPENDENCY + callers.length
+    }
+    dependencies.sort((a, b) => Number(a.up > 0) - Number(b.up > 0) || byName(a, b))
+    return dependencies.slice(0, NEIGHBOURS_MAX)
+  }
+
+  #countsOf({ env, service }: ServiceKey): { readonly up: number; readonly total: number } {
+    const [first] = this.#options.instances.list({ env, prefix: service })
+    if (first?.service !== service) return { up: 0, total: 0 }
+    return { up: first.upCount, total: first.instanceCount }
+  }
+
+  #coverage(shares: Shares<Share>, given: { [Name in keyof typeof CAVEATS]?: boolean }): Coverage {
+    const { cluster, clock } = this.#options
+    const applies: Readonly<Record<string, boolean>> = {
+      zones: cluster.zones().length > 0,
+      ...given,
+    }
+    const general = Object.entries(CAVEATS).flatMap(([name, text]) => (applies[name] ? text : []))
+    return coverageOf(shares, { nowMs: clock.wallMs(), general })
+  }
+}

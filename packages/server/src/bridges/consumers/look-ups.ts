@@ -1,0 +1,164 @@
+/**
+ * Notes what one caller reads. Fronts report each look-up and watch, whatever its answer is, and this
+ * decides whether it counts.
+ *
+ * @module
+ */
+
+import {
+  CONSUMER_MAX_LENGTH,
+  DISCOVERY_SERVICE,
+  isName,
+  LIMITS,
+  NO_CONSUMER,
+} from '@rollcall/protocol'
+import type { ServiceKey } from '../../instances/index.ts'
+import type { Caller } from '../../security/index.ts'
+import { missingService, servicesMeant, type NamedInstances } from './meanings.ts'
+import type { Kind, PoolName, Use, UseTable, Wanted, Who } from './use-table.ts'
+
+/** How each protocol compares the names of services. */
+const KIND_OF = {
+  native: 'exact',
+  prometheus: 'exact',
+  bilibili: 'exact',
+  article: 'exact',
+  eureka: 'anyCase',
+  consul: 'anyCase',
+  dns: 'anySpelling',
+} as const satisfies Record<string, Kind>
+export type ReadingProtocol = keyof typeof KIND_OF
+
+/** What a node remembers of its callers. */
+export interface Memory {
+  /** Undefined if the node notes nothing. */
+  readonly table: UseTable | undefined
+  readonly instances: NamedInstances
+  /** Whole seconds since the start of the node. */
+  readonly nowS: () => number
+}
+
+export interface Watched {
+  readonly services?: Iterable<ServiceKey>
+  readonly keys?: readonly string[]
+  readonly prefixes?: readonly string[]
+}
+
+export interface Reader {
+  readonly caller: Caller
+  readonly protocol: ReadingProtocol
+  /** The value of `HEADERS.consumer`. */
+  readonly claim: string | undefined
+}
+
+export class LookUps implements Who {
+  readonly address: string
+  readonly principal: string
+  readonly protocol: ReadingProtocol
+  readonly claim: string
+  readonly #memory: Memory
+  /** Undefined for a caller that is no consumer. */
+  readonly #table: UseTable | undefined
+  readonly #rights: Caller['rights']
+
+  constructor(memory: Memory, { caller, protocol, claim = '' }: Reader) {
+    this.address = caller.address ?? ''
+    this.principal = caller.principal
+    this.protocol = protocol
+    this.claim = claim.length > CONSUMER_MAX_LENGTH ? '' : claim
+    this.#memory = memory
+    this.#table = claim === NO_CONSUMER || caller.by === 'secret' ? undefined : memory.table
+    this.#rights = caller.rights
+  }
+
+  /** The caller has asked for a service, under the name that it has sent. */
+  service({ env, service }: ServiceKey): void {
+    this.#note({ kind: KIND_OF[this.protocol], env, name: service })
+  }
+
+  /** The caller has fetched the instances of all services, by default of all envs. */
+  all(env: string = '', prefix: string = ''): void {
+    this.#note({ kind: 'all', env, name: prefix })
+  }
+
+  /** The caller waits for changes until the result is disposed. */
+  watch({ services = [], keys = [], prefixes = [] }: Watched): Disposable {
+    const kind = KIND_OF[this.protocol]
+    const uses = [
+      ...Array.from(services, ({ env, service }) => this.#open({ kind, env, name: service })),
+      ...keys.map((name) => this.#open({ kind: 'key', env: '', name })),
+      ...prefixes.map((name) => this.#open({ kind: 'prefix', env: '', name })),
+    ].filter((use) => use !== undefined)
+    return {
+      [Symbol.dispose]: () => {
+        const nowS = this.#memory.nowS()
+        for (const use of uses.splice(0)) {
+          use.watches -= 1
+          use.lastS = nowS
+        }
+      },
+    }
+  }
+
+  #open(wanted: Wanted): Use | undefined {
+    const use = this.#note(wanted)
+    if (!use) return undefined
+    use.watches += 1
+    use.hasWatched = true
+    if (this.claim !== '') this.#markRenamed(wanted, use.lastS)
+    return use
+  }
+
+  /** The SDK opens its watches again after each registration, with one more name. */
+  #markRenamed(wanted: Wanted, nowS: number): void {
+    const { address, principal, protocol } = this
+    const claim = this.claim.replace(/,?[^,]*$/, '')
+    const earlier = this.#table?.find(wanted, { address, principal, protocol, claim })
+    if (earlier?.hasWatched) earlier.renamedS = nowS
+  }
+
+  #note(wanted: Wanted): Use | undefined {
+    const table = this.#table
+    if (!table) return undefined
+    const nowS = this.#memory.nowS()
+    let use = table.find(wanted, this)
+    if (!use) {
+      const pool = this.#poolOf(wanted)
+      use = pool && table.add(wanted, this, { pool, nowS })
+    }
+    if (use) use.lastS = nowS
+    return use
+  }
+
+  /** Returns undefined for a name that is invalid, or that the caller may not read. */
+  #poolOf(wanted: Wanted): PoolName | undefined {
+    const { kind, env, name } = wanted
+    const rights = this.#rights
+    const below = kind === 'all' || kind === 'prefix' ? 'some' : undefined
+    if (kind === 'key' || kind === 'prefix') {
+      const isValid = name.length <= LIMITS.kvKeyMaxBytes
+      return isValid && rights.allows({ area: 'keys', may: 'read', name, below })
+        ? 'keys'
+        : undefined
+    }
+    const isReadable = (key: ServiceKey): boolean =>
+      rights.allows({
+        area: 'services',
+        may: 'read',
+        name: key.service,
+        env: key.env || undefined,
+        below,
+      })
+    if (kind === 'all') {
+      // Few lists are narrowed, and a flood could vary the prefix at will.
+      const isUsual = name === '' && (env === '' || env === this.#memory.instances.place.env)
+      if (!isReadable({ env, service: name })) return undefined
+      return isUsual ? 'services' : 'missing'
+    }
+    // Clients find the nodes there, which is no dependency of their services.
+    if (name === DISCOVERY_SERVICE || !isName(name) || !isName(env)) return undefined
+    const found = servicesMeant(this.#memory.instances, wanted)
+    if (found.length === 0) return isReadable(missingService(wanted)) ? 'missing' : undefined
+    return found.some(isReadable) ? 'services' : undefined
+  }
+}

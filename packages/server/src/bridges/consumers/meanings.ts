@@ -1,0 +1,77 @@
+/**
+ * Finds the services at both ends of a look-up. The table has names as callers have sent them, since
+ * a service or an alias may appear only after a watch has begun.
+ *
+ * @module
+ */
+
+import { unescape } from 'node:querystring'
+import { foldName, isName, storedName } from '@rollcall/protocol'
+import { normalIp } from '../../catalog/index.ts'
+import { registrantOf } from '../../instances/index.ts'
+import type { InstancePlane, ServiceKey, ShownInstance } from '../../instances/index.ts'
+import { ipsOf } from '../locations/address-index.ts'
+import type { Wanted } from './use-table.ts'
+
+export type NamedInstances = Pick<InstancePlane, 'place' | 'names' | 'revisionOf'>
+
+/** Returns the known services with this name or alias; none for a missing service. */
+export function servicesMeant(
+  instances: NamedInstances,
+  { kind, env, name }: Wanted,
+): ServiceKey[] {
+  const { names } = instances
+  const key = { env, service: name }
+  // Revision 0: no instance has ever been visible.
+  const isKnown = (one: ServiceKey): boolean => (instances.revisionOf(one) ?? 0) > 0
+  if (kind === 'exact') return isKnown(key) ? [key] : []
+  const sameButCase = names.inAnyCase(key).filter(isKnown)
+  const isLoose = kind === 'anySpelling' && sameButCase.length === 0
+  const named = isLoose ? names.inAnySpelling(key).filter(isKnown) : sameButCase
+  return [...named, ...names.withAlias(key)]
+}
+
+/** The service of a look-up that has found none. Protocols that ignore case register in lower case. */
+export function missingService({ kind, env, name }: Wanted): ServiceKey {
+  return { env, service: kind === 'exact' ? name : name.toLowerCase() }
+}
+
+/** Whether a look-up finds a service, or would find it once it is registered. */
+export function means(instances: NamedInstances, wanted: Wanted, key: ServiceKey): boolean {
+  const { kind, env, name } = wanted
+  if (kind === 'exact') return env === key.env && name === key.service
+  const found = servicesMeant(instances, wanted)
+  if (found.length > 0) return found.some((one) => isSame(one, key))
+  if (kind === 'anyCase') return env === key.env && name.toLowerCase() === key.service.toLowerCase()
+  // The first label of a name in DNS may be a tag.
+  const readings = [name, name.slice(name.indexOf('.') + 1)].map(foldName)
+  return foldName(env) === foldName(key.env) && readings.includes(foldName(key.service))
+}
+
+/** Reads the services that a caller has named as its own, and skips invalid ones. */
+export function servicesClaimed(claim: string, defaultEnv: string): ServiceKey[] {
+  // Node.js reads the bytes of a header as Latin-1.
+  const parts = new Set(Buffer.from(claim, 'latin1').toString().split(','))
+  return [...parts].flatMap((part) => {
+    const names = part.split('@', 2).map((one) => storedName(unescape(one.trim())))
+    const [service = '', env = defaultEnv] = names
+    return isName(service) && isName(env) ? { env, service } : []
+  })
+}
+
+/**
+ * Returns the IP addresses from which an instance calls. Spring registers only a host name, so then
+ * the address of the registration counts, unless an operator has defined the instance.
+ */
+export function sourcesOf(instance: ShownInstance): string[] {
+  const ips = ipsOf(instance)
+  if (ips.length > 0) return ips
+  const { content } = instance.record
+  const { protocol, address = '' } = registrantOf(content)
+  const ip = content.persistence && protocol !== 'consul' ? undefined : normalIp(address)
+  return ip === undefined ? [] : [ip]
+}
+
+export function isSame(one: ServiceKey, other: ServiceKey): boolean {
+  return one.service === other.service && one.env === other.env
+}

@@ -1,0 +1,210 @@
+/**
+ * What one node contributes to the answers about consumers. Shares travel between nodes as JSON, and
+ * have ages in place of times, since the clocks of nodes differ.
+ *
+ * @module
+ */
+
+import { crc32 } from 'node:zlib'
+import type { Steps } from '@rollcall/runtime'
+import { normalIp } from '../../catalog/index.ts'
+import { serviceKeyText, type ServiceKey, type ShownInstance } from '../../instances/index.ts'
+import type { Memory } from './look-ups.ts'
+import {
+  isSame,
+  means,
+  missingService,
+  servicesClaimed,
+  servicesMeant,
+  sourcesOf,
+} from './meanings.ts'
+import { chainOf, isRemembered, KEEP_S } from './use-table.ts'
+import type { Kind, PoolName, Subject, Use, UseTable } from './use-table.ts'
+
+export interface Share {
+  /** For how long the node has noted its callers. */
+  readonly ageS: number
+  /** Whether callers may be missing, since the table had no room. */
+  readonly isFull: boolean
+}
+
+/** `ageS` is `WATCHING` for an open watch. */
+type SharedCaller = readonly [address: string, principal: string, protocol: string, ageS: number]
+export const WATCHING = -1
+
+export interface CallerGroup {
+  readonly claim: string
+  /** Of a watch of keys. */
+  readonly prefix?: string
+  readonly callers: SharedCaller[]
+}
+
+export interface CallersShare extends Share {
+  readonly named: CallerGroup[]
+  readonly readAll: CallerGroup[]
+}
+
+export interface SharedDependency extends ServiceKey {
+  isByName: boolean
+  ageS: number
+  /** Hashes, so that a caller of several nodes counts once. */
+  readonly callers: number[]
+}
+
+export interface DependenciesShare extends Share {
+  readonly dependencies: SharedDependency[]
+  readonly readsAll: boolean
+}
+
+/** Keeps a share far below the limit of a message. */
+const CALLERS_MAX = 20_000
+const DEPENDENCIES_MAX = 5_000
+const OF_SERVICES: readonly Kind[] = ['exact', 'anyCase', 'anySpelling']
+/** Resolving a name takes several look-ups. */
+const STEPS_PER_NAME = 8
+
+/** Reads the table for one question. */
+export class ShareReader {
+  readonly #table: UseTable
+  readonly #instances: Memory['instances']
+  readonly #nowS: number
+  #isFull = false
+
+  constructor(table: UseTable, { instances, nowS }: Memory) {
+    this.#table = table
+    this.#instances = instances
+    this.#nowS = nowS()
+  }
+
+  *consumersOf(key: ServiceKey): Steps<CallersShare> {
+    const instances = this.#instances
+    const named = yield* this.#callers(OF_SERVICES, (subject) => means(instances, subject, key))
+    const readAll = yield* this.#callers(
+      ['all'],
+      ({ env, name }) => (env === '' || env === key.env) && key.service.startsWith(name),
+    )
+    const pool = instances.revisionOf(key) ? 'services' : 'missing'
+    return { ...this.#share([pool]), named, readAll }
+  }
+
+  *watchersOf(key: string): Steps<CallersShare> {
+    const named = yield* this.#callers(['key', 'prefix'], ({ kind, name }) =>
+      kind === 'key' ? name === key : key.startsWith(name),
+    )
+    return { ...this.#share(['keys']), named, readAll: [] }
+  }
+
+  /** `own` has the instances of the service. A caller without a name belongs to it by their addresses. */
+  *dependenciesOf(key: ServiceKey, own: Iterable<ShownInstance>): Steps<DependenciesShare> {
+    const ips = new Set<string>()
+    for (const instance of own) {
+      for (const ip of sourcesOf(instance)) ips.add(ip)
+      yield STEPS_PER_NAME
+    }
+    const found = new Map<string, SharedDependency>()
+    let readsAll = false
+    for (const subject of this.#table.subjects([...OF_SERVICES, 'all'])) {
+      this.#noteRefusal(subject.refusedS)
+      const used = yield* this.#usedBy(subject, key, ips)
+      if (!used) continue
+      if (subject.kind === 'all') readsAll = true
+      else this.#addDependency(found, subject, used)
+    }
+    return { ...this.#share(['services', 'missing']), dependencies: [...found.values()], readsAll }
+  }
+
+  #addDependency(found: Map<string, SharedDependency>, subject: Subject, used: Usage): void {
+    const known = servicesMeant(this.#instances, subject)
+    for (const key of known.length > 0 ? known : [missingService(subject)]) {
+      const id = serviceKeyText(key)
+      if (found.has(id) || found.size < DEPENDENCIES_MAX) addUsage(found, { ...key, ...used })
+      else this.#isFull = true
+    }
+  }
+
+  *#usedBy(subject: Subject, key: ServiceKey, ips: ReadonlySet<string>): Steps<Usage | undefined> {
+    const used: Usage = { isByName: false, ageS: KEEP_S, callers: [] }
+    for (const [claim, byAddress] of subject.uses) {
+      yield STEPS_PER_NAME
+      const claimed = servicesClaimed(claim, this.#instances.place.env)
+      const isByName = claimed.some((one) => isSame(one, key))
+      if (claimed.length > 0 && !isByName) continue
+      for (const [address, first] of byAddress) {
+        const isOwn =
+          isByName || ips.has(address.includes(':') ? (normalIp(address) ?? '') : address)
+        for (const use of isOwn ? this.#remembered(first) : []) {
+          used.isByName ||= isByName
+          used.ageS = Math.min(used.ageS, this.#ageOf(use))
+          used.callers.push(crc32(`${address} ${use.principal} ${use.protocol} ${claim}`))
+        }
+        yield 1
+      }
+    }
+    return used.callers.length > 0 ? used : undefined
+  }
+
+  *#callers(kinds: readonly Kind[], fits: (subject: Subject) => boolean): Steps<CallerGroup[]> {
+    const groups: CallerGroup[] = []
+    let count = 0
+    for (const subject of this.#table.subjects(kinds)) {
+      yield STEPS_PER_NAME
+      if (!fits(subject)) continue
+      this.#noteRefusal(subject.refusedS)
+      const prefix = subject.kind === 'prefix' && { prefix: subject.name }
+      for (const [claim, byAddress] of subject.uses) {
+        const callers = yield* this.#callersIn(byAddress, CALLERS_MAX - count)
+        if (callers.length > 0) groups.push({ claim, ...prefix, callers })
+        count += callers.length
+      }
+    }
+    return groups
+  }
+
+  *#callersIn(byAddress: ReadonlyMap<string, Use>, room: number): Steps<SharedCaller[]> {
+    const callers: SharedCaller[] = []
+    for (const [address, first] of byAddress) {
+      // Each claim keeps a caller, so that no service is missing.
+      if (callers.length >= Math.max(room, 1)) {
+        this.#isFull = true
+        break
+      }
+      for (const use of this.#remembered(first)) {
+        callers.push([address, use.principal, use.protocol, this.#ageOf(use)])
+      }
+      yield 1
+    }
+    return callers
+  }
+
+  #remembered(first: Use): Use[] {
+    return chainOf(first).filter((use) => isRemembered(use, this.#nowS))
+  }
+
+  /** A look-up may be newer than the question, which takes several turns. */
+  #ageOf({ watches, lastS }: Use): number {
+    return watches > 0 ? WATCHING : Math.max(0, this.#nowS - lastS)
+  }
+
+  #noteRefusal(refusedS: number): void {
+    this.#isFull ||= this.#nowS - refusedS <= KEEP_S
+  }
+
+  #share(pools: readonly PoolName[]): Share {
+    for (const pool of pools) this.#noteRefusal(this.#table.refusedS(pool))
+    return { ageS: Math.min(this.#nowS, KEEP_S), isFull: this.#isFull }
+  }
+}
+
+type Usage = Omit<SharedDependency, keyof ServiceKey>
+
+/** Adds to the entry of the same service. */
+export function addUsage(all: Map<string, SharedDependency>, one: SharedDependency): void {
+  const id = serviceKeyText(one)
+  const { isByName = false, ageS = KEEP_S, callers = [] } = all.get(id) ?? {}
+  all.set(id, {
+    ...one,
+    isByName: isByName || one.isByName,
+    ageS: Math.min(ageS, one.ageS),
+    callers: callers.concat(one.callers),
+  })
+}

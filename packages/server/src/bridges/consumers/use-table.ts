@@ -1,0 +1,240 @@
+/**
+ * The callers that have used a name on this node. Every read passes through it, so a known caller
+ * costs a few look-ups in maps, and allocates nothing.
+ *
+ * A full table refuses new callers and drops none, so a flood cannot replace a real consumer. To keep
+ * room for later consumers too, missing services and keys have pools of their own, and the end of
+ * each pool is reserved for names with few callers.
+ *
+ * @module
+ */
+
+import type { Steps } from '@rollcall/runtime'
+
+/**
+ * `exact`, `anyCase` and `anySpelling` name a service, as the protocol of the caller compares names.
+ * `all` stands for the services with a prefix, and `prefix` for keys.
+ */
+export type Kind = 'exact' | 'anyCase' | 'anySpelling' | 'all' | 'key' | 'prefix'
+export type PoolName = 'services' | 'missing' | 'keys'
+
+/** What a caller has asked for. `env` is empty for keys, and for all envs. */
+export interface Wanted {
+  readonly kind: Kind
+  readonly env: string
+  readonly name: string
+}
+
+export interface Who {
+  /** Empty if unknown. */
+  readonly address: string
+  readonly principal: string
+  readonly protocol: string
+  /** The text with which the caller names its own services; empty without one. */
+  readonly claim: string
+}
+
+/** One caller of one subject. Times are whole seconds, which take no memory of their own. */
+export interface Use extends Pick<Who, 'principal' | 'protocol'> {
+  readonly pool: PoolName
+  lastS: number
+  /** The number of its open watches. */
+  watches: number
+  hasWatched: boolean
+  /** When the same caller began a watch with one more name. */
+  renamedS: number
+  /** Another principal or protocol at the same address. */
+  next: Use | undefined
+}
+
+export interface Subject extends Wanted {
+  /** By claim, then by address. */
+  readonly uses: Map<string, Map<string, Use>>
+  size: number
+  /** When it last had no room for a caller. */
+  refusedS: number
+}
+
+interface Pool extends Pick<Subject, 'size' | 'refusedS'> {
+  readonly max: number
+}
+
+export const KEEP_S = 86_400
+const NEVER_S = -2 * KEEP_S
+/** A watch that ends so close to its `renamedS` was replaced, and is no caller of its own. */
+const RENAMED_WITHIN_S = 2
+
+/** The shares of the limit. Missing services and keys come on top of it. */
+const SHARE_OF = { missing: 0.1, keys: 0.25, oneSubject: 0.2 }
+const RESERVED_SHARE = 0.2
+/** The reserve takes so many addresses for each of so many claims of a subject. */
+const FEW = { addresses: 8, claims: 64 }
+/** Further callers of a subject are noted without their claims. */
+const CLAIMS_MAX = 1_000
+const MISSING_PER_ADDRESS_MAX = 256
+
+export class UseTable {
+  /** By env, then by name. */
+  readonly #subjects: Readonly<Record<Kind, Map<string, Map<string, Subject>>>> = {
+    exact: new Map(),
+    anyCase: new Map(),
+    anySpelling: new Map(),
+    all: new Map(),
+    key: new Map(),
+    prefix: new Map(),
+  }
+  readonly #pools: Readonly<Record<PoolName, Pool>>
+  readonly #subjectMax: number
+  readonly #missingByAddress = new Map<string, number>()
+
+  constructor(usesMax: number) {
+    const poolOf = (share: number): Pool => ({ max: usesMax * share, size: 0, refusedS: NEVER_S })
+    this.#pools = {
+      services: poolOf(1),
+      missing: poolOf(SHARE_OF.missing),
+      keys: poolOf(SHARE_OF.keys),
+    }
+    this.#subjectMax = usesMax * SHARE_OF.oneSubject
+  }
+
+  find(wanted: Wanted, who: Who): Use | undefined {
+    let use = this.#subject(wanted)?.uses.get(who.claim)?.get(who.address)
+    while (use && (use.protocol !== who.protocol || use.principal !== who.principal)) use = use.next
+    return use
+  }
+
+  /** Adds a caller that `find` lacks. Returns undefined if there is no room. */
+  add(
+    wanted: Wanted,
+    who: Who,
+    at: { readonly pool: PoolName; readonly nowS: number },
+  ): Use | undefined {
+    const known = this.#subject(wanted)
+    if (known && who.claim !== '' && known.uses.size >= CLAIMS_MAX && !known.uses.has(who.claim)) {
+      const unnamed = { ...who, claim: '' }
+      return this.find(wanted, unnamed) ?? this.add(wanted, unnamed, at)
+    }
+    const { pool, nowS } = at
+    if (!this.#hasRoom(known, who, pool)) {
+      const full = known ?? this.#pools[pool]
+      full.refusedS = nowS
+      return undefined
+    }
+    const subject = known ?? this.#addSubject(wanted)
+    const byAddress = mapIn(subject.uses, who.claim)
+    const { address, principal, protocol } = who
+    const next = byAddress.get(address)
+    const use = {
+      principal,
+      protocol,
+      pool,
+      lastS: nowS,
+      watches: 0,
+      hasWatched: false,
+      renamedS: NEVER_S,
+      next,
+    }
+    byAddress.set(copyOf(address), use)
+    this.#count(subject, { address, pool }, 1)
+    return use
+  }
+
+  *subjects(kinds: readonly Kind[]): Iterable<Subject> {
+    for (const kind of kinds) {
+      for (const byName of this.#subjects[kind].values()) yield* byName.values()
+    }
+  }
+
+  /** When a pool last had no room for a new subject. */
+  refusedS(pool: PoolName): number {
+    return this.#pools[pool].refusedS
+  }
+
+  /** Removes the callers that are no longer remembered, which makes room. */
+  *sweep(nowS: number): Steps<void> {
+    for (const subject of this.subjects(Object.keys(this.#subjects) as Kind[])) {
+      for (const [claim, byAddress] of subject.uses) {
+        for (const address of byAddress.keys()) {
+          this.#sweepAddress(subject, { byAddress, address }, nowS)
+          yield 1
+        }
+        if (byAddress.size === 0) subject.uses.delete(claim)
+      }
+      if (subject.size > 0) continue
+      const byEnv = this.#subjects[subject.kind]
+      const byName = byEnv.get(subject.env)
+      if (byName?.delete(subject.name) && byName.size === 0) byEnv.delete(subject.env)
+    }
+  }
+
+  #sweepAddress(
+    subject: Subject,
+    { byAddress, address }: { readonly byAddress: Map<string, Use>; readonly address: string },
+    nowS: number,
+  ): void {
+    let kept: Use | undefined
+    for (const use of chainOf(byAddress.get(address))) {
+      if (isRemembered(use, nowS)) kept = Object.assign(use, { next: kept })
+      else this.#count(subject, { address, pool: use.pool }, -1)
+    }
+    if (kept) byAddress.set(address, kept)
+    else byAddress.delete(address)
+  }
+
+  #subject({ kind, env, name }: Wanted): Subject | undefined {
+    return this.#subjects[kind].get(env)?.get(name)
+  }
+
+  #addSubject(wanted: Wanted): Subject {
+    const [env, name] = [copyOf(wanted.env), copyOf(wanted.name)]
+    const subject = { kind: wanted.kind, env, name, uses: new Map(), size: 0, refusedS: NEVER_S }
+    mapIn(this.#subjects[wanted.kind], env).set(name, subject)
+    return subject
+  }
+
+  #hasRoom(subject: Subject | undefined, { address, claim }: Who, pool: PoolName): boolean {
+    const { size, max } = this.#pools[pool]
+    if (size >= max) return false
+    if (pool === 'missing' && (this.#missingByAddress.get(address) ?? 0) >= MISSING_PER_ADDRESS_MAX)
+      return false
+    if (!subject) return true
+    const hasFew =
+      (subject.uses.get(claim)?.size ?? 0) < FEW.addresses && subject.uses.size <= FEW.claims
+    return hasFew || (subject.size < this.#subjectMax && size < max * (1 - RESERVED_SHARE))
+  }
+
+  #count(
+    subject: Subject,
+    { address, pool }: { readonly address: string; readonly pool: PoolName },
+    by: 1 | -1,
+  ): void {
+    subject.size += by
+    this.#pools[pool].size += by
+    if (pool !== 'missing') return
+    const count = (this.#missingByAddress.get(address) ?? 0) + by
+    if (count > 0) this.#missingByAddress.set(copyOf(address), count)
+    else this.#missingByAddress.delete(address)
+  }
+}
+
+export function isRemembered({ watches, lastS, renamedS }: Use, nowS: number): boolean {
+  return watches > 0 || (nowS - lastS <= KEEP_S && Math.abs(lastS - renamedS) > RENAMED_WITHIN_S)
+}
+
+/** Returns the callers at one address. */
+export function chainOf(first: Use | undefined): Use[] {
+  const uses: Use[] = []
+  for (let use = first; use; use = use.next) uses.push(use)
+  return uses
+}
+
+function mapIn<Value>(outer: Map<string, Map<string, Value>>, key: string): Map<string, Value> {
+  let inner = outer.get(key)
+  if (!inner) outer.set(copyOf(key), (inner = new Map()))
+  return inner
+}
+
+/** A slice would keep the whole head of its request alive. */
+function copyOf(text: string): string {
+  return Buffer.from(text).toString()
+}
