@@ -151,7 +151,7 @@ export class UseTable {
   }
 
   /** Removes the callers that are no longer remembered, which makes room. */
-  *sweep(nowS: number): Steps<void> {
+  *sweep(nowS: number): Steps {
     for (const subject of this.subjects(Object.keys(this.#subjects) as Kind[])) {
       for (const [claim, byAddress] of subject.uses) {
         for (const address of byAddress.keys()) {
@@ -230,7 +230,7 @@ export function chainOf(first: Use | undefined): Use[] {
 
 function mapIn<Value>(outer: Map<string, Map<string, Value>>, key: string): Map<string, Value> {
   let inner = outer.get(key)
-  if (!inner) outer.set(copyOf(key), (inner = new Map()))
+  if (!inner) outer.set(copyOf(key), (inner = new Map<string, Value>()))
   return inner
 }
 

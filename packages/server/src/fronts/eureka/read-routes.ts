@@ -74,9 +74,10 @@ export function addReadRoutes(
 /** A read of an instance by its id alone names no service. */
 function note(request: Request, path: string): void {
   const { env } = request.operations.instances.place
-  const { app, vip = app }: Partial<Params> = request.params
+  const { app, vip } = request.params as Partial<Params>
+  const name = app ?? vip
   const lookUps = lookUpsOf(request, 'eureka')
-  if (vip !== undefined) lookUps.service({ env, service: escapeName(vip.trim()) })
+  if (name !== undefined) lookUps.service({ env, service: escapeName(name.trim()) })
   else if (path.startsWith('/apps')) lookUps.all(env)
 }
 
