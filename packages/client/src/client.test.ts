@@ -215,7 +215,7 @@ test.each([
   await expect(s.client.instance(at)).rejects.toMatchObject({ code })
 })
 
-test.each(['127.0.0.1:7070', 'ftp://a', 'http://me:pw@a', ''])(
+test.each(['127.0.0.1', 'ftp://a', 'http://me:pw@a', ''])(
   'rejects %j as a server without printing the password',
   (server) => {
     expect(() => new RollcallClient({ servers: [server] })).toThrow(
