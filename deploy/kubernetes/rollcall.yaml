@@ -1,4 +1,4 @@
-# Three nodes, in any namespace. docs/operate/production.md has the commands that create the ConfigMap
+# Three nodes, in any namespace. docs/operate/containers.md has the commands that create the ConfigMap
 # "rollcall" and the Secrets "rollcall-cluster" and "rollcall-tls".
 
 # For clients: leads to the nodes that are ready.

@@ -166,7 +166,7 @@ test('a browser without shared workers removes a lost member, and /docs leads to
     ).toBe(200)
   }
   await tab.goto(`${server.url}/ui/manual/docs/operate/zones.html`)
-  await tab.getByRole('link', { name: '--cluster-secret' }).click()
+  await tab.getByRole('link', { name: 'cluster secret' }).click()
   expect(await tab.locator(':target').innerText()).toBe('Secure a cluster')
 })
 

@@ -9,7 +9,13 @@ import { join } from 'node:path'
 import { ROOT } from '@rollcall/runtime/testing'
 import { loadConfig } from '@rollcall/server'
 import { expect, test } from 'vitest'
-import { alertRules, dashboardQueries, deployed, DEPLOYMENTS } from './support/deployments.ts'
+import {
+  alertRules,
+  dashboardQueries,
+  deployed,
+  GUIDES,
+  DEPLOYMENTS,
+} from './support/deployments.ts'
 import { startServer } from './support/spawn-server.ts'
 
 test.each(Object.entries(DEPLOYMENTS))(
@@ -70,7 +76,11 @@ test('the files and their manual name the version of the package', () => {
   const read = (file: string) => readFileSync(join(ROOT, file), 'utf8')
   const { version } = JSON.parse(read('package.json')) as { version: string }
   const files = ['docker/Dockerfile', 'docker/compose.yaml', 'kubernetes/rollcall.yaml']
-  for (const text of [...files.map(deployed), read('docs/operate/production.md')]) {
+  for (const text of [
+    ...files.map(deployed),
+    ...GUIDES.map(read),
+    read('docs/operate/upgrading.md'),
+  ]) {
     expect(new Set(text.match(/(?<=rollcall[:-])\d+\.\d+\.\d+/g))).toEqual(new Set([version]))
   }
 })

@@ -72,7 +72,7 @@ export const RestoreAnswer = Type.Object({
   isEmptyOverData: Type.Optional(
     Type.Boolean({
       description:
-        'True if the backup [has no data](../operate/backup.md#after-a-loss-of-data), and the restore deletes some.',
+        'True if the backup [has no data](../operate/recovery.md#after-a-loss-of-data), and the restore deletes some.',
     }),
   ),
   isStale: Type.Optional(

@@ -68,8 +68,7 @@ export const RegisterBody = Type.Object(
     statusReason: Type.Optional(
       Type.String({
         maxLength: LIMITS.statusReasonMaxLength,
-        description:
-          'Why the instance has this status, such as the result of a failed check. Nodes of release 0.2.0 and earlier reject it.',
+        description: 'Why the instance has this status, such as the result of a failed check.',
       }),
     ),
     ttlMs: Type.Optional(TtlMs),

@@ -49,6 +49,7 @@ interface StatefulSet {
 
 export const DEPLOY = join(ROOT, 'deploy')
 export const DEPLOYMENTS = { systemd: systemdNodes, compose: composeNodes, kubernetes: podNodes }
+export const GUIDES = ['docs/operate/production.md', 'docs/operate/containers.md']
 /** That of the manual. */
 const NAMESPACE = 'rollcall'
 
@@ -56,9 +57,9 @@ export function deployed(file: string): string {
   return readFileSync(join(DEPLOY, file), 'utf8')
 }
 
-/** Returns the first block of shell commands below a heading of `docs/operate/production.md`. */
+/** Returns the first block of shell commands below a heading of the guides to a deployment. */
 export function manualCommands(heading: string): string {
-  const manual = readFileSync(join(ROOT, 'docs/operate/production.md'), 'utf8')
+  const manual = GUIDES.map((page) => readFileSync(join(ROOT, page), 'utf8')).join('')
   const [, section = ''] = manual.split(`# ${heading}\n`)
   const commands = /^```sh\n(.*?)^```/ms.exec(section)?.[1]
   if (commands === undefined) throw new Error(`The manual has no commands below "${heading}".`)

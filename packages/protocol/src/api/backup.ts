@@ -27,7 +27,7 @@ A file without the last line is incomplete, whatever the status was. At most eig
     needs: 'read operator',
     query: {
       stale: switchFor(
-        'without a majority, return a backup that [may lack the last writes](../operate/backup.md#without-a-majority) instead of `unavailable`. That answer has `X-Rollcall-Stale`, and the `generation` in its first line is 0',
+        'without a majority, return a backup that [may lack the last writes](backup.md#without-a-majority) instead of `unavailable`. That answer has `X-Rollcall-Stale`, and the `generation` in its first line is 0',
       ),
     },
     answers: { 200: File },
@@ -52,7 +52,7 @@ A [subtree](../operate/backup.md#restore-one-subtree) is restored with ordinary 
         'only check the file and the free space, and return the current `generation` and `revision`',
       ),
       consulServices: switchFor(
-        "add the registrations of Consul's agent API that only the backup has, even if the registry has [some of its own](../operate/backup.md#services-of-consuls-agent-api). Rejected with `ns`",
+        "add the registrations of Consul's agent API that only the backup has, even if the registry has [some of its own](backup.md#services-of-consuls-agent-api). Rejected with `ns`",
       ),
     },
     body: File,

@@ -40,7 +40,7 @@ An ordinary registration of a persistent instance returns \`already_exists\`. On
   'PUT /instances': {
     id: 'registerInstances',
     summary: 'Register up to 1,000 instances at once',
-    description: `The body has up to 1 MiB. Nodes of release 0.2.0 and earlier lack this route.
+    description: `The body has up to 1 MiB.
 A refused item does not affect the others. Its \`problem\` is the error of a single registration: \`superseded\`, \`ambiguous_zone\`, \`limit_exceeded\`, \`forbidden\`, or \`invalid_argument\` for a session that is too far ahead. If the body does not match the schema, or if the caller may not write one of the services, the node rejects the request and registers nothing.`,
     needs: 'write services',
     query: { full: switchFor('each result also has the `instance`') },

@@ -253,7 +253,7 @@ An expression skips values that are too long for it: those with more characters 
   'GET /agent-rules': {
     id: 'listAgentRules',
     summary: 'The resources of the type agent-rule in the namespaces of a machine',
-    description: `These are the [rules for the agent](../use/agent.md#rules-for-a-fleet) of the machine \`hostname\`. More than 256 return \`limit_exceeded\`. The caller needs \`read\` on all its leaves, or \`write\` on the service \`infra.machine\`. Leaves that are not its [home](../operate/access.md#machines) are listed in \`guests\`.`,
+    description: `These are the [rules for the agent](../use/agent.md#rules-for-a-fleet) of the machine \`hostname\`. More than 256 return \`limit_exceeded\`. The caller needs \`read\` on all its leaves, or \`write\` on the service \`infra.machine\`. Leaves that are not its [home](access.md#machines) are listed in \`guests\`.`,
     needs: 'read namespaces',
     orIn: ['services'],
     query: {

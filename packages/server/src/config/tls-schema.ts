@@ -14,8 +14,7 @@ export const TLS_FIELDS = {
         'File with the certificate that the node shows to clients, and its chain, as PEM. With it, the node serves HTTPS at `http`. It reads the files of TLS again when they change. A cluster needs `clusterSecret` too.',
       placeholder: 'FILE',
       defaultText: 'none',
-      changing:
-        'Clients have to use `https://`, unless `tlsAllowPlain` is set. Upgrade all linked nodes to 0.3.0 first.',
+      changing: 'Clients have to use `https://`, unless `tlsAllowPlain` is set.',
     }),
   ),
   tlsKey: Type.Optional(
