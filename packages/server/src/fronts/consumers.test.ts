@@ -63,7 +63,14 @@ test('lists the watches of a key in all protocols, until they end', async () => 
   const events = await openEvents(port, '/watch?kv=config/&kv=x&key=config/db', named('e').headers)
   await t.untilWaiting(5)
 
-  const all = ['a native -', 'b native conf', 'c consul -', 'd consul ', 'e native -', 'e native config/']
+  const all = [
+    'a native -',
+    'b native conf',
+    'c consul -',
+    'd consul ',
+    'e native -',
+    'e native config/',
+  ]
   expect(await seen()).toEqual(all.map((one) => `${one} true`))
 
   t.waiters.drain()

@@ -33,6 +33,8 @@ export class Sequence {
 
   /** Creates the instance, key, lease and session that a call may need, and returns its request. */
   async prepare(name: string, sound: SoundCall): Promise<{ line: string; body: unknown }> {
+    // A restore needs none of them. It moves the fake clock, after which a write may wait for a turn.
+    if (name.endsWith('/restore')) return { line: lineOf(name, sound), body: sound.body }
     const { kv, leases } = this.#t.catalog.catalog
     this.#t.register()
     if (name.endsWith('/adopt')) await this.#t.sentinelMachine()
