@@ -53,7 +53,7 @@ test('reports all problems with their rows, writes nothing, and accepts the corr
     expect.stringMatching(/^Row 3: "hostname" is the primary key/),
     expect.stringMatching(/^Row 5: "no id" is not a valid id/),
     expect.stringMatching(/^Rows 6 and 11: .*"none"/),
-    expect.stringMatching(/^Row 7: .* is an inner namespace/),
+    expect.stringMatching(/^Row 7: .* is a branch/),
     expect.stringMatching(/^Row 8: .* differs in "os"; use --update/),
     expect.stringMatching(/^Row 9: The limit for property value bytes/),
     expect.stringMatching(/^Row 10: A new resource needs "ns"/),
@@ -309,4 +309,16 @@ test('stores incomplete rows, and names them in the preview and in a warning', a
   })
   const listed = (await r.line('resource list collect --json')).text
   expect((await r.line('resource import collect', listed)).err.join()).not.toContain('skipped')
+})
+
+test('warns about a doubtful value, and finds a namespace in any normal form', async () => {
+  await using r = await withShop()
+  await r.line('ns create shop/spare/caf\u00e9-订单')
+  const csv = 'hostname,ip,ns|a,10.0.0.999,shop/spare/cafe\u0301-订单'
+  const { code, err } = await r.put('machine', csv)
+  expect([code, err[0]]).toEqual([0, 'Row 2: ip "10.0.0.999" is not an IP address.'])
+  expect((await r.put('machine --prune', csv)).code).toBe(0)
+  expect(await r.places()).toEqual(['shop/spare/caf\u00e9-订单 a'])
+  const { bytes } = await r.line('resource export machine --format ansible')
+  expect(bytes.toString()).toContain('shop__spare__caf\u00e9_订单')
 })

@@ -71,7 +71,7 @@ function entriesOf(request: ImportRequest, stock: Stock, difference: Difference)
     if (place === true || stock.isLeaf) {
       return isTwin(row) ? [] : [{ row, home: place === true ? undefined : ns }]
     }
-    const home = row.ns?.replace(/^\/|\/$/g, '')
+    const home = row.ns?.normalize().replace(/^\/|\/$/g, '')
     if (home === undefined || isWithin(home, ns ?? '')) return [{ row, home }]
     difference.refuse(
       row,

@@ -8,6 +8,7 @@ import { LIMITS, faultsText, invalidArgument, type Resource } from '@rollcall/pr
 import { batchesOf } from './batches.ts'
 import { PROBED_PROBLEMS_MAX, checkBatches, hasCheckRoute } from './check.ts'
 import { compare } from './compare.ts'
+import { doubtsAbout } from './doubts.ts'
 import type { ImportClient, ImportPlan, ImportRequest, IncompleteRow } from './plan.ts'
 import { joinProblems } from './problems.ts'
 import { MACHINE, MAINTAINED, valueOf } from './properties.ts'
@@ -25,7 +26,7 @@ export async function planImport(client: ImportClient, given: ImportRequest): Pr
   checkImportOptions(given)
   // The id is no property, and identifies a resource by default.
   const isById = given.key === 'id' && !given.rows.columns.includes('id')
-  const request = isById ? { ...given, key: undefined } : given
+  const request = { ...given, ns: given.ns?.normalize(), key: isById ? undefined : given.key }
   const { type, rows, ns, key, place, signal, onProgress } = request
   const read = signal ? { signal } : {}
   const described = await client.types.get(type, read)
@@ -57,7 +58,7 @@ export async function planImport(client: ImportClient, given: ImportRequest): Pr
     ...steps.flatMap(({ row }) => row ?? []),
     ...all.flatMap((one) => one.rows),
   ])
-  const notes = [...rows.notes, ...notesOn(incomplete)]
+  const notes = [...rows.notes, ...doubtsAbout(type, rows.rows), ...notesOn(incomplete)]
   if (!hasRoute && refused.length >= PROBED_PROBLEMS_MAX) {
     notes.push(`With a node of version 0.2, the check ends after ${PROBED_PROBLEMS_MAX} problems.`)
   }

@@ -21,7 +21,7 @@ export function joinProblems(problems: readonly ImportProblem[]): ImportProblem[
 }
 
 /** Returns the message after its rows, such as `Rows 1 and 3: …`. */
-function problemText({ rows, message }: ImportProblem): string {
+export function problemText({ rows, message }: Pick<ImportProblem, 'rows' | 'message'>): string {
   if (rows.length === 0) return message
   if (rows.length === 1) return `Row ${rows.join()}: ${message}`
   const listed = rows.slice(0, ROWS_SHOWN).map(String)

@@ -1,0 +1,151 @@
+/**
+ * Finds values that are probably mistakes: addresses that cannot exist, and what a spreadsheet has
+ * made of a value. Properties are free text, so these are warnings, and the values are stored as
+ * they are.
+ *
+ * @module
+ */
+
+import { isLoopback } from '@rollcall/protocol'
+import type { Row } from '../row.ts'
+import { groupBy } from './group-by.ts'
+import { problemText } from './problems.ts'
+import { MACHINE, valueOf } from './properties.ts'
+
+/** Judges a value of a column, and returns what is wrong with it. */
+type Check = (value: string) => string | undefined
+
+interface Doubt {
+  readonly row: number
+  readonly column: string
+  readonly value: string
+  readonly reason: string
+}
+
+const NOTES_MAX = 20
+const VALUE_SHOWN_LENGTH = 60
+/** Longer values are texts or long lists. */
+const VALUE_MAX_LENGTH = 4_096
+
+const OCTET = '(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)'
+const IPV4 = new RegExp(`^${OCTET}(?:\\.${OCTET}){3}$`)
+const MAC = /^(?:[\da-f]{2}([:-])(?:[\da-f]{2}\1){4}[\da-f]{2}|(?:[\da-f]{4}[.-]?){2}[\da-f]{4})$/i
+const HOSTNAME = /^(?:[\p{L}\p{N}_](?:[\p{L}\p{M}\p{N}_-]{0,61}[\p{L}\p{M}\p{N}_])?(?:\.|$))+$/u
+const CELL_ERROR = /^(?:#(?:N\/A|REF!|VALUE!|DIV\/0!|NAME\?|NUM!|NULL!|SPILL!|#{3,})|Err:\d{3})$/
+/** How a spreadsheet saves a number of twelve digits or more. */
+const ROUNDED_NUMBER = /^\d(?:[.,]\d+)?E\+(?:1[1-9]|[2-9]\d)$/
+/** Joiners are omitted, since Persian and emoji need them. */
+const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u202a-\u202e\u2060\ufeff]/
+const LIST_SEPARATOR = /[\s,;]+/
+
+/** By the last word of the name of a column, as in `mgmt_ip`, `IP Address` or `macAddr2`. */
+const BY_WORD: readonly (readonly [RegExp, Check])[] = [
+  [/^(?:ips?|ipv[46]|ipaddr|ipaddress|vip|netmask|cidr|ip地址)$/, ipFault],
+  [/^(?:macs?|macaddr|macaddress|hwaddr|mac地址)$/, macFault],
+]
+
+/** Returns a sentence for each column and kind of mistake, with its rows. */
+export function doubtsAbout(type: string, rows: readonly Row[]): string[] {
+  const checks = new Map<string, Check | undefined>()
+  const doubts: Doubt[] = []
+  for (const { number, properties } of rows) {
+    for (const [column, value] of Object.entries(properties)) {
+      if (value === '' || value.length > VALUE_MAX_LENGTH) continue
+      if (!checks.has(column)) checks.set(column, checkOf(type, column))
+      const reason = textFault(value) ?? checks.get(column)?.(value)
+      if (reason !== undefined) doubts.push({ row: number, column, value, reason })
+    }
+  }
+  const groups = groupBy(doubts, ({ column, reason }) => `${column}\n${reason}`)
+  const notes = [
+    ...Array.from(groups.values(), noteOf),
+    ...(type === MACHINE ? sharedIps(rows) : []),
+  ]
+  if (notes.length <= NOTES_MAX) return notes
+  return [...notes.slice(0, NOTES_MAX), `And ${notes.length - NOTES_MAX} more doubtful values.`]
+}
+
+function noteOf(same: readonly [Doubt, ...Doubt[]]): string {
+  const [{ column, value, reason }] = same
+  const subject =
+    same.length === 1 ? `${column} ${quoted(value)}` : `${column}, such as ${quoted(value)},`
+  return problemText({ rows: same.map(({ row }) => row), message: `${subject} ${reason}.` })
+}
+
+function checkOf(type: string, column: string): Check | undefined {
+  if (type === MACHINE && column === 'hostname') return hostnameFault
+  if (type === MACHINE && column === 'ip') return machineIpFault
+  if (column.toLowerCase() === 'port') return portFault
+  const words = column.replaceAll(/([a-z])([A-Z])/g, '$1 $2').toLowerCase()
+  const last = words
+    .split(/[\s_.-]+/)
+    .map((word) => word.replace(/(?<!ipv)\d+$/, ''))
+    .findLast((word) => !/^(?:addr|address|addresses|)$/.test(word))
+  const check = BY_WORD.find(([name]) => name.test(last ?? ''))?.[1]
+  // `use_ip` and `ipv6` may be switches.
+  return check && ((value) => (/^(?:true|false|yes|no)$/i.test(value) ? undefined : check(value)))
+}
+
+function textFault(value: string): string | undefined {
+  if (CELL_ERROR.test(value)) return 'is an error message of a spreadsheet'
+  if (ROUNDED_NUMBER.test(value)) return 'is a long number that a spreadsheet has rounded'
+  if (value.includes('\ufffd')) return 'has lost characters through a wrong encoding'
+  return INVISIBLE.test(value) ? 'contains an invisible character' : undefined
+}
+
+function ipFault(value: string): string | undefined {
+  const faulty = itemsOf(value).find((item) => !isIp(item))
+  if (faulty === undefined) return undefined
+  const hasZeros = IPV4.test(faulty.replaceAll(/\b0+(?=\d)/g, ''))
+  return hasZeros ? 'has leading zeros, which programs reject or misread' : 'is not an IP address'
+}
+
+/** DNS reads this property, and only as addresses between commas. */
+function machineIpFault(value: string): string | undefined {
+  const fault = ipFault(value)
+  if (fault !== undefined || !/[/;]|[^\s,]\s+[^\s,]/.test(value)) return fault
+  return 'is ignored by DNS, which needs addresses without a network length, separated by commas'
+}
+
+function isIp(text: string): boolean {
+  const [, address = '', bits = '0'] = /^([^/%]+)(?:%[\w.-]+)?(?:\/(\d{1,3}))?$/.exec(text) ?? []
+  if (!address.includes(':')) return IPV4.test(address) && Number(bits) <= 32
+  return /^[\da-f:.]+$/i.test(address) && URL.canParse(`http://[${address}]`) && Number(bits) <= 128
+}
+
+function macFault(value: string): string | undefined {
+  return itemsOf(value).every((item) => MAC.test(item)) ? undefined : 'is not a MAC address'
+}
+
+function portFault(value: string): string | undefined {
+  // A port of a switch has a name, such as `Gi0/1`.
+  if (!/^-?[\d.]+$/.test(value)) return undefined
+  return /^\d+$/.test(value) && Number(value) <= 65_535 ? undefined : 'is not a port number'
+}
+
+function hostnameFault(value: string): string | undefined {
+  if (/^\d+(?:\.\d+){3}$/.test(value)) return ipFault(value)
+  return value.length <= 253 && HOSTNAME.test(value) ? undefined : 'is not a valid hostname'
+}
+
+/** Compares whole values, since lists also have the addresses of bridges, which machines share. */
+function sharedIps(rows: readonly Row[]): string[] {
+  const byIp = groupBy(rows, ({ properties }) => valueOf(properties, 'ip'))
+  return [...byIp].flatMap(([ip, same]) => {
+    const machines = new Set(same.map(({ properties }) => valueOf(properties, 'hostname')))
+    if (machines.size === 1 || ipFault(ip) !== undefined || isLoopback(ip)) return []
+    const message = `different machines have the ip ${quoted(ip)}.`
+    return problemText({ rows: same.map(({ number }) => number), message })
+  })
+}
+
+function itemsOf(list: string): string[] {
+  return list.split(LIST_SEPARATOR).filter((item) => item !== '')
+}
+
+function quoted(value: string): string {
+  const start = value.length > VALUE_SHOWN_LENGTH ? `${value.slice(0, VALUE_SHOWN_LENGTH)}…` : value
+  const visible = (hidden: string): string =>
+    `<U+${hidden.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}>`
+  return JSON.stringify(start.replaceAll(new RegExp(INVISIBLE, 'g'), visible))
+}
