@@ -13,7 +13,7 @@ export interface SplitPath {
 
 /** Parses a path; `/` is the root. */
 export function pathOf(text: string): string {
-  return text.replace(/^\//, '').replace(/\/$/, '')
+  return text.normalize().replace(/^\//, '').replace(/\/$/, '')
 }
 
 /** Throws `invalid_argument` for the root, which has no parent. */

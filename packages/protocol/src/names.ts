@@ -23,8 +23,11 @@ export const ADDRESS_PATTERN =
 
 export const HOST_NAME_PATTERN = '^[A-Za-z0-9._-]+$'
 
-/** The name of a namespace, which is one step of a path. */
-export const NAMESPACE_NAME_PATTERN = '^[a-z0-9-]+$'
+/**
+ * The name of a namespace, which is one step of a path. The catalog judges the characters beyond
+ * ASCII, since many readers of JSON schemas lack the classes of Unicode.
+ */
+export const NAMESPACE_NAME_PATTERN = '^[^\\x00-,./:-`{-\\x7f]+$'
 
 /** The duration of a long poll: `30s`, `500ms`, `2m`; a plain number is milliseconds. */
 export const WAIT_PATTERN = '^[0-9]{1,9}(ms|s|m)?$'

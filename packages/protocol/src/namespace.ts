@@ -13,21 +13,24 @@ import { NAMESPACE_NAME_PATTERN } from './names.ts'
 export const NAMESPACE_KINDS = ['leaf', 'inner'] as const
 export type NamespaceKind = (typeof NAMESPACE_KINDS)[number]
 
+/** The kinds in words for people. */
+export const KIND_WORDS: Readonly<Record<NamespaceKind, string>> = { leaf: 'leaf', inner: 'branch' }
+
 const closed = { additionalProperties: false } as const
 
 const Name = Type.String({
   pattern: NAMESPACE_NAME_PATTERN,
-  description: '1 to 64 of `a-z 0-9 -`.',
+  description: '1 to 64 letters of any script, digits and `-`, without capitals. Stored in NFC.',
 })
 
 const Kind = Type.Enum([...NAMESPACE_KINDS], {
   description:
-    'leaf: holds resources. inner: holds namespaces, and templates that new namespaces copy.',
+    'leaf: contains resources. inner: a branch, which contains namespaces, and templates that new namespaces copy.',
 })
 
 const MATCH = {
   description:
-    'An RE2 expression. New machines whose hostname contains a match are registered in this leaf. It has no effect in an inner namespace. In an answer or a change, null means none.',
+    'An RE2 expression. New machines whose hostname contains a match are registered in this leaf. It has no effect in a branch. In an answer or a change, null means none.',
 }
 
 /** A namespace without its children and resources. */
@@ -58,7 +61,7 @@ export interface Namespace {
 }
 
 const counts = {
-  description: 'Number of its own resources by type; of templates for an inner namespace.',
+  description: 'Number of its own resources by type; of templates for a branch.',
 }
 
 /** A namespace with its descendants, down to the requested depth. */
@@ -94,6 +97,12 @@ export const NamespacePatch = Type.Object(
     parent: Type.Optional(
       Type.String({
         description: 'The path of the new parent, empty for the root. All descendants move along.',
+      }),
+    ),
+    kind: Type.Optional(
+      Type.Enum([...NAMESPACE_KINDS], {
+        description:
+          'Only for an empty namespace. Its copies of the templates of its parent turn from resources into templates, or back.',
       }),
     ),
     match: Type.Optional(Type.Union([Type.String(), Type.Null()], MATCH)),

@@ -157,9 +157,12 @@ export class Rights {
   }
 }
 
-/** A slash at the end makes the prefix of a namespace end at a whole segment. */
+/**
+ * A slash at the end makes the prefix of a namespace end at a whole segment. The catalog finds a
+ * namespace in every normal form of Unicode, so a rule must too.
+ */
 function keyOf(area: Area, name: string): string {
-  return area === 'namespaces' && name !== '' ? `${name}/` : name
+  return area === 'namespaces' && name !== '' ? `${name.normalize()}/` : name
 }
 
 function isInEnv({ env: own }: AccessRule, env: string | undefined, part: Part): boolean {

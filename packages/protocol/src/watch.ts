@@ -94,7 +94,7 @@ export const NsSnapshotEvent = Type.Object({
     description: 'In no particular order. Their resources follow on this page or on later ones.',
   }),
   resources: Type.Array(Resource),
-  templates: Type.Array(Resource, { description: 'The templates of inner namespaces.' }),
+  templates: Type.Array(Resource, { description: 'The templates of branches.' }),
   more: Type.Boolean({ description: 'Whether another page of the path follows.' }),
 })
 export interface NsSnapshotEvent {

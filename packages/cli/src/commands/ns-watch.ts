@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander'
 import type { NamespaceChange, NamespaceWatchEvent } from '@rollcall/client'
-import type { Namespace, Resource } from '@rollcall/protocol'
+import { KIND_WORDS, type Namespace, type Resource } from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { pathOf, pathText } from '../namespace-path.ts'
@@ -64,7 +64,7 @@ function changeLines(change: NamespaceChange): readonly string[] {
 }
 
 function namespaceText({ path, kind, match }: Namespace): string {
-  return `${pathText(path)} ${kind}${match === null ? '' : ` match ${match}`}`
+  return `${pathText(path)} ${KIND_WORDS[kind]}${match === null ? '' : ` match ${match}`}`
 }
 
 function rowText(resource: Resource): string {

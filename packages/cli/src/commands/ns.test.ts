@@ -17,10 +17,10 @@ test('creates a namespace and shows it in the tree', async () => {
   ])
   const tree = await r.run(['ns', 'tree'])
   expect(tree.out.map((line) => line.replaceAll(/ +/g, ' '))).toEqual([
-    'NAMESPACE KIND RESOURCES MATCH COMMENT',
-    'root inner - - -',
+    'NAMESPACE KIND RESOURCES HOSTNAME PATTERN COMMENT',
+    'root branch - - -',
     ' pool leaf - - -',
-    ' shop inner - - all that sells',
+    ' shop branch - - all that sells',
     ' db leaf - ^db- -',
     ' web leaf - - -',
   ])
@@ -29,7 +29,7 @@ test('creates a namespace and shows it in the tree', async () => {
   )
   const { out } = await r.run(['ns', 'get', 'shop'])
   expect(out).toEqual([
-    expect.stringMatching(/^shop \(inner\), id [0-9a-f-]{36}, revision \d+$/),
+    expect.stringMatching(/^shop \(branch\), id [0-9a-f-]{36}, revision \d+$/),
     'comment    all that sells',
     'templates  -',
     'namespaces db web',
@@ -90,7 +90,7 @@ test('watch prints existing namespaces, then changes, until it is stopped', asyn
 
   expect(await watching.code).toBe(0)
   expect(watching.out.map((line) => line.replace(/\d+$/, 'N'))).toEqual([
-    '= shop inner',
+    '= shop branch',
     '= shop/db leaf match ^db-',
     '* all at revision N',
     '+ shop/db machine m1 hostname=db-N',
@@ -103,8 +103,8 @@ test('watch prints existing namespaces, then changes, until it is stopped', asyn
 test.each([
   [['ns', 'get'], "Missing required argument 'path'."],
   [['ns', 'create', '/'], 'The root has no name; give a path such as shop/db.'],
-  [['ns', 'create', 'a', '--kind', 'tree'], /--kind.*invalid.*leaf, inner/],
-  [['ns', 'set', 'a'], 'Give at least one of --match, --no-match and --comment.'],
+  [['ns', 'create', 'a', '--kind', 'tree'], /--kind.*invalid.*leaf, branch, inner/],
+  [['ns', 'set', 'a'], 'Give at least one of --kind, --match, --no-match and --comment.'],
   [['ns', 'tree', '--depth', 'x'], '--depth must be a whole number, not "x".'],
 ])('%j is wrong usage', async (argv, sentence) => {
   const { code, err } = await run(argv)
@@ -125,4 +125,15 @@ test('ns list prints the paths below a namespace, down to --depth', async () => 
   expect(await pathsOf('ns list a --depth 1')).toEqual(['a/b'])
   const { text } = await registry.run(['ns', 'list', 'a/b', '--json'])
   expect(JSON.parse(text)).toMatchObject({ namespaces: [{ path: 'a/b/c', kind: 'leaf' }] })
+})
+
+test('an empty leaf becomes a branch by --kind or by a child', async () => {
+  await using r = await withShop()
+  const line = async (text: string) => (await r.run(`ns ${text}`.split(' '))).text
+  await line('create 商店')
+  await line('set 商店 --kind branch')
+  expect(await line('get 商店')).toMatch(/^商店 \(branch\)/)
+  await line('set 商店 --kind leaf')
+  expect(await line('get 商店')).toMatch(/^商店 \(leaf\)/)
+  expect(await line('create 商店/订单')).toMatch(/^Created 商店\/订单 \(leaf\)/)
 })

@@ -6,11 +6,10 @@
 
 import { Option, type Command } from 'commander'
 import {
-  NAMESPACE_KINDS,
+  KIND_WORDS,
   RegistryError,
   invalidArgument,
   type Namespace,
-  type NamespaceKind,
   type NamespacePatch,
   type NamespaceTree,
 } from '@rollcall/protocol'
@@ -28,12 +27,13 @@ interface TreeFlags extends ClientFlags, FreshnessFlags {
 }
 
 interface CreateFlags extends ClientFlags {
-  readonly kind: NamespaceKind
+  readonly kind: keyof typeof KINDS
   readonly match?: string
   readonly comment?: string
 }
 
 interface SetFlags extends ClientFlags {
+  readonly kind?: keyof typeof KINDS
   /** False for `--no-match`, which removes the pattern. */
   readonly match?: string | false
   readonly comment?: string
@@ -47,15 +47,18 @@ const LISTINGS = {
   tree: 'print a namespace and all below it as a tree',
 } as const
 
+const KINDS = { leaf: 'leaf', branch: 'inner', inner: 'inner' } as const
+const MATCH = 'new machines whose hostname matches are placed in this leaf'
+
 /** No tree is deeper; the registry rejects a read of too many namespaces. */
 const WHOLE_TREE = 64
 const INDENT = '  '
-const HEADINGS = ['NAMESPACE', 'KIND', 'RESOURCES', 'MATCH', 'COMMENT']
+const HEADINGS = ['NAMESPACE', 'KIND', 'RESOURCES', 'HOSTNAME PATTERN', 'COMMENT']
 
 export function addNs(program: Command, context: CommandContext): void {
   const ns = program
     .command('ns')
-    .description('manage namespaces, a tree whose leaves hold resources')
+    .description('manage namespaces: a tree of branches, and of leaves that contain resources')
   addListing(ns, 'list', context)
   addListing(ns, 'tree', context)
   addGet(ns, context)
@@ -110,14 +113,10 @@ function addGet(ns: Command, context: CommandContext): void {
 function addCreate(ns: Command, context: CommandContext): void {
   const command = ns
     .command('create')
-    .description('create a namespace; its parent must exist')
+    .description('create a namespace; its parent must be a branch, or an empty leaf')
     .argument('<path>', 'such as shop/db')
-    .addOption(
-      new Option('--kind <KIND>', 'leaf: holds resources; inner: holds namespaces')
-        .choices(NAMESPACE_KINDS)
-        .default('leaf'),
-    )
-    .option('--match <PATTERN>', 'machines with a matching hostname register here')
+    .addOption(kindOption().default('leaf'))
+    .option('--match <PATTERN>', MATCH)
     .option('--comment <TEXT>', 'a note for people')
   withClientOptions(command).action(async (path: string, flags: CreateFlags) => {
     const { parent, name } = splitPath(path)
@@ -125,20 +124,28 @@ function addCreate(ns: Command, context: CommandContext): void {
     const { kind, match, comment } = flags
     const created = await connection.client.namespaces.create(parent, {
       name,
-      kind,
+      kind: KINDS[kind],
       ...present({ match, comment }),
     })
-    const done = `Created ${created.path} (${created.kind}) at revision ${created.revision}.`
+    const done = `Created ${created.path} (${KIND_WORDS[created.kind]}) at revision ${created.revision}.`
     connection.print(created, done)
   })
+}
+
+function kindOption(): Option {
+  const meaning = 'a leaf contains resources, a branch namespaces; inner means branch'
+  return new Option('--kind <KIND>', meaning).choices(Object.keys(KINDS))
 }
 
 function addSet(ns: Command, context: CommandContext): void {
   const command = ns
     .command('set')
-    .description('change the pattern or the comment of a namespace')
+    .description(
+      'change the hostname pattern or comment of a namespace, or its kind if it is empty',
+    )
     .argument('<path>')
-    .option('--match <PATTERN>', 'machines with a matching hostname register here')
+    .addOption(kindOption())
+    .option('--match <PATTERN>', MATCH)
     .option('--no-match', 'remove the pattern, so that no machine registers here automatically')
     .option('--comment <TEXT>', 'a note for people')
     .option(
@@ -149,10 +156,11 @@ function addSet(ns: Command, context: CommandContext): void {
   withClientOptions(command).action(async (path: string, flags: SetFlags) => {
     const { comment, ifRevision } = flags
     const match = flags.match === false ? null : flags.match
-    if (match === undefined && comment === undefined) {
-      throw invalidArgument('Give at least one of --match, --no-match and --comment.')
+    const kind = flags.kind && KINDS[flags.kind]
+    if (kind === undefined && match === undefined && comment === undefined) {
+      throw invalidArgument('Give at least one of --kind, --match, --no-match and --comment.')
     }
-    await change({ path, patch: present({ match, comment, ifRevision }), flags, context })
+    await change({ path, patch: present({ kind, match, comment, ifRevision }), flags, context })
   })
 }
 
@@ -215,15 +223,15 @@ function rowsOf(tree: NamespaceTree, indent: string): string[][] {
 }
 
 function rowOf(label: string, { kind, resources, match, comment }: Listed): string[] {
-  return [label, kind, countsText(resources), match ?? '-', comment || '-']
+  return [label, KIND_WORDS[kind], countsText(resources), match ?? '-', comment || '-']
 }
 
 function linesOf(namespace: NamespaceTree): string[] {
   const { id, path, kind, match, comment, revision, resources, children } = namespace
   return [
-    `${pathText(path)} (${kind}), id ${id}, revision ${revision}`,
+    `${pathText(path)} (${KIND_WORDS[kind]}), id ${id}, revision ${revision}`,
     ...(comment === '' ? [] : [`comment    ${comment}`]),
-    ...(match === null ? [] : [`match      ${match}`]),
+    ...(match === null ? [] : [`hostnames  ${match}`]),
     `${kind === 'leaf' ? 'resources ' : 'templates '} ${countsText(resources)}`,
     ...(kind === 'leaf' ? [] : [`namespaces ${namesText(children)}`]),
   ]

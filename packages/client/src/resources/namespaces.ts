@@ -37,8 +37,8 @@ export class Namespaces {
   }
 
   /**
-   * Creates a namespace. Throws `namespace_not_found`, `invalid_parent` (the parent is a leaf) or
-   * `already_exists`.
+   * Creates a namespace. A parent that is an empty leaf becomes a branch. Throws
+   * `namespace_not_found`, `invalid_parent` (the parent is a leaf in use) or `already_exists`.
    */
   async create(
     parent: string,
@@ -50,9 +50,9 @@ export class Namespaces {
   }
 
   /**
-   * Changes the name, parent, pattern or comment of a namespace. Its descendants move along. Throws
-   * `namespace_not_found`, `would_cycle`, `invalid_parent`, `already_exists` or
-   * `revision_conflict`.
+   * Changes the name, parent, pattern or comment of a namespace, or the kind of an empty one. Its
+   * descendants move along. Throws `namespace_not_found`, `would_cycle`, `invalid_parent`,
+   * `already_exists`, `not_empty` or `revision_conflict`.
    */
   async change(
     path: string,

@@ -94,8 +94,8 @@ function variableOf(property: string): string {
 
 /** Two underscores separate the steps, so that `a-b` and `a/b` are different groups. */
 function groupOf(path: string): string {
-  const name = path.replaceAll('/', '__').replaceAll('-', '_')
-  return /^(?:\d|all$|ungrouped$)/.test(name) ? `_${name}` : name
+  const name = path.replaceAll('/', '__').replaceAll(/[-\p{M}]/gu, '_')
+  return /^(?:\p{Nd}|all$|ungrouped$)/u.test(name) ? `_${name}` : name
 }
 
 /** A name that is valid stays. Others get a number if their valid form is taken. */

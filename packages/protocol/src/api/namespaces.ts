@@ -47,7 +47,7 @@ export const NAMESPACE_ROUTES = {
     id: 'createNamespace',
     summary: 'Create a namespace below another',
     description:
-      'It gets copies of the templates of its parent, and `Location` has its URL. `invalid_parent` means that the parent is a leaf.',
+      'It gets copies of the templates of its parent, and `Location` has its URL. A parent that is an empty leaf without `match` becomes a branch, if the caller may write it. Any other leaf returns `invalid_parent`.',
     ...CREATE,
     ...AT_PATH,
     errors: ['namespace_not_found', 'invalid_parent', 'already_exists', 'idempotency_conflict'],
@@ -70,8 +70,9 @@ export const NAMESPACE_ROUTES = {
   },
   'PATCH /namespaces/{path}': {
     id: 'changeNamespace',
-    summary: 'Rename, move or describe a namespace, together with everything below it',
-    description: 'A change of the root, and a rename or move of `pool`, return `forbidden`.',
+    summary: 'Rename, move or describe a namespace, or change the kind of an empty one',
+    description:
+      'A move takes along everything below it, and makes a branch of a new parent that is an empty leaf. A change of the root, and another name, parent or kind of `pool`, return `forbidden`.',
     needs: 'write namespaces',
     isKeyed: true,
     ...AT_PATH,
@@ -80,6 +81,7 @@ export const NAMESPACE_ROUTES = {
     errors: [
       'namespace_not_found',
       'would_cycle',
+      'not_empty',
       'invalid_parent',
       'already_exists',
       'revision_conflict',

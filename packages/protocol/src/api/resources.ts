@@ -21,7 +21,7 @@ const params = {
 const withId = { ...params, id: Type.String({ minLength: 1 }) }
 
 const template = switchFor(
-  'the templates that an inner namespace copies to new namespaces, instead of resources',
+  'the templates that a branch copies to new namespaces, instead of resources',
 )
 const IN_ONE = { ns: text('The path of the namespace. Required.'), template }
 const IN_ONE_OR_ALL = {

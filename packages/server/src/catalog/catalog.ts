@@ -131,7 +131,7 @@ export class Catalog implements Actor {
     const schemas = new SchemaChecks()
     const templates = new TemplateCopies({ core, holds, schemas })
     const writer = new RowWriter({ core, reads, queue, holds, schemas })
-    this.namespaces = new Namespaces({ core, idempotent, reads, templates })
+    this.namespaces = new Namespaces({ core, idempotent, reads, holds, templates })
     this.resources = new Resources({ core, idempotent, reads, writer })
     this.types = new ResourceTypes({ core, idempotent, reads, queue, holds })
     const { namespaces, types } = this

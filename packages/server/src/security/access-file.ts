@@ -144,7 +144,7 @@ class AccessReader {
     else if (WHOLE.has(area) && prefix !== '')
       yaml.report(item, `the area ${area} has no names; omit "prefix"`)
     if (area === 'services') return storedName(prefix)
-    return area === 'namespaces' ? prefix.replaceAll(/^\/|\/$/g, '') : prefix
+    return area === 'namespaces' ? prefix.normalize().replaceAll(/^\/|\/$/g, '') : prefix
   }
 
   #principal(name: string, item: Item): NamedPolicies {

@@ -70,7 +70,7 @@ const CHANGE_ROWS: readonly Row[] = [
     { comment: null },
     { ifRevision: -1 },
     { ifRevision: '1' },
-    { kind: 'leaf' },
+    { kind: 'branch' },
   ]),
   body('another revision', { comment: 'c', ifRevision: 9_999 }, 'revision_conflict'),
   body('an unknown parent', { parent: 'none' }, 'namespace_not_found'),

@@ -206,7 +206,7 @@ export class Machines extends MachineReads {
     if (ifRevision !== undefined) checkRevision('ifRevision', ifRevision)
     const { reads } = this.#options
     const rows = this.#rows(hostname).filter(
-      ({ nsId }) => ns === undefined || reads.pathOf(nsId) === ns,
+      ({ nsId }) => ns === undefined || reads.pathOf(nsId) === ns.normalize(),
     )
     if (rows.length === 0) throw resourceNotFound({ type: MACHINE, id: hostname })
     const actual = Math.max(...rows.map(({ revision }) => revision))

@@ -14,9 +14,10 @@ import {
   type NamespaceWritten,
   type NamespaceWrite,
 } from './namespace-write.ts'
-import { checkComment, checkDepth, checkMatch, checkName } from './namespace-checks.ts'
+import { asParent, freeContent, otherKind, SAME_KIND } from './change-kind.ts'
+import { checkComment, checkDepth, checkKind, checkMatch, checkName } from './namespace-checks.ts'
 import { presentNode } from './present-node.ts'
-import { ROOT_ID, type NamespaceRecord } from './namespace-record.ts'
+import { ROOT_ID, type NamespaceKind, type NamespaceRecord } from './namespace-record.ts'
 import type { NamespaceNode } from './namespace-table.ts'
 
 /** Absent fields stay as they are. */
@@ -24,6 +25,8 @@ export interface NamespacePatch {
   readonly name?: string | undefined
   /** The path of the new parent. The whole subtree moves. */
   readonly parent?: string | undefined
+  /** Only an empty namespace can get another one. */
+  readonly kind?: NamespaceKind | undefined
   /** Null removes the pattern. */
   readonly match?: string | null | undefined
   readonly comment?: string | undefined
@@ -33,29 +36,37 @@ export interface NamespacePatch {
 export async function changeNamespace(
   write: NamespaceWrite,
   path: string,
-  patch: NamespacePatch,
+  given: NamespacePatch,
 ): Promise<NamespaceWritten> {
-  if (patch.name !== undefined) checkName(patch.name)
+  const { core, reads } = write
+  const patch = given.name === undefined ? given : { ...given, name: checkName(core, given.name) }
+  if (patch.kind !== undefined) checkKind(patch.kind)
   if (patch.comment !== undefined) checkComment(patch.comment)
   if (patch.ifRevision !== undefined) checkRevision('ifRevision', patch.ifRevision)
   checkMatch(patch.match)
-  const { core, reads } = write
   return untilWon(core, path, async () => {
     const node = reads.get(path)
     checkIfRevision(node, path, patch.ifRevision)
-    const claim = await claimMatch(write, patched(node, patch, undefined), node.match)
+    // The pattern of a branch has no effect, so nobody has checked whose machines it finds.
+    const inEffect = node.kind === 'leaf' ? node.match : undefined
+    const claim = await claimMatch(write, patched(node, patch, undefined), inEffect)
+    if (patch.kind !== undefined) await freeContent(write, node)
+    if (patch.parent !== undefined) await freeContent(write, reads.get(patch.parent))
     if (reads.find(path) !== node) return new Lost(core.view.revision)
-    const target = patch.parent === undefined ? undefined : reads.inner(patch.parent)
+    const target = patch.parent === undefined ? undefined : reads.get(patch.parent)
+    const branch = target ? asParent(write, target) : SAME_KIND
     const record = patched(node, patch, target)
     const isElsewhere = record.parent !== node.parent || record.name !== node.name
     if (isElsewhere || node.id === ROOT_ID) checkNotBuiltIn(node, path)
-    const compares: Compare[] = [isAsSeen(node), ...claim.compares]
-    const then: Operation[] = [putNode(node.id, record), ...claim.operations]
+    const kind = record.kind === node.kind ? SAME_KIND : otherKind(write, node)
+    const compares: Compare[] = [isAsSeen(node), ...claim.compares, ...kind.compares]
+    const then: Operation[] = [putNode(node.id, record), ...claim.operations, ...kind.operations]
     if (isElsewhere) {
       checkFree(write, record.parent, record.name)
       compares.push(isFree(record.parent, record.name))
-      if (target) compares.push(...checkPlace(write, node, target))
+      if (target) compares.push(...checkPlace(write, node, target), ...branch.compares)
       then.push(
+        ...branch.operations,
         { kind: 'delete', key: siblingKey(node.parent, node.name) },
         putName(node.id, record),
       )
@@ -66,6 +77,7 @@ export async function changeNamespace(
     const changed = { ...record, id: node.id, revision }
     return {
       namespace: presentNode(changed, placeOf(write, changed), reads.rootName),
+      branched: target?.kind === 'leaf' ? patch.parent : undefined,
       revision,
       isBehind,
     }
@@ -74,13 +86,13 @@ export async function changeNamespace(
 
 function patched(
   node: NamespaceNode,
-  { name, match, comment }: NamespacePatch,
+  { name, kind, match, comment }: NamespacePatch,
   target: NamespaceNode | undefined,
 ): NamespaceRecord {
   return {
     parent: target?.id ?? node.parent,
     name: name ?? node.name,
-    kind: node.kind,
+    kind: kind ?? node.kind,
     match: match === undefined ? node.match : checkMatch(match),
     comment: comment ?? node.comment,
   }

@@ -9,6 +9,7 @@ import {
   type NamespaceWritten,
   type NamespaceWrite,
 } from './namespace-write.ts'
+import { asParent, freeContent } from './change-kind.ts'
 import { drawUuid } from '../uuid.ts'
 import { checkComment, checkDepth, checkKind, checkMatch, checkName } from './namespace-checks.ts'
 import { presentNode } from './present-node.ts'
@@ -16,7 +17,6 @@ import type { FirstContent, TemplateCopies } from './template-copies.ts'
 import type { NamespaceRecord, NamespaceKind } from './namespace-record.ts'
 
 export interface NewNamespace extends Omit<FirstContent, 'hosts'> {
-  /** 1 to 64 of `a-z 0-9 -`. */
   readonly name: string
   readonly kind: NamespaceKind
   readonly match?: string | undefined
@@ -26,18 +26,20 @@ export interface NewNamespace extends Omit<FirstContent, 'hosts'> {
 export async function createNamespace(
   write: NamespaceWrite & { readonly templates: TemplateCopies },
   parentPath: string,
-  { name, kind, match, comment = '', ...content }: NewNamespace,
+  { name: given, kind, match, comment = '', ...content }: NewNamespace,
 ): Promise<NamespaceWritten> {
-  checkName(name)
+  const { core, reads } = write
+  const name = checkName(core, given)
   checkKind(kind)
   checkComment(comment)
   const fields = { name, kind, match: checkMatch(match), comment }
-  const path = parentPath === '' ? name : `${parentPath}/${name}`
-  const { core, reads } = write
+  const path = parentPath === '' ? name : `${parentPath.normalize()}/${name}`
   return untilWon(core, path, async () => {
     const claim = await claimMatch(write, fields)
-    await write.templates.free(reads.inner(parentPath), content)
-    const parent = reads.inner(parentPath)
+    await write.templates.free(reads.get(parentPath), content)
+    await freeContent(write, reads.get(parentPath))
+    const parent = reads.get(parentPath)
+    const branch = asParent(write, parent)
     checkFree(write, parent.id, name)
     checkDepth(core.tables.namespaces.place(parent).line.length)
     const id = drawUuid(core.options.random)
@@ -47,10 +49,12 @@ export async function createNamespace(
       compares: [
         ...isThere(parent),
         isFree(parent.id, name),
+        ...branch.compares,
         ...copies.compares,
         ...claim.compares,
       ],
       then: [
+        ...branch.operations,
         putNode(id, record),
         putName(id, record),
         ...copies.operations,
@@ -60,6 +64,7 @@ export async function createNamespace(
     })
     if (revision instanceof Lost) return revision
     const namespace = presentNode({ ...record, id, revision }, path, reads.rootName)
-    return { namespace, revision, isBehind: !(await core.waitForView(revision)) }
+    const branched = parent.kind === 'leaf' ? parentPath : undefined
+    return { namespace, branched, revision, isBehind: !(await core.waitForView(revision)) }
   })
 }

@@ -5,26 +5,55 @@
  */
 
 import { invalidArgument, limitExceeded } from '@rollcall/protocol/errors'
+import type { CatalogCore } from '../catalog-core.ts'
 import { NAMESPACE_LIMITS } from '../limits.ts'
 import { compilePattern } from '../patterns/patterns.ts'
 import { checkText } from '../refusals.ts'
 import type { NamespaceKind } from './namespace-record.ts'
 
-const NAME = /^[a-z0-9-]+$/
+type Releases = Pick<CatalogCore, 'hasEarlierRelease'>
 
-export function checkName(name: string): void {
+/** Letters without capitals and digits, each with its marks, and dashes. */
+const NAME = /^(?:[\p{Ll}\p{Lm}\p{Lo}\p{Nd}\p{Nl}]\p{M}*|-)+$/u
+const INVISIBLE = /\p{Default_Ignorable_Code_Point}/u
+/** Ordinary vowels of Thai and Lao, although NFKC splits them. */
+const SPLIT_VOWELS = /[\u0e33\u0eb3]/g
+/** The names of releases before 0.4.0. */
+const EARLIER_NAME = /^[a-z0-9-]+$/
+
+/** Returns the name as it is stored: in NFC, so that it has one spelling. */
+export function checkName(core: Releases, given: string): string {
   const { nameCharacters } = NAMESPACE_LIMITS
-  if (name.length > nameCharacters) {
-    throw limitExceeded('namespace name characters', nameCharacters, name.length)
+  const name = given.normalize()
+  const { length } = Array.from(name)
+  if (length > nameCharacters) {
+    throw limitExceeded('namespace name characters', nameCharacters, length)
   }
-  if (NAME.test(name)) return
-  const message = `The name "${name}" must have 1 to ${nameCharacters} characters from a-z, 0-9 and -.`
-  throw invalidArgument(message, { field: 'name' })
+  if (!NAME.test(name) || INVISIBLE.test(name)) {
+    const message = `The name "${name}" must have 1 to ${nameCharacters} lowercase letters of any script, digits and dashes.`
+    throw invalidArgument(message, { field: 'name' })
+  }
+  const letters = name.replace(SPLIT_VOWELS, '-')
+  if (letters !== letters.normalize('NFKC')) {
+    const message = `The name "${name}" has variants of characters, such as full-width ones; write "${name.normalize('NFKC')}".`
+    throw invalidArgument(message, { field: 'name' })
+  }
+  if (!EARLIER_NAME.test(name)) checkUpgraded(core, 'name', 'A name can have only a-z, 0-9 and -')
+  return name
+}
+
+/** `rule` says what holds until the last node that shares the catalog is upgraded. */
+export function checkUpgraded(core: Releases, field: string, rule: string): void {
+  if (!core.hasEarlierRelease()) return
+  const message = `${rule} while a node runs a release before 0.4.0; finish the upgrade.`
+  throw invalidArgument(message, { field })
 }
 
 export function checkKind(kind: NamespaceKind): void {
   if (kind === 'leaf' || kind === 'inner') return
-  throw invalidArgument('The kind of a namespace must be leaf or inner.', { field: 'kind' })
+  throw invalidArgument('The kind of a namespace must be leaf, or inner for a branch.', {
+    field: 'kind',
+  })
 }
 
 /** An empty pattern would match every hostname, so it counts as no pattern. */

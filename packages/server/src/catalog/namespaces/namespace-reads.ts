@@ -41,7 +41,10 @@ export class NamespaceReads {
   leaf(path: string): NamespaceNode {
     const node = this.get(path)
     if (node.kind === 'leaf') return node
-    throw invalidParent(path, `${placeName(path)} is an inner namespace; resources are in leaves.`)
+    throw invalidParent(
+      path,
+      `${placeName(path)} is a branch, which contains namespaces; resources are in leaves.`,
+    )
   }
 
   /** Throws `namespace_not_found` and `invalid_parent`. */
@@ -50,7 +53,7 @@ export class NamespaceReads {
     if (node.kind === 'inner') return node
     throw invalidParent(
       path,
-      `"${path}" is a leaf; only inner namespaces hold others and templates.`,
+      `"${path}" is a leaf; only a branch contains namespaces and templates.`,
     )
   }
 

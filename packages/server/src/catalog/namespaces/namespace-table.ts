@@ -68,10 +68,11 @@ export class NamespaceTable implements Reducer {
     return this.#children.get(parentId)?.size ?? 0
   }
 
+  /** Accepts every normal form of Unicode, as the rights do. */
   find(path: string): NamespaceNode | undefined {
     let node: NamespaceNode | undefined = this.root
     if (path === '') return node
-    for (const name of path.split('/')) {
+    for (const name of path.normalize().split('/')) {
       node = node && this.child(node.id, name)
       if (!node) return undefined
     }

@@ -5,6 +5,7 @@
  */
 
 import type { CatalogCore, Written } from '../catalog-core.ts'
+import type { Holds } from '../concurrency/holds.ts'
 import type { Compare, Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
 import { namespaceKey, siblingKey } from '../key-schema.ts'
@@ -18,23 +19,31 @@ import type { Namespace } from './present-node.ts'
 
 export interface NamespaceWritten extends Written {
   readonly namespace: Namespace
+  /** The path of its new parent, if that was a leaf and has become a branch. */
+  readonly branched?: string | undefined
 }
 
-export interface NamespaceWrite extends Claiming {
+export interface Branching {
+  /** Whether the leaf at a path may become a branch to get a child. By default, none may. */
+  readonly mayBranch?: ((path: string) => boolean) | undefined
+}
+
+export interface NamespaceWrite extends Claiming, Branching {
   readonly core: CatalogCore
+  readonly holds: Holds
   readonly reads: NamespaceReads
   /** Records an idempotent request. It must be part of the commit. */
   readonly receipt: readonly Operation[]
 }
 
 /** The namespace is unchanged. A namespace without a record has the revision 0. */
-export function isAsSeen({ id, revision }: NamespaceNode): Compare {
+export function isAsSeen({ id, revision }: Pick<NamespaceNode, 'id' | 'revision'>): Compare {
   return unchanged(namespaceKey(id), revision)
 }
 
-/** The namespace still exists. Built-in ones cannot be deleted and need no compare. */
-export function isThere({ id }: Pick<NamespaceNode, 'id'>): readonly Compare[] {
-  return BUILT_IN.has(id) ? [] : [{ kind: 'exists', key: namespaceKey(id), exists: true }]
+/** The namespace still exists, and has the same kind. Built-in ones need no compare for that. */
+export function isThere(node: Pick<NamespaceNode, 'id' | 'revision'>): readonly Compare[] {
+  return BUILT_IN.has(node.id) ? [] : [isAsSeen(node)]
 }
 
 /** No sibling has the name. */
@@ -69,9 +78,12 @@ export async function claimMatch(
 /** Throws `forbidden` for a built-in namespace. */
 export function checkNotBuiltIn({ id }: NamespaceNode, path: string): void {
   if (!BUILT_IN.has(id)) return
-  throw forbidden(`${placeName(path)} is built in, and cannot be renamed, moved or deleted.`, {
-    path,
-  })
+  throw forbidden(
+    `${placeName(path)} is built in, and cannot be renamed, moved, deleted or given another kind.`,
+    {
+      path,
+    },
+  )
 }
 
 /** Throws `already_exists` if a sibling has the name. */

@@ -1,13 +1,14 @@
 import { invalidArgument } from '@rollcall/protocol/errors'
 import type { WriteOptions, IdempotentWrites } from '../idempotency/idempotency.ts'
 import type { Written, CatalogCore } from '../catalog-core.ts'
+import type { Holds } from '../concurrency/holds.ts'
 import type { Claiming } from '../machines/host-claims.ts'
 import type { RestartReason } from '../view/view.ts'
 import type { AmongPaths, NamespaceTree, NamespaceReads } from './namespace-reads.ts'
 import type { Namespace } from './present-node.ts'
 import type { NamespaceChanges } from './namespace-feed.ts'
 import { changeNamespace, type NamespacePatch } from './change-namespace.ts'
-import type { NamespaceWritten } from './namespace-write.ts'
+import type { Branching, NamespaceWrite, NamespaceWritten } from './namespace-write.ts'
 import { createNamespace, type NewNamespace } from './create-namespace.ts'
 import { deleteNamespace } from './delete-namespace.ts'
 import type { TemplateCopies } from './template-copies.ts'
@@ -16,6 +17,7 @@ export interface NamespacesOptions {
   readonly core: CatalogCore
   readonly idempotent: IdempotentWrites
   readonly reads: NamespaceReads
+  readonly holds: Holds
   readonly templates: TemplateCopies
 }
 
@@ -29,12 +31,14 @@ export class Namespaces {
   readonly #core: CatalogCore
   readonly #idempotent: IdempotentWrites
   readonly #reads: NamespaceReads
+  readonly #parts: Pick<NamespaceWrite, 'core' | 'reads' | 'holds'>
   readonly #templates: TemplateCopies
 
-  constructor({ core, idempotent, reads, templates }: NamespacesOptions) {
+  constructor({ core, idempotent, reads, holds, templates }: NamespacesOptions) {
     this.#core = core
     this.#idempotent = idempotent
     this.#reads = reads
+    this.#parts = { core, reads, holds }
     this.#templates = templates
     this.rootName = reads.rootName
   }
@@ -76,17 +80,17 @@ export class Namespaces {
 
   /**
    * Creates a namespace with copies of the templates of its parent. Rejects with `invalid_parent` (the
-   * parent is a leaf), `already_exists`, `invalid_argument`, `limit_exceeded` or `forbidden` (machines of
+   * parent stays a leaf), `already_exists`, `invalid_argument`, `limit_exceeded` or `forbidden` (machines of
    * others).
    */
   create(
     parent: string,
     namespace: NewNamespace,
-    { idempotency, hosts }: WriteOptions & Claiming = {},
+    { idempotency, hosts, mayBranch }: WriteOptions & Claiming & Branching = {},
   ): Promise<NamespaceWritten> {
     return this.#idempotent.once(idempotency, (receipt) =>
       createNamespace(
-        { core: this.#core, reads: this.#reads, templates: this.#templates, receipt, hosts },
+        { ...this.#parts, templates: this.#templates, receipt, hosts, mayBranch },
         parent,
         namespace,
       ),
@@ -94,23 +98,23 @@ export class Namespaces {
   }
 
   /**
-   * Rejects with `would_cycle`, `invalid_parent`, `already_exists`, `revision_conflict` or `forbidden`
-   * (the root, or machines of others).
+   * Rejects with `would_cycle`, `invalid_parent`, `already_exists`, `not_empty`, `revision_conflict`
+   * or `forbidden` (the root, or machines of others).
    */
   change(
     path: string,
     patch: NamespacePatch,
-    { idempotency, hosts }: WriteOptions & Claiming = {},
+    { idempotency, hosts, mayBranch }: WriteOptions & Claiming & Branching = {},
   ): Promise<NamespaceWritten> {
     return this.#idempotent.once(idempotency, (receipt) =>
-      changeNamespace({ core: this.#core, reads: this.#reads, receipt, hosts }, path, patch),
+      changeNamespace({ ...this.#parts, receipt, hosts, mayBranch }, path, patch),
     )
   }
 
   /** Rejects with `not_empty` (there are namespaces or machines below) or `forbidden` (the root). */
   delete(path: string, { idempotency }: WriteOptions = {}): Promise<Written> {
     return this.#idempotent.once(idempotency, (receipt) =>
-      deleteNamespace({ core: this.#core, reads: this.#reads, receipt }, path),
+      deleteNamespace({ ...this.#parts, receipt }, path),
     )
   }
 

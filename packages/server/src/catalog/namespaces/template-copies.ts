@@ -10,6 +10,7 @@ import type { SchemaChecks } from '../resource-types/schema-checks.ts'
 import { planRows } from '../resources/row-commit.ts'
 import { RowDraft } from '../resources/row-draft.ts'
 import { drawUuid } from '../uuid.ts'
+import { contentOf } from './change-kind.ts'
 import type { NamespaceNode } from './namespace-table.ts'
 
 export interface TemplateCopiesOptions {
@@ -35,7 +36,8 @@ export interface Copies {
 
 /**
  * Copies the templates of a namespace to a new child: to a leaf as resources, to an inner namespace
- * as templates. Later changes of the templates do not affect existing children.
+ * as templates. Later changes of the templates do not affect existing children. A parent that is
+ * still a leaf becomes a branch in the same commit, so its resources are the templates.
  */
 export class TemplateCopies {
   readonly #options: TemplateCopiesOptions
@@ -45,8 +47,8 @@ export class TemplateCopies {
   }
 
   /** Waits until no type that a new child gets is held. */
-  async free(parent: Pick<NamespaceNode, 'id'>, content: FirstContent): Promise<void> {
-    for (const type of this.#types(parent.id, content)) await this.#options.holds.free(type)
+  async free(parent: NamespaceNode, content: FirstContent): Promise<void> {
+    for (const type of this.#types(parent, content)) await this.#options.holds.free(type)
   }
 
   /** Throws the same errors as a write of resources. */
@@ -61,9 +63,9 @@ export class TemplateCopies {
     const prefix = heldPrefix(FAMILY.template, parent.id)
     const compares: Compare[] = [{ kind: 'unchanged_since', prefix, revision }]
     const operations: Operation[] = []
-    for (const type of this.#types(parent.id, content)) {
+    for (const type of this.#types(parent, content)) {
       const draft = this.#draft(type, family, content)
-      for (const properties of this.#rows(type, parent.id, content)) {
+      for (const properties of this.#rows(type, parent, content)) {
         draft.add(child.id, { id: drawUuid(core.options.random), properties })
       }
       const changes = Array.from(draft.changes())
@@ -76,19 +78,22 @@ export class TemplateCopies {
     return { compares, operations }
   }
 
-  #types(parentId: string, { resources }: FirstContent): ReadonlySet<string> {
-    const types = [...this.#options.core.tables.templates.counts(parentId).keys()]
+  #types(parent: NamespaceNode, { resources }: FirstContent): ReadonlySet<string> {
+    const types = [...contentOf(this.#options.core.tables, parent).counts(parent.id).keys()]
     return new Set([...types.filter((type) => !NOT_COPIED.has(type)), ...(resources?.keys() ?? [])])
   }
 
   *#rows(
     type: string,
-    parentId: string,
+    parent: NamespaceNode,
     { resources, copyOf }: FirstContent,
   ): Iterable<Properties> {
     yield* resources?.get(type) ?? []
     if (NOT_COPIED.has(type)) return
-    for (const { properties } of this.#options.core.tables.templates.rows(type, parentId)) {
+    for (const { properties } of contentOf(this.#options.core.tables, parent).rows(
+      type,
+      parent.id,
+    )) {
       yield copyOf?.(type, properties) ?? properties
     }
   }

@@ -71,8 +71,13 @@ export class DescribeType {
       const describe: Operation = record
         ? { kind: 'put', key, value: encodeType(record) }
         : { kind: 'delete', key }
+      const places = plans.map((plan) => plan.places(core.tables.namespaces))
+      if (places.includes(undefined)) {
+        await holds.release(hold)
+        return new Lost(core.view.revision)
+      }
       const revision = await commitOrLose(core, {
-        compares: [compare, ...plans.flatMap(({ places }) => places)],
+        compares: [compare, ...places.flatMap((some) => some ?? [])],
         then: [...plans.flatMap(({ operations }) => operations), describe, release, ...receipt],
       })
       if (revision instanceof Lost) await holds.release(hold)

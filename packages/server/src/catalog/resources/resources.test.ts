@@ -102,7 +102,7 @@ test('accepts resources in leaves only, templates in inner namespaces only, and 
   const add = (place: Parameters<typeof t.resources.add>[0]) => t.resources.add(place, named('a'))
   const code = (code: string) => ({ code })
   await expect(add({ type: 'deploy', ns: 'apps' })).rejects.toMatchObject(code('invalid_parent'))
-  await expect(add({ type: 'deploy', ns: '' })).rejects.toThrow(/^The root is an inner namespace/)
+  await expect(add({ type: 'deploy', ns: '' })).rejects.toThrow(/^The root is a branch/)
   await expect(add({ ...PLACE, template: true })).rejects.toMatchObject(code('invalid_parent'))
   await expect(add({ ...PLACE, ns: 'x' })).rejects.toMatchObject(code('namespace_not_found'))
   for (const type of ['', '!v', 'a/b', '-a']) {

@@ -7,8 +7,9 @@
 import { limitExceeded } from '@rollcall/protocol/errors'
 import type { Compare, Operation } from '../engine.ts'
 import { unchanged } from '../engine/commit-parts.ts'
-import { listVersionKey, rowKey, type ListFamily } from '../key-schema.ts'
+import { FAMILY, listVersionKey, rowKey, type ListFamily } from '../key-schema.ts'
 import { RESOURCE_LIMITS } from '../limits.ts'
+import type { NamespaceTable } from '../namespaces/namespace-table.ts'
 import { isThere } from '../namespaces/namespace-write.ts'
 import { encodeResource } from './resource-record.ts'
 import type { RowChange } from './row-draft.ts'
@@ -47,9 +48,19 @@ export class RowPlan {
     }
   }
 
-  /** The namespaces that get rows still exist. */
-  get places(): readonly Compare[] {
-    return Array.from(this.#grown).flatMap((id) => isThere({ id }))
+  /**
+   * The namespaces that get rows still exist, and their kind still fits the rows. Undefined if one
+   * has changed while the plan was built.
+   */
+  places(namespaces: NamespaceTable): readonly Compare[] | undefined {
+    const kind = this.#family === FAMILY.resource ? 'leaf' : 'inner'
+    const compares: Compare[] = []
+    for (const id of this.#grown) {
+      const node = namespaces.get(id)
+      if (node?.kind !== kind) return undefined
+      compares.push(...isThere(node))
+    }
+    return compares
   }
 
   /** Each row is as it was seen. Not needed while this node holds the type. */

@@ -69,9 +69,9 @@ export class RowWriter {
     const slices = new Slices(this.#options.core.options.clock)
     const attempt = new RowAttempt(this.#options, write)
     for (const _ of attempt.steps()) if (slices.isOver()) await slices.pause()
-    const { places, operations } = attempt.plan
+    const places = attempt.plan.places(this.#options.core.tables.namespaces) ?? []
     checkPlaces(places)
-    checkCommit({ compares: places, then: operations })
+    checkCommit({ compares: places, then: attempt.plan.operations })
   }
 
   /** Runs without a pause, so that the compares match the draft. */
@@ -81,7 +81,9 @@ export class RowWriter {
     // Run a short write completely, so that it is rejected before a hold is taken.
     for (const _ of attempt.steps()) if (attempt.isLong) return TOO_WIDE
     if (attempt.needsHold) return TOO_WIDE
-    const { places, seen, operations } = attempt.plan
+    const places = attempt.plan.places(core.tables.namespaces)
+    if (!places) return new Lost(core.view.revision)
+    const { seen, operations } = attempt.plan
     const changes = write.family === FAMILY.resource ? attempt.draft.changes() : []
     const hosts = guardHosts(core, changes, { isClaimChecked: write.hosts !== undefined })
     const compares = [holds.isAsSeen(write.type), ...places, ...seen, ...hosts.compares]
@@ -98,14 +100,14 @@ export class RowWriter {
     const { core, holds } = this.#options
     try {
       const attempt = await this.#attemptHeld(write)
-      if (attempt instanceof Lost) {
+      const places = attempt?.plan.places(core.tables.namespaces)
+      if (!attempt || !places) {
         await holds.release(hold)
-        return attempt
+        return new Lost(core.view.revision)
       }
-      const { places, operations } = attempt.plan
       checkPlaces(places)
       const compares = [hold.compare, ...places]
-      const then = [...operations, hold.release, ...write.receipt]
+      const then = [...attempt.plan.operations, hold.release, ...write.receipt]
       const revision = await commitOrLose(core, { compares, then })
       if (!(revision instanceof Lost)) return this.#answer(attempt, revision)
       await holds.release(hold)
@@ -116,15 +118,15 @@ export class RowWriter {
     }
   }
 
-  /** Runs in slices. The hold keeps the type unchanged on all nodes. */
-  async #attemptHeld(write: RowWrite): Promise<RowAttempt | Lost> {
+  /** Runs in slices. The hold keeps the type unchanged on all nodes. Undefined: a path has changed. */
+  async #attemptHeld(write: RowWrite): Promise<RowAttempt | undefined> {
     const { core } = this.#options
     const slices = new Slices(core.options.clock)
     const attempt = new RowAttempt(this.#options, write)
     for (const _ of attempt.steps()) {
       if (!slices.isOver()) continue
       await slices.pause()
-      if (!attempt.isAsSeen) return new Lost(core.view.revision)
+      if (!attempt.isAsSeen) return undefined
     }
     return attempt
   }

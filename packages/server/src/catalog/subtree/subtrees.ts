@@ -54,7 +54,7 @@ export class Subtrees {
     }
     this.#isRunning = true
     try {
-      return await this.#restore(upload, options)
+      return await this.#restore(upload, { ...options, ns: options.ns.normalize() })
     } finally {
       this.#isRunning = false
     }

@@ -13,6 +13,8 @@ import { drawUuid } from '../uuid.ts'
 import type { SavedNode, SavedSubtree } from './saved-subtree.ts'
 import type { SubtreeReport } from './subtree-report.ts'
 
+const WORDS = { leaf: 'leaf', inner: 'branch' } as const
+
 export interface PlannedNode {
   readonly saved: SavedNode
   /** That of the backup, unless another namespace has it or takes this place. */
@@ -35,7 +37,7 @@ export interface TreePlan {
 export function planTree(core: CatalogCore, saved: SavedSubtree, report: SubtreeReport): TreePlan {
   const { namespaces } = core.tables
   const added = (node: SavedNode): PlannedNode => {
-    checkName(node.name)
+    checkName(core, node.name)
     report.add({ action: 'added', kind: 'namespace', ns: node.path })
     const id = namespaces.get(node.id) ? drawUuid(core.options.random) : node.id
     return { saved: node, id, isNew: true }
@@ -101,6 +103,6 @@ function pair(
 function atPath(namespaces: NamespaceTable, { path, kind }: SavedNode): NamespaceNode | undefined {
   const now = namespaces.find(path)
   if (!now || now.kind === kind) return now
-  const message = `"${path}" has the kind ${now.kind}, but ${kind} in the backup; rename or delete it first.`
+  const message = `"${path}" is a ${WORDS[now.kind]}, but a ${WORDS[kind]} in the backup; rename or delete it first.`
   throw invalidParent(path, message)
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { domainToUnicode } from 'node:url'
 import { isLoopback } from '@rollcall/protocol'
 import { MACHINE, type Operations, type Resource } from '../../operations/index.ts'
 import { joinLabels } from './names.ts'
@@ -35,6 +36,14 @@ export class MachineNames {
 
   /** `head` goes from the leaf up, without the root. */
   namespace(head: readonly string[], operations: Operations): RecordSet | undefined {
+    const found = this.#namespace(head, operations)
+    // A name may itself begin with the prefix of Punycode, so it is decoded only now.
+    if (found || !head.some(isPunycode)) return found
+    const names = head.map((label) => (isPunycode(label) && domainToUnicode(label)) || label)
+    return this.#namespace(names, operations)
+  }
+
+  #namespace(head: readonly string[], operations: Operations): RecordSet | undefined {
     if (head.some((label) => label.includes('/'))) return undefined
     const ns = head.toReversed().join('/')
     const { catalog, caller } = operations
@@ -63,6 +72,10 @@ export class MachineNames {
       this.#ttl,
     )
   }
+}
+
+function isPunycode(label: string): boolean {
+  return /^xn--[a-z0-9-]+$/.test(label)
 }
 
 function hostsOf({ properties }: Resource): Host[] {

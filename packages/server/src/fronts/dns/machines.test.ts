@@ -48,6 +48,17 @@ test('answers machines, and the machines of a namespace', async () => {
   expect(dns.look('rollcall', 'SOA')).toBe('SOA')
 })
 
+test('finds a namespace by its name in UTF-8 and in Punycode', async () => {
+  await using dns = await withMachines()
+  const { namespaces } = dns.app.catalog.catalog
+  await namespaces.change('shop/db', { name: '订单' })
+  const names = ['订单.shop.loda', 'xn--4kr132k.shop.loda', 'xn--4kr132k.shop.namespace.rollcall']
+  for (const name of names) expect(dns.look(name)).toBe('192.168.0.3')
+  expect(dns.look('xn--0.shop.loda')).toBe('NXDOMAIN')
+  await namespaces.change('shop/web', { name: 'xn--4kr132k' })
+  expect(dns.look('xn--4kr132k.shop.loda')).toBe('10.0.0.1, 10.1.0.1')
+})
+
 test("answers the nodes of Consul's API, unless a machine has the name", async () => {
   await using dns = await withMachines()
   dns.app.cluster.hidesOthers = true

@@ -166,7 +166,7 @@ test('errors use the names of this protocol, and the phrases of the original', a
   await s.grow(['p.loda', 1], ['s.p.loda', 0], ['t.p.loda', 0])
   const child = { ns: 's.p.loda', name: 'a', type: '0' }
   expect((await s.query('POST /ns', child)).msg).toBe(
-    'can not create node under leaf node: "s.p.loda" is a leaf; only inner namespaces hold others and templates.',
+    'can not create node under leaf node: "s.p.loda" is a leaf, and cannot contain namespaces; its kind must be changed first.',
   )
   const twin = { ns: 'p.loda', name: 's', type: '0' }
   expect((await s.query('POST /ns', twin)).msg).toMatch(/^node already exist: .*"s\.p\.loda"/)

@@ -19,7 +19,7 @@ export type Tree = Pick<Namespaces, 'rootName'>
  */
 export function pathOf(ns: string, { rootName }: Tree, field = 'ns'): string {
   if (ns === '') throw invalidArgument(`${field} is missing.`, { field })
-  const names = ns.split(SEPARATOR)
+  const names = ns.normalize().split(SEPARATOR)
   const isUnderRoot = names.pop() === rootName
   // An empty part, or one with a slash, would be the path of another namespace.
   if (isUnderRoot && names.every(isPart)) return names.reverse().join('/')
@@ -38,7 +38,7 @@ export const DEVELOPERS = 'dev'
 
 /** Returns the full name of a group, from the root down: `loda.product.server-op`. */
 export function groupName(ns: string, name: string): string {
-  return `${ns.split(SEPARATOR).reverse().join(SEPARATOR)}-${name}`
+  return `${ns.normalize().split(SEPARATOR).reverse().join(SEPARATOR)}-${name}`
 }
 
 /** Returns the place of resources in the catalog. Throws as `pathOf` and `typeOf`. */

@@ -13,6 +13,9 @@ import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { presentNamespace, presentTree } from '../shared/present-resources.ts'
 import { readable, tellWritten } from './catalog-reads.ts'
 
+/** Unlike lodastack's protocol, this API lets an empty leaf get a child. */
+const mayBranch = (): boolean => true
+
 export const namespaceRoutes: FastifyPluginAsync = async (app) => {
   route(app, 'GET /namespaces', (request, reply) => read('', request, reply))
   route(app, 'GET /namespaces/{path}', (request, reply) =>
@@ -25,7 +28,7 @@ export const namespaceRoutes: FastifyPluginAsync = async (app) => {
 
   route(app, 'PATCH /namespaces/{path}', async (request, reply) => {
     const { operations, params, body } = request
-    const options = { idempotency: idempotencyOf(request) }
+    const options = { idempotency: idempotencyOf(request), mayBranch }
     const written = await operations.catalog.namespaces.change(params['*'], body, options)
     tellWritten(reply, written)
     return presentNamespace(written.namespace)
@@ -73,9 +76,9 @@ async function create(
 ): Promise<WithStatus<201, Namespace>> {
   const { namespaces } = request.operations.catalog
   const idempotency = idempotencyOf(request)
-  const written = await namespaces.create(parent, request.body, { idempotency })
+  const written = await namespaces.create(parent, request.body, { idempotency, mayBranch })
   tellWritten(reply, written)
   const namespace = presentNamespace(written.namespace)
-  void reply.header('location', `${API_BASE}/namespaces/${namespace.path}`)
+  void reply.header('location', `${API_BASE}/namespaces/${encodeURI(namespace.path)}`)
   return new WithStatus(201, namespace)
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { KIND_WORDS } from '@rollcall/protocol'
 import type {
   Catalog,
   NamespacePatch,
@@ -41,15 +42,18 @@ const namespaces = {
   rootName: FACT,
   onRestart: OPEN,
   version: reads(some),
-  create: writes(
-    (parent, { name }) => childOf(parent, name),
-    (scope, ...[parent, namespace, options]) =>
-      treeOf(scope).create(parent, namespace, claiming(scope, options)),
-  ),
+  create: writes((parent, { name }) => childOf(parent, name), {
+    limited: (scope, ...[parent, namespace, options]) =>
+      treeOf(scope).create(parent, namespace, branching(scope, options)),
+    audit: ([parent, { name }], written) => [...branched(written), { name: childOf(parent, name) }],
+  }),
   change: writes(changed, {
     limited: (scope, ...[path, patch, options]) =>
-      treeOf(scope).change(path, patch, claiming(scope, options)),
-    audit: ([name], written) => [{ name, to: written?.namespace.path }],
+      treeOf(scope).change(path, patch, branching(scope, options)),
+    audit: ([name, { kind }], written) => [
+      ...branched(written),
+      { name, to: written?.namespace.path, ...(kind && { action: KIND_WORDS[kind] }) },
+    ],
   }),
   delete: writes(below),
   get: reads(someBelow, (scope, path) => readablePart(scope, treeOf(scope).get(path))),
@@ -169,11 +173,25 @@ export const tree = {
 } satisfies Rules<Catalog>
 
 /** A rename or a move takes the whole subtree to other paths. */
-function changed(path: string, { name, parent }: NamespacePatch): readonly Touched[] {
-  if (name === undefined && parent === undefined) return [path]
+function changed(path: string, { name, parent, kind }: NamespacePatch): readonly Touched[] {
+  // The refusal of another kind counts the children.
+  if (name === undefined && parent === undefined) return [kind ? below(path) : path]
   const slash = path.lastIndexOf('/')
   const target = childOf(parent ?? path.slice(0, Math.max(slash, 0)), name ?? path.slice(slash + 1))
   return [below(path), below(target)]
+}
+
+type TreeOptions = Parameters<Namespaces['create']>[2]
+
+/** The right to create a child is no right to change its parent. */
+function branching(scope: Scope, options: TreeOptions): TreeOptions {
+  const mayBranch = (path: string): boolean => scope.may(path) && !!options?.mayBranch?.(path)
+  return { ...claiming(scope, options), mayBranch }
+}
+
+function branched(written: { readonly branched?: string | undefined } | undefined): AuditSubject[] {
+  const name = written?.branched
+  return name === undefined ? [] : [{ name, action: KIND_WORDS.inner }]
 }
 
 function childOf(parent: string, name: string): string {

@@ -35,7 +35,8 @@ export function checkQuery({ kind, port, service, prefix, ns, catalog }: Targets
 
 /** Returns the filter for all parameters that do not choose services. */
 export function filterOf(query: TargetsQuery): (subject: Subject) => boolean {
-  const { zone, version, ns } = query
+  const { zone, version } = query
+  const ns = query.ns?.normalize()
   const [statuses, tags] = [listOf(query.status), listOf(query.tag)]
   const pairs = Object.entries(query)
     .filter(([name]) => name.startsWith(METADATA_PREFIX))

@@ -33,7 +33,7 @@ export function prefixesOf({ kv = [], key = [] }: WatchQuery): PrefixSet | undef
 
 /** Returns the paths; undefined if the watch has no namespaces. Throws `limit_exceeded`. */
 export function pathsOf({ ns }: WatchQuery): PathSet | undefined {
-  const paths = ns === undefined ? [] : [ns].flat()
+  const paths = ns === undefined ? [] : [ns].flat().map((path) => path.normalize())
   if (paths.length > LIMITS.watchPathsMax) {
     throw limitExceeded('namespaces in one watch', LIMITS.watchPathsMax, paths.length)
   }

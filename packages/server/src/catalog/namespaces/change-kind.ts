@@ -1,0 +1,128 @@
+/**
+ * Turns an empty leaf into a branch, or back. A namespace starts with copies of the templates of its
+ * parent, so these do not count as content. They move between resources and templates, and the
+ * namespace is then as if it had been created with the other kind.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol/errors'
+import type { Compare, Operation } from '../engine.ts'
+import { FAMILY, heldPrefix, rowKey, siblingPrefix } from '../key-schema.ts'
+import { invalidParent } from '../refusals.ts'
+import { MACHINE, OWN_TYPES } from '../resource-types/known-types.ts'
+import type { ResourceRow } from '../resources/resource-index.ts'
+import { encodeResource } from '../resources/resource-record.ts'
+import type { ResourceTable } from '../resources/resource-table.ts'
+import type { ViewTables } from '../view/tables.ts'
+import { checkUpgraded } from './namespace-checks.ts'
+import { BUILT_IN } from './namespace-record.ts'
+import type { NamespaceNode } from './namespace-table.ts'
+import { checkNotBuiltIn, putNode, type NamespaceWrite } from './namespace-write.ts'
+
+/** Parts of a commit, which must also compare the record of the namespace. */
+export interface KindChange {
+  readonly compares: readonly Compare[]
+  readonly operations: readonly Operation[]
+}
+
+export const SAME_KIND: KindChange = { compares: [], operations: [] }
+
+/** These describe the namespace itself. */
+const OWN: ReadonlySet<string> = new Set(Object.values(OWN_TYPES))
+
+/** The resources for a leaf, and the templates for a branch. */
+export function contentOf(tables: ViewTables, { kind }: NamespaceNode): ResourceTable {
+  return kind === 'leaf' ? tables.resources : tables.templates
+}
+
+/** Waits until no type that the namespace contains is held. */
+export async function freeContent(write: NamespaceWrite, node: NamespaceNode): Promise<void> {
+  for (const type of contentOf(write.core.tables, node).counts(node.id).keys()) {
+    await write.holds.free(type)
+  }
+}
+
+/** Moves the content for the other kind; the caller puts the record. Throws `not_empty`. */
+export function otherKind(write: NamespaceWrite, node: NamespaceNode): KindChange {
+  const path = write.reads.path(node)
+  checkNotBuiltIn(node, path)
+  const own = ownContent(write.core.tables, node)
+  if (!own) return moveContent(write, node)
+  const message = `"${path}" contains ${own.what} (${own.count}), and only an empty namespace can change its kind; move or delete them first.`
+  throw new RegistryError('not_empty', message, { details: { path, ...own } })
+}
+
+/** Prepares a namespace for a child: an empty leaf becomes a branch. Throws `invalid_parent`. */
+export function asParent(write: NamespaceWrite, node: NamespaceNode): KindChange {
+  if (node.kind === 'inner') return SAME_KIND
+  const path = write.reads.path(node)
+  const obstacle = obstacleOf(write, node)
+  if (obstacle !== undefined) {
+    throw invalidParent(path, `"${path}" is a leaf, and cannot contain namespaces; ${obstacle}.`)
+  }
+  const { compares, operations } = moveContent(write, node)
+  const { parent, name, match, comment } = node
+  const branch = putNode(node.id, { parent, name, kind: 'inner', match, comment })
+  return { compares, operations: [branch, ...operations] }
+}
+
+function obstacleOf(write: NamespaceWrite, leaf: NamespaceNode): string | undefined {
+  if (BUILT_IN.has(leaf.id)) return 'choose another parent'
+  // First, since the other reasons reveal its content.
+  if (write.mayBranch?.(write.reads.path(leaf)) !== true) return 'its kind must be changed first'
+  if (leaf.match !== undefined) return 'it becomes a branch if you remove its hostname pattern'
+  const own = ownContent(write.core.tables, leaf)
+  if (own) return `it becomes a branch if you move or delete its ${own.what} (${own.count})`
+  return write.core.hasEarlierRelease() ? 'it becomes a branch once all nodes run 0.4.0' : undefined
+}
+
+function moveContent({ core, holds }: NamespaceWrite, node: NamespaceNode): KindChange {
+  // Their writes of resources check only that the namespace exists.
+  checkUpgraded(core, 'kind', 'The kind of a namespace cannot change')
+  const table = contentOf(core.tables, node)
+  const target = node.kind === 'leaf' ? FAMILY.template : FAMILY.resource
+  const prefix = heldPrefix(table.family, node.id)
+  const types = [...table.counts(node.id).keys()]
+  const rows = types.flatMap((type) => [...table.rows(type, node.id)])
+  return {
+    compares: [
+      { kind: 'empty', prefix: siblingPrefix(node.id) },
+      { kind: 'unchanged_since', prefix, revision: core.view.revision },
+      ...types.map((type) => holds.isAsSeen(type)),
+    ],
+    operations: [
+      { kind: 'delete_prefix', prefix },
+      ...rows.map((row): Operation => {
+        return { kind: 'put', key: rowKey(target, node.id, row), value: encodeResource(row) }
+      }),
+    ],
+  }
+}
+
+/** Returns the first content that makes a namespace not empty. */
+function ownContent(
+  tables: ViewTables,
+  node: NamespaceNode,
+): { readonly what: string; readonly count: number } | undefined {
+  const children = tables.namespaces.childCount(node.id)
+  if (children > 0) return { what: 'namespaces', count: children }
+  for (const [type, count] of contentOf(tables, node).counts(node.id)) {
+    if (OWN.has(type) || (type !== MACHINE && areCopies(tables, node, type))) continue
+    const rows = node.kind === 'leaf' ? 'resources' : 'templates'
+    return { what: `${rows} of the type ${type}`, count }
+  }
+  return undefined
+}
+
+/** A copy has the primary key of a template of the parent, or else its properties. */
+function areCopies(tables: ViewTables, node: NamespaceNode, type: string): boolean {
+  const { templates } = tables
+  const table = contentOf(tables, node)
+  if (table.countOf(type, node.id) > templates.countOf(type, node.parent)) return false
+  const textOf = ({ properties }: ResourceRow): string => JSON.stringify(properties)
+  const originals = new Set(Array.from(templates.rows(type, node.parent), textOf))
+  return [...table.rows(type, node.id)].every(
+    (row) => templates.row(type, node.parent, row.key) !== undefined || originals.has(textOf(row)),
+  )
+}
