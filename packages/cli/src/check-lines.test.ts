@@ -29,7 +29,10 @@ const CHECKS = [
 ]
 
 async function linesOf(line: string, body: object, isTerminal = false): Promise<string[]> {
-  await using registry = await standIn(() => ({ status: 200, body }))
+  await using registry = await standIn(({ path }) => ({
+    status: 200,
+    body: path.endsWith('/overdue') ? { count: 0, instances: [], unanswered: [] } : body,
+  }))
   const { out } = await run([...line.split(' '), '--server', registry.url], { isTerminal })
   return out.map((row) => row.replaceAll(/ +/g, ' '))
 }
@@ -37,7 +40,7 @@ async function linesOf(line: string, body: object, isTerminal = false): Promise<
 test('instances adds the protocol and the checks after its other columns', async () => {
   const view = { instances: [WARNING, FAILING], protected: null }
   expect(await linesOf('instances web', view)).toEqual([
-    'ID ENV ZONE STATUS ADDRESSES VERSION WEIGHT TAGS HELD PROTOCOL ALIASES CHECKS',
+    'ID ENV ZONE STATUS ADDRESSES VERSION WEIGHT TAGS HEARTBEAT PROTOCOL ALIASES CHECKS',
     'a e z up - - 1 - - consul - web passing; disk warning (nearly\\u000afull)',
     'b e z down - - 1 - - eureka shop tcp://h:80 (refused)',
   ])

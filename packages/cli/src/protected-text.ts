@@ -7,10 +7,17 @@
 import type { Protected } from '@rollcall/protocol'
 import { timeText } from './output.ts'
 
+export const PROTECTION_REASONS: Readonly<Record<NonNullable<Protected>['reason'], string>> = {
+  mass_lapse: 'many stopped at once',
+  node_mass_lapse: 'many of one node stopped at once',
+  isolated: 'this node is cut off',
+}
+
 /** Returns undefined if the service is not protected. */
 export function protectedText(given: Protected): string | undefined {
   if (given === null) return undefined
   const { reason, since, held, endsAt } = given
   const times = `since ${timeText(since)}, until ${timeText(endsAt)} at the latest`
-  return `Protected (${reason}): ${held} held past their deadline ${times}.`
+  const kept = held === 1 ? '1 instance' : `${held} instances`
+  return `Protection keeps ${kept} without heartbeats listed, because ${PROTECTION_REASONS[reason]}: ${times}.`
 }

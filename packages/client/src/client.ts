@@ -5,7 +5,7 @@
  */
 
 import { setMaxListeners } from 'node:events'
-import { serverUrl, type AuditLine, type AuditQuery } from '@rollcall/protocol'
+import { serverUrl, type AuditLine, type AuditQuery, type OverdueList } from '@rollcall/protocol'
 import { silentLog, systemClock, type Logger } from '@rollcall/runtime'
 import { Backups } from './backups/backups.ts'
 import { partsOf, type CommonOptions, type Platform } from './client-parts.ts'
@@ -61,6 +61,7 @@ const CALLS: Table<RollcallClient> = {
   withLock: [_, _, only(...HELD, 'waitMs')],
   lead: [_, _, only(...HELD, 'value')],
   work: [_, only(...HELD, 'run', 'member', 'settings')],
+  overdue: [_, only('env')],
   audit: [only('principal', 'name', 'limit')],
 }
 
@@ -144,6 +145,12 @@ export class RollcallClient extends CommonClient {
     const parts = { ...this.#parts, client: this }
     const env = this.#env
     return this.#duties.run(options, (signal) => work(parts, { ...options, group, env, signal }))
+  }
+
+  /** Returns the instances of a service that are still listed, although their heartbeats have stopped. */
+  async overdue(service: string, where: { env?: string } = {}): Promise<OverdueList> {
+    const request = { params: { service }, query: { env: where.env ?? this.#env } }
+    return (await new Calls(this.#parts).send('GET /services/{service}/overdue', request)).body
   }
 
   /** Reads the newest lines of the audit log of the node that answers, oldest first. */

@@ -7,6 +7,7 @@
 import { Type, type Static } from 'typebox'
 import { ConsumerSummary } from './consumers.ts'
 import { Instance } from './instance.ts'
+import { OverdueInstance } from './overdue.ts'
 
 export const VERDICTS = [
   'visible',
@@ -41,6 +42,25 @@ export const HISTORY_EVENTS = [
 ] as const
 export type HistoryEventName = (typeof HISTORY_EVENTS)[number]
 
+/** The events in words for people. */
+export const EVENT_WORDS: Readonly<Record<HistoryEventName, string>> = {
+  registered: 'registered',
+  replaced: 'replaced by a new process',
+  loaded: 'loaded from disk',
+  claimed: 'heartbeats moved',
+  content_set: 'details changed',
+  override_set: 'status overridden',
+  override_lifted: 'override removed',
+  held: 'kept by protection',
+  renewed_while_held: 'heartbeats resumed',
+  released: 'no longer kept',
+  hidden: 'hidden',
+  shown: 'shown again',
+  evicted: 'evicted',
+  refuted: 'found alive',
+  cancelled: 'cancelled',
+}
+
 const HistoryEvent = Type.Object({
   at: Type.Integer({ description: 'Epoch milliseconds.' }),
   event: Type.Enum([...HISTORY_EVENTS]),
@@ -61,6 +81,11 @@ export const Explanation = Type.Object({
   verdict: Type.Enum([...VERDICTS]),
   sentence: Type.String({ description: 'The verdict as a sentence, with what to do about it.' }),
   instance: Type.Optional(Instance),
+  overdue: Type.Optional(
+    Type.Object(OverdueInstance.properties, {
+      description: 'Only if the heartbeat of `instance` is overdue.',
+    }),
+  ),
   elsewhere: Type.Array(
     Type.Object({ env: Type.String(), zone: Type.String(), id: Type.String() }),
   ),

@@ -62,7 +62,7 @@ export {
   storedName,
   withShownNames,
 } from './escaped-names.ts'
-export { Explanation, HISTORY_EVENTS, SimilarName, VERDICTS } from './explain.ts'
+export { EVENT_WORDS, Explanation, HISTORY_EVENTS, SimilarName, VERDICTS } from './explain.ts'
 export type { HistoryEventName, Verdict } from './explain.ts'
 export {
   AckBody,
@@ -157,6 +157,7 @@ export {
 export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from './forms.ts'
 export { isObject, mismatchOf } from './mismatch.ts'
 export {
+  KIND_WORDS,
   NAMESPACE_KINDS,
   Namespace,
   NamespacePatch,
@@ -172,6 +173,7 @@ export {
   statedMachine,
   type Whereabouts,
 } from './reach.ts'
+export { OverdueInstance, OverdueList } from './overdue.ts'
 export { checkPorts } from './ports.ts'
 export { NotReady, Problem } from './problem.ts'
 export { ALARM, BUILT_IN_FIELDS, COLLECT, incompleteOf, withDerived } from './built-in-fields.ts'

@@ -7,9 +7,10 @@
 import { Type, type Static } from 'typebox'
 import type { CatalogState } from './cluster.ts'
 import { Instance, type InstanceStatus } from './instance.ts'
+import type { OverdueList } from './overdue.ts'
 import type { Protected } from './service.ts'
 
-/** `older`: up, but without the version that was rolled out last. `gone`: within the last 15 minutes. */
+/** `older`: up, but without the version that was rolled out last. `gone`: within the last 15 minutes, or two hours with `lostAt`. */
 export type RollState = InstanceStatus | 'older' | 'held' | 'unreachable' | 'gone'
 
 /** The instances of a service with the same zone and state. */
@@ -56,6 +57,10 @@ export interface ServiceRoll {
   readonly gone: readonly GoneInstance[]
   /** Up to 100; absent without any. */
   readonly warnings?: readonly WarnedInstance[]
+  /** With up to 100 instances; absent without any. They also count in the groups of their status. */
+  readonly overdue?: Pick<OverdueList, 'count' | 'instances'>
+  /** Epoch milliseconds. Only if no instance is left, and the last one ended without a cancel. */
+  readonly lostAt?: number
 }
 
 /** Event `services`: first all services, then those that change. */

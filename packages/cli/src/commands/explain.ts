@@ -7,6 +7,7 @@
 
 import type { Command } from 'commander'
 import {
+  EVENT_WORDS,
   invalidArgument,
   shownName,
   storedName,
@@ -67,7 +68,14 @@ function timesOf({ at, since }: ExplainFlags): { at?: number; since?: number } |
 
 function timelineOf({ sentences, events, eventCount, node }: ServiceTimeline, io: Io): string[] {
   const rows = events.map(({ at, id, event, status = '-', upCount, detail = '' }) => {
-    return [localTime(at), shownName(id), event, status, String(upCount), withLocalTimes(detail)]
+    return [
+      localTime(at),
+      shownName(id),
+      EVENT_WORDS[event],
+      status,
+      String(upCount),
+      withLocalTimes(detail),
+    ]
   })
   const omitted = eventCount - events.length
   return [
@@ -80,8 +88,13 @@ function timelineOf({ sentences, events, eventCount, node }: ServiceTimeline, io
   ]
 }
 
+function labelOf(verdict: Explanation['verdict'], isOverdue: boolean): string {
+  if (verdict === 'held_by_status') return 'not up'
+  return isOverdue ? 'overdue' : verdict
+}
+
 function linesOf(
-  { verdict, sentence, elsewhere, similar = [], history, node, instance }: Explanation,
+  { verdict, sentence, elsewhere, similar = [], history, node, instance, overdue }: Explanation,
   io: Io,
 ): string[] {
   const places = elsewhere.map(({ env, zone, id }) => [env, zone, id].map(shownName))
@@ -89,10 +102,10 @@ function linesOf(
     [env, zone, service, id].map(shownName),
   )
   const events = history.map(({ at, event, node: on, detail = '' }) => {
-    return [timeText(at), event, on, detail]
+    return [timeText(at), EVENT_WORDS[event], on, detail]
   })
   return [
-    `${verdict}: ${withShownNames(sentence)}`,
+    `${labelOf(verdict, overdue !== undefined)}: ${withShownNames(sentence)}`,
     `Answered by node ${node}.`,
     ...checkLines(instance ? [instance] : [], io),
     ...(places.length === 0 ? [] : ['', ...tableLines(['ELSEWHERE IN', 'ZONE', 'ID'], places, io)]),

@@ -68,7 +68,7 @@ function missingIn(existing: readonly NamespaceTree[]): typeof MONITOR_NAMESPACE
     ({ path, kind }) => kind === 'inner' && kinds.get(path) === 'leaf',
   )
   if (!leaf) return MONITOR_NAMESPACES.filter(({ path }) => !kinds.has(path))
-  const message = `"${leaf.path}" is a leaf, and lodastack needs namespaces below it; rename it with "rollcall ns move".`
+  const message = `"${leaf.path}" is a leaf, and lodastack needs namespaces below it; rename it with "rollcall ns move", or make it a branch with "rollcall ns set".`
   throw new RegistryError('invalid_parent', message, { details: { path: leaf.path } })
 }
 

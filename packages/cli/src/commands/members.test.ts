@@ -51,12 +51,12 @@ test('members lists the nodes as the answering node sees them', async () => {
 
   expect(code).toBe(0)
   expect(out).toEqual([
-    'ID  ADDRESS  ZONE  STATE     HEARD         OUTBOX  LAG     DIGEST   CLOCK',
-    'n1  n1:7070  z1    alive     asked         -       -       -        -',
-    'n2  n2:7070  z1    alive     740 ms ago    12      310 ms  differs  -25 ms',
-    'n3  n3:7070  z1    lost      61500 ms ago  0       61 s    equal    +1 s',
+    'ID  ADDRESS  ZONE  STATE     LAST HEARD    UNSENT  DELAY   IN SYNC  CLOCK OFFSET',
+    'n1  n1:7070  z1    alive     this node     -       -       -        -',
+    'n2  n2:7070  z1    alive     740 ms ago    12      310 ms  no       -25 ms',
+    'n3  n3:7070  z1    lost      61500 ms ago  0       61 s    yes      +1 s',
     'n4  n4:7070  z1    lost      never         0       0 s     -        -',
-    'n5  n5:7070  z1    replaced  61500 ms ago  0       61 s    equal    +0 s',
+    'n5  n5:7070  z1    replaced  61500 ms ago  0       61 s    yes      +0 s',
     'n6  n6:7070  z1    removed   -             0       0 s     -        -',
     'n7  -        z1    stopped   -             -       -       -        -',
   ])

@@ -12,9 +12,26 @@ import { formatDuration } from '../durations.ts'
 import { tableLines } from '../output.ts'
 import { addRecover } from './members-recover.ts'
 
-const HEADINGS = ['ID', 'ADDRESS', 'ZONE', 'STATE', 'HEARD', 'OUTBOX', 'LAG', 'DIGEST', 'CLOCK']
+const HEADINGS = [
+  'ID',
+  'ADDRESS',
+  'ZONE',
+  'STATE',
+  'LAST HEARD',
+  'UNSENT',
+  'DELAY',
+  'IN SYNC',
+  'CLOCK OFFSET',
+]
 
-const ZONE_HEADINGS = ['ZONE', 'STATE', 'LAG', 'INSTANCES', 'SERVICES', 'VIA', 'NODES']
+const ZONE_HEADINGS = ['ZONE', 'STATE', 'DELAY', 'INSTANCES', 'SERVICES', 'VIA', 'NODES']
+
+const COLUMNS = `
+UNSENT counts the changes of instances that wait to be sent to a node, and DELAY is
+the age of the oldest. IN SYNC says whether it has the same instances as this node;
+a short "no" is normal under load. CLOCK OFFSET is how far its clock is ahead.
+CATALOG is its role in storing keys and namespaces: the leader orders all writes, a
+follower has a copy and a vote, and a learner still catches up.`
 
 const SEPARATE =
   'Each node has its own keys and leases. Start the nodes with --raft and --join to share one catalog.'
@@ -23,6 +40,7 @@ export function addMembers(program: Command, context: CommandContext): void {
   const list = program
     .command('members')
     .description('list the nodes of the cluster, as the node that answers sees them')
+    .addHelpText('after', COLUMNS)
   withClientOptions(list).action(async (flags: ClientFlags) => {
     await using connection = await connect(flags, context)
     const { members, zones, sharedCatalog } = await connection.client.members()
@@ -108,7 +126,7 @@ function rowOf({ id, http, zone, self, stopped, planes }: Member): string[] {
   if (stopped) return [id, address, zone, 'stopped', '-', '-', '-', '-', '-']
   const place = [id, address, zone, shownState]
   // These values describe peers; the node that answers has none for itself.
-  if (self) return [...place, 'asked', '-', '-', '-', '-']
+  if (self) return [...place, 'this node', '-', '-', '-', '-']
   return [
     ...place,
     heardText(planes.instances),
@@ -127,7 +145,7 @@ function heardText({ state, lastHeardMs }: Member['planes']['instances']): strin
 
 function digestText(isEqual: boolean | null): string {
   if (isEqual === null) return '-'
-  return isEqual ? 'equal' : 'differs'
+  return isEqual ? 'yes' : 'no'
 }
 
 /** A plus means that the clock is ahead of that of the node that answers. */

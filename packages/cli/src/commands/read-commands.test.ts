@@ -59,7 +59,11 @@ test('services --json prints one document', async () => {
 })
 
 test('instances sends its filters and shows protected instances', async () => {
-  await using registry = await standIn(() => ({ status: 200, body: view }))
+  const none = { count: 0, instances: [], unanswered: [] }
+  await using registry = await standIn(({ path }) => ({
+    status: 200,
+    body: path.endsWith('/overdue') ? none : view,
+  }))
   const filters = '--zone z1 --status up --tag x --version 1.0 --meta a=b=c --meta d='.split(' ')
 
   const { code, out } = await run([
@@ -72,10 +76,10 @@ test('instances sends its filters and shows protected instances', async () => {
 
   expect(code).toBe(0)
   expect(out).toEqual([
-    'ID  ENV   ZONE  STATUS  ADDRESSES    VERSION  WEIGHT  TAGS  HELD',
+    'ID  ENV   ZONE  STATUS  ADDRESSES    VERSION  WEIGHT  TAGS  HEARTBEAT',
     'a   prod  z1    up      http://h:80  1.0      1       x,y   -',
-    'b   prod  z1    down    -            -        1       -     since 1970-01-01T00:00:01Z',
-    'Protected (mass_lapse): 2 held past their deadline since 1970-01-01T00:00:00Z, ' +
+    'b   prod  z1    down    -            -        1       -     stopped: kept by protection since 1970-01-01T00:00:01Z',
+    'Protection keeps 2 instances without heartbeats listed, because many stopped at once: since 1970-01-01T00:00:00Z, ' +
       'until 1970-01-01T01:00:00Z at the latest.',
   ])
   expect(registry.seen[0]).toMatchObject({

@@ -52,7 +52,7 @@ export function addResourceImport(resource: Command, context: CommandContext): v
     .command('import')
     .description('add, update and remove resources as a file describes them')
     .argument('<type>')
-    .option('--ns <PATH>', 'the leaf for all rows, or an inner namespace that limits the import')
+    .option('--ns <PATH>', 'the leaf for all rows, or a branch that limits the import')
     .option('--file <FILE>', 'read this file instead of standard input')
     .addOption(new Option('--format <NAME>', 'default: by name and content').choices(FORMATS))
     .option('--encoding <NAME>', 'of a file that is not Unicode, such as windows-1252')
@@ -60,7 +60,10 @@ export function addResourceImport(resource: Command, context: CommandContext): v
     .option('--map <COLUMN=PROPERTY>', 'rename a column; COLUMN= drops it (repeatable)', withColumn)
     .option('--update', 'change existing resources, in the columns that the file has')
     .option('--key <PROPERTY>', 'identifies a resource (default: its id, then the primary key)')
-    .option('--place', 'put machines into the leaves whose rules match, else into pool')
+    .option(
+      '--place',
+      'put machines into the leaves whose hostname pattern matches, else into pool',
+    )
     .option('--prune', 'remove the resources that the file lacks, in --ns or in its namespaces')
     .option(
       '--prune-max <COUNT>',

@@ -60,7 +60,7 @@ function addList(resource: Command, context: CommandContext): void {
     .description('list the resources of a type in a namespace and all below it')
     .argument('<type>', 'such as machine')
     .option('--ns <PATH>', 'the path of a namespace; default: the root', '/')
-    .option('--template', 'the templates that an inner namespace copies to new namespaces')
+    .option('--template', 'the templates that a branch copies to new namespaces')
   withClientOptions(withFreshness(command)).action(
     async (type: string, flags: PlaceFlags & FreshnessFlags) => {
       await using connection = await connect(flags, context)
@@ -79,7 +79,7 @@ function addGet(resource: Command, context: CommandContext): void {
     .argument('<type>')
     .argument('<id>')
     .option('--ns <PATH>', EVERYWHERE)
-    .option('--template', 'the templates that an inner namespace copies to new namespaces')
+    .option('--template', 'the templates that a branch copies to new namespaces')
   withClientOptions(withFreshness(command)).action(
     async (type: string, id: string, flags: PlaceFlags & FreshnessFlags) => {
       await using connection = await connect(flags, context)
@@ -101,7 +101,7 @@ function addAdd(resource: Command, context: CommandContext): void {
     .argument('<properties...>', 'each name=value')
     .requiredOption('--ns <PATH>', 'the path of a leaf')
     .option('--id <ID>', 'default: a generated id')
-    .option('--template', 'the templates that an inner namespace copies to new namespaces')
+    .option('--template', 'the templates that a branch copies to new namespaces')
   withClientOptions(command).action(
     async (type: string, pairs: readonly string[], flags: AddFlags) => {
       const properties = propertiesOf(pairs)
@@ -128,7 +128,7 @@ function addSet(resource: Command, context: CommandContext): void {
     .argument('[properties...]', 'each name=value')
     .option('--unset <NAME>', 'remove a property; may be repeated', collect)
     .option('--ns <PATH>', EVERYWHERE)
-    .option('--template', 'the templates that an inner namespace copies to new namespaces')
+    .option('--template', 'the templates that a branch copies to new namespaces')
     .option(
       '--if-revision <REVISION>',
       'only if the resource has this revision',
@@ -160,7 +160,7 @@ function addDelete(resource: Command, context: CommandContext): void {
     .argument('<type>')
     .argument('<id>')
     .option('--ns <PATH>', EVERYWHERE)
-    .option('--template', 'the templates that an inner namespace copies to new namespaces')
+    .option('--template', 'the templates that a branch copies to new namespaces')
   withClientOptions(command).action(async (type: string, id: string, flags: PlaceFlags) => {
     await using connection = await connect(flags, context)
     const { resources } = connection.client

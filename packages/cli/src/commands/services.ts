@@ -10,6 +10,7 @@ import { connect, withClientOptions, type ClientFlags } from '../client-options.
 import type { CommandContext } from '../context.ts'
 import { tableLines } from '../output.ts'
 import { present } from '../present.ts'
+import { PROTECTION_REASONS } from '../protected-text.ts'
 
 interface Flags extends ClientFlags {
   readonly prefix?: string
@@ -35,7 +36,7 @@ export function addServices(program: Command, context: CommandContext): void {
 function rowOf(summary: ServiceSummary): string[] {
   const { service, env, instanceCount, upCount, zones } = summary
   const counts = Object.entries(zones).map(([zone, count]) => `${shownName(zone)}:${count}`)
-  const reason = summary.protected?.reason ?? '-'
+  const reason = summary.protected ? PROTECTION_REASONS[summary.protected.reason] : '-'
   return [
     shownName(service),
     shownName(env),

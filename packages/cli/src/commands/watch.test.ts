@@ -44,7 +44,7 @@ test('watch prints existing instances, then changes, until it is stopped', async
     '* orders in prod: 1 instance',
     '= orders a z1 up http://h:80',
     '* new in prod: never seen here',
-    '+ orders b z1 starting http://h:80 held',
+    '+ orders b z1 starting http://h:80 kept-by-protection',
     '- orders a z1 cancelled',
     '* starting over (slow)',
   ])

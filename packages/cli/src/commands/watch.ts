@@ -60,7 +60,7 @@ function linesOf(event: WatchEvent): readonly string[] {
 }
 
 function instanceText({ service, id, zone, status, addresses, heldSince }: Instance): string {
-  const held = heldSince === undefined ? [] : ['held']
+  const held = heldSince === undefined ? [] : ['kept-by-protection']
   return [wordsOf(service, id, zone), status, ...addresses, ...held].join(' ')
 }
 

@@ -45,7 +45,7 @@ test('protection sends the action and prints the result', async () => {
   const { code, out } = await run(['protection', 'orders', 'forbid', '--server', registry.url])
 
   expect(code).toBe(0)
-  expect(out).toEqual(['Protection of orders is forbidden. It holds nothing.'])
+  expect(out).toEqual(['Protection of orders is forbidden. It keeps no instance now.'])
   expect(registry.seen[0]).toMatchObject({
     method: 'POST',
     path: '/registry/v1/services/orders/protection',

@@ -112,7 +112,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'ns get': ['rollcall ns get shop/db'],
   'ns create': [
     "rollcall ns create shop/web --match '^web-'",
-    'rollcall ns create lab --kind inner',
+    'rollcall ns create lab --kind branch',
   ],
   'ns set': ["rollcall ns set shop/db --comment 'the databases'"],
   'ns move': ['rollcall ns move shop/web shop/front'],

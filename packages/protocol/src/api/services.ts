@@ -3,6 +3,7 @@ import { ServiceConsumers, ServiceDependencies } from '../consumers.ts'
 import { Explanation } from '../explain.ts'
 import { InstanceStatus, Name } from '../instance.ts'
 import { LIMITS } from '../limits.ts'
+import { OverdueList } from '../overdue.ts'
 import { ProtectionAnswer, ProtectionBody, ServiceList, ServiceView } from '../service.ts'
 import { ServiceTimeline } from '../timeline.ts'
 import { FILTERS, several, Tag, withMetadata } from './filters.ts'
@@ -63,7 +64,7 @@ A service returns an empty list for two hours after its last instance has ended.
   },
   'POST /services/{service}/protection': {
     id: 'setProtection',
-    summary: 'End, forbid or allow the protection of lapsed instances of a service',
+    summary: 'End, forbid or allow the protection of expired instances of a service',
     description:
       '`end` removes the kept instances, `forbid` also disables protection for this service, and `allow` enables it again.',
     needs: 'write services',
@@ -81,12 +82,12 @@ A service returns an empty list for two hours after its last instance has ended.
 
 | verdict | meaning |
 | --- | --- |
-| \`visible\` | the instance is listed, and \`up\` |
+| \`visible\` | the instance is listed, and \`up\`; \`overdue\` says whether its heartbeats have stopped |
 | \`held_by_status\` | the instance is listed, but its status keeps traffic away |
 | \`protected\` | its deadline has passed, and protection keeps it |
 | \`cancelled\` | its client or an operator cancelled it |
 | \`evicted\` | it was not renewed within its ttl |
-| \`hidden\` | its home is lost, and no other node has received a renewal |
+| \`hidden\` | the node that received its heartbeats is lost, and no other node has received a renewal |
 | \`other_zone\`, \`other_env\` | it exists in the places that \`elsewhere\` lists |
 | \`never_registered\` | the node has no record of it in the last two hours |
 | \`unknown\` | the node cannot know |`,
@@ -94,6 +95,17 @@ A service returns an empty list for two hours after its last instance has ended.
     query: { service: Name, env, zone: Type.Optional(Name), id: Type.Optional(Name) },
     answers: { 200: Explanation },
     example: { query: 'service=web&id=web-1' },
+  },
+  'GET /services/{service}/overdue': {
+    id: 'listOverdueInstances',
+    summary: 'The instances of a service that are listed, although their heartbeats have stopped',
+    description: `A heartbeat is overdue after half the ttl and a second, or three quarters for the first TTL check of a client of Consul. A client that is known to renew more slowly gets more time, up to 90 % of the ttl.
+The node asks the nodes that receive the heartbeats. It omits instances that need no heartbeats, those of other zones, and those that protection keeps. An overdue heartbeat is no change of the service.`,
+    needs: 'read services',
+    params,
+    query: { env },
+    answers: { 200: OverdueList },
+    example: { path },
   },
   'GET /services/{service}/timeline': {
     id: 'getServiceTimeline',

@@ -19,6 +19,7 @@ export { CallingNodes, type CallingNodesOptions } from './calls/calling-nodes.ts
 export { NodeShares, type QuestionTransport } from './calls/node-shares.ts'
 export { Consumers } from './consumers/consumers.ts'
 export type { LookUps, ReadingProtocol, Watched } from './consumers/look-ups.ts'
+export { OverdueHeartbeats, type OverdueService } from './overdue/overdue-heartbeats.ts'
 export { isDefinition, type PersistentBody } from './checks/define.ts'
 export { PersistentInstances, type PersistentOptions } from './checks/persistent-instances.ts'
 export { machineNotFound } from './machines/machine-changes.ts'

@@ -178,7 +178,7 @@ function hasOwnRules({ path }: Operation, name: string): boolean {
 const TARGETS = 'GET /registry/v1/prometheus/targets'
 const LISTS = new Set(['GET /registry/v1/services', TARGETS])
 const REPEATABLE: Readonly<Record<string, readonly string[]>> = {
-  'GET /registry/v1/watch': ['service', 'kv', 'ns'],
+  'GET /registry/v1/watch': ['service', 'key', 'kv', 'ns'],
   [TARGETS]: ['service', 'status', 'tag'],
 }
 const NAMES = new Set(['service', 'env', 'zone', 'id'])

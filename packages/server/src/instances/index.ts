@@ -7,6 +7,7 @@
 
 export type { ServiceChanges } from './changes/change-feed.ts'
 export type { Changed } from './changes/change-set.ts'
+export type { Silence } from './liveness/overdue.ts'
 export type { ShownInstance } from './table/entry.ts'
 export { cancelledRevision } from './writes/persistent.ts'
 export { hasAlias, inCapitals } from './names/service-names.ts'

@@ -207,7 +207,7 @@ export class PlaneCore {
 
   /** Records a renewal, which also ends the hold of protection. */
   renewed(entry: Entry, nowMs: number): void {
-    entry.lastRenewalMs = nowMs
+    entry.renewedAt(nowMs)
     if (entry.heldSinceMs === 0 && !this.protection.isHeld(entry)) return
     this.protection.recover(entry)
     const note = { event: 'renewed_while_held' } as const

@@ -18,6 +18,7 @@ import type { FactsRequest } from './record/facts.ts'
 import { find, findGuests, findShown, instanceNotFound, resolve } from './table/find.ts'
 import { superseded } from './record/lifetime.ts'
 import { evictOrHide, lastRenewedWallMs, onStall, sweep } from './liveness/lapse.ts'
+import { heardOf, type Heard } from './liveness/overdue.ts'
 import { ServiceNames } from './names/service-names.ts'
 import { NO_PEERS, type Neighbours } from './neighbours.ts'
 import { cancelledRevision, PersistentRecords } from './writes/persistent.ts'
@@ -39,14 +40,8 @@ import { rollOf, type Roll } from './reads/roll.ts'
 import { protect, set } from './writes/set.ts'
 import { lookBack, type TimelineQuery } from './timeline/look-back.ts'
 import { Timeline } from './timeline/timeline.ts'
-import {
-  elsewhere,
-  list,
-  snapshot,
-  statsOf,
-  type ListQuery,
-  type PlaneStats,
-} from './reads/views.ts'
+import { elsewhere, list, snapshot, statsOf } from './reads/views.ts'
+import type { ListQuery, PlaneStats } from './reads/views.ts'
 
 export interface Registered {
   /** True if the instance was registered with the same content. */
@@ -346,6 +341,11 @@ export class InstancePlane implements Actor {
     const entry = findShown(this.#core, ref)
     if (entry?.isShown() !== true) throw instanceNotFound(ref)
     return { instance: entry, lastRenewedAtMs: lastRenewedWallMs(this.#core, entry) }
+  }
+
+  /** Whether the heartbeat of an instance is overdue, at the time of the last snapshot. */
+  heard(instance: ShownInstance): Heard {
+    return heardOf(this.#core, instance, this.persistent.reports)
   }
 
   explain(query: ExplainQuery): Explanation {

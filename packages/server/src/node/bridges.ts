@@ -18,6 +18,7 @@ import {
   MachinePresence,
   MachineReports,
   NodeShares,
+  OverdueHeartbeats,
   PersistentInstances,
   type SentinelDirectory,
   type SentinelTraffic,
@@ -63,6 +64,7 @@ export interface Bridges {
   readonly consulNodes: ConsulNodes
   readonly locations: Locations
   readonly consumers: Consumers
+  readonly overdue: OverdueHeartbeats
   readonly all: Actor
 }
 
@@ -108,6 +110,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     persistent,
     locations: new Locations({ ...parts, resolve: resolver.resolve }),
     consumers,
+    overdue: new OverdueHeartbeats({ ...parts, shares }),
     localIds,
     consulNodes,
     all: together(...actors),

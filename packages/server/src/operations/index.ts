@@ -30,7 +30,7 @@ export type CatalogMembers = NonNullable<Operations['catalogMembers']>
 export { directAddress } from '../security/index.ts'
 export { isDefinition, SENTINEL_ENV } from '../bridges/index.ts'
 export type { Heartbeat, ListedMachine, SentinelApp, ShardCounts } from '../bridges/index.ts'
-export type { LookUps, ReadingProtocol, Watched } from '../bridges/index.ts'
+export type { LookUps, OverdueService, ReadingProtocol, Watched } from '../bridges/index.ts'
 export {
   ackOf,
   compareKeys,

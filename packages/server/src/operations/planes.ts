@@ -12,6 +12,7 @@ import type {
   MachineReports,
   LocalIds,
   Locations,
+  OverdueHeartbeats,
   PersistentInstances,
   SentinelDirectory,
   SentinelTraffic,
@@ -34,6 +35,7 @@ export interface Planes {
   readonly localIds: LocalIds
   readonly locations: Locations
   readonly consumers: Omit<Consumers, 'run'>
+  readonly overdue: Pick<OverdueHeartbeats, 'of' | 'all'>
   readonly sentinel: SentinelDirectory
   readonly sentinelTraffic: Pick<SentinelTraffic, 'resources' | 'metrics'>
   readonly sentinelMachines: Pick<AppMachines, 'show' | 'held'>

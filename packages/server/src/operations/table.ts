@@ -15,7 +15,7 @@ import { machineReports } from './table/machines.ts'
 import { tree } from './table/namespaces.ts'
 import { catalogState } from './table/node.ts'
 import { sentinelMachines, sentinelRules, sentinelTraffic } from './table/sentinel-rules.ts'
-import { instances, locations, persistent, sentinel } from './table/services.ts'
+import { instances, locations, overdue, persistent, sentinel } from './table/services.ts'
 
 const operator = area('operator')
 
@@ -43,6 +43,7 @@ export const TABLE = {
   },
   locations,
   consumers,
+  overdue,
   // These only compute from a group that the caller has read.
   coordinator: { node: FACT, planOf: OPEN, countsOf: OPEN },
   health: OPEN,

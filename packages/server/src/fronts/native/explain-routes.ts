@@ -16,17 +16,26 @@ export interface ExplainRoutesOptions {
 export const explainRoutes: FastifyPluginAsync<ExplainRoutesOptions> = async (app, options) => {
   const { node } = options
 
-  route(app, 'GET /explain', async ({ operations: { instances, consumers }, query }) => {
+  route(app, 'GET /services/{service}/overdue', ({ operations, params, query }) =>
+    operations.overdue.of({ ...params, env: query.env ?? operations.instances.place.env }),
+  )
+
+  route(app, 'GET /explain', async ({ operations, query }) => {
+    const { instances, consumers } = operations
     const { service, env = instances.place.env } = query
-    const askedBy = await consumers.askingFor({ env, service })
-    const explained = instances.explain({ ...query, env })
-    const { verdict, sentence, instance, elsewhere, similar, history } = explained
+    const [askedBy, heartbeats] = await Promise.all([
+      consumers.askingFor({ env, service }),
+      operations.overdue.of({ ...query, env }),
+    ])
+    const explained = instances.explain({ ...query, env, overdue: heartbeats })
+    const { verdict, sentence, instance, overdue, elsewhere, similar, history } = explained
     const asking = askedBy ? ` It is asked for by ${consumersText(askedBy)}.` : ''
     return {
       verdict,
       sentence: sentence + asking,
       askedBy,
       ...(instance && { instance: presentInDetail(instance) }),
+      ...(overdue && { overdue }),
       elsewhere: [...elsewhere],
       ...(similar.length > 0 && { similar: [...similar] }),
       history: history.map(({ atMs, event, detail }) => ({

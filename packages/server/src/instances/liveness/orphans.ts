@@ -74,7 +74,7 @@ export function hide(core: PlaneCore, entry: Entry): void {
 
 export function whyHidden({ record }: Entry): string {
   const home = record.life?.home.node ?? ''
-  return `its home node "${home}" is lost, and no other node received a renewal`
+  return `node "${home}", which received its heartbeats, is lost, and no other node received a renewal`
 }
 
 /** Time until an entry leaves the digest, or, if it has left it, until it is dropped. */

@@ -90,7 +90,7 @@ const rows: readonly Row[] = [
       it.stall(10_000)
       it.run(92_000)
     },
-    says: /is hidden: its home node "n1" is lost, and no other node received a renewal\. A renewal/,
+    says: /is hidden: node "n1", which received its heartbeats, is lost, and no other node received a renewal\. A renewal/,
     isShown: false,
   },
   {
@@ -101,7 +101,7 @@ const rows: readonly Row[] = [
       it.keepAlive([...others, 'a'], 270_000)
       it.run(92_000)
     },
-    says: /did not renew it in time: protection \((node_)?mass_lapse\) holds it since 20\d\d-/,
+    says: /did not renew it in time: protection \((node_)?mass_lapse\) keeps it since 20\d\d-/,
     isShown: true,
   },
   {

@@ -5,7 +5,13 @@
  */
 
 import type { ServiceKey } from '../record/instance-key.ts'
-import type { SimilarName, Verdict, ZoneView } from '@rollcall/protocol'
+import type {
+  OverdueInstance,
+  OverdueList,
+  SimilarName,
+  Verdict,
+  ZoneView,
+} from '@rollcall/protocol'
 import { gapOf, type Gap } from './completeness.ts'
 import type { Entry, ShownInstance } from '../table/entry.ts'
 import { byPrincipal, reasonText, type History } from './history.ts'
@@ -22,6 +28,7 @@ import {
 } from '../record/record.ts'
 import { checksOf, type Checker } from '../record/persistence.ts'
 import { registrantOf } from '../record/registrant.ts'
+import { OverdueText } from './overdue-text.ts'
 import { similarNames } from './similar.ts'
 import { inEnvOrder } from '../table/table.ts'
 import { whyAbsent } from '../zones/guest.ts'
@@ -33,6 +40,8 @@ export interface ExplainQuery extends ServiceKey {
   readonly id?: string | undefined
   /** Limits the other services that the explanation names. */
   readonly among?: ((key: ServiceKey) => boolean) | undefined
+  /** What the homes of the instances know about their heartbeats. */
+  readonly overdue?: OverdueList | undefined
 }
 
 interface Place {
@@ -46,6 +55,8 @@ export interface Explanation {
   /** The verdict in words. */
   readonly sentence: string
   readonly instance: ShownInstance | undefined
+  /** Only if the heartbeat of `instance` is overdue. */
+  readonly overdue: OverdueInstance | undefined
   /** Other places with a visible instance of that name. */
   readonly elsewhere: readonly Place[]
   /** What the caller may have meant by an unknown name. */
@@ -57,10 +68,13 @@ const ELSEWHERE_MAX = 20
 
 export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   const elsewhere = placesElsewhere(core, query)
-  const entry = bestEntry(core, query)
+  const heartbeats = new OverdueText(query.overdue, core.options.clock.wallMs())
+  const entry = bestEntry(entriesOf(core, query), heartbeats)
+  const overdue = entry && heartbeats.of(entry)
   const more =
     entry?.isShown() === true
-      ? originText(query, entry) +
+      ? heartbeats.sentences(entry) +
+        originText(query, entry) +
         persistenceText(entry.record) +
         warningsText(entry) +
         othersText(core, query, entry)
@@ -72,12 +86,13 @@ export function explain(core: PlaneCore, query: ExplainQuery): Explanation {
   )
   const zones = core.zones?.views(query) ?? []
   const { verdict, because } = entry
-    ? verdictOf(core, entry)
+    ? verdictOf(core, entry, overdue)
     : verdictOfAbsent(query, { elsewhere, similar, zones, gap: gapOf(core), isAlias })
   return {
     verdict,
     sentence: `${subject(query)} ${because}${more}`,
     instance: entry?.isShown() === true ? entry : undefined,
+    overdue,
     elsewhere,
     similar,
     history: entry?.history ?? [],
@@ -89,9 +104,13 @@ interface Finding {
   readonly because: string
 }
 
-function verdictOf(core: PlaneCore, entry: Entry): Finding {
+function verdictOf(core: PlaneCore, entry: Entry, overdue: OverdueInstance | undefined): Finding {
   const { record } = entry
-  if (entry.isShown()) return verdictOfShown(core, entry)
+  if (entry.isShown()) {
+    const finding = verdictOfShown(core, entry)
+    if (!overdue || finding.verdict !== 'visible') return finding
+    return { ...finding, because: 'is still listed as up, but its heartbeats are overdue.' }
+  }
   const when = new Date(record.life?.tombAtMs ?? 0).toISOString()
   if (record.life?.cancelled === true) {
     const because = `was cancelled at ${when} (${cancelDetail(entry)}). Its client must register it again.`
@@ -131,11 +150,12 @@ function verdictOfShown(core: PlaneCore, entry: ShownInstance & Entry): Finding 
       ? `in zone "${homeZone.zone}"`
       : core.protection.stateOf(entry.service, core.time.nowMs())?.reason
     const since = new Date(entry.heldSinceMs).toISOString()
-    const because = `is visible although its client did not renew it in time: protection (${reason ?? 'ending'}) holds it since ${since}, because many instances lapsed at once. Prefer other instances, or end the protection of the service.`
+    const because = `is visible although its client did not renew it in time: protection (${reason ?? 'ending'}) keeps it since ${since}, because the heartbeats of many instances stopped at once, which may be a fault of the network. Prefer other instances, or end the protection of the service.`
     return { verdict: 'protected', because }
   }
   const status = effectiveStatus(entry.record)
-  const renewedMs = lastRenewedWallMs(core, entry)
+  // Another node may have received later renewals than this one.
+  const renewedMs = core.isHome(entry) ? lastRenewedWallMs(core, entry) : undefined
   if (status === 'up') {
     const seen =
       renewedMs === undefined ? '' : `, last renewal ${new Date(renewedMs).toISOString()}`
@@ -259,11 +279,13 @@ function whyUnknown(gap: Gap): string {
 }
 
 /** Returns the entry for the query; of several, the entry that is closest to being usable. */
-function bestEntry(core: PlaneCore, query: ExplainQuery): Entry | undefined {
-  return entriesOf(core, query).reduce<Entry | undefined>(
-    (best, entry) => (rank(entry) > rank(best) ? entry : best),
-    undefined,
-  )
+function bestEntry(entries: readonly Entry[], heartbeats: OverdueText): Entry | undefined {
+  let [best, bestRank]: [Entry | undefined, number] = [undefined, 0]
+  for (const entry of entries) {
+    const own = rank(entry) - (heartbeats.of(entry) ? 0.5 : 0)
+    if (own > bestRank) [best, bestRank] = [entry, own]
+  }
+  return best
 }
 
 function entriesOf(core: PlaneCore, query: ExplainQuery): Entry[] {
@@ -271,8 +293,7 @@ function entriesOf(core: PlaneCore, query: ExplainQuery): Entry[] {
   return [...all].filter(({ id, zone }) => id !== POLICY_ID && (query.zone ?? zone) === zone)
 }
 
-function rank(entry: Entry | undefined): number {
-  if (!entry) return 0
+function rank(entry: Entry): number {
   if (entry.isShown())
     return effectiveStatus(entry.record) === 'up' && entry.heldSinceMs === 0 ? 5 : 4
   if (entry.hidden && isLive(entry.record)) return 3

@@ -5,6 +5,7 @@
  */
 
 import type { GoneInstance, RollGroup, RollState, ServiceRoll } from '@rollcall/protocol'
+import { HORIZON_MS } from '../constants.ts'
 import type { Entry, ShownInstance, ServiceTable } from '../table/entry.ts'
 import { effectiveStatus, statusReason } from '../record/record.ts'
 
@@ -15,7 +16,7 @@ const HOSTNAMES_MAX = 1_000
 const REASONS_MAX = 3
 const FAILING: ReadonlySet<RollState> = new Set(['down', 'held', 'unreachable'])
 
-export interface Roll extends Pick<ServiceRoll, 'versions' | 'groups' | 'gone'> {
+export interface Roll extends Pick<ServiceRoll, 'versions' | 'groups' | 'gone' | 'lostAt'> {
   /** The wall time at which it changes without an event. */
   readonly expiresAtMs: number
 }
@@ -48,13 +49,19 @@ export function rollOf(service: ServiceTable | undefined, wallMs: number): Roll 
     const group = add(instance, stateOf(instance, versions[0]))
     if (FAILING.has(group.state)) group.failing.push(instance)
   }
-  const gone = goneSince(absent, wallMs - GONE_FOR_MS)
+  const ended = goneSince(absent, wallMs - (shown.length > 0 ? GONE_FOR_MS : HORIZON_MS))
+  const [last] = ended
+  // A service without instances is still a fault after 15 minutes, unless they were cancelled.
+  const isLost = shown.length === 0 && last !== undefined && last.reason !== 'cancelled'
+  const keptMs = isLost ? HORIZON_MS : GONE_FOR_MS
+  const gone = ended.filter(({ at }) => at > wallMs - keptMs)
   for (const instance of gone) add(instance, 'gone')
   return {
     versions: versions.filter((version) => version !== '').slice(0, VERSIONS_MAX),
     groups: Array.from(groups.values(), groupOf),
     gone: gone.slice(0, IDS_MAX),
-    expiresAtMs: (gone.at(-1)?.at ?? Infinity) + GONE_FOR_MS,
+    ...(isLost && { lostAt: last.at }),
+    expiresAtMs: (gone.at(-1)?.at ?? Infinity) + keptMs,
   }
 }
 

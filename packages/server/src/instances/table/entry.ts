@@ -46,6 +46,8 @@ export class Entry implements Timed<Entry> {
   wheelPrevious: Entry | null = null
   /** Plane time of the last renewal on this node. */
   lastRenewalMs = UNKNOWN
+  /** The time between the last two renewals on this node, or 0. */
+  renewalGapMs = 0
   /**
    * Plane time at which this node first saw its current life; unknown unless it is a newcomer for
    * protection.
@@ -78,6 +80,11 @@ export class Entry implements Timed<Entry> {
     this.service = service
     this.zone = zone
     this.id = id
+  }
+
+  renewedAt(nowMs: number): void {
+    this.renewalGapMs = this.lastRenewalMs === UNKNOWN ? 0 : nowMs - this.lastRenewalMs
+    this.lastRenewalMs = nowMs
   }
 
   /** True when clients see the instance. */

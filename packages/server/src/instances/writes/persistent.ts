@@ -6,6 +6,7 @@
 
 import { claim } from '../liveness/deadline.ts'
 import type { Entry, ShownInstance } from '../table/entry.ts'
+import type { LastBeat } from '../liveness/overdue.ts'
 import type { PlaneCore } from '../plane-core.ts'
 import { completeFacts, isSameFacts, type Facts, type FactsRequest } from '../record/facts.ts'
 import type { InstanceKey } from '../record/instance-key.ts'
@@ -36,16 +37,17 @@ export function cancelledRevision({ life, content }: InstanceRecord): number | u
 export class PersistentRecords {
   /** Removes a definition for a cancel. Returns undefined if there is none. The keeper sets it. */
   undefine: (key: InstanceKey, ifRevision?: number) => Promise<void> | undefined = () => undefined
-  readonly #core: PlaneCore
   /** Not a field of the entry, which would cost memory for every instance. */
-  readonly #reportedAtMs = new WeakMap<Entry, number>()
+  readonly reports = new WeakMap<Entry, LastBeat>()
+  readonly #core: PlaneCore
 
   constructor(core: PlaneCore) {
     this.#core = core
     core.onReport = (entry, atMs) => {
       const checks = entry.record.content?.persistence?.checks
       if (!checks) return
-      this.#reportedAtMs.set(entry, Math.max(atMs, this.#reportedAtMs.get(entry) ?? atMs))
+      const lastMs = this.reports.get(entry)?.atMs ?? atMs
+      if (atMs >= lastMs) this.reports.set(entry, { atMs, gapMs: atMs - lastMs })
       if (checks.some(({ isLapsed }) => isLapsed === true)) core.onPersistent(entry)
     }
   }
@@ -63,7 +65,7 @@ export class PersistentRecords {
   renewalsOf(key: InstanceKey): { readonly renewedAtMs: number; readonly isHome: boolean } {
     const core = this.#core
     const entry = core.table.find(key)
-    const renewedAtMs = (entry && this.#reportedAtMs.get(entry)) ?? -Infinity
+    const renewedAtMs = (entry && this.reports.get(entry)?.atMs) ?? -Infinity
     return { renewedAtMs, isHome: entry !== undefined && core.isHome(entry) }
   }
 

@@ -9,6 +9,7 @@ import {
   claimsNode,
   SENTINEL_ENV,
   type Locations,
+  type OverdueHeartbeats,
   type PersistentInstances,
   type SentinelDirectory,
 } from '../../bridges/index.ts'
@@ -157,6 +158,13 @@ export const locations = {
     ),
   },
 } satisfies Rules<Locations>
+
+export const overdue = {
+  of: services.reads(service),
+  all: services.reads(some, async (scope) =>
+    (await scope.planes.overdue.all()).filter(readableBy(scope)),
+  ),
+} satisfies Rules<OverdueHeartbeats>
 
 export const persistent = {
   register: services.writes(({ ref }) => service(ref), { audit: registered, signs: 0 }),

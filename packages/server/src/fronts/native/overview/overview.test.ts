@@ -95,7 +95,7 @@ test('lists the instances of one machine, and says when there are more', async (
     expect((await t.api(`GET /instances${query}`)).status).toBe(400)
 })
 
-test('reports changes of the catalog within a limit, and stops its timer with the last viewer', async () => {
+test('reports changes of the catalog within a limit, and stops its timers with the last viewer', async () => {
   await using t = await setUpApp()
   const { stream, next } = await follow(t)
   const { kv, leases } = t.catalog.catalog
@@ -110,5 +110,5 @@ test('reports changes of the catalog within a limit, and stops its timer with th
   const timers = t.clock.pending
   await stream[Symbol.asyncDispose]()
   await t.untilWaiting(0)
-  expect(t.clock.pending).toBe(timers - 1)
+  expect(t.clock.pending).toBe(timers - 2)
 })

@@ -27,6 +27,8 @@ export interface OverviewOptions {
 
 /** The cluster and the time report no changes, so they are checked at this interval. */
 const LOOK_EVERY_MS = 1_000
+/** Each survey of overdue heartbeats visits all instances, and asks the other nodes. */
+const SURVEY_EVERY_MS = 3_000
 /** The first change is sent at once, and those of this time together. */
 const PAUSE_MS = 40
 /** The pause is also this multiple of the last delivery, which limits its share of the event loop. */
@@ -43,6 +45,7 @@ export class Overview {
   #restsUntilMs = 0
   #isDue = false
   #cancel = (): void => {}
+  readonly #closing = new AbortController()
 
   constructor(options: OverviewOptions) {
     const { instances, catalog } = options.operations
@@ -61,6 +64,7 @@ export class Overview {
       }),
     ]
     this.#deliver()
+    if (options.operations.caller.rights.allows(toReadSome('services'))) void this.#followOverdue()
   }
 
   add(raw: ServerResponse): Viewer {
@@ -78,6 +82,7 @@ export class Overview {
   }
 
   close(): void {
+    this.#closing.abort()
     this.#cancel()
     for (const unsubscribe of this.#subscriptions) unsubscribe()
   }
@@ -85,6 +90,16 @@ export class Overview {
   /** A viewer may have no right at all in an area. */
   #ifReadable<T>(area: Area, read: () => Iterable<T>): Iterable<T> {
     return this.#options.operations.caller.rights.allows(toReadSome(area)) ? read() : []
+  }
+
+  async #followOverdue(): Promise<void> {
+    const { operations, clock } = this.#options
+    const { signal } = this.#closing
+    do {
+      const services = await operations.overdue.all()
+      if (signal.aborted) return
+      for (const key of this.#rolls.setOverdue(services)) this.#serviceChanged(key)
+    } while (await clock.sleep(SURVEY_EVERY_MS, signal))
   }
 
   #serviceChanged(key: ServiceKey): void {

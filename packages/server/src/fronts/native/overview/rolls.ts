@@ -10,6 +10,7 @@ import {
   effectiveStatus,
   serviceKeyText,
   type Instances,
+  type OverdueService,
   type ServiceKey,
   type ShownInstance,
 } from '../../../operations/index.ts'
@@ -23,6 +24,7 @@ export class Rolls {
   readonly #encoded = new Map<string, string>()
   /** Services with an instance that is gone. */
   readonly #expiring = new Map<string, { readonly key: ServiceKey; readonly atMs: number }>()
+  #overdue = new Map<string, OverdueService>()
 
   constructor(instances: Instances) {
     this.#instances = instances
@@ -34,21 +36,21 @@ export class Rolls {
     if (known !== undefined) return known
     const snapshot = this.#instances.snapshot(key)
     const { env, service, revision, changedAtMs: changedAt } = snapshot
-    const { versions, groups, gone, expiresAtMs } = this.#instances.roll(key)
-    const warnings = warningsOf(snapshot.instances)
+    const { expiresAtMs, ...call } = this.#instances.roll(key)
+    const overdue = stillListed(this.#overdue.get(text), snapshot.instances)
+    const warnings = warningsOf(this.#instances.snapshot(key).instances)
     const roll: ServiceRoll = {
       env,
       service,
       revision,
       changedAt,
       protected: presentProtection(snapshot.protected),
-      versions,
-      groups,
-      gone,
+      ...call,
+      ...(overdue && { overdue }),
       ...(warnings.length > 0 && { warnings }),
     }
     const json = JSON.stringify(roll)
-    if (groups.length > 0) this.#encoded.set(text, json)
+    if (call.groups.length > 0) this.#encoded.set(text, json)
     if (expiresAtMs < Infinity) this.#expiring.set(text, { key, atMs: expiresAtMs })
     return json
   }
@@ -58,10 +60,37 @@ export class Rolls {
     this.#expiring.delete(text)
   }
 
+  /** Replaces the overdue instances, and returns the services for which they differ. */
+  setOverdue(services: readonly OverdueService[]): ServiceKey[] {
+    const before = this.#overdue
+    const after = new Map(services.map((one) => [serviceKeyText(one), one]))
+    this.#overdue = after
+    return [...new Map([...before, ...after])]
+      .filter(([text]) => membersOf(before.get(text)) !== membersOf(after.get(text)))
+      .map(([, { env, service }]) => ({ env, service }))
+  }
+
   /** The services that have changed by time alone. */
   expired(wallMs: number): ServiceKey[] {
     return [...this.#expiring.values()].filter(({ atMs }) => atMs <= wallMs).map(({ key }) => key)
   }
+}
+
+function membersOf(overdue: OverdueService | undefined): string {
+  return JSON.stringify([overdue?.count, overdue?.instances.map(({ zone, id }) => [zone, id])])
+}
+
+/** An instance may have ended, or got protection, since the last survey. */
+function stillListed(
+  overdue: OverdueService | undefined,
+  shown: Iterable<ShownInstance>,
+): ServiceRoll['overdue'] {
+  if (!overdue) return undefined
+  const listed = new Set<string>()
+  for (const { zone, id, heldSinceMs } of shown) if (heldSinceMs === 0) listed.add(`${zone} ${id}`)
+  const instances = overdue.instances.filter(({ zone, id }) => listed.has(`${zone} ${id}`))
+  const count = Math.min(listed.size, overdue.count - overdue.instances.length + instances.length)
+  return count > 0 ? { count, instances } : undefined
 }
 
 function warningsOf(instances: Iterable<ShownInstance>): WarnedInstance[] {

@@ -1,0 +1,85 @@
+/**
+ * Decides whether the heartbeat of an instance is overdue. It is computed for each question, so it
+ * is no change for watchers, and needs no timer.
+ *
+ * @module
+ */
+
+import { UNKNOWN } from '../constants.ts'
+import type { PlaneCore } from '../plane-core.ts'
+import type { LiveRecord } from '../record/record.ts'
+import { Entry, type ShownInstance } from '../table/entry.ts'
+
+/** The heartbeats of an instance have stopped. Durations mean the same on every node. */
+export interface Silence {
+  /** The time since the last heartbeat. Absent if the node that received it is lost. */
+  readonly forMs?: number
+  /** The time until its ttl ends. */
+  readonly leftMs: number
+}
+
+/** `elsewhere`: only its home knows. Undefined: its heartbeats arrive, or none are expected here. */
+export type Heard = Silence | 'elsewhere' | undefined
+
+/** The last heartbeat in plane time, and the time between it and the one before. */
+export interface LastBeat {
+  readonly atMs: number
+  readonly gapMs: number
+}
+
+/** Shares of the ttl. Clients renew after a third, those of Eureka after half at the latest. */
+const OVERDUE_SHARE = 0.5
+/** Consul has no convention, and Spring reports after two thirds. */
+const REPORT_OVERDUE_SHARE = 0.75
+const OVERDUE_SHARE_MAX = 0.9
+/** A client that is slower than expected is overdue after this multiple of its last interval. */
+const GAP_FACTOR = 1.25
+/** For a heartbeat that another node is still forwarding. */
+const TRAVEL_MS = 1_000
+
+/** `reports` has the last report of each instance with checks. */
+export function heardOf(
+  core: PlaneCore,
+  entry: ShownInstance,
+  reports: Pick<WeakMap<Entry, LastBeat>, 'get'>,
+): Heard {
+  if (!(entry instanceof Entry) || !entry.home || entry.homeZone) return undefined
+  if (entry.heldSinceMs > 0 || !core.canLapse(entry)) return undefined
+  const { persistence } = entry.record.content
+  const ttlMs = heartbeatTtlMs(entry.record)
+  // A node that is cut off cannot tell a dead client from one that uses another node.
+  if (ttlMs === undefined || core.neighbours.isolation.isCutOff) return undefined
+  const nowMs = core.time.lastMs
+  if (entry.home.standing === 'own') {
+    if (persistence) return silenceOfCheck(reports.get(entry), ttlMs, nowMs)
+    const forMs = nowMs - entry.lastRenewalMs
+    const isOverdue = forMs > overdueAfterMs(ttlMs, OVERDUE_SHARE, entry.renewalGapMs)
+    return isOverdue ? { forMs, leftMs: Math.max(0, ttlMs - forMs) } : undefined
+  }
+  if (entry.hideAtMs === UNKNOWN) return 'elsewhere'
+  // The home is lost. A client that is alive has made another node the home by now.
+  const leftMs = Math.max(0, entry.hideAtMs - nowMs)
+  const isOverdue = !persistence && ttlMs - leftMs > overdueAfterMs(ttlMs, OVERDUE_SHARE, 0)
+  return isOverdue ? { leftMs } : undefined
+}
+
+/** A node renews a persistent instance. Only the reports of its first TTL check are heartbeats. */
+function heartbeatTtlMs({ content: { persistence, ttlMs } }: LiveRecord): number | undefined {
+  if (!persistence) return ttlMs
+  const check = persistence.checks?.find((one) => one.ttlMs !== undefined)
+  return check?.isLapsed === true || check?.ofNode ? undefined : check?.ttlMs
+}
+
+function silenceOfCheck(last: LastBeat | undefined, ttlMs: number, nowMs: number): Heard {
+  if (!last) return undefined
+  const forMs = nowMs - last.atMs
+  // The check has not lapsed, so an older report is from before this node became the home again.
+  if (forMs > ttlMs + TRAVEL_MS) return undefined
+  const isOverdue = forMs > overdueAfterMs(ttlMs, REPORT_OVERDUE_SHARE, last.gapMs)
+  return isOverdue ? { forMs, leftMs: Math.max(0, ttlMs - forMs) } : undefined
+}
+
+function overdueAfterMs(ttlMs: number, share: number, gapMs: number): number {
+  const expectedMs = Math.max(share * ttlMs, GAP_FACTOR * gapMs)
+  return Math.min(expectedMs + TRAVEL_MS, OVERDUE_SHARE_MAX * ttlMs)
+}

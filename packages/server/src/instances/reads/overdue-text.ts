@@ -1,0 +1,55 @@
+/**
+ * What an explanation says about overdue heartbeats.
+ *
+ * @module
+ */
+
+import type { OverdueInstance, OverdueList } from '@rollcall/protocol'
+import type { Entry } from '../table/entry.ts'
+
+const NONE: OverdueList = { count: 0, instances: [], unanswered: [] }
+
+export class OverdueText {
+  readonly #list: OverdueList
+  readonly #byPlace: ReadonlyMap<string, OverdueInstance>
+  readonly #wallMs: number
+
+  constructor(list: OverdueList | undefined, wallMs: number) {
+    this.#list = list ?? NONE
+    this.#byPlace = new Map(this.#list.instances.map((one) => [`${one.zone} ${one.id}`, one]))
+    this.#wallMs = wallMs
+  }
+
+  of(entry: Entry): OverdueInstance | undefined {
+    const isExpected = entry.isShown() && entry.heldSinceMs === 0 && !entry.homeZone
+    return isExpected ? this.#byPlace.get(`${entry.zone} ${entry.id}`) : undefined
+  }
+
+  /** Returns the sentences that follow the verdict on `entry`, each after a space. */
+  sentences(entry: Entry): string {
+    const { count, instances, unanswered } = this.#list
+    const own = this.of(entry)
+    const shown = own ?? instances[0]
+    const several = count > 1 ? ` ${count} instances have overdue heartbeats.` : ''
+    const silent = unanswered.map((node) => `"${node}"`).join(', ')
+    const doubt =
+      silent === ''
+        ? ''
+        : ` Heartbeats may have stopped unnoticed: they go to node ${silent}, which gave no answer about them.`
+    if (!shown) return doubt
+    const advice = own ? ' Check whether its process still runs.' : ''
+    return `${several} ${this.#silence(shown)}${advice}${doubt}`
+  }
+
+  #silence({ id, lastRenewedAt, expiresAt }: OverdueInstance): string {
+    const since =
+      lastRenewedAt === undefined
+        ? 'since the node that received them was lost or restarted'
+        : `for ${secondsText(this.#wallMs - lastRenewedAt)}`
+    return `"${id}" has sent no heartbeat ${since}, and its ttl ends in ${secondsText(expiresAt - this.#wallMs)}.`
+  }
+}
+
+function secondsText(ms: number): string {
+  return `${Math.max(0, Math.round(ms / 1_000))} s`
+}
