@@ -38,8 +38,12 @@ test.each(RELEASES)('%s: stops when the cluster has removed the member', async (
 
   const running = run(member)
   await until('the cluster removes it', () => ask(founder.url, METHODS.memberRemove, { ID }))
-  await until('it has stopped', () => member.status().state === 'removed' || undefined)
-  expect(await member.ended()).toMatchObject({ details: { reason: 'member_removed' } })
+  const { message, details } = await member.ended()
+  // A request for its status in the second before it stops crashes etcd. The next start tells why.
+  const hasCrashed = message.includes('failed to find local ID in cluster members')
+  expect([member.status().state, details?.['reason']]).toEqual(
+    hasCrashed ? ['failed', 'member_failed'] : ['removed', 'member_removed'],
+  )
   await running[Symbol.asyncDispose]()
 
   const again = second.open()
