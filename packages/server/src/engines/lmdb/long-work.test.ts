@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { seededRandom, silentLog, start, systemClock } from '@rollcall/runtime'
+import { seededRandom, silentLog, SLICE_MS, start, systemClock } from '@rollcall/runtime'
 import { inLongRun, FakeClock, until } from '@rollcall/runtime/testing'
 import { open as openDatabase } from 'lmdb'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Restorable } from '../../catalog/engine.ts'
 import { contentOf, doAll, put, watched } from '../../testing/engine-contract/home.ts'
 import { openLmdbEngine, type LmdbEngine } from './index.ts'
@@ -58,6 +58,19 @@ function sourceOf(count: number, breakOff = false): Restorable {
     },
   }
 }
+
+test('a page of a snapshot ends with its slice, and the next one continues there', async () => {
+  const engine = await setUp().open()
+  await using _ = start(engine)
+  await putMany(engine, 10)
+  await using snapshot = await engine.snapshot()
+  let nowMs = Math.ceil(systemClock.monotonicMs())
+  const slow = vi.spyOn(systemClock, 'monotonicMs').mockImplementation(() => (nowMs += SLICE_MS))
+  const pages: string[] = []
+  for await (const page of snapshot.pages()) pages.push(page.map(({ key }) => key).join(' '))
+  slow.mockRestore()
+  expect(pages).toEqual(['k/0 k/1 k/2 k/3', 'k/4 k/5 k/6 k/7', 'k/8 k/9'])
+})
 
 test('keeps the log for an hour, and rejects watchers that come later', async () => {
   const { clock, open } = setUp()

@@ -6,12 +6,13 @@
  */
 
 import { snapshotPages } from '../../catalog/engine/page.ts'
-import { turn, type Clock } from '@rollcall/runtime'
+import { SLICE_MS, turn, type Clock } from '@rollcall/runtime'
 import type { KeyValue, Lease, Snapshot } from '../../catalog/engine.ts'
 import type { StoredContent } from './content.ts'
 import type { ReadTransaction } from './store.ts'
 
 const PAGE = 1_000
+const ENTRIES_PER_LOOK = 4
 
 export interface LmdbSnapshotOptions {
   readonly revision: number
@@ -42,7 +43,7 @@ export class LmdbSnapshot implements Snapshot {
     for (;;) {
       if (this.#isDisposed) throw new Error('The snapshot was disposed of while it was being read.')
       // Each page searches its start again, so that no cursor stays open between turns.
-      const [page] = snapshotPages(content.page(transaction, after, PAGE))
+      const [page] = snapshotPages(forOneSlice(content.page(transaction, after, PAGE), io))
       if (!page) return
       after = page.at(-1)?.key
       yield page
@@ -56,5 +57,19 @@ export class LmdbSnapshot implements Snapshot {
     this.#options.transaction.done()
     this.#options.onDispose()
     await Promise.resolve()
+  }
+}
+
+/**
+ * The driver allocates two buffers for each entry. While V8 collects a large heap, it charges each
+ * buffer with milliseconds of marking, so a full page could take seconds.
+ */
+function* forOneSlice(entries: Iterable<KeyValue>, clock: Clock): Iterable<KeyValue> {
+  const untilMs = clock.monotonicMs() + SLICE_MS
+  let count = 0
+  for (const entry of entries) {
+    yield entry
+    count += 1
+    if (count % ENTRIES_PER_LOOK === 0 && clock.monotonicMs() >= untilMs) return
   }
 }
