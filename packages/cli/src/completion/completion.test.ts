@@ -21,7 +21,7 @@ test.each([
 })
 
 test.each([
-  ['d', 'words drain deregister doctor'],
+  ['d', 'words dependencies drain deregister doctor'],
   ['--server http://127.0.0.1:1 kv --json d', 'words delete'],
   ['--se', 'words --server'],
   [
