@@ -11,8 +11,10 @@ function acceptAll({ method, body, path }: Seen): Answer {
   return { status: 201, body: instanceOf({ ...(body as object), id }) }
 }
 
-test('cancel removes an instance', async () => {
-  await using registry = await standIn(() => ({ status: 204 }))
+test('cancel removes an instance, also if the node does not tell who is affected', async () => {
+  await using registry = await standIn(({ method }) =>
+    method === 'DELETE' ? { status: 204 } : refusal(403, 'forbidden'),
+  )
   const where = ['--server', registry.url, '--env', 'prod', '--zone', 'z1']
 
   expect(await run(['cancel', 'orders', 'h:80', ...where])).toMatchObject({
