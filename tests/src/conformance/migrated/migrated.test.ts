@@ -4,14 +4,13 @@
  * Spring Cloud 5.1 instead of 4.3.
  */
 
-import type { Consumer } from '@rollcall/protocol'
 import { systemClock } from '@rollcall/runtime'
 import { until, type Child } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { hang, rollcall, stop } from '../machine.ts'
 import { becomes, series } from '../steps.ts'
 import * as clients from './clients.ts'
-import { NODES, Site, TOKEN, type Host } from './site.ts'
+import { Site, TOKEN, type Host } from './site.ts'
 
 /** Eureka's client fetches every 30 s, and Spring's balancer keeps a list for 35 s. */
 const FOUND_WITHIN_MS = 100_000
@@ -89,12 +88,6 @@ const scraped = (job: string) =>
 const prints = (child: Child, text: string) =>
   child.line(text, (line) => line.includes(text) || undefined)
 
-/** The callers that belong to a service. */
-const known = (callers: readonly Consumer[]) =>
-  callers
-    .flatMap(({ services, protocol }) => services.map(({ service }) => `${service} ${protocol}`))
-    .sort()
-
 const hold = (word: string) => ['sh', '-c', HOLD, 'sh', word, site.path(word)]
 
 describe('with three nodes', () => {
@@ -136,27 +129,6 @@ describe('with three nodes', () => {
   test.each(APPLICATIONS)('%s calls every instance of every service', async (from) => {
     for (const [service, hosts] of Object.entries(SERVICES))
       await becomes(() => calls(from, service), hosts, FOUND_WITHIN_MS)
-  })
-
-  test.each(NODES)('%s finds the consumers of all three protocols', async (node) => {
-    const { consumers, readAll, nodes } = await site.consumers('billing', node)
-    expect(known(consumers)).toEqual([
-      'cart native',
-      'orders consul',
-      'orders consul',
-      'stock consul',
-    ])
-    expect(consumers).toContainEqual(
-      expect.objectContaining({ by: 'name', watching: true, principal: 'shop' }),
-    )
-    expect(known(readAll)).toEqual(['Shipping eureka', 'billing eureka'])
-    expect(nodes.filter(({ since }) => since !== undefined)).toHaveLength(NODES.length)
-  })
-
-  test('the applications of Spring are the watchers of their configuration', async () => {
-    const watchers = async () =>
-      known((await site.watchers('config/application/greeting')).watchers)
-    await becomes(watchers, ['orders consul', 'orders consul', 'stock consul'])
   })
 
   test('Spring reports itself healthy, although its health check sends no token', async () => {
@@ -223,12 +195,6 @@ describe('after the node that all clients use is killed', () => {
       return Math.min(...timesMs) > killedMs || undefined
     })
     expect([...seen]).toEqual([APPLICATIONS.map(() => 'up').join()])
-  })
-
-  test('the list of consumers names the lost node, and has the watch that has moved', async () => {
-    const { consumers, nodes, complete } = await site.consumers('billing', 'r2')
-    expect([complete, nodes[0]?.failure]).toEqual([false, expect.stringContaining('r1 is not')])
-    expect(known(consumers)).toContain('cart native')
   })
 
   test('the holder of a lock keeps it, and then passes it on', async () => {

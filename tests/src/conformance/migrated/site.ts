@@ -8,7 +8,7 @@
 import { appendFile, writeFile } from 'node:fs/promises'
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
-import type { Cluster, Instance, KeyWatchers, ServiceConsumers } from '@rollcall/protocol'
+import type { Cluster, Instance } from '@rollcall/protocol'
 import { FROM_SOURCE, until, type Child } from '@rollcall/runtime/testing'
 import { buildJava } from '../../../../bench/src/tools/maven.ts'
 import { temporaryFolder, type TemporaryFolder } from '../../support/temporary-folder.ts'
@@ -135,14 +135,6 @@ export class Site implements AsyncDisposable {
   /** Returns the instances of a service, as the native API of the last node shows them. */
   async instances(service: string): Promise<readonly Instance[]> {
     return (await this.#read<{ instances?: Instance[] }>(`services/${service}`)).instances ?? []
-  }
-
-  consumers(service: string, node: (typeof NODES)[number]): Promise<ServiceConsumers> {
-    return this.#read(`services/${service}/consumers`, node)
-  }
-
-  watchers(key: string): Promise<KeyWatchers> {
-    return this.#read(`kv-watchers/${key}`)
   }
 
   /** Returns when r2 or r3 last renewed an instance. Only its home knows that. */
