@@ -12,6 +12,7 @@ import { promisify } from 'node:util'
 import type { Instance } from '@rollcall/protocol'
 import { byRun, Child, freePort, ROOT, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
+import { archiveIn } from './support/archive.ts'
 import { call, callJson, instanceUrl } from './support/http.ts'
 import { descendantsOf, runs } from './support/processes.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'
@@ -111,14 +112,6 @@ test('has types for each kind of module resolution, and can be required', async 
     )
   }
 })
-
-/** The test runner has built the project. */
-async function archiveIn(folder: string): Promise<string> {
-  const options = ['--ignore-scripts', '--json', '--pack-destination', folder]
-  const { stdout } = await run('npm', ['pack', ...options], { cwd: ROOT })
-  const [{ filename }] = JSON.parse(stdout) as [{ filename: string }]
-  return join(folder, filename)
-}
 
 async function install(folder: string, source: string): Promise<void> {
   await writeFile(join(folder, 'package.json'), '{ "type": "module" }')

@@ -27,7 +27,9 @@ const registry = connect()
 const { client } = registry
 `
 
-test.each(['README.md', 'docs/use/sdk.md'])('the examples of %s run', async (page) => {
+const PAGES = ['README.md', 'docs/use/sdk.md', 'docs/use/settings.md', 'docs/reference/sdk.md']
+
+test.each(PAGES)('the examples of %s run', async (page) => {
   await using node = await startServer()
   await using billing = await startBilling(node)
   await using folder = await temporaryFolder()
@@ -55,7 +57,7 @@ test.each(['README.md', 'docs/use/sdk.md'])('the examples of %s run', async (pag
     ])
     expect(child.stderr).toEqual([])
   }
-  expect(billing.requests).toBeGreaterThanOrEqual(page === 'README.md' ? 0 : 1)
+  expect(billing.requests).toBeGreaterThanOrEqual(page === 'docs/use/sdk.md' ? 1 : 0)
 })
 
 test.each(['fastify', 'express'])(
@@ -84,9 +86,12 @@ test.each(['fastify', 'express'])(
   },
 )
 
-test('docs/use/sdk.md has every export and every call', async () => {
-  const page = await readFile(join(ROOT, 'docs/use/sdk.md'), 'utf8')
-  const code = [...page.matchAll(/```[^]*?```|`[^`\n]+`/g)].join(' ')
+test('the pages of the SDK have every export and every call', async () => {
+  const pages = ['use', 'reference'].map((part) =>
+    readFile(join(ROOT, 'docs', part, 'sdk.md'), 'utf8'),
+  )
+  const text = (await Promise.all(pages)).join('\n')
+  const code = [...text.matchAll(/```[^]*?```|`[^`\n]+`/g)].join(' ')
   const named = new Set(code.match(/\w+/g))
   const types = await readFile(join(ROOT, 'dist/index.d.ts'), 'utf8')
   const exported = [...types.matchAll(/^export (?:type )?\{(.*)\}/gm)]

@@ -1,6 +1,6 @@
 /**
  * The Rollcall SDK. `connect` registers services and finds others; `RollcallClient` has all calls of
- * the registry. `docs/use/sdk.md` describes both.
+ * the registry. `docs/reference/sdk.md` describes both.
  *
  * ```ts
  * const registry = connect()

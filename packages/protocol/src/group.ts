@@ -49,7 +49,7 @@ const Elastic = Type.Object(
   {
     ...closed,
     description:
-      'The [rules](../use/coordination.md#elastic-groups) for `desiredMembers`, which an autoscaler can follow. The number rises at once.',
+      'The [rules](coordination.md#elastic-groups) for `desiredMembers`, which an autoscaler can follow. The number rises at once.',
   },
 )
 

@@ -1,6 +1,6 @@
 /**
  * Decides which addresses of an instance are of use to a caller. A loopback address works only on
- * the machine of the instance. `docs/use/services.md` has the rule.
+ * the machine of the instance. `docs/reference/services.md` has the rule.
  *
  * @module
  */

@@ -17,7 +17,7 @@ export const GROUP_ROUTES = {
     id: 'putGroup',
     summary: 'Create a worker group, or replace its settings',
     description:
-      'The [limits](../use/coordination.md#limits-of-groups) are 1,000 groups, 20,000 shards in a group, and 500,000 in all groups.',
+      'The [limits](coordination.md#limits-of-groups) are 1,000 groups, 20,000 shards in a group, and 500,000 in all groups.',
     needs: 'write coordination',
     isKeyed: true,
     params: OF_GROUP,

@@ -54,7 +54,7 @@ export const SENTINEL_ROUTES = {
     id: 'getSentinelApp',
     summary: 'The machines of an application, and whether each has the stored rules',
     description:
-      'Both lists are empty for an unknown application. [sentinel.md](../use/sentinel.md#how-rules-reach-the-machines) explains `delivery`.',
+      'Both lists are empty for an unknown application. [sentinel.md](sentinel.md#how-rules-reach-the-machines) explains `delivery`.',
     needs: 'read sentinel',
     params,
     query: FRESHNESS,
@@ -77,7 +77,7 @@ export const SENTINEL_ROUTES = {
     id: 'listSentinelResources',
     summary: 'The resources that the machines of an application know, by name',
     description:
-      'These are the [resources](../use/sentinel.md#resources-and-metrics) that the healthy machines have used since their start. An application without machines has none.',
+      'These are the [resources](sentinel.md#resources-and-metrics) that the healthy machines have used since their start. An application without machines has none.',
     needs: 'read sentinel',
     params,
     query: { search, limit: limitOf('1,000', '10,000') },
@@ -107,7 +107,7 @@ export const SENTINEL_ROUTES = {
     id: 'putSentinelRules',
     summary: 'Replace the rules of one kind, on all machines of the application',
     description:
-      'The application needs no machines. The answer has the [rules](../use/sentinel.md#rules) as stored, and equal rules keep their revision. An invalid rule returns `invalid_argument` with its `index`, from 0, and its `field`.',
+      'The application needs no machines. The answer has the [rules](sentinel.md#rules) as stored, and equal rules keep their revision. An invalid rule returns `invalid_argument` with its `index`, from 0, and its `field`.',
     ...WRITE_RULES,
     body: SentinelRulesBody,
     errors: ['revision_conflict'],

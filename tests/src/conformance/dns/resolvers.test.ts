@@ -130,7 +130,7 @@ describe.each([0, 30])('with --dns-ttl %d', (ttl) => {
     const serve = ['-m', 'http.server', '--bind', '127.0.0.3', '--directory', folder.path, '9000']
     machine.start(['python3', ...serve])
     const config = join(folder.path, 'haproxy.cfg')
-    await writeFile(config, inManual('use/dns.md', 'haproxy'))
+    await writeFile(config, inManual('use/load-balancers.md', 'haproxy'))
     await startHaproxy(machine, config)
     await becomes(() => machine.get('http://127.0.0.1:8080/'), 'orders')
   })

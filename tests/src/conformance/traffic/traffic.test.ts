@@ -63,12 +63,12 @@ async function startWebMachine(hostname: string): Promise<void> {
 }
 
 async function startProxies(): Promise<void> {
-  await startHaproxy(front, await file('haproxy.cfg', inManual('use/dns.md', 'haproxy')))
+  await startHaproxy(front, await file('haproxy.cfg', inManual('use/load-balancers.md', 'haproxy')))
   const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
     (kind) => `${kind}_temp_path ${kind};`,
   )
   // The manual has the same port for both proxies.
-  const server = inManual('use/dns.md', 'nginx').replace(':8080', ':8081')
+  const server = inManual('use/load-balancers.md', 'nginx').replace(':8080', ':8081')
   const whole = `daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
     http { access_log off; ${paths.join(' ')} ${server} }`
   const nginx = join(await debianPackage('nginx'), 'usr/sbin/nginx')

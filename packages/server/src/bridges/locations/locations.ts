@@ -1,6 +1,6 @@
 /**
  * The addresses that a node offers to a caller as a place to connect to: loopback is omitted for a
- * caller on another machine. `docs/use/services.md` has the rule.
+ * caller on another machine. `docs/reference/services.md` has the rule.
  *
  * @module
  */

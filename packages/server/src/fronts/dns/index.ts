@@ -1,5 +1,5 @@
 /**
- * The DNS front: services, machines and namespaces over UDP and TCP. `docs/use/dns.md` has the names.
+ * The DNS front: services, machines and namespaces over UDP and TCP. `docs/reference/dns.md` has the names.
  *
  * @module
  */

@@ -267,7 +267,7 @@ describe('openapi.json', () => {
   test('links to the manual that the node serves', async () => {
     await using t = await setUpApp()
     const { text } = await t.ask('GET /openapi.json')
-    expect(text).toContain('](../ui/manual/docs/use/sentinel.html#resources-and-metrics)')
+    expect(text).toContain('](../ui/manual/docs/reference/sentinel.html#resources-and-metrics)')
     expect(text.match(/\]\((?!\.\.\/ui\/|https?:)[^)]*/g)).toBeNull()
   })
 

@@ -1,6 +1,6 @@
 /**
  * The protocol of Alibaba Sentinel's dashboard: heartbeats of clients, and the lists of machines for
- * its pages. `docs/use/sentinel.md` lists the differences from the original.
+ * its pages. `docs/reference/sentinel.md` lists the differences from the original.
  *
  * @module
  */
