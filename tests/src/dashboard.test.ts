@@ -192,7 +192,7 @@ test('axe finds nothing, and nothing is wider than the screen: narrow and dark, 
     [`lease?id=${lease}`]: 'It has no keys',
     leaders: 'job-1',
     groups: 'metric-fetchers',
-    'group?name=metric-fetchers': 'Generation',
+    'group?name=metric-fetchers': 'Assigned by',
     'application?name=checkout': 'Mean response time',
     'application?name=checkout&tab=rules': 'Blocks for 10 s',
     cluster: 'Engine',
@@ -236,7 +236,7 @@ test('the keyboard alone finds an instance and takes it out of service', async (
   await type('Tab Enter', 'm-2 is now out of service')
   expect((await client.instance({ service: 'mailer', id: 'm-2' })).status).toBe('out_of_service')
   await type('/ d b', 'machine in shop/db')
-  await type('ArrowDown Enter', 'Takes hostnames')
+  await type('ArrowDown Enter', 'Hostname pattern')
   await type('/ f l a', 'flags/new-checkout')
   await type('Escape / m - 3', 'instance of mailer')
 })
@@ -265,8 +265,8 @@ test('a key is found in its folder, saved despite a warning, and rolled back', a
   const tab = await open('keys')
   for (const name of ['apps/', 'web/', 'app.json'])
     await tab.getByRole('table').getByRole('link', { name, exact: true }).click()
-  await sees(tab, 'rollcall kv retention set apps/web/')
-  await client.kv.retention.set('apps/', 5)
+  await press(tab, 'Turn history on')
+  await sees(tab, 'keeps up to 10 earlier versions')
   await edit(tab, '{"limit": 2')
   await sees(tab, 'This is not valid JSON')
   await press(tab, 'Save')
@@ -375,7 +375,7 @@ test('the keyboard opens the tree, and forms change a rule and add a machine tha
   await tab.keyboard.press('ArrowRight')
   await oslo.click()
   await sees(tab, 'r03')
-  expect(await act(tab, 'Edit', { Takes: '^osl-' })).toContain('→ Saved sites/oslo')
+  expect(await act(tab, 'Edit', { pattern: '^osl-' })).toContain('→ Saved sites/oslo')
   await tab.getByRole('link', { name: 'Machines' }).click()
   const fields = { hostname: 'osl-1', 'Name 1': 'unit', 'Value 1': '07' }
   expect(await act(tab, 'Add machine', fields)).toMatch(/→ Added .*osl-1.* to sites\/oslo/)

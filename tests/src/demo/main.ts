@@ -8,6 +8,7 @@
 import { RollcallClient } from '@rollcall/client'
 import { stopRequests } from '../../../scripts/child.mjs'
 import { startServer } from '../support/spawn-server.ts'
+import { consumeSample } from './consumers.ts'
 import { fillSample, workOnSample } from './sample.ts'
 import { runSentinelSample } from './sentinel.ts'
 
@@ -27,6 +28,7 @@ for (const at of [1, 2, 3, 4]) {
     { addresses: [`http://10.9.2.${at}:8080`], version: '5.1.0', ttlMs: 86_400_000 },
   )
 }
+await consumeSample(east.url, done.signal)
 const working = workOnSample(client, done.signal)
 process.stdout.write(`dashboard: ${east.url}/ui/\nCtrl-C stops the demo and deletes its data.\n`)
 if (process.argv.includes('--screenshots')) {

@@ -75,7 +75,13 @@ export async function fillSample(client: RollcallClient): Promise<void> {
   for (const [net, name] of ['web', 'db'].entries()) {
     await client.namespaces.create('shop', { name, kind: 'leaf', match: `^${name}-` })
     for (let at = 1; at <= 6; at += 1) {
-      const properties = { hostname: `${name}-${at}`, ip: `10.5.${net}.${at}`, status: 'online' }
+      const properties = {
+        hostname: `${name}-${at}`,
+        ip: `10.5.${net}.${at}`,
+        status: 'online',
+        room: `K${1 + (at % 3)}`,
+        memory: '64 GiB',
+      }
       await client.resources.add({ type: 'machine', ns: `shop/${name}` }, { properties })
     }
   }

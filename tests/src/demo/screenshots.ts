@@ -5,6 +5,7 @@ import { launchChromium } from '../../../scripts/debian/launch-chromium.ts'
 const PICTURES = [
   { name: 'services', page: 'services', shows: '.notice' },
   { name: 'service', page: 'service?service=orders', shows: 'text=not here?' },
+  { name: 'consumers', page: 'service?service=orders&tab=consumers', shows: 'li.broken' },
   { name: 'machine', page: 'machine?name=web-3', shows: 'text=shop/web' },
   { name: 'group', page: 'group?name=metric-fetchers', shows: 'td .leaving' },
   { name: 'namespaces', page: 'namespaces', shows: 'text=^web- >> visible=true' },

@@ -48,7 +48,8 @@ export async function act(
   await press(tab, label)
   const dialog = tab.getByRole('dialog')
   const before = await dialog.locator('p').first().innerText()
-  for (const [name, value] of Object.entries(fields)) await dialog.getByLabel(name).fill(value)
+  for (const [name, value] of Object.entries(fields))
+    await dialog.getByLabel(name).first().fill(value)
   await press(tab, label)
   return `${before} → ${await tab.locator('.outcome, dialog .notice').innerText()}`
 }

@@ -1,11 +1,11 @@
 /**
- * Reads the tree of namespaces, and the types of resources.
+ * Reads the tree of namespaces, the types of resources, and a key with its history.
  *
  * @module
  */
 
-import { hasCode } from '@rollcall/client/browser'
-import type { NamespaceTree } from '@rollcall/protocol'
+import { hasCode, type KvEntry, type ReadOptions } from '@rollcall/client/browser'
+import type { KvHistory, NamespaceTree } from '@rollcall/protocol'
 import type { Described } from '../model/resource-fields.ts'
 import { everyBelow, sortedTypes } from '../model/tree.ts'
 import { api } from './connection.ts'
@@ -41,4 +41,15 @@ export async function readTypes(): Promise<Described[]> {
 
 export function undescribed(type: string): Described {
   return { type, primaryKey: null, schema: null }
+}
+
+export interface KeyRead {
+  /** Undefined if the key does not exist. */
+  readonly entry: KvEntry | undefined
+  readonly history: KvHistory
+}
+
+export async function readKey(key: string, options?: ReadOptions): Promise<KeyRead> {
+  const [entry, history] = await Promise.all([api().kv.get(key, options), api().kv.history(key)])
+  return { entry, history }
 }

@@ -11,7 +11,12 @@ const token = sessionStorage.getItem(KEY)
 
 /** Without a slash at its end. Includes the path prefix of a proxy. */
 export const SERVER: string = new URL('..', location.href).href.replace(/\/$/, '')
-export const ACCESS: ClientOptions = { servers: [SERVER], ...(token !== null && { token }) }
+/** As an observer, the dashboard is no consumer of the services that it shows. */
+export const ACCESS: ClientOptions = {
+  servers: [SERVER],
+  observer: true,
+  ...(token !== null && { token }),
+}
 
 /** A new client each time, since a client completes the lists of a starting node from its earlier reads. */
 export function api(): RollcallClient {

@@ -29,7 +29,7 @@ test('names the services whose last instance a drain takes', () => {
     service('db', [group('up', 1)], { env: 'test' }),
     service('broken', [group('down', 1)]),
   ]
-  expect(emptiedBy(drainOf(BEFORE), services)).toEqual(['db'])
+  expect(emptiedBy(drainOf(BEFORE), services)).toEqual([services[1]])
 })
 
 test('a failure stops no other override, and is reported', async () => {

@@ -5,13 +5,12 @@
  */
 
 import {
-  originalName,
   RESERVED_PREFIX,
   type Instance,
   type InstanceStatus,
   type ServiceRoll,
 } from '@rollcall/protocol'
-import { stateOf, total } from './health.ts'
+import { stateOf, upCountOf } from './health.ts'
 
 export interface Override {
   /** As it was before the change. */
@@ -62,18 +61,18 @@ export function returnOf(instances: readonly Instance[]): Override[] {
 }
 
 /** The services that have no instance up after a drain, but have one now. */
-export function emptiedBy(drain: readonly Override[], services: Iterable<ServiceRoll>): string[] {
+export function emptiedBy(
+  drain: readonly Override[],
+  services: Iterable<ServiceRoll>,
+): ServiceRoll[] {
   const lost = new Map<string, number>()
   for (const { instance } of drain) {
     const key = `${instance.env} ${instance.service}`
     if (stateOf(instance) === 'up') lost.set(key, (lost.get(key) ?? 0) + 1)
   }
-  return [...services]
-    .filter(
-      ({ env, service, groups }) =>
-        (lost.get(`${env} ${service}`) ?? -1) >= total(groups, 'up', 'older'),
-    )
-    .map(({ service }) => originalName(service))
+  return [...services].filter(
+    (roll) => (lost.get(`${roll.env} ${roll.service}`) ?? -1) >= upCountOf(roll),
+  )
 }
 
 /** Tries all overrides, also after a failure. */

@@ -3,11 +3,13 @@ import { expect, test } from 'vitest'
 import { matcher } from './filter.ts'
 import {
   badgesOf,
+  isFailing,
   ON_LOOPBACK,
   rankOfInstance,
   rankOfService,
   textsOfInstance,
   textsOfService,
+  withOverdue,
 } from './health.ts'
 import { byRank, inOrderOf } from './order.ts'
 import { group, instance, service } from './testing/rows.ts'
@@ -91,4 +93,25 @@ test('an instance is marked as local only if all its addresses are loopback', ()
     [],
     [],
   ])
+})
+
+test('a service that has lost its last instance fails, unless it was cancelled', () => {
+  const services = [
+    service('lost', [group('gone', 1)], left('evicted')),
+    service('lost-long-ago', [group('gone', 1)], { lostAt: 1 }),
+    service('ended', [group('gone', 1)], left('cancelled')),
+    service('lost-one', [group('up', 1), group('gone', 1)], left('evicted')),
+  ]
+  expect(services.map(isFailing)).toEqual([true, true, false, false])
+})
+
+test('an instance with an overdue heartbeat comes before those that are up, and is found', () => {
+  const overdue = { count: 1, instances: [{ zone: 'east', id: 'b', expiresAt: 1 }] }
+  const roll = service('web', [group('up', 3)], { overdue })
+  const all = [instance('a'), instance('b', { zone: 'west' }), instance('b')].map((one) =>
+    withOverdue(one, roll),
+  )
+  expect(byRank(all, rankOfInstance)[0]).toBe(all[2])
+  expect(all.filter(matcher('overdue', textsOfInstance))).toEqual([all[2]])
+  expect(rankOfService(roll)).toBeLessThan(rankOfService(service('web', [group('up', 3)])))
 })

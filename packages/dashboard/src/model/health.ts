@@ -9,22 +9,29 @@ import {
   isLoopbackAddress,
   RESERVED_PREFIX,
   type Instance,
+  type OverdueInstance,
   type RollGroup,
   type RollState,
   type ServiceRoll,
 } from '@rollcall/protocol'
 import type { Texts } from './filter.ts'
 
-/** `warning`: up, although a check warns. Sums count it as up. */
-export type ShownState = RollState | 'warning'
+/** States of instances that the node lists, and sums count, with their status. */
+export const DOUBTS = ['warning', 'overdue'] as const
+export type Doubt = (typeof DOUBTS)[number]
+export type ShownState = RollState | Doubt
+
+/** Heartbeats are no part of an instance. The stream says whose are overdue. */
+export type ShownInstance = Instance & { readonly overdue?: OverdueInstance | undefined }
 
 /** In the order of the squares. */
 export const STATE_NAMES: Readonly<Record<ShownState, string>> = {
   up: 'up',
   older: 'up, older version',
   warning: 'up, with a warning',
+  overdue: 'heartbeat overdue',
   starting: 'starting',
-  held: 'kept by protection',
+  held: 'silent, kept by protection',
   unreachable: 'zone unreachable',
   out_of_service: 'out of service',
   down: 'down',
@@ -36,6 +43,7 @@ export const ON_LOOPBACK = 'loopback: only its own machine can use it'
 const REASONS_MAX = 3
 const WORST_FIRST: readonly ShownState[] = [
   ...FAILING,
+  'overdue',
   'warning',
   'starting',
   'out_of_service',
@@ -50,17 +58,26 @@ export function listed(groups: readonly RollGroup[]): number {
   return groups.reduce((sum, { state, count }) => sum + (state === 'gone' ? 0 : count), 0)
 }
 
-/**
- * Failing without an instance that is up; failing in part; in doubt; healthy; a service of the
- * registry itself. A cancelled instance is no failure.
- */
-export function rankOfService({ service, groups, gone, warnings }: ServiceRoll): number {
-  const hasUp = total(groups, 'up', 'older') > 0
-  const hasLost = gone.some(({ reason }) => reason !== 'cancelled')
-  if (total(groups, ...FAILING) > 0) return hasUp ? 1 : 0
-  if (!hasUp && hasLost) return 0
-  if (hasLost || warnings || (!hasUp && listed(groups) > 0)) return 2
-  return service.startsWith(RESERVED_PREFIX) ? 4 : 3
+export function upCountOf({ groups }: Pick<ServiceRoll, 'groups'>): number {
+  return total(groups, 'up', 'older')
+}
+
+/** Whether instances fail, or the last one that was up is lost. A cancelled instance is no failure. */
+export function isFailing(roll: ServiceRoll): boolean {
+  return total(roll.groups, ...FAILING) > 0 || (upCountOf(roll) === 0 && hasLost(roll))
+}
+
+function hasLost({ gone, lostAt }: ServiceRoll): boolean {
+  return lostAt !== undefined || gone.some(({ reason }) => reason !== 'cancelled')
+}
+
+/** Failing without an instance that is up; failing in part; in doubt; healthy; a service of the registry itself. */
+export function rankOfService(roll: ServiceRoll): number {
+  const hasUp = upCountOf(roll) > 0
+  if (isFailing(roll)) return hasUp ? 1 : 0
+  if (hasLost(roll) || roll.warnings || roll.overdue || (!hasUp && listed(roll.groups) > 0))
+    return 2
+  return roll.service.startsWith(RESERVED_PREFIX) ? 4 : 3
 }
 
 export function reasonsOf({ groups }: ServiceRoll): string[] {
@@ -76,6 +93,7 @@ export function textsOfService(roll: ServiceRoll): Texts {
   return [
     ...warningsOf(roll),
     service,
+    roll.overdue && STATE_NAMES.overdue,
     ...versions,
     ...groups.flatMap(({ zone, state, reasons = [] }) => [zone, STATE_NAMES[state], ...reasons]),
   ]
@@ -85,13 +103,21 @@ export function stateOf({ status, heldSince, unreachableSince }: Instance): Roll
   return unreachableSince ? 'unreachable' : heldSince ? 'held' : status
 }
 
-export function shownStateOf(instance: Instance): ShownState {
+export function withOverdue(instance: Instance, roll: ServiceRoll | undefined): ShownInstance {
+  const overdue = roll?.overdue?.instances.find(
+    ({ zone, id }) => id === instance.id && zone === instance.zone,
+  )
+  return overdue ? { ...instance, overdue } : instance
+}
+
+export function shownStateOf(instance: ShownInstance): ShownState {
   const state = stateOf(instance)
+  if (instance.overdue && !FAILING.includes(state)) return 'overdue'
   const warns = instance.checkStates?.some(({ status }) => status === 'warning')
   return state === 'up' && warns ? 'warning' : state
 }
 
-export function rankOfInstance(instance: Instance): number {
+export function rankOfInstance(instance: ShownInstance): number {
   return WORST_FIRST.indexOf(shownStateOf(instance))
 }
 
@@ -114,7 +140,7 @@ export function badgesOf(instance: Instance): string[] {
   ]
 }
 
-export function textsOfInstance(instance: Instance): Texts {
+export function textsOfInstance(instance: ShownInstance): Texts {
   const { id, hostname, zone, version, status, statusReason, addresses, tags } = instance
   return [
     [id, hostname, zone, version, status, statusReason, STATE_NAMES[shownStateOf(instance)]],

@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { KvRetentionRule } from '@rollcall/protocol'
+
 export const SEPARATOR = '/'
 
 /** Returns the folders that contain a key or a folder, the outermost first. */
@@ -27,4 +29,13 @@ export function textOf(bytes: Uint8Array): string | undefined {
 /** Gives an edited text the line ends of its original, since a text field has only line feeds. */
 export function withLineEndsOf(original: string, edited: string): string {
   return original.includes('\r\n') ? edited.replaceAll(/\r?\n/g, '\r\n') : edited
+}
+
+/**
+ * The prefix for a rule that gives a key a history: its folder, or else the key itself. A rule that
+ * excludes the key may protect secrets beside it, so it is overridden only for this key.
+ */
+export function historyPrefixOf(key: string, rules: readonly KvRetentionRule[]): string {
+  const isExcluded = rules.some(({ prefix, versions }) => versions === 0 && key.startsWith(prefix))
+  return isExcluded ? key : (foldersAbove(key).at(-1)?.path ?? key)
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { differenceOf } from './difference.ts'
-import { foldersAbove, withLineEndsOf } from './key-text.ts'
+import { foldersAbove, historyPrefixOf, withLineEndsOf } from './key-text.ts'
 import { syntaxWarning } from './syntax.ts'
 
 const shown = (before: string, after: string) =>
@@ -66,4 +66,10 @@ test('the folders above a name do not include itself', () => {
 test('an edit keeps the line ends of Windows', () => {
   expect(withLineEndsOf('a\r\nb', 'a\nb\r\n')).toBe('a\r\nb\r\n')
   expect(withLineEndsOf('a\nb', 'a\n')).toBe('a\n')
+})
+
+test('history is turned on for the folder of a key, but never for its excluded neighbours', () => {
+  expect(historyPrefixOf('apps/web/app.json', [])).toBe('apps/web/')
+  expect(historyPrefixOf('motd', [])).toBe('motd')
+  expect(historyPrefixOf('secrets/db', [{ prefix: 'secrets/', versions: 0 }])).toBe('secrets/db')
 })

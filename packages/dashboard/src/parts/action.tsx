@@ -9,8 +9,9 @@ import type { Need } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { useMay } from '../live/identity.ts'
 import { Store } from '../live/store.ts'
-import { closeDialog, openDialog } from './dialog.tsx'
+import { closeDialog, openDialog, type DialogOptions } from './dialog.tsx'
 import { Failure } from './page.tsx'
+import { route } from './route.ts'
 
 export interface Field {
   readonly label: string
@@ -31,6 +32,8 @@ export interface Plan {
   /** Receives the values of the fields. Resolves with what has happened. */
   readonly run: (...values: string[]) => Promise<string>
   readonly progress?: ReactNode
+  /** Shown above the buttons: further facts, or fields that keep their own state. */
+  readonly children?: ReactNode
 }
 
 const CONFLICT =
@@ -39,9 +42,9 @@ const CONFLICT =
 /** The result of the last action. */
 export const outcome = new Store('')
 
-export function ask(plan: Plan): void {
+export function ask(plan: Plan, options?: DialogOptions): void {
   outcome.set('')
-  openDialog(plan.label, <Form {...plan} />)
+  openDialog(plan.label, <Form {...plan} />, options)
 }
 
 /** Shows nothing to a principal without the right that the action needs. */
@@ -60,9 +63,10 @@ export function LoadedAction({
   readonly load: () => Promise<ReactNode>
 }): ReactNode {
   const open = (): void => {
+    const { visit } = route.value
     outcome.set('')
     load().then(
-      (content) => openDialog(label, content),
+      (content) => openDialog(label, content, { visit }),
       ({ message }: Error) => outcome.set(`${label} failed: ${message}`),
     )
   }
@@ -82,8 +86,7 @@ export function Outcome(): ReactNode {
   )
 }
 
-/** `children` are fields that keep their own state. */
-export function Form(plan: Plan & { readonly children?: ReactNode }): ReactNode {
+export function Form(plan: Plan): ReactNode {
   const { label, effect, warning, fields = [], run, progress, children } = plan
   const [isRunning, setRunning] = useState(false)
   const [error, setError] = useState<Error>()

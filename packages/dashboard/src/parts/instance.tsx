@@ -4,13 +4,15 @@
  * @module
  */
 
-import type { Instance, InstanceCheck } from '@rollcall/protocol'
+import type { InstanceCheck, OverdueInstance } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
-import { badgesOf, shownStateOf } from '../model/health.ts'
+import { now } from '../live/use-read.ts'
+import { badgesOf, shownStateOf, type ShownInstance } from '../model/health.ts'
 import { State } from './squares.tsx'
+import { count, span, words } from './text.tsx'
 
 interface Props {
-  readonly instance: Instance
+  readonly instance: ShownInstance
 }
 
 /** The page of the instance has the whole note. */
@@ -21,10 +23,29 @@ export function CheckState({ status }: Pick<InstanceCheck, 'status'>): ReactNode
   return <State state={CHECK_STATES[status]}>{status}</State>
 }
 
+export function overdueText(instances: number): string {
+  return `${count(instances, 'heartbeat')} ${instances === 1 ? 'is' : 'are'} overdue`
+}
+
+export function Silence({
+  lastRenewedAt,
+  expiresAt,
+  status,
+}: OverdueInstance & Pick<ShownInstance, 'status'>): ReactNode {
+  const nowMs = now.use()
+  return (
+    <small>
+      {lastRenewedAt !== undefined && `none for ${span(nowMs - lastRenewedAt)}; `}
+      still listed as {words(status)}, expires in {span(expiresAt - nowMs)}
+    </small>
+  )
+}
+
 export function Status({ instance }: Props): ReactNode {
   return (
     <>
       <State state={shownStateOf(instance)} />
+      {instance.overdue && <Silence {...instance.overdue} status={instance.status} />}
       {instance.statusReason && (
         <small className={instance.status === 'down' ? 'reason' : undefined}>
           <bdi>{instance.statusReason}</bdi>

@@ -5,6 +5,7 @@
  */
 
 import { Store } from '../live/store.ts'
+import { mayLeave } from './drafts.ts'
 
 export type PageName =
   | 'services'
@@ -57,7 +58,22 @@ export interface Route {
 }
 
 export const route = new Store(parse(0))
-addEventListener('hashchange', () => route.set(parse(route.value.visit + 1)))
+
+/** The shown entry of the history. Each entry has its place as its state, so a step can be undone. */
+let shown = keepEntry(placeOfEntry() ?? 0)
+
+addEventListener('hashchange', () => {
+  if (location.hash === shown.hash) return
+  const place = placeOfEntry() ?? shown.place + 1
+  if (mayLeave()) {
+    shown = keepEntry(place)
+    route.set(parse(route.value.visit + 1))
+  } else history.go(shown.place - place || -1)
+})
+// A step to an entry with the same address, or a link to it, causes no `hashchange`.
+addEventListener('popstate', () => {
+  if (location.hash === shown.hash) shown = keepEntry(placeOfEntry() ?? shown.place)
+})
 
 export function to(page: PageName, params: Params = {}): string {
   const query = new URLSearchParams(Object.entries(params).filter(([, value]) => value)).toString()
@@ -76,8 +92,18 @@ export function toInstance({
 /** Changes filters of the current page without an entry in the history. */
 export function refine(changes: Params): void {
   const { page, params, visit } = route.value
-  history.replaceState(null, '', to(page as PageName, { ...params, ...changes }))
+  shown = keepEntry(shown.place, to(page as PageName, { ...params, ...changes }))
   route.set(parse(visit))
+}
+
+function placeOfEntry(): number | undefined {
+  const state: unknown = history.state
+  return typeof state === 'number' ? state : undefined
+}
+
+function keepEntry(place: number, url?: string): { readonly place: number; readonly hash: string } {
+  history.replaceState(place, '', url)
+  return { place, hash: location.hash }
 }
 
 function parse(visit: number): Route {

@@ -6,31 +6,40 @@
 
 import { originalName, type RollGroup, type RollState, type ServiceRoll } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
-import { FAILING, STATE_NAMES, total, type ShownState } from '../model/health.ts'
+import {
+  DOUBTS,
+  FAILING,
+  STATE_NAMES,
+  total,
+  type Doubt,
+  type ShownState,
+} from '../model/health.ts'
 import { to, toInstance } from './route.ts'
 import { number } from './text.tsx'
 
-const STATES = Object.keys(STATE_NAMES).filter((state) => state !== 'warning') as RollState[]
+const STATES = Object.keys(STATE_NAMES).filter(
+  (state) => !DOUBTS.includes(state as Doubt),
+) as RollState[]
 const SQUARES_MAX = 100
 
 /** A click on a square is a shortcut. With the keyboard, the page of the service leads to the same places. */
 export function Squares({
-  roll: { env, service, groups, warnings = [] },
+  roll: { env, service, groups, warnings = [], overdue },
 }: {
   readonly roll: ServiceRoll
 }): ReactNode {
   const states = STATES.filter((state) => total(groups, state) > 0)
-  const warned = new Set(warnings.map(({ zone, id }) => `${zone} ${id}`))
+  const doubts = new Map<string, Doubt>([
+    ...warnings.map(({ zone, id }) => [`${zone} ${id}`, 'warning'] as const),
+    ...(overdue?.instances ?? []).map(({ zone, id }) => [`${zone} ${id}`, 'overdue'] as const),
+  ])
   const squaresOf = (state: RollState): ReactNode[] => {
     const known = groups.flatMap(({ zone, ids, ...group }) =>
       group.state === state
         ? ids.map((id) => ({
             zone,
             id,
-            shown:
-              warned.has(`${zone} ${id}`) && !FAILING.includes(state)
-                ? ('warning' as const)
-                : state,
+            shown: FAILING.includes(state) ? state : (doubts.get(`${zone} ${id}`) ?? state),
           }))
         : [],
     )
@@ -83,11 +92,11 @@ export function State({
 /** Explains the states that occur, each with a link to its services. */
 export function Legend({
   groups,
-  hasWarnings,
+  doubts,
   href,
 }: {
   readonly groups: readonly RollGroup[]
-  readonly hasWarnings: boolean
+  readonly doubts: readonly Doubt[]
   readonly href: (state: ShownState) => string
 }): ReactNode {
   const totals = STATES.map((state) => [state, total(groups, state)] as const).filter(
@@ -102,11 +111,11 @@ export function Legend({
           </State>
         </a>
       ))}
-      {hasWarnings && (
-        <a href={href('warning')}>
-          <State state="warning" />
+      {doubts.map((state) => (
+        <a key={state} href={href(state)}>
+          <State state={state} />
         </a>
-      )}
+      ))}
     </p>
   )
 }

@@ -181,7 +181,7 @@ function Warning(): ReactNode {
     node?.isolated && 'This node is cut off from most members, so its lists may be outdated.',
     node &&
       node.catalog !== 'ok' &&
-      `The catalog is ${node.catalog}, and accepts no writes. Service discovery keeps working.`,
+      `The catalog (keys, namespaces and locks) is ${node.catalog}, and accepts no writes. Service discovery keeps working.`,
     node?.unreachableZones.map((zone) => `No changes arrive from zone ${zone}.`).join(' '),
   ].find(Boolean)
   return message && <Failure error={{ message }} />
@@ -209,7 +209,7 @@ function ForbiddenPage(): ReactNode {
   return (
     <Page
       title="No access"
-      lead="Your principal may not read this page. Sign in with another token, or ask an operator for a rule in the access file."
+      lead="You may not read this page. Sign in with another token, or ask an operator for a rule in the access file."
     />
   )
 }

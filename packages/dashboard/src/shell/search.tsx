@@ -30,7 +30,7 @@ interface Hit {
 const limit = 6
 
 export function openSearch(): void {
-  openDialog('Find', <Search />)
+  openDialog('Find', <Search />, { savesNothing: true })
 }
 
 function Search(): ReactNode {

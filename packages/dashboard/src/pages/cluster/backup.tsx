@@ -12,6 +12,7 @@ import { api } from '../../live/connection.ts'
 import { useEvery, useRead } from '../../live/use-read.ts'
 import { ask, outcome } from '../../parts/action.tsx'
 import { Card, Page } from '../../parts/page.tsx'
+import { route } from '../../parts/route.ts'
 import { saveFile } from '../../parts/save-file.ts'
 import { Command, count, quoted, size } from '../../parts/text.tsx'
 
@@ -45,7 +46,7 @@ export function BackupPage(): ReactNode {
   return (
     <Page
       title="Backup"
-      lead="A backup contains the catalog at one revision. Of the instances it contains only the persistent ones, since clients register the others again."
+      lead="A backup contains the catalog (keys, namespaces and rules) as it is at one moment. Of the instances it contains only the persistent ones, since clients register the others again."
       error={error}
       aside={
         <Card title="On the command line">
@@ -102,19 +103,23 @@ async function download(onBytes: (bytes: number) => void): Promise<void> {
 }
 
 async function askToRestore(file: File, consulServices: boolean): Promise<void> {
+  const { visit } = route.value
   const checked = await api().backups.restore(file, { dryRun: true, consulServices })
-  ask({
-    label: 'Restore',
-    effect: `This replaces the whole catalog, with ${count(status.value?.keys ?? 0, 'key')} and all namespaces, by ${count(checked.count, 'record')} from ${quoted(file.name)}. ${restoreEffects(checked).join(' ')} All leaders, locks and workers begin again. Only another backup can undo it.`,
-    warning: restoreWarnings(checked).join(' '),
-    progress: <Progress />,
-    async run() {
-      const { count: records, replacedWrites } = await api().backups.restore(file, {
-        consulServices,
-      })
-      return `Restored ${count(records, 'record')}, and discarded ${count(replacedWrites, 'write')} that arrived meanwhile.`
+  ask(
+    {
+      label: 'Restore',
+      effect: `This replaces the whole catalog, with ${count(status.value?.keys ?? 0, 'key')} and all namespaces, by ${count(checked.count, 'record')} from ${quoted(file.name)}. ${restoreEffects(checked).join(' ')} All leaders, locks and workers begin again. Only another backup can undo it.`,
+      warning: restoreWarnings(checked).join(' '),
+      progress: <Progress />,
+      async run() {
+        const { count: records, replacedWrites } = await api().backups.restore(file, {
+          consulServices,
+        })
+        return `Restored ${count(records, 'record')}, and discarded ${count(replacedWrites, 'write')} that arrived meanwhile.`
+      },
     },
-  })
+    { visit },
+  )
 }
 
 function Progress(): ReactNode {

@@ -39,7 +39,7 @@ const NODES: readonly Column<Member>[] = [
   },
   { title: 'Replication', look: 'wide', cell: replicationOf },
   {
-    title: 'Catalog',
+    title: 'Role in the catalog',
     look: 'wide',
     cell: ({ planes: { catalog } }) => (catalog?.state === 'failed' ? 'failed' : catalog?.role),
   },
@@ -146,7 +146,7 @@ function replicationOf({ self, planes }: Member): string {
   const { state, lastHeardMs, outbox, lag, digestEqual } = planes.instances
   if (self) return 'serves this page'
   if (state !== 'alive') return lastHeardMs === null ? '' : `silent for ${span(lastHeardMs)}`
-  if (outbox > 0) return `${count(outbox, 'change')} waiting for ${number(lag)} ms`
+  if (outbox > 0) return `${count(outbox, 'change')} unsent for ${number(lag)} ms`
   return digestEqual ? 'has the same instances' : 'comparing instances'
 }
 
@@ -163,6 +163,9 @@ function Engine({
 }: CatalogView): ReactNode {
   return (
     <Card title="Catalog">
+      <p className="soft">
+        It stores keys, namespaces, leases and rules. Its revision grows with each write.
+      </p>
       <Facts
         of={{
           Engine: `${engine} ${etcdVersion}`,

@@ -70,7 +70,10 @@ function rankOf({ failing = 0, unassigned }: GroupSummary): number {
 export function GroupsPage(): ReactNode {
   const groups = useList(() => api().groups.every(), [useVersion('groups'), useEvery(IDLE_MS)])
   return (
-    <Page title="Worker groups" lead="A group divides its shards among its workers.">
+    <Page
+      title="Worker groups"
+      lead="A group divides its work into shards, and gives each shard to one worker."
+    >
       <Table
         label="Worker groups"
         rows={{ ...groups, value: groups.value && byRank(groups.value, rankOf) }}
@@ -104,7 +107,7 @@ export function GroupPage({ name = '' }: Params): ReactNode {
       ),
     },
     { title: 'Shards', cell: ({ id }) => <Shards member={id} shards={shards} /> },
-    { title: 'Holds', width: '4rem', look: 'end wide', cell: (member) => number(member.shards) },
+    { title: 'Count', width: '4rem', look: 'end wide', cell: (member) => number(member.shards) },
     {
       title: 'Action',
       width: '6.5rem',
@@ -121,9 +124,9 @@ export function GroupPage({ name = '' }: Params): ReactNode {
       aside={group && <Generations group={group} />}
     >
       <p className="legend">
-        <code className="shard">held</code>
-        <code className="shard coming">→ coming</code>
-        <code className="shard leaving">letting go →</code>
+        <code className="shard">working on it</code>
+        <code className="shard coming">→ about to start</code>
+        <code className="shard leaving">handing over →</code>
         <code className="shard failing">failing</code>
       </p>
       <Table
@@ -201,7 +204,7 @@ function Shards({
         <code
           key={id}
           className={error === undefined ? 'shard' : 'shard failing'}
-          title={error ?? `token ${token}`}
+          title={error ?? `fencing token ${token}`}
         >
           {originalName(id)}
         </code>
@@ -256,12 +259,13 @@ function Generations({
   readonly group: GroupView
 }): ReactNode {
   return (
-    <Card title={`Generation ${generation}`}>
+    <Card title="Assignment of shards">
       <Facts
         of={{
+          'Changes so far': generation,
           'Assigned by': coordinator,
           'Workers wanted': desiredMembers,
-          Affinity: settings.affinity,
+          'Matched by label': settings.affinity,
           'Drained and absent': drained.length > 0 ? drained.join(', ') : undefined,
         }}
       />
@@ -270,7 +274,7 @@ function Generations({
           <li key={change.generation}>
             <Ago at={at} />
             <div>
-              {granted} granted, {revoked} revoked
+              {count(granted, 'shard')} given, {revoked} taken back
             </div>
           </li>
         ))}

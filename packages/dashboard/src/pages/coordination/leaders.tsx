@@ -21,8 +21,13 @@ const COLUMNS: readonly Column<LockSummary>[] = [
     title: 'Holder',
     cell: ({ owner, lease }) => <a href={to('lease', { id: String(lease) })}>{owner}</a>,
   },
-  { title: 'Token', look: 'wide', cell: ({ token }) => token },
-  { title: 'Asked', width: '7rem', look: 'end wide', cell: ({ since }) => <Ago at={since} /> },
+  { title: 'Fencing token', look: 'wide', cell: ({ token }) => token },
+  {
+    title: 'Asked for it',
+    width: '7rem',
+    look: 'end wide',
+    cell: ({ since }) => <Ago at={since} />,
+  },
   { title: 'Waiting', width: '5rem', look: 'end', cell: ({ waiting }) => waiting },
 ]
 
@@ -41,7 +46,7 @@ export function LeadersPage(): ReactNode {
   return (
     <Page
       title="Leaders and locks"
-      lead="One process at a time holds each of them. To hand one over, open its holder, and revoke the lease or end the session."
+      lead="One process at a time holds each of them. To hand one over, open its holder, and revoke the lease or end the session. Each new holder gets a higher fencing token, by which other systems can refuse an earlier one."
     >
       <h2>Leaders</h2>
       <Table

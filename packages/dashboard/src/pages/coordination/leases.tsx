@@ -36,7 +36,7 @@ const COLUMNS: readonly Column<Holder>[] = [
   },
   { title: 'Owner', width: '8rem', look: 'wide', cell: ({ owner }) => owner },
   { title: 'Holds', cell: (holder) => <Holds {...holder} /> },
-  { title: 'Ttl', width: '5rem', look: 'end', cell: ttlText },
+  { title: 'Time to live', width: '6rem', look: 'end', cell: ttlText },
 ]
 const KEYS: readonly Column<string>[] = [
   { title: 'Key', cell: (name) => <a href={to('key', { name })}>{name}</a> },
@@ -92,7 +92,7 @@ export function LeasesPage({ q: name = '' }: Params): ReactNode {
   return (
     <Page
       title="Leases and sessions"
-      lead={`${scope}. Keys, locks and shards end with their lease. Clients of Consul lock keys with sessions.`}
+      lead={`${scope}. A lease ends when its client stops renewing it, and so do its keys, locks and shards. Clients of Consul lock keys with sessions.`}
       actions={<Filter label="Filter leases and sessions" />}
     >
       <Table
@@ -118,14 +118,14 @@ export function LeasePage({ id = '' }: Params): ReactNode {
       above={<a href={to('leases')}>Leases and sessions</a>}
       lead={
         lease &&
-        `Lease ${id} ends in ${span(lease.remainingMs)} unless it is renewed. Its ttl is ${span(lease.ttlMs)}.`
+        `Lease ${id} ends in ${span(lease.remainingMs)} unless it is renewed. Each renewal lasts ${span(lease.ttlMs)}.`
       }
       actions={
         lease && (
           <Action
             needs={revoking}
             label="Revoke"
-            effect={`This ends the lease and deletes ${count(lease.keys.length, 'key')}. Its locks, leads and shards go to other processes, possibly before its holder has stopped.`}
+            effect={`This ends the lease and deletes ${count(lease.keys.length, 'key')}. Its locks, leaderships and shards go to other processes, possibly before its holder has stopped.`}
             run={async () => {
               await api().leases.revoke(lease.id)
               location.assign(to('leases'))

@@ -76,8 +76,8 @@ export function SessionPage({ id = '' }: Params): ReactNode {
       lead={
         session &&
         (session.remainingMs === undefined
-          ? 'This session has no ttl. It keeps its keys until it is ended, also if its client has stopped.'
-          : `This session ends in ${span(session.remainingMs)} unless it is renewed. It lasts twice its ttl.`)
+          ? 'This session has no time to live. It keeps its keys until it is ended, also if its client has stopped.'
+          : `This session ends in ${span(session.remainingMs)} unless it is renewed. It lasts twice its time to live.`)
       }
       error={error}
       actions={
@@ -104,9 +104,9 @@ export function SessionPage({ id = '' }: Params): ReactNode {
                   Protocol: session.protocol,
                   Node: session.node,
                   Owner: session.owner,
-                  Ttl: ttlText(session),
+                  'Time to live': ttlText(session),
                   'At its end': `${session.atEnd}s its keys`,
-                  'Lock delay': span(session.lockDelayMs),
+                  'Lock delay': `after its end, its keys cannot be locked for ${span(session.lockDelayMs)}`,
                 }}
               />
             </Card>

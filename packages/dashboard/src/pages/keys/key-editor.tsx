@@ -6,6 +6,7 @@
 
 import { hasCode, type KvEntry } from '@rollcall/client/browser'
 import { useState, type ReactNode } from 'react'
+import { readKey, type KeyRead } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
 import { textOf, withLineEndsOf } from '../../model/key-text.ts'
@@ -14,6 +15,7 @@ import { closeDialog, openDialog } from '../../parts/dialog.tsx'
 import { focus } from '../../parts/focus.ts'
 import { Failure } from '../../parts/page.tsx'
 import { quoted, size } from '../../parts/text.tsx'
+import { UndoWarning } from './history-offer.tsx'
 import type { DifferenceProps } from './key-difference.tsx'
 import { heldSentence, useHolder } from '../coordination/sessions.tsx'
 
@@ -22,17 +24,19 @@ export interface Draft {
   readonly value: Uint8Array
   /** What the write replaces; undefined if the key does not exist. */
   readonly base: KvEntry | undefined
+  readonly hasHistory: boolean
 }
 
 const NOTHING = new Uint8Array()
 const REFUSED = 'so nothing was saved. The difference now starts from its present value.'
 
-/** Without `base`, the dialog also asks for the name, which starts as `key`. */
-export function editKey(key: string, base?: KvEntry): void {
+/** Without `read`, the dialog also asks for the name, which starts as `key`. */
+export function editKey(key: string, read?: KeyRead): void {
+  const [base, hasHistory] = [read?.entry, Boolean(read?.history.keeps)]
   outcome.set('')
   openDialog(
     base ? 'Edit' : 'Add key',
-    <Editor first={{ key, base, value: base?.value ?? NOTHING }} />,
+    <Editor first={{ key, base, hasHistory, value: base?.value ?? NOTHING }} />,
   )
 }
 
@@ -117,7 +121,7 @@ interface ReviewProps {
 
 function Review({ draft, label, keepsLease, onBack }: ReviewProps): ReactNode {
   const { key, value } = draft
-  const [base, setBase] = useState(draft.base)
+  const [{ base, hasHistory }, setBase] = useState<Omit<Draft, 'key' | 'value'>>(draft)
   const [isRunning, setRunning] = useState(false)
   const [error, setError] = useState<Error>()
   const holder = useHolder(base)
@@ -131,7 +135,8 @@ function Review({ draft, label, keepsLease, onBack }: ReviewProps): ReactNode {
     } catch (thrown) {
       if (!button.isConnected) outcome.set(`${label} failed: ${(thrown as Error).message}`)
       if (!hasCode(thrown, 'revision_conflict')) throw thrown
-      setBase(await api().kv.get(key, { consistency: 'linearizable' }))
+      const { entry, history } = await readKey(key, { consistency: 'linearizable' })
+      setBase({ base: entry, hasHistory: history.keeps > 0 })
       const reason = base ? 'Another client has changed this key' : 'This key exists already'
       throw new Error(`${reason}, ${REFUSED}`, { cause: thrown })
     }
@@ -140,7 +145,7 @@ function Review({ draft, label, keepsLease, onBack }: ReviewProps): ReactNode {
     <div className="key-form">
       <p tabIndex={-1} ref={focus}>
         {base
-          ? `This replaces the value of ${quoted(key)}, if it still has the revision ${base.modRevision}.`
+          ? `This replaces the value of ${quoted(key)}, unless another client changes it first.`
           : `This creates ${quoted(key)}, if it does not exist.`}
       </p>
       <Failure
@@ -151,6 +156,7 @@ function Review({ draft, label, keepsLease, onBack }: ReviewProps): ReactNode {
         }
       />
       <ValueDifference before={base?.value} after={value} savedTo={key} />
+      {base && <UndoWarning entry={base} hasHistory={hasHistory} />}
       <Failure error={error} />
       <div className="actions">
         <button onClick={closeDialog}>Cancel</button>

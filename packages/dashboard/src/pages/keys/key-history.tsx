@@ -5,15 +5,15 @@
  */
 
 import type { KvEntry } from '@rollcall/client/browser'
-import type { KvVersion } from '@rollcall/protocol'
+import type { KvHistory, KvVersion } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { useMay, writing } from '../../live/identity.ts'
-import { useVersion } from '../../live/roll.ts'
+import type { KeyRead } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
-import { foldersAbove } from '../../model/key-text.ts'
 import { Failure } from '../../parts/page.tsx'
-import { Ago, Command, count, size } from '../../parts/text.tsx'
+import { Ago, count, size } from '../../parts/text.tsx'
+import { HistoryOffer } from './history-offer.tsx'
 import { rollBack, ValueDifference } from './key-editor.tsx'
 
 interface HistoryProps {
@@ -22,18 +22,33 @@ interface HistoryProps {
   readonly entry: KvEntry | undefined
 }
 
-export function History({ name, entry }: HistoryProps): ReactNode {
-  const { value: history, error } = useRead(() => api().kv.history(name), [useVersion('keys')])
-  if (!history) return <Failure error={error} />
+export function LastChange({ history }: { readonly history: KvHistory }): ReactNode {
+  if (!history.changed) return undefined
+  const { at, source, principal } = history.changed
+  return (
+    <>
+      {history.modRevision === 0 ? 'It was deleted' : 'It last changed'}{' '}
+      {source === 'unknown' && 'more than '}
+      <Ago at={at} />
+      {principal && <bdi>, by {principal}</bdi>}.{' '}
+    </>
+  )
+}
+
+export function History({
+  name,
+  entry,
+  history,
+}: HistoryProps & Pick<KeyRead, 'history'>): ReactNode {
   const { keeps, modRevision, versions } = history
   return (
     <>
       <h2>History</h2>
       {keeps === 0 ? (
-        <p className="soft">
-          Earlier versions of this key are not kept. An operator can turn that on:
-          <Command verb="kv retention set" args={[foldersAbove(name).at(-1)?.path ?? name]} />
-        </p>
+        <>
+          <p className="soft">History is off: earlier versions of this key are not kept.</p>
+          <HistoryOffer name={name} />
+        </>
       ) : (
         <p className="soft">The catalog keeps up to {count(keeps, 'earlier version')}.</p>
       )}
@@ -88,7 +103,9 @@ function Change({ name, entry, version, earlier, isCurrent }: VersionProps): Rea
     <>
       <ValueDifference before={before} after={after} />
       {after && !isCurrent && mayWrite && (
-        <button onClick={() => rollBack({ key: name, value: after, base: entry })}>
+        <button
+          onClick={() => rollBack({ key: name, value: after, base: entry, hasHistory: true })}
+        >
           Roll back to this version
         </button>
       )}

@@ -4,11 +4,12 @@
  * @module
  */
 
-import type { KvEntry, KvPage, ListedKey } from '@rollcall/client/browser'
+import type { KvPage, ListedKey } from '@rollcall/client/browser'
 import type { KeySession } from '@rollcall/protocol'
 import { Fragment, useMemo, type ReactNode } from 'react'
 import { useMay, writing } from '../../live/identity.ts'
 import { keyChanges, useTotal, useVersion } from '../../live/roll.ts'
+import { readKey, type KeyRead } from '../../live/catalog.ts'
 import { api } from '../../live/connection.ts'
 import { useList, useRead } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
@@ -18,8 +19,10 @@ import { Card, Filter, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, Command, count, quoted, size } from '../../parts/text.tsx'
+import { Watchers } from '../consumers/watchers.tsx'
+import { rulesSet, UndoWarning } from './history-offer.tsx'
 import { editKey } from './key-editor.tsx'
-import { History } from './key-history.tsx'
+import { History, LastChange } from './key-history.tsx'
 import { LeaseLink } from '../coordination/leases.tsx'
 import { heldSentence, SessionLink, useHolder } from '../coordination/sessions.tsx'
 
@@ -41,19 +44,19 @@ function columnsIn(folder: string): readonly Column<Row>[] {
       ),
     },
     {
-      title: 'Held by',
+      title: 'Lock or lease',
       width: '14rem',
       look: 'end wide',
       cell: ({ lease, session }) => (
         <>
           {session && (
             <>
-              session <SessionLink {...session} />{' '}
+              locked by session <SessionLink {...session} />{' '}
             </>
           )}
           {lease && (
             <>
-              lease <LeaseLink id={lease} />
+              ends with lease <LeaseLink id={lease} />
             </>
           )}
         </>
@@ -134,41 +137,20 @@ function Above({ name }: { readonly name: string }): ReactNode {
 }
 
 export function KeyPage({ name = '' }: Params): ReactNode {
-  const { value: entry, error } = useRead(
-    async () => (await api().kv.get(name)) ?? null,
-    [useVersion('keys')],
-  )
+  const { value: read, error } = useRead(() => readKey(name), [useVersion('keys'), rulesSet.use()])
+  const entry = read?.entry
   const holder = useHolder(entry)
-  const text = entry ? textOf(entry.value) : undefined
+  const text = entry && textOf(entry.value)
   return (
     <Page
       title={name}
       above={<Above name={name} />}
-      lead={
-        entry === null
-          ? 'This key does not exist.'
-          : entry && (
-              <>
-                {size(entry.value.length)} at revision {entry.modRevision}.{' '}
-                {entry.lease && (
-                  <>
-                    It ends with lease <LeaseLink id={entry.lease} />.{' '}
-                  </>
-                )}
-                {holder && (
-                  <>
-                    The session <SessionLink {...holder} /> holds it as a lock.{' '}
-                  </>
-                )}
-                {text === undefined &&
-                  'The value is not text, so its start is shown in hexadecimal.'}
-              </>
-            )
-      }
+      lead={read && <Lead {...read} holder={holder} isText={text !== undefined} />}
       error={error}
-      actions={entry && <Actions entry={entry} text={text} holder={holder} />}
+      actions={read && <Actions {...read} holder={holder} isText={text !== undefined} />}
       aside={
         <>
+          <Watchers name={name} />
           <Changes matches={(key) => key === name} />
           <Card title="On the command line">
             <Command verb="kv get" args={[name]} />
@@ -184,29 +166,51 @@ export function KeyPage({ name = '' }: Params): ReactNode {
             ).join(' ')}
         </pre>
       )}
-      {entry !== undefined && <History name={name} entry={entry ?? undefined} />}
+      {read && <History name={name} {...read} />}
     </Page>
   )
 }
 
-function Actions({
-  entry,
-  text,
-  holder,
-}: {
-  readonly entry: KvEntry
-  readonly text: string | undefined
+interface KeyProps extends KeyRead {
   readonly holder: KeySession | undefined
-}): ReactNode {
-  const { key, modRevision: ifRevision } = entry
-  const mayEdit = useMay()(writing('keys', key)) && text !== undefined
+  readonly isText: boolean
+}
+
+function Lead({ entry, history, holder, isText }: KeyProps): ReactNode {
   return (
     <>
-      {mayEdit && <button onClick={() => editKey(key, entry)}>Edit</button>}
+      {entry
+        ? `${size(entry.value.length)} at revision ${entry.modRevision}. `
+        : 'This key does not exist. '}
+      <LastChange history={history} />
+      {entry?.lease && (
+        <>
+          It ends with lease <LeaseLink id={entry.lease} />.{' '}
+        </>
+      )}
+      {holder && (
+        <>
+          The session <SessionLink {...holder} /> holds it as a lock.{' '}
+        </>
+      )}
+      {entry && !isText && 'The value is not text, so its start is shown in hexadecimal.'}
+    </>
+  )
+}
+
+function Actions({ entry, history, holder, isText }: KeyProps): ReactNode {
+  const may = useMay()
+  if (!entry) return undefined
+  const { key, modRevision: ifRevision } = entry
+  return (
+    <>
+      {may(writing('keys', key)) && isText && (
+        <button onClick={() => editKey(key, { entry, history })}>Edit</button>
+      )}
       <Action
         needs={writing('keys', key)}
         label="Delete"
-        effect={`This deletes ${quoted(key)}, if it still has the revision ${ifRevision}.`}
+        effect={`This deletes ${quoted(key)}, unless another client changes it first.`}
         warning={
           holder &&
           `${heldSentence(holder)} A delete frees the lock at once, possibly before its client has stopped.`
@@ -215,7 +219,9 @@ function Actions({
           await api().kv.delete(key, { ifRevision })
           return `Deleted ${quoted(key)}.`
         }}
-      />
+      >
+        <UndoWarning entry={entry} hasHistory={history.keeps > 0} />
+      </Action>
     </>
   )
 }

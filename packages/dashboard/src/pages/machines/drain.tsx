@@ -21,6 +21,7 @@ import {
 } from '../../model/drain.ts'
 import { ask } from '../../parts/action.tsx'
 import { count, number, some } from '../../parts/text.tsx'
+import { Affected } from '../consumers/affected.tsx'
 
 const NAMES_MAX = 8
 
@@ -52,10 +53,20 @@ export function DrainActions({
     const own = drain.filter(mayChange)
     const emptied = emptiedBy(own, roll.value?.values() ?? [])
     const warning =
-      emptied.length > 0 ? ` No instance is then up in ${some(emptied, NAMES_MAX)}.` : ''
+      emptied.length > 0
+        ? ` No instance is then up in ${some(
+            emptied.map(({ service }) => originalName(service)),
+            NAMES_MAX,
+          )}.`
+        : ''
     ask({
       label: 'Drain all',
       effect: `Clients stop sending requests to ${count(own.length, 'instance')} on ${hostname}: ${namesOf(own)}.${warning}${denied(drain)}`,
+      children: emptied
+        .slice(0, NAMES_MAX)
+        .map(({ env, service }) => (
+          <Affected key={`${env} ${service}`} env={env} service={service} />
+        )),
       async run() {
         const applied = await override(own)
         remember([...(drains.value.get(hostname) ?? []), ...applied.done])

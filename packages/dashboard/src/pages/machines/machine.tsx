@@ -19,23 +19,32 @@ import { api } from '../../live/connection.ts'
 import { useEvery, useList, useRead, type Read } from '../../live/use-read.ts'
 import { isDrained, isService, keyOfInstance } from '../../model/drain.ts'
 import { matcher } from '../../model/filter.ts'
-import { checksOf, FAILING, rankOfInstance, stateOf, textsOfInstance } from '../../model/health.ts'
+import {
+  checksOf,
+  FAILING,
+  rankOfInstance,
+  stateOf,
+  textsOfInstance,
+  withOverdue,
+  type ShownInstance,
+} from '../../model/health.ts'
 import { machinesOf, type Machine } from '../../model/machines.ts'
 import { byRank } from '../../model/order.ts'
-import { Badges, Status } from '../../parts/instance.tsx'
+import { Badges, overdueText, Status } from '../../parts/instance.tsx'
 import { Card, Facts, Filter, Page } from '../../parts/page.tsx'
 import { to, toInstance, type Params } from '../../parts/route.ts'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number } from '../../parts/text.tsx'
 import { DrainActions } from './drain.tsx'
 import { MachineState } from './machines.tsx'
+import { EditResource } from '../resources/resource-form.tsx'
 import { toResource } from '../resources/resources.tsx'
 
 /** The stream does not say on which machine a service starts, so the page looks at this interval. */
 const NEW_SERVICES_MS = 3_000
 const NO_CHECK = 'no check'
 
-const COLUMNS: readonly Column<Instance>[] = [
+const COLUMNS: readonly Column<ShownInstance>[] = [
   {
     title: 'Service',
     cell: (instance) => (
@@ -69,12 +78,15 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
     () => (seesCatalog ? api().everyHit({ type: 'machine', key: 'hostname', value: name }) : []),
     [useVersion('namespaces')],
   )
+  const services = roll.use()
+  const [machine] = machinesOf(catalog.value ?? [])
   const instances = found?.instances
     .filter(isService)
+    .map((instance) => withOverdue(instance, services?.get(keyOf(instance))))
     .sort((left, right) =>
       left.service < right.service ? -1 : Number(left.service > right.service),
     )
-  const matches = matcher<Instance>(q, (one) => [
+  const matches = matcher<ShownInstance>(q, (one) => [
     one.service,
     one.env,
     checksText(one),
@@ -98,10 +110,15 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
       aside={
         seesCatalog &&
         catalog.value && (
-          <About
-            machine={machinesOf(catalog.value)[0]}
-            agent={found?.instances.find(({ service }) => service === MACHINE_SERVICE)}
-          />
+          <>
+            <About
+              machine={machine}
+              agent={found?.instances.find(({ service }) => service === MACHINE_SERVICE)}
+            />
+            {machine?.resources.map((resource) => (
+              <Properties key={resource.ns} resource={resource} />
+            ))}
+          </>
         )
       }
     >
@@ -114,7 +131,7 @@ export function MachinePage({ name = '', q = '' }: Params): ReactNode {
           empty={q ? 'No service matches.' : 'No instance is registered with this hostname.'}
         />
       ) : (
-        <p className="empty">Your principal may not read services.</p>
+        <p className="empty">You may not read services.</p>
       )}
     </Page>
   )
@@ -141,18 +158,20 @@ function Lead({
   instances,
   isAll,
 }: {
-  readonly instances: readonly Instance[]
+  readonly instances: readonly ShownInstance[]
   readonly isAll: boolean
 }): ReactNode {
   if (instances.length === 0) return undefined
   const states = instances.map(stateOf)
   const failing = states.filter((state) => FAILING.includes(state)).length
+  const overdue = instances.filter((instance) => instance.overdue).length
   const drained = instances.filter(isDrained).length
   return (
     <>
       <b>{number(states.filter((state) => state === 'up').length)}</b> up of{' '}
       {!isAll && 'the first '}
       {count(instances.length, 'instance')}. {failing > 0 && <b>{number(failing)} failing. </b>}
+      {overdue > 0 && <b>{overdueText(overdue)}. </b>}
       {drained > 0 && `${number(drained)} out of service.`}
     </>
   )
@@ -173,14 +192,24 @@ function About({
           Address: machine?.addresses.join(' ') || undefined,
           System: agent?.metadata['os'],
           Agent: agent ? <a href={toInstance(agent)}>registered</a> : 'none',
-          Namespaces:
-            machine?.resources.map((resource) => (
-              <div key={resource.ns}>
-                <a href={toResource(resource)}>{resource.ns}</a>
-              </div>
-            )) ?? 'none',
+          Namespaces: machine ? undefined : 'none',
         }}
       />
     </Card>
+  )
+}
+
+/** A machine has its own properties in each of its namespaces. */
+function Properties({ resource }: { readonly resource: Resource }): ReactNode {
+  return (
+    <section className="card" aria-label={`Properties in ${resource.ns}`}>
+      <div className="titled">
+        <h2>
+          Properties in <a href={toResource(resource)}>{resource.ns}</a>
+        </h2>
+        <EditResource resource={resource} />
+      </div>
+      <Facts of={resource.properties} />
+    </section>
   )
 }

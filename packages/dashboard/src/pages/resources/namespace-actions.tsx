@@ -4,17 +4,21 @@
  * @module
  */
 
-import type { NamespaceKind, NamespaceTree } from '@rollcall/protocol'
+import { KIND_WORDS, type NamespaceTree } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import type { Subtree } from '../../live/catalog.ts'
 import { useMay, writing } from '../../live/identity.ts'
 import { api } from '../../live/connection.ts'
-import { everyBelow, parentOf } from '../../model/tree.ts'
+import { everyBelow, MACHINE, parentOf } from '../../model/tree.ts'
 import { Action, ask, type Field } from '../../parts/action.tsx'
 import { to } from '../../parts/route.ts'
 import { count } from '../../parts/text.tsx'
 
-const MATCH: Field = { label: 'Takes hostnames (optional)', example: '^web-[0-9]+$' }
+const MATCH: Field = { label: 'Hostname pattern (optional)', example: '^web-[0-9]+$' }
+const KINDS =
+  'A leaf contains resources, such as machines. A branch contains namespaces and templates.'
+/** The leaf for machines that match no pattern. */
+const POOL = 'pool'
 
 function contentOf({ kind, resources }: NamespaceTree): string {
   const sum = Object.values(resources).reduce((left, right) => left + right, 0)
@@ -25,26 +29,14 @@ export function NamespaceActions({ tree }: { readonly tree: Subtree }): ReactNod
   const { path } = tree
   const whole = writing('namespaces', path, { below: 'all' })
   const mayMove = useMay()(whole)
+  // Only the node can tell copies of templates from other resources, so it may still refuse.
+  const mayChangeKind =
+    path !== '' && path !== POOL && tree.children.length === 0 && !tree.resources[MACHINE]
   return (
     <>
-      {tree.kind === 'inner' && (
-        <Action
-          needs={writing('namespaces', path, { below: 'some' })}
-          label="Add namespace"
-          effect={`The new namespace gets a copy of ${contentOf(tree)}. A leaf contains resources, and an inner one further namespaces.`}
-          fields={[
-            { label: 'Name', isRequired: true },
-            { label: 'Kind', kind: ['leaf', 'inner'] },
-            MATCH,
-            { label: 'Comment (optional)' },
-          ]}
-          run={async (...[name = '', kind, match, comment = '']) => {
-            const body = { name, kind: kind as NamespaceKind, comment, ...(match && { match }) }
-            return `Created ${(await api().namespaces.create(path, body)).path}.`
-          }}
-        />
-      )}
+      {(tree.kind === 'inner' || (mayChangeKind && !tree.match)) && <Add tree={tree} />}
       {path && <Edit tree={tree} />}
+      {mayChangeKind && <ChangeKind tree={tree} />}
       {path && mayMove && <button onClick={() => askToMove(tree)}>Move</button>}
       {path && (
         <Action
@@ -62,6 +54,52 @@ export function NamespaceActions({ tree }: { readonly tree: Subtree }): ReactNod
   )
 }
 
+function Add({ tree }: { readonly tree: NamespaceTree }): ReactNode {
+  const { path } = tree
+  const effect =
+    tree.kind === 'inner'
+      ? `The new namespace gets a copy of ${contentOf(tree)}.`
+      : `${path} then becomes a branch, so it must be empty.`
+  return (
+    <Action
+      needs={writing('namespaces', path, { below: 'some' })}
+      label="Add namespace"
+      effect={`${effect} ${KINDS} New machines whose hostname matches the pattern of a leaf are placed there.`}
+      fields={[
+        { label: 'Name', isRequired: true },
+        { label: 'Kind', kind: [KIND_WORDS.leaf, KIND_WORDS.inner] },
+        MATCH,
+        { label: 'Comment (optional)' },
+      ]}
+      run={async (...[name = '', word, match, comment = '']) => {
+        const kind = word === KIND_WORDS.leaf ? 'leaf' : 'inner'
+        const body = { name, kind, comment, ...(match && { match }) } as const
+        return `Created ${(await api().namespaces.create(path, body)).path}.`
+      }}
+    />
+  )
+}
+
+function ChangeKind({ tree }: { readonly tree: NamespaceTree }): ReactNode {
+  const { path, match, revision: ifRevision } = tree
+  const kind = tree.kind === 'leaf' ? 'inner' : 'leaf'
+  const word = KIND_WORDS[kind]
+  return (
+    <Action
+      needs={writing('namespaces', path)}
+      label={`Turn into a ${word}`}
+      effect={`This turns ${path} into a ${word}, if it is empty. ${KINDS}`}
+      warning={
+        match ? 'Its hostname pattern is removed, since a branch has no machines.' : undefined
+      }
+      run={async () => {
+        await api().namespaces.change(path, { kind, ifRevision, ...(match && { match: null }) })
+        return `${path} is now a ${word}.`
+      }}
+    />
+  )
+}
+
 function Edit({ tree }: { readonly tree: NamespaceTree }): ReactNode {
   const { path, kind, revision: ifRevision } = tree
   const isLeaf = kind === 'leaf'
@@ -71,7 +109,7 @@ function Edit({ tree }: { readonly tree: NamespaceTree }): ReactNode {
       label="Edit"
       effect={
         isLeaf
-          ? `A new machine registers in ${path} if this RE2 expression matches a part of its hostname. Machines that are already in the tree stay where they are.`
+          ? `A new machine registers in ${path} if this regular expression (RE2) matches a part of its hostname. Machines that are already in the tree stay where they are.`
           : `This changes the comment of ${path}.`
       }
       fields={[

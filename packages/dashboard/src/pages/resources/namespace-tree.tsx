@@ -42,7 +42,7 @@ export function Tree({
   const columns: readonly Column<Branch>[] = [
     { title: 'Namespace', cell: (branch) => <Name branch={branch} toggle={toggle} /> },
     {
-      title: 'Takes hostnames',
+      title: 'Hostname pattern',
       width: '24%',
       look: 'wide',
       cell: ({ namespace }) => <code>{namespace.match}</code>,
@@ -99,7 +99,7 @@ function Name({ branch, toggle }: { readonly branch: Branch; readonly toggle: To
 }
 
 function focusOn(path: string): void {
-  document.querySelector<HTMLElement>(`.branch a[title="${path}"]`)?.focus()
+  document.querySelector<HTMLElement>(`.branch a[title="${CSS.escape(path)}"]`)?.focus()
 }
 
 function Counts({ of }: { readonly of: NamespaceTree }): ReactNode {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { NamespaceTree, Resource, SearchMode } from '@rollcall/protocol'
+import { KIND_WORDS, type NamespaceTree, type Resource, type SearchMode } from '@rollcall/protocol'
 import { Fragment, type ReactNode } from 'react'
 import { readTree, type Subtree } from '../../live/catalog.ts'
 import { useVersion } from '../../live/roll.ts'
@@ -63,7 +63,12 @@ export function NamespacesPage({ ns = '', q, mode = 'contains', ...params }: Par
           <Facts
             of={{
               Comment: tree.comment || undefined,
-              'Takes hostnames': tree.match && <code>{tree.match}</code>,
+              'Hostname pattern': tree.match && (
+                <>
+                  <code>{tree.match}</code>
+                  <small>New machines whose hostname matches are placed here.</small>
+                </>
+              ),
             }}
           />
           <div className="actions">
@@ -190,5 +195,5 @@ function leadOf(tree: Subtree): string {
   const sum = countsOf(tree).reduce((all, [, ofType]) => all + ofType, 0)
   const below =
     tree.kind === 'inner' ? ` in ${count(everyBelow(tree).length - 1, 'namespace')}` : ''
-  return `${tree.path ? 'It' : 'The tree'} contains ${count(sum, 'resource')}${below}.`
+  return `${tree.path ? `This ${KIND_WORDS[tree.kind]} of the tree` : 'The tree'} contains ${count(sum, 'resource')}${below}.`
 }

@@ -76,7 +76,7 @@ function AddForm({
       effect={
         template
           ? 'Namespaces that are created here from now on get a copy.'
-          : `This adds one resource to ${isFixed ? ns : 'a leaf'}.`
+          : `This adds one resource to ${isFixed ? ns : 'the namespace that you choose'}.`
       }
       run={async () => {
         const properties = propertiesOf(draft, fields)
@@ -119,7 +119,7 @@ function Leaf({
         list="leaves"
         spellCheck={false}
         autoCapitalize="none"
-        placeholder={isOptional ? 'by the match rules' : undefined}
+        placeholder={isOptional ? 'by the hostname patterns' : undefined}
         value={value}
         onChange={({ target }) => onChange(target.value)}
       />
@@ -164,7 +164,7 @@ function EditForm({
   return (
     <Form
       label="Edit"
-      effect={`This changes ${name}, if it still has the revision ${ifRevision}.`}
+      effect={`This changes ${name}, unless another client changes it first.`}
       run={async () => {
         const after = propertiesOf(draft, fields, before)
         checkFields(described, after, before)

@@ -130,7 +130,7 @@ function Actions(resource: Placed): ReactNode {
         <Action
           needs={writing('namespaces', ns)}
           label="Move"
-          effect={`This moves ${name} from ${ns} to another leaf. It keeps its id.`}
+          effect={`This moves ${name} from ${ns} to another namespace with resources (a leaf). It keeps its id.`}
           fields={[{ label: 'Namespace', value: ns }]}
           run={async (target) => {
             await api().resources.move(type, { from: ns, to: target, ids: [id] })

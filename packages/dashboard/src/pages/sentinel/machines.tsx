@@ -42,7 +42,7 @@ const COLUMNS: readonly Column<SentinelMachine>[] = [
     ),
   },
   { title: 'Sentinel', look: 'wide', cell: ({ version }) => version },
-  { title: 'Called by', look: 'wide', cell: ({ node }) => node },
+  { title: 'Node that calls it', look: 'wide', cell: ({ node }) => node },
   { title: 'Heartbeat', look: 'end wide', cell: (one) => <Ago at={one.lastHeartbeatAt} /> },
 ]
 

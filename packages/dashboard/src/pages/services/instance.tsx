@@ -5,6 +5,7 @@
  */
 
 import {
+  EVENT_WORDS,
   originalName,
   type Explanation,
   type Instance,
@@ -21,21 +22,23 @@ import {
   ON_LOOPBACK,
   shownStateOf,
   stateOf,
-  total,
+  upCountOf,
+  type ShownInstance,
 } from '../../model/health.ts'
 import { withOriginalNames } from '../../model/names.ts'
 import { Action } from '../../parts/action.tsx'
-import { CheckState } from '../../parts/instance.tsx'
+import { CheckState, Silence } from '../../parts/instance.tsx'
 import { Card, Facts, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { State } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, Command, count, span, words } from '../../parts/text.tsx'
+import { Affected } from '../consumers/affected.tsx'
 
 /** Heartbeats are no changes, so the time of the last one is read at this interval. */
 const RENEWALS_MS = 10_000
 
-const HOW_CHECKED = { called: 'run by the nodes', reported: 'holds until the next report' }
+const HOW_CHECKED = { called: 'run by the nodes', reported: 'valid until the next report' }
 
 const CHECK_COLUMNS: readonly Column<InstanceCheck>[] = [
   {
@@ -68,7 +71,7 @@ export function InstancePage({ env = '', service = '', zone, id = '' }: Params):
   const roll = useRollOf({ env, service })
   const { value, error } = useRead(
     () => api().explain({ env, service, id, ...(zone && { zone }) }),
-    [roll?.revision, useEvery(RENEWALS_MS)],
+    [roll?.revision, roll?.overdue?.count, useEvery(RENEWALS_MS)],
   )
   const instance = value?.instance
   return (
@@ -85,7 +88,7 @@ export function InstancePage({ env = '', service = '', zone, id = '' }: Params):
       actions={
         instance &&
         service !== 'infra.discovery' && (
-          <Actions instance={instance} upCount={total(roll?.groups ?? [], 'up', 'older')} />
+          <Actions instance={instance} upCount={roll ? upCountOf(roll) : 0} />
         )
       }
       aside={
@@ -94,7 +97,7 @@ export function InstancePage({ env = '', service = '', zone, id = '' }: Params):
         </Card>
       }
     >
-      {instance && <Details instance={instance} />}
+      {instance && <Details instance={{ ...instance, overdue: value.overdue }} />}
       {value && value.history.length > 0 && (
         <>
           <h2>History at node {value.node}</h2>
@@ -113,7 +116,7 @@ export function History({ events }: { readonly events: Explanation['history'] })
           <li key={index}>
             <Ago at={at} />
             <div>
-              {words(event)}
+              {EVENT_WORDS[event]}
               <small>{detail}</small>
             </div>
           </li>
@@ -123,7 +126,7 @@ export function History({ events }: { readonly events: Explanation['history'] })
   )
 }
 
-function Details({ instance }: { readonly instance: Instance }): ReactNode {
+function Details({ instance }: { readonly instance: ShownInstance }): ReactNode {
   const { addresses, hostname, version, zone, weight, tags, ttlMs, home, homeZone, metadata } =
     instance
   const { checkStates = [], aliases, registeredBy: by } = instance
@@ -134,7 +137,12 @@ function Details({ instance }: { readonly instance: Instance }): ReactNode {
     <>
       <Facts
         of={{
-          Status: <State state={shownStateOf(instance)} />,
+          Status: (
+            <>
+              <State state={shownStateOf(instance)} />
+              {instance.overdue && <Silence {...instance.overdue} status={instance.status} />}
+            </>
+          ),
           Reason: instance.statusReason,
           Checks: checks.length > 0 ? <code>{checks.join(', ')}</code> : undefined,
           Addresses: (
@@ -162,7 +170,7 @@ function Details({ instance }: { readonly instance: Instance }): ReactNode {
           ),
           Heartbeats: instance.persistent
             ? `none: it is persistent, and kept by ${tracker} until it is cancelled`
-            : `due within ${span(ttlMs)}, tracked by ${tracker}`,
+            : `received by ${tracker}; it expires after ${span(ttlMs)} without one`,
         }}
       />
       {checkStates.length > 0 && (
@@ -197,8 +205,11 @@ function Actions({
   const { statusOverride, weight, persistent } = instance
   const [id, service] = [originalName(instance.id), originalName(instance.service)]
   const needs = writing('services', instance.service, { env: instance.env })
-  const isCounted = stateOf(instance) === 'up'
-  const left = `${service} then has ${count(upCount - Number(isCounted), 'instance')} up.`
+  const rest = upCount - Number(stateOf(instance) === 'up')
+  const left = `${service} then has ${count(rest, 'instance')} up.`
+  const affected = rest === 0 && instance.status === 'up' && (
+    <Affected env={instance.env} service={instance.service} />
+  )
   const override = async (value: 'out_of_service' | null): Promise<string> => {
     const patched = await api().patch(instance, { statusOverride: value })
     return `${id} is now ${words(patched.status)}.`
@@ -218,7 +229,9 @@ function Actions({
           label="Take out of service"
           effect={`Clients stop sending requests to ${id} until you put it back. ${left}`}
           run={() => override('out_of_service')}
-        />
+        >
+          {affected}
+        </Action>
       )}
       <Action
         needs={needs}
@@ -237,7 +250,9 @@ function Actions({
           await api().cancel(instance)
           return `Cancelled ${id}.`
         }}
-      />
+      >
+        {affected}
+      </Action>
     </>
   )
 }

@@ -9,10 +9,12 @@ import type { ReactNode } from 'react'
 import { writing } from '../../live/identity.ts'
 import { api } from '../../live/connection.ts'
 import { now } from '../../live/use-read.ts'
+import { upCountOf } from '../../model/health.ts'
 import { Action } from '../../parts/action.tsx'
 import { Card } from '../../parts/page.tsx'
 import { to, toInstance } from '../../parts/route.ts'
 import { Ago, count, span } from '../../parts/text.tsx'
+import { Affected } from '../consumers/affected.tsx'
 
 const REASONS: Readonly<Record<GoneInstance['reason'], string>> = {
   cancelled: 'was cancelled',
@@ -54,7 +56,7 @@ export function GoneLately({
 }
 
 export function Protection({
-  roll: { env, service, protected: state },
+  roll: { env, service, protected: state, groups },
 }: {
   readonly roll: ServiceRoll
 }): ReactNode {
@@ -65,8 +67,9 @@ export function Protection({
   return (
     <div className="notice">
       <span>
-        <a href={to('service', { env, service })}>{originalName(service)}</a> keeps {held} without
-        heartbeats for up to {left}, since{' '}
+        Protection keeps {held} of{' '}
+        <a href={to('service', { env, service })}>{originalName(service)}</a> listed for up to{' '}
+        {left}, although the heartbeats have stopped:{' '}
         {isIsolated ? 'this node is cut off' : 'so many at once suggest a network failure'}.
       </span>
       {!isIsolated && (
@@ -78,7 +81,9 @@ export function Protection({
             await api().protect(service, 'end', { env })
             return `Ended the protection of ${originalName(service)}.`
           }}
-        />
+        >
+          {upCountOf({ groups }) === 0 && <Affected env={env} service={service} />}
+        </Action>
       )}
     </div>
   )

@@ -4,26 +4,34 @@
  * @module
  */
 
-import { originalName, RESERVED_PREFIX, type Instance } from '@rollcall/protocol'
+import { originalName, RESERVED_PREFIX, type ServiceRoll } from '@rollcall/protocol'
 import type { ReactNode } from 'react'
 import { useRollOf } from '../../live/roll.ts'
 import { api, SERVER } from '../../live/connection.ts'
 import { useRead } from '../../live/use-read.ts'
 import { matcher } from '../../model/filter.ts'
-import { listed, rankOfInstance, textsOfInstance, total } from '../../model/health.ts'
+import {
+  listed,
+  rankOfInstance,
+  textsOfInstance,
+  upCountOf,
+  withOverdue,
+  type ShownInstance,
+} from '../../model/health.ts'
 import { withOriginalNames } from '../../model/names.ts'
 import { byRank } from '../../model/order.ts'
-import { Badges, Status } from '../../parts/instance.tsx'
+import { Badges, overdueText, Status } from '../../parts/instance.tsx'
 import { Card, Filter, Page } from '../../parts/page.tsx'
 import { to, toInstance, type Params } from '../../parts/route.ts'
 import { Squares } from '../../parts/squares.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { Ago, Command, count, number } from '../../parts/text.tsx'
+import { AboutConsumers, BrokenDependencies, Consumers, useUsage } from '../consumers/consumers.tsx'
 import { History } from './instance.tsx'
 import { GoneLately, Protection } from './losses.tsx'
 import { RegisterPersistent } from './persistent.tsx'
 
-const COLUMNS: readonly Column<Instance>[] = [
+const COLUMNS: readonly Column<ShownInstance>[] = [
   {
     title: 'Instance',
     cell: (instance) => (
@@ -51,69 +59,108 @@ const COLUMNS: readonly Column<Instance>[] = [
   },
 ]
 
-export function ServicePage({ env = '', service = '', q = '' }: Params): ReactNode {
+export function ServicePage({ env = '', service = '', q = '', tab }: Params): ReactNode {
+  const showsConsumers = tab === 'consumers'
   const roll = useRollOf({ env, service })
-  const { value, error } = useRead(() => api().service(service, { env }), [roll?.revision])
-  const last = roll?.gone[0]
-  const { value: why } = useRead(
-    async () => last && { id: last.id, ...(await api().explain({ env, service, ...last })) },
-    [last?.at, last?.id],
-  )
-  const rows = value && byRank(value.instances.filter(matcher(q, textsOfInstance)), rankOfInstance)
-  const zones = new Set(value?.instances.map(({ zone }) => zone))
+  const usage = useUsage({ env, service }, showsConsumers)
+  const callers = usage.value?.consumers.total
   return (
     <Page
       title={originalName(service)}
       above={
         <>
-          <a href={to('services', { env })}>Services</a> / {originalName(env)}
+          <a href={to('services', { env })}>Services</a> / env {originalName(env)}
         </>
       }
-      lead={
-        roll &&
-        value && (
-          <>
-            <b>{number(total(roll.groups, 'up', 'older'))}</b> up of{' '}
-            {count(listed(roll.groups), 'instance')} in {count(zones.size, 'zone')}. The last change
-            was <Ago at={roll.changedAt} />.
-          </>
-        )
-      }
+      lead={roll && <Lead roll={roll} />}
       actions={
         <>
-          <Filter label="Filter instances" />
+          <Filter label={showsConsumers ? 'Filter callers' : 'Filter instances'} />
           {!service.startsWith(RESERVED_PREFIX) && (
             <RegisterPersistent env={env} service={service} />
           )}
         </>
       }
       aside={
-        <>
-          {why && (
-            <Card title={`Why is ${originalName(why.id)} not here?`}>
-              <p>{withOriginalNames(why.sentence)}</p>
-              <History events={why.history.slice(-5)} />
-            </Card>
-          )}
-          <UseIt env={env} service={service} isKnown={roll !== undefined} />
-          {roll && last && <GoneLately services={[roll]} limit={100} />}
-        </>
+        showsConsumers ? (
+          <AboutConsumers {...{ env, service, usage }} />
+        ) : (
+          <>
+            {roll && <LastLoss roll={roll} />}
+            <UseIt env={env} service={service} isKnown={roll !== undefined} />
+            {roll?.gone[0] && <GoneLately services={[roll]} limit={100} />}
+          </>
+        )
       }
     >
-      {roll && (
+      {roll && <Protection roll={roll} />}
+      <div className="tabs">
+        <a href={to('service', { env, service })} aria-current={!showsConsumers}>
+          Instances <b>{number(listed(roll?.groups ?? []))}</b>
+        </a>
+        <a href={to('service', { env, service, tab: 'consumers' })} aria-current={showsConsumers}>
+          Consumers {callers !== undefined && <b>{number(callers)}</b>}
+        </a>
+      </div>
+      {showsConsumers ? (
+        <Consumers {...{ usage, roll, q }} />
+      ) : (
         <>
-          <Protection roll={roll} />
-          <Squares roll={roll} />
+          <BrokenDependencies usage={usage} />
+          {roll && <Squares roll={roll} />}
+          <Instances {...{ env, service, q, roll }} />
         </>
       )}
-      <Table
-        label="Instances"
-        rows={{ value: rows, error }}
-        columns={COLUMNS}
-        keyOf={({ zone, id }) => `${zone} ${id}`}
-        empty={q ? 'No instance matches.' : 'No instance is listed.'}
-      />
     </Page>
+  )
+}
+
+function Lead({ roll }: { readonly roll: ServiceRoll }): ReactNode {
+  const zones = new Set(roll.groups.flatMap(({ state, zone }) => (state === 'gone' ? [] : zone)))
+  return (
+    <>
+      <b>{number(upCountOf(roll))}</b> up of {count(listed(roll.groups), 'instance')} in{' '}
+      {count(zones.size, 'zone')}. {roll.overdue && <b>{overdueText(roll.overdue.count)}. </b>}The
+      last change was <Ago at={roll.changedAt} />.
+    </>
+  )
+}
+
+function Instances({
+  env,
+  service,
+  q,
+  roll,
+}: Required<Pick<Params, 'env' | 'service' | 'q'>> & {
+  readonly roll: ServiceRoll | undefined
+}): ReactNode {
+  const { value, error } = useRead(() => api().service(service, { env }), [roll?.revision])
+  const instances = value?.instances.map((instance) => withOverdue(instance, roll))
+  const rows = instances && byRank(instances.filter(matcher(q, textsOfInstance)), rankOfInstance)
+  return (
+    <Table
+      label="Instances"
+      rows={{ value: rows, error }}
+      columns={COLUMNS}
+      keyOf={({ zone, id }) => `${zone} ${id}`}
+      empty={q ? 'No instance matches.' : 'No instance is listed.'}
+    />
+  )
+}
+
+function LastLoss({ roll: { env, service, gone } }: { readonly roll: ServiceRoll }): ReactNode {
+  const last = gone[0]
+  const { value: why } = useRead(
+    async () => last && { id: last.id, ...(await api().explain({ env, service, ...last })) },
+    [last?.at, last?.id],
+  )
+  return (
+    why && (
+      <Card title={`Why is ${originalName(why.id)} not here?`}>
+        <p>{withOriginalNames(why.sentence)}</p>
+        <History events={why.history.slice(-5)} />
+      </Card>
+    )
   )
 }
 

@@ -9,17 +9,20 @@ import type { ReactNode } from 'react'
 import { roll } from '../../live/roll.ts'
 import { matcher } from '../../model/filter.ts'
 import {
-  FAILING,
+  DOUBTS,
+  isFailing,
   listed,
   rankOfService,
   reasonsOf,
   STATE_NAMES,
   textsOfService,
   total,
+  upCountOf,
   warningsOf,
   type ShownState,
 } from '../../model/health.ts'
 import { byRank } from '../../model/order.ts'
+import { overdueText } from '../../parts/instance.tsx'
 import { Card, Choice, Filter, Page } from '../../parts/page.tsx'
 import { to, type Params } from '../../parts/route.ts'
 import { Legend, Squares } from '../../parts/squares.tsx'
@@ -29,6 +32,8 @@ import { GoneLately, Protection } from './losses.tsx'
 import { RegisterPersistent } from './persistent.tsx'
 
 const NOTICES_MAX = 3
+/** As the parameter `state`: services without an instance that is up. */
+const NONE_UP = 'none up'
 
 const COLUMNS: readonly Column<ServiceRoll>[] = [
   {
@@ -45,6 +50,12 @@ const COLUMNS: readonly Column<ServiceRoll>[] = [
     cell: (service) => (
       <>
         <Squares roll={service} />
+        {service.overdue && <small>{overdueText(service.overdue.count)}</small>}
+        {service.lostAt !== undefined && (
+          <small className="reason">
+            lost its last instance <Ago at={service.lostAt} />
+          </small>
+        )}
         {reasonsOf(service).map((reason) => (
           <small key={reason} className="reason">
             <bdi>{reason}</bdi>
@@ -87,7 +98,7 @@ export function ServicesPage({ env = '', zone = '', q = '', state }: Params): Re
   return (
     <Page
       title="Services"
-      lead={<Lead services={services} goneHref={href('gone')} />}
+      lead={<Lead services={services} href={href} />}
       actions={
         <>
           <Filter label="Filter services" />
@@ -117,7 +128,11 @@ export function ServicesPage({ env = '', zone = '', q = '', state }: Params): Re
         .map((service) => (
           <Protection key={service.service} roll={service} />
         ))}
-      <Legend groups={groups} hasWarnings={services.some(({ warnings }) => warnings)} href={href} />
+      <Legend
+        groups={groups}
+        doubts={DOUBTS.filter((doubt) => services.some((one) => hasState(one, doubt)))}
+        href={href}
+      />
       {state && (
         <p>
           Only services with the state “{STATE_NAMES[state as ShownState] ?? state}”.{' '}
@@ -137,38 +152,49 @@ export function ServicesPage({ env = '', zone = '', q = '', state }: Params): Re
 
 function Lead({
   services,
-  goneHref,
+  href,
 }: {
   readonly services: readonly ServiceRoll[]
-  readonly goneHref: string
+  readonly href: (state: string) => string
 }): ReactNode {
   const groups = services.flatMap((service) => service.groups)
   const gone = total(groups, 'gone')
-  const failing = services.filter((service) => total(service.groups, ...FAILING) > 0).length
+  const failing = services.filter(isFailing).length
+  const empty = services.filter((service) => hasState(service, NONE_UP)).length
   const warning = services.filter(({ warnings }) => warnings).length
+  const overdue = services.reduce((sum, service) => sum + (service.overdue?.count ?? 0), 0)
+  const have = (sum: number): string => `${count(sum, 'service')} ${sum === 1 ? 'has' : 'have'}`
   return (
     <>
       <b>{number(total(groups, 'up', 'older'))}</b> of {count(listed(groups), 'instance')} in{' '}
-      {count(services.length, 'service')} are up.{' '}
-      {failing > 0 && (
-        <b>
-          {count(failing, 'service')} {failing === 1 ? 'has' : 'have'} failures.{' '}
-        </b>
-      )}
-      {warning > 0 && `${count(warning, 'service')} ${warning === 1 ? 'has' : 'have'} warnings. `}
-      {gone > 0 && <a href={goneHref}>{number(gone)} left in the last 15 minutes.</a>}
+      {count(services.length, 'service')} are up. {failing > 0 && <b>{have(failing)} failures. </b>}
+      {empty > 0 && <a href={href(NONE_UP)}>{have(empty)} no instance up.</a>}{' '}
+      {overdue > 0 && <a href={href('overdue')}>{overdueText(overdue)}.</a>}{' '}
+      {warning > 0 && `${have(warning)} warnings. `}
+      {gone > 0 && <a href={href('gone')}>{count(gone, 'instance')} left lately.</a>}
     </>
   )
 }
 
-function hasState({ groups, warnings }: ServiceRoll, state: string): boolean {
+function hasState({ groups, warnings, overdue }: ServiceRoll, state: string): boolean {
+  if (state === 'overdue') return overdue !== undefined
+  if (state === NONE_UP) return upCountOf({ groups }) === 0
   return state === 'warning' ? warnings !== undefined : groups.some((one) => one.state === state)
 }
 
-function inZone({ warnings: all = [], ...service }: ServiceRoll, zone: string): ServiceRoll[] {
+function inZone(
+  { warnings: all = [], overdue, ...service }: ServiceRoll,
+  zone: string,
+): ServiceRoll[] {
   const isThere = (item: { readonly zone: string }): boolean => item.zone === zone
   const groups = service.groups.filter(isThere)
   const [gone, warnings] = [service.gone.filter(isThere), all.filter(isThere)]
   if (groups.length === 0) return []
-  return [{ ...service, groups, gone, ...(warnings.length > 0 && { warnings }) }]
+  const late = overdue?.instances.filter(isThere) ?? []
+  const unlisted = overdue ? overdue.count - overdue.instances.length : 0
+  const doubts = {
+    ...(warnings.length > 0 && { warnings }),
+    ...(late.length > 0 && { overdue: { count: late.length + unlisted, instances: late } }),
+  }
+  return [{ ...service, groups, gone, ...doubts }]
 }

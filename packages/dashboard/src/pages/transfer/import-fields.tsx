@@ -178,7 +178,7 @@ export function Options({
   return (
     <>
       {box('update', 'Update', 'resources that exist, and keep their ids')}
-      {mayPlace && box('place', 'Place', 'machines by the match rules of the whole tree')}
+      {mayPlace && box('place', 'Place', 'machines by the hostname patterns of the whole tree')}
       {box(
         'prune',
         'Remove',

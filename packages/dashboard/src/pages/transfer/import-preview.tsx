@@ -14,13 +14,14 @@ import { useEffect, useMemo, useRef, useState, type ReactNode } from 'react'
 import { api } from '../../live/connection.ts'
 import { inWordsOfPage, KINDS, linesOf, type Kind, type Line } from '../../model/import-choices.ts'
 import { outcome } from '../../parts/action.tsx'
+import { useDraft } from '../../parts/drafts.ts'
 import { Failure } from '../../parts/page.tsx'
 import { Table, type Column } from '../../parts/table.tsx'
 import { count, number, some } from '../../parts/text.tsx'
 
 const PHASES: Readonly<Record<ImportProgress['phase'], string>> = {
   reading: 'Reading the resources that exist',
-  placing: 'Applying the match rules',
+  placing: 'Applying the hostname patterns',
   checking: 'Checking the changes',
   writing: 'Writing the changes',
 }
@@ -74,6 +75,8 @@ export function Preview({
   const [error, setError] = useState<Error>()
   const running = useRef<AbortController>(undefined)
   useEffect(() => () => running.current?.abort(), [])
+  const isDone = useRef(false)
+  useDraft(() => !isDone.current)
   const begin = (
     phase: 'reading' | 'writing',
     work: (by: ImportOptions) => Promise<void>,
@@ -93,6 +96,7 @@ export function Preview({
   const apply = (checked: ImportPlan): void =>
     begin('writing', async (work) => {
       await applyImport(api(), checked, work)
+      isDone.current = true
       location.assign(doneHref)
       outcome.set(`Imported: ${sumsOf(checked, ['added', 'changed', 'moved', 'removed'])}.`)
     })
@@ -164,7 +168,7 @@ function Changes({
         )}
       </div>
       {notes.map((note) => (
-        <p key={note} className="soft">
+        <p key={note} className="caution">
           {inWordsOfPage(note)}
         </p>
       ))}

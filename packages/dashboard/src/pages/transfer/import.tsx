@@ -40,7 +40,7 @@ export function ImportPage({ ns = '', type = MACHINE }: Params): ReactNode {
   )
   const [tree, types = []] = value ?? []
   const lead = [
-    !mayImport && 'Your principal may not write here.',
+    !mayImport && 'You may not write here.',
     value && !tree && 'This namespace does not exist.',
     `Reads resources for ${ns || 'the whole tree'} from CSV, TSV, JSON, JSON Lines or YAML. Nothing changes before you have seen the preview.`,
   ].find(Boolean)

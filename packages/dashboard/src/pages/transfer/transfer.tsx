@@ -43,25 +43,28 @@ export function Transfer({
 }
 
 function askToExport(ns: string, types: readonly string[]): void {
-  ask({
-    label: 'Export',
-    effect: `This downloads the resources of one type in ${ns || 'the whole tree'} that you may read.`,
-    fields: [
-      { label: 'Type', kind: types },
-      { label: 'Format', kind: [...FORMATS.keys()] },
-    ],
-    progress: (
-      <label className="progress">
-        Reading the resources
-        <progress />
-      </label>
-    ),
-    async run(type, chosen) {
-      const [format, ending] = FORMATS.get(chosen) ?? ['csv', 'csv']
-      const { exportResources } = await import('./with-inventory.ts')
-      const { file, count: sum } = await exportResources({ type, ns }, format)
-      saveFile(file, `${[type, ...ns.split('/')].filter(Boolean).join('-')}.${ending}`)
-      return `Exported ${count(sum, 'resource')} (${size(file.size)}).`
+  ask(
+    {
+      label: 'Export',
+      effect: `This downloads the resources of one type in ${ns || 'the whole tree'} that you may read.`,
+      fields: [
+        { label: 'Type', kind: types },
+        { label: 'Format', kind: [...FORMATS.keys()] },
+      ],
+      progress: (
+        <label className="progress">
+          Reading the resources
+          <progress />
+        </label>
+      ),
+      async run(type, chosen) {
+        const [format, ending] = FORMATS.get(chosen) ?? ['csv', 'csv']
+        const { exportResources } = await import('./with-inventory.ts')
+        const { file, count: sum } = await exportResources({ type, ns }, format)
+        saveFile(file, `${[type, ...ns.split('/')].filter(Boolean).join('-')}.${ending}`)
+        return `Exported ${count(sum, 'resource')} (${size(file.size)}).`
+      },
     },
-  })
+    { savesNothing: true },
+  )
 }
