@@ -19,6 +19,7 @@ import {
 import { basename, join } from 'node:path'
 import { LIBRARIES, ON_DEMAND } from './bundle-on-demand.mjs'
 import { SEPARATOR, licensesOf } from './licenses.mjs'
+import { manualFiles } from './manual/write-manual.mjs'
 import { ROOT } from './run-step.mjs'
 import { SWAGGER_FILES, SWAGGER_LICENSES, swaggerLicenses } from './swagger-licenses.mjs'
 
@@ -142,7 +143,7 @@ async function bundle() {
   })
   const files = builds.flatMap(({ metafile }) => Object.keys(metafile.inputs))
   const { bundleDashboard } = await import('./bundle-dashboard.mjs')
-  files.push(...(await bundleDashboard(join(OUT, 'ui'), manual())))
+  files.push(...(await bundleDashboard(join(OUT, 'ui'))))
   writeFileSync(LICENSES, [...licensesOf(ROOT, files), swaggerLicenses()].join(SEPARATOR))
 }
 
@@ -199,17 +200,14 @@ function isUpToDate() {
     SWAGGER_LICENSES,
     'scripts/bundle-dashboard.mjs',
     'packages/dashboard/index.html',
-    ...manual(),
+    ...filesIn('scripts/manual', /\.(mjs|json)$/),
+    ...manualFiles(),
     ...readdirSync(join(ROOT, 'packages')).flatMap((name) =>
       filesIn(`packages/${name}/src`, /(?<!\.test)\.(tsx?|css)$/),
     ),
   ]
   const builtMs = statSync(LICENSES).mtimeMs
   return sources.every((path) => statSync(join(ROOT, path)).mtimeMs <= builtMs)
-}
-
-function manual() {
-  return ['README.md', 'CHANGELOG.md', ...filesIn('docs', /\.\w+$/)]
 }
 
 /**

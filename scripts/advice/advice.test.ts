@@ -7,7 +7,13 @@
 import { expect, test } from 'vitest'
 import { COMMAND_TERMS, inCommandTerms } from '../../packages/cli/src/command-terms.ts'
 import { commandFaults, commandsAt, hasOption, looseOptions, ownersIn } from './testing/commands.ts'
-import { deployLines, manualLines, sourceLines, type Line } from './testing/lines.ts'
+import {
+  deployLines,
+  developerLines,
+  manualLines,
+  sourceLines,
+  type Line,
+} from './testing/lines.ts'
 import { pageFaults, settingFaults } from './testing/names.ts'
 
 const [sources, deploy, manual] = [sourceLines(), deployLines(), manualLines()]
@@ -76,6 +82,10 @@ test('each variable, limit, page and anchor exists', () => {
   expect(faultsIn(all, (line) => [...settingFaults(line.text), ...pageFaults(line)])).toEqual([])
 })
 
+test('each page that a comment, a design or the changelog names exists', () => {
+  expect(faultsIn(developerLines(), pageFaults)).toEqual([])
+})
+
 test('no command advises a request of HTTP, or a step that only a node can take', () => {
   const lines = sources.filter(
     ({ file, text }) => REACHES_COMMANDS.test(file) && STEP_OF_PROGRAMS.test(text),
@@ -100,6 +110,8 @@ test.each([
   ['Set ROLLCALL_SERVERS.', 'a node does not know ROLLCALL_SERVERS'],
   ['raise limits.keysMax', 'a node does not know limits.keysMax'],
   ['See docs/operate/backup.md#nowhere.', 'there is no docs/operate/backup.md#nowhere'],
+  ['<a href="manual/docs/backup.html">', 'there is no docs/backup.md'],
+  ['a [subtree](../backup.md)', 'there is no docs/backup.md'],
 ])('finds the fault in: %s', (text, fault) => {
   const line = { file: 'packages/cli/src/check-options.ts', text }
   expect([

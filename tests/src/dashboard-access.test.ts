@@ -165,9 +165,16 @@ test('a browser without shared workers removes a lost member, and /docs leads to
       (await call(new URL((await link.getAttribute('href')) ?? '', tab.url()).href)).status,
     ).toBe(200)
   }
-  await tab.goto(`${server.url}/ui/manual/docs/operate/zones.html`)
+  // These addresses are those of earlier releases.
+  const manual = `${server.url}/ui/manual/docs`
+  await tab.goto(`${manual}/zones.html`, { waitUntil: 'commit' })
   await tab.getByRole('link', { name: 'cluster secret' }).click()
   expect(await tab.locator(':target').innerText()).toBe('Secure a cluster')
+  expect(await tab.locator('nav details[open] summary').innerText()).toBe('Operate')
+  await tab.goto(`${manual}/cluster.html#when-a-majority-is-lost`, {
+    waitUntil: 'commit',
+  })
+  await tab.waitForURL('**/operate/recovery.html#when-a-majority-is-lost')
 })
 
 test('all scripts together have less than 200 KB when compressed', () => {

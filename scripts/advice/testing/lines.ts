@@ -35,10 +35,24 @@ export function manualLines(): readonly Line[] {
   return ['README.md', ...pages].flatMap(linesOf)
 }
 
-/** A line that ends with a backslash includes the next one, as in a shell. */
-export function linesOf(file: string): readonly Line[] {
-  let number = 1
+/** The lines that may name a page, in all that developers read: also comments, tests and designs. */
+export function developerLines(): readonly Line[] {
+  const folders = readdirSync(join(ROOT, 'packages')).map((name) => `packages/${name}/src`)
+  const files = [...folders, 'bench/src', 'tests/src'].flatMap(filesIn)
+  return ['CHANGELOG.md', 'CONTRIBUTING.md', 'bench/README.md', ...files]
+    .filter((file) => /\.(md|tsx?)$/.test(file))
+    .filter((file) => file.endsWith('.md') || /\.(md|html)\b/.test(read(file)))
+    .flatMap(linesOf)
+}
+
+function read(file: string): string {
   return readFileSync(join(ROOT, file), 'utf8')
+}
+
+/** A line that ends with a backslash includes the next one, as in a shell. */
+function linesOf(file: string): readonly Line[] {
+  let number = 1
+  return read(file)
     .split(/(?<!\\)\n/)
     .map((text) => {
       const line = { file, number, text: text.replaceAll('\\\n', ' ') }

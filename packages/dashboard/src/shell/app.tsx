@@ -152,7 +152,7 @@ function Navigation({ current }: { readonly current: PageName | undefined }): Re
           </Fragment>
         ))}
         {entries.at(-1)?.[2] !== 'Registry' && <small>Registry</small>}
-        <a href="manual/README.html">Manual</a>
+        <a href="manual/docs/README.html">Manual</a>
       </nav>
       <div className="health">
         {node && isLive && (

@@ -5,16 +5,16 @@
  */
 
 const MANUAL = [
-  ['HTTP reference', 'reference/http'],
-  ['Errors', 'reference/errors'],
-  ['Services', 'use/services'],
-  ['SDK', 'use/sdk'],
-  ['Keys and leases', 'use/keys'],
-  ['Namespaces', 'use/namespaces'],
-  ['Leaders, locks and worker groups', 'use/coordination'],
-  ['Clusters', 'operate/cluster'],
-  ['Zones', 'operate/zones'],
-  ['Access', 'operate/access'],
+  ['HTTP reference', 'docs/reference/http.html'],
+  ['Errors', 'docs/reference/errors.html'],
+  ['Services', 'docs/use/services.html'],
+  ['SDK', 'docs/use/sdk.html'],
+  ['Keys and leases', 'docs/use/keys.html'],
+  ['Namespaces', 'docs/use/namespaces.html'],
+  ['Leaders, locks and worker groups', 'docs/use/coordination.html'],
+  ['Clusters', 'docs/operate/cluster.html'],
+  ['Zones', 'docs/operate/zones.html'],
+  ['Access', 'docs/operate/access.html'],
 ]
 
 /** Markdown. */
@@ -27,7 +27,7 @@ export const INTRODUCTION = `A registry for services and resources. Register an 
 
 Errors are problem documents (RFC 9457) with a stable \`code\`.
 
-[Dashboard](../ui/) · ${MANUAL.map(([title, page]) => `[${title}](../ui/manual/docs/${page}.html)`).join(' · ')}`
+[Dashboard](../ui/) · ${MANUAL.map(([title, page]) => `[${title}](../ui/manual/${page})`).join(' · ')}`
 
 /** These sections come first. */
 export const FIRST_TAGS = [

@@ -1,0 +1,64 @@
+/**
+ * The manual stays short and complete. `scripts/advice/` checks its links.
+ *
+ * @module
+ */
+
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { ROOT } from '@rollcall/runtime/testing'
+import { expect, test } from 'vitest'
+import { isPlace } from '../advice/testing/names.ts'
+import { anchorsIn, INDEX, partsIn } from './markdown.mjs'
+import { oldPages } from './old-places.mjs'
+import { manualFiles } from './write-manual.mjs'
+
+const read = (file: string) => readFileSync(join(ROOT, file), 'utf8')
+const pages = manualFiles().filter((file) => file.endsWith('.md'))
+
+// A guide that needs more words has an exception to give to `docs/reference/`.
+test.each([
+  ['README.md', 900],
+  ['docs/start/', 2_500],
+  ['docs/use/', 12_500],
+  ['docs/operate/', 10_000],
+])('%s has at most %d words', (start, wordsMax) => {
+  const text = pages.filter((file) => file.startsWith(start)).map(read)
+  const words = text.flatMap((page) => page.split(/\s+/)).filter((word) => /\w/.test(word))
+  expect(words.length).toBeGreaterThan(0)
+  expect(words.length).toBeLessThanOrEqual(wordsMax)
+})
+
+test('the index lists every page', () => {
+  const listed = partsIn(read(INDEX)).flatMap((part) => part.pages.map(({ file }) => file))
+  const expected = pages.filter((file) => /^docs\/(?!adr\/|README)/.test(file))
+  expect(expected.filter((file) => !listed.includes(file))).toEqual([])
+})
+
+test('only the page on upgrading speaks of earlier releases', () => {
+  const { version } = JSON.parse(read('package.json')) as { version: string }
+  const namesRelease = (file: string) =>
+    read(file)
+      .match(/(?<![\w.])0\.\d+\.0(?!\.?\d)/g)
+      ?.some((name) => name !== version && name !== '0.0.0')
+  const guides = pages.filter((file) => /^docs\/(start|use|operate|reference)\//.test(file))
+  expect(guides.filter(namesRelease)).toEqual(['docs/operate/upgrading.md'])
+})
+
+test('each page that has moved leads to places that exist, and hides no page', () => {
+  const old = oldPages()
+  const places = old.flatMap(({ successor, anchors }) => [
+    successor,
+    ...anchors.map(([, place]) => place),
+  ])
+  expect(places).toContain('docs/operate/recovery.md#when-a-majority-is-lost')
+  expect(places.filter((place) => !isPlace(place))).toEqual([])
+  expect(old.filter(({ file }) => existsSync(join(ROOT, file)))).toEqual([])
+})
+
+test('a comment in a block of code is no heading', () => {
+  expect(anchorsIn('# A `--join`\n```sh\n# comment\n```\n## 2. Next?')).toEqual([
+    'a---join',
+    '2-next',
+  ])
+})
