@@ -158,7 +158,6 @@ export { exampleOf, fieldsOf, formOf, formOfPattern, FORMS, type Shape } from '.
 export { isObject, mismatchOf } from './mismatch.ts'
 export {
   KIND_WORDS,
-  NAMESPACE_KINDS,
   Namespace,
   NamespacePatch,
   NamespaceTree,

@@ -10,7 +10,7 @@ import { Type, type Static } from 'typebox'
 import { Revision } from './kv.ts'
 import { NAMESPACE_NAME_PATTERN } from './names.ts'
 
-export const NAMESPACE_KINDS = ['leaf', 'inner'] as const
+const NAMESPACE_KINDS = ['leaf', 'inner'] as const
 export type NamespaceKind = (typeof NAMESPACE_KINDS)[number]
 
 /** The kinds in words for people. */
