@@ -75,60 +75,74 @@ test('a failing service moves up, but no row moves under the pointer', async () 
   await client.cancel(at)
 })
 
-test('on a phone, the menu leads to a failing machine, which is drained and put back', async () => {
-  const hostname = 'db-6'
-  const overrides = async () =>
-    (await client.instancesOn(hostname)).instances
-      .map(({ id, statusOverride }) => `${id} ${statusOverride}`)
-      .sort()
-  await client.register({ service: 'pg', id: 'a' }, registration({ hostname }))
-  await client.register({ service: 'pg', id: 'b' }, registration({ hostname }))
-  await client.register({ service: 'bouncer', id: 'c' }, registration({ hostname, status: 'down' }))
-  await client.patch({ service: 'pg', id: 'b' }, { statusOverride: 'out_of_service' })
-  await client.namespaces.create('', { name: 'backups', kind: 'leaf' })
-  await client.resources.add({ type: 'machine', ns: 'backups' }, { properties: { hostname } })
-  const tab = await open()
-  await tab.setViewportSize({ width: 375, height: 700 })
-  await press(tab, 'Menu')
-  await tab.getByRole('link', { name: 'Machines' }).click()
-  await sees(tab, '12 of 12 machines online')
-  await tab
-    .locator('tr[data-index="0"]', { hasText: 'failing: bouncer' })
-    .getByRole('link')
-    .first()
-    .click()
-  expect(await act(tab, 'Drain all')).toMatch(
-    /No instance is then up in pg.* → Drained 2 instances/,
-  )
-  expect(await overrides()).toEqual(['a out_of_service', 'b out_of_service', 'c out_of_service'])
-  await sees(tab, '3 out of service')
-  expect(await act(tab, 'Undo the drain')).toContain('→ Put back 2 instances')
-  expect(await overrides()).toEqual(['a undefined', 'b out_of_service', 'c undefined'])
-})
+inLongRun(test)(
+  'on a phone, the menu leads to a failing machine, which is drained and put back',
+  async () => {
+    const hostname = 'db-6'
+    const overrides = async () =>
+      (await client.instancesOn(hostname)).instances
+        .map(({ id, statusOverride }) => `${id} ${statusOverride}`)
+        .sort()
+    await client.register({ service: 'pg', id: 'a' }, registration({ hostname }))
+    await client.register({ service: 'pg', id: 'b' }, registration({ hostname }))
+    await client.register(
+      { service: 'bouncer', id: 'c' },
+      registration({ hostname, status: 'down' }),
+    )
+    await client.patch({ service: 'pg', id: 'b' }, { statusOverride: 'out_of_service' })
+    await client.namespaces.create('', { name: 'backups', kind: 'leaf' })
+    await client.resources.add({ type: 'machine', ns: 'backups' }, { properties: { hostname } })
+    const tab = await open()
+    await tab.setViewportSize({ width: 375, height: 700 })
+    await press(tab, 'Menu')
+    await tab.getByRole('link', { name: 'Machines' }).click()
+    await sees(tab, '12 of 12 machines online')
+    await tab
+      .locator('tr[data-index="0"]', { hasText: 'failing: bouncer' })
+      .getByRole('link')
+      .first()
+      .click()
+    expect(await act(tab, 'Drain all')).toMatch(
+      /No instance is then up in pg.* → Drained 2 instances/,
+    )
+    expect(await overrides()).toEqual(['a out_of_service', 'b out_of_service', 'c out_of_service'])
+    await sees(tab, '3 out of service')
+    expect(await act(tab, 'Undo the drain')).toContain('→ Put back 2 instances')
+    expect(await overrides()).toEqual(['a undefined', 'b out_of_service', 'c undefined'])
+  },
+)
 
-test('a form registers a persistent instance, whose failed check is in the list until a cancel', async () => {
-  const target = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
-  onTestFinished(() => void target.close())
-  await once(target, 'listening')
-  const { port } = target.address() as AddressInfo
-  const fields = { Service: 'ledger', Id: 'l-1', Address: `tcp://127.0.0.1:${port}`, Seconds: '1' }
-  const label = 'Add a persistent instance'
-  const tab = await open()
-  expect(await act(tab, label, { ...fields, 'Check (': 'ping' })).toContain(
-    '→ The check "ping" is not known',
-  )
-  await press(tab, 'Cancel')
-  expect(await act(tab, label, fields)).toContain('→ Registered l-1 of ledger')
-  const row = tab.getByRole('row').filter({ hasText: /l-1.*persistent.*only its own machine/ })
-  await row.locator('.square.up').waitFor()
-  expect(await act(tab, label, fields)).toContain('→ ledger already has an instance l-1')
-  await press(tab, 'Cancel')
-  target.close()
-  expect(await row.locator('.reason').innerText()).toContain(String(port))
-  await row.getByRole('link').click()
-  await act(tab, 'Cancel registration')
-  await sees(tab, 'was cancelled at')
-})
+inLongRun(test)(
+  'a form registers a persistent instance, whose failed check is in the list until a cancel',
+  async () => {
+    const target = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
+    onTestFinished(() => void target.close())
+    await once(target, 'listening')
+    const { port } = target.address() as AddressInfo
+    const fields = {
+      Service: 'ledger',
+      Id: 'l-1',
+      Address: `tcp://127.0.0.1:${port}`,
+      Seconds: '1',
+    }
+    const label = 'Add a persistent instance'
+    const tab = await open()
+    expect(await act(tab, label, { ...fields, 'Check (': 'ping' })).toContain(
+      '→ The check "ping" is not known',
+    )
+    await press(tab, 'Cancel')
+    expect(await act(tab, label, fields)).toContain('→ Registered l-1 of ledger')
+    const row = tab.getByRole('row').filter({ hasText: /l-1.*persistent.*only its own machine/ })
+    await row.locator('.square.up').waitFor()
+    expect(await act(tab, label, fields)).toContain('→ ledger already has an instance l-1')
+    await press(tab, 'Cancel')
+    target.close()
+    expect(await row.locator('.reason').innerText()).toContain(String(port))
+    await row.getByRole('link').click()
+    await act(tab, 'Cancel registration')
+    await sees(tab, 'was cancelled at')
+  },
+)
 
 test('filters find the words of keys, leases and namespaces that the node does not search', async () => {
   const tab = await open('keys?q=CHECKOUT')
@@ -140,7 +154,7 @@ test('filters find the words of keys, leases and namespaces that the node does n
   await sees(tab, 'machine in shop/db')
 })
 
-test('a shard is shown at both workers while it moves', async () => {
+inLongRun(test)('a shard is shown at both workers while it moves', async () => {
   const tab = await open('group?name=metric-fetchers')
   const mayStop = new AbortController()
   const work = (name: string) =>
@@ -366,23 +380,26 @@ test('an operator moves a subtree, and finds, edits and deletes a resource in it
   expect((await client.search({ value: 'r9' })).hits).toEqual([])
 })
 
-test('the keyboard opens the tree, and forms change a rule and add a machine that it places', async () => {
-  const tab = await open('namespaces')
-  const oslo = tab.getByRole('link', { name: 'oslo', exact: true })
-  await oslo.press('ArrowLeft')
-  await tab.keyboard.press('ArrowLeft')
-  await oslo.waitFor({ state: 'detached' })
-  await tab.keyboard.press('ArrowRight')
-  await oslo.click()
-  await sees(tab, 'r03')
-  expect(await act(tab, 'Edit', { pattern: '^osl-' })).toContain('→ Saved sites/oslo')
-  await tab.getByRole('link', { name: 'Machines' }).click()
-  const fields = { hostname: 'osl-1', 'Name 1': 'unit', 'Value 1': '07' }
-  expect(await act(tab, 'Add machine', fields)).toMatch(/→ Added .*osl-1.* to sites\/oslo/)
-  expect(await act(tab, 'Add machine', fields)).toContain('already in the tree')
-  const { resources } = await client.resources.list({ type: 'machine', ns: 'sites/oslo' })
-  expect(resources).toMatchObject([{ properties: { hostname: 'osl-1', unit: '07' } }])
-})
+inLongRun(test)(
+  'the keyboard opens the tree, and forms change a rule and add a machine that it places',
+  async () => {
+    const tab = await open('namespaces')
+    const oslo = tab.getByRole('link', { name: 'oslo', exact: true })
+    await oslo.press('ArrowLeft')
+    await tab.keyboard.press('ArrowLeft')
+    await oslo.waitFor({ state: 'detached' })
+    await tab.keyboard.press('ArrowRight')
+    await oslo.click()
+    await sees(tab, 'r03')
+    expect(await act(tab, 'Edit', { pattern: '^osl-' })).toContain('→ Saved sites/oslo')
+    await tab.getByRole('link', { name: 'Machines' }).click()
+    const fields = { hostname: 'osl-1', 'Name 1': 'unit', 'Value 1': '07' }
+    expect(await act(tab, 'Add machine', fields)).toMatch(/→ Added .*osl-1.* to sites\/oslo/)
+    expect(await act(tab, 'Add machine', fields)).toContain('already in the tree')
+    const { resources } = await client.resources.list({ type: 'machine', ns: 'sites/oslo' })
+    expect(resources).toMatchObject([{ properties: { hostname: 'osl-1', unit: '07' } }])
+  },
+)
 
 test('a spreadsheet is imported only after its preview, and exported', async () => {
   const ns = 'sites/cologne'

@@ -10,7 +10,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Instance } from '@rollcall/protocol'
-import { byRun, Child, freePort, ROOT, until } from '@rollcall/runtime/testing'
+import { byRun, inLongRun, Child, freePort, ROOT, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { archiveIn } from './support/archive.ts'
 import { call, callJson, instanceUrl } from './support/http.ts'
@@ -77,7 +77,7 @@ test.each(byRun(['archive'], ['archive', 'git']))(
   },
 )
 
-test('has types for each kind of module resolution, and can be required', async () => {
+inLongRun(test)('has types for each kind of module resolution, and can be required', async () => {
   await using folder = await temporaryFolder()
   const cwd = folder.path
   await install(cwd, await archiveIn(cwd))

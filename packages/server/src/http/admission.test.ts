@@ -1,6 +1,6 @@
 import { silentLog, type LogFields } from '@rollcall/runtime'
 import { Pool, type Dispatcher } from 'undici'
-import { byRun, inLongRun } from '@rollcall/runtime/testing'
+import { inLongRun } from '@rollcall/runtime/testing'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { dial, openWatch, setUpApp, type AppHarness, type AppSetUp } from '../testing/index.ts'
 
@@ -93,21 +93,24 @@ test('requires the token on every route of every protocol', async () => {
   expect(stateOf(t)).toBe(before)
 })
 
-describe.each(Object.entries(FOREIGN_PAGES).slice(byRun(-2, 0)))('%s', (_, headers) => {
-  inLongRun(test)('is rejected on every route of every protocol, with any token', async () => {
-    await using t = await setUpWire({ token: TOKEN, origins: [PAGE] })
-    const before = stateOf(t)
-    for (const answer of await t.send([...t.routes, ...NOWHERE], { ...headers, ...BEARER })) {
-      const { line, status, text } = answer
-      expect([line, status]).toEqual([line, 403])
-      expect(answer.headers['access-control-allow-origin']).toBeUndefined()
-      const words = CONSUL.test(line) ? 'Permission denied' : '"code":"forbidden"'
-      if (line.startsWith('HEAD ')) continue
-      expect(text).toMatch(EUREKA.test(line) ? /page|host/i : words)
-    }
-    expect(stateOf(t)).toBe(before)
-  })
-})
+for (const [page, headers] of Object.entries(FOREIGN_PAGES)) {
+  inLongRun(test)(
+    `${page} is rejected on every route of every protocol, with any token`,
+    async () => {
+      await using t = await setUpWire({ token: TOKEN, origins: [PAGE] })
+      const before = stateOf(t)
+      for (const answer of await t.send([...t.routes, ...NOWHERE], { ...headers, ...BEARER })) {
+        const { line, status, text } = answer
+        expect([line, status]).toEqual([line, 403])
+        expect(answer.headers['access-control-allow-origin']).toBeUndefined()
+        const words = CONSUL.test(line) ? 'Permission denied' : '"code":"forbidden"'
+        if (line.startsWith('HEAD ')) continue
+        expect(text).toMatch(EUREKA.test(line) ? /page|host/i : words)
+      }
+      expect(stateOf(t)).toBe(before)
+    },
+  )
+}
 
 inLongRun(test)('accepts links from other sites to reads, and rejects their forms', async () => {
   await using t = await setUpApp()

@@ -1,5 +1,5 @@
 import { copyFileSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
-import { start, systemClock, type Clock } from '@rollcall/runtime'
+import { systemClock, type Clock } from '@rollcall/runtime'
 import { inLongRun, until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { receive } from '../replication/receive.ts'
@@ -81,7 +81,7 @@ test('a node that is killed before its first snapshot restores its instances', a
 
 test('appends changes after 50 ms, and no renewals, claims or refreshes', async () => {
   const { node, clock, journals, path } = await setUpStarted()
-  await using _ = start(node.warmStart)
+  await using _ = node.started()
   for (const id of ['a', 'b', 'c']) node.plane.renew({ ...web, id })
   await clock.advance(1_000)
   expect(journals()).toEqual([])
@@ -221,7 +221,7 @@ test('a full disk only ends the journal, and the next snapshot begins another on
   const warnings = node.lines.filter((line) => line.startsWith('warn'))
   expect(warnings).toEqual([expect.stringContaining('ENOSPC')])
 
-  await using _ = start(node.warmStart)
+  await using _ = node.started()
   await clock.advance(30_000)
   const isWritten = async () => {
     await clock.advance(0)
@@ -247,7 +247,7 @@ test('a long journal leads to an early snapshot, and has a maximum size', async 
   }
   expect(readFileSync(path(journals()[0])).length).toBeLessThanOrEqual(4_000)
   expect(node.lines.filter((line) => line.startsWith('warn'))).toHaveLength(1)
-  await using _ = start(node.warmStart)
+  await using _ = node.started()
   const isWritten = async () => {
     await clock.advance(1)
     return node.outcomes.length === 1 || undefined

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, rmSync, writeFileSync, readFileSync } from 'node:fs'
-import { start, systemClock, type Clock } from '@rollcall/runtime'
+import { systemClock, type Clock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { POLICY_ID } from '../record/record.ts'
@@ -165,7 +165,7 @@ test('writes 30 s after a change, and not without one', async () => {
     },
   }
   const writer = node({ clock: watched })
-  await using _ = start(writer.warmStart)
+  await using _ = writer.started()
   /** Advances the time, but not during a write to the disk. */
   const pass = async (ms: number) => {
     for (let passed = 0; passed < ms; passed += 250) {
@@ -207,7 +207,7 @@ test('nodes that start together write at different times', async () => {
   const { node, clock, names } = setUp()
   const writer = node({ random: () => 0.5 })
   writer.register('a')
-  await using _ = start(writer.warmStart)
+  await using _ = writer.started()
   await clock.advance(22_490)
   expect(names()).toEqual([])
   await clock.advance(10)
@@ -285,10 +285,10 @@ test('keeps the old file when a stop has no time to write', async () => {
 test('an error of the disk does not stop the node, and the write is repeated', async () => {
   const { node, clock, folder, names } = setUp()
   const writer = node()
-  const { warmStart, outcomes, lines } = writer
+  const { outcomes, lines } = writer
   writer.register('a')
   rmSync(folder, { recursive: true })
-  await using _ = start(warmStart)
+  await using _ = writer.started()
   const seen = (count: number) =>
     until(`${count} writes have ended`, async () => {
       await clock.advance(0)

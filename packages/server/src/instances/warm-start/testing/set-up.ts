@@ -7,7 +7,7 @@
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { seededRandom, type Clock, type Random } from '@rollcall/runtime'
+import { seededRandom, start, type Clock, type Random } from '@rollcall/runtime'
 import { FakeClock } from '@rollcall/runtime/testing'
 import { onTestFinished } from 'vitest'
 import { createHandles } from '../../../telemetry/metrics/handles.ts'
@@ -106,6 +106,13 @@ function newNode(folder: string, fake: FakeClock, options: NodeSetUp) {
     entry: (key: Partial<InstanceKey> = {}) =>
       plane.core.table.find({ env: 'default', service: 'web', zone: 'z1', id: 'a', ...key }),
     load: () => settled(fake, warmStart.load(new AbortController().signal)),
+    /** Runs until it is disposed of. A write that has paused needs the clock to finish. */
+    started(): AsyncDisposable {
+      const running = start(warmStart)
+      return {
+        [Symbol.asyncDispose]: () => settled(fake, Promise.resolve(running[Symbol.asyncDispose]())),
+      }
+    },
     /** Appends the pending changes to the journal, as a running node does every 50 ms. */
     append: () => warmStart.journal.run(AbortSignal.abort()),
     /** Writes the file like a node that stops, if the table has changed. */
