@@ -190,6 +190,7 @@ function ignoreRejection(error: unknown): undefined {
 function progressText(status: RestoreStatus | undefined): string {
   if (!status || status.state === 'idle') return ''
   const { state, progress } = status
-  if (progress === null) return state
-  return `${state} ${(Math.floor(progress * STEPS) * 100) / STEPS} %`
+  const step = state === 'flipping' ? 'activating' : state
+  if (progress === null) return step
+  return `${step} ${(Math.floor(progress * STEPS) * 100) / STEPS} %`
 }
