@@ -329,6 +329,31 @@ tests:
       - eval_time: 30m
         alertname: RollcallCertificateExpiresSoon
 
+  - name: RollcallTokenExpiresSoon fires
+    interval: 1m
+    input_series:
+      - series: rollcall_token_expiry_timestamp_seconds{job="rollcall", instance="n1", principal="pay"}
+        values: '864000x60'
+      - series: rollcall_token_expiry_timestamp_seconds{job="rollcall", instance="n2", principal="pay"}
+        values: '864000x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallTokenExpiresSoon
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rollcall, principal: pay }
+            exp_annotations:
+              summary: A token of pay expires within 14 days, or has expired.
+              description: Replace it, and remove it when "rollcall access tokens" shows no more use.
+
+  - name: RollcallTokenExpiresSoon is quiet
+    interval: 1m
+    input_series:
+      - series: rollcall_token_expiry_timestamp_seconds{job="rollcall", instance="n1", principal="pay"}
+        values: '1296000x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: RollcallTokenExpiresSoon
+
   - name: RollcallCertificateExpires fires
     interval: 1m
     input_series:

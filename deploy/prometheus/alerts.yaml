@@ -123,6 +123,14 @@ groups:
           summary: The certificate of {{ $labels.file }} on {{ $labels.instance }} expires within two days, or has expired.
           description: Replace the file; the node needs no restart.
 
+      - alert: RollcallTokenExpiresSoon
+        expr: min by (job, principal) (rollcall_token_expiry_timestamp_seconds) - time() < 14 * 86400
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: A token of {{ $labels.principal }} expires within 14 days, or has expired.
+          description: Replace it, and remove it when "rollcall access tokens" shows no more use.
+
       - alert: RollcallFileUnusable
         expr: rollcall_file_problems == 1
         for: 2m

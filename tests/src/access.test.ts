@@ -1,9 +1,9 @@
 /** The access file on real nodes. */
 
 import { createHash } from 'node:crypto'
-import { writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Diagnosis } from '@rollcall/protocol'
+import type { Diagnosis, PrincipalList } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
 import { expect, test } from 'vitest'
 import { startServer, type Server } from './support/spawn-server.ts'
@@ -72,4 +72,35 @@ test('a large file is read in another thread, with the same rights and the same 
   await writeFile(file, OPERATORS + many + policies.replace('read', 'look'))
   await until('the node has read it', () => node.stderr.find((one) => one.includes('last good')))
   expect(await risksAt(node)).toContain('access.yaml:204: "may" must be one of')
+})
+
+test('the last use of a token survives kill -9 of all nodes, and the loss of its own node', async () => {
+  await using folder = await temporaryFolder()
+  const file = join(folder.path, 'access.yaml')
+  await writeFile(file, BOTH)
+  const env = { ROLLCALL_CLUSTER_SECRET: 'a-secret-that-is-long-enough' }
+  const args = ['--id', 'a', '--access', file]
+  await using a = await startServer({ env, args })
+  await using b = await startServer({
+    env,
+    args: ['--id', 'b', '--access', file, '--peers', a.http],
+  })
+  const listAt = async (node: Server) =>
+    (await (await get(node, '/principals', 'ops')).json()) as PrincipalList
+  expect(await listAt(b)).toMatchObject({
+    complete: true,
+    nodes: [{ id: 'a' }, { id: 'b' }],
+    principals: [{ name: 'ops' }, { tokens: [{ unusedSince: expect.any(Number) }] }],
+  })
+
+  await (await get(b, '/services/web', 'team')).text()
+  await until('the other node has stored the use', async () => {
+    const stored = await readFile(join(a.data, 'token-uses.ndjson'), 'utf8').catch(() => '')
+    return stored.match(/"node":"b"/g)?.length === 2 || undefined
+  })
+  await Promise.all([a.kill9(), b.kill9()])
+
+  await using again = await startServer({ env, args, data: a.data, http: a.http })
+  const { principals } = await listAt(again)
+  expect(principals[1]?.tokens).toMatchObject([{ lastUse: { node: 'b', address: '127.0.0.1' } }])
 })

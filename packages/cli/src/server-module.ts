@@ -42,7 +42,7 @@ interface RunOptions extends ServerSources {
 
 export interface FilePrincipal {
   readonly name: string
-  readonly tokens: readonly string[]
+  readonly tokens: readonly unknown[]
   readonly certificates: readonly string[]
   readonly networks: readonly string[]
   readonly rights: Rights

@@ -17,6 +17,7 @@ import {
   type MemberList,
   type MemberRemoval,
   type PatchBody,
+  type PrincipalList,
   type ProtectionAction,
   type ProtectionAnswer,
   type RegisterBody,
@@ -47,6 +48,7 @@ import { defined, filterQuery, type Filters, type InstanceAt, type Where } from 
 import { pathTo } from './http/routes.ts'
 import { OVERVIEW, type OverviewEvent } from './services/overview.ts'
 import { follow, type WatchOptions } from './http/reconnecting.ts'
+import { readPrincipals } from './principals.ts'
 import { ResourceTypes } from './resources/resource-types.ts'
 import { Resources } from './resources/resources.ts'
 import { everyHit, search, type SearchQuery } from './resources/search.ts'
@@ -280,6 +282,11 @@ export class CommonClient implements AsyncDisposable {
   /** Reads the principal of this client, and its rules. */
   async whoami(): Promise<Identity> {
     return (await this.#calls.send('GET /whoami', {})).body
+  }
+
+  /** Reads all principals of the access file, with the last use of each token in the cluster. */
+  principals(): Promise<PrincipalList> {
+    return readPrincipals(this.#calls)
   }
 
   /** Reads the state of the cluster, as the node that answers sees it. */

@@ -12,6 +12,7 @@ export type {
   HeldKey,
   Holder,
   Identity,
+  PrincipalList,
   Instance,
   InstanceCheck,
   InstanceStatus,

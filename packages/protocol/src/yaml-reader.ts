@@ -96,6 +96,10 @@ export class YamlReader {
     return Object.fromEntries(pairs) as Record<Key, Item>
   }
 
+  isMap({ node }: Item): boolean {
+    return isMap(node)
+  }
+
   /** A single value counts as a list of one. */
   list(item: Item): readonly Item[] {
     if (isSeq(item.node)) return item.node.items.map((node) => this.#item(node, item.offset))

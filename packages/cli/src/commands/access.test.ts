@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { systemClock } from '@rollcall/runtime'
 import * as server from '@rollcall/server'
 import { afterAll, expect, test } from 'vitest'
 import { openRegistry } from '../testing/registry.ts'
@@ -98,4 +99,53 @@ test.each([
   writeFileSync(file, TEAM)
   const { code, text, err } = await access('explain', file, ...line.split(' '))
   expect([code, text + err.join('')]).toEqual([expected, expect.stringContaining(part)])
+})
+
+test('a token gets a name and a date, and is listed with its last use', async () => {
+  const make = async (...words: string[]) =>
+    JSON.parse((await access('token', ...words, '--json')).text) as Record<string, string>
+  const ci = await make('pay', '--policy', 'reader', '--name', 'ci', '--expires', '2130-06-30')
+  const ops = await make('ops', '--policy', 'operator')
+  // More than one page.
+  const idle = Array.from(
+    { length: 120 },
+    (_, at) => `p${at}: { tokens: '${server.hashToken(`${at}`)}' }`,
+  )
+  const entries = [ci['entry'], ops['entry'], ...idle]
+  await using registry = await openRegistry({
+    nodes: 3,
+    access: `principals:\n  ${entries.join('\n  ')}`,
+  })
+  const list = (token = ops['token'], ...words: string[]) =>
+    registry.run(['access', 'tokens', '--token', `${token}`, ...words])
+  const before = await list()
+  expect(before.out).toHaveLength(123)
+  expect(before.out.at(-1)).toMatch(/^pay +ci +\w{6} +2130-06-30 +unknown/)
+  expect(before.err.join()).toContain('The node n3 is not reachable. Its uses may be missing.')
+
+  for (const id of ['n2', 'n3']) registry.t.cluster.removeMember(id)
+  expect((await list()).text).toMatch(/2130-06-30 +not since 2023-/)
+  expect((await list(ci['token'])).err.join()).toContain('area: operator')
+  registry.t.clock.bendWall(Date.parse('2130-06-30') - registry.t.clock.wallMs())
+  expect((await list(ci['token'])).err.join()).toContain('The token "ci" of "pay" expired')
+  expect(await list(ops['token'], '--principal', 'pay')).toMatchObject({
+    code: 0,
+    err: [],
+    out: [
+      expect.stringMatching(/LAST REFUSAL$/),
+      expect.stringMatching(/\(expired\) +2023-\S+ +127.0.0.1 +n1 +2130-06-30T\S+ from 127.0.0.1$/),
+    ],
+  })
+  const { text } = await list(ops['token'], '--json')
+  expect(text).not.toContain(ci['hash']?.slice(7, 14))
+  expect((await list(ops['token'], '--principal', 'pey')).code).toBe(2)
+})
+
+test('--expires takes a duration, and refuses the past', async () => {
+  const { err } = await access('token', 'pay', '--expires', '90d')
+  const date = /expires: (\S+) /.exec(err.join())?.[1] ?? ''
+  expect((Date.parse(date) - systemClock.wallMs()) / 86_400_000).toBeCloseTo(90, 1)
+  for (const wrong of ['90', '2020-01-01', '2130-02-30', '999999999999d']) {
+    expect(await access('token', 'pay', '--expires', wrong)).toMatchObject({ code: 2, out: [] })
+  }
 })

@@ -1,11 +1,18 @@
 /**
- * `rollcall access`: makes tokens, and checks and explains an access file. It needs no node.
+ * `rollcall access`: makes and lists tokens, and checks and explains an access file.
  *
  * @module
  */
 
 import type { Command } from 'commander'
-import { invalidArgument, isName } from '@rollcall/protocol'
+import {
+  durationMsOf,
+  invalidArgument,
+  isName,
+  tokenDateMsOf,
+  tokenDateText,
+} from '@rollcall/protocol'
+import { systemClock } from '@rollcall/runtime'
 import { hintsOf } from '../access-hints.ts'
 import { printerOf, wantsJson } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
@@ -13,13 +20,19 @@ import { EXIT, isRegistryError } from '../errors.ts'
 import { jsonLine } from '../output.ts'
 import { newClusterSecret, newToken } from '../set-up/secrets.ts'
 import { addAccessExplain } from './access-explain.ts'
+import { addAccessTokens } from './access-tokens.ts'
 
 interface Flags {
   readonly json?: true
   readonly policy?: string
+  readonly name?: string
+  readonly expires?: string
 }
 
 const WITHOUT_TOKENS = ['root', 'node', 'anonymous']
+
+/** The year of a date has four digits. */
+const DATE_MAX_MS = Date.UTC(10_000, 0)
 
 const TOKEN_HELP = `
 Standard output has only the token, and standard error has the entry. The file gets the hash of the
@@ -31,8 +44,9 @@ Exits with 1 if a node would reject the file. Hints do not change the exit code.
 export function addAccess(program: Command, context: CommandContext): void {
   const access = program
     .command('access')
-    .description('make tokens, and check and explain an access file, without a node')
+    .description('make and list tokens, and check and explain an access file')
   addToken(access, context)
+  addAccessTokens(access, context)
   addSecret(access, context)
   addCheck(access, context)
   addAccessExplain(access, context)
@@ -44,6 +58,11 @@ function addToken(access: Command, context: CommandContext): void {
     .description('make a random token, and print it with its entry for the access file')
     .argument('<principal>', 'who gets the token, such as a team')
     .option('--policy <NAME,…>', 'the policies in the entry; default: one named like the principal')
+    .option('--name <NAME>', 'the name of the token in the audit log and in lists')
+    .option(
+      '--expires <WHEN>',
+      'a day (00:00 UTC), a time with its zone, or a duration such as 90d',
+    )
     .option('--json', 'print JSON (env: ROLLCALL_JSON)')
     .addHelpText('after', TOKEN_HELP)
     .action(async (principal: string, flags: Flags) => {
@@ -55,12 +74,36 @@ function addToken(access: Command, context: CommandContext): void {
       const [name, ...listed] = [principal, ...policies].map(yamlName)
       const token = newToken()
       const hash = (await context.loadServer()).hashToken(token)
-      const entry = `${name}: { tokens: ['${hash}'], policies: [${listed.join(', ')}] }`
+      const entry = `${name}: { tokens: [${itemOf(hash, flags)}], policies: [${listed.join(', ')}] }`
       if (flags.json ?? wantsJson(env)) return io.out(jsonLine({ principal, token, hash, entry }))
       io.out(token)
-      io.err('Add this line below "principals:" in the access file, or the hash to its entry:')
+      const part = (flags.name ?? flags.expires) === undefined ? 'the hash' : 'its token'
+      io.err(`Add this line below "principals:" in the access file, or ${part} to its entry:`)
       io.err(`  ${entry}`)
     })
+}
+
+/** Returns the token as an item of `tokens`. */
+function itemOf(hash: string, { name, expires }: Flags): string {
+  const details = [
+    ...(name === undefined ? [] : [`name: ${yamlName(name)}`]),
+    ...(expires === undefined ? [] : [`expires: ${dateOf(expires)}`]),
+  ]
+  return details.length === 0 ? `'${hash}'` : `{ hash: '${hash}', ${details.join(', ')} }`
+}
+
+function dateOf(text: string): string {
+  const nowMs = systemClock.wallMs()
+  // A number alone would be milliseconds, which nobody means here.
+  const inMs = /\D$/.test(text) ? durationMsOf(text) : undefined
+  const atMs = inMs === undefined ? tokenDateMsOf(text) : nowMs + inMs
+  if (atMs === undefined || atMs >= DATE_MAX_MS) {
+    throw invalidArgument(
+      `--expires must be a day such as 2027-06-30, a time such as 2027-06-30T18:00:00Z, or a duration such as 90d, not "${text}".`,
+    )
+  }
+  if (atMs <= nowMs) throw invalidArgument(`--expires must be in the future, not "${text}".`)
+  return tokenDateText(atMs)
 }
 
 function addSecret(access: Command, context: CommandContext): void {

@@ -182,6 +182,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   whoami: ['rollcall whoami'],
   'access token': [
     'rollcall access token payments',
+    'rollcall access token payments --name ci --expires 90d',
     'rollcall access token web-1 --policy agent > web-1.token',
   ],
   'cert renew': [
@@ -191,6 +192,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'cert issue': ['rollcall cert issue payments.example.org cluster'],
   'cert authority add': ['rollcall cert authority add cluster'],
   'cert authority retire': ['rollcall cert authority retire cluster'],
+  'access tokens': ['rollcall access tokens', 'rollcall access tokens --principal payments'],
   'access secret': ['rollcall access secret'],
   'access check': ['rollcall access check access.yaml'],
   'access explain': [

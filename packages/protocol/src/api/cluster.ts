@@ -5,7 +5,9 @@ import { MemberList, MemberRemoval, NewLeader } from '../cluster.ts'
 import { Diagnosis } from '../diagnosis.ts'
 import { Name } from '../instance.ts'
 import { LIMITS } from '../limits.ts'
+import { PrincipalPage } from '../principals.ts'
 import { Identity } from '../whoami.ts'
+import { PAGING } from './parameters.ts'
 import type { Routes } from './route.ts'
 
 const closed = { additionalProperties: false } as const
@@ -29,6 +31,15 @@ export const CLUSTER_ROUTES = {
       'A wrong token, or an anonymous caller without any rights, gets 401 with its address in `details`.',
     needs: 'nothing',
     answers: { 200: Identity },
+  },
+  'GET /principals': {
+    id: 'listPrincipals',
+    summary: 'The principals of the access file, with the last use of each token',
+    description:
+      'The node asks all nodes for the [last uses](access.md#the-last-use-of-a-token). A page ends early if its principals have many rules or tokens.',
+    needs: 'read operator',
+    query: PAGING,
+    answers: { 200: PrincipalPage },
   },
   'GET /doctor': {
     id: 'diagnose',

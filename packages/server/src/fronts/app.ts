@@ -115,6 +115,7 @@ export interface AppOptions {
   readonly admitBrowser: AdmitBrowser
   readonly authorize: Authorize
   readonly accessFile?: AdmissionOptions['accessFile']
+  readonly tokenUses?: AdmissionOptions['tokenUses']
   readonly audit?: AdmissionOptions['audit']
   readonly readiness: Readiness
   readonly waiters: Waiters

@@ -19,13 +19,12 @@ import {
 } from '../security/index.ts'
 import { auditRefusal } from './audit-refusal.ts'
 import { credentialsOf } from './credentials.ts'
-import { OpenRequests } from './open-requests.ts'
+import { OpenRequests, type OpenRequestsOptions } from './open-requests.ts'
 import { isNode } from './node-connections.ts'
 import { logRefusal } from './refusal-log.ts'
 
-export interface AdmissionOptions {
+export interface AdmissionOptions extends OpenRequestsOptions {
   readonly admitBrowser: AdmitBrowser
-  readonly authorize: Authorize
   /** Reports when `authorize` may have other answers. */
   readonly accessFile?: { onChange(listener: () => void): void } | undefined
   readonly audit?: Audit | undefined
@@ -44,7 +43,7 @@ export type Admit = (request: FastifyRequest, reply: FastifyReply) => Caller | u
 /** Creates the check, which must run before everything else that handles a request. */
 export function createAdmission(options: AdmissionOptions): Admit {
   const { admitBrowser, authorize, accessFile, audit, log, refuse } = options
-  const open = new OpenRequests(authorize)
+  const open = new OpenRequests(options)
   accessFile?.onChange(() => {
     open.review()
   })
@@ -83,7 +82,16 @@ function senderOf(request: FastifyRequest, authorize: Authorize): Caller {
   } catch (error) {
     if (!(error instanceof RegistryError)) throw error
     const by = credentials.authorizationHeader === undefined ? 'nothing' : 'token'
-    return { ...CALLERS.anonymous, by, address: error.details['address'] as string | undefined }
+    // An expired token still names its principal.
+    const { address, principal, token } = error.details as Partial<Record<string, string>>
+    const { anonymous } = CALLERS
+    return {
+      ...anonymous,
+      principal: principal ?? anonymous.principal,
+      by,
+      address,
+      tokenName: token,
+    }
   }
 }
 

@@ -216,3 +216,30 @@ test('logs a handshake that has failed', async () => {
   await soon('it is logged', () => t.lines.length === 2)
   expect(t.lines[1]).toMatch(/must trust the authority.*"from":"127.0.0.1"/)
 })
+
+test('a connection ends with its certificate, and its session is not resumed', async () => {
+  await using t = await setUp()
+  const notAfter = new Date('2100-01-01')
+  const certificate = await clients.client('old', { notAfter })
+  const [first, other] = [t.open(certificate), t.open(pay)]
+  const session = await sessionOf(first)
+  expect([await statusOf(first), await statusOf(other)]).toEqual(['200', '200'])
+
+  t.clock.bendWall(notAfter.getTime() - t.clock.wallMs())
+  await t.clock.advance(1_000)
+
+  expect([await statusOf(first, READ), await statusOf(other)]).toEqual(['closed', '200'])
+  const renewed = t.open({ ...pay, session })
+  expect([await statusOf(renewed), renewed.isSessionReused()]).toEqual(['200', false])
+})
+
+test('a session does not outlive its certificate, also without an open connection', async () => {
+  await using t = await setUp()
+  const notAfter = new Date('2100-01-01')
+  const first = t.open(await clients.client('old', { notAfter }))
+  const session = await sessionOf(first)
+  first.destroy()
+  t.clock.bendWall(notAfter.getTime() - t.clock.wallMs())
+  expect(await statusOf(t.open({ session }))).toBe('closed')
+  expect(await statusOf(t.open({ session }))).toBe('401')
+})

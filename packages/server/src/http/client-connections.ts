@@ -4,10 +4,12 @@
  * @module
  */
 
+import { randomBytes } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { createServer, type Server, type TLSSocket } from 'node:tls'
 import type { Logger } from '@rollcall/runtime'
-import { isIssuedBy, namesOf, type TlsFiles } from '../security/index.ts'
+import { endOfChain, isIssuedBy, namesOf, type TlsFiles } from '../security/index.ts'
+import { Expiries, type ExpiryClock } from './expiries.ts'
 
 /** How a node with `--tls-cert` serves its clients. */
 export interface ClientTls {
@@ -18,11 +20,14 @@ export interface ClientTls {
 export interface ClientConnectionsOptions {
   readonly files: ClientTls['files']
   readonly handshakeWithinMs: number
+  readonly clock: ExpiryClock
   readonly log: Logger
 }
 
 const DISTRUST =
   'a client must trust the authority of --tls-cert and use one of its names, and a node must run release 0.3.0 or later'
+
+const TICKET_KEYS_BYTES = 48
 
 const namesBySocket = new WeakMap<Socket, readonly string[]>()
 
@@ -41,6 +46,7 @@ export class ClientConnections {
   readonly #serve: (socket: Socket) => void
   /** The connections with a verified certificate. */
   readonly #certified = new Set<TLSSocket>()
+  readonly #expiries: Expiries
   #server: Server
 
   /** Passes each connection to `serve` after its handshake. */
@@ -48,6 +54,7 @@ export class ClientConnections {
     const { files } = options
     this.#options = options
     this.#serve = serve
+    this.#expiries = new Expiries(options.clock)
     let used = files.current
     this.#server = this.#createServer(used)
     files.onChange(() => {
@@ -86,11 +93,25 @@ export class ClientConnections {
     const names = socket.authorized ? namesOf(socket.getPeerCertificate()) : []
     // The files may have changed during the handshake.
     if (names.length > 0 && this.#isTrusted(socket, files)) {
+      const nowMs = this.#options.clock.wallMs()
+      const endMs = endOfChain(socket.getPeerCertificate(true), nowMs)
+      // Nothing checks the dates when a session is resumed.
+      if (endMs <= nowMs) return this.#expire(socket)
       namesBySocket.set(socket, names)
       this.#certified.add(socket)
-      socket.once('close', () => this.#certified.delete(socket))
+      const cancel = this.#expiries.add(endMs, () => this.#expire(socket))
+      socket.once('close', () => {
+        cancel()
+        this.#certified.delete(socket)
+      })
     }
     this.#serve(socket)
+  }
+
+  /** New keys end all sessions, so the client has to show its current certificate. */
+  #expire(socket: TLSSocket): void {
+    this.#server.setTicketKeys(randomBytes(TICKET_KEYS_BYTES))
+    socket.destroy()
   }
 
   /** Whether a certificate that was verified with the files `earlier` still has its authority. */

@@ -5,6 +5,7 @@
  */
 
 import type { FastifyReply } from 'fastify'
+import { whenExpired } from './expiries.ts'
 import { waitOnPurpose } from './request-order.ts'
 
 /** How often a stream sends a `ping`, so that the client detects a dead connection. */
@@ -45,4 +46,6 @@ export function openEventStream(
     ...headers,
   })
   reply.raw.socket?.setNoDelay(true)
+  // Without `bye`, since the client may return to this node. Events after the end fail, and are dropped.
+  whenExpired(reply.raw, () => reply.raw.on('error', () => {}).end())
 }

@@ -1,13 +1,14 @@
 /**
- * Ends the watches, long polls and transfers of callers whose identity or rights have changed.
- * Their clients connect again, and get what the new rights allow.
+ * Ends the watches and long polls of callers whose token expires, and all requests of those whose
+ * identity or rights have changed. Their clients connect again, and get what they may have now.
  *
  * @module
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { RegistryError } from '@rollcall/protocol'
-import type { Authorize, Caller, Credentials } from '../security/index.ts'
+import type { Authorize, Caller, Credentials, TokenUses } from '../security/index.ts'
+import { expire, Expiries, type ExpiryClock } from './expiries.ts'
 import { whenGone } from './when-gone.ts'
 
 export interface OpenRequest {
@@ -17,29 +18,61 @@ export interface OpenRequest {
   readonly caller: Caller
 }
 
-export class OpenRequests {
-  readonly #authorize: Authorize
-  readonly #open = new Set<OpenRequest>()
+export interface OpenRequestsOptions {
+  readonly authorize: Authorize
+  readonly tokenUses?: TokenUses | undefined
+  readonly clock: ExpiryClock
+}
 
-  constructor(authorize: Authorize) {
-    this.#authorize = authorize
+export class OpenRequests {
+  readonly #options: OpenRequestsOptions
+  readonly #expiries: Expiries
+  /** Each has the function that cancels its expiry, if it has one. */
+  readonly #open = new Map<OpenRequest, (() => void) | undefined>()
+
+  constructor(options: OpenRequestsOptions) {
+    this.#options = options
+    this.#expiries = new Expiries(options.clock)
   }
 
   add(open: OpenRequest): void {
-    this.#open.add(open)
-    whenGone(open.request, open.response, () => this.#open.delete(open))
+    const { request, response, caller } = open
+    // It would never report its end.
+    if (request.socket.destroyed) return
+    const { tokenHash, address } = caller
+    const release =
+      tokenHash === undefined ? undefined : this.#options.tokenUses?.hold(tokenHash, address)
+    this.#endAt(open, caller.endsAtMs)
+    whenGone(request, response, () => {
+      release?.()
+      this.#open.get(open)?.()
+      this.#open.delete(open)
+    })
   }
 
   review(): void {
-    for (const open of this.#open) if (!this.#isUnchanged(open)) open.request.socket.destroy()
+    for (const open of this.#open.keys()) {
+      const now = this.#callerOf(open.credentials)
+      const { principal, rights } = open.caller
+      const isUnchanged = now?.principal === principal && now.rights.digest === rights.digest
+      // The token may have another date.
+      if (isUnchanged) this.#endAt(open, now.endsAtMs)
+      else open.request.socket.destroy()
+    }
   }
 
-  #isUnchanged({ credentials, caller }: OpenRequest): boolean {
+  #endAt(open: OpenRequest, atMs: number | undefined): void {
+    this.#open.get(open)?.()
+    const cancel =
+      atMs === undefined ? undefined : this.#expiries.add(atMs, () => expire(open.response))
+    this.#open.set(open, cancel)
+  }
+
+  #callerOf(credentials: Credentials): Caller | undefined {
     try {
-      const { principal, rights } = this.#authorize(credentials)
-      return principal === caller.principal && rights.digest === caller.rights.digest
+      return this.#options.authorize(credentials)
     } catch (error) {
-      if (error instanceof RegistryError) return false
+      if (error instanceof RegistryError) return undefined
       throw error
     }
   }

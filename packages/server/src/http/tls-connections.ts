@@ -16,7 +16,7 @@ export interface TlsConnectionsOptions extends Omit<NodeConnectionsOptions, 'han
   readonly tls?: ClientTls | undefined
   /** The limit for the whole handshake. Default: 15 s. */
   readonly handshakeWithinMs?: number
-  readonly clock: Pick<Clock, 'after'>
+  readonly clock: Pick<Clock, 'after' | 'wallMs'>
 }
 
 /** These get each connection after its handshake. */
@@ -45,7 +45,8 @@ export class TlsConnections {
     this.#clock = clock
     this.#withinMs = handshakeWithinMs
     this.#nodes = new NodeConnections({ ...options, handshakeWithinMs }, serve.node)
-    this.#clients = tls && new ClientConnections({ ...tls, handshakeWithinMs, log }, serve.client)
+    this.#clients =
+      tls && new ClientConnections({ ...tls, handshakeWithinMs, clock, log }, serve.client)
   }
 
   /** Takes over a paused connection that starts with TLS. */

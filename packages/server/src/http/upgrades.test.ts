@@ -97,6 +97,7 @@ async function setUp(node: string, { secret = SECRET, isSecure = false }: SetUp 
         usesMax: 0,
         clock,
       }),
+      principals: { list: () => expect.unreachable() },
       overdue: { of: () => expect.unreachable(), all: () => expect.unreachable() },
       persistent: {
         register: () => expect.unreachable(),

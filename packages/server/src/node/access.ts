@@ -51,7 +51,8 @@ export async function openAccessFile(
 export function admissionOf(
   config: Config,
   file: AccessFile | undefined,
-): Pick<AppOptions, 'admitBrowser' | 'authorize' | 'accessFile'> {
+  { clock, uses }: Pick<AppOptions, 'clock'> & { readonly uses: AppOptions['tokenUses'] },
+): Pick<AppOptions, 'admitBrowser' | 'authorize' | 'accessFile' | 'tokenUses'> {
   const { http, advertise, origins, token, trustedProxies } = config
   return {
     admitBrowser: createBrowserRule({
@@ -60,7 +61,8 @@ export function admissionOf(
       // With a file, a page could use the network or the certificate of its visitor.
       hasToken: token !== undefined && !file,
     }),
-    authorize: createAuthorize(token, { file, trustedProxies }),
+    authorize: createAuthorize(token, { file, trustedProxies, clock, uses }),
+    tokenUses: uses,
     accessFile: file,
   }
 }

@@ -65,6 +65,7 @@ export interface Bridges {
   readonly locations: Locations
   readonly consumers: Consumers
   readonly overdue: OverdueHeartbeats
+  readonly shares: NodeShares
   readonly all: Actor
 }
 
@@ -113,6 +114,7 @@ export function createBridges(options: BridgesOptions): Bridges {
     overdue: new OverdueHeartbeats({ ...parts, shares }),
     localIds,
     consulNodes,
+    shares,
     all: together(...actors),
   }
 }

@@ -95,7 +95,10 @@ export async function findOwn(options: DoctorOptions): Promise<Findings> {
   return {
     files: fileRisks(config.limits, openFilesMax()),
     disk: diskRisks(disk),
-    access: [...accessRisks(config), ...(await accessFileRisks(config.access, options.access))],
+    access: [
+      ...accessRisks(config),
+      ...(await accessFileRisks(config.access, options.access, clock.wallMs())),
+    ],
     tls: plainTextRisks(config),
     address: addressRisks(config),
     ...((certificates.length > 0 || tls) && {

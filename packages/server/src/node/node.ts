@@ -151,20 +151,20 @@ export class RegistryNode implements Actor {
     const trafficPlans = new TrafficPlans()
     const planes = { instances, catalog: catalog.catalog }
     const bridges = this.#createBridges({ ...planes, metrics }, cluster)
-    const shared = { ...planes, members, clock, log, metrics }
+    const shared = { ...planes, ...bridges, cluster: cluster.view, members, clock, log, metrics }
     const records = await openSafekeeping({ ...checking, ...shared })
     await using recording = start(records)
     const app = await this.#createApp({
       ...planes,
       ...bridges,
-      audit: records.audit,
+      ...records.forApp,
       metrics,
       trafficPlans,
       sentinelMachines: bridges.calls.machines,
       cluster: cluster.view,
       catalogMembers: members && catalogMembersOf(members, this.#options.clock),
       peers: [...cluster.acceptors, ...(members ? [members.acceptor] : [])],
-      diagnose: openDoctor(checking, { ...shared, ...bridges, cluster: cluster.view, records }),
+      diagnose: openDoctor(checking, { ...shared, records }),
     })
     await using _port = atEnd(() => {
       // Browsers may wait for a node that stops before it was ready.
@@ -331,7 +331,7 @@ export class RegistryNode implements Actor {
   /** DNS has the same operations, and closes with the server. */
   async #createApp(
     parts: Omit<Planes, 'health' | 'metrics'> &
-      Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers'>,
+      Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers' | 'tokenUses'>,
   ) {
     const { instances, metrics, trafficPlans, peers = [] } = parts
     const { config, clock, log } = this.#options
@@ -344,7 +344,7 @@ export class RegistryNode implements Actor {
     const app = await createApp({
       node: config.id,
       version: serverVersion(),
-      ...admissionOf(config, this.#access),
+      ...admissionOf(config, this.#access, { clock, uses: parts.tokenUses }),
       tls: this.#tls && { files: this.#tls, allowsPlain: config.tlsAllowPlain },
       audit: parts.audit,
       readiness: this.#readiness,

@@ -1,5 +1,5 @@
 /**
- * The records that a node keeps for its operators: the audit log, and scheduled backups.
+ * The records that a node keeps for its operators: the audit log, the uses of tokens, and backups.
  *
  * @module
  */
@@ -16,8 +16,9 @@ import { auditRisks, eventOf, openAuditLog, type AuditParts } from './audit/inde
 import { BackupFolder } from './backups/backup-folder.ts'
 import { ScheduledBackups } from './backups/scheduled-backups.ts'
 import type { Probe } from './checks/findings.ts'
+import { openTokens, type TokenParts, type Tokens } from './tokens.ts'
 
-export interface SafekeepingParts extends AuditParts {
+export interface SafekeepingParts extends AuditParts, Pick<TokenParts, 'shares' | 'cluster'> {
   readonly config: Config
   readonly metrics: NodeMetrics
   readonly catalog: Catalog
@@ -27,7 +28,8 @@ export interface SafekeepingParts extends AuditParts {
 
 /** Stop it after the port has closed, so that the last requests are in the audit log. */
 export interface Safekeeping extends Actor {
-  readonly audit: Audit
+  /** What the server of the node needs. */
+  readonly forApp: Omit<Tokens, 'actors'> & { readonly audit: Audit }
   /** Call it when the node is ready. */
   beginBackups(): void
   readonly probes: readonly Probe[]
@@ -42,9 +44,10 @@ export async function openSafekeeping(parts: SafekeepingParts): Promise<Safekeep
   const hasPrincipals = config.access !== undefined
   const audit = new Audit({ log, refusals: metrics.accessRefusals, hasPrincipals })
   if (parts.access) auditAccessFile(parts.access, audit)
+  const { actors, ...tokens } = await openTokens(parts)
   return {
-    ...together({ run: untilAborted }, ...[log, backups].flatMap((part) => part ?? [])),
-    audit,
+    ...together({ run: untilAborted }, ...actors, ...[log, backups].flatMap((part) => part ?? [])),
+    forApp: { audit, ...tokens },
     beginBackups: () => backups?.begin(),
     // Apart, since the folder of the backups may be on a network disk that hangs.
     probes: [

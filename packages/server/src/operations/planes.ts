@@ -14,6 +14,7 @@ import type {
   Locations,
   OverdueHeartbeats,
   PersistentInstances,
+  Principals,
   SentinelDirectory,
   SentinelTraffic,
 } from '../bridges/index.ts'
@@ -46,6 +47,7 @@ export interface Planes {
   readonly catalogMembers: CatalogMembers | undefined
   /** Checks the node and its cluster for risks. */
   readonly diagnose: () => Promise<Diagnosis>
+  readonly principals: Pick<Principals, 'list'>
   readonly audit: Audit
   readonly metrics: Pick<NodeMetrics, 'text'>
 }

@@ -67,6 +67,7 @@ export const TABLE = {
     recover: operator.writes(all),
   },
   audit: { recent: operator.reads(all) },
+  principals: { list: operator.reads(all) },
   diagnose: operator.reads(all),
   metrics: { text: area('metrics').reads(all) },
 } satisfies Rules<Planes>

@@ -11,6 +11,7 @@ import { AccessList, ANONYMOUS, type Principal } from './access-list.ts'
 import { BUILT_IN_POLICIES, CALLERS } from './caller.ts'
 import { parseNetwork } from './networks.ts'
 import { Policy, Rights } from './rights.ts'
+import { readTokens } from './static-tokens.ts'
 
 const RESERVED: readonly string[] = [CALLERS.root.principal, CALLERS.node.principal]
 /** Areas without names. */
@@ -162,7 +163,7 @@ class AccessReader {
       yaml.list(fields[key]).flatMap((one) => this.#credential(name, key, one) ?? [])
     return {
       name,
-      tokens: read('tokens'),
+      tokens: readTokens(yaml, fields.tokens, (one) => this.#credential(name, 'tokens', one)),
       certificates: read('certificate'),
       networks: read('networks'),
       policies: this.#policiesIn(fields.policies),

@@ -7,16 +7,20 @@
 import { CALLERS } from './caller.ts'
 import { Networks } from './networks.ts'
 import { digestOf, type Rights } from './rights.ts'
+import { digestFormOf, type StaticToken } from './static-tokens.ts'
 
 export interface Principal {
   readonly name: string
-  /** `sha256:HEX` */
-  readonly tokens: readonly string[]
+  readonly tokens: readonly StaticToken[]
   /** Names in client certificates, in lower case. */
   readonly certificates: readonly string[]
   /** `ADDRESS/BITS` */
   readonly networks: readonly string[]
   readonly rights: Rights
+}
+
+export interface OwnedToken extends StaticToken {
+  readonly principal: Principal
 }
 
 export interface PrincipalChange {
@@ -40,10 +44,11 @@ export class AccessList {
   readonly networks: Networks<Principal>
   /** The policies of the file that no principal has. */
   readonly unusedPolicies: readonly string[]
-  readonly #byHash: ReadonlyMap<string, Principal>
+  /** By their hash. */
+  readonly tokens: ReadonlyMap<string, OwnedToken>
   readonly #byCertificate: ReadonlyMap<string, Principal>
   /** Saves the hash. It has only valid tokens, and ends with this version of the file. */
-  readonly #byToken = new Map<string, Principal>()
+  readonly #byToken = new Map<string, OwnedToken>()
 
   constructor(
     principals: readonly Principal[],
@@ -52,12 +57,16 @@ export class AccessList {
   ) {
     this.sha256 = sha256
     this.unusedPolicies = unusedPolicies
-    const by = (field: 'tokens' | 'certificates' | 'networks') =>
+    const by = (field: 'certificates' | 'networks') =>
       new Map(principals.flatMap((one) => one[field].map((text) => [text, one] as const)))
     this.principals = new Map(principals.map((one) => [one.name, one]))
     this.digest = digestOf(principals.map(textOf).sort())
     this.networks = new Networks(by('networks'))
-    this.#byHash = by('tokens')
+    this.tokens = new Map(
+      principals.flatMap((principal) =>
+        principal.tokens.map((token) => [token.hash, { principal, ...token }] as const),
+      ),
+    )
     this.#byCertificate = by('certificates')
   }
 
@@ -71,10 +80,10 @@ export class AccessList {
     })
   }
 
-  byToken(token: string): Principal | undefined {
+  byToken(token: string): OwnedToken | undefined {
     const known = this.#byToken.get(token)
     if (known) return known
-    const found = this.#byHash.get(hashToken(token))
+    const found = this.tokens.get(hashToken(token))
     if (found) this.#byToken.set(token, found)
     return found
   }
@@ -90,5 +99,6 @@ export class AccessList {
 }
 
 function textOf(principal: Principal): string {
-  return JSON.stringify({ ...principal, rights: principal.rights.digest })
+  const tokens = principal.tokens.map(digestFormOf)
+  return JSON.stringify({ ...principal, tokens, rights: principal.rights.digest })
 }

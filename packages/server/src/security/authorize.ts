@@ -8,9 +8,11 @@
 
 import { timingSafeEqual } from 'node:crypto'
 import { RegistryError } from '@rollcall/protocol'
-import { ANONYMOUS, type AccessList, type Principal } from './access-list.ts'
+import { ANONYMOUS, type AccessList, type OwnedToken, type Principal } from './access-list.ts'
 import { CALLERS, type Caller } from './caller.ts'
 import { clientAddress, forwardedMachine, networksOf } from './networks.ts'
+import { dateWords } from './static-tokens.ts'
+import type { TokenUses } from './token-uses.ts'
 
 /** Routes that need no token, since they only show whether the node is alive and ready. */
 const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz'])
@@ -44,6 +46,9 @@ export interface AccessOptions {
   readonly file?: { readonly current: AccessList } | undefined
   /** Addresses and networks. */
   readonly trustedProxies?: readonly string[]
+  /** Without it, no token with a date is accepted. */
+  readonly clock?: { wallMs(): number }
+  readonly uses?: Pick<TokenUses, 'note'> | undefined
 }
 
 /** Without a token and without an access file, every request is allowed. */
@@ -67,8 +72,8 @@ export function createAuthorize(token: string | undefined, options: AccessOption
       const name = list && authorizationHeader === undefined ? certificateNames?.[0] : undefined
       throw unauthenticated(name === undefined ? NO_TOKEN : unknownCertificate(name), address)
     }
-    const principal = list?.byToken(shown)
-    if (principal) return callerOf(principal, 'token', address)
+    const listed = list?.byToken(shown)
+    if (listed) return holderOf(listed, address, options)
     if (root && isSame(Buffer.from(shown), root)) return at(address, CALLERS.root)
     throw unauthenticated(list ? UNKNOWN_TOKEN : WRONG_TOKEN, address)
   }
@@ -88,6 +93,28 @@ const UNKNOWN_TOKEN = `${NOT_VALID}; send a token whose hash is in the access fi
 
 function unknownCertificate(name: string): string {
   return `No principal has the certificate ${JSON.stringify(name)}; add the name to the access file of the node, or send a token.`
+}
+
+/** The refusal of an expired token has its `principal` and its name, `token`, in `details`. */
+function holderOf(
+  { principal: { name, rights }, hash, name: tokenName, endsAtMs }: OwnedToken,
+  address: string | undefined,
+  { clock, uses }: AccessOptions,
+): Caller {
+  if (endsAtMs === undefined || (clock?.wallMs() ?? endsAtMs) < endsAtMs) {
+    uses?.note(hash, 'use', address)
+    return { principal: name, by: 'token', rights, address, tokenName, tokenHash: hash, endsAtMs }
+  }
+  uses?.note(hash, 'refusal', address)
+  const which = tokenName === undefined ? 'This token' : `The token "${tokenName}"`
+  const message = `${which} of "${name}" expired ${dateWords(endsAtMs)}; ask an operator for a new one.`
+  const details = {
+    ...(address !== undefined && { address }),
+    principal: name,
+    ...(tokenName !== undefined && { token: tokenName }),
+    expiredAt: endsAtMs,
+  }
+  throw new RegistryError('unauthenticated', message, { details })
 }
 
 /** Returns undefined for an anonymous caller who may do nothing. */

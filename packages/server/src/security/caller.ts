@@ -15,6 +15,12 @@ export interface Caller {
   readonly rights: Rights
   /** The IP address of the client, also behind a trusted proxy. */
   readonly address: string | undefined
+  /** The name of a token in the access file. */
+  readonly tokenName?: string | undefined
+  /** When its credentials expire, by the wall clock. */
+  readonly endsAtMs?: number | undefined
+  /** Only for a token of the access file. No answer and no log may show it. */
+  readonly tokenHash?: string | undefined
   /** Only behind a trusted proxy: the IP address of the machine of the client. */
   readonly forwardedMachine?: string
 }

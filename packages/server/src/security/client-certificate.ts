@@ -19,6 +19,19 @@ export function namesOf({ subjectaltname = '', subject }: Partial<PeerCertificat
   return alternatives.concat(subject?.CN ?? [])
 }
 
+/** Returns when a verified certificate, or one of its authorities, expires. */
+export function endOfChain(leaf: DetailedPeerCertificate, nowMs: number): number {
+  let endMs = Date.parse(leaf.valid_to)
+  let link: Partial<DetailedPeerCertificate> | undefined = leaf.issuerCertificate
+  for (let length = 1; link?.valid_to !== undefined && length < CHAIN_MAX_LENGTH; length += 1) {
+    const ownMs = Date.parse(link.valid_to)
+    // A client may also send an expired authority, which the verification has not used.
+    if (ownMs > nowMs) endMs = Math.min(endMs, ownMs)
+    link = link.issuerCertificate
+  }
+  return endMs
+}
+
 /** Whether signatures lead from a certificate through its chain to one of the authorities. */
 export function isIssuedBy(
   leaf: DetailedPeerCertificate,

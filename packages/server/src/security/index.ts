@@ -5,14 +5,16 @@
  */
 
 export { indexAccess, parseAccessFile, type AccessContent } from './access-file.ts'
-export { hashToken, type AccessList } from './access-list.ts'
+export { hashToken, type AccessList, type OwnedToken, type Principal } from './access-list.ts'
+export { dateWords, idOfToken, stateOfToken, type StaticToken } from './static-tokens.ts'
+export { TokenUses, type TokenNote } from './token-uses.ts'
 export { describeNeed } from './describe-need.ts'
 export type { Need, Rights } from './rights.ts'
 export { createAuthorize, type Authorize, type Credentials } from './authorize.ts'
 export { createBrowserRule, isFromBrowser, type AdmitBrowser } from './browser-rule.ts'
 export { CALLERS, type Caller } from './caller.ts'
 export { isLongSecret, issueCertificate, type NodeCertificate } from './certificate.ts'
-export { isIssuedBy, namesOf } from './client-certificate.ts'
+export { endOfChain, isIssuedBy, namesOf } from './client-certificate.ts'
 export {
   NODE_PROTOCOL,
   TLS_REASONS,

@@ -17,6 +17,7 @@ import {
   OverdueHeartbeats,
   LocalIds,
   Locations,
+  Principals,
   type PersistentInstances,
   type PersistentOptions,
   type Resolve,
@@ -31,6 +32,7 @@ import { Readiness } from '../http/readiness.ts'
 import { Waiters } from '../http/waiters.ts'
 import type { PlaneLimits } from '../instances/index.ts'
 import { Audit, createAuthorize, createBrowserRule, type AuditWriter } from '../security/index.ts'
+import { TokenUses } from '../security/index.ts'
 import { createMetrics, type NodeMetrics } from '../telemetry/index.ts'
 import { ChangingAccess } from './access.ts'
 import { setUpCatalog, type CatalogHarness } from './catalog-harness.ts'
@@ -188,7 +190,10 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     hasPrincipals: access !== undefined,
   })
   const shares = new LinkedShares().add(plane.place.node)
+  const ofTokens = { node: plane.place.node, file: accessFile, clock }
+  const uses = new TokenUses(ofTokens)
   const operationsOf = createOperations({
+    principals: new Principals({ ...ofTokens, uses, shares, cluster, isStored: () => true }),
     audit,
     instances: plane,
     catalog: served,
@@ -227,7 +232,8 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     trafficPlans: setUp.trafficPlans,
     ...(peers && { peers }),
     admitBrowser: createBrowserRule({ hosts: ['n1.test'], origins, hasToken }),
-    authorize: createAuthorize(token, { file: accessFile, trustedProxies }),
+    authorize: createAuthorize(token, { file: accessFile, trustedProxies, clock, uses }),
+    tokenUses: uses,
     accessFile,
     audit,
     readiness,

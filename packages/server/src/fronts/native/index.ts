@@ -15,6 +15,7 @@ import { mustAccept } from '../shared/accepts.ts'
 import { catalogRoutes } from './catalog-routes.ts'
 import { clusterRoutes } from './cluster-routes.ts'
 import { consumerRoutes } from './consumer-routes.ts'
+import { principalRoutes } from './principal-routes.ts'
 import { explainRoutes } from './explain-routes.ts'
 import { heartbeatRoutes } from './heartbeat-routes.ts'
 import { instanceRoutes } from './instance-routes.ts'
@@ -63,6 +64,7 @@ export const nativeRoutes: FastifyPluginAsync<NativeOptions> = async (app, optio
         await ready.register(registrationRoutes, options)
         await ready.register(explainRoutes, options)
         await ready.register(consumerRoutes)
+        await ready.register(principalRoutes, { limits: options.limits })
         await ready.register(prometheusRoutes, options)
         await ready.register(catalogRoutes, options)
       })

@@ -1,12 +1,13 @@
 /**
- * The long polls of all fronts. A wait ends with the change, on timeout, when the client disconnects
- * or when the node stops.
+ * The long polls of all fronts. A wait ends with the change, on timeout, when the token of the
+ * client expires, when the client disconnects or when the node stops.
  *
  * @module
  */
 
 import { inLine, type Clock } from '@rollcall/runtime'
 import type { FastifyReply } from 'fastify'
+import { whenExpired } from '../../http/expiries.ts'
 import { shuttingDown, type Waiters } from '../../http/waiters.ts'
 import { whenGone } from '../../http/when-gone.ts'
 
@@ -81,6 +82,7 @@ export class PollWaits {
         )
         ends.push(listen(tell))
         ends.push(clock.after(waitMs, finish), whenGone(reply.request.raw, reply.raw, finish))
+        whenExpired(reply.raw, finish)
       } catch (error) {
         fail(error)
       }

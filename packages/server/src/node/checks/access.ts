@@ -7,6 +7,7 @@
 import { isLoopback, RegistryError } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
 import { readAccessFile, type AccessFile, type PublishedAccess } from '../access.ts'
+import { tokenRisks } from './tokens.ts'
 
 const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 
@@ -35,20 +36,26 @@ function exposureRisks({ http, token, access, clusterSecret }: Access): string[]
 /** A running node knows the problem of its file, and would pause while it reads the file again. */
 export async function accessFileRisks(
   path: string | undefined,
-  followed: Pick<AccessFile, 'problem'> | undefined,
+  followed: Pick<AccessFile, 'current' | 'problem'> | undefined,
+  nowMs: number,
 ): Promise<string[]> {
-  const problem = followed ? followed.problem : await problemOf(path)
-  if (problem === undefined) return []
-  return [`${problem} A running node keeps its last good file, but cannot start again.`]
+  const { current, problem } = followed ?? (await readOnce(path))
+  const ofTokens = current ? tokenRisks(current, nowMs) : []
+  if (problem === undefined) return ofTokens
+  return [
+    `${problem} A running node keeps its last good file, but cannot start again.`,
+    ...ofTokens,
+  ]
 }
 
-async function problemOf(path: string | undefined): Promise<string | undefined> {
+async function readOnce(
+  path: string | undefined,
+): Promise<Partial<Pick<AccessFile, 'current' | 'problem'>>> {
   try {
-    if (path !== undefined) await readAccessFile(path)
-    return undefined
+    return path === undefined ? {} : { current: await readAccessFile(path) }
   } catch (error) {
     if (!(error instanceof RegistryError)) throw error
-    return error.message
+    return { problem: error.message }
   }
 }
 

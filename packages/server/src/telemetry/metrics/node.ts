@@ -33,6 +33,12 @@ export const NODE_METRICS = {
     label: 'file',
     help: 'When the certificates in use expire, in Unix time: the first one of `tls-cert`, and the last one of `tls-client-ca`. Absent without the option.',
   }),
+  tokenExpiry: labelledGauge({
+    name: 'rollcall_token_expiry_timestamp_seconds',
+    unit: 'seconds',
+    label: 'principal',
+    help: 'The earliest date among the tokens of a principal in the access file, in Unix time. Only for the 100 principals with the earliest dates.',
+  }),
   fileProblems: labelledGauge({
     name: 'rollcall_file_problems',
     unit: '0 or 1',

@@ -1,0 +1,71 @@
+/**
+ * The principals of the access file as operators see them, and the dates of their tokens.
+ *
+ * @module
+ */
+
+import { Type, type Static } from 'typebox'
+import { Identity } from './whoami.ts'
+
+const time = (description: string) =>
+  Type.Integer({ description: `${description}, in epoch milliseconds.` })
+
+const sighting = (description: string) =>
+  Type.Optional(
+    Type.Object(
+      {
+        at: time('By the clock of that node'),
+        node: Type.String(),
+        address: Type.Optional(Type.String({ description: 'The IP address of the client.' })),
+      },
+      { description },
+    ),
+  )
+
+export const TokenView = Type.Object({
+  id: Type.String({ description: 'The first six digits of its hash.' }),
+  name: Type.Optional(Type.String()),
+  expiresAt: Type.Optional(time('From when it is refused')),
+  state: Type.Enum(['valid', 'expiring', 'expired'], {
+    description: '`expiring`: within 14 days.',
+  }),
+  lastUse: sighting('The latest on any node. An open watch counts as a use now.'),
+  lastRefusal: sighting('The latest request with it after it has expired.'),
+  unusedSince: Type.Optional(
+    time('Only without `lastUse`, and if all nodes have answered: since when they all take notes'),
+  ),
+})
+export type TokenView = Static<typeof TokenView>
+
+export const PrincipalView = Type.Object({
+  name: Type.String(),
+  rules: Identity.properties.rules,
+  tokens: Type.Array(TokenView),
+  certificates: Type.Array(Type.String()),
+  networks: Type.Array(Type.String()),
+  claims: Type.Array(Type.Record(Type.String(), Type.String()), {
+    description: 'Each has `issuer` and the claims. Dots join the path of a nested claim.',
+  }),
+})
+export type PrincipalView = Static<typeof PrincipalView>
+
+export const PrincipalList = Type.Object({
+  principals: Type.Array(PrincipalView, { description: 'By name. Empty without an access file.' }),
+  nowMs: time('The wall clock of the node'),
+  nodes: Type.Array(
+    Type.Object({
+      id: Type.String(),
+      failure: Type.Optional(Type.String({ description: 'Why it has not answered.' })),
+    }),
+  ),
+  complete: Type.Boolean({ description: 'Whether `caveats` is empty.' }),
+  caveats: Type.Array(Type.String(), {
+    description: 'Sentences that say which tokens or uses may be missing.',
+  }),
+})
+export type PrincipalList = Static<typeof PrincipalList>
+
+export const PrincipalPage = Type.Object({
+  ...PrincipalList.properties,
+  next: Type.Union([Type.String(), Type.Null()], { description: 'The cursor of the next page.' }),
+})

@@ -1,0 +1,188 @@
+/**
+ * Lists the principals, with the last use of each token in the cluster. A wrong "unused" is the
+ * harmful answer, so the node asks all others, and each node sends them its news beforehand: a use
+ * is then still known when its node is gone.
+ *
+ * @module
+ */
+
+import type { PrincipalList, PrincipalView, TokenView } from '@rollcall/protocol'
+import { compareText, type Actor, type Clock } from '@rollcall/runtime'
+import type { MemberStatus } from '../../instances/index.ts'
+import { idOfToken, stateOfToken } from '../../security/index.ts'
+import type { AccessList, Principal, StaticToken } from '../../security/index.ts'
+import type { TokenNote, TokenUses } from '../../security/index.ts'
+import type { NodeShares, Shares, Topic } from '../calls/node-shares.ts'
+
+type Member = Pick<MemberStatus, 'id' | 'state' | 'replacedBy'> & { readonly isStopped?: boolean }
+
+export interface PrincipalsOptions {
+  readonly node: string
+  readonly file: { readonly current: AccessList } | undefined
+  readonly uses: TokenUses
+  /** Whether the notes of this node survive a restart. */
+  readonly isStored: () => boolean
+  readonly shares: Pick<NodeShares, 'topic'>
+  readonly cluster: { members(): readonly Member[]; zones(): readonly unknown[] }
+  readonly clock: Pick<Clock, 'sleep' | 'wallMs'>
+}
+
+export interface PrincipalsQuery {
+  readonly limit: number
+  readonly after?: string | undefined
+}
+
+interface Share {
+  /** Of the access file of the node. */
+  readonly digest: string | undefined
+  readonly isStored: boolean
+  readonly notes: readonly TokenNote[]
+}
+
+const ANSWER_WITHIN_MS = 2_000
+/** A node that stops waits for the news that it is sending. */
+const NEWS_WITHIN_MS = 500
+const NEWS_EVERY_MS = 1_000
+/** The rules and tokens of a page, and the notes of a message. */
+const ITEMS_MAX = 2_000
+
+export class Principals implements Actor {
+  readonly #options: PrincipalsOptions
+  readonly #question: Topic<readonly string[], Share>
+  readonly #news: Topic<readonly TokenNote[], null>
+  readonly #sorted = new WeakMap<AccessList, readonly Principal[]>()
+
+  constructor(options: PrincipalsOptions) {
+    const { file, uses, isStored, shares } = options
+    this.#options = options
+    this.#question = shares.topic('token-uses', ANSWER_WITHIN_MS, (hashes: readonly string[]) => {
+      uses.noteOpen()
+      const notes = hashes.flatMap((hash) => uses.notes.get(hash) ?? [])
+      return { digest: file?.current.digest, isStored: isStored(), notes }
+    })
+    this.#news = shares.topic('token-news', NEWS_WITHIN_MS, (notes: readonly TokenNote[]) => {
+      for (const note of notes) uses.merge(note)
+      return null
+    })
+  }
+
+  /** Returns a page. `last` is its last name, if more follow. */
+  async list(query: PrincipalsQuery): Promise<PrincipalList & { readonly last?: string }> {
+    const { node, uses, clock } = this.#options
+    const { page, hasMore } = this.#pageOf(query)
+    const hashes = page.flatMap(({ tokens }) => tokens.map(({ hash }) => hash))
+    const asked = await this.#question.askAll(hashes, [node, ...this.#others()])
+    const shares = { ...asked, failures: new Map([...this.#absent(), ...asked.failures]) }
+    const sinceMs = new Map<string, number>()
+    for (const note of [...shares.answers.values()].flatMap(({ notes }) => notes)) {
+      uses.merge(note)
+      if (shares.failures.size > 0) continue
+      sinceMs.set(note.hash, Math.max(note.sinceMs, sinceMs.get(note.hash) ?? 0))
+    }
+    const nowMs = clock.wallMs()
+    const present = (token: StaticToken) =>
+      viewOfToken(token, uses.notes.get(token.hash), { nowMs, sinceMs: sinceMs.get(token.hash) })
+    const principals = page.map((principal) => viewOf(principal, principal.tokens.map(present)))
+    const last = hasMore ? page.at(-1)?.name : undefined
+    return { principals, nowMs, ...this.#coverage(shares), ...(last !== undefined && { last }) }
+  }
+
+  /** Sends the news until `signal` aborts. A node that misses some gets them at the next question. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { uses, clock } = this.#options
+    while (await clock.sleep(NEWS_EVERY_MS, signal)) {
+      const news = uses.takeNews()
+      while (news.length > 0 && !signal.aborted) {
+        await this.#news.askAll(news.splice(0, ITEMS_MAX), this.#others())
+      }
+    }
+  }
+
+  #pageOf({ limit, after = '' }: PrincipalsQuery): { page: Principal[]; hasMore: boolean } {
+    const page: Principal[] = []
+    let items = 0
+    for (const principal of this.#byName()) {
+      if (principal.name <= after) continue
+      if (page.length === limit || items >= ITEMS_MAX) return { page, hasMore: true }
+      page.push(principal)
+      items += principal.rights.rules.length + principal.tokens.length
+    }
+    return { page, hasMore: false }
+  }
+
+  #byName(): readonly Principal[] {
+    const list = this.#options.file?.current
+    if (!list) return []
+    const sorted =
+      this.#sorted.get(list) ??
+      [...list.principals.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
+    this.#sorted.set(list, sorted)
+    return sorted
+  }
+
+  #others(): string[] {
+    const { node, cluster } = this.#options
+    return cluster
+      .members()
+      .flatMap(({ id, state }) => (state === 'alive' && id !== node ? id : []))
+  }
+
+  /** The nodes that are expected back, with the reason why they are not asked. */
+  *#absent(): Iterable<readonly [string, string]> {
+    for (const { id, state, replacedBy, isStopped } of this.#options.cluster.members()) {
+      if (isStopped === true) yield [id, `The node ${id} is stopped.`]
+      else if (state === 'lost' && replacedBy === undefined)
+        yield [id, `The node ${id} is not reachable.`]
+    }
+  }
+
+  #coverage({
+    answers,
+    failures,
+  }: Shares<Share>): Pick<PrincipalList, 'nodes' | 'complete' | 'caveats'> {
+    const { node, cluster } = this.#options
+    const caveats = [...failures.values()].map((text) => `${text} Its uses may be missing.`)
+    for (const [id, { digest, isStored }] of answers) {
+      if (digest !== answers.get(node)?.digest)
+        caveats.push(`The node ${id} has another access file than ${node}, whose tokens these are.`)
+      if (!isStored)
+        caveats.push(`The node ${id} cannot store the uses, and forgets them when it restarts.`)
+    }
+    if (cluster.zones().length > 0)
+      caveats.push('Uses on the nodes of other zones are missing; ask those nodes too.')
+    const nodes = [
+      ...Array.from(answers.keys(), (id) => ({ id })),
+      ...Array.from(failures, ([id, failure]) => ({ id, failure })),
+    ].sort((a, b) => compareText(a.id, b.id))
+    return { nodes, complete: caveats.length === 0, caveats: caveats.sort() }
+  }
+}
+
+function viewOf(principal: Principal, tokens: TokenView[]): PrincipalView {
+  const { name, rights, certificates, networks } = principal
+  return {
+    name,
+    rules: [...rights.rules],
+    tokens,
+    certificates: [...certificates],
+    networks: [...networks],
+    claims: [],
+  }
+}
+
+function viewOfToken(
+  token: StaticToken,
+  note: TokenNote | undefined,
+  { nowMs, sinceMs }: { readonly nowMs: number; readonly sinceMs: number | undefined },
+): TokenView {
+  const { name, endsAtMs } = token
+  const { use, refusal } = note ?? {}
+  return {
+    id: idOfToken(token),
+    ...(name !== undefined && { name }),
+    ...(endsAtMs !== undefined && { expiresAt: endsAtMs }),
+    state: stateOfToken(token, nowMs),
+    ...(use ? { lastUse: use } : sinceMs !== undefined && { unusedSince: sinceMs }),
+    ...(refusal && { lastRefusal: refusal }),
+  }
+}

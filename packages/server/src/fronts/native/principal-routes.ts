@@ -1,0 +1,20 @@
+/**
+ * The principals of the access file, for operators.
+ *
+ * @module
+ */
+
+import type { FastifyPluginAsync } from 'fastify'
+import { route } from '../shared/declared-routes.ts'
+import { nextOf, pageOf } from './cursors.ts'
+
+const LIST = ['principals']
+
+export const principalRoutes: FastifyPluginAsync<{
+  readonly limits: { readonly pageMax: number }
+}> = async (app, { limits }) => {
+  route(app, 'GET /principals', async ({ operations, query }) => {
+    const { last, ...page } = await operations.principals.list(pageOf(query, LIST, limits.pageMax))
+    return { ...page, next: nextOf(last, LIST) }
+  })
+}

@@ -1,0 +1,83 @@
+/**
+ * The tokens of the access file, which may have a name and a date.
+ *
+ * @module
+ */
+
+import { isName, tokenDateMsOf, tokenDateText, type TokenView } from '@rollcall/protocol'
+import type { Item, YamlReader } from '@rollcall/protocol/yaml'
+
+export interface StaticToken {
+  /** `sha256:HEX` */
+  readonly hash: string
+  readonly name?: string | undefined
+  /** The token is refused from this time on. */
+  readonly endsAtMs?: number | undefined
+}
+
+const WARN_BEFORE_MS = 14 * 86_400_000
+/** Enough to find the entry in the file, and too little to confirm a guess of the token. */
+const ID_DIGITS = 6
+
+/** Reads a list of hashes and of `{ hash, name, expires }`. `readHash` reports a wrong hash. */
+export function readTokens(
+  yaml: YamlReader,
+  list: Item,
+  readHash: (item: Item) => string | undefined,
+): StaticToken[] {
+  const isPlainByHash = new Map<string, boolean>()
+  return yaml.list(list).flatMap((item) => {
+    const fields = yaml.isMap(item)
+      ? yaml.fields(item, 'a token', ['hash', 'name', 'expires'])
+      : undefined
+    const hash = readHash(fields?.hash ?? item)
+    const details = fields && readDetails(yaml, fields)
+    if (hash === undefined) return []
+    // The date of one entry would not hold for the other.
+    if (isPlainByHash.has(hash) && (fields || isPlainByHash.get(hash) === false))
+      yaml.report(item, 'the principal has this token twice; keep one entry')
+    isPlainByHash.set(hash, !fields)
+    return { hash, ...details }
+  })
+}
+
+/** An empty value is a mistake: it must not mean a token without an end. */
+function readDetails(
+  yaml: YamlReader,
+  { name, expires }: Record<'name' | 'expires', Item>,
+): Omit<StaticToken, 'hash'> {
+  const read = <T>(item: Item, parse: (text: string) => T | undefined, problem: string) =>
+    item.isMissing ? undefined : yaml.text(item, parse, problem)
+  return {
+    name: read(
+      name,
+      (text) => (isName(text) ? text : undefined),
+      'the name of a token must be 1 to 128 of A-Z a-z 0-9 . _ - : /',
+    ),
+    endsAtMs: read(
+      expires,
+      tokenDateMsOf,
+      '"expires" must be a day such as 2027-06-30, or a time such as 2027-06-30T18:00:00Z',
+    ),
+  }
+}
+
+/** Returns a token without a name and a date as its hash, as in the digests of release 0.3.0. */
+export function digestFormOf(token: StaticToken): StaticToken | string {
+  return (token.name ?? token.endsAtMs) === undefined ? token.hash : token
+}
+
+export function idOfToken({ hash }: StaticToken): string {
+  return hash.replace('sha256:', '').slice(0, ID_DIGITS)
+}
+
+export function stateOfToken({ endsAtMs }: StaticToken, nowMs: number): TokenView['state'] {
+  if (endsAtMs === undefined || endsAtMs - nowMs > WARN_BEFORE_MS) return 'valid'
+  return endsAtMs > nowMs ? 'expiring' : 'expired'
+}
+
+/** Completes "expires …". */
+export function dateWords(endsAtMs: number): string {
+  const text = tokenDateText(endsAtMs)
+  return text.includes('T') ? `at ${text}` : `on ${text} at 00:00 UTC`
+}

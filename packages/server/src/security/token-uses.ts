@@ -1,0 +1,124 @@
+/**
+ * Notes when each token of the access file was last used. A use in another minute than the last
+ * one is *news*, which goes to the disk and to the other nodes.
+ *
+ * @module
+ */
+
+import type { TokenView } from '@rollcall/protocol'
+import type { AccessList } from './access-list.ts'
+
+type Sighting = NonNullable<TokenView['lastUse']>
+type Kind = 'use' | 'refusal'
+
+/** It is stored and sent to other nodes as JSON. */
+export interface TokenNote {
+  readonly hash: string
+  /** From when this node has noted the uses of the token. */
+  sinceMs: number
+  use?: Sighting | undefined
+  refusal?: Sighting | undefined
+}
+
+export interface TokenUsesOptions {
+  readonly node: string
+  readonly file: { readonly current: AccessList; onChange(listener: () => void): void } | undefined
+  readonly clock: { wallMs(): number }
+}
+
+const KINDS: readonly Kind[] = ['use', 'refusal']
+const MINUTE_MS = 60_000
+
+export class TokenUses {
+  /** Grows when the notes should be stored. */
+  version = 0
+  readonly #options: TokenUsesOptions
+  readonly #notes = new Map<string, TokenNote>()
+  /** The open requests of each token, with the address of the latest. */
+  readonly #open = new Map<string, { count: number; address: string | undefined }>()
+  readonly #news = new Set<TokenNote>()
+
+  constructor(options: TokenUsesOptions) {
+    const { file } = options
+    this.#options = options
+    if (!file) return
+    this.#follow(file.current)
+    file.onChange(() => this.#follow(file.current))
+  }
+
+  get notes(): ReadonlyMap<string, TokenNote> {
+    return this.#notes
+  }
+
+  note(hash: string, kind: Kind, address: string | undefined): void {
+    const note = this.#notes.get(hash)
+    if (!note) return
+    const { node, clock } = this.#options
+    const at = clock.wallMs()
+    if (note[kind]?.at === at) return
+    const sighting = address === undefined ? { at, node } : { at, node, address }
+    if (this.#set(note, kind, sighting)) this.#news.add(note)
+  }
+
+  /** Counts the token as in use until the result is called. */
+  hold(hash: string, address: string | undefined): () => void {
+    const open = this.#open.get(hash) ?? { count: 0, address }
+    this.#open.set(hash, open)
+    open.count += 1
+    open.address = address
+    return () => {
+      this.note(hash, 'use', address)
+      open.count -= 1
+      if (open.count === 0) this.#open.delete(hash)
+    }
+  }
+
+  /** Notes a use of each token that has an open request, since a watch may last for weeks. */
+  noteOpen(): void {
+    for (const [hash, { address }] of this.#open) this.note(hash, 'use', address)
+  }
+
+  /** Returns the notes with news of this node since the last call. */
+  takeNews(): TokenNote[] {
+    const news = [...this.#news]
+    this.#news.clear()
+    return news
+  }
+
+  /** Takes the later uses from a note of another node. */
+  merge(other: TokenNote): void {
+    const note = this.#notes.get(other.hash)
+    for (const kind of KINDS) {
+      const sighting = other[kind]
+      if (note && sighting && sighting.at > (note[kind]?.at ?? 0)) this.#set(note, kind, sighting)
+    }
+  }
+
+  /** Continues a note that this node has stored before its start. */
+  restore(stored: TokenNote): void {
+    const note = this.#notes.get(stored.hash)
+    if (note) note.sinceMs = Math.min(note.sinceMs, stored.sinceMs)
+    this.merge(stored)
+  }
+
+  /** Returns whether it is news. */
+  #set(note: TokenNote, kind: Kind, sighting: Sighting): boolean {
+    const isNews = minuteOf(note[kind]) !== minuteOf(sighting)
+    note[kind] = sighting
+    if (isNews) this.version += 1
+    return isNews
+  }
+
+  #follow({ tokens }: AccessList): void {
+    const sinceMs = this.#options.clock.wallMs()
+    for (const hash of this.#notes.keys()) if (!tokens.has(hash)) this.#notes.delete(hash)
+    for (const hash of tokens.keys()) {
+      if (!this.#notes.has(hash)) this.#notes.set(hash, { hash, sinceMs })
+    }
+    this.version += 1
+  }
+}
+
+function minuteOf(sighting: Sighting | undefined): number | undefined {
+  return sighting && Math.floor(sighting.at / MINUTE_MS)
+}
