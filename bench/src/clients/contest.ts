@@ -18,7 +18,7 @@ import { cpuUse } from '../tools/cpu-time.ts'
 import { quantile } from '../tools/quantile.ts'
 import { figureText, numberText } from '../tools/table.ts'
 import { runWrk } from '../tools/wrk.ts'
-import { filled, luaOf, type Ids, type Request } from './requests.ts'
+import { filled, luaOf, SERVICES, type Ids, type Request } from './requests.ts'
 
 export interface Server {
   readonly url: string
@@ -57,7 +57,10 @@ const IDLE = { lookMs: 60, looksMax: 30, share: 0.2 }
 /** Sends a request once, for instance number `n`. Rejects unless it succeeds. */
 export async function ask({ url }: Server, request: Request, n: number): Promise<Answer> {
   const { method, path, body: sent } = request
-  const headers = Object.fromEntries(request.headers.map(([name, text]) => [name, filled(text, n)]))
+  const token = request.tokens?.[n % SERVICES] ?? ''
+  const headers = Object.fromEntries(
+    request.headers.map(([name, text]) => [name, filled(text, n).replace('{token}', token)]),
+  )
   const asking = httpRequest(url + filled(path, n), { method, headers })
   const [response] = (await once(asking.end(filled(sent?.text ?? '', n)), 'response')) as [
     IncomingMessage,

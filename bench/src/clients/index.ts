@@ -31,6 +31,7 @@ import { residentMiB } from '../tools/resident-memory.ts'
 import { callScenarios } from './calls.ts'
 import { consumerScenarios } from './consumers.ts'
 import { ask, compare, median, underWrk } from './contest.ts'
+import { issuerScenarios } from './issuers.ts'
 import { INSTANCE, jsonCall, registration, sendEach, startNode, TTL_MS } from './node.ts'
 import { securedScenarios } from './secured.ts'
 import { filled, requestOf, TOKEN } from './requests.ts'
@@ -45,6 +46,7 @@ const AT_REST_AFTER_MS = 2_000
 export const clientScenarios: readonly Scenario[] = [
   ...callScenarios,
   ...securedScenarios,
+  ...issuerScenarios,
   ...consumerScenarios,
   { name: 'put', about: 'durable puts through the SDK, and through a client of etcd', run: put },
   { name: 'keep-alive', about: 'one keep-alive of a lease in each request', run: keepAlive },

@@ -25,6 +25,8 @@ export interface Call {
 
 export interface Request extends Call {
   readonly headers: readonly (readonly [name: string, value: string])[]
+  /** The values of `{token}` in a header, one for each service. */
+  readonly tokens?: readonly string[]
 }
 
 /** The numbers of the instances that a run uses, in turn. */
@@ -95,13 +97,15 @@ export function readOf({ method, path, headers }: Request, n: number): HttpReque
 }
 
 /** A script for wrk that sends a request for each of `ids`, in turn. */
-export function luaOf({ method, path, headers, body }: Request, { first, count }: Ids): string {
+export function luaOf(request: Request, { first, count }: Ids): string {
+  const { method, path, headers, body, tokens = [] } = request
   const lines = [`${method} ${path} HTTP/1.1`, ...headers.map((header) => header.join(': '))]
   const parts = `${lines.join('\r\n')}\r\n\r\n${body?.text ?? ''}`.split(
-    /\{(service|id|ip|trace)\}/,
+    /\{(service|id|ip|trace|token)\}/,
   )
   return `
 local parts = { ${parts.map((part) => JSON.stringify(part)).join(', ')} }
+local tokens = { ${tokens.map((token) => JSON.stringify(token)).join(', ')} }
 local names = { }
 local values = { }
 for at = 2, #parts, 2 do names[at], values[parts[at]] = parts[at], true end
@@ -114,6 +118,7 @@ function request()
   values.service = string.format("%03d", n % ${SERVICES})
   values.id = string.format("%010d", n)
   if values.ip then values.ip = string.format("10.1.%d.%d", 100 + math.floor(n / 100) % 100, 100 + n % 100) end
+  values.token = tokens[1 + n % ${SERVICES}]
   values.trace = string.format("%010x", trace + sent)
   for at = 2, #parts, 2 do parts[at] = values[names[at]] end
   return table.concat(parts)

@@ -17,7 +17,7 @@ import { filled, requestOf, SERVICES, TOKEN, type Request } from './requests.ts'
 
 /** Each service has its own principal. Its token is as long as that of `root`. */
 const TEAM_TOKEN = `${TOKEN.slice(0, -3)}{service}`
-const POLICY = [
+export const POLICY = [
   { area: 'services', prefix: 'orders-{service}', env: 'default', may: 'write' },
   { area: 'services', prefix: 'orders-{service}-internal', may: 'none' },
   { area: 'services', prefix: 'team-{service}-', env: 'staging', may: 'write' },

@@ -19,6 +19,8 @@ export interface WrkOptions {
   readonly seconds: number
   /** Lua that defines `request`; by default, repeated GETs of the URL. */
   readonly script?: string
+  /** Whether every answer must have the status of an error. */
+  readonly isRefused?: boolean
 }
 
 export interface WrkResult {
@@ -52,17 +54,18 @@ export async function runWrk(options: WrkOptions): Promise<WrkResult> {
   const args = ['-t1', `-c${connections}`, `-d${seconds}s`, '--timeout', '10s', '-s', file, url]
   await using child = new Child({ program, args, core, env })
   await child.succeed()
-  return parseWrk(child.stdout.join('\n'))
+  return parseWrk(child.stdout.join('\n'), options.isRefused)
 }
 
 /** Parses the line of the script. Throws if it is missing or a request failed. */
-export function parseWrk(text: string): WrkResult {
+export function parseWrk(text: string, isRefused = false): WrkResult {
   const line = text.split('\n').find((one) => one.startsWith(MARK))
   if (line === undefined) throw new Error(`wrk did not print its figures:\n${text}`)
   const figures = JSON.parse(line.slice(MARK.length)) as Readonly<Record<string, number>>
-  const { requests = 0, us = 0, bytes = 0, p50 = 0, p99 = 0, ...errors } = figures
+  const { requests = 0, us = 0, bytes = 0, p50 = 0, p99 = 0, status = 0, ...errors } = figures
   const bad = Object.values(errors).reduce((sum, count) => sum + count, 0)
-  if (bad > 0 || requests === 0) throw new Error(`Requests of wrk failed:\n${text}`)
+  if (bad > 0 || requests === 0 || status !== (isRefused ? requests : 0))
+    throw new Error(`Requests of wrk failed:\n${text}`)
   const seconds = us / 1_000_000
   return {
     perSecond: requests / seconds,

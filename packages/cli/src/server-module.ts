@@ -45,11 +45,24 @@ export interface FilePrincipal {
   readonly tokens: readonly unknown[]
   readonly certificates: readonly string[]
   readonly networks: readonly string[]
+  readonly claims: readonly ClaimRule[]
   readonly rights: Rights
+}
+
+interface ClaimRule {
+  readonly issuer: string
+  readonly claims: readonly (readonly [path: readonly string[], value: string])[]
+}
+
+/** The sender of a token of an issuer. */
+export interface Bearer {
+  readonly principals: readonly string[]
+  readonly subject: { readonly id: string; readonly user: string | undefined }
 }
 
 export interface AccessFile {
   readonly principals: ReadonlyMap<string, FilePrincipal>
+  readonly issuers: readonly { readonly name: string }[]
   readonly unusedPolicies: readonly string[]
 }
 
@@ -82,6 +95,11 @@ export interface ServerModule {
   hostsOf(certificate: X509Certificate): string[]
   /** Rejects with `invalid_argument`, which has the `problems` of a readable file in its details. */
   readAccessFile(path: string): Promise<AccessFile>
+  /** `file` is a result of `readAccessFile`. */
+  bearerOf(file: AccessFile, issuer: string, claims: Readonly<Record<string, unknown>>): Bearer
+  /** Gets the keys of the issuer, and rejects as a node would. */
+  bearerOfToken(path: string, file: AccessFile, token: string): Promise<Bearer>
+  claimRuleText(rule: ClaimRule): string
   hashToken(token: string): string
   /** Completes "may …". */
   describeNeed(need: Need): string

@@ -5,6 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { SUBJECT_FIELDS } from './subject.ts'
 
 export const AUDIT_LINES_MAX = 10_000
 
@@ -15,6 +16,8 @@ export const AuditLine = Type.Object({
   node: Type.String({ description: 'The node that wrote the line.' }),
   principal: Type.String(),
   by: Type.String({ description: 'What identified the principal, such as `token`.' }),
+  ...SUBJECT_FIELDS,
+  token: text('The name of the token in the access file.'),
   address: text('The IP address of the client.'),
   operation: Type.String({ description: 'Such as `catalog.kv.put`, or a method and a route.' }),
   name: text('The service, key, namespace, lock, group or node.'),

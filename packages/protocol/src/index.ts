@@ -277,3 +277,4 @@ export {
   type SentinelFields,
 } from './sentinel-fields.ts'
 export { readSentinelRules } from './sentinel-rules.ts'
+export { signatureOf, signerOf, signerText } from './signer.ts'

@@ -11,6 +11,7 @@ import { Type, type Static } from 'typebox'
 import { Check } from './check.ts'
 import { LIMITS } from './limits.ts'
 import { ADDRESS_PATTERN, NAME_PATTERN } from './names.ts'
+import { SUBJECT_FIELDS } from './subject.ts'
 
 export const INSTANCE_STATUSES = ['up', 'starting', 'out_of_service', 'down'] as const
 
@@ -183,7 +184,11 @@ export const Instance = Type.Object(
     ),
     registeredBy: Type.Optional(
       Type.Object(
-        { principal: Type.Optional(Type.String()), address: Type.Optional(Type.String()) },
+        {
+          principal: Type.Optional(Type.String()),
+          ...SUBJECT_FIELDS,
+          address: Type.Optional(Type.String()),
+        },
         {
           description:
             'The caller that registered it, where known. Only in the read of one instance, and in `explain`.',

@@ -8,6 +8,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { SUBJECT_FIELDS } from './subject.ts'
 
 /** Revisions and ids are integers that JavaScript represents exactly. */
 export const Revision = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })
@@ -79,6 +80,7 @@ export const KvVersion = Type.Object({
   revision: Type.Integer({ description: 'Of a version: the revision of its write.' }),
   at: Type.Optional(Type.Integer({ description: 'The time of the write, if it was recorded.' })),
   principal: Type.Optional(Type.String({ description: 'Only from a node with an access file.' })),
+  ...SUBJECT_FIELDS,
   deleted: Type.Boolean({ description: 'Whether the write deleted the key.' }),
   bytes: Type.Integer({ description: 'The length of the value.' }),
   hasValue: Type.Boolean({ description: 'Whether the value can be read.' }),
@@ -94,6 +96,7 @@ export const KvChange = Type.Object(
         '`history`: the time was recorded with the write. `node`: this node received the write then, within a second, or a minute for old writes. `unknown`: the write was before `at`, from when this node remembers.',
     }),
     principal: Type.Optional(Type.String({ description: 'Only if the history has recorded it.' })),
+    ...SUBJECT_FIELDS,
   },
   { description: 'The last change. Absent for a missing key without a recorded delete.' },
 )

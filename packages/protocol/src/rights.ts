@@ -98,16 +98,21 @@ export class Rights {
   /** Whether every call is allowed, so that none needs a decision. */
   readonly isAll: boolean
   readonly isNone: boolean
+  /** The rights of further principals of the same caller. A rule of one never limits another. */
+  readonly others: readonly Rights[]
   readonly #policies: readonly Policy[]
 
-  constructor(policies: readonly Policy[]) {
+  constructor(policies: readonly Policy[], others: readonly Rights[] = []) {
     this.#policies = policies
+    this.others = others
     this.isAll = AREAS.every((area) => this.allows({ area, may: 'write', name: '', below: 'all' }))
-    this.isNone = policies.every(({ rules }) => rules.every(({ may }) => may === 'none'))
+    this.isNone =
+      others.every(({ isNone }) => isNone) &&
+      policies.every(({ rules }) => rules.every(({ may }) => may === 'none'))
   }
 
   get rules(): readonly AccessRule[] {
-    return this.#policies.flatMap(({ rules }) => rules)
+    return [...this.#policies, ...this.others].flatMap(({ rules }) => rules)
   }
 
   allows(need: Need): boolean {
@@ -120,6 +125,16 @@ export class Rights {
   }
 
   #ruleFor(need: Need): AccessRule | undefined {
+    let best = this.#ownRuleFor(need)
+    for (const other of this.others) {
+      const rule = other.#ruleFor(need)
+      if (!rule || (grants(best, need) && !grants(rule, need))) continue
+      best = grants(rule, need) === grants(best, need) ? stronger(best, rule) : rule
+    }
+    return best
+  }
+
+  #ownRuleFor(need: Need): AccessRule | undefined {
     const { area, name, env, below } = need
     const key = keyOf(area, name)
     const own = this.#match(area, { key, env })

@@ -5,6 +5,7 @@
  */
 
 import { Type, type Static } from 'typebox'
+import { SUBJECT_FIELDS } from './subject.ts'
 
 export const SENTINEL_RULE_KINDS = [
   'flow',
@@ -75,6 +76,7 @@ export const SentinelRulesHistory = Type.Object({
       revision: Type.Integer(),
       at: Type.Integer({ description: 'Epoch milliseconds; 0 if the time was not kept.' }),
       principal: Type.Optional(Type.String()),
+      ...SUBJECT_FIELDS,
       rules: Type.Optional(Rules),
     }),
     { description: 'Newest first. A version without `rules` is a removal.' },

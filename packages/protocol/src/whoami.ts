@@ -6,8 +6,12 @@
 
 import { Type, type Static } from 'typebox'
 import { AREAS, LEVELS } from './access.ts'
+import { SUBJECT_FIELDS } from './subject.ts'
 
 const Rule = Type.Object({
+  principal: Type.Optional(
+    Type.String({ description: 'Only with several `principals`, each of which decides alone.' }),
+  ),
   policy: Type.String({ description: 'The name of the policy that has this rule.' }),
   area: Type.Enum([...AREAS]),
   prefix: Type.String(),
@@ -17,6 +21,13 @@ const Rule = Type.Object({
 
 export const Identity = Type.Object({
   principal: Type.String(),
+  principals: Type.Optional(
+    Type.Array(Type.String(), { description: 'All that the token of an issuer matches.' }),
+  ),
+  ...SUBJECT_FIELDS,
+  expiresAt: Type.Optional(
+    Type.Integer({ description: 'When the credentials expire, in epoch milliseconds.' }),
+  ),
   by: Type.Enum(['token', 'certificate', 'network', 'secret', 'nothing'], {
     description: 'What has identified the principal; `secret` is another node.',
   }),

@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { MACHINE_SERVICE, PROTOCOLS, storedName } from '@rollcall/protocol'
+import { AREAS, MACHINE_SERVICE, PROTOCOLS, storedName } from '@rollcall/protocol'
 import { byRun } from '@rollcall/runtime/testing'
-import { describe, expect, test } from 'vitest'
+import { TestIssuer } from '@rollcall/server/testing'
+import { afterAll, describe, expect, test } from 'vitest'
 import { startNode } from './node.ts'
 import { SHAPES, WAYS_IN, type Shape, type ShapeName } from './ways-in.ts'
 import { WAYS_OUT } from './ways-out.ts'
@@ -46,15 +47,40 @@ const GAPS: Record<string, (cell: Cell) => boolean> = {
 const RULES = {
   team: [{ area: 'services', prefix: '', may: 'write' }],
   stranger: [{ area: 'services', prefix: 'elsewhere', may: 'write' }],
+  viewer: [{ area: 'services', prefix: '', may: 'read' }],
+  auditor: AREAS.filter((area) => area !== 'services').map(
+    (area) => ({ area, prefix: '', may: 'read' }) as const,
+  ),
   anonymous: [{ area: 'services', prefix: '', may: 'read' }],
 } as const
+
+const idp = await TestIssuer.start()
+afterAll(() => idp[Symbol.asyncDispose]())
+
+/** The tokens of the callers, and how the node names the one that registers. */
+const CALLERS = {
+  'a static token': { team: 'team', stranger: 'stranger', reader: 'root', named: {} },
+  'a JWT': {
+    team: await idp.sign({ sub: 'u 1', email: 'a@example.org', groups: ['team', 'viewer'] }),
+    stranger: await idp.sign({ sub: 'u-2', groups: ['stranger'] }),
+    reader: await idp.sign({ sub: 'u-3', groups: ['viewer', 'stranger', 'auditor'] }),
+    named: { subject: 'u 1@idp', user: 'a@example.org' },
+  },
+}
+
+const JWT: (keyof typeof CALLERS)[] = ['a JWT']
+const BOTH: typeof JWT = ['a static token', 'a JWT']
 
 const ROWS = Object.entries(WAYS_IN).flatMap(([into, way]) =>
   (Object.keys(SHAPES) as ShapeName[])
     .filter((shape) => !way.lacks.includes(shape))
     // The short run has each way in, and each shape.
     .filter((_shape, at) => byRun(at === 0 || into === 'Eureka', true))
-    .map((shape) => [into, shape, way] as const),
+    .flatMap((shape, at) =>
+      (at > 0 ? (['a static token'] as const) : byRun(JWT, BOTH)).map(
+        (caller) => [into, shape, { caller, way }] as const,
+      ),
+    ),
 )
 
 /** Omits the fields in which the host is no place to call, such as the id. */
@@ -70,16 +96,17 @@ function isIn(text: string, out: string, { name, host, port }: Shape): boolean {
   return withoutIds(text).includes(host) && (shows === 'host' || text.includes(String(port ?? '')))
 }
 
-describe.each(ROWS)('registered by %s with %s', (into, shapeName, way) => {
+describe.each(ROWS)('registered by %s with %s', (into, shapeName, { caller, way }) => {
+  const { team, stranger, reader, named } = CALLERS[caller]
   const shape: Shape = { ...SHAPES[shapeName], ...(way.service && { name: way.service }) }
   const { env = 'default' } = way
   const stored = storedName(shape.name)
 
-  test('is refused without the right, and then found by every way out', async () => {
-    await using node = await startNode(RULES)
-    const client = node.client('root')
+  test(`is refused without the right of ${caller}, and then found by every way out`, async () => {
+    await using node = await startNode(RULES, idp)
+    const client = node.client(reader)
     const asking = { node, client, env, name: shape.asked ?? shape.name }
-    expect((await way.register(node.client('stranger'), shape)).status).toBe(403)
+    expect((await way.register(node.client(stranger), shape)).status).toBe(403)
     expect(node.app.plane.stats().records).toBe(0)
     expect(node.audit.splice(0)).toMatchObject([
       { principal: 'stranger', name: stored, needs: 'services:write', result: 'forbidden' },
@@ -89,7 +116,7 @@ describe.each(ROWS)('registered by %s with %s', (into, shapeName, way) => {
     for (const [out, { begin }] of Object.entries(WAYS_OUT)) {
       looks.push({ out, look: await begin(asking) })
     }
-    expect((await way.register(node.client('team', '10.0.0.77'), shape)).status).toBeLessThan(300)
+    expect((await way.register(node.client(team, '10.0.0.77'), shape)).status).toBeLessThan(300)
     await node.pass(6_000)
     // Ends the watches, also those that have received nothing.
     node.app.waiters.drain()
@@ -105,7 +132,7 @@ describe.each(ROWS)('registered by %s with %s', (into, shapeName, way) => {
       JSON.parse(
         (await client(`GET /registry/v1/explain?env=${env}&service=${service}`)).text,
       ) as object
-    const registeredBy = { principal: 'team', address: '10.0.0.77' }
+    const registeredBy = { principal: 'team', ...named, address: '10.0.0.77' }
     expect(await explain(stored)).toMatchObject({
       instance: { protocol: way.protocol, registeredBy },
     })

@@ -22,6 +22,7 @@ import type { CommandContext } from '../context.ts'
 import { EXIT } from '../errors.ts'
 import { jsonLine } from '../output.ts'
 import type { AccessFile } from '../server-module.ts'
+import { bearerIn, bearerSentence } from './explained-bearer.ts'
 
 interface Flags {
   readonly env?: string
@@ -34,6 +35,9 @@ type Arguments = [file: string, principal: string, may: Need['may'], area: Area,
 const WITHOUT_NAMES: readonly Area[] = ['metrics', 'operator']
 
 const HELP = `
+A JWT is checked as a node would, with the keys of its issuer. Claims need no issuer:
+'{"issuer": "company", "groups": ["payments"]}'.
+
 Exits with 0 if the request is allowed, and with 1 if it is refused.`
 
 export function addAccessExplain(access: Command, context: CommandContext): void {
@@ -41,7 +45,10 @@ export function addAccessExplain(access: Command, context: CommandContext): void
     .command('explain')
     .description('say which rule of an access file allows or refuses a request')
     .argument('<file>', 'the access file')
-    .argument('<principal>', 'who makes the request')
+    .argument(
+      '<principal>',
+      'who makes the request: a principal, @FILE with a JWT, or claims as JSON',
+    )
     .addArgument(new Argument('<may>', 'what it does').choices(['read', 'write']))
     .addArgument(new Argument('<area>', 'the area of the name').choices(AREAS))
     .argument('[name]', 'a service, key, namespace, lock or other name; default: all names')
@@ -50,23 +57,44 @@ export function addAccessExplain(access: Command, context: CommandContext): void
     .option('--json', 'print JSON (env: ROLLCALL_JSON)')
     .addHelpText('after', HELP)
   command.action(async () => {
-    const [file, principal, ...asked] = command.processedArgs as Arguments
+    const [path, who, ...asked] = command.processedArgs as Arguments
     const flags = command.opts<Flags>()
     const need = needOf(asked, flags, context)
     const server = await context.loadServer()
-    const { isAllowed, rule } = decide(await server.readAccessFile(file), principal, need)
+    const file = await server.readAccessFile(path)
     const { out } = context.io
-    if (!isAllowed) context.exitWith(EXIT.failed)
-    if (flags.json ?? wantsJson(context.env)) {
-      return out(jsonLine({ allowed: isAllowed, principal, ...need, rule: rule ?? null }))
+    const isJson = flags.json ?? wantsJson(context.env)
+    const bearer = await bearerIn(who, { path, file }, server)
+    if (bearer && 'refusal' in bearer) {
+      context.exitWith(EXIT.failed)
+      return out(isJson ? jsonLine({ allowed: false, ...bearer, ...need }) : bearer.refusal)
     }
-    out(
-      `"${principal}" ${isAllowed ? 'may' : 'may not'} ${withShownNames(server.describeNeed(need))}.`,
-    )
-    if (rule) out(`This rule of the policy "${rule.policy}" decides: ${ruleText(rule)}`)
-    else if (isAllowed) out('It is built in, and has all rights.')
-    else out(`No rule of its policies matches${need.below ? ' all of them' : ''}.`)
+    const verdicts = (bearer?.principals ?? [who]).map((principal) => ({
+      principal,
+      ...decide(file, principal, need),
+    }))
+    const deciding = verdicts.find(({ isAllowed }) => isAllowed) ?? verdicts[0]
+    const { isAllowed: allowed = false, principal = null, rule = null } = deciding ?? {}
+    if (!allowed) context.exitWith(EXIT.failed)
+    if (isJson) {
+      const named = bearer && { subject: bearer.subject.id, principals: bearer.principals }
+      return out(jsonLine({ allowed, principal, ...named, ...need, rule }))
+    }
+    if (bearer) out(bearerSentence(bearer))
+    const wanted = withShownNames(server.describeNeed(need))
+    for (const verdict of verdicts) {
+      out(`"${verdict.principal}" ${verdict.isAllowed ? 'may' : 'may not'} ${wanted}.`)
+      out(reasonOf(verdict, need))
+    }
+    for (const claims of file.principals.get(who)?.claims ?? [])
+      out(`A token with these claims is "${who}": ${server.claimRuleText(claims)}`)
   })
+}
+
+function reasonOf({ isAllowed, rule }: Decision, { below }: Need): string {
+  if (rule) return `This rule of the policy "${rule.policy}" decides: ${ruleText(rule)}`
+  if (isAllowed) return 'It is built in, and has all rights.'
+  return `No rule of its policies matches${below ? ' all of them' : ''}.`
 }
 
 function needOf(

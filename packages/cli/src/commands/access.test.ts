@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { systemClock } from '@rollcall/runtime'
 import * as server from '@rollcall/server'
+import { TestIssuer } from '@rollcall/server/testing'
 import { afterAll, expect, test } from 'vitest'
 import { openRegistry } from '../testing/registry.ts'
 import { run } from '../testing/run.ts'
@@ -148,4 +149,41 @@ test('--expires takes a duration, and refuses the past', async () => {
   for (const wrong of ['90', '2020-01-01', '2130-02-30', '999999999999d']) {
     expect(await access('token', 'pay', '--expires', wrong)).toMatchObject({ code: 2, out: [] })
   }
+})
+
+test('explain, check and whoami cover the tokens of an issuer', async () => {
+  await using idp = await TestIssuer.start()
+  const text = `issuers: { idp: { url: '${idp.url}', audience: rollcall } }
+${TEAM.replace('networks: [10.1.0.0/16]', 'claims: [{ issuer: idp, groups: pay }]')}`
+  writeFileSync(file, text)
+  const explain = (who: string) => access('explain', file, who, 'write', 'keys', 'pay/a')
+  const token = await idp.sign({ sub: 'u-1', email: 'a@example.org', groups: ['pay'] })
+  const tokenFile = join(folder, 'jwt')
+  writeFileSync(tokenFile, `${token}\n`)
+  expect(await explain(`@${tokenFile}`)).toMatchObject({
+    code: 0,
+    out: [
+      'The subject "u-1@idp" (a@example.org) has the rights of "pay".',
+      '"pay" may write the key "pay/a".',
+      expect.stringContaining('policy "pay" decides'),
+    ],
+  })
+  expect((await explain('pay')).out.at(-1)).toContain('{ issuer: idp, groups: pay }')
+  expect(await explain('{"issuer": "idp", "groups": ["hr"]}')).toMatchObject({
+    code: 1,
+    out: [expect.stringContaining('matches no principal')],
+  })
+  expect((await explain('{issuer}')).code).toBe(2)
+  writeFileSync(tokenFile, await idp.sign({ sub: 'u-1', aud: 'shop' }))
+  expect(await explain(`@${tokenFile}`)).toMatchObject({
+    code: 1,
+    out: [expect.stringContaining('has the audience "shop"')],
+  })
+  writeFileSync(file, text.replace(', groups: pay', ''))
+  expect((await access('check', file)).out[0]).toContain('Everybody who gets a token')
+
+  await using registry = await openRegistry({ access: text })
+  expect((await registry.run(['whoami', '--token', token])).text).toMatch(
+    /"u-1@idp" \(a@example.org\)[^]*is "pay"/,
+  )
 })

@@ -5,7 +5,13 @@
  */
 
 import type { Command } from 'commander'
-import { RegistryError, shellWord, type KvHistory, type KvVersion } from '@rollcall/protocol'
+import {
+  RegistryError,
+  shellWord,
+  signerText,
+  type KvHistory,
+  type KvVersion,
+} from '@rollcall/protocol'
 import { connect, withClientOptions, type ClientFlags } from '../client-options.ts'
 import type { CommandContext } from '../context.ts'
 import { freshnessOf, withFreshness, type FreshnessFlags } from '../freshness.ts'
@@ -80,7 +86,7 @@ function rowsOf(history: KvHistory): string[][] {
   return versions.map((version, index) => [
     String(version.revision),
     version.at === undefined ? '-' : timeText(version.at),
-    version.principal ?? '-',
+    signerText(version) ?? '-',
     version.deleted ? '-' : String(version.bytes),
     index === 0 && modRevision > 0 ? 'current' : stateOf(version),
   ])

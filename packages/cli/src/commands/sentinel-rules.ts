@@ -12,6 +12,7 @@ import {
   SENTINEL_RULE_KINDS,
   shellWord,
   shownName,
+  signerText,
   type SentinelRuleKind,
   type SentinelRules,
   type SentinelRulesHistory,
@@ -179,10 +180,10 @@ function history(context: CommandContext): Action {
     if (answer.versions.length === 0) {
       throw missing(`The ${subjectOf(answer)} have no history. ${SEE_LIST}`)
     }
-    const rows = answer.versions.map(({ revision, at, principal, rules }) => [
+    const rows = answer.versions.map(({ revision, at, rules, ...signer }) => [
       String(revision),
       timeText(at),
-      principal ?? '-',
+      signerText(signer) ?? '-',
       rules ? String(rules.length) : 'deleted',
     ])
     const { io } = context

@@ -41,17 +41,23 @@ export function addWhoami(program: Command, context: CommandContext): void {
     if (byCertificate && identity.by !== 'certificate') context.warn(UNKNOWN_CERTIFICATE)
     const { io } = context
     if (connection.json) return io.out(jsonLine(identity))
+    if (identity.subject !== undefined) io.out(subjectSentence(identity))
     io.out(sentence(identity))
     if (identity.allRights || identity.rules.length === 0) return
     for (const line of tableLines(HEADINGS, identity.rules.map(rowOf), io)) io.out(line)
   })
 }
 
-function sentence({ principal, by, address, allRights, rules }: Identity): string {
+function subjectSentence({ subject, user }: Identity): string {
+  return `The token is for the subject "${subject}"${user === undefined ? '' : ` (${user})`}.`
+}
+
+function sentence(identity: Identity): string {
+  const { principal, principals = [principal], by, address, allRights, rules } = identity
   const how = by === 'nothing' ? 'without credentials' : `identified by its ${by}`
   const from = address === null ? '' : `, from ${address}`
   const limited = rules.length === 0 ? 'It has no rights.' : 'Its rules:'
-  return `This client is "${principal}", ${how}${from}. ${allRights ? 'It has all rights.' : limited}`
+  return `This client is "${principals.join('" and "')}", ${how}${from}. ${allRights ? 'It has all rights.' : limited}`
 }
 
 function rowOf({ area, prefix, env, may, policy }: AccessRule): string[] {

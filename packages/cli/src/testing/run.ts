@@ -44,6 +44,9 @@ const notForThis = (): never => {
 /** The part of a fake server that the commands of a node do not use. */
 export const NO_ACCESS = {
   readAccessFile: notForThis,
+  bearerOf: notForThis,
+  bearerOfToken: notForThis,
+  claimRuleText: notForThis,
   hashToken: notForThis,
   createAuthority: notForThis,
   issueWith: notForThis,

@@ -17,7 +17,14 @@ export async function readIdentity(): Promise<void> {
   const read = await api()
     .whoami()
     .catch(() => undefined)
-  if (read) identity.set({ ...read, rights: new Rights([new Policy(read.rules)]) })
+  if (read) identity.set({ ...read, rights: rightsOf(read) })
+}
+
+function rightsOf({ rules }: Identity): Rights {
+  const each = [...new Set(rules.map(({ principal }) => principal))].map(
+    (name) => new Rights([new Policy(rules.filter(({ principal }) => principal === name))]),
+  )
+  return new Rights([], each)
 }
 
 /** Without an identity, everything is offered. */

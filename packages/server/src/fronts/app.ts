@@ -21,6 +21,7 @@ import {
   type AdmitBrowser,
   type Authorize,
   type NodeCertificate,
+  type SignIn,
 } from '../security/index.ts'
 import type { NodeMetrics } from '../telemetry/index.ts'
 import { createAdmission, type AdmissionOptions, type Admit } from '../http/admission.ts'
@@ -116,6 +117,9 @@ export interface AppOptions {
   readonly authorize: Authorize
   readonly accessFile?: AdmissionOptions['accessFile']
   readonly tokenUses?: AdmissionOptions['tokenUses']
+  readonly issuers?:
+    | { readonly signIns: readonly SignIn[]; onChange(listener: () => void): void }
+    | undefined
   readonly audit?: AdmissionOptions['audit']
   readonly readiness: Readiness
   readonly waiters: Waiters
@@ -166,9 +170,10 @@ export async function createApp(given: AppOptions): Promise<FastifyInstance> {
     return503OnClosing: false,
     // No hook runs for a path that the router cannot decode.
     frameworkErrors: (error, request, reply) => {
-      if (!admit(request, reply)) return
-      logFailure(log, request, error)
-      answerError(options, { error, request, reply })
+      admit(request, reply, (failure = error) => {
+        logFailure(log, request, failure)
+        answerError(options, { error: failure, request, reply })
+      })
     },
     serverFactory: (listener) =>
       createHttpServer(
@@ -220,10 +225,10 @@ function addHooks(app: FastifyInstance, options: AppOptions, admit: Admit): void
   app.addHook('onRequest', (request, reply, done) => {
     // The hooks of an answer also run for a refused request.
     request.operations = options.operationsOf(CALLERS.anonymous)
-    const caller = admit(request, reply)
-    if (!caller) return
-    request.operations = options.operationsOf(caller)
-    done()
+    admit(request, reply, (failure, caller) => {
+      if (caller) request.operations = options.operationsOf(caller)
+      done(failure)
+    })
   })
   app.addHook('onRequest', (request, _reply, done) => {
     throwIfFailed(request.raw)

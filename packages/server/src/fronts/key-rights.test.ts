@@ -1,21 +1,37 @@
 import type { AccessRule } from '@rollcall/protocol'
 import { byRun } from '@rollcall/runtime/testing'
 import fc from 'fast-check'
-import { expect, test } from 'vitest'
-import { accessText, as, openWatch, setUpApp, type AppHarness } from '../testing/index.ts'
+import { afterAll, expect, test } from 'vitest'
+import {
+  accessText,
+  as,
+  openWatch,
+  setUpApp,
+  TestIssuer,
+  type AppHarness,
+} from '../testing/index.ts'
 
 type Rule = Omit<AccessRule, 'policy'>
 
 const keys = (prefix: string, may: Rule['may']): Rule => ({ area: 'keys', prefix, may })
-const access = accessText({
-  pay: [
-    keys('pay/', 'write'),
-    keys('pay/root', 'none'),
-    keys('shared/', 'read'),
-    { area: 'coordination', prefix: 'pay-', may: 'write' },
-    { area: 'coordination', prefix: 'pay-root', may: 'none' },
-  ],
-})
+const PAY = [
+  keys('pay/', 'write'),
+  keys('pay/root', 'none'),
+  { area: 'coordination', prefix: 'pay-', may: 'write' },
+  { area: 'coordination', prefix: 'pay-root', may: 'none' },
+] as const
+const SHARED = keys('shared/', 'read')
+const idp = await TestIssuer.start()
+afterAll(() => idp[Symbol.asyncDispose]())
+const access = accessText(
+  { pay: [...PAY, SHARED], team: PAY, staff: [SHARED, keys('pay/', 'none')] },
+  idp,
+)
+/** The same rights from one principal, and from two that a JWT matches. */
+const CALLERS = [
+  { token: 'pay', owner: 'pay' },
+  { token: await idp.sign({ sub: 'u-1', groups: ['team', 'staff'] }), owner: 'u-1@idp' },
+] as const
 const SHOWN = { keys: ['pay/a', 'pay/s', 'shared/a'], names: ['pay-a', 'pay-s'] }
 const HIDDEN = {
   keys: ['a', 'pay', 'pay/root', 'pay/root/x', 'pay0', 'shop/a', 'z'],
@@ -78,10 +94,14 @@ const READS = [
 ]
 
 /** The revision of a list is that of the whole catalog. */
-async function seenBy(t: AppHarness, port: number, since: number): Promise<string[]> {
+async function seenBy(
+  t: AppHarness,
+  port: number,
+  { since, token }: { since: number; token: string },
+): Promise<string[]> {
   const seen: string[] = []
   const get = async (url: string) => {
-    const answer = await t.ask(`GET ${url}`, as('pay'))
+    const answer = await t.ask(`GET ${url}`, as(token))
     const text = answer.text.replace(/"revision":\d+/, '')
     seen.push(`${url} ${answer.status} ${answer.headers['etag']} ${text}`)
     return answer
@@ -92,12 +112,12 @@ async function seenBy(t: AppHarness, port: number, since: number): Promise<strin
     while (typeof next === 'string') ({ next } = (await get(`${url}&limit=1&cursor=${next}`)).body)
   }
   await get(api(`/kv?after=${since}&wait=0s`))
-  await using watch = await openWatch(port, 'kv=', as('pay').headers)
+  await using watch = await openWatch(port, 'kv=', as(token).headers)
   return [...seen, JSON.stringify((await watch.next()).data['entries'])]
 }
 
 /** Returns the answers to all that a caller can do with a lease, without its id. */
-async function usesOf(t: AppHarness, lease: number): Promise<string[]> {
+async function usesOf(t: AppHarness, lease: number, token: string): Promise<string[]> {
   const put = { put: { key: 'pay/new', valueBase64: '', lease } }
   const answers: string[] = []
   for (const [line, body] of [
@@ -118,16 +138,16 @@ async function usesOf(t: AppHarness, lease: number): Promise<string[]> {
     [`POST /lease/revoke/${lease}`],
     [`DELETE ${api(`/leases/${lease}`)}`],
   ] as const) {
-    const { status, text } = await t.ask(line, { body, ...as('pay') })
+    const { status, text } = await t.ask(line, { body, ...as(token) })
     answers.push(`${line} ${status} ${text}`.replaceAll(String(lease), 'ID'))
   }
   return answers
 }
 
-async function setUp() {
+async function setUp(owner = 'pay') {
   const t = await setUpApp({ access })
   t.cluster.hidesOthers = true
-  await add(t, { ...SHOWN, owner: 'pay' })
+  await add(t, { ...SHOWN, owner })
   return t
 }
 
@@ -135,14 +155,14 @@ test('what a principal may not read changes none of its answers', async () => {
   const hidden = fc.record({
     keys: fc.subarray(HIDDEN.keys, { minLength: 1, maxLength: 3 }),
     names: fc.subarray(HIDDEN.names, { minLength: 1, maxLength: 2 }),
-    owner: fc.constantFrom('shop', undefined),
+    owner: fc.constantFrom('shop', 'team', 'u-2@idp', undefined),
   })
   await fc.assert(
-    fc.asyncProperty(hidden, async (content) => {
-      await using t = await setUp()
+    fc.asyncProperty(hidden, fc.constantFrom(...CALLERS), async (content, { token, owner }) => {
+      await using t = await setUp(owner)
       const { port } = await t.listen()
       const since = t.catalog.catalog.status().viewRevision
-      const before = await seenBy(t, port, since)
+      const before = await seenBy(t, port, { since, token })
       for (const shown of [
         '"key":"shared/a"',
         '"name":"shared/a"',
@@ -152,14 +172,18 @@ test('what a principal may not read changes none of its answers', async () => {
       ])
         expect(before.join()).toContain(shown)
       expect(before.filter((answer) => / (400|409|500) /.test(answer))).toEqual([])
-      const ofNoLease = await usesOf(t, 987_654_321)
+      const ofNoLease = await usesOf(t, 987_654_321, token)
       const leases = await add(t, content)
-      expect(await seenBy(t, port, since)).toEqual(before)
-      for (const lease of leases) expect(await usesOf(t, lease)).toEqual(ofNoLease)
+      expect(await seenBy(t, port, { since, token })).toEqual(before)
+      for (const lease of leases) expect(await usesOf(t, lease, token)).toEqual(ofNoLease)
     }),
     {
-      numRuns: byRun(1, 4),
-      examples: [[{ ...HIDDEN, owner: undefined }], [{ keys: ['z'], names: ['a'], owner: 'shop' }]],
+      numRuns: byRun(2, 8),
+      examples: [
+        [{ ...HIDDEN, owner: undefined }, CALLERS[0]],
+        [{ keys: ['z'], names: ['a'], owner: 'team' }, CALLERS[1]],
+        [{ keys: ['z'], names: ['a'], owner: 'shop' }, CALLERS[0]],
+      ],
     },
   )
 })

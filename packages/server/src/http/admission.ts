@@ -7,11 +7,12 @@
 
 import type { ServerResponse } from 'node:http'
 import { RegistryError } from '@rollcall/protocol'
-import type { Logger } from '@rollcall/runtime'
+import type { Later, Logger } from '@rollcall/runtime'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import {
   CALLERS,
   isFromBrowser,
+  Unverified,
   type AdmitBrowser,
   type Audit,
   type Authorize,
@@ -27,6 +28,7 @@ export interface AdmissionOptions extends OpenRequestsOptions {
   readonly admitBrowser: AdmitBrowser
   /** Reports when `authorize` may have other answers. */
   readonly accessFile?: { onChange(listener: () => void): void } | undefined
+  readonly issuers?: { onChange(listener: () => void): void } | undefined
   readonly audit?: Audit | undefined
   readonly log: Logger
   /** Sends the error. It bypasses the error handlers of routes, since most protocols have no form for it. */
@@ -37,17 +39,33 @@ const METHODS = 'GET, HEAD, POST, PUT, PATCH, DELETE'
 /** Requests are checked regardless of cached preflights, so a removed origin loses access at once. */
 const PREFLIGHT_MAX_AGE_S = 600
 
-/** Returns the caller; undefined if the request is not allowed, and has already been answered. */
-export type Admit = (request: FastifyRequest, reply: FastifyReply) => Caller | undefined
+/**
+ * Answers a request that is not allowed, and calls `proceed` for every other. Only a new token of an
+ * issuer has to wait for that. `bug` is an exception after the wait.
+ */
+export type Admit = (
+  request: FastifyRequest,
+  reply: FastifyReply,
+  proceed: (bug: Error | undefined, caller?: Caller) => void,
+) => void
 
 /** Creates the check, which must run before everything else that handles a request. */
 export function createAdmission(options: AdmissionOptions): Admit {
   const { admitBrowser, authorize, accessFile, audit, log, refuse } = options
   const open = new OpenRequests(options)
-  accessFile?.onChange(() => {
-    open.review()
-  })
-  return (request, reply) => {
+  for (const source of [accessFile, options.issuers]) {
+    source?.onChange(() => {
+      open.review()
+    })
+  }
+  const reject = (error: unknown, request: FastifyRequest, reply: FastifyReply): undefined => {
+    if (!(error instanceof RegistryError)) throw error
+    logRefusal(log, request.raw, error)
+    if (audit) auditRefusal(audit, { request, caller: senderOf(request, authorize, error), error })
+    refuse(error, request, reply)
+    return undefined
+  }
+  const admit = (request: FastifyRequest, reply: FastifyReply): Later<Caller | undefined> => {
     const { headers, raw, routeOptions } = request
     const [requested = ''] = request.url.split('?', 1)
     try {
@@ -65,25 +83,33 @@ export function createAdmission(options: AdmissionOptions): Admit {
       if (accessFile) open.add({ request: raw, response: reply.raw, credentials, caller })
       return caller
     } catch (error) {
-      if (!(error instanceof RegistryError)) throw error
-      logRefusal(log, raw, error)
-      if (audit) auditRefusal(audit, { request, caller: senderOf(request, authorize), error })
-      refuse(error, request, reply)
-      return undefined
+      if (!(error instanceof Unverified)) return reject(error, request, reply)
+      return error.verify().then(
+        // If the client has left meanwhile, no event would end a watch of it.
+        () => (raw.socket.destroyed ? undefined : admit(request, reply)),
+        (reason: unknown) => reject(reason, request, reply),
+      )
     }
+  }
+  return (request, reply, proceed) => {
+    const admitted = admit(request, reply)
+    if (admitted instanceof Promise)
+      admitted.then((caller) => caller && proceed(undefined, caller)).catch(proceed)
+    else if (admitted) proceed(undefined, admitted)
   }
 }
 
 /** Identifies the sender of a refused request as far as possible. A refused page may have a principal. */
-function senderOf(request: FastifyRequest, authorize: Authorize): Caller {
+function senderOf(request: FastifyRequest, authorize: Authorize, refusal: RegistryError): Caller {
   const credentials = credentialsOf(request, request.routeOptions.url ?? '', request.raw.socket)
   try {
     return authorize(credentials)
   } catch (error) {
     if (!(error instanceof RegistryError)) throw error
     const by = credentials.authorizationHeader === undefined ? 'nothing' : 'token'
-    // An expired token still names its principal.
-    const { address, principal, token } = error.details as Partial<Record<string, string>>
+    // An expired token still names its principal, or its subject.
+    const details = { ...error.details, ...refusal.details } as Partial<Record<string, string>>
+    const { address, principal, token, subject: id, user } = details
     const { anonymous } = CALLERS
     return {
       ...anonymous,
@@ -91,6 +117,7 @@ function senderOf(request: FastifyRequest, authorize: Authorize): Caller {
       by,
       address,
       tokenName: token,
+      subject: id === undefined ? undefined : { id, user, signature: '' },
     }
   }
 }

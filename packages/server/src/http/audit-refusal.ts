@@ -5,7 +5,7 @@
  */
 
 import type { FastifyRequest } from 'fastify'
-import { isRefusal, type Audit, type Caller } from '../security/index.ts'
+import { attributionOf, isRefusal, type Audit, type Caller } from '../security/index.ts'
 
 /** The rest may contain values or a token. */
 const END_OF_PATH = /[?#;]/
@@ -13,18 +13,17 @@ const START = /^(?:\/{1,8}[^/?#;]{1,64}){0,3}/
 
 export interface RefusedRequest {
   readonly request: FastifyRequest
-  readonly caller: Pick<Caller, 'principal' | 'by' | 'address'>
+  readonly caller: Caller
   readonly error: unknown
 }
 
 /** Ignores other errors. */
 export function auditRefusal(audit: Audit, { request, caller, error }: RefusedRequest): void {
   if (!isRefusal(error)) return
-  const { principal, by, address } = caller
   const { method, routeOptions, url, headers } = request
   const operation = `${method} ${routeOptions.url ?? 'unmatched'}`
   const name = routeOptions.url === undefined ? startOfPath(url) : url.split(END_OF_PATH, 1)[0]
-  audit.refused(error, { principal, by, address, operation, name, origin: headers.origin })
+  audit.refused(error, { ...attributionOf(caller), operation, name, origin: headers.origin })
 }
 
 /** The first three segments of an unknown path. A later one may be a token, as in `/v1/acl/info/TOKEN`. */

@@ -18,6 +18,7 @@ import {
   type AuditEvent,
 } from '../security/index.ts'
 import { parseWithoutStall } from './access-thread.ts'
+import type { Issuers } from './issuers/issuers.ts'
 
 export type AccessFile = FollowedFiles<AccessList>
 
@@ -32,6 +33,10 @@ export interface PublishedAccess {
 const DIGEST_CHARACTERS = 12
 
 type Following = Pick<FollowedFilesOptions<AccessList>, 'clock' | 'log' | 'reloads'>
+
+export interface Admitting extends Pick<AppOptions, 'clock' | 'tokenUses'> {
+  readonly issuers: Issuers
+}
 
 /** Reads an access file once. Rejects with `invalid_argument`. */
 export function readAccessFile(path: string): Promise<AccessList> {
@@ -51,8 +56,8 @@ export async function openAccessFile(
 export function admissionOf(
   config: Config,
   file: AccessFile | undefined,
-  { clock, uses }: Pick<AppOptions, 'clock'> & { readonly uses: AppOptions['tokenUses'] },
-): Pick<AppOptions, 'admitBrowser' | 'authorize' | 'accessFile' | 'tokenUses'> {
+  { clock, tokenUses: uses, issuers }: Admitting,
+): Pick<AppOptions, 'admitBrowser' | 'authorize' | 'accessFile' | 'tokenUses' | 'issuers'> {
   const { http, advertise, origins, token, trustedProxies } = config
   return {
     admitBrowser: createBrowserRule({
@@ -61,9 +66,16 @@ export function admissionOf(
       // With a file, a page could use the network or the certificate of its visitor.
       hasToken: token !== undefined && !file,
     }),
-    authorize: createAuthorize(token, { file, trustedProxies, clock, uses }),
+    authorize: createAuthorize(token, {
+      file,
+      issued: issuers.tokens,
+      trustedProxies,
+      clock,
+      uses,
+    }),
     tokenUses: uses,
     accessFile: file,
+    issuers,
   }
 }
 

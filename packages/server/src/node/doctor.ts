@@ -47,6 +47,7 @@ export interface DoctorOptions {
   /** The access file of a running node. */
   readonly access?: AccessFile | undefined
   /** Of a running node. */
+  readonly issuers?: { readonly risks: readonly string[] } | undefined
   readonly tls?: TlsState | undefined
 }
 
@@ -98,6 +99,7 @@ export async function findOwn(options: DoctorOptions): Promise<Findings> {
     access: [
       ...accessRisks(config),
       ...(await accessFileRisks(config.access, options.access, clock.wallMs())),
+      ...(options.issuers?.risks ?? []),
     ],
     tls: plainTextRisks(config),
     address: addressRisks(config),

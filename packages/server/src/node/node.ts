@@ -43,10 +43,12 @@ import {
 import type { FastifyInstance } from 'fastify'
 import type { Config } from '../config/index.ts'
 import { accessMetadata, admissionOf, openAccessFile, type AccessFile } from './access.ts'
+import type { Admitting } from './access.ts'
 import { gaugeBridges } from './bridge-gauges.ts'
 import { createBridges, type Bridges, type BridgesOptions } from './bridges.ts'
 import { DataFolder } from './data-folder.ts'
 import { gaugeDisk } from './disk-gauges.ts'
+import { Issuers } from './issuers/issuers.ts'
 import { openDns } from './dns.ts'
 import { logRisks, openDoctor } from './doctor.ts'
 import { createApp, type AppOptions } from '../fronts/app.ts'
@@ -135,7 +137,9 @@ export class RegistryNode implements Actor {
     const { config, clock, log } = this.#options
     await using folder = await DataFolder.open(config.data, log)
     const checking = { config, folder: folder.path, clock, tls: this.#tls, access: this.#access }
+    const issuers = new Issuers({ ...this.#options, ...checking, clock })
     await logRisks(checking, log)
+    await using trusting = start(issuers)
     const metrics = createMetrics()
     await using _metrics = atEnd(async () => {
       metrics.close()
@@ -158,13 +162,14 @@ export class RegistryNode implements Actor {
       ...planes,
       ...bridges,
       ...records.forApp,
+      issuers,
       metrics,
       trafficPlans,
       sentinelMachines: bridges.calls.machines,
       cluster: cluster.view,
       catalogMembers: members && catalogMembersOf(members, this.#options.clock),
       peers: [...cluster.acceptors, ...(members ? [members.acceptor] : [])],
-      diagnose: openDoctor(checking, { ...shared, records }),
+      diagnose: openDoctor({ ...checking, issuers }, { ...shared, records }),
     })
     await using _port = atEnd(() => {
       // Browsers may wait for a node that stops before it was ready.
@@ -185,7 +190,7 @@ export class RegistryNode implements Actor {
     await using ticking = start(instances)
     await using channels = start(cluster)
     members?.follow(cluster)
-    const parts = [planning, keeping, ticking, channels, catalog, recording]
+    const parts = [planning, keeping, ticking, channels, catalog, recording, trusting]
     const ends = parts.map(({ ended }) => ended)
     const failed = Promise.race([...ends, filesFailed, ...(joiningEnded ? [joiningEnded] : [])])
     const waitUntilSynced = this.#catchUp({ cluster, warmStart, catalog }, signal)
@@ -331,7 +336,8 @@ export class RegistryNode implements Actor {
   /** DNS has the same operations, and closes with the server. */
   async #createApp(
     parts: Omit<Planes, 'health' | 'metrics'> &
-      Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers' | 'tokenUses'>,
+      Pick<AppOptions, 'metrics' | 'trafficPlans' | 'peers'> &
+      Omit<Admitting, 'clock'>,
   ) {
     const { instances, metrics, trafficPlans, peers = [] } = parts
     const { config, clock, log } = this.#options
@@ -344,7 +350,7 @@ export class RegistryNode implements Actor {
     const app = await createApp({
       node: config.id,
       version: serverVersion(),
-      ...admissionOf(config, this.#access, { clock, uses: parts.tokenUses }),
+      ...admissionOf(config, this.#access, { ...parts, clock }),
       tls: this.#tls && { files: this.#tls, allowsPlain: config.tlsAllowPlain },
       audit: parts.audit,
       readiness: this.#readiness,

@@ -135,13 +135,21 @@ function methodOf(planes: Planes, row: Row): (caller: Caller) => Method {
     const { isAll } = caller.rights
     if (isAll && !describe && signs === undefined) return method
     return (...given) => {
-      const principal = audit.hasPrincipals ? caller.principal : undefined
-      const { address } = caller
-      const args = signs === undefined ? given : signed(given, signs, { principal, address })
+      const args =
+        signs === undefined ? given : signed(given, signs, signatureFor(caller, row, audit))
       const call = { planes, audit, caller, operation, rule, method, describe }
       return recorded(call, args, () => (isAll ? method(...args) : decide(call, args)))
     }
   }
+}
+
+/** Instances store the subject in one name with the principal, and the catalog beside it. */
+function signatureFor(caller: Caller, { operation }: Row, audit: Planes['audit']): object {
+  const { principal, subject, address } = caller
+  if (!subject) return { principal: audit.hasPrincipals ? principal : undefined, address }
+  if (!operation.startsWith('catalog.')) return { principal: subject.signature, address }
+  const { id, user } = subject
+  return { principal, bearer: { subject: id, ...(user !== undefined && { user }) }, address }
 }
 
 function signed(given: readonly unknown[], at: number, signature: object): unknown[] {

@@ -5,7 +5,13 @@
  */
 
 import { RegistryError } from '@rollcall/protocol'
-import { isChange, isRefusal, type Audit, type AuditSubject } from '../security/index.ts'
+import {
+  attributionOf,
+  isChange,
+  isRefusal,
+  type Audit,
+  type AuditSubject,
+} from '../security/index.ts'
 import type { Attempt } from './decide.ts'
 import type { Describe, Rule } from './rules.ts'
 
@@ -65,8 +71,8 @@ function failed(call: Recording, args: readonly unknown[], error: unknown): void
   }
 }
 
-function attemptOf({ caller: { principal, by, address }, operation }: Recording) {
-  return { principal, by, address, operation }
+function attemptOf({ caller, operation }: Recording) {
+  return Object.assign(attributionOf(caller), { operation })
 }
 
 /** Of the names of a call, a refusal is about the one whose right is missing. */

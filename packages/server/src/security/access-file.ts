@@ -9,6 +9,7 @@ import { AREAS, isName, LEVELS, storedName, type AccessRule, type Area } from '@
 import { YamlReader, type Item } from '@rollcall/protocol/yaml'
 import { AccessList, ANONYMOUS, type Principal } from './access-list.ts'
 import { BUILT_IN_POLICIES, CALLERS } from './caller.ts'
+import { readClaimRules, readIssuers, type Issuer } from './issuer-entries.ts'
 import { parseNetwork } from './networks.ts'
 import { Policy, Rights } from './rights.ts'
 import { readTokens } from './static-tokens.ts'
@@ -36,6 +37,7 @@ const CREDENTIALS = {
 export interface AccessContent {
   readonly policies: readonly (readonly [name: string, rules: readonly AccessRule[]])[]
   readonly principals: readonly NamedPolicies[]
+  readonly issuers: readonly Issuer[]
   readonly unusedPolicies: readonly string[]
   readonly sha256: string
 }
@@ -63,7 +65,7 @@ export function readAccessContent(path: string, text: string, bytes?: Uint8Array
     .update(bytes ?? text)
     .digest('hex')
   const [policies, unusedPolicies] = [[...reader.policies], [...reader.unusedPolicies]]
-  return { policies, principals, unusedPolicies, sha256 }
+  return { policies, principals, issuers: reader.issuers, unusedPolicies, sha256 }
 }
 
 /** Yields the number of rules that it has worked on, so that its caller can pause. */
@@ -75,19 +77,20 @@ export function* indexAccess(content: AccessContent): Generator<number, AccessLi
   }
   const shared = new Map<string, Rights>()
   const principals: Principal[] = []
-  for (const { name, tokens, certificates, networks, policies: names } of content.principals) {
+  for (const { policies: names, ...principal } of content.principals) {
     const key = names.join(' ')
     const rights = shared.get(key) ?? new Rights(names.flatMap((one) => policies.get(one) ?? []))
     shared.set(key, rights)
-    principals.push({ name, tokens, certificates, networks, rights })
+    principals.push({ ...principal, rights })
     yield 1
   }
-  return new AccessList(principals, content.unusedPolicies, content.sha256)
+  return new AccessList(principals, content)
 }
 
 class AccessReader {
   readonly policies = new Map<string, readonly AccessRule[]>()
   readonly unusedPolicies = new Set<string>()
+  issuers: readonly Issuer[] = []
   readonly #yaml: YamlReader
   /** The principal of each token, certificate and network. */
   readonly #owners = new Map<string, string>()
@@ -98,7 +101,12 @@ class AccessReader {
 
   read(): readonly NamedPolicies[] {
     const yaml = this.#yaml
-    const { principals, policies } = yaml.fields(yaml.root, 'the file', ['principals', 'policies'])
+    const { principals, policies, issuers } = yaml.fields(yaml.root, 'the file', [
+      'principals',
+      'policies',
+      'issuers',
+    ])
+    this.issuers = readIssuers(yaml, issuers)
     // An empty file is more likely an interrupted copy than the wish to refuse everybody.
     if (!principals.node)
       yaml.report(principals, '"principals" is missing; write "principals: {}" for none')
@@ -157,15 +165,19 @@ class AccessReader {
       'tokens',
       'certificate',
       'networks',
+      'claims',
       'policies',
     ])
     const read = (key: keyof typeof CREDENTIALS) =>
       yaml.list(fields[key]).flatMap((one) => this.#credential(name, key, one) ?? [])
+    if (name === ANONYMOUS && fields.claims.node)
+      yaml.report(fields.claims, `"${name}" is for callers without a token; omit "claims"`)
     return {
       name,
       tokens: readTokens(yaml, fields.tokens, (one) => this.#credential(name, 'tokens', one)),
       certificates: read('certificate'),
       networks: read('networks'),
+      claims: readClaimRules(yaml, fields.claims, this.issuers),
       policies: this.#policiesIn(fields.policies),
     }
   }

@@ -5,6 +5,8 @@
  */
 
 import { CALLERS } from './caller.ts'
+import { ClaimIndex, type ClaimRule } from './claims.ts'
+import type { Issuer } from './issuer-entries.ts'
 import { Networks } from './networks.ts'
 import { digestOf, type Rights } from './rights.ts'
 import { digestFormOf, type StaticToken } from './static-tokens.ts'
@@ -16,6 +18,7 @@ export interface Principal {
   readonly certificates: readonly string[]
   /** `ADDRESS/BITS` */
   readonly networks: readonly string[]
+  readonly claims: readonly ClaimRule[]
   readonly rights: Rights
 }
 
@@ -42,6 +45,8 @@ export class AccessList {
   /** Of the bytes of the file, as `sha256sum` prints it. */
   readonly sha256: string
   readonly networks: Networks<Principal>
+  readonly issuers: readonly Issuer[]
+  readonly claims: ClaimIndex<Principal>
   /** The policies of the file that no principal has. */
   readonly unusedPolicies: readonly string[]
   /** By their hash. */
@@ -52,15 +57,16 @@ export class AccessList {
 
   constructor(
     principals: readonly Principal[],
-    unusedPolicies: readonly string[] = [],
-    sha256: string = '',
+    { unusedPolicies, sha256, issuers }: Pick<AccessList, 'unusedPolicies' | 'sha256' | 'issuers'>,
   ) {
+    this.issuers = issuers
+    this.claims = new ClaimIndex(principals)
     this.sha256 = sha256
     this.unusedPolicies = unusedPolicies
     const by = (field: 'certificates' | 'networks') =>
       new Map(principals.flatMap((one) => one[field].map((text) => [text, one] as const)))
     this.principals = new Map(principals.map((one) => [one.name, one]))
-    this.digest = digestOf(principals.map(textOf).sort())
+    this.digest = digestOf([...principals.map(textOf).sort(), ...issuers])
     this.networks = new Networks(by('networks'))
     this.tokens = new Map(
       principals.flatMap((principal) =>
@@ -100,5 +106,7 @@ export class AccessList {
 
 function textOf(principal: Principal): string {
   const tokens = principal.tokens.map(digestFormOf)
-  return JSON.stringify({ ...principal, tokens, rights: principal.rights.digest })
+  // A file without claims has the same digest on the nodes of earlier releases.
+  const claims = principal.claims.length > 0 ? principal.claims : undefined
+  return JSON.stringify({ ...principal, tokens, claims, rights: principal.rights.digest })
 }

@@ -6,6 +6,7 @@
  */
 
 import { RegistryError, type AuditLine, type AuditQuery } from '@rollcall/protocol'
+import type { Caller } from './caller.ts'
 
 type Field = Exclude<keyof AuditLine, 'time' | 'node' | 'principal' | 'by' | 'operation' | 'result'>
 
@@ -37,6 +38,18 @@ export interface AuditOptions {
 
 /** A write with one of these results has changed something, or may have. */
 const CHANGING: ReadonlySet<string> = new Set(['ok', 'outcome_unknown', 'internal'])
+
+/** Returns the fields of a line that say who has called. */
+export function attributionOf(caller: Caller): Omit<AuditAttempt, 'operation'> {
+  const { principal, by, subject, tokenName: token, address } = caller
+  return {
+    principal,
+    by,
+    ...(subject && { subject: subject.id, user: subject.user }),
+    ...(token !== undefined && { token }),
+    address,
+  }
+}
 
 export function isChange(result: string): boolean {
   return CHANGING.has(result)

@@ -10,6 +10,7 @@ import { timingSafeEqual } from 'node:crypto'
 import { RegistryError } from '@rollcall/protocol'
 import { ANONYMOUS, type AccessList, type OwnedToken, type Principal } from './access-list.ts'
 import { CALLERS, type Caller } from './caller.ts'
+import type { IssuedTokens } from './issued-tokens.ts'
 import { clientAddress, forwardedMachine, networksOf } from './networks.ts'
 import { dateWords } from './static-tokens.ts'
 import type { TokenUses } from './token-uses.ts'
@@ -38,12 +39,16 @@ export interface Credentials {
   readonly forwardedFor?: string | undefined
 }
 
-/** Returns the caller. Throws `unauthenticated`, with the address of the client in `details`. */
+/**
+ * Returns the caller. Throws `unauthenticated`, with the address of the client in `details`. For the
+ * token of an issuer, it may also throw `forbidden` or `Unverified`.
+ */
 export type Authorize = (credentials: Credentials) => Caller
 
 export interface AccessOptions {
   /** Has the current version of the access file. */
   readonly file?: { readonly current: AccessList } | undefined
+  readonly issued?: IssuedTokens | undefined
   /** Addresses and networks. */
   readonly trustedProxies?: readonly string[]
   /** Without it, no token with a date is accepted. */
@@ -53,7 +58,7 @@ export interface AccessOptions {
 
 /** Without a token and without an access file, every request is allowed. */
 export function createAuthorize(token: string | undefined, options: AccessOptions = {}): Authorize {
-  const { file, trustedProxies = [] } = options
+  const { file, issued, trustedProxies = [] } = options
   const root = token === undefined ? undefined : Buffer.from(token)
   const proxies = networksOf(trustedProxies)
   const identify: Authorize = (credentials) => {
@@ -67,6 +72,9 @@ export function createAuthorize(token: string | undefined, options: AccessOption
       if (caller) return caller
       if (isConsulProbe(credentials)) return at(address, CALLERS.anonymous)
     }
+    // Before the header is parsed, which would read all of a long token.
+    const bearer = list && issued?.callerOf(afterScheme(authorizationHeader), list, address)
+    if (bearer) return bearer
     const shown = bearerToken(authorizationHeader)
     if (shown === undefined) {
       const name = list && authorizationHeader === undefined ? certificateNames?.[0] : undefined
@@ -75,7 +83,8 @@ export function createAuthorize(token: string | undefined, options: AccessOption
     const listed = list?.byToken(shown)
     if (listed) return holderOf(listed, address, options)
     if (root && isSame(Buffer.from(shown), root)) return at(address, CALLERS.root)
-    throw unauthenticated(list ? UNKNOWN_TOKEN : WRONG_TOKEN, address)
+    if (!list) throw unauthenticated(WRONG_TOKEN, address)
+    throw issued?.unverified(shown, list, address) ?? unauthenticated(UNKNOWN_TOKEN, address)
   }
   if (trustedProxies.length === 0) return identify
   return (credentials) => {
@@ -152,6 +161,11 @@ function unauthenticated(message: string, address: string | undefined): Registry
 /** Reads the token from an `Authorization` header; undefined when the scheme is not Bearer. */
 function bearerToken(header: string | undefined): string | undefined {
   return header === undefined ? undefined : /^Bearer +([!-~]+) *$/i.exec(header)?.[1]
+}
+
+/** The same without a check of the characters of the token; empty for another scheme. */
+function afterScheme(header = ''): string {
+  return /^Bearer /i.test(header) ? header.slice('Bearer '.length).trim() : ''
 }
 
 function isOpen({ method, path }: Credentials): boolean {

@@ -7,11 +7,25 @@
 import { AREAS, type Area, type Level } from '@rollcall/protocol'
 import { Policy, Rights } from './rights.ts'
 
+/** The person or program to which an issuer has given a token. */
+export interface Subject {
+  /** `SUB@ISSUER`. No principal and no issuer has an `@` in its name. */
+  readonly id: string
+  /** The claim `email`, or else `preferred_username`. */
+  readonly user: string | undefined
+  /** With the principal, as instances store it. */
+  readonly signature: string
+}
+
 export interface Caller {
+  /** Of several, the first by name. */
   readonly principal: string
   /** What has identified the principal. */
   readonly by: 'token' | 'certificate' | 'network' | 'secret' | 'nothing'
-  /** Principals with the same policies have the same object, which can serve as a key. */
+  /**
+   * Principals with the same policies have the same object, which can serve as a key. With several
+   * principals, `rights.others` has those of each, in their order.
+   */
   readonly rights: Rights
   /** The IP address of the client, also behind a trusted proxy. */
   readonly address: string | undefined
@@ -23,6 +37,18 @@ export interface Caller {
   readonly tokenHash?: string | undefined
   /** Only behind a trusted proxy: the IP address of the machine of the client. */
   readonly forwardedMachine?: string
+  /** Only for the token of an issuer: all principals that it matches, sorted. */
+  readonly principals?: readonly string[] | undefined
+  readonly subject?: Subject | undefined
+}
+
+export function principalsOf(caller: Caller): readonly string[] {
+  return caller.principals ?? [caller.principal]
+}
+
+/** Returns the name under which a caller has leases, sessions and idempotency keys. */
+export function ownerOf({ subject, principal }: Caller): string {
+  return subject?.id ?? principal
 }
 
 const OPERATOR = whole('operator', AREAS, 'write')

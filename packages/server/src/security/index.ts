@@ -8,11 +8,15 @@ export { indexAccess, parseAccessFile, type AccessContent } from './access-file.
 export { hashToken, type AccessList, type OwnedToken, type Principal } from './access-list.ts'
 export { dateWords, idOfToken, stateOfToken, type StaticToken } from './static-tokens.ts'
 export { TokenUses, type TokenNote } from './token-uses.ts'
+export { bearerOf, isPrintable, namesIn, type Bearer } from './bearer.ts'
+export { claimRuleText, type Claims } from './claims.ts'
+export { isProtectedUrl, type Issuer, type SignIn } from './issuer-entries.ts'
+export { IssuedTokens, Unverified, type Verified } from './issued-tokens.ts'
 export { describeNeed } from './describe-need.ts'
 export type { Need, Rights } from './rights.ts'
 export { createAuthorize, type Authorize, type Credentials } from './authorize.ts'
 export { createBrowserRule, isFromBrowser, type AdmitBrowser } from './browser-rule.ts'
-export { CALLERS, type Caller } from './caller.ts'
+export { CALLERS, ownerOf, principalsOf, type Caller } from './caller.ts'
 export { isLongSecret, issueCertificate, type NodeCertificate } from './certificate.ts'
 export { endOfChain, isIssuedBy, namesOf } from './client-certificate.ts'
 export {
@@ -28,6 +32,7 @@ export { digestOf } from './rights.ts'
 export { parseTlsFiles, type TlsFiles } from './tls-files.ts'
 export { assertSafeToListen, hostOf, mayAdmitPeers, usesTls } from './listen-rule.ts'
 export {
+  attributionOf,
   Audit,
   isChange,
   isRefusal,

@@ -89,3 +89,21 @@ test.each([
   expect(rights.allows({ area: 'services', may: 'write', name, env })).toBe(isAllowed)
   expect(rights.allows({ area: 'services', may: 'read', name, env })).toBe(true)
 })
+
+test('a caller with several principals may do what one of them may, and no more', () => {
+  const principals = fc.array(fc.array(rule, { maxLength: 5 }), { minLength: 2, maxLength: 3 })
+  const need = fc.record({
+    area: fc.constant('services' as const),
+    name: prefix,
+    env: fc.constantFrom('x', 'z', undefined),
+    may: fc.constantFrom('read' as const, 'write' as const),
+    below: fc.constantFrom('all' as const, 'some' as const, undefined),
+  })
+  fc.assert(
+    fc.property(principals, need, (lists, wanted) => {
+      const each = lists.map((rules) => new Rights([new Policy(rules)]))
+      expect(new Rights([], each).allows(wanted)).toBe(each.some((one) => one.allows(wanted)))
+    }),
+    { numRuns: 500 },
+  )
+})

@@ -24,9 +24,11 @@ export class Rights extends BareRights {
   /** Equal for rights with equal rules, also after the file was read again. */
   readonly digest: string
 
-  constructor(policies: readonly Policy[]) {
-    super(policies)
-    this.digest = digestOf([...new Set(policies.map(({ digest }) => digest))].sort())
+  constructor(policies: readonly Policy[], others: readonly Rights[] = []) {
+    super(policies, others)
+    this.digest = digestOf(
+      [...new Set([...policies, ...others].map(({ digest }) => digest))].sort(),
+    )
   }
 }
 

@@ -7,16 +7,22 @@
 import type { AccessRule } from '@rollcall/protocol'
 import { hashToken, parseAccessFile, type AccessList } from '../security/index.ts'
 
-/** Gives each principal a policy of its own. `anonymous` has no token. */
+/**
+ * Gives each principal a policy of its own. `anonymous` has no token. A JWT of `issuer` has the
+ * principals that its `groups` name.
+ */
 export function accessText(
   rules: Readonly<Record<string, readonly Omit<AccessRule, 'policy'>[]>>,
+  issuer?: { readonly url: string },
 ): string {
   const principals = Object.keys(rules).map((name) => {
     const tokens = name === 'anonymous' ? [] : [hashToken(name)]
-    return [name, { tokens, policies: [`of-${name}`] }] as const
+    const claims = issuer && name !== 'anonymous' ? [{ issuer: 'idp', groups: name }] : undefined
+    return [name, { tokens, claims, policies: [`of-${name}`] }] as const
   })
   const policies = Object.entries(rules).map(([name, own]) => [`of-${name}`, own] as const)
   return JSON.stringify({
+    issuers: issuer && { idp: { url: issuer.url, audience: 'rollcall' } },
     principals: Object.fromEntries(principals),
     policies: Object.fromEntries(policies),
   })

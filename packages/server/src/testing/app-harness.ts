@@ -6,7 +6,7 @@
 
 import type { AddressInfo } from 'node:net'
 import { API_BASE } from '@rollcall/protocol'
-import { silentLog, type Logger } from '@rollcall/runtime'
+import { silentLog, start, type Logger } from '@rollcall/runtime'
 import { until, type FakeClock, type SentinelStandIn } from '@rollcall/runtime/testing'
 import type { FastifyInstance, InjectOptions, LightMyRequestResponse } from 'fastify'
 import {
@@ -44,6 +44,7 @@ import { withRoutes } from './route-list.ts'
 import { soon } from './soon.ts'
 import { createDelivery, createDirectory, createTraffic, openMachine } from './sentinel-harness.ts'
 import { threeMembers, type ThreeMembers } from './three-members.ts'
+import { Issuers } from '../node/issuers/issuers.ts'
 
 export interface AppSetUp {
   readonly token?: string
@@ -221,6 +222,8 @@ export async function setUpApp(setUp: AppSetUp = {}) {
       return { node: plane.place.node, nowMs, checks: ['disk'], risks: [] }
     },
   })
+  const issuers = new Issuers({ access: accessFile, config: {}, folder: undefined, clock, log })
+  const trusting = start(issuers)
   const options: AppOptions = {
     fronts: neededFronts(),
     node: plane.place.node,
@@ -232,8 +235,15 @@ export async function setUpApp(setUp: AppSetUp = {}) {
     trafficPlans: setUp.trafficPlans,
     ...(peers && { peers }),
     admitBrowser: createBrowserRule({ hosts: ['n1.test'], origins, hasToken }),
-    authorize: createAuthorize(token, { file: accessFile, trustedProxies, clock, uses }),
+    authorize: createAuthorize(token, {
+      file: accessFile,
+      issued: issuers.tokens,
+      trustedProxies,
+      clock,
+      uses,
+    }),
     tokenUses: uses,
+    issuers,
     accessFile,
     audit,
     readiness,
@@ -245,6 +255,7 @@ export async function setUpApp(setUp: AppSetUp = {}) {
   }
   const { built, routes } = withRoutes(() => createApp(options))
   const app = await built
+  app.addHook('onClose', async () => trusting[Symbol.asyncDispose]())
   refuseLeftOut(app, options.fronts)
   await app.ready()
   return harnessOf({

@@ -18,3 +18,4 @@ export { recount, setUpPlane, type PlaneHarness, type PlaneSetUp } from './plane
 export { EtcdProxy } from './etcd-proxy.ts'
 export { askEtcd, EtcdMembers, etcdProgram, type EtcdMember } from './etcd-members.ts'
 export { memoryAudit } from './memory-audit.ts'
+export { newKey, TestIssuer } from './issuer.ts'

@@ -5,7 +5,7 @@
  */
 
 import type { KvEntry } from '@rollcall/client/browser'
-import type { KvHistory, KvVersion } from '@rollcall/protocol'
+import { signerText, type KvHistory, type KvVersion } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { useMay, writing } from '../../live/identity.ts'
 import type { KeyRead } from '../../live/catalog.ts'
@@ -30,7 +30,7 @@ export function LastChange({ history }: { readonly history: KvHistory }): ReactN
       {history.modRevision === 0 ? 'It was deleted' : 'It last changed'}{' '}
       {source === 'unknown' && 'more than '}
       <Ago at={at} />
-      {principal && <bdi>, by {principal}</bdi>}.{' '}
+      {principal && <bdi>, by {signerText(history.changed)}</bdi>}.{' '}
     </>
   )
 }
@@ -77,7 +77,7 @@ function Version(props: VersionProps): ReactNode {
     <details className="version" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>
         <b>{at === undefined ? 'Time unknown' : <Ago at={at} />}</b>
-        {principal && <bdi> by {principal}</bdi>}
+        {principal && <bdi> by {signerText(props.version)}</bdi>}
         {props.isCurrent && ', current'}{' '}
         <span className="soft">
           {deleted ? 'deleted' : size(bytes)}, revision {revision}

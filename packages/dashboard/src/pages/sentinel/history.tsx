@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { SentinelRule, SentinelRulesHistory } from '@rollcall/protocol'
+import { signerText, type SentinelRule, type SentinelRulesHistory } from '@rollcall/protocol'
 import { useState, type ReactNode } from 'react'
 import { writing } from '../../live/identity.ts'
 import { readHistory, readLatest, rollBackRules, type RulesAt } from '../../live/sentinel.ts'
@@ -59,7 +59,7 @@ function Version({ at, version, earlier, index }: VersionProps): ReactNode {
         <b>
           <Ago at={version.at} />
         </b>
-        {principal && <bdi> by {principal}</bdi>}
+        {principal && <bdi> by {signerText(version)}</bdi>}
         {index === 0 && ', current'}{' '}
         <span className="soft">
           {rules ? count(rules.length, 'rule') : 'no longer managed'}, revision {revision}

@@ -7,6 +7,7 @@
 import {
   EVENT_WORDS,
   originalName,
+  signerText,
   type Explanation,
   type Instance,
   type InstanceCheck,
@@ -164,7 +165,7 @@ function Details({ instance }: { readonly instance: ShownInstance }): ReactNode 
           Registered: (
             <>
               <Ago at={instance.registeredAt} />
-              {by?.principal && ` by ${by.principal}`}
+              {by?.principal && ` by ${signerText(by)}`}
               {by?.address && ` from ${by.address}`}
             </>
           ),

@@ -11,6 +11,7 @@ import { LIMITS, type CheckStatus } from '@rollcall/protocol'
 import type { Definition } from '../../catalog/index.ts'
 import {
   checkStatusOf,
+  principalText,
   type CheckState,
   type Facts,
   type InstanceRecord,
@@ -113,6 +114,6 @@ function reasonOf(state: CheckState): string {
   }
   if (!isReported(state)) return output || UNCHECKED.reason
   if (status === 'starting') return `its check "${key}" has no report yet`
-  const who = principal === undefined ? 'it' : `principal "${principal}"`
+  const who = principal === undefined ? 'it' : principalText(principal)
   return `${who} reports that its check "${key}" ${fails}`
 }

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { invalidArgument, RegistryError } from '@rollcall/protocol'
+import { invalidArgument, RegistryError, signerOf } from '@rollcall/protocol'
 import { registrantOf } from '../../instances/index.ts'
 import { isOfAgent, isService, meantByOther, ownedBy, UNIQUE_IDS } from './ids.ts'
 import type { Asked, Finder, Meant } from './ids.ts'
@@ -113,7 +113,8 @@ export class Resolver {
   #meant(finder: Finder, asked: Asked): Meant {
     const owned = ownedBy(finder, asked)
     const isOwn = ({ instance }: Indexed): boolean =>
-      registrantOf(instance.record.content).principal === this.#writer.principal
+      signerOf(registrantOf(instance.record.content).principal ?? '').principal ===
+      this.#writer.principal
     const [first, second] = owned.length > 1 && owned.some(isOwn) ? owned.filter(isOwn) : owned
     if (first) return second ? 'ambiguous' : first
     this.#checkComplete()

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { signerOf } from '@rollcall/protocol'
 import { Type } from 'typebox'
 import { Check } from 'typebox/value'
 import type { Definition } from './definition-record.ts'
@@ -33,10 +34,10 @@ export function agentRegistrationOf(definition: Definition): AgentRegistration |
   try {
     const fields: unknown = JSON.parse(foreign.slice(PREFIX.length))
     if (!Check(Fields, fields) || fields.via === 'catalog') return undefined
-    const [, principal = ''] = registrant.split(' ')
+    const [, signature = ''] = registrant.split(' ')
     return {
       localId: JSON.stringify([fields.node, fields.id]),
-      principal,
+      principal: signerOf(signature).principal,
       isService: fields.id !== undefined,
     }
   } catch {

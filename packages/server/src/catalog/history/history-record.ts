@@ -11,6 +11,10 @@ import type { KeyValue } from '../engine.ts'
 import { parseHistoryKey } from '../key-schema.ts'
 import { HISTORY_LIMITS } from '../limits.ts'
 
+/** The bearer of a token of an issuer. */
+const Bearer = Type.Object({ subject: Type.String(), user: Type.Optional(Type.String()) })
+export type Bearer = Static<typeof Bearer>
+
 const Head = Type.Object({
   /** Absent: that of the commit that wrote the record. */
   revision: Type.Optional(Type.Integer({ minimum: 1 })),
@@ -19,6 +23,7 @@ const Head = Type.Object({
   /** Epoch milliseconds. Absent in the copy of a value whose write was not recorded. */
   atMs: Type.Optional(Type.Integer({ minimum: 0, maximum: 8.64e15 })),
   principal: Type.Optional(Type.String()),
+  bearer: Type.Optional(Bearer),
   /** The length of the value; absent for a delete. If fewer bytes follow, the value is not kept. */
   bytes: Type.Optional(Type.Integer({ minimum: 0 })),
 })

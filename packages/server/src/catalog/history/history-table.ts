@@ -51,12 +51,22 @@ export class HistoryTable implements Reducer {
     }
     const decoded = decodeVersion(record)
     if (!place || !decoded) return
-    const { atMs, principal, bytes } = decoded.head
+    const { atMs, principal, bearer, bytes } = decoded.head
     const revision = revisionOf(decoded.head, modRevision)
     const value = decoded.value && packValue(decoded.value)
     const cost = record.length + Math.max(HISTORY_LIMITS.bytesEach, key.length)
     const versions = this.#bySubject.get(place.subject) ?? new Map<string, StoredVersion>()
-    versions.set(key, { key, written: modRevision, cost, revision, atMs, principal, bytes, value })
+    versions.set(key, {
+      key,
+      written: modRevision,
+      cost,
+      revision,
+      atMs,
+      principal,
+      bearer,
+      bytes,
+      value,
+    })
     this.#bySubject.set(place.subject, versions)
     this.#bytes += cost
   }

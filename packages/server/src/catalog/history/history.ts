@@ -10,10 +10,12 @@ import { encodeRecord } from './history-record.ts'
 import { editsOf, planVersions, type Edit, type Known, type Subjects } from './plan-versions.ts'
 import { Trimmer } from './trimmer.ts'
 import { historyOf, type Version } from './versions.ts'
+import type { Bearer } from './history-record.ts'
 
 /** The writer that a version names. */
 export interface Signed {
   readonly principal?: string | undefined
+  readonly bearer?: Bearer | undefined
 }
 
 /**
@@ -39,9 +41,9 @@ export class History {
   }
 
   /** The same for a family that has a history without a rule. Throws before the first view exists. */
-  commitKept(commit: Commit, { principal }: Signed): Promise<CommitResult> {
+  commitKept(commit: Commit, signed: Signed): Promise<CommitResult> {
     const edits = editsOf(commit, this.#known)
-    return edits.length === 0 ? this.#core.commit(commit) : this.#record(commit, edits, principal)
+    return edits.length === 0 ? this.#core.commit(commit) : this.#record(commit, edits, signed)
   }
 
   /** The newest first. Empty for a subject without a history. */
@@ -86,11 +88,17 @@ export class History {
   async #record(
     commit: Commit,
     edits: readonly Edit[],
-    principal: string | undefined,
+    { principal, bearer }: Signed,
   ): Promise<CommitResult> {
     const { clock, random } = this.#core.options
     const after = this.#core.newestRevision
-    const writing = { id: drawUuid(random), after, atMs: Math.round(clock.wallMs()), principal }
+    const writing = {
+      id: drawUuid(random),
+      after,
+      atMs: Math.round(clock.wallMs()),
+      principal,
+      bearer,
+    }
     const plan = planVersions(commit, edits, { ...this.#known, ...writing })
     try {
       for (const copies of plan.before) await this.#copy(copies)

@@ -6,6 +6,7 @@ import { HISTORY_LIMITS, KV_LIMITS } from '../limits.ts'
 import { checkKey, checkText } from '../refusals.ts'
 import type { History } from './history.ts'
 import type { Version } from './versions.ts'
+import type { Bearer } from './history-record.ts'
 
 export interface LastChange {
   /** Epoch milliseconds. */
@@ -13,6 +14,7 @@ export interface LastChange {
   /** `node`: when this node received the write. `unknown`: the write was before `atMs`. */
   readonly source: 'history' | 'node' | 'unknown'
   readonly principal?: string | undefined
+  readonly bearer?: Bearer | undefined
 }
 
 export interface KeyHistory {
@@ -83,7 +85,8 @@ export class KvHistory {
     const exists = modRevision > 0
     // The newest version of a missing key has a value if its delete was not recorded.
     if (newest?.atMs !== undefined && (exists || newest.bytes === undefined)) {
-      return { atMs: newest.atMs, source: 'history', principal: newest.principal }
+      const { atMs, principal, bearer } = newest
+      return { atMs, source: 'history', principal, bearer }
     }
     if (!exists) return undefined
     const { atMs, isKnown } = this.#core.view.times.of(modRevision)

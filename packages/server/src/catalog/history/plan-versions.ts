@@ -11,7 +11,7 @@ import { versionKey } from '../key-schema.ts'
 import { HISTORY_LIMITS } from '../limits.ts'
 import type { HeldKey } from '../view/kv-table.ts'
 import { unpackValue } from '../view/packed-value.ts'
-import { encodeRecord } from './history-record.ts'
+import { encodeRecord, type Bearer } from './history-record.ts'
 import type { HistoryTable } from './history-table.ts'
 import { changesOf, describes } from './versions.ts'
 
@@ -42,6 +42,7 @@ export interface Writing {
   readonly after: number
   readonly atMs: number
   readonly principal: string | undefined
+  readonly bearer?: Bearer | undefined
   /** Unique for this commit. */
   readonly id: string
 }
@@ -79,12 +80,12 @@ export function editsOf(commit: Commit, known: Known): Edit[] {
 export function planVersions(
   commit: Commit,
   edits: readonly Edit[],
-  { id, after, atMs, principal, ...known }: Known & Writing,
+  { id, after, atMs, principal, bearer, ...known }: Known & Writing,
 ): VersionPlan {
   const { then, otherwise = [] } = commit
   const room = new Room(checkCommit(commit), then.length + otherwise.length)
   const added = { then: [...then], otherwise: [...otherwise] }
-  const signed = { after, atMs, ...(principal && { principal }) }
+  const signed = { after, atMs, ...(principal && { principal }), ...(bearer && { bearer }) }
   // Time and principal have priority over a value, which the next change can still copy.
   const heads = edits.flatMap(({ branch, subject, value, isVersion }) => {
     const head = value ? { ...signed, bytes: value.length } : signed
@@ -130,8 +131,12 @@ function copyOf(subject: string, { table, subjects }: Known): Operation | undefi
   const [newest] = changesOf(table.of(subject))
   const record = newest && describes(newest, held) ? newest : undefined
   if (record?.value !== undefined) return undefined
-  const { revision = held.modRevision, atMs, principal } = record ?? {}
-  const signed = { ...(atMs !== undefined && { atMs }), ...(principal && { principal }) }
+  const { revision = held.modRevision, atMs, principal, bearer } = record ?? {}
+  const signed = {
+    ...(atMs !== undefined && { atMs }),
+    ...(principal && { principal }),
+    ...(bearer && { bearer }),
+  }
   return {
     kind: 'put',
     // Nodes that copy the same value write the same record.

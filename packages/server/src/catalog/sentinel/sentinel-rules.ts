@@ -91,9 +91,9 @@ export class SentinelRuleSets {
   history({ app, kind }: RulesPlace): RulesVersion[] {
     return this.#history
       .versionsOf(sentinelRulesKey(app, kind))
-      .flatMap(({ revision, atMs, principal, bytes, value }) => {
+      .flatMap(({ revision, atMs, principal, bearer, bytes, value }) => {
         const rules = value === undefined ? undefined : decodeRules(unpackValue(value))
-        return rules || bytes === undefined ? [{ revision, atMs, principal, rules }] : []
+        return rules || bytes === undefined ? [{ revision, atMs, principal, bearer, rules }] : []
       })
   }
 
@@ -146,7 +146,7 @@ export class SentinelRuleSets {
 
   #write(
     place: RulesPlace,
-    { ifRevision, principal, idempotency }: RulesOptions,
+    { ifRevision, principal, bearer, idempotency }: RulesOptions,
     next: (current: StoredRules | undefined) => Rules | undefined,
   ): Promise<RulesWritten> {
     const core = this.#core
@@ -169,7 +169,7 @@ export class SentinelRuleSets {
         ? { kind: 'put', key, value: this.#encode(place, rules) }
         : { kind: 'delete', key }
       const commit = { compares: [compare], then: [write, ...receipt] }
-      const { revision, succeeded } = await this.#history.commitKept(commit, { principal })
+      const { revision, succeeded } = await this.#history.commitKept(commit, { principal, bearer })
       if (!succeeded) return new Lost(revision)
       const isBehind = !(await core.waitForView(revision))
       return { revision, isBehind, stored: rules && { revision, rules }, hasChanged: true }

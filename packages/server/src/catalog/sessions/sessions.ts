@@ -69,15 +69,24 @@ export class Sessions {
     this.#horizon = horizon
   }
 
-  /** The principal becomes its owner. */
-  async create(request: NewSession, { principal }: Signed = {}): Promise<{ readonly id: string }> {
+  /** The subject, or else the principal, becomes its owner. */
+  async create(
+    request: NewSession,
+    { principal, bearer }: Signed = {},
+  ): Promise<{ readonly id: string }> {
     this.#check(request)
     const { ttlMs, atEnd, lockDelayMs, note, ties } = request
     const { engine, random } = this.#core.options
     const id = drawUuid(random)
     const lease = ttlMs === undefined ? undefined : await engine.leases.grant({ ttlMs })
     const then = [
-      putRecord(sessionKey(id), { atEnd, lockDelayMs, note, ties, owner: principal }),
+      putRecord(sessionKey(id), {
+        atEnd,
+        lockDelayMs,
+        note,
+        ties,
+        owner: bearer?.subject ?? principal,
+      }),
       { ...putRecord(aliveKey(id), {}), ...(lease && { lease: lease.id }) },
     ]
     const { revision } = await this.#core.commit({ compares: [], then }).catch((error: unknown) => {

@@ -7,7 +7,7 @@
 
 import { RegistryError } from '@rollcall/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import type { Authorize } from '../../security/index.ts'
+import { principalsOf, Unverified, type Authorize, type Caller } from '../../security/index.ts'
 import { FormFields } from '../shared/form-fields.ts'
 import { sendData } from './answers.ts'
 import { pathOf } from './ns.ts'
@@ -19,8 +19,8 @@ export interface SignInOptions {
 const schema = { hide: true }
 
 export function addSignInRoutes(api: FastifyInstance, options: SignInOptions): void {
-  api.post('/user/signin', { schema }, (request, reply) =>
-    sendData(reply, signIn(request, options)),
+  api.post('/user/signin', { schema }, async (request, reply) =>
+    sendData(reply, await signIn(request, options)),
   )
 
   api.get('/user/signout', { schema }, ({ operations }, reply) =>
@@ -40,10 +40,10 @@ export function addSignInRoutes(api: FastifyInstance, options: SignInOptions): v
   })
 }
 
-function signIn(
+async function signIn(
   request: FastifyRequest,
   { authorize }: SignInOptions,
-): { readonly user: string; readonly token: string } {
+): Promise<{ readonly user: string; readonly token: string }> {
   const fields = new FormFields(request)
   const [user, token] = [fields.text('username').toLowerCase(), fields.text('password')]
   const refusal = new RegistryError(
@@ -51,14 +51,27 @@ function signIn(
     'The sign-in failed; send the name of a principal as username, and its token as password.',
   )
   if (user === '' || token === '') throw refusal
-  let caller: ReturnType<Authorize>
-  try {
-    caller = authorize({ path: '', authorizationHeader: `Bearer ${token}` })
-  } catch (error) {
+  const caller = await callerOf(token, request, authorize).catch((error: unknown) => {
     throw error instanceof RegistryError ? refusal : error
-  }
+  })
   // The node allows everything. The client must not keep a password that it has typed out of habit.
   if (caller.by === 'nothing') return { user, token: caller.principal }
-  if (caller.principal.toLowerCase() !== user) throw refusal
+  if (!principalsOf(caller).some((name) => name.toLowerCase() === user)) throw refusal
   return { user, token }
+}
+
+async function callerOf(
+  token: string,
+  { operations }: FastifyRequest,
+  authorize: Authorize,
+): Promise<Caller> {
+  const { address } = operations.caller
+  const credentials = { path: '', authorizationHeader: `Bearer ${token}`, address }
+  try {
+    return authorize(credentials)
+  } catch (error) {
+    if (!(error instanceof Unverified)) throw error
+    await error.verify()
+    return authorize(credentials)
+  }
 }

@@ -19,6 +19,7 @@ import { itemsOf } from './comma-list.ts'
 import { usernameOf } from './groups.ts'
 import { groupName, nsOf } from './ns.ts'
 import { everyRecord, OwnRecords, repeatOnConflict } from './own-records.ts'
+import { principalsOf } from '../../security/index.ts'
 
 const schema = { hide: true }
 const USERS = { type: OWN_TYPES.user, ns: '' } as const
@@ -86,7 +87,8 @@ function changeIn(fields: FormFields): Properties {
 function userNamed(operations: Operations, name: string): User {
   const user = usersOf(operations, [name]).get(name)
   if (user) return user
-  if (name === operations.caller.principal.toLowerCase()) return userOf(name, [])
+  if (principalsOf(operations.caller).some((own) => own.toLowerCase() === name))
+    return userOf(name, [])
   throw new RegistryError('resource_not_found', `user not found: there is no user "${name}".`)
 }
 

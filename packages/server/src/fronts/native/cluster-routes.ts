@@ -30,6 +30,7 @@ import { requesterOf } from '../../http/requester.ts'
 import { NO_CONTENT, route, WithStatus } from '../shared/declared-routes.ts'
 import { areSeparate } from '../shared/separate-catalogs.ts'
 import { catalogClusterRoutes } from './catalog-cluster-routes.ts'
+import { presentCaller } from './present-caller.ts'
 
 export interface ClusterRoutesOptions {
   readonly node: string
@@ -45,10 +46,7 @@ export const clusterRoutes: FastifyPluginAsync<ClusterRoutesOptions> = async (ap
 
   route(app, 'GET /cluster', ({ operations }) => presentCluster(operations, { version, startedAt }))
 
-  route(app, 'GET /whoami', ({ operations }) => {
-    const { principal, by, address = null, rights } = operations.caller
-    return { principal, by, address, allRights: rights.isAll, rules: [...rights.rules] }
-  })
+  route(app, 'GET /whoami', ({ operations }) => presentCaller(operations.caller))
 
   route(app, 'GET /doctor', ({ operations }) => operations.diagnose())
 

@@ -40,19 +40,20 @@ export const kvHistoryRoutes: FastifyPluginAsync = async (app) => {
   })
 }
 
-function present({ revision, atMs, principal, bytes, value }: Version): KvVersion {
+function present({ revision, atMs, principal, bearer, bytes, value }: Version): KvVersion {
   return {
     revision,
     ...(atMs !== undefined && { at: atMs }),
     ...(principal !== undefined && { principal }),
+    ...bearer,
     deleted: bytes === undefined,
     bytes: bytes ?? 0,
     hasValue: value !== undefined,
   }
 }
 
-function presentChange({ atMs, source, principal }: LastChange): KvChange {
-  return { at: atMs, source, ...(principal !== undefined && { principal }) }
+function presentChange({ atMs, source, principal, bearer }: LastChange): KvChange {
+  return { at: atMs, source, ...(principal !== undefined && { principal }), ...bearer }
 }
 
 function valueOf({ value }: Version): Pick<KvVersion, 'valueBase64'> {

@@ -12,6 +12,7 @@ import { idempotencyOf } from '../shared/idempotency-key.ts'
 import { goneFirst } from '../shared/renewal-errors.ts'
 import { catalogAnswer, readable, tellWritten } from './catalog-reads.ts'
 import { leasePageOf } from './lease-pages.ts'
+import { ownerOf } from '../../security/index.ts'
 
 const ID = new RegExp(LEASE_ID_PATTERN)
 
@@ -22,7 +23,7 @@ export interface LeaseRoutesOptions {
 export const leaseRoutes: FastifyPluginAsync<LeaseRoutesOptions> = async (app, { limits }) => {
   route(app, 'POST /leases', async (request, reply) => {
     const { catalog, caller } = request.operations
-    const wanted = { ...request.body, owner: caller.principal, idempotency: idempotencyOf(request) }
+    const wanted = { ...request.body, owner: ownerOf(caller), idempotency: idempotencyOf(request) }
     const granted = await catalog.leases.grant(wanted)
     tellWritten(reply, granted)
     const { id, name, ttlMs, state } = granted

@@ -9,6 +9,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { FormFields } from '../shared/form-fields.ts'
 import { jsonOf } from './values.ts'
 import { JSON_TYPE } from '../shared/json-type.ts'
+import { ownerOf } from '../../security/index.ts'
 
 interface IdRoute {
   readonly Params: { readonly id: string }
@@ -29,7 +30,7 @@ export function addLeaseRoutes(api: FastifyInstance): void {
     const { id } = await keyedLeases.grant({
       ttlMs,
       name,
-      owner: request.operations.caller.principal,
+      owner: ownerOf(request.operations.caller),
     })
     // The body is only the id, for scripts. The header identifies it unambiguously.
     return sendJson(reply.header('x-lease-id', id), String(id))

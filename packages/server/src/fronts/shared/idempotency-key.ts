@@ -8,7 +8,7 @@ import { hash } from 'node:crypto'
 import { HEADERS, LIMITS, invalidArgument } from '@rollcall/protocol'
 import type { FastifyRequest } from 'fastify'
 import type { Idempotency } from '../../operations/index.ts'
-import { CALLERS } from '../../security/index.ts'
+import { CALLERS, ownerOf } from '../../security/index.ts'
 
 const KEY = new RegExp(`^[!-~]{1,${LIMITS.idempotencyKeyMaxLength}}$`)
 
@@ -22,7 +22,7 @@ export function idempotencyOf(
     const message = `Idempotency-Key must be 1 to ${LIMITS.idempotencyKeyMaxLength} visible ASCII characters, given once.`
     throw invalidArgument(message, { field: `headers.${HEADERS.idempotencyKey}` })
   }
-  const { principal } = request.operations.caller
+  const principal = ownerOf(request.operations.caller)
   // The token keeps its keys when the node gets an access file.
   const isRoot = principal === CALLERS.root.principal
   return { key, request: digestOf(request), principal: isRoot ? undefined : principal }

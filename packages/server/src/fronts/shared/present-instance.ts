@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Instance, Protected } from '@rollcall/protocol'
+import { signerOf, type Instance, type Protected } from '@rollcall/protocol'
 import {
   aliasesOf,
   checksOf,
@@ -58,7 +58,7 @@ export function presentInstance(shown: ShownInstance): Instance {
 /** Adds what lists omit. `lastRenewedAtMs` is known only to the home node. */
 export function presentInDetail(shown: ShownInstance, lastRenewedAtMs?: number): Instance {
   const { principal, address } = registrantOf(shown.record.content)
-  const registeredBy = { ...(principal && { principal }), ...(address && { address }) }
+  const registeredBy = { ...(principal && signerOf(principal)), ...(address && { address }) }
   return {
     ...presentInstance(shown),
     ...((principal ?? address) !== undefined && { registeredBy }),

@@ -14,7 +14,7 @@ import type {
 } from '@rollcall/protocol'
 import { gapOf, type Gap } from './completeness.ts'
 import type { Entry, ShownInstance } from '../table/entry.ts'
-import { byPrincipal, reasonText, type History } from './history.ts'
+import { byPrincipal, principalText, reasonText, type History } from './history.ts'
 import { lastRenewedWallMs } from '../liveness/lapse.ts'
 import { whyHidden } from '../liveness/orphans.ts'
 import type { PlaneCore } from '../plane-core.ts'
@@ -169,7 +169,7 @@ function verdictOfShown(core: PlaneCore, entry: ShownInstance & Entry): Finding 
 function whoSetStatus(record: LiveRecord): string {
   if (statusOverride(record) !== undefined) {
     const principal = record.override?.principal
-    const who = principal === undefined ? 'an operator' : `principal "${principal}"`
+    const who = principal === undefined ? 'an operator' : principalText(principal)
     return `${who} has overridden the status of its client`
   }
   const { statusReason, persistence } = record.content
@@ -181,7 +181,7 @@ function whoSetStatus(record: LiveRecord): string {
 function originText({ id }: ExplainQuery, { record }: ShownInstance): string {
   const { protocol, principal, address } = registrantOf(record.content)
   if (id === undefined || protocol === undefined) return ''
-  const by = principal === undefined ? '' : ` by principal "${principal}"`
+  const by = principal === undefined ? '' : ` ${byPrincipal(principal)}`
   const from = address === undefined ? '' : ` from ${address}`
   return ` It was registered${by}${from} with the protocol "${protocol}".`
 }

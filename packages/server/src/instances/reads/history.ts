@@ -4,6 +4,7 @@
  * @module
  */
 
+import { signerOf } from '@rollcall/protocol'
 import type { HistoryEventName } from '@rollcall/protocol'
 import { HISTORY_MAX } from '../constants.ts'
 import type { InstanceRecord, Life, Override } from '../record/record.ts'
@@ -25,8 +26,15 @@ export function reasonText(statusReason: string): string {
   return `reports ${JSON.stringify(statusReason)}`
 }
 
-export function byPrincipal(principal: string): string {
-  return `by principal "${principal}"`
+/** Names the principal of a signature, with its subject. */
+export function principalText(signature: string): string {
+  const { principal, ...bearer } = signerOf(signature)
+  const parts = Object.entries(bearer).map(([field, text]) => `${field} ${JSON.stringify(text)}`)
+  return `principal "${principal}"${parts.length > 0 ? ` (${parts.join(', ')})` : ''}`
+}
+
+export function byPrincipal(signature: string): string {
+  return `by ${principalText(signature)}`
 }
 
 /** Adds the principal of a cancel or of an override to a detail. */
@@ -34,9 +42,11 @@ export function withPrincipal(detail: string, { principal }: Life | Override): s
   return principal === undefined ? detail : `${detail} ${byPrincipal(principal)}`.trimStart()
 }
 
-/** Returns `principal "NAME"` if a detail has it. It comes before any text of a client. */
+/** Returns the result of `principalText` if a detail has it. It comes before any text of a client. */
 export function principalIn(detail: string): string | undefined {
-  return /^[^;]*?(principal "[^"]+")/.exec(detail)?.[1]
+  return /^[^;]*?(principal "[^"]+"(?: \((?:(?:subject|user) "(?:[^"\\]|\\.)*"(?:, )?)+\))?)/.exec(
+    detail,
+  )?.[1]
 }
 
 export function overrideNote(override: Override): Omit<HistoryEvent, 'atMs'> {

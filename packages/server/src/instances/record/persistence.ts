@@ -6,7 +6,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
-import type { CheckStatus, InstanceCheck } from '@rollcall/protocol'
+import { signerOf, type CheckStatus, type InstanceCheck } from '@rollcall/protocol'
 
 /**
  * Whose checks decide the status. `none`: it has no checks. `home`: those of its home. `asked`: they
@@ -66,7 +66,8 @@ export function checksOf(persistence: Persistence | null): InstanceCheck[] {
       ...(sinceMs !== undefined && { since: sinceMs }),
       ...(ttlMs !== undefined && { ttlMs }),
       ...(ofNode && { ofNode: ofNode.node }),
-      ...(principal !== undefined && isLapsed !== true && { reportedBy: principal }),
+      ...(principal !== undefined &&
+        isLapsed !== true && { reportedBy: signerOf(principal).principal }),
     }
   })
 }

@@ -10,6 +10,7 @@ import type { Protocol } from '@rollcall/protocol'
 /** The part of a request that says who sends it. `operations` adds the principal and the address. */
 export interface Registering {
   readonly protocol?: Protocol | undefined
+  /** With its subject, if it has one: see `signatureOf`. */
   readonly principal?: string | undefined
   readonly address?: string | undefined
 }

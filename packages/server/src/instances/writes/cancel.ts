@@ -9,7 +9,7 @@ import type { InstanceRef } from '../record/instance-key.ts'
 import type { Entry } from '../table/entry.ts'
 import { UNKNOWN } from '../constants.ts'
 import { instanceNotFound, resolve } from '../table/find.ts'
-import { byPrincipal } from '../reads/history.ts'
+import { byPrincipal, principalText } from '../reads/history.ts'
 import { checkNewSession, checkSession, compareSession } from '../record/lifetime.ts'
 import { isLatest } from '../loading/memory.ts'
 import type { PlaneCore } from '../plane-core.ts'
@@ -69,7 +69,9 @@ const BY_OTHERS = 'by an operator, or by a client without a session'
 
 function detailOf(session: number | undefined, principal: string | undefined): string {
   if (principal === undefined) return session === undefined ? BY_OTHERS : BY_CLIENT
-  return session === undefined ? byPrincipal(principal) : `${BY_CLIENT}, principal "${principal}"`
+  return session === undefined
+    ? byPrincipal(principal)
+    : `${BY_CLIENT}, ${principalText(principal)}`
 }
 
 interface Ending extends WriteContext {

@@ -20,6 +20,9 @@ export function fieldsOf(event: AuditEvent): string {
   const fields = {
     principal: event.principal,
     by: event.by,
+    subject: event.subject,
+    user: event.user,
+    token: event.token,
     address: event.address,
     operation: event.operation,
     name: bounded(event.name),

@@ -8,6 +8,7 @@ import { isLoopback, RegistryError } from '@rollcall/protocol'
 import type { Config } from '../../config/index.ts'
 import { readAccessFile, type AccessFile, type PublishedAccess } from '../access.ts'
 import { tokenRisks } from './tokens.ts'
+import { issuerRisksOf } from '../issuers/without-node.ts'
 
 const ALL_INTERFACES: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 
@@ -41,6 +42,7 @@ export async function accessFileRisks(
 ): Promise<string[]> {
   const { current, problem } = followed ?? (await readOnce(path))
   const ofTokens = current ? tokenRisks(current, nowMs) : []
+  if (!followed && current) return [...ofTokens, ...(await issuerRisksOf(path ?? '', current))]
   if (problem === undefined) return ofTokens
   return [
     `${problem} A running node keeps its last good file, but cannot start again.`,

@@ -5,7 +5,7 @@
  */
 
 import type { Holding, LeaseFacts, LeaseFilter } from '../../catalog/index.ts'
-import type { Need } from '../../security/index.ts'
+import { ownerOf, type Need } from '../../security/index.ts'
 import type { Scope } from '../rules.ts'
 
 export const AREA_OF = {
@@ -23,9 +23,10 @@ export function demandLeases(scope: Scope, may: Need['may']): void {
 
 /** The leases that the caller may renew, and attach something to. */
 export function usable(scope: Scope): LeaseFilter {
-  const { principal, rights } = scope.caller
+  const { rights } = scope.caller
+  const own = ownerOf(scope.caller)
   return ({ kind, name, owner, holdings }) => {
-    if (owner !== undefined && owner !== principal) return false
+    if (owner !== undefined && owner !== own) return false
     if (kind === 'raftd') return rights.allows({ area: 'keys', may: 'write', name })
     if (owner !== undefined) return true
     for (const held of holdings()) {

@@ -31,7 +31,11 @@ export const ruleRoutes: FastifyPluginAsync<RuleRoutesOptions> = async (app, { l
     const versions = operations.catalog.sentinelRules.history(params)
     return {
       ...params,
-      versions: versions.map(({ atMs, ...rest }) => ({ ...rest, at: atMs ?? 0 })),
+      versions: versions.map(({ atMs, bearer, ...rest }) => ({
+        ...rest,
+        ...bearer,
+        at: atMs ?? 0,
+      })),
     }
   })
 

@@ -1,0 +1,17 @@
+/**
+ * The fields in which answers name the bearer of a token of an issuer.
+ *
+ * @module
+ */
+
+import { Type } from 'typebox'
+
+/** The fields that follow `principal` in an answer. */
+export const SUBJECT_FIELDS = {
+  subject: Type.Optional(
+    Type.String({ description: 'Only for the token of an issuer: `SUB@ISSUER`.' }),
+  ),
+  user: Type.Optional(
+    Type.String({ description: 'The `email` or `preferred_username` of that token.' }),
+  ),
+}

@@ -1,0 +1,151 @@
+/**
+ * Checks a token against the keys of its issuer. Only this file imports `jose`, and a node loads it
+ * only when it has an issuer.
+ *
+ * @module
+ */
+
+import { RegistryError } from '@rollcall/protocol'
+import { createLocalJWKSet, decodeJwt, decodeProtectedHeader, errors, jwtVerify } from 'jose'
+import type { JWTPayload, JWTVerifyOptions } from 'jose'
+import { isPrintable, namesIn, type Issuer, type Verified } from '../../security/index.ts'
+import type { KeySet } from './key-set.ts'
+
+export interface Checking {
+  readonly issuer: Issuer
+  readonly keys: KeySet
+  readonly nowMs: number
+}
+
+const ALGORITHMS = ['RS', 'PS', 'ES']
+  .flatMap((family) => [256, 384, 512].map((bits) => `${family}${bits}`))
+  .concat('EdDSA', 'Ed25519')
+const TOKEN_MAX_LENGTH = 32_768
+/** For `nbf` only: the clock of the issuer may be ahead. */
+const CLOCK_TOLERANCE_S = 60
+const DATE_MAX_MS = 8.64e15
+const SHOWN_MAX_LENGTH = 200
+
+/** Each imports its keys once. */
+const FINDERS = new WeakMap<KeySet, ReturnType<typeof createLocalJWKSet>>()
+
+/** Returns the issuer that a token names. Throws `unauthenticated` if no key could make it valid. */
+export function issuerOf<T extends { readonly issuer: Issuer }>(
+  token: string,
+  among: readonly T[],
+): T {
+  if (token.length > TOKEN_MAX_LENGTH)
+    throw refusal(`is longer than ${TOKEN_MAX_LENGTH} characters; ask its issuer for fewer claims`)
+  const { alg = '', iss } = decoded(token)
+  if (!ALGORITHMS.includes(alg))
+    throw refusal(`has the algorithm ${shown(alg)}; send one with an asymmetric signature`)
+  const found = among.find(({ issuer }) => issuer.url === iss)
+  if (found) return found
+  throw refusal(
+    `has the issuer ${shown(iss)}, which is no "url" under "issuers" in the access file`,
+  )
+}
+
+/** Resolves to undefined if the set lacks the key of the token. Rejects with `unauthenticated`. */
+export async function checkToken(token: string, checking: Checking): Promise<Verified | undefined> {
+  const { issuer, keys, nowMs } = checking
+  const { kid: keyId } = decodeProtectedHeader(token)
+  let claims: JWTPayload
+  try {
+    claims = await verified(token, keys, {
+      algorithms: ALGORITHMS,
+      issuer: issuer.url,
+      audience: [...issuer.audiences],
+      requiredClaims: ['sub', 'exp'],
+      currentDate: new Date(nowMs),
+      clockTolerance: CLOCK_TOLERANCE_S,
+    })
+  } catch (error) {
+    const isWrong = error instanceof errors.JWSSignatureVerificationFailed
+    if (error instanceof errors.JWKSNoMatchingKey || (isWrong && keyId === undefined))
+      return undefined
+    throw explained(error, checking)
+  }
+  if (!isPrintable(claims.sub)) throw refusal('needs a claim "sub" of 1 to 255 visible characters')
+  const endsAtMs = Math.min(Math.floor((claims.exp ?? 0) * 1_000), DATE_MAX_MS)
+  if (endsAtMs <= nowMs) throw expired(claims, checking)
+  return { issuer: issuer.name, keyId, claims, endsAtMs }
+}
+
+async function verified(
+  token: string,
+  keys: KeySet,
+  options: JWTVerifyOptions,
+): Promise<JWTPayload> {
+  const find = FINDERS.get(keys) ?? createLocalJWKSet({ keys: [...keys] })
+  FINDERS.set(keys, find)
+  try {
+    return (await jwtVerify(token, find, options)).payload
+  } catch (error) {
+    if (!(error instanceof errors.JWKSMultipleMatchingKeys)) throw error
+    // A token without `kid` may be of any key of its type.
+    for await (const key of error) {
+      try {
+        return (await jwtVerify(token, key, options)).payload
+      } catch (failure) {
+        if (!(failure instanceof errors.JWSSignatureVerificationFailed)) throw failure
+      }
+    }
+    throw new errors.JWSSignatureVerificationFailed()
+  }
+}
+
+function decoded(token: string): { readonly alg: string | undefined; readonly iss: unknown } {
+  try {
+    return { alg: decodeProtectedHeader(token).alg, iss: decodeJwt(token).iss }
+  } catch {
+    throw refusal('is neither a JWT, nor is its hash in the access file of the node')
+  }
+}
+
+/** `jose` judges the claims only after the signature, so the subject of these errors is proved. */
+function explained(error: unknown, checking: Checking): RegistryError {
+  const { name, audiences } = checking.issuer
+  if (error instanceof errors.JWTExpired) return expired(error.payload, checking)
+  if (error instanceof errors.JWSSignatureVerificationFailed)
+    return refusal(`has a wrong signature; send one that the issuer "${name}" has signed`)
+  // Such as a key that is too short, which causes a `TypeError`.
+  if (!(error instanceof errors.JWTClaimValidationFailed))
+    return refusal(
+      `cannot be checked with the keys of the issuer "${name}" (${shown(String(error))})`,
+    )
+  const { claim, reason, payload } = error
+  const fault =
+    claim === 'aud'
+      ? `has the audience ${shown(payload.aud)}; ask the issuer "${name}" for one with ${audiences.map(shown).join(' or ')}`
+      : claim === 'nbf' && reason === 'check_failed'
+        ? `is not valid before ${dateOf(payload.nbf)}; check the clocks of the node and the issuer`
+        : `needs a valid claim "${claim}"`
+  return refusal(fault, detailsOf(payload, checking))
+}
+
+function expired(claims: JWTPayload, checking: Checking): RegistryError {
+  const fault = `expired at ${dateOf(claims.exp)}; get a new one from the issuer "${checking.issuer.name}"`
+  return refusal(fault, detailsOf(claims, checking))
+}
+
+function detailsOf(claims: JWTPayload, { issuer }: Checking): RegistryError['details'] {
+  if (!isPrintable(claims.sub)) return {}
+  const { subject, user } = namesIn(issuer.name, claims)
+  return { subject, ...(user !== undefined && { user }) }
+}
+
+function refusal(fault: string, details: RegistryError['details'] = {}): RegistryError {
+  return new RegistryError('unauthenticated', `The token ${fault}.`, { details })
+}
+
+function dateOf(seconds = 0): string {
+  return new Date(Math.min(Math.max(0, seconds * 1_000), DATE_MAX_MS)).toISOString()
+}
+
+/** Anybody can write the claims of a token that is not verified yet. */
+function shown(claim: unknown): string {
+  const texts = [claim].flat().filter((one) => typeof one === 'string')
+  const text = texts.join(', ').slice(0, SHOWN_MAX_LENGTH)
+  return JSON.stringify(text.replaceAll(/[^ -~]/g, '?'))
+}

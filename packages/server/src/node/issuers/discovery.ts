@@ -1,0 +1,84 @@
+/**
+ * Asks an issuer for its discovery document and its keys. It follows no redirect.
+ *
+ * @module
+ */
+
+import { once } from 'node:events'
+import { get as getPlain, type IncomingMessage } from 'node:http'
+import { get as getSecure } from 'node:https'
+import { invalidArgument, isLoopback, RegistryError } from '@rollcall/protocol'
+import { isError, LinkedSignal, reasonOf, tryJson, type Clock } from '@rollcall/runtime'
+import { isProtectedUrl, type SignIn } from '../../security/index.ts'
+import { keySetOf, type KeySet } from './key-set.ts'
+
+export type Metadata = NonNullable<SignIn['metadata']>
+
+export interface Asking {
+  readonly clock: Clock
+  readonly signal: AbortSignal
+}
+
+const ANSWER_WITHIN_MS = 5_000
+const ANSWER_MAX_BYTES = 1_024 * 1_024
+
+/** Rejects with a `RegistryError`. */
+export async function discover(url: string, asking: Asking): Promise<Metadata> {
+  const address = `${url.replace(/\/$/, '')}/.well-known/openid-configuration`
+  const metadata = (await getJson(address, asking)) as Metadata | null | undefined
+  const issuer = metadata?.['issuer']
+  if (metadata && issuer === url) return metadata
+  if (typeof issuer !== 'string') throw invalidArgument(`${address} is no discovery document.`)
+  throw invalidArgument(
+    `${address} names the issuer ${JSON.stringify(issuer.slice(0, 256))}; "url" must be equal to that.`,
+  )
+}
+
+/** Rejects with a `RegistryError`. */
+export async function fetchKeys(url: string, metadata: Metadata, asking: Asking): Promise<KeySet> {
+  const address = metadata['jwks_uri']
+  if (typeof address !== 'string' || !mayCall(address, url))
+    throw invalidArgument(`The discovery document of ${url} has no "jwks_uri" with https://.`)
+  return keySetOf(await getJson(address, asking), address)
+}
+
+/** An issuer on another machine must not direct the node to the services of its own. */
+function mayCall(address: string, issuer: string): boolean {
+  const isLocal = (url: string): boolean => isLoopback(new URL(url).hostname)
+  return isProtectedUrl(address) && (isLocal(issuer) || !isLocal(address))
+}
+
+async function getJson(address: string, { clock, signal }: Asking): Promise<unknown> {
+  using limited = new LinkedSignal(signal)
+  limited.limit(clock, ANSWER_WITHIN_MS, new Error(`no answer within ${ANSWER_WITHIN_MS} ms`))
+  try {
+    return tryJson(await getText(new URL(address), limited.signal))
+  } catch (error) {
+    if (!isError(error)) throw error
+    const cause = limited.signal.aborted ? reasonOf(limited.signal) : error
+    // The error of several failed addresses has only a code.
+    const reason = cause.message || (cause as NodeJS.ErrnoException).code
+    throw new RegistryError('unavailable', `Cannot read ${address} (${reason}).`, { cause })
+  }
+}
+
+async function getText(url: URL, signal: AbortSignal): Promise<string> {
+  const get = url.protocol === 'https:' ? getSecure : getPlain
+  const request = get(url, { signal, agent: false, headers: { accept: 'application/json' } })
+  // After the head, the body reports each failure too.
+  request.on('error', () => {})
+  try {
+    const [response] = (await once(request, 'response')) as [IncomingMessage]
+    if (response.statusCode !== 200) throw new Error(`status ${response.statusCode}`)
+    const chunks: Buffer[] = []
+    let bytes = 0
+    for await (const chunk of response as AsyncIterable<Buffer>) {
+      bytes += chunk.length
+      if (bytes > ANSWER_MAX_BYTES) throw new Error(`more than ${ANSWER_MAX_BYTES} bytes`)
+      chunks.push(chunk)
+    }
+    return Buffer.concat(chunks).toString()
+  } finally {
+    request.destroy()
+  }
+}

@@ -1,0 +1,256 @@
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { silentLog, start } from '@rollcall/runtime'
+import { FakeClock } from '@rollcall/runtime/testing'
+import { SignJWT, UnsecuredJWT } from 'jose'
+import { expect, onTestFinished, test } from 'vitest'
+import { ChangingAccess } from '../../testing/access.ts'
+import { newKey, TestIssuer } from '../../testing/issuer.ts'
+import { soon } from '../../testing/soon.ts'
+import { Issuers } from './issuers.ts'
+import { Turns } from './turns.ts'
+
+const DISCOVERY = '/.well-known/openid-configuration'
+const alice = { sub: 'alice' }
+
+function newFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'rollcall-issuers-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  return folder
+}
+
+function setUp({ url }: TestIssuer, { folder = undefined as string | undefined, more = '' } = {}) {
+  const text = `issuers: { idp: { url: '${url}', audience: [rollcall, other]${more} } }
+principals: { all: { claims: [{ issuer: idp }], policies: [reader] } }`
+  const [access, clock] = [new ChangingAccess(text), new FakeClock()]
+  const config = { access: join(folder ?? '', 'access.yaml') }
+  const issuers = new Issuers({ access, config, folder, clock, log: silentLog })
+  const running = start(issuers)
+  const isCached = (token: string) => !!issuers.tokens.callerOf(token, access.current, '')
+  /** Returns `valid`, or the refusal. */
+  const check = async (token: string) => {
+    try {
+      await issuers.tokens.unverified(token, access.current, '')?.verify()
+      return isCached(token) ? 'valid' : 'no JWT'
+    } catch (error) {
+      const { code, message } = error as { code: string; message: string }
+      return `${code}: ${message}`
+    }
+  }
+  const stop = () => running[Symbol.asyncDispose]()
+  return { text, access, clock, issuers, check, isCached, [Symbol.asyncDispose]: stop }
+}
+
+test('refuses tokens that are expired, unsigned, or of another audience, issuer or key', async () => {
+  await using idp = await TestIssuer.start()
+  await using t = setUp(idp)
+  const nowS = Math.floor(t.clock.wallMs() / 1_000)
+  const claims = { ...alice, iss: idp.url, aud: 'rollcall', exp: nowS + 60 }
+  const stranger = await newKey('first')
+  const [head, , signature] = (await idp.sign(alice)).split('.')
+  const [, otherClaims] = (await idp.sign({ sub: 'bob' })).split('.')
+  const withPublicKey = new SignJWT(claims).setProtectedHeader({ alg: 'HS256', kid: 'first' })
+  const withOwnKey = new SignJWT(claims).setProtectedHeader({
+    alg: 'ES256',
+    jwk: stranger.jwk,
+    jku: `${idp.url}/named`,
+  })
+  for (const [token, fault] of [
+    [idp.sign({ ...alice, exp: nowS }), 'expired at'],
+    [idp.sign({ ...alice, exp: nowS - 600 }), 'expired at'],
+    [idp.sign({ ...alice, exp: undefined }), 'needs a valid claim "exp"'],
+    [idp.sign({ ...alice, nbf: nowS + 61 }), 'is not valid before'],
+    [idp.sign({}), 'needs a valid claim "sub"'],
+    [idp.sign({ sub: 'a\nb' }), 'needs a claim "sub"'],
+    [idp.sign({ sub: 7 }), '"sub"'],
+    [idp.sign({ ...alice, aud: ['shop'] }), 'has the audience "shop"'],
+    [idp.sign({ ...alice, aud: undefined }), 'has the audience ""'],
+    [idp.sign({ ...alice, iss: `${idp.url}/` }), `has the issuer "${idp.url}/"`],
+    [idp.sign({ ...alice, pad: 'x'.repeat(32_768) }), 'is longer than'],
+    [idp.sign(alice, stranger), 'wrong signature'],
+    [idp.sign(alice, await newKey('unknown')), 'does not publish'],
+    [`${head}.${otherClaims}.${signature}`, 'wrong signature'],
+    [new UnsecuredJWT(claims).encode(), 'has the algorithm "none"'],
+    [withPublicKey.sign(Buffer.from(idp.jwks)), 'has the algorithm "HS256"'],
+    [withOwnKey.sign(stranger.privateKey), 'does not publish'],
+    ['a.b.c', 'is neither a JWT'],
+  ] as const) {
+    const refusal = await t.check(await token)
+    expect(refusal).toMatch(/^unauthenticated: /)
+    expect(refusal).toContain(fault)
+  }
+  expect(await t.check(await idp.sign({ ...alice, aud: ['a', 'other'], nbf: nowS + 59 }))).toBe(
+    'valid',
+  )
+  expect(idp.requests).toEqual([DISCOVERY, '/keys', '/keys'])
+})
+
+test.each(['RS256', 'PS256', 'EdDSA'])('accepts %s, also without a key id', async (alg) => {
+  await using idp = await TestIssuer.start()
+  const key = await newKey(undefined, alg)
+  idp.keys = [...(alg === 'EdDSA' ? [await newKey(undefined, alg)] : []), key]
+  await using t = setUp(idp)
+  expect(await t.check(await idp.sign(alice, key))).toBe('valid')
+})
+
+test('caches a token until it expires, and for no other token with its signature', async () => {
+  await using idp = await TestIssuer.start()
+  await using t = setUp(idp)
+  const token = await idp.sign({ ...alice, exp: t.clock.wallMs() / 1_000 + 10 })
+  expect(await t.check(token)).toBe('valid')
+  expect(t.isCached(token.replace('.', '.A'))).toBe(false)
+  await t.clock.advance(9_990)
+  expect(t.isCached(token)).toBe(true)
+  await t.clock.advance(10)
+  expect(t.isCached(token)).toBe(false)
+})
+
+test('a new key is valid at once, and unknown keys cause one request a minute', async () => {
+  await using idp = await TestIssuer.start()
+  await using t = setUp(idp)
+  const old = await idp.sign(alice)
+  expect(await t.check(old)).toBe('valid')
+  idp.keys.unshift(await newKey('second'))
+  const many = await Promise.all(['a', 'b', 'c'].map((sub) => idp.sign({ sub })))
+  expect(await Promise.all(many.map(t.check))).toEqual(['valid', 'valid', 'valid'])
+  expect(t.isCached(old)).toBe(true)
+
+  idp.keys = [await newKey('third'), ...idp.keys.slice(0, 1)]
+  const newest = await idp.sign(alice)
+  await t.clock.advance(59_999)
+  expect(await t.check(newest)).toContain('retry in a minute')
+  expect(idp.requests).toEqual([DISCOVERY, '/keys', '/keys'])
+  await t.clock.advance(1)
+  expect(await t.check(newest)).toBe('valid')
+  expect([old, ...many].map(t.isCached)).toEqual([false, true, true, true])
+})
+
+test('notices a withdrawn key without any token', async () => {
+  await using idp = await TestIssuer.start()
+  await using t = setUp(idp)
+  const token = await idp.sign(alice)
+  expect(await t.check(token)).toBe('valid')
+  idp.keys = [await newKey('first')]
+  await t.clock.advance(600_000)
+  await soon('the token is forgotten', () => !t.isCached(token))
+  expect(await t.check(token)).toContain('wrong signature')
+})
+
+test('an issuer that hangs delays only the tokens with an unknown key', async () => {
+  await using idp = await TestIssuer.start()
+  await using t = setUp(idp)
+  await t.issuers.settled()
+  idp.state = 'hanging'
+  const unknown = await newKey('unknown')
+  const waiting = ['a', 'b', 'c'].map(async (sub) => t.check(await idp.sign({ sub }, unknown)))
+  await soon('the node asks', () => idp.requests.length === 3)
+  expect(await t.check(await idp.sign(alice))).toBe('valid')
+  await t.clock.advance(5_000)
+  for (const refusal of await Promise.all(waiting)) expect(refusal).toMatch(/^unavailable/)
+  expect(t.issuers.risks).toEqual([expect.stringMatching(/no answer within 5000 ms.*last keys/)])
+})
+
+test('keys and endpoints survive a restart while the issuer is down', async () => {
+  await using idp = await TestIssuer.start()
+  const options = { folder: newFolder(), more: ', client: ui' }
+  {
+    await using first = setUp(idp, options)
+    await first.issuers.settled()
+  }
+  idp.state = 'hanging'
+  await using t = setUp(idp, options)
+  expect(await t.check(await idp.sign(alice))).toBe('valid')
+  expect(t.issuers.signIns).toMatchObject([{ client: 'ui', metadata: { issuer: idp.url } }])
+})
+
+test('a node with a damaged file retries soon, and reports that it has no keys', async () => {
+  await using idp = await TestIssuer.start()
+  const folder = newFolder()
+  {
+    await using first = setUp(idp, { folder })
+    await first.issuers.settled()
+  }
+  for (const name of readdirSync(join(folder, 'issuers')))
+    writeFileSync(join(folder, 'issuers', name), '{"keys":[nu')
+  idp.state = 'failing'
+  await using t = setUp(idp, { folder })
+  const token = await idp.sign(alice)
+  expect(await t.check(token)).toMatch(/^unavailable/)
+  expect(t.issuers.risks).toEqual([expect.stringMatching(/status 503.*has no keys/)])
+  idp.state = 'up'
+  await t.clock.advance(1_000)
+  await soon('the node has keys', () => t.issuers.risks.length === 0)
+  expect(await t.check(token)).toBe('valid')
+})
+
+test.each([
+  [{ issuer: 'https://other.invalid' }, '"url" must be equal'],
+  [{ jwks_uri: 'file:///keys' }, 'no "jwks_uri"'],
+  [{ pad: 'x'.repeat(1_048_576) }, 'more than 1048576 bytes'],
+])('does not use a wrong discovery document (%#)', async (metadata, problem) => {
+  await using idp = await TestIssuer.start()
+  idp.metadata = metadata
+  await using t = setUp(idp)
+  await t.issuers.settled()
+  expect(t.issuers.risks).toEqual([expect.stringContaining(problem)])
+  expect(idp.requests).toEqual([DISCOVERY])
+})
+
+test('follows a file of keys, keeps the last good ones, and never calls the issuer', async () => {
+  await using idp = await TestIssuer.start()
+  const folder = newFolder()
+  await using t = setUp(idp, { folder, more: ', keys: keys.json' })
+  const write = async (text: string, isRead: () => boolean) => {
+    writeFileSync(join(folder, 'keys.json'), text)
+    await soon('the file is read', () => {
+      void t.clock.advance(200)
+      return isRead()
+    })
+  }
+  const old = await idp.sign(alice)
+  expect(await t.check(old)).toMatch(/^unavailable/)
+  expect(t.issuers.risks).toEqual([expect.stringContaining('keys.json is missing')])
+  await write(idp.jwks, () => t.issuers.risks.length === 0)
+  expect(await t.check(old)).toBe('valid')
+  await write('{"keys":[{"kty":"oct","k":"AA"}]}', () => t.issuers.risks.length > 0)
+  expect(await t.check(await idp.sign({ sub: 'bob' }))).toBe('valid')
+  idp.keys = [await newKey('second')]
+  await write(idp.jwks, () => !t.isCached(old))
+  expect(await t.check(await idp.sign(alice))).toBe('valid')
+  expect(idp.requests).toEqual([])
+})
+
+test('another audience in the access file ends the cached tokens', async () => {
+  await using idp = await TestIssuer.start()
+  await using t = setUp(idp)
+  const token = await idp.sign(alice)
+  expect(await t.check(token)).toBe('valid')
+  t.access.write(t.text.replace('rollcall, ', ''))
+  expect(t.isCached(token)).toBe(false)
+  expect(await t.check(token)).toContain('has the audience')
+})
+
+test('an issuer with another url inherits neither tokens nor keys', async () => {
+  await using idp = await TestIssuer.start()
+  await using next = await TestIssuer.start()
+  await using t = setUp(idp, { folder: newFolder() })
+  const token = await idp.sign(alice)
+  expect(await t.check(token)).toBe('valid')
+  next.state = 'failing'
+  t.access.write(t.text.replace(idp.url, next.url))
+  expect(await t.check(token)).toContain('has the issuer')
+  expect(await t.check(await next.sign(alice, idp.keys[0]))).toMatch(/^unavailable/)
+})
+
+test('a client with a flood of tokens waits for itself, and is refused beyond a limit', async () => {
+  const turns = new Turns()
+  const order: string[] = []
+  const run = (client: string) => turns.run(client, async () => order.push(client))
+  const flood = Array.from({ length: 2_003 }, () => run('flood'))
+  const ends = await Promise.allSettled([...flood, run('other')])
+  expect(order.indexOf('other')).toBe(3)
+  expect(ends.filter(({ status }) => status === 'rejected')).toMatchObject([
+    { reason: { code: 'unavailable' } },
+  ])
+})

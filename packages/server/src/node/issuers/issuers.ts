@@ -1,0 +1,193 @@
+/**
+ * The issuers of the current access file: follows their keys, and verifies their tokens.
+ *
+ * @module
+ */
+
+import { dirname, resolve } from 'node:path'
+import { RegistryError } from '@rollcall/protocol'
+import { LinkedSignal, untilAborted, type Actor } from '@rollcall/runtime'
+import { IssuedTokens } from '../../security/index.ts'
+import type { AccessList, Issuer, SignIn, Verified } from '../../security/index.ts'
+import type * as Checks from './check-token.ts'
+import { IssuerKeys, type IssuerKeysOptions } from './issuer-keys.ts'
+import type { Published } from './kept-keys.ts'
+import { withdrawnIds } from './key-set.ts'
+import { Turns } from './turns.ts'
+
+export interface IssuersOptions extends Omit<IssuerKeysOptions, 'issuer' | 'onChange'> {
+  readonly access:
+    | { readonly current: AccessList; onChange(listener: () => void): void }
+    | undefined
+  /** The paths of keys are relative to the access file. */
+  readonly config: { readonly access?: string | undefined }
+}
+
+const SWEEP_EVERY_MS = 60_000
+/** Tokens that wait until their issuer has sent its keys. */
+const LOOKING_MAX = 2_000
+
+export class Issuers implements Actor {
+  readonly tokens: IssuedTokens
+  readonly #options: IssuersOptions
+  /** By the JSON of the entry in the file. */
+  readonly #followed = new Map<string, { readonly keys: IssuerKeys; stop(): void }>()
+  readonly #listeners: (() => void)[] = []
+  readonly #turns = new Turns()
+  #checks: Promise<typeof Checks> | undefined
+  #looking = 0
+  #sweptMs = 0
+
+  constructor(options: IssuersOptions) {
+    this.#options = options
+    const verify = (token: string, address = '') => this.verify(token, address)
+    this.tokens = new IssuedTokens({ verify, clock: options.clock })
+  }
+
+  get signIns(): SignIn[] {
+    return this.#all.flatMap(({ issuer, current: { metadata } }) =>
+      issuer.client === undefined ? [] : [{ ...issuer, client: issuer.client, metadata }],
+    )
+  }
+
+  /** Reports new keys and new endpoints. Tokens of withdrawn keys are forgotten by then. */
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
+  /** Sentences for `doctor`. */
+  get risks(): string[] {
+    return this.#all.flatMap(({ issuer: { name }, current, problems }) => {
+      const effect =
+        current.keys.length > 0
+          ? 'The node accepts its tokens with the last keys that it has.'
+          : 'The node has no keys of it, and refuses its tokens.'
+      return problems.map((problem) => `The issuer "${name}" has a problem: ${problem} ${effect}`)
+    })
+  }
+
+  /** Resolves when each issuer has been read or asked once. */
+  async settled(): Promise<void> {
+    await Promise.all(this.#all.map((keys) => keys.settled()))
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    using running = new LinkedSignal(signal)
+    const runs = new Set<Promise<void>>()
+    const failures: unknown[] = []
+    const follow = (keys: IssuerKeys): (() => void) => {
+      const own = new LinkedSignal(running.signal)
+      const run = Promise.all([keys.run(own.signal), this.#loadChecks()])
+        .then(undefined, (error: unknown) => {
+          failures.push(error)
+          running.abort()
+        })
+        .then(() => {
+          own.release()
+          runs.delete(run)
+        })
+      runs.add(run)
+      return () => {
+        own.abort()
+      }
+    }
+    this.#update(follow)
+    this.#options.access?.onChange(() => {
+      if (!running.signal.aborted) this.#update(follow)
+    })
+    await untilAborted(running.signal)
+    await Promise.all(runs)
+    if (failures.length > 0) throw new AggregateError(failures, 'Following an issuer has failed.')
+  }
+
+  /** Rejects with `unauthenticated`, or with `unavailable` if only the issuer could decide. */
+  async verify(token: string, address: string): Promise<Verified> {
+    const { issuerOf, checkToken } = await this.#loadChecks()
+    const { clock } = this.#options
+    this.#sweep()
+    for (;;) {
+      const source = issuerOf(token, this.#all)
+      await source.opened
+      const { issuer, current } = source
+      const verified = await this.#turns.run(address, () =>
+        checkToken(token, { issuer, keys: current.keys, nowMs: clock.wallMs() }),
+      )
+      // A result counts only for the current file and keys.
+      if (source.current !== current || !this.#all.includes(source)) continue
+      if (verified) return verified
+      if (!(await this.#lookAgain(source))) throw unknownKey(source)
+    }
+  }
+
+  get #all(): IssuerKeys[] {
+    return Array.from(this.#followed.values(), ({ keys }) => keys)
+  }
+
+  #loadChecks(): Promise<typeof Checks> {
+    this.#checks ??= import('./check-token.ts')
+    return this.#checks
+  }
+
+  #update(follow: (keys: IssuerKeys) => () => void): void {
+    const issuers = this.#options.access?.current.issuers ?? []
+    const wanted = new Map(issuers.map((issuer) => [JSON.stringify(issuer), issuer]))
+    for (const [text, followed] of this.#followed) {
+      if (wanted.has(text)) continue
+      followed.stop()
+      this.#followed.delete(text)
+      this.tokens.forget(({ issuer }) => issuer === followed.keys.issuer.name)
+    }
+    for (const [text, issuer] of wanted) {
+      if (this.#followed.has(text)) continue
+      const keys = this.#keysOf(issuer)
+      this.#followed.set(text, { keys, stop: follow(keys) })
+    }
+  }
+
+  #keysOf(issuer: Issuer): IssuerKeys {
+    const base = dirname(this.#options.config.access ?? '')
+    const onChange = (earlier: Published): void => {
+      const ids = withdrawnIds(earlier.keys, keys.current.keys)
+      const isWithdrawn = ({ issuer: name, keyId }: Verified): boolean =>
+        name === issuer.name && (keyId === undefined || ids.has(keyId))
+      if (ids.size > 0) this.tokens.forget(isWithdrawn)
+      for (const listener of this.#listeners) listener()
+    }
+    const path = issuer.keys === undefined ? undefined : resolve(base, issuer.keys)
+    const keys = new IssuerKeys({ ...this.#options, issuer: { ...issuer, keys: path }, onChange })
+    return keys
+  }
+
+  async #lookAgain(source: IssuerKeys): Promise<boolean> {
+    if (this.#looking >= LOOKING_MAX)
+      throw new RegistryError('unavailable', 'Too many tokens wait for new keys; retry.')
+    this.#looking += 1
+    try {
+      return await source.lookAgain()
+    } finally {
+      this.#looking -= 1
+    }
+  }
+
+  /** Only new tokens make the cache grow, so they pay for removing the expired ones. */
+  #sweep(): void {
+    const { clock } = this.#options
+    if (clock.monotonicMs() - this.#sweptMs < SWEEP_EVERY_MS) return
+    this.#sweptMs = clock.monotonicMs()
+    const nowMs = clock.wallMs()
+    this.tokens.forget(({ endsAtMs }) => endsAtMs <= nowMs)
+  }
+}
+
+function unknownKey({ issuer: { name, keys }, current, failure }: IssuerKeys): RegistryError {
+  if (current.keys.length === 0 || (keys === undefined && failure !== undefined)) {
+    const message = `The node lacks the key of the token, and cannot get the keys of the issuer "${name}"; retry, or ask an operator to run "rollcall doctor".`
+    return new RegistryError('unavailable', message)
+  }
+  const remedy =
+    keys === undefined
+      ? 'if the key is new, retry in a minute'
+      : 'if the key is new, ask an operator to add it to the file of keys'
+  const message = `The token is signed with a key that the issuer "${name}" does not publish; ${remedy}.`
+  return new RegistryError('unauthenticated', message)
+}

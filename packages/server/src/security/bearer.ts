@@ -1,0 +1,78 @@
+/**
+ * Turns the claims of a token into a caller.
+ *
+ * @module
+ */
+
+import { RegistryError, signatureOf } from '@rollcall/protocol'
+import type { AccessList, Principal } from './access-list.ts'
+import { CALLERS, type Caller } from './caller.ts'
+import { valuesAt, type Claims } from './claims.ts'
+import { Rights } from './rights.ts'
+
+/** A caller without its address. It has no `principals` if its claims match none. */
+export type Bearer = Pick<Caller, 'principal' | 'rights'> & {
+  readonly [K in 'principals' | 'subject']: NonNullable<Caller[K]>
+}
+
+/** OpenID Connect has this limit for `sub`. The text becomes part of keys, sentences and lines. */
+const PRINTABLE = /^[^\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]{1,255}$/u
+const GROUPS_SHOWN = 20
+
+/** The rights of each set of principals in one version of the file. */
+const UNITED = new WeakMap<AccessList, Map<string, Rights>>()
+
+export function isPrintable(claim: unknown): claim is string {
+  return typeof claim === 'string' && PRINTABLE.test(claim)
+}
+
+/** `issuer` is its name in the file. */
+export function namesIn(
+  issuer: string,
+  claims: Claims,
+): { readonly subject: string; readonly user: string | undefined } {
+  const user = [claims['email'], claims['preferred_username']].find(isPrintable)
+  return { subject: `${String(claims['sub'])}@${issuer}`, user }
+}
+
+export function bearerOf(list: AccessList, issuer: string, claims: Claims): Bearer {
+  const matches = list.claims.match(issuer, claims)
+  const principal = matches[0]?.name ?? CALLERS.anonymous.principal
+  const { subject: id, user } = namesIn(issuer, claims)
+  return {
+    principal,
+    principals: matches.map(({ name }) => name),
+    rights: rightsOf(list, matches),
+    subject: { id, user, signature: signatureOf({ principal, subject: id, user }) },
+  }
+}
+
+/** Callers with the same principals get the same object, by which they share watches and caches. */
+function rightsOf(list: AccessList, matches: readonly Principal[]): Rights {
+  const all = matches.map(({ rights }) => rights)
+  if (all.length < 2) return all[0] ?? CALLERS.anonymous.rights
+  const known = UNITED.get(list) ?? new Map<string, Rights>()
+  const key = matches.map(({ name }) => name).join(' ')
+  const rights = known.get(key) ?? new Rights([], all)
+  UNITED.set(list, known.set(key, rights))
+  return rights
+}
+
+/** The refusal of a valid token whose claims match no principal. */
+export function withoutPrincipal(
+  { subject: { id: subject, user } }: Bearer,
+  claims: Claims,
+  address: string | undefined,
+): RegistryError {
+  const all = valuesAt(claims, ['groups']).filter(isPrintable)
+  const groups = all.slice(0, GROUPS_SHOWN)
+  const more = all.length > groups.length ? ` and ${all.length - groups.length} more` : ''
+  const who = JSON.stringify(subject) + (user === undefined ? '' : ` (${user})`)
+  const listed = groups.map((group) => JSON.stringify(group)).join(', ')
+  const has = listed === '' ? 'no groups' : `the groups ${listed}${more}`
+  return new RegistryError(
+    'forbidden',
+    `No principal matches the subject ${who}, whose token has ${has}; ask an operator for an entry under "claims" in the access file.`,
+    { details: { subject, ...(user && { user }), groups, ...(address && { address }) } },
+  )
+}

@@ -1,0 +1,74 @@
+import { isName, signatureOf, signerOf } from '@rollcall/protocol'
+import { expect, test } from 'vitest'
+import { parseAccessFile } from './access-file.ts'
+import { bearerOf } from './bearer.ts'
+import { claimRuleText } from './claims.ts'
+
+const FILE = `issuers:
+  company: { url: https://login.example.org, audience: rollcall, client: ui }
+  k8s: { url: kubernetes/serviceaccount, audience: [rollcall], keys: keys.json }
+principals:
+  pay:
+    claims:
+      - { issuer: company, groups: pay, email_verified: true }
+      - { issuer: k8s, kubernetes.io: { namespace: pay } }
+  api: { claims: [{ issuer: k8s, sub: 'system:serviceaccount:pay:api' }] }
+  staff: { claims: [{ issuer: company }] }
+`
+const list = parseAccessFile('a.yaml', FILE)
+const pod = { sub: 'system:serviceaccount:pay:api', 'kubernetes.io': { namespace: 'pay' } }
+
+test.each([
+  ['company', { groups: ['hr', 'pay'], email_verified: true }, ['pay', 'staff']],
+  ['company', { groups: 'pay', email_verified: 'true' }, ['pay', 'staff']],
+  ['company', { groups: ['pay'], email_verified: false }, ['staff']],
+  ['company', { groups: ['Pay', 'payroll', ['pay']], email_verified: true }, ['staff']],
+  ['company', pod, ['staff']],
+  ['k8s', pod, ['api', 'pay']],
+  ['k8s', { 'kubernetes.io': null, namespace: 'pay' }, []],
+])('a token of %s with %j matches %j', (issuer, claims, principals) => {
+  expect(bearerOf(list, issuer, claims).principals).toEqual(principals)
+})
+
+test('callers with the same principals share their rights', () => {
+  expect(bearerOf(list, 'k8s', pod).rights).toBe(bearerOf(list, 'k8s', { ...pod }).rights)
+})
+
+test('prints an entry as the file has it', () => {
+  const rules = [...list.principals.values()].flatMap(({ claims }) => claims)
+  expect(rules).toHaveLength(4)
+  for (const rule of rules) expect(FILE).toContain(claimRuleText(rule))
+})
+
+test('issuers and claims are part of the digest', () => {
+  for (const word of ['rollcall,', 'true'])
+    expect(parseAccessFile('a', FILE.replace(word, `x${word}`)).digest).not.toBe(list.digest)
+})
+
+test.each([
+  ['https://login', 'http://login', ':2: "url" must start with https://'],
+  ['keys: keys.json', 'keys: keys.json, client: ui', ':3: "url" must start with https://'],
+  ['kubernetes/serviceaccount', 'https://login.example.org', ':3: "company" has the same "url"'],
+  ['audience: rollcall,', '', ':2: "audience" must be'],
+  ['[rollcall]', '[]', ':3: "audience" must be'],
+  ['client: ui', 'secret: ui', ':2: an issuer has the key "secret"'],
+  ['  k8s:', '  k@s:', ':3: the name of an issuer'],
+  ['issuer: company, groups', 'groups', ':7: an entry of "claims" needs "issuer"'],
+  ['issuer: company, groups', 'issuer: firm, groups', ':7: an entry of "claims" needs "issuer"'],
+  ['groups: pay', 'groups: ', ':7: a claim must be one text'],
+  ['groups: pay', 'groups: [a, b]', ':7: a claim must be one text'],
+  ['{ namespace: pay }', '{}', ':8: a claim must be one text'],
+  ['pay:api', 'pay:*', ':9: a claim has no wildcard'],
+  ['staff:', 'anonymous:', ':10: "anonymous" is for callers without a token'],
+])('refuses a file with %j as %j', (from, to, problem) => {
+  expect(() => parseAccessFile('a.yaml', FILE.replace(from, to))).toThrow(problem)
+})
+
+test('a signature is a name that earlier releases accept, whatever the claims are', () => {
+  const signer = { principal: 'pay', subject: 'repo:a/..b c@ci', user: '张三@example.org' }
+  expect(signerOf(signatureOf(signer))).toEqual(signer)
+  for (const principal of ['pay', 'p'.repeat(120), 'p'.repeat(128)]) {
+    const signature = signatureOf({ ...signer, principal, subject: '长'.repeat(255) })
+    expect([isName(signature), signerOf(signature).principal]).toEqual([true, principal])
+  }
+})

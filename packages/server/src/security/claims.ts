@@ -1,0 +1,92 @@
+/**
+ * Finds the principals that the claims of a token select.
+ *
+ * @module
+ */
+
+/** The payload of a token. */
+export type Claims = Readonly<Record<string, unknown>>
+
+/** The path has several steps for a claim inside of another. */
+export type Claim = readonly [path: readonly string[], value: string]
+
+/** An entry of `claims`. It matches a token of its issuer that has all its claims. */
+export interface ClaimRule {
+  readonly issuer: string
+  readonly claims: readonly Claim[]
+}
+
+interface Claimant {
+  readonly name: string
+  readonly claims: readonly ClaimRule[]
+}
+
+/** The rules of one issuer that start with the same path, by its value. */
+interface Branch<P> {
+  readonly path: readonly string[]
+  readonly byValue: Map<string, { readonly rule: ClaimRule; readonly principal: P }[]>
+}
+
+/** The first claim of a rule that has none. */
+const ANY: Claim = [[], '']
+
+/** Indexed by the first claim of each rule, since a new version of the file judges all tokens again. */
+export class ClaimIndex<P extends Claimant> {
+  readonly #byIssuer = new Map<string, Map<string, Branch<P>>>()
+
+  constructor(principals: readonly P[]) {
+    for (const principal of principals) {
+      for (const rule of principal.claims) this.#add(rule, principal)
+    }
+  }
+
+  /** Sorted by name. */
+  match(issuer: string, claims: Claims): P[] {
+    const found = new Set<P>()
+    for (const { path, byValue } of this.#byIssuer.get(issuer)?.values() ?? []) {
+      const values = path.length === 0 ? [''] : valuesAt(claims, path)
+      for (const { rule, principal } of values.flatMap((value) => byValue.get(value) ?? [])) {
+        if (rule.claims.every(([at, value]) => valuesAt(claims, at).includes(value)))
+          found.add(principal)
+      }
+    }
+    return [...found].sort((left, right) => (left.name < right.name ? -1 : 1))
+  }
+
+  #add(rule: ClaimRule, principal: P): void {
+    const [[path, value] = ANY] = rule.claims
+    const key = JSON.stringify(path)
+    const branches = this.#byIssuer.get(rule.issuer) ?? new Map<string, Branch<P>>()
+    const branch: Branch<P> = branches.get(key) ?? { path, byValue: new Map() }
+    const rules = branch.byValue.get(value) ?? []
+    rules.push({ rule, principal })
+    branch.byValue.set(value, rules)
+    this.#byIssuer.set(rule.issuer, branches.set(key, branch))
+  }
+}
+
+/** Returns a claim, or the elements of a list, as texts. The file has no other values. */
+export function valuesAt(claims: Claims, path: readonly string[]): string[] {
+  let value: unknown = claims
+  for (const name of path) {
+    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, name)) return []
+    value = (value as Claims)[name]
+  }
+  return [value]
+    .flat()
+    .filter((one) => ['string', 'number', 'boolean'].includes(typeof one))
+    .map(String)
+}
+
+/** As in the file: `{ issuer: company, groups: payments }`. */
+export function claimRuleText({ issuer, claims }: ClaimRule): string {
+  const texts = claims.map(
+    ([path, value]) =>
+      `${path.map(quoted).join(': { ')}: ${quoted(value)}${' }'.repeat(path.length - 1)}`,
+  )
+  return `{ ${[`issuer: ${quoted(issuer)}`, ...texts].join(', ')} }`
+}
+
+function quoted(text: string): string {
+  return /^\w[\w./@-]*$/.test(text) ? text : `'${text.replaceAll("'", "''")}'`
+}
