@@ -30,6 +30,8 @@ const LATER: readonly RegExp[] = [
   // It reads the group first: `group-scale.test.ts`.
   /^group scale --(ttl|grace|run-timeout)$/,
   /^search --limit$/,
+  // It filters the answer: `access.test.ts`.
+  /^access tokens --principal$/,
   // It reads the type before the file: `resource-import.test.ts`.
   /^resource import --(ns|file|format|encoding|delimiter|map|update|key|place|prune|prune-max|replace|dry-run)$/,
   /^lock --wait$/,
