@@ -5,6 +5,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Diagnosis, PrincipalList } from '@rollcall/protocol'
 import { until } from '@rollcall/runtime/testing'
+import { TestIssuer } from '@rollcall/server/testing'
 import { expect, test } from 'vitest'
 import { startServer, type Server } from './support/spawn-server.ts'
 import { temporaryFolder } from './support/temporary-folder.ts'
@@ -103,4 +104,34 @@ test('the last use of a token survives kill -9 of all nodes, and the loss of its
   await using again = await startServer({ env, args, data: a.data, http: a.http })
   const { principals } = await listAt(again)
   expect(principals[1]?.tokens).toMatchObject([{ lastUse: { node: 'b', address: '127.0.0.1' } }])
+})
+
+test('a node that restarts while its issuer is down accepts its tokens, and doctor says so', async () => {
+  await using folder = await temporaryFolder()
+  await using idp = await TestIssuer.start()
+  const file = join(folder.path, 'access.yaml')
+  const team = '  team: { claims: { issuer: idp, groups: team }, policies: agent }\n'
+  const issuers = `issuers: { idp: { url: '${idp.url}', audience: rollcall } }\n`
+  await writeFile(file, issuers + OPERATORS + team)
+  const options = { args: ['--id', 'a', '--access', file], data: join(folder.path, 'data') }
+  const sign = (sub: string) => idp.sign({ sub, email: `${sub}@example.org`, groups: ['team'] })
+  {
+    await using first = await startServer(options)
+    const { status } = await fetch(`${first.url}/registry/v1/services/web/instances/i`, {
+      method: 'PUT',
+      headers: { authorization: `Bearer ${await sign('ann')}`, 'content-type': 'application/json' },
+      body: JSON.stringify({ addresses: ['http://127.0.0.1:1'], ttlMs: 600_000 }),
+    })
+    expect([status, await risksAt(first)]).toEqual([201, ''])
+    await first.stop()
+  }
+  idp.state = 'failing'
+  await using node = await startServer(options)
+  const answer = await get(node, '/services/web/instances/i', await sign('bob'))
+  expect(await answer.json()).toMatchObject({
+    registeredBy: { principal: 'team', subject: 'ann@idp', user: 'ann@example.org' },
+  })
+  await until('doctor reports the issuer', async () =>
+    /"idp" has a problem.*status 503.*last keys/.test(await risksAt(node)) ? true : undefined,
+  )
 })
